@@ -27,11 +27,12 @@ type Wedding struct {
 	Room       string          `json:"room,omitempty"`
 	GuestCount *int            `json:"guestCount,omitempty"`
 	Capacity   *int            `json:"capacity,omitempty"`
-	Schedule   json.RawMessage `json:"schedule,omitempty"`  // a list, as it was published
+	Schedule   json.RawMessage `json:"schedule,omitempty"`  // a list, as vendors get it; RunSheet has its items
 	Status     string          `json:"status"`              // planned or cancelled
 	Postponed  bool            `json:"postponed,omitempty"` // the start has been cleared, and there is no new one yet
 	Cleared    []string        `json:"cleared,omitempty"`   // the facts that have had a value, and now have none
 	Bookings   []Booking       `json:"bookings,omitempty"`
+	RunSheet   RunSheet        `json:"runSheet,omitzero"`
 
 	Facts     map[string]Fact `json:"facts,omitempty"`
 	Conflicts []Conflict      `json:"conflicts,omitempty"` // only for the product's own callers
@@ -65,7 +66,7 @@ type Fact struct {
 // Conflict is a disagreement about a fact.
 type Conflict struct {
 	Fact        string    `json:"fact"`
-	Kind        string    `json:"kind"` // overwritten, disputed or over_capacity
+	Kind        string    `json:"kind"` // overwritten, disputed, over_capacity, or contradicts, which can only be dismissed
 	Value       string    `json:"value"`
 	Source      string    `json:"source"`
 	OtherValue  string    `json:"otherValue"` // the value that was replaced or proposed, or the capacity
@@ -171,7 +172,7 @@ type WeddingChanges struct {
 	Status     string `json:"status,omitempty"`   // planned, cancelled, or postponed, which clears the start
 }
 
-// PatchOptions modifies [Client.PatchWedding].
+// PatchOptions modifies [Client.PatchWedding] and the changes of a schedule.
 type PatchOptions struct {
 	// Version, if not nil, is the version that the wedding must have. A wedding that does not exist has version 0.
 	Version *uint64
@@ -187,8 +188,8 @@ type PatchedWedding struct {
 	Pending   bool           `json:"pending,omitempty"`  // the change is published but not saved yet, so reads return the old values for now
 	DryRun    bool           `json:"dryRun,omitempty"`
 	Notified  []Notified     `json:"notified,omitempty"`  // in a dry run, the deliveries that the change would cause
-	Unreached []string       `json:"unreached,omitempty"` // in a dry run, the participants that no delivery would reach
-	Clashes   []Clash        `json:"clashes,omitempty"`   // in a dry run, the participants' other weddings on that day
+	Unreached []string       `json:"unreached,omitempty"` // in a dry run, the affected participants that no delivery would reach
+	Clashes   []Clash        `json:"clashes,omitempty"`   // in a dry run, the participants' other weddings on the days that they work
 }
 
 // WeddingEvent is an event that a change published on one channel.
@@ -208,12 +209,13 @@ type Notified struct {
 	Type        string `json:"type"`
 }
 
-// Clash is another wedding that a participant has on the same day.
+// Clash is another wedding that a participant works at on one of the same days.
 type Clash struct {
 	Participant string `json:"participant"`
 	Wedding     string `json:"wedding"`
 	Couple      string `json:"couple"`
 	Start       string `json:"start"`
+	Date        string `json:"date"` // the first day on which the participant works at both
 }
 
 // StaleVersionError means that the wedding does not have the version in [PatchOptions]. Read the wedding again before
@@ -237,7 +239,7 @@ func asStale(err error) error {
 // the wedding if there is none. If o.Version is outdated, it returns a *StaleVersionError. A change that is only proposed
 // or still pending (status 202) is not an error; see the result's Proposed and Pending.
 func (c *Client) PatchWedding(ctx context.Context, id string, changes WeddingChanges, o PatchOptions) (w PatchedWedding, err error) {
-	return c.patch(ctx, id, changes, o)
+	return edit[PatchedWedding](ctx, c, http.MethodPatch, weddingPath(id), changes, o)
 }
 
 // ClearFacts removes the values of some facts, such as "place". Clearing "start" postpones the wedding. Otherwise it is
@@ -247,10 +249,11 @@ func (c *Client) ClearFacts(ctx context.Context, id string, facts []string, o Pa
 	for _, name := range facts {
 		changes[name] = nil
 	}
-	return c.patch(ctx, id, changes, o)
+	return edit[PatchedWedding](ctx, c, http.MethodPatch, weddingPath(id), changes, o)
 }
 
-func (c *Client) patch(ctx context.Context, id string, changes any, o PatchOptions) (w PatchedWedding, err error) {
+// edit sends a change of a wedding, with retries.
+func edit[T any](ctx context.Context, c *Client, method, path string, changes any, o PatchOptions) (w T, err error) {
 	var header []string
 	if o.Version != nil {
 		header = []string{"If-Match", `"` + strconv.FormatUint(*o.Version, 10) + `"`}
@@ -259,7 +262,7 @@ func (c *Client) patch(ctx context.Context, id string, changes any, o PatchOptio
 	if o.DryRun {
 		query.Set("dryRun", "true")
 	}
-	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPatch, weddingPath(id), query, changes, &w, header...) })
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, method, path, query, changes, &w, header...) })
 	return w, asStale(err)
 }
 

@@ -134,7 +134,9 @@ export interface Wedding {
   room?: string
   guestCount?: number
   capacity?: number
+  /** The list that vendors get. runSheet has its items. */
   schedule?: unknown[]
+  runSheet?: Partial<RunSheet>
   status: 'planned' | 'cancelled'
   /** The start has been cleared, and there is no new one yet. */
   postponed?: boolean
@@ -168,8 +170,9 @@ export interface Fact {
 
 /** A disagreement about a fact. */
 export interface Conflict {
+  /** A name such as start. An item of the schedule is item: followed by its ID, and its values are in words. */
   fact: string
-  kind: 'overwritten' | 'disputed' | 'over_capacity'
+  kind: 'overwritten' | 'disputed' | 'over_capacity' | 'contradicts'
   value: string
   source: string
   /** The value that was replaced or proposed, or the capacity. */
@@ -231,11 +234,78 @@ export interface WeddingPreview extends Wedding {
   proposed?: string[]
   /** The deliveries that the change would cause. */
   notified: { participant?: string; integration: string; recipient?: string; channel: string; type: string }[]
-  /** The participants that no delivery would reach. */
+  /** The affected participants that no delivery would reach. */
   unreached: string[]
-  /** The participants' other weddings on the same day. */
-  clashes: { participant: string; wedding: string; couple: string; start: string }[]
+  /** The participants' other weddings on the days that they work at this one. date is the first such day. */
+  clashes: { participant: string; wedding: string; couple: string; start: string; date: string }[]
 }
+
+/** An entry of a wedding's schedule. To write one, give it one of time, after and start. An item that was read can be written back. */
+export interface Item {
+  /** The item ceremony begins at the wedding's start. */
+  id: string
+  title: string
+  /** A fixed local time, such as 09:00. */
+  time?: string
+  /** With time, the number of days after the wedding day. The day before is -1. */
+  day?: number
+  /** The ID of the item that this one follows. */
+  after?: string
+  /** With after, the minutes from that item's start. It can be negative. */
+  offset?: number
+  /** In minutes. */
+  duration?: number
+  place?: string
+  note?: string
+  /** The IDs of the participants whom it concerns. None means everybody. A supplier sees the others as *. */
+  participants?: string[]
+  /** A time with its UTC offset. It is only a time of day while the wedding has no date. */
+  start?: string
+  readonly end?: string
+  /** The minutes by which the delay has moved it. */
+  readonly late?: number
+}
+
+/** New values for an item. null clears a field. Giving time clears after and offset, and giving after clears time and day. */
+export type ItemChanges = { [F in Exclude<keyof Item, 'id' | 'title' | 'end' | 'late'>]?: Exclude<Item[F], undefined> | null } & { title?: string }
+
+/** A wedding's items with their current times. */
+export interface RunSheet {
+  /** In order of time. */
+  items: Item[]
+  /** The minutes by which the day runs late. */
+  delay: number
+  warnings: ScheduleWarning[]
+}
+
+/** Something in a schedule that does not fit. */
+export interface ScheduleWarning {
+  kind: 'overlap' | 'no_fit' | 'unplaced' | 'nobody'
+  item: string
+  /** The item that it collides with. */
+  other?: string
+  participant?: string
+  message: string
+}
+
+/** How late a wedding's day runs. */
+export interface Delay {
+  /** In total, compared with the plan. 0 undoes the delay. */
+  minutes: number
+  /** The ID of the first item that is late. Default: the first that has not started. */
+  from?: string
+  /** Treat the ceremony as fixed. */
+  keepCeremony?: boolean
+}
+
+/** The options of a change of a schedule. They work as in patchWedding, but the wedding must exist. */
+export interface ScheduleOptions<DryRun extends boolean = boolean> {
+  version?: number
+  dryRun?: DryRun
+}
+
+/** A wedding after a change of its schedule, or as it would be after a dry run. */
+export type ChangedSchedule<DryRun extends boolean = false> = RunSheet & (DryRun extends true ? Omit<WeddingPreview, 'runSheet'> : Omit<PatchedWedding, 'runSheet'>)
 
 /** A supplier who works on a wedding, and may therefore see and change it. */
 export interface Participant {
@@ -519,6 +589,20 @@ export class Wedsync {
   /** Reports what a change would do, without changing anything. */
   patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun: true }): Promise<WeddingPreview>
   patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun?: boolean }): Promise<PatchedWedding | WeddingPreview>
+  /** Returns a wedding's run sheet. */
+  schedule(wedding: string): Promise<RunSheet & { version: number }>
+  /** Returns one item of a wedding's schedule. Throws a Problem with status 404 if there is none. */
+  item(wedding: string, id: string): Promise<Item>
+  /** Creates or replaces an item, and notifies the people whom that concerns. */
+  setItem<D extends boolean = false>(wedding: string, item: Item, options?: ScheduleOptions<D>): Promise<ChangedSchedule<D>>
+  /** Changes some fields of an item. */
+  changeItem<D extends boolean = false>(wedding: string, id: string, changes: ItemChanges, options?: ScheduleOptions<D>): Promise<ChangedSchedule<D>>
+  /** Creates or replaces several items by ID, and removes those that are null, as one change. */
+  editItems<D extends boolean = false>(wedding: string, items: Record<string, Omit<Item, 'id'> | null>, options?: ScheduleOptions<D>): Promise<ChangedSchedule<D>>
+  /** Removes an item. It is not an error if there is none. */
+  removeItem<D extends boolean = false>(wedding: string, id: string, options?: ScheduleOptions<D>): Promise<ChangedSchedule<D>>
+  /** Delays the items that have not started, except fixed ones. It replaces the previous delay. A supplier's key is refused. */
+  runLate<D extends boolean = false>(wedding: string, delay: Delay, options?: ScheduleOptions<D>): Promise<ChangedSchedule<D>>
   /** Returns a wedding's participants. */
   participants(wedding: string): Promise<Participant[]>
   /** Adds or updates a participant, and returns it with its defaults. */

@@ -100,10 +100,55 @@ export class Wedsync {
    * @param {object} changes
    * @param {{ version?: number, dryRun?: boolean }} [options]
    */
-  async patchWedding(id, changes, { version, dryRun = false } = {}) {
+  async patchWedding(id, changes, options) {
+    return this.#edit('PATCH', weddingPath(id), changes, options)
+  }
+
+  /** @type {import('./index.js').Wedsync['schedule']} */
+  async schedule(wedding) {
+    return this.#repeat(() => this.#send('GET', weddingPath(wedding, 'schedule')))
+  }
+
+  /** @type {import('./index.js').Wedsync['item']} */
+  async item(wedding, id) {
+    return this.#repeat(() => this.#send('GET', weddingPath(wedding, 'schedule', id)))
+  }
+
+  /** @type {import('./index.js').Wedsync['setItem']} */
+  async setItem(wedding, item, options) {
+    return this.#edit('PUT', weddingPath(wedding, 'schedule', item.id), item, options)
+  }
+
+  /** @type {import('./index.js').Wedsync['changeItem']} */
+  async changeItem(wedding, id, changes, options) {
+    return this.#edit('PATCH', weddingPath(wedding, 'schedule', id), changes, options)
+  }
+
+  /** @type {import('./index.js').Wedsync['editItems']} */
+  async editItems(wedding, items, options) {
+    return this.#edit('PATCH', weddingPath(wedding, 'schedule'), { items }, options)
+  }
+
+  /** @type {import('./index.js').Wedsync['removeItem']} */
+  removeItem(wedding, id, options) {
+    return this.editItems(wedding, { [id]: null }, options)
+  }
+
+  /** @type {import('./index.js').Wedsync['runLate']} */
+  async runLate(wedding, delay, options) {
+    return this.#edit('PUT', weddingPath(wedding, 'delay'), delay, options)
+  }
+
+  /**
+   * @param {string} method
+   * @param {string} path
+   * @param {object} changes
+   * @param {{ version?: number, dryRun?: boolean }} [options]
+   */
+  async #edit(method, path, changes, { version, dryRun = false } = {}) {
     const options = { body: changes, ...(dryRun && { query: { dryRun: 'true' } }), ...(version !== undefined && { headers: { 'If-Match': `"${version}"` } }) }
     try {
-      return await this.#repeat(() => this.#send('PATCH', weddingPath(id), options))
+      return await this.#repeat(() => this.#send(method, path, options))
     } catch (err) {
       throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
     }

@@ -14,6 +14,10 @@ await wedsync.request('GET', '/api/integrations', { query: { category: 'florist'
 for (const c of (await wedsync.wedding('couple:8')).conflicts ?? []) {
   if (c.kind === 'disputed') (await wedsync.acceptProposal('couple:8', c.fact, { value: c.otherValue })).pending satisfies boolean | undefined
 }
+const setUp = await wedsync.item('couple:8', 'set-up')
+;(await wedsync.setItem('couple:8', { ...setUp, time: '09:00' })).events.length satisfies number
+;(await wedsync.changeItem('couple:8', setUp.id, { note: null }, { dryRun: true })).unreached satisfies string[]
+;(await wedsync.runLate('couple:8', { minutes: 20 })).warnings[0]?.message satisfies string | undefined
 await clientToken(node.tokenKey, { sub: 7, channels: ['couple:updates:c1'] })
 const rosa = await wedsync.createContact({ name: 'Rosa', addresses: [{ address: 'rosa@flowers.example' }] })
 await wedsync.changeContact(rosa.id, { addresses: rosa.addresses?.reverse() }, { revision: rosa.revision })

@@ -118,3 +118,20 @@ test('keeps remarks and declines, and postpones', async () => {
   await wedsync.removeParticipant('j40', '9', { notify: false })
   assert.deepEqual(await wedsync.participants('j40'), [])
 })
+
+test('edits a schedule and runs late', async () => {
+  await wedsync.patchWedding('j50', { couple: 'Åsa & Rui', start: `${year}-10-02T15:00:00+02:00` })
+  assert.deepEqual((await wedsync.schedule('j50')).items, [])
+  const { version } = await wedsync.editItems('j50', { toast: { title: 'Toast', after: 'ceremony', offset: 50, note: 'No alcohol' }, bus: { title: 'Bus', time: '13:10' } })
+  const times = ({ items }) => items.map((item) => `${item.id} ${item.start.slice(11, 16)}`).join(', ')
+  assert.equal(times(await wedsync.runLate('j50', { minutes: 15 }, { dryRun: true })), 'bus 13:10, ceremony 15:15, toast 16:05')
+
+  await wedsync.setItem('j50', { ...(await wedsync.item('j50', 'bus')), time: '12:40' }, { version })
+  await assert.rejects(wedsync.removeItem('j50', 'bus', { version }), StaleVersion)
+  const changed = await wedsync.changeItem('j50', 'toast', { offset: 40, note: null })
+  assert.deepEqual([times(changed), changed.items[2].note], ['bus 12:40, ceremony 15:00, toast 15:40', undefined])
+  await wedsync.removeItem('j50', 'bus')
+  assert.equal(times((await wedsync.wedding('j50')).runSheet), 'ceremony 15:00, toast 15:40')
+  await assert.rejects(wedsync.item('j50', 'bus'), { status: 404 })
+  await assert.rejects(wedsync.item('j50', '..'), RangeError)
+})
