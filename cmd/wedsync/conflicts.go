@@ -1,8 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/wedsync/wedsync/actors/wedding"
 	api "github.com/wedsync/wedsync/edge/client"
 )
 
@@ -12,7 +17,7 @@ const pendingNote = `published, but not saved yet, so "weddings show" has the ol
 // settleFlags are the arguments of the commands that settle a conflict in favor of its other value.
 type settleFlags struct {
 	weddingArg
-	Fact  string `arg:"" help:"The fact that the conflict is about, such as status or start; see \"weddings show\"."`
+	Fact  string `arg:"" help:"The fact that the conflict is about, such as status, start or item:set-up; see \"weddings show\"."`
 	Value string `name:"if-value" help:"Fail unless this is still the conflict's other value." placeholder:"VALUE"`
 }
 
@@ -22,6 +27,14 @@ func (c settleFlags) run(ctx context.Context, node *client, p printer, settle fu
 		return node.explain(err)
 	}
 	value := factText(w.Facts[c.Fact].Value)
+	if id, isItem := strings.CutPrefix(c.Fact, wedding.ItemPrefix); isItem {
+		value = "removed"
+		if at := slices.IndexFunc(w.RunSheet.Items, func(item api.Item) bool { return item.ID == id }); at >= 0 {
+			value = w.RunSheet.Items[at].Title + ", " + cmp.Or(w.RunSheet.Items[at].Start, "without a start")
+		}
+	} else if c.Fact == wedding.FactDelay {
+		value = fmt.Sprint(w.RunSheet.Delay, " min")
+	}
 	if w.Pending {
 		value += "; the change is " + pendingNote
 	}

@@ -18,7 +18,9 @@ import (
 
 type weddingsCmd struct {
 	List     weddingsListCmd     `cmd:"" default:"withargs" help:"List weddings by date."`
-	Show     weddingsShowCmd     `cmd:"" help:"Show a wedding's facts, bookings, participants, conflicts, remarks, and who knows what."`
+	Show     weddingsShowCmd     `cmd:"" help:"Show a wedding's facts, schedule, bookings, participants, conflicts, remarks, and who knows what."`
+	Schedule weddingsScheduleCmd `cmd:"" help:"Show the items of a wedding's schedule, and what does not fit."`
+	Late     weddingsLateCmd     `cmd:"" help:"Delay the items that have not started, except fixed ones, and notify the affected suppliers."`
 	Confirm  weddingsConfirmCmd  `cmd:"" help:"Record an answer that a person gave by phone."`
 	Ask      weddingsAskCmd      `cmd:"" help:"Send a participant or their system the current facts again, or correct their address."`
 	Read     weddingsReadCmd     `cmd:"" help:"Print a wedding's unread comments and replies, and mark them as read."`
@@ -143,8 +145,12 @@ func printWeddingSections(p printer, w api.Wedding, participants []api.Participa
 	return cmp.Or(
 		section(p, slices.Sorted(maps.Keys(w.Facts)), []string{"fact", "value", "previous", "source", "at"}, func(name string) []string {
 			f := w.Facts[name]
+			if name == wedding.FactSchedule { // it has its own table
+				return []string{name, itemCount(len(w.RunSheet.Items)), "", f.Source, clock(f.At)}
+			}
 			return []string{name, factText(f.Value), factText(f.Previous), f.Source, clock(f.At)}
 		}),
+		printRunSheet(p, w.RunSheet),
 		section(p, w.Bookings, []string{"booking", "status", "participant"}, func(b api.Booking) []string {
 			return []string{b.ID, b.Status, b.Participant}
 		}),
@@ -152,7 +158,7 @@ func printWeddingSections(p printer, w api.Wedding, participants []api.Participa
 			return []string{p.ID, p.Role, p.Name, wedding.Owner(p.Owner).String(), strings.Join(p.Channels, ", ")}
 		}),
 		section(p, w.Conflicts, []string{"conflict", "kind", "value", "source", "other value", "other source", "participant"}, func(c api.Conflict) []string {
-			return []string{c.Fact, c.Kind, short(c.Value, 40), c.Source, short(c.OtherValue, 40), c.OtherSource, c.Participant}
+			return []string{c.Fact, c.Kind, short(c.Value, 60), c.Source, short(c.OtherValue, 60), c.OtherSource, c.Participant}
 		}),
 		section(p, w.Problems, []string{"problem", "kind", "source", "at", "detail"}, func(p api.FactProblem) []string {
 			return []string{p.Fact, p.Kind, p.Source, clock(p.At), p.Detail}

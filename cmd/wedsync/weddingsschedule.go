@@ -1,0 +1,82 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	api "github.com/wedsync/wedsync/edge/client"
+)
+
+type weddingsScheduleCmd struct{ weddingArg }
+
+func (c weddingsScheduleCmd) Run(ctx context.Context, node *client, p printer) error {
+	s, err := node.api.Schedule(ctx, c.ID)
+	if err != nil {
+		return node.explain(err)
+	}
+	if err := p.result(s, "wedding %s: %s, %s", plain(c.ID), itemCount(len(s.Items)), delayText(s.Delay)); err != nil || p.json {
+		return err
+	}
+	return printRunSheet(p, s.RunSheet)
+}
+
+type weddingsLateCmd struct {
+	weddingArg
+	Minutes      int    `arg:"" help:"The total delay, compared with the plan. 0 undoes it."`
+	From         string `help:"The first item that is late. Default: the first that has not started." placeholder:"ITEM"`
+	KeepCeremony bool   `help:"Treat the ceremony as fixed."`
+	DryRun       bool   `help:"Show the new times without changing anything."`
+}
+
+func (c weddingsLateCmd) Run(ctx context.Context, node *client, p printer) error {
+	s, err := node.api.RunLate(ctx, c.ID, api.Delay{Minutes: c.Minutes, From: c.From, KeepCeremony: c.KeepCeremony}, api.PatchOptions{DryRun: c.DryRun})
+	outcome := delayText(s.Delay)
+	switch {
+	case err != nil:
+		return node.explain(err)
+	case len(s.Proposed) > 0:
+		outcome = "the delay is only a proposal, because another source owns the times"
+	case s.DryRun:
+		outcome = "would be " + outcome + "; nothing was changed"
+	case s.Pending:
+		outcome += "; the change is " + pendingNote
+	}
+	if err := p.result(s, "wedding %s: %s", plain(s.ID), outcome); err != nil || p.json {
+		return err
+	}
+	return printRunSheet(p, s.RunSheet)
+}
+
+func delayText(minutes int) string {
+	if minutes == 0 {
+		return "on time"
+	}
+	return fmt.Sprintf("%d min late", minutes)
+}
+
+func itemCount(n int) string {
+	if n == 1 {
+		return "1 item"
+	}
+	return fmt.Sprint(n, " items")
+}
+
+func printRunSheet(p printer, s api.RunSheet) error {
+	return cmp.Or(
+		section(p, s.Items, []string{"item", "start", "end", "title", "timing", "place", "participants"}, func(item api.Item) []string {
+			timing := "fixed"
+			if item.After != "" {
+				timing = fmt.Sprintf("%s %+d min", item.After, item.Offset)
+			} else if item.Time == "" {
+				timing = ""
+			}
+			if item.Late != 0 {
+				timing += ", " + delayText(item.Late)
+			}
+			return []string{item.ID, item.Start, item.End, short(item.Title, 40), timing, short(item.Place, 30), cmp.Or(strings.Join(item.Participants, ", "), "everybody")}
+		}),
+		section(p, s.Warnings, []string{"warning", "item", "detail"}, func(w api.ScheduleWarning) []string { return []string{w.Kind, w.Item, w.Message} }),
+	)
+}
