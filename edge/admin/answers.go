@@ -29,6 +29,7 @@ func (a *Admin) routeAnswers(s *site) {
 	s.part(row+"/address", a.addressForm)
 	s.act(row+"/address", a.correctAddress)
 	a.routeConflicts(s)
+	s.act(weddingPath+"{id}/late", a.runLate)
 }
 
 // person is the subject of a row's buttons.

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -112,6 +113,9 @@ func (x *weddingView) conflict(c *wedding.Conflict) string {
 	switch {
 	case c.Kind == wedding.OverCapacity:
 		return "There are " + value + " guests, but the venue has room for " + other + "."
+	case c.Kind == wedding.Contradicts:
+		return "It is " + c.Value + " according to " + x.source(c.Source) + ", but " + c.OtherValue + " in the schedule from " + x.source(c.OtherSource) +
+			". Suppliers are told the first. Please check the other times."
 	case c.Kind == wedding.Disputed:
 		return x.author(c) + " proposes " + proposalWords(c, value, other) + "."
 	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
@@ -136,6 +140,8 @@ func proposalWords(c *wedding.Conflict, current, proposed string) string {
 		return "to reinstate the wedding"
 	case c.Fact == wedding.FactSchedule:
 		return "a new schedule"
+	case proposed == "" && strings.HasPrefix(c.Fact, wedding.ItemPrefix):
+		return "to remove " + cmp.Or(current, "an item")
 	case current == "":
 		return proposed
 	}

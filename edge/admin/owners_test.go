@@ -120,6 +120,7 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 		"POST /admin/wedding/{id}/accept":                planner("/accept", "fact", "start"),
 		"GET /admin/wedding/{id}":                        planner(""),
 		"POST /admin/wedding/{id}/dismiss":               planner("/dismiss", "fact", "start"),
+		"POST /admin/wedding/{id}/late":                  planner("/late", "minutes", "20"),
 		"POST /admin/wedding/{id}/review":                planner("/review"),
 		"GET /admin/weddings/review":                     {path: "/admin/weddings/review", refused: true},
 		"POST /admin/weddings/review":                    {path: "/admin/weddings/review", refused: true},

@@ -310,6 +310,8 @@ func (x *weddingView) change(c *api.ChangedFact) string {
 	switch {
 	case c.Fact == wedding.FactSchedule:
 		return "Schedule changed"
+	case c.Fact == wedding.FactDelay, strings.HasPrefix(c.Fact, wedding.ItemPrefix):
+		return itemChange(c.Fact, c.Value, c.Previous)
 	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
 		return "Wedding cancelled"
 	case isStart(c.Fact) && after == "":

@@ -18,6 +18,8 @@ func factLabel(name string) string {
 	switch d, _ := fact.Named(name); {
 	case strings.HasPrefix(name, wedding.BookingPrefix):
 		return "Booking"
+	case strings.HasPrefix(name, wedding.ItemPrefix):
+		return "Schedule"
 	case name == wedding.FactStatus:
 		return "Wedding"
 	default:
