@@ -25,6 +25,7 @@ type shard struct {
 	integrations map[string]*child
 	weddings     map[string]*child
 	byPID        map[string]*child
+	newest       []*child // the weddings that were started last, oldest first
 	ticker       *time.Timer
 	listing      bool // a worker is listing the integrations that have pending deliveries
 	relist       recheck
@@ -114,7 +115,7 @@ func (s *shard) manage(message any) {
 			m.reply <- weddingReply{err: weddings.ErrNoActor}
 			return
 		}
-		s.send(s.childIn(s.weddings, weddingKind, m.id, func(ch *child) actor.Actor { return newWeddingActor(s.own, ch) }), m)
+		s.send(s.weddingActor(m.id), m)
 	case configChanged:
 		if ch := s.integrations[m.id]; ch != nil {
 			s.ctx.Send(ch.pid, reload{})
@@ -194,6 +195,24 @@ func (s *shard) send(ch *child, work any) {
 
 func (s *shard) integrationActor(id string) *child {
 	return s.childIn(s.integrations, integrationKind, id, func(ch *child) actor.Actor { return newIntegration(s.own, ch) })
+}
+
+// weddingsKept is the number of weddings that a shard keeps in memory until they have been idle for long. An import of a whole
+// season would otherwise have all of them there at once.
+const weddingsKept = 512
+
+func (s *shard) weddingActor(id string) *child {
+	if ch := s.weddings[id]; ch != nil {
+		return ch
+	}
+	ch := s.childIn(s.weddings, weddingKind, id, func(ch *child) actor.Actor { return newWeddingActor(s.own, ch) })
+	if s.newest = append(s.newest, ch); len(s.newest) > weddingsKept {
+		if oldest := s.newest[0]; s.weddings[oldest.id] == oldest {
+			s.ctx.Send(oldest.pid, askIdle{})
+		}
+		s.newest = s.newest[1:]
+	}
+	return ch
 }
 
 // childIn returns a child, and starts its actor if necessary.
