@@ -1,5 +1,15 @@
 # The German catalog. doc.go describes the format.
 
+# Messages about the run sheet
+"%s removed from your schedule": "%s aus Ihrem Ablauf gestrichen"
+"%s moved to %s": "%s jetzt am %s"
+"%s on %s|item": "%s am %s"
+"back on schedule|headline": "wieder im Zeitplan"
+"running 1 minute late|headline": "1 Minute Verspätung"
+"Delay|conflict": "Verspätung"
+"none|delay": "keine"
+"%d min|delay": "%d~Min."
+
 # Dates and punctuation
 "weekdays": "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag"
 "months": "Januar Februar März April Mai Juni Juli August September Oktober November Dezember"
@@ -61,11 +71,10 @@
 "%s (changed)": "%s (geändert)"
 "%s (removed)": "%s (entfällt)"
 "your %s": "Ihr Termin „%s“"
-"no more %s": "%s entfällt"
-"new details for %s": "neue Angaben zu %s"
+"new details for %s": "%s mit neuen Angaben"
 "%s at %s": "%s um %s"
-"%s are now %s": "%s jetzt %s"
-"%s is now %s": "%s jetzt %s"
+"%s are now %s": "%s jetzt um %s"
+"%s is now %s": "%s jetzt um %s"
 "running %d minutes late": "%d Minuten Verspätung"
 "new schedule": "neuer Ablauf"
 "time zone now %s": "Zeitzone jetzt %s"

@@ -1,5 +1,15 @@
 # The Spanish catalog. doc.go describes the format.
 
+# Messages about the run sheet
+"%s removed from your schedule": "se ha quitado «%s» de su programa"
+"%s moved to %s": "%s ahora el %s"
+"%s on %s|item": "%s el %s"
+"back on schedule|headline": "se recupera el horario previsto"
+"running 1 minute late|headline": "1 minuto de retraso"
+"Delay|conflict": "Retraso"
+"none|delay": "ninguno"
+"%d min|delay": "%d~min"
+
 # Dates and punctuation
 "weekdays": "domingo lunes martes miércoles jueves viernes sábado"
 "months": "enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre diciembre"
@@ -60,8 +70,7 @@
 "%s (new)": "%s (nuevo)"
 "%s (changed)": "%s (modificado)"
 "%s (removed)": "%s (eliminado)"
-"your %s": "su turno «%s»"
-"no more %s": "%s ya no tiene lugar"
+"your %s": "su servicio «%s»"
 "new details for %s": "nuevos detalles de %s"
 "%s at %s": "%s a las %s"
 "%s are now %s": "%s ahora a las %s"

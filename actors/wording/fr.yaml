@@ -1,5 +1,15 @@
 # The French catalog. doc.go describes the format.
 
+# Messages about the run sheet
+"%s removed from your schedule": "«~%s~» ne figure plus à votre programme"
+"%s moved to %s": "%s désormais le %s"
+"%s on %s|item": "%s le %s"
+"back on schedule|headline": "retour à l’horaire prévu"
+"running 1 minute late|headline": "1 minute de retard"
+"Delay|conflict": "Retard"
+"none|delay": "aucun"
+"%d min|delay": "%d~min"
+
 # Dates and punctuation
 "weekdays": "dimanche lundi mardi mercredi jeudi vendredi samedi"
 "months": "janvier février mars avril mai juin juillet août septembre octobre novembre décembre"
@@ -60,9 +70,8 @@
 "%s (new)": "%s (nouveau)"
 "%s (changed)": "%s (modifié)"
 "%s (removed)": "%s (supprimé)"
-"your %s": "votre créneau « %s »"
-"no more %s": "%s n’a plus lieu"
-"new details for %s": "nouveaux détails pour %s"
+"your %s": "votre créneau «~%s~»"
+"new details for %s": "nouvelles précisions pour %s"
 "%s at %s": "%s à %s"
 "%s are now %s": "%s désormais à %s"
 "%s is now %s": "%s désormais à %s"

@@ -1,5 +1,15 @@
 # The Italian catalog. doc.go describes the format.
 
+# Messages about the run sheet
+"%s removed from your schedule": "la voce «%s» non è più nel suo programma"
+"%s moved to %s": "%s ora in programma %s"
+"%s on %s|item": "%s in programma %s"
+"back on schedule|headline": "di nuovo in orario"
+"running 1 minute late|headline": "1 minuto di ritardo"
+"Delay|conflict": "Ritardo"
+"none|delay": "nessuno"
+"%d min|delay": "%d~min"
+
 # Dates and punctuation
 "weekdays": "domenica lunedì martedì mercoledì giovedì venerdì sabato"
 "months": "gennaio febbraio marzo aprile maggio giugno luglio agosto settembre ottobre novembre dicembre"
@@ -60,8 +70,7 @@
 "%s (new)": "%s (nuovo)"
 "%s (changed)": "%s (modificato)"
 "%s (removed)": "%s (eliminato)"
-"your %s": "il suo turno «%s»"
-"no more %s": "%s non è più in programma"
+"your %s": "il suo impegno «%s»"
 "new details for %s": "nuovi dettagli per %s"
 "%s at %s": "%s alle %s"
 "%s are now %s": "%s ora alle %s"

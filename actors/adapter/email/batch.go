@@ -28,12 +28,15 @@ func (c *emailConn) encodeBatch(events []*event.Event, groups [][]*event.Event) 
 	return c.mail(events[len(events)-1], n, p, nil, entries...)
 }
 
-// publish serializes the entries of several weddings as one iCalendar object. A REQUEST must have a single UID, so it uses
+// publish serializes the entries of several weddings or days as one iCalendar object. A REQUEST must have a single UID, so it uses
 // PUBLISH, which has no attendees (RFC 5546, 3.2.1). The entries keep the UIDs of their invitations.
 func publish(entries []*invitation, in calendarSource, from *mail.Address) string {
 	cal := newCalendar(ics.MethodPublish)
 	for _, i := range entries {
 		i.addTo(cal, in, from)
+		for _, day := range i.otherDays() {
+			day.addTo(cal, in, from)
+		}
 	}
 	return cal.Serialize(ics.WithNewLine("\r\n"))
 }

@@ -68,6 +68,11 @@ func affectsCalendar(ev *event.Event, p payload.Object) bool {
 		return w.Cancelled
 	case contract.TypeBookingCancelled:
 		return w.Withdrawn
+	}
+	if w.Sheet != nil && w.Sheet.Listed && len(w.Sheet.Days) > 0 { // even unchanged hours must replace earlier ones in a digest
+		return true
+	}
+	switch ev.Type {
 	case contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed: // they can restore a cancelled entry
 		return true
 	case event.WeddingUpdate:

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 //go:embed email.html
@@ -92,7 +93,10 @@ type emailCard struct {
 	Notes              []string
 }
 
-type emailLine struct{ Label, Value, Was string }
+type emailLine struct {
+	Label, Value, Was string
+	Change            event.LineChange // of a line of the schedule
+}
 
 func emailView(n *notice.Notice, b brand, unsubscribe string) emailPage {
 	w := n.Words
@@ -125,14 +129,14 @@ func emailCardOf(n *notice.Notice) emailCard {
 		c.Link, c.Button = template.URL("tel:"+number), w.Say("Call %s", n.Phone) //nolint:gosec // a plus sign and digits
 	}
 	for _, l := range n.Lines {
-		c.Lines = append(c.Lines, emailLine{l.Label, l.Value, strings.TrimSpace(w.Instead("", l.Before))})
+		c.Lines = append(c.Lines, emailLine{Label: l.Label, Value: l.Value, Was: strings.TrimSpace(w.Instead("", l.Before))})
 	}
-	for _, entry := range n.Schedule {
+	for i, entry := range n.Schedule {
 		at, title, timed := strings.Cut(entry, "  ")
 		if !timed {
 			at, title = "", entry
 		}
-		c.Schedule = append(c.Schedule, emailLine{Label: at, Value: title})
+		c.Schedule = append(c.Schedule, emailLine{Label: at, Value: title, Change: n.Marks[i]})
 	}
 	if n.Notes != "" {
 		c.Notes = strings.Split(n.Notes, "\n")

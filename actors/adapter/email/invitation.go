@@ -36,6 +36,8 @@ type invitation struct {
 	Summary     string    `json:"summary"`
 	Location    string    `json:"location,omitempty"`
 	Description string    `json:"description,omitempty"`
+
+	Days []*invitation `json:"days,omitempty"` // see otherDays
 }
 
 // defaultDuration is the length of a calendar entry whose event has no end time.
@@ -57,6 +59,9 @@ func invite(ev *event.Event, n *notice.Notice, p payload.Object) (*invitation, e
 	i, err := newInvitation(ev, n, forCalendar(p, w), w.Cancelled || w.Withdrawn || n.Cancels || isPostponed(w))
 	if err != nil && !required { // the mail is useful without it
 		return nil, nil
+	}
+	if err == nil {
+		i.coverOwnHours(w)
 	}
 	return i, err
 }
@@ -181,14 +186,19 @@ func (i *invitation) times(p payload.Object) error {
 	return nil
 }
 
-// text serializes the invitation as an iCalendar object.
+// text serializes the invitation as an iCalendar object. A REQUEST or CANCEL must have a single UID, so the recipient's other days
+// follow in a second object, which the sender attaches as a file of its own.
 func (i *invitation) text(in calendarSource, from *mail.Address, to []*mail.Address) string {
 	cal := newCalendar(ics.Method(i.Method))
 	e := i.addTo(cal, in, from)
 	for _, a := range to {
 		e.AddProperty(withName(ics.ComponentPropertyAttendee, a), "mailto:"+a.Address, ics.ParticipationStatusNeedsAction, ics.WithRSVP(true))
 	}
-	return cal.Serialize(ics.WithNewLine("\r\n"))
+	text := cal.Serialize(ics.WithNewLine("\r\n"))
+	if len(i.Days) > 0 {
+		text += publish(i.otherDays(), in, from)
+	}
+	return text
 }
 
 func newCalendar(method ics.Method) *ics.Calendar {

@@ -74,9 +74,13 @@ func (r *rsvp) complete(s *contract.Signal, m *inboundMail) {
 	if s.Text == "" && (strings.Contains(r.product, "Microsoft") || status != "ACCEPTED" && !strings.Contains(r.product, "Google")) {
 		s.Text = ownWords(m.body())
 	}
-	switch {
+	uid := s.UID
+	switch s.UID = protocol.MainUID(uid); {
 	case r.method == string(ics.MethodCounter):
 		s.Text = plain.Join("\n", "[proposed another time"+r.start()+"]", s.Text)
+	case s.UID != uid: // it says nothing about the wedding as a whole, so the planner must read it
+		verb := cmp.Or(map[string]string{"ACCEPTED": "accepted", "DECLINED": "declined", "TENTATIVE": "tentatively accepted"}[status], "replied to")
+		s.Text = plain.Join("\n", "["+verb+" the calendar entry for one day"+r.start()+"]", s.Text)
 	case status == "ACCEPTED", status == "DECLINED", status == "TENTATIVE":
 		s.Kind, s.Declined, s.Tentative = contract.SignalCalendar, status == "DECLINED", status == "TENTATIVE"
 	case status == "DELEGATED":

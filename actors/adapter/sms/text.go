@@ -72,6 +72,7 @@ const nbsp = "\u00a0"
 // would more than double the cost of a message. What users wrote is not changed.
 var inGSM = sync.OnceValue(func() map[string]*wording.Catalog {
 	fold := strings.NewReplacer(
+		"«"+nbsp, `"`, nbsp+"»", `"`, "«", `"`, "»", `"`,
 		nbsp, " ", "’", "'", "º", "", "á", "a", "í", "i", "ó", "o", "ú", "u", "â", "a", "ê", "e", "î", "i", "ô", "o", "û", "u", "ç", "c", "À", "A",
 	)
 	all := map[string]*wording.Catalog{}

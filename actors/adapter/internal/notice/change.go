@@ -21,6 +21,8 @@ const (
 	factBooking   = "booking:" // followed by the booking's ID
 	factCancelled = "cancelled"
 	factDate      = "date"
+	factItem      = "item:" // followed by the item's ID
+	factDelay     = "delay"
 )
 
 // summaryValue returns the wedding's value for a payload field. It reports false if a summary does not include it.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"regexp"
+	"strconv"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -56,13 +58,19 @@ func (n *Notice) describeConflict(ev *event.Event, p payload.Object) {
 		}
 		return
 	}
-	value, before := l.Value(c.Value), l.Value(c.Previous)
+	label, value, before := l.Label(field), l.Value(c.Value), l.Value(c.Previous)
 	if m, was := l.readChange(c); !m.IsZero() {
 		if value = l.withClock(l.shortDate(m), m); !was.IsZero() {
 			before = l.beside(was, m)
 		}
 	} else if !was.IsZero() {
 		before = l.withClock(l.shortDate(was), was)
+	}
+	if fact == factDelay {
+		label, value, before = l.Say("Delay|conflict"), l.delay(c.Value), l.delay(c.Previous)
+	} else if strings.HasPrefix(fact, factItem) {
+		label = l.Label(payload.Schedule)
+		value, before = l.itemChange(plain.OneLine(c.Value), plain.OneLine(c.Previous))
 	}
 	both := func(most int) string {
 		value, before := cmp.Or(plain.Shorten(value, most), l.Say("to be announced")), plain.Shorten(before, most)
@@ -73,12 +81,35 @@ func (n *Notice) describeConflict(ev *event.Event, p payload.Object) {
 	}
 	switch {
 	case !moves:
-		n.Title += ". " + l.Label(field)
+		n.Title += ". " + label
 	case c.Value == "":
 		n.Title += ". " + l.Label(payload.Date)
 	}
 	n.Title += l.Colon + both(headlineValue)
-	n.Lines = []Line{{Label: l.Label(field), Value: both(maxNoticeValue / 3), told: true}}
+	n.Lines = []Line{{Label: label, Value: both(maxNoticeValue / 3), told: true}}
+}
+
+// itemChange returns both sides of a change to an item, which the wedding has put into words. These leave out its details.
+func (w *Words) itemChange(value, before string) (_, _ string) {
+	const most = headlineValue - 15 // leaves room for the mark
+	switch {
+	case value == "":
+		return w.Say("%s (removed)", plain.Shorten(before, most)), ""
+	case before == "":
+		return w.Say("%s (new)", plain.Shorten(value, most)), ""
+	case value == before:
+		return w.Say("%s (changed)", plain.Shorten(value, most)), ""
+	}
+	return value, before
+}
+
+// delay translates a delay such as "20 minutes".
+func (w *Words) delay(text string) string {
+	minutes, _ := strconv.Atoi(strings.TrimSuffix(text, " minutes")) // it is empty if there is no delay
+	if minutes == 0 {
+		return w.Say("none|delay")
+	}
+	return w.Say("%d min|delay", minutes)
 }
 
 func (w *Words) statusConflict(who string, cancels, proposed bool) string {

@@ -31,6 +31,11 @@ func conflictScenes(tb testing.TB) []scene {
 		{"proposed guests", conflict(tb, "disputed", "guestCount", "96", "120"), who + "proposes a change. Guests: 96 (currently 120)" + about},
 		{"proposed zone", conflict(tb, "disputed", "timeZone", "Europe/Rome", ""), who + "proposes a change. Time zone: Europe/Rome" + about},
 		{"proposed schedule", conflict(tb, "disputed", "schedule", `[{"time":"21:00","title":"First dance"}]`, "[]"), who + "proposes a change: new schedule" + about},
+		{"proposed item", conflict(tb, "disputed", "item:dance", "First dance, 21:30", "First dance, 21:00"), who + "proposes a change. Schedule: First dance, 21:30 (currently First dance, 21:00)" + about},
+		{"proposed new item", conflict(tb, "disputed", "item:encore", "Encore, 23:30", ""), who + "proposes a change. Schedule: Encore, 23:30 (new)" + about},
+		{"item removed by a supplier", conflict(tb, "overwritten", "item:encore", "", "Encore, 23:30"), who + "has made a change. Schedule: Encore, 23:30 (removed)" + about},
+		{"item's note by a supplier", conflict(tb, "overwritten", "item:encore", "Encore, 23:30", "Encore, 23:30"), who + "has made a change. Schedule: Encore, 23:30 (changed)" + about},
+		{"proposed delay", conflict(tb, "disputed", "delay", "25 minutes", ""), who + "proposes a change. Delay: 25 min (currently none)" + about},
 		{"proposed cancellation", conflict(tb, "disputed", "status", "cancelled", "planned"), who + "proposes to cancel the wedding" + about},
 		{"proposed restoration", conflict(tb, "disputed", "status", "planned", "cancelled"), who + "proposes to withdraw the wedding's cancellation" + about},
 	}

@@ -95,7 +95,8 @@ func netEvent(events []*event.Event) *event.Event {
 		}
 		maps.Copy(all, p)
 		if sheet := ev.Current.Sheet; sheet != nil && sheet.Listed && w.Sheet != nil && !w.Sheet.Listed {
-			w.Sheet = sheet
+			latest := *w.Sheet // it is compared with what she last received, so it has every change
+			latest.Listed, w.Sheet = true, &latest
 		}
 		for _, c := range ev.Current.Changes {
 			if at := slices.IndexFunc(w.Changes, func(own event.FactChange) bool { return own.Fact == c.Fact }); at >= 0 {
@@ -133,7 +134,7 @@ func (t *Builder) list(notices []*Notice) *Notice {
 		}
 		all.Alert = all.Alert || n.Alert
 		if len(n.Schedule) > 0 {
-			all.Schedule = n.Schedule
+			all.Schedule, all.Marks = n.Schedule, n.Marks
 		}
 		prose := len(n.Lines) == 0 || slices.ContainsFunc(n.Lines, func(l Line) bool { return l.prose })
 		all.Lines = append(all.Lines, Line{Label: n.Title, Value: n.Summary(maxNoticeValue, false), prose: prose})

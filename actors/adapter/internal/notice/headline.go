@@ -42,7 +42,7 @@ func (n *Notice) lead(s *news, ev *event.Event, p payload.Object) {
 	if c, stated := s.changes[payload.CeremonyTime]; stated {
 		n.First = c.Previous == ""
 	}
-	if !t.told[payload.Venue] && s.Occasion != event.Removal {
+	if !t.told[payload.Venue] && s.Occasion != event.Removal && s.Occasion != event.Delayed {
 		n.Place, t.told[payload.Venue] = plain.Shorten(plain.OneLine(s.Place), 120), true
 	}
 	switch {
@@ -121,8 +121,14 @@ func (t *story) headline() string {
 	if _, changed := t.changes[payload.Schedule]; !changed {
 		lines = nil
 	}
-	if len(lines) > 0 && lines[0].Own && len(parts) == 0 { // her own time comes before the ceremony's
+	most := headlineChanges
+	if t.Occasion == event.Delayed { // she reads it while she works
+		most = 1
+	}
+	if len(lines) > 0 && len(parts) == 0 && len(t.changes) == 1 { // other facts would seem to be about the line's day
 		t.focus(lines[0])
+	}
+	if len(lines) > 0 && lines[0].Own && len(parts) == 0 { // her own time comes before the ceremony's
 		parts, lines, t.told[payload.Schedule] = append(parts, t.linePhrase(lines[0])), lines[1:], true
 	}
 	for _, f := range wording.Facts() {
@@ -130,7 +136,7 @@ func (t *story) headline() string {
 		switch {
 		case f.Field == payload.Schedule && len(lines) > 0:
 			for _, line := range lines {
-				if len(parts) < headlineChanges {
+				if len(parts) < most {
 					parts = append(parts, t.linePhrase(line))
 				} else if line.Change != "" {
 					more++
@@ -139,7 +145,7 @@ func (t *story) headline() string {
 		case !changed, t.told[f.Field], !t.worthLeading(f.Field, replaces):
 		case f.Field == payload.EndTime && moved != "": // it follows the start
 			t.told[f.Field] = true
-		case len(parts) < headlineChanges:
+		case len(parts) < most:
 			parts, t.told[f.Field] = append(parts, t.phrase(f.Field, c)), true
 		case c.Previous != "" || replaces:
 			more++
@@ -151,6 +157,8 @@ func (t *story) headline() string {
 	}
 	text := strings.Join(parts, ", ")
 	switch {
+	case t.Occasion == event.Delayed: // a delay implies that what follows moves too
+		return t.lateness() + t.Colon + text
 	case more == 1:
 		text = t.Say("%s and 1 more change", text)
 	case more > 1:
@@ -158,9 +166,6 @@ func (t *story) headline() string {
 	}
 	if moved != "" {
 		return text
-	}
-	if t.Occasion == event.Delayed && t.Sheet != nil && t.Sheet.Late > 0 {
-		return t.Say("running %d minutes late", t.Sheet.Late) + t.Colon + text
 	}
 	return t.onTheDay(text)
 }
@@ -311,7 +316,7 @@ func (t *story) line(field string, p payload.Object) Line {
 	if t.ends() {
 		before = ""
 	}
-	return Line{Label: t.Label(field), Value: plain.Shorten(value, maxNoticeValue), Before: before, told: t.told[field]}
+	return Line{Label: t.Label(field), Value: plain.Shorten(value, maxNoticeValue), Before: before, told: t.told[field] || t.Occasion == event.Delayed}
 }
 
 func (t *story) inPlace(room string) bool { return strings.Contains(t.Place, room) }

@@ -118,7 +118,11 @@ func TestWordingInEveryLanguage(t *testing.T) {
 	t.Parallel()
 	for _, language := range []string{"en", "fr", "de", "es", "it"} {
 		var all strings.Builder
-		for _, s := range scenes(t) {
+		shown := scenes(t)
+		for _, s := range sheetScenes() {
+			shown = append(shown, scene{name: "run sheet: " + s.name, event: s.event})
+		}
+		for _, s := range shown {
 			text := adaptertest.Encoded(t, connectIn(t, "sms", language), s.event)["text"].(string)
 			if !adaptertest.GSM.MatchString(text) {
 				t.Errorf("%s in %s is outside GSM-7: %s", s.name, language, text)

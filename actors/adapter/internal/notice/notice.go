@@ -25,6 +25,8 @@ type Notice struct {
 	Couple   string // the couple, or the system for an outage; may be empty
 	Lines    []Line // facts, the most important first
 	Schedule []string
+	Marks    map[int]event.LineChange // the changed lines of Schedule, by index
+	agenda   []string                 // the recipient's own schedule, for her calendar entry
 	Notes    string
 	Alert    bool // an alert: the title is the whole message, and there is no couple
 	List     bool // each line is a message of its own
@@ -176,11 +178,7 @@ func (t *Builder) describe(n *Notice, ev *event.Event, p payload.Object) {
 	if n.Notes = notesOf(p); n.Notes == "" && ev.Type == event.OutageStarted {
 		n.Notes = t.words.Say("We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.")
 	}
-	if w := ev.Current; w != nil && w.Sheet != nil && w.Sheet.Listed && len(w.Sheet.Lines) > 0 && !n.Cancelled && !n.Withdrawn {
-		n.Schedule = t.words.sheet(ev)
-	} else if _, words := payload.Scalar(p[payload.Schedule]); words || w == nil || w.Sheet == nil || !w.Sheet.Listed {
-		n.Schedule = t.words.schedules(p[payload.Schedule])
-	}
+	n.addSchedule(ev, p)
 	leading := leadingFields()
 	for _, k := range leading {
 		n.add(p, k)

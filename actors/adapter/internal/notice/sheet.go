@@ -2,23 +2,52 @@ package notice
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
+	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// sheet returns the schedule of a message that tells a person's own items.
-func (w *Words) sheet(ev *event.Event) (all []string) {
+const maxSheetLine = 400 // characters; her call sheet has the rest of a long note
+
+// addSchedule adds the recipient's own items if the message tells them, and otherwise the payload's schedule.
+func (n *Notice) addSchedule(ev *event.Event, p payload.Object) {
+	var sheet event.CallSheet
+	if ev.Current != nil && ev.Current.Sheet != nil {
+		sheet = *ev.Current.Sheet
+	}
+	if _, words := payload.Scalar(p[payload.Schedule]); words || !sheet.Listed {
+		n.Schedule = n.Words.schedules(p[payload.Schedule])
+	}
+	if len(sheet.Lines) == 0 || n.Cancelled || n.Withdrawn {
+		return
+	}
+	lines, marks := n.Words.sheet(ev)
+	if sheet.Listed {
+		n.Schedule, n.Marks = lines, marks
+	} else if len(sheet.Days) > 0 {
+		n.agenda = lines
+	}
+}
+
+// sheet returns a person's items, and the changes by index. A long list loses only unchanged items that are for everybody.
+func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineChange) {
 	l := w.localTo(ev.Current.TimeZone, cmp.Or(ev.Current.At, ev.AcceptedAt))
-	start := l.read(ev.Current.Start)
-	for _, line := range ev.Current.Sheet.Lines[:min(len(ev.Current.Sheet.Lines), maxNoticeSchedule)] {
-		when, text := l.when(line.Start, start), plain.Join(", ", line.Title, line.Place)
-		if end := l.read(line.End); !end.IsZero() {
-			when += "–" + l.clock(end)
+	start, marks := l.read(ev.Current.Start), map[int]event.LineChange{}
+	_, unit, _ := strings.Cut(l.Say("%s:%s", "", "|"), "|") // a range has "Uhr" only once
+	for _, line := range ev.Current.Sheet.Lines {
+		if len(all) >= maxNoticeSchedule && !line.Own && line.Change == "" {
+			continue
+		}
+		when, text := l.when(line.Start, start), plain.Join(", ", l.titleOf(line), plain.Shorten(line.Place, 120))
+		if line.End != "" {
+			when = strings.TrimSuffix(when, unit) + "–" + l.when(line.End, l.read(line.End))
 		}
 		switch line.Change {
 		case event.LineMoved:
@@ -30,17 +59,32 @@ func (w *Words) sheet(ev *event.Event) (all []string) {
 		case event.LineRemoved:
 			text = l.Say("%s (removed)", text)
 		}
-		all = append(all, strings.TrimSpace(when+"  "+plain.OneLine(plain.Join(" – ", text, line.Note))))
+		marks[len(all)] = line.Change
+		all = append(all, strings.TrimSpace(when+"  "+plain.Shorten(plain.OneLine(plain.Join(" – ", text, line.Note)), maxSheetLine)))
 	}
-	return all
+	return all, marks
 }
+
+// titleOf returns a line's title. It translates the ceremony's, unless the planner has chosen it.
+func (w *Words) titleOf(line event.SheetLine) string {
+	if line.ID == protocol.Ceremony && line.Title == "Ceremony" {
+		return w.Label(payload.CeremonyTime)
+	}
+	return plain.OneLine(line.Title)
+}
+
+// timeOfDay matches an item's start while the wedding has no date or time zone.
+var timeOfDay = regexp.MustCompile(`^\d\d:\d\d$`)
 
 // when formats an item's start, which may be any text. It leaves out the day if that is other's.
 func (l localTime) when(text string, other event.Moment) string {
 	if m := l.read(text); !m.IsZero() {
 		return l.beside(m, other)
 	}
-	return plain.OneLine(text)
+	if timeOfDay.MatchString(text) {
+		return l.Say("%s:%s", text[:2], text[3:])
+	}
+	return plain.Shorten(plain.OneLine(text), headlineValue)
 }
 
 // sheetNews returns the changed lines, with the recipient's own first. If nothing is known to have changed, it returns her first
@@ -64,32 +108,68 @@ func (s *news) sheetNews() (lines []event.SheetLine) {
 
 // linePhrase describes one line, such as "your set-up is now 09:00 (was 11:00)".
 func (t *story) linePhrase(line event.SheetLine) string {
-	title, m := plain.Shorten(plain.OneLine(line.Title), headlineValue), t.read(line.Start)
-	if line.Own {
-		title = t.Say("your %s", t.inSentence(title))
-	} else {
-		title = t.inSentence(title)
-	}
-	when := t.when(line.Start, t.about)
-	switch plural := strings.HasSuffix(title, "s") && !strings.HasSuffix(title, "ss"); {
+	title, m := t.subject(line), t.read(line.Start)
+	when, was := t.when(line.Start, t.about), t.when(line.Was, m)
+	otherDay := !m.IsZero() && (m.AllDay || !sameDay(m.Time, t.about.Time))
+	text := title
+	switch moved := line.Change == event.LineMoved; {
 	case line.Change == event.LineRemoved:
-		return t.Say("no more %s", title)
-	case line.Change == event.LineEdited || when == "":
+		return t.Say("%s removed from your schedule", title)
+	case line.Change == event.LineEdited:
 		return t.Say("new details for %s", title)
-	case line.Change != event.LineMoved:
-		return t.Say("%s at %s", title, when)
-	case plural:
-		return t.Instead(t.Say("%s are now %s", title, when), t.when(line.Was, m))
+	case moved && otherDay:
+		return t.Instead(t.Say("%s moved to %s", title, when), was)
+	case moved && isPlural(title):
+		return t.Instead(t.Say("%s are now %s", title, when), was)
+	case moved:
+		return t.Instead(t.Say("%s is now %s", title, when), was)
+	case otherDay:
+		text = t.Say("%s on %s|item", title, when)
+	case !m.IsZero() || timeOfDay.MatchString(line.Start):
+		text = t.Say("%s at %s", title, when)
+	case when != "":
+		text += ", " + when
 	}
-	return t.Instead(t.Say("%s is now %s", title, when), t.when(line.Was, m))
+	if line.Change == event.LineAdded {
+		return t.Say("%s (new)", text)
+	}
+	return text
 }
 
-// inSentence writes an English title in lower case, unless it seems to begin with a name or an abbreviation.
-func (t *story) inSentence(title string) string {
+var (
+	determiner  = regexp.MustCompile(`^(?i:the|your|our) |^\S+['’]s? `)
+	preposition = regexp.MustCompile(` (?:of|with|for|at|in|on|to|by|from) .*| ?[(:,].*`)
+	pluralNoun  = regexp.MustCompile(`[^isu'’]s$`)
+)
+
+// isPlural guesses whether an English title takes a plural verb.
+func isPlural(title string) bool {
+	return pluralNoun.MatchString(preposition.ReplaceAllString(title, ""))
+}
+
+// subject returns a line's title for use in a sentence. An English title is in lower case, unless it seems to begin with a name or
+// an abbreviation.
+func (t *story) subject(line event.SheetLine) string {
+	title, english := plain.Shorten(t.titleOf(line), headlineValue), t.Code() == "en"
 	first, size := utf8.DecodeRuneInString(title)
 	word, _, _ := strings.Cut(title, " ")
-	if t.Code() != "en" || size == 0 || strings.ContainsAny(word, "'’") || strings.ContainsFunc(title[size:], unicode.IsUpper) {
+	named := slices.Contains(strings.Fields(t.Couple), word)
+	if english && size > 0 && !named && !strings.ContainsAny(word, "'’") && !strings.ContainsFunc(title[size:], unicode.IsUpper) {
+		title = string(unicode.ToLower(first)) + title[size:]
+	}
+	if !line.Own || line.ID == protocol.Ceremony || english && (named || determiner.MatchString(title)) {
 		return title
 	}
-	return string(unicode.ToLower(first)) + title[size:]
+	return t.Say("your %s", title)
+}
+
+// lateness says how late the day runs.
+func (t *story) lateness() string {
+	switch {
+	case t.Sheet == nil || t.Sheet.Late <= 0:
+		return t.Say("back on schedule|headline")
+	case t.Sheet.Late == 1:
+		return t.Say("running 1 minute late|headline")
+	}
+	return t.Say("running %d minutes late", t.Sheet.Late)
 }

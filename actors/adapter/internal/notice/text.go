@@ -121,10 +121,13 @@ func (n *Notice) details() string {
 // Description renders the notice for a calendar entry. An entry is read later and by others, so it has neither "today"
 // nor the link.
 func (n *Notice) Description() string {
-	if n.Leads {
-		return n.details()
-	}
 	own := *n
+	if len(n.agenda) > 0 {
+		own.Schedule = n.agenda
+	}
+	if n.Leads {
+		return own.details()
+	}
 	own.Link, own.Todo, own.decline = "", "", ""
 	return own.Plain()
 }

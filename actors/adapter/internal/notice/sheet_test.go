@@ -1,0 +1,180 @@
+package notice_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// may returns a local time in the month of the wedding, which is on the 10th.
+func may(day int, clock string) string { return fmt.Sprintf("2031-05-%02dT%s:00+02:00", day, clock) }
+
+func own(title, start string, change event.LineChange, was string) event.SheetLine {
+	return event.SheetLine{ID: title, Title: title, Start: start, Own: true, Change: change, Was: was}
+}
+
+func shared(title, start string, change event.LineChange, was string) event.SheetLine {
+	return event.SheetLine{ID: strings.ToLower(title), Title: title, Start: start, Change: change, Was: was}
+}
+
+func listing(lines ...event.SheetLine) adaptertest.Edit {
+	return func(w *event.WeddingSummary) {
+		w.Sheet, w.Changes = &event.CallSheet{Lines: lines, Listed: true}, append(w.Changes, event.FactChange{Fact: "schedule"})
+	}
+}
+
+func edited(lines ...event.SheetLine) *event.Event {
+	return adaptertest.Changed("timeline.updated", `{"schedule":[{"time":"09:45","title":"Ceremony"}]}`, listing(lines...))
+}
+
+func runsLate(minutes int, lines ...event.SheetLine) *event.Event {
+	return update(event.Delayed, func(w *event.WeddingSummary) {
+		listing(lines...)(w)
+		w.Sheet.Late = minutes
+	})
+}
+
+type sheetScene struct {
+	name            string
+	event           *event.Event
+	english, german string
+}
+
+func sheetScenes() []sheetScene {
+	setUp, ceremony := own("Set-up", may(10, "09:00"), event.LineMoved, may(10, "11:00")), shared("Ceremony", adaptertest.FourPM, "", "")
+	portraits, dance := own("Portraits", may(10, "17:00"), event.LineMoved, may(10, "16:00")), own("First dance", may(10, "21:20"), event.LineMoved, may(10, "21:00"))
+	rehearsal, standing := own("Rehearsal", may(9, "17:00"), event.LineMoved, may(9, "18:00")), own("Set-up", may(10, "09:00"), "", "")
+	return []sheetScene{
+		{"own item", edited(setUp, ceremony), "Today: your set-up is now 09:00 (was 11:00)", "Heute: Ihr Termin „Set-up“ jetzt um 09:00 Uhr (bisher: 11:00 Uhr)"},
+		{
+			"items that follow the ceremony", adaptertest.AnHourLater(listing(ceremony, portraits, dance)),
+			"Today: your portraits are now 17:00 (was 16:00), ceremony now 16:00 (was 15:00) and 1 more change",
+			"Heute: Ihr Termin „Portraits“ jetzt um 17:00 Uhr (bisher: 16:00 Uhr), Trauung jetzt um 16:00 Uhr (bisher: 15:00 Uhr) und 1 weitere Änderung",
+		},
+		{"Friday", edited(rehearsal, ceremony), "Friday 9 May: your rehearsal is now 17:00 (was 18:00)", "Freitag, 9. Mai: Ihr Termin „Rehearsal“ jetzt um 17:00 Uhr (bisher: 18:00 Uhr)"},
+		{
+			"Friday and the ceremony", adaptertest.AnHourLater(listing(rehearsal, ceremony)),
+			"Today: your rehearsal moved to Friday 9 May, 17:00 (was 18:00), ceremony now 16:00 (was 15:00)",
+			"Heute: Ihr Termin „Rehearsal“ jetzt am Freitag, 9. Mai, 17:00 Uhr (bisher: 18:00 Uhr), Trauung jetzt um 16:00 Uhr (bisher: 15:00 Uhr)",
+		},
+		{
+			"two days", edited(setUp, own("Brunch", may(11, "10:00"), event.LineAdded, "")),
+			"Today: your set-up is now 09:00 (was 11:00), your brunch on Sunday 11 May, 10:00 (new)",
+			"Heute: Ihr Termin „Set-up“ jetzt um 09:00 Uhr (bisher: 11:00 Uhr), Ihr Termin „Brunch“ am Sonntag, 11. Mai, 10:00 Uhr (neu)",
+		},
+		{
+			"shared item", edited(standing, shared("Arrival of guests", may(10, "15:30"), event.LineMoved, may(10, "15:00"))),
+			"Today: arrival of guests is now 15:30 (was 15:00)", "Heute: Arrival of guests jetzt um 15:30 Uhr (bisher: 15:00 Uhr)",
+		},
+		{"added", edited(own("DJ set", may(10, "22:00"), event.LineAdded, "")), "Today: your DJ set at 22:00 (new)", "Heute: Ihr Termin „DJ set“ um 22:00 Uhr (neu)"},
+		{"edited", edited(own("The cake", may(10, "20:00"), event.LineEdited, "")), "Today: new details for the cake", "Heute: Ihr Termin „The cake“ mit neuen Angaben"},
+		{
+			"removed", edited(standing, shared("Rehearsal", may(9, "18:00"), event.LineRemoved, "")),
+			"Friday 9 May: rehearsal removed from your schedule", "Freitag, 9. Mai: Rehearsal aus Ihrem Ablauf gestrichen",
+		},
+		{"a name", edited(own("Noor arrives", may(10, "15:40"), event.LineAdded, "")), "Today: Noor arrives at 15:40 (new)", "Heute: Ihr Termin „Noor arrives“ um 15:40 Uhr (neu)"},
+		{"introduction", introduction(listing(standing, ceremony)), "Wedding details. Today: your set-up at 09:00", "Angaben zur Hochzeit. Heute: Ihr Termin „Set-up“ um 09:00 Uhr"},
+		{
+			"reminder", adaptertest.Changed(event.WeddingReminder, `{}`, listing(setUp)),
+			"Reminder. Today: your set-up is now 09:00 (was 11:00)", "Erinnerung. Heute: Ihr Termin „Set-up“ jetzt um 09:00 Uhr (bisher: 11:00 Uhr)",
+		},
+		{
+			"delay", runsLate(20, dance, shared("Cake", may(10, "22:20"), event.LineMoved, may(10, "22:00"))),
+			"Running 20 minutes late: your first dance is now 21:20 (was 21:00)",
+			"20 Minuten Verspätung: Ihr Termin „First dance“ jetzt um 21:20 Uhr (bisher: 21:00 Uhr)",
+		},
+		{
+			"delay undone", runsLate(0, setUp),
+			"Back on schedule: your set-up is now 09:00 (was 11:00)", "Wieder im Zeitplan: Ihr Termin „Set-up“ jetzt um 09:00 Uhr (bisher: 11:00 Uhr)",
+		},
+		{
+			"untimed", edited(shared("Sparklers", "after dark", event.LineAdded, ""), shared("Speeches", "", event.LineAdded, "")),
+			"Today: sparklers, after dark (new), speeches (new)", "Heute: Sparklers, after dark (neu), Speeches (neu)",
+		},
+		{
+			"time of day", edited(own("Set-up", "09:00", event.LineMoved, "11:00")),
+			"Today: your set-up is now 09:00 (was 11:00)", "Heute: Ihr Termin „Set-up“ jetzt um 09:00 Uhr (bisher: 11:00 Uhr)",
+		},
+	}
+}
+
+func TestMessagesLeadWithHerOwnTime(t *testing.T) {
+	t.Parallel()
+	for _, s := range sheetScenes() {
+		for language, want := range map[string]string{"en": s.english, "de": s.german} {
+			m := adaptertest.MailOf(t, connectIn(t, "email", language), s.event)
+			if got, _, _ := strings.Cut(strings.ReplaceAll(m.Subject, "\u00a0", " "), ". Noor & Ivo"); got != want {
+				t.Errorf("%s: the subject is\n%s, want\n%s", s.name, got, want)
+			}
+			adaptertest.Has(t, m.Text+m.HTML+m.Calendar, "!09:45")
+		}
+	}
+}
+
+func TestDelayIsOneSMS(t *testing.T) {
+	t.Parallel()
+	lines := []event.SheetLine{own("First dance", may(10, "21:20"), event.LineMoved, may(10, "21:00"))}
+	for range 12 {
+		lines = append(lines, shared("Cake", may(10, "22:20"), event.LineMoved, may(10, "22:00")))
+	}
+	const segment, joined = 160, 153 // characters of GSM-7
+	for language, most := range map[string]int{"en": segment, "de": 2 * joined, "fr": 2 * joined, "es": 2 * joined, "it": 2 * joined} {
+		if text := adaptertest.Sent(t, connectIn(t, "sms", language), runsLate(20, lines...)); len([]rune(text)) > most || !adaptertest.GSM.MatchString(text) {
+			t.Errorf("%s has %d characters: %s", language, len([]rune(text)), text)
+		}
+	}
+}
+
+func TestDigestHasHerLatestTimes(t *testing.T) {
+	t.Parallel()
+	first, second := own("Set-up", may(10, "10:15"), event.LineMoved, may(10, "11:00")), own("Set-up", may(10, "09:00"), event.LineMoved, may(10, "11:00"))
+	guests := adaptertest.Changed("guest_count.changed", `{"guestCount":96}`, func(w *event.WeddingSummary) {
+		w.Sheet = &event.CallSheet{Lines: []event.SheetLine{second}}
+	}, adaptertest.Change("guestCount", "120", "96"))
+	for _, conn := range channels(t) {
+		adaptertest.Has(t, adaptertest.Sent(t, conn, edited(first), edited(second), guests), "your set-up is now 09:00 (was 11:00)", "96 guests", "!10:15")
+	}
+}
+
+func TestMailMarksChangedLines(t *testing.T) {
+	t.Parallel()
+	setUp := own("Set-up", may(10, "09:00"), event.LineMoved, may(10, "11:00"))
+	setUp.End, setUp.Place, setUp.Note = may(10, "10:30"), "Barn", "Use the\nnorth gate"
+	ev := edited(setUp, shared("Ceremony", adaptertest.FourPM, "", ""), shared("Cake", may(10, "22:00"), event.LineRemoved, ""))
+	m := adaptertest.MailOf(t, connectIn(t, "email", "en"), ev)
+	adaptertest.Has(t, m.Text, "09:00–10:30  Set-up, Barn (was 11:00) – Use the north gate\n16:00  Ceremony\n22:00  Cake (removed)\n")
+	adaptertest.Has(t, m.HTML, "<b>09:00–10:30</b>", "<b>Set-up, Barn (was 11:00)", "<td>Ceremony</td>", "<s>Cake (removed)</s>")
+	adaptertest.Has(t, adaptertest.MailOf(t, connectIn(t, "email", "de"), ev).Text, "\n09:00–10:30\u00a0Uhr  Set-up", "Uhr  Trauung\n", "!Ceremony")
+}
+
+func TestLongSheetKeepsHerLines(t *testing.T) {
+	t.Parallel()
+	var lines []event.SheetLine
+	for i := range 150 {
+		lines = append(lines, shared(fmt.Sprint("Toast ", i), may(10, "19:00"), "", ""))
+	}
+	ev := edited(append(lines, own("Tear-down", may(10, "23:00"), "", ""), shared("Shuttle", may(10, "23:30"), event.LineAdded, ""))...)
+	adaptertest.Has(t, adaptertest.MailOf(t, adaptertest.Connected(t, "email"), ev).Text, "Toast 99", "!Toast 100", "23:00  Tear-down", "23:30  Shuttle (new)")
+}
+
+func TestItemsStayText(t *testing.T) {
+	t.Parallel()
+	const hostile = "<img src=x> <!channel> 100%s\r\nEND:VEVENT\x00"
+	line := own(hostile+strings.Repeat("é", 150), hostile, event.LineAdded, "")
+	line.Place, line.Note = hostile, hostile
+	ev := adaptertest.AnHourLater(listing(line))
+	for _, conn := range channels(t) {
+		adaptertest.Has(t, adaptertest.Sent(t, conn, ev), "100%s", "!%!s", "!%!(", "!\x00", `!\u0000`)
+	}
+	literal := regexp.MustCompile(`"type":"plain_text","text":"[^"]*"`) // Slack reads no markup there
+	adaptertest.Has(t, literal.ReplaceAllString(adaptertest.Sent(t, adaptertest.Connected(t, "slack"), ev), ""), "!<!channel>")
+	m := adaptertest.MailOf(t, adaptertest.Connected(t, "email"), ev)
+	adaptertest.Has(t, m.HTML, "&lt;img", "!<img")
+	if strings.ContainsAny(m.Subject, "\r\n") || strings.Count(m.Calendar, "\nEND:VEVENT") != 1 {
+		t.Errorf("the subject is %q, and the calendar is\n%s", m.Subject, m.Calendar)
+	}
+}
