@@ -3,11 +3,19 @@ package portal
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	ics "github.com/arran4/golang-ical"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/wording"
 )
 
 // feed returns a calendar's iCalendar text, and notes the UIDs and sequence numbers in it.
@@ -70,26 +78,13 @@ func (c *calendar) ics(id string, all []listing) string {
 		if w.Start.IsZero() {
 			continue
 		}
-		e := cal.AddEvent(w.uid + "." + id + "@wedsync")
-		e.SetDtStampTime(w.changed)
-		e.SetModifiedAt(w.changed)
-		e.SetSequence(w.sequence)
-		if w.AllDay {
-			e.SetAllDayStartAt(w.Start)
-			e.SetAllDayEndAt(w.Start.AddDate(0, 0, 1))
-		} else {
-			e.SetStartAt(w.Start)
-			e.SetEndAt(cmp.Or(w.End, w.Start.Add(time.Hour)))
-		}
-		summary := cmp.Or(w.Couple, t.wedding)
-		if state := w.state(t); state != "" { // not every calendar app displays the status
-			summary = state + ": " + summary
-			e.SetStatus(ics.ObjectStatusCancelled)
-			e.SetTimeTransparency(ics.TransparencyTransparent)
-		}
-		e.SetSummary(summary)
-		if w.Venue != "" {
-			e.SetLocation(w.Venue)
+		sheet := c.sheetOf(&w)
+		main, others := adapter.CalendarDays(sheet)
+		w.addTo(cal, w.uid+"."+id, t, main, sheet)
+		for _, day := range others {
+			if !day.Off { // a subscriber drops an entry that the feed no longer has
+				w.addTo(cal, fmt.Sprintf("%s.day%d.%s", w.uid, day.Day, id), t, &day, sheet)
+			}
 		}
 	}
 	if len(cal.Components) == 0 { // RFC 5545 section 3.6 requires one
@@ -99,4 +94,80 @@ func (c *calendar) ics(id string, all []listing) string {
 		utc.SetProperty(ics.ComponentProperty(ics.PropertyTzoffsetto), "+0000")
 	}
 	return cal.Serialize(ics.WithNewLine("\r\n"))
+}
+
+// sheetOf returns the call sheet of the calendar's owner, or nil if she has no hours of her own at the wedding.
+func (c *calendar) sheetOf(l *listing) *event.CallSheet {
+	if len(c.Owner) == 0 || l.record == nil {
+		return nil
+	}
+	if p := l.record.ParticipantOf(c.Owner); p != nil {
+		if sheet := l.record.CallSheet(p.PersonKey()); sheet != nil && slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return !d.Off }) {
+			return sheet
+		}
+	}
+	return nil
+}
+
+// addTo adds an entry for one of the owner's days or, if day is nil, with the wedding's own times. sheet may be nil.
+func (l *listing) addTo(cal *ics.Calendar, uid string, t *texts, day *event.WorkDay, sheet *event.CallSheet) {
+	w, date := l.details, ""
+	if day != nil {
+		start, _ := event.ReadMoment(day.Start) // the wedding has written it
+		end, _ := event.ReadMoment(day.End)     // zero if there is none
+		w.Start, w.End, w.AllDay, w.Venue = start.UTC(), end.UTC(), false, cmp.Or(singleLine(day.Place), w.Venue)
+		date = start.Format(time.DateOnly)
+	} else if sheet != nil {
+		date = l.record.Start().Format(time.DateOnly)
+	}
+	e := cal.AddEvent(uid + "@wedsync")
+	e.SetDtStampTime(l.changed)
+	e.SetModifiedAt(l.changed)
+	e.SetSequence(l.sequence)
+	if w.AllDay {
+		e.SetAllDayStartAt(w.Start)
+		e.SetAllDayEndAt(w.Start.AddDate(0, 0, 1))
+	} else {
+		e.SetStartAt(w.Start)
+		e.SetEndAt(cmp.Or(w.End, w.Start.Add(time.Hour)))
+	}
+	summary := cmp.Or(w.Couple, t.wedding)
+	if state := l.state(t); state != "" { // not every calendar app displays the status
+		summary = state + ": " + summary
+		e.SetStatus(ics.ObjectStatusCancelled)
+		e.SetTimeTransparency(ics.TransparencyTransparent)
+	} else if sheet != nil {
+		e.SetDescription(feedAgenda(sheet.Lines, date, wording.In(t.code)))
+	}
+	e.SetSummary(summary)
+	if w.Venue != "" {
+		e.SetLocation(w.Venue)
+	}
+}
+
+// feedAgenda lists a person's items in the wedding's local time. Those that are not on the given date have their own.
+func feedAgenda(lines []event.SheetLine, date string, words *wording.Catalog) string {
+	all := make([]string, len(lines))
+	for i, line := range lines {
+		when := line.Start
+		if start, err := event.ReadMoment(line.Start); err == nil && !start.AllDay {
+			if when = start.Format("15:04"); start.Format(time.DateOnly) != date {
+				when = words.Date(words.Say("{weekday} {day} {month}"), start.Time) + ", " + when
+			}
+		}
+		if end, err := event.ReadMoment(line.End); err == nil {
+			when += end.Format("–15:04")
+		}
+		if line.ID == wedding.Ceremony && line.Title == "Ceremony" {
+			line.Title = words.Label("ceremonyTime")
+		}
+		text := strings.TrimSuffix(when+" "+line.Title+", "+line.Place, ", ")
+		all[i] = singleLine(strings.TrimSuffix(text+" – "+line.Note, " – "))
+	}
+	return strings.Join(all, "\n")
+}
+
+// singleLine replaces each run of white space and control characters by a space.
+func singleLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
 }
