@@ -22,10 +22,10 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// eraseDemo erases the demo's couple and checks that only anonymous totals remain.
+// eraseDemo erases the demo's couple and checks that only anonymous totals and the other wedding remain.
 func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	t.Helper()
-	const couple = "cpl_7Qm2x"
+	const couple, otherMails = "cpl_7Qm2x", 3 // the first scene sends mails about another wedding
 	var seen, erased eraseResult
 	retried := false // the counts of a retried request omit what the earlier attempts removed
 	for _, run := range []struct {
@@ -38,7 +38,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 		}
 		retried = strings.Contains(got.errors, retriedNotice)
 	}
-	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total {
+	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total-otherMails {
 		t.Errorf("there was %+v, erased was %+v, left is %+v", seen.Left, erased.Removed, erased.Left)
 	}
 	if got := wedsync(t, "erase", couple, "-y", "--addr", addr, "--data", data); got.code != exitOK || !strings.Contains(got.out, "removed") {
@@ -46,7 +46,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	}
 	var report analytics.SLOReport
 	out := wedsync(t, "slo", "--json", "--since=1h", "--by=wedding", "--addr", addr, "--data", data)
-	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 0 {
+	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 1 || report.Rows[0].Total != otherMails {
 		t.Errorf("after it slo reports %s, %v", out.out, err)
 	}
 	out = wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
@@ -72,11 +72,11 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 4, Passed: 4, Events: 9, Deliveries: 24, Delivered: 24, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 4, Passed: 4, Events: 12, Deliveries: 27, Delivered: 27, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}
-	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email", "3 of 4 have confirmed", "The planner also gets them"} {
+	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "your first look is now 14:30 (was 13:30)", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email", "3 of 4 have confirmed", "The planner also gets them"} {
 		if !strings.Contains(got.out, text) {
 			t.Errorf("the demo's output does not mention %q", text)
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// supplier is a participant in scene 4. The ID is also the role.
+// supplier is a participant who gets mail. The ID is also the role.
 type supplier struct{ id, name string }
 
 func (p supplier) address() string { return p.id + "@suppliers.test" }
@@ -121,15 +121,11 @@ func unfolded(r vendors.Receipt) string { return strings.ReplaceAll(string(r.Bod
 func (s *stage) book(ctx context.Context, team ...supplier) error {
 	mails := event.Mapping{ID: "team", Pattern: "journey:milestone:{coupleId}", Types: []string{"wedding.date_changed"}}
 	for _, p := range team {
-		in, secrets := s.cfg.Vendors.Email.Integration(p.id + "-email")
-		var settings map[string]any
-		if err := json.Unmarshal(in.Settings, &settings); err != nil {
+		in, secrets, err := s.mailbox(p)
+		if err != nil {
 			return err
 		}
-		settings["to"] = p.address()
-		in.Settings, _ = json.Marshal(settings) // it was decoded from JSON
-		in.Owner = map[string]string{"supplierId": p.id}
-		err := errors.Join(s.cfg.Node.Connect(ctx, in, secrets),
+		err = errors.Join(s.cfg.Node.Connect(ctx, in, secrets),
 			s.cfg.Node.Call(ctx, http.MethodPut, "/api/weddings/"+coupleID+"/participants/"+p.id, map[string]string{"name": p.name, "role": p.id}, nil))
 		if err != nil {
 			return fmt.Errorf("supplier %s: %w", p.id, err)
@@ -140,6 +136,19 @@ func (s *stage) book(ctx context.Context, team ...supplier) error {
 	phone.Owner, phone.Channel = map[string]string{"supplierId": team[0].id}, "supplier:dashboard:{supplierId}" // replies need a channel
 	texts := event.Mapping{ID: "team-sms", Pattern: mails.Pattern, Types: []string{"wedding.cancelled"}, Targets: []event.Target{{Integration: phone.ID}}}
 	return errors.Join(s.cfg.Node.Connect(ctx, phone, secrets), s.cfg.Node.Map(ctx, mails), s.cfg.Node.Map(ctx, texts))
+}
+
+// mailbox returns the integration that sends mail to a supplier.
+func (s *stage) mailbox(p supplier) (event.Integration, event.Secrets, error) {
+	in, secrets := s.cfg.Vendors.Email.Integration(p.id + "-email")
+	var settings map[string]any
+	if err := json.Unmarshal(in.Settings, &settings); err != nil {
+		return in, secrets, err
+	}
+	settings["to"] = p.address()
+	in.Settings, _ = json.Marshal(settings) // it was decoded from JSON
+	in.Owner = map[string]string{"supplierId": p.id}
+	return in, secrets, nil
 }
 
 func mailTo(p supplier) func(vendors.Receipt) bool {

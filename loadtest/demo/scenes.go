@@ -15,7 +15,7 @@ import (
 )
 
 // timeline is scene 1. The couple moves the ceremony, which updates the viewer, the photographer's CRM and the
-// guests.
+// guests. At a wedding with a run sheet, the same move gives the photographer her own time.
 func (s *stage) timeline(ctx context.Context) error {
 	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
 	const id = "demo-timeline-1"
@@ -52,7 +52,7 @@ func (s *stage) timeline(ctx context.Context) error {
 		return errors.New("the email has no iCalendar invitation")
 	}
 	s.story.step("The guests' email arrived over SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
-	return nil
+	return s.ownTime(ctx)
 }
 
 // capacity is scene 2. A venue lowers its capacity by webhook. The couple sees the sanitized event, the caterer

@@ -72,7 +72,7 @@ func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
 		return nil, err
 	}
 	for channel, saw := range map[string]func(event.Event){
-		dashboard: s.events.add, updates: s.events.add, milestone: s.events.add,
+		dashboard: s.events.add, updates: s.events.add, milestone: s.events.add, herDashboard: s.events.add,
 		"integration:health:*": s.sawHealth, event.PlannerChannel + coupleID: s.planner.add,
 	} {
 		if err := s.viewer.Subscribe(ctx, wsclient.Subscribe{Channel: channel, Publication: func(p wsclient.Publication) {
@@ -125,8 +125,9 @@ func (s *stage) connectVendors(ctx context.Context) error {
 	for _, m := range []event.Mapping{
 		{
 			ID: "timeline", Pattern: "supplier:dashboard:{supplierId}", Types: []string{"timeline.updated"},
-			Targets: []event.Target{{Category: event.PhotographyCRM}, {Category: event.EmailService}},
+			Targets: []event.Target{{Category: event.PhotographyCRM}},
 		},
+		{ID: "timeline-guests", Pattern: dashboard, Types: []string{"timeline.updated"}, Targets: []event.Target{{Integration: email}}},
 		{ID: "capacity", Pattern: "couple:updates:*", Types: []string{"capacity.changed"}, Targets: []event.Target{{Integration: caterer}}},
 		{ID: "guests", Pattern: "couple:updates:*", Types: []string{"guest_count.changed"}, Targets: []event.Target{{Integration: venue}}},
 		{
