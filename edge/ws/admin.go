@@ -50,6 +50,11 @@ func infoOf(c *protocol.ClientInfo) []byte {
 // Token creates a client token that lets the user subscribe to one channel for the given duration. In insecure
 // mode it returns an empty token, because none is needed. It fails if Config.TokenKeys is empty.
 func (s *Server) Token(user, channel string, lasts time.Duration) (event.Secret, error) {
+	return s.sign(user, channel, lasts, jwt.MapClaims{})
+}
+
+// sign is like Token, and adds its claims to c.
+func (s *Server) sign(user, channel string, lasts time.Duration, c jwt.MapClaims) (event.Secret, error) {
 	if s.cfg.Insecure {
 		return event.Secret{}, nil
 	}
@@ -57,9 +62,8 @@ func (s *Server) Token(user, channel string, lasts time.Duration) (event.Secret,
 		return event.Secret{}, errors.New("ws: cannot sign a token: Config.TokenKeys is empty")
 	}
 	now := s.cfg.Now()
-	c := jwt.MapClaims{
-		"sub": user[:min(len(user), maxUserBytes)], "iat": now.Unix(), "exp": now.Add(lasts).Unix(), "channels": []string{channel},
-	}
+	c["sub"], c["channels"] = user[:min(len(user), maxUserBytes)], []string{channel}
+	c["iat"], c["exp"] = now.Unix(), now.Add(lasts).Unix()
 	if s.cfg.Issuer != "" {
 		c["iss"] = s.cfg.Issuer
 	}

@@ -69,6 +69,10 @@ func (c *client) run(cmd *protocol.Command) {
 	if kind == "pong" {
 		return
 	}
+	if c.identity != nil && c.identity.viewer.link() != "" {
+		c.answer(kind, &protocol.Reply{Id: cmd.Id, Error: replyError(ErrPermissionDenied, "a call sheet can only listen; connect with another token to use "+kind)})
+		return
+	}
 	if c.identity != nil && !c.identity.mayRun(kind) {
 		c.answer(kind, &protocol.Reply{Id: cmd.Id, Error: replyError(ErrPermissionDenied, "a visitor can only subscribe and read history; connect with a token to use "+kind)})
 		return

@@ -39,7 +39,8 @@
 // A state channel, such as wedsync:wedding:c1, presents a wedding's record instead of events from the log (state.go).
 // One stateFeed for each wedding ID reads the record when a client subscribes, when the record may have changed, and
 // every few sweeps. It sends the state to the subscribers that have another one. To add a kind of state channel, add
-// it to stateKinds, and add its prefix to event.IsStateChannel.
+// it to stateKinds, and add its prefix to event.IsStateChannel. An open call sheet follows its wedding with a token
+// that depends on its confirmation link (link.go).
 //
 // # Sending
 //

@@ -38,6 +38,9 @@ var stateKinds = []stateKind{
 }
 
 func presentFacts(_ Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
+	if v.link() != "" { // the view has more than the link's page shows
+		return map[string]any{"version": w.Version}, nil
+	}
 	view := w.View(v.owner())
 	return view, []any{view.Bookings, view.Conflicts, view.Problems}
 }
@@ -65,17 +68,24 @@ func (h *hub) stateOf(name string) (*stateKind, string) {
 type viewer struct {
 	Planner bool          `json:"planner"` // sees everything
 	Owner   wedding.Owner `json:"owner"`   // sees the weddings that admit this owner, with the owner's bookings
+	Link    string        `json:"link"`    // sees the version of the wedding that accepts this confirmation link; see Server.LinkToken
 }
 
 func (v *viewer) check() error {
-	if v != nil && v.Planner == (len(v.Owner) > 0) {
+	if v != nil && v.Link == "" && v.Planner == (len(v.Owner) > 0) {
 		return errors.New(`the weddingViewer claim must be either {"planner": true} or name an owner, as in {"owner": {"supplierId": "42"}}`)
 	}
 	return nil
 }
 
 // admitted reports whether the viewer may see the wedding. Without an owner, the token's channels alone decide.
-func (v *viewer) admitted(w *wedding.Wedding) bool { return v == nil || w.Admits(v.Owner) }
+func (v *viewer) admitted(w *wedding.Wedding) bool {
+	if v.link() != "" {
+		_, _, err := w.Verify(v.Link)
+		return err == nil
+	}
+	return v == nil || w.Admits(v.Owner)
+}
 
 // owner returns the argument for [wedding.Wedding.View].
 func (v *viewer) owner() wedding.Owner {

@@ -207,6 +207,7 @@ func (f *stateFeed) fanOut(w *wedding.Wedding) error {
 	type audience struct {
 		kind  *stateKind
 		owner string
+		link  string
 	}
 	states := map[audience]*frames{} // nil if the audience sees no wedding
 	f.mu.Lock()
@@ -215,7 +216,7 @@ func (f *stateFeed) fanOut(w *wedding.Wedding) error {
 		if s.state.after == f.reads {
 			continue // begin has requested another read
 		}
-		key := audience{s.state.kind, s.state.viewer.owner().String()}
+		key := audience{s.state.kind, s.state.viewer.owner().String(), s.state.viewer.link()}
 		if _, known := states[key]; !known {
 			p, err := key.kind.publication(f.hub.cfg.Weddings, s.name, w, s.state.viewer)
 			if err != nil {
