@@ -224,6 +224,26 @@
 "We will send no more emails to %s about any wedding, not even if one is moved or cancelled.": "Wir senden zu keiner Hochzeit mehr E-Mails an %s, auch nicht bei einer Verschiebung oder Absage."
 "We do not send you any emails about this wedding.": "Zu dieser Hochzeit senden wir Ihnen keine E-Mails."
 
+# The call sheet
+"Your call time": "Ihr Arbeitsbeginn"
+"The day begins": "Der Tag beginnt"
+"Your schedule": "Ihr Ablauf"
+"The whole day": "Der ganze Tag"
+"was %s": "vorher %s"
+"new|item": "neu"
+"changed|item": "geändert"
+"removed|item": "entfällt"
+"Now|schedule": "Jetzt"
+"Next|schedule": "Als Nächstes"
+"Next for you": "Ihr nächster Einsatz"
+"Running 1 minute late": "1 Minute Verspätung"
+"Running %d minutes late": "%d Minuten Verspätung"
+"Open map": "Karte öffnen"
+"Planner": "Hochzeitsplanung"
+"All your weddings": "Alle Ihre Hochzeiten"
+"This page has been updated.": "Diese Seite wurde aktualisiert."
+"There is no connection. These times may be out of date.": "Keine Verbindung. Die Zeiten sind möglicherweise nicht mehr aktuell."
+
 # The portal, which is in English and German only
 "Skip to content": "Zum Inhalt springen"
 "Pages": "Seiten"

@@ -24,7 +24,7 @@ type assets struct {
 
 func loadAssets() assets {
 	all := assets{map[string][]byte{}, map[string]string{}}
-	for _, name := range []string{"portal.css", "portal.js", "icon.svg"} {
+	for _, name := range []string{"portal.css", "portal.js", "sheet.js", "icon.svg"} {
 		data, err := static.ReadFile("static/" + name)
 		if err != nil {
 			panic(err) // the file is embedded

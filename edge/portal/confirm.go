@@ -179,7 +179,12 @@ func (p *Portal) sendQuestion(w http.ResponseWriter, l *link, given reply, refus
 	if refused != nil {
 		status = q.refuse(w, given, refused)
 	}
-	p.send(w, l.Request, status, linkLayout(p, l.lang, q.couple(), l.page, questionPage(q)))
+	page := questionPage(q)
+	if len(q.lines) > 0 || len(q.wholeDay()) > 0 {
+		w.Header().Set("Content-Security-Policy", linkPolicy(l.page.Logo)+"; script-src 'self'; connect-src 'self'")
+		page = sheetPage(p, q, p.liveChannel(l, q))
+	}
+	p.send(w, l.Request, status, linkLayout(p, l.lang, q.couple(), l.page, page))
 }
 
 func (p *Portal) answerLink(w http.ResponseWriter, l *link) {

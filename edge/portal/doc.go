@@ -6,7 +6,8 @@
 //
 // It also serves the confirmation page at /c/{token}, which the link in a message opens without a session (confirm.go,
 // unsubscribe.go). That page and the portal's start page show a wedding in the same way (question.go, facts.go), with
-// the five languages of package wording.
+// the five languages of package wording. If the wedding has a schedule, the confirmation page is the person's call sheet
+// (sheet.go). Its script reloads the content when the WebSocket edge reports a change (live.go, static/sheet.js).
 //
 // # State
 //

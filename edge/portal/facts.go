@@ -2,7 +2,6 @@ package portal
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -86,7 +85,7 @@ func (d describer) dateAndClock(m event.Moment) string {
 // during returns the time of day if m is on the wedding's day or in the night after it, and otherwise the date too.
 func (d describer) during(m event.Moment) string {
 	start := d.read(d.w.Start().Text)
-	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-6*time.Hour), start.Time)) {
+	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-night), start.Time)) {
 		return d.clock(m)
 	}
 	return d.dateAndClock(m)
@@ -143,29 +142,6 @@ func (d describer) value(text string) string {
 		return d.during(m)
 	}
 	return text
-}
-
-// schedule returns the entries of the schedule, with the time as the label.
-func (d describer) schedule() (all []line) {
-	if d.limited {
-		return nil
-	}
-	var items []any
-	_ = json.Unmarshal([]byte(d.w.Facts[wedding.FactSchedule].Current().Value), &items) // there may be no schedule
-	for _, item := range items {
-		var l line
-		switch item := item.(type) {
-		case string:
-			l.value = item
-		case map[string]any:
-			l.label, _ = item["time"].(string)
-			l.value, _ = item["title"].(string)
-		}
-		if l.label = cmp.Or(d.during(d.read(l.label)), l.label); l.value != "" {
-			all = append(all, l)
-		}
-	}
-	return all
 }
 
 // changes describes changed facts. The caller must have removed the changes to other suppliers' bookings.

@@ -76,7 +76,10 @@ func changesAt(w *wedding.Wedding, owner wedding.Owner, accepted int64) (all []e
 	p := w.ParticipantOf(owner)
 	for _, c := range w.History {
 		switch {
-		case c.Previous == "", exact && c.Stamp.Accepted != accepted, !exact && !repeats(w, c, accepted):
+		case exact && c.Stamp.Accepted != accepted, !exact && !repeats(w, c, accepted):
+		case c.Fact == wedding.FactDelay, strings.HasPrefix(c.Fact, wedding.ItemPrefix): // the item may be another supplier's
+			all = append(all, event.FactChange{Fact: wedding.FactSchedule})
+		case c.Previous == "":
 		case strings.HasPrefix(c.Fact, wedding.BookingPrefix) && (p == nil || !slices.Contains(p.Bookings, c.Fact)):
 		default:
 			all = append(all, c.FactChange)

@@ -24,6 +24,9 @@ type Config struct {
 	URL       string   // the public URL, for the addresses of calendars; by default, taken from each request
 	Logger    zerolog.Logger
 	Now       func() time.Time // default time.Now
+
+	Live         LiveTokens // if nil, open call sheets notice changes only once a minute
+	PlannerPhone string     // shown on call sheets, with its country code, such as +49 171 2345678; may be empty
 }
 
 // Portal serves /portal and the confirmation pages below /c/. It is safe for concurrent use.

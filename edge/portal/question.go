@@ -33,6 +33,11 @@ type question struct {
 	newDate    bool            // the decline was about another date
 	said       string          // the comment of the answer or of the decline
 
+	person string
+	now    time.Time
+	sheet  *event.CallSheet // nil if the wedding has no schedule
+	lines  []row            // the items that concern the person
+
 	id      string // of the element in the portal
 	action  string // where the form is sent
 	comment string // the value of the form's field
@@ -41,7 +46,7 @@ type question struct {
 
 // newQuestion returns what a person is asked. person is empty for an owner who may only see the wedding.
 func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *question {
-	q := &question{describer: l.describe(w), over: w.Over(now)}
+	q := &question{describer: l.describe(w), over: w.Over(now), person: person, now: now}
 	q.date = q.day(now)
 	roles := w.ParticipantsOf(person)
 	if q.supplier = len(roles) > 0; w.Status() == wedding.Cancelled {
@@ -53,6 +58,7 @@ func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *ques
 		q.postponed = l.say("This wedding was planned for %s, and has been postponed. We will let you know the new date.", q.describer.date(former))
 	}
 	if person == "" {
+		q.setSheet(wedding.Question{Sheet: w.CallSheet(person)})
 		return q
 	}
 	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })
@@ -65,6 +71,7 @@ func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *ques
 	if q.answer == nil && q.asks && q.ended == "" {
 		q.changed = q.changes(asked.Changes)
 	}
+	q.setSheet(asked)
 	if last := cmp.Or(q.answer, q.decline); last != nil && last.Via != wedding.ViaPhone { // the note of a call is the planner's
 		q.said = last.Comment
 	}

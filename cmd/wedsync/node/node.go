@@ -147,7 +147,7 @@ func (n *Node) start(ctx context.Context) error {
 	})
 	for _, open := range []func(context.Context) error{
 		n.openSelf, n.openTracing, n.openCluster, n.awaitCores, n.openJournal, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
-		n.openActors, n.openIngress, n.openAlerts, n.openAPI, n.openAdmin, n.openPortal, n.openClients, n.openServer, n.join,
+		n.openActors, n.openIngress, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
 	} {
 		if err := open(ctx); err != nil {
 			n.closeParts()

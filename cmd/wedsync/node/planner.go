@@ -32,6 +32,16 @@ func (c Config) planner() registry.Planner {
 	return registry.Planner{Email: email.Value, Mobile: mobile.Value, Accounts: c.Portal.Accounts}
 }
 
+// plannerPhone returns the planner's number for call sheets. It keeps the spacing of the setting if that has nothing but the
+// country code and the number.
+func (c Config) plannerPhone() string {
+	number := c.planner().Mobile
+	if strings.ReplaceAll(c.Planner.Mobile, " ", "") == number {
+		return strings.TrimSpace(c.Planner.Mobile)
+	}
+	return number
+}
+
 // checkPlanner warns if the planner would miss what she must see.
 func (n *Node) checkPlanner() {
 	for _, to := range n.Registry.PlannerUnreachable() {

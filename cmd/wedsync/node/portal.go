@@ -25,11 +25,12 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 	return nil
 }
 
-// openPortal creates the portal for suppliers and couples. It calls the API, so openAPI must run first.
+// openPortal creates the portal for suppliers and couples. It calls the API and signs WebSocket tokens, so openAPI
+// and openClients must run first.
 func (n *Node) openPortal(_ context.Context) (err error) {
 	n.portal, err = portal.New(portal.Config{
 		API: n.api, Sessions: n.sessions, Calendars: n.calendars, Codes: n.buckets.answers, Frames: n.cfg.Portal.Frames, Logger: n.part("portal"),
-		URL: n.cfg.Portal.URL,
+		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(),
 	})
 	return err
 }

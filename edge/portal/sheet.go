@@ -1,0 +1,233 @@
+package portal
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+const (
+	// night is how long after midnight an item can belong to the evening before.
+	night = 6 * time.Hour
+	// openEnd is the longest that an item without a duration counts as being on.
+	openEnd = time.Hour
+)
+
+// row is an item of the run sheet, in words.
+type row struct {
+	event.SheetLine
+	start, end time.Time // zero if they are unknown
+	at, until  string
+	change     string // how it differs from what the person knows
+}
+
+// sheetDay holds the rows of one day.
+type sheetDay struct {
+	date string // empty if the wedding day is the only one
+	rows []row
+}
+
+// call is the start of a person's work on one day.
+type call struct {
+	row
+	date string // empty if the wedding day is the only one
+}
+
+// setSheet stores a person's items. Like the changed facts, changed lines are marked only until the person answers.
+func (q *question) setSheet(asked wedding.Question) {
+	if q.sheet = asked.Sheet; q.sheet == nil {
+		return
+	}
+	marks := q.answer == nil && q.asks
+	start := changeOf(asked.Changes, wedding.FactStart)
+	for _, l := range q.sheet.Lines {
+		switch {
+		case l.Change == event.LineRemoved && !marks:
+			continue
+		case !marks:
+			l.Change, l.Was = "", ""
+		case l.ID == wedding.Ceremony && l.Change == "" && start != nil && q.movedWithinDay(start):
+			l.Change, l.Was = event.LineMoved, start.Previous // its time is the wedding's start, and not a part of the item
+		}
+		q.lines = append(q.lines, q.row(l))
+	}
+}
+
+func (d describer) movedWithinDay(c *event.FactChange) bool {
+	value, was := d.read(c.Value), d.read(c.Previous)
+	return !value.AllDay && !was.AllDay && !was.IsZero() && sameDay(value.Time, was.Time)
+}
+
+func (d describer) row(l event.SheetLine) row {
+	start, end, was := d.read(l.Start), d.read(l.End), d.read(l.Was)
+	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.clock(start), l.Start), until: cmp.Or(d.clock(end), l.End)}
+	switch l.Change {
+	case event.LineMoved:
+		before := cmp.Or(d.clock(was), l.Was)
+		if !sameDay(start.Time, was.Time) && start.Sub(was.Time).Abs() > night {
+			before = d.dateAndClock(was)
+		}
+		r.change = d.say("was %s", before)
+	case event.LineAdded:
+		r.change = d.say("new|item")
+	case event.LineEdited:
+		r.change = d.say("changed|item")
+	case event.LineRemoved:
+		r.change = d.say("removed|item")
+	}
+	return r
+}
+
+// wholeDay returns all items, or none if the reader may not see them.
+func (q *question) wholeDay() (all []row) {
+	if q.sheet == nil || q.limited || q.ended != "" {
+		return nil
+	}
+	for _, l := range q.w.WholeDay(q.person) {
+		l.Note = "" // the person's own lines have the notes that concern her
+		all = append(all, q.row(l))
+	}
+	return all
+}
+
+// hasLines reports whether the page lists the person's items.
+func (q *question) hasLines() bool { return len(q.lines) > 0 && !q.limited && q.ended == "" }
+
+// lacks reports whether any of the items is not among the person's lines.
+func (q *question) lacks(all []row) bool {
+	return slices.ContainsFunc(all, func(r row) bool {
+		return !slices.ContainsFunc(q.lines, func(own row) bool { return own.ID == r.ID && own.Change != event.LineRemoved })
+	})
+}
+
+func (q *question) marked() bool {
+	return slices.ContainsFunc(q.lines, func(r row) bool { return r.change != "" })
+}
+
+// otherChanges returns the changes that the marks on the person's lines do not show.
+func (q *question) otherChanges() []line {
+	ceremony := slices.ContainsFunc(q.lines, func(r row) bool { return r.ID == wedding.Ceremony && r.Change == event.LineMoved })
+	return slices.DeleteFunc(slices.Clone(q.changed), func(c line) bool {
+		return c.label == q.label(wedding.FactSchedule) && q.marked() || c.label == q.label(wedding.FactStart) && ceremony
+	})
+}
+
+// byDay groups rows by their date. An item in the night stays with the evening that it continues.
+func (d describer) byDay(rows []row) (days []sheetDay) {
+	var last time.Time
+	date := d.weddingDate()
+	for _, r := range rows {
+		if !r.start.IsZero() {
+			if last.IsZero() || d.dateOf(r.start.Add(-night)) != date || r.start.Sub(last) > night {
+				date = d.dateOf(r.start)
+			}
+			last = cmp.Or(r.end, r.start)
+		}
+		at := slices.IndexFunc(days, func(day sheetDay) bool { return day.date == date }) // removed lines are not in order
+		if at < 0 {
+			at, days = len(days), append(days, sheetDay{date: date})
+		}
+		days[at].rows = append(days[at].rows, r)
+	}
+	if len(days) == 1 && days[0].date == d.weddingDate() {
+		days[0].date = ""
+	}
+	return days
+}
+
+func (d describer) dateOf(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return d.date(event.Moment{Time: t})
+}
+
+func (d describer) weddingDate() string { return d.dateOf(d.read(d.w.Start().Text).Time) }
+
+// calls returns a supplier's first item on each day that she works. If no item names her, it returns the first for everybody.
+func (q *question) calls() (all []call) {
+	if !q.hasLines() || !q.supplier {
+		return nil
+	}
+	days := slices.DeleteFunc(slices.Clone(q.sheet.Days), func(day event.WorkDay) bool { return day.Off })
+	own := len(days) > 0
+	if !own && q.sheet.Call != "" {
+		days = []event.WorkDay{{Start: q.sheet.Call}}
+	}
+	for _, day := range days {
+		if at := slices.IndexFunc(q.lines, func(r row) bool { return r.Start == day.Start && r.Own == own && r.Change != event.LineRemoved }); at >= 0 {
+			all = append(all, call{q.lines[at], q.dateOf(q.lines[at].start)})
+		}
+	}
+	if len(all) == 1 && all[0].date == q.weddingDate() {
+		all[0].date = ""
+	}
+	return all
+}
+
+// late says by how much the day runs late, or returns "".
+func (q *question) late() string {
+	switch {
+	case q.sheet == nil || q.sheet.Late == 0 || q.over || q.limited || q.ended != "":
+		return ""
+	case q.sheet.Late == 1:
+		return q.say("Running 1 minute late")
+	}
+	return q.say("Running %d minutes late", q.sheet.Late)
+}
+
+// progress returns what is on now, what is next, and the person's own next item. It returns nothing on a day without items.
+func (q *question) progress(all []row) (lines []line) {
+	var current, next []string
+	var own string
+	var nextAt time.Time
+	ahead := func(r row) bool {
+		return r.start.After(q.now) && (sameDay(r.start, q.now.In(r.start.Location())) || r.start.Sub(q.now) < night)
+	}
+	for _, r := range all {
+		switch {
+		case r.start.IsZero():
+		case !r.start.After(q.now) && q.now.Before(endOf(r, all)):
+			current = append(current, r.Title)
+		case ahead(r) && (nextAt.IsZero() || r.start.Equal(nextAt)):
+			if next = append(next, r.Title); nextAt.IsZero() {
+				next[0], nextAt = r.at+" "+r.Title, r.start
+			}
+		}
+	}
+	if at := slices.IndexFunc(all, func(r row) bool { return r.Own && ahead(r) }); at >= 0 && !all[at].start.Equal(nextAt) {
+		own = all[at].at + " " + all[at].Title
+	}
+	return slices.DeleteFunc([]line{
+		{label: q.say("Now|schedule"), value: strings.Join(current, " · ")},
+		{label: q.say("Next|schedule"), value: strings.Join(next, " · ")},
+		{label: q.say("Next for you"), value: own},
+	}, func(l line) bool { return l.value == "" })
+}
+
+// endOf returns the end of an item. Without a duration, it lasts until the next one starts.
+func endOf(r row, all []row) time.Time {
+	end := r.start.Add(openEnd)
+	if at := slices.IndexFunc(all, func(next row) bool { return next.start.After(r.start) }); at >= 0 && all[at].start.Before(end) {
+		end = all[at].start
+	}
+	return cmp.Or(r.end, end)
+}
+
+// venue returns the wedding's place without its room.
+func (d describer) venue() string { return d.w.Facts[wedding.FactPlace].Current().Value }
+
+// isAddress tells a place such as "Town hall, Market Street 1" from one at the venue, such as "Terrace".
+func isAddress(place string) bool { return strings.ContainsAny(place, ",0123456789") }
+
+// mapURL returns a link that opens the phone's map app (developers.google.com/maps/documentation/urls).
+func mapURL(place string) string {
+	return "https://www.google.com/maps/search/?api=1&query=" + url.QueryEscape(place)
+}
+
+func telURL(phone string) string { return "tel:" + strings.ReplaceAll(phone, " ", "") }
