@@ -1,22 +1,41 @@
 package ws_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
+// withSecret gives each wedding the secret that it would otherwise get with its first message.
+type withSecret struct{ ws.Weddings }
+
+func (all withSecret) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
+	w, err := all.Weddings.Get(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	own := *w
+	own.Secrets = []string{"secret"}
+	return &own, nil
+}
+
 func TestALinkFollowsOnlyTheVersionOfItsWedding(t *testing.T) {
 	t.Parallel()
-	n := startWeddingNode(t)
+	var all withSecret
+	n := startWeddingNode(t, func(c *ws.Config) {
+		all = withSecret{c.Weddings}
+		c.Weddings = all
+	})
 	for _, supplier := range []string{"5", "6"} {
 		n.state("w7", "supplier:dashboard:"+supplier, "booking.confirmed", "api", `{"bookingId":"b`+supplier+`"}`)
 	}
 	n.state("w8", "supplier:dashboard:5", "booking.confirmed", "api", `{"bookingId":"other"}`)
-	w := must(n.weddings.Get(t.Context(), "w7"))
+	w := must(all.Get(t.Context(), "w7"))
 	open := func(channel, link string) *rawConn {
 		c, token := n.dial(t), must(n.server.LinkToken(channel, link))
 		subs := c.ok(fmt.Sprintf(`"connect":{"token":%q,"subs":{%q:{},"wedsync:recipients:w7":{},"supplier:dashboard:5":{}}}`, token.Reveal(), channel)).Connect.Subs
