@@ -65,10 +65,10 @@ func (d describer) movedWithinDay(c *event.FactChange) bool {
 
 func (d describer) row(l event.SheetLine) row {
 	start, end, was := d.read(l.Start), d.read(l.End), d.read(l.Was)
-	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.clock(start), l.Start), until: cmp.Or(d.clock(end), l.End)}
+	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.brief(start), l.Start), until: cmp.Or(d.brief(end), l.End)}
 	switch l.Change {
 	case event.LineMoved:
-		before := cmp.Or(d.clock(was), l.Was)
+		before := cmp.Or(d.brief(was), l.Was)
 		if !sameDay(start.Time, was.Time) && start.Sub(was.Time).Abs() > night {
 			before = d.dateAndClock(was)
 		}
@@ -81,6 +81,14 @@ func (d describer) row(l event.SheetLine) row {
 		r.change = d.say("removed|item")
 	}
 	return r
+}
+
+// brief is like clock, but has the same short form in every language, so that it fits a column.
+func (d describer) brief(m event.Moment) string {
+	if text := d.clock(m); text == "" || strings.HasSuffix(text, " UTC") {
+		return text
+	}
+	return m.Format("15:04")
 }
 
 // wholeDay returns all items, or none if the reader may not see them.
@@ -149,7 +157,8 @@ func (d describer) dateOf(t time.Time) string {
 
 func (d describer) weddingDate() string { return d.dateOf(d.read(d.w.Start().Text).Time) }
 
-// calls returns a supplier's first item on each day that she works. If no item names her, it returns the first for everybody.
+// calls returns a supplier's first item on each day that she works, without the days that have passed unless all have. If no item
+// names her, it returns the first for everybody.
 func (q *question) calls() (all []call) {
 	if !q.hasLines() || !q.supplier {
 		return nil
@@ -163,6 +172,9 @@ func (q *question) calls() (all []call) {
 		if at := slices.IndexFunc(q.lines, func(r row) bool { return r.Start == day.Start && r.Own == own && r.Change != event.LineRemoved }); at >= 0 {
 			all = append(all, call{q.lines[at], q.dateOf(q.lines[at].start)})
 		}
+	}
+	for len(all) > 1 && all[0].start.Before(q.now) && !sameDay(all[0].start, q.now.In(all[0].start.Location())) {
+		all = all[1:]
 	}
 	if len(all) == 1 && all[0].date == q.weddingDate() {
 		all[0].date = ""
