@@ -1,0 +1,32 @@
+package e2e_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// TestCallSheetsInTheBrowser runs loadtest/js/admin/callsheet.mjs. The ceremony of a wedding with 30 items and 8 suppliers
+// moves, and then the day runs late.
+func TestCallSheetsInTheBrowser(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, 6*time.Minute)
+	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail", "--set", "planner.mobile=+49 171 2345678")
+	node.cfg.Flags = slices.DeleteFunc(node.cfg.Flags, func(flag string) bool { return flag == "--insecure" }) // the pages must use their tokens
+	node.start(ctx)
+	mail, err := vendors.StartEmail(ctx, vendors.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := mail.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	runBrowserSuite(ctx, t, node, map[string]any{"suite": "callSheets", "vendors": map[string]string{"email": mail.URL()}})
+	node.stop(ctx)
+}
