@@ -234,7 +234,7 @@ func endOf(r row, all []row) time.Time {
 // venue returns the wedding's place without its room.
 func (d describer) venue() string { return d.w.Facts[wedding.FactPlace].Current().Value }
 
-// isAddress tells a place such as "Town hall, Market Street 1" from one at the venue, such as "Terrace".
+// isAddress reports whether a place looks like "Town hall, Market Street 1", rather than a part of the venue such as "Terrace".
 func isAddress(place string) bool { return strings.ContainsAny(place, ",0123456789") }
 
 // mapURL returns a link that opens the phone's map app (developers.google.com/maps/documentation/urls).

@@ -88,7 +88,7 @@ func TestTheCallSheetFollowsTheDay(t *testing.T) {
 	}
 	s.change(http.MethodPut, "/delay", `{"minutes":25}`)
 	s.edit(`"buckets":{"title":"Buckets","time":"17:00","day":-2,"participants":["flora"]}`)
-	at(-72).shows(t, "17:00 Buckets Your call time")
+	at(-72).shows(t, "17:00 new Buckets Your call time")
 	at(-3).hides(t, "Now ", "Next ")
 	at(9).shows(t, "Your call time 11:00")
 	at(12).shows(t, "Running 25 minutes late", "Now Arch <b> Next 13:45 Sound check Next for you 14:00 Petals", "16:25 Vases")
