@@ -62,11 +62,18 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 		if method == "" {
 			method = "REQUEST"
 		}
-		// RFC 6047 section 2.4: the parameter must equal the object's METHOD.
-		if method != "PUBLISH" { // a mail client would show only the first of its entries, in place of the text
-			msg.AddAlternativeString(mail.ContentType("text/calendar; method="+method), m.Calendar)
+		// RFC 6047 section 2.4: the parameter must equal the object's METHOD, so a second object needs a part of its own.
+		invitation, otherDays := m.Calendar, ""
+		if at := strings.Index(invitation, "\r\nBEGIN:VCALENDAR\r\n"); at >= 0 {
+			invitation, otherDays = invitation[:at+2], invitation[at+2:]
 		}
-		err := msg.AttachReader("invite.ics", strings.NewReader(m.Calendar), mail.WithFileContentType("application/ics"))
+		if method != "PUBLISH" { // a mail client would show only the first of its entries, in place of the text
+			msg.AddAlternativeString(mail.ContentType("text/calendar; method="+method), invitation)
+		}
+		err := msg.AttachReader("invite.ics", strings.NewReader(invitation), mail.WithFileContentType("application/ics"))
+		if err == nil && otherDays != "" {
+			err = msg.AttachReader("other-days.ics", strings.NewReader(otherDays), mail.WithFileContentType("application/ics"))
+		}
 		if err != nil {
 			return nil, &CallError{Field: "calendar", Reason: err.Error()}
 		}

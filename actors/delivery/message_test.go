@@ -136,6 +136,20 @@ func TestMailInvitation(t *testing.T) {
 	}
 }
 
+func TestMailAttachesASecondCalendarSeparately(t *testing.T) {
+	t.Parallel()
+	days := strings.NewReplacer("REQUEST", "PUBLISH", "UID:", "UID:day1.").Replace(invite)
+	_, leaves := sendAndParse(t, func(m *event.Mail) { m.Calendar, m.CalMethod = invite+days, "REQUEST" })
+	want := []part{
+		{"mixed/alternative/", "text/calendar; method=REQUEST; charset=UTF-8", "", invite},
+		{"mixed/", `application/ics; name="invite.ics"`, `attachment; filename="invite.ics"`, invite},
+		{"mixed/", `application/ics; name="other-days.ics"`, `attachment; filename="other-days.ics"`, days},
+	}
+	if !slices.Equal(leaves[1:], want) {
+		t.Errorf("parts:\n%q\nwant\n%q", leaves[1:], want)
+	}
+}
+
 func TestMailForms(t *testing.T) {
 	t.Parallel()
 	_, leaves := sendAndParse(t, func(*event.Mail) {})

@@ -52,7 +52,7 @@ type Mail struct {
 	Subject    string
 	Text       string
 	HTML       string
-	Calendar   string // an iCalendar object, or ""
+	Calendar   string // an iCalendar object, or ""; a second object after it is attached separately
 	CalMethod  string // METHOD of Calendar: "REQUEST" or "CANCEL"
 	References string // Message-ID of the thread's first message, or ""
 
