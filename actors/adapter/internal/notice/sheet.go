@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -45,7 +46,15 @@ func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineCh
 		if len(all) >= maxNoticeSchedule && !line.Own && line.Change == "" {
 			continue
 		}
-		when, text := l.when(line.Start, start), plain.Join(", ", l.titleOf(line), plain.Shorten(line.Place, 120))
+		when, text := l.when(line.Start, start), l.titleOf(line)
+		if m := l.read(line.Start); m.Hour() < 6 && m.After(start.Time) && m.Sub(start.Time) < 24*time.Hour && !start.AllDay { // the same night
+			when = l.clock(m)
+		}
+		if at := slices.IndexFunc(ev.Current.Changes, isStart); at >= 0 && line.ID == protocol.Ceremony && line.Change == "" {
+			if was := l.read(ev.Current.Changes[at].Previous); !was.AllDay && sameDay(was.Time, start.Time) && !was.Equal(start.Time) {
+				line.Change, line.Was = event.LineMoved, was.Text
+			}
+		}
 		if line.End != "" {
 			when = strings.TrimSuffix(when, unit) + "–" + l.when(line.End, l.read(line.End))
 		}
@@ -59,11 +68,13 @@ func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineCh
 		case event.LineRemoved:
 			text = l.Say("%s (removed)", text)
 		}
-		marks[len(all)] = line.Change
+		text, marks[len(all)] = plain.Join(", ", text, plain.Shorten(line.Place, 120)), line.Change
 		all = append(all, strings.TrimSpace(when+"  "+plain.Shorten(plain.OneLine(plain.Join(" – ", text, line.Note)), maxSheetLine)))
 	}
 	return all, marks
 }
+
+func isStart(c event.FactChange) bool { return c.Fact == "start" }
 
 // titleOf returns a line's title. It translates the ceremony's, unless the planner has chosen it.
 func (w *Words) titleOf(line event.SheetLine) string {

@@ -146,8 +146,8 @@ func TestMailMarksChangedLines(t *testing.T) {
 	setUp.End, setUp.Place, setUp.Note = may(10, "10:30"), "Barn", "Use the\nnorth gate"
 	ev := edited(setUp, shared("Ceremony", adaptertest.FourPM, "", ""), shared("Cake", may(10, "22:00"), event.LineRemoved, ""))
 	m := adaptertest.MailOf(t, connectIn(t, "email", "en"), ev)
-	adaptertest.Has(t, m.Text, "09:00–10:30  Set-up, Barn (was 11:00) – Use the north gate\n16:00  Ceremony\n22:00  Cake (removed)\n")
-	adaptertest.Has(t, m.HTML, "<b>09:00–10:30</b>", "<b>Set-up, Barn (was 11:00)", "<td>Ceremony</td>", "<s>Cake (removed)</s>")
+	adaptertest.Has(t, m.Text, "09:00–10:30  Set-up (was 11:00), Barn – Use the north gate\n16:00  Ceremony\n22:00  Cake (removed)\n")
+	adaptertest.Has(t, m.HTML, "<b>09:00–10:30</b>", "<b>Set-up (was 11:00), Barn", "<td>Ceremony</td>", "<s>Cake (removed)</s>")
 	adaptertest.Has(t, adaptertest.MailOf(t, connectIn(t, "email", "de"), ev).Text, "\n09:00–10:30\u00a0Uhr  Set-up", "Uhr  Trauung\n", "!Ceremony")
 }
 
