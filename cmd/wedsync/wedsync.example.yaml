@@ -77,6 +77,7 @@ planner:
   # Her email address, which also gets the daily preflight.
   email: ""
   # Her mobile number in quotes, such as "+49 171 2345678". It gets SMS, or WhatsApp if there is no SMS account.
+  # Suppliers see it on their call sheets.
   mobile: ""
 
 # Reminders to participants who have not confirmed a wedding's facts. See docs/confirmations.md.

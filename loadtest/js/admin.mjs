@@ -8,6 +8,7 @@
 //   flows = {'description': async (t) => {}} // run before the pages are checked
 //   journey = {…}                            // the few flows of "make test"; they need no ClickHouse
 //   trio = {…}                               // flows that get three nodes and kill some of them
+//   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
 //   confirmations = {…}                      // flows that get a node with reminders on
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
