@@ -24,9 +24,9 @@ func (w *Wedding) callSheet(key, known string) *event.CallSheet {
 		}
 		l := p.line(s)
 		if l.Own = s.names(roles); before != nil && !p.implied(s) {
-			p.compare(&l, p.mark(s), before[hash(s.id)])
+			p.compare(&l, p.mark(s), before[s.markKey()])
 		}
-		delete(before, hash(s.id))
+		delete(before, s.markKey())
 		sheet.Lines = append(sheet.Lines, l)
 	}
 	if len(sheet.Days) > 0 {
@@ -99,7 +99,7 @@ func (p *plan) was(start string) string {
 // removedLines returns a line for each of some marks. An item whose title is no longer known gets none.
 func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.SheetLine) {
 	add := func(id, title string) {
-		if mark, ok := marks[hash(id)]; ok && (id != Ceremony || !p.find(id).isForEverybody()) {
+		if mark, ok := marks[hash(id)]; ok && (id != Ceremony || p.find(id) != nil && !p.find(id).forEverybody()) {
 			start, _, _ := strings.Cut(mark, ":")
 			lines = append(lines, event.SheetLine{ID: id, Title: title, Start: p.was(start), Change: event.LineRemoved})
 			delete(marks, hash(id))
@@ -107,6 +107,9 @@ func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.
 	}
 	for _, s := range p.slots { // they now concern others
 		add(s.id, s.Title)
+	}
+	if len(marks) == 0 {
+		return lines
 	}
 	for _, name := range w.parts() {
 		for _, c := range w.Facts[name].Claims {
@@ -121,8 +124,6 @@ func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.
 	}
 	return lines
 }
-
-func (s *slot) isForEverybody() bool { return s == nil || s.forEverybody() }
 
 // workDays returns the hours of the items that name a person.
 func (p *plan) workDays(roles []*Participant) (days []event.WorkDay) {
@@ -183,82 +184,3 @@ func (w *Wedding) callTime(key string, after time.Time) (call time.Time) {
 
 // CallSheet returns a person's items, without changes, or nil if the wedding has no schedule.
 func (w *Wedding) CallSheet(key string) *event.CallSheet { return w.callSheet(key, "") }
-
-// Address makes a summary one for a recipient, with her own items. listed says whether the message tells them.
-func (w *Wedding) Address(sum *event.WeddingSummary, r *Recipient, listed bool) {
-	key, known := w.PersonKey(r), r.Holds[FactSchedule].Value
-	if w.Facts[FactDelay] != nil { // another of her addresses may have had newer times
-		known = newestHeld(w.recipientsOf(key), FactSchedule).Value
-	}
-	if sum.Sheet = w.callSheet(key, known); sum.Sheet == nil {
-		return
-	}
-	own := w.sheetOf(key)
-	sum.Changes = slices.DeleteFunc(slices.Clone(sum.Changes), func(c event.FactChange) bool {
-		return c.Fact == FactSchedule && own != nil || c.Fact == FactStart && own != nil && own.Apart && dateOf(c.Value) == dateOf(c.Previous)
-	})
-	sum.Outdated = slices.DeleteFunc(slices.Clone(sum.Outdated), func(field string) bool { return field == FactSchedule && listed })
-	if sum.Sheet.Listed = listed; listed && own != nil && known != own.Values[0].Value {
-		sum.Changes = append(sum.Changes, event.FactChange{Fact: FactSchedule})
-	}
-}
-
-// dateOf returns the date of a local time.
-func dateOf(text string) string { return text[:min(len(text), len(time.DateOnly))] }
-
-// Tells returns what a message about a statement says to a person, given the content for others. listed reports whether that
-// includes her items: if the statement has the schedule, or has moved the ceremony and her items with it.
-func (w *Wedding) Tells(r *Recipient, s *Statement, c event.Content) (_ event.Content, listed bool) {
-	if !r.Personal || w.Sheets == nil {
-		return c, false
-	}
-	states := func(name string) bool {
-		return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == name && !s.disputes(f) })
-	}
-	lacks := !w.holdsSchedule(r) && r.Holds[FactSchedule].Value+w.scheduleFor(w.PersonKey(r)) != ""
-	if states(FactSchedule) || w.itemized() && states(FactStart) && !s.Keep && lacks {
-		return w.withSheet(r, c), true
-	}
-	return c, false
-}
-
-// Unaffected reports whether a statement has only times that do not concern a participant, so that she needs no message. That
-// is also so for a delay, which she hears of once the planner has finished adjusting it.
-func (w *Wedding) Unaffected(r *Recipient, s *Statement) bool {
-	p := w.ParticipantOf(r.Owner)
-	if p == nil || !r.Personal || !w.itemized() || s.Keep || s.hasRemarks() || len(s.Facts) == 0 {
-		return false
-	}
-	if slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == FactDelay && !s.disputes(f) }) {
-		return w.policy != nil
-	}
-	own := func(seq uint64) bool { return seq == s.Stamp.Seq && seq != 0 } // the event is being routed again
-	if own(r.Holds[FactSchedule].Stamp.Seq) || slices.ContainsFunc(r.Pending, func(p *Pending) bool { return own(p.Stamp.Seq) }) {
-		return false
-	}
-	return w.expects(r) && !slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
-		return !isPart(f.Name) && f.Name != FactSchedule && !s.repeats(f.Name) && (f.Name != FactStart || !w.holdsDate(r) || awaits(r, FactDate, FactStatus))
-	})
-}
-
-// awaits reports whether a delivery with any of some facts is pending.
-func awaits(r *Recipient, names ...string) bool {
-	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
-		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(p.Facts, name) })
-	})
-}
-
-// expects reports whether a person will have her current items once her pending deliveries have arrived.
-func (w *Wedding) expects(r *Recipient) bool {
-	key := w.PersonKey(r)
-	current, held := w.scheduleFor(key), r.Holds[FactSchedule]
-	for _, p := range slices.Backward(r.Pending) {
-		if at := slices.Index(p.Facts, FactSchedule); at >= 0 {
-			return p.Values[at] == hash(current)
-		}
-	}
-	if held.Value != current && w.Facts[FactDelay] != nil {
-		held = newestHeld(w.recipientsOf(key), FactSchedule)
-	}
-	return held.Value == current && !held.Unsure
-}

@@ -69,6 +69,9 @@ const nightEnds = 6 * 60
 
 // readClock parses a time of day, such as 9:00, 15.30, 15h30 or 3 pm.
 func readClock(text string) (minutes int, ok bool) {
+	if text == "" { // the usual case for an item that follows another
+		return 0, false
+	}
 	text = strings.ToLower(strings.ReplaceAll(text, " ", ""))
 	for _, form := range []string{"15:04", time.TimeOnly, "15.04", "15h04", "15h", "3:04pm", "3.04pm", "3pm"} {
 		if t, err := time.Parse(form, text); err == nil {

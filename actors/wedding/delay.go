@@ -41,7 +41,7 @@ const (
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed
 // item that has not started. Errors are *event.FieldError.
 func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
-	p := w.plan()
+	p := w.derivePlan()
 	if p.find(Ceremony) == nil {
 		p.put(p.ceremony())
 		p.place()
@@ -62,7 +62,11 @@ func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
 		return nil, &event.FieldError{Field: "minutes", Reason: "would move nothing, because every item has started or has a fixed time; change those times, or name the first late item with from"}
 	}
 	if s := p.find(Ceremony); late[s] != s.late {
-		changes[FactStart] = fact.Time.Encode(p.start.Add(time.Duration(late[s]-s.late) * time.Minute).Format(time.RFC3339))
+		start := p.start.Add(time.Duration(late[s]-s.late) * time.Minute)
+		if dayNumber(p.minutesOf(start)) != 0 { // every fixed item would move by a day
+			return nil, &event.FieldError{Field: "minutes", Reason: fmt.Sprintf("%d would move the ceremony to another date; change the wedding's start, or set keepCeremony", d.Minutes)}
+		}
+		changes[FactStart] = fact.Time.Encode(start.Format(time.RFC3339))
 	}
 	if text, _ := event.Encode(next); string(text) != w.value(FactDelay) && (d.Minutes != 0 || p.delayed()) {
 		changes[FactDelay] = text
@@ -86,15 +90,15 @@ func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
 	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && !s.at.Before(now) }); at >= 0 && p.slots[at].at.Sub(now) > noticeBefore && now.Before(p.at(0)) {
 		from = p.at(0) // no day is under way, so the wedding day is meant
 	}
-	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.late != 0 && !s.at.Before(from) }); at >= 0 && p.delay.Minutes != 0 {
-		from = p.slots[at].at // an adjustment concerns the same items
-	}
 	return from, nil
 }
 
-// lateness returns the minutes by which each item is late after a delay. An item that has started keeps its time, unless the
-// delay is undone and the ceremony is still ahead.
-func (p *plan) lateness(d Delay, from time.Time) map[*slot]int {
+// lateness returns the minutes by which each item is late after a delay. An item that has started keeps its time.
+func (p *plan) lateness(d Delay, begun time.Time) map[*slot]int {
+	from := begun
+	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.late != 0 && !s.at.Before(begun) }); at >= 0 && p.delay.Minutes != 0 && d.From == "" {
+		from = p.slots[at].at // an adjustment concerns the same items
+	}
 	first := p.minutesOf(from)
 	until := p.at((dayNumber(first-nightEnds)+1)*minutesPerDay + nightEnds)
 	if first >= 0 && first < nightEnds { // the night before the wedding is not an evening's end
@@ -108,7 +112,7 @@ func (p *plan) lateness(d Delay, from time.Time) map[*slot]int {
 		case !s.timed:
 		case s.at.Before(from) || !s.at.Before(until):
 			late[s] = s.late
-		case root.id == Ceremony && !d.KeepCeremony, root != s && root.at.Before(from):
+		case root.id == Ceremony && !d.KeepCeremony, root != s && (root.at.Before(begun) || s.late != 0 && root.at.Before(from)):
 			late[s] = d.Minutes
 		}
 	}

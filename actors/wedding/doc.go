@@ -7,6 +7,12 @@
 // claim and the newest claim with a different value. Everything else, such as the end time after a move and the
 // conflicts, is derived from the claims. The facts are therefore the same in any order of arrival and with any repeats.
 //
+// # The run sheet
+//
+// Each item, each published list and the delay is a fact. The items and their times are derived from those facts in the
+// order of their stamps. A system holds the whole schedule, but a person holds and confirms only the items that concern
+// her; see [Sheets].
+//
 // # Convergence
 //
 // A [Recipient] holds the values that were last delivered to it. A delivery passes through these steps:

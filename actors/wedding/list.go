@@ -19,6 +19,8 @@ import (
 type list struct {
 	Claim
 	entries []*entry
+	scope   string         // see Statement.Scope
+	roles   []*Participant // of that supplier
 }
 
 type entry struct {
@@ -84,18 +86,18 @@ func slug(title string) string {
 }
 
 // merge applies a list. The product's replaces the run sheet, and one whose scope is a supplier only adds to it.
-func (p *plan) merge(l *list, scope string) {
+func (p *plan) merge(l *list) {
 	p.list, p.clash = l, nil
 	matched := p.match(l)
-	if scope == "" {
+	if l.scope == "" {
 		p.remove(func(s *slot) bool { return !matched[s] })
 	}
 	for _, e := range l.entries {
 		s := e.slot
-		if scope == "" {
+		if l.scope == "" || s.id == Ceremony {
 			s.scopes = nil
 		} else if s.source.Source == "" || len(s.scopes) > 0 { // it is new, or only in other suppliers' lists
-			s.scopes = append(s.scopes, scope)
+			s.scopes = append(s.scopes, l.scope)
 		}
 		s.entry, s.Title = e, cmp.Or(e.title, s.Title)
 		s.Place, s.Note = cmp.Or(e.text("place"), e.text("location"), s.Place), cmp.Or(e.text("note"), e.text("notes"), s.Note)
@@ -103,66 +105,83 @@ func (p *plan) merge(l *list, scope string) {
 			s.Duration = minutes
 		}
 	}
-	for again := true; again; { // fixing one item moves those that follow it
-		p.place()
-		again = false
-		for _, e := range l.entries {
-			again = p.retime(e, l, scope) || again
+	// Fixing an item moves its followers, so it comes before them.
+	depths := map[*entry]int{}
+	for _, e := range l.entries {
+		chain, _ := p.chain(e.slot)
+		depths[e] = len(chain)
+	}
+	depth := 0
+	for _, e := range slices.SortedStableFunc(slices.Values(l.entries), func(a, b *entry) int { return depths[a] - depths[b] }) {
+		if depths[e] != depth {
+			depth = depths[e]
+			p.place()
 		}
+		p.retime(e, l)
 	}
 }
 
-// match gives each entry an item: the one with its ID, or else one with its title, or else a new one.
+// foreign reports whether an item belongs to others than the supplier whose list this is.
+func (l *list) foreign(s *slot) bool {
+	return l.scope != "" && s.id != Ceremony && !s.forEverybody() && !s.names(l.roles) && !slices.Contains(s.scopes, l.scope)
+}
+
+// match gives each entry an item: the one with its ID, or else one with its title, or else a new one. Two suppliers may each have a
+// set-up, so an item of others matches only if it has the same time.
 func (p *plan) match(l *list) map[*slot]bool {
-	matched, byTitle := map[*slot]bool{}, map[string][]*slot{}
-	for _, s := range p.slots {
-		byTitle[slug(s.Title)] = append(byTitle[slug(s.Title)], s)
-	}
-	for _, e := range l.entries {
-		if s := p.find(e.id); s != nil && !matched[s] {
-			e.slot, matched[s] = s, true
+	p.place()
+	matched, byTitle, numbers := map[*slot]bool{}, map[string][]*slot{}, map[string]int{}
+	take := func(e *entry, candidates ...*slot) bool {
+		for _, s := range candidates {
+			if s != nil && !matched[s] && (!l.foreign(s) || s.timed == e.timed && s.minutes == e.minutes) {
+				e.slot, matched[s] = s, true
+				return true
+			}
 		}
+		return false
+	}
+	for _, s := range p.slots {
+		title := slug(s.Title)
+		byTitle[title] = append(byTitle[title], s)
 	}
 	for _, e := range l.entries {
-		if e.slot != nil {
+		take(e, p.find(e.id))
+	}
+	for _, e := range l.entries {
+		id := slug(e.title)
+		if e.slot != nil || id == Ceremony && take(e, p.find(id)) || take(e, byTitle[id]...) {
 			continue
 		}
-		id := slug(e.title)
-		candidates := byTitle[id]
-		if s := p.find(Ceremony); id == Ceremony && s != nil {
-			candidates = []*slot{s}
+		if itemID.MatchString(e.id) && (id != Ceremony || p.find(id) != nil) {
+			id = e.id
 		}
-		if at := slices.IndexFunc(candidates, func(s *slot) bool { return !matched[s] }); at >= 0 {
-			e.slot = candidates[at]
-		} else {
-			if itemID.MatchString(e.id) && (id != Ceremony || p.find(id) != nil) {
-				id = e.id
+		s := &slot{id: id}
+		for other := p.find(id); other != nil; other = p.find(s.id) {
+			if s.listID == "" && l.foreign(other) && !matched[other] {
+				s.listID = s.id
 			}
-			e.slot = &slot{id: id}
-			for n := 2; p.find(e.slot.id) != nil; n++ {
-				e.slot.id = id + "-" + strconv.Itoa(n)
-			}
-			p.put(e.slot)
+			numbers[id]++
+			s.id = id + "-" + strconv.Itoa(numbers[id]+1)
 		}
-		matched[e.slot] = true
+		p.put(s)
+		take(e, s)
 	}
 	return matched
 }
 
-// retime fixes an item at the time of its entry, unless it is there already. It reports whether others may have moved.
-func (p *plan) retime(e *entry, l *list, scope string) (moved bool) {
+// retime fixes an item at the time of its entry, unless it is there already.
+func (p *plan) retime(e *entry, l *list) {
 	s, source := e.slot, Claim{Stamp: l.Stamp, Source: l.Source}
 	if s.source.Source == "" {
 		s.source = source
 	}
 	if !e.timed || s.After == "" && s.Time == clockText(e.minutes) && s.Day == dayNumber(e.minutes) || s.After != "" && s.timed && s.minutes == e.minutes {
-		return false
+		return
 	}
-	if scope != "" && s.timed && s.id != Ceremony && len(s.scopes) == 0 && s.source.Source != l.Source {
+	if l.scope != "" && s.timed && s.id != Ceremony && len(s.scopes) == 0 && s.source.Source != l.Source {
 		p.clash = contradiction(s.Title, clockText(e.minutes), source, clockText(s.minutes), s.source)
 	}
 	s.Time, s.Day, s.After, s.Offset, s.source = clockText(e.minutes), dayNumber(e.minutes), "", 0, source
-	return true
 }
 
 // noteContradiction finds a list whose ceremony is not at the wedding's start. The start wins.
@@ -192,7 +211,10 @@ func (w *Wedding) List() string {
 	if w.Facts[FactSchedule] == nil {
 		return ""
 	}
-	return w.render(w.plan())
+	if p := w.plan(); w.memo.list == "" {
+		w.memo.list = w.render(p)
+	}
+	return w.memo.list
 }
 
 func (w *Wedding) render(p *plan) string {
@@ -208,9 +230,9 @@ func (w *Wedding) render(p *plan) string {
 	if len(slots) == 0 {
 		return ""
 	}
-	all := make([]string, len(slots))
+	all, unmoved := make([]string, len(slots)), p.list != nil && p.start.Equal(w.startAt(p.list.Stamp).Time)
 	for i, s := range slots {
-		all[i] = string(p.renderEntry(s, p.list != nil && p.start.Equal(w.startAt(p.list.Stamp).Time)))
+		all[i] = string(p.renderEntry(s, unmoved))
 	}
 	return "[" + strings.Join(all, ",") + "]"
 }

@@ -17,7 +17,11 @@ import (
 var merged = time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC)
 
 // said is an event. Its type defaults to timeline.updated, and its source to api.
-type said struct{ kind, source, payload string }
+type said struct {
+	kind, source, payload string
+	supplier              string            // its author, if any
+	items                 map[string]string // see event.Intent
+}
 
 func update(payload string) said { return said{payload: payload} }
 
@@ -33,6 +37,12 @@ func (s said) statement(seq, minute int, owners map[string]string) *wedding.Stat
 	}
 	if s.source != "" {
 		st.Source = s.source
+	}
+	if s.supplier != "" {
+		st.Author = wedding.Owner{"supplierId": s.supplier}
+	}
+	if s.items != nil {
+		ev.Intent = &event.Intent{Items: s.items, Derived: true}
 	}
 	st.Read(ev, owners)
 	return st
@@ -61,7 +71,7 @@ func outcome(t *testing.T, w *wedding.Wedding) string {
 // randomStatements returns up to 14 publishes, each with a copy on up to three channels.
 func randomStatements(r *rand.Rand) (all []*wedding.Statement) {
 	pick := func(options ...string) string { return options[r.IntN(len(options))] }
-	owners := []map[string]string{nil, {"guestCount": "webhook", "start": "api"}}[r.IntN(2)]
+	owners := []map[string]string{nil, {"guestCount": "webhook", "start": "api", "schedule": "api"}}[r.IntN(2)]
 	for i := range 1 + r.IntN(14) {
 		fields := []string{`"bookingId":` + pick(`"dj"`, `"cake"`)}
 		for _, f := range []string{
@@ -76,8 +86,21 @@ func randomStatements(r *rand.Rand) (all []*wedding.Statement) {
 			}
 		}
 		s := said{
-			pick("", "", "wedding.cancelled", "wedding.date_changed", "booking.confirmed", "booking.cancelled"),
-			pick("api", "webhook:venue", "client:anna"), strings.Join(fields, ","),
+			kind:   pick("", "", "wedding.cancelled", "wedding.date_changed", "booking.confirmed", "booking.cancelled"),
+			source: pick("api", "webhook:venue", "client:anna"), payload: strings.Join(fields, ","),
+		}
+		switch r.IntN(5) {
+		case 0: // concurrent edits can make a cycle, or remove an item that another follows
+			s.items = map[string]string{}
+			for range 1 + r.IntN(2) {
+				s.items[wedding.ItemPrefix+pick("setup", "cake", "ceremony")] = pick("", `{"title":"Set-up","time":"09:00","participants":["1"]}`,
+					`{"title":"Cake","after":"setup","offset":30}`, `{"title":"Cake","after":"cake"}`, `{"title":"Toast","after":"ceremony","offset":60}`)
+			}
+		case 1:
+			s.items = map[string]string{wedding.FactDelay: pick(`{"minutes":0,"date":"2027-03-27"}`, `{"minutes":20,"date":"2027-03-27","shifts":{"cake":20}}`)}
+		case 2, 3:
+			s.supplier = pick("", "", "1", "2")
+			s.payload += `,"schedule":` + pick(`[]`, `["14:00 Ceremony","15:00 Toast"]`, `["09:00 Set-up","09:30 Cake"]`, `[{"id":"setup","time":"11:00","title":"Set-up"}]`)
 		}
 		minute := r.IntN(6) * 40 // some are equal, and some are in the future
 		for channel := range 1 + r.IntN(3) {

@@ -116,13 +116,13 @@ func (w *Wedding) stated(name string) bool {
 }
 
 // asked returns the values that a person must confirm: when, where and whether the wedding takes place, the person's
-// own bookings, and the other facts that the person was told or should have been. current is the result of answerable.
+// own bookings and items, and the other facts that the person was told or should have been. current is the result of answerable.
 // Somebody whom the ceremony does not concern is asked about FactDate in place of the start.
 func (w *Wedding) asked(current map[string]string, roles []*Participant, recipients []*Recipient) map[string]string {
 	asked := make(map[string]string, len(current))
 	for name, value := range current {
 		switch {
-		case name == FactStatus, declared(name).Confirm == fact.Always:
+		case name == FactStatus, declared(name).Confirm == fact.Always, name == FactSchedule && w.itemized() && len(roles) > 0:
 		case isBooking(name):
 			if !slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(p.Bookings, name) }) {
 				continue

@@ -3,6 +3,7 @@ package wedding
 import (
 	"bytes"
 	"cmp"
+	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
@@ -14,13 +15,14 @@ import (
 // their stamps, so the plan is the same in any order of arrival.
 type plan struct {
 	calendar
-	start    event.Moment
-	slots    []*slot // in order of time
-	byID     map[string]*slot
-	itemized bool
-	delay    delay     // zero unless it is for the wedding's current date
-	list     *list     // the newest, or nil
-	clash    *Conflict // a list that contradicts the start or another source's item
+	start     event.Moment
+	slots     []*slot // in order of time
+	byID      map[string]*slot
+	itemized  bool
+	postponed bool
+	delay     delay     // zero unless it is for the wedding's current date
+	list      *list     // the newest, or nil
+	clash     *Conflict // a list that contradicts the start or another source's item
 }
 
 // slot is an item with its start.
@@ -30,6 +32,7 @@ type slot struct {
 	source Claim    // that last set its time; without a value
 	entry  *entry   // the newest that mentions it, unless the item has been edited since
 	scopes []string // if it is only in suppliers' lists, those people; see PersonKey
+	listID string   // the ID that it would have if no other supplier had an item with its title
 
 	timed   bool
 	at      time.Time
@@ -84,9 +87,44 @@ func (s *slot) isDefinedAs(encoded []byte) bool {
 	return bytes.Equal(own, encoded)
 }
 
-// plan derives the run sheet.
+// memo holds the last plan, because the rows and reminders of a wedding need it several times for each person.
+type memo struct {
+	key  uint64 // see planKey
+	plan *plan
+	list string // empty until it is needed
+}
+
+var planSeed = maphash.MakeSeed()
+
+// planKey returns a hash of the facts and the participants.
+func (w *Wedding) planKey() (key uint64) {
+	type named struct {
+		name string
+		Claim
+	}
+	for name, f := range w.Facts {
+		for _, c := range f.Claims {
+			key += maphash.Comparable(planSeed, named{name, c})
+		}
+	}
+	for _, p := range w.Participants {
+		if p.Removed.IsZero() {
+			key += maphash.Comparable(planSeed, [2]string{p.ID, p.PersonKey()})
+		}
+	}
+	return key
+}
+
+// plan returns the run sheet. The caller must not change it.
 func (w *Wedding) plan() *plan {
-	p := &plan{byID: map[string]*slot{}}
+	if key := w.planKey(); w.memo.plan == nil || w.memo.key != key {
+		w.memo = memo{key: key, plan: w.derivePlan()}
+	}
+	return w.memo.plan
+}
+
+func (w *Wedding) derivePlan() *plan {
+	p := &plan{byID: map[string]*slot{}, postponed: w.Postponed()}
 	for _, name := range w.parts() {
 		c := w.Facts[name].Current()
 		id, isItem := strings.CutPrefix(name, ItemPrefix)
@@ -100,7 +138,11 @@ func (w *Wedding) plan() *plan {
 			p.remove(func(s *slot) bool { return s.id == id })
 		default:
 			p.setStart(w, w.startAt(c.Stamp))
-			p.merge(p.readList(c), strings.TrimPrefix(strings.TrimPrefix(name, FactSchedule), listPrefix))
+			l := p.readList(c)
+			if scope, ok := strings.CutPrefix(name, listPrefix); ok {
+				l.scope, l.roles = scope, w.ParticipantsOf(scope)
+			}
+			p.merge(l)
 		}
 	}
 	p.setStart(w, w.Start())
@@ -165,6 +207,7 @@ func (p *plan) chain(s *slot) (ids []string, closed bool) {
 // cause, gets none.
 func (p *plan) place() {
 	done := make(map[*slot]bool, len(p.slots))
+	delayed := p.delayed()
 	var visit func(s *slot)
 	visit = func(s *slot) {
 		if done[s] {
@@ -182,7 +225,7 @@ func (p *plan) place() {
 			s.timed, s.at, s.late = anchor.timed, anchor.at, anchor.late
 		}
 		shift := s.Offset
-		if p.delayed() && (s.After != "" || s.id == Ceremony) {
+		if delayed && (s.After != "" || s.id == Ceremony) {
 			if s.late += p.delay.Shifts[s.id]; s.id != Ceremony { // the wedding's start includes its shift
 				shift += p.delay.Shifts[s.id]
 			}

@@ -137,6 +137,16 @@ func (w *Wedding) deadlineOf(key string, since time.Time) time.Time {
 	return cmp.Or(w.callTime(key, since), w.deadline())
 }
 
+// callDeadline returns when the planner must be asked to call a person. An early call time never makes that later than the wedding's
+// start alone would.
+func (w *Wedding) callDeadline(key string, policy Reminders, since time.Time) time.Time {
+	own, start := w.deadlineOf(key, since), w.deadline()
+	if own.After(start) {
+		start = own
+	}
+	return earlier(policy.callBy(own, since), policy.callBy(start, since))
+}
+
 // personRow returns a participant's row, with the contact methods of all the person's roles.
 func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
 	roles, phone := w.ParticipantsOf(p.PersonKey()), p.Phone
@@ -168,7 +178,7 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		c.Since = now.UTC()
 	}
 	start, usable := w.expectedStart(row.Person, c.Since), usableMethods(row.Methods, c.Failed)
-	callBy := earlier(policy.callBy(start, c.Since), policy.callBy(w.deadlineOf(row.Person, c.Since), c.Since))
+	callBy := earlier(policy.callBy(start, c.Since), w.callDeadline(row.Person, policy, c.Since))
 	after := func() time.Time {
 		wait := min(max(start.Sub(now)/24, policy.MinWait), policy.MaxWait)
 		return now.Add(min(wait, callBy.Sub(now)/time.Duration(w.remindersLeft(c, usable, policy)+1))).UTC()

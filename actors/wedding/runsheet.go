@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -96,7 +97,7 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 	for i, s := range p.slots {
 		switch {
 		case len(all) >= warningsListed:
-			return all
+			return all[:warningsListed]
 		case !s.concerns(roles):
 			continue
 		case !s.timed && s.After != "" && p.hasTime():
@@ -104,6 +105,7 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 		case len(s.Participants) > 0 && !s.names(people):
 			all = append(all, ScheduleWarning{Kind: WarningNobody, Item: s.id, Message: s.Title + " has nobody, because its participants no longer work on the wedding."})
 		}
+		busy := w.rolesIn(people, s)
 		for k, other := range p.slots {
 			if !s.timed || !other.timed || k == i {
 				continue
@@ -111,33 +113,24 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 			if p.misfits(s, other) {
 				all = append(all, ScheduleWarning{Kind: WarningNoFit, Item: s.id, Other: other.id, Message: fmt.Sprintf("%s now %s at %s, after %s at %s.",
 					s.Title, map[bool]string{true: "ends", false: "starts"}[s.Duration > 0], clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
-			} else if who := w.inBoth(people, s, other); k > i && who != nil && other.at.Before(s.end()) && !p.misfits(other, s) {
+			} else if k > i && other.at.Before(s.end()) && other.names(busy) && !p.misfits(other, s) {
+				who := busy[slices.IndexFunc(busy, func(p *Participant) bool { return slices.Contains(other.Participants, p.ID) })]
 				all = append(all, ScheduleWarning{Kind: WarningOverlap, Item: s.id, Other: other.id, Participant: who.ID, Message: fmt.Sprintf("%s has %s until %s, but %s starts at %s.",
-					nameOf(who), s.Title, clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
+					cmp.Or(who.Name, who.ID), s.Title, clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
 			}
 		}
 	}
 	return all
 }
 
-func nameOf(p *Participant) string {
-	if p.Name == "" {
-		return p.ID
-	}
-	return p.Name
-}
-
-// inBoth returns one of the participants whose person both items name, or nil.
-func (w *Wedding) inBoth(participants []*Participant, a, b *slot) *Participant {
-	if len(b.Participants) == 0 || !b.at.Before(a.end()) {
-		return nil
-	}
+// rolesIn returns every role of the people whom an item names, as far as they are among some participants.
+func (w *Wedding) rolesIn(participants []*Participant, s *slot) (roles []*Participant) {
 	for _, p := range participants {
-		if slices.Contains(a.Participants, p.ID) && b.names(w.ParticipantsOf(p.PersonKey())) {
-			return p
+		if slices.Contains(s.Participants, p.ID) {
+			roles = append(roles, w.ParticipantsOf(p.PersonKey())...)
 		}
 	}
-	return nil
+	return roles
 }
 
 // WholeDay returns every item as a line of a person's call sheet, without its changes.

@@ -21,7 +21,7 @@ type Mention struct {
 // Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
 // so that no older value takes its place.
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
-	s := scrubber{who: who, wedding: PublicID(w.ID)}
+	s := scrubber{who: who, wedding: PublicID(w.ID), itemized: w.itemized()}
 	before := w.beginChange()
 	maps.DeleteFunc(w.Facts, func(name string, _ *Fact) bool { return s.finds("booking", name) })
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
@@ -64,9 +64,10 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 }
 
 type scrubber struct {
-	who     *event.DataSubject
-	wedding string
-	found   []Mention
+	who      *event.DataSubject
+	wedding  string
+	itemized bool // see Wedding.itemized
+	found    []Mention
 }
 
 // finds reports whether text mentions the subject, and notes the mention.
@@ -106,7 +107,36 @@ func (s *scrubber) claim(fact string, c *Claim) bool {
 	if s.finds("source", c.Author) {
 		c.Author = event.Erased
 	}
-	return s.clear(fact, &c.Value)
+	if !s.itemized || fact != FactSchedule && !isPart(fact) || !s.finds(fact, c.Value) {
+		return s.clear(fact, &c.Value)
+	}
+	// Items follow each other, so only the fields that mention the subject are removed.
+	var value any
+	_ = event.Decode([]byte(c.Value), &value) // an unreadable value is removed
+	text, _ := event.Encode(s.fields(value))
+	if c.Value = string(text); value == nil || s.who.In(c.Value) || s.who.InJSON(text) {
+		c.Value = ""
+	}
+	return true
+}
+
+// fields replaces each text in a decoded JSON value that mentions the subject.
+func (s *scrubber) fields(value any) any {
+	switch v := value.(type) {
+	case string:
+		if s.who.In(v) {
+			return event.Erased
+		}
+	case []any:
+		for i := range v {
+			v[i] = s.fields(v[i])
+		}
+	case map[string]any:
+		for name := range v {
+			v[name] = s.fields(v[name])
+		}
+	}
+	return value
 }
 
 // conflict reports whether a conflict, which may be nil, mentions the subject.

@@ -1,14 +1,13 @@
 package wedding
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/wedsync/wedsync/actors/event"
 )
 
 // A system holds the whole schedule, but a person holds and confirms only the items that concern her. Her value of FactSchedule
@@ -85,24 +84,37 @@ func (p *plan) digest(wanted func(*slot) bool) string {
 	var all []string
 	for _, s := range p.slots {
 		if wanted(s) && !p.implied(s) {
-			all = append(all, hash(s.id)+":"+p.mark(s))
+			all = append(all, s.markKey()+":"+p.mark(s))
 		}
 	}
 	slices.Sort(all)
 	return strings.Join(all, " ")
 }
 
-// implied reports whether the wedding's start says everything about an item.
-func (p *plan) implied(s *slot) bool {
-	return s.id == Ceremony && p.hasTime() && s.forEverybody() && s.Duration == 0 && s.Place+s.Note == ""
+// isStart reports whether an item is the ceremony, and has no time but the wedding's start.
+func (p *plan) isStart(s *slot) bool {
+	return s.id == Ceremony && (p.hasTime() || p.postponed || !s.timed && s.entry == nil)
 }
 
+// implied reports whether the wedding's start says everything about an item.
+func (p *plan) implied(s *slot) bool {
+	return p.isStart(s) && s.forEverybody() && s.Duration == 0 && s.Place+s.Note == ""
+}
+
+// markKey identifies an item in a digest.
+func (s *slot) markKey() string { return hash(cmp.Or(s.listID, s.id)) }
+
+// mark describes an item in a digest.
 func (p *plan) mark(s *slot) string {
 	start, rest := "", []string{s.Title, strconv.Itoa(s.Duration), s.Place, s.Note}
-	if !s.timed {
+	switch {
+	case p.isStart(s):
+	case !s.timed:
 		rest = append(rest, p.line(s).Start)
-	} else if s.id != Ceremony || !p.hasTime() {
-		start = strconv.Itoa(s.minutes)
+	default:
+		if start = strconv.Itoa(s.minutes); !p.at(s.minutes).Equal(s.at) { // the clocks show this time twice
+			rest = append(rest, "other")
+		}
 	}
 	return start + ":" + hash(strings.Join(rest, "\x00"))
 }
@@ -139,7 +151,7 @@ func (w *Wedding) noteSheets(version uint64, now time.Time) (changed bool) {
 	if old == nil {
 		old = &Sheets{}
 	}
-	s := &Sheets{At: old.At, Basis: basis, List: short(FactSchedule, w.render(p)), Itemized: p.itemized, People: map[string]*Sheet{}, Digests: map[string]string{}}
+	s := &Sheets{At: old.At, Basis: basis, List: short(FactSchedule, w.List()), Itemized: p.itemized, People: map[string]*Sheet{}, Digests: map[string]string{}}
 	maps.Copy(s.Digests, old.Digests)
 	changed = s.List != old.List
 	keys, shared := []string{""}, p.digest((*slot).forEverybody)
@@ -176,7 +188,7 @@ func (w *Wedding) basis(parts []string) string {
 	var text []byte
 	for _, name := range append(parts, FactStart, FactDate, FactTimeZone) {
 		c := w.Facts[name].Current()
-		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, len(c.Value))
+		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, c.Value)
 	}
 	if f := w.Facts[FactStart]; f != nil { // a late one may be the start that a list was published for
 		text = fmt.Append(text, len(f.Claims))
@@ -249,84 +261,4 @@ func (w *Wedding) adoptSheets() {
 			p.Values[FactSchedule] = w.scheduleFor(key)
 		}
 	}
-}
-
-// currentFor is like current, for one recipient.
-func (w *Wedding) currentFor(r *Recipient, name string) Held {
-	if name == FactSchedule && r.Personal {
-		return w.currentSheet(w.PersonKey(r))
-	}
-	return w.current(name)
-}
-
-// currentSheet is like current, for a person's schedule. Its stamp orders her values, whichever events have caused them.
-func (w *Wedding) currentSheet(key string) Held {
-	h := w.current(FactSchedule)
-	if w.Sheets != nil {
-		h.Value, h.Stamp.At, h.Stamp.Accepted = w.scheduleFor(key), w.Sheets.At, w.Sheets.At
-	}
-	return h
-}
-
-// currentList is current for the schedule.
-func (w *Wedding) currentList() Held {
-	newest := w.newestPart()
-	if w.Sheets == nil {
-		return Held{Value: short(FactSchedule, newest.Value), Stamp: newest.Stamp}
-	}
-	if start := w.claimOf(FactStart); w.itemized() && start.Stamp.After(newest.Stamp) {
-		newest = start
-	}
-	return Held{Value: w.Sheets.List, Stamp: newest.Stamp}
-}
-
-// newestPart returns the newest claim behind the schedule.
-func (w *Wedding) newestPart() (newest Claim) {
-	for name, f := range w.Facts {
-		if c := f.Current(); (name == FactSchedule || isPart(name)) && c.Stamp.After(newest.Stamp) {
-			newest = c
-		}
-	}
-	return newest
-}
-
-// isWholeList reports whether a value stands for the current schedule as a whole.
-func (w *Wedding) isWholeList(value string) bool {
-	newest := w.newestPart()
-	return value == w.current(FactSchedule).Value || strings.HasPrefix(newest.Value, "[") && value == hash(newest.Value) &&
-		(!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
-}
-
-// holdsSchedule is Holding for the schedule.
-func (w *Wedding) holdsSchedule(r *Recipient) bool {
-	held, ok := r.Holds[FactSchedule]
-	if r.Personal && w.Sheets != nil {
-		return ok && held.Value == w.scheduleFor(w.PersonKey(r))
-	}
-	return ok && w.isWholeList(held.Value)
-}
-
-// holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
-func (w *Wedding) holdsDate(r *Recipient) bool {
-	held, sheet := r.Holds[FactStart], w.sheetOf(w.PersonKey(r))
-	return r.Personal && sheet != nil && sheet.Apart && held.Value != "" && dayOf(w.local(held.Value)).Equal(dayOf(w.Start()))
-}
-
-// Personal returns what a delivery says to a recipient if it was composed without the wedding. A person who has had the whole list
-// has had her part of it.
-func (w *Wedding) Personal(r *Recipient, c event.Content) event.Content {
-	at := slices.IndexFunc(c.Facts, func(f event.Fact) bool { return f.Name == FactSchedule })
-	if at < 0 || !r.Personal || w.Sheets == nil || c.Facts[at].Value == "" || isSheet(c.Facts[at].Value) || !w.isWholeList(c.Facts[at].Value) {
-		return c
-	}
-	return w.withSheet(r, c)
-}
-
-// withSheet returns the content of a message that also has a person's current items. The message's position identifies it.
-func (w *Wedding) withSheet(r *Recipient, c event.Content) event.Content {
-	own := w.currentFor(r, FactSchedule)
-	own.Stamp.Seq = newest(c).Seq
-	c.Facts = append(slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return f.Name == FactSchedule }),
-		event.Fact{Name: FactSchedule, Value: own.Value, Stamp: own.Stamp})
-	return c
 }

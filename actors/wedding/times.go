@@ -93,6 +93,9 @@ func dayOf(m event.Moment) time.Time {
 	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 }
 
+// dateOf returns the date of a local time.
+func dateOf(text string) string { return text[:min(len(text), len(time.DateOnly))] }
+
 // noticeBefore is how long before a wedding its changes must have been sent.
 const noticeBefore = 12 * time.Hour
 

@@ -31,10 +31,13 @@ const (
 	everything               // all facts, whatever the recipient has
 )
 
+// updates reports whether the wedding sends messages that no event was routed for.
+func (w *Wedding) updates() bool { return w.policy != nil && w.Private == nil && w.Recovery.Gap == nil }
+
 // BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns
 // when it must be called again, or zero.
 func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
-	if w.policy == nil || w.Private != nil || w.Recovery.Gap != nil || w.Over(now) {
+	if !w.updates() || w.Over(now) {
 		return time.Time{}
 	}
 	settled, delayed, seen := w.Changed.Add(settleFor), w.delayedAt(), map[string]bool{}
@@ -100,17 +103,20 @@ func (w *Wedding) Lags(r *Recipient) bool {
 	}
 	if w.keeps(p) {
 		how = anyNew
-	} else if !w.drifted(r, FactEnd) && !w.drifted(r, FactRoom) && !w.drifted(r, FactSchedule) { // the usual case
+	} else if !w.drifted(r, FactEnd) && !w.drifted(r, FactRoom) && !w.drifted(r, FactSchedule) && !w.drifted(r, FactStart) { // the usual case
 		return false
 	}
 	return len(w.differences([]*Participant{p}, r, how)) > 0
 }
 
 // drifted reports whether a system holds a value that has since followed another fact, as an end follows the date.
-// Anyone's schedule may have, once it has items.
+// Anyone's schedule may have, once it has items. So may a person's start after a delay, whose event she is not sent.
 func (w *Wedding) drifted(r *Recipient, name string) bool {
 	if _, owed := r.Owed[name]; name == FactSchedule {
 		return r.Personal && owed || w.itemized() && (r.Personal && r.told() || r.Holds[name].Value != "")
+	}
+	if name == FactStart {
+		return r.Personal && r.told() && !r.Dismissed && w.Facts[FactDelay] != nil
 	}
 	held, cause, stated := r.Holds[name], w.cause(name), w.Facts[name].Current()
 	return held.Value != "" && cause != "" && !w.derives(r, name) && (!stated.Stamp.After(held.Stamp) || Same(name, stated.Value, held.Value)) &&

@@ -64,6 +64,7 @@ type Wedding struct {
 	Epoch uint64 `json:"epoch,omitempty"`
 
 	policy Policy
+	memo   memo
 }
 
 // Change is an entry in a wedding's history. A schedule is replaced by its hash, and an item by a description.

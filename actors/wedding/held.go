@@ -1,0 +1,90 @@
+package wedding
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// These methods compare the schedule with what a recipient holds; see Sheets.
+
+// currentFor is like current, for one recipient.
+func (w *Wedding) currentFor(r *Recipient, name string) Held {
+	if name == FactSchedule && r.Personal {
+		return w.currentSheet(w.PersonKey(r))
+	}
+	return w.current(name)
+}
+
+// currentSheet is like current, for a person's schedule. Its stamp orders her values, whichever events have caused them.
+func (w *Wedding) currentSheet(key string) Held {
+	h := w.current(FactSchedule)
+	if w.Sheets != nil {
+		h.Value, h.Stamp.At, h.Stamp.Accepted = w.scheduleFor(key), w.Sheets.At, w.Sheets.At
+	}
+	return h
+}
+
+// currentList is current for the schedule.
+func (w *Wedding) currentList() Held {
+	newest := w.newestPart()
+	if w.Sheets == nil {
+		return Held{Value: short(FactSchedule, newest.Value), Stamp: newest.Stamp}
+	}
+	if start := w.claimOf(FactStart); w.itemized() && start.Stamp.After(newest.Stamp) {
+		newest = start
+	}
+	return Held{Value: w.Sheets.List, Stamp: newest.Stamp}
+}
+
+// newestPart returns the newest claim behind the schedule.
+func (w *Wedding) newestPart() (newest Claim) {
+	for name, f := range w.Facts {
+		if c := f.Current(); (name == FactSchedule || isPart(name)) && c.Stamp.After(newest.Stamp) {
+			newest = c
+		}
+	}
+	return newest
+}
+
+// isWholeList reports whether a value stands for the current schedule as a whole.
+func (w *Wedding) isWholeList(value string) bool {
+	newest := w.newestPart()
+	return value == w.current(FactSchedule).Value || strings.HasPrefix(newest.Value, "[") && value == hash(newest.Value) &&
+		(!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
+}
+
+// holdsSchedule is Holding for the schedule.
+func (w *Wedding) holdsSchedule(r *Recipient) bool {
+	held, ok := r.Holds[FactSchedule]
+	if r.Personal && w.Sheets != nil {
+		return ok && held.Value == w.scheduleFor(w.PersonKey(r))
+	}
+	return ok && w.isWholeList(held.Value)
+}
+
+// holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
+func (w *Wedding) holdsDate(r *Recipient) bool {
+	held, sheet := r.Holds[FactStart], w.sheetOf(w.PersonKey(r))
+	return r.Personal && sheet != nil && sheet.Apart && held.Value != "" && dayOf(w.local(held.Value)).Equal(dayOf(w.Start()))
+}
+
+// Personal returns what a delivery says to a recipient if it was composed without the wedding. A person who has had the whole list
+// has had her part of it.
+func (w *Wedding) Personal(r *Recipient, c event.Content) event.Content {
+	at := slices.IndexFunc(c.Facts, func(f event.Fact) bool { return f.Name == FactSchedule })
+	if at < 0 || !r.Personal || w.Sheets == nil || c.Facts[at].Value == "" || isSheet(c.Facts[at].Value) || !w.isWholeList(c.Facts[at].Value) {
+		return c
+	}
+	return w.withSheet(r, c)
+}
+
+// withSheet returns the content of a message that also has a person's current items. The message's position identifies it.
+func (w *Wedding) withSheet(r *Recipient, c event.Content) event.Content {
+	own := w.currentFor(r, FactSchedule)
+	own.Stamp.Seq = newest(c).Seq
+	c.Facts = append(slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return f.Name == FactSchedule }),
+		event.Fact{Name: FactSchedule, Value: own.Value, Stamp: own.Stamp})
+	return c
+}

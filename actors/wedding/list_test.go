@@ -1,0 +1,176 @@
+package wedding_test
+
+import (
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+func TestListIsReturnedAsPublished(t *testing.T) {
+	t.Parallel()
+	for _, list := range []string{
+		`[{"title":"Dinner","time":"7 pm","table":{"shape":"<round>"}},{"name":"Trauung","time":"15:00"},{"title":"Dinner","time":"01:00"}]`,
+		`["15:00 – Ceremony","cake, at some point",7,null,{"time":"after dark"}]`,
+		`[{"id":12,"time":"2027-06-11T08:00:00Z","title":"Registry office"},{"id":12,"time":"11:00","date":"2027-06-13"}]`,
+		`[]`,
+	} {
+		s := sheetStage(t, saturday, nil)
+		if s.set(`{"schedule":` + list + `}`); s.List() != list || len(s.Conflicts()) > 0 {
+			t.Errorf("published %s\ngot %s and the conflicts %v", list, s.List(), s.Conflicts())
+		}
+	}
+}
+
+func TestListIsMatchedToItems(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		edit func(list string) string
+		want string // after the ceremony has moved by an hour
+	}{
+		"a round trip": {func(l string) string { return strings.Replace(l, `"id"`, `"seen":true,"id"`, 1) }, "setup 09:00, check 10:00, ceremony 16:00, photos 17:00"},
+		"by ID":        {strings.NewReplacer("Portraits", "Group photos").Replace, "setup 09:00, check 10:00, ceremony 16:00, photos 17:00"},
+		"by title": {
+			func(string) string {
+				return `["16:00 PORTRAITS","9:00 set up","15:00 The ceremony","10:00 Sound check"]`
+			},
+			"setup 09:00, check 10:00, ceremony 16:00, photos 17:00",
+		},
+		"a moved follower is fixed":  {strings.NewReplacer("16:00", "16:20").Replace, "setup 09:00, check 10:00, ceremony 16:00, photos 16:20"},
+		"a follower is left behind":  {strings.NewReplacer("09:00", "08:00").Replace, "setup 08:00, check 10:00, ceremony 16:00, photos 17:00"},
+		"a missing entry is removed": {func(string) string { return `["10:00 Sound check","16:00 Portraits"]` }, "check 10:00, ceremony 16:00, photos 17:00"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := sheetStage(t, saturday, items{
+				"setup":  {Title: "Set-up", Time: "09:00", Participants: only("florist")},
+				"check":  {Title: "Sound check", After: "setup", Offset: 60, Participants: only("dj")},
+				"photos": {Title: "Portraits", After: "ceremony", Offset: 60},
+			})
+			s.set(`{"schedule":` + c.edit(s.List()) + `}`)
+			s.set(`{"start":"2027-06-12T16:00:00+02:00"}`)
+			s.wantTimes(c.want)
+			if check, _ := s.Item("check"); len(check.Participants) != 1 || len(s.Conflicts()) > 0 {
+				t.Errorf("the sound check is %+v, and the conflicts are %v", check, s.Conflicts())
+			}
+		})
+	}
+}
+
+func TestListKeepsALinkIfBothItemsMove(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{"setup": {Title: "Set-up", Time: "09:00"}, "check": {Title: "Check", After: "setup", Offset: 60}})
+	s.set(`{"schedule":["09:00 Check","08:00 Set-up"]}`)
+	if check, _ := s.Item("check"); check.After != "setup" {
+		t.Errorf("the check is %+v, want it to follow the set-up", check)
+	}
+}
+
+func TestContradictingList(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, nil)
+	sent := s.set(`{"schedule":[{"time":"14:15","title":"Ceremony"}]}`)
+	if all := s.Conflicts(); len(all) != 1 || all[0].Kind != wedding.Contradicts || all[0].Value != "Ceremony, 15:00" || all[0].OtherValue != "Ceremony, 14:15" {
+		t.Errorf("the conflicts are %+v", all)
+	}
+	if sum := sent["dj"]; sum.Start != saturday || sum.Sheet.Lines[0].Start != saturday {
+		t.Errorf("the message has the start %s and the lines %+v", sum.Start, sum.Sheet.Lines)
+	}
+	if s.set(`{"start":"2027-06-12T14:15:00+02:00"}`); len(s.Conflicts()) > 0 {
+		t.Errorf("the start agrees, but the conflicts are %+v", s.Conflicts())
+	}
+}
+
+func TestSuppliersListsAreSeparate(t *testing.T) {
+	t.Parallel()
+	const flowers = `["09:00 Set-up","22:00 Pick-up"]`
+	for name, plan := range map[string]func(*stage){
+		"her list": func(s *stage) { s.listFrom("1", flowers) },
+		"her items": func(s *stage) {
+			s.edit(items{"a": {Title: "Set-up", Time: "09:00", Participants: only("florist")}, "b": {Title: "Pick-up", Time: "22:00", Participants: only("florist")}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := sheetStage(t, saturday, nil)
+			plan(s)
+			s.answer(florist, false)
+			s.listFrom("2", `["13:00 Set-up","20:00 First dance"]`)
+			s.listFrom("2", `["13:30 Set-up","15:00 Ceremony"]`)
+			for key, want := range map[string]string{florist: "09:00 Set-up, 15:00 Ceremony, 22:00 Pick-up, ", dj: "13:30 Set-up, 15:00 Ceremony, "} {
+				var got strings.Builder
+				for _, l := range s.CallSheet(key).Lines {
+					got.WriteString(l.Start[11:16] + " " + l.Title + ", ")
+				}
+				if got.String() != want {
+					t.Errorf("%s has %s want %s", key, &got, want)
+				}
+			}
+			s.wantState("florist", wedding.StateConfirmed)
+			s.must(s.AskAgain(s, "dj", s.now))
+			s.runUntil(s.now)
+			s.answer(dj, false)
+			s.listFrom("1", strings.Replace(flowers, "22:00", "23:00", 1))
+			s.wantState("dj", wedding.StateConfirmed)
+			s.set(`{"start":"2027-06-12T16:00:00+02:00"}`)
+			if s.Question(florist, s.now).Answer != nil {
+				t.Error("the ceremony no longer concerns the florist")
+			}
+		})
+	}
+}
+
+// The record is from the release before run sheets. Both suppliers have received and confirmed its list.
+func TestEarlierRecordStaysConfirmed(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, nil)
+	record, err := os.ReadFile("testdata/list.json")
+	s.must(err)
+	s.Wedding, s.seq, s.now = nil, 10, s.now.AddDate(0, 0, 1)
+	s.must(event.Decode(record, &s.Wedding))
+	s.Obey(s)
+	s.wantState("florist", wedding.StateConfirmed)
+	s.wantState("dj", wedding.StateConfirmed)
+	s.wantTimes("ceremony 15:00, dinner 19:00")
+	if sent := s.edit(items{"check": {Title: "Sound check", Time: "13:00", Participants: only("dj")}}); len(sent) != 1 || sent["dj"].Sheet.Lines[0].Change != event.LineAdded {
+		t.Errorf("the DJ's item sends %+v", sent)
+	}
+	s.wantState("florist", wedding.StateConfirmed)
+	s.wantState("dj", wedding.Delivered)
+	if sent := s.edit(items{"dinner": {Title: "Dinner", Time: "19:30"}}); len(sent) != 2 {
+		t.Errorf("everybody's item sends %+v", sent)
+	}
+	s.wantState("florist", wedding.Delivered)
+}
+
+func FuzzList(f *testing.F) {
+	f.Add(`[{"id":"check","time":"25:00","duration":-1},"9.30pm – Cake",{"title":"Ceremony","time":"0001-01-01T00:00:00Z"},[]]`, false)
+	f.Add(`[{"id":"ceremony","title":"Vows","time":"3pm","date":"9999-12-31"},{"title":"ceremony"},{"name":"Set-up","time":"1:00"}]`, true)
+	f.Add(`[`+strings.Repeat(`"9:00 a",`, 900)+`0]`, true)
+	f.Fuzz(func(t *testing.T, list string, bySupplier bool) {
+		if list = strings.ToValidUTF8(list, ""); !json.Valid([]byte(list)) { // ingest refuses it
+			return
+		}
+		s := sheetStage(t, saturday, items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}, "check": {Title: "Check", After: "setup"}})
+		if bySupplier {
+			s.listFrom("2", list)
+		} else {
+			s.state("timeline.updated", `{"schedule":`+list+`}`)
+		}
+		s.move(ceremony)
+		seen := map[string]bool{}
+		for _, item := range s.RunSheet(nil).Items {
+			if seen[item.ID] || item.ID == "" {
+				t.Errorf("the ID %q is empty or repeated", item.ID)
+			}
+			seen[item.ID] = true
+		}
+		s.Question(dj, s.now)
+		if want := outcome(t, s.Wedding); outcome(t, stored(t, s.Wedding)) != want { // outcome requires valid JSON
+			t.Errorf("saving changed %s", want)
+		}
+	})
+}
