@@ -54,6 +54,19 @@ func (m *model) merge(statements ...*wedding.Statement) {
 	m.wakeBy(m.w.Alert(m.now))
 }
 
+// personalize returns the content and the summary of an event's message to a person. It reports false if she needs none.
+func (m *model) personalize(in *inbox, st *wedding.Statement, c event.Content) (event.Content, *event.WeddingSummary, bool) {
+	sum := m.w.Summary(st)
+	if !in.personal() || m.w.Facts[wedding.FactSchedule] == nil || !m.w.Admits(in.supplier.owner) {
+		return c, sum, true
+	}
+	r := *m.w.Peek(in.Address)
+	r.Owner, r.Personal = in.supplier.owner, true
+	c, listed := m.w.Tells(&r, st, c)
+	m.w.Address(sum, &r, listed)
+	return c, sum, !m.w.Unaffected(&r, st)
+}
+
 // wake takes the steps that are due, after the notices up to a number have been sent.
 func (m *model) wake(sent uint64) {
 	m.w.Sent(sent)

@@ -55,10 +55,14 @@ func (m *model) route() {
 		m.command(len(reached) > 0, func() {
 			m.merge(ev.statement)
 			for _, in := range reached {
-				r, content := m.w.Track(in.Address, ev.statement), ev.statement.Content("7")
+				content, sum, affected := m.personalize(in, ev.statement, ev.statement.Content("7"))
+				if !affected {
+					continue
+				}
+				r := m.w.Track(in.Address, ev.statement)
 				r.Owner, r.Personal = ev.to.owner, in.personal()
 				r.Routed(content)
-				m.enqueue("event "+strconv.Itoa(m.routed+1), in, content, read(ev.Type, ev.Payload), m.w.Summary(ev.statement))
+				m.enqueue("event "+strconv.Itoa(m.routed+1), in, content, read(ev.Type, ev.Payload), sum)
 			}
 		})
 	}
@@ -69,12 +73,13 @@ func (m *model) enqueue(id string, to *inbox, c event.Content, says values, sum 
 	if id += " to " + to.Name; m.enqueued[id] {
 		return nil
 	}
-	msg := &message{id: id, number: len(m.enqueued) + 1, to: to, content: c, says: says, truth: m.truth}
+	msg := &message{id: id, number: len(m.enqueued) + 1, to: to, content: c, says: says, truth: m.truthOf(to.supplier)}
 	if to.personal() {
 		msg.shows, msg.version = summarized(sum), sum.Version
+		msg.says[schedule] = msg.shows[schedule] // she reads her call sheet, not the list
 	}
-	m.enqueued[id], m.queue = true, append(m.queue, msg)
-	m.log("    %s says %v", id, says)
+	m.enqueued[id], m.queue, m.history = true, append(m.queue, msg), append(m.history, msg)
+	m.log("    %s says %v", id, msg.says)
 	m.written(msg)
 	return msg
 }
@@ -90,7 +95,8 @@ func (m *model) correct(cause *message, c *wedding.Correction) {
 	for i, a := range announcements {
 		if id := "correction " + event.AddressedID(strconv.Itoa(i), c.Key(cause.id)+c.Stamp.Time().String())[4:10]; to.passes(a.Type) {
 			contents[i].Correction = id
-			m.enqueue(id, to, contents[i], read(a.Type, a.Payload), m.w.Summary(source.statement))
+			_, sum, _ := m.personalize(to, source.statement, event.Content{})
+			m.enqueue(id, to, contents[i], read(a.Type, a.Payload), sum)
 		}
 	}
 }
@@ -148,6 +154,7 @@ func (m *model) send(n wedding.Notice) {
 		}
 		says := read(u.Type, u.Payload)
 		if u.Summary != nil { // a person's update has no type that implies a status
+			says[schedule] = sheetText(u.Summary.Sheet)
 			if says[status] = unsaid; slices.Contains(n.Update.Facts, wedding.FactStatus) {
 				says[status] = summarized(u.Summary)[status]
 			}

@@ -49,6 +49,7 @@ type model struct {
 	last  int // see serial
 
 	favorites []int // see step
+	planning  int   // the percentage of steps that change the run sheet
 	notify    bool
 	reminders wedding.Reminders
 	suppliers []*supplier
@@ -59,12 +60,14 @@ type model struct {
 	events      []published
 	routed      int
 	queue       []*message
+	history     []*message      // all that were enqueued
 	enqueued    map[string]bool // by ID
 	delayed     []func()        // what people have sent, and has not arrived
 	failed      bool            // a message has been dead-lettered, so a restated value is worth another try
 	interrupted bool            // a visit has been interrupted
 
-	truth      values
+	runSheet
+	truth      values    // without the schedule; see truthOf
 	start, end time.Time // the last ones, even while the wedding is postponed
 	laterRoom  bool      // the room was stated after the place
 	stated     values    // the last values that an event has had
@@ -137,6 +140,7 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 		w: &wedding.Wedding{V: 1, ID: "7"}, inboxes: map[wedding.Address]*inbox{}, enqueued: map[string]bool{},
 	}
 	m.w.Obey(m)
+	m.planning, m.items = pick(m, 0, 15, 30, 45), map[string]*item{}
 	m.favorites = []int{m.rand.IntN(100), m.rand.IntN(100), m.rand.IntN(100), pick(m, 0, 99)}
 	m.notify, m.reminders = m.chance(30), wedding.Reminders{Enabled: m.chance(30)}.WithDefaults()
 	m.log("notify: %v, reminders: %v", m.notify, m.reminders.Enabled)
@@ -158,13 +162,18 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 		m.now = m.now.Add(time.Second)
 		m.change(m.suppliers[0])
 	}
+	for _, s := range m.suppliers {
+		if m.planning > 0 && m.chance(70) {
+			m.join(s)
+		}
+	}
 	return m
 }
 
 // settle delivers everything, until the wedding sends no more.
 func (m *model) settle() {
 	for range 8 {
-		if m.wait(5 * time.Second); len(m.queue) == 0 {
+		if m.wait(12 * time.Second); len(m.queue) == 0 {
 			return
 		}
 		m.flush()

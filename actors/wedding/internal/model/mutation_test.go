@@ -67,6 +67,22 @@ var mutations = []mutation{
 		name: "an empty wedding passes", file: "preflight.go", symptom: "without participants",
 		old: "len(w.Active()) == 0 && !cancelled", bug: "false",
 	},
+	{
+		name: "a moved item leaves people confirmed", file: "sheets.go", symptom: "rule",
+		old: `return start + ":" + hash(`, bug: `return start[:0] + ":" + hash(`,
+	},
+	{
+		name: "another supplier's item is asked about", file: "sheets.go", symptom: "rule 4",
+		old: "!item.forEverybody() && item.concerns(roles)", bug: "!item.forEverybody()",
+	},
+	{
+		name: "everybody is told of every item", file: "concern.go", symptom: "who gets",
+		old: "return w.expects(r) &&", bug: "return false &&",
+	},
+	{
+		name: "an edit swallows a delay", file: "update.go", symptom: "was never told the start",
+		old: "&& !r.Dismissed && w.Facts[FactDelay] != nil", bug: "&& false",
+	},
 }
 
 // apply returns the absolute path of the mutated file and its new contents.

@@ -20,21 +20,22 @@ const (
 	room
 	guests
 	status
+	schedule
 )
 
 var (
-	factNames = values{"start", "end", "place", "room", "guestCount", "status"}
+	factNames = values{"start", "end", "place", "room", "guestCount", "status", "schedule"}
 	fields    = [...]string{"ceremonyTime", "endTime", "venue", "room", "guestCount"}
 	causes    = map[int]int{end: start, room: place} // by fact, the one that it follows
 )
 
 // values has a text for each fact. It is empty if the fact has no value, which for the status means planned.
-type values [6]string
+type values [7]string
 
 // unsaid is the text of a fact that a message does not mention.
 const unsaid = "?"
 
-var nothing = values{unsaid, unsaid, unsaid, unsaid, unsaid, unsaid}
+var nothing = values{unsaid, unsaid, unsaid, unsaid, unsaid, unsaid, unsaid}
 
 func (v values) String() string {
 	var all []string
@@ -63,6 +64,7 @@ func read(eventType string, payload []byte) values {
 		Place   string      `json:"venue"`
 		Room    string      `json:"room"`
 		Guests  json.Number `json:"guestCount"`
+		List    []listEntry `json:"schedule"`
 		Cleared []string    `json:"cleared"`
 	}
 	check(json.Unmarshal(payload, &p))
@@ -71,6 +73,13 @@ func read(eventType string, payload []byte) values {
 		if says[f] = cmp.Or(text, unsaid); slices.Contains(p.Cleared, fields[f]) {
 			says[f] = ""
 		}
+	}
+	if p.List != nil || slices.Contains(p.Cleared, "schedule") {
+		var lines []string
+		for _, e := range p.List {
+			lines = append(lines, lineText(e.Title, e.Time, false))
+		}
+		says[schedule] = joined(lines)
 	}
 	switch eventType {
 	case adapter.TypeWeddingCancelled:
@@ -83,7 +92,7 @@ func read(eventType string, payload []byte) values {
 
 // summarized returns what a person reads in a message.
 func summarized(sum *event.WeddingSummary) values {
-	v := values{start: sum.Start, end: sum.End, guests: sum.GuestCount}
+	v := values{start: sum.Start, end: sum.End, guests: sum.GuestCount, schedule: sheetText(sum.Sheet)}
 	if v[place], v[room], _ = strings.Cut(sum.Place, ", "); sum.Cancelled {
 		v[status] = wedding.Cancelled
 	}
@@ -96,6 +105,7 @@ type knowledge struct {
 	dead     []*message
 	since    int    // the number of the last removal
 	promised values // what it has once everything that was enqueued has arrived
+	listed   string // the start when it was last sent the schedule, which has the ceremony
 	troubled bool   // a failure, a repeat or the planner can explain an update that says nothing new
 	farewell bool   // it must be sent a removal
 }
@@ -117,19 +127,19 @@ func (k *knowledge) last(f int) string {
 }
 
 // knows reports whether an inbox has a value. A person also reads the summary, which has the derived end and room.
-func (in *inbox) knows(f int, value string) bool {
+func (in *inbox) knows(f int, right func(string) bool) bool {
 	if !in.personal() || f == guests {
-		return in.has(f) == value
+		return right(in.has(f))
 	}
 	for _, msg := range slices.Backward(in.received) {
-		if msg.shows[f] == value || msg.says[f] == value {
+		if right(msg.shows[f]) || right(msg.says[f]) {
 			return true
 		}
 		if cause, follows := causes[f]; msg.says[f] != unsaid || follows && msg.says[cause] != unsaid {
 			return false
 		}
 	}
-	return value == ""
+	return right("")
 }
 
 func (m *model) written(msg *message) {
@@ -138,8 +148,15 @@ func (m *model) written(msg *message) {
 			msg.to.promised[f] = unsaid // it may be worth stating again
 		}
 	}
-	if msg.to.promised.add(msg.says); msg.to.personal() && !strings.Contains(msg.id, "removal") && msg.shows != m.truth {
-		m.fail("%s shows %v, but the wedding is %v", msg.id, msg.shows, m.truth)
+	if msg.says[schedule] != unsaid {
+		msg.to.listed = m.truth[start]
+	}
+	want := msg.truth
+	if msg.shows[schedule] == unsaid || want[start] == "" || !msg.to.supplier.active {
+		want[schedule] = msg.shows[schedule]
+	}
+	if msg.to.promised.add(msg.says); msg.to.personal() && !strings.Contains(msg.id, "removal") && msg.shows != want {
+		m.fail("%s shows %v, but the wedding is %v", msg.id, msg.shows, want)
 	}
 }
 
@@ -175,8 +192,8 @@ func (m *model) dismissed(msg *message, at time.Time) {
 
 // updated checks an update before it is enqueued.
 func (m *model) updated(to *inbox, u *wedding.Update, says values, sum *event.WeddingSummary) {
-	after := to.promised
-	if after.add(says); after == to.promised && !to.troubled && !m.interrupted {
+	after, relisted := to.promised, !to.personal() && says[schedule] != unsaid && to.listed != m.truth[start]
+	if after.add(says); after == to.promised && !relisted && !to.troubled && !m.interrupted {
 		m.fail("rule 2: %s gets a duplicate update %v", to.Name, says)
 	}
 	// A waiting message may replace a value that this update only repeats.
@@ -261,10 +278,12 @@ func (m *model) concerns(in *inbox, f int) bool {
 		return f == status && in.informed()
 	case f == end && in.personal() && m.truth[start] == "" && in.last(start) == unsaid: // they know no date to call off
 		return false
+	case f == schedule && m.truth[start] == "": // the items that follow the ceremony have no times
+		return false
 	case f == guests && !in.passes(adapter.TypeGuestCountChanged), f != guests && !in.passes(adapter.TypeTimelineUpdated):
 		return false
 	}
-	return in.has(f) != "" || m.kept(in.supplier) && (m.truth[start] != "" || m.truth[place] != "")
+	return in.has(f) != "" || f == schedule && m.edited && in.personal() && in.informed() || m.kept(in.supplier) && (m.truth[start] != "" || m.truth[place] != "")
 }
 
 // confirms reports whether a person has said yes to every current value that concerns them, and nothing else since.
@@ -277,9 +296,9 @@ func (m *model) confirms(s *supplier) bool {
 			return false
 		}
 		covered := true
-		for f, value := range m.truth {
-			needed := f != room && f != guests || slices.ContainsFunc(s.inboxes, func(in *inbox) bool { return in.personal() && m.concerns(in, f) })
-			covered = covered && (!needed || d.about[f] == value)
+		for f := range m.truth {
+			needed := f != room && f != guests && (f != schedule || m.edited && m.truth[start] != "") || slices.ContainsFunc(s.inboxes, func(in *inbox) bool { return in.personal() && m.concerns(in, f) })
+			covered = covered && (!needed || m.matcher(s, f)(d.about[f]))
 		}
 		if covered {
 			return !s.declines()
@@ -328,7 +347,7 @@ func (m *model) checkAnswers() {
 		case s.active && s.declines() && row.State != wedding.Declined:
 			m.fail("rule 3: the decline of %s is lost; the row is %s", s.name, row.State)
 		case confirmed && !m.confirms(s):
-			m.fail("rule 1: %s is confirmed without a yes to %v", s.name, m.truth)
+			m.fail("rule 1: %s is confirmed without a yes to %v", s.name, m.truthOf(s))
 		case confirmed && s.unread(true) > 0:
 			questioned = true
 		case confirmed, row.State == wedding.Declined && m.truth[status] != "": // any answer shows that they know
@@ -381,7 +400,7 @@ func (m *model) checkSettled() {
 				m.fail("rule 2: %s was not told of the removal", in.Name)
 			}
 			for f := range m.truth {
-				if s.active && m.concerns(in, f) && !in.knows(f, m.truth[f]) {
+				if s.active && m.concerns(in, f) && !in.knows(f, m.matcher(in.reader(), f)) && !m.toldElsewhere(in, f) {
 					m.checkLacking(in, f, rows, ready)
 				}
 			}
@@ -392,22 +411,29 @@ func (m *model) checkSettled() {
 	}
 }
 
+// toldElsewhere reports whether another of a person's addresses has times, which is enough once the day has run late.
+func (m *model) toldElsewhere(in *inbox, f int) bool {
+	return m.delayDay != 0 && in.personal() && (f == start || f == schedule) && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
+		return other.personal() && other.knows(f, m.matcher(in.supplier, f))
+	})
+}
+
 // checkLacking requires an excuse for an inbox that lacks a value, and that the planner can see the gap.
 func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *wedding.Readiness) {
-	s, want := in.supplier, m.truth[f]
+	s, want, right := in.supplier, m.truthOf(in.reader())[f], m.matcher(in.reader(), f)
 	failed := in.Unreachable != "" || slices.ContainsFunc(in.dead, func(msg *message) bool {
-		return len(in.received) == 0 || msg.says[f] == want || in.personal() && msg.shows[f] == want && f != guests
+		return len(in.received) == 0 || right(msg.says[f]) || in.personal() && right(msg.shows[f]) && f != guests
 	})
 	cause, follows := causes[f]
 	derived := follows && !s.left && !in.personal() && in.has(f) == m.stated[f] && in.last(cause) == m.truth[cause]
-	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived) {
+	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || f == start && in.personal() && m.delayDay != 0) {
 		m.fail("rule 2: %s was never told the %s %q, and has %q", in.Name, factNames[f], want, in.has(f))
 	}
 	if !in.personal() && !finds(ready, in.Integration) {
 		m.fail("rule 2: %s lacks the %s %q, and is not in preflight", in.Name, factNames[f], want)
 	}
 	elsewhere := slices.ContainsFunc(s.read, func(msg *message) bool {
-		return (msg.to != in || msg.number < in.since) && (msg.says[f] == want || msg.shows[f] == want)
+		return (msg.to != in || msg.number < in.since) && (right(msg.says[f]) || right(msg.shows[f]))
 	})
 	if in.personal() && !follows && !elsewhere && rowOf(rows, s.name).State == wedding.Delivered {
 		m.fail("rule 2: %s lacks the %s %q, but the row is delivered", in.Name, factNames[f], want)

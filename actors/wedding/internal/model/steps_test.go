@@ -22,6 +22,8 @@ func (m *model) step() {
 		n = pick(m, m.favorites...)
 	}
 	switch {
+	case m.chance(m.planning):
+		m.changeItems()
 	case n < 24:
 		m.change(s)
 	case n < 44:
@@ -70,7 +72,11 @@ func (m *model) invent() (eventType string, stated map[int]any) {
 		m.move(time.Date(2027, 6, pick(m, 12, 19, 26), pick(m, 13, 15), 0, 0, 0, zone))
 		return adapter.TypeWeddingDateChanged, map[int]any{start: t[start]}
 	case n < 30:
-		m.move(time.Date(2027, 6, m.start.Day(), pick(m, 13, 14, 15), 0, 0, 0, zone))
+		day := m.start.Day()
+		if t[status] == "" {
+			day = pick(m, day, day, 12, 19)
+		}
+		m.move(time.Date(2027, 6, day, pick(m, 13, 14, 15), 0, 0, 0, zone))
 		return adapter.TypeTimelineUpdated, map[int]any{start: t[start]}
 	case n < 42:
 		m.end = time.Date(2027, 6, m.start.Day(), pick(m, 21, 23), 0, 0, 0, zone)
@@ -160,7 +166,7 @@ func (m *model) patch(changes wedding.Changes) {
 	m.log("the planner patches %s", changes)
 	var statements []*wedding.Statement
 	for _, a := range must(m.w.Announce(changes)) {
-		ev := event.Event{Type: a.Type, Payload: a.Payload, Undated: a.Undated, Intent: &event.Intent{Repeats: a.Repeats}}
+		ev := event.Event{Type: a.Type, Payload: a.Payload, Undated: a.Undated, Intent: &event.Intent{Wedding: "7", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}}
 		statements = append(statements, m.publish(ev, nil))
 		for _, s := range m.suppliers {
 			if s.active {
@@ -314,7 +320,7 @@ func (m *model) write(s *supplier, kind string) {
 
 // respond answers on the page, which shows the current values, by phone, or in any message that has arrived.
 func (m *model) respond(s *supplier) {
-	d := deed{kind: pick(m, yes, yes, no), at: m.tick(), about: m.truth, version: m.w.Version}
+	d := deed{kind: pick(m, yes, yes, no), at: m.tick(), about: m.truthOf(s), version: m.w.Version}
 	a := wedding.Answer{Declined: d.kind == no, Via: pick(m, "link", "link", "whatsapp", "whatsapp", wedding.ViaCalendar, wedding.ViaPhone), At: d.at}
 	var button *inbox
 	switch {
