@@ -16,6 +16,8 @@ import (
 // These figures are assumptions, not measurements. docs/load.md lists them.
 const (
 	suppliersPerWedding = 8
+	atCeremony          = 5   // of them; their items follow the ceremony, and the others have fixed ones
+	itemShare           = 0.5 // of the changes; they move one supplier's item instead of the ceremony
 	bookedBefore        = 12 * 7 * 24 * time.Hour
 	mostChanges         = 3 // of a wedding; each number up to this one is equally likely
 	lastChange          = time.Hour
@@ -61,8 +63,8 @@ const (
 // Result counts the suppliers of all weddings. Stale, Unconfirmed and Told describe them 24 hours before their wedding.
 type Result struct {
 	People      int `json:"people"`
-	Stale       int `json:"stale"`       // they have not read the current time
-	Unconfirmed int `json:"unconfirmed"` // they have neither confirmed nor declined it
+	Stale       int `json:"stale"`       // they have not read their current times
+	Unconfirmed int `json:"unconfirmed"` // they have neither confirmed nor declined them
 	Told        int `json:"told"`        // the unconfirmed people whom the planner has been asked to call
 	// Missed counts the people who were unconfirmed without the planner having been told: either 24 hours before the
 	// wedding, about a change that was at least two hours old, or when the wedding began.

@@ -1,19 +1,17 @@
 package people
 
 import (
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// supplier is a simulated person. The times that it holds are values of the wedding's start.
+// supplier is a simulated person.
 type supplier struct {
 	habit
 	rng     *rand.Rand
@@ -21,10 +19,14 @@ type supplier struct {
 	methods []wedding.Method // mail first; changes go only there
 	bounces bool
 
-	knows    time.Time // from the newest message that the person has read
+	item    wedding.Item // her own
+	current times
+	changed time.Time // when current last changed
+
+	knows    times     // from the newest message that the person has read
 	knowsAt  time.Time // when that message was sent
-	answered time.Time
-	told     time.Time // what the planner has been asked to call about
+	answered times
+	told     times // what the planner has been asked to call about
 	missed   bool
 }
 
@@ -35,12 +37,11 @@ type story struct {
 	suppliers []*supplier
 	result    *Result
 
-	now     time.Time
-	agenda  []step    // in order of time
-	due     time.Time // of the wedding's timer
-	start   time.Time
-	changed time.Time
-	seq     uint64
+	now    time.Time
+	agenda []step    // in order of time
+	due    time.Time // of the wedding's timer
+	start  time.Time
+	seq    uint64
 }
 
 type step struct {
@@ -64,6 +65,10 @@ func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
 		for _, kind := range kinds {
 			p.methods = append(p.methods, wedding.Method{Address: wedding.Address{Integration: kind + strconv.Itoa(i)}, Kind: kind})
 		}
+		p.item = wedding.Item{Title: "Set-up", After: wedding.Ceremony, Offset: -60, Participants: []string{p.id()}}
+		if i >= atCeremony {
+			p.item.After, p.item.Offset, p.item.Time = "", 0, "09:00"
+		}
 		s.suppliers = append(s.suppliers, p)
 	}
 	// The changes move the ceremony by half hours around its final time, and may return to an earlier one.
@@ -73,8 +78,14 @@ func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
 	offset := 0
 	for _, before := range changes {
 		start := final.Add(time.Duration(offset) * 30 * time.Minute)
-		s.at(final.Add(-before), func() { s.change(start) })
-		offset = (offset + 1 + rng.IntN(2)) % 3
+		if before == bookedBefore {
+			s.at(final.Add(-before), func() { s.book(start) })
+		} else if p := s.suppliers[rng.IntN(suppliersPerWedding)]; rng.Float64() < itemShare {
+			s.at(final.Add(-before), func() { s.moveItem(p) })
+		} else {
+			s.at(final.Add(-before), func() { s.moveCeremony(start) })
+			offset = (offset + 1 + rng.IntN(2)) % 3
+		}
 	}
 	return s
 }
@@ -120,49 +131,28 @@ func (s *story) next() time.Time {
 }
 
 func (s *story) overlooked(p *supplier) bool {
-	return !p.answered.Equal(s.start) && !p.told.Equal(s.start)
+	return p.answered != s.timesOf(p) && p.told != s.timesOf(p)
 }
 
 func (s *story) countEve() {
 	for _, p := range s.suppliers {
-		if !p.knows.Equal(s.start) {
+		if p.knows != s.timesOf(p) {
 			s.result.Stale++
 		}
-		if p.answered.Equal(s.start) {
+		if p.answered == s.timesOf(p) {
 			continue
 		}
-		if s.result.Unconfirmed++; p.told.Equal(s.start) {
+		if s.result.Unconfirmed++; p.told == s.timesOf(p) {
 			s.result.Told++
 		} else {
-			p.missed = s.start.Sub(s.changed) >= eve+grace
+			p.missed = s.start.Sub(p.changed) >= eve+grace
 		}
 	}
-}
-
-// change publishes a new start on each supplier's channel.
-func (s *story) change(start time.Time) {
-	s.start, s.changed = start, s.now
-	for _, p := range s.suppliers {
-		s.seq++
-		st := &wedding.Statement{IDs: []string{s.w.ID}, Source: "api", ChannelOwner: p.owner}
-		st.Read(&event.Event{
-			Channel: "supplier:dashboard:" + p.owner[wedding.SupplierVar], Type: adapter.TypeTimelineUpdated, Seq: s.seq, AcceptedAt: s.now,
-			Payload: fmt.Appendf(nil, `{"ceremonyTime":%q}`, start.Format(time.RFC3339)),
-		}, nil)
-		s.w.Merge(s.now, st)
-		if p.told = (time.Time{}); s.w.Decline(p.owner.String()) == event.DeclinedThisDate {
-			p.told = start // the planner still sees the decline
-		}
-		if len(p.methods) > 0 {
-			s.send(p, p.methods[0].Address, st.Content(s.w.ID))
-		}
-	}
-	s.wake()
 }
 
 // send delivers a message a second later. A mail that bounces makes its address unreachable.
 func (s *story) send(p *supplier, to wedding.Address, c event.Content) {
-	r, start := s.w.Recipient(to), s.start
+	r, told := s.w.Recipient(to), s.timesOf(p)
 	r.Owner, r.Personal = p.owner, true
 	r.Expect(c)
 	s.at(s.now.Add(time.Second), func() {
@@ -181,25 +171,25 @@ func (s *story) send(p *supplier, to wedding.Address, c event.Content) {
 		report.Step = wedding.StepDelivered
 		s.w.Report(&report, s.now)
 		if sent := s.now; p.rng.Float64() < p.reads {
-			s.at(sent.Add(time.Duration(float64(p.delay)*math.Exp(p.rng.NormFloat64()))), func() { s.read(p, start, sent) })
+			s.at(sent.Add(time.Duration(float64(p.delay)*math.Exp(p.rng.NormFloat64()))), func() { s.read(p, told, sent) })
 		}
 	})
 }
 
 // read lets a person read a message. Somebody who answers opens its link, which shows the current facts.
-func (s *story) read(p *supplier, start, sent time.Time) {
+func (s *story) read(p *supplier, told times, sent time.Time) {
 	if !p.answers {
 		if sent.After(p.knowsAt) {
-			p.knows, p.knowsAt = start, sent
+			p.knows, p.knowsAt = told, sent
 		}
 		return
 	}
-	if p.knows = s.start; p.answered.Equal(s.start) && s.w.Question(p.owner.String(), s.now).Answer != nil {
+	if p.knows = s.timesOf(p); p.answered == s.timesOf(p) && s.w.Question(p.owner.String(), s.now).Answer != nil {
 		return
 	}
 	answer := wedding.Answer{Declined: p.rng.Float64() < declineShare, Withdraws: true, Via: "link", At: s.now}
 	if s.w.Answer(p.owner.String(), s.w.Version, answer) == nil {
-		p.answered = s.start
+		p.answered = s.timesOf(p)
 	}
 }
 
@@ -223,7 +213,7 @@ func (s *story) wake() {
 			s.send(p, n.To, content)
 		case wedding.NoticeCall:
 			s.result.Calls++
-			p.told = s.start
+			p.told = s.timesOf(p)
 		}
 	}
 	s.w.Sent(s.w.Notified)
