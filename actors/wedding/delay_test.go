@@ -62,6 +62,17 @@ func TestAdjustedDelayStopsAtTheSameItems(t *testing.T) {
 	s.wantTimes("van 14:00, ceremony 15:20, unload 16:00")
 }
 
+func TestListDoesNotFreezeADelay(t *testing.T) {
+	t.Parallel()
+	s := lateStage(t, 14)
+	s.patch(s.RunLate(wedding.Delay{Minutes: 20}, s.now))
+	s.state("timeline.updated", `{"schedule":`+s.List()+`}`)
+	for minutes := 19; minutes >= 0; minutes-- { // more changes than a fact keeps
+		s.patch(s.RunLate(wedding.Delay{Minutes: minutes}, s.now))
+	}
+	s.wantTimes(onTime)
+}
+
 func TestRefusedDelays(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -20,7 +20,7 @@ type Claim struct {
 // Fact holds the claims that matter for one fact.
 type Fact struct {
 	// Claims are the newest claim and the newest one with a different value, in that order. A decisive fact keeps more,
-	// because it matters who changed it, and the end depends on how the start has moved.
+	// because it matters who changed it, and the end depends on how the start has moved. So does the delay, which a list may include.
 	Claims []Claim `json:"claims,omitempty"`
 	// Dissent is the newest claim from a source that does not own the fact.
 	Dissent *Claim `json:"dissent,omitempty"`
@@ -73,8 +73,8 @@ func (w *Wedding) add(name string, c Claim) {
 		return
 	}
 	f.Claims = slices.Insert(f.Claims, at, c)
-	if isDecisive(name) {
-		f.trim(w.Facts[FactEnd].Current().Stamp)
+	if isDecisive(name) || name == FactDelay {
+		f.trim(w.Facts[FactEnd].Current().Stamp, w.Facts[FactSchedule].Current().Stamp)
 	} else if previous := f.previous(name); previous != (Claim{}) {
 		f.Claims = append(f.Claims[:1], previous)
 	} else {
@@ -119,8 +119,9 @@ func (w *Wedding) bookings() (n int) {
 }
 
 // trim removes the claims of a decisive fact that matter least: the copies of one publish and, if there are too many,
-// a restatement or an old claim. It keeps the planner's last claim. end is the stamp of the wedding's end.
-func (f *Fact) trim(end event.Stamp) {
+// a restatement or an old claim. It keeps the planner's last claim, and the one that the newest list was published for. end
+// and list are the stamps of the wedding's end and of that list.
+func (f *Fact) trim(end, list event.Stamp) {
 	for i := len(f.Claims) - 1; i > 0; i-- {
 		if samePublish(f.Claims[i].Stamp, f.Claims[i-1].Stamp) && f.Claims[i].Value == f.Claims[i-1].Value {
 			f.Claims = slices.Delete(f.Claims, i, i+1)
@@ -135,7 +136,7 @@ func (f *Fact) trim(end event.Stamp) {
 		drop = last - 1
 	}
 	planners := slices.IndexFunc(f.Claims, byPlanner)
-	if drop == planners {
+	for drop == planners || drop == f.indexAt(list) {
 		drop--
 	}
 	for i := last - 1; i > 0; i-- {
@@ -145,6 +146,14 @@ func (f *Fact) trim(end event.Stamp) {
 		}
 	}
 	f.Claims = slices.Delete(f.Claims, drop, drop+1)
+}
+
+// indexAt returns the index of the claim that was current when a statement was made, or -1. f may be nil.
+func (f *Fact) indexAt(stamp event.Stamp) int {
+	if f == nil {
+		return -1
+	}
+	return slices.IndexFunc(f.Claims, func(c Claim) bool { return !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) })
 }
 
 func samePublish(a, b event.Stamp) bool { return a.At == b.At && a.Accepted == b.Accepted }

@@ -66,8 +66,14 @@ func (w *Wedding) holdsSchedule(r *Recipient) bool {
 
 // holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
 func (w *Wedding) holdsDate(r *Recipient) bool {
-	held, sheet := r.Holds[FactStart], w.sheetOf(w.PersonKey(r))
-	return r.Personal && sheet != nil && sheet.Apart && held.Value != "" && dayOf(w.local(held.Value)).Equal(dayOf(w.Start()))
+	sheet := w.sheetOf(w.PersonKey(r))
+	return r.Personal && sheet != nil && sheet.Apart && w.knowsDate(r)
+}
+
+// knowsDate reports whether a recipient holds a start on the wedding's date.
+func (w *Wedding) knowsDate(r *Recipient) bool {
+	held := r.Holds[FactStart].Value
+	return held != "" && dayOf(w.local(held)).Equal(dayOf(w.Start()))
 }
 
 // Personal returns what a delivery says to a recipient if it was composed without the wedding. A person who has had the whole list

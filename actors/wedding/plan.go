@@ -131,13 +131,15 @@ func (w *Wedding) derivePlan() *plan {
 		item, defined := readItem(c.Value)
 		switch p.itemized = p.itemized || isItem || name == FactDelay; {
 		case name == FactDelay:
-			p.delay = readDelay(c.Value)
 		case isItem && defined:
 			p.put(&slot{id: id, Item: item, source: Claim{Stamp: c.Stamp, Source: c.Source}})
 		case isItem:
 			p.remove(func(s *slot) bool { return s.id == id })
 		default:
 			p.setStart(w, w.startAt(c.Stamp))
+			if at := w.Facts[FactDelay].indexAt(c.Stamp); at >= 0 { // the list's times include it
+				p.delay = readDelay(w.Facts[FactDelay].Claims[at].Value)
+			}
 			l := p.readList(c)
 			if scope, ok := strings.CutPrefix(name, listPrefix); ok {
 				l.scope, l.roles = scope, w.ParticipantsOf(scope)
@@ -146,6 +148,7 @@ func (w *Wedding) derivePlan() *plan {
 		}
 	}
 	p.setStart(w, w.Start())
+	p.delay = readDelay(w.value(FactDelay))
 	if p.itemized && p.find(Ceremony) == nil && (len(p.slots) > 0 || p.delay.Minutes != 0) {
 		p.put(p.ceremony())
 	}
