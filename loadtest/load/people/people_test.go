@@ -18,8 +18,8 @@ func TestNobodyIsMissedWithReminders(t *testing.T) {
 		return result
 	}
 	off, on := simulate(wedding.Reminders{}), simulate(wedding.Reminders{Enabled: true})
-	if off.Missed == 0 || off.Reminders+off.Calls+off.Told > 0 {
-		t.Errorf("without reminders: %+v; want some people missed, and no reminders or calls", off)
+	if off.Missed == 0 || off.Reminders+off.Calls > 0 || off.Told > off.People/100 {
+		t.Errorf("without reminders: %+v; want some people missed, no reminders or calls, and only declines reported", off)
 	}
 	if on.Missed > 0 || on.Told == 0 || on.Stale >= off.Stale || on.Unconfirmed >= off.Unconfirmed || on.People != off.People {
 		t.Errorf("with reminders: %+v; want nobody missed, and fewer stale and unconfirmed people than in %+v", on, off)

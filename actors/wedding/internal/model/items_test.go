@@ -259,7 +259,7 @@ func (m *model) moveCeremony() {
 // publishList publishes the whole schedule as a list, in which one item may be missing, moved or new. An item follows another
 // for as long as the list has them the same distance apart.
 func (m *model) publishList() {
-	if m.truth[start] == "" || m.delayDay != 0 {
+	if m.truth[start] == "" {
 		return
 	}
 	if m.items[ceremony] == nil {
@@ -282,7 +282,7 @@ func (m *model) publishList() {
 	var entries []listEntry
 	for _, id := range m.ids() {
 		it := m.items[id]
-		if anchor, ok := times[it.after]; ok && anchor+it.offset == times[id] || id == ceremony {
+		if anchor, ok := times[it.after]; ok && anchor+it.offset+m.shift(id) == times[id] || id == ceremony {
 			it.fixed = 0
 		} else {
 			it.fixed = times[id]
@@ -290,7 +290,7 @@ func (m *model) publishList() {
 		entries = append(entries, listEntry{id, clock(times[id])})
 	}
 	for _, in := range m.inboxes {
-		in.listed = "" // the list may have the same items in another form
+		in.listed = nil // the list may have the same items in another form
 	}
 	list := must(json.Marshal(entries))
 	if m.chance(60) && string(list) != m.w.List() {

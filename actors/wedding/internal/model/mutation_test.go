@@ -68,7 +68,7 @@ var mutations = []mutation{
 		old: "len(w.Active()) == 0 && !cancelled", bug: "false",
 	},
 	{
-		name: "a moved item leaves people confirmed", file: "sheets.go", symptom: "rule",
+		name: "a moved item leaves people confirmed", file: "sheets.go", symptom: "the schedule",
 		old: `return start + ":" + hash(`, bug: `return start[:0] + ":" + hash(`,
 	},
 	{

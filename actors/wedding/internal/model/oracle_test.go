@@ -103,11 +103,11 @@ func summarized(sum *event.WeddingSummary) values {
 type knowledge struct {
 	received []*message // since the last removal; a person's are in the order of their dates
 	dead     []*message
-	since    int    // the number of the last removal
-	promised values // what it has once everything that was enqueued has arrived
-	listed   string // the start when it was last sent the schedule, which has the ceremony
-	troubled bool   // a failure, a repeat or the planner can explain an update that says nothing new
-	farewell bool   // it must be sent a removal
+	since    int     // the number of the last removal
+	promised values  // what it has once everything that was enqueued has arrived
+	listed   *string // the start when it was last sent the schedule, which has the ceremony
+	troubled bool    // a failure, a repeat or the planner can explain an update that says nothing new
+	farewell bool    // it must be sent a removal
 }
 
 // has is like last, but a fact that no message has stated has no value.
@@ -149,7 +149,7 @@ func (m *model) written(msg *message) {
 		}
 	}
 	if msg.says[schedule] != unsaid {
-		msg.to.listed = m.truth[start]
+		msg.to.listed = new(m.truth[start])
 	}
 	want := msg.truth
 	if msg.shows[schedule] == unsaid || want[start] == "" || !msg.to.supplier.active {
@@ -192,7 +192,7 @@ func (m *model) dismissed(msg *message, at time.Time) {
 
 // updated checks an update before it is enqueued.
 func (m *model) updated(to *inbox, u *wedding.Update, says values, sum *event.WeddingSummary) {
-	after, relisted := to.promised, !to.personal() && says[schedule] != unsaid && to.listed != m.truth[start]
+	after, relisted := to.promised, !to.personal() && says[schedule] != unsaid && (to.listed == nil || *to.listed != m.truth[start])
 	if after.add(says); after == to.promised && !relisted && !to.troubled && !m.interrupted {
 		m.fail("rule 2: %s gets a duplicate update %v", to.Name, says)
 	}
@@ -249,11 +249,19 @@ func (s *supplier) declines() bool {
 			if d.arrived.After(standing.arrived) {
 				standing = nil
 			}
-		case d.kind == yes && (d.withdraws || d.arrived.Before(standing.arrived) || d.version <= s.declinedVersion() || day(d.about) != day(standing.about) && day(d.about) != ""):
+		case d.kind == yes && (d.withdraws || d.arrived.Before(standing.arrived) || d.version <= s.declinedVersion() || s.otherDate(d, *standing)):
 			standing = nil
 		}
 	}
 	return standing != nil
+}
+
+// otherDate reports whether a yes is about another date than a decline. A decline of an old message may only repeat that of a newer
+// version, whose date then counts.
+func (s *supplier) otherDate(yes, standing deed) bool {
+	return day(yes.about) != "" && (day(yes.about) != day(standing.about) || slices.ContainsFunc(s.deeds, func(d deed) bool {
+		return d.kind == no && d.version > standing.version && day(yes.about) != day(d.about)
+	}))
 }
 
 // declinedVersion returns the newest version that a person has declined.
