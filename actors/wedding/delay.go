@@ -141,12 +141,20 @@ func (w *Wedding) delayedAt() time.Time {
 }
 
 // carried reports whether one of a person's addresses is enough for a fact, and one has it or will. That is so for the times once
-// the day has run late.
-func (w *Wedding) carried(roles []*Participant, name string) bool {
+// the day has run late. Only the addresses of the given methods count, unless there are none.
+func (w *Wedding) carried(roles []*Participant, methods []Method, name string) bool {
 	if w.Facts[FactDelay] == nil || name != FactSchedule && name != FactStart || len(roles) == 0 {
 		return false
 	}
-	state, _ := w.factState(w.recipientsOf(roles[0].PersonKey()), name)
+	all := slices.DeleteFunc(w.recipientsOf(roles[0].PersonKey()), func(r *Recipient) bool { return len(methods) > 0 && !hasMethod(methods, r.Address) })
+	newest := newestHeld(all, name)
+	for i, r := range all {
+		if newest.Stamp.After(r.Holds[name].Stamp) { // after an undo, its value is right again, but she goes by the last message
+			stale := *r
+			stale.Holds, all[i] = nil, &stale
+		}
+	}
+	state, _ := w.factState(all, name)
 	return state == Delivered || state == StatePending
 }
 
@@ -154,7 +162,7 @@ func (w *Wedding) carried(roles []*Participant, name string) bool {
 func (w *Wedding) tellDelay(roles []*Participant, methods []Method, now time.Time) {
 	key := roles[0].PersonKey()
 	names := slices.DeleteFunc([]string{FactSchedule, FactStart}, func(name string) bool {
-		return w.carried(roles, name) || !w.concernsPerson(roles, name, newestHeld(w.recipientsOf(key), name).Value)
+		return w.carried(roles, methods, name) || !w.concernsPerson(roles, name, newestHeld(w.recipientsOf(key), name).Value)
 	})
 	if len(names) == 0 {
 		return

@@ -113,7 +113,13 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 		}
 	}
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" || all[0].Update.Occasion != event.Delayed {
-		t.Errorf("the updates are %+v, want one SMS to the DJ", all)
+		t.Fatalf("the updates are %+v, want one SMS to the DJ", all)
+	}
+	s.deliver(s.Message(s.updates(10)[0], s.now).Content, "sms2")
+	s.Sent(s.Notified)
+	s.patch(s.RunLate(wedding.Delay{}, s.now))
+	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" {
+		t.Errorf("the updates after an undo are %+v, want another SMS, although her mail has the planned times", all)
 	}
 }
 

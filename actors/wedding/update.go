@@ -142,7 +142,7 @@ func (w *Wedding) differences(roles []*Participant, r *Recipient, how scope) (na
 		lacking := state == NotNotified && reason == "" || owed && len(r.Pending) == 0 && state == StatePending
 		switch {
 		case !w.concerns(roles, name, known), r.Personal && !w.concernsPerson(roles, name, known):
-		case r.Personal && told && how != everything && known != "" && w.knowsDate(r) && w.carried(roles, name):
+		case r.Personal && told && how != everything && (r.Holds[FactStart].Value == "" || w.knowsDate(r)) && w.carried(roles, nil, name):
 		case !told && (name == FactStatus || isBooking(name)): // there is nothing to call off
 		case how == everything, lacking && (how == anyNew || w.drifted(r, name) || w.Facts[name].Unrouted):
 			if w.passes(roles, r.Address, name, known) {

@@ -419,10 +419,20 @@ func (m *model) checkSettled() {
 	}
 }
 
-// toldElsewhere reports whether another of a person's addresses has times, which is enough once the day has run late.
+// toldAt returns the number of the last message that has shown a fact.
+func (k *knowledge) toldAt(f int) int {
+	for _, msg := range slices.Backward(k.received) {
+		if msg.shows[f] != unsaid {
+			return msg.number
+		}
+	}
+	return 0
+}
+
+// toldElsewhere reports whether a later message to another of a person's addresses has times, which is enough once the day has run late.
 func (m *model) toldElsewhere(in *inbox, f int) bool {
 	return m.delayDay != 0 && in.personal() && (f == start || f == schedule) && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
-		return other.personal() && other.knows(f, m.matcher(in.supplier, f))
+		return other.personal() && other.knows(f, m.matcher(in.supplier, f)) && other.toldAt(f) >= in.toldAt(f)
 	})
 }
 
