@@ -35,10 +35,14 @@ func (w *Wedding) callSheet(key, known string) *event.CallSheet {
 		sheet.Call = p.text(earlier(p.slots[at].at, cmp.Or(p.ceremonyTime(), p.slots[at].at)))
 	}
 	sheet.Lines = append(sheet.Lines, w.removedLines(p, before)...)
-	if own := w.sheetOf(key); own != nil && p.known {
+	if own := w.sheetOf(key); own != nil && (p.known || w.Postponed()) { // a postponement withdraws her calendar entries
 		for _, day := range own.Days {
 			if !slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return d.Day == day }) {
-				sheet.Days = append(sheet.Days, event.WorkDay{Day: day, Start: p.date(day), Off: true})
+				off := event.WorkDay{Day: day, Off: true}
+				if p.known {
+					off.Start = p.date(day)
+				}
+				sheet.Days = append(sheet.Days, off)
 			}
 		}
 	}

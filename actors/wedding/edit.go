@@ -78,7 +78,7 @@ func (w *Wedding) checkEdit(id string, item *Item, old *slot, author Owner) *eve
 		own := func(participants []string) bool {
 			return slices.ContainsFunc(w.Active(), func(p *Participant) bool { return p.Owner.Includes(author) && slices.Contains(participants, p.ID) })
 		}
-		if id == Ceremony || old != nil && !own(old.Participants) || item != nil && !own(item.Participants) {
+		if id == Ceremony || old != nil && !own(w.participantsOf(old)) || item != nil && !own(item.Participants) {
 			return &event.FieldError{Reason: "is not yours; you can change only the items that have you among their participants, and not the ceremony"}
 		}
 	}

@@ -252,7 +252,7 @@ func (p *plan) renderEntry(s *slot, unmoved bool) json.RawMessage {
 		if set("note", s.Note); s.Duration > 0 {
 			fields["duration"] = fact.Count.Encode(strconv.Itoa(s.Duration))
 		}
-	case !e.timed, !s.timed, unmoved && (s.id == Ceremony || s.minutes == e.minutes), s.minutes == e.minutes && !e.dated && e.fields["date"] == nil:
+	case !e.timed, !s.timed, unmoved && (s.id == Ceremony && !p.itemized || s.minutes == e.minutes), s.minutes == e.minutes && !e.dated && e.fields["date"] == nil:
 		return e.raw
 	default:
 		maps.Copy(fields, e.fields)

@@ -260,7 +260,7 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 	}
 	known, m := r.values(), Message{Roles: w.ParticipantsOf(n.Person), Content: w.contentOf(r, u.Facts)}
 	if u.Occasion == event.Delayed {
-		known[FactStart] = newestHeld(w.recipientsOf(n.Person), FactStart).Value
+		known = map[string]string{FactStart: newestHeld(w.recipientsOf(n.Person), FactStart).Value} // the message is short, so it repeats nothing else
 	}
 	if n.Person == "" {
 		m.Roles = []*Participant{{}} // one of the product's own systems
