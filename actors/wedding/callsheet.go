@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -115,7 +116,10 @@ func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.
 	if len(marks) == 0 {
 		return lines
 	}
-	for _, name := range w.parts() {
+	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
+		if name != FactSchedule && !isPart(name) {
+			continue
+		}
 		for _, c := range w.Facts[name].Claims {
 			if item, ok := readItem(c.Value); ok && strings.HasPrefix(name, ItemPrefix) {
 				add(name[len(ItemPrefix):], item.Title)

@@ -59,7 +59,7 @@ func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
 		}
 	}
 	if d.Minutes > 0 && len(next.Shifts) == 0 {
-		return nil, &event.FieldError{Field: "minutes", Reason: "would move nothing, because every item has started or has a fixed time; change those times, or name the first late item with from"}
+		return nil, &event.FieldError{Field: "minutes", Reason: "would move nothing, because every item has started, is fixed, or follows one that stays; change their times, or name an earlier item with from"}
 	}
 	if s := p.find(Ceremony); late[s] != s.late {
 		start := p.start.Add(time.Duration(late[s]-s.late) * time.Minute)
@@ -121,8 +121,10 @@ func (p *plan) lateness(d Delay, begun time.Time) map[*slot]int {
 
 // misfits reports whether the delay has moved an item past the start of a fixed one that has someone in common with it.
 func (p *plan) misfits(s, fixed *slot) bool {
-	planned := s.end().Add(-time.Duration(s.late) * time.Minute)
-	if s.late <= 0 || fixed.late != 0 || fixed.After != "" || planned.After(fixed.at) || !s.end().After(fixed.at) {
+	shift := time.Duration(s.late) * time.Minute
+	runsInto := !s.end().Add(-shift).After(fixed.at) && s.end().After(fixed.at)
+	passes := s.at.Add(-shift).Before(fixed.at) && !s.at.Before(fixed.at)
+	if s.late <= 0 || fixed.late != 0 || fixed.After != "" || !runsInto && !passes {
 		return false
 	}
 	return s.forEverybody() || fixed.forEverybody() || slices.ContainsFunc(s.Participants, func(id string) bool { return slices.Contains(fixed.Participants, id) })

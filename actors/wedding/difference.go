@@ -113,7 +113,7 @@ func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name str
 		known = p.Values[name]
 	}
 	differs := w.cause(name) != "" && known != "" || !Same(name, known, w.current(name).Value) // see setBack
-	owed := known != "" || newestHeld(recipients, name) != Held{} || w.keeps(roles...) // they may know that it was cleared
+	owed := known != "" || newestHeld(recipients, name) != Held{} || w.keeps(roles...)         // they may know that it was cleared
 	if name == FactSchedule && to == (Address{}) {
 		differs, owed = known != w.scheduleFor(keyOf(roles)), owed || w.itemized()
 	}

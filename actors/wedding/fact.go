@@ -3,6 +3,7 @@ package wedding
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -73,12 +74,16 @@ func (w *Wedding) add(name string, c Claim) {
 		return
 	}
 	f.Claims = slices.Insert(f.Claims, at, c)
+	oldest := f.Claims[len(f.Claims)-1]
 	if isDecisive(name) || name == FactDelay {
 		f.trim(w.Facts[FactEnd].Current().Stamp, w.Facts[FactSchedule].Current().Stamp)
 	} else if previous := f.previous(name); previous != (Claim{}) {
 		f.Claims = append(f.Claims[:1], previous)
 	} else {
 		f.Claims = f.Claims[:1]
+	}
+	if strings.HasPrefix(name, ItemPrefix) && !slices.Contains(f.Claims, oldest) { // it tells whether a list can have meant the item
+		f.Claims = append(f.Claims, oldest)
 	}
 }
 

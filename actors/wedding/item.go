@@ -101,6 +101,8 @@ func (item *Item) check(id string) *event.FieldError {
 		return fail("id", "%.80q must have 1 to 64 letters, digits, dots, hyphens or underscores, such as set-up", id)
 	case item.Title == "":
 		return fail("title", `is missing; give one such as "Set-up"`)
+	case id != Ceremony && slug(item.Title) == Ceremony:
+		return fail("title", `%q is for the item with the id %s; use that id, or a title such as "Civil ceremony"`, item.Title, Ceremony)
 	case utf8.RuneCountInString(item.Title) > fact.MaxChars:
 		return fail("title", "has %d characters; the maximum is %d", utf8.RuneCountInString(item.Title), fact.MaxChars)
 	case utf8.RuneCountInString(item.Place) > fact.MaxChars:

@@ -144,6 +144,11 @@ func (p *plan) match(l *list) map[*slot]bool {
 		title := slug(s.Title)
 		byTitle[title] = append(byTitle[title], s)
 	}
+	for _, s := range p.slots {
+		for _, title := range s.titles {
+			byTitle[title] = append(byTitle[title], s)
+		}
+	}
 	for _, e := range l.entries {
 		take(e, p.find(e.id))
 	}

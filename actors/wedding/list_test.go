@@ -3,6 +3,7 @@ package wedding_test
 import (
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -173,4 +174,57 @@ func FuzzList(f *testing.F) {
 			t.Errorf("saving changed %s", want)
 		}
 	})
+}
+
+func TestEditsAfterAListDoNotBringItsEntriesBack(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{
+		"dance": {Title: "Dance", Time: "21:00", Participants: only("dj")},
+		"van":   {Title: "Load-in", Time: "09:00", Participants: only("florist")},
+	})
+	dance := func(time string) items {
+		return items{"dance": {Title: "First dance", Time: time, Participants: only("dj")}}
+	}
+	s.edit(dance("21:30"))
+	s.set(`{"schedule":["09:00 Load-in","15:00 Ceremony","21:30 First dance"]}`)
+	for _, time := range []string{"22:00", "22:10", "22:20"} {
+		if sent := s.edit(dance(time)); len(sent) != 1 {
+			t.Errorf("the move to %s is sent to %d people, want only the DJ", time, len(sent))
+		}
+		s.wantTimes("van 09:00, ceremony 15:00, dance " + time)
+	}
+	s.edit(items{"dance": nil})
+	s.wantTimes("van 09:00, ceremony 15:00")
+
+	s.edit(items{"truck": {Title: "Ceremony flowers", Time: "10:00"}, "gear": {Title: "Load-in", Time: "12:00", Participants: only("dj")}})
+	s.wantTimes("van 09:00, truck 10:00, gear 12:00, ceremony 15:00")
+	_, err := s.EditItems(items{"cermony": {Title: "Ceremony", Time: "16:00"}}, nil)
+	wantFieldError(t, err, "items.cermony.title", "use that id")
+}
+
+func TestSuppliersOwnListSetsHerCallTime(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{"dance": {Title: "First dance", Time: "21:30", Participants: only("dj")}})
+	s.listFrom("2", `["14:00 Sound check"]`)
+	if call := s.CallSheet("supplierId=2").Call; call != "2027-06-12T14:00:00+02:00" {
+		t.Errorf("his call time is %s, want that of the sound check", call)
+	}
+	lines := s.Question("supplierId=2", s.now).Sheet.Lines
+	s.answer("supplierId=2", false)
+	s.set(`{"schedule":["21:30 First dance"]}`)
+	if after := s.Question("supplierId=2", s.now).Sheet.Lines; after[len(after)-1].Title != lines[0].Title || after[len(after)-1].Change != event.LineRemoved {
+		t.Errorf("after the planner's list, his lines are %+v; want the sound check removed", after)
+	}
+}
+
+func TestPreflightFindsAnItemWithoutAnybody(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{"dance": {Title: "First dance", Time: "21:30", Participants: only("dj")}})
+	found := func() bool {
+		return slices.ContainsFunc(s.Readiness(s, func(string) string { return "" }).Problems, func(f wedding.Finding) bool { return f.Kind == wedding.FindingSchedule })
+	}
+	before := found()
+	if s.RemoveParticipant("dj", s.now); before || !found() {
+		t.Errorf("the finding is there with the DJ: %t; and without him: %t", before, found())
+	}
 }

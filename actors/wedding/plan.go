@@ -32,7 +32,10 @@ type slot struct {
 	source Claim    // that last set its time; without a value
 	entry  *entry   // the newest that mentions it, unless the item has been edited since
 	scopes []string // if it is only in suppliers' lists, those people; see PersonKey
+	titles []string // the slugs of its other titles, if it has been edited after a list
 	listID string   // the ID that it would have if no other supplier had an item with its title
+
+	assigned bool // its scopes count as its participants, because the planner assigns items
 
 	timed   bool
 	at      time.Time
@@ -137,6 +140,7 @@ func (w *Wedding) derivePlan() *plan {
 			p.remove(func(s *slot) bool { return s.id == id })
 		default:
 			p.setStart(w, w.startAt(c.Stamp))
+			w.recallItems(p, c.Stamp)
 			if at := w.Facts[FactDelay].indexAt(c.Stamp); at >= 0 { // the list's times include it
 				p.delay = readDelay(w.Facts[FactDelay].Claims[at].Value)
 			}
@@ -149,6 +153,9 @@ func (w *Wedding) derivePlan() *plan {
 	}
 	p.setStart(w, w.Start())
 	p.delay = readDelay(w.value(FactDelay))
+	for _, s := range p.slots {
+		s.assigned = p.itemized
+	}
 	if p.itemized && p.find(Ceremony) == nil && (len(p.slots) > 0 || p.delay.Minutes != 0) {
 		p.put(p.ceremony())
 	}
@@ -156,6 +163,30 @@ func (w *Wedding) derivePlan() *plan {
 	p.sort()
 	w.noteContradiction(p)
 	return p
+}
+
+// recallItems adds the items that existed when a list was published and have been edited since, so that its entries are matched to
+// them instead of becoming new ones.
+func (w *Wedding) recallItems(p *plan, published event.Stamp) {
+	for _, name := range w.parts() {
+		f := w.Facts[name]
+		id, isItem := strings.CutPrefix(name, ItemPrefix)
+		at := f.indexAt(published)
+		if !isItem || at <= 0 || p.find(id) != nil {
+			continue
+		}
+		item, defined := readItem(f.Claims[at].Value)
+		if !defined {
+			continue
+		}
+		s := &slot{id: id, Item: item, source: Claim{Stamp: f.Claims[at].Stamp, Source: f.Claims[at].Source}}
+		for _, c := range f.Claims[:at] { // the claim of that time may be forgotten
+			if later, ok := readItem(c.Value); ok {
+				s.titles = append(s.titles, slug(later.Title))
+			}
+		}
+		p.put(s)
+	}
 }
 
 // parts returns the names of the facts that make up the run sheet, oldest first. It leaves out the lists that a newer one from the
@@ -259,7 +290,9 @@ func (s *slot) end() time.Time { return s.at.Add(time.Duration(s.Duration) * tim
 
 // names reports whether an item names one of a person's roles.
 func (s *slot) names(roles []*Participant) bool {
-	return slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(s.Participants, p.ID) })
+	return slices.ContainsFunc(roles, func(p *Participant) bool {
+		return slices.Contains(s.Participants, p.ID) || s.assigned && slices.Contains(s.scopes, p.PersonKey())
+	})
 }
 
 func (s *slot) forEverybody() bool { return len(s.Participants)+len(s.scopes) == 0 }

@@ -21,6 +21,7 @@ const (
 	FindingDoubleBooked = "double_booked"
 	FindingReplied      = "replied" // a person's remark has not been read
 	FindingNobody       = "no_participants"
+	FindingSchedule     = "schedule"
 	FindingConflict     = "conflict"
 	FindingMoved        = "moved" // the wedding is listed under its former date
 
@@ -33,7 +34,7 @@ const (
 
 // Finding is something about an upcoming wedding that needs the planner's attention.
 type Finding struct {
-	Kind    string `json:"kind" enum:"declined,replied,no_participants,unreachable,failing,stale,unconfirmed,double_booked,conflict,moved,unreadable,unlikely_date,limit,mixed,unreviewed"`
+	Kind    string `json:"kind" enum:"declined,replied,no_participants,schedule,unreachable,failing,stale,unconfirmed,double_booked,conflict,moved,unreadable,unlikely_date,limit,mixed,unreviewed"`
 	Subject string `json:"subject" doc:"The name of the person, the system or the fact."`
 	Detail  string `json:"detail"`
 	Remedy  string `json:"remedy"`
@@ -294,6 +295,7 @@ func (w *Wedding) factFindings() (all []Finding) {
 		}
 		all = append(all, f)
 	}
+	all = append(all, w.scheduleFindings()...)
 	for _, p := range w.problems() {
 		all = append(all, p.finding())
 	}

@@ -100,10 +100,9 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 			return all[:warningsListed]
 		case !s.concerns(roles):
 			continue
-		case !s.timed && s.After != "" && p.hasTime():
-			all = append(all, ScheduleWarning{Kind: WarningUnplaced, Item: s.id, Message: s.Title + " has no start, because it follows " + s.After + ", which has none."})
-		case len(s.Participants) > 0 && !s.names(people):
-			all = append(all, ScheduleWarning{Kind: WarningNobody, Item: s.id, Message: s.Title + " has nobody, because its participants no longer work on the wedding."})
+		}
+		if warning, ok := p.lacking(s, people); ok {
+			all = append(all, warning)
 		}
 		busy := w.rolesIn(people, s)
 		for k, other := range p.slots {
@@ -118,6 +117,31 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 				all = append(all, ScheduleWarning{Kind: WarningOverlap, Item: s.id, Other: other.id, Participant: who.ID, Message: fmt.Sprintf("%s has %s until %s, but %s starts at %s.",
 					cmp.Or(who.Name, who.ID), s.Title, clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
 			}
+		}
+	}
+	return all
+}
+
+// lacking returns the warning for an item that has no start, or none of the given participants.
+func (p *plan) lacking(s *slot, people []*Participant) (ScheduleWarning, bool) {
+	switch {
+	case !s.timed && s.After != "" && p.hasTime():
+		return ScheduleWarning{Kind: WarningUnplaced, Item: s.id, Message: s.Title + " has no start, because it follows " + s.After + ", which has none."}, true
+	case len(s.Participants) > 0 && !s.names(people):
+		return ScheduleWarning{Kind: WarningNobody, Item: s.id, Message: s.Title + " has nobody, because its participants no longer work on the wedding."}, true
+	}
+	return ScheduleWarning{}, false
+}
+
+// scheduleFindings returns what preflight reports about the run sheet.
+func (w *Wedding) scheduleFindings() (all []Finding) {
+	if !w.itemized() {
+		return nil
+	}
+	p, people := w.plan(), w.Active()
+	for _, s := range p.slots {
+		if warning, ok := p.lacking(s, people); ok {
+			all = append(all, Finding{Kind: FindingSchedule, Subject: FactSchedule, Detail: warning.Message, Remedy: "Change the item, or remove it."})
 		}
 	}
 	return all

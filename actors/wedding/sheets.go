@@ -189,6 +189,9 @@ func (w *Wedding) basis(parts []string) string {
 	for _, name := range append(parts, FactStart, FactDate, FactTimeZone) {
 		c := w.Facts[name].Current()
 		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, c.Value)
+		if f := w.Facts[name]; isPart(name) { // a list may be matched to its earlier claims
+			text = fmt.Append(text, f.Claims[len(f.Claims)-1].Stamp.At, f.previous(name).Stamp.At)
+		}
 	}
 	if f := w.Facts[FactStart]; f != nil { // a late one may be the start that a list was published for
 		text = fmt.Append(text, len(f.Claims))

@@ -298,6 +298,9 @@ func (w *Wedding) changesFrom(known map[string]string, u *Update) (changes []eve
 		if change.Value = current[change.Fact]; u.Occasion == event.Introduction || Same(name, change.Previous, change.Value) {
 			change.Previous = ""
 		}
+		if change.Fact == FactStart && u.Occasion == event.Difference && known[name] != "" && change.Previous == "" {
+			continue // another message has brought it meanwhile, so the date is not new
+		}
 		if name == FactSchedule {
 			change = event.FactChange{Fact: name}
 		}

@@ -144,7 +144,8 @@ func findingWords(f *wedding.Finding) string {
 		return "Nobody has been added, so no supplier hears of changes."
 	case f.Kind == wedding.FindingMixed:
 		return mixedWords
-	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied: // already in plain words
+	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied,
+		f.Kind == wedding.FindingSchedule: // already in plain words
 		return f.Detail
 	case f.State == wedding.Failed:
 		return "The latest change did not arrive."

@@ -509,7 +509,7 @@ export interface Readiness extends Pick<Wedding, 'id' | 'couple' | 'place' | 'st
 }
 
 export interface Finding {
-  kind: 'declined' | 'unreachable' | 'failing' | 'stale' | 'unconfirmed' | 'double_booked' | 'conflict' | 'moved' | 'replied' | 'no_participants' | FactProblem['kind']
+  kind: 'declined' | 'unreachable' | 'failing' | 'stale' | 'unconfirmed' | 'double_booked' | 'conflict' | 'moved' | 'replied' | 'no_participants' | 'schedule' | FactProblem['kind']
   /** The name of the person, the system or the fact. */
   subject: string
   detail: string
