@@ -122,7 +122,7 @@ func (t *story) headline() string {
 		lines = nil
 	}
 	most := headlineChanges
-	if t.Occasion == event.Delayed { // she reads it while she works
+	if t.Occasion == event.Delayed && t.changes[payload.CeremonyTime].Previous == "" { // she reads it while she works
 		most = 1
 	}
 	if len(lines) > 0 && len(parts) == 0 && len(t.changes) == 1 { // other facts would seem to be about the line's day
