@@ -16,7 +16,7 @@ var internalLimits = strings.Fields(`
 	embedded.maxRequestHead event.MaxRetryAfter event.maxRefusalText event.maxRefusals eventtypes.maxReasons
 	eventtypes.maxReferences expression.maxReason ingest.Limits.Bytes ingest.maxRounds input.maxDepth input.maxRepeated
 	journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency main.maxCounts main.maxRatio
-	node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue notices.maxFailures
+	node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue notice.maxSheetLine notices.maxFailures
 	oauth.maxTokenLife observer.maxPanicText peers.MaxBody pool.maxIdleGoroutines protocol.MaxDetail
 	registry.maxSecretValues reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes stream.maxTryPause table.MaxBytes
 	table.MaxRows table.MaxUnpacked table.maxAttributes table.maxCellBytes table.maxCells table.maxColumns

@@ -135,7 +135,7 @@ func TestProposalsAreSettledTogetherAndAsShown(t *testing.T) {
 	s.asRosa("timeline.updated", `"schedule":[`+strings.Repeat(`{"time":"18:00","title":"A toast"},`, 40)+`{"title":"Fireworks"}],`)
 	s.planner.await(annas, "proposes a new schedule", "Fireworks")
 	s.press("accept").shows(t, "Proposal accepted")
-	s.planner.get(annas).shows(t, "<h3>Schedule</h3>", "Fireworks")
+	s.planner.get(annas).shows(t, "Schedule</h2>", "Fireworks")
 }
 
 func TestProblemsAreInPlainWordsAndCanBeDismissed(t *testing.T) {

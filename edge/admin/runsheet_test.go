@@ -21,7 +21,9 @@ func TestRunningLateIsOnePress(t *testing.T) {
 
 	s.planner.post(annas+"/late", formOf("minutes", "20"), htmx()...).shows(t, "Running 20 minutes late", "after Sunset at")
 	s.planner.get(annas).shows(t, "20 min late", "On time", "Running 20 minutes late")
-	s.planner.post(annas+"/late", formOf("minutes", "soon"), htmx()...).shows(t, "is not a number of minutes")
+	if got := s.planner.post(annas+"/late", formOf("minutes", "soon"), htmx()...); got.status != http.StatusUnprocessableEntity {
+		t.Errorf("a delay that is no number: %d %s", got.status, got.body)
+	}
 	s.planner.post(annas+"/late", formOf("minutes", "0"), htmx()...).shows(t, "Back on time")
 	s.planner.get(annas).hides(t, "min late", "after Sunset at")
 }
