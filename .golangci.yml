@@ -125,9 +125,9 @@ linters:
         adapter:
           files: ["${config-path}/actors/adapter/**", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/internal/origin, github.com/wedsync/wedsync/actors/wording]
+          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/actors/internal/origin, github.com/wedsync/wedsync/actors/wording]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, event, expression, origin and wording only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, event, expression, fact, origin and wording only" }
             - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
         vendors:
           files: ["${config-path}/actors/adapter/*/**", "!$test"]

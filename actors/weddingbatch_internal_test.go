@@ -36,6 +36,7 @@ func (q *timedQueue) expect(record fixedRecord, due int, wait time.Duration) {
 }
 
 func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
+	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
 	for range 49 {
 		q.add(copyOf(1, 50), q.now)
@@ -55,11 +56,12 @@ func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
 }
 
 func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
+	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
 	checkpoint, busy := weddingRequest{command: &weddings.Command{Checkpoint: true}}, fixedRecord{true, true}
-	for i := range time.Duration(50) { // one vendor hangs
+	for i := range 50 { // one vendor hangs
 		q.add(checkpoint, q.now)
-		q.expect(busy, 0, checkpointWait-i*checkpointWait/50)
+		q.expect(busy, 0, checkpointWait-time.Duration(i)*checkpointWait/50)
 		q.now = q.now.Add(checkpointWait / 50)
 	}
 	q.expect(busy, 50, 0)

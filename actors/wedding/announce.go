@@ -142,10 +142,11 @@ func readChanges(changes Changes) (map[string]string, error) {
 }
 
 func readChange(name string, raw json.RawMessage) (string, error) {
-	allowed := []string{Planned, Cancelled, Postponed}
 	if isPart(name) {
 		return readPart(name, raw)
-	} else if isBooking(name) {
+	}
+	allowed := []string{Planned, Cancelled, Postponed}
+	if isBooking(name) {
 		allowed = []string{Confirmed, Cancelled}
 	} else if name != FactStatus {
 		f, ok := fact.Named(name)

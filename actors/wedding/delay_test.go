@@ -93,8 +93,8 @@ func TestRefusedDelays(t *testing.T) {
 }
 
 // updates returns the updates that the wedding has by some seconds from now.
-func (s *stage) updates(seconds time.Duration) (all []wedding.Notice) {
-	s.BringUpToDate(s, s.now.Add(seconds*time.Second))
+func (s *stage) updates(seconds int) (all []wedding.Notice) {
+	s.BringUpToDate(s, s.now.Add(time.Duration(seconds)*time.Second))
 	for _, n := range s.Notices {
 		if n.Update != nil {
 			all = append(all, n)

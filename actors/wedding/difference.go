@@ -131,9 +131,10 @@ func (w *Wedding) announceCurrent(names []string, known map[string]string) []Ann
 	current, values, before, moved := w.values(), map[string]string{}, map[string]string{}, false
 	for _, name := range names {
 		old := known[name]
-		if name == FactDate {
+		switch name {
+		case FactDate:
 			name = FactStart
-		} else if name == FactSchedule {
+		case FactSchedule:
 			current[name] = w.List()
 		}
 		if values[name] = current[name]; !Same(name, old, current[name]) {

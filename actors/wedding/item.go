@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -58,7 +58,15 @@ func isPart(name string) bool {
 // itemized reports whether the run sheet has been edited, rather than only published as lists.
 func (w *Wedding) itemized() bool { return w.Sheets != nil && w.Sheets.Itemized }
 
-var itemID = regexp.MustCompile(`^[\pL\pN][\pL\pN_.-]{0,63}$`)
+// isItemID reports whether text can be the ID of an item.
+func isItemID(text string) bool {
+	for at, r := range text {
+		if !unicode.IsLetter(r) && !unicode.IsNumber(r) && (at == 0 || !strings.ContainsRune("_.-", r)) {
+			return false
+		}
+	}
+	return text != "" && utf8.RuneCountInString(text) <= 64
+}
 
 func readItem(value string) (item Item, ok bool) {
 	return item, value != "" && event.Decode([]byte(value), &item) == nil
@@ -97,7 +105,7 @@ func (item *Item) check(id string) *event.FieldError {
 	item.Participants = slices.Compact(slices.Sorted(slices.Values(item.Participants)))
 	clock, timed := readClock(item.Time)
 	switch {
-	case !itemID.MatchString(id):
+	case !isItemID(id):
 		return fail("id", "%.80q must have 1 to 64 letters, digits, dots, hyphens or underscores, such as set-up", id)
 	case item.Title == "":
 		return fail("title", `is missing; give one such as "Set-up"`)

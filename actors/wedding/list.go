@@ -157,7 +157,7 @@ func (p *plan) match(l *list) map[*slot]bool {
 		if e.slot != nil || id == Ceremony && take(e, p.find(id)) || take(e, byTitle[id]...) {
 			continue
 		}
-		if itemID.MatchString(e.id) && (id != Ceremony || p.find(id) != nil) {
+		if isItemID(e.id) && (id != Ceremony || p.find(id) != nil) {
 			id = e.id
 		}
 		s := &slot{id: id}

@@ -30,6 +30,7 @@ var reviewed = []struct{ file, name, hash, reliedOn string }{
 }
 
 func TestServerSourceIsUnchanged(t *testing.T) {
+	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.Dir}}", "github.com/nats-io/nats-server/v2/server").Output()
 	if err != nil {
 		t.Fatalf("locating the source of nats-server: %v", err)

@@ -3,6 +3,7 @@ package disksync
 import "testing"
 
 func TestUnsafeMount(t *testing.T) {
+	t.Parallel()
 	const mounts = `/dev/a / ext4 rw,relatime 0 0
 /dev/b /srv xfs rw 0 0
 /dev/c /srv/safe ext4 rw,data=ordered 0 0
