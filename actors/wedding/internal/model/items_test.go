@@ -161,7 +161,10 @@ func (m *model) changeItems() {
 	}
 	before, rows, sent := map[*supplier]state{}, m.w.Rows(m), len(m.history)
 	for _, s := range m.suppliers {
-		before[s] = stateOf(s, rows)
+		state := stateOf(s, rows)
+		// From the first item on, she must also confirm the entries of a list that never reached her.
+		state.confirmed = state.confirmed && (m.edited || state.values[schedule] == "")
+		before[s] = state
 	}
 	pick(m, m.editItem, m.editItem, m.editItem, m.editItem, m.nameCeremony, m.moveCeremony, m.publishList, m.runLate, m.runLate)()
 	rows = m.w.Rows(m)
