@@ -36,6 +36,8 @@ type Recipient struct {
 
 	Finished uint64 `json:"finished,omitempty"` // the highest position in the log of an event whose delivery has finished
 	Setbacks int    `json:"setbacks,omitempty"` // how often a value was found to be owed; see Correction.Key
+
+	Repeats []string `json:"repeats,omitempty"` // identify the latest reports that were lost; see Wedding.Unreported
 }
 
 // Held is a value that was delivered. A schedule is replaced by its hash.

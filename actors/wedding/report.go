@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -72,11 +73,21 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 	return e
 }
 
+// repeatsKept is the length of Recipient.Repeats.
+const repeatsKept = 8
+
 // Unreported returns the recipients at which a deferred report was lost before it was stored. The stored record always has
 // the delivery as pending, and whoever loads it after a loss calls [Wedding.Doubt].
+//
+// It goes on returning them after the report has been repeated, because the response with its corrections may be lost too.
 func (w *Wedding) Unreported(m *Report) []Address {
+	id := hash(fmt.Sprint(m.Content.Events, m.Content.Correction))
 	return slices.DeleteFunc(slices.Clone(m.To), func(to Address) bool {
-		return !slices.ContainsFunc(w.Peek(to).Pending, func(p *Pending) bool { return p.Doubted && p.belongsTo(m.Content) })
+		r := w.Peek(to)
+		if !slices.Contains(r.Repeats, id) && slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Doubted && p.belongsTo(m.Content) }) {
+			r.Repeats = append(slices.Clone(r.Repeats[max(len(r.Repeats)+1-repeatsKept, 0):]), id)
+		}
+		return !slices.Contains(r.Repeats, id)
 	})
 }
 
