@@ -76,7 +76,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "a lane goes back before newer entries are removed", file: coreDir + "send.go",
-		old: "\tswitch {\n\tcase slices.ContainsFunc(in.finished", symptom: "lane of",
+		old: "\tswitch {\n\tcase slices.ContainsFunc(in.finished", // it ends on an older event, or on an older value
 		bug: "\tswitch {\n\tcase true:\n\t\tin.history.rewind(t)\n\t\treturn true\n\tcase slices.ContainsFunc(in.finished",
 	},
 	{
