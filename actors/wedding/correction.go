@@ -34,7 +34,7 @@ func (c *Correction) Key(cause string) string {
 func (w *Wedding) Corrections(r *Recipient, facts []event.Fact) (all []Correction) {
 	for _, name := range slices.Sorted(maps.Keys(r.Owed)) {
 		owed := r.Owed[name].Stamp
-		if name == FactSchedule && r.Personal && w.Sheets != nil { // no event has her items; see Wedding.Lags
+		if name == FactSchedule && r.Personal && w.itemized() { // no event has her items; see Wedding.Lags
 			continue
 		}
 		if len(facts) > 0 && !slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name }) ||

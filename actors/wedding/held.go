@@ -17,11 +17,12 @@ func (w *Wedding) currentFor(r *Recipient, name string) Held {
 	return w.current(name)
 }
 
-// currentSheet is like current, for a person's schedule. Its stamp orders her values, whichever events have caused them.
+// currentSheet is like current, for a person's schedule. Once there are items, its stamp orders her values, whichever
+// events have caused them.
 func (w *Wedding) currentSheet(key string) Held {
 	h := w.current(FactSchedule)
-	if w.Sheets != nil {
-		h.Value, h.Stamp.At, h.Stamp.Accepted = w.scheduleFor(key), w.Sheets.At, w.Sheets.At
+	if h.Value = w.scheduleFor(key); w.itemized() {
+		h.Stamp.At, h.Stamp.Accepted = w.Sheets.At, w.Sheets.At
 	}
 	return h
 }
@@ -90,6 +91,9 @@ func (w *Wedding) Personal(r *Recipient, c event.Content) event.Content {
 func (w *Wedding) withSheet(r *Recipient, c event.Content) event.Content {
 	own := w.currentFor(r, FactSchedule)
 	own.Stamp.Seq = newest(c).Seq
+	if at := slices.IndexFunc(c.Facts, func(f event.Fact) bool { return f.Name == FactSchedule }); at >= 0 && !w.itemized() {
+		own.Stamp = c.Facts[at].Stamp // so that a correction can repeat the list's event
+	}
 	c.Facts = append(slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return f.Name == FactSchedule }),
 		event.Fact{Name: FactSchedule, Value: own.Value, Stamp: own.Stamp})
 	return c

@@ -112,8 +112,8 @@ func (w *Wedding) Lags(r *Recipient) bool {
 // drifted reports whether a system holds a value that has since followed another fact, as an end follows the date.
 // Anyone's schedule may have, once it has items. So may a person's start after a delay, whose event she is not sent.
 func (w *Wedding) drifted(r *Recipient, name string) bool {
-	if _, owed := r.Owed[name]; name == FactSchedule {
-		return r.Personal && owed || w.itemized() && (r.Personal && r.told() || r.Holds[name].Value != "")
+	if name == FactSchedule {
+		return w.itemized() && (r.Personal && r.told() || r.Holds[name].Value != "")
 	}
 	if name == FactStart {
 		return r.Personal && r.told() && !r.Dismissed && w.Facts[FactDelay] != nil
