@@ -77,6 +77,7 @@ func (s *System) wireServices() {
 	s.reminders = reminders.New(reminders.Config{
 		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
 		Owns:   func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
+		Busy:   s.throttle.Busy,
 		Record: reminders.Recorder(s.weddings),
 	})
 	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}

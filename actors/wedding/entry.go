@@ -38,7 +38,7 @@ type Entry struct {
 }
 
 // recordWithin is how long a busy node may put off recording that people were asked. A series of changes then shares the writes.
-const recordWithin = 15 * time.Second
+const recordWithin = time.Minute
 
 // Entry returns the wedding's entry in the index.
 func (w *Wedding) Entry() *Entry {
@@ -120,6 +120,9 @@ type Query struct {
 
 // Fold returns text in lower case and without accents, for searching.
 func Fold(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) {
+		return strings.ToLower(text)
+	}
 	return unaccented.Replace(strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1

@@ -47,6 +47,7 @@ type Config struct {
 	Accounts *quota.Accounts
 	Metrics  prometheus.Registerer
 	Owns     func(shard int) bool // reports whether this node owns a shard
+	Busy     func() bool          // reports whether events are waiting for the CPU
 	// Record, if it is set, is called for each notice after it has been sent, but not for a reminder that was left out.
 	// It may be called again for the same notice. After journal.ErrUnavailable it is; other errors are only logged.
 	Record func(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error
@@ -100,7 +101,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 				plans--
 				e = d.schedule.takeUnplanned(d.Owns)
 			}
-			if e == nil && early > 0 {
+			if e == nil && early > 0 && !d.Busy() {
 				early--
 				e = d.schedule.takeEarly(d.Owns)
 			}

@@ -18,21 +18,24 @@ import (
 )
 
 const (
-	// perCore is the number of steps that may always run, and of the goroutines that may wait for a core before it counts as full.
+	// perCore is the number of goroutines that may wait for a core before it counts as full.
 	perCore = 2
+	// checkEvery is how often waiting steps look at the CPU, which is idle while all running steps wait for the disk.
+	checkEvery = time.Millisecond
 	// longestPause is the longest time between two starts, so that steps that are stuck cannot stop the others.
 	longestPause = 20 * time.Millisecond
 )
 
 // Throttle limits the number of concurrent steps while the CPU is full. Its methods may be called concurrently.
 type Throttle struct {
-	limit int
+	limit int         // the number of steps that may always run
 	full  func() bool // called with mu held
 
 	mu      sync.Mutex
 	running int
-	waiting []waiter // by age
-	pause   *time.Timer
+	waiting []waiter  // by age
+	started time.Time // when the last step started, or the first of the waiting ones arrived
+	check   *time.Timer
 }
 
 type waiter struct {
@@ -42,21 +45,28 @@ type waiter struct {
 
 // New returns a Throttle for this process.
 func New() *Throttle {
-	limit, runnable := perCore*runtime.GOMAXPROCS(0), []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
-	return newThrottle(limit, func() bool {
+	cores, runnable := runtime.GOMAXPROCS(0), []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
+	return newThrottle(cores, func() bool {
 		metrics.Read(runnable)
-		return runnable[0].Value.Uint64() > uint64(limit) // #nosec G115 -- it is positive
+		return runnable[0].Value.Uint64() > uint64(perCore*cores) // #nosec G115 -- it is positive
 	})
 }
 
 func newThrottle(limit int, full func() bool) *Throttle {
 	t := &Throttle{limit: limit, full: full}
-	t.pause = time.AfterFunc(longestPause, func() {
+	t.check = time.AfterFunc(checkEvery, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		t.admit(true)
+		t.admit()
 	})
 	return t
+}
+
+// Busy reports whether steps are waiting. Work that is not urgent should then be put off.
+func (t *Throttle) Busy() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.waiting) > 0
 }
 
 // Do runs a step once it is the turn of the event with the given position in the log, or ctx is done.
@@ -64,10 +74,10 @@ func (t *Throttle) Do(ctx context.Context, seq uint64, step func(context.Context
 	w := waiter{seq, make(chan struct{})}
 	t.mu.Lock()
 	if len(t.waiting) == 0 {
-		t.pause.Reset(longestPause)
+		t.started = time.Now()
 	}
 	t.waiting = slices.Insert(t.waiting, sort.Search(len(t.waiting), func(i int) bool { return t.waiting[i].seq > seq }), w)
-	t.admit(false)
+	t.admit()
 	t.mu.Unlock()
 	defer t.leave(w)
 	select {
@@ -87,16 +97,16 @@ func (t *Throttle) leave(w waiter) {
 	default:
 		t.waiting = slices.DeleteFunc(t.waiting, func(other waiter) bool { return other == w })
 	}
-	t.admit(false)
+	t.admit()
 }
 
-// admit starts the oldest steps while there is room. If overdue is set, it starts at least one.
-func (t *Throttle) admit(overdue bool) {
-	for ; len(t.waiting) > 0 && (overdue || t.running < t.limit || !t.full()); overdue = false {
+// admit starts the oldest steps while there is room.
+func (t *Throttle) admit() {
+	for len(t.waiting) > 0 && (t.running < t.limit || time.Since(t.started) >= longestPause || !t.full()) {
 		close(t.waiting[0].start)
-		t.running, t.waiting = t.running+1, t.waiting[1:]
-		if len(t.waiting) > 0 {
-			t.pause.Reset(longestPause)
-		}
+		t.running, t.waiting, t.started = t.running+1, t.waiting[1:], time.Now()
+	}
+	if len(t.waiting) > 0 {
+		t.check.Reset(checkEvery)
 	}
 }

@@ -96,3 +96,20 @@ func TestRuntimeReportsWhetherTheCPUIsFull(t *testing.T) {
 		t.Errorf("Do returned %v, and the step has run: %v", err, ran)
 	}
 }
+
+func TestWaitingStepsStartOnceTheCPUIsFree(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSteps(t, 1, true, 1, 2, 3)
+		if s.want(t, 1); !s.Busy() {
+			t.Error("the throttle is not busy, although steps are waiting")
+		}
+		s.mu.Lock()
+		s.full = func() bool { return false } // the first step waits for the disk
+		s.mu.Unlock()
+		<-time.After(checkEvery)
+		if synctest.Wait(); len(s.started) != 2 || s.Busy() {
+			t.Errorf("%d of 2 steps have started, and busy is %v", len(s.started), s.Busy())
+		}
+	})
+}
