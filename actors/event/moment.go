@@ -29,9 +29,13 @@ var ambiguousDate = regexp.MustCompile(`^\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}`)
 // offset before it decides the instant.
 var annotations = regexp.MustCompile(`(?:\[[^\[\]]+\])+$`)
 
+const momentHint = "a time with a UTC offset, such as 2026-06-20T16:00:00+02:00, or a date such as 2026-06-20"
+
 // ReadMoment parses a time with a UTC offset, or a date. The error describes the problem and the expected format.
 func ReadMoment(s string) (Moment, *FieldError) {
-	s = strings.TrimSpace(s)
+	if s = strings.TrimSpace(s); len(s) < len("1/2/26") || s[0] < '0' || s[0] > '9' { // each layout that fails allocates an error
+		return Moment{}, &FieldError{Reason: "must be " + momentHint}
+	}
 	if t, err := time.Parse(time.RFC3339, s); err == nil {
 		return Moment{Time: t, Text: strings.ReplaceAll(s, ",", ".")}, nil // ISO 8601 allows a comma as the decimal separator
 	}
@@ -50,12 +54,11 @@ func ReadMoment(s string) (Moment, *FieldError) {
 			return Moment{Time: t, Text: t.Format(time.RFC3339Nano)}, nil
 		}
 	}
-	const write = "a time with a UTC offset, such as 2026-06-20T16:00:00+02:00, or a date such as 2026-06-20"
 	if ambiguousDate.MatchString(s) {
-		return Moment{}, fieldErrorf("", "is ambiguous because day and month could be in either order; use %s", write)
+		return Moment{}, fieldErrorf("", "is ambiguous because day and month could be in either order; use %s", momentHint)
 	}
 	if _, err := time.Parse("2006-01-02T15:04", iso[:min(len(iso), 16)]); err == nil {
-		return Moment{}, fieldErrorf("", "has no UTC offset; use %s", write)
+		return Moment{}, fieldErrorf("", "has no UTC offset; use %s", momentHint)
 	}
-	return Moment{}, fieldErrorf("", "must be %s", write)
+	return Moment{}, fieldErrorf("", "must be %s", momentHint)
 }

@@ -3,6 +3,7 @@ package wedding
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -73,16 +74,24 @@ func (p *plan) readList(c Claim) *list {
 
 func isClock(text string) bool { _, ok := readClock(text); return ok }
 
+// ceremonySlugs holds the names of the ceremony in each language.
+var ceremonySlugs = func() (slugs []string) {
+	for _, label := range declared(FactStart).Label {
+		slugs = append(slugs, Fold(label), "wedding-"+Fold(label), "the-"+Fold(label))
+	}
+	return slugs
+}()
+
 // slug returns the ID for a title, which is Ceremony for any name of the ceremony.
 func slug(title string) string {
-	words := strings.FieldsFunc(Fold(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	id := []rune(strings.Join(words, "-"))
-	for _, label := range declared(FactStart).Label {
-		if name := Fold(label); string(id) == name || string(id) == "wedding-"+name || string(id) == "the-"+name {
-			return Ceremony
-		}
+	id := strings.Join(strings.FieldsFunc(Fold(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), "-")
+	if slices.Contains(ceremonySlugs, id) {
+		return Ceremony
 	}
-	return cmp.Or(string(id[:min(len(id), 48)]), "item")
+	if len(id) > 48 {
+		id = fmt.Sprintf("%.48s", id)
+	}
+	return cmp.Or(id, "item")
 }
 
 // merge applies a list. The product's replaces the run sheet, and one whose scope is a supplier only adds to it.
