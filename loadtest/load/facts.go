@@ -1,7 +1,6 @@
 package load
 
 import (
-	"encoding/json"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -65,13 +64,12 @@ func (a *arrival) occurredAt(begun time.Time) time.Time {
 func (pl *plan) statement(i int, begun time.Time) *checker.Statement {
 	a := &pl.arrivals[i]
 	fact := factOf(a.kind)
-	var fields map[string]any
-	if fact == "" || json.Unmarshal(pl.payload(i), &fields) != nil {
+	if fact == "" {
 		return nil
 	}
 	return &checker.Statement{
 		Wedding: pl.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(begun),
-		Facts: map[string]string{fact: vendors.FactValue(fields[fact])},
+		Facts: map[string]string{fact: a.value},
 	}
 }
 

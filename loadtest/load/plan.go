@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // arrival is an event that is published at a scheduled time, regardless of how the nodes respond.
@@ -23,6 +25,7 @@ type arrival struct {
 	webhook string        // the vendor's webhook ID, if the event arrives by webhook
 	to      []string      // integrations that must get it
 	late    time.Duration // how long before its scheduled time it occurred
+	value   string        // of the fact that the convergence rule follows
 }
 
 // plan is the population and event schedule that a profile and a seed produce.
@@ -56,6 +59,11 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 	slices.SortStableFunc(pl.arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
 	for i := range pl.arrivals {
 		pl.name(i)
+		if fact := factOf(pl.arrivals[i].kind); fact != "" {
+			var fields map[string]any
+			_ = json.Unmarshal(pl.payload(i), &fields) // it has just been encoded
+			pl.arrivals[i].value = vendors.FactValue(fields[fact])
+		}
 	}
 	return pl
 }

@@ -31,6 +31,10 @@ const (
 	metricQueued      = "wedsync_integrations_queued"
 )
 
+// scrapeEvery is the least time between two requests for a node's metrics. Each wakes all of its integrations, and would
+// otherwise be a noticeable part of the load.
+const scrapeEvery = 1900 * time.Millisecond
+
 // sampler periodically samples the nodes and this process.
 type sampler struct {
 	nodes []*node
@@ -44,10 +48,14 @@ type sampler struct {
 	CPU     []float64 // cores used by this process: clients, vendors and bookkeeping
 	Machine []float64 // cores in use on the whole machine; -1 if unknown
 	last    map[string]float64
+
+	scraped   map[string]map[string]float64 // each node's last metrics, in the units of NodeSeries
+	scrapedAt float64                       // in seconds
 }
 
 func newSampler(nodes []*node, c *crowd, begun time.Time, step time.Duration) *sampler {
 	s := &sampler{nodes: nodes, crowd: c, begun: begun, step: step, Nodes: map[string]*NodeSeries{}, last: map[string]float64{}}
+	s.scraped = map[string]map[string]float64{}
 	for _, n := range nodes {
 		s.Nodes[n.name] = &NodeSeries{}
 	}
@@ -82,14 +90,19 @@ func (s *sampler) look(ctx context.Context) {
 		machine = s.rate("machine", busy, elapsed)
 	}
 	s.Machine = append(s.Machine, machine)
-	for _, n := range s.nodes {
-		m := n.metrics(ctx)
-		series := s.Nodes[n.name]
-		cpu, memory := -1.0, -1.0
-		if total, ok := m[metricCPU]; ok {
-			cpu, memory = s.rate("node "+n.name, total, elapsed), m[metricMemory]/1e6
+	if since := now - s.scrapedAt; len(s.scraped) == 0 || since >= scrapeEvery.Seconds() {
+		s.scrapedAt = now
+		for _, n := range s.nodes {
+			m := n.metrics(ctx)
+			if total, ok := m[metricCPU]; ok {
+				m[metricCPU], m[metricMemory] = s.rate("node "+n.name, total, since), m[metricMemory]/1e6
+			}
+			s.scraped[n.name] = m
 		}
-		series.CPU, series.Memory = append(series.CPU, cpu), append(series.Memory, memory)
+	}
+	for name, m := range s.scraped {
+		series := s.Nodes[name]
+		series.CPU, series.Memory = append(series.CPU, value(m, metricCPU)), append(series.Memory, value(m, metricMemory))
 		series.Connections = append(series.Connections, value(m, metricConnections))
 		series.InFlight = append(series.InFlight, value(m, metricInFlight))
 		series.Queued = append(series.Queued, value(m, metricQueued))
