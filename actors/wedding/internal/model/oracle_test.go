@@ -444,7 +444,8 @@ func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *weddin
 	})
 	cause, follows := causes[f]
 	derived := follows && !s.left && !in.personal() && in.has(f) == m.stated[f] && in.last(cause) == m.truth[cause]
-	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || f == start && in.personal() && m.delayDay != 0) {
+	delayed := f == start && in.personal() && m.delayDay != 0 && !s.left // a supplier who came back was not introduced again
+	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || delayed) {
 		m.fail("rule 2: %s was never told the %s %q, and has %q", in.Name, factNames[f], want, in.has(f))
 	}
 	if !in.personal() && !finds(ready, in.Integration) {
