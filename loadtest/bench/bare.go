@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
-	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
@@ -18,61 +16,36 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // bareFlag runs this program as the bare server, the baseline that a node is compared with.
 const bareFlag = "-bare-server"
 
-// bare is the baseline server's process. It accepts events over HTTP, responds once they are in a log file,
-// and posts each to a vendor with a signature. It provides neither ordering nor retries.
-type bare struct {
-	cmd  *exec.Cmd
-	addr string
-	dir  string
-}
-
-var _ target = (*bare)(nil)
-
-// startBare starts the bare server. If synced is true, the server syncs its log before it responds.
-func startBare(ctx context.Context, vendor string, synced bool) (*bare, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	dir, err := os.MkdirTemp("", "wedsync-bench-*")
-	if err != nil {
-		return nil, err
-	}
-	cmd := exec.CommandContext(ctx, self, bareFlag, vendor, dir, strconv.FormatBool(synced))
+// bare starts the baseline server. It accepts events over HTTP, responds once they are in a log file, and posts each
+// to a vendor with a signature. It provides neither ordering nor retries. If synced is true, it syncs its log before it
+// responds, like a node with the default settings.
+func (b *bench) bare(synced bool) *side {
+	v := b.startVendor()
+	cmd := exec.CommandContext(b.ctx, must.Get(os.Executable()), bareFlag, v.url, b.tempDir(), strconv.FormatBool(synced))
 	cmd.Stderr = os.Stderr
-	out, err := cmd.StdoutPipe()
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(dir))
-	}
-	addr, err := bufio.NewReader(out).ReadString('\n')
-	return &bare{cmd: cmd, addr: string(bytes.TrimSpace([]byte(addr))), dir: dir}, err
+	out := must.Get(cmd.StdoutPipe())
+	server := must.Get(nodeproc.StartProcess(cmd))
+	b.cleanup(server.Kill)
+	t := target{pid: server.PID(), key: "none", body: eventBody}
+	must.Get(fmt.Fscanln(out, &t.addr))
+	return &side{[]target{t}, v}
 }
 
-func (s *bare) publisher() (*publisher, error) { return dialPublisher(s.addr, "none") }
-func (s *bare) cpu() (time.Duration, error)    { return cpuOf(s.cmd.Process.Pid) }
-func (s *bare) rss() (float64, error)          { return rssOf(s.cmd.Process.Pid) }
-
-func (s *bare) stop(context.Context) error {
-	_ = s.cmd.Process.Kill()
-	_ = s.cmd.Wait() // it was killed
-	return os.RemoveAll(s.dir)
-}
-
-// serveBare is the bare server's main function.
-func serveBare(vendor, dir string, synced bool) error {
-	file, err := os.Create(dir + "/log")
-	if err != nil {
-		return err
+// serveBareIfAsked runs the bare server if the arguments ask for it. It then does not return, and any failure ends the process.
+func serveBareIfAsked() {
+	if len(os.Args) != 5 || os.Args[1] != bareFlag {
+		return
 	}
-	log := &bareLog{file: file, synced: synced, more: make(chan struct{}, 1)}
+	vendor, dir, synced := os.Args[2], os.Args[3], os.Args[4] == "true"
+	log := &bareLog{file: must.Get(os.Create(dir + "/log")), synced: synced, more: make(chan struct{}, 1)}
 	go log.write()
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1000}}
 	calls := make(chan bareEvent, 100_000)
@@ -85,12 +58,9 @@ func serveBare(vendor, dir string, synced bool) error {
 			}
 		}()
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // loopback
-	if err != nil {
-		return err
-	}
-	fmt.Println(listener.Addr()) //nolint:forbidigo // the parent reads it
-	return http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	listener := must.Get(net.Listen("tcp", "127.0.0.1:0")) //nolint:noctx // loopback
+	fmt.Println(listener.Addr())                           //nolint:forbidigo // the parent reads it
+	must.Do(http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var p bareEvent
 		body, err := io.ReadAll(r.Body)
 		if err != nil || json.Unmarshal(body, &p) != nil {
@@ -102,7 +72,7 @@ func serveBare(vendor, dir string, synced bool) error {
 		for range max(len(p.Channels), 1) {
 			calls <- p
 		}
-	}))
+	})))
 }
 
 // bareEvent is an event that the bare server has received.
@@ -113,10 +83,7 @@ type bareEvent struct {
 }
 
 func callVendor(client *http.Client, url string, p bareEvent) error {
-	req, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(p.Payload)) //nolint:noctx // it lives as long as the process
-	if err != nil {
-		return err
-	}
+	req := must.Get(http.NewRequest(http.MethodPost, url, bytes.NewReader(p.Payload))) //nolint:noctx // it lives as long as the process
 	mac := hmac.New(sha256.New, []byte(signing))
 	fmt.Fprintf(mac, "%s.%d.%s", p.ID, time.Now().Unix(), p.Payload)
 	req.Header = http.Header{"Webhook-Signature": {"v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))}, "Wedsync-Event-Id": {p.ID}}
@@ -163,13 +130,9 @@ func (l *bareLog) write() {
 		if done == nil {
 			continue
 		}
-		if _, err := l.file.Write(buf); err != nil {
-			panic(err)
-		}
+		must.Get(l.file.Write(buf))
 		if l.synced {
-			if err := l.file.Sync(); err != nil {
-				panic(err)
-			}
+			must.Do(l.file.Sync())
 		}
 		close(done)
 	}

@@ -2,49 +2,43 @@ package main
 
 import (
 	"bytes"
-	"context"
-	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // earlier returns a bench for the earlier binary.
-func (b *bench) earlier(ctx context.Context) (*bench, error) {
-	example, err := exec.CommandContext(ctx, b.before, "config", "example").Output()
+func (b *bench) earlier() *bench {
+	example, err := exec.CommandContext(b.ctx, b.before, "config", "example").Output()
 	if err != nil {
-		return nil, fmt.Errorf("run %s: %w", b.before, err)
+		must.Failf("run %s: %w", b.before, err)
 	}
-	return &bench{binary: b.before, noShares: !bytes.Contains(example, []byte("callPercent"))}, nil
+	old := *b
+	old.binary, old.noShares = b.before, !bytes.Contains(example, []byte("callPercent"))
+	return &old
 }
 
 // before compares the delivery rate with that of an earlier build. Single nodes run without syncing, which every
 // release can do.
-func before(ctx context.Context, b *bench) ([]row, error) {
+func before(b *bench) []row {
 	if b.before == "" {
-		return nil, errors.New("name the earlier binary with -before")
+		must.Failf("name the earlier binary with -before")
 	}
-	old, err := b.earlier(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var rows []row
-	for _, setup := range []struct {
-		name  string
-		start func(*bench) startSide
-	}{
-		{"one unsynced node, 1 integration", func(b *bench) startSide { return b.one(1, "--set", "log.syncAlways=false") }},
-		{"one unsynced node, 200 integrations", func(b *bench) startSide { return b.one(200, "--set", "log.syncAlways=false") }},
-		{"three nodes, 1 integration", func(b *bench) startSide { return b.three(1) }},
-	} {
-		runs, err := inTurns(ctx, 1000, setup.start(b), setup.start(old))
-		if err != nil {
-			return nil, err
+	old := b.earlier()
+	compare := func(name string, start func(*bench) *side) []row {
+		defer b.section()()
+		runs := b.inTurns(windowEvents, 1000, start(b), start(old))
+		return []row{
+			{name + ": rate, CPU time per 1,000, memory", runs[0].String(), ""},
+			{"  the earlier build", runs[1].String(), ""},
+			{"  the rate relative to the earlier build", fmt.Sprintf("%.2f", runs[0].rate/runs[1].rate), ">= 0.9"},
 		}
-		rows = append(rows,
-			row{setup.name + ": rate, CPU time per 1,000, memory", runs[0].String(), ""},
-			row{"  the earlier build", runs[1].String(), ""},
-			row{"  the rate relative to the earlier build", fmt.Sprintf("%.2f", runs[0].rate/runs[1].rate), ">= 0.9"},
-		)
 	}
-	return rows, nil
+	return slices.Concat(
+		compare("one unsynced node, 1 integration", func(b *bench) *side { return b.with(noSync).one(1) }),
+		compare("one unsynced node, 200 integrations", func(b *bench) *side { return b.with(noSync).one(200) }),
+		compare("three nodes, 1 integration", func(b *bench) *side { return b.three(1) }),
+	)
 }

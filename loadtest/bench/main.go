@@ -23,7 +23,7 @@ type row struct{ what, got, target string }
 
 type measurement struct {
 	name string
-	run  func(context.Context, *bench) ([]row, error)
+	run  func(*bench) []row
 }
 
 // slow lists the measurements that take more than ten minutes or need -before. They run only if -only names them.
@@ -33,10 +33,7 @@ var slow = []string{"lasting", "backlog", "before"}
 const longest = 20 * time.Minute
 
 func main() {
-	if len(os.Args) == 5 && os.Args[1] == bareFlag {
-		fmt.Fprintln(os.Stderr, "bench:", serveBare(os.Args[2], os.Args[3], os.Args[4] == "true"))
-		os.Exit(1)
-	}
+	serveBareIfAsked()
 	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
@@ -82,7 +79,7 @@ func run() error {
 		{"edge-crowd", onNode(crowd)},
 		{"edge-room", room},
 		{"edge-steady", onNode(steady)},
-		{"edge-storm", storm},
+		{"edge-storm", onNode(storm)},
 		{"stuck", stuck},
 		{"owners", owners},
 		{"configured", onNode(configured)},
@@ -108,13 +105,13 @@ func run() error {
 			continue
 		}
 		fmt.Fprintf(os.Stderr, "%s ...\n", m.name)
-		limited, cancel := context.WithTimeout(ctx, longest)
-		more, err := m.run(limited, b)
-		cancel()
+		err := inScope(ctx, func(s *scope) {
+			b.scope = s
+			rows = append(rows, m.run(b)...)
+		})
 		if err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
-		rows = append(rows, more...)
 	}
 	fmt.Fprintf(os.Stdout, "%d processors, shared by node, load and vendor; %s\n\n", runtime.NumCPU(), runtime.Version())
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)

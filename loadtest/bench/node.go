@@ -1,26 +1,25 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
+	"net/http"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
+// bench holds the settings with which a measurement starts nodes.
 type bench struct {
+	*scope
 	binary string
 	flags  []string // extra flags for nodes
 	env    []string // extra environment for nodes: NAME=value
@@ -33,97 +32,103 @@ type bench struct {
 	noShares bool // binary has no limits per owner
 }
 
+// with returns a bench whose nodes have additional settings, such as "log.syncAlways=false".
+func (b *bench) with(settings ...string) *bench {
+	c := *b
+	for _, s := range settings {
+		c.flags = append(slices.Clip(c.flags), "--set", s)
+	}
+	return &c
+}
+
+// withEnv returns a bench whose nodes have the given environment variable.
+func (b *bench) withEnv(variable string) *bench {
+	c := *b
+	c.env = []string{variable}
+	return &c
+}
+
 // node is a wedsync process under measurement.
 type node struct {
 	*nodeproc.Node
-	api   *nodeproc.Client
-	dir   string
-	flags []string
-	up    time.Duration // from its start until it was ready
+	*scope
+	cfg nodeproc.Config
+	api *nodeproc.Client
+	up  time.Duration // from its start until it was ready
 }
 
 // start starts a node with an empty store and without ClickHouse, and waits until it is ready.
-func (b *bench) start(ctx context.Context, more ...string) (*node, error) {
-	n, err := b.launch(more...)
-	if err != nil {
-		return nil, err
-	}
-	if err := n.await(ctx); err != nil {
-		return nil, errors.Join(err, n.stop(ctx))
-	}
-	return n, nil
+func (b *bench) start(more ...string) *node {
+	n := b.launch(more...)
+	n.await()
+	return n
 }
 
 // onNode returns a measurement that runs on a new node.
-func onNode(measure func(context.Context, *node) ([]row, error)) func(context.Context, *bench) ([]row, error) {
-	return func(ctx context.Context, b *bench) ([]row, error) {
-		n, err := b.start(ctx)
-		if err != nil {
-			return nil, err
-		}
-		defer func() { _ = n.stop(context.WithoutCancel(ctx)) }()
-		return measure(ctx, n)
-	}
+func onNode(measure func(*node) []row) func(*bench) []row {
+	return func(b *bench) []row { return measure(b.start()) }
 }
 
-// launch starts a node without waiting for it to be ready.
-func (b *bench) launch(more ...string) (_ *node, err error) {
-	n := &node{}
-	if n.dir, err = os.MkdirTemp("", "wedsync-bench-*"); err != nil {
-		return nil, err
+// launch starts a node without waiting for it to be ready. The scope stops the node and removes its data.
+func (b *bench) launch(more ...string) *node {
+	flags := []string{"--clickhouse", "off", "--log-level", "error", "--insecure", "--set", "delivery.allowPrivate=127.0.0.0/8"}
+	cfg := nodeproc.Config{
+		Binary: b.binary, Dir: b.tempDir(), Addr: must.Get(nodeproc.FreeAddress()), Flags: slices.Concat(flags, b.flags, more), Env: b.env, Stderr: os.Stderr,
 	}
-	n.flags = append([]string{"--clickhouse", "off", "--log-level", "error", "--insecure", "--set", "delivery.allowPrivate=127.0.0.0/8"}, slices.Concat(b.flags, more)...)
-	if n.Node, err = nodeproc.Start(nodeproc.Config{Binary: b.binary, Dir: n.dir, Flags: n.flags, Env: b.env, Stderr: os.Stderr}); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(n.dir))
-	}
-	return n, nil
+	n := &node{Node: must.Get(nodeproc.Start(cfg)), scope: b.scope, cfg: cfg}
+	b.cleanup(func() { _ = n.stop() })
+	return n
 }
 
 // restart starts a stopped node again, with the same address and data.
-func (n *node) restart(ctx context.Context, b *bench) error {
-	var err error
-	if n.Node, err = nodeproc.Start(nodeproc.Config{Binary: b.binary, Dir: n.dir, Addr: n.address(), Flags: n.flags, Env: b.env, Stderr: os.Stderr}); err != nil {
-		return err
-	}
-	return n.await(ctx)
+func (n *node) restart() {
+	n.Node = must.Get(nodeproc.Start(n.cfg))
+	n.await()
 }
 
 // await waits until the node is ready.
-func (n *node) await(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, 30*time.Second)
+func (n *node) await() {
+	limited, cancel := context.WithTimeout(n.ctx, 30*time.Second)
 	defer cancel()
-	err := n.Ready(limited)
-	if err == nil {
-		n.up = time.Since(n.Started())
-		n.api, err = n.Client()
-	}
-	return err
+	must.Do(n.Ready(limited))
+	n.up, n.api = time.Since(n.Started()), must.Get(n.Client())
 }
 
-// stop stops the node and removes its data.
-func (n *node) stop(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, time.Minute)
+// stop stops the node, even if the measurement was cancelled.
+func (n *node) stop() error {
+	limited, cancel := context.WithTimeout(context.WithoutCancel(n.ctx), time.Minute)
 	defer cancel()
-	return errors.Join(n.Stop(limited), os.RemoveAll(n.dir))
+	return n.Stop(limited)
 }
 
 const signing = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
+// integration returns a supplier's integration that delivers to address.
+func integration(id, vendor, supplier, address string) event.Integration {
+	return event.Integration{ID: id, Vendor: vendor, Owner: map[string]string{"supplierId": supplier}, Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, address))}
+}
+
+// connectWebhook adds a generic webhook integration, and a mapping that sends it the channels of its supplier.
+func (n *node) connectWebhook(in event.Integration, quiet *event.QuietHours) {
+	must.Do(n.api.Connect(n.ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
+	must.Do(n.api.Map(n.ctx, event.Mapping{ID: in.ID, Pattern: "supplier:dashboard:" + in.ID + ":**", Targets: []event.Target{{Integration: in.ID, QuietHours: quiet}}}))
+}
+
+// connectAll adds count integrations that deliver to v, and maps their suppliers' channels to them.
+func (n *node) connectAll(v *vendor, count int) {
+	n.connectMany(count, v.url)
+	n.mapAll()
+	v.integrations = count
+}
+
 // connect adds an integration that delivers to address. It belongs to the supplier with the same ID.
-func (n *node) connect(ctx context.Context, id, address string) error {
-	return n.api.Connect(ctx, event.Integration{
-		ID: id, Vendor: "studiocloud", Owner: map[string]string{"supplierId": id}, Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, address)),
-	}, secrets())
+func (n *node) connect(id, address string) {
+	must.Do(n.api.Connect(n.ctx, integration(id, "studiocloud", id, address), secrets()))
 }
 
 // connectMany adds count integrations, named s0, s1 and so on.
-func (n *node) connectMany(ctx context.Context, count int, address string) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(32)
-	for i := range count {
-		g.Go(func() error { return n.connect(ctx, "s"+strconv.Itoa(i), address) })
-	}
-	return g.Wait()
+func (n *node) connectMany(count int, address string) {
+	n.parallel(32, count, func(i int) { n.connect("s"+strconv.Itoa(i), address) })
 }
 
 func secrets() event.Secrets {
@@ -131,10 +136,8 @@ func secrets() event.Secrets {
 	return event.Secrets{"signing": {secret}, "webhook": {secret}}
 }
 
-func (n *node) mapAll(ctx context.Context) error {
-	return n.api.Map(ctx, event.Mapping{
-		ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}},
-	})
+func (n *node) mapAll() {
+	must.Do(n.api.Map(n.ctx, event.Mapping{ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
 }
 
 const notes = "Grandmother Odile needs step-free access. The ceremony begins an hour later, since the registrar is held up. " +
@@ -154,53 +157,38 @@ func messageBody(id, couple string) string {
 }
 
 // publish appends an event for a supplier.
-func (n *node) publish(ctx context.Context, supplier, lane, id string) error {
-	return n.api.Publish(ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id)))
+func (n *node) publish(supplier, lane, id string) {
+	must.Do(n.api.Publish(n.ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id))))
 }
 
-// address is where the node listens: host and port.
-func (n *node) address() string { return strings.TrimPrefix(n.URL(), "http://") }
-
-// rss is the node's resident memory in MB.
-func (n *node) rss() (float64, error) { return rssOf(n.PID()) }
-
-func rssOf(pid int) (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, err
-	}
-	for line := range strings.Lines(string(text)) {
-		if rest, ok := strings.CutPrefix(line, "VmRSS:"); ok {
-			kb, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 64)
-			return kb / 1024, err
-		}
-	}
-	return 0, errors.New("no VmRSS")
+// get returns the body of a successful response.
+func (n *node) get(path string) string {
+	return string(must.Get(n.api.Send(n.ctx, http.MethodGet, path, nil)))
 }
 
-// cpu returns the CPU time that the node has used, with a resolution of 10 ms.
-func (n *node) cpu() (time.Duration, error) { return cpuOf(n.PID()) }
-
-func cpuOf(pid int) (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, err
+// metric returns the value of a metric without labels.
+func (n *node) metric(name string) (value float64) {
+	_, rest, _ := strings.Cut(n.get("/metrics"), "\n"+name+" ")
+	if _, err := fmt.Sscan(rest, &value); err != nil {
+		must.Failf("read the metric %s: %w", name, err)
 	}
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-	var ticks int64
-	for _, f := range fields[11:13] {
-		t, err := strconv.ParseInt(f, 10, 64)
-		if err != nil {
-			return 0, err
-		}
-		ticks += t
-	}
-	return time.Duration(ticks) * 10 * time.Millisecond, nil
+	return value
 }
 
-// ownCPU returns the CPU time of this process, which runs the load and the vendor.
-func ownCPU() time.Duration {
-	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+// awaitRouted waits until the node has routed count events.
+func (n *node) awaitRouted(count int) {
+	n.until("all events are routed", 500*time.Millisecond, func() bool { return n.metric("wedsync_events_routed_total") >= float64(count) })
 }
+
+// awaitIdleWeddings waits until no wedding has an actor or the time is up, and returns the number of actors.
+func (n *node) awaitIdleWeddings(limit time.Duration) (actors float64) {
+	end := time.Now().Add(limit)
+	n.until("the weddings are idle", 500*time.Millisecond, func() bool {
+		actors = n.metric("wedsync_wedding_actors")
+		return actors == 0 || time.Now().After(end)
+	})
+	return actors
+}
+
+// rss returns the node's resident memory in MB.
+func (n *node) rss() float64 { return rssOf(n.PID()) }

@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // poller reads all subscribers' connections from one goroutine, using epoll. When messages arrive one at a time,
@@ -35,30 +37,19 @@ type socket int
 func (s socket) Write(b []byte) (int, error) { return unix.Write(int(s), b) }
 
 // add takes over a subscriber's connection.
-func (e *poller) add(s *subscriber, subscribed func(error)) error {
-	fd, err := detach(s.conn)
-	if err != nil {
-		return err
-	}
+func (e *poller) add(s *subscriber, subscribed func(error)) {
+	fd := detach(s.conn)
 	s.conn, s.out = nil, socket(fd)
-	l := &link{subscriber: s, fd: fd, subscribed: subscribed}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.epoll == 0 {
-		if e.epoll, err = unix.EpollCreate1(unix.EPOLL_CLOEXEC); err != nil {
-			return err
-		}
-		e.links = make(map[int32]*link)
+		e.epoll, e.links = must.Get(unix.EpollCreate1(unix.EPOLL_CLOEXEC)), make(map[int32]*link)
 	}
-	err = unix.EpollCtl(e.epoll, unix.EPOLL_CTL_ADD, l.fd, &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLRDHUP | edge, Fd: int32(l.fd)})
-	if err != nil {
-		return err
-	}
-	e.links[int32(l.fd)] = l
+	must.Do(unix.EpollCtl(e.epoll, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLRDHUP | edge, Fd: int32(fd)}))
+	e.links[int32(fd)] = &link{subscriber: s, fd: fd, subscribed: subscribed}
 	if e.open++; e.open == 1 {
 		e.reads.Go(e.read)
 	}
-	return nil
 }
 
 // edge is EPOLLET, which package unix defines as a negative number.
@@ -66,17 +57,10 @@ const edge = 1 << 31
 
 // detach returns a duplicate of the connection's descriptor and closes the connection, so that Go's network
 // poller is not woken by incoming data too.
-func detach(conn *net.TCPConn) (fd int, err error) {
+func detach(conn *net.TCPConn) (fd int) {
 	defer func() { _ = conn.Close() }()
-	raw, err := conn.SyscallConn()
-	if err != nil {
-		return 0, err
-	}
-	ended := raw.Control(func(old uintptr) { fd, err = unix.FcntlInt(old, unix.F_DUPFD_CLOEXEC, 0) })
-	if ended != nil {
-		return 0, ended
-	}
-	return fd, err
+	must.Do(must.Get(conn.SyscallConn()).Control(func(old uintptr) { fd = must.Get(unix.FcntlInt(old, unix.F_DUPFD_CLOEXEC, 0)) }))
+	return fd
 }
 
 // close ends all connections.

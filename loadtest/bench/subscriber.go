@@ -12,10 +12,9 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // subscriber is a minimal WebSocket client. It uses as little CPU as possible, because it shares the processors
@@ -32,54 +31,28 @@ type subscriber struct {
 // dials is how many connections are opened concurrently.
 const dials = 256
 
-// connectAll connects the clients and returns when all are subscribed.
-func connectAll(ctx context.Context, all []*subscriber) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(dials)
-	for _, s := range all {
-		g.Go(func() error { return s.connect(ctx, "") })
-	}
-	return g.Wait()
-}
-
 // connect opens a connection, subscribes, and keeps reading in the background. more holds extra JSON fields for
 // the subscribe command.
-func (s *subscriber) connect(ctx context.Context, more string) error {
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", s.addr)
-	if err != nil {
-		return err
-	}
+func (s *subscriber) connect(ctx context.Context, more string) {
+	conn := must.Get((&net.Dialer{}).DialContext(ctx, "tcp", s.addr))
 	s.conn = conn.(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
 	s.out = conn
-	_, err = fmt.Fprintf(conn, "GET /connection/websocket HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", s.addr)
-	if err != nil {
-		return err
-	}
-	resp, err := http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil) // the server sends nothing more until it gets a command
-	if err != nil {
-		return err
-	}
+	must.Get(fmt.Fprintf(conn, "GET /connection/websocket HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
+		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", s.addr))
+	resp := must.Get(http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil)) // the server sends nothing more until it gets a command
 	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusSwitchingProtocols {
-		return fmt.Errorf("the node responded with %s", resp.Status)
+		must.Failf("the node responded with %s", resp.Status)
 	}
 	subscribed := make(chan error, 2) // the subscribe result, then the read error
 	tell := func(err error) { subscribed <- err }
 	if s.poller == nil {
 		go func() { tell(s.read(tell)) }()
-	} else if err := s.poller.add(s, tell); err != nil {
-		return err
+	} else {
+		s.poller.add(s, tell)
 	}
-	if err := s.send(fmt.Sprintf(`{"id":1,"connect":{}}`+"\n"+`{"id":2,"subscribe":{"channel":%q%s}}`, s.channel, more)); err != nil {
-		return err
-	}
-	select {
-	case err := <-subscribed:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	must.Do(s.send(fmt.Sprintf(`{"id":1,"connect":{}}`+"\n"+`{"id":2,"subscribe":{"channel":%q%s}}`, s.channel, more)))
+	must.Do(receive(ctx, subscribed))
 }
 
 // send writes a text message. It uses an all-zero mask, which leaves the payload unchanged.
@@ -200,22 +173,19 @@ type wsPublishers struct {
 	done  []chan struct{} // per link: signaled when its publish command finishes
 }
 
-func newWSPublishers(ctx context.Context, addr string, links int) (*wsPublishers, error) {
+func (n *node) wsPublishers(links int) *wsPublishers {
 	p := &wsPublishers{}
 	for range links {
 		done := make(chan struct{}, 1)
-		s := &subscriber{addr: addr, channel: "bench:speaker", take: func(reply []byte) {
+		s := &subscriber{addr: n.cfg.Addr, channel: "bench:speaker", take: func(reply []byte) {
 			if bytes.HasPrefix(reply, publishedKey) {
 				done <- struct{}{}
 			}
 		}}
-		if err := s.connect(ctx, ""); err != nil {
-			p.close()
-			return nil, err
-		}
+		s.connect(n.ctx, "")
 		p.links, p.done = append(p.links, s), append(p.done, done)
 	}
-	return p, nil
+	return p
 }
 
 func (p *wsPublishers) close() { closeAll(p.links) }
@@ -224,43 +194,7 @@ func (p *wsPublishers) close() { closeAll(p.links) }
 var frame256 = `"text":"` + strings.Repeat("x", 240) + `"`
 
 // publish publishes an event on a link and returns once it is stored.
-func (p *wsPublishers) publish(ctx context.Context, link int, channel, fields string) error {
-	err := p.links[link].send(fmt.Sprintf(`{"id":3,"publish":{"channel":%q,"data":{"type":"bench.frame","payload":{%s}}}}`, channel, fields))
-	if err != nil {
-		return err
-	}
-	select {
-	case <-p.done[link]:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-// flood publishes events on all links, cycling through the channels. At most window events are undelivered at
-// any time. It returns when every subscriber has received all of them.
-func (p *wsPublishers) flood(ctx context.Context, events, window int64, channel func(int64) string, to *audience) error {
-	var sent atomic.Int64
-	var gate sync.Mutex // only one goroutine at a time may call await
-	g, flooding := errgroup.WithContext(ctx)
-	for link := range p.links {
-		g.Go(func() error {
-			for {
-				gate.Lock()
-				i := sent.Add(1)
-				err := to.await(flooding, i-window)
-				gate.Unlock()
-				if err != nil || i > events {
-					return err
-				}
-				if err := p.publish(flooding, link, channel(i), frame256); err != nil {
-					return err
-				}
-			}
-		})
-	}
-	if err := g.Wait(); err != nil {
-		return err
-	}
-	return to.await(ctx, events)
+func (p *wsPublishers) publish(ctx context.Context, link int, channel, fields string) {
+	must.Do(p.links[link].send(fmt.Sprintf(`{"id":3,"publish":{"channel":%q,"data":{"type":"bench.frame","payload":{%s}}}}`, channel, fields)))
+	receive(ctx, p.done[link])
 }

@@ -1,9 +1,9 @@
 package main
 
 import (
-	"context"
 	"strconv"
-	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // A machine's speed varies from minute to minute. Setups under comparison therefore start together and take
@@ -11,145 +11,62 @@ import (
 
 const turns = 5
 
-// target takes events by HTTP and delivers them to a vendor.
-type target interface {
-	publisher() (*publisher, error)
-	cpu() (time.Duration, error)
-	rss() (float64, error)
-	stop(ctx context.Context) error
-}
-
 // side is one setup in a comparison: a server or a cluster, with its own vendor.
 type side struct {
 	targets []target
 	vendor  *vendor
 }
 
-// startSide starts a side's targets. Even on error, it records the targets that it started.
-type startSide func(ctx context.Context, s *side) error
-
-// startSides starts all sides. The caller must call stop, even after an error.
-func startSides(ctx context.Context, note bool, starts ...startSide) (sides []*side, stop func(), err error) {
-	stop = func() {
-		for _, s := range sides {
-			for _, t := range s.targets {
-				_ = t.stop(context.WithoutCancel(ctx))
-			}
-			s.vendor.close()
-		}
+func sideOf(v *vendor, nodes ...*node) *side {
+	s := &side{vendor: v}
+	for _, n := range nodes {
+		s.targets = append(s.targets, n.target())
 	}
-	for _, start := range starts {
-		v, err := startVendor(ctx, note)
-		if err != nil {
-			return sides, stop, err
-		}
-		sides = append(sides, &side{vendor: v})
-		if err := start(ctx, sides[len(sides)-1]); err != nil {
-			return sides, stop, err
-		}
-	}
-	return sides, stop, nil
+	return s
 }
 
-// one starts a single node with the given number of integrations. Each channel is routed to one of them.
-func (b *bench) one(integrations int, flags ...string) startSide {
-	return func(ctx context.Context, s *side) error {
-		n, err := b.sharedBy(integrations).start(ctx, flags...)
-		if err != nil {
-			return err
-		}
-		s.targets = []target{n}
-		return n.connectWebhooks(ctx, s.vendor, integrations)
+// webhookSide connects the nodes to a new vendor through webhook integrations, each mapped to one supplier's channels.
+func (b *bench) webhookSide(integrations int, nodes ...*node) *side {
+	v := b.startVendor()
+	v.integrations = integrations
+	for i := range integrations {
+		id := "s" + strconv.Itoa(i)
+		in := integration(id, "webhook", id, v.url)
+		in.Category, in.Limits = event.PhotographyCRM, event.Limits{PerSecond: 1_000_000, Burst: 1_000_000}
+		nodes[0].connectWebhook(in, nil)
 	}
+	return sideOf(v, nodes...)
 }
 
-// three starts a three-node cluster with the given number of integrations.
-func (b *bench) three(integrations int) startSide {
-	return func(ctx context.Context, s *side) error {
-		t, err := b.sharedBy(integrations).startTrio(ctx)
-		if err != nil {
-			return err
-		}
-		s.targets = []target{t[0], t[1], t[2]}
-		return t[0].connectWebhooks(ctx, s.vendor, integrations)
-	}
+// withSuppliers starts a node on which each of count suppliers has a CRM.
+func (b *bench) withSuppliers(count int) *side {
+	v, n := b.startVendor(), b.start()
+	n.connectAll(v, count)
+	return sideOf(v, n)
 }
 
-// syncedBare starts the baseline for a node with the default settings, which syncs before it responds.
-func syncedBare(ctx context.Context, s *side) error { return s.addBare(ctx, true) }
-
-// unsyncedBare starts the baseline for a node with log.syncAlways=false.
-func unsyncedBare(ctx context.Context, s *side) error { return s.addBare(ctx, false) }
-
-func (s *side) addBare(ctx context.Context, synced bool) error {
-	server, err := startBare(ctx, s.vendor.url, synced)
-	if server != nil {
-		s.targets = []target{server}
-	}
-	return err
+// one starts a single node with the given number of webhook integrations.
+func (b *bench) one(integrations int) *side {
+	return b.webhookSide(integrations, b.sharedBy(integrations).start())
 }
 
-// use is a side's total resource use over its turns.
-type use struct {
-	took, cpu time.Duration
-	rss       float64 // MB, the maximum after any turn
+// three is like one, with a cluster of three nodes.
+func (b *bench) three(integrations int) *side {
+	return b.webhookSide(integrations, b.sharedBy(integrations).startTrio()...)
 }
-
-func (u use) processors() float64 { return u.cpu.Seconds() / u.took.Seconds() }
 
 // takeTurns runs load on each side in turn, for several rounds. Turn 0 is a warm-up and is not measured.
-func takeTurns(sides []*side, load func(side, turn int) error) ([]use, error) {
+func takeTurns(sides []*side, load func(side, turn int)) []use {
 	uses := make([]use, len(sides))
 	for turn := range 1 + turns {
 		for i, s := range sides {
-			before, err := allCPU(s.targets)
-			if err != nil {
-				return nil, err
-			}
-			begun := time.Now()
-			if err := load(i, turn); err != nil {
-				return nil, err
-			}
-			took := time.Since(begun)
-			after, err := allCPU(s.targets)
-			if err != nil {
-				return nil, err
-			}
-			rss, err := largest(s.targets)
-			if err != nil {
-				return nil, err
-			}
-			if u := &uses[i]; turn > 0 {
-				*u = use{u.took + took, u.cpu + after - before, max(u.rss, rss)}
+			if u := useOf(s.targets, func() { load(i, turn) }); turn > 0 {
+				uses[i] = uses[i].plus(u)
 			}
 		}
 	}
-	return uses, nil
+	return uses
 }
 
 // prefixOf returns the ID prefix for a turn's events.
 func prefixOf(turn int) string { return "t" + strconv.Itoa(turn) + "-" }
-
-// allCPU returns the targets' total CPU time.
-func allCPU[T target](targets []T) (sum time.Duration, err error) {
-	for _, t := range targets {
-		used, err := t.cpu()
-		if err != nil {
-			return 0, err
-		}
-		sum += used
-	}
-	return sum, nil
-}
-
-// largest returns the highest resident memory of any target, in MB.
-func largest[T target](targets []T) (most float64, err error) {
-	for _, t := range targets {
-		mb, err := t.rss()
-		if err != nil {
-			return 0, err
-		}
-		most = max(most, mb)
-	}
-	return most, nil
-}

@@ -3,74 +3,48 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"io"
 	"net"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // vendor accepts every signed webhook and records its arrival time. It parses as little HTTP/1.1 as possible, so
 // that its own cost does not distort the results.
 type vendor struct {
 	url      string
-	listener net.Listener
-	taken    atomic.Int64
+	taken    *counter
+	noting   atomic.Bool  // if set, arrivals are recorded
 	repeated atomic.Int64 // duplicates, if arrivals are recorded; not included in taken
 	delay    atomic.Int64 // nanoseconds between a request and its response
 	broken   atomic.Bool  // if set, paths under /stuck get status 503
 	mu       sync.Mutex
-	arrived  map[string]time.Time // first arrival by event ID; nil if arrivals are not recorded
-	conns    map[net.Conn]struct{}
-	serving  sync.WaitGroup
-	wake     chan struct{}
+	arrived  map[string]time.Time // first arrival by event ID
 
 	integrations int                           // the number of integrations on the node
 	release      atomic.Pointer[chan struct{}] // each accepted delivery frees one slot of this window
 }
 
-func startVendor(ctx context.Context, note bool) (*vendor, error) {
-	v := &vendor{wake: make(chan struct{}, 1), conns: map[net.Conn]struct{}{}, integrations: 1}
-	if note {
-		v.arrived = map[string]time.Time{}
-	}
-	var lc net.ListenConfig
-	var err error
-	if v.listener, err = lc.Listen(ctx, "tcp", "127.0.0.1:0"); err != nil {
-		return nil, err
-	}
-	v.url = "http://" + v.listener.Addr().String()
-	v.serving.Go(v.accept)
-	return v, nil
-}
-
-// accept serves each connection until close.
-func (v *vendor) accept() {
-	for {
-		c, err := v.listener.Accept()
-		if err != nil {
-			return
+func (s *scope) startVendor() *vendor {
+	listener := must.Get(new(net.ListenConfig).Listen(s.ctx, "tcp", "127.0.0.1:0"))
+	v := &vendor{url: "http://" + listener.Addr().String(), taken: newCounter(1), arrived: map[string]time.Time{}, integrations: 1}
+	open, hangUp := context.WithCancel(context.WithoutCancel(s.ctx))
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		for c, err := listener.Accept(); err == nil; c, err = listener.Accept() {
+			serving.Go(func() { v.serve(open, c) })
 		}
-		v.mu.Lock()
-		v.conns[c] = struct{}{}
-		v.mu.Unlock()
-		v.serving.Go(func() { v.serve(c) })
-	}
-}
-
-func (v *vendor) close() {
-	_ = v.listener.Close()
-	v.mu.Lock()
-	for c := range v.conns {
-		_ = c.Close()
-	}
-	v.mu.Unlock()
-	v.serving.Wait()
+	})
+	s.cleanup(func() {
+		_ = listener.Close()
+		hangUp()
+		serving.Wait()
+	})
+	return v
 }
 
 var (
@@ -79,13 +53,10 @@ var (
 	unknown = []byte("HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n")
 )
 
-func (v *vendor) serve(c net.Conn) {
-	defer func() {
-		_ = c.Close()
-		v.mu.Lock()
-		delete(v.conns, c)
-		v.mu.Unlock()
-	}()
+// serve responds to requests until the connection fails or ctx is done.
+func (v *vendor) serve(ctx context.Context, c net.Conn) {
+	defer func() { _ = c.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	r := bufio.NewReader(c)
 	for {
 		m, err := readMessage(r, "Webhook-Signature", "Wedsync-Event-Id")
@@ -109,18 +80,14 @@ func (v *vendor) answer(m message) []byte {
 		return unknown
 	case bytes.HasPrefix(m.start, []byte("POST /stuck")) && v.broken.Load():
 		return stuckUp
-	case v.arrived != nil && !v.note(m.fields[1], now):
+	case v.noting.Load() && !v.note(m.fields[1], now):
 		v.repeated.Add(1)
 		return taken
 	}
-	v.taken.Add(1)
 	if room := v.release.Load(); room != nil {
 		<-*room
 	}
-	select {
-	case v.wake <- struct{}{}:
-	default:
-	}
+	v.taken.increment()
 	return taken
 }
 
@@ -172,64 +139,9 @@ func readMessage(r *bufio.Reader, names ...string) (m message, err error) {
 	return m, err
 }
 
-// wait blocks until the vendor has accepted count deliveries.
-func (v *vendor) wait(ctx context.Context, count int64) error {
-	for v.taken.Load() < count {
-		select {
-		case <-v.wake:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
 func (v *vendor) at(id string) (time.Time, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	at, ok := v.arrived[id]
 	return at, ok
-}
-
-// publisher is one HTTP connection to a node. It publishes one event at a time.
-type publisher struct {
-	conn net.Conn
-	in   *bufio.Reader
-	out  bytes.Buffer
-	body func(channel, id string) string
-	path string // if it is empty, events are published on their supplier's channel
-	head string // the constant part of a request, which follows the path
-}
-
-func (n *node) publisher() (*publisher, error) {
-	return dialPublisher(n.address(), n.api.Key)
-}
-
-func dialPublisher(addr, key string) (*publisher, error) {
-	conn, err := net.Dial("tcp", addr) //nolint:noctx // loopback
-	if err != nil {
-		return nil, err
-	}
-	return &publisher{
-		conn: conn, in: bufio.NewReader(conn), body: eventBody,
-		head: " HTTP/1.1\r\nHost: " + addr + "\r\nAuthorization: Bearer " + key + "\r\nContent-Type: application/json\r\nContent-Length: ",
-	}, nil
-}
-
-func (p *publisher) publish(supplier, lane, id string) error {
-	body := p.body(supplier+":"+lane, id)
-	p.out.Reset()
-	path := cmp.Or(p.path, "/api/channels/supplier:dashboard:"+supplier+":"+lane+"/publish")
-	fmt.Fprintf(&p.out, "POST %s%s%d\r\n\r\n%s", path, p.head, len(body), body)
-	if _, err := p.conn.Write(p.out.Bytes()); err != nil {
-		return err
-	}
-	m, err := readMessage(p.in)
-	if errors.Is(err, io.EOF) {
-		err = io.ErrUnexpectedEOF
-	}
-	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for a duplicate
-		err = fmt.Errorf("publishing %s: %s", id, m.start)
-	}
-	return err
 }

@@ -1,13 +1,12 @@
 package main
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // These measurements cover the main path, from an HTTP publish to the vendor. A window limits the events that
@@ -18,6 +17,8 @@ const (
 	windowChannels    = 512
 	windowConnections = 64
 	windowEvents      = 50_000
+
+	noSync = "log.syncAlways=false"
 )
 
 // windowResult is the result of a run with a window.
@@ -27,7 +28,7 @@ type windowResult struct {
 }
 
 func (u use) per(events int) windowResult {
-	return windowResult{rate: float64(events) / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / float64(events), rss: u.rss}
+	return windowResult{rate: float64(events) / u.took.Seconds(), cpu: perThousand(u.cpu, events), rss: u.rss}
 }
 
 func (t windowResult) String() string {
@@ -36,14 +37,12 @@ func (t windowResult) String() string {
 
 // deliveries compares a node with the bare server, using 1 and 200 integrations and 200 and 1,000 events in
 // flight. Both sync before they respond.
-func deliveries(ctx context.Context, b *bench) ([]row, error) {
-	var rows []row
+func deliveries(b *bench) (rows []row) {
 	for _, integrations := range []int{1, 200} {
 		for _, under := range []int{200, 1000} {
-			runs, err := inTurns(ctx, under, b.one(integrations), syncedBare)
-			if err != nil {
-				return nil, err
-			}
+			end := b.section()
+			runs := b.inTurns(windowEvents, under, b.one(integrations), b.bare(true))
+			end()
 			run, bare := runs[0], runs[1]
 			rows = append(rows,
 				row{fmt.Sprintf("%d integrations, %d in flight: rate, CPU time per 1,000, memory", integrations, under), run.String(), "< 200 MB"},
@@ -52,129 +51,77 @@ func deliveries(ctx context.Context, b *bench) ([]row, error) {
 			)
 		}
 	}
-	return rows, nil
+	return rows
 }
 
 // unsynced compares a node that has log.syncAlways=false with a bare server that does not sync.
-func unsynced(ctx context.Context, b *bench) ([]row, error) {
-	starts := []startSide{b.one(1, "--set", "log.syncAlways=false"), unsyncedBare}
-	runs, err := inTurns(ctx, 1000, starts...)
-	if err != nil {
-		return nil, err
-	}
-	sides, stop, err := startSides(ctx, true, starts...)
-	defer stop()
-	if err != nil {
-		return nil, err
-	}
-	paced, err := steadily(ctx, sides...)
-	if err != nil {
-		return nil, err
-	}
+func unsynced(b *bench) []row {
+	end := b.section()
+	runs := b.inTurns(windowEvents, 1000, b.with(noSync).one(1), b.bare(false))
+	end()
+	paced := b.steadily(steadyTurn, b.with(noSync).one(1), b.bare(false))
 	run, bare := runs[0], runs[1]
 	return []row{
 		{"log.syncAlways=false, 1 integration, 1000 in flight: rate, CPU time per 1,000, memory", run.String(), "< 200 MB"},
 		{"  a bare server with an unsynced log", bare.String(), ""},
 		{"  the node's rate and CPU time relative to the bare server", fmt.Sprintf("%.2f, %.1f", run.rate/bare.rate, run.cpu/bare.cpu), ""},
-		{"log.syncAlways=false, at 1,000/s: scheduled to delivered, p99", quantile(paced[0].deliver, 99).String(), ""},
-		{"  a bare server with an unsynced log", quantile(paced[1].deliver, 99).String(), ""},
-	}, nil
+		{"log.syncAlways=false, at 1,000/s: scheduled to delivered, p99", paced[0].deliver.quantile(99).String(), ""},
+		{"  a bare server with an unsynced log", paced[1].deliver.quantile(99).String(), ""},
+	}
 }
 
 // lasting measures a node after eleven minutes at 1,000 events a second, when its ten-minute deduplication
 // window is full.
-func lasting(ctx context.Context, b *bench) ([]row, error) {
-	n, v, err := b.connected(ctx, true)
-	if err != nil {
-		return nil, err
-	}
-	defer v.close()
-	defer func() { _ = n.stop(context.WithoutCancel(ctx)) }()
-	if _, err := pace(ctx, n, v, "b", 1000, 11*time.Minute); err != nil {
-		return nil, err
-	}
-	runs, err := steadily(ctx, &side{[]target{n}, v})
-	if err != nil {
-		return nil, err
-	}
+func lasting(b *bench) []row {
+	s := b.withSuppliers(suppliers)
+	b.pace(s, "b", 1000, 11*time.Minute)
+	run := b.steadily(steadyTurn, s)[0]
 	return []row{
-		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", runs[0].rss), "< 200 MB"},
-		{"after that: scheduled to delivered, p99", quantile(runs[0].deliver, 99).String(), "< 8 ms"},
-		{"cores used by the node", fmt.Sprintf("%.2f", runs[0].processors()), ""},
-	}, nil
+		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", run.rss), "< 200 MB"},
+		{"after that: scheduled to delivered, p99", run.deliver.quantile(99).String(), "< 8 ms"},
+		{"cores used by the node", fmt.Sprintf("%.2f", run.processors()), ""},
+	}
 }
 
-// connectWebhooks adds webhook integrations, each mapped to one supplier's channels.
-func (n *node) connectWebhooks(ctx context.Context, v *vendor, integrations int) error {
-	for i := range integrations {
-		id := "s" + strconv.Itoa(i)
-		err := n.api.Connect(ctx, event.Integration{
-			ID: id, Vendor: "webhook", Category: event.PhotographyCRM, Owner: map[string]string{"supplierId": id}, Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, v.url)),
-			Limits: event.Limits{PerSecond: 1_000_000, Burst: 1_000_000},
-		}, event.Secrets{"signing": {event.SecretOf(signing)}})
-		if err != nil {
-			return err
-		}
-		if err := n.api.Map(ctx, event.Mapping{ID: id, Pattern: "supplier:dashboard:" + id + ":**", Targets: []event.Target{{Integration: id}}}); err != nil {
-			return err
-		}
+// inTurns sends each side the given number of events after a warm-up, with at most under events in flight.
+func (b *bench) inTurns(events, under int, sides ...*side) (runs []windowResult) {
+	for _, u := range takeTurns(sides, func(i, turn int) { b.flow(sides[i], prefixOf(turn), events/turns, under, 1) }) {
+		runs = append(runs, u.per(events))
 	}
-	v.integrations = integrations
-	return nil
+	return runs
 }
 
-// inTurns measures each side after a warm-up, with at most under events in flight.
-func inTurns(ctx context.Context, under int, starts ...startSide) ([]windowResult, error) {
-	return inTurnsOf(ctx, windowEvents, under, starts...)
-}
-
-// inTurnsOf is like inTurns, with the given number of events for each side.
-func inTurnsOf(ctx context.Context, events, under int, starts ...startSide) ([]windowResult, error) {
-	sides, stop, err := startSides(ctx, false, starts...)
-	defer stop()
-	if err != nil {
-		return nil, err
-	}
-	uses, err := takeTurns(sides, func(i, turn int) error {
-		return flow(ctx, sides[i].targets, sides[i].vendor, prefixOf(turn), int64(events/turns), under)
-	})
-	if err != nil {
-		return nil, err
-	}
-	runs := make([]windowResult, len(sides))
-	for i, u := range uses {
-		runs[i] = u.per(events)
-	}
-	return runs, nil
-}
-
-// flow publishes events and returns when the vendor has all of them. If there is no integration, it returns when
-// all are accepted.
-func flow(ctx context.Context, targets []target, v *vendor, prefix string, count int64, under int) error {
+// flow publishes count events that cause each deliveries, with at most under events in flight, and returns when the
+// vendor has all the deliveries. If there is no integration, it returns when all events are accepted.
+func (b *bench) flow(s *side, prefix string, count, under, each int) {
+	v := s.vendor
 	if v.integrations == 0 {
-		return floodTo(ctx, windowConnections, targets, prefix, count, func(_ context.Context, i int64) (supplier, lane string) {
-			return "nobody", "x" + strconv.FormatInt(i%windowChannels, 10)
-		})
+		each = 0
 	}
-	room := make(chan struct{}, under)
+	room := make(chan struct{}, under*each)
 	v.release.Store(&room)
 	defer v.release.Store(nil)
-	end := v.taken.Load() + count
-	err := floodTo(ctx, windowConnections, targets, prefix, count, func(ctx context.Context, i int64) (supplier, lane string) {
-		select {
-		case room <- struct{}{}:
-		case <-ctx.Done():
+	end := v.taken.Load() + int64(count*each)
+	var entering sync.Mutex // otherwise several events could each hold a part of the room
+	b.flood(windowConnections, s.targets, prefix, count, func(i int) (supplier, lane string) {
+		entering.Lock()
+		defer entering.Unlock()
+		for range each {
+			select {
+			case room <- struct{}{}:
+			case <-b.ctx.Done():
+			}
 		}
 		return v.channel(i)
 	})
-	if err != nil {
-		return err
-	}
-	return v.wait(ctx, end)
+	must.Do(v.taken.await(b.ctx, end))
 }
 
-// channel returns the channel for event i. Each channel is routed to one integration.
-func (v *vendor) channel(i int64) (supplier, lane string) {
+// channel returns the channel for event i. Each channel is routed to one integration, if there are any.
+func (v *vendor) channel(i int) (supplier, lane string) {
 	c := i % windowChannels
-	return "s" + strconv.FormatInt(c%int64(v.integrations), 10), "x" + strconv.FormatInt(c, 10)
+	if v.integrations == 0 {
+		return "nobody", "x" + strconv.Itoa(c)
+	}
+	return "s" + strconv.Itoa(c%v.integrations), "x" + strconv.Itoa(c)
 }

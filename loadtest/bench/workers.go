@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,8 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -27,8 +24,8 @@ const (
 
 // workers measures how the delivery rate grows with the number of workers. The vendor is slow and the workers have few
 // call slots, so the slots limit the rate and the CPU does not. The workers join a running cluster with a backlog.
-func workers(ctx context.Context, b *bench) (rows []row, err error) {
-	b = &bench{binary: b.binary, env: b.env, flags: []string{"--set", "delivery.maxConcurrentWebhooks=" + strconv.Itoa(workerSlots)}}
+func workers(b *bench) (rows []row) {
+	b = b.with("delivery.maxConcurrentWebhooks=" + strconv.Itoa(workerSlots))
 	var delivered atomic.Int64
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -36,35 +33,28 @@ func workers(ctx context.Context, b *bench) (rows []row, err error) {
 			delivered.Add(1)
 		}
 	}))
-	defer slow.Close()
-	cores, err := b.startTrio(ctx)
-	if err != nil {
-		return nil, err
-	}
+	b.cleanup(slow.Close)
+	cores := b.startTrio()
+	cores[0].connectMany(workerSuppliers, slow.URL)
+	cores[0].mapAll()
 	var running []*node
-	defer func() { err = errors.Join(err, slices.Concat(running, cores).stop(context.WithoutCancel(ctx))) }()
-	if err := errors.Join(cores[0].connectMany(ctx, workerSuppliers, slow.URL), cores[0].mapAll(ctx)); err != nil {
-		return nil, err
-	}
-	var published int64
+	var published int
 	var one float64
 	for _, count := range []int{1, 2, 4} {
-		if running, err = b.addWorkers(ctx, cores[0], running, count); err != nil {
-			return nil, err
+		for len(running) < count {
+			running = append(running, b.join(cores[0], "w"+strconv.Itoa(len(running)+1), "worker"))
+		}
+		for _, n := range running {
+			n.await() // until it owns its shards
 		}
 		most := float64(count*workerSlots) / vendorDelay.Seconds()
 		// The backlog is twice what the workers can deliver, so that none of them runs out of work.
-		for published-delivered.Load() < int64(2*most*workerWatch.Seconds()) {
-			if err := cores[0].publishToAll(ctx, workerSuppliers, published); err != nil {
-				return nil, err
-			}
-			published += workerSuppliers
+		for ; published-int(delivered.Load()) < int(2*most*workerWatch.Seconds()); published += workerSuppliers {
+			b.parallel(32, workerSuppliers, func(i int) { cores[0].publish("s"+strconv.Itoa(i), "lane", "e"+strconv.Itoa(published+i)) })
 		}
-		before, began := delivered.Load(), time.Now()
-		if err := nodeproc.Sleep(ctx, workerWatch); err != nil {
-			return nil, err
-		}
-		rate := float64(delivered.Load()-before) / time.Since(began).Seconds()
+		before := delivered.Load()
+		took := timed(func() { b.sleep(workerWatch) })
+		rate := float64(delivered.Load()-before) / took.Seconds()
 		if count == 1 {
 			one = rate
 		}
@@ -73,35 +63,8 @@ func workers(ctx context.Context, b *bench) (rows []row, err error) {
 			fmt.Sprintf("%.0f/s of at most %.0f/s: %.2f times one worker", rate, most, rate/one), fmt.Sprintf(">= %.1f times", 0.9*float64(count)),
 		})
 	}
-	return rows, nil
-}
-
-// addWorkers starts workers in core's cluster until there are count, and waits until each owns its shards. It returns
-// the running workers even if it fails.
-func (b *bench) addWorkers(ctx context.Context, core *node, running []*node, count int) ([]*node, error) {
-	for len(running) < count {
-		n, err := b.join(ctx, core, "w"+strconv.Itoa(len(running)+1), "worker")
-		if err != nil {
-			return running, err
-		}
-		running = append(running, n)
+	for _, n := range slices.Concat(running, cores) {
+		must.Do(n.stop())
 	}
-	for _, n := range running {
-		if err := n.await(ctx); err != nil {
-			return running, err
-		}
-	}
-	return running, nil
-}
-
-// publishToAll publishes one event for each supplier. The events' IDs count up from first.
-func (n *node) publishToAll(ctx context.Context, suppliers int, first int64) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(32)
-	for i := range suppliers {
-		g.Go(func() error {
-			return n.publish(ctx, "s"+strconv.Itoa(i), "lane", "e"+strconv.FormatInt(first+int64(i), 10))
-		})
-	}
-	return g.Wait()
+	return rows
 }

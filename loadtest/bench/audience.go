@@ -1,0 +1,146 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+)
+
+// audience is a group of subscribers that count their messages and check that each arrives once and in order.
+type audience struct {
+	node     *node
+	channel  func(i int) string // of subscriber i, and of event i
+	all      []*subscriber
+	received *counter // its step is the number of subscribers per channel
+	wrong    atomic.Pointer[error]
+
+	start     time.Time         // the origin of the times in events
+	timing    atomic.Bool       // the subscribers record latencies
+	latencies [][]time.Duration // by subscriber
+}
+
+// numbered returns a function that cycles through the names of count channels.
+func numbered(prefix string, count int) func(int) string {
+	return func(i int) string { return prefix + strconv.Itoa(i%count) }
+}
+
+// subscribe connects each subscribers to every channel, and returns when all are subscribed. The poller may be nil.
+func (n *node) subscribe(channels, each int, channel func(int) string, poller *poller) *audience {
+	a := &audience{node: n, channel: channel, received: newCounter(each), start: time.Now(), latencies: make([][]time.Duration, channels*each)}
+	for i := range channels * each {
+		last := uint64(0)
+		a.all = append(a.all, &subscriber{addr: n.cfg.Addr, channel: channel(i), poller: poller, take: func(reply []byte) {
+			if !bytes.HasPrefix(reply, pushKey) {
+				return
+			}
+			offset := offsetOf(reply)
+			if offset <= last {
+				a.wrong.Store(new(fmt.Errorf("after offset %d, received %.300s", last, reply)))
+			}
+			last = offset
+			if a.timing.Load() {
+				a.latencies[i] = append(a.latencies[i], time.Since(a.start)-sentAt(reply))
+			}
+			a.received.increment()
+		}})
+	}
+	n.cleanup(func() { closeAll(a.all) })
+	n.parallel(dials, len(a.all), func(i int) { a.all[i].connect(n.ctx, "") })
+	return a
+}
+
+var pushKey = []byte(`{"push"`)
+
+// offsetOf returns a publication's offset, which is the last field of its push, or 0 if there is none.
+func offsetOf(push []byte) (offset uint64) {
+	end := bytes.TrimRight(push, "}")
+	n, _ := strconv.ParseUint(string(end[bytes.LastIndexByte(end, ':')+1:]), 10, 64)
+	return n
+}
+
+// sentAt returns the time in the "at" field of a push's payload.
+func sentAt(push []byte) time.Duration {
+	_, text, _ := bytes.Cut(push, []byte(`"payload":{"at":`))
+	text, _, _ = bytes.Cut(text, []byte(","))
+	at, _ := strconv.ParseInt(string(text), 10, 64)
+	return time.Duration(at)
+}
+
+// await waits until the subscribers have received the given number of events. It fails if any arrived out of order.
+func (a *audience) await(ctx context.Context, events int) {
+	must.Do(a.received.await(ctx, int64(events)*a.received.step))
+	if err := a.wrong.Load(); err != nil {
+		must.Do(*err)
+	}
+}
+
+// fanOut returns how many messages a second the audience receives from the given number of publishers.
+func (a *audience) fanOut(links, events, window int) float64 {
+	p := a.node.wsPublishers(links)
+	defer p.close()
+	a.flood(p, events/10, window) // to warm up
+	took := timed(func() { a.flood(p, events, window) })
+	return float64(int64(events)*a.received.step) / took.Seconds()
+}
+
+// flood publishes events on all links, cycling through the channels. At most window events are undelivered at
+// any time. It returns when every subscriber has received all of them.
+func (a *audience) flood(p *wsPublishers, events, window int) {
+	ctx := a.node.ctx
+	a.received.Store(0)
+	var gate sync.Mutex // only one goroutine at a time may call await
+	sent := 0
+	next := func() int {
+		gate.Lock()
+		defer gate.Unlock()
+		sent++
+		a.await(ctx, min(sent-window, events))
+		return sent
+	}
+	a.node.parallel(len(p.links), len(p.links), func(link int) {
+		for i := next(); i <= events; i = next() {
+			p.publish(ctx, link, a.channel(i), frame256)
+		}
+	})
+	a.await(ctx, events)
+}
+
+// pace publishes events with the given gap between them. The subscribers record latencies from each event's scheduled time.
+func (a *audience) pace(p *wsPublishers, events int, gap time.Duration) {
+	a.received.Store(0)
+	a.timing.Store(true)
+	defer a.timing.Store(false)
+	begun := time.Now().Add(gap)
+	a.node.parallel(len(p.links), len(p.links), func(link int) {
+		for i := link; i < events; i += len(p.links) {
+			at := begun.Add(time.Duration(i) * gap)
+			wait(time.Until(at))
+			p.publish(a.node.ctx, link, a.channel(i), fmt.Sprintf(`"at":%d,%s`, at.Sub(a.start), frame256))
+		}
+	})
+	a.await(a.node.ctx, events)
+}
+
+// wait sleeps with a precision of about 0.1 ms. Go's timers can be 1 ms late, which would distort the result.
+func wait(d time.Duration) {
+	if d > 0 {
+		left := unix.NsecToTimeval(d.Nanoseconds())
+		_, _ = unix.Select(0, nil, nil, nil, &left)
+	}
+}
+
+// latency returns a percentile of the recorded latencies, in milliseconds.
+func (a *audience) latency(percentile int) float64 {
+	all := slices.Concat(a.latencies...)
+	slices.Sort(all)
+	return all[(len(all)-1)*percentile/100].Seconds() * 1000
+}

@@ -1,0 +1,172 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
+)
+
+// target is a process that takes events by HTTP and delivers them to a vendor.
+type target struct {
+	pid       int
+	addr, key string
+	body      func(channel, id string) string
+	path      string // if it is empty, events are published on their supplier's channel
+}
+
+// target returns the node's current process as a target.
+func (n *node) target() target {
+	return target{pid: n.PID(), addr: n.cfg.Addr, key: n.api.Key, body: eventBody}
+}
+
+// publisher is one HTTP connection to a target. It publishes one event at a time.
+type publisher struct {
+	target
+	conn net.Conn // nil until dial succeeds, and after close
+	in   *bufio.Reader
+	out  bytes.Buffer
+}
+
+func (p *publisher) dial() (err error) {
+	p.conn, err = net.Dial("tcp", p.addr) //nolint:noctx // loopback
+	p.in = bufio.NewReader(p.conn)
+	return err
+}
+
+func (p *publisher) close() {
+	if p.conn != nil {
+		_ = p.conn.Close()
+		p.conn = nil
+	}
+}
+
+func (p *publisher) publish(supplier, lane, id string) error {
+	body := p.body(supplier+":"+lane, id)
+	p.out.Reset()
+	fmt.Fprintf(&p.out, "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
+		cmp.Or(p.path, "/api/channels/supplier:dashboard:"+supplier+":"+lane+"/publish"), p.addr, p.key, len(body), body)
+	if _, err := p.conn.Write(p.out.Bytes()); err != nil {
+		return err
+	}
+	m, err := readMessage(p.in)
+	if errors.Is(err, io.EOF) {
+		err = io.ErrUnexpectedEOF
+	}
+	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for a duplicate
+		err = fmt.Errorf("publishing %s: %s", id, m.start)
+	}
+	return err
+}
+
+// channelOf chooses the channel of event i.
+type channelOf func(i int) (supplier, lane string)
+
+// flood publishes the events 1 to count over the given number of connections, as fast as the targets respond.
+func (s *scope) flood(connections int, targets []target, prefix string, count int, to channelOf) {
+	var next atomic.Int64
+	s.parallel(connections, connections, func(c int) {
+		p := &publisher{target: targets[c%len(targets)]}
+		must.Do(p.dial())
+		defer p.close()
+		for i := int(next.Add(1)); i <= count && s.ctx.Err() == nil; i = int(next.Add(1)) {
+			supplier, lane := to(i)
+			must.Do(p.publish(supplier, lane, prefix+strconv.Itoa(i)))
+		}
+	})
+}
+
+// atRate starts count calls at a fixed rate without waiting for earlier calls. It measures each call from its
+// scheduled time.
+func (s *scope) atRate(rate, count int, call func(i int, due time.Time)) histogram {
+	took := newHistogram()
+	var mu sync.Mutex
+	var calls sync.WaitGroup
+	begun := time.Now()
+	for i := range count {
+		due := begun.Add(time.Duration(i) * time.Second / time.Duration(rate))
+		if wait := time.Until(due); wait > 0 && nodeproc.Sleep(s.ctx, wait) != nil {
+			break
+		}
+		calls.Go(func() {
+			s.try(func() {
+				call(i, due)
+				after := time.Since(due)
+				mu.Lock()
+				defer mu.Unlock()
+				took.add(after)
+			})
+		})
+	}
+	calls.Wait()
+	must.Do(s.ctx.Err())
+	return took
+}
+
+// schedule publishes count events at a fixed rate. It returns when each was due, and how much later they were accepted.
+func (s *scope) schedule(t target, prefix string, rate, count int, to channelOf) (due []time.Time, accept histogram) {
+	free := make(chan *publisher, windowConnections)
+	defer func() {
+		for len(free) > 0 {
+			(<-free).close()
+		}
+	}()
+	for range windowConnections {
+		p := &publisher{target: t}
+		must.Do(p.dial())
+		free <- p
+	}
+	due = make([]time.Time, count)
+	return due, s.atRate(rate, count, func(i int, at time.Time) {
+		due[i] = at
+		p := receive(s.ctx, free)
+		defer func() { free <- p }()
+		supplier, lane := to(i)
+		must.Do(p.publish(supplier, lane, prefix+strconv.Itoa(i)))
+	})
+}
+
+// pace publishes at a fixed rate for the given duration, and waits for the deliveries. It measures each event from its
+// scheduled time.
+func (s *scope) pace(to *side, prefix string, rate int, length time.Duration) (accept, deliver histogram) {
+	v, count := to.vendor, int(length.Seconds()*float64(rate))
+	v.noting.Store(true)
+	end := v.taken.Load() + int64(count)
+	due, accept := s.schedule(to.targets[0], prefix, rate, count, v.channel)
+	must.Do(v.taken.await(s.ctx, end))
+	deliver = newHistogram()
+	for i := range count {
+		at, ok := v.at(prefix + strconv.Itoa(i))
+		if !ok {
+			must.Failf("event %s%d was never delivered", prefix, i)
+		}
+		deliver.add(at.Sub(due[i]))
+	}
+	return accept, deliver
+}
+
+// histogram holds durations of up to a minute, in microseconds.
+type histogram struct{ *hdrhistogram.Histogram }
+
+func newHistogram() histogram { return histogram{hdrhistogram.New(1, time.Minute.Microseconds(), 3)} }
+
+func (h histogram) add(d time.Duration) { must.Do(h.RecordValue(d.Microseconds())) }
+
+func (h histogram) quantile(q float64) time.Duration {
+	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
+}
+
+// String returns the median and the 99th percentile.
+func (h histogram) String() string { return fmt.Sprintf("%v, %v", h.quantile(50), h.quantile(99)) }
