@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"net/url"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -30,27 +30,15 @@ type database struct {
 	dsn    string // for nodes
 }
 
-func openDatabase(ctx context.Context, dir, host string) (_ *database, err error) {
-	d := &database{cfg: embedded.Config{Dir: filepath.Join(dir, "clickhouse")}}
-	if d.server, err = embedded.Start(ctx, d.cfg); err != nil {
-		return nil, err
-	}
-	defer func() {
-		if err != nil {
-			d.close()
-		}
-	}()
-	at, err := url.Parse(d.server.DSN())
-	if err != nil {
-		return nil, err
-	}
-	if d.proxy, err = startProxy(newProxies(), at.Host, host); err != nil {
-		return nil, err
-	}
+// openDatabase starts ClickHouse. If it fails, closing the stage stops the parts that have started.
+func (s *stage) openDatabase(ctx context.Context) {
+	d := &database{cfg: embedded.Config{Dir: filepath.Join(s.dir, "clickhouse")}}
+	d.server = must.Get(embedded.Start(ctx, d.cfg))
+	s.database = d
+	at := must.Get(url.Parse(d.server.DSN()))
+	d.proxy = startProxy(newProxies(), at.Host, s.net.host())
 	at.Host = d.proxy.Listen
-	d.dsn = at.String()
-	d.conn, err = history.Open(d.server.DSN())
-	return d, err
+	d.dsn, d.conn = at.String(), must.Get(history.Open(d.server.DSN()))
 }
 
 func (d *database) close() {
@@ -66,23 +54,16 @@ func (d *database) close() {
 }
 
 // killDatabase kills ClickHouse with SIGKILL, and restarts it on the same data a few seconds later.
-func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	d := s.database
-	if err := syscall.Kill(d.server.PID(), syscall.SIGKILL); err != nil {
-		return nil, err
-	}
-	err := d.server.Stop(ctx) // prevents an immediate automatic restart
-	if err == nil {
-		err = nodeproc.Sleep(ctx, time.Duration(5+rng.IntN(10))*time.Second)
-	}
-	if err != nil {
-		return nil, err
-	}
+	must.Do(syscall.Kill(d.server.PID(), syscall.SIGKILL))
+	must.Do(d.server.Stop(ctx)) // prevents an immediate automatic restart
+	sleep(ctx, time.Duration(5+rng.IntN(10))*time.Second)
 	before := d.server.DSN()
-	if d.server, err = embedded.Start(ctx, d.cfg); err == nil && d.server.DSN() != before {
-		err = errors.New("ClickHouse restarted on a different address")
+	if d.server = must.Get(embedded.Start(ctx, d.cfg)); d.server.DSN() != before {
+		must.Failf("ClickHouse restarted on a different address")
 	}
-	return nil, err
+	return nil
 }
 
 // rows returns ClickHouse's rows by channel. It first waits, for at most recordsFor, until ClickHouse has the

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 const jumpClock = "jump clock"
@@ -54,67 +54,52 @@ func init() {
 
 // jumpNodeClock moves one node's wall clock forward, then backward, and then back to the correct time. Linux has no
 // namespace for the wall clock, so the node is temporarily replaced by a build with a patched time package.
-func jumpNodeClock(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func jumpNodeClock(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.size())
 	right := s.runs[i]
 	s.runs[i] = s.skewedBinary
-	if err := s.replace(ctx, i); err != nil {
-		return nil, err
-	}
+	s.replace(ctx, i)
 	ahead := 60 * (30 + rng.IntN(90))
 	for _, seconds := range []int{ahead, -ahead, 0} {
-		if err := os.WriteFile(s.clock(nodeName(i)), []byte(strconv.Itoa(seconds)), 0o600); err != nil {
-			return nil, err
-		}
-		if err := nodeproc.Sleep(ctx, time.Duration(3+rng.IntN(3))*time.Second); err != nil {
-			return nil, err
-		}
+		must.Do(os.WriteFile(s.clock(nodeName(i)), []byte(strconv.Itoa(seconds)), 0o600))
+		sleep(ctx, time.Duration(3+rng.IntN(3))*time.Second)
 	}
 	s.runs[i] = right
-	return []int{i}, s.replace(ctx, i)
+	s.replace(ctx, i)
+	return []int{i}
 }
 
 // clock returns the path of the file that holds a node's clock offset.
 func (s *stage) clock(name string) string { return filepath.Join(s.dir, name+".clock") }
 
 // buildSkewedNode builds wedsync with a time package whose clock can be offset.
-func buildSkewedNode(ctx context.Context, dir string) (binary string, err error) {
+func buildSkewedNode(ctx context.Context, dir string) (binary string) {
 	env, err := exec.CommandContext(ctx, "go", "env", "GOROOT", "GOMOD").Output()
 	if err != nil {
-		return "", fmt.Errorf("building a node with an adjustable clock requires the go command: %w", err)
+		must.Failf("building a node with an adjustable clock requires the go command: %w", err)
 	}
 	root, mod, _ := strings.Cut(strings.TrimSpace(string(env)), "\n")
 	clock, module := filepath.Join(root, "src", "time"), filepath.Dir(mod)
-	source, err := os.ReadFile(filepath.Join(clock, "time.go"))
-	if err != nil {
-		return "", err
-	}
+	source := must.Get(os.ReadFile(filepath.Join(clock, "time.go")))
 	wrong := strings.Replace(string(source), rightNow, wrongNow, 1)
 	if wrong == string(source) {
-		return "", fmt.Errorf("cannot patch time.Now in %s: its source has changed; update the \"jump clock\" fault for this Go version", clock)
+		must.Failf("cannot patch time.Now in %s: its source has changed; update the \"jump clock\" fault for this Go version", clock)
 	}
 	replace := map[string]string{}
 	for path, text := range map[string]string{
 		filepath.Join(clock, "time.go"): wrong, filepath.Join(clock, "wrong.go"): wrongTime, filepath.Join(module, "cmd", "wedsync", "wrong.go"): wrongMain,
 	} {
 		replace[path] = filepath.Join(dir, fmt.Sprintf("jumpy-%d.go", len(replace)))
-		if err := os.WriteFile(replace[path], []byte(text), 0o600); err != nil {
-			return "", err
-		}
+		must.Do(os.WriteFile(replace[path], []byte(text), 0o600))
 	}
-	overlay, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
+	overlay := must.Get(json.Marshal(map[string]any{"Replace": replace}))
 	file := filepath.Join(dir, "jumpy.json")
-	if err := os.WriteFile(file, overlay, 0o600); err != nil {
-		return "", err
-	}
+	must.Do(os.WriteFile(file, overlay, 0o600))
 	binary = filepath.Join(dir, "jumpy")
 	build := exec.CommandContext(ctx, "go", "build", "-overlay", file, "-o", binary, "./cmd/wedsync") // #nosec G204 -- no argument comes from outside
 	build.Dir = module
 	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building a node with an adjustable clock: %w: %s", err, out)
+		must.Failf("building a node with an adjustable clock: %w: %s", err, out)
 	}
-	return binary, nil
+	return binary
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/natstest"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // natsServers is the size of an external NATS cluster.
@@ -45,22 +45,18 @@ func (t topology) serverPlaces() []int {
 }
 
 // startServers builds and starts the external servers, if the topology has them.
-func (s *stage) startServers(ctx context.Context) error {
+func (s *stage) startServers(ctx context.Context) {
 	if !s.external {
-		return nil
+		return
 	}
-	binary, err := natstest.Build(ctx, s.dir)
-	if err != nil {
-		return err
-	}
+	binary := must.Get(natstest.Build(ctx, s.dir))
 	var places [natsServers]natstest.Place
 	for i, p := range s.serverPlaces() {
 		places[i] = natstest.Place{
 			Clients: s.net.addr(p) + ":4222", Routes: s.net.addr(p) + ":6222", Prefix: []string{"ip", "netns", "exec", s.net.namespace(p)},
 		}
 	}
-	s.servers, err = natstest.StartCluster(binary, s.dir, places)
-	return err
+	s.servers = must.Get(natstest.StartCluster(binary, s.dir, places))
 }
 
 // logFlags returns the flags that connect a node to the external servers, if there are any.
@@ -73,66 +69,55 @@ func (s *stage) logFlags() []string {
 
 // serverAfterLeader waits until all replicas are current, and returns the server that is offset places after the leader
 // of the events.
-func (s *stage) serverAfterLeader(ctx context.Context, offset int) (int, error) {
+func (s *stage) serverAfterLeader(ctx context.Context, offset int) int {
 	var leader int
-	err := retry(ctx, "waiting for the NATS servers", func(ctx context.Context) (err error) {
+	retry(ctx, "waiting for the NATS servers", func(ctx context.Context) (err error) {
 		leader, err = s.servers.Leader(ctx, "EV")
 		return err
 	})
-	return (leader + offset) % natsServers, err
+	return (leader + offset) % natsServers
 }
 
 // killServers kills the servers at the given offsets from the leader, and restarts them a few seconds later. Only the
 // loss of all servers excuses the nodes.
 func killServers(offsets ...int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error) {
-		leader, err := s.serverAfterLeader(ctx, 0)
-		if err != nil {
-			return nil, err
-		}
+	return func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int) {
+		leader := s.serverAfterLeader(ctx, 0)
 		for _, offset := range offsets {
 			s.servers.Process((leader + offset) % natsServers).Kill()
 		}
 		if len(offsets) == natsServers {
 			hit = s.all()
 		}
-		if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second); err != nil {
-			return hit, err
-		}
+		sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second)
 		for _, offset := range offsets {
-			if err := s.servers.Start((leader + offset) % natsServers); err != nil {
-				return hit, err
-			}
+			must.Do(s.servers.Start((leader + offset) % natsServers))
 		}
-		_, err = s.serverAfterLeader(ctx, 0)
-		return hit, err
+		s.serverAfterLeader(ctx, 0)
+		return hit
 	}
 }
 
 // pauseServer suspends a server with SIGSTOP, for longer than an election timeout.
 func pauseServer(offset int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		i, err := s.serverAfterLeader(ctx, offset)
-		if err != nil {
-			return nil, err
-		}
-		return s.all(), suspend(ctx, s.servers.Process(i).PID(), time.Duration(8+rng.IntN(14))*time.Second)
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
+		i := s.serverAfterLeader(ctx, offset)
+		suspend(ctx, s.servers.Process(i).PID(), time.Duration(8+rng.IntN(14))*time.Second)
+		return s.all()
 	}
 }
 
 // cutOffServer partitions a server from the other servers, and also from the nodes if fromNodes is true. The partition
 // can outlast the time that a publish may take, so the nodes must move to another server.
 func cutOffServer(offset int, fromNodes bool) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		i, err := s.serverAfterLeader(ctx, offset)
-		if err != nil {
-			return nil, err
-		}
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
+		i := s.serverAfterLeader(ctx, offset)
 		others := s.serverPlaces()
 		place := others[i]
 		if fromNodes {
 			others = append(others, s.all()...)
 		}
-		return s.all(), s.filtered(ctx, []int{place}, s.drop("saddr", others, place), s.drop("daddr", others, place), time.Duration(16+rng.IntN(8))*time.Second)
+		s.filtered(ctx, []int{place}, s.drop("saddr", others, place), s.drop("daddr", others, place), time.Duration(16+rng.IntN(8))*time.Second)
+		return s.all()
 	}
 }

@@ -2,13 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"slices"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -25,7 +25,10 @@ type fault struct {
 	unsynced bool
 }
 
-type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error)
+// faultFunc fails through package must if it cannot inject or repair its fault.
+type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int)
+
+func sleep(ctx context.Context, d time.Duration) { must.Do(nodeproc.Sleep(ctx, d)) }
 
 // faults apply to three core nodes. The other topologies start from this list.
 var faults = []fault{
@@ -56,100 +59,86 @@ var faults = []fault{
 	{name: "roll all", run: rollAll, inOrder: true},
 }
 
-func nothing(ctx context.Context, _ *stage, _ *rand.Rand) ([]int, error) {
-	return nil, nodeproc.Sleep(ctx, 3*time.Second)
+func nothing(ctx context.Context, _ *stage, _ *rand.Rand) []int {
+	sleep(ctx, 3*time.Second)
+	return nil
 }
 
 // drainOne replaces one node.
-func drainOne(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func drainOne(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.size())
-	return []int{i}, s.replace(ctx, i)
+	s.replace(ctx, i)
+	return []int{i}
 }
 
 // rollAll replaces all nodes, one after the other.
-func rollAll(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+func rollAll(ctx context.Context, s *stage, _ *rand.Rand) []int {
 	return s.roll(ctx, s.runs, 2*time.Second)
 }
 
 // roll replaces each node in turn by one that runs the given binary, and pauses after each.
-func (s *stage) roll(ctx context.Context, binaries []string, pause time.Duration) ([]int, error) {
+func (s *stage) roll(ctx context.Context, binaries []string, pause time.Duration) []int {
 	for i := range s.size() {
 		s.runs[i] = binaries[i]
-		if err := s.replace(ctx, i); err != nil {
-			return nil, err
-		}
-		if err := nodeproc.Sleep(ctx, pause); err != nil {
-			return nil, err
-		}
+		s.replace(ctx, i)
+		sleep(ctx, pause)
 	}
-	return s.all(), nil
+	return s.all()
 }
 
 // killNodes kills nodes, and restarts them a few seconds later.
 func killNodes(whom func(roles) []int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		hit, err := s.kill(ctx, whom)
-		if err != nil {
-			return nil, err
-		}
-		return hit, s.restartLater(ctx, hit, rng)
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
+		hit := s.kill(ctx, whom)
+		s.restartLater(ctx, hit, rng)
+		return hit
 	}
 }
 
 // kill sends SIGKILL to the chosen nodes at the same moment, and returns them once they have exited.
-func (s *stage) kill(ctx context.Context, whom func(roles) []int) ([]int, error) {
-	r, err := s.roles(ctx)
-	if err != nil {
-		return nil, err
-	}
-	hit := whom(r)
+func (s *stage) kill(ctx context.Context, whom func(roles) []int) []int {
+	hit := whom(s.roles(ctx))
 	var killed sync.WaitGroup
 	for _, i := range hit {
 		killed.Go(s.nodes[i].Kill)
 	}
 	killed.Wait()
-	return hit, nil
+	return hit
 }
 
 // restartLater starts killed nodes after 1 to 10 s, and waits until they are ready.
-func (s *stage) restartLater(ctx context.Context, hit []int, rng *rand.Rand) error {
-	if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second); err != nil {
-		return err
-	}
-	return s.start(ctx, hit...)
+func (s *stage) restartLater(ctx context.Context, hit []int, rng *rand.Rand) {
+	sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second)
+	s.start(ctx, hit...)
 }
 
 // pauseNode suspends a node with SIGSTOP for longer than the gossip and lease timeouts.
 func pauseNode(whom func(roles) int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		r, err := s.roles(ctx)
-		if err != nil {
-			return nil, err
-		}
-		i := whom(r)
-		return []int{i}, suspend(ctx, s.nodes[i].PID(), time.Duration(4+rng.IntN(12))*time.Second)
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
+		i := whom(s.roles(ctx))
+		suspend(ctx, s.nodes[i].PID(), time.Duration(4+rng.IntN(12))*time.Second)
+		return []int{i}
 	}
 }
 
 // suspend stops a process with SIGSTOP for the given time.
-func suspend(ctx context.Context, pid int, length time.Duration) error {
-	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
-		return err
-	}
-	err := nodeproc.Sleep(ctx, length)
-	return errors.Join(err, syscall.Kill(pid, syscall.SIGCONT))
+func suspend(ctx context.Context, pid int, length time.Duration) {
+	must.Do(syscall.Kill(pid, syscall.SIGSTOP))
+	defer func() { must.Do(syscall.Kill(pid, syscall.SIGCONT)) }()
+	sleep(ctx, length)
 }
 
 // partitionNode partitions a node from the other nodes. Clients and vendors can still reach it. Unless bothWays is set,
 // the packets that it sends still arrive.
 func partitionNode(bothWays bool) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
 		i := rng.IntN(s.size())
 		var output []string
 		if bothWays {
 			output = s.drop("daddr", s.all(), i)
 		}
-		return []int{i}, s.filtered(ctx, []int{i}, s.drop("saddr", s.all(), i), output, time.Duration(5+rng.IntN(12))*time.Second)
+		s.filtered(ctx, []int{i}, s.drop("saddr", s.all(), i), output, time.Duration(5+rng.IntN(12))*time.Second)
+		return []int{i}
 	}
 }
 
@@ -164,60 +153,58 @@ func (s *stage) drop(side string, nodes []int, self int) (rules []string) {
 }
 
 // dropPackets drops 30 % of the packets between nodes.
-func dropPackets(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+func dropPackets(ctx context.Context, s *stage, _ *rand.Rand) []int {
 	var rules []string
 	for k := range s.size() {
 		rules = append(rules, "ip saddr "+s.net.addr(k)+" numgen random mod 100 < 30 drop")
 	}
-	return s.all(), s.filtered(ctx, s.all(), rules, nil, 10*time.Second)
+	s.filtered(ctx, s.all(), rules, nil, 10*time.Second)
+	return s.all()
 }
 
 // cutRoute cuts the log's connections between two nodes, and nothing else.
-func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.cores)
 	k := (i + 1) % s.cores
 	rules := []string{
 		"ip saddr " + s.net.addr(k) + " tcp dport 7947 drop", "ip saddr " + s.net.addr(k) + " tcp sport 7947 drop",
 	}
-	return []int{i, k}, s.filtered(ctx, []int{i}, rules, nil, 8*time.Second)
+	s.filtered(ctx, []int{i}, rules, nil, 8*time.Second)
+	return []int{i, k}
 }
 
 // freezeConnections drops all packets on the existing connections between two nodes, but allows new connections. The
 // nodes recover only if they detect the dead connections.
-func freezeConnections(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func freezeConnections(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.size())
 	k := (i + 1) % s.size()
 	rules := func(side string) []string {
 		other := "ip " + side + " " + s.net.addr(k)
 		return []string{other + " tcp flags & (syn | ack) == syn ct mark set 1", other + " meta l4proto tcp ct mark != 1 drop"}
 	}
-	return []int{i, k}, s.filtered(ctx, []int{i}, rules("saddr"), rules("daddr"), 15*time.Second)
+	s.filtered(ctx, []int{i}, rules("saddr"), rules("daddr"), 15*time.Second)
+	return []int{i, k}
 }
 
-func (s *stage) filtered(ctx context.Context, whom []int, input, output []string, length time.Duration) error {
-	for _, i := range whom {
-		if err := s.net.filter(ctx, i, input, output); err != nil {
-			return err
+func (s *stage) filtered(ctx context.Context, whom []int, input, output []string, length time.Duration) {
+	defer func() {
+		for _, i := range whom {
+			s.net.filter(context.WithoutCancel(ctx), i, nil, nil)
 		}
-	}
-	err := nodeproc.Sleep(ctx, length)
+	}()
 	for _, i := range whom {
-		if err := s.net.filter(context.WithoutCancel(ctx), i, nil, nil); err != nil {
-			return err
-		}
+		s.net.filter(ctx, i, input, output)
 	}
-	return err
+	sleep(ctx, length)
 }
 
 // upgrade performs a rolling upgrade to the binary under test.
-func upgrade(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+func upgrade(ctx context.Context, s *stage, _ *rand.Rand) []int {
 	return s.roll(ctx, slices.Repeat([]string{s.binary}, s.size()), 4*time.Second)
 }
 
 // replace stops a node gracefully and starts it again.
-func (s *stage) replace(ctx context.Context, i int) error {
-	if err := stopNode(ctx, s.nodes[i], nodeName(i)); err != nil {
-		return err
-	}
-	return s.start(ctx, i)
+func (s *stage) replace(ctx context.Context, i int) {
+	stopNode(ctx, s.nodes[i], nodeName(i))
+	s.start(ctx, i)
 }

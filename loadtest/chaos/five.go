@@ -5,8 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
-
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // fiveFaults apply to five core nodes, which must survive the loss of any two.
@@ -24,24 +22,17 @@ const twoAway = 20 * time.Second
 func leaderAndOwner(r roles) []int { return []int{r.leader, r.owner} }
 
 // killTwoForLong kills any two core nodes, and keeps them down for longer than twoAway.
-func killTwoForLong(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	hit, err := s.kill(ctx, func(roles) []int { return rng.Perm(s.cores)[:2] })
-	if err == nil {
-		err = nodeproc.Sleep(ctx, twoAway)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return hit, s.restartLater(ctx, hit, rng)
+func killTwoForLong(ctx context.Context, s *stage, rng *rand.Rand) []int {
+	hit := s.kill(ctx, func(roles) []int { return rng.Perm(s.cores)[:2] })
+	sleep(ctx, twoAway)
+	s.restartLater(ctx, hit, rng)
+	return hit
 }
 
 // cutOffTwo partitions the leader and another core node from the other three. The two can still reach each other.
-func cutOffTwo(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
-	r, err := s.roles(ctx)
-	if err != nil {
-		return nil, err
-	}
-	hit := leaderAndOwner(r)
+func cutOffTwo(ctx context.Context, s *stage, _ *rand.Rand) []int {
+	hit := leaderAndOwner(s.roles(ctx))
 	others := slices.DeleteFunc(s.all(), func(i int) bool { return slices.Contains(hit, i) })
-	return hit, s.filtered(ctx, hit, s.drop("saddr", others, -1), s.drop("daddr", others, -1), twoAway)
+	s.filtered(ctx, hit, s.drop("saddr", others, -1), s.drop("daddr", others, -1), twoAway)
+	return hit
 }

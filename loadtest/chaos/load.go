@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -42,19 +43,15 @@ func (l *load) channel(i int) string { return channelName(l.round, i) }
 func watcher(node, k int) string { return fmt.Sprintf("subscriber %d of %s", k+1, nodeName(node)) }
 
 // listen subscribes on every node to every channel.
-func (l *load) listen(ctx context.Context) error {
+func (l *load) listen(ctx context.Context) {
 	for i := range l.s.size() {
 		for k := range subscribers {
 			who := watcher(i, k)
-			c, err := wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(ctx)
-			if err != nil {
-				return err
-			}
+			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(ctx))
 			l.clients = append(l.clients, c)
 			for ch := range channels {
-				if err := c.Subscribe(ctx, wsclient.Subscribe{
+				must.Do(c.Subscribe(ctx, wsclient.Subscribe{
 					Channel:     l.channel(ch),
-					Since:       nil,
 					Publication: func(p wsclient.Publication) { l.saw(who, p) },
 					Subscribed: func(s wsclient.Subscribed) {
 						if s.WasRecovering && !s.Recovered {
@@ -66,13 +63,10 @@ func (l *load) listen(ctx context.Context) error {
 							l.note("%s: subscription to %s was lost: %v", who, l.channel(ch), err)
 						}
 					},
-				}); err != nil {
-					return err
-				}
+				}))
 			}
 		}
 	}
-	return nil
 }
 
 func (l *load) note(format string, args ...any) {

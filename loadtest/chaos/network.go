@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // mostPlaces bounds the namespaces of a run, so that each has a one-digit number.
@@ -35,10 +37,8 @@ func checkNetworkSupport() error {
 	return nil
 }
 
-func newNetwork(ctx context.Context, places int) (*network, error) {
-	if err := sweep(ctx); err != nil {
-		return nil, err
-	}
+func newNetwork(ctx context.Context, places int) *network {
+	sweep(ctx)
 	n := &network{id: fmt.Sprintf("%x", os.Getpid()), subnet: 1 + os.Getpid()%250}
 	lines := []string{
 		"link add " + n.bridge() + " type bridge",
@@ -61,10 +61,10 @@ func newNetwork(ctx context.Context, places int) (*network, error) {
 	for _, line := range lines {
 		if err := command(ctx, "ip", strings.Fields(line)...); err != nil {
 			n.remove()
-			return nil, fmt.Errorf("creating the network: %w; are network namespaces permitted here?", err)
+			must.Failf("creating the network: %w; are network namespaces permitted here?", err)
 		}
 	}
-	return n, nil
+	return n
 }
 
 func (n *network) bridge() string         { return "ws" + n.id + "br" }
@@ -90,12 +90,12 @@ var (
 )
 
 // sweep removes the networks and disks that killed runs have left behind. Their nodes died with them.
-func sweep(ctx context.Context) error {
+func sweep(ctx context.Context) {
 	var list []byte
 	for _, args := range [][]string{{"netns", "list"}, {"-o", "link", "show"}} {
 		out, err := exec.CommandContext(ctx, "ip", args...).Output()
 		if err != nil {
-			return fmt.Errorf("listing leftovers of earlier runs: ip %s: %w", strings.Join(args, " "), err)
+			must.Failf("listing leftovers of earlier runs: ip %s: %w", strings.Join(args, " "), err)
 		}
 		list = append(list, out...)
 	}
@@ -106,17 +106,13 @@ func sweep(ctx context.Context) error {
 			(&network{id: id}).remove()
 		}
 	}
-	left, err := filepath.Glob(filepath.Join(os.TempDir(), "wedsync-chaos-*", "n*.img"))
-	if err != nil {
-		return err
-	}
+	left := must.Get(filepath.Glob(filepath.Join(os.TempDir(), "wedsync-chaos-*", "n*.img")))
 	for _, image := range left {
 		if found := images.FindStringSubmatch(image); len(found) > 1 && gone(found[1]) {
 			dir := strings.TrimSuffix(image, ".img")
 			(&disk{dir: dir, group: groups + "ws" + found[1] + filepath.Base(dir)}).remove()
 		}
 	}
-	return nil
 }
 
 // gone reports whether the process with the given hexadecimal ID has exited.
@@ -126,19 +122,19 @@ func gone(id string) bool {
 }
 
 // filter replaces a node's nftables input and output rules. With no rules, nothing is dropped.
-func (n *network) filter(ctx context.Context, i int, input, output []string) error {
+func (n *network) filter(ctx context.Context, i int, input, output []string) {
 	var b strings.Builder
 	b.WriteString("table inet chaos\ndelete table inet chaos\ntable inet chaos {\n")
 	for hook, rules := range map[string][]string{"input": input, "output": output} {
 		fmt.Fprintf(&b, "chain %s { type filter hook %s priority 0;\n%s\n}\n", hook, hook, strings.Join(rules, "\n"))
 	}
 	b.WriteString("}\n")
-	return n.nft(ctx, i, b.String())
+	n.nft(ctx, i, b.String())
 }
 
 // redirect rewrites the destinations (host:port) of a node's new connections. An empty map removes the
 // redirects.
-func (n *network) redirect(ctx context.Context, i int, elsewhere map[string]string) error {
+func (n *network) redirect(ctx context.Context, i int, elsewhere map[string]string) {
 	var b strings.Builder
 	b.WriteString("table ip chaosnat\ndelete table ip chaosnat\n")
 	if len(elsewhere) > 0 {
@@ -149,16 +145,15 @@ func (n *network) redirect(ctx context.Context, i int, elsewhere map[string]stri
 		}
 		b.WriteString("}\n}\n")
 	}
-	return n.nft(ctx, i, b.String())
+	n.nft(ctx, i, b.String())
 }
 
-func (n *network) nft(ctx context.Context, i int, rules string) error {
+func (n *network) nft(ctx context.Context, i int, rules string) {
 	cmd := exec.CommandContext(ctx, "ip", "netns", "exec", n.namespace(i), "nft", "-f", "-")
 	cmd.Stdin = strings.NewReader(rules)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("nft: %w: %s", err, out)
+		must.Failf("nft: %w: %s", err, out)
 	}
-	return nil
 }
 
 func command(ctx context.Context, name string, args ...string) error {

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // The ext4 shutdown request, from the kernel's include/uapi/linux/ext4.h.
@@ -19,24 +21,18 @@ const (
 
 // cutPower kills nodes, discards the writes that they had not synced, and restarts them a few seconds later.
 func cutPower(whom func(roles) []int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		hit, err := s.kill(ctx, whom)
-		if err != nil {
-			return nil, err
-		}
+	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
+		hit := s.kill(ctx, whom)
 		// Stop all disks before the slower restarts, so that the kernel has no time to write anything back.
 		cores := slices.DeleteFunc(slices.Clone(hit), func(i int) bool { return i >= s.cores }) // workers have no disk
 		for _, i := range cores {
-			if err := s.disks[i].powerOff(); err != nil {
-				return nil, err
-			}
+			must.Do(s.disks[i].powerOff())
 		}
 		for _, i := range cores {
-			if err := s.disks[i].powerOn(ctx); err != nil {
-				return nil, err
-			}
+			must.Do(s.disks[i].powerOn(ctx))
 		}
-		return hit, s.restartLater(ctx, hit, rng)
+		s.restartLater(ctx, hit, rng)
+		return hit
 	}
 }
 

@@ -30,19 +30,19 @@ func (s *stage) members(ctx context.Context, i int) ([]member, error) {
 }
 
 // roles polls the nodes until one reports the log's leader and the shard owners.
-func (s *stage) roles(ctx context.Context) (r roles, err error) {
+func (s *stage) roles(ctx context.Context) (r roles) {
 	if s.alone() {
-		return roles{topology: s.topology}, nil
+		return roles{topology: s.topology}
 	}
 	asked := 0
-	err = retry(ctx, "finding the leader and shard owners", func(ctx context.Context) error {
+	retry(ctx, "finding the leader and shard owners", func(ctx context.Context) error {
 		list, err := s.members(ctx, asked%s.size())
 		if asked++; err == nil {
 			r, err = s.rolesOf(list)
 		}
 		return err
 	})
-	return r, err
+	return r
 }
 
 // rolesOf assigns roles to the nodes, which must all be up.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -63,25 +64,22 @@ func (r *register) check(ctx context.Context) error {
 }
 
 // cutPowerInSaves repeatedly cuts the power of a single node while weddings, a mapping and API keys are being replaced.
-func cutPowerInSaves(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func cutPowerInSaves(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	c, id := s.clients[0], fmt.Sprintf("saved-%x", rng.Uint32())
 	registers := []*register{mappingRegister(c, id), keyRegister(c)}
 	for i := range savedWeddings {
 		registers = append(registers, weddingRegister(c, fmt.Sprintf("%s-%d", id, i)))
 	}
 	for range cutsInSaves {
-		if err := s.cutWhileFilling(ctx, registers, time.Duration(2000+rng.IntN(2000))*time.Millisecond); err != nil {
-			return nil, err
-		}
-		err := s.start(ctx, 0)
+		must.Do(s.cutWhileFilling(ctx, registers, time.Duration(2000+rng.IntN(2000))*time.Millisecond))
+		s.start(ctx, 0)
+		var err error
 		for _, r := range registers {
 			err = errors.Join(err, r.check(ctx))
 		}
-		if err != nil {
-			return nil, err
-		}
+		must.Do(err)
 	}
-	return s.all(), nil
+	return s.all()
 }
 
 // cutWhileFilling stops the disk before the node, because a kill would wait for the syncs that are in progress.

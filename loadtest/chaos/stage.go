@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -49,46 +50,30 @@ type stage struct {
 	strange   []string // calls that vendors rejected, or that contain no marker
 }
 
-func newStage(ctx context.Context, t topology, before, binary, dir string, rng *rand.Rand) (_ *stage, err error) {
-	s := &stage{
+func newStage(t topology, before, binary, dir string) *stage {
+	return &stage{
 		topology: t, binary: binary, bounded: before == binary, dir: dir, arrived: make(chan struct{}, 1), values: map[string][]checker.Value{},
 		runs: slices.Repeat([]string{before}, t.size()), disks: make([]*disk, t.cores),
 		nodes: make([]*nodeproc.Node, t.size()), clients: make([]*nodeproc.Client, t.size()),
 	}
-	if s.net, err = newNetwork(ctx, t.size()+1+len(t.serverPlaces())); err != nil { // one place is for a node that joins and leaves
-		return nil, err
-	}
+}
+
+// open starts the cluster. The caller must call close, even if open fails.
+func (s *stage) open(ctx context.Context, rng *rand.Rand) {
+	s.net = newNetwork(ctx, s.size()+1+len(s.serverPlaces())) // one place is for a node that joins and leaves
 	raw := make([]byte, 32)
 	for i := range raw {
 		raw[i] = byte(rng.IntN(256))
 	}
 	s.key = base64.StdEncoding.EncodeToString(raw)
-	defer func() {
-		if err != nil {
-			s.close()
-		}
-	}()
-	if s.sims, err = vendors.StartAll(ctx, vendors.Config{Host: s.net.host(), Keep: 1, Notify: s.received}); err != nil {
-		return nil, err
-	}
-	if s.database, err = openDatabase(ctx, dir, s.net.host()); err != nil {
-		return nil, err
-	}
-	if err := s.startServers(ctx); err != nil {
-		return nil, err
-	}
+	s.sims = must.Get(vendors.StartAll(ctx, vendors.Config{Host: s.net.host(), Keep: 1, Notify: s.received}))
+	s.openDatabase(ctx)
+	s.startServers(ctx)
 	for i := range s.cores {
-		if s.disks[i], err = newDisk(ctx, s.data(i), s.net.namespace(i)); err != nil {
-			return nil, err
-		}
+		s.disks[i] = must.Get(newDisk(ctx, s.data(i), s.net.namespace(i)))
 	}
-	if err := s.start(ctx, s.all()...); err != nil {
-		return nil, err
-	}
-	if err := s.connect(ctx); err != nil {
-		return nil, err
-	}
-	return s, nil
+	s.start(ctx, s.all()...)
+	s.connect(ctx)
 }
 
 func (s *stage) close() {
@@ -111,7 +96,9 @@ func (s *stage) close() {
 			d.remove()
 		}
 	}
-	s.net.remove()
+	if s.net != nil {
+		s.net.remove()
+	}
 }
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
@@ -120,28 +107,20 @@ func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 func (s *stage) data(i int) string { return filepath.Join(s.dir, nodeName(i)) }
 
 // start starts nodes on their existing data, and then waits until they are all ready.
-func (s *stage) start(ctx context.Context, nodes ...int) (err error) {
+func (s *stage) start(ctx context.Context, nodes ...int) {
 	for _, i := range nodes {
-		if s.nodes[i], err = s.launch(i, nodeName(i), s.runs[i]); err != nil {
-			return err
-		}
+		s.nodes[i] = s.launch(i, nodeName(i), s.runs[i])
 	}
 	for _, i := range nodes {
-		if err := s.ready(ctx, i); err != nil {
-			return err
-		}
+		s.ready(ctx, i)
 	}
-	return nil
 }
 
 // launch starts a node in the given network namespace.
-func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
-	log, err := os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return nil, err
-	}
+func (s *stage) launch(place int, name, binary string) *nodeproc.Node {
+	log := must.Get(os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600))
 	defer func() { _ = log.Close() }() // the process has its own descriptor
-	return nodeproc.Start(nodeproc.Config{
+	return must.Get(nodeproc.Start(nodeproc.Config{
 		Prefix: []string{"ip", "netns", "exec", s.net.namespace(place)}, Binary: binary,
 		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
 		Env: []string{clockEnv + "=" + s.clock(name)},
@@ -150,7 +129,7 @@ func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 			"--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet), "--set", "delivery.breakerMaxWait=5s",
 			"--set", "log.workBytes=16MiB", // the minimum, so that the queue can be filled
 		}, s.clusterFlags(place), s.roleFlags(place), s.logFlags()),
-	})
+	}))
 }
 
 // clusterFlags returns the flags that make a node join the others.
@@ -165,16 +144,18 @@ func (s *stage) clusterFlags(place int) []string {
 	return []string{"--bind", s.net.addr(place) + ":7946", "--join", strings.Join(seeds, ","), "--cluster-key", s.key}
 }
 
-func (s *stage) ready(ctx context.Context, i int) error {
+func awaitReady(ctx context.Context, n *nodeproc.Node, name string) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	if err := s.nodes[i].Ready(ctx); err != nil {
-		return fmt.Errorf("node %s: %w", nodeName(i), err)
+	if err := n.Ready(ctx); err != nil {
+		must.Failf("node %s: %w", name, err)
 	}
-	c, err := s.nodes[i].Client()
-	if err != nil {
-		return err
-	}
+}
+
+// ready waits until a node is ready, and creates its client the first time.
+func (s *stage) ready(ctx context.Context, i int) {
+	awaitReady(ctx, s.nodes[i], nodeName(i))
+	c := must.Get(s.nodes[i].Client())
 	c.HTTP = &http.Client{Timeout: 25 * time.Second, Transport: &http.Transport{
 		MaxIdleConnsPerHost: 32, DialContext: (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
 	}}
@@ -183,27 +164,24 @@ func (s *stage) ready(ctx context.Context, i int) error {
 	if s.clients[i] == nil {
 		s.clients[i] = c
 	}
-	return nil
 }
 
 // stopNode stops a node gracefully.
-func stopNode(ctx context.Context, n *nodeproc.Node, name string) error {
+func stopNode(ctx context.Context, n *nodeproc.Node, name string) {
 	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
 	defer cancel()
 	if err := n.Stop(ctx); err != nil {
-		return fmt.Errorf("stopping %s: %w", name, err)
+		must.Failf("stopping %s: %w", name, err)
 	}
-	return nil
 }
 
 // retry calls try five times a second until it succeeds, for at most a minute. doing describes it in the error.
-func retry(ctx context.Context, doing string, try func(context.Context) error) error {
+func retry(ctx context.Context, doing string, try func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for err := try(ctx); err != nil; err = try(ctx) {
 		if late := nodeproc.Sleep(ctx, 200*time.Millisecond); late != nil {
-			return fmt.Errorf("%s: %w (%w)", doing, err, late)
+			must.Failf("%s: %w (%w)", doing, err, late)
 		}
 	}
-	return nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -68,40 +69,32 @@ func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
 }
 
 // fillQueue fills the work queue with deliveries for a paused integration, and then disables that integration.
-func fillQueue(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+func fillQueue(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
 	in.Everybody, in.Paused = true, &event.Pause{Reason: "chaos", By: "admin:chaos"}
 	c := s.clients[rng.IntN(s.size())]
-	err := c.Connect(ctx, in, secrets)
-	if err == nil {
-		err = c.Map(ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}})
+	must.Do(c.Connect(ctx, in, secrets))
+	must.Do(c.Map(ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}}))
+	large := must.Get(json.Marshal(map[string]any{"type": eventType, "payload": map[string]any{"coupleId": "h", "a": longText, "b": longText, "c": longText}}))
+	for range 100 {
+		must.Do(c.Publish(ctx, "hoard:1", large))
 	}
-	large, _ := json.Marshal(map[string]any{"type": eventType, "payload": map[string]any{"coupleId": "h", "a": longText, "b": longText, "c": longText}})
-	for n := 0; n < 100 && err == nil; n++ {
-		err = c.Publish(ctx, "hoard:1", large)
-	}
-	if err == nil {
-		err = nodeproc.Sleep(ctx, 10*time.Second)
-	}
-	if err != nil {
-		return nil, err
-	}
+	sleep(ctx, 10*time.Second)
 	in.Disabled = true
-	return nil, c.Connect(ctx, in, secrets)
+	must.Do(c.Connect(ctx, in, secrets))
+	return nil
 }
 
 var longText = strings.Repeat("x", 60<<10)
 
 // connect creates the integrations, each backed by its vendor's simulator.
-func (s *stage) connect(ctx context.Context) error {
+func (s *stage) connect(ctx context.Context) {
 	for kind, k := range kinds {
 		var targets []event.Target
 		if s.bounded && kind == 1 {
 			in, secrets := s.sims.Lookup(owned).Integration(owned)
 			in.Owner, in.Limits.PerSecond, in.Limits.Burst = map[string]string{"coupleId": ownedBy}, 1000, 1000
-			if err := s.clients[0].Connect(ctx, in, secrets); err != nil {
-				return err
-			}
+			must.Do(s.clients[0].Connect(ctx, in, secrets))
 			targets = append(targets, event.Target{Integration: owned})
 		}
 		for _, name := range routes(kind) {
@@ -110,9 +103,7 @@ func (s *stage) connect(ctx context.Context) error {
 			if name == inbound {
 				in.Channel, in.Limits.WebhooksPerHour = kinds[1].pattern, 1_000_000
 			}
-			if err := s.clients[0].Connect(ctx, in, secrets); err != nil {
-				return err
-			}
+			must.Do(s.clients[0].Connect(ctx, in, secrets))
 			target := event.Target{Integration: name}
 			if name == digestVendor {
 				target.Digest = &event.Digest{Window: event.Duration(window)}
@@ -121,14 +112,10 @@ func (s *stage) connect(ctx context.Context) error {
 		}
 		id := fmt.Sprintf("kind-%d", kind)
 		fields := map[string]string{"ceremonyTime": strconv.Quote(ceremonyTime)} // the vendors require one
-		if err := s.clients[0].Map(ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}); err != nil {
-			return err
-		}
+		must.Do(s.clients[0].Map(ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}))
 	}
-	if err := s.mapPlanners(ctx); err != nil {
-		return err
-	}
-	return s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`)) // see history.Behind
+	s.mapPlanners(ctx)
+	must.Do(s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`))) // see history.Behind
 }
 
 const ceremonyTime = "2027-06-12T16:00:00+02:00"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -31,12 +32,12 @@ func (s *stage) channels() int {
 	return channels
 }
 
-func (s *stage) mapPlanners(ctx context.Context) error {
+func (s *stage) mapPlanners(ctx context.Context) {
 	m := event.Mapping{ID: "planners", Pattern: plannerPrefix + "*"}
 	for _, name := range plannerRoutes() {
 		m.Targets = append(m.Targets, event.Target{Integration: name})
 	}
-	return s.clients[0].Map(ctx, m)
+	must.Do(s.clients[0].Map(ctx, m))
 }
 
 // change returns a planner's nth change. No two changes of a round have the same ceremony time.
