@@ -48,9 +48,7 @@ type feed struct {
 
 	inbox inbox // live entries that are not processed yet
 
-	reads sync.Mutex
-	next  *sharedRead // the next shared history read; nil if no client is waiting
-	busy  bool        // readAll is running and will pick up next
+	reads shared[sharedRead]
 
 	mu   sync.Mutex
 	subs []*subscription

@@ -24,7 +24,7 @@ type hub struct {
 	arrivals *arrivals
 	reading  chan struct{}  // semaphore for the log reads of catching-up clients
 	tasks    sync.WaitGroup // the sweep, repairs, calls, and clients that catch up
-	shared   sharedBounds
+	shared   shared[logBounds]
 	ages     ages // used only by the sweep
 
 	stateReads chan struct{}  // semaphore for the reads of state feeds

@@ -58,12 +58,10 @@ func (h *hub) recoverFrom(ctx context.Context, f *feed, req *protocol.SubscribeR
 type sharedRead struct {
 	offset, newest uint64 // the lowest offset and the highest newest among the waiting clients
 
-	done       chan struct{} // closed when the fields below are set
 	entries    []journal.Entry
 	pubs       []*protocol.Publication // the entries that are valid JSON
 	first, end uint64                  // the log's bounds, read after the entries so that expiry is detected
 	upTo       uint64                  // the channel has no entries between offset and upTo; 0 if it has or if unknown
-	err        error
 }
 
 // read returns a sharedRead that starts after the call and reaches back to offset. If boundsOnly is true, it
@@ -76,62 +74,27 @@ func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool)
 		return r, err
 	}
 	for {
-		r := f.queue(offset, newest)
-		select {
-		case <-r.done:
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-		if !errors.Is(r.err, errTooMuch) || offset == r.offset {
-			return r, r.err
+		r, err := f.reads.join(ctx, f.hub, func(r *sharedRead, first bool) {
+			if first || offset < r.offset {
+				r.offset = offset
+			}
+			r.newest = max(r.newest, newest)
+		}, f.readShared)
+		if !errors.Is(err, errTooMuch) || offset == r.offset {
+			return r, err
 		}
 		// The read was too large for a client with an older offset. That client has left the queue, so retry.
 	}
 }
 
-// queue joins the next sharedRead, which starts when the current one finishes.
-func (f *feed) queue(offset, newest uint64) *sharedRead {
-	f.reads.Lock()
-	defer f.reads.Unlock()
-	r := f.next
-	if r == nil {
-		r = &sharedRead{offset: offset, newest: newest, done: make(chan struct{})}
-		f.next = r
-	}
-	r.offset, r.newest = min(r.offset, offset), max(r.newest, newest)
-	if !f.busy {
-		f.busy = true
-		f.hub.tasks.Go(f.readAll)
-	}
-	return r
-}
-
-// readAll runs shared reads until no client is waiting.
-func (f *feed) readAll() {
-	for {
-		f.reads.Lock()
-		r := f.next
-		f.next = nil
-		f.busy = r != nil
-		f.reads.Unlock()
-		if r == nil {
-			return
-		}
-		ctx, cancel := context.WithTimeout(f.hub.ctx, f.hub.cfg.CommandTimeout)
-		r.run(ctx, f)
-		cancel()
-		close(r.done)
-	}
-}
-
-func (r *sharedRead) run(ctx context.Context, f *feed) {
+func (f *feed) readShared(ctx context.Context, r *sharedRead) (err error) {
 	h := f.hub
-	r.entries, r.err = h.upTo(ctx, r.newest, r.offset, func() ([]journal.Entry, bool, error) {
+	r.entries, err = h.upTo(ctx, r.newest, r.offset, func() ([]journal.Entry, bool, error) {
 		entries, err := h.after(ctx, f.name, r.offset)
 		return entries, false, err
 	})
-	if r.err != nil {
-		return
+	if err != nil {
+		return err
 	}
 	if len(r.entries) == 0 {
 		if news, upTo, err := h.journal.News(ctx, []string{f.name}, r.offset); err == nil && len(news) == 0 {
@@ -139,7 +102,8 @@ func (r *sharedRead) run(ctx context.Context, f *feed) {
 		}
 	}
 	r.pubs = publicationsOf(f.name, r.entries)
-	r.first, r.end, r.err = h.bounds(ctx)
+	r.first, r.end, err = h.bounds(ctx)
+	return err
 }
 
 // since returns the recovery for a client at the given offset.
