@@ -18,7 +18,6 @@ import (
 // Server is the node's HTTP server. Its methods are safe for concurrent use.
 type Server struct {
 	cfg      Config
-	log      zerolog.Logger
 	metrics  metrics
 	http     *http.Server
 	draining atomic.Bool
@@ -45,7 +44,7 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("edge: metrics: %w", err)
 	}
-	s := &Server{cfg: cfg, log: cfg.Logger, metrics: m, done: make(chan struct{})}
+	s := &Server{cfg: cfg, metrics: m, done: make(chan struct{})}
 	if cfg.Metrics != nil && len(cfg.Checks) > 0 {
 		if err := cfg.Metrics.Register(newReadinessMetric(s)); err != nil {
 			return nil, fmt.Errorf("edge: metrics: %w", err)

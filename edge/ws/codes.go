@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 
@@ -57,37 +58,22 @@ const (
 
 // Reason returns the reason string for the code. It is never empty and never JSON, because the JavaScript SDK
 // always reconnects if the reason is empty, and interprets JSON as an instruction.
-func (c CloseCode) Reason() string {
-	switch c {
-	case CloseMessageSize:
-		return "message too large"
-	case CloseShutdown:
-		return "shutdown"
-	case CloseExpired:
-		return "connection expired"
-	case CloseSlow:
-		return "slow"
-	case CloseInsufficient:
-		return "insufficient state"
-	case CloseReconnect:
-		return "force reconnect"
-	case CloseNoPong:
-		return "no pong"
-	case CloseInvalidToken:
-		return "invalid token"
-	case CloseBadRequest:
-		return "bad request"
-	case CloseForced:
-		return "force disconnect"
-	case CloseUserLimit:
-		return "connection limit"
-	case CloseNotAvailable:
-		return "not available"
-	case CloseConnectTimeout:
-		return "connect timeout"
-	default:
-		return "internal server error"
-	}
+func (c CloseCode) Reason() string { return cmp.Or(closeReasons[c], "internal server error") }
+
+var closeReasons = map[CloseCode]string{
+	CloseMessageSize:    "message too large",
+	CloseShutdown:       "shutdown",
+	CloseExpired:        "connection expired",
+	CloseSlow:           "slow",
+	CloseInsufficient:   "insufficient state",
+	CloseReconnect:      "force reconnect",
+	CloseNoPong:         "no pong",
+	CloseInvalidToken:   "invalid token",
+	CloseBadRequest:     "bad request",
+	CloseForced:         "force disconnect",
+	CloseUserLimit:      "connection limit",
+	CloseNotAvailable:   "not available",
+	CloseConnectTimeout: "connect timeout",
 }
 
 // Reconnects reports whether the SDKs reconnect automatically after this code.

@@ -13,7 +13,7 @@ type session struct {
 }
 
 // events implements the callbacks that gws calls from a connection's reading goroutine.
-type events struct{ server *Server }
+type events struct{}
 
 var _ gws.Event = events{}
 

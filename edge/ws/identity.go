@@ -71,15 +71,10 @@ func (id *identity) mayWatch(channel event.Pattern) bool {
 
 // mayPublish reports whether the token allows publishing on the channel.
 func (id *identity) mayPublish(channel string) bool {
-	if id.all {
-		return true
-	}
-	for _, allowed := range id.publish {
-		if _, ok := allowed.Match(channel); ok {
-			return true
-		}
-	}
-	return false
+	return id.all || slices.ContainsFunc(id.publish, func(allowed event.Pattern) bool {
+		_, ok := allowed.Match(channel)
+		return ok
+	})
 }
 
 func within(p event.Pattern, allowed []event.Pattern) bool {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -155,16 +156,8 @@ func (s *Server) listenerSubs(r *http.Request, who *identity, asked map[string]*
 // single returns the channel if the client subscribes to exactly one. Only then can an SSE event ID describe the
 // client's whole position.
 func single(who *identity, asked map[string]*protocol.SubscribeRequest) (string, bool) {
-	names := make([]string, 0, 2)
-	for name := range who.subs {
-		names = append(names, name)
-	}
-	for name := range asked {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	if len(names) != 1 || event.CheckChannel(names[0]) != nil {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(who.subs)), maps.Keys(asked))
+	if names = slices.Compact(names); len(names) != 1 || event.CheckChannel(names[0]) != nil {
 		return "", false
 	}
 	return names[0], true

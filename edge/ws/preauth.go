@@ -44,27 +44,17 @@ func payloadSize(header []byte) (size uint64, whole bool) {
 	if len(header) < 2 {
 		return 0, false
 	}
-	need := 2
-	switch size = uint64(header[1] & 0x7f); size {
-	case 126:
-		need = 4
-	case 127:
-		need = 10
+	extended := header[2:]
+	mask := 4 * int(header[1]>>7) // the length of the masking key, which follows the size
+	switch size = uint64(header[1] & 0x7f); {
+	case size == 126 && len(extended) >= 2+mask:
+		return uint64(binary.BigEndian.Uint16(extended)), true
+	case size == 127 && len(extended) >= 8+mask:
+		return binary.BigEndian.Uint64(extended), true
+	case size < 126 && len(extended) >= mask:
+		return size, true
 	}
-	masked := 0
-	if header[1]&0x80 != 0 {
-		masked = 4
-	}
-	if len(header) < need+masked {
-		return 0, false
-	}
-	switch need {
-	case 4:
-		size = uint64(binary.BigEndian.Uint16(header[2:]))
-	case 10:
-		size = binary.BigEndian.Uint64(header[2:])
-	}
-	return size, true
+	return 0, false
 }
 
 // releaseBudget stops charging the connection, once the client is authenticated or gone.

@@ -69,10 +69,7 @@ func (f *feed) lose(gone func(node string) bool) {
 // watched returns the feeds that have watchers.
 func (h *hub) watched() []*feed {
 	h.mu.Lock()
-	all := make([]*feed, 0, len(h.feeds))
-	for _, f := range h.feeds {
-		all = append(all, f)
-	}
+	all := slices.Collect(maps.Values(h.feeds))
 	h.mu.Unlock()
 	return slices.DeleteFunc(all, func(f *feed) bool {
 		f.mu.Lock()

@@ -97,7 +97,7 @@ const rpcConns = 64
 const subprotocolProtobuf = "centrifuge-protobuf"
 
 func (s *Server) newUpgrader(subprotocols ...string) *gws.Upgrader {
-	return gws.NewUpgrader(events{s}, &gws.ServerOption{
+	return gws.NewUpgrader(events{}, &gws.ServerOption{
 		ReadMaxPayloadSize:  s.cfg.MaxMessageBytes,
 		WriteMaxPayloadSize: math.MaxInt32, // queues and replies are bounded already
 		HandshakeTimeout:    s.cfg.ConnectTimeout,

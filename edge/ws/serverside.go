@@ -2,6 +2,8 @@ package ws
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/centrifugal/protocol"
 )
@@ -11,10 +13,7 @@ import (
 
 // serverSide opens the subscriptions that start with the connection. They go live after the connect reply.
 func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.SubscribeRequest) ([]pendingSubscription, *protocol.Error) {
-	names := make([]string, 0, len(c.identity.subs)+len(asked))
-	for name := range c.identity.subs {
-		names = append(names, name)
-	}
+	names := slices.Collect(maps.Keys(c.identity.subs))
 	for name, req := range asked {
 		// An SDK tries to recover the channels that its previous token named, which this token may have dropped.
 		dropped := c.wire.twoWay() && req.GetRecover()

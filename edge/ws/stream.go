@@ -115,9 +115,7 @@ func (t *stream) end(code CloseCode) {
 	_ = t.flush([][]byte{t.wire.encode(&protocol.Reply{Push: &protocol.Push{
 		Disconnect: &protocol.Disconnect{Code: uint32(code), Reason: code.Reason()},
 	}})})
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.stop()
+	t.silence()
 }
 
 // silence stops all further writes, and reports whether the stream was still open.
@@ -147,7 +145,5 @@ func (t *stream) cut() {
 	default:
 	}
 	t.expire(time.Unix(1, 0))
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.stop()
+	t.silence()
 }

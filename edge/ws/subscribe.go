@@ -3,6 +3,8 @@ package ws
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -146,11 +148,7 @@ func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest
 func (c *client) subscriptions() []*subscription {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := make([]*subscription, 0, len(c.subs))
-	for _, s := range c.subs {
-		all = append(all, s)
-	}
-	return all
+	return slices.Collect(maps.Values(c.subs))
 }
 
 func parseName(name string) (event.Pattern, *protocol.Error) {
