@@ -2,6 +2,7 @@ package edge
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"strconv"
 	"time"
@@ -36,15 +37,8 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 			Name: "wedsync_http_connections", Help: "Open connections, including WebSockets.",
 		}),
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.requests, m.latency, m.problems, m.panics, m.conns} {
-		if err := reg.Register(c); err != nil {
-			return m, err
-		}
-	}
-	return m, nil
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	return m, errors.Join(reg.Register(m.requests), reg.Register(m.latency), reg.Register(m.problems), reg.Register(m.panics), reg.Register(m.conns))
 }
 
 // served counts a request. It labels by route pattern, not by path, to keep the number of series bounded.

@@ -1,6 +1,9 @@
 package alerts
 
 import (
+	"cmp"
+	"errors"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/analytics"
@@ -25,15 +28,8 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	for _, outcome := range []string{evaluated, failed} {
 		m.evaluations.WithLabelValues(outcome)
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.alerts, m.evaluations} {
-		if err := reg.Register(c); err != nil {
-			return m, err
-		}
-	}
-	return m, nil
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	return m, errors.Join(reg.Register(m.alerts), reg.Register(m.evaluations))
 }
 
 func (m *metrics) evaluated(err error) {

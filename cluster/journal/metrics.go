@@ -1,7 +1,9 @@
 package journal
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -69,13 +71,9 @@ func newSyncMetrics(reg prometheus.Registerer) (syncMetrics, error) {
 			Name: "wedsync_log_sync_seconds_total", Help: "Time spent in the syncs that wedsync_log_syncs_total counts.",
 		}, []string{"part"}),
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.count, m.seconds} {
-		if err := reg.Register(c); err != nil {
-			return m, fmt.Errorf("journal: metrics: %w", err)
-		}
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	if err := errors.Join(reg.Register(m.count), reg.Register(m.seconds)); err != nil {
+		return m, fmt.Errorf("journal: metrics: %w", err)
 	}
 	return m, nil
 }

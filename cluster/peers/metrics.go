@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,13 +35,9 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
 		}, []string{"kind"}),
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.requests, m.seconds} {
-		if err := reg.Register(c); err != nil {
-			return m, fmt.Errorf("peers: metrics: %w", err)
-		}
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	if err := errors.Join(reg.Register(m.requests), reg.Register(m.seconds)); err != nil {
+		return m, fmt.Errorf("peers: metrics: %w", err)
 	}
 	return m, nil
 }

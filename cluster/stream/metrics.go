@@ -1,6 +1,8 @@
 package stream
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -29,13 +31,9 @@ func newRetryMetrics(reg prometheus.Registerer) (retryMetrics, error) {
 	for _, outcome := range []string{"taken", "failed", "refused"} {
 		m.waited.WithLabelValues(outcome) // export the series with the value 0
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.waiting, m.bytes, m.waited} {
-		if err := reg.Register(c); err != nil {
-			return m, fmt.Errorf("the log: metrics: %w", err)
-		}
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	if err := errors.Join(reg.Register(m.waiting), reg.Register(m.bytes), reg.Register(m.waited)); err != nil {
+		return m, fmt.Errorf("the log: metrics: %w", err)
 	}
 	return m, nil
 }

@@ -1,6 +1,8 @@
 package ingest
 
 import (
+	"cmp"
+	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -26,15 +28,8 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 		}),
 	}
 	m.accepted, m.repeated = m.events.WithLabelValues("appended"), m.events.WithLabelValues("duplicate")
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.events, m.latency} {
-		if err := reg.Register(c); err != nil {
-			return m, err
-		}
-	}
-	return m, nil
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	return m, errors.Join(reg.Register(m.events), reg.Register(m.latency))
 }
 
 func (m metrics) refused(code string) { m.events.WithLabelValues(code).Inc() }

@@ -1,6 +1,8 @@
 package webhook
 
 import (
+	"cmp"
+	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,15 +25,8 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 			Buckets: prometheus.ExponentialBuckets(0.0002, 2.5, 12),
 		}),
 	}
-	if reg == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.verdicts, m.latency} {
-		if err := reg.Register(c); err != nil {
-			return m, err
-		}
-	}
-	return m, nil
+	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
+	return m, errors.Join(reg.Register(m.verdicts), reg.Register(m.latency))
 }
 
 func (m metrics) accepted(vendor, verdict string, took time.Duration) {
