@@ -2,6 +2,7 @@ package embedded
 
 import (
 	"crypto/rand"
+	_ "embed"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
@@ -52,67 +53,17 @@ func newFiles(dir string) (files, error) {
 func (f files) path(name string) string { return filepath.Join(f.dir, name) }
 
 // configXML is a fmt template for the server configuration. It limits the caches, which default to gigabytes.
-const configXML = `<clickhouse>
-  <users_config>%s</users_config>
-  <max_server_memory_usage>%d</max_server_memory_usage>
-  <mark_cache_size>16777216</mark_cache_size>
-  <index_mark_cache_size>8388608</index_mark_cache_size>
-  <uncompressed_cache_size>0</uncompressed_cache_size>
-  <index_uncompressed_cache_size>0</index_uncompressed_cache_size>
-  <mmap_cache_size>0</mmap_cache_size>
-  <max_concurrent_queries>100</max_concurrent_queries>
-  <http_handlers><rule>
-    <headers><%s>%s</%[3]s></headers>
-    <handler><type>dynamic_query_handler</type></handler>
-  </rule></http_handlers>
-</clickhouse>
-`
+//
+//go:embed config.xml
+var configXML string
 
 // usersXML defines three users. The engine's own session always runs as "default" without a password. Any client that
 // reaches the port could log in as that user, so it has only the grants that the session needs.
 // By default a query gets one thread per free GiB, which would be one here. The profile lets it use all processors.
 // The analyst's limits leave memory and queries for the recorder.
-const usersXML = `<clickhouse>
-  <profiles><default>
-    <max_memory_usage>%d</max_memory_usage>
-    <max_bytes_before_external_group_by>%d</max_bytes_before_external_group_by>
-    <max_bytes_before_external_sort>%[2]d</max_bytes_before_external_sort>
-    <max_threads_min_free_memory_per_thread>0</max_threads_min_free_memory_per_thread>
-  </default><analyst>
-    <readonly>2</readonly>
-    <max_execution_time>300</max_execution_time>
-    <max_result_rows>10000000</max_result_rows>
-    <max_memory_usage_for_user>%[5]d</max_memory_usage_for_user>
-    <max_concurrent_queries_for_user>20</max_concurrent_queries_for_user>
-    <cancel_http_readonly_queries_on_client_close>1</cancel_http_readonly_queries_on_client_close>
-    <constraints>
-      <max_execution_time><min>0.001</min><max>3600</max></max_execution_time>
-      <max_memory_usage_for_user><readonly/></max_memory_usage_for_user>
-      <max_concurrent_queries_for_user><readonly/></max_concurrent_queries_for_user>
-    </constraints>
-  </analyst></profiles>
-  <quotas><default></default></quotas>
-  <users>
-    <default>
-      <password></password>
-      <networks><ip>127.0.0.1</ip></networks>
-      <profile>default</profile><quota>default</quota>
-      <grants><query>GRANT SYSTEM LISTEN ON *.*</query><query>GRANT SELECT ON system.numbers</query></grants>
-    </default>
-    <%[3]s>
-      <password_sha256_hex>%[4]s</password_sha256_hex>
-      <networks><ip>127.0.0.1</ip></networks>
-      <profile>default</profile><quota>default</quota>
-    </%[3]s>
-    <analyst>
-      <password_sha256_hex>%[6]s</password_sha256_hex>
-      <networks><ip>127.0.0.1</ip></networks>
-      <profile>analyst</profile><quota>default</quota>
-      <grants><query>GRANT SELECT ON wedsync.*</query></grants>
-    </analyst>
-  </users>
-</clickhouse>
-`
+//
+//go:embed users.xml
+var usersXML string
 
 // configure writes the engine's configuration for a password.
 func (f files) configure(memory int64, password string) error {

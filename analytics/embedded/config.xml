@@ -1,0 +1,14 @@
+<clickhouse>
+  <users_config>%s</users_config>
+  <max_server_memory_usage>%d</max_server_memory_usage>
+  <mark_cache_size>16777216</mark_cache_size>
+  <index_mark_cache_size>8388608</index_mark_cache_size>
+  <uncompressed_cache_size>0</uncompressed_cache_size>
+  <index_uncompressed_cache_size>0</index_uncompressed_cache_size>
+  <mmap_cache_size>0</mmap_cache_size>
+  <max_concurrent_queries>100</max_concurrent_queries>
+  <http_handlers><rule>
+    <headers><%s>%s</%[3]s></headers>
+    <handler><type>dynamic_query_handler</type></handler>
+  </rule></http_handlers>
+</clickhouse>

@@ -1,0 +1,40 @@
+<clickhouse>
+  <profiles><default>
+    <max_memory_usage>%d</max_memory_usage>
+    <max_bytes_before_external_group_by>%d</max_bytes_before_external_group_by>
+    <max_bytes_before_external_sort>%[2]d</max_bytes_before_external_sort>
+    <max_threads_min_free_memory_per_thread>0</max_threads_min_free_memory_per_thread>
+  </default><analyst>
+    <readonly>2</readonly>
+    <max_execution_time>300</max_execution_time>
+    <max_result_rows>10000000</max_result_rows>
+    <max_memory_usage_for_user>%[5]d</max_memory_usage_for_user>
+    <max_concurrent_queries_for_user>20</max_concurrent_queries_for_user>
+    <cancel_http_readonly_queries_on_client_close>1</cancel_http_readonly_queries_on_client_close>
+    <constraints>
+      <max_execution_time><min>0.001</min><max>3600</max></max_execution_time>
+      <max_memory_usage_for_user><readonly/></max_memory_usage_for_user>
+      <max_concurrent_queries_for_user><readonly/></max_concurrent_queries_for_user>
+    </constraints>
+  </analyst></profiles>
+  <quotas><default></default></quotas>
+  <users>
+    <default>
+      <password></password>
+      <networks><ip>127.0.0.1</ip></networks>
+      <profile>default</profile><quota>default</quota>
+      <grants><query>GRANT SYSTEM LISTEN ON *.*</query><query>GRANT SELECT ON system.numbers</query></grants>
+    </default>
+    <%[3]s>
+      <password_sha256_hex>%[4]s</password_sha256_hex>
+      <networks><ip>127.0.0.1</ip></networks>
+      <profile>default</profile><quota>default</quota>
+    </%[3]s>
+    <analyst>
+      <password_sha256_hex>%[6]s</password_sha256_hex>
+      <networks><ip>127.0.0.1</ip></networks>
+      <profile>analyst</profile><quota>default</quota>
+      <grants><query>GRANT SELECT ON wedsync.*</query></grants>
+    </analyst>
+  </users>
+</clickhouse>
