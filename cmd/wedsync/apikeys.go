@@ -20,8 +20,6 @@ type keysCmd struct {
 	Scopes keysScopesCmd `cmd:"" help:"List the scopes that a key can have."`
 }
 
-func keyPath(id string) string { return "/api/keys/" + url.PathEscape(id) }
-
 type keysListCmd struct{ nodeFlags }
 
 func (keysListCmd) Help() string {
@@ -81,7 +79,7 @@ type createdKey struct {
 	Text string `json:"key"`
 }
 
-func (c keysCreateCmd) Run(ctx context.Context, p printer) error {
+func (c keysCreateCmd) Run(ctx context.Context, node *client, p printer) error {
 	k := access.Key{Name: c.Name, Scopes: c.Scope, Owner: c.Owner, Channels: c.Channel}
 	if c.Expires != "" {
 		at, err := parseExpiry(c.Expires, time.Now())
@@ -89,10 +87,6 @@ func (c keysCreateCmd) Run(ctx context.Context, p printer) error {
 			return usageError{err}
 		}
 		k.ExpiresAt = at
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	made, text, err := fetchJSON[createdKey](ctx, node, http.MethodPost, "/api/keys", nil, k)
 	if err != nil {
@@ -126,10 +120,7 @@ func (keysRevokeCmd) Help() string {
 
 func (c keysRevokeCmd) Run(ctx context.Context, node *client, p printer) error {
 	for _, id := range c.ID {
-		if _, err := node.call(ctx, http.MethodDelete, keyPath(id), nil, nil); err != nil {
-			return err
-		}
-		if err := printDone(p, "key "+id+" revoked", map[string]string{"id": id}); err != nil {
+		if err := node.perform(ctx, p, http.MethodDelete, "/api/keys/"+url.PathEscape(id), "key "+id+" revoked", "id", id); err != nil {
 			return err
 		}
 	}

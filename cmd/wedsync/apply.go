@@ -45,7 +45,7 @@ command applies it. Resources that are not in the file stay unchanged unless you
 belong to contacts always stay unchanged. "wedsync export" writes a file in this format.`
 }
 
-func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
+func (c applyCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	asks := !c.Yes && !c.DryRun
 	if asks && (c.File == "-" || p.json) {
 		return usageError{errors.New("cannot ask for confirmation with --json or standard input; pass --yes or --dry-run")}
@@ -56,10 +56,6 @@ func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 	}
 	if err := s.checkSecrets(c.File); err != nil {
 		return usageError{err}
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	have, err := fetchStored(ctx, node)
 	if err != nil {

@@ -54,8 +54,8 @@ func (f nodeFlags) client() (*client, error) {
 	return c, err
 }
 
-// ProvideClient lets kong pass a *client to the Run method of a command that embeds nodeFlags. A command that must
-// check its arguments or read its input first calls client itself.
+// ProvideClient lets kong pass a *client to the Run method of a command that embeds nodeFlags. A command that does not
+// always need a node calls client itself.
 func (f nodeFlags) ProvideClient() (*client, error) { return f.client() }
 
 func (f nodeFlags) baseURL() (*url.URL, error) {
@@ -127,6 +127,14 @@ func (c *client) show(ctx context.Context, p printer, path string) error {
 		return err
 	}
 	return p.object(text)
+}
+
+// perform sends a request without a body. It then prints the message, or with --json one field that names the resource.
+func (c *client) perform(ctx context.Context, p printer, method, path, message, field, value string) error {
+	if _, err := c.call(ctx, method, path, nil, nil); err != nil {
+		return err
+	}
+	return printDone(p, message, map[string]string{field: value})
 }
 
 // open is like call, but returns the raw response. The caller must close its body.

@@ -41,16 +41,12 @@ func (clusterKeysNewCmd) Run(p printer) error {
 
 type clusterKeysListCmd struct{ nodeFlags }
 
-func (c clusterKeysListCmd) Run(ctx context.Context, p printer) error {
-	return c.onKeys(ctx, p, http.MethodGet, "", nil, "")
+func (clusterKeysListCmd) Run(ctx context.Context, node *client, p printer) error {
+	return onKeys(ctx, node, p, http.MethodGet, "", nil, "")
 }
 
 // onKeys calls one of the cluster key operations and prints a confirmation message and the keys of each node.
-func (f nodeFlags) onKeys(ctx context.Context, p printer, method, path string, in any, message string) error {
-	node, err := f.client()
-	if err != nil {
-		return err
-	}
+func onKeys(ctx context.Context, node *client, p printer, method, path string, in any, message string) error {
 	nodes, _, err := fetchJSON[page[cluster.NodeKeys]](ctx, node, method, "/api/cluster/keys"+path, nil, in)
 	if err != nil {
 		return err
@@ -76,7 +72,7 @@ type clusterKeysAddCmd struct {
 	New string `arg:"" name:"key" help:"The key: 32 random bytes in base64. To keep it off the command line, pass @FILE, or - for standard input."`
 }
 
-func (c clusterKeysAddCmd) Run(ctx context.Context, p printer, w world) error {
+func (c clusterKeysAddCmd) Run(ctx context.Context, node *client, p printer, w world) error {
 	text, err := readArgument(c.New, w.stdin)
 	if err != nil {
 		return err
@@ -85,7 +81,7 @@ func (c clusterKeysAddCmd) Run(ctx context.Context, p printer, w world) error {
 	if err != nil {
 		return usageError{err}
 	}
-	return c.onKeys(ctx, p, http.MethodPost, "", map[string]string{"key": k.Reveal()},
+	return onKeys(ctx, node, p, http.MethodPost, "", map[string]string{"key": k.Reveal()},
 		fmt.Sprintf("key %[1]s added to all nodes; next: wedsync cluster-keys use %[1]s", k.ID()))
 }
 
@@ -94,8 +90,8 @@ type clusterKeysUseCmd struct {
 	ID string `arg:"" help:"Key ID, as shown by \"wedsync cluster-keys\"."`
 }
 
-func (c clusterKeysUseCmd) Run(ctx context.Context, p printer) error {
-	return c.onKeys(ctx, p, http.MethodPost, "/"+url.PathEscape(c.ID)+"/use", nil,
+func (c clusterKeysUseCmd) Run(ctx context.Context, node *client, p printer) error {
+	return onKeys(ctx, node, p, http.MethodPost, "/"+url.PathEscape(c.ID)+"/use", nil,
 		fmt.Sprintf("all nodes now use key %s; next: wedsync cluster-keys remove OLD_ID", c.ID))
 }
 
@@ -104,6 +100,6 @@ type clusterKeysRemoveCmd struct {
 	ID string `arg:"" help:"Key ID, as shown by \"wedsync cluster-keys\"."`
 }
 
-func (c clusterKeysRemoveCmd) Run(ctx context.Context, p printer) error {
-	return c.onKeys(ctx, p, http.MethodDelete, "/"+url.PathEscape(c.ID), nil, "key "+c.ID+" removed from all nodes")
+func (c clusterKeysRemoveCmd) Run(ctx context.Context, node *client, p printer) error {
+	return onKeys(ctx, node, p, http.MethodDelete, "/"+url.PathEscape(c.ID), nil, "key "+c.ID+" removed from all nodes")
 }

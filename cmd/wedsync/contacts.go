@@ -154,7 +154,7 @@ type contactsAddCmd struct {
 	contactFlags
 }
 
-func (c contactsAddCmd) Run(ctx context.Context, p printer) error {
+func (c contactsAddCmd) Run(ctx context.Context, node *client, p printer) error {
 	f := c.change()
 	contact := api.Contact{
 		Name: orZero(f.Name), Role: orZero(f.Role), Language: orZero(f.Language), TimeZone: orZero(f.TimeZone),
@@ -165,11 +165,8 @@ func (c contactsAddCmd) Run(ctx context.Context, p printer) error {
 	} else if contact.Name == "" {
 		return usageError{errors.New("pass an owner or --name")}
 	}
-	node, err := c.client()
+	contact, err := node.api.CreateContact(ctx, contact)
 	if err != nil {
-		return err
-	}
-	if contact, err = node.api.CreateContact(ctx, contact); err != nil {
 		return node.explain(err)
 	}
 	return showContact(p, contact)

@@ -63,12 +63,12 @@ func (c deadListCmd) query() url.Values {
 	return q
 }
 
-func (c deadListCmd) Run(ctx context.Context, p printer) error {
+func (c deadListCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.CSV {
 		return printCSV[deadPage](ctx, p, c.nodeFlags, "/api/dead-letters", c.query(), c.Limit, export.DeadLetters())
 	}
 	head := []string{"seq", "failed", "integration", "type", "channel", "attempts", "reason", "detail"}
-	return printPage[deadPage](ctx, p, c.nodeFlags, "/api/dead-letters", c.query(), "no dead letters", head, func(d deadLetter) []string {
+	return printPage[deadPage](ctx, p, node, "/api/dead-letters", c.query(), "no dead letters", head, func(d deadLetter) []string {
 		l := &d.Letter
 		return []string{
 			strconv.FormatUint(d.Seq, 10), clock(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
@@ -101,16 +101,12 @@ func (deadReplayCmd) Help() string {
     wedsync dead replay --all --integration=alices-crm --reason=attempts_exhausted --dry-run`
 }
 
-func (c deadReplayCmd) Run(ctx context.Context, p printer) error {
+func (c deadReplayCmd) Run(ctx context.Context, node *client, p printer) error {
 	switch {
 	case c.All == (len(c.Seq) > 0):
 		return usageError{errors.New("pass either sequence numbers or --all with optional filters")}
 	case !c.All && (c.deadFilter != deadFilter{} || c.DryRun):
 		return usageError{errors.New("filters and --dry-run require --all")}
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	if c.All {
 		return c.replayAll(ctx, node, p)

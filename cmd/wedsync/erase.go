@@ -84,7 +84,7 @@ type eraseResult struct {
 	} `json:"elsewhere"`
 }
 
-func (c eraseCmd) Run(ctx context.Context, p printer, w world) error {
+func (c eraseCmd) Run(ctx context.Context, node *client, p printer, w world) error {
 	if err := c.check(); err != nil {
 		return err
 	}
@@ -95,10 +95,6 @@ func (c eraseCmd) Run(ctx context.Context, p printer, w world) error {
 		if err := p.confirm(w.stdin, fmt.Sprintf("Permanently erase all data about %s?", c.subjectFlags)); err != nil {
 			return err
 		}
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	node.http.Timeout = eraseWait
 	if !p.json {

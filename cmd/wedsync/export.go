@@ -33,9 +33,7 @@ func (c exportCmd) Run(ctx context.Context, node *client, p printer) error {
 	if err != nil {
 		return err
 	}
-	maps.DeleteFunc(have.integrations, func(_ string, in listedIntegration) bool { return in.Contact != "" })
-	maps.DeleteFunc(have.mappings, func(_ string, m listedMapping) bool { return m.Contact != "" })
-	s := have.manifest()
+	s := have.withoutContacts().manifest()
 	if p.json {
 		return p.object(s)
 	}

@@ -219,7 +219,7 @@ func (integrationsSecretsSetCmd) Help() string {
 is visible to other users of the machine and stays in the shell history.`
 }
 
-func (c integrationsSecretsSetCmd) Run(ctx context.Context, w world, p printer) error {
+func (c integrationsSecretsSetCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	secrets := map[string]string{}
 	for _, s := range c.Secret {
 		name, value, ok := strings.Cut(s, "=")
@@ -231,10 +231,6 @@ func (c integrationsSecretsSetCmd) Run(ctx context.Context, w world, p printer) 
 			return err
 		}
 		secrets[name] = string(text)
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	return c.act(ctx, node, p, http.MethodPut, "secrets", c.query(), secrets, "secrets saved")
 }

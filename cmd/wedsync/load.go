@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -122,11 +123,7 @@ func (c loadRunCmd) play(ctx context.Context, w world, profile *load.Profile) (_
 // target connects to an existing cluster, or starts a local one.
 func (c loadRunCmd) target(ctx context.Context, w world, profile *load.Profile) (*load.Target, error) {
 	if c.Local == 0 {
-		key := c.Key
-		if key == "" {
-			key = readKey(filepath.Join(c.Data, node.APIKeyFile))
-		}
-		e := load.External{Addresses: c.Addr, Key: key, ClickHouse: c.DSN}
+		e := load.External{Addresses: c.Addr, Key: cmp.Or(c.Key, readKey(filepath.Join(c.Data, node.APIKeyFile))), ClickHouse: c.DSN}
 		if secret := readKey(filepath.Join(c.Data, node.TokenKeyFile)); secret != "" {
 			e.Token = func(context.Context) (string, error) {
 				return api.Claims{User: "wedsync-load", Channels: []string{"**"}, Publish: []string{"**"}}.Token(secret)
@@ -169,11 +166,8 @@ func (c loadRunCmd) printReport(p printer, r *load.Report) error {
 	}
 	p.say("%s", r.Summary())
 	p.say("%s", r.How())
-	rows := make([][]string, len(r.Verdicts))
-	for i, v := range r.Verdicts {
-		rows[i] = []string{v.What, v.Want, v.Got, map[bool]string{true: "met", false: "MISSED"}[v.Met]}
-	}
-	if err := p.table([]string{"threshold", "target", "actual", ""}, rows); err != nil {
+	row := func(v load.Verdict) []string { return []string{v.What, v.Want, v.Got, met(v.Met)} }
+	if err := list(p, r.Verdicts, []string{"threshold", "target", "actual", ""}, row); err != nil {
 		return err
 	}
 	for _, v := range r.Verdicts {

@@ -83,10 +83,7 @@ func (mappingsListCmd) Run(ctx context.Context, node *client, p printer) error {
 		for _, t := range m.Targets {
 			targets = append(targets, targetInWords(t))
 		}
-		types := "all"
-		if len(m.Types) > 0 {
-			types = strings.Join(m.Types, " ")
-		}
+		types := cmp.Or(strings.Join(m.Types, " "), "all")
 		return []string{m.ID, short(cmp.Or(m.Title, m.Name), 80), m.Pattern, types, strings.Join(targets, " "), short(m.When, 60), strconv.Itoa(len(m.Fields))}
 	})
 }
@@ -119,10 +116,7 @@ func (c mappingsShowCmd) Run(ctx context.Context, node *client, p printer) error
 type mappingsDeleteCmd struct{ mappingArg }
 
 func (c mappingsDeleteCmd) Run(ctx context.Context, node *client, p printer) error {
-	if _, err := node.call(ctx, http.MethodDelete, mappingPath(c.ID), nil, nil); err != nil {
-		return err
-	}
-	return printDone(p, "mapping "+c.ID+" deleted", map[string]string{"id": c.ID})
+	return node.perform(ctx, p, http.MethodDelete, mappingPath(c.ID), "mapping "+c.ID+" deleted", "id", c.ID)
 }
 
 // mappingFlags update a mapping. Fields without a flag keep their values.
@@ -140,9 +134,7 @@ func (f mappingFlags) change(m *event.Mapping) {
 	if f.Name != nil {
 		m.Name = *f.Name
 	}
-	if f.Pattern != "" {
-		m.Pattern = f.Pattern
-	}
+	m.Pattern = cmp.Or(f.Pattern, m.Pattern)
 	if len(f.Type) > 0 {
 		m.Types = f.Type
 	}
@@ -255,7 +247,7 @@ func showComparison(p printer, c actors.Comparison) error {
 		p.say("nothing would change")
 		return nil
 	}
-	rows := make([][]string, 0, len(c.Integrations))
+	var rows [][]string
 	for _, in := range c.Integrations {
 		rows = append(rows, []string{in.Integration, strconv.Itoa(in.More), strconv.Itoa(in.Fewer), strconv.Itoa(in.Other), strconv.Itoa(in.Dead), strconv.Itoa(in.Later)})
 	}
@@ -263,18 +255,14 @@ func showComparison(p printer, c actors.Comparison) error {
 	if err := p.table([]string{"integration", "more", "fewer", "other", "dead", "later"}, rows); err != nil {
 		return err
 	}
-	rows = rows[:0]
-	for _, d := range c.Differences {
-		rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Channel, d.Type, d.Integration, d.Change, short(describeChange(d), 200)})
-	}
 	p.say("")
-	if err := p.table([]string{"seq", "channel", "type", "integration", "change", "how"}, rows); err != nil {
-		return err
-	}
+	err := list(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d actors.Difference) []string {
+		return []string{count(d.Seq), d.Channel, d.Type, d.Integration, d.Change, short(describeChange(d), 200)}
+	})
 	if c.More > 0 {
 		p.say("and %d more", c.More)
 	}
-	return nil
+	return err
 }
 
 // describeChange summarizes a difference in one line.

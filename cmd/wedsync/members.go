@@ -79,10 +79,7 @@ Example:
 }
 
 func (c membersRemoveCmd) Run(ctx context.Context, node *client, p printer) error {
-	if _, err := node.call(ctx, http.MethodDelete, "/api/cluster/members/"+url.PathEscape(c.Name), nil, nil); err != nil {
-		return err
-	}
-	return printDone(p, "node "+c.Name+" removed", map[string]string{"name": c.Name})
+	return node.perform(ctx, p, http.MethodDelete, "/api/cluster/members/"+url.PathEscape(c.Name), "node "+c.Name+" removed", "name", c.Name)
 }
 
 type drainCmd struct{ nodeFlags }
@@ -98,8 +95,5 @@ Example:
 }
 
 func (c drainCmd) Run(ctx context.Context, node *client, p printer) error {
-	if _, err := node.call(ctx, http.MethodPost, "/api/cluster/drain", nil, nil); err != nil {
-		return err
-	}
-	return printDone(p, "the node at "+c.Addr+" is drained and owns no shards", map[string]string{"addr": c.Addr})
+	return node.perform(ctx, p, http.MethodPost, "/api/cluster/drain", "the node at "+c.Addr+" is drained and owns no shards", "addr", c.Addr)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"net/http"
 	"net/url"
@@ -94,22 +95,17 @@ func (s *manifest) plan(have nodeResources, prune bool) ([]planStep, error) {
 	if !prune {
 		return plan, nil
 	}
-	for _, name := range slices.Sorted(maps.Keys(have.eventTypes)) {
-		if !slices.ContainsFunc(s.EventTypes, func(t eventtypes.Type) bool { return t.Name == name }) {
-			plan = append(plan, planStep{Kind: kindEventType, ID: name, Action: actionDelete})
+	remove := func(kind string, stored iter.Seq[string]) {
+		for _, id := range slices.Sorted(stored) {
+			if _, listed := s.places[kind+" "+id]; !listed {
+				plan = append(plan, planStep{Kind: kind, ID: id, Action: actionDelete})
+			}
 		}
 	}
-	// Delete mappings first, so that no mapping points to a deleted integration.
-	for _, id := range slices.Sorted(maps.Keys(have.mappings)) {
-		if have.mappings[id].Contact == "" && !slices.ContainsFunc(s.Mappings, func(m event.Mapping) bool { return m.ID == id }) {
-			plan = append(plan, planStep{Kind: "mapping", ID: id, Action: actionDelete})
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(have.integrations)) {
-		if have.integrations[id].Contact == "" && !slices.ContainsFunc(s.Integrations, func(in manifestIntegration) bool { return in.ID == id }) {
-			plan = append(plan, planStep{Kind: "integration", ID: id, Action: actionDelete})
-		}
-	}
+	have = have.withoutContacts()
+	remove(kindEventType, maps.Keys(have.eventTypes))
+	remove("mapping", maps.Keys(have.mappings)) // first, so that no mapping points to a deleted integration
+	remove("integration", maps.Keys(have.integrations))
 	return plan, nil
 }
 
@@ -191,10 +187,7 @@ func (a *planStep) compare(was, wanted any) error {
 }
 
 func inJSON(v any) string {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return fmt.Sprint(v)
-	}
+	text, _ := json.Marshal(v) // it was decoded from JSON
 	return short(string(text), 80)
 }
 
@@ -203,6 +196,14 @@ type nodeResources struct {
 	integrations map[string]listedIntegration
 	mappings     map[string]listedMapping
 	eventTypes   map[string]eventtypes.Type // custom types only
+}
+
+// withoutContacts returns the resources that belong to no contact.
+func (s nodeResources) withoutContacts() nodeResources {
+	s.integrations, s.mappings = maps.Clone(s.integrations), maps.Clone(s.mappings)
+	maps.DeleteFunc(s.integrations, func(_ string, in listedIntegration) bool { return in.Contact != "" })
+	maps.DeleteFunc(s.mappings, func(_ string, m listedMapping) bool { return m.Contact != "" })
+	return s
 }
 
 func fetchStored(ctx context.Context, node *client) (nodeResources, error) {

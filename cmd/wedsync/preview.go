@@ -31,7 +31,7 @@ func (integrationsPreviewCmd) Help() string {
     wedsync integrations preview alices-crm supplier:dashboard:42 --seq 1234`
 }
 
-func (c integrationsPreviewCmd) Run(ctx context.Context, w world, p printer) error {
+func (c integrationsPreviewCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	if (c.Type == "") == (c.Seq == 0) || c.Seq > 0 && c.Payload != "" {
 		return usageError{errors.New("pass either an event type with an optional payload, or --seq")}
 	}
@@ -47,10 +47,6 @@ func (c integrationsPreviewCmd) Run(ctx context.Context, w world, p printer) err
 	}
 	if c.Source != "" {
 		ev["source"] = c.Source
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	preview, text, err := fetchJSON[actors.Preview](ctx, node, http.MethodPost, integrationPath(c.ID, "preview"), nil, ev)
 	if err != nil {

@@ -53,12 +53,8 @@ type publication struct {
 	WeddingID     string          `json:"weddingId,omitempty"`
 }
 
-func (c publishCmd) Run(ctx context.Context, w world, p printer) error {
+func (c publishCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	payload, err := readPayload(c.Payload, w.stdin)
-	if err != nil {
-		return err
-	}
-	node, err := c.client()
 	if err != nil {
 		return err
 	}

@@ -37,15 +37,12 @@ type weddingsAskCmd struct {
 	Previous    string `help:"With --to: the address to replace, if the participant has several." placeholder:"ADDRESS"`
 }
 
-func (c weddingsAskCmd) Run(ctx context.Context, p printer) error {
+func (c weddingsAskCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.To == "" && c.Kind+c.Previous != "" {
 		return usageError{errors.New("--kind and --previous need --to")}
 	}
-	node, err := c.client()
-	if err != nil {
-		return err
-	}
 	var r api.Recipient
+	var err error
 	if c.To == "" {
 		r, err = node.api.AskAgain(ctx, c.ID, c.Participant)
 	} else {

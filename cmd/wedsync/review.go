@@ -27,13 +27,9 @@ Examples:
     wedsync weddings review w17`
 }
 
-func (c weddingsReviewCmd) Run(ctx context.Context, p printer) error {
+func (c weddingsReviewCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.All && c.ID != "" {
 		return usageError{errors.New("give either a wedding's ID or --all, not both")}
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	path := "/api/review"
 	switch {

@@ -30,11 +30,7 @@ func (f findFlags) query(filters map[string]string) url.Values {
 
 // printPage fetches one page and prints it as JSON, or as a table whose rows come from row. It prints none if the page is
 // empty. P is the type of the list's pages.
-func printPage[P cursorPage[T], T any](ctx context.Context, p printer, f nodeFlags, path string, query url.Values, none string, head []string, row func(T) []string) error {
-	node, err := f.client()
-	if err != nil {
-		return err
-	}
+func printPage[P cursorPage[T], T any](ctx context.Context, p printer, node *client, path string, query url.Values, none string, head []string, row func(T) []string) error {
 	part, text, err := fetchJSON[P](ctx, node, http.MethodGet, path, query, nil)
 	if err != nil {
 		return err
@@ -71,13 +67,13 @@ Examples:
     wedsync audit --action webhook.receive --outcome signature_invalid --json`
 }
 
-func (c auditCmd) Run(ctx context.Context, p printer) error {
+func (c auditCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := c.query(map[string]string{"actor": c.Actor, "action": c.Action, "target": c.Target, "outcome": c.Outcome})
 	if c.CSV {
 		return printCSV[page[analytics.AuditRow]](ctx, p, c.nodeFlags, "/api/audit", query, c.Limit, export.Audit())
 	}
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
-	return printPage[page[analytics.AuditRow]](ctx, p, c.nodeFlags, "/api/audit", query, "nothing found", head, func(r analytics.AuditRow) []string {
+	return printPage[page[analytics.AuditRow]](ctx, p, node, "/api/audit", query, "nothing found", head, func(r analytics.AuditRow) []string {
 		return []string{clock(r.At), r.Actor, r.Action, r.Target, r.Outcome, r.From, short(r.Detail, 60)}
 	})
 }
@@ -132,7 +128,7 @@ Examples:
     wedsync deliveries --outcome dead --integration alices-crm`
 }
 
-func (c deliveriesListCmd) Run(ctx context.Context, p printer) error {
+func (c deliveriesListCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := c.query(map[string]string{
 		"channel": c.Channel, "integration": c.Integration, "eventId": c.Event, "weddingId": c.Wedding, "outcome": c.Outcome,
 	})
@@ -140,7 +136,7 @@ func (c deliveriesListCmd) Run(ctx context.Context, p printer) error {
 		return printCSV[page[analytics.DeliveryRow]](ctx, p, c.nodeFlags, "/api/deliveries", query, c.Limit, export.Deliveries())
 	}
 	head := []string{"id", "finished", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
-	return printPage[page[analytics.DeliveryRow]](ctx, p, c.nodeFlags, "/api/deliveries", query, "nothing found", head, func(d analytics.DeliveryRow) []string {
+	return printPage[page[analytics.DeliveryRow]](ctx, p, node, "/api/deliveries", query, "nothing found", head, func(d analytics.DeliveryRow) []string {
 		return []string{
 			d.ID, clock(d.FinishedAt), string(d.Outcome), d.Integration, d.EventType, d.Channel, d.EventID, strconv.Itoa(d.Attempts), took(d.Latency), d.Reason,
 		}

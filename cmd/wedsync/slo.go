@@ -48,16 +48,12 @@ Examples:
     wedsync slo --watch 5s`
 }
 
-func (c sloCmd) Run(ctx context.Context, p printer) error {
+func (c sloCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.CSV {
 		if p.json || c.Watch != 0 {
 			return errCSVAlone
 		}
 		c.Limit = cmp.Or(c.Limit, -1)
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	if c.Watch != 0 && c.Watch < time.Second {
 		return usageError{fmt.Errorf("--watch %s: use 1s or more", c.Watch)}

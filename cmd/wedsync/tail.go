@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -34,9 +33,6 @@ func (tailCmd) Help() string {
 drops, the command reconnects and prints the events that it missed on channels. Missed events cannot be
 recovered for patterns.`
 }
-
-// errEnough stops tail after --count events.
-var errEnough = errors.New("enough")
 
 func (c tailCmd) Run(ctx context.Context, p printer) error {
 	base, err := c.baseURL()
@@ -73,9 +69,7 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	}
 	select {
 	case err := <-t.ended:
-		if errors.Is(err, errEnough) {
-			return nil
-		}
+
 		return err
 	case <-conn.Done():
 		return fmt.Errorf("connection closed: %w", conn.Err())
@@ -108,8 +102,8 @@ func (c tailCmd) token() (string, func(context.Context) (string, error)) {
 // blocks, the node disconnects the client, which then reconnects and recovers.
 type tail struct {
 	p     printer
-	left  int // events left to print; 0 means no limit
-	ended chan error
+	left  int        // events left to print; 0 means no limit
+	ended chan error // receives nil after the last event to print
 }
 
 // show prints the last events of channels.
@@ -118,38 +112,27 @@ func (t *tail) show(ctx context.Context, conn *wsclient.Client, channels []strin
 		if pattern, err := event.ParsePattern(channel); err != nil || !pattern.IsChannel() {
 			return usageError{fmt.Errorf("%s is a pattern, and patterns have no history; --no-follow requires a channel", channel)}
 		}
-		old, _, err := conn.History(ctx, channel, wsclient.HistoryQuery{Limit: last, Newest: true})
-		if err != nil {
+		if _, err := t.history(ctx, conn, channel, last); err != nil {
 			return err
-		}
-		for _, p := range slices.Backward(old) {
-			t.print(p)
 		}
 	}
 	select {
 	case err := <-t.ended:
-		if !errors.Is(err, errEnough) {
-			return err
-		}
+		return err
 	default:
+		return nil
 	}
-	return nil
 }
 
 func (t *tail) follow(ctx context.Context, conn *wsclient.Client, channel string, last int) error {
 	var since *wsclient.Position
 	if pattern, err := event.ParsePattern(channel); last > 0 && err == nil && pattern.IsChannel() {
-		old, at, err := conn.History(ctx, channel, wsclient.HistoryQuery{Limit: last, Newest: true})
-		if err != nil {
+		if since, err = t.history(ctx, conn, channel, last); err != nil {
 			return err
 		}
-		for _, p := range slices.Backward(old) {
-			t.print(p)
-		}
-		since = &at
 	}
 	again := false
-	err := conn.Subscribe(ctx, wsclient.Subscribe{
+	return conn.Subscribe(ctx, wsclient.Subscribe{
 		Channel: channel, Since: since, Publication: t.print,
 		Subscribed: func(s wsclient.Subscribed) {
 			switch {
@@ -162,7 +145,15 @@ func (t *tail) follow(ctx context.Context, conn *wsclient.Client, channel string
 		},
 		Lost: func(err error) { t.end(fmt.Errorf("%s: %w", channel, err)) },
 	})
-	return err
+}
+
+// history prints a channel's last events, and returns the position after them.
+func (t *tail) history(ctx context.Context, conn *wsclient.Client, channel string, last int) (*wsclient.Position, error) {
+	old, at, err := conn.History(ctx, channel, wsclient.HistoryQuery{Limit: last, Newest: true})
+	for _, p := range slices.Backward(old) {
+		t.print(p)
+	}
+	return &at, err
 }
 
 func (t *tail) end(err error) {
@@ -192,7 +183,7 @@ func (t *tail) print(p wsclient.Publication) {
 		t.end(err)
 	case t.left == 1:
 		t.left = -1
-		t.end(errEnough)
+		t.end(nil)
 	case t.left > 1:
 		t.left--
 	}
