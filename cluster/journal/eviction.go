@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -117,14 +116,12 @@ func (j *Journal) purge(ctx context.Context, name, what string) (removed uint64,
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	answer, err := j.jet.AskLeader(ctx, "PURGE."+name, what)
-	if err == nil {
-		err = jsclient.ResponseError(answer)
-	}
 	if err != nil {
 		return 0, err
 	}
 	var a struct {
 		Purged uint64 `json:"purged"`
 	}
-	return a.Purged, json.Unmarshal(answer, &a)
+	err = jsclient.DecodeResponse(answer, &a)
+	return a.Purged, err
 }

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -127,10 +126,7 @@ func removed(answer []byte) error {
 	var a struct {
 		Success bool `json:"success"`
 	}
-	if err := jsclient.ResponseError(answer); err != nil {
-		return err
-	}
-	if err := json.Unmarshal(answer, &a); err != nil {
+	if err := jsclient.DecodeResponse(answer, &a); err != nil {
 		return err
 	}
 	if !a.Success {

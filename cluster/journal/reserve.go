@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -46,10 +45,7 @@ func (b *Bucket) Size(ctx context.Context) (size int64, err error) {
 func (b *Bucket) info(ctx context.Context) (info jetstream.StreamInfo, err error) {
 	answer, err := b.j.jet.AskLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
 	if err == nil {
-		err = jsclient.ResponseError(answer)
-	}
-	if err == nil {
-		err = json.Unmarshal(answer, &info)
+		err = jsclient.DecodeResponse(answer, &info)
 	}
 	return info, err
 }

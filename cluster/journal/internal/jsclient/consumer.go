@@ -72,14 +72,11 @@ func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[
 	if err == nil {
 		m, err = nc.RequestWithContext(ctx, strings.TrimSuffix("$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, "."), body)
 	}
-	if err == nil {
-		err = ResponseError(m.Data)
-	}
 	var made struct {
 		Pending uint64 `json:"num_pending"`
 	}
 	if err == nil {
-		err = json.Unmarshal(m.Data, &made)
+		err = DecodeResponse(m.Data, &made)
 	}
 	if err != nil {
 		con.Close()

@@ -89,12 +89,12 @@ const codeNotAvailable jetstream.ErrorCode = 10008
 
 // leaderless reports whether a response says that the cluster has no meta leader.
 func leaderless(answer []byte) bool {
-	var api *jetstream.APIError
-	return errors.As(ResponseError(answer), &api) && api.ErrorCode == codeNotAvailable
+	api, ok := errors.AsType[*jetstream.APIError](DecodeResponse(answer, new(struct{})))
+	return ok && api.ErrorCode == codeNotAvailable
 }
 
-// ResponseError returns the error in a JetStream API response, if any.
-func ResponseError(answer []byte) error {
+// DecodeResponse returns the error in a JetStream API response. If there is none, it decodes the response into v.
+func DecodeResponse(answer []byte, v any) error {
 	var a struct {
 		Error *jetstream.APIError `json:"error"`
 	}
@@ -104,5 +104,5 @@ func ResponseError(answer []byte) error {
 	if a.Error != nil {
 		return a.Error
 	}
-	return nil
+	return json.Unmarshal(answer, v)
 }
