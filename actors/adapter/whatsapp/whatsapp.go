@@ -132,10 +132,7 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (contrac
 			}
 		}
 	}
-	if err := f.Err(); err != nil {
-		return nil, err
-	}
-	return c, nil
+	return f.Done(c)
 }
 
 const (

@@ -98,18 +98,10 @@ func (f *Form) Problem(field, reason string) {
 	f.problems = append(f.problems, contract.Problem{Field: field, Reason: reason})
 }
 
-// Err returns a *SettingsError with all problems found so far, or nil.
-func (f *Form) Err() error {
-	if len(f.problems) == 0 {
-		return nil
-	}
-	return &contract.SettingsError{Vendor: f.desc.Vendor, Problems: f.problems}
-}
-
-// Done returns the connection that was read from the form, or else the error of Err.
+// Done returns the connection that was read from the form, or else a *SettingsError with all problems.
 func (f *Form) Done(c contract.Connection) (contract.Connection, error) {
-	if err := f.Err(); err != nil {
-		return nil, err
+	if len(f.problems) > 0 {
+		return nil, &contract.SettingsError{Vendor: f.desc.Vendor, Problems: f.problems}
 	}
 	return c, nil
 }
