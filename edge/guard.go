@@ -209,9 +209,7 @@ func (w *writer) Write(b []byte) (int, error) {
 	if w.swallow {
 		return len(b), nil
 	}
-	if w.status == 0 {
-		w.status = http.StatusOK
-	}
+	w.status = cmp.Or(w.status, http.StatusOK)
 	return w.ResponseWriter.Write(b)
 }
 

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -83,9 +84,7 @@ type Config struct {
 // WithDefaults returns the configuration with zero fields set to their defaults. It leaves the sizes and Shards
 // unset, because their defaults depend on the disk and the stored data.
 func (c Config) WithDefaults() Config {
-	if c.Node == "" {
-		c.Node = "wedsync"
-	}
+	c.Node = cmp.Or(c.Node, "wedsync")
 	if c.Replicas == 0 {
 		c.Replicas = 1
 		if c.Cluster != nil {
@@ -94,18 +93,10 @@ func (c Config) WithDefaults() Config {
 			c.Replicas = 3
 		}
 	}
-	if c.EventAge == 0 {
-		c.EventAge = 72 * time.Hour
-	}
-	if c.Patience == 0 {
-		c.Patience = defaultPatience
-	}
-	if c.ackTimeout == 0 {
-		c.ackTimeout = stream.AckTimeout
-	}
-	if c.LeaseTTL == 0 {
-		c.LeaseTTL = 2 * time.Second
-	}
+	c.EventAge = cmp.Or(c.EventAge, 72*time.Hour)
+	c.Patience = cmp.Or(c.Patience, defaultPatience)
+	c.ackTimeout = cmp.Or(c.ackTimeout, stream.AckTimeout)
+	c.LeaseTTL = cmp.Or(c.LeaseTTL, 2*time.Second)
 	return c
 }
 

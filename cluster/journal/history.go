@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -112,9 +113,7 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 	if err != nil || total == 0 {
 		return nil, err
 	}
-	if t.newest == 0 {
-		t.newest = last
-	}
+	t.newest = cmp.Or(t.newest, last)
 	want := min(uint64(t.limit), total)
 	span := t.newest - min(first, t.newest) + 1
 	back := min(span, max(8*want+64, span/total*(want+want/4+1)))

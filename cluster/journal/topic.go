@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,9 +112,7 @@ func (t *Topic) ask(ctx context.Context, heard func([]byte)) error {
 			return err
 		}
 		from := m.Header.Get(fromHeader)
-		if first == "" {
-			first = from
-		}
+		first = cmp.Or(first, from)
 		if from != first {
 			continue
 		}

@@ -69,7 +69,6 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	}
 	select {
 	case err := <-t.ended:
-
 		return err
 	case <-conn.Done():
 		return fmt.Errorf("connection closed: %w", conn.Err())

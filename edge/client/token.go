@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
@@ -40,9 +41,7 @@ func (c Claims) Token(key string) (string, error) {
 	if key == "" || c.User == "" {
 		return "", errors.New("client: a token needs a signing key and a non-empty Claims.User")
 	}
-	if c.Lifetime == 0 {
-		c.Lifetime = time.Hour
-	}
+	c.Lifetime = cmp.Or(c.Lifetime, time.Hour)
 	if c.Lifetime > 0 && c.Lifetime < time.Second {
 		return "", fmt.Errorf("client: Claims.Lifetime %v is less than a second; use a duration such as time.Hour", c.Lifetime)
 	}

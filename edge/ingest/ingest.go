@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,9 +67,7 @@ func New(cfg Config) (*Ingest, error) {
 	if err := limits.Validate(); err != nil {
 		return nil, err
 	}
-	if cfg.PerSecond == 0 {
-		cfg.PerSecond = defaultPerSecond
-	}
+	cfg.PerSecond = cmp.Or(cfg.PerSecond, defaultPerSecond)
 	if cfg.PerSecond < 0 {
 		return nil, fmt.Errorf("ingest: Config.PerSecond is %d; it must be at least 1", cfg.PerSecond)
 	}
@@ -229,9 +228,7 @@ func fill(ev *event.Event, now time.Time) *Reject {
 		}
 		ev.ID = id.String()
 	}
-	if ev.CorrelationID == "" {
-		ev.CorrelationID = ev.ID
-	}
+	ev.CorrelationID = cmp.Or(ev.CorrelationID, ev.ID)
 	if ev.OccurredAt.IsZero() {
 		ev.OccurredAt = now
 	}

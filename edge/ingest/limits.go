@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -18,17 +19,12 @@ type Limits struct {
 
 // WithDefaults returns the limits with zero fields filled in.
 func (l Limits) WithDefaults() Limits {
-	def := func(v *int, d int) {
-		if *v == 0 {
-			*v = d
-		}
-	}
-	def(&l.Bytes, event.MaxPayloadBytes)
-	def(&l.Depth, 16)
-	def(&l.Keys, 1000)
-	def(&l.Elements, 10_000)
-	def(&l.KeyBytes, 256)
-	def(&l.StringBytes, 64<<10)
+	l.Bytes = cmp.Or(l.Bytes, event.MaxPayloadBytes)
+	l.Depth = cmp.Or(l.Depth, 16)
+	l.Keys = cmp.Or(l.Keys, 1000)
+	l.Elements = cmp.Or(l.Elements, 10_000)
+	l.KeyBytes = cmp.Or(l.KeyBytes, 256)
+	l.StringBytes = cmp.Or(l.StringBytes, 64<<10)
 	return l
 }
 

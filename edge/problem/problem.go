@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -132,9 +133,7 @@ type Observer interface{ Observe(*Problem) }
 func Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := Of(err).For(w, r)
 	h := w.Header()
-	for name, values := range p.GetHeaders() {
-		h[name] = values
-	}
+	maps.Copy(h, p.GetHeaders())
 	h.Set("Content-Type", ContentType)
 	h.Del("Content-Length")
 	w.WriteHeader(p.Status)

@@ -182,9 +182,7 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 		if receipt.Duplicate {
 			known++
 		}
-		if a.first == "" {
-			a.first = b.Messages[i].Type
-		}
+		a.first = cmp.Or(a.first, b.Messages[i].Type)
 		a.Events = append(a.Events, receipt)
 	}
 	if len(a.Events) == 0 && first != nil {

@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -126,9 +127,7 @@ func (f *feed) prepareSweep() bool {
 	if f.buffering || f.closed {
 		return false
 	}
-	if f.swept == 0 {
-		f.swept = f.first
-	}
+	f.swept = cmp.Or(f.swept, f.first)
 	return true
 }
 

@@ -3,6 +3,7 @@ package jsclient
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -64,9 +65,7 @@ func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[
 		"filter_subject": filter, "ack_policy": "none", "replay_policy": "instant",
 		"deliver_subject": inbox, "flow_control": true, "idle_heartbeat": con.beat,
 	}
-	for k, v := range policy {
-		config[k] = v
-	}
+	maps.Copy(config, policy)
 	var m *nats.Msg
 	body, err := json.Marshal(map[string]any{"stream_name": stream, "action": "create", "config": config})
 	if err == nil {
