@@ -218,13 +218,13 @@ func TestFloodInQuietHoursBecomesOneMoreMessage(t *testing.T) {
 	t.Parallel()
 	f := newFlooded(t, "2027-05-03T23:00:00+02:00", event.Target{QuietHours: night})
 	for i := range 12 {
-		f.say("caterer", startsAt(8+i))
+		f.say("caterer", startsAt(7+i))
 		f.held(uint64(i + 2))
 		f.clock.at.Add(int64(20 * time.Second))
 	}
 	f.pass(9 * time.Hour)
 	f.emptied()
-	f.shows(f.sent(7), "now 19:00 (was 12:00)")
+	f.shows(f.sent(7), "now 18:00 (was 11:00)")
 }
 
 func TestFloodOnTheWeddingDayWaitsAMinuteAtMost(t *testing.T) {

@@ -129,6 +129,9 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case cmd.Prune:
 		k.w.Recipients, k.mustSave = slices.DeleteFunc(k.w.Recipients, k.orphaned), true
 		return Result{}, nil
+	case cmd.Flush:
+		k.mustSave = k.mustSave || k.dirty
+		return Result{}, nil
 	case cmd.Wake != nil:
 		return k.wake(ctx, cmd.Wake)
 	}

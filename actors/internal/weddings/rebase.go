@@ -16,6 +16,10 @@ func (s *Service) Rebase(ctx context.Context, d *event.Delivery, events []*event
 	}
 	first := slices.MinFunc(events, func(a, b *event.Event) int { return a.AcceptedAt.Compare(b.AcceptedAt) })
 	for _, c := range d.Contents {
+		// The result of the lane's previous delivery may still be waiting for a checkpoint.
+		if _, err := s.try(ctx, c.Wedding, &Command{Flush: true}); err != nil {
+			continue
+		}
 		w, err := s.resolve(ctx, c.Wedding)
 		if w == nil || err != nil {
 			continue

@@ -80,6 +80,7 @@ type Command struct {
 	Yield             *event.WeddingName   `json:"yield,omitempty"` // see wedding.Wedding.Yield
 	Repair            *wedding.Repair      `json:"repair,omitempty"`
 	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations
+	Flush             bool                 `json:"flush,omitempty"` // stores the changes that are only in memory
 }
 
 // Result is the response to a Command.
