@@ -38,15 +38,15 @@ func procFile(pid int, name string) string {
 
 // childOf returns the ID of a process's only child.
 func childOf(pid int) int {
-	children := ""
+	var children []string
 	for _, list := range must.Get(filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))) {
 		text, _ := os.ReadFile(list) // a thread may have exited
-		children += string(text)
+		children = append(children, strings.Fields(string(text))...)
 	}
-	if children == "" {
-		must.Failf("process %d has no child", pid)
+	if len(children) != 1 {
+		must.Failf("process %d has %d children, not one", pid, len(children))
 	}
-	return must.Get(strconv.Atoi(strings.TrimSpace(children)))
+	return must.Get(strconv.Atoi(children[0]))
 }
 
 // cpuDuring returns the CPU time that each process uses while do runs.
