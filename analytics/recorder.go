@@ -26,7 +26,6 @@ type RecorderConfig struct {
 	// together, so a batch can exceed it slightly. The default and the maximum are 50,000.
 	BatchRecords int
 	// BatchWait is how long the recorder waits for more records after the first one. Default 1 s, at most 10 s.
-	// On a busy node whose inserts are slow, it waits up to ten times as long, within the same maximum.
 	BatchWait time.Duration
 	// PurgeAfter is how long committed records stay in the log, so that a cluster's log can detect duplicates.
 	// The default and the minimum are 10 min.
@@ -50,11 +49,6 @@ const (
 	// The recorder keeps two batches in memory while it works through a backlog.
 	maxBatchBytes = 32 << 20
 	purgeEvery    = time.Minute
-	// restPerInsert is how many times longer than its last insert the recorder waits. A small insert costs ClickHouse as much
-	// as a large one, and an embedded ClickHouse takes that CPU time from the deliveries.
-	restPerInsert = 20
-	// busyBatch is the size from which that applies, so that a quiet node's records stay prompt.
-	busyBatch = 100
 	// idleWait is how long the recorder waits for a record before it updates its status.
 	idleWait = time.Second
 	// topUpWait is the timeout for reading records that are already in the log.
@@ -92,11 +86,6 @@ func (c RecorderConfig) Validate() error {
 	return nil
 }
 
-// waitAfter returns how long to collect records after an insert that took the given time.
-func (c RecorderConfig) waitAfter(insert time.Duration) time.Duration {
-	return min(max(c.BatchWait, restPerInsert*insert), 10*c.BatchWait, maxBatchWait)
-}
-
 // Recorder copies each record from the log into ClickHouse exactly once. The package documentation explains how.
 type Recorder struct {
 	store   *Store
@@ -113,12 +102,11 @@ type Recorder struct {
 	// State of the current session.
 	at            logID
 	position      uint64
-	committed     time.Time     // when the last batch was committed
-	took          time.Duration // how long its insert took, if it was a busy one
-	purged        time.Time     // when the log was last purged
-	seen          uint64        // the log's last sequence number at the previous check
-	accountedFor  uint64        // records up to here are in ClickHouse or were counted as lost
-	recordsPerSeq float64       // average records per sequence number in the last batch; 0 before the first batch
+	committed     time.Time // when the last batch was committed
+	purged        time.Time // when the log was last purged
+	seen          uint64    // the log's last sequence number at the previous check
+	accountedFor  uint64    // records up to here are in ClickHouse or were counted as lost
+	recordsPerSeq float64   // average records per sequence number in the last batch; 0 before the first batch
 
 	filter atomic.Pointer[keyFilter] // nil until the session has resumed
 }
@@ -238,7 +226,7 @@ func (r *Recorder) collect(ctx context.Context) ([]event.RecordEntry, error) {
 		return nil, err
 	}
 	drained := len(entries) < min(r.cfg.BatchRecords, readLimit) // otherwise more records are probably waiting
-	if drained && !sleep(ctx, r.cfg.waitAfter(r.took)) {
+	if drained && !sleep(ctx, r.cfg.BatchWait) {
 		return nil, ctx.Err()
 	}
 	return r.topUp(ctx, entries, entries[len(entries)-1].Seq)
@@ -298,9 +286,6 @@ func (r *Recorder) record(ctx context.Context, f *preparedBatch) (next *prepared
 		return nil, err
 	}
 	r.commit(b)
-	if r.took = 0; b.records >= busyBatch {
-		r.took = r.committed.Sub(begun)
-	}
 	r.trace(f, begun)
 	return next, nil
 }
