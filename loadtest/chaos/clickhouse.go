@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"net/url"
 	"path/filepath"
@@ -67,16 +68,17 @@ func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) []int {
 }
 
 // rows returns ClickHouse's rows by channel. It first waits, for at most recordsFor, until ClickHouse has the
-// given number of finished deliveries and no row has arrived for a second.
-func (d *database) rows(ctx context.Context, deliveries int) (map[string][]checker.Row, error) {
+// outcome of each of the given deliveries and no row has arrived for a second.
+func (d *database) rows(ctx context.Context, deliveries map[string]bool) (map[string][]checker.Row, error) {
 	end := time.Now().Add(recordsFor)
 	var last uint64
 	for time.Now().Before(end) {
-		var ended, all uint64
-		err := d.conn.QueryRow(ctx, `
-			SELECT uniqExact(delivery_id), count() + (SELECT count() FROM attempts) FROM deliveries`).Scan(&ended, &all)
-		if err == nil && ended >= uint64(deliveries) && all == last { // #nosec G115 -- it is a length
-			break
+		var all uint64
+		err := d.conn.QueryRow(ctx, `SELECT count() + (SELECT count() FROM attempts) FROM deliveries`).Scan(&all)
+		if err == nil && all == last {
+			if rows, err := history.Rows(ctx, d.conn); err == nil && finished(rows, deliveries) {
+				return rows, nil
+			}
 		}
 		last = all
 		if err := nodeproc.Sleep(ctx, time.Second); err != nil {
@@ -84,4 +86,17 @@ func (d *database) rows(ctx context.Context, deliveries int) (map[string][]check
 		}
 	}
 	return history.Rows(ctx, d.conn) // the checker reports missing rows
+}
+
+// finished reports whether rows has an outcome for each of the deliveries.
+func finished(rows map[string][]checker.Row, deliveries map[string]bool) bool {
+	missing := maps.Clone(deliveries)
+	for _, ofChannel := range rows {
+		for _, row := range ofChannel {
+			if row.Deliveries > 0 {
+				delete(missing, row.DeliveryID)
+			}
+		}
+	}
+	return len(missing) == 0
 }

@@ -234,13 +234,13 @@ func (s *stage) receiptsOf(round string) []checker.Receipt {
 	return got
 }
 
-// deliveries counts the distinct deliveries that vendors received.
-func (s *stage) deliveries() int {
+// deliveries returns the IDs of the deliveries that vendors received.
+func (s *stage) deliveries() map[string]bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ids := map[string]bool{}
 	for _, r := range s.receipts {
 		ids[r.DeliveryID] = true
 	}
-	return len(ids)
+	return ids
 }
