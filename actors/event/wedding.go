@@ -161,6 +161,7 @@ type WeddingSummary struct {
 
 	// The remaining fields relate to the event and the recipient of the message.
 	Withdrawn bool         `json:"withdrawn,omitempty"` // the recipient is a supplier whose bookings are all cancelled
+	ToCouple  bool         `json:"toCouple,omitempty"`  // the recipient is the couple, who cannot decline
 	Outdated  []string     `json:"outdated,omitempty"`  // the payload fields for which the wedding has other, newer values
 	Changes   []FactChange `json:"changes,omitempty"`   // the facts that the event changed, or that are new to the recipient; a schedule has no values
 	From      string       `json:"from,omitempty"`      // the participant or the couple who made the change; empty for the planner

@@ -120,7 +120,7 @@ func emailCardOf(n *notice.Notice) emailCard {
 	switch number := protocol.PhoneNumber(n.Phone); {
 	case n.Link != "":
 		c.Link, c.Button, c.Todo = n.Link, n.LinkLabel(), n.Prompt()
-		if !n.Cancels && !n.Declined() {
+		if !n.Cancels && !n.ToCouple && !n.Declined() {
 			c.Hint = w.Say("Can't make it? You can tell us there too.")
 		}
 	case n.Page != "":

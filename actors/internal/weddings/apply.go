@@ -43,6 +43,7 @@ type Due struct {
 type DueResult struct {
 	Admitted   bool   `json:"admitted,omitempty"`  // the viewer may see the wedding
 	Withdrawn  bool   `json:"withdrawn,omitempty"` // see wedding.Wedding.Withdrawn
+	ToCouple   bool   `json:"toCouple,omitempty"`
 	Token      string `json:"token,omitempty"`
 	Superseded bool   `json:"superseded,omitempty"` // only for a Resend
 	Overtaken  bool   `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
@@ -121,6 +122,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 
 // personalize adds to found what the wedding's schedule means for the person whom a delivery reaches, and returns its content.
 func personalize(w *wedding.Wedding, s *wedding.Statement, due Due, c event.Content, found *DueResult) event.Content {
+	found.ToCouple = due.Owner.Couple() != ""
 	if len(due.To) == 0 || w.Facts[wedding.FactSchedule] == nil || !w.Admits(due.Viewer) {
 		return c
 	}

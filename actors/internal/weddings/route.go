@@ -241,7 +241,7 @@ func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due
 		summary = *due.Summary
 	}
 	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
-	summary.Changes, summary.Decline = slices.Concat(summary.Changes, due.Restated), due.Decline
+	summary.Changes, summary.Decline, summary.ToCouple = slices.Concat(summary.Changes, due.Restated), due.Decline, due.ToCouple
 	own.Current = &summary
 	return &own
 }

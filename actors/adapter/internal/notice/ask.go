@@ -12,7 +12,7 @@ func (n *Notice) ask(w *event.WeddingSummary) {
 	if w.Occasion == event.Removal {
 		return
 	}
-	n.Token, n.Link = w.Token, w.Link
+	n.Token, n.Link, n.ToCouple = w.Token, w.Link, w.ToCouple
 	if w.Decline == "" || n.Cancels {
 		return
 	}

@@ -38,6 +38,7 @@ type Notice struct {
 	Todo      string // what the recipient should do, unless there is a link
 	Cancels   bool   // the recipient is no longer needed at the wedding
 	Cancelled bool   // that is because the wedding is cancelled
+	ToCouple  bool   // the recipient is the couple, who cannot decline
 	Withdrawn bool   // that is because she was removed, or her bookings are cancelled
 	First     bool   // it is the first notice of the wedding's start
 	Phone     string // the number that the planner should call

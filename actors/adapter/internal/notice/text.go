@@ -76,7 +76,7 @@ func (n *Notice) Replies(most int) []Reply {
 	switch {
 	case n.Token == "" || len(all[0].Payload) > most:
 		return nil
-	case n.Cancels, n.decline == event.DeclinedThisDate: // there is nothing to decline
+	case n.Cancels, n.ToCouple, n.decline == event.DeclinedThisDate: // there is nothing to decline
 		return all[:1]
 	case n.decline == event.DeclinedOtherDate:
 		all[0].Label = n.Words.Say("I can make it")
