@@ -133,13 +133,21 @@ func (w *Wedding) Rows(dir Directory) []Row {
 			continue
 		}
 		if m, ok := dir.Describe(r.Address); ok {
-			rows = append(rows, w.recipientRow(r, m, p, all))
+			if row := w.recipientRow(r, m, p, all); p != nil || !w.disconnected(dir, &row) {
+				rows = append(rows, row)
+			}
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int {
 		return cmp.Or(min(b.Unread, 1)-min(a.Unread, 1), a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind))
 	})
 	return rows
+}
+
+// disconnected reports whether a row lacks values only because an admin has removed every mapping to its integration.
+func (w *Wedding) disconnected(dir Directory, row *Row) bool {
+	mappings, ok := dir.(interface{ Mapped(*Wedding, string) bool })
+	return ok && row.State == NotNotified && row.Unread == 0 && !mappings.Mapped(w, row.Integration)
 }
 
 func (w *Wedding) participantRow(dir Directory, p *Participant, methods []Method, all *roster) Row {

@@ -92,6 +92,16 @@ func (d *directory) matchesOn(channel string) []registry.Match {
 	return all
 }
 
+// Mapped reports whether any mapping has an integration as its target. It searches all mappings only as a last resort.
+func (d *directory) Mapped(w *wedding.Wedding, integration string) bool {
+	e, ok := d.Registry.Lookup(integration)
+	return ok && (slices.ContainsFunc(w.Channels, func(channel string) bool {
+		return slices.ContainsFunc(d.matchesOn(channel), func(m registry.Match) bool { return m.Entry.Integration.ID == integration })
+	}) || len(d.Registry.PatternsTo(func(t event.Target) bool {
+		return t.Integration == integration || t.Category != "" && t.Category == e.Integration.Category
+	})) > 0)
+}
+
 // personOf returns the owner whom a match reaches, or nil for the product's own people and systems. An integration
 // without an owner reaches the owner of the channel if the mapping is for that owner's channels alone.
 func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, ownChannel bool) wedding.Owner {
