@@ -79,7 +79,7 @@ linters:
         address:
           files: ["${config-path}/actors/address/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, github.com/nyaruka/phonenumbers, golang.org/x/net/idna]
+          allow: [golang.org/x/text/language, $gostd, github.com/nyaruka/phonenumbers, golang.org/x/net/idna]
         wording:
           files: ["${config-path}/actors/wording/*.go", "!$test"]
           list-mode: strict
@@ -227,6 +227,7 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/actors/fact
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/expression
             - github.com/wedsync/wedsync/actors/internal/origin

@@ -53,6 +53,13 @@ func (r *Registry) decodeChange(bucket string, c journal.Change) (apply func() b
 		contact, err := decodeContact(id, c)
 		return func() bool { return r.index.setContact(id, contact) }, "", err
 	}
+	if c.Key == settingsKey && bucket == configBucket {
+		s := &Stored{}
+		if !c.Deleted {
+			s.revision, err = c.Revision, decodeRecord(c.Data, s, &s.V)
+		}
+		return func() bool { return r.setStored(s) }, "", err
+	}
 	id, ok := strings.CutPrefix(c.Key, integrationPrefix)
 	switch {
 	case !ok: // the key belongs to another package

@@ -26,10 +26,10 @@ type plannerAddress struct {
 	kinds   []string // the contact methods that reach it, in order of preference
 }
 
-func (p *Planner) addresses() []plannerAddress {
+func (s *Settings) plannerAddresses() []plannerAddress {
 	return slices.DeleteFunc([]plannerAddress{
-		{"planner.email", p.Email, []string{"email"}},
-		{"planner.mobile", p.Mobile, []string{"sms", "whatsapp"}}, // WhatsApp needs an approved template for each event type
+		{"planner.email", s.PlannerEmail, []string{"email"}},
+		{"planner.mobile", s.PlannerMobile, []string{"sms", "whatsapp"}}, // WhatsApp needs an approved template for each event type
 	}, func(a plannerAddress) bool { return a.to == "" })
 }
 
@@ -50,7 +50,7 @@ func (a *plannerAddress) wants(ev *event.Event) bool {
 // plannerAccount returns the account that sends to one of the planner's addresses, or nil.
 func (r *Registry) plannerAccount(a *plannerAddress) *Entry {
 	for _, kind := range a.kinds {
-		for _, id := range r.config.Planner.Accounts {
+		for _, id := range r.Settings().Accounts {
 			e, ok := r.Lookup(id)
 			if ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled && len(e.Integration.Owner) == 0 {
 				return e
@@ -62,7 +62,7 @@ func (r *Registry) plannerAccount(a *plannerAddress) *Entry {
 
 // PlannerUnreachable returns the planner's addresses to which no account can send.
 func (r *Registry) PlannerUnreachable() (all []string) {
-	for _, a := range r.config.Planner.addresses() {
+	for _, a := range r.Settings().plannerAddresses() {
 		if r.plannerAccount(&a) == nil {
 			all = append(all, a.to)
 		}
@@ -75,7 +75,7 @@ func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
 	if !strings.HasPrefix(ev.Channel, event.PlannerChannel) {
 		return chosen
 	}
-	for _, a := range r.config.Planner.addresses() {
+	for _, a := range r.Settings().plannerAddresses() {
 		if !a.wants(ev) || slices.ContainsFunc(chosen, func(m Match) bool { return m.sendsTo(a.to) }) {
 			continue
 		}

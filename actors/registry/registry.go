@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -52,6 +54,7 @@ type Config struct {
 	Owners     event.OwnerLimits     // see OwnerLimits for defaults
 	Metrics    prometheus.Registerer // if nil, metrics are not exported
 	Planner    Planner
+	Fixed      Settings // each field that is set takes precedence over the stored one
 }
 
 // WithDefaults returns the config with each zero field set to its default.
@@ -60,6 +63,10 @@ func (c Config) WithDefaults() Config {
 		c.Now = time.Now
 	}
 	c.Owners = c.Owners.WithDefaults()
+	c.Fixed.PlannerEmail, c.Fixed.PlannerMobile = cmp.Or(c.Fixed.PlannerEmail, c.Planner.Email), cmp.Or(c.Fixed.PlannerMobile, c.Planner.Mobile)
+	if len(c.Fixed.Accounts) == 0 {
+		c.Fixed.Accounts = c.Planner.Accounts
+	}
 	return c
 }
 
@@ -86,6 +93,8 @@ type Registry struct {
 	watches sync.WaitGroup
 	readers *journal.Readers
 	quota   *quota
+
+	settings atomic.Pointer[Stored]
 
 	mu          sync.RWMutex // guards the six fields below
 	index       *index
@@ -118,6 +127,7 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		waiters:  map[recordKey][]chan struct{}{},
 	}
 	r.index.requireTLS = config.RequireTLS
+	r.setStored(&Stored{})
 	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
 	})
@@ -152,7 +162,7 @@ func (r *Registry) Close() {
 // A mapping that matches the event's channel and type selects the integrations that it names. In each category
 // that it names, it selects the integrations whose owner variables all equal the captured values. If several
 // mappings select the same integration and recipient, Resolve uses the first by ID whose condition is not false.
-// The addresses in Config.Planner need no mapping.
+// The addresses of the planner in [Settings] need no mapping.
 //
 // Disabled and misconfigured integrations are included, so that the caller can record them.
 func (r *Registry) Resolve(ev *event.Event) []Match {

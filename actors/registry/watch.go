@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Remapped returns a channel that is closed when a mapping next changes.
+// Remapped returns a channel that is closed when a mapping or the settings next change.
 func (r *Registry) Remapped() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -41,7 +41,7 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 		}
 		delete(r.waiters, key)
 	}
-	if r.remapped != nil && strings.HasPrefix(c.Key, mappingPrefix) {
+	if r.remapped != nil && (strings.HasPrefix(c.Key, mappingPrefix) || c.Key == settingsKey) {
 		close(r.remapped)
 		r.remapped = nil
 	}

@@ -119,6 +119,9 @@ func (r *Registry) revision(key recordKey) uint64 {
 		}
 		return 0
 	}
+	if key.key == settingsKey {
+		return r.Stored().revision
+	}
 	if id, ok := strings.CutPrefix(key.key, contactPrefix); ok && r.index.contacts[id] != nil {
 		return r.index.contacts[id].Revision
 	}

@@ -74,6 +74,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeActors(router{h, "cluster"})
 	a.routeClusterKeys(router{h, "cluster"})
 	a.routeAbout(router{h, "about"})
+	a.routeSettings(router{h, "about"})
 	a.routeBackup(router{h, "about"})
 	mux.HandleFunc("POST /api/channels/{name}/publish", a.publish)
 	mux.HandleFunc("POST /api/events", a.publishEvents)

@@ -76,8 +76,9 @@ func (c *Config) defaultContacts() *actors.Contacts {
 
 // editor describes the caller to the contacts. detail explains their writes in the audit log.
 func (a *API) editor(ctx context.Context, detail string) actors.ContactEditor {
+	s := a.Settings()
 	return actors.ContactEditor{
-		Rights: callerOf(ctx).Caller, Accounts: a.cfg.Portal.Accounts, Channels: a.cfg.Portal.Channels, Country: a.cfg.Country,
+		Rights: callerOf(ctx).Caller, Accounts: s.Accounts, Channels: a.cfg.Portal.Channels, Country: s.Country,
 		Audit: func(action, id string, of *event.Integration, err error) {
 			a.audit(ctx, auditedOwner(of.Owner, of.ChargedTo), action, id, detail, err)
 		},

@@ -158,6 +158,9 @@ func (a *API) test(ctx context.Context, in *testInput) (_ *body[event.Attempt], 
 	if errors.Is(err, actors.ErrUntestable) {
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
+	if err == nil && !callerOf(ctx).Bound() {
+		a.noteTest(ctx, in.ID, result.Verdict != string(event.Delivered))
+	}
 	return &body[event.Attempt]{result}, err
 }
 

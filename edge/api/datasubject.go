@@ -19,7 +19,7 @@ type subjects []*event.DataSubject
 // subjectsOf returns the data subjects for a wedding id or a person's address.
 func (a *API) subjectsOf(ctx context.Context, wedding, person string) (subjects, error) {
 	if engine, ok := a.cfg.Engine.(interface{ Weddings() *actors.Weddings }); ok {
-		return engine.Weddings().Subjects(ctx, wedding, person, a.cfg.Country)
+		return engine.Weddings().Subjects(ctx, wedding, person, a.Settings().Country)
 	}
 	who, err := event.NewDataSubject(wedding, event.BareID, person)
 	if err != nil {

@@ -69,7 +69,7 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 		out.Data[kind] = append(out.Data[kind], data)
 	}
 	s := a.cfg.Analytics()
-	if _, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Wedding: wedding, Person: person, Country: a.cfg.Country, Only: true, Records: s == nil, Found: add}); err != nil {
+	if _, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Wedding: wedding, Person: person, Country: a.Settings().Country, Only: true, Records: s == nil, Found: add}); err != nil {
 		return nil, err
 	}
 	if _, err := a.searchPortal(ctx, who, false, add); err != nil {

@@ -118,7 +118,7 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 	defer func() { a.audit(ctx, owner, "portal.link", ownerText(owner), "", err) }()
 	page := in.Body.PortalPage
 	if page.Accounts == nil {
-		page.Accounts = a.cfg.Portal.Accounts
+		page.Accounts = a.Settings().Accounts
 	} else if err := a.checkAccounts(ctx, page.Accounts); err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 			return nil, err
 		}
 	}
-	base := cmp.Or(strings.TrimSuffix(a.cfg.Portal.URL, "/"), in.base)
+	base := cmp.Or(a.Settings().URL, in.base)
 	return &body[portalLink]{portalLink{base + "/portal/enter?link=" + token.Reveal(), until}}, nil
 }
 

@@ -53,7 +53,7 @@ func sharesType(m *event.Mapping, t *event.Target, vendor string) bool {
 }
 
 // markUnmapped sets UnmappedReason for the working integrations that no mapping feeds. An account needs no mapping,
-// because other integrations send through it.
+// because other integrations send through it. It sets TestFailedReason for the others, as far as that applies.
 func (a *API) markUnmapped(all []event.Health) {
 	type target struct {
 		integration string
@@ -78,6 +78,8 @@ func (a *API) markUnmapped(all []event.Health) {
 		if !slices.ContainsFunc(byTarget[target{integration: in.ID}], feeds) && !slices.ContainsFunc(byTarget[target{category: in.Category}], feeds) &&
 			(!a.cfg.Contacts.Shareable(in) || !accounts()[in.ID]) {
 			h.Reason = UnmappedReason
+		} else if h.Attempts == 0 && slices.Contains(a.stored().FailedTests, in.ID) {
+			h.Reason = TestFailedReason
 		}
 	}
 }
@@ -85,7 +87,7 @@ func (a *API) markUnmapped(all []event.Health) {
 // accounts returns the ids of the integrations that others send through, or that the portal offers for that.
 func (a *API) accounts() map[string]bool {
 	ids := map[string]bool{}
-	for _, id := range a.cfg.Portal.Accounts {
+	for _, id := range a.Settings().Accounts {
 		ids[id] = true
 	}
 	for _, in := range a.cfg.Integrations.Integrations() {

@@ -71,7 +71,7 @@ func (a *API) eraseWedding(ctx context.Context, in *eraseInput) (*body[erasedWed
 }
 
 func (a *API) erasePerson(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
-	return a.erase(ctx, actors.Erase{Person: in.Body.Person, Country: a.cfg.Country, Only: in.Body.DryRun})
+	return a.erase(ctx, actors.Erase{Person: in.Body.Person, Country: a.Settings().Country, Only: in.Body.DryRun})
 }
 
 func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWedding], err error) {

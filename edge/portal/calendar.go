@@ -36,7 +36,7 @@ func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	scheme, host, _ := strings.Cut(cmp.Or(strings.TrimRight(p.cfg.URL, "/"), schemeOf(v.Request)+"://"+v.Host), "://")
+	scheme, host, _ := strings.Cut(cmp.Or(strings.TrimRight(p.cfg.URL, "/"), p.cfg.API.Settings().URL, schemeOf(v.Request)+"://"+v.Host), "://")
 	return v.show(http.StatusOK, v.calendarTitle, calendarPath, calendarPage(v, all, scheme, host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics")), nil
 }
 

@@ -35,7 +35,7 @@ func (d *Dispatcher) followWays(ctx context.Context) {
 	})()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Marks.Changed(), time.Now()
-		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return e.Ways != "" }}) {
+		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return e.Ways != "" || d.Weddings.Reminds() && !e.Planned }}) {
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))

@@ -58,7 +58,9 @@ func (k *Keeper) wake(ctx context.Context, m *Wake) (Result, error) {
 	}
 	k.noteWays(dir)
 	again := k.w.BringUpToDate(dir, k.Now())
-	k.w.Due, k.w.Planned, k.w.Notifying, k.mustSave = k.w.Remind(dir, k.Reminders, k.Now()), k.Reminders.Enabled, k.Notify, true
+	reminders := k.Reminders
+	reminders.Enabled = k.Reminds()
+	k.w.Due, k.w.Planned, k.w.Notifying, k.mustSave = k.w.Remind(dir, reminders, k.Now()), reminders.Enabled, k.Notify, true
 	k.wakeBy(again)
 	k.alert()
 	if len(k.w.Notices) == 0 {
@@ -102,16 +104,15 @@ func tokenFor(w *wedding.Wedding, due Due, now time.Time) string {
 
 // Link returns the URL of the page for a token, or "" if there is none.
 func (s *Service) Link(token string) string {
-	prefix := s.linkPrefix.Load()
-	if token == "" || prefix == nil || *prefix == "" {
-		return ""
+	if prefix := s.links(); token != "" && prefix != "" {
+		return prefix + token
 	}
-	return *prefix + token
+	return ""
 }
 
 // Page returns the URL of a wedding's admin page, which is served beside the page for confirming, or "" if it is unknown.
 func (s *Service) Page(id string) string {
-	if base, ok := strings.CutSuffix(*cmp.Or(s.linkPrefix.Load(), new("")), "/c/"); ok {
+	if base, ok := strings.CutSuffix(s.links(), "/c/"); ok {
 		return base + "/admin/wedding/" + url.PathEscape(id)
 	}
 	return ""
@@ -122,7 +123,7 @@ func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
 // replan makes the wedding due, because its reminders or updates may have changed.
 func (k *Keeper) replan() {
-	if k.w.Planned, k.w.Notifying = k.Reminders.Enabled, k.Notify; (k.w.Planned || k.w.KeepsUpToDate()) && len(k.w.Participants) > 0 && k.w.Private == nil {
+	if k.w.Planned, k.w.Notifying = k.Reminds(), k.Notify; (k.w.Planned || k.w.KeepsUpToDate()) && len(k.w.Participants) > 0 && k.w.Private == nil {
 		k.w.Due = time.Unix(1, 0).UTC()
 	}
 }

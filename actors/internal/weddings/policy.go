@@ -1,7 +1,10 @@
 package weddings
 
 import (
+	"cmp"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -36,3 +39,28 @@ func (s *Service) MatchFor(w *wedding.Wedding, p *wedding.Participant, to weddin
 	}
 	return registry.Match{}, nil
 }
+
+// Reminds reports whether reminders are on.
+func (s *Service) Reminds() bool { return s.Reminders.Enabled || s.Registry.Settings().Reminders }
+
+// factOwners returns FactOwners, with the owner of the start and the status from the settings if it names neither.
+func (s *Service) factOwners() map[string]string {
+	by := s.Registry.Settings().MovedBy
+	if by == "" || s.FactOwners[wedding.FactStart]+s.FactOwners[wedding.FactStatus] != "" {
+		return s.FactOwners
+	}
+	owners := map[string]string{wedding.FactStart: by, wedding.FactStatus: by}
+	maps.Copy(owners, s.FactOwners)
+	return owners
+}
+
+// links returns the URL of the page for confirming without its token, or "" if it is unknown.
+func (s *Service) links() string {
+	if url := s.Registry.Settings().URL; url != "" {
+		return url + "/c/"
+	}
+	return *cmp.Or(s.linkPrefix.Load(), new(""))
+}
+
+// LinkURL returns the URL with which links in messages begin, or "" if they have none.
+func (c *Client) LinkURL() string { return strings.TrimSuffix(c.s.links(), "/c/") }

@@ -68,7 +68,7 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 	if own := st.Author.Name(); own.IsNumber() && names[0] == (event.WeddingName{ID: own.ID}) {
 		names[0] = own
 	}
-	st.Read(ev, s.FactOwners)
+	st.Read(ev, s.factOwners())
 	return st
 }
 

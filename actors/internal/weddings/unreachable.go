@@ -67,7 +67,7 @@ func (c *Client) Reconsider(ctx context.Context, id string) error {
 func (k *Keeper) reconsider() {
 	for _, row := range k.w.Rows(k.directory()) {
 		for _, m := range row.Methods {
-			if m.Unreachable != "" && row.Answer == nil && k.Reminders.Enabled {
+			if m.Unreachable != "" && row.Answer == nil && k.Reminds() {
 				k.w.Undelivered(row.Person, m.Address)
 			}
 		}

@@ -63,7 +63,9 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 }
 
 // adminURL returns the address of the admin page, for links in alerts.
-func (n *Node) adminURL() string { return publicURL(n.cfg.Portal.URL, n.addr.String(), "/admin") }
+func (n *Node) adminURL() string {
+	return publicURL(n.Registry.Settings().URL, n.addr.String(), "/admin")
+}
 
 // addAlerts runs the alerting. One leader evaluates alerts for the cluster, and every node checks whether it
 // can store events.

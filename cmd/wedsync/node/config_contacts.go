@@ -1,10 +1,9 @@
 package node
 
 import (
-	"fmt"
 	"strings"
 
-	"golang.org/x/text/language"
+	"github.com/wedsync/wedsync/actors/address"
 )
 
 // ContactsConfig configures how people's addresses are read.
@@ -15,15 +14,8 @@ type ContactsConfig struct {
 }
 
 func (c ContactsConfig) validate(v *validator) {
-	if c.Country == "" {
-		return
-	}
-	region, err := language.ParseRegion(c.Country)
-	region = region.Canonicalize() // UK becomes GB
-	switch {
-	case err != nil || !region.IsCountry() || strings.ContainsAny(c.Country, "0123456789"):
-		v.wrong("contacts.country", c.Country, "is not a country code; use two letters from ISO 3166, such as DE, GB or US")
-	case !strings.EqualFold(region.String(), c.Country):
-		v.wrong("contacts.country", c.Country, fmt.Sprintf("is not a two-letter ISO 3166 code; did you mean %s?", region))
+	if _, err := address.ParseCountry(c.Country); c.Country != "" && err != nil {
+		_, reason, _ := strings.Cut(err.Error(), `" `)
+		v.wrong("contacts.country", c.Country, reason)
 	}
 }

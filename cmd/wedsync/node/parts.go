@@ -111,7 +111,7 @@ func (n *Node) openJournal(ctx context.Context) error {
 func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
-		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Planner: n.cfg.planner(),
+		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(),
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 
@@ -25,17 +26,19 @@ func (c PlannerConfig) validate(v *validator, country string) {
 	}
 }
 
-// planner returns the planner's addresses in their canonical form.
-func (c Config) planner() registry.Planner {
+// fixed returns the settings that the configuration keeps the API from changing, in their canonical form.
+func (c Config) fixed() registry.Settings {
 	email, _ := address.ParseEmail(c.Planner.Email) // Validate has rejected everything but an empty value
 	mobile, _ := address.ParsePhone(c.Planner.Mobile, c.Contacts.Country)
-	return registry.Planner{Email: email.Value, Mobile: mobile.Value, Accounts: c.Portal.Accounts}
+	return registry.Settings{
+		URL: strings.TrimRight(c.Portal.URL, "/"), Accounts: c.Portal.Accounts, Country: c.Contacts.Country, PlannerEmail: email.Value, PlannerMobile: mobile.Value,
+		Reminders: c.Reminders.Enabled, MovedBy: cmp.Or(c.Weddings.FactOwners.Start, c.Weddings.FactOwners.Status),
+	}
 }
 
-// plannerPhone returns the planner's number for call sheets. It keeps the spacing of the setting if that has nothing but the
-// country code and the number.
+// plannerPhone returns the planner's number with its country code, and with the spaces that it was written with.
 func (c Config) plannerPhone() string {
-	number := c.planner().Mobile
+	number := c.fixed().PlannerMobile
 	if strings.ReplaceAll(c.Planner.Mobile, " ", "") == number {
 		return strings.TrimSpace(c.Planner.Mobile)
 	}
@@ -48,7 +51,7 @@ func (n *Node) checkPlanner() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
 	}
-	if !n.cfg.Reminders.Enabled || n.cfg.Planner != (PlannerConfig{}) {
+	if s := n.Registry.Settings(); !s.Reminders || s.PlannerEmail+s.PlannerMobile != "" {
 		return
 	}
 	var missed []string
