@@ -41,7 +41,11 @@ func (p *plan) pace(ctx context.Context) error {
 			continue
 		}
 		if d.Author == "" { // one of many changes, as in an import
-			p.sys.reminders.Batch(ctx, m.match.Entry, d, p.sys.weddings.Describe(ctx, m.match, p.Event).Current, quota.LongBatchWait)
+			wait := quota.LongBatchWait
+			if p.Event.Intent.Together {
+				wait = quota.ShortBatchWait
+			}
+			p.sys.reminders.Batch(ctx, m.match.Entry, d, p.sys.weddings.Describe(ctx, m.match, p.Event).Current, wait)
 			d.Unencoded = d.Unencoded || d.Paced
 			continue
 		}

@@ -113,6 +113,8 @@ type Intent struct {
 	Approved bool `json:"approved,omitempty"`
 	// Combine is set if the event is one of many, as in an import. People then get one message for all of them.
 	Combine bool `json:"combine,omitempty"`
+	// Together is set with Combine if the others are the events of the same edit, so that the wait can be short.
+	Together bool `json:"together,omitempty"`
 	// Items has the new values of the facts that make up the run sheet. An empty value removes one.
 	Items map[string]string `json:"items,omitempty"`
 	// Derived is set if the payload's schedule follows from the run sheet, and does not replace it.

@@ -67,12 +67,14 @@ type WeddingPatch struct {
 	Changes WeddingChanges
 	Version *uint64 // if set, the wedding must have this version
 	DryRun  bool
+	// Together sends each person one message. With DryRun, the result includes the messages.
+	Together bool
 }
 
 // PatchWedding changes a wedding's facts (patch-wedding).
 func (l Local) PatchWedding(ctx context.Context, id string, p WeddingPatch) (PatchedWedding, error) {
 	out, err := call(ctx, l, "patch-wedding", func(ctx context.Context, p *WeddingPatch) (*patchWeddingOutput, error) {
-		in := &patchWeddingInput{ID: id, DryRun: p.DryRun, Body: p.Changes}
+		in := &patchWeddingInput{ID: id, DryRun: p.DryRun, Together: p.Together, Messages: p.Together, Body: p.Changes}
 		if p.Version != nil {
 			in.IfMatch = etag(*p.Version)
 		}
@@ -92,6 +94,11 @@ func (l Local) Participants(ctx context.Context, id string) ([]Participant, erro
 // PutParticipant adds or updates the participant with p's id (put-participant).
 func (l Local) PutParticipant(ctx context.Context, id string, p Participant) (Participant, error) {
 	return bodyOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "", p}))
+}
+
+// IntroduceParticipant is like PutParticipant, but keeps the participant up to date even if p has no address.
+func (l Local) IntroduceParticipant(ctx context.Context, id string, p Participant) error {
+	return errOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "true", p}))
 }
 
 // DeleteParticipant removes a participant (delete-participant).

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -17,6 +18,12 @@ type NotifiedRecipient struct {
 	Type        string `json:"type" doc:"The event type."`
 }
 
+// PreviewedMessage is what a person would read because of a change.
+type PreviewedMessage struct {
+	NotifiedRecipient
+	routing.Message
+}
+
 // WeddingClash is another wedding that a participant works at on one of the same days.
 type WeddingClash struct {
 	Participant string `json:"participant"`
@@ -26,8 +33,8 @@ type WeddingClash struct {
 	Date        string `json:"date" example:"2027-06-11" doc:"The first day on which the participant works at both. It need not be the day of either ceremony."`
 }
 
-// previewPatch returns the result of a dry run. It changes the plan's copy of the wedding.
-func (a *API) previewPatch(ctx context.Context, p *patchPlan) (out PatchedWedding, err error) {
+// previewPatch returns the result of a dry run. It changes the plan's copy of the wedding. messages is only for a planner.
+func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (out PatchedWedding, err error) {
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
 	participants := slices.DeleteFunc(p.wedding.Active(), func(one *wedding.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
 	reached, version, day := map[string]bool{}, p.wedding.Version, p.wedding.Entry().Day()
@@ -40,7 +47,12 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan) (out PatchedWeddin
 		if participant != nil {
 			item.Participant, reached[participant.ID] = participant.ID, true
 		}
-		if a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
+		if messages && n.Message != nil {
+			if m := n.Message(); m != nil {
+				out.Messages = append(out.Messages, PreviewedMessage{item, *m})
+			}
+		}
+		if messages || a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
 			out.Notified = append(out.Notified, item)
 		}
 	}

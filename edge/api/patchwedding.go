@@ -25,6 +25,8 @@ type patchWeddingInput struct {
 	TraceParent string `header:"traceparent" hidden:"true"`
 	DryRun      bool   `query:"dryRun" doc:"Reports what would happen, without changing anything."`
 	Combine     bool   `query:"combine" doc:"The change is one of many, as in an import. Each person then gets one message for all of them."`
+	Together    bool   `query:"together" doc:"Each person gets one message, even if the change needs several events. It then waits a second or two."`
+	Messages    bool   `query:"messages" doc:"In a dry run, includes the messages to people. It requires an API key with access to all owners."`
 	Body        WeddingChanges
 }
 
@@ -42,6 +44,7 @@ type PatchedWedding struct {
 	Pending   bool                    `json:"pending,omitempty" doc:"The change is published, but could not be saved yet, so reading the wedding shows the old values for now."`
 	DryRun    bool                    `json:"dryRun,omitempty"`
 	Notified  []NotifiedRecipient     `json:"notified,omitzero" nullable:"false" doc:"In a dry run, the deliveries that the change would cause."`
+	Messages  []PreviewedMessage      `json:"messages,omitempty" doc:"In a dry run with messages=true, what each person would read."`
 	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
 	Clashes   []WeddingClash          `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the days that they work at this one."`
 }
@@ -65,8 +68,11 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *patch
 	if err != nil {
 		return nil, err
 	}
-	return a.editWedding(ctx, in, func(w *wedding.Wedding, e *actors.WeddingEdit) error {
-		e.Changes, e.Combine = changes, in.Combine
+	return a.editWedding(ctx, in, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
+		e.Combine, e.Together = in.Combine, in.Together
+		if e.Changes, err = changes.resolve(w, e.Author); err != nil {
+			return err
+		}
 		return checkSameCouple(w, in.ID, changes)
 	})
 }
@@ -81,7 +87,7 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 		out := &patchWeddingOutput{Status: http.StatusOK, ETag: etag(p.wedding.Version)}
 		switch {
 		case in.DryRun:
-			out.Body, err = a.previewPatch(ctx, p)
+			out.Body, err = a.previewPatch(ctx, p, in.Messages && requireAllOwners(ctx, plannersOnly) == nil)
 			return out, err
 		case len(p.Events) == 0:
 			out.Body = PatchedWedding{View: *p.wedding.View(p.viewer), Events: []actors.PublishedEvent{}}

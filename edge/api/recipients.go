@@ -35,6 +35,7 @@ type ChangedFact struct {
 	Version  uint64    `json:"version" doc:"The wedding's version after the change."`
 	Source   string    `json:"source"`
 	At       time.Time `json:"at"`
+	Undoable bool      `json:"undoable,omitempty" doc:"A PATCH of the wedding with this version as undo would reverse the whole change."`
 }
 
 type rowInput struct {
@@ -190,7 +191,8 @@ func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[
 		if c.Fact == wedding.FactSchedule { // only its hash is kept
 			c.Value, c.Previous = "", ""
 		}
-		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time()})
+		_, err := w.Undo(c.Version)
+		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), err == nil})
 	}
 	return &body[page[ChangedFact]]{page[ChangedFact]{Items: items}}, nil
 }

@@ -20,7 +20,12 @@ import (
 // WeddingChanges holds new values for a wedding's facts as JSON, by the names that they have in [wedding.View].
 type WeddingChanges map[string]json.RawMessage
 
-const dryRunField = "dryRun"
+// The fields of WeddingChanges that are not facts.
+const (
+	dryRunField = "dryRun"
+	itemsField  = "items"
+	undoField   = "undo"
+)
 
 // changeField describes a field of WeddingChanges.
 type changeField struct{ name, kind, doc string }
@@ -35,6 +40,8 @@ var changeFields = func() (all []changeField) {
 	}
 	return append(all,
 		changeField{wedding.FactStatus, huma.TypeString, "planned, cancelled, or postponed, which clears the start."},
+		changeField{itemsField, huma.TypeObject, "Whole items of the schedule by id, as for a PATCH of the schedule. null removes an item."},
+		changeField{undoField, huma.TypeInteger, "A version from the history, whose change is reversed. It requires an API key that is not bound to an owner."},
 		changeField{dryRunField, huma.TypeBoolean, "The same as the query parameter."})
 }()
 
@@ -66,8 +73,33 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 	if delete(facts, dryRunField); len(facts) == 0 {
 		return nil, dryRun, problem.New(problem.FieldInvalid, "the body changes nothing; give any of %s", changeNames())
 	}
-	err = sanitize(p, &facts)
+	delete(facts, itemsField) // they are sanitized one by one, and may be larger than a payload
+	if err = sanitize(p, &facts); err == nil && c[itemsField] != nil {
+		facts[itemsField] = c[itemsField]
+	}
 	return facts, dryRun, err
+}
+
+// resolve returns the changes to a version of a wedding, with facts in place of items and undo.
+func (c WeddingChanges) resolve(w *wedding.Wedding, author wedding.Owner) (changes wedding.Changes, err error) {
+	changes = wedding.Changes{}
+	var version uint64
+	switch {
+	case c[undoField] != nil && (len(author) > 0 || json.Unmarshal(c[undoField], &version) != nil || len(c) > 1):
+		err = &event.FieldError{Field: undoField, Reason: "must be a version, the only field of the body, and sent with an API key that is not bound to an owner"}
+	case c[undoField] != nil:
+		return w.Undo(version)
+	case c[itemsField] != nil:
+		var items map[string]itemFields
+		if items, err = (scheduleChanges{itemsField: c[itemsField]}).read(); err == nil {
+			changes, err = itemChanges(w, author, items, false)
+		}
+	}
+	if err == nil {
+		maps.Copy(changes, c)
+		delete(changes, itemsField)
+	}
+	return changes, err
 }
 
 // checkChange returns why a field is invalid, or "". [wedding.Wedding.Announce] checks its value further.
@@ -90,6 +122,8 @@ func checkChange(name string, raw json.RawMessage) string {
 		kind = huma.TypeBoolean
 	case []any:
 		kind = huma.TypeArray
+	case map[string]any:
+		kind = huma.TypeObject
 	}
 	switch wanted := changeFields[at].kind; {
 	case kind == wanted, string(raw) == "null" && clearable(name):
@@ -97,7 +131,7 @@ func checkChange(name string, raw json.RawMessage) string {
 	case string(raw) == "null":
 		return "must not be null; leave the field out to keep its value"
 	default:
-		words := map[string]string{huma.TypeString: "a string", huma.TypeInteger: "a whole number", huma.TypeBoolean: "true or false", huma.TypeArray: "a list"}
+		words := map[string]string{huma.TypeString: "a string", huma.TypeInteger: "a whole number", huma.TypeBoolean: "true or false", huma.TypeArray: "a list", huma.TypeObject: "an object"}
 		return fmt.Sprintf("%.80s must be %s", raw, words[wanted])
 	}
 }
@@ -111,7 +145,7 @@ func clearable(name string) bool {
 func changeNames() string {
 	var names []string
 	for _, f := range changeFields {
-		if f.name != dryRunField {
+		if f.name != dryRunField && f.name != undoField {
 			names = append(names, f.name)
 		}
 	}

@@ -26,6 +26,7 @@ type Edit struct {
 	Author   wedding.Owner // nil for the product
 	Approved bool          // see event.Intent
 	Combine  bool          // see event.Intent
+	Together bool          // people get one message, even if the edit needs several events
 	// Prepare validates and sanitizes an event from the API.
 	Prepare func(channel, eventType string, payload json.RawMessage) (*event.Event, error)
 }
@@ -63,6 +64,9 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 		}
 		ev.WeddingID, ev.Author, ev.Undated = w.ID, e.Author, a.Undated
 		ev.Intent = &event.Intent{Wedding: w.Name().String(), Repeats: a.Repeats, Approved: e.Approved, Combine: e.Combine, Items: a.Items, Derived: a.Derived}
+		if e.Together && !e.Combine && len(announcements) > 1 {
+			ev.Intent.Combine, ev.Intent.Together = true, true
+		}
 		if w.V == 0 {
 			ev.Intent.Wedding = e.ID
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -14,6 +15,8 @@ type Notification struct {
 	Owner   wedding.Owner // of the integration
 	Channel string
 	Type    string
+	// Message returns what a person would read. It is nil for a system, and for an event that an earlier message includes.
+	Message func() *routing.Message
 }
 
 // PreviewPatch applies the events of a [Client.Patch] to w, which is the caller's copy of the record, and returns the
@@ -28,14 +31,28 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 		}
 	}
 	w.Merge(now, statements...)
+	together := map[wedding.Address]*[]*event.Event{}
 	for _, ev := range copies {
 		for _, match := range c.s.Registry.Resolve(ev) {
 			d, skipped, err := c.s.Router.Route(match, ev, now)
-			if err != nil || skipped != "" || c.s.unaffected(w, ev, Routed{Match: match, Delivery: d}) {
+			if err != nil || skipped != "" {
+				continue
+			}
+			personal, unaffected := c.s.imagine(w, ev, Routed{Match: match, Delivery: d})
+			if unaffected {
 				continue
 			}
 			for _, to := range c.s.addresses(d) {
-				all = append(all, Notification{to, match.Entry.Integration.Owner, ev.Channel, ev.Type})
+				n, joins := Notification{Address: to, Owner: match.Entry.Integration.Owner, Channel: ev.Channel, Type: ev.Type}, ev.OwnIntent().Together && !d.Critical
+				if earlier := together[to]; earlier != nil && joins {
+					*earlier = append(*earlier, personal)
+				} else if personal != nil {
+					events := []*event.Event{personal}
+					if n.Message = func() *routing.Message { return c.s.Router.Message(match, events) }; joins {
+						together[to] = &events
+					}
+				}
+				all = append(all, n)
 			}
 		}
 	}
@@ -49,13 +66,17 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 	return all
 }
 
-// unaffected reports whether a wedding that has merged an event would skip one of its deliveries.
-func (s *Service) unaffected(w *wedding.Wedding, ev *event.Event, r Routed) bool {
-	var found DueResult
-	if st := s.Statement(ev); st != nil && isPersonal(r.Delivery.Category) {
-		personalize(w, st, s.due(r, st), event.Content{}, &found)
+// imagine returns an event as a person would get it from a wedding that has merged it, and whether the wedding would skip
+// the delivery instead. The event is nil for a system. Its link leads nowhere, because it could answer for the person.
+func (s *Service) imagine(w *wedding.Wedding, ev *event.Event, r Routed) (_ *event.Event, unaffected bool) {
+	st := s.Statement(ev)
+	if st == nil || !isPersonal(r.Delivery.Category) {
+		return nil, false
 	}
-	return found.Unaffected
+	due := s.due(r, st)
+	found := DueResult{Withdrawn: w.Withdrawn(due.Viewer), Token: "personal-link", Restated: w.Restated(st, due.To), Decline: declineOf(w, due)}
+	personalize(w, st, due, event.Content{}, &found)
+	return s.withSummary(ev, *w.Summary(st), found, s.Now()), found.Unaffected
 }
 
 // EachClash calls found for each of the participants who works on another wedding on one of their days at w. there is their entry
