@@ -24,6 +24,7 @@ type Wedding struct {
 	Aliases []string `json:"aliases,omitempty"` // its other IDs
 	AliasOf string   `json:"aliasOf,omitempty"` // if set, the record only points to the wedding with this key
 	Stored  []string `json:"keys,omitempty"`    // the result of Keys, if that differs from the ID and the aliases
+	Merging bool     `json:"merging,omitempty"` // it is absorbing a duplicate, and must not be absorbed itself
 	Kinds
 	// Private is set if the record holds what one owner has said about a wedding that they do not work on. It is
 	// separate from that wedding's own record; see PrivateID.

@@ -63,6 +63,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeWeddings(router{h, "weddings"})
 	a.routeFindWeddings(router{h, "weddings"})
 	a.routePatchWedding(router{h, "weddings"})
+	a.routeDuplicates(router{h, "weddings"})
 	a.routeSchedule(router{h, "weddings"})
 	a.routeParticipants(router{h, "weddings"})
 	a.routeContacts(router{h, "contacts"})

@@ -124,6 +124,8 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return k.report(ctx, cmd.Report)
 	case cmd.Delete != nil:
 		return k.delete(ctx, cmd.Delete)
+	case cmd.Merge != "":
+		return k.mergeDuplicate(ctx, cmd.Merge)
 	case cmd.Scrub != nil:
 		return Result{}, k.scrub(ctx, cmd.Scrub)
 	case cmd.Prune:

@@ -1,0 +1,77 @@
+package weddings
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
+// lacks. It returns an *event.FieldError if the duplicate must stay separate.
+func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Wedding) error {
+	return c.command(ctx, id, &Command{Merge: duplicate.Key()})
+}
+
+// mergeDuplicate implements [Client.Merge]. Two records cannot absorb each other, because each is stored as merging
+// before it reads the other.
+func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error) {
+	k.w.Merging = true
+	if err := k.save(ctx); err != nil {
+		return Result{}, err
+	}
+	other, _, err := k.read(ctx, key)
+	refuse := func(reason string) (Result, error) {
+		k.w.Merging = false
+		return Result{Invalid: &event.FieldError{Field: "duplicate", Reason: fmt.Sprintf("%.80q %s", key, reason)}}, nil
+	}
+	switch {
+	case err != nil:
+		return Result{}, err
+	case other == nil, key == k.id:
+		return refuse("is not another wedding")
+	case other.AliasOf == k.id: // an earlier attempt has stored the pointer
+	case other.AliasOf != "", other.Merging:
+		return refuse("is being merged with another wedding; try again")
+	case other.WeddingID != "", len(other.Aliases) > 0:
+		return refuse("has ids that must keep leading to it; open that wedding, and merge this one into it")
+	case !k.w.HasRoomForAlias():
+		return refuse("cannot be added, because this wedding has too many ids")
+	}
+	_, err = k.absorb(ctx, key, event.ParseWeddingName(key), func(other *wedding.Wedding) {
+		k.w.Merging = false
+		maps.DeleteFunc(other.Facts, func(name string, _ *wedding.Fact) bool {
+			return k.w.Facts[name] != nil || name == wedding.FactStatus || (name == wedding.FactDate || name == wedding.FactStart) && !k.w.Start().IsZero()
+		})
+	})
+	if err == nil {
+		k.mustSave = true
+		k.reconsider()
+	}
+	return Result{}, err
+}
+
+// Delete removes a wedding after its participants have been told that they no longer work on it. Its events stay in the log.
+func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
+	for _, p := range w.Active() {
+		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil {
+			return err
+		}
+	}
+	for {
+		if w, err = c.Get(ctx, w.Key()); err != nil {
+			return err
+		}
+		if len(w.Notices) == 0 {
+			return c.command(ctx, w.Key(), &Command{Delete: &Delete{}})
+		}
+		select {
+		case <-time.After(50 * time.Millisecond):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
