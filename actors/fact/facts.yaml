@@ -54,7 +54,7 @@
   help: The number of guests.
   event: guest_count.changed
   confirm: ifTold
-  columns: guestcount guests guest numberofguests noofguests headcount pax gaste gaeste gastezahl anzahlgaste personen invites nombredinvites invitados invitati ospiti gasten aantalgasten
+  columns: guestcount estimatedguestcount estimatedguests expectedguests guests guest numberofguests noofguests headcount pax gaste gaeste gastezahl anzahlgaste personen invites nombredinvites invitados invitati ospiti gasten aantalgasten
   label: {en: Guests, fr: Invités, de: Gäste, es: Invitados, it: Invitati}
   change: {en: "now %s guests", fr: "désormais %s invités", de: "jetzt %s Gäste", es: "ahora son %s invitados", it: "ora %s invitati"}
   details: true

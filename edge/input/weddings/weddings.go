@@ -1,6 +1,6 @@
-// Package weddings reads the facts of weddings from the CSV and Excel files that planners keep. It recognizes column
-// titles in several languages, and dates and times as people type them. It never guesses: an ambiguous value is an
-// error unless the rest of its column or [Options] resolves it.
+// Package weddings reads weddings and their suppliers from the CSV, Excel and iCalendar files that planners keep. It recognizes column
+// titles in several languages, and dates and times as people type them. It never guesses silently: an ambiguous value is an
+// error unless the rest of its column or [Options] resolves it, and an estimate is named in [Table.Doubts].
 //
 // The package starts no goroutine and holds no state.
 package weddings
@@ -9,8 +9,10 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
@@ -25,13 +27,21 @@ type Options struct {
 	TimeZone string            // such as Europe/Berlin, for times that have no UTC offset and no time zone in their row
 	IDFrom   string            // "email" or "name" derives each id from that value; "" requires a column of ids
 	Preview  bool              // a person checks [Table.Notes] first, so a file that is not Unicode may be read as Windows-1252
+
+	WithoutIDs bool // the file may lack ids, and its rows then have none
 }
+
+// MaxBytes is the size of the largest file.
+const MaxBytes = table.MaxBytes
 
 // Table is the result of [Read].
 type Table struct {
 	Columns []Column
 	Rows    []Row
 	Notes   []string // how the file was interpreted, for a person to check
+	Doubts  []string // like Notes, for the values that were left out or interpreted
+
+	Suppliers map[int][]Supplier // by the line of their row
 
 	AssumedEncoding bool // the file was read as Windows-1252 because of [Options.Preview]
 }
@@ -72,41 +82,78 @@ type Facts struct {
 	Status     string `json:"status,omitempty"`
 }
 
-// Read parses a CSV or Excel table of weddings. Its error lists up to 20 mistakes.
+// Read parses a file of weddings. Its error lists up to 20 mistakes.
 func Read(raw []byte, o Options) (*Table, error) {
-	if _, err := readZone(o.TimeZone); err != nil {
-		return nil, err
-	}
-	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
+	t, err := Inspect(raw, o)
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{AssumedEncoding: file.AssumedEncoding}
+	return t, nil
+}
+
+// Inspect is like Read, but with an error it still returns what it has understood.
+func Inspect(raw []byte, o Options) (t *Table, err error) {
+	t = &Table{Suppliers: map[int][]Supplier{}}
+	if _, err = readZone(o.TimeZone); err == nil && isCalendar(raw) && len(raw) <= MaxBytes {
+		raw, t.Doubts, err = calendarAsCSV(raw, o.TimeZone)
+	}
+	if err != nil {
+		return t, err
+	}
+	own := schema
+	own.NoIDs = o.WithoutIDs
+	file, err := own.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
+	if err != nil {
+		return t, err
+	}
 	for _, c := range file.Columns {
 		t.Columns = append(t.Columns, Column{c.Title, c.Field})
 	}
 	var wrong []error
+	lines := map[string]int{} // of the weddings so far, by their cells
 	for cells := range file.Records() {
-		r := record{cells, o.TimeZone}
-		if r.isTotal() {
-			continue
-		}
+		r := record{cells, file, o.TimeZone, file.Has("id") || o.IDFrom != ""}
 		if len(r.Errors) == 0 {
-			t.Rows = append(t.Rows, r.read())
+			t.add(&r, lines)
 		}
 		wrong = append(wrong, r.Errors...)
 	}
-	if err := schema.Verdict(wrong, len(t.Rows)); err != nil {
-		return nil, err
+	t.Notes, t.Doubts, t.AssumedEncoding = file.Notes, append(t.Doubts, file.Doubts...), file.AssumedEncoding
+	if len(t.Rows)+len(wrong) == 0 && !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field != "" }) {
+		return t, errors.New("none of the titles is known; say which columns have the couple and the date")
 	}
-	t.Notes = file.Notes
-	return t, nil
+	return t, schema.Verdict(wrong, len(t.Rows))
+}
+
+// add adds a row as a wedding. A row that repeats a wedding's cells or leaves them empty adds only its suppliers.
+func (t *Table) add(r *record, lines map[string]int) {
+	suppliers := r.readSuppliers()
+	key := strings.Join([]string{r.Text("id"), r.Name(), r.Text("date"), r.Text("start"), r.Text("place")}, "\n")
+	line := lines[key]
+	if strings.TrimSpace(key) == "" && len(t.Rows) > 0 {
+		line = t.Rows[len(t.Rows)-1].Line
+	}
+	switch {
+	case r.isTotal():
+		return
+	case r.IsHeading() && r.Name() != "" && !r.table.Has("id") && (r.table.Has("date") || r.table.Has("start")):
+		r.table.Doubt(r.Line, "%.40q has no details, so it is read as a heading and skipped", r.Name())
+		return
+	case line == 0 || len(suppliers) == 0 && (!r.table.Has(supplierRole) || r.Name() == ""):
+		line, lines[key] = r.Line, r.Line
+		t.Rows = append(t.Rows, r.read())
+	}
+	if len(suppliers) > 0 {
+		t.Suppliers[line] = append(t.Suppliers[line], suppliers...)
+	}
 }
 
 // record converts one row.
 type record struct {
 	*table.Record
+	table       *table.Table
 	defaultZone string
+	hasID       bool
 }
 
 // isTotal reports whether the row sums up the others.
@@ -115,7 +162,13 @@ func (r *record) isTotal() bool {
 }
 
 func (r *record) read() Row {
-	row := Row{Line: r.Line, ID: r.ID(), Facts: Facts{Couple: r.Name(), Place: r.Text("place")}}
+	row := Row{Line: r.Line, Facts: Facts{Couple: r.Name(), Place: r.Text("place")}}
+	if r.hasID {
+		row.ID = r.ID()
+	} else if row.Facts.Couple == "" {
+		r.Check("couple", errors.New("is empty; enter the couple's names, or say which column has them"))
+	}
+	r.interpret()
 	r.readTimes(&row.Facts)
 	if values := r.readDeclared(); len(values) > 0 {
 		declared, _ := json.Marshal(values) // text and numbers cannot fail

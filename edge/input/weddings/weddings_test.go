@@ -89,7 +89,7 @@ func TestErrorsNameLineColumnAndValue(t *testing.T) {
 		"w1;2027-03-27;16:00;02:30":      "when the clocks change",
 		"w1;2027-10-30;16:00;02:30":      "when the clocks change",
 		"w1;2027-06-19;;;EST":            `line 2: Zone: "EST" is not a time zone`,
-		"w1;2027-06-19;;;;80-100":        `line 2: Guests: "80-100" is not a whole number`,
+		"w1;2027-06-19;;;;lots":          `line 2: Guests: "lots" is not a whole number`,
 		"w1;2027-06-19;;;;;maybe":        `line 2: Status: "maybe" is not a status`,
 		"w1;2027-06-19;;;;;;stray":       `line 2: the row has more cells than the header, and "stray"`,
 		";2027-06-19":                    "line 2: ID: is empty",

@@ -37,11 +37,15 @@ type Column struct {
 	Title string
 	Field string // "" if the column is ignored
 
-	rank int // of its title; the lowest is the most specific
+	rank   int // of its title; the lowest is the most specific
+	chosen bool
 }
 
 // explicit is the rank of a column that [Options.Columns] maps.
 const explicit = 0
+
+// Chosen reports whether [Options.Columns] names the column.
+func (c Column) Chosen() bool { return c.chosen }
 
 // index returns the field and the rank of each known title.
 func index(titles map[string]string) map[string]Column {
@@ -61,7 +65,7 @@ func (t *Table) columns(header Row) []Column {
 	for i, c := range header.Cells {
 		title := strings.TrimSpace(c.Text)
 		if field, ok := t.options.Columns[title]; ok {
-			all[i] = Column{Field: field, rank: explicit}
+			all[i] = Column{Field: field, rank: explicit, chosen: true}
 		} else {
 			all[i] = t.byTitle[Plain(title)]
 		}
@@ -90,7 +94,8 @@ func (t *Table) findHeader(rows []Row) (at, most int) {
 	return at, most
 }
 
-func (t *Table) has(field string) bool {
+// Has reports whether a column has a field.
+func (t *Table) Has(field string) bool {
 	return slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field == field })
 }
 

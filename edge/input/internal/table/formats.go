@@ -35,7 +35,12 @@ func (t *Table) readCSV(raw []byte) ([]Row, error) {
 	best, most := ';', -1
 	for _, separator := range separators {
 		rows, _ := parse(text, separator, skipped, headerWithin) // the full parse reports errors
-		if _, known := t.findHeader(rows); known > most {
+		rows, _ = t.upright(rows)
+		_, known := t.findHeader(rows)
+		if len(rows) > 0 && len(rows[0].Cells) > 1 && t.schema.Untidy { // its titles may all be unknown
+			known++
+		}
+		if known > most {
 			best, most = separator, known
 		}
 	}
@@ -68,7 +73,7 @@ func parse(text []byte, separator rune, skipped, limit int) ([]Row, error) {
 		line, _ := d.FieldPos(0)
 		r := Row{Line: line + skipped, Cells: make([]Cell, len(record)), width: width}
 		for i, text := range record {
-			r.Cells[i] = Cell{text, text}
+			r.Cells[i] = Cell{unescaped(text), unescaped(text)}
 		}
 		if err := g.add(r); err != nil {
 			return g.rows, err
@@ -102,7 +107,8 @@ func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
 	if isOldExcel(raw) {
 		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
-	if err := checkWorkbook(raw); err != nil {
+	size, err := checkWorkbook(raw)
+	if err != nil {
 		return nil, err
 	}
 	f, err := excelize.OpenReader(bytes.NewReader(raw), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
@@ -120,7 +126,8 @@ func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("sheet %s: %w", sheet, err)
 		}
-		if at, _ := t.findHeader(all); at >= 0 || o.Sheet != "" {
+		upright, _ := t.upright(all)
+		if at, _ := t.findHeader(upright); at >= 0 || o.Sheet != "" || t.schema.Untidy && f.SheetCount == 1 {
 			rows, found = all, append(found, sheet)
 		}
 	}
@@ -129,6 +136,8 @@ func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
 		return nil, fmt.Errorf("several sheets contain %s (%s); specify which one to read", t.schema.Subject, strings.Join(found, ", "))
 	case len(found) == 0 && o.Sheet != "":
 		return nil, fmt.Errorf("there is no sheet %q; the sheets are %s", o.Sheet, strings.Join(f.GetSheetList(), ", "))
+	case len(found) == 1 && t.schema.Untidy:
+		t.dropStruck(f, found[0], size, rows)
 	}
 	return rows, nil
 }

@@ -20,12 +20,12 @@ const (
 func (t *Table) checkIDs() error {
 	id, from := t.schema.ID, t.options.IDFrom
 	switch {
-	case from == "" && !t.has(id):
+	case from == "" && !t.Has(id) && !t.schema.NoIDs:
 		return fmt.Errorf("no column found for %s, the id in your product; specify which column contains it, "+
 			"or derive ids with --id-from email or --id-from name", id)
-	case from != "" && t.has(id):
+	case from != "" && t.Has(id):
 		return fmt.Errorf("the column %.40q already has ids; use them, or skip the column to derive ids", t.best[id].Title)
-	case from == FromEmail && !t.has(FromEmail):
+	case from == FromEmail && !t.Has(FromEmail):
 		return errors.New("no column found for email; specify which column contains it, or derive ids from the name")
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 const (
 	// bareNames can mean the whole name or one half of it.
 	bareNames  = "name names namen kundenname nom noms nombre nombres nome naam"
-	wholeNames = "couple couplename couplenames couples paar brautpaar pareja coppia sposi bruidspaar | " +
+	wholeNames = "couple brideandgroom bridegroom couplename couplenames couples paar brautpaar pareja coppia sposi bruidspaar | " +
 		"clientname customername fullname nomcomplet nombrecompleto nomecompleto | " + bareNames + " | client clients customer kunde cliente klant"
 	firstNames = "firstname firstnames forename givenname vorname vornamen prenom prenoms nombredepila voornaam voornamen"
 	lastNames  = "lastname surname familyname nachname familienname zuname nomdefamille apellido apellidos primerapellido apellido1 cognome achternaam"
@@ -62,11 +62,11 @@ func partner(field string) person { return person{field, field + "FirstName", fi
 // pairHalves reads a column such as Name as the last name if the table has only a first name, and the reverse.
 func (t *Table) pairHalves() {
 	for _, p := range []person{t.client(), partner("partner1"), partner("partner2")} {
-		if t.has(p.first) == t.has(p.last) {
+		if t.Has(p.first) == t.Has(p.last) {
 			continue
 		}
 		missing := p.first
-		if t.has(p.first) {
+		if t.Has(p.first) {
 			missing = p.last
 		}
 		for i, c := range t.Columns {

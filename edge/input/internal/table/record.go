@@ -108,6 +108,34 @@ func (r *Record) Cell(field string) Cell {
 // Text returns the words of the field's cell.
 func (r *Record) Text(field string) string { return r.Cell(field).Words() }
 
+// At returns the words in a column, or "" if they are a placeholder.
+func (r *Record) At(column int) string {
+	if column >= len(r.cells) || r.table.isEmpty(r.table.Columns[column].Field, r.cells[column]) {
+		return ""
+	}
+	return r.cells[column].Words()
+}
+
+// IsHeading reports whether only one of the row's cells has text.
+func (r *Record) IsHeading() bool {
+	return len(slices.DeleteFunc(slices.Clone(r.cells), func(c Cell) bool { return c.Words() == "" })) == 1
+}
+
+// Replace puts other text in the cell of a field, or gives the field a cell.
+func (r *Record) Replace(field, text string) {
+	if _, ok := r.column[field]; !ok {
+		r.column[field], r.cells = len(r.cells), append(slices.Clip(r.cells), Cell{})
+	}
+	r.cells[r.column[field]] = Cell{text, text}
+}
+
+// CheckAt is like Check, for a column.
+func (r *Record) CheckAt(column int, err error) {
+	if err != nil {
+		r.Errors = append(r.Errors, &input.Error{Line: r.Line, Field: r.table.Columns[column].Title, Reason: err.Error()})
+	}
+}
+
 // First is like Text, but returns only the first value of a list such as Google Contacts exports.
 func (r *Record) First(field string) string {
 	first, _, _ := strings.Cut(r.Text(field), ":::")
@@ -130,7 +158,7 @@ func (r *Record) Check(field string, err error) bool {
 		return true
 	}
 	title := r.table.best[field].Title
-	if i, ok := r.column[field]; ok {
+	if i, ok := r.column[field]; ok && i < len(r.table.Columns) {
 		title = r.table.Columns[i].Title
 	}
 	r.Errors = append(r.Errors, &input.Error{Line: r.Line, Field: cmp.Or(title, field), Reason: err.Error()})

@@ -33,6 +33,11 @@ type Schema struct {
 	Name    string   // the field of the whole name, which needs no Titles
 	Notes   string   // the field of free text, in which TBD is not a placeholder; "" if there is none
 	Several []string // fields whose columns may differ, such as phone numbers; the first value by rank is used
+
+	// Untidy allows for how people arrange their own sheets: items in columns, struck-out cells, and unknown titles.
+	Untidy bool
+	NoIDs  bool         // a table may lack ids
+	Refine func(*Table) // may change the fields of the columns before they are used; optional
 }
 
 // Options resolves ambiguities in a file.
@@ -73,6 +78,7 @@ type Row struct {
 type Table struct {
 	Columns         []Column
 	Notes           []string // the choices that a person should check; reading the records can add more
+	Doubts          []string // like Notes, for values that were left out or interpreted
 	AssumedEncoding bool     // the file was read as Windows-1252 because of Options.Preview
 
 	schema    Schema
@@ -109,7 +115,14 @@ func (s Schema) Read(raw []byte, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
+	rows, turned := t.upright(rows)
+	if turned {
+		t.Note("the titles are in the first column, so each further column is read as a line")
+	}
 	at, _ := t.findHeader(rows)
+	if at < 0 && s.Untidy { // the caller can show the titles, and have them assigned
+		at = slices.IndexFunc(rows, func(r Row) bool { return len(r.Cells) > 1 })
+	}
 	if at < 0 {
 		return nil, fmt.Errorf("no header row found with titles such as %s; add one, or specify the field for each column", s.Example)
 	}
@@ -118,6 +131,9 @@ func (s Schema) Read(raw []byte, o Options) (*Table, error) {
 		if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Title == title }) {
 			return nil, fmt.Errorf("there is no column %q", title)
 		}
+	}
+	if s.Refine != nil {
+		s.Refine(t)
 	}
 	t.pairHalves()
 	t.chooseColumns()

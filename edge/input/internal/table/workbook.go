@@ -25,25 +25,24 @@ const (
 
 var errTooComplex = errors.New("the workbook is too complex to read; copy the values to a new workbook, or save them as CSV")
 
-// checkWorkbook returns an error if reading the workbook would take too much memory.
-func checkWorkbook(raw []byte) error {
+// checkWorkbook returns a workbook's uncompressed size, and an error if reading it would take too much memory.
+func checkWorkbook(raw []byte) (size uint64, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
 	if err != nil {
-		return fmt.Errorf("the workbook cannot be read: %w", err)
+		return 0, fmt.Errorf("the workbook cannot be read: %w", err)
 	}
-	left := uint64(MaxUnpacked)
 	for _, f := range archive.File { // package zip fails if a file is larger than it declares
-		if f.UncompressedSize64 > left {
-			return fmt.Errorf("the workbook is larger than %d MiB uncompressed; split it", MaxUnpacked>>20)
+		if f.UncompressedSize64 > MaxUnpacked-size {
+			return 0, fmt.Errorf("the workbook is larger than %d MiB uncompressed; split it", MaxUnpacked>>20)
 		}
-		left -= f.UncompressedSize64
+		size += f.UncompressedSize64
 	}
 	for _, f := range archive.File { // any file can be a sheet, whatever its name
 		if err := checkPart(f); err != nil {
-			return fmt.Errorf("%.80q: %w", f.Name, err)
+			return 0, fmt.Errorf("%.80q: %w", f.Name, err)
 		}
 	}
-	return nil
+	return size, nil
 }
 
 // checkPart checks one file of a workbook.
