@@ -59,6 +59,8 @@ type Wedding struct {
 	Planned   bool               `json:"planned,omitempty"`   // reminders were on when Due was set
 
 	Recovery Recovery `json:"recovery,omitzero"`
+	// Imported has a checksum of each value that the last import of a spreadsheet has read.
+	Imported map[string]string `json:"imported,omitempty"`
 
 	// Epoch is the epoch of the lease under which the record was written, or 0 if there was none. After a takeover, the
 	// record may be missing attempts; see Doubt.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
+	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -98,8 +99,8 @@ func TestWeddingsImportProposesWhatAnotherSourceOwns(t *testing.T) {
 
 func TestImportSummaryMentionsPendingChanges(t *testing.T) {
 	t.Parallel()
-	report := importReport{Updated: 2, Weddings: []*importedRow{{Pending: true}, {}}}
-	if got, want := report.summary(), "0 created, 2 updated, 0 unchanged\n1 change is "+pendingNote; got != want {
+	report := &server.ImportReport{Updated: 2, Weddings: []*server.ImportedRow{{Pending: true}, {}}}
+	if got, want := importSummary(report), "0 created, 2 updated, 0 unchanged\n1 change is "+pendingNote; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

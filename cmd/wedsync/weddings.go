@@ -30,7 +30,8 @@ type weddingsCmd struct {
 	Postpone weddingsPostponeCmd `cmd:"" help:"Postpone a wedding without a new date, and notify everyone."`
 	Clear    weddingsClearCmd    `cmd:"" help:"Clear facts that are no longer known, such as the place, and notify everyone."`
 	Review   weddingsReviewCmd   `cmd:"" help:"After a restore, list the weddings that need a review, or mark them as reviewed."`
-	Import   weddingsImportCmd   `cmd:"" help:"Create or update weddings from a CSV or Excel file."`
+	Import   weddingsImportCmd   `cmd:"" help:"Create or update weddings and their suppliers from a CSV, Excel or iCalendar file."`
+	Export   weddingsExportCmd   `cmd:"" help:"Print all weddings and their suppliers as CSV, which imports again without changes."`
 	Undo     weddingsUndoCmd     `cmd:"" help:"Undo the change that caused a conflict, such as a supplier's cancellation, and notify everyone."`
 	Accept   weddingsAcceptCmd   `cmd:"" help:"Accept a proposed value and any that were proposed with it, and notify everyone."`
 	Dismiss  weddingsDismissCmd  `cmd:"" help:"Hide a conflict, a proposal or a problem, and keep the current value."`

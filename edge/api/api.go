@@ -64,6 +64,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeFindWeddings(router{h, "weddings"})
 	a.routePatchWedding(router{h, "weddings"})
 	a.routeDuplicates(router{h, "weddings"})
+	a.routeImports(router{h, "weddings"})
 	a.routeSchedule(router{h, "weddings"})
 	a.routeParticipants(router{h, "weddings"})
 	a.routeContacts(router{h, "contacts"})

@@ -1,10 +1,12 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
 	"reflect"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -53,13 +55,13 @@ func (l Local) Audit(ctx context.Context, action, target, detail string, err err
 
 // call runs f as the named operation: it checks the caller's scopes, validates the body and applies the timeout.
 func call[I, O any](ctx context.Context, l Local, operation string, f func(context.Context, *I) (*O, error), in *I) (*O, error) {
-	ctx, cancel := context.WithTimeout(ctx, maxWork)
-	defer cancel()
-	ctx = context.WithValue(ctx, callerKey{}, l.who)
 	op := l.api.operations[operation]
 	if op == nil {
 		panic("api: there is no operation " + operation)
 	}
+	limit, _ := op.Metadata[timeoutKey].(time.Duration)
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, callerKey{}, l.who), cmp.Or(limit, maxWork))
+	defer cancel()
 	if err := allowOperation(l.who.Caller, op); err != nil {
 		l.api.audit(ctx, nil, "access.refuse", operation, "", err)
 		return nil, err

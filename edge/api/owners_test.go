@@ -172,6 +172,13 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"publish-preflight":     {path: "/api/preflight", refused: problem.OwnerBound},
 		"get-preflight":         {path: "/api/preflight", refused: problem.OwnerBound},
 
+		"get-settings":    {path: "/api/settings", refused: problem.OwnerBound},
+		"patch-settings":  {path: "/api/settings", body: `{}`, refused: problem.ScopeMissing},
+		"export-weddings": {path: "/api/weddings.csv", refused: problem.OwnerBound},
+		"import-weddings": {path: "/api/imports", body: `{"file":"Q291cGxlLERhdGUKTm9ib2R5LDIwOTctMDEtMDEK"}`, public: true}, // TestImportWithASuppliersKey has more
+		"merge-wedding":   {path: "/api/weddings/alpha-day/merge", body: `{"duplicate":"beta-day"}`, refused: problem.OwnerBound},
+		"delete-wedding":  {path: "/api/weddings/alpha-day", refused: problem.OwnerBound},
+
 		"list-unreviewed": {path: "/api/review", refused: problem.OwnerBound},
 		"review-weddings": {path: "/api/review", refused: problem.OwnerBound},
 		"review-wedding":  {path: "/api/weddings/alpha-day/review", refused: problem.OwnerBound},

@@ -71,6 +71,11 @@ func (c *Client) DismissConflict(ctx context.Context, id, fact string) error {
 	return c.command(ctx, id, &Command{DismissConflict: fact})
 }
 
+// SetImported stores the checksums of an import, of which there must be at least one; see [wedding.Wedding.Imported].
+func (c *Client) SetImported(ctx context.Context, id string, checksums map[string]string) error {
+	return c.command(ctx, id, &Command{Imported: checksums})
+}
+
 func (c *Client) command(ctx context.Context, id string, cmd *Command) error {
 	result, err := c.s.run(ctx, id, cmd)
 	return cmp.Or(err, result.Err())

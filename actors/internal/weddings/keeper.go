@@ -151,6 +151,9 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return Result{}, nil
 	case cmd.Repair != nil:
 		return Result{}, k.repair(ctx, cmd.Repair)
+	case cmd.Imported != nil:
+		k.w.Imported = cmd.Imported
+		return Result{}, nil
 	case cmd.Reconsider:
 		k.reconsider()
 		return Result{}, nil

@@ -76,6 +76,7 @@ type Command struct {
 	Forget            *Forget              `json:"forget,omitempty"`
 	Reconsider        bool                 `json:"reconsider,omitempty"` // addresses have changed or become unreachable
 	Delete            *Delete              `json:"delete,omitempty"`
+	Imported          map[string]string    `json:"imported,omitempty"` // see wedding.Wedding.Imported
 	Merge             string               `json:"merge,omitempty"`    // the key of a duplicate
 	Scrub             *Scrub               `json:"scrub,omitempty"`
 	Yield             *event.WeddingName   `json:"yield,omitempty"` // see wedding.Wedding.Yield

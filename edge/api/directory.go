@@ -1,0 +1,83 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Directory returns the named suppliers who have a contact or work on a wedding, by name. They have no ids. It has the
+// same requirements as get-preflight.
+func (l Local) Directory(ctx context.Context) (all []Participant, err error) {
+	suppliers, err := l.Suppliers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range l.api.cfg.Contacts.List(l.api.editor(context.WithValue(ctx, callerKey{}, l.who), ""), actors.ContactQuery{}) {
+		if owner := wedding.Owner(c.Owner); owner.Couple() == "" && c.Name != "" {
+			all = append(all, Participant{Owner: c.Owner, Name: c.Name, Role: c.Role, Email: c.First(adapter.AddressEmail), Mobile: c.First(adapter.AddressPhone)})
+			delete(suppliers, owner.String())
+		}
+	}
+	for _, s := range suppliers {
+		if s.Name != "" {
+			all = append(all, Participant{Owner: s.Owner, Name: s.Name, Role: s.Role})
+		}
+	}
+	slices.SortFunc(all, func(a, b Participant) int {
+		return cmp.Or(strings.Compare(wedding.Fold(a.Name), wedding.Fold(b.Name)), strings.Compare(wedding.Owner(a.Owner).String(), wedding.Owner(b.Owner).String()))
+	})
+	return all, nil
+}
+
+// Recognize gives a supplier who was entered by name and address an owner: that of the known supplier with the same
+// address, or with the same name and no other address, or else a new one. It drops a mobile number that no account can reach.
+func (l Local) Recognize(p Participant, known []Participant) Participant {
+	mobile, _ := address.ParsePhone(p.Mobile, l.api.Settings().Country) // put-participant reports a mistake
+	at := slices.IndexFunc(known, func(k Participant) bool {
+		return p.Email != "" && address.Same(k.Email, p.Email) || p.Email == "" && mobile.Value != "" && address.Same(k.Mobile, mobile.Value)
+	})
+	if at < 0 {
+		at = slices.IndexFunc(known, func(k Participant) bool {
+			return wedding.Fold(k.Name) == wedding.Fold(p.Name) && (p.Email == "" || k.Email == "")
+		})
+	}
+	if at >= 0 {
+		p.Owner, p.Role = known[at].Owner, cmp.Or(p.Role, known[at].Role)
+	} else {
+		sum := sha256.Sum256([]byte(wedding.Fold(p.Name + "\n" + p.Email))) // entering her twice makes no second supplier
+		p.Owner = wedding.Owner{wedding.SupplierVar: "s-" + hex.EncodeToString(sum[:6])}
+	}
+	if !l.reaches(adapter.AddressPhone) {
+		p.Mobile = ""
+	}
+	return p
+}
+
+// reaches reports whether one of the accounts can send to a kind of address.
+func (l Local) reaches(kind adapter.AddressKind) bool {
+	return slices.ContainsFunc(l.Accounts(l.api.Settings().Accounts...), func(a actors.ContactAccount) bool { return a.Address == kind })
+}
+
+// SamePerson reports whether two participants have the same owner.
+func (p *Participant) SamePerson(other *Participant) bool { return maps.Equal(p.Owner, other.Owner) }
+
+// FreeID returns an id for the participant that none of a wedding's participants has. It is her supplier's id if possible.
+func (p *Participant) FreeID(present []Participant) string {
+	stem := cmp.Or(p.Owner[wedding.SupplierVar], "supplier")
+	id := stem
+	for n := 2; slices.ContainsFunc(present, func(other Participant) bool { return other.ID == id }); n++ {
+		id = stem + "-" + strconv.Itoa(n)
+	}
+	return id
+}

@@ -1,0 +1,90 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// namesIn returns the words of a couple's names in order, so that "Ben and Ana" is the same as "Ana & Ben's Wedding".
+func namesIn(couple string) []string {
+	words := slices.DeleteFunc(strings.FieldsFunc(wedding.Fold(couple), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), func(word string) bool {
+		return slices.Contains([]string{"and", "und", "et", "y", "e", "en", "s", "wedding", "hochzeit", "mariage", "boda", "matrimonio"}, word)
+	})
+	slices.Sort(words)
+	return words
+}
+
+func (r *ImportedRow) day() string {
+	day, _, _ := strings.Cut(r.Start, "T")
+	return day
+}
+
+// recognize gives an ID to each row that has none. A wedding with the same couple and date is the row's. So is the one that
+// the same couple and date have created, wherever it has moved since. The planner decides about a similar one.
+func (im *importer) recognize(ctx context.Context) error {
+	rows := slices.DeleteFunc(slices.Clone(im.report.Weddings), func(r *ImportedRow) bool { return r.ID != "" })
+	if len(rows) == 0 {
+		return nil
+	}
+	entries, err := im.findEntries(ctx, wedding.Query{}, false)
+	byCouple, byDay, claimed := map[string][]*wedding.Entry{}, map[string][]*wedding.Entry{}, map[string]bool{}
+	for _, e := range entries {
+		couple := strings.Join(namesIn(e.Couple), " ")
+		byCouple[couple], byDay[e.Day()] = append(byCouple[couple], e), append(byDay[e.Day()], e)
+	}
+	rows = slices.DeleteFunc(rows, func(r *ImportedRow) bool {
+		couple := strings.Join(namesIn(r.Couple), " ")
+		r.ID = "id-1" + checksum(couple+"\n"+r.day()) // the ID in a channel's name needs a digit
+		same := slices.DeleteFunc(slices.Clone(byCouple[couple]), func(e *wedding.Entry) bool { return e.Day() != r.day() })
+		if own := im.lookupWedding(callerOf(ctx).Caller, r.ID); own != nil && len(same) != 1 {
+			same = []*wedding.Entry{own}
+		}
+		if len(same) == 1 {
+			r.ID, claimed[same[0].ID] = same[0].ID, true
+		}
+		return len(same) == 1
+	})
+	for _, r := range rows {
+		q := ImportQuestion{ID: fmt.Sprint(r.Line, ".wedding"), Text: fmt.Sprintf("Line %d has %s. Is that one of your weddings?", r.Line, describeWedding(r.Couple, r.Start, r.Place))}
+		couple := strings.Join(namesIn(r.Couple), " ")
+		for i, e := range slices.Concat(byCouple[couple], byDay[r.day()]) {
+			if claimed[e.ID] || i >= len(byCouple[couple]) && (r.day() == "" || slices.Contains(byCouple[couple], e)) {
+				continue
+			}
+			w, _, failed := im.readWedding(ctx, e.ID)
+			if failed != nil {
+				continue // it has just been erased
+			}
+			place := w.Outline().Place
+			if r.Place != "" && wedding.Fold(place) == wedding.Fold(r.Place) || slices.ContainsFunc(namesIn(e.Couple), func(name string) bool { return slices.Contains(namesIn(r.Couple), name) }) {
+				q.Choices = append(q.Choices, ImportChoice{e.ID, "Yes, " + describeWedding(e.Couple, e.Start, place)})
+			}
+		}
+		if len(q.Choices) > 0 {
+			q.Choices = append(q.Choices, ImportChoice{"new", "No, it is a new wedding"})
+			if answer := im.ask(r, q); answer != "new" {
+				r.ID = cmp.Or(answer, r.ID)
+			}
+		}
+	}
+	return err
+}
+
+func describeWedding(couple, start, place string) string {
+	return strings.Join(slices.DeleteFunc([]string{couple, ImportedValue(wedding.FactStart, start), place}, func(part string) bool { return part == "" }), ", ")
+}
+
+// ask adds a question to a row, and returns the request's answer if it is one of the choices.
+func (im *importer) ask(r *ImportedRow, q ImportQuestion) string {
+	if slices.ContainsFunc(q.Choices, func(c ImportChoice) bool { return c.Value == im.Answers[q.ID] }) {
+		q.Answer = im.Answers[q.ID]
+	}
+	r.questions = append(r.questions, q)
+	return q.Answer
+}

@@ -1,0 +1,237 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Import is a file of weddings, with what is needed to read it.
+type Import struct {
+	File     []byte            `json:"file" doc:"A CSV, Excel or iCalendar file."`
+	Columns  map[string]string `json:"columns,omitempty" doc:"Corrects the field of columns, by title. An empty field skips the column. A finished import remembers them for files with similar titles."`
+	TimeZone string            `json:"timeZone,omitempty" doc:"For times that have none. Default: the one in the settings."`
+	Dates    string            `json:"dates,omitempty" doc:"dmy or mdy, for dates such as 03/04/2027."`
+	Encoding string            `json:"encoding,omitempty" doc:"The code page of a CSV file that is not Unicode."`
+	Sheet    string            `json:"sheet,omitempty" doc:"The Excel sheet to read."`
+	IDFrom   string            `json:"idFrom,omitempty" doc:"email or name derives each id from that value. Without ids, a wedding is recognized by its couple, date and place."`
+	Answers  map[string]string `json:"answers,omitempty" doc:"The value of a choice, by the id of its question."`
+	DryRun   bool              `json:"dryRun,omitempty" doc:"Reports what would happen, without changing anything."`
+	Checked  bool              `json:"checked,omitempty" doc:"A person checks the notes, so a file that is not Unicode may be read as Windows-1252."`
+}
+
+// ImportReport is what an import has done, or would do.
+type ImportReport struct {
+	DryRun     bool           `json:"dryRun" doc:"Nothing was changed, because that was asked for, or because there are mistakes or questions."`
+	Created    int            `json:"created"`
+	Updated    int            `json:"updated"`
+	Unchanged  int            `json:"unchanged" doc:"It includes the weddings that get only a proposal."`
+	Proposals  int            `json:"proposals" doc:"The rows with proposed values."`
+	Deliveries int            `json:"deliveries"`
+	Weddings   []*ImportedRow `json:"weddings"`
+
+	Columns   []ImportColumn   `json:"columns,omitempty"`
+	Notes     []string         `json:"notes,omitempty" doc:"How the file was interpreted."`
+	Doubts    []string         `json:"doubts,omitempty" doc:"What was left out or assumed. A person should read them before the import."`
+	Mistakes  []string         `json:"mistakes,omitempty" doc:"What must be corrected first."`
+	Questions []ImportQuestion `json:"questions,omitempty" doc:"Each needs an answer first."`
+}
+
+// ImportColumn says how a column was understood.
+type ImportColumn struct {
+	Title string `json:"title"`
+	Field string `json:"field" doc:"Empty if the column is skipped."`
+}
+
+// ImportQuestion is something that only the planner can decide.
+type ImportQuestion struct {
+	ID      string         `json:"id"`
+	Text    string         `json:"text"`
+	Choices []ImportChoice `json:"choices"`
+	Answer  string         `json:"answer,omitempty" doc:"The choice from the request."`
+}
+
+// ImportChoice is an answer to an [ImportQuestion].
+type ImportChoice struct {
+	Value string `json:"value"`
+	Label string `json:"label"`
+}
+
+// Blocked reports whether the import has a mistake or an open question.
+func (r *ImportReport) Blocked() bool {
+	return len(r.Mistakes) > 0 || slices.ContainsFunc(r.Questions, func(q ImportQuestion) bool { return q.Answer == "" })
+}
+
+const (
+	importTimeout  = 30 * time.Minute
+	importWorkers  = 8
+	importMistakes = 20 // reported at a time
+	layoutsKept    = 20
+)
+
+func (a *API) routeImports(r router) {
+	handle(r, "import-weddings", "POST /api/imports", a.importWeddings, needs(access.WeddingsWrite),
+		"Create and update weddings from a spreadsheet or a calendar", maxBody(weddings.MaxBytes*4/3+1<<20), timeout(importTimeout),
+		details("It applies only the cells that have changed since the last import, so it can be repeated. It changes nothing while the report has mistakes or open questions."))
+	handle(r, "export-weddings", "GET /api/weddings.csv", a.exportWeddings, needs(access.WeddingsRead),
+		"Export all weddings and their suppliers as CSV", timeout(importTimeout), details("Importing the file changes nothing."+plannersOnlyDoc))
+}
+
+// Import reads a file of weddings (import-weddings).
+func (l Local) Import(ctx context.Context, in Import) (*ImportReport, error) {
+	return bodyOf(call(ctx, l, "import-weddings", func(ctx context.Context, in *Import) (*body[*ImportReport], error) {
+		return l.api.importWeddings(ctx, &body[Import]{*in})
+	}, &in))
+}
+
+// importer carries out one import.
+type importer struct {
+	*API
+	Import
+	report  *ImportReport
+	planner bool          // the caller has access to all owners
+	known   []Participant // the directory
+}
+
+func (a *API) importWeddings(ctx context.Context, in *body[Import]) (_ *body[*ImportReport], err error) {
+	if a.cfg.Weddings == nil {
+		return nil, a.checkNewWedding("")
+	}
+	report := &ImportReport{DryRun: true, Weddings: []*ImportedRow{}}
+	im := &importer{API: a, Import: in.Body, report: report, planner: requireAllOwners(ctx, plannersOnly) == nil}
+	if err := im.plan(ctx); err != nil || im.DryRun || report.Blocked() {
+		return &body[*ImportReport]{report}, err
+	}
+	defer func() {
+		a.audit(ctx, nil, "wedding.import", "", fmt.Sprintf("%d created, %d updated", report.Created, report.Updated), err)
+	}()
+	if err := eachRow(ctx, report.Weddings, im.apply); err != nil {
+		p := *problemOf(err)
+		p.Detail += "; some weddings may have been imported, and repeating the import does the rest"
+		return nil, &p
+	}
+	report.DryRun = false
+	return &body[*ImportReport]{report}, im.remember(ctx)
+}
+
+// eachRow calls do for several rows at a time until one fails.
+func eachRow(ctx context.Context, rows []*ImportedRow, do func(context.Context, *ImportedRow) error) error {
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(importWorkers)
+	for _, r := range rows {
+		g.Go(func() error {
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
+			return do(ctx, r)
+		})
+	}
+	return g.Wait()
+}
+
+// plan fills in the report.
+func (im *importer) plan(ctx context.Context) (err error) {
+	t, report := im.read(), im.report
+	if len(report.Mistakes) > 0 {
+		return nil
+	}
+	for _, r := range t.Rows {
+		report.Weddings = append(report.Weddings, &ImportedRow{Line: r.Line, ID: r.ID, Facts: r.Facts, cells: r.Changes(), suppliers: t.Suppliers[r.Line]})
+	}
+	if len(t.Suppliers) > 0 && im.planner {
+		im.known, err = Local{im.API, callerOf(ctx)}.Directory(ctx)
+	}
+	if err := cmp.Or(err, im.recognize(ctx)); err != nil {
+		return err
+	}
+	if err := eachRow(ctx, report.Weddings, im.compare); err != nil {
+		return err
+	}
+	lines := map[string]int{}
+	counts := map[string]*int{ImportCreate: &report.Created, ImportUpdate: &report.Updated, ImportPropose: &report.Unchanged, ImportNone: &report.Unchanged}
+	for _, r := range report.Weddings {
+		if first := lines[r.wedding]; first > 0 && r.wedding != "" {
+			r.mistake = fmt.Sprintf("%.40q is the same wedding as line %d; keep one row for each wedding", cmp.Or(r.Couple, r.ID), first)
+		}
+		if r.mistake != "" {
+			report.Mistakes = append(report.Mistakes, fmt.Sprintf("line %d: %s", r.Line, r.mistake))
+		}
+		lines[r.wedding] = r.Line
+		*counts[r.Action]++
+		report.Deliveries, report.Proposals = report.Deliveries+r.Deliveries, report.Proposals+min(len(r.Proposed), 1)
+		report.Questions, report.Doubts = append(report.Questions, r.questions...), append(report.Doubts, r.doubts...)
+	}
+	if n := len(report.Mistakes); n > importMistakes {
+		report.Mistakes = append(report.Mistakes[:importMistakes], fmt.Sprintf("and %d more", n-importMistakes))
+	}
+	return nil
+}
+
+// read parses the file, with the corrections that are remembered for its layout.
+func (im *importer) read() *weddings.Table {
+	options := weddings.Options{
+		Dates: im.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: im.Columns, TimeZone: cmp.Or(im.TimeZone, im.Settings().TimeZone),
+		IDFrom: im.IDFrom, Preview: im.Checked, WithoutIDs: true,
+	}
+	t, err := weddings.Inspect(im.File, options)
+	if at := slices.IndexFunc(im.stored().Layouts, func(l registry.Layout) bool { return fits(l, t.Columns) }); at >= 0 && im.planner {
+		layout := im.stored().Layouts[at]
+		options.Columns = maps.Collect(maps.All(layout.Fields))
+		maps.Copy(options.Columns, im.Columns)
+		im.Columns, options.Dates = options.Columns, cmp.Or(im.Dates, layout.Dates)
+		t, err = weddings.Inspect(im.File, options)
+		t.Notes, im.Dates = append(t.Notes, "your choices from an earlier import of this layout are applied"), options.Dates
+	}
+	for _, c := range t.Columns {
+		if c.Title != "" {
+			im.report.Columns = append(im.report.Columns, ImportColumn(c))
+		}
+	}
+	if im.report.Notes, im.report.Doubts = t.Notes, t.Doubts; t.AssumedEncoding {
+		im.report.Doubts = append(im.report.Doubts, "check the letters with accents, because the file's encoding is assumed")
+	}
+	if err != nil {
+		im.report.Mistakes = strings.Split(err.Error(), "\n")
+	}
+	return t
+}
+
+// fits reports whether a table has all of a layout's corrected titles, and most of the others.
+func fits(l registry.Layout, columns []weddings.Column) bool {
+	missing := slices.DeleteFunc(slices.Clone(l.Titles), func(title string) bool {
+		return slices.ContainsFunc(columns, func(c weddings.Column) bool { return c.Title == title })
+	})
+	return 4*len(missing) <= len(l.Titles) && 4*len(columns) <= 6*len(l.Titles) &&
+		!slices.ContainsFunc(missing, func(title string) bool { _, ok := l.Fields[title]; return ok })
+}
+
+// remember stores the planner's corrections, unless the titles are too long to be those of a real table.
+func (im *importer) remember(ctx context.Context) error {
+	layout, columns := registry.Layout{Fields: im.Columns, Dates: im.Dates}, []weddings.Column{}
+	for _, c := range im.report.Columns {
+		layout.Titles, columns = append(layout.Titles, c.Title), append(columns, weddings.Column(c))
+	}
+	if !im.planner || len(im.Columns) == 0 && im.Dates == "" || len(strings.Join(layout.Titles, "")) > 2000 {
+		return nil
+	}
+	err := im.changeStored(ctx, func(s *registry.Stored) error {
+		s.Layouts = slices.Insert(slices.DeleteFunc(s.Layouts, func(l registry.Layout) bool { return fits(l, columns) }), 0, layout)
+		s.Layouts = s.Layouts[:min(len(s.Layouts), layoutsKept)]
+		return nil
+	})
+	if problem.Of(err).Code == problem.NotFound { // this node stores no settings
+		return nil
+	}
+	return err
+}
