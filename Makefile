@@ -152,7 +152,7 @@ demo: build deps-clickhouse ## Run the four wedding scenes through a real node a
 	@exec $(BIN) demo $(ARGS)
 
 run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./data
-	@exec $(BIN) serve $(ARGS)
+	@exec $(BIN) serve --sign-in $(ARGS)
 
 # ---- tests ------------------------------------------------------------------------------------
 

@@ -38,6 +38,7 @@ type configFlags struct {
 type serveCmd struct {
 	configFlags
 	ReadyFile string `help:"Write the node's URL to this file when the node is ready. The file is removed on exit." placeholder:"FILE"`
+	SignIn    bool   `help:"Print a link that signs in to the pages as admin, once and within an hour."`
 }
 
 func (serveCmd) Help() string {
@@ -111,6 +112,9 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return err
+	}
+	if c.SignIn {
+		fmt.Fprintln(w.stdout, "Open this link to sign in. It works once:", n.SignInURL())
 	}
 	if c.ReadyFile != "" {
 		defer func() { _ = os.Remove(c.ReadyFile) }()

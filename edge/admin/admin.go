@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -39,6 +40,7 @@ type Admin struct {
 	tables       cache[*objectives]
 	live         *live
 	same         *http.CrossOriginProtection
+	link         atomic.Pointer[signInLink]
 }
 
 // New returns the admin page. It fails if a required field of cfg is missing.
@@ -60,6 +62,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeSessions()
 	a.routeWeddings(&a.site)
 	a.routeSuppliers(&a.site)
+	a.routeSetup(&a.site)
 	a.routeOverview(&a.site)
 	a.routeDeliveries(&a.site)
 	a.routeDead(&a.site)
@@ -77,7 +80,8 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeCluster(&a.site)
 	a.routeActors(&a.site)
 	mux.Handle("GET /admin/assets/{name}", http.HandlerFunc(a.assets.serve))
-	mux.Handle("GET /admin", http.RedirectHandler(home, http.StatusSeeOther))
+	mux.Handle("GET /{$}", http.RedirectHandler(startPath, http.StatusSeeOther))
+	mux.Handle("GET /admin", http.RedirectHandler(startPath, http.StatusSeeOther))
 	mux.Handle("/admin/", a.signedIn(a.notFound))
 }
 
@@ -85,5 +89,5 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 // stopped or ctx is done.
 func (a *Admin) Shutdown(ctx context.Context) error { return a.live.shutdown(ctx) }
 
-// home is the page that /admin redirects to. It sends a planner on to Weddings.
+// home is the overview of integrations. It sends a planner on to Weddings.
 const home = "/admin/integrations/channels"

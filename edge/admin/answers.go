@@ -69,9 +69,6 @@ func (p *person) askable() bool {
 
 // findPerson returns the wedding and the row in the path.
 func (v *visit) findPerson() (*weddingView, *wedding.Row, error) {
-	if err := v.requireAllOwners(); err != nil {
-		return nil, nil, err
-	}
 	x, err := v.findWedding()
 	if err != nil {
 		return nil, nil, err

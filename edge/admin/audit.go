@@ -14,7 +14,7 @@ import (
 const auditPath = "/admin/audit"
 
 func (a *Admin) routeAudit(s *site) {
-	s.page(page{path: auditPath, name: "Audit", icon: "audit", scope: access.AuditRead, show: a.audit})
+	s.page(page{path: auditPath, name: "Audit", icon: "audit", group: operationsGroup, scope: access.AuditRead, show: a.audit})
 }
 
 // auditShown is the number of records per page.

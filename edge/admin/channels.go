@@ -23,7 +23,7 @@ const (
 )
 
 func (a *Admin) routeChannels(s *site) {
-	s.page(page{path: channelsPath, name: "Channels", icon: "channel", scope: access.ChannelsRead, show: a.channels})
+	s.page(page{path: channelsPath, name: "Channels", icon: "channel", group: integrationsGroup, scope: access.ChannelsRead, show: a.channels})
 	s.page(page{path: channelPath + "/{name}", under: channelsPath, scope: access.ChannelsRead, show: a.channel})
 	s.endpoint("GET "+channelPath+"/{name}/token", a.sendToken)
 }

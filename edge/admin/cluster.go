@@ -18,7 +18,7 @@ import (
 const clusterPath = "/admin/cluster"
 
 func (a *Admin) routeCluster(s *site) {
-	s.page(page{path: clusterPath, name: "Cluster", icon: "cluster", scope: access.StatusRead, show: a.cluster})
+	s.page(page{path: clusterPath, name: "Cluster", icon: "cluster", group: operationsGroup, scope: access.StatusRead, show: a.cluster})
 	s.act(clusterPath+"/drain", func(v *visit) (templ.Component, error) {
 		if node := v.PostFormValue("node"); node != a.cfg.Node { // a load balancer sent the form to another node
 			return nil, problem.New(problem.FieldInvalid, "this request reached node %s, not %.100q; to drain a node, open this page at that node's own address", a.cfg.Node, node)

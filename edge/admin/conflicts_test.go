@@ -86,7 +86,7 @@ func TestHistoryNamesTheOwnerOfAKey(t *testing.T) {
 		Payload: json.RawMessage(`{"coupleId":"w-anna","venue":"Boathouse"}`),
 	})
 	must(t, err)
-	s.planner.await(annas, "By Rosa Müller, ", "It is Boathouse according to Rosa Müller, but Old Mill according to your planning software.")
+	s.planner.await(annas, "By Rosa Müller, ", "It is Boathouse according to Rosa Müller, but Old Mill according to your team.")
 }
 
 func TestWrongYearStaysUnderTheOldDateUntilUndone(t *testing.T) {

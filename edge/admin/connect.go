@@ -21,7 +21,7 @@ const connectPath = "/admin/connect"
 // The wizard creates a paused integration from the chosen vendor and settings. The admin then tests it and maps
 // channels to it. While it is paused, events are queued but not sent. Switching it on resumes it.
 func (a *Admin) routeConnect(s *site) {
-	s.page(page{path: connectPath, name: "Connect", icon: "connect", scope: access.IntegrationsWrite, show: a.chooseVendor})
+	s.page(page{path: connectPath, name: "Connect", icon: "connect", group: integrationsGroup, scope: access.IntegrationsWrite, show: a.chooseVendor})
 	s.page(page{path: connectPath + "/{id}", under: connectPath, scope: access.IntegrationsWrite, show: a.connecting})
 	s.act(connectPath+"/vendor/{vendor}/check", a.checkNew)
 	s.act(connectPath+"/vendor/{vendor}/create", a.create)

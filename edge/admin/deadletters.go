@@ -24,7 +24,7 @@ func deadURL(seq uint64, below string) string {
 }
 
 func (a *Admin) routeDead(s *site) {
-	s.page(page{path: deadPath, name: "Failed deliveries", icon: "dead", scope: access.DeadRead, show: a.deadLetters})
+	s.page(page{path: deadPath, name: "Failed deliveries", icon: "dead", group: integrationsGroup, scope: access.DeadRead, show: a.deadLetters})
 	s.page(page{path: deadPath + "/{seq}", under: deadPath, scope: access.DeadRead, show: a.deadLetter})
 	s.act(deadPath+"/{seq}/replay", a.replayOne)
 	s.act(deadPath+"/{seq}/discard", a.discardOne)

@@ -16,7 +16,7 @@ import (
 const deliveriesPath = "/admin/deliveries"
 
 func (a *Admin) routeDeliveries(s *site) {
-	s.page(page{path: deliveriesPath, name: "Deliveries", icon: "send", scope: access.DeliveriesRead, show: a.deliveries})
+	s.page(page{path: deliveriesPath, name: "Deliveries", icon: "send", group: integrationsGroup, scope: access.DeliveriesRead, show: a.deliveries})
 }
 
 // waitingOutcome is the value of the outcome filter that selects pending deliveries.

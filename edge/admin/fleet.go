@@ -67,7 +67,7 @@ const (
 
 func (m *member) group() string {
 	switch {
-	case m.fails(), m.unused(), m.health.State == event.Degraded:
+	case m.fails(), m.unused(), m.health.State == event.Degraded, m.health.Reason == api.TestFailedReason:
 		return attentionGroup
 	case m.health.State == event.Paused, m.health.State == event.DisabledState:
 		return offGroup

@@ -15,7 +15,7 @@ import (
 const keysPath = "/admin/keys"
 
 func (a *Admin) routeKeys(s *site) {
-	s.page(page{path: keysPath, name: "Keys", icon: "key", scope: access.KeysRead, show: a.keys})
+	s.page(page{path: keysPath, name: "Keys", icon: "key", group: operationsGroup, scope: access.KeysRead, show: a.keys})
 	s.act(keysPath+"/create", a.createKey)
 	s.act(keysPath+"/{id}/revoke", func(v *visit) (templ.Component, error) {
 		return done("Key revoked. It no longer works on any node."), v.RevokeKey(v.Context(), v.PathValue("id"))

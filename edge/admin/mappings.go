@@ -31,7 +31,7 @@ const (
 func mappingURL(id, below string) string { return "/admin/mapping/" + url.PathEscape(id) + below }
 
 func (a *Admin) routeMappings(s *site) {
-	s.page(page{path: mappingsPath, name: "Mappings", icon: "mapping", scope: access.MappingsRead, show: a.mappings})
+	s.page(page{path: mappingsPath, name: "Mappings", icon: "mapping", group: integrationsGroup, scope: access.MappingsRead, show: a.mappings})
 	s.page(page{path: newMapping, under: mappingsPath, scope: access.MappingsWrite, show: a.newMapping})
 	s.page(page{path: "/admin/mapping/{id}", under: mappingsPath, scope: access.MappingsRead, show: a.mapping})
 	s.part(mappingsPath+"/target", func(v *visit) (templ.Component, error) { return targetFields(event.Target{}, nil, true), nil })

@@ -15,7 +15,7 @@ import (
 const objectivesPath = "/admin/slo"
 
 func (a *Admin) routeObjectives(s *site) {
-	s.page(page{path: objectivesPath, name: "SLO", icon: "slo", scope: access.DeliveriesRead, show: a.objectives})
+	s.page(page{path: objectivesPath, name: "SLO", icon: "slo", group: operationsGroup, scope: access.DeliveriesRead, show: a.objectives})
 }
 
 // spans returns the selectable periods: the report's windows and the burn rate windows.

@@ -11,7 +11,7 @@ import (
 )
 
 func (a *Admin) routeOverview(s *site) {
-	s.page(page{path: home, name: "Overview", icon: "overview", scope: access.IntegrationsRead, show: a.overview})
+	s.page(page{path: home, name: "Overview", icon: "overview", group: integrationsGroup, scope: access.IntegrationsRead, show: a.overview})
 }
 
 // shownAtOnce is the number of integrations or mappings per page.

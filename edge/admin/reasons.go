@@ -32,6 +32,7 @@ func reasonText(reason string) string {
 // notSent explains why wedsync did not send a sample. It returns "" if the vendor was called.
 func notSent(a event.Attempt) string {
 	return map[string]string{
+		event.ReasonBlocked:  "wedsync does not call private addresses. Enter a public one, or allow this one in delivery.allowPrivate.",
 		event.ReasonDisabled: "A disabled integration cannot send through a shared account. Enable it first.",
 		"account_stopped":    "The shared account is paused or disabled. Resume or enable it first.",
 		"account_rate_limit": "The shared account has reached its rate limit. Try again later.",

@@ -2,6 +2,8 @@ package admin
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/subtle"
 	"errors"
 	"net/http"
 	"net/url"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -16,6 +19,7 @@ const (
 	sessionCookie = "wedsync_session"
 	themeCookie   = "wedsync_theme"
 	signInPath    = "/admin/sign-in"
+	enterPath     = "/admin/enter"
 )
 
 // policy is the content security policy. It allows only this node's resources, and no inline scripts or styles.
@@ -31,7 +35,11 @@ func (a *Admin) protect(h http.HandlerFunc) http.Handler {
 		header.Set("Referrer-Policy", "same-origin")
 		header.Set("Cross-Origin-Opener-Policy", "same-origin")
 		header.Set("Permissions-Policy", "camera=(), geolocation=(), microphone=()")
-		r.Body = http.MaxBytesReader(w, r.Body, maxForm)
+		limit := int64(maxForm)
+		if r.URL.Path == importPath { // nothing reads its body before the session is checked
+			limit += weddings.MaxBytes
+		}
+		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		a.same.Handler(h).ServeHTTP(w, r)
 	})
 }
@@ -93,7 +101,10 @@ func (a *Admin) routeSessions() {
 		}
 		a.showSignIn(w, r, http.StatusOK, "")
 	})
-	handle("POST "+signInPath, a.signIn)
+	handle("POST "+signInPath, func(w http.ResponseWriter, r *http.Request) {
+		a.signIn(w, r, strings.TrimSpace(r.PostFormValue("key")))
+	})
+	handle("GET "+enterPath, a.enter)
 	handle("POST /admin/sign-out", a.signOut)
 	handle("POST /admin/theme", a.setTheme)
 }
@@ -106,8 +117,32 @@ func (a *Admin) showSignIn(w http.ResponseWriter, r *http.Request, status int, w
 	a.send(w, r, status, document(a, r, "Sign in", false, signIn(r.FormValue("to"), wrong, hint)))
 }
 
-func (a *Admin) signIn(w http.ResponseWriter, r *http.Request) {
-	key := strings.TrimSpace(r.PostFormValue("key"))
+// signInLink lets one visitor sign in with a key that she does not know. It is only in this node's memory.
+type signInLink struct {
+	token, key string
+	until      time.Time
+}
+
+// SignInLink returns the path of a link that signs in with an API key, once and within an hour. It replaces an earlier link.
+func (a *Admin) SignInLink(key string) string {
+	link := &signInLink{rand.Text(), key, a.cfg.Now().Add(time.Hour)}
+	a.link.Store(link)
+	return enterPath + "?link=" + link.token
+}
+
+func (a *Admin) enter(w http.ResponseWriter, r *http.Request) {
+	link := a.link.Load()
+	if link != nil && r.Method == http.MethodGet && subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1 &&
+		a.cfg.Now().Before(link.until) && a.link.CompareAndSwap(link, nil) {
+		a.signIn(w, r, link.key)
+	} else if _, err := a.cfg.Sessions.Find(cookie(r, sessionCookie)); err == nil {
+		redirectBack(w, r)
+	} else {
+		a.showSignIn(w, r, http.StatusUnauthorized, "This link has been used, or has expired. Sign in with the key in data/api.key.")
+	}
+}
+
+func (a *Admin) signIn(w http.ResponseWriter, r *http.Request, key string) {
 	token, who, err := a.cfg.Sessions.Begin(r.Context(), key)
 	if errors.Is(err, access.ErrExpired) || errors.Is(err, access.ErrUnknown) {
 		_ = a.cfg.API.RefuseKey(r, key, err) // writes the audit record; the page shows its own message
@@ -178,12 +213,12 @@ func redirectBack(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, destination(r), http.StatusSeeOther) //nolint:gosec // destination returns only paths under /admin/
 }
 
-// destination returns the form's redirect target if it is an admin page, and home otherwise.
+// destination returns the form's redirect target if it is an admin page, and the start otherwise.
 func destination(r *http.Request) string {
 	if to := r.FormValue("to"); isAdminURL(to) {
 		return to
 	}
-	return home
+	return startPath
 }
 
 // overTLS reports whether the browser used HTTPS, according to the connection, the Origin header or a proxy.

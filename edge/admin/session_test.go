@@ -18,7 +18,8 @@ func TestSignInRequiresValidKey(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.browser(t)
-	if got := b.get("/admin"); got.status != http.StatusSeeOther || got.header.Get("Location") != home {
+	const start = "/admin/start"
+	if got := b.get("/admin"); got.status != http.StatusSeeOther || got.header.Get("Location") != start {
 		t.Errorf("/admin: %d to %s", got.status, got.header.Get("Location"))
 	}
 	if got := b.get(home + "?q=a"); got.status != http.StatusSeeOther || got.header.Get("Location") != "/admin/sign-in?to="+url.QueryEscape(home+"?q=a") {
@@ -38,7 +39,7 @@ func TestSignInRequiresValidKey(t *testing.T) {
 			t.Errorf("with the key %q: %d", wrong, got.status)
 		}
 	}
-	for to, at := range map[string]string{home + "?q=a": home + "?q=a", "https://evil.example/admin/x": home, "//evil.example/admin/x": home, "/api/keys": home, `/\evil`: home, `/admin/../\evil.example`: home, "": home} {
+	for to, at := range map[string]string{home + "?q=a": home + "?q=a", "https://evil.example/admin/x": start, "//evil.example/admin/x": start, "/api/keys": start, `/\evil`: start, `/admin/../\evil.example`: start, "": start} {
 		if got := n.browser(t).post("/admin/sign-in", url.Values{"key": {" " + adminKey + "\n"}, "to": {to}}); got.header.Get("Location") != at {
 			t.Errorf("signing in to %q led to %q", to, got.header.Get("Location"))
 		}

@@ -32,6 +32,7 @@ type page struct {
 	path  string       // ServeMux path pattern
 	name  string       // label in the navigation; empty if the page is not listed
 	icon  string       // name of the icon next to the label
+	group string       // heading in the navigation; empty for the planner's pages
 	under string       // path of the navigation entry to highlight
 	scope access.Scope // scope required to see the page
 	show  func(*visit) (screen, error)
@@ -39,6 +40,12 @@ type page struct {
 	orScope   access.Scope // a scope that is enough instead; optional
 	allOwners bool         // the key must not be bound to an owner or restricted to some channels
 }
+
+// The headings in the navigation.
+const (
+	integrationsGroup = "Integrations"
+	operationsGroup   = "Operations"
+)
 
 // refusal returns the reason why the key may not see the page, or nil.
 func (p *page) refusal(v *visit) error {
@@ -134,6 +141,16 @@ func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
 		}
 		s.answer(w, v, do)
 	})
+}
+
+// forPlanners refuses a key that is limited to one owner or to some channels before it calls do.
+func forPlanners(do func(*visit) (templ.Component, error)) func(*visit) (templ.Component, error) {
+	return func(v *visit) (templ.Component, error) {
+		if err := v.requireAllOwners(); err != nil {
+			return nil, err
+		}
+		return do(v)
+	}
 }
 
 // goTo is a component that redirects to another page. Both actions and pages can return it.

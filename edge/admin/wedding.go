@@ -95,6 +95,9 @@ func (x *weddingView) nameSystems(v *visit) {
 func (v *visit) findWedding() (*weddingView, error) { return v.readWedding(v.PathValue("id")) }
 
 func (v *visit) readWedding(id string) (*weddingView, error) {
+	if err := v.requireAllOwners(); err != nil {
+		return nil, err
+	}
 	w, err := v.Wedding(v.Context(), id)
 	if err != nil {
 		return nil, plainProblem(err)
@@ -301,7 +304,7 @@ func (x *weddingView) source(source string) string {
 	case kind == wedding.ImportSource:
 		return "an earlier calendar"
 	}
-	return "your planning software"
+	return "your team"
 }
 
 // change describes an entry of the history, such as "Ceremony 15:00 → 16:00".
@@ -358,7 +361,7 @@ func (x *weddingView) value(name, value, other string) string {
 // revisions groups the history by the event that caused the changes. The most important fact comes first.
 func (x *weddingView) revisions() (all [][]api.ChangedFact) {
 	for _, c := range x.history {
-		if last := len(all) - 1; last >= 0 && all[last][0].Source == c.Source && all[last][0].At.Equal(c.At) {
+		if last := len(all) - 1; last >= 0 && all[last][0].Source == c.Source && (all[last][0].Version == c.Version || all[last][0].At.Equal(c.At)) {
 			all[last] = append(all[last], c)
 		} else {
 			all = append(all, []api.ChangedFact{c})

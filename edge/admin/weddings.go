@@ -24,6 +24,10 @@ func (a *Admin) routeWeddings(s *site) {
 	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, allOwners: true, show: a.wedding})
 	a.routeAnswers(s)
 	a.routeReview(s)
+	a.routeChanges(s)
+	a.routeEntries(s)
+	a.routeTeam(s)
+	a.routeImport(s)
 }
 
 // seesWeddings reports whether the key may open the planner's pages.

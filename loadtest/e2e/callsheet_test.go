@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -18,6 +19,23 @@ func TestCallSheetsInTheBrowser(t *testing.T) {
 	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail", "--set", "planner.mobile=+49 171 2345678")
 	node.cfg.Flags = slices.DeleteFunc(node.cfg.Flags, func(flag string) bool { return flag == "--insecure" }) // the pages must use their tokens
 	node.start(ctx)
+	runWithMail(ctx, t, node, "callSheets")
+}
+
+// TestFirstDayInTheBrowser runs loadtest/js/admin/firstday.mjs. A planner sets up an empty node, gets her first confirmation,
+// changes a wedding, replaces a supplier and imports a spreadsheet.
+func TestFirstDayInTheBrowser(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, 6*time.Minute)
+	node := newTestNode(t, "--clickhouse", "off")
+	node.start(ctx)
+	runWithMail(ctx, t, node, "firstDay")
+}
+
+// runWithMail runs a browser suite beside an SMTP server, and stops the node.
+func runWithMail(ctx context.Context, t *testing.T, node *testNode, suite string) {
+	t.Helper()
 	mail, err := vendors.StartEmail(ctx, vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -27,6 +45,6 @@ func TestCallSheetsInTheBrowser(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	runBrowserSuite(ctx, t, node, map[string]any{"suite": "callSheets", "vendors": map[string]string{"email": mail.URL()}})
+	runBrowserSuite(ctx, t, node, map[string]any{"suite": suite, "vendors": map[string]string{"email": mail.URL()}})
 	node.stop(ctx)
 }

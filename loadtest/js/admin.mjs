@@ -9,6 +9,7 @@
 //   journey = {…}                            // the few flows of "make test"; they need no ClickHouse
 //   trio = {…}                               // flows that get three nodes and kill some of them
 //   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
+//   firstDay = {…}                           // flows that begin on an empty node
 //   confirmations = {…}                      // flows that get a node with reminders on
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
@@ -23,6 +24,7 @@
 //   follow(locator)             clicks a link or a submit button, and waits for the new page and its scripts
 //   eventually(what, check)     polls; on timeout, it reports the page's text
 //   check(page, {name, path, ready})  opens a page and checks it like one of "pages"
+//   look(name)                  checks the page as it is now, such as with an open dialog
 //   shot(name, options)         saves a screenshot if WEDSYNC_SHOTS is set
 //   timed(what, run)            reports how long run took
 //   nodes                       in a trio, [{name, pid}], starting with the node that serves the page
@@ -73,26 +75,31 @@ const views = [
   { width: 360, theme: 'dark', rules: {} },
   { width: 1440, theme: 'light', rules: { runOnly: ['color-contrast'] } },
 ];
+const moreViews = [{ width: 390, theme: 'light', rules: {} }, { width: 1440, theme: 'dark', rules: {} }];
 
 // checkPage opens a page and returns its problems.
 async function checkPage(page, wrong, { name, path, ready }) {
   wrong.length = 0;
   const address = config.url + (typeof path === 'function' ? await path(tools(page)) : path);
-  for (const [i, { width, theme, rules }] of views.entries()) {
+  await page.setViewportSize({ width: views[0].width, height: 900 });
+  const response = await page.goto(address);
+  if (response.status() !== 200) wrong.push(`status ${response.status()}`);
+  await page.waitForSelector(ready || '#content');
+  return inspect(page, wrong, name);
+}
+
+// inspect returns the problems of a page as it is now. Screenshots show it at both widths in both themes.
+async function inspect(page, wrong, name) {
+  await page.waitForFunction(() => !document.querySelector('.htmx-request'));
+  await page.evaluate(axe);
+  for (const { width, theme, rules } of allShots ? [...moreViews, ...views] : views) {
     await page.setViewportSize({ width, height: 900 });
     await page.emulateMedia({ colorScheme: theme });
-    if (i === 0) {
-      const response = await page.goto(address);
-      if (response.status() !== 200) wrong.push(`status ${response.status()}`);
-      await page.waitForSelector(ready || '#content');
-      await page.waitForFunction(() => !document.querySelector('.htmx-request'));
-      await page.evaluate(axe);
-    }
     const over = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     if (over > 0) wrong.push(`the page is ${over} pixels wider than the screen of ${width}`);
     const found = await page.evaluate((options) => window.axe.run(document, options), { resultTypes: ['violations'], ...rules });
     for (const v of found.violations) wrong.push(`${theme}: axe ${v.id}: ${v.help}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160) + ' ' + (n.any[0]?.message || '')).join(' | ')}`);
-    if (wrong.length || allShots) await page.screenshot({ path: `${config.shots}/${name}-${width}-${theme}.png`, fullPage: true, caret: 'initial' });
+    if (wrong.length || allShots) await page.screenshot({ path: `${config.shots}/${name}-${width}-${theme}.png`, fullPage: !await page.locator('dialog[open]').count(), caret: 'initial' });
   }
   return wrong.splice(0);
 }
@@ -117,6 +124,7 @@ function tools(page) {
       const all = await checkPage(of, watch(of), one);
       if (all.length) throw new Error(`${one.name}: ${all.join('\n')}`);
     },
+    look: async (name) => { wrong.push(...(await inspect(page, [], name)).map((problem) => `${name}: ${problem}`)); },
     shot: async (name, options, of = page) => { if (allShots) await of.screenshot({ path: `${config.shots}/${name}.png`, caret: 'initial', ...options }); },
     nodes: config.nodes,
     couplePage: config.couplePage,

@@ -32,3 +32,6 @@ func (n *Node) checkReminders() {
 		n.log.Warn().Msg("reminders are on, but portal.url is not set, so their links point to this node's own address")
 	}
 }
+
+// SignInURL returns a link that signs in to the pages as admin, once and within an hour.
+func (n *Node) SignInURL() string { return n.URL() + n.admin.SignInLink(n.keys.api.Reveal()) }

@@ -148,21 +148,27 @@
       if (control) line.remove();
       first ||= control;
     }
-    if (!first) return;
-    if (!notice.querySelector('[data-field]')) notice.remove();
-    first.focus();
+    if (first && !notice.querySelector('[data-field]')) notice.remove();
+    else if (form.matches('dialog form, [data-inline]')) { // a dialog covers the notices
+      form.querySelector(':scope > .row:last-child')?.before(notice);
+      notice.setAttribute('role', 'alert');
+      notice.scrollIntoView({ block: 'nearest' });
+    }
+    first?.focus();
   });
-  document.addEventListener('input', (e) => {
-    const text = e.target.matches('[aria-invalid="true"]') && !e.target.form?.dataset.check && document.getElementById(`${e.target.id || e.target.name}-wrong`);
+  function clearWrong(control) {
+    const text = document.getElementById(`${control.id || control.name}-wrong`);
     if (!text) return;
     text.textContent = '';
-    e.target.setAttribute('aria-invalid', 'false');
-  });
+    control.setAttribute('aria-invalid', 'false');
+  }
+  document.addEventListener('input', (e) => { if (e.target.matches('[aria-invalid="true"]') && !e.target.form?.dataset.check) clearWrong(e.target); });
 
   // ---- dialogs and notices: errors clear on the next request, confirmations after a few seconds ----
   document.addEventListener('htmx:beforeRequest', (e) => {
     if (e.detail.requestConfig.verb !== 'post' || e.detail.target?.id === 'preview' || e.detail.elt.dataset.check === e.detail.requestConfig.path) return;
-    for (const old of document.querySelectorAll('#notices .notice')) old.remove();
+    for (const old of document.querySelectorAll('#notices .notice, form > .notice.bad, .setup > .notice')) old.remove();
+    for (const el of e.detail.elt.querySelectorAll('form:not([data-check]) [aria-invalid="true"]')) clearWrong(el);
   });
   document.addEventListener('htmx:afterSwap', (e) => {
     const good = e.target.id === 'notices' && e.target.querySelector('.notice.good');
@@ -205,9 +211,9 @@
   });
 
   document.addEventListener('htmx:afterRequest', (e) => {
-    if (!e.detail.successful) return;
+    if (!e.detail.successful || e.detail.xhr.status >= 400 || 'stay' in e.detail.elt.dataset) return; // a refusal is swapped in, so htmx calls it successful
     e.detail.elt.closest('dialog')?.close();
-    if (e.detail.requestConfig.path !== e.detail.elt.dataset?.check) e.detail.elt.closest('form')?.removeAttribute('data-typed');
+    if (e.detail.requestConfig.path !== e.detail.elt.dataset?.check) e.detail.elt.closest('form:not(#edit)')?.removeAttribute('data-typed');
   });
 
   // ---- validation while typing: errors are shown only for fields that were edited ----
@@ -234,6 +240,35 @@
     }
   });
 
+  // ---- menus close after a choice, on Escape, and on a click elsewhere ----
+  document.addEventListener('click', (e) => {
+    for (const menu of document.querySelectorAll('.menu[open]')) {
+      if (menu.firstElementChild.contains(e.target)) continue;
+      if (menu.contains(e.target)) menu.firstElementChild.focus(); // a dialog returns the focus there
+      menu.open = false;
+    }
+  });
+  document.addEventListener('keydown', (e) => {
+    const menu = e.key === 'Escape' && $('.menu[open]');
+    if (!menu) return;
+    menu.open = false;
+    menu.firstElementChild.focus();
+  });
+
+  // ---- suggestions: time zones, and the details of a known supplier ----
+  function suggestZones() {
+    const list = $('#zones:empty');
+    list?.append(...Intl.supportedValuesOf('timeZone').map((zone) => new Option(zone)));
+    if (list) for (const el of document.querySelectorAll('[data-suggest]')) el.value ||= Intl.DateTimeFormat().resolvedOptions().timeZone;
+  }
+  document.addEventListener('input', (e) => {
+    const known = e.target.list?.id === 'known' && [...e.target.list.options].find((o) => o.value === e.target.value);
+    if (known) for (const [name, value] of Object.entries(known.dataset)) e.target.form.elements[name].value ||= value;
+  });
+
+  // Corrections and answers belong to one file. This listener runs before htmx sends the form.
+  document.addEventListener('change', (e) => { if (e.target.type === 'file') $('#result')?.replaceChildren(); }, true);
+
   // ---- keyboard: "/" focuses the search ----
   document.addEventListener('keydown', (e) => {
     if (e.key !== '/' || e.ctrlKey || e.metaKey || e.altKey || e.target.matches('input, select, textarea')) return;
@@ -245,7 +280,7 @@
     }
   });
 
-  document.addEventListener('htmx:afterSettle', (e) => { ago(e.target); listen(); });
+  document.addEventListener('htmx:afterSettle', (e) => { ago(e.target); suggestZones(); listen(); });
   document.addEventListener('htmx:sendError', () => tell('The server is not responding.'));
   document.addEventListener('visibilitychange', listen);
   window.addEventListener('pagehide', () => source?.close());
@@ -253,6 +288,7 @@
   setInterval(() => { if (!document.hidden) { ago(document); say(); } }, 1000);
   const start = () => {
     ago(document);
+    suggestZones();
     listen();
     $('#nav [aria-current="page"]')?.scrollIntoView({ inline: 'center', block: 'nearest' }); // on narrow screens, the navigation scrolls sideways
   };

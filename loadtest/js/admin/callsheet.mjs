@@ -52,12 +52,12 @@ const affected = {
 const unquote = (body) => Buffer.from(body.replaceAll('=\r\n', '').replace(/=([0-9A-F]{2})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16))), 'latin1').toString();
 const titlesOf = (id) => Object.values(items).filter((item) => item.participants.includes(id)).map((item) => item.title);
 
-async function mails(t, id) {
+export async function mails(t, id) {
   const all = await t.vendor('email').received();
   return all.filter((r) => r.taken && r.body.match(/^To: .*/m)[0].includes(`${id}@`)).map((r) => unquote(r.body));
 }
 
-async function mailWith(t, id, text) {
+export async function mailWith(t, id, text) {
   let found;
   await t.eventually(`a mail to the ${id} with "${text}"`, async () => (found = (await mails(t, id)).findLast((mail) => mail.includes(text))));
   return found;

@@ -32,12 +32,15 @@ export const flows = {
     await page.getByRole('searchbox').fill('ida paul');
     await page.waitForURL(/q=ida/);
 
+    await page.getByLabel('More actions for Rosa Klein').press('Enter');
     const ask = page.getByRole('button', { name: 'Ask again Rosa Klein' });
     await ask.focus();
     await publish(t, 'supplier:dashboard:phoned-florist', { coupleId: 'phoned', venue: 'Town Hall' });
     await page.getByText('Town Hall').waitFor();
     t.must(await ask.evaluate((el) => el === document.activeElement), 'an update took the focus');
+    await page.keyboard.press('Escape');
 
+    await page.getByLabel('More actions for Malik').click();
     await page.getByRole('button', { name: 'Confirmed by phone Malik' }).click();
     await page.getByLabel('Note').pressSequentially('Arrives');
     await publish(t, 'supplier:dashboard:phoned-florist', { coupleId: 'phoned', ceremonyTime: `${day}T16:00:00+02:00` });
@@ -49,7 +52,7 @@ export const flows = {
     await page.getByText('1 of 2 confirmed').waitFor();
     await t.follow(page.getByRole('link', { name: 'Ida & Paul' }));
     await page.getByText('Arrives at noon').waitFor();
-    await page.getByText('Ceremony 15:00 → 16:00').waitFor();
+    await page.locator('.history p', { hasText: 'Ceremony 15:00 → 16:00' }).first().waitFor();
     t.must(wrong.length === 0, wrong.join('\n'));
     await c.close();
   },

@@ -1,0 +1,78 @@
+package admin_test
+
+import (
+	"html"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// hiddenInputs returns the hidden inputs of a response.
+func hiddenInputs(a response) url.Values {
+	form := url.Values{}
+	for _, m := range regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`).FindAllStringSubmatch(a.body, -1) {
+		form.Set(m[1], html.UnescapeString(m[2]))
+	}
+	return form
+}
+
+func TestAConcurrentEditIsShownAndNotOverwritten(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	const page, api = "/admin/wedding/w1", "/api/weddings/w1"
+	day := s.day.Format(time.DateOnly)
+	s.send(http.MethodPatch, api, `{"couple":"Ida & Bo","start":"`+day+`T15:00:00Z","place":"Barn","guestCount":80}`)
+	form := hiddenInputs(s.planner.get(page + "/edit"))
+	for name, value := range map[string]string{"couple": "Ida & Bo", "start": day, "time": "15:00", "place": "Barn", "guestCount": "90"} {
+		form.Set(name, value)
+	}
+	s.send(http.MethodPatch, api, `{"place":"Mill"}`)
+	preview := s.planner.post(page+"/preview", form, htmx()...)
+	preview.shows(t, "Someone else has changed", "Venue Barn → Mill", "<del>80</del>")
+	preview.hides(t, "<del>Mill</del>")
+
+	s.send(http.MethodPatch, api, `{"guestCount":85}`)
+	again := s.planner.post(page+"/save", hiddenInputs(preview), htmx()...)
+	again.shows(t, "Guests 80 → 85", "<del>85</del>")
+	if saved := s.planner.post(page+"/save", hiddenInputs(again), htmx()...); saved.header.Get("Hx-Redirect") != page {
+		t.Fatalf("saving: %d %s", saved.status, saved.body)
+	}
+	s.planner.await(page, "Guests 85 → 90", "<dd>Mill</dd>")
+}
+
+func TestTheFormReadsTimesInTheWeddingsZone(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
+	for query, want := range map[string]string{
+		"start=2097-12-14":             "2097-12-14T15:00:00+01:00",
+		"end=01:30":                    "2097-06-16T01:30:00+02:00",
+		"timeZone=America/New_York":    "2097-06-15T15:00:00-04:00",
+		"start=2097-03-31&time=02:30":  "the clocks skip this time",
+		"timeZone=Berlin":              "choose the wedding’s time zone",
+		"guestCount=many":              "enter a whole number",
+		"items.new_1.title=Cake":       "enter a time",
+		"couple=":                      "enter the couple",
+		"time=15:00&items.new_1.time=": "nothing to save",
+	} {
+		form, _ := url.ParseQuery(query)
+		if got := s.planner.post("/admin/wedding/w1/preview", form, htmx()...); !strings.Contains(got.body, want) {
+			t.Errorf("%s: got %s, want %q", query, got.body, want)
+		}
+	}
+}
+
+func TestOnlyMappedAddressesStayOnThePage(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.put("/api/mappings/office", `{"pattern":"couple:updates:*","types":["timeline.updated"],"targets":[{"integration":"post","recipients":["office@example.com"]}]}`)
+	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00Z"}`)
+	s.planner.await("/admin/wedding/w1", "office@example.com", "Up to date")
+	s.send(http.MethodPatch, "/api/weddings/w1", `{"start":"2097-06-22T15:00:00Z"}`)
+	s.planner.await("/admin/wedding/w1", "office@example.com", "Not told yet")
+	s.send(http.MethodDelete, "/api/mappings/office", "")
+	s.planner.get("/admin/wedding/w1").hides(t, "office@example.com")
+}

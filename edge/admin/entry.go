@@ -1,0 +1,69 @@
+package admin
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/a-h/templ"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// routeEntries adds the actions that add, merge and delete a whole wedding.
+func (a *Admin) routeEntries(s *site) {
+	s.part(weddingsPath+"/new", func(v *visit) (templ.Component, error) {
+		setup, err := v.Setup(v.Context())
+		return newWeddingDialog("w1"+strings.ToLower(newForm()[:10]), setup.TimeZone), err // the ID in a channel's name needs a digit
+	})
+	s.act(weddingsPath+"/new/{id}", forPlanners(a.addWedding))
+	s.part(weddingPath+"{id}/choose/{purpose}", a.chooseWedding)
+	s.act(weddingPath+"{id}/merge", func(v *visit) (templ.Component, error) {
+		return goTo(weddingURL(v.PathValue("id"))), v.MergeWedding(v.Context(), v.PathValue("id"), v.PostFormValue("other"))
+	})
+	s.part(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
+		x, err := v.findWedding()
+		return deleteDialog(v, x), err
+	})
+	s.act(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
+		if err := v.DeleteWedding(v.Context(), v.PathValue("id")); err != nil {
+			return nil, plainProblem(err)
+		}
+		return goTo(weddingsPath), nil
+	})
+}
+
+func (*Admin) addWedding(v *visit) (templ.Component, error) {
+	e, err := (&weddingView{View: &wedding.View{}}).readEdit(v.PostForm)
+	if err != nil {
+		return nil, err
+	}
+	if day := e.text(wedding.FactStart); day != "" {
+		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: e.text(wedding.FactCouple), From: day, To: day}) // the API checks the date below
+		if len(same) > 0 && same[0].ID != v.PathValue("id") {
+			return nil, wrongField(problem.FieldInvalid, wedding.FactCouple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
+		}
+	}
+	w, err := v.PatchWedding(v.Context(), v.PathValue("id"), api.WeddingPatch{Changes: e.changes, Together: true})
+	return goTo(weddingURL(w.ID)), err
+}
+
+// chooseWedding returns the dialog that finds another wedding, or only its list while the planner types.
+func (*Admin) chooseWedding(v *visit) (templ.Component, error) {
+	x, err := v.findWedding()
+	if err != nil {
+		return nil, err
+	}
+	merge, sought := v.PathValue("purpose") == "merge", api.WeddingsSought{Name: v.trimmed("q"), Limit: 8}
+	if day := x.inputs().Get(wedding.FactStart); sought.Name == "" && merge {
+		sought.From, sought.To = day, day
+	} else if sought.Name == "" {
+		sought.From = v.date(-30)
+	}
+	found, _, err := v.FindWeddings(v.Context(), sought)
+	if found = slices.DeleteFunc(found, func(w api.Wedding) bool { return w.ID == x.ID }); v.URL.Query().Has("q") {
+		return weddingChoices(found), err
+	}
+	return chooseDialog(x, merge, found), err
+}

@@ -1,0 +1,189 @@
+package admin
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/a-h/templ"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const (
+	setupPath = "/admin/setup"
+	startPath = "/admin/start" // leads to the page that a visitor most likely wants
+)
+
+func (a *Admin) routeSetup(s *site) {
+	s.page(page{path: setupPath, name: "Settings", icon: "settings", scope: access.Admin, allOwners: true, show: a.setup})
+	s.act(setupPath, a.saveSetup)
+	s.act(setupPath+"/account/{vendor}", a.saveAccount)
+	s.part(startPath, func(v *visit) (templ.Component, error) {
+		if !v.seesWeddings() {
+			return goTo(home), nil
+		}
+		weddings, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
+		systems, _ := v.Integrations(v.Context(), "", 1) // a planner's key sees none
+		switch {
+		case len(weddings) == 0 && len(systems) > 0:
+			return goTo(home), err
+		case len(weddings) == 0 && v.may(access.Admin):
+			return goTo(setupPath), err
+		}
+		return goTo(weddingsPath), err
+	})
+}
+
+// account is the form of the account that sends one kind of message.
+type account struct {
+	api.Integration
+	form adapter.Description // with only the form's fields
+
+	label          string
+	order          []string // of the fields
+	listed, failed bool
+}
+
+// accountForms lists the vendors in the order of the page, each with its fields in order.
+var accountForms = []struct{ vendor, label, fields string }{
+	{"email", "email", "from host port tls username password to"},
+	{"sms", "SMS", "account_sid auth_token from to"},
+	{"whatsapp", "WhatsApp", "phone_number_id access_token to"},
+}
+
+// setupView is the view model of the Settings page.
+type setupView struct {
+	api.Setup
+	accounts []*account
+	weddings bool // there is at least one
+}
+
+func (v *visit) readSetup() (*setupView, error) {
+	setup, err := v.Setup(v.Context())
+	x := &setupView{Setup: setup}
+	for _, kind := range accountForms {
+		a := &account{Integration: api.Integration{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor}, label: kind.label}
+		if at := slices.IndexFunc(setup.Accounts, func(id string) bool { return v.AccountVendor(id) == kind.vendor }); at >= 0 {
+			a.ID, a.listed = setup.Accounts[at], true
+		}
+		if in, err := v.Integration(v.Context(), a.ID); err == nil {
+			a.Integration = in
+		}
+		a.failed = slices.Contains(setup.FailedTests, a.ID)
+		a.form, _ = describe(kind.vendor) // these vendors are built in
+		order := strings.Fields(kind.fields)
+		others := func(f adapter.Field) bool { return !slices.Contains(order, f.Name) }
+		a.form.Settings, a.form.Secrets = slices.DeleteFunc(slices.Clone(a.form.Settings), others), slices.DeleteFunc(slices.Clone(a.form.Secrets), others)
+		a.order = order
+		x.accounts = append(x.accounts, a)
+	}
+	return x, err
+}
+
+func (x *setupView) locked(name string) bool { return slices.Contains(x.Locked, name) }
+
+// done reports which of the required steps are finished: the name, the address and the mail account.
+func (x *setupView) done() []bool {
+	return []bool{x.Name != "", x.URL != "", x.accounts[0].listed && !x.accounts[0].failed}
+}
+
+func (*Admin) setup(v *visit) (screen, error) {
+	x, err := v.readSetup()
+	if err != nil {
+		return screen{}, err
+	}
+	some, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
+	x.weddings = len(some) > 0
+	return screen{title: "Settings", body: setupBody(v, x)}, err
+}
+
+// saveSetup stores the settings in one of the page's forms. The accounts get a new name and logo too.
+func (*Admin) saveSetup(v *visit) (templ.Component, error) {
+	change := api.SettingsChange{}
+	for name := range v.PostForm {
+		if change[name] = v.PostFormValue(name); name == "reminders" {
+			change[name] = v.PostFormValue(name) != ""
+		}
+	}
+	if err := v.ChangeSettings(v.Context(), change); err != nil {
+		return nil, err
+	}
+	x, err := v.readSetup()
+	for _, a := range x.accounts {
+		if a.listed && err == nil && v.PostForm.Has("name") {
+			err = v.storeAccount(x, a, nil, true)
+		}
+	}
+	return goTo(setupPath + "?saved=1"), err
+}
+
+// storeAccount saves an account with some new settings, of which an empty one is removed. brand adds the planner's name and logo.
+func (v *visit) storeAccount(x *setupView, a *account, changed map[string]any, brand bool) error {
+	settings := map[string]any{}
+	_ = json.Unmarshal(a.Settings, &settings) // a new account has none
+	maps.Copy(settings, changed)
+	whole, _ := describe(a.Vendor) // it is built in
+	for name, value := range map[string]string{"planner": x.Name, "logo_url": x.Logo, "time_zone": x.TimeZone} {
+		if brand && slices.ContainsFunc(whole.Settings, func(f adapter.Field) bool { return f.Name == name }) {
+			settings[name] = value
+		}
+	}
+	maps.DeleteFunc(settings, func(_ string, value any) bool { return value == "" })
+	a.Settings, _ = json.Marshal(settings) // it came from JSON
+	checked := api.Checked{Vendor: whole.Vendor, Settings: a.Settings, Secrets: api.SecretsOf(v.PostForm, a.form.Secrets)}
+	if a.Revision > 0 {
+		checked.ID = a.ID
+	}
+	wrong, err := v.Check(v.Context(), checked)
+	if len(wrong) > 0 && changed != nil {
+		p := problem.New(problem.FieldInvalid, "some details of the account are missing or invalid")
+		p.Errors = wrong
+		return p
+	}
+	if a.Problems, a.Category, a.Everybody = nil, whole.Category, len(a.Owner) == 0; err == nil {
+		_, err = v.Put(v.Context(), a.Integration)
+	}
+	if err == nil && len(checked.Secrets) > 0 {
+		err = v.SetSecrets(v.Context(), a.ID, checked.Secrets)
+	}
+	return err
+}
+
+// saveAccount stores an account, sends through it from now on, and sends a test message.
+func (*Admin) saveAccount(v *visit) (templ.Component, error) {
+	x, err := v.readSetup()
+	at := slices.IndexFunc(x.accounts, func(a *account) bool { return a.Vendor == v.PathValue("vendor") })
+	if err != nil || at < 0 {
+		return nil, cmp.Or[error](err, problem.New(problem.NotFound, "there is no such kind of account"))
+	}
+	a, changed := x.accounts[at], map[string]any{}
+	for _, f := range a.form.Settings {
+		changed[f.Name] = strings.TrimSpace(v.PostFormValue(settingField + f.Name))
+	}
+	if err := v.storeAccount(x, a, changed, a.Revision == 0); err != nil {
+		return nil, err
+	}
+	change := api.SettingsChange{}
+	if !a.listed {
+		change["accounts"] = append(slices.Clone(x.Accounts), a.ID)
+	}
+	if to := v.PostFormValue(settingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
+		change["plannerEmail"] = to
+	}
+	if err := v.ChangeSettings(v.Context(), change); err != nil {
+		return nil, err
+	}
+	attempt, err := v.Test(v.Context(), a.ID)
+	if err == nil && attempt.Verdict != string(event.Delivered) {
+		why := strings.ReplaceAll(cmp.Or(notSent(attempt), reasonWords(attempt.Reason), "Check the server, the user name and the password."), "vendor's system", "server")
+		err = problem.New(problem.FieldInvalid, "the account is saved, but the test message could not be sent. %s", joinWords(" Details: ", why, attempt.Detail))
+	}
+	return goTo(setupPath + "?tested=" + a.label), err
+}

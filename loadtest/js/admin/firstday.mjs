@@ -1,0 +1,208 @@
+// A planner's first day on an empty node, without a terminal. The flows build on each other.
+import { mails, mailWith } from './callsheet.mjs';
+
+const year = new Date().getFullYear() + 1;
+let wedding; // the path of its page
+
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+const dialog = (page) => page.locator('dialog[open]');
+const row = (page, name) => page.locator('#people tr', { hasText: name }).first();
+
+async function fill(root, values) {
+  for (const [label, value] of Object.entries(values)) await root.getByLabel(label, { exact: true }).filter({ visible: true }).fill(String(value));
+}
+
+// look checks the page, which must also be free of wedsync's own terms.
+async function look(t, name) {
+  await t.look(`first-day-${name}`);
+  const jargon = (await t.page.locator('#content').innerText()).match(/.*(channel|mapping|integration).*/i);
+  t.must(!jargon, `${name} says "${jargon?.[0]}"`);
+}
+
+// refused submits a form, and waits for the reason beside a field. It forgets the browser's report of the status.
+async function refused(t, submit, text) {
+  await submit.click();
+  await t.page.locator('.wrong, form .notice.bad', { hasText: text }).waitFor();
+  t.wrong.splice(0, t.wrong.length, ...t.wrong.filter((line) => !line.includes('status of 422')));
+}
+
+async function reloadedBy(page, control) {
+  await Promise.all([page.waitForEvent('load'), control.click()]);
+}
+
+async function addSupplier(t, values) {
+  await button(t.page, 'Add a supplier').click();
+  await fill(dialog(t.page), values);
+  await button(t.page, 'Add and send details').click();
+  await row(t.page, values.Name).waitFor();
+}
+
+async function upload(page, text) {
+  await page.getByLabel('Excel, CSV or calendar file').setInputFiles({ name: 'season.csv', mimeType: 'text/csv', buffer: Buffer.from(text) });
+  await page.locator('#columns').waitFor();
+}
+
+export const firstDay = {
+  'from an empty node to the first confirmation': async (t) => {
+    const { page } = t;
+    const { integration: { settings }, secrets } = await (await fetch(`${t.vendor('email').url}/_sim/settings`)).json();
+    await t.open('/');
+    await page.getByRole('heading', { name: 'Set up wedsync' }).waitFor();
+    await look(t, 'empty');
+    await fill(page, { Name: 'Lindenhof Weddings', 'Time zone': 'Berlin' });
+    await refused(t, button(page, 'Save'), 'is not a time zone');
+    await fill(page, { 'Time zone': 'Europe/Berlin' });
+    await reloadedBy(page, button(page, 'Save'));
+    await reloadedBy(page, button(page, 'Save')); // the suggested address
+
+    const form = page.locator('details[open] form');
+    for (const name of ['from', 'host', 'port', 'username']) await form.locator(`[name$=".${name}"]`).fill(String(settings[name]));
+    await form.getByLabel('Encryption').selectOption(settings.tls === 'starttls' ? '' : settings.tls);
+    await fill(form, { Password: 'wrong', 'Send the test to': 'katrin@suppliers.test' });
+    await refused(t, button(page, 'Save and send a test'), 'could not be sent');
+    await look(t, 'mail-failed');
+    t.must((await t.api('GET', '/api/settings')).failedTests, 'the failed test is not remembered');
+    await fill(form, { Password: secrets.password });
+    await reloadedBy(page, button(page, 'Save and send a test'));
+    await mailWith(t, 'katrin', 'Lindenhof Weddings');
+    await look(t, 'set-up');
+
+    await button(page, 'Add a wedding').click();
+    await fill(dialog(page), { Couple: 'Anna & Jonas', Ceremony: '15:00', Venue: 'Gut Sonnenhausen' });
+    await refused(t, button(page, 'Add wedding'), 'Enter the wedding’s date too');
+    await fill(dialog(page), { Date: `${year}-06-12` });
+    await look(t, 'new-wedding');
+    await reloadedBy(page, button(page, 'Add wedding'));
+    wedding = new URL(page.url()).pathname;
+    await page.getByText('which suppliers cannot open').waitFor();
+    await look(t, 'no-suppliers');
+
+    await button(page, 'Add a supplier').click();
+    await fill(dialog(page), { Name: 'Rosa Lang', Role: 'Florist', Email: 'rosa@@suppliers.test', Mobile: '+49 171 5550123' });
+    await refused(t, button(page, 'Add and send details'), 'rosa@@suppliers.test');
+    await look(t, 'supplier-refused');
+    await fill(dialog(page), { Email: 'rosa@suppliers.test' });
+    await button(page, 'Add and send details').click();
+
+    const [link] = (await mailWith(t, 'rosa', 'Gut Sonnenhausen')).match(/\/c\/[\w-]+\.[\w-]+/);
+    const phone = await (await t.context()).newPage();
+    await phone.goto(t.url + link);
+    await t.follow(button(phone, 'Got it'));
+    await phone.context().close();
+    await page.getByText('Everyone confirmed').waitFor();
+  },
+
+  'several edits are shown first, and sent as one message': async (t) => {
+    const { page } = t;
+    await t.open(wedding);
+    await addSupplier(t, { Name: 'Ben Okafor', Role: 'Photographer', Email: 'ben@suppliers.test' });
+    await mailWith(t, 'ben', 'Gut Sonnenhausen');
+    await t.follow(page.getByRole('link', { name: 'Edit', exact: true }));
+    await fill(page, { Ceremony: '16:00', Guests: '120' });
+    await button(page, 'Add an item').click();
+    const item = page.locator('.item').nth(1);
+    await fill(item, { What: 'Set-up', At: '09:00', 'Lasts (minutes)': '9000' });
+    await item.getByLabel('Rosa Lang').check();
+    await refused(t, button(page, 'Review changes'), '9000 must be');
+    await fill(item, { 'Lasts (minutes)': '120' });
+    await look(t, 'edit');
+
+    await t.api('PATCH', `/api/weddings/${wedding.split('/').pop()}`, { room: 'Orangerie' }); // a colleague
+    await mailWith(t, 'rosa', 'Orangerie');
+    await button(page, 'Review changes').click();
+    await dialog(page).getByText('Room set to Orangerie').waitFor();
+    const shown = await dialog(page).locator('.message', { hasText: 'Rosa Lang' }).locator('summary .dim').innerText();
+    await look(t, 'preview');
+    const before = (await mails(t, 'rosa')).length;
+    await reloadedBy(page, button(page, 'Save and send'));
+    const mail = await mailWith(t, 'rosa', '09:00');
+    t.must(mail.includes('120') && mail.includes('16:00'), `the mail lacks one of the edits: ${mail}`);
+    t.must(mail.replace(/\s+/g, ' ').includes(shown.slice(0, 40)), `the preview said "${shown}", but the mail is: ${mail}`);
+    await row(page, 'Rosa Lang').getByText('No answer yet').waitFor();
+    t.must((await mails(t, 'rosa')).length === before + 1, 'Rosa got several mails');
+    await page.locator('#facts').getByText('Orangerie', { exact: true }).waitFor();
+    await row(page, 'Rosa Lang').getByLabel('More actions').click();
+    await look(t, 'wedding');
+  },
+
+  'the history undoes a change': async (t) => {
+    const { page } = t;
+    await t.open(wedding);
+    await page.getByRole('button', { name: 'Undo Room set to Orangerie' }).click();
+    await reloadedBy(page, dialog(page).getByRole('button', { name: /^Save/ }));
+    await page.getByText('Room removed (was Orangerie)').first().waitFor();
+  },
+
+  'a replacement inherits the items': async (t) => {
+    const { page } = t;
+    await t.open(wedding);
+    await row(page, 'Rosa Lang').getByLabel('More actions').click();
+    await button(page, 'Replace Rosa Lang').click();
+    await fill(dialog(page), { Name: 'Petal Studio', Email: 'petal@suppliers.test' });
+    await look(t, 'replace');
+    await button(page, 'Replace and tell both').click();
+    await mailWith(t, 'petal', 'Set-up');
+    await mailWith(t, 'rosa', 'no longer');
+    await page.locator('#run-sheet').getByText('Petal Studio').waitFor();
+  },
+
+  'a spreadsheet is corrected once, and an old copy changes nothing': async (t) => {
+    const { page } = t;
+    const sheet = `Couple,The day,Time,Venue,Guests,Florist,Florist email\nJUNE\nAnna and Jonas K.,12.06.${year},16:00,Gut Sonnenhausen,,Petal Studio,petal@suppliers.test\n`
+      + `Mei & Olu,19.06.${year},14:00,Alte Mühle,~85,Rosa Lang,rosa@suppliers.test\n`;
+    await t.open('/admin/weddings');
+    await t.follow(page.getByRole('link', { name: 'Import a spreadsheet' }));
+    await upload(page, sheet);
+    await page.getByText('has no date').first().waitFor();
+    await page.getByLabel('The day').selectOption('date');
+    await page.getByLabel(/^Yes, Anna & Jonas/).check();
+    await page.getByText('1 new, 1 changed').waitFor();
+    await look(t, 'import');
+    await button(page, 'Import').click();
+    await page.getByText('Imported: 1 new').waitFor();
+    await mailWith(t, 'rosa', 'Alte Mühle');
+
+    await t.follow(page.getByRole('link', { name: 'Show the weddings' }));
+    await look(t, 'weddings');
+    await t.follow(page.getByRole('link', { name: 'Mei & Olu', exact: true }));
+    await page.getByLabel('More actions for the wedding').click();
+    await button(page, 'Postpone').click();
+    await reloadedBy(page, button(page, 'Save and send'));
+    await t.open('/admin/import');
+    await upload(page, sheet);
+    await page.getByText('0 new, 0 changed, 2 unchanged').waitFor();
+    await page.getByText('as changed in wedsync').waitFor();
+  },
+
+  'a schedule is copied, a duplicate merged and a mistake deleted': async (t) => {
+    const { page } = t;
+    await t.api('PATCH', '/api/weddings/twice1', { couple: 'Jonas & Anna', start: `${year}-06-12T11:00:00+02:00`, capacity: 150 });
+    await t.api('PUT', '/api/weddings/twice1/participants/dj', { name: 'DJ Kit', role: 'Florist', email: 'kit@suppliers.test' });
+    await t.open('/admin/wedding/twice1/edit');
+    await button(page, 'Copy from another wedding').click();
+    await dialog(page).getByLabel('Find a couple').fill('jonas');
+    await t.eventually('the search', async () => await dialog(page).getByRole('radio').count() === 1);
+    await dialog(page).getByRole('radio').check();
+    await button(page, 'Copy').click();
+    t.must(await page.locator('.item').nth(1).getByLabel('DJ Kit').isChecked(), 'the copied item is not the florist’s');
+    await button(page, 'Review changes').click();
+    await reloadedBy(page, button(page, 'Save and send'));
+
+    await t.open(wedding);
+    await page.getByLabel('More actions for the wedding').click();
+    await button(page, 'Merge a duplicate').click();
+    await dialog(page).getByRole('radio').check();
+    await look(t, 'merge');
+    await reloadedBy(page, button(page, 'Merge'));
+    await row(page, 'DJ Kit').waitFor();
+    const merged = await t.api('GET', '/api/weddings/twice1');
+    t.must(merged.start.includes('T16:00') && merged.capacity === 150, `the merged wedding is ${JSON.stringify(merged)}`);
+    await mailWith(t, 'kit', '16:00');
+
+    await page.getByLabel('More actions for the wedding').click();
+    await button(page, 'Delete').click();
+    await reloadedBy(page, button(page, 'Delete wedding'));
+    await mailWith(t, 'petal', 'no longer');
+    t.must((await t.api('GET', '/api/weddings')).items.length === 1, 'the wedding is still listed');
+  },
+};
