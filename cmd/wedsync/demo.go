@@ -22,6 +22,7 @@ type demoCmd struct {
 	SDK     string        `name:"sdk" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
 	Keep    string        `help:"Keep the node's data in this folder instead of a temporary one." placeholder:"DIR"`
 	Timeout time.Duration `help:"Time limit for the demo." default:"2m"`
+	Serve   bool          `help:"Instead of playing the scenes, keep a node running with a sample season, and show its mail on an inbox page."`
 	Verbose bool          `help:"Show the node's log."`
 }
 
@@ -33,8 +34,6 @@ counters.`
 }
 
 func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
 	dir := c.Keep
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "wedsync-demo-"); err != nil {
@@ -42,6 +41,11 @@ func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
 	}
+	if c.Serve {
+		return c.serve(ctx, w, dir)
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
 	out, colour := w.stdout, w.useColor(w.stdout)
 	if p.json {
 		out = io.Discard
@@ -75,6 +79,18 @@ func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
 	return err
 }
 
+// serve runs a node with a sample season until ctx is done.
+func (c demoCmd) serve(ctx context.Context, w world, dir string) (err error) {
+	n, err := c.startNode(ctx, w, dir, node.ClickHouseOff)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, n.Close()) }()
+	return demo.Serve(ctx, demoClient(n), func(inbox string) {
+		fmt.Fprintf(w.stdout, "The planner's pages (this link signs in once): %s\nThe mail that suppliers get: %s\nPress Ctrl-C to stop.\n", n.SignInURL(), inbox)
+	})
+}
+
 // withoutEngine is printed when ClickHouse is not installed.
 const withoutEngine = "ClickHouse was not found, so the demo uses the node's in-memory counters; to install it, run: " + embedded.InstallCommand
 
@@ -87,11 +103,12 @@ func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string)
 		cfg.Logging.Level = "debug"
 	}
 	cfg.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
-	// These waits are shorter than the defaults, so that the outage and the reminder take only seconds.
-	cfg.Delivery.RetryWaits = []time.Duration{200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond}
-	cfg.Delivery.BreakerWait = 1500 * time.Millisecond
-	cfg.Reminders = node.RemindersConfig{Enabled: true, MinWait: 2 * time.Second, MaxWait: 2 * time.Second}
-	cfg.Planner.Email, cfg.Portal.Accounts = "planner@agency.test", []string{demo.PlannerAccount}
+	if !c.Serve { // these waits are shorter than the defaults, so that the outage and the reminder take only seconds
+		cfg.Delivery.RetryWaits = []time.Duration{200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond}
+		cfg.Delivery.BreakerWait = 1500 * time.Millisecond
+		cfg.Reminders = node.RemindersConfig{Enabled: true, MinWait: 2 * time.Second, MaxWait: 2 * time.Second}
+		cfg.Planner.Email, cfg.Portal.Accounts = "planner@agency.test", []string{demo.PlannerAccount}
+	}
 	cfg.Logger = newLogger(w, cfg.Logging)
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
