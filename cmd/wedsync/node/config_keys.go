@@ -12,26 +12,33 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// configKeys returns the Go type of each configuration key.
-func configKeys() map[string]reflect.Type {
-	keys := map[string]reflect.Type{}
-	var walk func(prefix string, t reflect.Type)
-	walk = func(prefix string, t reflect.Type) {
-		for f := range t.Fields() {
-			if f.Tag.Get("koanf") == "-" {
-				continue
-			}
-			key := prefix + f.Tag.Get("koanf")
-			if f.Type.Kind() == reflect.Struct && f.Type != reflect.TypeFor[event.Secret]() {
-				walk(key+".", f.Type)
-			} else {
-				keys[key] = f.Type
+// eachSetting calls visit for each setting of c, in the order of the fields. The tags named koanf give the parts of
+// the key. visit may set the value.
+func (c *Config) eachSetting(visit func(key string, f reflect.StructField, value reflect.Value)) {
+	var walk func(prefix string, section reflect.Value)
+	walk = func(prefix string, section reflect.Value) {
+		for f, value := range section.Fields() {
+			switch name := f.Tag.Get("koanf"); {
+			case name == "-":
+			case f.Type.Kind() == reflect.Struct && f.Type != reflect.TypeFor[event.Secret]():
+				walk(prefix+name+".", value)
+			default:
+				visit(prefix+name, f, value)
 			}
 		}
 	}
-	walk("", reflect.TypeFor[Config]())
-	return keys
+	walk("", reflect.ValueOf(c).Elem())
 }
+
+// byKey returns the settings of c by key. Setting a value changes c.
+func (c *Config) byKey() map[string]reflect.Value {
+	all := map[string]reflect.Value{}
+	c.eachSetting(func(key string, _ reflect.StructField, value reflect.Value) { all[key] = value })
+	return all
+}
+
+// configKeys returns the zero value of each configuration key.
+func configKeys() map[string]reflect.Value { return new(Config).byKey() }
 
 // envName returns the environment variable of a key: http.allowPublic is WEDSYNC_HTTP_ALLOW_PUBLIC.
 func envName(key string) string {
@@ -64,7 +71,7 @@ func convert(t reflect.Type, value any) (any, error) {
 	case reflect.TypeFor[Size]():
 		return parseSize(text)
 	case reflect.TypeFor[event.Secret]():
-		return text, nil
+		return event.SecretOf(text), nil
 	}
 	return input.Scalar(text, t)
 }
@@ -83,11 +90,7 @@ func convertList(t reflect.Type, value any) (any, error) {
 			}
 		}
 	}
-	kept := t
-	if t == reflect.TypeFor[[]event.Secret]() {
-		kept = reflect.TypeFor[[]string]() // koanf's deep copy drops the contents of a Secret, so convert to secrets last
-	}
-	list := reflect.MakeSlice(kept, 0, len(items))
+	list := reflect.MakeSlice(t, 0, len(items))
 	for _, item := range items {
 		v, err := convert(t.Elem(), item)
 		if err != nil {
@@ -111,18 +114,16 @@ func unknownKey(key string) error {
 		return fmt.Errorf("unknown key %s; did you mean %s?", key, best)
 	}
 	section, _, nested := strings.Cut(key, ".")
-	var beside []string
+	var beside, sections []string
 	for _, k := range keys {
-		if s, _, _ := strings.Cut(k, "."); nested && s == section {
+		s, _, _ := strings.Cut(k, ".")
+		sections = append(sections, s)
+		if nested && s == section {
 			beside = append(beside, k)
 		}
 	}
 	if len(beside) == 0 {
-		for _, k := range keys {
-			s, _, _ := strings.Cut(k, ".")
-			beside = append(beside, s)
-		}
-		beside = slices.Compact(beside)
+		beside = slices.Compact(sections)
 	}
 	return fmt.Errorf("unknown key %s; valid keys are %s", key, strings.Join(beside, ", "))
 }

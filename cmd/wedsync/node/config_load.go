@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -10,10 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/knadh/koanf/providers/confmap"
-	"github.com/knadh/koanf/providers/env/v2"
-	"github.com/knadh/koanf/providers/structs"
-	"github.com/knadh/koanf/v2"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -48,23 +45,26 @@ type Flag struct {
 // source overrides the ones before it. If path is empty, ReadConfig uses wedsync.yaml if that file exists. It
 // reports all invalid settings together, as joined [*ConfigError] values.
 func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
-	l := &loader{keys: configKeys(), where: map[string]string{}, k: koanf.New(".")}
-	l.must(l.k.Load(structs.Provider(Config{}.WithDefaults(), "koanf"), nil))
+	c := Config{}.WithDefaults()
+	c.WS.TokenKeys = []event.Secret{} // callers have always received an empty list rather than nil
+	l := &loader{settings: c.byKey(), where: map[string]string{}}
 	if err := l.file(path); err != nil {
 		return Config{}, err
 	}
 	l.environment(environ)
-	l.flags(flags)
+	for _, f := range flags {
+		l.set(f.Key, f.Value, f.Name)
+	}
 	if err := errors.Join(l.problems...); err != nil {
 		return Config{}, err
 	}
-	c := Config{Log: LogConfig{defaulted: true}}
-	l.must(l.k.UnmarshalWithConf("", &c, koanf.UnmarshalConf{Tag: "koanf"}))
-	l.must(c.expandHome())
+	if err := c.expandHome(); err != nil {
+		l.fail("", err)
+	}
 	c.foldKeywords()
 	c.Cluster = c.Cluster.withDefaultBind() // the defaults were applied before the cluster settings were read
 	for _, p := range c.Validate() {
-		l.problems = append(l.problems, &ConfigError{l.where[p.Key], p})
+		l.fail(l.where[p.Key], p)
 	}
 	return c, errors.Join(l.problems...)
 }
@@ -100,33 +100,35 @@ func (c *Config) foldKeywords() {
 	}
 }
 
+// loader writes the values of each source into a configuration, and collects the errors.
 type loader struct {
-	keys     map[string]reflect.Type
-	where    map[string]string // the location that last set each key
+	settings map[string]reflect.Value // see Config.byKey
+	where    map[string]string        // the location that last set each key
 	problems []error
-	k        *koanf.Koanf
 }
 
-// must records an error from koanf itself. These are not expected, because values are converted first.
-func (l *loader) must(err error) {
-	if err != nil {
-		l.problems = append(l.problems, &ConfigError{Err: err})
-	}
+// fail records an error at a location.
+func (l *loader) fail(where string, err error) {
+	l.problems = append(l.problems, &ConfigError{where, err})
 }
 
-// set converts a value and stores it in layer, or records an error.
-func (l *loader) set(layer map[string]any, key string, value any, where string) {
-	t, ok := l.keys[key]
+// set converts a value and stores it, or records an error. A nil value keeps the current one.
+func (l *loader) set(key string, value any, where string) {
+	setting, ok := l.settings[key]
 	if !ok {
-		l.problems = append(l.problems, &ConfigError{where, unknownKey(key)})
+		l.fail(where, unknownKey(key))
 		return
 	}
-	v, err := convert(t, value)
+	if value == nil {
+		return
+	}
+	v, err := convert(setting.Type(), value)
 	if err != nil {
-		l.problems = append(l.problems, &ConfigError{where, &ValueError{key, show(t, value), err.Error()}})
+		l.fail(where, &ValueError{key, show(setting.Type(), value), err.Error()})
 		return
 	}
-	layer[key], l.where[key] = v, where
+	setting.Set(reflect.ValueOf(v))
+	l.where[key] = where
 }
 
 // show formats a value for an error message. It hides secrets.
@@ -159,41 +161,32 @@ func (l *loader) file(path string) error {
 	if len(docs) > 1 {
 		return &ConfigError{fmt.Sprintf("%s:%d", path, docs[1].Line), errors.New("a second YAML document starts here, but only one is allowed; remove the --- line above")}
 	}
-	layer := map[string]any{}
 	for _, doc := range docs {
-		l.section(path, "", doc, layer, map[string]bool{})
+		l.section(path, "", doc, map[string]bool{})
 	}
-	l.must(l.k.Load(confmap.Provider(layer, "."), nil))
 	return nil
 }
 
 // section reads a YAML mapping; prefix is its key with a dot, or "".
-func (l *loader) section(path, prefix string, node *yaml.Node, layer map[string]any, seen map[string]bool) {
+func (l *loader) section(path, prefix string, node *yaml.Node, seen map[string]bool) {
 	if node.Kind != yaml.MappingNode {
 		if !input.IsNull(node) {
-			name := strings.TrimSuffix(prefix, ".")
-			or(&name, "the file")
-			l.problems = append(l.problems, &ConfigError{
-				fmt.Sprintf("%s:%d", path, node.Line), fmt.Errorf("%s must be a section with indented keys", name),
-			})
+			name := cmp.Or(strings.TrimSuffix(prefix, "."), "the file")
+			l.fail(fmt.Sprintf("%s:%d", path, node.Line), fmt.Errorf("%s must be a section with indented keys", name))
 		}
 		return
 	}
 	for pair := range slices.Chunk(node.Content, 2) {
 		key, where := prefix+pair[0].Value, fmt.Sprintf("%s:%d", path, pair[0].Line)
 		if seen[key] {
-			l.problems = append(l.problems, &ConfigError{where, fmt.Errorf("%s is set twice", key)})
+			l.fail(where, fmt.Errorf("%s is set twice", key))
 			continue
 		}
 		seen[key] = true
 		if l.isSection(key) {
-			l.section(path, key+".", pair[1], layer, seen)
-			continue
-		}
-		if value := asTyped(pair[1]); value != nil { // a key without a value keeps its default
-			l.set(layer, key, value, where)
-		} else if _, ok := l.keys[key]; !ok {
-			l.problems = append(l.problems, &ConfigError{where, unknownKey(key)})
+			l.section(path, key+".", pair[1], seen)
+		} else {
+			l.set(key, asTyped(pair[1]), where)
 		}
 	}
 }
@@ -222,7 +215,7 @@ func asTyped(n *yaml.Node) any {
 }
 
 func (l *loader) isSection(key string) bool {
-	for k := range l.keys {
+	for k := range l.settings {
 		if strings.HasPrefix(k, key+".") {
 			return true
 		}
@@ -243,25 +236,9 @@ func Variables() map[string]string {
 // because container platforms add their own variables named after the service.
 func (l *loader) environment(environ []string) {
 	byName := Variables()
-	layer := map[string]any{}
-	l.must(l.k.Load(env.Provider(".", env.Opt{
-		Prefix:      "WEDSYNC_",
-		EnvironFunc: func() []string { return environ },
-		TransformFunc: func(name, value string) (string, any) {
-			key := byName[name]
-			if key == "" || value == "" {
-				return "", nil
-			}
-			l.set(layer, key, value, name)
-			return key, layer[key]
-		},
-	}), nil))
-}
-
-func (l *loader) flags(flags []Flag) {
-	layer := map[string]any{}
-	for _, f := range flags {
-		l.set(layer, f.Key, f.Value, f.Name)
+	for _, variable := range environ {
+		if name, value, _ := strings.Cut(variable, "="); byName[name] != "" && value != "" {
+			l.set(byName[name], value, name)
+		}
 	}
-	l.must(l.k.Load(confmap.Provider(layer, "."), nil))
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -65,7 +64,9 @@ func (c Config) Validate() []*ValueError {
 	if c.Cluster.Enabled() && c.ClickHouse.DSN == ClickHouseEmbedded {
 		v.wrong("clickhouse.dsn", c.ClickHouse.DSN, "works only on a single node; a cluster needs a ClickHouse server that all nodes can reach")
 	}
-	v.notEmpty("data", c.Data, "specify a folder")
+	if c.Data == "" {
+		v.wrong("data", c.Data, "is empty; specify a folder")
+	}
 	c.HTTP.validate(v)
 	if n := len(c.API.Key.Reveal()); n > 0 && n < access.MinKeyBytes {
 		v.wrong("api.key", c.API.Key, fmt.Sprintf("has %d bytes; use at least %d random bytes", n, access.MinKeyBytes))
@@ -87,7 +88,7 @@ func (c Config) Validate() []*ValueError {
 	v.oneOf("logging.level", c.Logging.Level, logLevels...)
 	v.oneOf("logging.format", c.Logging.Format, logFormats...)
 	between(v, "shutdown", c.Shutdown, time.Second, 10*time.Minute)
-	v.placeholders("", reflect.ValueOf(c))
+	c.eachSetting(v.placeholder)
 	return v.problems
 }
 
@@ -352,12 +353,6 @@ func (v *validator) wrong(key string, value any, reason string) {
 		shown = strconv.Quote(text)
 	}
 	v.problems = append(v.problems, &ValueError{key, shown, reason})
-}
-
-func (v *validator) notEmpty(key, value, what string) {
-	if value == "" {
-		v.wrong(key, value, "is empty; "+what)
-	}
 }
 
 func (v *validator) oneOf(key, value string, allowed ...string) {

@@ -30,26 +30,13 @@ func (n *Node) Reload(cfg Config) {
 
 // changedKeys returns the keys whose values differ between a and b.
 func changedKeys(a, b Config) (changed []string) {
-	for _, key := range slices.Sorted(maps.Keys(configKeys())) {
-		if !reflect.DeepEqual(a.value(key), b.value(key)) {
+	before, after := a.byKey(), b.byKey()
+	for _, key := range slices.Sorted(maps.Keys(before)) {
+		if !reflect.DeepEqual(before[key].Interface(), after[key].Interface()) {
 			changed = append(changed, key)
 		}
 	}
 	return changed
-}
-
-// value returns the value of a key.
-func (c Config) value(key string) any {
-	v := reflect.ValueOf(c)
-	for part := range strings.SplitSeq(key, ".") {
-		for f, field := range v.Fields() {
-			if f.Tag.Get("koanf") == part {
-				v = field
-				break
-			}
-		}
-	}
-	return v.Interface()
 }
 
 // level is the node's minimum log level, which can change while the node runs.
