@@ -18,11 +18,7 @@ func UseSharedLog(ctx context.Context, cfg Config, use func(*journal.Journal) er
 	if !cfg.Cluster.Enabled() && cfg.Log.URL == "" {
 		return errors.New(`neither cluster.bind nor log.url is set; back up a stopped single node with "wedsync log backup --offline"`)
 	}
-	n := newNode(cfg)
-	err := n.openSelf(ctx)
-	if err == nil && cfg.Cluster.Enabled() {
-		n.ring, err = openKeyring(n.cfg)
-	}
+	n, err := stoppedNode(ctx, cfg)
 	if err != nil {
 		return err
 	}
@@ -38,4 +34,14 @@ func UseSharedLog(ctx context.Context, cfg Config, use func(*journal.Journal) er
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), logCloseTimeout)
 	defer cancel()
 	return errors.Join(err, j.Close(closing))
+}
+
+// stoppedNode returns a node that has only what opening its log requires: a name and, in a cluster, the keyring.
+func stoppedNode(ctx context.Context, cfg Config) (*Node, error) {
+	n := newNode(cfg)
+	err := n.openSelf(ctx)
+	if err == nil && cfg.Cluster.Enabled() {
+		n.ring, err = openKeyring(n.cfg)
+	}
+	return n, err
 }

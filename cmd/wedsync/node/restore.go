@@ -15,15 +15,9 @@ import (
 // Restore creates a node's log from a backup, before the node's first start. The from argument names the backup
 // in the audit log.
 func Restore(ctx context.Context, cfg Config, from string, backup journal.Restore) (journal.Manifest, error) {
-	n := newNode(cfg)
-	if err := n.openSelf(ctx); err != nil {
+	n, err := stoppedNode(ctx, cfg)
+	if err != nil {
 		return journal.Manifest{}, err
-	}
-	if cfg.Cluster.Enabled() {
-		var err error
-		if n.ring, err = openKeyring(n.cfg); err != nil {
-			return journal.Manifest{}, err
-		}
 	}
 	if err := n.hasMasterKey(); err != nil {
 		return journal.Manifest{}, err
