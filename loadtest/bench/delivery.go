@@ -87,7 +87,7 @@ type steadyRun struct {
 	use
 }
 
-// steadilyFor is like steadily, with turns of the given length.
+// steadyTurn is the usual length of a turn in steadily.
 const steadyTurn = 3 * time.Second
 
 // steadily publishes 1,000 events a second to each side, in turns of the given length.

@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
@@ -84,33 +82,13 @@ func (s *subscriber) read(subscribed func(error)) error {
 	if err != nil {
 		return err
 	}
-	var part []byte // an incomplete message
-	err = raw.Read(func(fd uintptr) bool {
+	l := &link{subscriber: s, subscribed: subscribed}
+	return raw.Read(func(fd uintptr) bool {
 		buf := buffers.Get().(*[128 << 10]byte) //nolint:errcheck // the pool holds only this type
 		defer buffers.Put(buf)
-		for {
-			had := copy(buf[:], part)
-			n, failed := syscall.Read(int(fd), buf[had:])
-			switch {
-			case failed == syscall.EINTR:
-				continue
-			case failed == syscall.EAGAIN:
-				return false
-			case failed != nil, n == 0:
-				err = cmp.Or[error](failed, io.EOF)
-				return true
-			}
-			rest, closed := s.messages(buf[:had+n], subscribed)
-			if err = closed; err != nil {
-				return true
-			}
-			part = append(part[:0], rest...)
-			if had+n < len(buf) {
-				return false // the socket is drained
-			}
-		}
+		l.fd = int(fd)
+		return l.read(buf[:], false) != nil
 	})
-	return err
 }
 
 // messages handles the replies in each complete message, and returns the remaining bytes.
