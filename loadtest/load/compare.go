@@ -110,15 +110,9 @@ func Compare(a, b *Report) []Difference {
 }
 
 func union[V any](a, b map[string]V) []string {
-	return slices.Compact(slices.Sorted(func(yield func(string) bool) {
-		for _, m := range []map[string]V{a, b} {
-			for name := range maps.Keys(m) {
-				if !yield(name) {
-					return
-				}
-			}
-		}
-	}))
+	names := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func orNone(s *NodeSeries) *NodeSeries { return cmp.Or(s, &NodeSeries{}) }

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -170,24 +171,17 @@ func (c *crowd) observe(ctx context.Context) (err error) {
 	if c.watch, err = c.dial(ctx, observer); err != nil {
 		return err
 	}
-	err = c.watch.Subscribe(ctx, wsclient.Subscribe{Channel: "integration:health:*", Publication: func(p wsclient.Publication) {
-		if h, ok := healthIn(p); ok {
+	return c.watch.Subscribe(ctx, wsclient.Subscribe{Channel: "integration:health:*", Publication: func(p wsclient.Publication) {
+		var h event.Health
+		if e, err := p.Event(); err == nil && json.Unmarshal(e.Payload, &h) == nil {
 			c.ledger.stateChanged(h)
 		}
 	}})
-	return err
 }
 
 // cut resets all connections to a node, as a crash would, and returns their number.
-func (c *crowd) cut(at int) (n int) {
-	c.mu.Lock()
-	var all []*clientConn
-	for h := range c.conns {
-		if h.node == at {
-			all = append(all, h)
-		}
-	}
-	c.mu.Unlock()
+func (c *crowd) cut(at int) int {
+	all := c.connsTo(at)
 	for _, h := range all {
 		if tcp, ok := h.Conn.(*net.TCPConn); ok {
 			_ = tcp.SetLinger(0)
@@ -197,28 +191,27 @@ func (c *crowd) cut(at int) (n int) {
 	return len(all)
 }
 
-// with counts the connections to a node.
-func (c *crowd) with(at int) (n int) {
+// connsTo returns the connections to a node.
+func (c *crowd) connsTo(at int) (all []*clientConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for h := range c.conns {
 		if h.node == at {
-			n++
+			all = append(all, h)
 		}
 	}
-	return n
+	return all
 }
+
+// with counts the connections to a node.
+func (c *crowd) with(at int) int { return len(c.connsTo(at)) }
 
 // awaitReconnect waits until no client is connected to the dead node and all subscriptions are active. Pass -1
 // if no node died.
 func (c *crowd) awaitReconnect(ctx context.Context, dead int) error {
-	tick := time.NewTicker(50 * time.Millisecond) // each check reads every connection
-	defer tick.Stop()
 	for c.with(dead) > 0 || int(c.subscribed.Load()) < c.subscriptions {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := nodeproc.Sleep(ctx, 50*time.Millisecond); err != nil { // each check reads every connection
+			return err
 		}
 	}
 	return nil
@@ -247,12 +240,4 @@ func (c *crowd) node(client int) string {
 		return c.nodes[h.node].name
 	}
 	return ""
-}
-
-func healthIn(p wsclient.Publication) (h event.Health, ok bool) {
-	e, err := p.Event()
-	if err != nil {
-		return h, false
-	}
-	return h, json.Unmarshal(e.Payload, &h) == nil
 }

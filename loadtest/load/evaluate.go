@@ -69,13 +69,11 @@ func (r *run) durations(rep *Report) {
 	t := r.ledger
 	accept, live := newHistogram(), newHistogram()
 	vendors := map[string]*hdrhistogram.Histogram{}
-	accepted := map[int]bool{} // arrivals
 	for i, op := range t.ops {
 		if op.Outcome == checker.Accepted {
 			a := &t.plan.arrivals[t.of[i]]
 			record(accept, op.End.Sub(t.begun)-a.at)
 			rep.Deliveries.Due += len(t.needed(a))
-			accepted[t.of[i]] = true
 		}
 	}
 	for k, s := range t.sightings {
@@ -86,7 +84,7 @@ func (r *run) durations(rep *Report) {
 	firsts := t.firsts()
 	for _, one := range firsts {
 		late := one.ended.Sub(t.begun) - t.plan.arrivals[one.arrival].at
-		if !accepted[one.arrival] { // delivered although the publisher saw no success
+		if !t.accepted[one.arrival] { // delivered although the publisher saw no success
 			rep.Deliveries.Due++
 		}
 		if late <= analytics.LatencyLimit {
@@ -104,10 +102,7 @@ func (r *run) durations(rep *Report) {
 			d.Refused++
 		}
 	}
-	d.Success = 1
-	if d.Due > 0 {
-		d.Success = float64(d.Delivered) / float64(d.Due)
-	}
+	d.Success = shareOf(d.Delivered, d.Due)
 	rep.Accept, rep.Live, rep.Vendors = quantiles(accept), quantiles(live), map[string]Quantiles{}
 	for name, h := range vendors {
 		rep.Vendors[name] = quantiles(h)
@@ -218,16 +213,14 @@ func (r *run) slo(ctx context.Context) (*Compared, error) {
 	for _, in := range r.ledger.plan.people.integrations {
 		ours[in.id] = true
 	}
-	c := &Compared{Success: 1}
+	c := &Compared{}
 	for _, row := range report.Rows {
 		if ours[row.Key] {
 			c.Delivered += row.Delivered
 			c.Dead += row.Dead
 		}
 	}
-	if all := c.Delivered + c.Dead; all > 0 {
-		c.Success = float64(c.Delivered) / float64(all)
-	}
+	c.Success = shareOf(c.Delivered, c.Delivered+c.Dead)
 	return c, nil
 }
 

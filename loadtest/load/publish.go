@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -42,13 +43,8 @@ func (p *publisher) run(ctx context.Context) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	places := make(chan struct{}, maxInFlight)
-	timer := time.NewTimer(0)
-	defer timer.Stop()
 	for i, a := range p.plan.arrivals {
-		timer.Reset(time.Until(p.ledger.begun.Add(a.at)))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
+		if nodeproc.Sleep(ctx, time.Until(p.ledger.begun.Add(a.at))) != nil {
 			return
 		}
 		select {

@@ -93,14 +93,12 @@ func share(part, all []float64) []float64 {
 
 func (c *chart) deliveries() {
 	owed, came, soon := c.row(), c.row(), c.row()
-	accepted := map[int]bool{} // arrivals
 	took := map[string][]*hdrhistogram.Histogram{}
 	for i, op := range c.t.ops {
 		if op.Outcome != checker.Accepted {
 			continue
 		}
 		a := &c.t.plan.arrivals[c.t.of[i]]
-		accepted[c.t.of[i]] = true
 		owed[c.after(a.at)] += float64(len(c.t.needed(a)))
 		for _, id := range c.t.needed(a) {
 			v := c.vendor(c.t.byDelivery[event.DeliveryID(a.channel, a.id, id)].vendor)
@@ -125,7 +123,7 @@ func (c *chart) deliveries() {
 			soon[c.after(a.at)]++
 		}
 		v := c.vendor(one.vendor)
-		if accepted[one.arrival] {
+		if c.t.accepted[one.arrival] {
 			v.Waiting[c.at(one.ended)]--
 		} else { // delivered although the publisher saw no success
 			owed[c.after(a.at)]++
@@ -136,7 +134,7 @@ func (c *chart) deliveries() {
 		note(took[one.vendor], c.at(one.ended), late)
 	}
 	for id, died := range c.t.ends {
-		if d := c.t.byDelivery[id]; accepted[d.arrival] {
+		if d := c.t.byDelivery[id]; c.t.accepted[d.arrival] {
 			c.vendor(d.vendor).Waiting[c.at(died.at)]--
 		}
 	}

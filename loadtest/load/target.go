@@ -114,7 +114,7 @@ func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target,
 func (t *Target) configure(l Local, flags []string) error {
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it does not fail
-	var binds, seeds []string
+	var binds []string
 	for range l.Nodes + 1 {
 		bind, err := nodeproc.FreeBind()
 		if err != nil {
@@ -122,7 +122,7 @@ func (t *Target) configure(l Local, flags []string) error {
 		}
 		binds = append(binds, bind)
 	}
-	seeds = binds[:l.Nodes]
+	seeds := binds[:l.Nodes]
 	for i := range l.Nodes + 1 {
 		n := &node{name: fmt.Sprintf("node-%d", i+1), edge: i == l.Nodes}
 		if n.edge {
