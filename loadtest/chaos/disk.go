@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // diskSize is the size of a node's disk. The image is sparse, so it uses only the space that the node writes.
@@ -62,20 +64,15 @@ func (d *disk) remove() {
 }
 
 // empty deletes all files, to simulate a replaced disk.
-func (d *disk) empty() error {
-	list, err := os.ReadDir(d.dir)
-	for _, e := range list {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(d.dir, e.Name())))
+func (d *disk) empty() {
+	for _, e := range must.Get(os.ReadDir(d.dir)) {
+		must.Do(os.RemoveAll(filepath.Join(d.dir, e.Name())))
 	}
-	return err
 }
 
 // fill uses up all free space.
-func (d *disk) fill() error {
-	f, err := os.OpenFile(d.filler, os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
+func (d *disk) fill() {
+	f := must.Get(os.OpenFile(d.filler, os.O_CREATE|os.O_WRONLY, 0o600))
 	defer func() { _ = f.Close() }()
 	var offset int64
 	for size := int64(256 << 20); size >= 4<<10; {
@@ -84,30 +81,26 @@ func (d *disk) fill() error {
 		} else if errors.Is(err, syscall.ENOSPC) {
 			size /= 2
 		} else {
-			return fmt.Errorf("filling %s: %w", d.dir, err)
+			must.Failf("filling %s: %w", d.dir, err)
 		}
 	}
-	return nil
 }
 
-func (d *disk) unfill() error { return os.Remove(d.filler) }
+func (d *disk) unfill() { must.Do(os.Remove(d.filler)) }
 
 // slow limits a process to the given number of disk writes a second; 0 removes the limit. It needs the blkio
 // controller of cgroup version 1, because version 2 would require a delegated subtree.
-func (d *disk) slow(pid, writes int) error {
+func (d *disk) slow(pid, writes int) {
 	const missing = "slowing a disk: %w; it needs the blkio controller of cgroup version 1 in /sys/fs/cgroup/blkio"
 	if err := os.MkdirAll(d.group, 0o700); err != nil {
-		return fmt.Errorf(missing, err)
+		must.Failf(missing, err)
 	}
 	var st syscall.Stat_t
-	if err := syscall.Stat(d.dir, &st); err != nil {
-		return err
-	}
+	must.Do(syscall.Stat(d.dir, &st))
 	limit := fmt.Sprintf("%d:%d %d", st.Dev>>8&0xfff, st.Dev&0xff, writes) // the loop device's major:minor
 	for file, line := range map[string]string{"blkio.throttle.write_iops_device": limit, "cgroup.procs": strconv.Itoa(pid)} {
 		if err := os.WriteFile(filepath.Join(d.group, file), []byte(line), 0o600); err != nil {
-			return fmt.Errorf(missing, err)
+			must.Failf(missing, err)
 		}
 	}
-	return nil
 }

@@ -62,8 +62,8 @@ func delayLog(ctx context.Context, s *stage, _ *rand.Rand) []int {
 func slowDisk(ctx context.Context, s *stage, _ *rand.Rand) []int {
 	leader := s.roles(ctx).leader
 	d, pid := s.disks[leader], s.nodes[leader].PID()
-	must.Do(d.slow(pid, 30))
-	defer func() { must.Do(d.slow(pid, 0)) }()
+	d.slow(pid, 30)
+	defer d.slow(pid, 0)
 	sleep(ctx, 12*time.Second)
 	return []int{leader}
 }
@@ -71,7 +71,7 @@ func slowDisk(ctx context.Context, s *stage, _ *rand.Rand) []int {
 // fillDisk fills a node's disk, then frees the space and restarts the node, as an operator would.
 func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.cores)
-	must.Do(s.disks[i].fill())
+	s.disks[i].fill()
 	sleep(ctx, 10*time.Second)
 	if s.nodes[i].CheckReady(ctx) == nil {
 		must.Failf("%s reports ready although its disk is full", nodeName(i))
@@ -81,7 +81,7 @@ func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) []int {
 			s.ready(ctx, other) // it is ready once it has taken over its share of the shards
 		}
 	}
-	must.Do(s.disks[i].unfill())
+	s.disks[i].unfill()
 	s.replace(ctx, i)
 	return []int{i}
 }
@@ -91,7 +91,7 @@ func emptyDisk(ctx context.Context, s *stage, rng *rand.Rand) []int {
 	i := rng.IntN(s.cores)
 	s.nodes[i].Kill()
 	sleep(ctx, time.Duration(1+rng.IntN(5))*time.Second)
-	must.Do(s.disks[i].empty())
+	s.disks[i].empty()
 	s.start(ctx, i)
 	return []int{i}
 }
