@@ -67,7 +67,7 @@ func (a *API) checkIntegration(ctx context.Context, in event.Integration, secret
 			return err
 		}
 	}
-	if err := a.mayPut(ctx, in.ID); err != nil {
+	if err := a.mayPut(c, in.ID, in.ID, "", new(uint64)); err != nil {
 		return err
 	}
 	if err := a.admit(c, &in); err != nil {
@@ -76,17 +76,13 @@ func (a *API) checkIntegration(ctx context.Context, in event.Integration, secret
 	return a.cfg.Mappings.Check(in, secrets)
 }
 
-// mayPut returns an error if the caller cannot store an integration under the id.
-func (a *API) mayPut(ctx context.Context, id string) error {
-	var revision uint64
-	if err := checkPut(id, id, "", &revision); err != nil {
-		return err
+// mayPut is like checkPut, but also returns an error if the caller cannot store an integration under the id. A
+// restricted caller can only replace one.
+func (a *API) mayPut(c caller, id, body, ifMatch string, revision *uint64) error {
+	err := checkPut(id, body, ifMatch, revision)
+	if err == nil && !a.reachable(c, id) {
+		return noIntegration(id)
 	}
-	_, exists := a.cfg.Integrations.Lookup(id)
-	if !exists && !callerOf(ctx).Limited() {
-		return nil
-	}
-	_, err := a.entry(ctx, id)
 	return err
 }
 

@@ -198,13 +198,8 @@ func (a *API) getIntegration(ctx context.Context, in *idInput) (*tagged[integrat
 func (a *API) putIntegration(ctx context.Context, in *putInput) (_ *tagged[integration], err error) {
 	done := a.onIntegration(ctx, "integration.put", in.ID)
 	defer func() { done("", err) }()
-	if err := checkPut(in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision); err != nil {
+	if err := a.mayPut(callerOf(ctx), in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision); err != nil {
 		return nil, err
-	}
-	if callerOf(ctx).Limited() {
-		if _, err := a.entry(ctx, in.ID); err != nil {
-			return nil, err
-		}
 	}
 	return a.storeIntegration(ctx, in.ID, &in.Body)
 }
