@@ -68,8 +68,7 @@ func (a *Admin) objectives(v *visit) (screen, error) {
 	if err != nil {
 		return screen{}, err
 	}
-	s := screen{title: "SLO", charts: true, body: objectivesBody(v, o), live: []part{{"objectives", objectivesPart(v, o)}}}
-	return s, nil
+	return screen{title: "SLO", charts: true, body: objectivesBody(v, o), live: []part{{"objectives", objectivesPart(v, o)}}}, nil
 }
 
 // newObjectives reads the dimension, period and search from the URL.
@@ -166,7 +165,7 @@ func (o *objectives) sort() {
 	for i := range o.report.Rows {
 		r := &o.report.Rows[i]
 		if r.Key == o.key && (o.key != "" || o.by == analytics.ByOverall) {
-			o.row = r
+			o.row = new(*r) // a copy, so that the view does not retain all rows
 		}
 		if hasAll(r.Key, words) {
 			o.rows = append(o.rows, *r)
@@ -180,10 +179,6 @@ func (o *objectives) sort() {
 	})
 	o.found = len(o.rows) + int(o.report.Others)
 	o.rows = slices.Clone(o.rows[:min(len(o.rows), rowsAtOnce)])
-	if o.row != nil {
-		one := *o.row
-		o.row = &one
-	}
 	o.report.Rows = nil // the view is cached, and there may be many rows
 }
 

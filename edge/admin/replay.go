@@ -184,13 +184,11 @@ func (a *Admin) replayChosen(v *visit, p *progress) (templ.Component, error) {
 	}
 	for _, seq := range seqs {
 		one, err := v.Replay(v.Context(), seq)
-		switch problem.Of(err).Code {
-		case problem.ReplayImpossible, problem.DeadLetterUnknown:
-			one = api.ReplayedOne{Seq: seq, Problem: problem.Of(err).Detail}
-		default:
-			if err != nil {
-				return nil, err
-			}
+		switch failed := problem.Of(err); {
+		case failed.Code == problem.ReplayImpossible, failed.Code == problem.DeadLetterUnknown:
+			one = api.ReplayedOne{Seq: seq, Problem: failed.Detail}
+		case err != nil:
+			return nil, err
 		}
 		p.count(one)
 	}

@@ -309,27 +309,24 @@ func (a *API) replayDead(ctx context.Context, in *deadInput) (_ *body[replayed],
 	}
 	owner = a.ownerOf(ctx, b.Letter.Delivery.Integration)
 	done, err := a.replay(ctx, in.Seq)
-	if err != nil {
-		return nil, err
-	}
-	return &body[replayed]{*done}, nil
+	return &body[replayed]{done}, err
 }
 
-func (a *API) replay(ctx context.Context, seq uint64) (*replayed, error) {
+func (a *API) replay(ctx context.Context, seq uint64) (replayed, error) {
 	d, err := a.cfg.Engine.Replay(ctx, seq)
 	superseded := errors.Is(err, actors.ErrSuperseded)
 	var encode *adapter.EncodeError
 	var settings *adapter.SettingsError
 	switch {
 	case err == nil, superseded:
-		return &replayed{seq, d.ID, d.Replay, superseded}, nil
+		return replayed{seq, d.ID, d.Replay, superseded}, nil
 	case errors.Is(err, journal.ErrNotFound):
-		return nil, noLetter(seq)
+		return replayed{}, noLetter(seq)
 	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, adapter.ErrUnsupported),
 		errors.Is(err, actors.ErrUnknown), errors.Is(err, actors.ErrPassedOver):
-		return nil, problem.New(problem.ReplayImpossible, "%s; fix that first, or discard the dead letter", strings.TrimPrefix(err.Error(), "actors: "))
+		return replayed{}, problem.New(problem.ReplayImpossible, "%s; fix that first, or discard the dead letter", strings.TrimPrefix(err.Error(), "actors: "))
 	}
-	return nil, err
+	return replayed{}, err
 }
 
 func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[replayedMany], err error) {
@@ -389,7 +386,7 @@ func superseded(letters []journal.StoredDeadLetter) []bool {
 // to this dead letter.
 func (a *API) replayOne(ctx context.Context, one *replayedOne) error {
 	done, err := a.replay(ctx, one.Seq)
-	switch one.Superseded = err == nil && done.Superseded; {
+	switch one.Superseded = done.Superseded; {
 	case err == nil:
 	case problemOf(err).Code == problem.ReplayImpossible, problemOf(err).Code == problem.DeadLetterUnknown:
 		one.Problem = problemOf(err).Detail

@@ -86,9 +86,8 @@ func writes(op *huma.Operation) bool {
 
 // idempotencyParam documents the header.
 func idempotencyParam() *huma.Param {
-	n := maxIdempotency
 	return &huma.Param{
-		Name: idempotencyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, MaxLength: &n},
+		Name: idempotencyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, MaxLength: new(maxIdempotency)},
 		Description: "Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header " +
 			replayedHeader + ", and the operation is not performed again.",
 	}

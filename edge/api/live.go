@@ -74,8 +74,7 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 	out := liveReport{Source: "live", By: q.By, Since: report.Since, Now: a.cfg.Now().UTC(), Silent: append([]string{}, silent...), Rows: []liveRow{}}
 	if q.By == analytics.ByOverall {
 		last, _ := a.cfg.Engine.Live(ctx, live.Query{By: q.By, Last: live.PaceMinutes})
-		pace := last.Pace(out.Now)
-		out.Pace = &pace
+		out.Pace = new(last.Pace(out.Now))
 	}
 	// Overdue pending deliveries already count as late, even in groups that have no finished deliveries.
 	late := a.cfg.Engine.Late(ctx, q.By)

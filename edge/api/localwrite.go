@@ -48,8 +48,7 @@ func (a *API) check(ctx context.Context, in *Checked) (*[]problem.Field, error) 
 		}
 		err = e.Check(in.Settings, in.Secrets)
 	}
-	found := connectProblems(err)
-	return &found, nil
+	return new(connectProblems(err)), nil
 }
 
 // DeleteIntegration deletes an integration and its secrets (delete-integration).

@@ -11,9 +11,12 @@ import (
 // channelOf fills in the integration's channel template. Variables come from the owner variables first, then
 // from the payload's top-level strings and numbers.
 func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
-	template, err := templateOf(in)
+	if in.Channel == "" {
+		return "", noChannel(in)
+	}
+	template, err := event.ParseTemplate(in.Channel)
 	if err != nil {
-		return "", err
+		return "", noChannel(in).Because(err)
 	}
 	var fields map[string]json.RawMessage
 	name, err := template.Fill(func(name string) (string, bool) {
@@ -32,17 +35,6 @@ func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 		return "", err
 	}
 	return name, nil
-}
-
-func templateOf(in event.Integration) (event.Template, error) {
-	if in.Channel == "" {
-		return event.Template{}, noChannel(in)
-	}
-	t, err := event.ParseTemplate(in.Channel)
-	if err != nil {
-		return event.Template{}, noChannel(in).Because(err)
-	}
-	return t, nil
 }
 
 func noChannel(in event.Integration) *problem.Problem {
