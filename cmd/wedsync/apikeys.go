@@ -31,7 +31,7 @@ func (keysListCmd) Help() string {
 }
 
 func (keysListCmd) Run(ctx context.Context, node *client, p printer) error {
-	items, err := fetchAll[access.Key](ctx, node, "/api/keys", nil)
+	items, err := fetchAll[access.Key](ctx, node, "/api/keys")
 	if err != nil {
 		return err
 	}

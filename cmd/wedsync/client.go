@@ -72,10 +72,7 @@ func (f nodeFlags) baseURL() (*url.URL, error) {
 
 // readKey returns the contents of a key file, or "" if it cannot be read.
 func readKey(path string) string {
-	text, err := node.ReadKey(path)
-	if err != nil {
-		return ""
-	}
+	text, _ := node.ReadKey(path) // empty after an error
 	return string(text)
 }
 

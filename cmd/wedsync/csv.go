@@ -42,16 +42,12 @@ func (p deadPage) split() (items []deadLetter, next string) {
 }
 
 // printCSV prints the first limit items of a list, or all of them if limit is 0. P is the type of the list's pages.
-func printCSV[P cursorPage[T], T any](ctx context.Context, p printer, f nodeFlags, path string, query url.Values, limit int, table export.Table[T]) error {
+func printCSV[P cursorPage[T], T any](ctx context.Context, p printer, node *client, path string, query url.Values, limit int, table export.Table[T]) error {
 	switch {
 	case p.json:
 		return errCSVAndJSON
 	case limit < 0:
 		return usageError{fmt.Errorf("--limit %d is negative; omit it to export everything", limit)}
-	}
-	node, err := f.client()
-	if err != nil {
-		return err
 	}
 	for _, name := range []string{"since", "until"} {
 		if query.Has(name) {

@@ -65,7 +65,7 @@ func (c deadListCmd) query() url.Values {
 
 func (c deadListCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.CSV {
-		return printCSV[deadPage](ctx, p, c.nodeFlags, "/api/dead-letters", c.query(), c.Limit, export.DeadLetters())
+		return printCSV[deadPage](ctx, p, node, "/api/dead-letters", c.query(), c.Limit, export.DeadLetters())
 	}
 	head := []string{"seq", "failed", "integration", "type", "channel", "attempts", "reason", "detail"}
 	return printPage[deadPage](ctx, p, node, "/api/dead-letters", c.query(), "no dead letters", head, func(d deadLetter) []string {

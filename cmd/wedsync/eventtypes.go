@@ -43,7 +43,7 @@ func (eventTypesTypeScriptCmd) Help() string {
 }
 
 func (eventTypesTypeScriptCmd) Run(ctx context.Context, node *client, p printer) error {
-	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath, nil)
+	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ Example:
 }
 
 func (incidentsCmd) Run(ctx context.Context, node *client, p printer) error {
-	found, err := fetchAll[alerts.Incident](ctx, node, "/api/incidents", nil)
+	found, err := fetchAll[alerts.Incident](ctx, node, "/api/incidents")
 	switch {
 	case err != nil:
 		return err

@@ -47,8 +47,8 @@ type page[T any] struct {
 }
 
 // fetchAll fetches every page of a list.
-func fetchAll[T any](ctx context.Context, c *client, path string, query url.Values) ([]T, error) {
-	items := []T{}
+func fetchAll[T any](ctx context.Context, c *client, path string) ([]T, error) {
+	items, query := []T{}, url.Values{}
 	for {
 		part, _, err := fetchJSON[page[T]](ctx, c, http.MethodGet, path, query, nil)
 		if err != nil {
@@ -58,16 +58,13 @@ func fetchAll[T any](ctx context.Context, c *client, path string, query url.Valu
 		if part.Next == "" {
 			return items, nil
 		}
-		if query == nil {
-			query = url.Values{}
-		}
 		query.Set("after", part.Next)
 	}
 }
 
 // listAll fetches every page at path and prints the items with list.
 func listAll[T any](ctx context.Context, node *client, p printer, path string, head []string, row func(T) []string) error {
-	items, err := fetchAll[T](ctx, node, path, nil)
+	items, err := fetchAll[T](ctx, node, path)
 	if err != nil {
 		return err
 	}

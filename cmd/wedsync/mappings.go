@@ -57,7 +57,7 @@ func putMapping(ctx context.Context, node *client, m listedMapping, say func(str
 // name or a generated ID.
 func mappingNames(ctx context.Context, node *client) func(id string) string {
 	named := sync.OnceValue(func() map[string]string {
-		found, _ := fetchAll[listedMapping](ctx, node, "/api/mappings", nil) // on error, show IDs only
+		found, _ := fetchAll[listedMapping](ctx, node, "/api/mappings") // on error, show IDs only
 		names := map[string]string{}
 		for _, m := range found {
 			if m.Name != "" || strings.HasPrefix(m.ID, "map_") {

@@ -208,11 +208,11 @@ func (s nodeResources) withoutContacts() nodeResources {
 
 func fetchStored(ctx context.Context, node *client) (nodeResources, error) {
 	s := nodeResources{map[string]listedIntegration{}, map[string]listedMapping{}, map[string]eventtypes.Type{}}
-	integrations, err := fetchAll[listedIntegration](ctx, node, "/api/integrations", nil)
+	integrations, err := fetchAll[listedIntegration](ctx, node, "/api/integrations")
 	if err != nil {
 		return s, err
 	}
-	mappings, err := fetchAll[listedMapping](ctx, node, "/api/mappings", nil)
+	mappings, err := fetchAll[listedMapping](ctx, node, "/api/mappings")
 	if err != nil {
 		return s, err
 	}
@@ -222,7 +222,7 @@ func fetchStored(ctx context.Context, node *client) (nodeResources, error) {
 	for _, m := range mappings {
 		s.mappings[m.ID] = m
 	}
-	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath, nil)
+	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath)
 	if old, ok := errors.AsType[*problemError](err); ok && old.Status == http.StatusNotFound {
 		return s, nil // older nodes have no event types API
 	}

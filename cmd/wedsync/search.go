@@ -70,7 +70,7 @@ Examples:
 func (c auditCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := c.query(map[string]string{"actor": c.Actor, "action": c.Action, "target": c.Target, "outcome": c.Outcome})
 	if c.CSV {
-		return printCSV[page[analytics.AuditRow]](ctx, p, c.nodeFlags, "/api/audit", query, c.Limit, export.Audit())
+		return printCSV[page[analytics.AuditRow]](ctx, p, node, "/api/audit", query, c.Limit, export.Audit())
 	}
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
 	return printPage[page[analytics.AuditRow]](ctx, p, node, "/api/audit", query, "nothing found", head, func(r analytics.AuditRow) []string {
@@ -133,7 +133,7 @@ func (c deliveriesListCmd) Run(ctx context.Context, node *client, p printer) err
 		"channel": c.Channel, "integration": c.Integration, "eventId": c.Event, "weddingId": c.Wedding, "outcome": c.Outcome,
 	})
 	if c.CSV {
-		return printCSV[page[analytics.DeliveryRow]](ctx, p, c.nodeFlags, "/api/deliveries", query, c.Limit, export.Deliveries())
+		return printCSV[page[analytics.DeliveryRow]](ctx, p, node, "/api/deliveries", query, c.Limit, export.Deliveries())
 	}
 	head := []string{"id", "finished", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
 	return printPage[page[analytics.DeliveryRow]](ctx, p, node, "/api/deliveries", query, "nothing found", head, func(d analytics.DeliveryRow) []string {
