@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/wedsync/wedsync/analytics"
@@ -71,11 +70,9 @@ func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
 		if len(status.Pending) > 0 {
 			p.say("pending migrations: %s", strings.Join(status.Pending, ", "))
 		}
-		rows := make([][]string, len(status.Tables))
-		for i, t := range status.Tables {
-			rows[i] = []string{t.Name, strconv.FormatUint(t.Rows, 10), megabytes(t.Bytes), strconv.FormatUint(t.Parts, 10)}
-		}
-		return p.table([]string{"table", "rows", "on disk", "parts"}, rows)
+		return list(p, status.Tables, []string{"table", "rows", "on disk", "parts"}, func(t analytics.TableStatus) []string {
+			return []string{t.Name, count(t.Rows), megabytes(t.Bytes), count(t.Parts)}
+		})
 	})
 }
 

@@ -61,9 +61,7 @@ func (c configFlags) withClickHouse(ctx context.Context, w world, share bool, do
 	defer func() {
 		stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), node.CloseTimeout)
 		defer cancel()
-		if failed := engine.Stop(stop); err == nil {
-			err = failed
-		}
+		err = cmp.Or(err, engine.Stop(stop))
 	}()
 	return do(clickHouse{writer: engine.DSN(), analyst: engine.AnalystDSN(), embedded: true})
 }

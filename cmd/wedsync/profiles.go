@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,9 +58,7 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error 
 	if err != nil {
 		return err
 	}
-	if c.SyncID == "" {
-		c.SyncID = "sync_" + uuid.NewString()
-	}
+	c.SyncID = cmp.Or(c.SyncID, "sync_"+uuid.NewString())
 	path := integrationPath(c.ID, "client-profiles/sync")
 	var sync event.ProfileSync
 	failed := map[string]event.ProfileResult{}

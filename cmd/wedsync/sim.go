@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -59,10 +60,7 @@ func (c simCmd) Run(ctx context.Context, p printer) error {
 	if err == nil {
 		<-ctx.Done()
 	}
-	if closing := set.Close(); err == nil {
-		err = closing
-	}
-	return err
+	return cmp.Or(err, set.Close())
 }
 
 func announce(p printer, set *vendors.Set) error {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -30,7 +29,7 @@ func (c integrationsTestCmd) Run(ctx context.Context, node *client, p printer) e
 		err = p.object(text)
 	} else {
 		err = p.table([]string{"verdict", "status", "took", "reason", "detail"}, [][]string{{
-			came.Verdict, strconv.Itoa(came.Status), time.Duration(came.Duration).Round(100 * time.Microsecond).String(), cmp.Or(came.Reason, "-"), cmp.Or(short(came.Detail, 200), "-"),
+			came.Verdict, strconv.Itoa(came.Status), took(came.Duration), came.Reason, short(came.Detail, 200),
 		}})
 	}
 	if err == nil && came.Verdict != "delivered" {
