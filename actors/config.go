@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,29 +87,22 @@ func (c Config) WithDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	setDefault(&c.MaxInFlight, 100)
+	c.MaxInFlight = cmp.Or(c.MaxInFlight, 100)
 	if c.Hold == 0 {
-		setDefault(&c.HoldBytes, 2<<20)
+		c.HoldBytes = cmp.Or(c.HoldBytes, 2<<20)
 	}
-	setDefault(&c.Hold, 256)
-	setDefault(&c.MaxHops, 8)
-	setDefault(&c.Timeout, 30*time.Second)
-	setDefault(&c.ParkLimit, 48*time.Hour)
-	setDefault(&c.PassivateAfter, time.Minute)
-	setDefault(&c.ProbeEvery, time.Minute)
+	c.Hold = cmp.Or(c.Hold, 256)
+	c.MaxHops = cmp.Or(c.MaxHops, 8)
+	c.Timeout = cmp.Or(c.Timeout, 30*time.Second)
+	c.ParkLimit = cmp.Or(c.ParkLimit, 48*time.Hour)
+	c.PassivateAfter = cmp.Or(c.PassivateAfter, time.Minute)
+	c.ProbeEvery = cmp.Or(c.ProbeEvery, time.Minute)
 	c.Reminders = c.Reminders.WithDefaults()
 	c.Breaker = c.Breaker.WithDefaults()
 	c.Owners = c.Owners.WithDefaults()
 	c.Retry = c.Retry.WithDefaults()
 	c.Restart = c.Restart.WithDefaults()
 	return c
-}
-
-func setDefault[T comparable](field *T, value T) {
-	var zero T
-	if *field == zero {
-		*field = value
-	}
 }
 
 // Validate returns an error that names a field that is missing or out of range.

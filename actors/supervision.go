@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
@@ -23,18 +24,10 @@ type RestartPolicy struct {
 
 // WithDefaults returns the policy with each zero field set to its default.
 func (p RestartPolicy) WithDefaults() RestartPolicy {
-	if p.Initial == 0 {
-		p.Initial = 100 * time.Millisecond
-	}
-	if p.Max == 0 {
-		p.Max = 30 * time.Second
-	}
-	if p.Budget == 0 {
-		p.Budget = 5
-	}
-	if p.Window == 0 {
-		p.Window = time.Minute
-	}
+	p.Initial = cmp.Or(p.Initial, 100*time.Millisecond)
+	p.Max = cmp.Or(p.Max, 30*time.Second)
+	p.Budget = cmp.Or(p.Budget, 5)
+	p.Window = cmp.Or(p.Window, time.Minute)
 	return p
 }
 
