@@ -252,13 +252,8 @@ func (in *integration) resting() (state event.State, why string) {
 
 // over reports whether the integration is deleted or disabled, so that its pending deliveries must be skipped.
 func (in *integration) over() (reason string, over bool) {
-	switch {
-	case in.child.suspended.Load() != nil, in.entry == nil && !in.deleted:
-		return "", false
-	case in.entry == nil:
-		return event.ReasonDeleted, true
-	case in.entry.Integration.Disabled:
-		return event.ReasonDisabled, true
+	if state, why := in.resting(); state == event.DisabledState {
+		return why, true
 	}
 	return "", false
 }
