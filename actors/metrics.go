@@ -1,12 +1,15 @@
 package actors
 
 import (
+	"context"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // metrics are labeled by vendor and never by integration, because there may be 100,000 integrations.
@@ -86,7 +89,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.paced, m.weddings, m.unapplied, m.backlog, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
+	reg.MustRegister(healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.paced, m.weddings, m.unapplied, m.backlog, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
 	return m
 }
 
@@ -122,5 +125,72 @@ func (m *metrics) countFinished(r *event.DeliveryRecord) {
 func (m *metrics) countLimit(reason string) {
 	if c := m.limits[reason]; c != nil {
 		c.Inc()
+	}
+}
+
+// healthMetrics collects the health of this node's integration actors on each scrape.
+type healthMetrics struct{ sys *System }
+
+var (
+	lateCount  = prometheus.NewDesc("wedsync_deliveries_late", "Pending deliveries that have already missed the latency objective, by vendor.", []string{"vendor"}, nil)
+	stateCount = prometheus.NewDesc("wedsync_integrations", "Active integrations on this node, by vendor and state.", []string{"vendor", "state"}, nil)
+	heldCount  = prometheus.NewDesc("wedsync_deliveries_held", "Deliveries held in the log for quiet hours or a digest, by vendor.", []string{"vendor"}, nil)
+	heldNext   = prometheus.NewDesc("wedsync_deliveries_held_until_seconds", "Time at which the next held delivery is released, in Unix seconds, by vendor.", []string{"vendor"}, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (h healthMetrics) Describe(out chan<- *prometheus.Desc) {
+	out <- lateCount
+	out <- stateCount
+	out <- heldCount
+	out <- heldNext
+}
+
+// Collect implements prometheus.Collector.
+func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
+	h.collectHeld(out)
+	late := map[string]uint64{}
+	states := map[[2]string]int{}
+	for _, health := range h.sys.surveyHere(context.Background(), nil) {
+		late[health.Vendor] += health.Late
+		states[[2]string{health.Vendor, string(health.State)}]++
+	}
+	for _, vendor := range adapter.Vendors() { // report zeros too, because Prometheus rules add this to other per-vendor series
+		out <- prometheus.MustNewConstMetric(lateCount, prometheus.GaugeValue, float64(late[vendor]), vendor)
+	}
+	for key, n := range states {
+		out <- prometheus.MustNewConstMetric(stateCount, prometheus.GaugeValue, float64(n), key[:]...)
+	}
+}
+
+// heldHere counts the held deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
+// the deliveries to these integrations.
+func (s *System) heldHere(ids []string) map[string]journal.HeldCount {
+	counts := map[string]journal.HeldCount{}
+	for i := range s.queues {
+		if queue := s.queues[i].Load(); queue != nil {
+			queue.HeldCounts(counts, ids)
+		}
+	}
+	return counts
+}
+
+// collectHeld reports the held deliveries of the integrations in this node's shards.
+func (h healthMetrics) collectHeld(out chan<- prometheus.Metric) {
+	byVendor := map[string]*event.Health{}
+	for id, held := range h.sys.heldHere(nil) {
+		entry, ok := h.sys.cfg.Registry.Lookup(id)
+		if !ok {
+			continue
+		}
+		vendor := entry.Integration.Vendor
+		if byVendor[vendor] == nil {
+			byVendor[vendor] = &event.Health{}
+		}
+		byVendor[vendor].AddHeld(held.Count, held.Next)
+	}
+	for vendor, sum := range byVendor {
+		out <- prometheus.MustNewConstMetric(heldCount, prometheus.GaugeValue, float64(sum.Held), vendor)
+		out <- prometheus.MustNewConstMetric(heldNext, prometheus.GaugeValue, float64(sum.HeldUntil.Unix()), vendor)
 	}
 }
