@@ -25,10 +25,6 @@ type unrouted struct {
 	offered bool // the Outbox has its deliveries
 }
 
-func newChannel(own *ownership, ch *child) *channel {
-	return &channel{incarnation: newIncarnation(own), child: ch}
-}
-
 // Receive implements actor.Actor.
 func (ch *channel) Receive(c actor.Context) {
 	asked := false

@@ -67,9 +67,7 @@ func (s *System) adoptContacts(ctx context.Context) {
 			return
 		}
 		s.log.Warn().Err(err).Msg("cannot adopt all contacts from an earlier release; they still get their messages; retrying")
-		select {
-		case <-time.After(adoptRetry):
-		case <-ctx.Done():
+		if !pause(ctx, adoptRetry) {
 			return
 		}
 	}

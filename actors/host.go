@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/rs/zerolog"
 
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -26,14 +27,13 @@ type host struct {
 	leaving  bool
 	waiting  *actor.PID // the sender of handOver, waiting for the reply
 	deadline time.Time
-	workers  *workers
 }
 
 var _ actor.SupervisorStrategy = (*host)(nil)
 
 func newHost(sys *System) *host {
 	return &host{
-		sys: sys, log: sys.log, shards: map[int]*ownership{}, busy: map[int]bool{}, claims: map[int]context.CancelFunc{}, workers: sys.workers,
+		sys: sys, log: sys.log, shards: map[int]*ownership{}, busy: map[int]bool{}, claims: map[int]context.CancelFunc{},
 	}
 }
 
@@ -87,7 +87,7 @@ func (h *host) reconcile(self *actor.PID) {
 func (h *host) claim(self *actor.PID, shard int) {
 	wanted, giveUp := context.WithCancel(context.Background())
 	h.claims[shard] = giveUp
-	h.busy[shard] = h.workers.Go(func(ctx context.Context) {
+	h.busy[shard] = h.sys.workers.Go(func(ctx context.Context) {
 		defer context.AfterFunc(ctx, giveUp)()
 		o, err := h.takeOver(wanted, shard)
 		h.sys.root.Send(self, claimed{shard: shard, own: o, err: err})
@@ -141,9 +141,9 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	}
 	o := m.own
 	h.shards[m.shard] = o
-	pid := c.SpawnPrefix(h.sys.props(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }, inline), "shard")
+	pid := c.SpawnPrefix(h.sys.props(obs.Shard, m.shard, "", func() actor.Actor { return newShard(o) }, inline), "shard")
 	o.begin(c.Self(), pid)
-	h.sys.setShardActor(m.shard, pid)
+	h.sys.shards[m.shard].Store(pid)
 	c.Send(pid, reload{}) // an actor that has already started may have missed a change
 	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
 	h.reconcile(c.Self())
@@ -153,11 +153,11 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 // zero deadline means one attempt timeout from now.
 func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 	delete(h.shards, o.shard)
-	h.sys.setShardActor(o.shard, nil)
+	h.sys.shards[o.shard].Store(nil)
 	if deadline.IsZero() {
 		deadline = time.Now().Add(h.sys.cfg.Timeout)
 	}
-	h.busy[o.shard] = h.workers.Go(func(ctx context.Context) {
+	h.busy[o.shard] = h.sys.workers.Go(func(ctx context.Context) {
 		stopping, cancel := context.WithDeadline(ctx, deadline)
 		o.end(stopping)
 		cancel()

@@ -28,18 +28,6 @@ type (
 	MissingNode = obs.MissingNode
 )
 
-// observer tracks the actors of this node.
-type observer = obs.Table
-
-// Kinds of actors.
-const (
-	hostKind        = obs.Host
-	shardKind       = obs.Shard
-	channelKind     = obs.Channel
-	integrationKind = obs.Integration
-	weddingKind     = obs.Wedding
-)
-
 const (
 	// kindActors is the kind of the request for another node's actors.
 	kindActors = "actors.list"
@@ -98,15 +86,13 @@ func missingReason(err error) string {
 	return err.Error()
 }
 
-// serveObserver registers the handler that lists this node's actors for other nodes.
-func (s *System) serveObserver(p Peers) {
-	p.Handle(kindActors, func(_ context.Context, _ string, body []byte) ([]byte, error) {
-		var q ActorQuery
-		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, err
-		}
-		return json.Marshal(s.observer.List(s.cfg.Node, q, s.cfg.Now()))
-	})
+// serveActors lists this node's actors for other nodes.
+func (s *System) serveActors(_ context.Context, _ string, body []byte) ([]byte, error) {
+	var q ActorQuery
+	if err := json.Unmarshal(body, &q); err != nil {
+		return nil, err
+	}
+	return json.Marshal(s.observer.List(s.cfg.Node, q, s.cfg.Now()))
 }
 
 // observe publishes the integration's breaker and backoff to the observer.

@@ -217,10 +217,8 @@ func (o *ownership) releaseHeld() {
 
 // pause waits for d. It returns false if ctx is done first.
 func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 		return true
 	case <-ctx.Done():
 		return false

@@ -52,15 +52,6 @@ type integrationRequest struct {
 // doPendingStatus is the name of getPendingStatus, the only command that has an argument.
 const doPendingStatus = "awaited"
 
-// message returns the actor message for the request.
-func (r *integrationRequest) message() (message any, ok bool) {
-	if r.Do == doPendingStatus {
-		return getPendingStatus{r.Deliveries}, true
-	}
-	message, ok = remoteCommands[r.Do]
-	return message, ok
-}
-
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
 	p.Handle(kindIntegration, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
@@ -68,7 +59,10 @@ func (s *System) serve(p Peers) {
 		if err := json.Unmarshal(body, &r); err != nil {
 			return nil, err
 		}
-		message, ok := r.message()
+		message, ok := remoteCommands[r.Do]
+		if r.Do == doPendingStatus {
+			message, ok = getPendingStatus{r.Deliveries}, true
+		}
 		if !ok {
 			return nil, fmt.Errorf("%w: %q", peers.ErrUnsupported, r.Do)
 		}
@@ -86,6 +80,7 @@ func (s *System) serve(p Peers) {
 	p.Handle(kindWedding, s.serveWedding)
 	p.Handle(erasure.Kind, s.eraser.Serve)
 	p.Handle(status.KindLive, s.status.ServeLive)
+	p.Handle(kindActors, s.serveActors)
 }
 
 // askRemote sends a command to the node that owns the integration's shard.

@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -163,7 +164,7 @@ func (s *shard) route(events []*journal.RoutedEvent) {
 	for _, ev := range events {
 		s.open[ev.Event.Seq] = ev
 		name := ev.Event.Channel
-		s.send(s.childIn(s.channels, channelKind, name, func(ch *child) actor.Actor { return newChannel(s.own, ch) }), ev)
+		s.send(s.childIn(s.channels, obs.Channel, name, func(ch *child) actor.Actor { return &channel{incarnation: newIncarnation(s.own), child: ch} }), ev)
 	}
 }
 
@@ -194,7 +195,7 @@ func (s *shard) send(ch *child, work any) {
 }
 
 func (s *shard) integrationActor(id string) *child {
-	return s.childIn(s.integrations, integrationKind, id, func(ch *child) actor.Actor { return newIntegration(s.own, ch) })
+	return s.childIn(s.integrations, obs.Integration, id, func(ch *child) actor.Actor { return newIntegration(s.own, ch) })
 }
 
 // weddingsKept is the number of weddings that a shard keeps in memory until they have been idle for long. An import of a whole
@@ -205,7 +206,7 @@ func (s *shard) weddingActor(id string) *child {
 	if ch := s.weddings[id]; ch != nil {
 		return ch
 	}
-	ch := s.childIn(s.weddings, weddingKind, id, func(ch *child) actor.Actor { return newWeddingActor(s.own, ch) })
+	ch := s.childIn(s.weddings, obs.Wedding, id, func(ch *child) actor.Actor { return newWeddingActor(s.own, ch) })
 	if s.newest = append(s.newest, ch); len(s.newest) > weddingsKept {
 		if oldest := s.newest[0]; s.weddings[oldest.id] == oldest {
 			s.ctx.Send(oldest.pid, askIdle{})

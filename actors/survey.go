@@ -156,7 +156,7 @@ func (s *System) surveyHere(ctx context.Context, ids []string) map[string]event.
 		shard := s.cfg.Journal.ShardOf(id)
 		byShard[shard] = append(byShard[shard], id)
 	}
-	collector := newCollector()
+	collector := &collector{missing: 1, asked: map[string]bool{}, found: map[string]event.Health{}, full: make(chan struct{})}
 	for i := range s.shards {
 		if pid := s.shards[i].Load(); pid != nil && (ids == nil || byShard[i] != nil) {
 			collector.expect("")
@@ -183,10 +183,6 @@ type collector struct {
 	asked   map[string]bool // IDs of the integrations that were asked
 	found   map[string]event.Health
 	full    chan struct{}
-}
-
-func newCollector() *collector {
-	return &collector{missing: 1, asked: map[string]bool{}, found: map[string]event.Health{}, full: make(chan struct{})}
 }
 
 // expect registers one more expected reply, from an integration's actor or, if integration is empty, from a shard.

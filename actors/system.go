@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
@@ -72,7 +73,7 @@ type System struct {
 	unwatch    func()
 	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
-	observer   observer
+	observer   obs.Table
 
 	inboxCache, healthCache *journal.SeenCache // for lists of healths
 	unsent                  unsent.Tracker
@@ -111,7 +112,6 @@ func (s *System) Start() {
 	s.cfg.Journal.Leases() // start watching leases before they are needed
 	if s.cfg.Peers != nil {
 		s.serve(s.cfg.Peers)
-		s.serveObserver(s.cfg.Peers)
 	}
 	s.workers.Go(s.syncs.Recorder.Run)
 	s.workers.Go(s.weddings.Index.Follow)
@@ -121,7 +121,7 @@ func (s *System) Start() {
 	s.workers.Go(s.reminders.Run)
 	s.workers.Go(s.adoptContacts)
 	h := newHost(s) // it keeps its leases across restarts
-	s.host = s.root.Spawn(s.props(hostKind, 0, "", func() actor.Actor { return h }))
+	s.host = s.root.Spawn(s.props(obs.Host, 0, "", func() actor.Actor { return h }))
 	moved := s.cfg.Placement.Subscribe(func() { s.root.Send(s.host, reconcile{}) })
 	edited := s.cfg.Registry.Subscribe(func(id string) {
 		if pid := s.shardOf(id); pid != nil {
@@ -255,6 +255,3 @@ func (s *System) askHere(ctx context.Context, id string, message any) (any, erro
 func (s *System) shardOf(id string) *actor.PID {
 	return s.shards[s.cfg.Journal.ShardOf(id)].Load()
 }
-
-// setShardActor records the actor of a shard. A nil pid means that this node does not own the shard.
-func (s *System) setShardActor(shard int, pid *actor.PID) { s.shards[shard].Store(pid) }

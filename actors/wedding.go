@@ -133,7 +133,8 @@ func (w *weddingActor) flush() {
 // process handles the requests whose senders are still waiting.
 func (w *weddingActor) process(requests []weddingRequest) {
 	requests = slices.DeleteFunc(requests, func(r weddingRequest) bool { return isClosed(r.cancelled) })
-	w.use(func(ctx context.Context) {
+	w.busy = true
+	w.work(func(ctx context.Context) func() {
 		commands := make([]*weddings.Command, len(requests))
 		for i, r := range requests {
 			commands[i] = r.command
@@ -152,14 +153,6 @@ func (w *weddingActor) process(requests []weddingRequest) {
 			}
 			r.reply <- reply
 		}
-	})
-}
-
-// use lets a worker use the keeper.
-func (w *weddingActor) use(do func(context.Context)) {
-	w.busy = true
-	w.work(func(ctx context.Context) func() {
-		do(ctx)
 		return func() { w.busy = false }
 	})
 }

@@ -51,13 +51,12 @@ func (w *workers) finish(ctx context.Context) {
 // credit limits the number of items between the log and the actors that process them. Only one goroutine may take
 // credit, but any may give it back.
 type credit struct {
-	size  int
 	mu    sync.Mutex
 	free  int
 	given chan struct{} // signaled when credit is given back
 }
 
-func newCredit(n int) *credit { return &credit{size: n, free: n, given: make(chan struct{}, 1)} }
+func newCredit(n int) *credit { return &credit{free: n, given: make(chan struct{}, 1)} }
 
 // take waits for credit and takes up to limit. It returns 0 if ctx is done first.
 func (c *credit) take(ctx context.Context, limit int) int {
