@@ -62,15 +62,7 @@ func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list 
 	if s.cfg.Peers == nil {
 		return list, peers.ErrUnreachable
 	}
-	body, err := json.Marshal(q)
-	if err != nil {
-		return list, err
-	}
-	if body, err = s.cfg.Peers.Ask(ctx, node, kindActors, body); err != nil {
-		return list, err
-	}
-	err = json.Unmarshal(body, &list)
-	return list, err
+	return askPeer[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
 }
 
 // missingReason explains to an admin why a node did not list its actors.

@@ -124,6 +124,18 @@ func (s *System) askRemote(ctx context.Context, id string, message any) (any, er
 	return nil, nil
 }
 
+// askPeer sends a request to another node as JSON, and decodes the response.
+func askPeer[T any](ctx context.Context, p Peers, node, kind string, request any) (response T, err error) {
+	body, err := json.Marshal(request)
+	if err == nil {
+		body, err = p.Ask(ctx, node, kind, body)
+	}
+	if err == nil {
+		err = json.Unmarshal(body, &response)
+	}
+	return response, err
+}
+
 // otherNodes returns the other nodes that currently have shards assigned.
 func (s *System) otherNodes() []string {
 	if s.cfg.Peers == nil {

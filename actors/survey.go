@@ -85,15 +85,8 @@ func (r *surveyResult) add(page healthsResponse, wantsHeld bool) {
 // healthsOf fetches the reports of a node. On an error, it also returns the pages received so far.
 func (s *System) healthsOf(ctx context.Context, node string, r healthsRequest) (pages []healthsResponse, err error) {
 	for {
-		body, err := json.Marshal(r)
+		a, err := askPeer[healthsResponse](ctx, s.cfg.Peers, node, kindHealths, r)
 		if err != nil {
-			return pages, err
-		}
-		if body, err = s.cfg.Peers.Ask(ctx, node, kindHealths, body); err != nil {
-			return pages, err
-		}
-		var a healthsResponse
-		if err := json.Unmarshal(body, &a); err != nil {
 			return pages, err
 		}
 		if n := len(a.Healths); a.Last == "" && n > 0 {
