@@ -82,7 +82,7 @@ func New(cfg Config) *Finder {
 	if cfg.Wedding == nil {
 		cfg.Wedding = func(string) *wedding.Entry { return nil }
 	}
-	return &Finder{cfg: cfg}
+	return &Finder{cfg: cfg, failureTimes: failureTimes{since: map[string]time.Time{}}}
 }
 
 // Viewer limits what a caller learns from incidents.

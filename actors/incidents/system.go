@@ -128,9 +128,6 @@ func (s *failureTimes) observe(what string, healthy bool, grace time.Duration, n
 	began, known := s.since[what]
 	if !known {
 		began = now
-		if s.since == nil {
-			s.since = map[string]time.Time{}
-		}
 		s.since[what] = began
 	}
 	if now.Sub(began) < grace {

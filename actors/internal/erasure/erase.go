@@ -213,13 +213,9 @@ func (all erasures) selection(subject *weddings.Subject, records bool) journal.S
 	return s
 }
 
-// identityOf returns a delivery with only the fields of r that identify a data subject.
-func identityOf(r *event.DeliveryRecord) *event.Delivery {
-	return &event.Delivery{Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt}
-}
-
 func (e erasure) matchesRecord(r *event.DeliveryRecord) bool {
-	return e.matchesDelivery(identityOf(r)) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
+	identity := &event.Delivery{Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt}
+	return e.matchesDelivery(identity) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
 }
 
 // matchesDelivery reports whether a delivery mentions the subject or carries one of their events, alone or in a digest.

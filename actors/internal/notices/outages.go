@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -121,8 +120,8 @@ func (s *Service) NotifyOutages(ctx context.Context) error {
 	}
 	var failed []error
 	for _, h := range s.HealthsOf(ctx, s.suspects(ctx, known)) {
-		if system := s.watched(h.Integration); system != nil {
-			failed = append(failed, s.followOutage(ctx, config, system, known[h.Integration], &h))
+		if system, notifiers := s.watched(h.Integration); len(notifiers) > 0 {
+			failed = append(failed, s.followOutage(ctx, config, system, notifiers, known[h.Integration], &h))
 			delete(known, h.Integration)
 		}
 	}
@@ -157,43 +156,33 @@ func outagesIn(ctx context.Context, config *journal.Bucket) (map[string]outage, 
 	return all, err
 }
 
-// watchedSystem is an integration whose outages can be reported to its owner.
-type watchedSystem struct {
-	event.Integration
-	notifiers []string // IDs of the integrations that notify the owner
-}
-
 // watched returns an integration if it is enabled, is not paused by an admin and has an owner who can be notified.
-// Otherwise it returns nil.
-func (s *Service) watched(id string) *watchedSystem {
+// notifiers are the IDs of the integrations that notify the owner. There are none if the integration is not watched.
+func (s *Service) watched(id string) (in *event.Integration, notifiers []string) {
 	entry, ok := s.Registry.Lookup(id)
 	if !ok {
-		return nil
+		return nil, nil
 	}
-	in := &entry.Integration
+	in = &entry.Integration
 	if len(in.Owner) == 0 || in.Account != "" || in.Disabled || in.Paused.Wanted() {
-		return nil
+		return nil, nil
 	}
-	var notifiers []string
 	for _, other := range s.Registry.OwnedBy(in.Owner) {
 		if other.Account != "" && !other.Disabled && maps.Equal(other.Owner, in.Owner) {
 			notifiers = append(notifiers, other.ID)
 		}
 	}
-	if len(notifiers) == 0 {
-		return nil
-	}
-	return &watchedSystem{*in, notifiers}
+	return in, notifiers
 }
 
 // followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
-func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, system *watchedSystem, before outage, h *event.Health) error {
+func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, system *event.Integration, notifiers []string, before outage, h *event.Health) error {
 	after, tell := before.next(h, s.Now())
 	if after == before {
 		return nil
 	}
 	if tell != "" {
-		about, began := event.Outage{Integration: system.ID, System: systemName(&system.Integration)}, after.Since
+		about, began := event.Outage{Integration: system.ID, System: cmp.Or(system.Name, registry.VendorName(system.Vendor))}, after.Since
 		if tell == event.OutageStarted {
 			about.Since, about.Waiting = began, h.InLine()
 		} else {
@@ -201,7 +190,7 @@ func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, syst
 		}
 		ev, err := s.publishNotice(ctx, fmt.Sprintf("%s-%s-%d", tell, system.ID, began.UnixMilli()), event.HealthChannel+system.ID, tell, about)
 		if err == nil {
-			err = s.notifyOwner(ctx, ev, system.notifiers)
+			err = s.notifyOwner(ctx, ev, notifiers)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", system.ID, err)
@@ -215,15 +204,6 @@ func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, syst
 		_, err = config.Put(ctx, outagePrefix+system.ID, data)
 	}
 	return err
-}
-
-// systemName returns the integration's name, or the vendor's if it has none.
-func systemName(in *event.Integration) string {
-	name := in.Vendor
-	if vendor, err := adapter.Lookup(in.Vendor); err == nil {
-		name = vendor.Describe().Name
-	}
-	return cmp.Or(in.Name, name)
 }
 
 // notifyOwner delivers an event from the log through the given integrations, respecting their quiet hours.

@@ -159,13 +159,11 @@ func sampleOf(vendor adapter.Description, eventType string) (event.Event, error)
 	if vendor.Internal {
 		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", ErrUntestable, vendor.Vendor)
 	}
+	var types []string
 	for _, ev := range vendor.Samples {
 		if eventType == "" || ev.Type == eventType {
 			return ev, nil
 		}
-	}
-	var types []string
-	for _, ev := range vendor.Samples {
 		types = append(types, ev.Type)
 	}
 	return event.Event{}, fmt.Errorf("%w: %s has no sample of type %.80q; available types: %v", ErrUntestable, vendor.Vendor, eventType, types)
