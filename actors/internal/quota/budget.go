@@ -3,13 +3,16 @@ package quota
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // Messages through a shared account cost the account's holder money, so each owner has a daily budget for them.
@@ -193,4 +196,31 @@ func (a *Accounts) ChargeTest(ctx context.Context, in *event.Integration, dryRun
 		return &event.OwnerLimitError{Tenant: in.Tenant(), Setting: "on tests and codes per hour", Limit: maxTestsPerHour, Remedy: "try again in an hour"}
 	}
 	return nil
+}
+
+// AuthorOf returns the [event.Delivery.Author] of an event's deliveries. It is empty for wedsync's own events, for the
+// product's, and for the webhooks of an integration without an owner.
+func AuthorOf(reg *registry.Registry, ev *event.Event) string {
+	source, owner := ev.Source, ev.Author
+	if ev.Origin != nil {
+		source, owner = ev.Origin.Source, ev.Origin.Author
+	}
+	kind, integration, _ := strings.Cut(source, ":")
+	if strings.HasPrefix(source, event.WebhookSource) || strings.HasPrefix(source, event.IntegrationSource) {
+		if entry, ok := reg.Lookup(integration); ok && len(entry.Integration.Owner) > 0 {
+			owner = entry.Integration.Owner
+		}
+	}
+	switch {
+	case len(owner) > 0:
+		return event.SenderOf(owner)
+	case kind == "client":
+		return shortHash(source)
+	}
+	return ev.Sender
+}
+
+func shortHash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return base64.RawStdEncoding.EncodeToString(sum[:6])
 }
