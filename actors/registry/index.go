@@ -98,12 +98,8 @@ func (x *index) open(s *slot) *Entry {
 	if err != nil {
 		return nil // unreachable: the data was decoded before it was added to the index
 	}
-	if name, ok := x.names[in.Vendor]; ok {
-		in.Vendor = name
-	}
-	if name, ok := x.names[string(in.Category)]; ok {
-		in.Category = event.Category(name)
-	}
+	in.Vendor = cmp.Or(x.names[in.Vendor], in.Vendor)
+	in.Category = cmp.Or(event.Category(x.names[string(in.Category)]), in.Category)
 	e := x.bind(in, s.sealed, s.secretsRevision)
 	if w := weak.Make(e); !s.entry.CompareAndSwap(known, &w) {
 		return x.open(s) // another goroutine cached it first
@@ -176,13 +172,12 @@ func (x *index) dropIntegration(id string) bool {
 // putSecrets replaces an integration's sealed secrets. A nil value removes them.
 func (x *index) putSecrets(id string, sealed []byte, revision uint64) bool {
 	s := x.slot(id)
+	defer x.forget(s)
 	if s.secretsRevision == revision {
-		x.forget(s)
 		return false
 	}
 	s.sealed, s.secretsRevision = sealed, revision
 	s.entry.Store(nil)
-	x.forget(s)
 	return true
 }
 

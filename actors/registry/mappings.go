@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
@@ -102,15 +101,6 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 // DeleteMapping removes a mapping. It returns ErrNotFound if the mapping does not exist.
 func (r *Registry) DeleteMapping(ctx context.Context, id string) error {
 	return r.remove(ctx, recordKey{configBucket, mappingPrefix + id})
-}
-
-func cloneTargets(targets []event.Target) []event.Target {
-	all := slices.Clone(targets)
-	for i, t := range all {
-		all[i].Types, all[i].Recipients, all[i].Critical = slices.Clone(t.Types), slices.Clone(t.Recipients), slices.Clone(t.Critical)
-		all[i].QuietHours, all[i].Digest = clonePointer(t.QuietHours), clonePointer(t.Digest)
-	}
-	return all
 }
 
 // clonePointer returns a pointer to a shallow copy of *p, or nil if p is nil.

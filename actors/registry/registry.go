@@ -304,6 +304,11 @@ func (r *Registry) Mapping(id string) (event.Mapping, bool) {
 }
 
 func cloneMapping(m event.Mapping) event.Mapping {
-	m.Types, m.Targets, m.Fields = slices.Clone(m.Types), cloneTargets(m.Targets), maps.Clone(m.Fields)
+	m.Types, m.Targets, m.Fields = slices.Clone(m.Types), slices.Clone(m.Targets), maps.Clone(m.Fields)
+	for i := range m.Targets {
+		t := &m.Targets[i]
+		t.Types, t.Recipients, t.Critical = slices.Clone(t.Types), slices.Clone(t.Recipients), slices.Clone(t.Critical)
+		t.QuietHours, t.Digest = clonePointer(t.QuietHours), clonePointer(t.Digest)
+	}
 	return m
 }
