@@ -1,10 +1,14 @@
 package registry
 
 import (
+	"cmp"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -132,4 +136,78 @@ func cloneIntegration(in event.Integration) event.Integration {
 	in.Owner, in.Paused = maps.Clone(in.Owner), clonePointer(in.Paused)
 	in.Settings, in.SecretsFor = slices.Clone(in.Settings), slices.Clone(in.SecretsFor)
 	return in
+}
+
+// secretPlaceholder is the placeholder for a secret.
+const secretPlaceholder = "[secret]"
+
+// Mask replaces the integration's current and previous secrets in text with "[secret]". It recognizes them in
+// plain, URL-encoded, JSON-escaped and base64 form. If they cannot be decrypted, the error wraps ErrSeal.
+func (e *Entry) Mask(text string) (string, error) {
+	secrets, err := e.secrets()
+	if err != nil {
+		return "", err
+	}
+	var forms []string
+	for _, values := range secrets {
+		for _, s := range values {
+			forms = append(forms, formsOf(strings.TrimSpace(s.Reveal()))...)
+		}
+	}
+	// Replace the longest first, because one secret may contain another.
+	slices.SortFunc(forms, func(a, b string) int { return len(b) - len(a) })
+	for _, form := range forms {
+		if form != "" {
+			text = strings.ReplaceAll(text, form, secretPlaceholder)
+		}
+	}
+	return text, nil
+}
+
+func formsOf(secret string) []string {
+	if secret == "" {
+		return nil
+	}
+	quoted, _ := json.Marshal(secret) // encoding a string cannot fail
+	forms := []string{
+		secret, url.QueryEscape(secret), url.PathEscape(secret), string(quoted[1 : len(quoted)-1]),
+		base64.StdEncoding.EncodeToString([]byte(secret)),
+	}
+	if u, err := url.Parse(secret); err == nil && u.Host != "" && len(u.Path) > 1 {
+		forms = append(forms, u.Path) // in a secret URL, the path is the confidential part
+	}
+	return forms
+}
+
+// GeneratedPrefix begins the ID of an integration if no user chose it.
+const GeneratedPrefix = "int_"
+
+// Title returns an integration's display name. It falls back to the vendor and owner, or to an ID that a user chose.
+func Title(id, name, vendor string, owner map[string]string) string {
+	switch {
+	case name != "":
+		return name
+	case len(owner) > 0:
+		return VendorName(vendor) + " of " + OwnerWords(owner)
+	case strings.HasPrefix(id, GeneratedPrefix):
+		return VendorName(vendor)
+	}
+	return id
+}
+
+// VendorName returns a vendor's display name, or its ID if the vendor is unknown.
+func VendorName(vendor string) string {
+	if v, err := adapter.Lookup(vendor); err == nil {
+		return v.Describe().Name
+	}
+	return vendor
+}
+
+// OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
+func OwnerWords(owner map[string]string) string {
+	all := make([]string, 0, len(owner))
+	for _, name := range slices.Sorted(maps.Keys(owner)) {
+		all = append(all, cmp.Or(strings.TrimSuffix(name, "Id"), name)+" "+owner[name])
+	}
+	return strings.Join(all, ", ")
 }
