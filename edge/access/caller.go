@@ -42,15 +42,7 @@ func (c *Caller) Actor() string { return c.actor }
 func (c *Caller) Has(s Scope) bool { return c.scopes.has(s) }
 
 // Scopes returns the caller's scopes as a comma-separated list.
-func (c *Caller) Scopes() string {
-	var all []string
-	for i, k := range table {
-		if c.scopes&(1<<i) != 0 {
-			all = append(all, string(k.Scope))
-		}
-	}
-	return strings.Join(all, ", ")
-}
+func (c *Caller) Scopes() string { return c.scopes.names() }
 
 // Rights returns a fingerprint of the caller's permissions. Callers with equal fingerprints have the same access.
 func (c *Caller) Rights() string {

@@ -21,4 +21,4 @@ func Decode(id string, data []byte) (Key, *Caller, error) {
 }
 
 // SessionKey returns a session's bucket key.
-func SessionKey(token string) string { return sessionPrefix + nameOf(token) }
+func SessionKey(token string) string { return sessionPrefix + hashOf(token) }

@@ -30,16 +30,10 @@ type Invitation struct {
 	chargedTo string // the tenant of the key that created the link; set by Sessions.Guest
 }
 
-// guestScopes returns the scopes that the portal needs.
-func guestScopes() []Scope {
-	return []Scope{
-		ChannelsRead, IntegrationsRead, IntegrationsWrite, SecretsWrite, MappingsRead, MappingsWrite, DeliveriesRead, DeadRead, DeadReplay,
-	}
-}
-
 // key returns a key with the same permissions as the guest.
 func (i *Invitation) key() Key {
-	return Key{Name: "portal", Scopes: guestScopes(), Owner: i.Owner, Channels: i.Channels}
+	needed := []Scope{ChannelsRead, IntegrationsRead, IntegrationsWrite, SecretsWrite, MappingsRead, MappingsWrite, DeliveriesRead, DeadRead, DeadReplay}
+	return Key{Name: "portal", Scopes: needed, Owner: i.Owner, Channels: i.Channels}
 }
 
 // Caller returns the guest's identity. Its name in audit records has the form "portal:supplierId=42".
@@ -100,7 +94,7 @@ func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token 
 // Accept redeems a link and returns the token of the new session. It fails with [ErrUnknown] if the link was
 // already used on any node, and with [ErrExpired] if it has expired.
 func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret, err error) {
-	name, now := nameOf(link), s.cfg.Now()
+	name, now := hashOf(link), s.cfg.Now()
 	one, ok := (*s.open.Load())[name]
 	switch {
 	case !ok || !one.Link:
@@ -131,7 +125,7 @@ func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret,
 // Guest returns the guest that a session token belongs to, and the invitation, which must not be modified. It
 // returns the same errors as [Sessions.Find].
 func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
-	name, now := nameOf(token), s.cfg.Now()
+	name, now := hashOf(token), s.cfg.Now()
 	one, ok := (*s.open.Load())[name]
 	switch {
 	case !ok || one.Guest == nil || one.Link:

@@ -226,6 +226,5 @@ func decode(id string, data []byte) (*cachedKey, error) {
 }
 
 func encode(k Key, text event.Secret, chargedTo string) ([]byte, error) {
-	sum := sha256.Sum256([]byte(text.Reveal()))
-	return json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(sum[:]), chargedTo})
+	return json.Marshal(keyRecord{event.Version, k, hashOf(text.Reveal()), chargedTo})
 }

@@ -182,13 +182,10 @@ func (k Key) clone() Key {
 // [Quota]. Create returns once all reachable nodes know the key.
 func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	k = k.clone()
-	for name, v := range by.owner {
-		if k.Owner == nil {
-			k.Owner = map[string]string{}
-		}
-		if _, given := k.Owner[name]; !given {
-			k.Owner[name] = v
-		}
+	if by.Bound() {
+		owner := by.Owner()
+		maps.Copy(owner, k.Owner)
+		k.Owner = owner
 	}
 	now := r.cfg.Now().UTC().Truncate(time.Second)
 	if err := k.check(now); err != nil {

@@ -86,8 +86,8 @@ func (r *Revocations) Revoked(user string, issued time.Time) bool {
 	return len(r.before) > 0 && issued.Before(r.before[hashOf(user)])
 }
 
-func hashOf(user string) string {
-	sum := sha256.Sum256([]byte(user))
+func hashOf(text string) string {
+	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:])
 }
 

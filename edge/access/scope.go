@@ -100,13 +100,16 @@ func bit(scope Scope) set {
 // has reports whether the set contains the scope. Admin implies every scope.
 func (s set) has(scope Scope) bool { return s&(bit(scope)|bit(Admin)) != 0 }
 
+// everyScope has all scopes in the table.
+var everyScope = set(1)<<len(table) - 1
+
 // allChannelScopes are the scopes that give access to data on every channel.
 var allChannelScopes = setOf(Admin, WeddingsErase, WeddingsExport)
 
 // forSomeChannels returns the scopes that remain for a caller that is restricted to some channels.
 func (s set) forSomeChannels() set {
 	if s.has(Admin) {
-		s = 1<<len(table) - 1
+		s = everyScope
 	}
 	return s &^ allChannelScopes
 }
@@ -115,13 +118,13 @@ func (s set) forSomeChannels() set {
 // (bound) or restricted to some channels (some).
 func checkScopes(scopes []Scope, bound, some bool) error {
 	if len(scopes) == 0 {
-		return fmt.Errorf("scopes: at least one is required; choose from %s", names())
+		return fmt.Errorf("scopes: at least one is required; choose from %s", everyScope.names())
 	}
 	for i, s := range scopes {
 		at := slices.IndexFunc(table, func(k ScopeKind) bool { return k.Scope == s })
 		switch {
 		case at < 0:
-			return fmt.Errorf("scopes[%d]: unknown scope %.40q; choose from %s", i, s, names())
+			return fmt.Errorf("scopes[%d]: unknown scope %.40q; choose from %s", i, s, everyScope.names())
 		case slices.Contains(scopes[:i], s):
 			return fmt.Errorf("scopes[%d]: %s is listed twice", i, s)
 		case bound && table[at].Unbound:
@@ -133,10 +136,13 @@ func checkScopes(scopes []Scope, bound, some bool) error {
 	return nil
 }
 
-func names() string {
-	all := make([]string, len(table))
+// names returns the scopes in the set as a comma-separated list.
+func (s set) names() string {
+	var all []string
 	for i, k := range table {
-		all[i] = string(k.Scope)
+		if s&(1<<i) != 0 {
+			all = append(all, string(k.Scope))
+		}
 	}
 	return strings.Join(all, ", ")
 }

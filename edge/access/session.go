@@ -132,7 +132,7 @@ func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, 
 		return token, err
 	}
 	token = event.SecretOf(rand.Text() + rand.Text())
-	name := nameOf(token.Reveal())
+	name := hashOf(token.Reveal())
 	revision, err := s.cfg.Bucket.Create(ctx, sessionPrefix+name, data)
 	if err != nil {
 		return token, err
@@ -171,7 +171,7 @@ func (s *Sessions) Look(token string) (*Caller, error) {
 }
 
 func (s *Sessions) find(token string, use func(string, session, time.Time)) (*Caller, error) {
-	name := nameOf(token)
+	name := hashOf(token)
 	one, ok := (*s.open.Load())[name]
 	if !ok || one.Guest != nil {
 		return nil, ErrUnknown
@@ -240,7 +240,7 @@ func (s *Sessions) recordUses(ctx context.Context) {
 
 // End ends a session on every node. It returns nil if the session does not exist.
 func (s *Sessions) End(ctx context.Context, token string) error {
-	name := nameOf(token)
+	name := hashOf(token)
 	if _, ok := (*s.open.Load())[name]; !ok {
 		return nil
 	}
@@ -253,11 +253,6 @@ func (s *Sessions) end(ctx context.Context, name string) error {
 	}
 	s.change(func(all map[string]session) { delete(all, name) })
 	return nil
-}
-
-func nameOf(token string) string {
-	hash := sha256.Sum256([]byte(token))
-	return hex.EncodeToString(hash[:])
 }
 
 // follow watches the bucket for session changes.
