@@ -181,18 +181,14 @@ func (w *writer) WriteHeader(status int) {
 		return
 	}
 	if w.r.Pattern == "" && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed) {
-		w.swallow = true
-		problem.Write(w.inner(status), w.r, w.g.refusal(w, status))
+		w.swallow, w.status = true, status
+		// A second writer for the same response writes the problem that replaces the mux's body.
+		inner := &writer{ResponseWriter: w.ResponseWriter, r: w.r, g: w.g, status: -1}
+		problem.Write(inner, w.r, w.g.refusal(w, status))
 		return
 	}
 	w.status = status
 	w.ResponseWriter.WriteHeader(status)
-}
-
-// inner returns a second writer for the same response. It writes the problem that replaces the mux's body.
-func (w *writer) inner(status int) *writer {
-	w.status = status
-	return &writer{ResponseWriter: w.ResponseWriter, r: w.r, g: w.g, status: -1}
 }
 
 // refusal returns the problem for a request that matches no route.

@@ -22,10 +22,6 @@ type limitListener struct {
 	metrics metrics
 }
 
-func newLimitListener(l net.Listener, limit int, m metrics) *limitListener {
-	return &limitListener{Listener: l, limit: int64(limit), metrics: m}
-}
-
 func (l *limitListener) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()

@@ -89,7 +89,7 @@ func (s *Server) Start(ctx context.Context) (net.Addr, error) {
 	s.started, s.listener = true, l
 	go func() {
 		defer close(s.done)
-		err := s.http.Serve(newLimitListener(l, s.cfg.MaxConns, s.metrics))
+		err := s.http.Serve(&limitListener{Listener: l, limit: int64(s.cfg.MaxConns), metrics: s.metrics})
 		if !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) { // Shutdown causes both
 			s.err = fmt.Errorf("edge: the server stopped unexpectedly: %w", err)
 		}

@@ -92,10 +92,10 @@ func literal(v any) string {
 
 // referred follows a reference within the schema.
 func (ts *typeScript) referred(ref, indent string) string {
-	if ts.depth++; ts.depth > maxReferences {
-		ts.depth--
+	if ts.depth >= maxReferences {
 		return "unknown"
 	}
+	ts.depth++
 	defer func() { ts.depth-- }()
 	at := ts.root
 	for part := range strings.SplitSeq(strings.Trim(strings.TrimPrefix(ref, "#"), "/"), "/") {
@@ -108,14 +108,10 @@ func (ts *typeScript) referred(ref, indent string) string {
 
 func (ts *typeScript) named(name any, s map[string]any, indent string) string {
 	switch name {
-	case "string":
-		return "string"
-	case "number", "integer":
+	case "string", "number", "boolean", "null":
+		return fmt.Sprint(name)
+	case "integer":
 		return "number"
-	case "boolean":
-		return "boolean"
-	case "null":
-		return "null"
 	case "array":
 		return "Array<" + ts.of(s["items"], indent) + ">"
 	}

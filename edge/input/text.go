@@ -7,10 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-var (
-	mark   = []byte("\uFEFF") // byte-order mark
-	mark16 = map[string]binary.ByteOrder{"\xFF\xFE": binary.LittleEndian, "\xFE\xFF": binary.BigEndian}
-)
+var mark = []byte("\uFEFF") // byte-order mark
 
 // errUTF16 is returned for UTF-16 text with an incomplete character.
 var errUTF16 = &Error{Reason: "the file begins as UTF-16 but is not valid UTF-16; save it again as UTF-8", Encoding: true}
@@ -81,13 +78,10 @@ func orderOf(raw []byte) binary.ByteOrder {
 	if len(raw) < 2 {
 		return nil
 	}
-	if order := mark16[string(raw[:2])]; order != nil {
-		return order
-	}
 	switch {
-	case raw[0] != 0 && raw[1] == 0:
+	case raw[0] == 0xFF && raw[1] == 0xFE, raw[0] != 0 && raw[1] == 0:
 		return binary.LittleEndian
-	case raw[0] == 0 && raw[1] != 0:
+	case raw[0] == 0xFE && raw[1] == 0xFF, raw[0] == 0 && raw[1] != 0:
 		return binary.BigEndian
 	}
 	return nil

@@ -149,12 +149,12 @@ var remedies = []struct{ says, means string }{
 // so malformed searches for the shortest prefix of the text that fails with the same error.
 func malformed(text []byte, err error) *Error {
 	says := reason(err)
-	ends := []int{}
+	ends := []int{0} // ends[n] is the length of the first n lines
 	for at := range bytes.SplitAfterSeq(text, []byte("\n")) {
-		ends = append(ends, len(at)+last(ends))
+		ends = append(ends, ends[len(ends)-1]+len(at))
 	}
-	line := sort.Search(len(ends)-1, func(i int) bool { return reason(parse(text[:ends[i]])) == says }) + 1
-	switch at := text[last(ends[:line-1]):]; {
+	line := sort.Search(len(ends)-2, func(i int) bool { return reason(parse(text[:ends[i+1]])) == says }) + 1
+	switch at := text[ends[line-1]:]; {
 	case tabIndent.Match(at):
 		return newError(line, "", "this line is indented with a tab; YAML requires spaces")
 	case bytes.HasPrefix(at, []byte("```")):
@@ -166,13 +166,6 @@ func malformed(text []byte, err error) *Error {
 		}
 	}
 	return newError(line, "", "%s", says)
-}
-
-func last(ends []int) int {
-	if len(ends) == 0 {
-		return 0
-	}
-	return ends[len(ends)-1]
 }
 
 func reason(err error) string {
