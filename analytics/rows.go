@@ -1,6 +1,7 @@
 package analytics
 
 import (
+	"fmt"
 	"math"
 	"time"
 
@@ -228,3 +229,15 @@ func instant(times ...time.Time) time.Time {
 }
 
 func small(n int) uint16 { return uint16(min(max(n, 0), math.MaxUint16)) }
+
+// decode returns the entry's record, decoding it if necessary.
+func decode(e event.RecordEntry) (*event.Record, error) {
+	if e.Record != nil {
+		return e.Record, nil
+	}
+	record, err := event.DecodeRecord(e.Data)
+	if err != nil {
+		return nil, fmt.Errorf("record %d: %w", e.Seq, err)
+	}
+	return record, nil
+}
