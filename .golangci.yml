@@ -281,7 +281,6 @@ linters:
           list-mode: lax
           deny:
             - { pkg: github.com/alecthomas/kong, desc: "only cmd reads flags, environment and files" }
-            - { pkg: github.com/knadh/koanf, desc: "only cmd reads flags, environment and files" }
             - { pkg: flag$, desc: "only cmd reads flags, environment and files" }
 
     errcheck:
