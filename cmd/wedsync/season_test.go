@@ -115,7 +115,7 @@ func TestRepeatedImportAppliesOnlyChangedCells(t *testing.T) {
 	o.expect(head+ida+kim+"Mo & Jo,YEAR-08-07\n", imports, exitOK, "1 created, 0 updated, 2 unchanged", "deliveries to send: 0", "status stays cancelled")
 	o.expect(head+strings.Replace(ida, "90", "95", 1), imports, exitOK, "1 updated", "guestCount: 90 -> 95")
 	later := head + strings.Replace(strings.Replace(ida, "90", "95", 1), "16:00", "18:00", 1)
-	o.expect(later, imports, exitUsage, "has also been changed in wedsync", "--answer 2.start=file", "nothing was changed")
+	o.expect(later, imports, exitUsage, "Which is right?", "--answer 2.start=file", "nothing was changed")
 	o.expect(later, imports+" --answer 2.start=wedsync", exitOK, "1 unchanged")
 	o.expect(later, imports, exitOK, "1 unchanged")
 
@@ -132,6 +132,21 @@ func TestRepeatedImportAppliesOnlyChangedCells(t *testing.T) {
 	if again := other.send("", "GET", "/api/weddings.csv", ""); again != export {
 		t.Errorf("another node exports\n%s\ninstead of\n%s", again, export)
 	}
+}
+
+func TestAnOlderCopyOfTheFileUndoesNothing(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	o.withMail()
+	const imports = "weddings import - --yes"
+	const old = "Couple,Date,Time,DJ,DJ email\nIda & Bo,YEAR-06-19,14:00,José,jose@example.com\nKim & Lu,YEAR-07-17,15:00,Jose,\n"
+	o.expect(old, imports, exitOK, "2 created", "Jose, DJ, jose@example.com")
+	o.expect(strings.Replace(old, "14:00", "15:00", 1), imports, exitOK, "1 updated")
+	o.expect(old, imports, exitUsage, "--answer 2.start=file", "nothing was changed")
+	o.expect(strings.NewReplacer("14:00", "15:00", "jose@", "hello@").Replace(old), imports, exitUsage, "wedsync: José, DJ, jose@example.com", "The file: José, DJ, hello@example.com")
+
+	o.expect("Couple,Date,DJ\nMo & Jo,YEAR-08-07,José\n", imports, exitOK, "1 created")
+	o.expect(o.send("", "GET", "/api/weddings.csv", ""), "weddings import -", exitOK, "0 updated, 3 unchanged", "deliveries to send: 0")
 }
 
 func TestImportAsksAboutAValueThatTheWeddingHasLeftBehind(t *testing.T) {

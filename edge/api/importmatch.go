@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/input/weddings"
 )
 
 // namesIn returns the words of a couple's names in order, so that "Ben and Ana" is the same as "Ana & Ben's Wedding".
@@ -74,6 +76,23 @@ func (im *importer) recognize(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// shareAddresses gives a supplier who has no email the one that the file has for her name, if it has only one.
+func shareAddresses(suppliers map[int][]weddings.Supplier) {
+	emails := map[string][]string{}
+	for _, s := range slices.Concat(slices.Collect(maps.Values(suppliers))...) {
+		if name := wedding.Fold(s.Name); s.Email != "" {
+			emails[name] = distinct(append(emails[name], s.Email))
+		}
+	}
+	for _, all := range suppliers {
+		for i, s := range all {
+			if known := emails[wedding.Fold(s.Name)]; s.Email == "" && len(known) == 1 {
+				all[i].Email = known[0]
+			}
+		}
+	}
 }
 
 func describeWedding(couple, start, place string) string {

@@ -169,7 +169,7 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		}
 		r.imported[name] = checksum(c.New)
 		former := slices.ContainsFunc(w.History, func(h wedding.Change) bool { return h.Fact == name && h.Previous != "" && sameCell(h.Previous, c.New) })
-		apply := w.Version == 0 || last == checksum(c.Old) || last == "" && !former && c.Old != wedding.Postponed
+		apply := w.Version == 0 || !former && (last == checksum(c.Old) || last == "" && c.Old != wedding.Postponed)
 		switch {
 		case w.Version > 0 && sameCell(c.Old, c.New), name == wedding.FactEnd && stale,
 			name == wedding.FactCouple && last == "" && c.Old != "" && slices.Equal(namesIn(c.Old), namesIn(c.New)):
@@ -177,10 +177,7 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 			continue
 		case !apply && last != checksum(c.New):
 			d, _ := fact.Named(name)
-			apply = im.ask(r, ImportQuestion{
-				ID: fmt.Sprint(r.Line, ".", name), Text: fmt.Sprintf("Line %d: the %s of %s has also been changed in wedsync. Which is right?", r.Line, cmp.Or(d.Words(), name), view.Couple),
-				Choices: []ImportChoice{{"wedsync", "wedsync: " + cmp.Or(ImportedValue(name, c.Old), "none")}, {"file", "The file: " + ImportedValue(name, c.New)}},
-			}) == "file"
+			apply = im.prefersFile(r, name, "the "+cmp.Or(d.Words(), name)+" of "+view.Couple, c)
 		}
 		if apply {
 			r.Changes = append(r.Changes, c)
@@ -189,6 +186,14 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 			delete(r.cells, name)
 		}
 	}
+}
+
+// prefersFile asks which of two values is right, and reports whether the planner has chosen the file's.
+func (im *importer) prefersFile(r *ImportedRow, id, subject string, c ImportChange) bool {
+	return im.ask(r, ImportQuestion{
+		ID: fmt.Sprint(r.Line, ".", id), Text: fmt.Sprintf("Line %d: the file and wedsync disagree about %s, and either may be newer. Which is right?", r.Line, subject),
+		Choices: []ImportChoice{{"wedsync", "wedsync: " + cmp.Or(ImportedValue(c.Field, c.Old), "none")}, {"file", "The file: " + ImportedValue(c.Field, c.New)}},
+	}) == "file"
 }
 
 // sameCell reports whether a cell agrees with a value. A date agrees with any time on that date.
@@ -230,20 +235,24 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		if r.imported[key], listed[key], p.ID = sum, true, p.FreeID(present); at >= 0 {
 			p.ID, p.Phone, listed[present[at].ID] = present[at].ID, cmp.Or(p.Phone, present[at].Phone), true
 		}
+		was := Participant{}
+		if at >= 0 {
+			was = present[at]
+			c.Old = describeWedding(was.Name, was.Role, was.Email)
+		}
+		readdressed := at >= 0 && p.Email != "" && !address.Same(was.Email, p.Email)
 		switch {
 		case last == sum:
 		case s.Cancelled && at >= 0:
-			r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.New})
+			r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.Old})
 		case s.Cancelled:
 			r.doubt("%s is cancelled, and is not added", s.Name)
-		case at >= 0 && last == "" && (p.Email == "" || present[at].Email != ""):
+		case at >= 0 && !readdressed && (last == "" || was.Name == p.Name && (was.Phone == p.Phone || address.Same(was.Mobile, p.Phone))):
+		case readdressed && was.Email != "" && !im.prefersFile(r, p.ID, "the address of "+p.Name+" for all weddings", c):
+			r.Kept = append(r.Kept, c)
 		default:
 			r.joins, r.Changes, present, listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(present, p), true
-			if p.Email+p.Mobile != "" || slices.ContainsFunc(im.known, func(k Participant) bool { return k.SamePerson(&p) && k.Email+k.Mobile != "" }) {
-				r.Deliveries++
-			} else if s.Email == "" {
-				r.doubt("%s has no address, and cannot be told anything until you add one", s.Name)
-			}
+			im.countIntroduction(r, &p, s)
 		}
 	}
 	for _, p := range w.Active() {
@@ -251,6 +260,15 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		if r.imported[key] != "" && !listed[key] && !listed[p.ID] {
 			r.doubt("%s is no longer in the file, but stays until you remove or replace them on the wedding's page", p.Name)
 		}
+	}
+}
+
+// countIntroduction counts the message to a supplier who joins, or says that she has no address.
+func (im *importer) countIntroduction(r *ImportedRow, p *Participant, s weddings.Supplier) {
+	if p.Email+p.Mobile != "" || slices.ContainsFunc(im.known, func(k Participant) bool { return k.SamePerson(p) && k.Email+k.Mobile != "" }) {
+		r.Deliveries++
+	} else if s.Email == "" {
+		r.doubt("%s has no address, and cannot be told anything until you add one", s.Name)
 	}
 }
 

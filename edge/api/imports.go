@@ -146,6 +146,7 @@ func (im *importer) plan(ctx context.Context) (err error) {
 	if len(report.Mistakes) > 0 {
 		return nil
 	}
+	shareAddresses(t.Suppliers)
 	for _, r := range t.Rows {
 		report.Weddings = append(report.Weddings, &ImportedRow{Line: r.Line, ID: r.ID, Facts: r.Facts, cells: r.Changes(), suppliers: t.Suppliers[r.Line]})
 	}
