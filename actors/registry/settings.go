@@ -118,7 +118,12 @@ func (r *Registry) Fixed() []string {
 func (r *Registry) Settings() *Settings { return &r.Stored().merged }
 
 // Stored returns the stored record. It is shared and must not be modified.
-func (r *Registry) Stored() *Stored { return r.settings.Load() }
+func (r *Registry) Stored() *Stored {
+	if s := r.settings.Load(); s != nil {
+		return s
+	}
+	return &Stored{}
+}
 
 // Change stores the record as edit leaves it. It calls edit again if another write comes first.
 func (r *Registry) Change(ctx context.Context, edit func(*Stored) error) error {

@@ -21,6 +21,6 @@ var internalLimits = strings.Fields(`
 	registry.maxSecretValues reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes stream.maxTryPause table.MaxBytes
 	table.MaxRows table.MaxUnpacked table.maxAttributes table.maxCellBytes table.maxCells table.maxColumns
 	table.maxDefinitions table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.maxTextBytes
-	table.maxXMLDepth webhook.maxMessageBytes webhook.maxSecretBytes weddings.maxUnpacked window.maxWindows ws.maxJoin
+	table.maxStyledBytes table.maxXMLDepth weddings.MaxBytes webhook.maxMessageBytes webhook.maxSecretBytes weddings.maxUnpacked window.maxWindows ws.maxJoin
 	ws.maxPendingArrivals ws.maxReady
 `)

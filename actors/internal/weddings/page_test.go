@@ -3,7 +3,9 @@ package weddings_test
 import (
 	"testing"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 func TestPageIsBesideThePageForConfirming(t *testing.T) {
@@ -13,7 +15,7 @@ func TestPageIsBesideThePageForConfirming(t *testing.T) {
 		"https://plan.example/confirm/": "",
 		"":                              "",
 	} {
-		var s weddings.Service
+		s := weddings.Service{Common: &deps.Common{Registry: new(registry.Registry)}}
 		s.SetLinkPrefix(prefix)
 		if got := s.Page("2027/14 b"); got != want {
 			t.Errorf("with the prefix %q: got %q, want %q", prefix, got, want)
