@@ -20,6 +20,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -246,6 +247,10 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 				waitComponent(t, d.node.URL(), "clickhouse", "")
 			}
 			plantMarkers(d)
+			testkit.EventuallyEqual(t, "the notice about the dead letters", true, func() bool {
+				notices, _ := d.node.Journal.HistoryLast(t.Context(), "integration:health:sim-studiocloud", 10)
+				return slices.ContainsFunc(notices, func(e journal.Entry) bool { return strings.Contains(string(e.Data), markerID) })
+			})
 			testkit.Eventually(t, "a marker in every store", func() ([]string, bool) {
 				found := stores.search()
 				missing := slices.DeleteFunc(slices.Concat(inLog, planted), func(place string) bool { return found[place] != "" })

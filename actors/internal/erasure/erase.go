@@ -91,7 +91,7 @@ func (s *Service) prepare(ctx context.Context, subject *weddings.Subject) (all e
 	}
 	err = s.Journal.EachEvent(ctx, func(ev *event.Event) {
 		for i := range all {
-			if e := &all[i]; !ev.AcceptedAt.After(e.Before) && (e.concerns(ev) || subject.InNotice(ev)) {
+			if e := &all[i]; !ev.AcceptedAt.After(e.Before) && (e.concerns(ev) || e.inFailures(ev) || subject.InNotice(ev)) {
 				e.Events = append(e.Events, ev.Seq)
 				e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
 			}
@@ -237,6 +237,14 @@ func (e erasure) matchesDelivery(d *event.Delivery) bool {
 	}
 	return e.seqs[d.EventSeq] || e.ids[eventKey(d.Channel, d.EventID)] || slices.ContainsFunc(d.Digest, func(seq uint64) bool { return e.seqs[seq] }) ||
 		e.who.In(d.Recipient) || e.concerns(ev)
+}
+
+// inFailures reports whether an event lists one of the subject's dead letters. Its weddingId may be a couple's number.
+func (e erasure) inFailures(ev *event.Event) bool {
+	var f event.Failures
+	return ev.Type == event.DeliveriesFailed && event.Decode(ev.Payload, &f) == nil && slices.ContainsFunc(f.Deliveries, func(d event.FailedDelivery) bool {
+		return e.matchesDelivery(&event.Delivery{Channel: d.Channel, EventID: d.EventID, WeddingID: d.WeddingID, AcceptedAt: ev.AcceptedAt})
+	})
 }
 
 // export passes the items of the log to found, which may be nil, without the parts that are other people's.
