@@ -66,13 +66,12 @@ func TestFullLogAlerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	d.waitAlert("Log storage for events has been nearly full since ")
-	if err := fill(1000); err == nil {
-		t.Fatal("the log is never full")
-	}
+	testkit.Eventually(t, "a full log", func() (string, bool) { // removing routed events can make room once more
+		refused := fill(n+1000) != nil
+		out := d.do("incidents")
+		return out, refused && strings.Contains(out, ": log storage for events is full\n")
+	})
 	d.waitAlert("The log has been unable to store events since ")
-	if out := d.do("incidents"); !strings.Contains(out, ": log storage for events is full\n") {
-		t.Errorf("incidents: %s", out)
-	}
 	if err := d.node.Close(); err != nil {
 		t.Fatal(err)
 	}
