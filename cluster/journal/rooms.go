@@ -123,6 +123,7 @@ func (c *rollCall) trace(data []byte) error {
 	c.hops[nats.Header(e.Request.Header).Get(server.MsgTraceHop)]--
 	for _, to := range e.Egresses() {
 		switch {
+		case to.Error != "": // not passed on, for example because the subscription has just ended
 		case to.Kind != server.CLIENT:
 			c.hops[to.Hop]++
 		case to.Subscription == c.subject: // a wildcard subscriber is not a node

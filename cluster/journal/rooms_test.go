@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
@@ -47,4 +49,20 @@ func TestClusterRooms(t *testing.T) {
 		rooms.Vacate(room)
 	}
 	want("2")
+
+	// A node that leaves while a request is on its way is not waited for.
+	for i := range 1000 {
+		var leaving sync.WaitGroup
+		for _, rooms := range all {
+			leaving.Go(func() {
+				rooms.Occupy(room)
+				rooms.Listen(ctx, room) // returns when the server has both subscriptions
+				rooms.Vacate(room)
+			})
+		}
+		call, cancel := context.WithTimeout(ctx, 20*time.Second)
+		must(t, all[i%len(all)].Occupants(call, room, func(string) {}))
+		cancel()
+		leaving.Wait()
+	}
 }
