@@ -114,3 +114,11 @@ func FuzzInspect(f *testing.F) {
 		}
 	})
 }
+
+func TestRowOfTotalsIsNamed(t *testing.T) {
+	t.Parallel()
+	table, err := weddings.Inspect([]byte("Couple,Date,Guests\nIda & Bo,2027-05-08,80\nTotal,,80\n"), untidy)
+	if err != nil || len(table.Rows) != 1 || !strings.Contains(fmt.Sprint(table.Notes), "line 3 is a row of totals") {
+		t.Errorf("got %v\n%s\nwith the notes %q", err, describe(table), table.Notes)
+	}
+}

@@ -135,6 +135,7 @@ func (t *Table) add(r *record, lines map[string]int) {
 	}
 	switch {
 	case r.isTotal():
+		r.table.Note("line %d is a row of totals, and is skipped", r.Line)
 		return
 	case r.IsHeading() && r.Name() != "" && !r.table.Has("id") && (r.table.Has("date") || r.table.Has("start")):
 		r.table.Doubt(r.Line, "%.40q has no details, so it is read as a heading and skipped", r.Name())
