@@ -30,7 +30,9 @@ func TestSIGHUPReloadsConfiguration(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("logging: {level: info}\n")
+	const key, otherKey = "0f3c9a7d51e84b26a0c7d93e5b18f642", "7b2e60d94c1fa835e7d02b6c9f4a1385"
+	secrets := func(key string) string { return "api: {key: " + key + "}\nws: {tokenKeys: [" + key + "]}\n" }
+	write("logging: {level: info}\n" + secrets(key))
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // under nohup, the child would otherwise inherit an ignored SIGHUP
 	node := exec.CommandContext(t.Context(), self, "serve", "-c", file, "--addr=127.0.0.1:0", "--clickhouse=off", "--data", t.TempDir())
 	node.Env = append(os.Environ(), asCommand+"=1", "GOCOVERDIR="+t.TempDir())
@@ -63,9 +65,10 @@ func TestSIGHUPReloadsConfiguration(t *testing.T) {
 		config, says string
 		waits        []string
 	}{
-		{"logging: {level: info}\nalerts: {every: 1s}\nhttp: {publishRate: 5}\n", "configuration reloaded", []string{"http.publishRate"}},
+		{"logging: {level: info}\nalerts: {every: 1s}\nhttp: {publishRate: 5}\n" + secrets(key), "configuration reloaded", []string{"http.publishRate"}},
 		{"loging: {level: info}\n", "configuration is invalid and was not reloaded", nil},
-		{"logging: {level: info}\n", "configuration reloaded", nil},
+		{"logging: {level: info}\n" + secrets(key), "configuration reloaded", nil},
+		{"logging: {level: info}\n" + secrets(otherKey), "configuration reloaded", []string{"api.key", "ws.tokenKeys"}},
 	} {
 		write(step.config)
 		if err := node.Process.Signal(syscall.SIGHUP); err != nil {

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Reload applies the log level and alert settings of cfg to the running node. It logs the keys of any other
@@ -32,11 +34,24 @@ func (n *Node) Reload(cfg Config) {
 func changedKeys(a, b Config) (changed []string) {
 	before, after := a.byKey(), b.byKey()
 	for _, key := range slices.Sorted(maps.Keys(before)) {
-		if !reflect.DeepEqual(before[key].Interface(), after[key].Interface()) {
+		if !sameSetting(before[key].Interface(), after[key].Interface()) {
 			changed = append(changed, key)
 		}
 	}
 	return changed
+}
+
+// sameSetting compares two values of a setting. A secret holds a function, so reflect.DeepEqual cannot compare it.
+func sameSetting(a, b any) bool {
+	switch a := a.(type) {
+	case event.Secret:
+		other, _ := b.(event.Secret)
+		return a.Reveal() == other.Reveal()
+	case []event.Secret:
+		other, _ := b.([]event.Secret)
+		return slices.EqualFunc(a, other, func(x, y event.Secret) bool { return x.Reveal() == y.Reveal() })
+	}
+	return reflect.DeepEqual(a, b)
 }
 
 // level is the node's minimum log level, which can change while the node runs.
