@@ -43,7 +43,7 @@ func newMarker(mode string, cfg Config) marker {
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 || m.Format == format && !m.hasValidShards() {
-		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "restore it from a backup, or use an empty directory"}
+		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "keep this directory, and restore a backup into a new one"}
 	}
 	return m, nil
 }
@@ -56,9 +56,9 @@ func (m marker) hasValidShards() bool {
 func (m marker) check(path string, wanted marker) error {
 	switch {
 	case m.Format > format:
-		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store"}
+		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release"}
 	case m.Mode != wanted.Mode:
-		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store"}
+		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "the data is intact; start the node as before, or move the data with a backup (see docs/backup.md)"}
 	case m.Shards != wanted.Shards && m.Shards != 0 && wanted.Shards != 0:
 		return &ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
 	case m.Restoring && !wanted.Restoring:
