@@ -20,7 +20,7 @@ type NotAvailableError struct {
 }
 
 func (e *NotAvailableError) Error() string {
-	return fmt.Sprintf("%v: put a clickhouse binary on the PATH, or run %q in %s, or set %s to the path of the binary or library; searched: %s",
+	return fmt.Sprintf("%v: put a clickhouse binary on the PATH, or run %q in %s, or set %s to the path of the binary or library; then restart the node; searched: %s",
 		ErrNotAvailable, InstallCommand, installFolder, LibraryEnv, strings.Join(e.Searched, "; "))
 }
 

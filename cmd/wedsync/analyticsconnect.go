@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io/fs"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/rs/zerolog"
@@ -44,7 +46,7 @@ func (c configFlags) withClickHouse(ctx context.Context, w world, share bool, do
 		case err == nil:
 			return do(clickHouse{analyst: dsn, embedded: true})
 		case errors.Is(err, fs.ErrNotExist):
-			return usageError{fmt.Errorf("the data folder %s has no analytics; pass a node's folder with --data, or a server with --clickhouse", cfg.Data)}
+			return usageError{noAnalytics(cfg.Data)}
 		case errors.Is(err, fs.ErrPermission), !errors.Is(err, embedded.ErrNotRunning):
 			return err
 		}
@@ -64,6 +66,15 @@ func (c configFlags) withClickHouse(ctx context.Context, w world, share bool, do
 		err = cmp.Or(err, engine.Stop(stop))
 	}()
 	return do(clickHouse{writer: engine.DSN(), analyst: engine.AnalystDSN(), embedded: true})
+}
+
+// noAnalytics explains why no engine has run in a data folder.
+func noAnalytics(dir string) error {
+	if _, err := os.Stat(filepath.Join(dir, node.APIKeyFile)); err != nil {
+		return fmt.Errorf("the data folder %s has no analytics; pass a node's folder with --data, or a server with --clickhouse", dir)
+	}
+	return fmt.Errorf("the node in %s has no analytics, because it has not run ClickHouse\n"+
+		"install ClickHouse as in docs/install.md and restart the node, or pass its server with --clickhouse", dir)
 }
 
 type analyticsConnectCmd struct{ configFlags }

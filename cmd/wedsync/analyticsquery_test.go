@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,6 +19,12 @@ func TestAnalystQueriesAndConnects(t *testing.T) {
 	data := "--data=" + dir
 	if got := wedsync(t, "analytics", "query", data, "SELECT 1"); got.code != exitUsage || !strings.Contains(got.errors, "has no analytics") {
 		t.Errorf("on an empty folder: %+v", got)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "api.key"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := wedsync(t, "analytics", "query", data, "SELECT 1"); !strings.Contains(got.errors, "install ClickHouse") || strings.Contains(got.errors, "--data") {
+		t.Errorf("on the folder of a node without ClickHouse: %+v", got)
 	}
 	engine, err := embedded.Start(t.Context(), embedded.Config{Dir: dir})
 	if err != nil {

@@ -56,7 +56,7 @@ func (a *API) store() (Analytics, error) {
 	if a.cfg.AnalyticsStarts() {
 		return nil, problem.New(problem.AnalyticsMissing, "ClickHouse is starting; try again in a moment").After(time.Second)
 	}
-	return nil, problem.New(problem.AnalyticsMissing, "this node has no ClickHouse; records stay in the log until it has one. Use GET /api/live for the last hour")
+	return nil, problem.New(problem.AnalyticsMissing, "this node has no ClickHouse; records stay in the log until it has one (see docs/install.md). Use GET /api/live for the last hour")
 }
 
 func analyticsFailed(err error) error {
