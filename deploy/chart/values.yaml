@@ -2,6 +2,10 @@
 # (from "wedsync cluster-keys new") and, optionally, clickhouse-dsn. Without clickhouse-dsn, records wait in the log.
 secret: ""
 
+# Allows an upgrade that changes where the log is stored: a single node, core nodes, or nats.url. The chart does not move
+# the data, so set this only for the one upgrade that follows the restore of a backup.
+logMoved: false
+
 image:
   repository: wedsync/wedsync
   tag: "" # defaults to the chart's appVersion
@@ -16,11 +20,14 @@ config:
 core:
   replicas: 3 # 1, 3 or 5; a single node runs standalone, without a cluster-key, workers or edge nodes
   separateMachines: true # keeps the log's replicas on different machines; set to false only for testing
-  storage: 40Gi # per node; must be larger than log.maxStore
+  storage: 40Gi # per node; must be larger than log.maxStore; docs/deploy.md says how to grow it
   storageClass: "" # defaults to the cluster's default storage class
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
 
 # Workers call vendors and store nothing, so scale them with the number of vendor calls.
 worker:
@@ -28,6 +35,9 @@ worker:
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
 
 # An external NATS cluster can store the log; docs/cluster.md lists its requirements. The chart then creates no core
 # nodes, and needs at least one worker. Add nats-password or nats-token to the Secret if the servers ask for one.
@@ -45,3 +55,6 @@ edge:
   resources:
     requests: {cpu: 250m, memory: 256Mi}
     limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}

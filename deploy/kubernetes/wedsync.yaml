@@ -4,18 +4,18 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: wedsync
-  labels: {app.kubernetes.io/name: wedsync}
+  name: "wedsync"
+  labels: {app.kubernetes.io/name: "wedsync"}
 spec:
   podSelector:
-    matchLabels: {app.kubernetes.io/name: wedsync}
+    matchLabels: {app.kubernetes.io/name: "wedsync"}
   policyTypes: [Ingress]
   ingress:
     - ports:
         - {port: http}
     - from:
         - podSelector:
-            matchLabels: {app.kubernetes.io/name: wedsync}
+            matchLabels: {app.kubernetes.io/name: "wedsync"}
       ports:
         - {port: gossip}
         - {port: gossip-udp, protocol: UDP}
@@ -28,11 +28,11 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: wedsync-core
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+    matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
 
 ---
 # Source: wedsync/templates/edge.yaml
@@ -40,19 +40,19 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: wedsync-edge
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+    matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
 
 ---
 # Source: wedsync/templates/config.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: wedsync
-  labels: {app.kubernetes.io/name: wedsync}
+  name: "wedsync"
+  labels: {app.kubernetes.io/name: "wedsync"}
 data:
   wedsync.yaml: |
     cluster:
@@ -71,11 +71,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: wedsync-core
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+  selector: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
   ports:
     - {name: http, port: 8080}
     - {name: gossip, port: 7946}
@@ -89,11 +89,11 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: wedsync
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+  name: "wedsync"
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
 spec:
   ipFamilyPolicy: PreferDualStack
-  selector: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+  selector: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
   ports:
     - {name: http, port: 80, targetPort: http}
 
@@ -103,19 +103,19 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: wedsync-edge
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
 spec:
   replicas: 2 # scale with the number of clients
   minReadySeconds: 5
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:
-    matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+    matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
+      labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}
       annotations:
-        checksum/config: b6d1596b435e7bb0d5ee818e05d9fe8f37b5de645950458a10d6f7d60f195ef5
+        checksum/config: 7d1037a49b84ec5e5304c0b7ad749016e2b7a9ddd39556f2391b946462f09972
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -132,7 +132,7 @@ spec:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}}
+          labelSelector: {matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: edge}}
       containers:
         -
           name: wedsync
@@ -147,9 +147,9 @@ spec:
             - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
               value: "[$(POD_IP)]:7946"
             - name: WEDSYNC_CLUSTER_KEY
-              valueFrom: {secretKeyRef: {name: wedsync, key: cluster-key}}
+              valueFrom: {secretKeyRef: {name: "wedsync", key: cluster-key}}
             - name: WEDSYNC_CLICKHOUSE_DSN
-              valueFrom: {secretKeyRef: {name: wedsync, key: clickhouse-dsn, optional: true}}
+              valueFrom: {secretKeyRef: {name: "wedsync", key: clickhouse-dsn, optional: true}}
           # A node does not respond until the log is open, which requires the other core nodes to be running.
           startupProbe:
             httpGet: {path: /healthz, port: http}
@@ -184,7 +184,7 @@ spec:
         - name: data # contains only keys, which are also stored in the log
           emptyDir: {}
         - name: config
-          configMap: {name: wedsync}
+          configMap: {name: "wedsync"}
 
 ---
 # Source: wedsync/templates/core.yaml
@@ -192,7 +192,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: wedsync-core
-  labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+  labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
 spec:
   serviceName: wedsync-core
   replicas: 3 # must match the addresses in cluster.join; see docs/cluster.md before you change it
@@ -200,12 +200,12 @@ spec:
   podManagementPolicy: Parallel
   minReadySeconds: 15 # lets a node catch up with the log before a rolling update continues
   selector:
-    matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+    matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
+      labels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}
       annotations: # a configuration change restarts the nodes
-        checksum/config: b6d1596b435e7bb0d5ee818e05d9fe8f37b5de645950458a10d6f7d60f195ef5
+        checksum/config: 7d1037a49b84ec5e5304c0b7ad749016e2b7a9ddd39556f2391b946462f09972
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -222,12 +222,15 @@ spec:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}}
+          labelSelector: {matchLabels: {app.kubernetes.io/name: "wedsync", app.kubernetes.io/component: core}}
       affinity:
-        podAntiAffinity: # losing one machine must not take down two replicas of the log
+        podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector: {matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}}
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/component: core
+                app.kubernetes.io/name: wedsync
+            topologyKey: kubernetes.io/hostname
       containers:
         -
           name: wedsync
@@ -242,9 +245,9 @@ spec:
             - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
               value: "[$(POD_IP)]:7946"
             - name: WEDSYNC_CLUSTER_KEY
-              valueFrom: {secretKeyRef: {name: wedsync, key: cluster-key}}
+              valueFrom: {secretKeyRef: {name: "wedsync", key: cluster-key}}
             - name: WEDSYNC_CLICKHOUSE_DSN
-              valueFrom: {secretKeyRef: {name: wedsync, key: clickhouse-dsn, optional: true}}
+              valueFrom: {secretKeyRef: {name: "wedsync", key: clickhouse-dsn, optional: true}}
           # A node does not respond until the log is open, which requires the other core nodes to be running.
           startupProbe:
             httpGet: {path: /healthz, port: http}
@@ -279,7 +282,7 @@ spec:
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
       volumes:
         - name: config
-          configMap: {name: wedsync}
+          configMap: {name: "wedsync"}
   volumeClaimTemplates:
     - metadata:
         name: data

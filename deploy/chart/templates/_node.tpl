@@ -1,8 +1,27 @@
+{{/*
+The name of the main Service, and the prefix of the other objects' names. It is the release's name if Kubernetes accepts that:
+a Service's name starts with a letter and has no dots, and a StatefulSet's has at most 52 characters.
+*/}}
+{{- define "name" }}
+{{- $name := .Release.Name }}
+{{- $fits := or .Values.nats.url (le (len $name) 47) }}
+{{- if and $fits (or (regexMatch "^[a-z][^.]*$" $name) (lookup "v1" "Service" .Release.Namespace $name)) }}{{ $name }}
+{{- else }}wedsync-{{ $name | replace "." "-" | trunc 30 }}-{{ sha256sum $name | trunc 8 }}
+{{- end }}
+{{- end }}
+
+{{/* Where the pods of a role run. It takes that role's values. */}}
+{{- define "placement" }}
+{{- range $key := list "nodeSelector" "tolerations" "affinity" }}
+{{- with index $ $key }}{{ dict $key . | toYaml | nindent 6 }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* Labels for all nodes and for each role. Pod selectors use them too, so they must not change. */}}
-{{- define "labels" }}{app.kubernetes.io/name: {{ .Release.Name }}}{{ end }}
-{{- define "labels.core" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: core}{{ end }}
-{{- define "labels.edge" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: edge}{{ end }}
-{{- define "labels.worker" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: worker}{{ end }}
+{{- define "labels" }}{app.kubernetes.io/name: {{ quote .Release.Name }}}{{ end }}
+{{- define "labels.core" }}{app.kubernetes.io/name: {{ quote .Release.Name }}, app.kubernetes.io/component: core}{{ end }}
+{{- define "labels.edge" }}{app.kubernetes.io/name: {{ quote .Release.Name }}, app.kubernetes.io/component: edge}{{ end }}
+{{- define "labels.worker" }}{app.kubernetes.io/name: {{ quote .Release.Name }}, app.kubernetes.io/component: worker}{{ end }}
 
 {{/* True for a standalone node, which is not part of a cluster and serves clients itself. */}}
 {{- define "alone" }}{{ if and (eq (int .Values.core.replicas) 1) (not .Values.nats.url) }}true{{ end }}{{ end }}
@@ -40,15 +59,15 @@ env:
   - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
     value: "[$(POD_IP)]:7946"
   - name: WEDSYNC_CLUSTER_KEY
-    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: cluster-key}}
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name | quote }}, key: cluster-key}}
   {{- end }}
   - name: WEDSYNC_CLICKHOUSE_DSN
-    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: clickhouse-dsn, optional: true}}
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name | quote }}, key: clickhouse-dsn, optional: true}}
   {{- if .Values.nats.url }}
   - name: WEDSYNC_LOG_PASSWORD
-    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: nats-password, optional: true}}
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name | quote }}, key: nats-password, optional: true}}
   - name: WEDSYNC_LOG_TOKEN
-    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: nats-token, optional: true}}
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name | quote }}, key: nats-token, optional: true}}
   {{- end }}
 # A node does not respond until the log is open, which requires the other core nodes to be running.
 startupProbe:

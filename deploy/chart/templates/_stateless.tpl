@@ -8,7 +8,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}-{{ $component }}
+  name: {{ include "name" . }}-{{ $component }}
   labels: {{ $labels }}
 spec:
   replicas: {{ $values.replicas }} # scale with the number of {{ eq $component "edge" | ternary "clients" "vendor calls" }}
@@ -24,6 +24,7 @@ spec:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
     spec:
       {{- include "pod" . | nindent 6 }}
+      {{- include "placement" $values }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -41,7 +42,7 @@ spec:
         - name: data # contains only keys, which are also stored in the log
           emptyDir: {}
         - name: config
-          configMap: {name: {{ .Release.Name }}}
+          configMap: {name: {{ include "name" . | quote }}}
         {{- if and .Values.nats.url .Values.nats.tlsSecret }}
         - name: nats-tls
           secret: {secretName: {{ .Values.nats.tlsSecret }}}
@@ -54,7 +55,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}-{{ $component }}
+  name: {{ include "name" . }}-{{ $component }}
   labels: {{ $labels }}
 spec:
   maxUnavailable: 1

@@ -1,3 +1,4 @@
+{{- $name := include "name" . }}
 {{- $config := dict }}
 {{- $nats := .Values.nats }}
 {{- if and $nats.clientCertificate (not $nats.tlsSecret) }}
@@ -9,19 +10,21 @@
 {{- if $nats.credentialsSecret }}{{ $_ := set $log "credentials" "/etc/nats/credentials/nats.creds" }}{{ end }}
 {{- if $nats.tlsSecret }}{{ $_ := set $log "tls" (dict "ca" "/etc/nats/tls/ca.crt") }}{{ end }}
 {{- if $nats.clientCertificate }}{{ $_ := merge $log.tls (dict "cert" "/etc/nats/tls/tls.crt" "key" "/etc/nats/tls/tls.key") }}{{ end }}
-{{- $config = dict "log" $log "cluster" (dict "bind" "0.0.0.0:7946" "join" (list (printf "%s-worker:7946" .Release.Name))) }}
+{{- $config = dict "log" $log "cluster" (dict "bind" "0.0.0.0:7946" "join" (list (printf "%s-worker:7946" $name))) }}
 {{- else if not (include "alone" .) }}
 {{- $join := list }}
 {{- range until (int .Values.core.replicas) }}
-{{- $join = append $join (printf "%s-core-%d.%s-core:7946" $.Release.Name . $.Release.Name) }}
+{{- $join = append $join (printf "%s-core-%d.%s-core:7946" $name . $name) }}
 {{- end }}
 {{- $config = dict "cluster" (dict "bind" "0.0.0.0:7946" "join" $join) }}
 {{- end }}
+{{- $config = mustMergeOverwrite $config .Values.config }}
+{{- include "checkUpgrade" (dict "root" . "config" $config) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "name" . | quote }}
   labels: {{ include "labels" . }}
 data:
   wedsync.yaml: |
-    {{- mustMergeOverwrite $config .Values.config | toYaml | nindent 4 }}
+    {{- toYaml $config | nindent 4 }}

@@ -2,10 +2,10 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}-core
+  name: {{ include "name" . }}-core
   labels: {{ include "labels.core" . }}
 spec:
-  serviceName: {{ .Release.Name }}-core
+  serviceName: {{ include "name" . }}-core
   replicas: {{ .Values.core.replicas }} # must match the addresses in cluster.join; see docs/cluster.md before you change it
   # Start the pods together: the log needs a majority of the nodes, and all of them on its first start.
   podManagementPolicy: Parallel
@@ -24,13 +24,14 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {{ include "labels.core" . }}}
-      {{- if .Values.core.separateMachines }}
-      affinity:
-        podAntiAffinity: # losing one machine must not take down two replicas of the log
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector: {matchLabels: {{ include "labels.core" . }}}
+      {{- $core := deepCopy .Values.core }}
+      {{- if $core.separateMachines }}{{/* losing one machine must not take down two replicas of the log */}}
+      {{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "labels.core" . | fromYaml)) }}
+      {{- $terms := append (dig "affinity" "podAntiAffinity" $required list $core) $apart }}
+      {{- $core = mustMergeOverwrite $core (dict "affinity" (dict "podAntiAffinity" (dict $required $terms))) }}
       {{- end }}
+      {{- include "placement" $core }}
       containers:
         - {{- include "container" . | nindent 10 }}
           args: [serve]
@@ -43,7 +44,7 @@ spec:
           resources: {{ toJson .Values.core.resources }}
       volumes:
         - name: config
-          configMap: {name: {{ .Release.Name }}}
+          configMap: {name: {{ include "name" . | quote }}}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -60,7 +61,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-core
+  name: {{ include "name" . }}-core
   labels: {{ include "labels.core" . }}
 spec:
   clusterIP: None
@@ -76,7 +77,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}-core
+  name: {{ include "name" . }}-core
   labels: {{ include "labels.core" . }}
 spec:
   maxUnavailable: 1

@@ -7,7 +7,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "name" . | quote }}
   labels: {{ include "labels.edge" . }}
 spec:
   ipFamilyPolicy: PreferDualStack

@@ -14,7 +14,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-worker
+  name: {{ include "name" . }}-worker
   labels: {{ include "labels.worker" . }}
 spec:
   clusterIP: None
