@@ -219,7 +219,7 @@ test: needs ## Test every package with real JetStream, ClickHouse, SDKs and a br
 verify: deps-net lint api-check race slow-test upgrade ## Run the linters, the race detector, cluster, crash and upgrade tests, and a short chaos campaign
 	@go run ./loadtest/chaos -binary $(BIN) -seed 1 -lenient -faults '$(CHAOS)'
 
-release-check: lint-deploy vulnerabilities install-test race-all released-test ## Check before a release: packages, all race tests, the earlier releases' own tests
+release-check: lint-deploy vulnerabilities install-test kubernetes-test race-all released-test ## Check before a release: packages, all race tests, the earlier releases' own tests
 
 has-cc = command -v cc >/dev/null || { echo 'make: the race detector needs a C compiler; run: apt-get install gcc' >&2; exit 1; }
 
@@ -328,6 +328,14 @@ install-test: deps-go $(NSPAWN) $(packers) $(TOOLS)/helm-$(HELM)
 	@DIST=bin/release PLATFORMS=linux/$$(go env GOHOSTARCH) $(pack)
 	HELM=$(TOOLS)/helm-$(HELM) deploy/package/chart.sh bin/release
 	deploy/package/test.sh bin/release
+
+# micromamba, if there is one, installs the programs. Otherwise they must be on the PATH.
+.PHONY: kubernetes-test
+kubernetes-test: $(TOOLS)/helm-$(HELM)
+	@if [ ! -x $(TOOLS)/kubernetes/bin/kubectl ] && command -v micromamba >/dev/null; then
+		micromamba create -qy -p $(TOOLS)/kubernetes --override-channels -c conda-forge etcd kubernetes-server kubernetes-client docker-compose
+	fi
+	PATH=$(TOOLS)/kubernetes/bin:$$PATH HELM=$< deploy/package/kubernetes.sh
 
 $(TOOLS)/goreleaser-$(GORELEASER):
 	@$(call install,github.com/goreleaser/goreleaser/v2@$(GORELEASER))

@@ -15,5 +15,6 @@ jobs:
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4
         with: {node-version: 22}
+      - uses: mamba-org/setup-micromamba@v2 # installs the Kubernetes API server
       # Root is needed to install packages and to start a container.
       - run: sudo --preserve-env=PATH,HOME make release-check
