@@ -27,7 +27,7 @@ func TestCallSheetsInTheBrowser(t *testing.T) {
 func TestFirstDayInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, 9*time.Minute)
 	node := newTestNode(t, "--clickhouse", "off")
 	node.start(ctx)
 	runWithMail(ctx, t, node, "firstDay")

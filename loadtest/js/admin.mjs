@@ -168,6 +168,7 @@ async function report(name, run, always = false) {
     error = e.stack || String(e);
   }
   process.stdout.write(`${JSON.stringify({ name, error, took: Date.now() - began })}\n`);
+  return error;
 }
 
 const files = [];
@@ -179,7 +180,7 @@ const wrong = watch(page);
 
 for (const file of files) {
   for (const [name, run] of Object.entries(file[suite] || {})) {
-    await report(name, async () => {
+    const failed = await report(name, async () => {
       wrong.length = 0;
       try {
         await signIn(page);
@@ -192,6 +193,7 @@ for (const file of files) {
         throw e;
       }
     });
+    if (failed && suite === 'firstDay') break; // its later flows would only time out
   }
 }
 

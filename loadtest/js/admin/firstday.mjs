@@ -180,9 +180,9 @@ export const firstDay = {
     await t.api('PUT', '/api/weddings/twice1/participants/dj', { name: 'DJ Kit', role: 'Florist', email: 'kit@suppliers.test' });
     await t.open('/admin/wedding/twice1/edit');
     await button(page, 'Copy from another wedding').click();
-    await dialog(page).getByLabel('Find a couple').fill('jonas');
-    await t.eventually('the search', async () => await dialog(page).getByRole('radio').count() === 1);
-    await dialog(page).getByRole('radio').check();
+    await dialog(page).getByLabel('Anna and Jonas').check(); // the choice outlasts a search
+    await Promise.all([page.waitForResponse(/q=jonas/), dialog(page).getByLabel('Find a couple').fill('jonas')]);
+    await look(t, 'copy');
     await button(page, 'Copy').click();
     t.must(await page.locator('.item').nth(1).getByLabel('DJ Kit').isChecked(), 'the copied item is not the florist’s');
     await button(page, 'Review changes').click();
