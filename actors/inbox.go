@@ -12,6 +12,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
+// busySweeps is how many times longer sweeps are apart while the CPU is full.
+const busySweeps = 5
+
 // maxMemory limits the size of the deliveries that a node's integrations keep in memory beyond Config.Hold.
 const maxMemory = 64 << 20
 
@@ -84,10 +87,14 @@ func (in *integration) step(input core.InboxInput) {
 		case core.Sync:
 			in.sync(e)
 		case core.ScheduleSweep:
+			wait := core.SweepEvery
+			if in.sys.Busy() { // spilling every delivery would make the node slower still
+				wait *= busySweeps
+			}
 			if in.sweep == nil {
-				in.sweep = time.AfterFunc(core.SweepEvery, func() { in.call(func() { in.step(core.Sweep{}) }) })
+				in.sweep = time.AfterFunc(wait, func() { in.call(func() { in.step(core.Sweep{}) }) })
 			} else {
-				in.sweep.Reset(core.SweepEvery)
+				in.sweep.Reset(wait)
 			}
 		case core.CancelSweep:
 			in.sweep.Stop()

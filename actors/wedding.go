@@ -32,6 +32,9 @@ var ErrNoChannel = weddings.ErrNoChannel
 // Weddings returns the weddings that the events have described.
 func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings) }
 
+// Busy reports whether events are waiting for the CPU. Work that is not urgent should then be put off.
+func (s *System) Busy() bool { return s.throttle.Busy() }
+
 // SetLinkPrefix replaces Config.LinkPrefix, for a server whose address is known only once it listens.
 func (s *System) SetLinkPrefix(prefix string) { s.weddings.SetLinkPrefix(prefix) }
 
@@ -96,6 +99,7 @@ func (w *weddingActor) Receive(c actor.Context) {
 		return
 	}
 	now, leaving := time.Now(), w.asked || w.own.draining.Load()
+	w.queue.busy = w.sys.Busy()
 	switch requests, next := w.queue.take(now, w.keeper, leaving); {
 	case len(requests) > 0:
 		w.process(requests)

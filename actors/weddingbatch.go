@@ -11,6 +11,8 @@ const (
 	quietWait = 15 * time.Millisecond
 	// checkpointWait is the longest that a checkpoint waits. A crash repeats at most this much work.
 	checkpointWait = 500 * time.Millisecond
+	// busyWait replaces both while the CPU is full, so that most checkpoints share the write of the wedding's next event.
+	busyWait = 3 * time.Second
 	// countedEvents is the number of events whose copies are counted at a time.
 	countedEvents = 32
 )
@@ -22,6 +24,7 @@ type weddingQueue struct {
 	last, lastCopy, firstCheckpoint time.Time     // when those requests arrived
 	arrived                         map[int64]int // the copies so far, by when their event was accepted
 	complete                        bool          // an event has no more copies to come
+	busy                            bool          // the node's CPU is full
 }
 
 func (q *weddingQueue) add(r weddingRequest, now time.Time) {
@@ -67,7 +70,9 @@ func (q *weddingQueue) take(now time.Time, record recordState, all bool) (reques
 		return requests, next
 	}
 	at := q.firstCheckpoint.Add(checkpointWait)
-	if !record.Calling() {
+	if q.busy {
+		at = q.firstCheckpoint.Add(busyWait)
+	} else if !record.Calling() {
 		at = sooner(at, q.last.Add(quietWait))
 	}
 	if !all && record.Dirty() && at.After(now) {

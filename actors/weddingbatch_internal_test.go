@@ -76,3 +76,16 @@ func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 		t.Errorf("a handover gets %d of 2 requests", len(requests))
 	}
 }
+
+func TestCheckpointsWaitForTheNextEventWhileTheCPUIsFull(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{weddingQueue{busy: true}, t, time.Unix(1, 0)}
+	checkpoint := weddingRequest{command: &weddings.Command{Checkpoint: true}}
+	q.add(checkpoint, q.now)
+	q.expect(fixedRecord{dirty: true}, 0, busyWait)
+	q.expect(fixedRecord{}, 1, 0) // an event has saved the record
+
+	q.add(checkpoint, q.now)
+	q.now = q.now.Add(busyWait)
+	q.expect(fixedRecord{dirty: true}, 1, 0)
+}

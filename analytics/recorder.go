@@ -27,6 +27,8 @@ type RecorderConfig struct {
 	BatchRecords int
 	// BatchWait is how long the recorder waits for more records after the first one. Default 1 s, at most 10 s.
 	BatchWait time.Duration
+	// Busy extends that wait to 10 s for as long as it reports true, because small batches cost ClickHouse much CPU. Optional.
+	Busy func() bool
 	// PurgeAfter is how long committed records stay in the log, so that a cluster's log can detect duplicates.
 	// The default and the minimum are 10 min.
 	PurgeAfter time.Duration
@@ -226,8 +228,10 @@ func (r *Recorder) collect(ctx context.Context) ([]event.RecordEntry, error) {
 		return nil, err
 	}
 	drained := len(entries) < min(r.cfg.BatchRecords, readLimit) // otherwise more records are probably waiting
-	if drained && !sleep(ctx, r.cfg.BatchWait) {
-		return nil, ctx.Err()
+	for until := time.Now().Add(maxBatchWait); drained; drained = r.cfg.Busy != nil && r.cfg.Busy() && time.Now().Before(until) {
+		if !sleep(ctx, r.cfg.BatchWait) {
+			return nil, ctx.Err()
+		}
 	}
 	return r.topUp(ctx, entries, entries[len(entries)-1].Seq)
 }

@@ -400,3 +400,23 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestBatchWaitsWhileTheNodeIsBusy(t *testing.T) {
+	t.Parallel()
+	log, records, cfg := newLog(), shortSeason().records(0, 5), quick()
+	dsn, asked := migratedDSN(t), 0
+	cfg.Busy = func() bool {
+		if asked++; asked < len(records) {
+			log.append(records[asked])
+		}
+		return asked < len(records)
+	}
+	log.append(records[0])
+	r := run(t, openStore(t, dsn), log, cfg)
+	r.reaches(t, 5, time.Minute)
+	r.stop()
+	var batches uint64
+	if err := connect(t, dsn).QueryRow(t.Context(), "SELECT uniqExact(from_seq) FROM recorder_batches").Scan(&batches); err != nil || batches != 1 {
+		t.Errorf("the records were stored in %d batches (%v); want 1", batches, err)
+	}
+}

@@ -31,6 +31,7 @@ type Config struct {
 	Node    string
 	Alone   bool // no other node shares the log
 	Source  analytics.Source
+	Busy    func() bool // see analytics.RecorderConfig
 	// Lead calls run while this node owns the named lease, so that only one node runs it at a time.
 	Lead        func(ctx context.Context, name string, run func(ctx context.Context) error) error
 	StopTimeout time.Duration // how long the embedded engine may take to stop
@@ -135,7 +136,9 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 		return fmt.Errorf("clickhouse: %w", err)
 	}
 	defer func() { _ = store.Close() }()
-	rec, err := analytics.NewRecorder(store, r.cfg.Source, analytics.RecorderConfig{Name: r.cfg.Node, Tracer: r.cfg.Tracer, Registerer: r.cfg.Metrics, Logger: r.cfg.Logger})
+	rec, err := analytics.NewRecorder(store, r.cfg.Source, analytics.RecorderConfig{
+		Name: r.cfg.Node, Busy: r.cfg.Busy, Tracer: r.cfg.Tracer, Registerer: r.cfg.Metrics, Logger: r.cfg.Logger,
+	})
 	if err != nil {
 		return fmt.Errorf("recorder: %w", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -24,6 +25,8 @@ const (
 	checkEvery = time.Millisecond
 	// longestPause is the longest time between two starts, so that steps that are stuck cannot stop the others.
 	longestPause = 20 * time.Millisecond
+	// A node is busy for busyFor after a step has waited for longWait.
+	longWait, busyFor = 50 * time.Millisecond, time.Second
 )
 
 // Throttle limits the number of concurrent steps while the CPU is full. Its methods may be called concurrently.
@@ -36,10 +39,13 @@ type Throttle struct {
 	waiting []waiter  // by age
 	started time.Time // when the last step started, or the first of the waiting ones arrived
 	check   *time.Timer
+
+	busyUntil atomic.Int64 // in Unix nanoseconds
 }
 
 type waiter struct {
 	seq   uint64
+	since time.Time
 	start chan struct{}
 }
 
@@ -62,19 +68,15 @@ func newThrottle(limit int, full func() bool) *Throttle {
 	return t
 }
 
-// Busy reports whether steps are waiting. Work that is not urgent should then be put off.
-func (t *Throttle) Busy() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.waiting) > 0
-}
+// Busy reports whether events have just had to wait for the CPU. Work that is not urgent should then be put off.
+func (t *Throttle) Busy() bool { return time.Now().UnixNano() < t.busyUntil.Load() }
 
 // Do runs a step once it is the turn of the event with the given position in the log, or ctx is done.
 func (t *Throttle) Do(ctx context.Context, seq uint64, step func(context.Context) error) error {
-	w := waiter{seq, make(chan struct{})}
+	w := waiter{seq, time.Now(), make(chan struct{})}
 	t.mu.Lock()
 	if len(t.waiting) == 0 {
-		t.started = time.Now()
+		t.started = w.since
 	}
 	t.waiting = slices.Insert(t.waiting, sort.Search(len(t.waiting), func(i int) bool { return t.waiting[i].seq > seq }), w)
 	t.admit()
@@ -103,6 +105,9 @@ func (t *Throttle) leave(w waiter) {
 // admit starts the oldest steps while there is room.
 func (t *Throttle) admit() {
 	for len(t.waiting) > 0 && (t.running < t.limit || time.Since(t.started) >= longestPause || !t.full()) {
+		if time.Since(t.waiting[0].since) >= longWait {
+			t.busyUntil.Store(time.Now().Add(busyFor).UnixNano())
+		}
 		close(t.waiting[0].start)
 		t.running, t.waiting, t.started = t.running+1, t.waiting[1:], time.Now()
 	}

@@ -101,15 +101,29 @@ func TestWaitingStepsStartOnceTheCPUIsFree(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newSteps(t, 1, true, 1, 2, 3)
-		if s.want(t, 1); !s.Busy() {
-			t.Error("the throttle is not busy, although steps are waiting")
-		}
+		s.want(t, 1)
 		s.mu.Lock()
 		s.full = func() bool { return false } // the first step waits for the disk
 		s.mu.Unlock()
 		<-time.After(checkEvery)
 		if synctest.Wait(); len(s.started) != 2 || s.Busy() {
 			t.Errorf("%d of 2 steps have started, and busy is %v", len(s.started), s.Busy())
+		}
+	})
+}
+
+func TestOnlyALongWaitMakesTheNodeBusyForAWhile(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSteps(t, 1, true, 1, 2, 3, 4)
+		for _, step := range []struct {
+			after time.Duration
+			busy  bool
+		}{{2 * longestPause, false}, {longestPause, true}, {busyFor / 2, true}, {busyFor / 2, false}} {
+			<-time.After(step.after)
+			if synctest.Wait(); s.Busy() != step.busy {
+				t.Fatalf("%v later, busy is not %v", step.after, step.busy)
+			}
 		}
 	})
 }

@@ -12,6 +12,7 @@ func (n *Node) openRecording(context.Context) error {
 	n.records = recording.New(recording.Config{
 		DSN: c.DSN, Cluster: c.Cluster, Library: c.Library, Dir: n.cfg.Data, Node: n.cfg.Node.Name, Alone: n.ring == nil,
 		Source: n.Journal, Lead: n.Journal.Leases().Lead, StopTimeout: CloseTimeout, Metrics: n.Metrics, Tracer: n.tracer, Logger: n.part("analytics"),
+		Busy: func() bool { return n.System.Busy() }, // the actors are opened later
 	})
 	return nil
 }
