@@ -69,6 +69,8 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 	if key != k.id || err != nil {
 		return Result{Redirect: key}, err
 	}
+	// Most events without facts only need the wedding for the text of their messages.
+	reads := k.exists() && !k.Needed(s, nil)
 	if !k.exists() {
 		if a.Resend != nil || !k.worthCreating(s) {
 			return Result{NotFound: true}, nil
@@ -81,7 +83,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		}
 	}
 	var result Result
-	if a.Resend == nil {
+	if a.Resend == nil && !reads {
 		if result, err = k.link(ctx, s); result.Redirect != "" || err != nil {
 			return result, err
 		}
@@ -114,7 +116,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		}
 		result.Dues = append(result.Dues, found)
 	}
-	if k.mustSave = true; k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
+	if k.mustSave = k.mustSave || !reads; k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
 		result.Renamed = k.w.ID
 	}
 	return result, nil
