@@ -72,8 +72,13 @@ func (s *System) plan(ev *event.Event) *plan {
 	now := s.cfg.Now().UTC()
 	p.receipt, p.reference = s.router.ReceiptOf(ev)
 	p.statement = s.weddings.Statement(ev)
+	sound := p.statement != nil && len(p.statement.Problems) == 0 && !ev.Undated // otherwise an adapter may refuse the event
 	for _, match := range s.cfg.Registry.Resolve(ev) {
-		d, skipped, err := s.router.Route(match, ev, now)
+		route := s.router.Route
+		if sound && weddings.IsPersonal(match.Entry.Integration.Category) { // its text depends on the wedding
+			route = s.router.Address
+		}
+		d, skipped, err := route(match, ev, now)
 		if err != nil && routing.Reason(err) == event.ReasonMisconfigured { // it stays pending until an admin completes the settings
 			d.Unencoded, err = true, nil
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 func TestTransientFailureIsRetriedInItsLaneOnly(t *testing.T) {
@@ -145,6 +146,22 @@ func TestRejectedEventIsDeadLetteredAndReplayed(t *testing.T) {
 	}
 	if _, err := n.Replay(t.Context(), letter.Seq); !errors.Is(err, journal.ErrNotFound) {
 		t.Errorf("replaying it again: %v", err)
+	}
+}
+
+func TestUnencodableMessageToAPersonIsDeadLettered(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	sim, err := vendors.StartWhatsApp(t.Context(), vendors.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.simulated("wa", sim, func(_ *event.Integration, settings map[string]any) {
+		settings["templates"] = json.RawMessage(`{"a":{"name":"room","parameters":["table"]}}`)
+	})
+	n.appendRoom("couple:updates:c1", "Orangerie", "")
+	if l := n.letters(1)[0].Letter; l.Reason != event.ReasonEncode || !strings.Contains(l.Detail, "table") {
+		t.Errorf("dead letter: %+v", l)
 	}
 }
 

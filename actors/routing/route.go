@@ -23,14 +23,26 @@ type Router struct {
 // Route builds the delivery of an event to one integration and recipient. If the delivery must not be sent,
 // skipped is the reason code. It returns an error if the body cannot be encoded.
 func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d *event.Delivery, skipped string, err error) {
+	if d, skipped, err = r.Address(match, ev, now); skipped != "" || err != nil {
+		return d, skipped, err
+	}
+	d.Body, err = Encode(match, ev)
+	if errors.Is(err, adapter.ErrUnsupported) || ev.Undated && requiresStart(err) {
+		return d, event.ReasonUnsupported, nil
+	}
+	return d, "", err
+}
+
+// Address is like Route, but leaves the body for later.
+func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (d *event.Delivery, skipped string, err error) {
 	d = NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
 	d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
 	if reason := r.PassOver(match, ev); reason != "" {
 		return d, reason, nil
 	}
-	d.Body, err = Encode(match, ev)
-	if errors.Is(err, adapter.ErrUnsupported) || ev.Undated && requiresStart(err) {
-		return d, event.ReasonUnsupported, nil
+	defer Recovered(&err)
+	if _, err = match.Entry.Connection(); err == nil {
+		_, err = match.Event(ev)
 	}
 	return d, "", err
 }

@@ -70,7 +70,7 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 // the delivery instead. The event is nil for a system. Its link leads nowhere, because it could answer for the person.
 func (s *Service) imagine(w *wedding.Wedding, ev *event.Event, r Routed) (_ *event.Event, unaffected bool) {
 	st := s.Statement(ev)
-	if st == nil || !isPersonal(r.Delivery.Category) {
+	if st == nil || !IsPersonal(r.Delivery.Category) {
 		return nil, false
 	}
 	due := s.due(r, st)

@@ -112,14 +112,14 @@ type Routed struct {
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
 func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
 	return !st.IsEmpty() || links(st) && !s.Index.Linked(st) ||
-		slices.ContainsFunc(routed, func(r Routed) bool { return r.Outcome == "" && isPersonal(r.Delivery.Category) })
+		slices.ContainsFunc(routed, func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) })
 }
 
-// isPersonal reports whether the vendors of a category send messages to people.
-func isPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem }
+// IsPersonal reports whether the vendors of a category send messages to people.
+func IsPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem }
 
-// Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get the
-// wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
+// Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get bodies
+// with the wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
 // deliveries are sent as they are and the event joins the backlog. Messages to people whom the event does not concern
 // are marked as skipped. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
@@ -128,6 +128,12 @@ func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statem
 		a.Copies = ev.Copies
 	}
 	result, err := s.track(ctx, ev, a, routed)
+	for _, r := range routed {
+		if d := r.Delivery; r.Outcome == "" && d.Body == nil && !d.Unencoded {
+			body, failed := routing.Encode(r.Match, ev)
+			d.Body, d.Unencoded = body, failed != nil // its attempt then fails with the reason
+		}
+	}
 	if err == nil && !result.NotFound {
 		err = s.cancelSiblings(ctx, st, result.ID)
 	}
@@ -188,7 +194,7 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(cmp.Or(due.Summary, result.Summary), d.Due(), s.Now()) {
 			d.SendNow()
 		}
-		if r.Outcome == "" && isPersonal(d.Category) && due.Admitted && !d.Unencoded {
+		if r.Outcome == "" && IsPersonal(d.Category) && due.Admitted && !d.Unencoded {
 			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, due, d.Due())); err == nil {
 				d.Body = body
 			}
@@ -231,7 +237,7 @@ func viewer(match registry.Match, st *wedding.Statement) wedding.Owner {
 func (s *Service) due(r Routed, st *wedding.Statement) Due {
 	return Due{
 		To: s.addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: s.personOf(r.Match, st.ChannelOwner, true),
-		Personal: isPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
+		Personal: IsPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
 	}
 }
 
@@ -249,7 +255,7 @@ func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due
 // Describe returns a stored event with its wedding's current facts, if the match sends a message to a person who may
 // know them. Otherwise, or if the wedding is unavailable, it returns ev.
 func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.Event) *event.Event {
-	if !isPersonal(match.Entry.Integration.Category) {
+	if !IsPersonal(match.Entry.Integration.Category) {
 		return ev
 	}
 	st := s.Statement(ev)
@@ -278,7 +284,7 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 // Imagine returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
 // no record, because the caller may not be allowed to see one.
 func (s *Service) Imagine(ev *event.Event, integration string) *event.Event {
-	if entry, ok := s.Registry.Lookup(integration); !ok || !isPersonal(entry.Integration.Category) {
+	if entry, ok := s.Registry.Lookup(integration); !ok || !IsPersonal(entry.Integration.Category) {
 		return ev
 	}
 	st := s.Statement(ev)

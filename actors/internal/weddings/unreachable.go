@@ -78,7 +78,7 @@ func (k *Keeper) reconsider() {
 // contactsOf returns a delivery's recipients. There are none if it goes to a system.
 func (s *Service) contactsOf(d *event.Delivery) (all []contact) {
 	entry, ok := s.Registry.Lookup(d.Integration)
-	if !ok || !isPersonal(entry.Integration.Category) {
+	if !ok || !IsPersonal(entry.Integration.Category) {
 		return nil
 	}
 	for _, a := range s.addresses(d) {
@@ -90,7 +90,7 @@ func (s *Service) contactsOf(d *event.Delivery) (all []contact) {
 // Refusals returns the recipients of a delivery who want no more messages, the number of its other recipients, and the
 // reason of a refusal. It fails only if ctx is done before the marks are loaded.
 func (s *Service) Refusals(ctx context.Context, d *event.Delivery) (refusing []string, others int, reason string, err error) {
-	if !isPersonal(d.Category) {
+	if !IsPersonal(d.Category) {
 		return nil, 0, "", nil
 	}
 	if err := s.Marks.Await(ctx); err != nil || s.Marks.empty() {
