@@ -99,10 +99,17 @@ func (c *Catalog) Date(form string, t time.Time) string {
 	if t.Day() == 1 {
 		day = c.Say("1|first day of a month")
 	}
-	return strings.NewReplacer(
-		"{weekday}", strings.Fields(c.texts["weekdays"])[t.Weekday()], "{day}", day, "{month}", strings.Fields(c.texts["months"])[t.Month()-1],
-		"{year}", t.Format("2006"), "{time}", t.Format("15:04"), "{offset}", t.Format("-07:00"),
-	).Replace(form)
+	for _, field := range [][2]string{
+		{"{weekday}", strings.Fields(c.texts["weekdays"])[t.Weekday()]},
+		{"{day}", day},
+		{"{month}", strings.Fields(c.texts["months"])[t.Month()-1]},
+		{"{year}", t.Format("2006")},
+		{"{time}", t.Format("15:04")},
+		{"{offset}", t.Format("-07:00")},
+	} {
+		form = strings.ReplaceAll(form, field[0], field[1]) // building a Replacer would take far longer
+	}
+	return form
 }
 
 // Map returns a copy of the catalog in which f has been applied to every entry.

@@ -251,7 +251,7 @@ func (c *emailConn) mail(ev *event.Event, n *notice.Notice, p payload.Object, ca
 // same on every attempt.
 func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	var b emailBody
-	if err := json.Unmarshal(d.Body, &b); err != nil {
+	if err := event.Decode(d.Body, &b); err != nil {
 		return nil, fmt.Errorf("the stored body was not written by this adapter: %w", err)
 	}
 	to := c.to

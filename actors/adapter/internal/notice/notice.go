@@ -233,7 +233,7 @@ func (w *Words) schedules(raw json.RawMessage) []string {
 		return []string{plain.Shorten(s, maxNoticeValue)}
 	}
 	var items []json.RawMessage
-	if len(raw) == 0 || json.Unmarshal(raw, &items) != nil {
+	if len(raw) == 0 || event.Decode(raw, &items) != nil {
 		return nil
 	}
 	var all []string
@@ -241,7 +241,7 @@ func (w *Words) schedules(raw json.RawMessage) []string {
 		s, ok := payload.Scalar(item)
 		if !ok {
 			var entry map[string]json.RawMessage
-			if json.Unmarshal(item, &entry) != nil {
+			if event.Decode(item, &entry) != nil {
 				continue
 			}
 			at, _ := payload.Scalar(entry["time"])
