@@ -97,7 +97,7 @@ func (f *feed) readShared(ctx context.Context, r *sharedRead) (err error) {
 		return err
 	}
 	if len(r.entries) == 0 {
-		if news, upTo, err := h.journal.News(ctx, []string{f.name}, r.offset); err == nil && len(news) == 0 {
+		if news, upTo, err := h.news(ctx, []string{f.name}, r.offset); err == nil && len(news) == 0 {
 			r.upTo = upTo
 		}
 	}
