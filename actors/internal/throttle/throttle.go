@@ -21,6 +21,8 @@ import (
 const (
 	// perCore is the number of goroutines that may wait for a core before it counts as full.
 	perCore = 2
+	// together is the number of steps that start at once when the CPU has room, so that their writes share a sync.
+	together = 16
 	// checkEvery is how often waiting steps look at the CPU, which is idle while all running steps wait for the disk.
 	checkEvery = time.Millisecond
 	// longestPause is the longest time between two starts, so that steps that are stuck cannot stop the others.
@@ -104,7 +106,11 @@ func (t *Throttle) leave(w waiter) {
 
 // admit starts the oldest steps while there is room.
 func (t *Throttle) admit() {
-	for len(t.waiting) > 0 && (t.running < t.limit || time.Since(t.started) >= longestPause || !t.full()) {
+	room := 0
+	if len(t.waiting) > 0 && !t.full() {
+		room = together
+	}
+	for ; len(t.waiting) > 0 && (room > 0 || t.running < t.limit || time.Since(t.started) >= longestPause); room-- {
 		if time.Since(t.waiting[0].since) >= longWait {
 			t.busyUntil.Store(time.Now().Add(busyFor).UnixNano())
 		}
