@@ -1,6 +1,7 @@
 package embedded_test
 
 import (
+	"bytes"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -83,6 +84,10 @@ func TestHTTPInterface(t *testing.T) {
 		r.SetURL(&url.URL{Scheme: "http", Host: engine})
 		r.Out.Header.Set(header, secret)
 		r.Out.Close = true
+		if r.Out.Body != nil { // once the response begins, the server closes the request's body, which would abort the response
+			body, _ := io.ReadAll(r.Out.Body)
+			r.Out.Body = io.NopCloser(bytes.NewReader(body))
+		}
 	}})
 	defer server.Close()
 	store, err := analytics.Open(t.Context(), "https://"+writer.User.String()+"@"+server.Listener.Addr().String()+"/over_https?skip_verify=true")
