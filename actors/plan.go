@@ -72,10 +72,10 @@ func (s *System) plan(ev *event.Event) *plan {
 	now := s.cfg.Now().UTC()
 	p.receipt, p.reference = s.router.ReceiptOf(ev)
 	p.statement = s.weddings.Statement(ev)
-	sound := p.statement != nil && len(p.statement.Problems) == 0 && !ev.Undated // otherwise an adapter may refuse the event
+	valid := p.statement != nil && len(p.statement.Problems) == 0 && !ev.Undated // otherwise an adapter may refuse the event
 	for _, match := range s.cfg.Registry.Resolve(ev) {
 		route := s.router.Route
-		if sound && weddings.IsPersonal(match.Entry.Integration.Category) { // its text depends on the wedding
+		if valid && weddings.IsPersonal(match.Entry.Integration.Category) { // its text depends on the wedding
 			route = s.router.Address
 		}
 		d, skipped, err := route(match, ev, now)

@@ -21,13 +21,13 @@ import (
 const (
 	// perCore is the number of goroutines that may wait for a core before it counts as full.
 	perCore = 2
-	// together is the number of steps that start at once when the CPU has room, so that their writes share a sync.
-	together = 16
+	// batchSize is how many steps start at once when the CPU has room. Their writes can then share a sync.
+	batchSize = 16
 	// checkEvery is how often waiting steps look at the CPU, which is idle while all running steps wait for the disk.
 	checkEvery = time.Millisecond
 	// longestPause is the longest time between two starts, so that steps that are stuck cannot stop the others.
 	longestPause = 20 * time.Millisecond
-	// A node is busy for busyFor after a step has waited for longWait.
+	// If a step waits for longWait, the node counts as busy for the next busyFor.
 	longWait, busyFor = 50 * time.Millisecond, time.Second
 )
 
@@ -108,7 +108,7 @@ func (t *Throttle) leave(w waiter) {
 func (t *Throttle) admit() {
 	room := 0
 	if len(t.waiting) > 0 && !t.full() {
-		room = together
+		room = batchSize
 	}
 	for ; len(t.waiting) > 0 && (room > 0 || t.running < t.limit || time.Since(t.started) >= longestPause); room-- {
 		if time.Since(t.waiting[0].since) >= longWait {
