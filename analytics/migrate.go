@@ -29,6 +29,21 @@ COMMENT 'The schema files that were applied'`
 // The ClickHouse user needs CREATE TABLE, ALTER and DROP TABLE on the database, and CREATE DATABASE if the
 // database does not exist.
 func (s *Store) Migrate(ctx context.Context) error {
+	if err := s.applySteps(ctx); err != nil {
+		return err
+	}
+	if missing, err := s.lacksWeddings(ctx); !missing {
+		return err
+	}
+	for _, statement := range schema.Weddings() {
+		if err := s.define(ctx, s.conn, statement); err != nil {
+			return fmt.Errorf("create the views of weddings: %w", err)
+		}
+	}
+	return nil
+}
+
+func (s *Store) applySteps(ctx context.Context) error {
 	if err := s.createDatabase(ctx); err != nil {
 		return fmt.Errorf("database %s: %w", s.options.Auth.Database, err)
 	}

@@ -49,7 +49,7 @@ func TestEveryColumnHasAComment(t *testing.T) {
 	_, conn := newStore(t)
 	checkRows(t, conn, "SELECT table, name FROM system.columns WHERE database = currentDatabase() AND comment = ''", "")
 	checkRows(t, conn, "SELECT name FROM system.tables WHERE database = currentDatabase() AND engine = 'View' AND comment != ''",
-		"('delivery_states') ('hourly_figures') ('pending_deliveries') ('questions')")
+		"('delivery_states') ('hourly_figures') ('participants') ('pending_deliveries') ('questions') ('weddings')")
 }
 
 func TestReplaysChangeTheState(t *testing.T) {

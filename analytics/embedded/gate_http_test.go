@@ -2,6 +2,7 @@ package embedded_test
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -100,6 +101,11 @@ func TestHTTPInterface(t *testing.T) {
 	}
 	if status, err := store.SchemaStatus(t.Context()); err != nil || status.Version != status.Latest {
 		t.Errorf("after a migration over HTTPS: %+v, %v", status, err)
+	}
+	if err := store.CopyWeddings(t.Context(), func(_ context.Context, found func(*analytics.Wedding) error) error {
+		return found(&analytics.Wedding{Key: "w1", IDs: []string{"w1"}, Participants: []analytics.Participant{{ID: "42"}}})
+	}); err != nil {
+		t.Errorf("copying a wedding over HTTPS: %v", err)
 	}
 	if s.Restarts() != 0 {
 		t.Errorf("the engine crashed %d times", s.Restarts())

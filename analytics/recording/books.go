@@ -11,7 +11,7 @@ import (
 type Books struct {
 	*analytics.Store
 	recorder *analytics.Recorder
-	log      analytics.Source
+	of       *Recording
 }
 
 // Books returns the store together with its recorder. It returns nil whenever Current does.
@@ -21,7 +21,7 @@ func (r *Recording) Books() *Books {
 	if r.store == nil || r.migrating() {
 		return nil
 	}
-	return &Books{r.store, r.rec, r.cfg.Source}
+	return &Books{r.store, r.rec, r}
 }
 
 // Erase waits for pending records to reach ClickHouse, and then erases a couple or a person.
@@ -41,7 +41,7 @@ func (b *Books) DataOf(ctx context.Context, who *event.DataSubject, found func(k
 }
 
 func (b *Books) caughtUp(ctx context.Context) error {
-	_, last, err := b.log.RecordBounds(ctx)
+	_, last, err := b.of.cfg.Source.RecordBounds(ctx)
 	if err != nil {
 		return err
 	}

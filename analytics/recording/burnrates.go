@@ -58,7 +58,7 @@ func (b *Burning) Burn(ctx context.Context) (rows []analytics.BurnRow, since tim
 
 // recorded queries ClickHouse, and fails if its data is stale. The recorder may be stalled on another node.
 func (b *Burning) recorded(ctx context.Context, books *Books, q analytics.SLOQuery) ([]analytics.BurnRow, error) {
-	_, last, err := books.log.RecordBounds(ctx)
+	_, last, err := books.of.cfg.Source.RecordBounds(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/oklog/run"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/analytics"
@@ -32,6 +33,9 @@ type Config struct {
 	Alone   bool // no other node shares the log
 	Source  analytics.Source
 	Busy    func() bool // see analytics.RecorderConfig
+	// Weddings fills the views of weddings whenever the result of WeddingsRevision changes. It is optional, and needs Busy.
+	Weddings         analytics.WeddingScan
+	WeddingsRevision func(context.Context) (uint64, error)
 	// Lead calls run while this node owns the named lease, so that only one node runs it at a time.
 	Lead        func(ctx context.Context, name string, run func(ctx context.Context) error) error
 	StopTimeout time.Duration // how long the embedded engine may take to stop
@@ -42,7 +46,8 @@ type Config struct {
 
 // Recording copies records from the log to ClickHouse. Its methods are safe for concurrent use.
 type Recording struct {
-	cfg Config
+	cfg     Config
+	copying *semaphore.Weighted
 
 	mu      sync.Mutex
 	state   string // why there is no recorder
@@ -53,7 +58,7 @@ type Recording struct {
 
 // New returns a Recording. Use AddTo to run it.
 func New(cfg Config) *Recording {
-	r := &Recording{cfg: cfg}
+	r := &Recording{cfg: cfg, copying: semaphore.NewWeighted(1)}
 	r.state = r.firstState()
 	return r
 }
@@ -148,6 +153,11 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	err = r.cfg.Lead(ctx, recorderLease, func(ctx context.Context) error {
 		r.setLeading(true)
 		defer r.setLeading(false)
+		if r.cfg.Weddings != nil {
+			var copier sync.WaitGroup
+			defer copier.Wait() // Run returns only when ctx is done
+			copier.Go(func() { (&Books{store, rec, r}).followWeddings(ctx) })
+		}
 		return rec.Run(ctx)
 	})
 	if err != nil && ctx.Err() == nil {

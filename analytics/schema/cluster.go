@@ -4,7 +4,7 @@ import "regexp"
 
 var (
 	definition = regexp.MustCompile(`(?m)^((?:CREATE TABLE IF NOT EXISTS|CREATE (?:MATERIALIZED )?VIEW IF NOT EXISTS|CREATE DATABASE IF NOT EXISTS|CREATE TABLE|ALTER TABLE|DROP TABLE IF EXISTS) \w+)`)
-	engine     = regexp.MustCompile(`(?m)\bENGINE = (Aggregating|Collapsing)?MergeTree\b`)
+	engine     = regexp.MustCompile(`(?m)\bENGINE = (Aggregating|Collapsing|Replacing)?MergeTree\b`)
 	window     = regexp.MustCompile(`\bnon_replicated_deduplication_window\b`)
 )
 

@@ -6,12 +6,23 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-//go:embed *.sql
+//go:embed 0*.sql
 var files embed.FS
+
+//go:embed weddings.sql
+var weddings string
+
+// Weddings returns the statements that create the copy of the weddings. They belong to no schema version.
+func Weddings() []string { return statements(weddings) }
+
+func statements(file string) []string {
+	return slices.DeleteFunc(strings.Split(file, ";\n"), func(s string) bool { return strings.TrimSpace(s) == "" })
+}
 
 // Step is one migration file.
 type Step struct {
@@ -37,13 +48,7 @@ func Steps() ([]Step, error) {
 		if err != nil {
 			return nil, err
 		}
-		step := Step{Version: uint32(version), Name: entry.Name()}
-		for statement := range strings.SplitSeq(string(text), ";\n") {
-			if strings.TrimSpace(statement) != "" {
-				step.Statements = append(step.Statements, statement)
-			}
-		}
-		steps = append(steps, step)
+		steps = append(steps, Step{Version: uint32(version), Name: entry.Name(), Statements: statements(string(text))})
 	}
 	return steps, nil
 }

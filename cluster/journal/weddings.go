@@ -27,6 +27,18 @@ type weddingRecords = weddingstore.Store
 // Weddings returns the store of wedding records and their index.
 func (j *Journal) Weddings() *WeddingStore { return &j.weddings }
 
+// Revision returns a hash that changes when a wedding is saved or removed, or the configuration changes.
+func (s *WeddingStore) Revision(ctx context.Context) (hash uint64, err error) {
+	for _, name := range []string{streamWeddings, streamIndex, streamOf(bucketConfig)} {
+		last, err := s.j.jet.Newest(ctx, name, ">")
+		if err != nil {
+			return 0, err
+		}
+		hash = hash*1_000_003 + last
+	}
+	return hash, nil
+}
+
 // weddingLog implements weddingstore.Log.
 type weddingLog struct{ *Journal }
 

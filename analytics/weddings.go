@@ -1,0 +1,69 @@
+package analytics
+
+import (
+	"context"
+	"time"
+
+	"github.com/ClickHouse/clickhouse-go/v2"
+)
+
+// Wedding is the copy of a wedding. The views in schema/weddings.sql describe its fields.
+type Wedding struct {
+	Key                                  string   // identifies the stored record
+	IDs                                  []string // its ID, followed by its aliases
+	Agency, Couple, Venue, Status, Start string
+	Guests                               *int64
+	Postponed                            bool
+	StartsAt, OverAt                     time.Time // ignored if Start is empty
+	Participants                         []Participant
+}
+
+// Participant is a person who works on a Wedding.
+type Participant struct {
+	ID, Supplier, Name, Role, State, Reason string
+	Confirmed                               bool
+	AnsweredAt                              *time.Time
+}
+
+// WeddingScan calls found with each stored wedding, and stops at its first error.
+type WeddingScan func(ctx context.Context, found func(*Wedding) error) error
+
+// CopyWeddings copies the weddings, and then deletes the earlier copies on every replica. No two calls on one database
+// may overlap. It does nothing while the table is missing, as it is while an earlier release records.
+func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
+	if missing, err := s.lacksWeddings(ctx); missing || err != nil {
+		return err
+	}
+	out, err := s.conn.PrepareBatch(insertContext(ctx, "weddings", uniqueSuffix()),
+		"INSERT INTO wedding_copies (copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people)")
+	if err != nil {
+		return err
+	}
+	defer out.Close() //nolint:errcheck // Send reports the error.
+	now := time.Now()
+	if err := scan(ctx, func(w *Wedding) error {
+		people := make([][]any, len(w.Participants))
+		for i, p := range w.Participants {
+			people[i] = []any{p.ID, p.Supplier, p.Name, p.Role, p.State, p.Reason, p.Confirmed, p.AnsweredAt}
+		}
+		err := out.Append(now, w.Key, w.IDs, w.Agency, w.Couple, w.Venue, w.Guests, w.Status, w.Postponed, w.Start, instant(w.StartsAt), instant(w.OverAt), people)
+		if err == nil && out.Rows()%sentRows == 0 {
+			return out.Flush()
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	if err := out.Send(); err != nil {
+		return err
+	}
+	ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2}))
+	return s.conn.Exec(ctx, "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "+micros(now))
+}
+
+// lacksWeddings reports whether the last view of schema/weddings.sql is known to be missing.
+func (s *Store) lacksWeddings(ctx context.Context) (bool, error) {
+	var exists uint8
+	err := s.conn.QueryRow(ctx, "EXISTS participants").Scan(&exists)
+	return err == nil && exists == 0, err
+}
