@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -84,7 +84,7 @@ func (b *Bucket) Get(ctx context.Context, key string) (Value, error) {
 
 // ofLeader is like Get, but asks the leader of the bucket's stream.
 func (b *Bucket) ofLeader(ctx context.Context, key string) (Value, error) {
-	m, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subjectOf(b.kv.Bucket(), key)))
+	m, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), jsclient.Last(subjectOf(b.kv.Bucket(), key)))
 	if err == nil && len(m.Header) > 0 {
 		var h nats.Header
 		if h, err = nats.DecodeHeadersMsg(m.Header); err == nil && isDeletion(h) {

@@ -91,7 +91,7 @@ func (j *Journal) NewestDead(ctx context.Context) (uint64, error) {
 func (j *Journal) DeadLetter(ctx context.Context, seq uint64) (*StoredDeadLetter, error) {
 	m, err := jsclient.Message{}, ErrNotFound
 	if seq > 0 { // ask the leader, because a lagging replica may still have a dead letter that was replayed
-		m, err = j.jet.GetFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
+		m, err = j.jet.GetFromLeader(ctx, streamDead, jsclient.At(seq))
 	}
 	if err != nil {
 		return nil, j.fail(fmt.Sprintf("reading dead letter %d", seq), err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -160,7 +159,7 @@ func (j *Journal) get(ctx context.Context, name string, seq uint64) (*jetstream.
 	})
 	if j.jet.Replicated() && errors.Is(stream.KindOf(err), ErrNotFound) { // the replica that responded may be lagging
 		var of jsclient.Message
-		of, err = j.jet.GetFromLeader(ctx, name, `"seq":`+strconv.FormatUint(seq, 10))
+		of, err = j.jet.GetFromLeader(ctx, name, jsclient.At(seq))
 		m = &jetstream.RawStreamMsg{Subject: of.Subject, Sequence: of.Seq, Data: of.Data}
 	}
 	return m, j.fail(doing, err)

@@ -71,11 +71,8 @@ func (j *Journal) idleSince(ctx context.Context, channel string, after uint64) (
 	if !ok || len(newest) > 0 || upTo == math.MaxUint64 {
 		return false, nil
 	}
-	_, err := j.jet.GetFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, upTo+1, j.eventSubject(channel)))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return true, nil
-	}
-	return false, err
+	m, err := j.jet.Find(ctx, streamEvents, jsclient.Next(j.eventSubject(channel), upTo+1))
+	return err == nil && m.Seq == 0, err
 }
 
 // newsOf asks one replica for the newest event of each subject (ADR-31, multi_last), and returns the sequence up
@@ -132,7 +129,7 @@ func endOfNews(h nats.Header) (uint64, error) {
 // tip returns the log's last event. If that event was deleted, it returns the last sequence with an unused
 // subject.
 func (j *Journal) tip(ctx context.Context) (jsclient.Message, error) {
-	m, err := j.jet.GetFromLeader(ctx, streamEvents, `"last_by_subj":">"`)
+	m, err := j.jet.GetFromLeader(ctx, streamEvents, jsclient.Last(">"))
 	if !errors.Is(stream.KindOf(err), ErrNotFound) {
 		return m, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 	"time"
 
@@ -57,13 +56,13 @@ func (j *Journal) removeAs(ctx context.Context, name string, seq uint64, erase b
 }
 
 func (j *Journal) deleteMessage(ctx context.Context, name string, seq uint64, erase bool) error {
-	which := `"seq":` + strconv.FormatUint(seq, 10)
+	which := jsclient.At(seq)
 	return j.requestRemoval(ctx, name, "MSG.DELETE.", fmt.Sprintf(`"no_erase":%t,%s`, !erase, which), which, seq+1)
 }
 
 // purgeWork deletes a subject's entries below a position from the work stream, in one atomic step.
 func (j *Journal) purgeWork(ctx context.Context, subject string, below uint64) error {
-	return j.requestRemoval(ctx, streamWork, "PURGE.", fmt.Sprintf(`"filter":%q,"seq":%d`, subject, below), fmt.Sprintf(`"seq":1,"next_by_subj":%q`, subject), below)
+	return j.requestRemoval(ctx, streamWork, "PURGE.", fmt.Sprintf(`"filter":%q,"seq":%d`, subject, below), jsclient.Next(subject, 1), below)
 }
 
 // How long requestRemoval waits for a response before it checks the result: normally, and after a silent removal.
@@ -138,9 +137,6 @@ func removed(answer []byte) error {
 // HasEvent reports whether the log still stores the event with the given sequence. It asks the stream's leader,
 // which never lags.
 func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
-	_, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return false, nil
-	}
-	return err == nil, j.fail(fmt.Sprintf("looking for %s %d", streamEvents, seq), err)
+	m, err := j.jet.Find(ctx, streamEvents, jsclient.At(seq))
+	return err == nil && m.Seq > 0, j.fail(fmt.Sprintf("looking for %s %d", streamEvents, seq), err)
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/progress"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A restore can multiply the number of shards. A shard is a hash modulo that number, so each new shard then gets a part
@@ -111,14 +111,11 @@ func (j *Journal) divideMarks(ctx context.Context, before int) error {
 func (j *Journal) divideMark(ctx context.Context, m progress.Mark, old, before int) error {
 	open := map[int][]uint64{}
 	for _, seq := range m.Open {
-		ev, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
-		if errors.Is(stream.KindOf(err), ErrNotFound) {
-			continue // it was erased
-		}
+		ev, err := j.jet.Find(ctx, streamEvents, jsclient.At(seq))
 		if err != nil {
 			return err
 		}
-		shard := shardIn(ev.Subject)
+		shard := shardIn(ev.Subject) // -1 if the event was erased
 		open[shard] = append(open[shard], seq)
 	}
 	for shard := old; shard < j.Shards(); shard += before {

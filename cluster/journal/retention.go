@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -211,7 +212,7 @@ func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest
 			if seq < first || seq >= end {
 				continue
 			}
-			next, err := j.jet.GetFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, seq, evsubject.ShardFilter(shard)))
+			next, err := j.jet.GetFromLeader(ctx, streamEvents, jsclient.Next(evsubject.ShardFilter(shard), seq))
 			if errors.Is(stream.KindOf(err), ErrNotFound) {
 				break
 			}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/stream"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // Most pending deliveries contain their request body, and can be sent without their event. A delivery needs events if
@@ -49,7 +49,7 @@ func (j *Journal) getEvent(ctx context.Context, seq uint64) (*jetstream.RawStrea
 	if !errors.Is(err, ErrNotFound) {
 		return m, err
 	}
-	c, err := j.jet.GetFromLeader(ctx, streamWork, `"last_by_subj":`+strconv.Quote(copySubject(seq)))
+	c, err := j.jet.GetFromLeader(ctx, streamWork, jsclient.Last(copySubject(seq)))
 	return &jetstream.RawStreamMsg{Subject: c.Subject, Sequence: seq, Data: c.Data}, j.fail(fmt.Sprintf("reading %s %d", streamEvents, seq), err)
 }
 
@@ -79,11 +79,8 @@ func (j *Journal) copyNeededEvents(ctx context.Context, first, end uint64) (uint
 
 // copyEvent copies an event to the work stream, if the event still exists.
 func (j *Journal) copyEvent(ctx context.Context, seq uint64) error {
-	m, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return nil
-	}
-	if err != nil {
+	m, err := j.jet.Find(ctx, streamEvents, jsclient.At(seq))
+	if err != nil || m.Seq == 0 {
 		return err
 	}
 	if err := j.disk.Check(datadir.FinishWork); err != nil {
@@ -170,8 +167,8 @@ func (x *workIndex) dropDeleted(ctx context.Context, j *Journal, selected func(s
 	}
 	var mu sync.Mutex
 	return forEach(ctx, positions, func(ctx context.Context, position uint64) error {
-		_, err := j.jet.GetFromLeader(ctx, streamWork, `"seq":`+strconv.FormatUint(position, 10))
-		if !errors.Is(stream.KindOf(err), ErrNotFound) {
+		m, err := j.jet.Find(ctx, streamWork, jsclient.At(position))
+		if err != nil || m.Seq > 0 {
 			return err
 		}
 		mu.Lock()

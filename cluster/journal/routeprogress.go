@@ -113,11 +113,7 @@ func (j *Journal) clampMarks(ctx context.Context) error {
 
 // encodedMark reads a shard's encoded mark from the leader. Its sequence is 0 if there is none.
 func (j *Journal) encodedMark(ctx context.Context, shard int) (jsclient.Message, error) {
-	v, err := j.jet.GetFromLeader(ctx, streamOf(bucketRouted), fmt.Sprintf(`"last_by_subj":"$KV.%s.%d"`, bucketRouted, shard))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return jsclient.Message{}, nil
-	}
-	return v, err
+	return j.jet.Find(ctx, streamOf(bucketRouted), jsclient.Last(subjectOf(bucketRouted, strconv.Itoa(shard))))
 }
 
 // readMark returns a shard's mark and its revision. If there is none, the revision is 0.

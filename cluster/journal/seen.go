@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -36,7 +37,7 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 	if !errors.Is(err, ErrConflict) && !errors.Is(stream.KindOf(err), ErrConflict) {
 		return 0, false, b.fail("claiming", id, err)
 	}
-	before, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subject))
+	before, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), jsclient.Last(subject))
 	switch {
 	case errors.Is(stream.KindOf(err), ErrNotFound): // evicted in the meantime
 		return 0, false, nil

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -146,7 +146,7 @@ func (u *Usage) oldest(need, spare int64) (selected []sizeEntry) {
 
 // evictDeadLetter records and removes a dead letter. It returns false if another caller removed it first.
 func (j *Journal) evictDeadLetter(ctx context.Context, seq uint64, record func(context.Context, StoredDeadLetter) error) (bool, error) {
-	m, err := j.jet.GetFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
+	m, err := j.jet.GetFromLeader(ctx, streamDead, jsclient.At(seq))
 	if err == nil {
 		if letter, undecodable := decodeLetter(m.Data); undecodable != nil {
 			j.logUndecodable(streamDead, seq, m.Subject, undecodable)

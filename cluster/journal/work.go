@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -166,10 +165,7 @@ func (j *Journal) LastWork(ctx context.Context, integration string) (uint64, err
 //
 // Deprecated: Use Queue.Read.
 func (j *Journal) NextWork(ctx context.Context, integration string, behind uint64) (uint64, error) {
-	m, err := j.jet.GetFromLeader(ctx, streamWork, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, behind+1, j.workSubjectOf(integration)))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return 0, nil
-	}
+	m, err := j.jet.Find(ctx, streamWork, jsclient.Next(j.workSubjectOf(integration), behind+1))
 	return m.Seq, j.fail("looking for the next delivery of "+integration, err)
 }
 

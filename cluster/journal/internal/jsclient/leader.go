@@ -21,17 +21,33 @@ type Message struct {
 	Time    time.Time `json:"time"`
 }
 
+// At is the query for the message with a sequence.
+func At(seq uint64) string { return `"seq":` + strconv.FormatUint(seq, 10) }
+
+// Next is the query for a subject's first message at or after a sequence.
+func Next(subject string, seq uint64) string {
+	return At(seq) + `,"next_by_subj":` + strconv.Quote(subject)
+}
+
+// Last is the query for a subject's newest message.
+func Last(subject string) string { return `"last_by_subj":` + strconv.Quote(subject) }
+
 // Newest returns the sequence of the newest message that matches subject, or 0 if there is none.
 func (c *Client) Newest(ctx context.Context, name, subject string) (uint64, error) {
-	m, err := c.GetFromLeader(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
-	if errors.Is(stream.KindOf(err), stream.ErrNotFound) {
-		return 0, nil
-	}
+	m, err := c.Find(ctx, name, Last(subject))
 	return m.Seq, err
 }
 
-// GetFromLeader reads one message from the stream's leader, which never lags. which contains the JSON fields
-// that select the message.
+// Find is like GetFromLeader, but returns the zero Message and no error if there is none.
+func (c *Client) Find(ctx context.Context, name, which string) (Message, error) {
+	m, err := c.GetFromLeader(ctx, name, which)
+	if errors.Is(stream.KindOf(err), stream.ErrNotFound) {
+		return Message{}, nil
+	}
+	return m, err
+}
+
+// GetFromLeader reads one message from the stream's leader, which never lags. which is a query from At, Next or Last.
 func (c *Client) GetFromLeader(ctx context.Context, name, which string) (Message, error) {
 	var a struct {
 		Error   *jetstream.APIError `json:"error"`

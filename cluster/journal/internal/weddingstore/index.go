@@ -200,7 +200,7 @@ func (f *indexFollower) advance(ctx context.Context, idle bool) (err error) {
 		f.gap = false
 	}
 	if idle && f.last < f.target { // the stream may end with removed messages
-		_, err = f.jet.GetFromLeader(ctx, Index, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, f.last+1, IndexPrefix+"*"))
+		_, err = f.jet.GetFromLeader(ctx, Index, jsclient.Next(IndexPrefix+"*", f.last+1))
 		if !errors.Is(stream.KindOf(err), stream.ErrNotFound) {
 			return err
 		}

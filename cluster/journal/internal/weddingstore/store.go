@@ -120,7 +120,7 @@ func (s *Store) Get(ctx context.Context, id string) (stream.Value, error) {
 // read returns the current record with a subject.
 func (s *Store) read(ctx context.Context, subject string) (body []byte, seq uint64, err error) {
 	if s.jet.Replicated() {
-		m, err := s.jet.GetFromLeader(ctx, Records, `"last_by_subj":`+strconv.Quote(subject))
+		m, err := s.jet.GetFromLeader(ctx, Records, jsclient.Last(subject))
 		return m.Data, m.Seq, err
 	}
 	err = s.jet.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
