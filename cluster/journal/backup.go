@@ -12,8 +12,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -127,9 +127,6 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 	err = apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamSnapshotT, name), server.JSApiStreamSnapshotRequest{
 		DeliverSubject: chunks.Subject, ChunkSize: snapshotChunk, WindowSize: snapshotWindow,
 	}, &begun)
-	if err == nil {
-		err = convertAPIError(begun.Error)
-	}
 	if err != nil {
 		return out, err
 	}
@@ -174,15 +171,8 @@ func apiRequest(ctx context.Context, nc *nats.Conn, subject string, request, ans
 		if err != nil {
 			return err
 		}
-		return json.Unmarshal(m.Data, answer)
+		return jsclient.DecodeResponse(m.Data, answer)
 	})
-}
-
-func convertAPIError(e *server.ApiError) error {
-	if e == nil {
-		return nil
-	}
-	return &jetstream.APIError{Code: e.Code, ErrorCode: jetstream.ErrorCode(e.ErrCode), Description: e.Description}
 }
 
 // readSharedInto adds all entries of the marker bucket to shared, except the marker itself.

@@ -85,15 +85,11 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	inbox := j.read.NewInbox()
-	sub, err := j.read.SubscribeSync(inbox)
+	sub, stop, err := jsclient.Ask(j.read, "$JS.API.DIRECT.GET."+streamEvents, body)
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = sub.Unsubscribe() }()
-	if err := j.read.PublishRequest("$JS.API.DIRECT.GET."+streamEvents, inbox, body); err != nil {
-		return 0, err
-	}
+	defer stop()
 	for {
 		m, err := sub.NextMsgWithContext(ctx)
 		if err != nil {

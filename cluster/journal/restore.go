@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -259,9 +258,6 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 	if err := apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamRestoreT, s.Name), server.JSApiStreamRestoreRequest{Config: c, State: s.State}, &begun); err != nil {
 		return err
 	}
-	if begun.Error != nil {
-		return convertAPIError(begun.Error)
-	}
 	chunk := make([]byte, snapshotChunk)
 	for {
 		n, err := io.ReadFull(in, chunk)
@@ -294,13 +290,10 @@ func (j *Journal) sendChunk(ctx context.Context, subject string, chunk []byte) (
 			jsclient.Pause(ctx, 10*time.Millisecond)
 		}
 	})
-	if err != nil || len(m.Data) == 0 {
-		return got, err
+	if err == nil && len(m.Data) > 0 {
+		err = jsclient.DecodeResponse(m.Data, &got)
 	}
-	if err := json.Unmarshal(m.Data, &got); err != nil {
-		return got, err
-	}
-	return got, convertAPIError(got.Error)
+	return got, err
 }
 
 // restoreStall limits the wait for one chunk. It allows time to store and activate the stream after the last

@@ -8,6 +8,8 @@ import (
 	"strconv"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 const (
@@ -93,16 +95,11 @@ func (t *Topic) answer(to string, messages [][]byte) {
 
 // ask requests a snapshot and passes the messages of the first node that responds to heard.
 func (t *Topic) ask(ctx context.Context, heard func([]byte)) error {
-	nc := t.j.sub
-	inbox := nc.NewInbox()
-	sub, err := nc.SubscribeSync(inbox)
+	sub, stop, err := jsclient.Ask(t.j.sub, t.name+askSuffix, nil)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = sub.Unsubscribe() }()
-	if err := nc.PublishRequest(t.name+askSuffix, inbox, nil); err != nil {
-		return err
-	}
+	defer stop()
 	for first, left := "", 1; left > 0; {
 		m, err := sub.NextMsgWithContext(ctx)
 		if ctx.Err() != nil || errors.Is(err, nats.ErrNoResponders) {

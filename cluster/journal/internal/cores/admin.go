@@ -8,6 +8,7 @@ package cores
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -55,7 +56,14 @@ type Admin struct {
 // Start makes this core node serve other nodes, and manage leadership and replicas. It waits briefly for one node to
 // lead all streams.
 func (a *Admin) Start(ctx context.Context) error {
-	if err := errors.Join(a.serveRemovals(), a.serveList(), a.serveCapacity()); err != nil {
+	if err := errors.Join(
+		a.serve(removeSubject, "cores", a.removeFor),
+		a.serve(coresSubject, "cores", func([]byte) any { return a.allCores() }),
+		a.serve(capacitySubject+a.Node, "", func([]byte) any {
+			spare, failed := a.Spare()
+			return capacity{a.FixedReplicas, spare, failed}
+		}),
+	); err != nil {
 		return err
 	}
 	a.asked = map[string]time.Time{}
@@ -67,6 +75,20 @@ func (a *Admin) Start(ctx context.Context) error {
 	a.running.Go(func() { a.watchIsolation(ctx) })
 	a.running.Go(func() { a.keepReplicas(ctx) })
 	return nil
+}
+
+// serve responds to the requests on a subject with JSON. If queue is not empty, only one of the core nodes responds.
+func (a *Admin) serve(subject, queue string, handle func(request []byte) any) error {
+	_, err := a.Client.Sub.QueueSubscribe(subject, queue, func(m *nats.Msg) {
+		answer, err := json.Marshal(handle(m.Data))
+		if err == nil {
+			err = m.Respond(answer)
+		}
+		if err != nil {
+			a.Logger.Warn().Err(err).Str("subject", subject).Msg("failed to respond to another node")
+		}
+	})
+	return err
 }
 
 // Close stops the goroutines and hands this node's leaderships to other nodes.

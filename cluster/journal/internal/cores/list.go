@@ -65,20 +65,6 @@ func (a *Admin) List(ctx context.Context) ([]Node, error) {
 // coresSubject is the subject on which edge nodes request the list of core nodes. The response is JSON.
 const coresSubject = "cores.ask"
 
-// serveList makes this core node handle the requests of edge nodes to list the core nodes.
-func (a *Admin) serveList() error {
-	_, err := a.Client.Sub.QueueSubscribe(coresSubject, "cores", func(m *nats.Msg) {
-		answer, err := json.Marshal(a.allCores())
-		if err == nil {
-			err = m.Respond(answer)
-		}
-		if err != nil {
-			a.Logger.Warn().Err(err).Msg("failed to send the list of core nodes to another node")
-		}
-	})
-	return err
-}
-
 // members returns the members of the JetStream meta group, including those without a replica of the event log. On
 // an edge node it returns nil if no core node handles coresSubject.
 func (a *Admin) members(ctx context.Context) ([]Node, error) {

@@ -112,21 +112,12 @@ type removal struct {
 	Error   string `json:"error,omitempty"`   // "" on success
 }
 
-func (a *Admin) serveRemovals() error {
-	_, err := a.Client.Sub.QueueSubscribe(removeSubject, "cores", func(m *nats.Msg) {
-		var result removal
-		if err := a.Remove(context.Background(), string(m.Data)); err != nil {
-			result = removal{errors.Is(err, stream.ErrNotFound), err.Error()}
-		}
-		answer, err := json.Marshal(result)
-		if err == nil {
-			err = m.Respond(answer)
-		}
-		if err != nil {
-			a.Logger.Warn().Err(err).Msg("failed to respond to a request to remove a core node")
-		}
-	})
-	return err
+// removeFor removes a core node for an edge node.
+func (a *Admin) removeFor(name []byte) any {
+	if err := a.Remove(context.Background(), string(name)); err != nil {
+		return removal{errors.Is(err, stream.ErrNotFound), err.Error()}
+	}
+	return removal{}
 }
 
 // requestRemoval asks a core node to remove another one.

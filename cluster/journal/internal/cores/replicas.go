@@ -10,6 +10,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
@@ -72,17 +74,12 @@ func (a *Admin) behind(ctx context.Context, marks map[string]uint64, wanted int)
 // statesOf polls the servers for the state of their streams. It returns when all core nodes have responded, or after a
 // timeout.
 func (a *Admin) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
-	answers, err := nc.SubscribeSync(nc.NewInbox())
+	body, _ := json.Marshal(server.JSzOptions{Account: Account, Streams: true}) // strings and booleans always encode
+	answers, stop, err := jsclient.Ask(nc, "$SYS.REQ.SERVER.PING.JSZ", body)
 	if err != nil {
 		return nil, err
 	}
-	body, err := json.Marshal(server.JSzOptions{Account: Account, Streams: true})
-	if err != nil {
-		return nil, err
-	}
-	if err := nc.PublishRequest("$SYS.REQ.SERVER.PING.JSZ", answers.Subject, body); err != nil {
-		return nil, err
-	}
+	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, replicaStateTimeout)
 	defer cancel()
 	var all []map[string]server.StreamState

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -41,16 +40,6 @@ func (a *Admin) ReplicaTrouble() string {
 		return s.trouble
 	}
 	return ""
-}
-
-func (a *Admin) serveCapacity() error {
-	_, err := a.Client.Sub.Subscribe(capacitySubject+a.Node, func(m *nats.Msg) {
-		spare, failed := a.Spare()
-		if answer, err := json.Marshal(capacity{a.FixedReplicas, spare, failed}); err == nil {
-			_ = m.Respond(answer) // the requester may have timed out
-		}
-	})
-	return err
 }
 
 // capacities returns the responses of the core nodes, by name.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -86,15 +87,11 @@ func (c *Client) AskLeader(ctx context.Context, api, what string) (answer []byte
 	if !c.Replicated() || !leaderless(m.Data) {
 		return m.Data, nil
 	}
-	inbox := c.Query.NewInbox()
-	sub, err := c.Query.SubscribeSync(inbox)
+	sub, stop, err := Ask(c.Query, subject, body)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = sub.Unsubscribe() }()
-	if err := c.Query.PublishRequest(subject, inbox, body); err != nil {
-		return nil, err
-	}
+	defer stop()
 	for {
 		m, err := sub.NextMsgWithContext(ctx)
 		if err != nil {
@@ -104,6 +101,18 @@ func (c *Client) AskLeader(ctx context.Context, api, what string) (answer []byte
 			return m.Data, nil
 		}
 	}
+}
+
+// Ask sends a request that can have many responses, and returns the subscription for them. The caller must call stop.
+func Ask(nc *nats.Conn, subject string, body []byte) (responses *nats.Subscription, stop func(), err error) {
+	if responses, err = nc.SubscribeSync(nc.NewInbox()); err != nil {
+		return nil, nil, err
+	}
+	stop = func() { _ = responses.Unsubscribe() }
+	if err = nc.PublishRequest(subject, responses.Subject, body); err != nil {
+		stop()
+	}
+	return responses, stop, err
 }
 
 // codeNotAvailable means that JetStream is temporarily unavailable; see errors.json of nats-server.

@@ -8,11 +8,15 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // CensusSubject reaches every server of the cluster. Each one responds with its name and version, and with the
 // account's statistics (accPingReqSubj in nats-server's events.go).
 const CensusSubject = "$SYS.REQ.ACCOUNT.PING.STATZ"
+
+const censusRequest = `{"include_unused":true}`
 
 // Census waits censusTimeout for the first response, and censusQuiet for each further one.
 const (
@@ -35,11 +39,11 @@ func Connected(nc *nats.Conn) Server {
 // Census returns the servers that respond promptly, sorted by name. It returns none if the user may not ask.
 func Census(nc *nats.Conn) (servers []Server) {
 	before := nc.LastError()
-	responses, err := askAll(nc)
+	responses, stop, err := jsclient.Ask(nc, CensusSubject, []byte(censusRequest))
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = responses.Unsubscribe() }()
+	defer stop()
 	if nc.Flush() != nil || refusal(nc, before) != "" {
 		return nil
 	}
@@ -60,30 +64,17 @@ func Census(nc *nats.Conn) (servers []Server) {
 // Count returns the number of servers that respond, including the connected one. It stops counting at limit, or when
 // no other server responds within timeout.
 func Count(nc *nats.Conn, limit int, timeout time.Duration) (n int) {
-	responses, err := askAll(nc)
+	responses, stop, err := jsclient.Ask(nc, CensusSubject, []byte(censusRequest))
 	if err != nil {
 		return 0
 	}
-	defer func() { _ = responses.Unsubscribe() }()
+	defer stop()
 	for ; n < limit; n++ {
 		if _, err := responses.NextMsg(timeout); err != nil {
 			break
 		}
 	}
 	return n
-}
-
-// askAll sends a request to every server, and returns the subscription for the responses.
-func askAll(nc *nats.Conn) (*nats.Subscription, error) {
-	responses, err := nc.SubscribeSync(nc.NewInbox())
-	if err != nil {
-		return nil, err
-	}
-	if err := nc.PublishRequest(CensusSubject, responses.Subject, []byte(`{"include_unused":true}`)); err != nil {
-		_ = responses.Unsubscribe()
-		return nil, err
-	}
-	return responses, nil
 }
 
 // Enough checks that there is a server for each replica.
