@@ -11,7 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -78,7 +78,7 @@ func (j *Journal) awaitQuorum(ctx context.Context) error {
 			j.log.Warn().Strs("peers", j.cfg.Cluster.Peers).Strs("servers", j.cfg.Cluster.Servers).AnErr("because", err).
 				Msg("waiting for core nodes: a new log needs all of them, and an existing log needs a majority")
 		}
-		jsclient.Pause(ctx, 200*time.Millisecond)
+		signal.Sleep(ctx.Done(), 200*time.Millisecond)
 	}
 }
 
@@ -94,21 +94,29 @@ const (
 // update a stream concurrently (nats-server 2.15.2).
 func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 	began := time.Now()
-	for loggedAt := began; ; {
+	return j.retry(ctx, "waiting for the other core nodes before opening the log", func() error {
 		err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { return j.useAssets(ctx, s) })
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
 		if isTransient(err) && !awaited && (leads || time.Since(began) > cmp.Or(j.cfg.createFallback, createFallback)) {
 			err = stream.Bounded(ctx, createFallback, func(ctx context.Context) error { return j.ensureAssets(ctx, s) })
 		}
-		if err == nil || ctx.Err() != nil || !isTransient(err) {
+		return err
+	}, isTransient)
+}
+
+// retry repeats a step of opening the log while its error is temporary. It logs the message every five seconds.
+func (j *Journal) retry(ctx context.Context, message string, step func() error, temporary func(error) bool) error {
+	for loggedAt := time.Now(); ; {
+		err := step()
+		if !temporary(err) || ctx.Err() != nil {
 			return err
 		}
 		if time.Since(loggedAt) > 5*time.Second {
 			loggedAt = time.Now()
-			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before opening the log")
+			j.log.Warn().AnErr("because", err).Msg(message)
 		}
-		jsclient.Pause(ctx, 300*time.Millisecond)
+		signal.Sleep(ctx.Done(), 300*time.Millisecond)
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/lease"
 )
@@ -117,6 +117,6 @@ func (j *Journal) awaitReplicas(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return j.storeError(fmt.Errorf("%s: %w", missing, ctx.Err()))
 		}
-		jsclient.Pause(ctx, 200*time.Millisecond)
+		signal.Sleep(ctx.Done(), 200*time.Millisecond)
 	}
 }

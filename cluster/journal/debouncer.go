@@ -78,11 +78,9 @@ func (b *debouncer) run(ctx context.Context) {
 // close makes the final call, cancels it after limit, and waits for it to return. Call close only once.
 func (b *debouncer) close(limit time.Duration) {
 	close(b.stop)
-	t := time.NewTimer(limit)
-	defer t.Stop()
 	select {
 	case <-b.over:
-	case <-t.C:
+	case <-time.After(limit):
 	}
 	b.cancel()
 	<-b.over

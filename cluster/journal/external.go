@@ -17,7 +17,6 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -74,18 +73,10 @@ func (j *Journal) sharesExternal() bool {
 // persist repeats a step of opening an external log while it fails for a temporary reason. A single node with a single
 // server does not wait.
 func (j *Journal) persist(ctx context.Context, step func() error) error {
-	for loggedAt := time.Now(); ; {
-		err := step()
+	return j.retry(ctx, "waiting for the NATS servers before opening the log", step, func(err error) bool {
 		_, final := errors.AsType[finalError](err)
-		if waits := j.sharesExternal() || j.servers.clustered; final || !waits || !isTransient(err) || ctx.Err() != nil {
-			return err
-		}
-		if time.Since(loggedAt) > 5*time.Second {
-			loggedAt = time.Now()
-			j.log.Warn().AnErr("because", err).Msg("waiting for the NATS servers before opening the log")
-		}
-		jsclient.Pause(ctx, 300*time.Millisecond)
-	}
+		return !final && (j.sharesExternal() || j.servers.clustered) && isTransient(err)
+	})
 }
 
 // finalError marks an error that only the operator can fix.

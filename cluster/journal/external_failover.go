@@ -7,6 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natscheck"
 )
 
@@ -28,14 +29,7 @@ func shuffleURLs(urls string) string {
 
 // leaveIsolatedServers moves the connections away from servers that cannot reach a majority, until the log is closed.
 func (j *Journal) leaveIsolatedServers() {
-	pause := time.NewTimer(isolationEvery)
-	defer pause.Stop()
-	for strikes := map[string]int{}; ; pause.Reset(isolationEvery) {
-		select {
-		case <-pause.C:
-		case <-j.closed:
-			return
-		}
+	for strikes := map[string]int{}; signal.Sleep(j.closed, isolationEvery); {
 		before := strikes
 		strikes = map[string]int{}
 		for name, conns := range j.connectionsByServer() {

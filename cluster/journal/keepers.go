@@ -11,8 +11,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/revisions"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -118,7 +118,7 @@ func (j *Journal) repairReplica() {
 		ctx, cancel := j.untilClosed(time.Hour)
 		err := j.removeRevivedWeddings(ctx)
 		if err != nil {
-			jsclient.Pause(ctx, j.cfg.Patience)
+			signal.Sleep(ctx.Done(), j.cfg.Patience)
 		}
 		if cancel(); err == nil {
 			return

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -154,20 +155,11 @@ func (j *Journal) clear(ctx context.Context) error {
 
 // claimLog creates the marker, and retries until enough nodes are running to replicate it.
 func (j *Journal) claimLog(ctx context.Context) error {
+	step := func() error { return j.makeMarkerBucket(ctx) }
 	if j.mode == modeExternal {
-		return j.persist(ctx, func() error { return j.makeMarkerBucket(ctx) })
+		return j.persist(ctx, step)
 	}
-	for loggedAt := (time.Time{}); ; {
-		err := j.makeMarkerBucket(ctx)
-		if err == nil || ctx.Err() != nil || j.mode != modeCluster || !isTransient(err) {
-			return err
-		}
-		if time.Since(loggedAt) > 5*time.Second {
-			loggedAt = time.Now()
-			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before restoring the log")
-		}
-		jsclient.Pause(ctx, 300*time.Millisecond)
-	}
+	return j.retry(ctx, "waiting for the other core nodes before restoring the log", step, isTransient)
 }
 
 // refill writes the backup into the log.
@@ -287,7 +279,7 @@ func (j *Journal) sendChunk(ctx context.Context, subject string, chunk []byte) (
 			if !errors.Is(err, nats.ErrNoResponders) || ctx.Err() != nil {
 				return err
 			}
-			jsclient.Pause(ctx, 10*time.Millisecond)
+			signal.Sleep(ctx.Done(), 10*time.Millisecond)
 		}
 	})
 	if err == nil && len(m.Data) > 0 {

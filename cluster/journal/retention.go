@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
@@ -79,10 +80,8 @@ func (j *Journal) startRetention() {
 
 // enforceRetention checks the event stream until the log is closed.
 func (j *Journal) enforceRetention() {
-	tick := time.NewTicker(retentionEvery)
-	defer tick.Stop()
 	var expiredAt time.Time
-	for failed := false; ; {
+	for open, failed := true, false; open; open = signal.Sleep(j.closed, retentionEvery) {
 		var err error
 		if !j.cfg.External.Shared || j.ownsAnyShard() { // leaves out the edge nodes
 			ctx, cancel := j.untilClosed(retentionTimeout)
@@ -98,11 +97,6 @@ func (j *Journal) enforceRetention() {
 			j.log.Warn().Err(err).Msg("failed to remove old events; retrying")
 		}
 		failed = reportable
-		select {
-		case <-tick.C:
-		case <-j.closed:
-			return
-		}
 	}
 }
 

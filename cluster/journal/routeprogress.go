@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/progress"
@@ -196,14 +197,14 @@ func (r *routeProgress) save(ctx context.Context) {
 			return
 		case errors.Is(err, ErrTooLarge), errors.Is(err, ErrFull): // a later mark has fewer open events
 			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("the log has no room for the shard's routing progress; retrying")
-			jsclient.Pause(ctx, retryEvery)
+			signal.Sleep(ctx.Done(), retryEvery)
 			r.mu.Lock()
 			data = r.encode()
 			r.mu.Unlock()
 		case tries == 1:
 			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("failed to save the shard's routing progress; retrying")
 		}
-		jsclient.Pause(ctx, retryEvery)
+		signal.Sleep(ctx.Done(), retryEvery)
 	}
 }
 

@@ -160,10 +160,8 @@ func (s *Shard) alive() error {
 
 // pause waits before the log is asked for work again.
 func (s *Shard) pause(ctx context.Context) {
-	t := time.NewTimer(retryEvery)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(retryEvery):
 	case <-ctx.Done():
 	case <-s.life.Done():
 	case <-s.j.closed:

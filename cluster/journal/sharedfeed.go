@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
@@ -128,7 +129,7 @@ func (f *sharedFeed) run() {
 			f.j.log.Warn().Err(err).Str("stream", f.stream).Msg("failed to read the shards' work from the log; retrying")
 		}
 		if !received {
-			jsclient.Pause(ctx, retryEvery)
+			signal.Sleep(ctx.Done(), retryEvery)
 		}
 	}
 }

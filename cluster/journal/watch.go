@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
@@ -43,7 +44,7 @@ func (b *Bucket) WatchKeys(ctx context.Context, filter string, change func(Chang
 			return b.fail("watching", filter, err)
 		}
 		b.j.log.Warn().Err(err).Str("bucket", f.bucket).Msg("failed to watch a bucket for changes; using the last known values and retrying")
-		jsclient.Pause(ctx, retryEvery)
+		signal.Sleep(ctx.Done(), retryEvery)
 	}
 }
 

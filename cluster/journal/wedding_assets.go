@@ -8,6 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 )
@@ -60,19 +61,12 @@ const tuneEvery = 200 * time.Millisecond
 
 // tuneWeddingStreams keeps the embedded server's wedding streams tuned for random access, until the log is closed.
 func (j *Journal) tuneWeddingStreams() {
-	tick := time.NewTicker(tuneEvery)
-	defer tick.Stop()
-	for {
+	for open := true; open; open = signal.Sleep(j.closed, tuneEvery) {
 		for _, name := range weddingStreams() {
 			if err := natsserver.TuneForRandomAccess(j.server, name); err != nil {
 				j.log.Error().Err(err).Msg("reading and saving weddings will need more time and memory; please report this as a bug")
 				return
 			}
-		}
-		select {
-		case <-tick.C:
-		case <-j.closed:
-			return
 		}
 	}
 }

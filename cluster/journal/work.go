@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -79,7 +80,7 @@ func (r *workReader) remove(ctx context.Context) {
 			left = slices.DeleteFunc(left, before)
 		}
 		if left, _ = r.s.j.removeWork(ctx, left); len(left) > 0 {
-			jsclient.Pause(ctx, retryEvery)
+			signal.Sleep(ctx.Done(), retryEvery)
 		}
 	}
 }

@@ -262,10 +262,7 @@ func (l *Leases) watch(ctx context.Context) {
 	for ctx.Err() == nil && l.alive() == nil {
 		if err := l.store.Watch(ctx, l.observe, ready); ctx.Err() == nil && l.alive() == nil {
 			l.log.Warn().Err(err).Msg("failed to load the leases; retrying")
-			select {
-			case <-time.After(l.ttl / 4):
-			case <-ctx.Done():
-			}
+			signal.Sleep(ctx.Done(), l.ttl/4)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
 // Log is a node's connection to the log. *journal.Journal implements it.
@@ -50,14 +52,7 @@ func (p *Peers) roundTrip(ctx context.Context, log Log, node, addr string, reque
 	defer cancel(nil)
 	defer context.AfterFunc(p.alive, func() { cancel(ErrClosed) })()
 	go func() {
-		tick := time.NewTicker(pingEvery)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-			case <-ctx.Done():
-				return
-			}
+		for range signal.Ticks(ctx.Done(), pingEvery) {
 			if err := p.ping(ctx, log, node, addr); err != nil {
 				cancel(fmt.Errorf("%w: %s", ErrUnreachable, err.Error()))
 				return

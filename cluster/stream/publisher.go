@@ -234,8 +234,6 @@ func (p *Publisher) register(c *Call) bool {
 }
 
 func (p *Publisher) acquireSlot(ctx context.Context) error {
-	timeout := time.NewTimer(p.within)
-	defer timeout.Stop()
 	select {
 	case p.slots <- struct{}{}:
 		return nil
@@ -243,7 +241,7 @@ func (p *Publisher) acquireSlot(ctx context.Context) error {
 		return ctx.Err()
 	case <-p.closed:
 		return ErrClosed
-	case <-timeout.C:
+	case <-time.After(p.within):
 		return fmt.Errorf("%w: %d messages are waiting for acknowledgement", ErrUnavailable, maxUnderway)
 	}
 }

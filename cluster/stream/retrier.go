@@ -371,10 +371,8 @@ func (r *Retrier) try(w *waiter) {
 
 // pause waits for d. It returns an error if ctx is done or the retrier stops first.
 func (r *Retrier) pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

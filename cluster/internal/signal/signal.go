@@ -1,4 +1,5 @@
-// Package signal provides a broadcast notification that can be used in a select statement.
+// Package signal provides a broadcast notification that can be used in a select statement, and waits that a
+// closed channel ends.
 package signal
 
 import "sync"

@@ -3,9 +3,10 @@ package cores
 import (
 	"context"
 	"math"
-	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
 // isolatedPolls is how many polls in a row must find this node without a quorum before it disconnects its clients.
@@ -16,14 +17,8 @@ const isolatedPolls = 5
 // done. They would otherwise stay with a server that answers their pings and cannot reach the log. Each of them then
 // tries the other core nodes first. They are disconnected only once, because one that returns has found no other.
 func (a *Admin) watchIsolation(ctx context.Context) {
-	look := time.NewTicker(serverPollInterval)
-	defer look.Stop()
-	for polls := 0; ; {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
+	polls := 0
+	for range signal.Ticks(ctx.Done(), serverPollInterval) {
 		if polls++; a.Server.NumRemotes() >= a.eventReplicas()/2 {
 			polls = 0
 		}

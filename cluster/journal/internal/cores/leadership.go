@@ -8,7 +8,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -103,15 +103,8 @@ func (a *Admin) stepDown(ctx context.Context, nc *nats.Conn, subject, preferred 
 // failure, recovery, and the loss of a stream's leadership. A node that was paused or partitioned misses the
 // announcement of its successor.
 func (a *Admin) watchServer(ctx context.Context) {
-	look := time.NewTicker(serverPollInterval)
-	defer look.Stop()
 	led := map[string]bool{}
-	for {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
+	for range signal.Ticks(ctx.Done(), serverPollInterval) {
 		a.Poll()
 		for name := range a.Client.Moves {
 			leads := a.Server.JetStreamIsStreamLeader(Account, name)
@@ -142,7 +135,7 @@ func (a *Admin) awaitOneLeader(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leadWait)
 	defer cancel()
 	for !a.takeLead(ctx) && ctx.Err() == nil {
-		jsclient.Pause(ctx, leadPause)
+		signal.Sleep(ctx.Done(), leadPause)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -67,15 +68,8 @@ func (a *Admin) probe(ctx context.Context, node, other string, within time.Durat
 // watchPartitions hands leadership to a better connected node when necessary, until ctx is done. After a
 // handover it pauses for leadEvery, so that an unstable network does not move leadership constantly.
 func (a *Admin) watchPartitions(ctx context.Context) {
-	look := time.NewTimer(serverPollInterval)
-	defer look.Stop()
-	for {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
-		next := serverPollInterval
+	for next := serverPollInterval; signal.Sleep(ctx.Done(), next); {
+		next = serverPollInterval
 		if silent, heard := a.splitByActivity(); len(silent) > 0 {
 			ctx, cancel := context.WithTimeout(ctx, leadTimeout)
 			if a.handOverIfPartitioned(ctx, silent, heard) {
@@ -83,7 +77,6 @@ func (a *Admin) watchPartitions(ctx context.Context) {
 			}
 			cancel()
 		}
-		look.Reset(next)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -81,7 +82,7 @@ func (a *Admin) keepReplicas(ctx context.Context) {
 		if err != nil { // an unavailable log is reported elsewhere
 			a.Logger.Debug().Err(err).Msg("failed to check or change the number of replicas; retrying")
 		}
-		jsclient.Pause(ctx, pause)
+		signal.Sleep(ctx.Done(), pause)
 	}
 }
 

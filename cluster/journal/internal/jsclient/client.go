@@ -106,16 +106,6 @@ func (c *Client) Bounds(ctx context.Context, name string) (first, last uint64, e
 	return info.State.FirstSeq, info.State.LastSeq, nil
 }
 
-// Pause waits for d, or until ctx is done.
-func Pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}
-
 // HeaderNumber parses a numeric header.
 func HeaderNumber(h nats.Header, name string) (uint64, error) {
 	n, err := strconv.ParseUint(h.Get(name), 10, 64)

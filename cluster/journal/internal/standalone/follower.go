@@ -11,9 +11,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -148,7 +148,7 @@ func (f *Follower) fillGaps(ctx context.Context) {
 		}
 		for err := f.catchUp(ctx); err != nil && ctx.Err() == nil; err = f.catchUp(ctx) {
 			f.cfg.Logger.Warn().Err(err).Msg("failed to read events whose acknowledgement may have been missed; retrying")
-			jsclient.Pause(ctx, time.Second)
+			signal.Sleep(ctx.Done(), time.Second)
 		}
 	}
 }

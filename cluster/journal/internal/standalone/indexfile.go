@@ -14,6 +14,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 )
@@ -60,14 +61,7 @@ func (f *Follower) loadIndex(ctx context.Context) error {
 
 // saveRegularly saves the index once a minute if there were new events, until ctx is done.
 func (f *Follower) saveRegularly(ctx context.Context) {
-	tick := time.NewTicker(time.Minute)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
+	for range signal.Ticks(ctx.Done(), time.Minute) {
 		if err := f.SaveIndex(ctx, math.MaxUint64); err != nil && ctx.Err() == nil {
 			f.cfg.Logger.Warn().Err(err).Msg("failed to save the deduplication index; after a restart, the first event will wait while it is rebuilt from the log")
 		}

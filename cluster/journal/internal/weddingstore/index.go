@@ -39,7 +39,7 @@ func (s *Store) FollowIndex(ctx context.Context, change func(id string, data []b
 		}
 		if err != nil {
 			s.cfg.Logger.Warn().Err(err).Msg("failed to follow the index of weddings; using the last known entries and retrying")
-			jsclient.Pause(ctx, retryEvery)
+			signal.Sleep(ctx.Done(), retryEvery)
 		}
 	}
 }
