@@ -47,44 +47,39 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	events, work, dead, records := base, base, base, base
 
 	events.Name, events.Subjects = streamEvents, []string{"ev.*.>"}
-	events.MaxBytes = s.events // the journal removes old events itself; see retention.go
-	if cfg.alone() {           // the journal deduplicates older ids itself; see package standalone
+	events.MaxBytes = s[streamEvents] // the journal removes old events itself; see retention.go
+	if cfg.alone() {                  // the journal deduplicates older ids itself; see package standalone
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
 	} else {
 		events.AllowAtomicPublish = true
 	}
 
 	work.Name, work.Subjects = streamWork, []string{"dl.*.*", "park.*.*", "wait.*.*.*.*.*.*"}
-	work.MaxBytes, work.AllowAtomicPublish = s.work, true
+	work.MaxBytes, work.AllowAtomicPublish = s[streamWork], true
 
 	dead.Name, dead.Subjects = streamDead, []string{"dead.*"}
-	dead.MaxAge, dead.MaxBytes = deadAge, s.dead
+	dead.MaxAge, dead.MaxBytes = deadAge, s[streamDead]
 
-	records.Name, records.Subjects, records.MaxBytes = streamRecords, []string{recordSubject}, s.records
+	records.Name, records.Subjects, records.MaxBytes = streamRecords, []string{recordSubject}, s[streamRecords]
 	records.AllowAtomicPublish = true
 
 	// These buckets are created as plain streams, because JetStream's own buckets do not allow erasing a
 	// message.
 	clients, syncs := base, base
-	clients.Name, clients.Subjects, clients.MaxAge, clients.MaxBytes = streamOf(bucketClients), []string{keysOf(bucketClients)}, clientAge, s.clients
-	syncs.Name, syncs.Subjects, syncs.MaxAge, syncs.MaxBytes = streamOf(bucketSyncs), []string{keysOf(bucketSyncs)}, syncAge, s.syncs
+	clients.Name, clients.Subjects, clients.MaxAge, clients.MaxBytes = streamOf(bucketClients), []string{keysOf(bucketClients)}, clientAge, s[streamOf(bucketClients)]
+	syncs.Name, syncs.Subjects, syncs.MaxAge, syncs.MaxBytes = streamOf(bucketSyncs), []string{keysOf(bucketSyncs)}, syncAge, s[streamOf(bucketSyncs)]
 	clients.MaxMsgsPerSubject, syncs.MaxMsgsPerSubject = 1, 1
 
 	weddings, index := weddingConfigs(base, s)
 	return []jetstream.StreamConfig{events, work, dead, records, clients, syncs, weddings, index}
 }
 
-func bucketConfigs(cfg Config, s sizes) []jetstream.KeyValueConfig {
-	buckets := []jetstream.KeyValueConfig{
-		{Bucket: bucketConfig, History: 1, MaxBytes: s.config},
-		{Bucket: bucketSecrets, History: 1, MaxBytes: s.secrets},
-		{Bucket: bucketShards, History: 1, MaxBytes: s.shards},
-		{Bucket: bucketRouted, History: 1, MaxBytes: s.routed},
-		{Bucket: bucketSeen, History: 1, MaxBytes: s.seen, TTL: seenAge},
-		{Bucket: bucketAnswers, History: 1, MaxBytes: s.answers, TTL: answerAge},
-	}
-	for i := range buckets {
-		buckets[i].Storage, buckets[i].Replicas = jetstream.FileStorage, cfg.Replicas
+func bucketConfigs(cfg Config, s sizes) (buckets []jetstream.KeyValueConfig) {
+	for _, name := range []string{bucketConfig, bucketSecrets, bucketShards, bucketRouted, bucketSeen, bucketAnswers} {
+		buckets = append(buckets, jetstream.KeyValueConfig{
+			Bucket: name, History: 1, MaxBytes: s[streamOf(name)], Storage: jetstream.FileStorage, Replicas: cfg.Replicas,
+			TTL: map[string]time.Duration{bucketSeen: seenAge, bucketAnswers: answerAge}[name],
+		})
 	}
 	return buckets
 }
@@ -119,12 +114,10 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 
 // useErasableBuckets opens the buckets that are created as plain streams.
 func (j *Journal) useErasableBuckets(ctx context.Context) error {
-	for _, name := range []string{bucketClients, bucketSyncs} {
-		if err := j.useBucket(ctx, name); err != nil {
-			return err
-		}
+	if err := j.useBucket(ctx, bucketClients); err != nil {
+		return err
 	}
-	return nil
+	return j.useBucket(ctx, bucketSyncs)
 }
 
 func (j *Journal) useBucket(ctx context.Context, name string) error {

@@ -66,7 +66,7 @@ func RunDecoders(data []byte) {
 // ChooseSizes returns the bounds of EV, DL, REC, DEAD and of the buckets together.
 func ChooseSizes(cfg Config, room int64) (store int64, streams [4]int64, buckets int64, err error) {
 	s, err := chooseSizes(cfg, "dir", room)
-	return s.store, [4]int64{s.events, s.work, s.records, s.dead}, s.config + s.secrets + s.shards + s.routed + s.seen, err
+	return cfg.storeSize(room), [4]int64{s[streamEvents], s[streamWork], s[streamRecords], s[streamDead]}, s[streamOf(bucketConfig)] + s[streamOf(bucketSecrets)] + s[streamOf(bucketShards)] + s[streamOf(bucketRouted)] + s[streamOf(bucketSeen)], err
 }
 
 // Move copies held deliveries into the work queue, like an interrupted Release.

@@ -124,7 +124,7 @@ func (c *externalCheck) checkAccount(ctx context.Context, size sizes) (grows boo
 	if err != nil {
 		return false, err
 	}
-	bounds := j.boundsOf(size)
+	bounds := maps.Clone(size)
 	bounds[streamOf(bucketMarker)] = markerBytes
 	if !natscheck.Limited(account) {
 		bounds = map[string]int64{streamEvents: bounds[streamEvents]}

@@ -164,10 +164,9 @@ func (j *Journal) claimLog(ctx context.Context) error {
 
 // refill writes the backup into the log.
 func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Restore) error {
-	bounds := j.boundsOf(size)
 	for _, s := range m.AllStreams() {
 		c := s.Config
-		c.Replicas, c.MaxBytes, c.Placement = j.cfg.Replicas, max(bounds[s.Name], int64(s.State.Bytes)), nil
+		c.Replicas, c.MaxBytes, c.Placement = j.cfg.Replicas, max(size[s.Name], int64(s.State.Bytes)), nil
 		c.Retention = server.LimitsPolicy // an earlier release used other policies
 		if s.Name == streamEvents {
 			c.MaxAge = 0 // the age limit of an earlier release would remove unrouted events
@@ -212,18 +211,6 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 	}
 	j.marker.Restoring = false
 	return j.writeMarker(ctx)
-}
-
-// boundsOf returns the size limit of each stream, by name.
-func (j *Journal) boundsOf(s sizes) map[string]int64 {
-	bounds := map[string]int64{}
-	for _, c := range streamConfigs(j.cfg, s) {
-		bounds[c.Name] = c.MaxBytes
-	}
-	for _, c := range bucketConfigs(j.cfg, s) {
-		bounds[streamOf(c.Bucket)] = c.MaxBytes
-	}
-	return bounds
 }
 
 // restoreStream creates a stream from a snapshot (NATS documentation, "JetStream wire API reference",

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -20,91 +21,76 @@ const (
 	leastLeft   = 4 * mib
 )
 
-// sizes holds the size limit of each stream, in bytes.
-type sizes struct {
-	store                         int64 // the total; 0 means whatever the external server allows
-	events, work, records, dead   int64
-	config, secrets, shards, seen int64
-	answers, clients, syncs       int64
-	routed, weddings, index       int64
+// sizes holds the size limit of each stream in bytes, by name.
+type sizes map[string]int64
+
+// share describes the default size of a stream.
+type share struct {
+	usual, least int64
+	grows        bool // its contents grow with the traffic
+}
+
+var shares = map[string]share{
+	streamEvents:            {8 * gib, least, true},
+	streamWork:              {4 * gib, least, true},
+	streamRecords:           {10 * gib, least, true},
+	streamDead:              {gib, least, true},
+	streamOf(bucketConfig):  {256 * mib, leastConfig, false},
+	streamOf(bucketSecrets): {64 * mib, least, false},
+	streamOf(bucketShards):  {16 * mib, least, false},
+	streamOf(bucketRouted):  {16 * mib, leastRouted, false},
+	streamOf(bucketSeen):    {2 * gib, least, true},
+	streamOf(bucketAnswers): {512 * mib, least, true},
+	streamOf(bucketClients): {256 * mib, least, true},
+	streamOf(bucketSyncs):   {256 * mib, least, true},
+	streamWeddings:          {2 * gib, least, true},
+	streamIndex:             {2 * gib / indexShare, least, true},
 }
 
 // bytesOf returns the size of a stream as set by the configuration, directly or through MaxStore. It returns 0 if the
 // size is automatic. An edge node has no store, so its MaxStore has no effect.
 func (c Config) bytesOf(name string) int64 {
 	s := configuredSizes(c)
-	if edge := c.Cluster != nil && c.Dir == ""; c.MaxStore > 0 && !edge {
+	if edge := c.Cluster != nil && c.Dir == ""; c.MaxStore > 0 && !edge && shares[name].grows {
 		s, _ = chooseSizes(c, "", 0) // Open has already reported any error
 	}
-	return map[string]int64{
-		streamEvents: s.events, streamWork: s.work, streamRecords: s.records, streamDead: s.dead,
-		streamOf(bucketSeen): s.seen, streamOf(bucketAnswers): s.answers, streamOf(bucketClients): s.clients, streamOf(bucketSyncs): s.syncs,
-		streamWeddings: s.weddings, streamIndex: s.index,
-	}[name]
+	return s[name]
 }
 
 func configuredSizes(c Config) sizes {
 	s := sizes{
-		events: c.EventBytes, work: c.WorkBytes, records: c.RecordBytes, dead: c.DeadBytes,
-		seen: c.SeenBytes, answers: c.AnswerBytes, weddings: c.WeddingBytes, store: c.MaxStore,
+		streamEvents: c.EventBytes, streamWork: c.WorkBytes, streamRecords: c.RecordBytes, streamDead: c.DeadBytes,
+		streamOf(bucketSeen): c.SeenBytes, streamOf(bucketAnswers): c.AnswerBytes, streamWeddings: c.WeddingBytes,
 	}
-	if s.weddings > 0 {
-		s.index = max(s.weddings/indexShare, least)
+	if c.WeddingBytes > 0 {
+		s[streamIndex] = max(c.WeddingBytes/indexShare, least)
 	}
 	return s
 }
 
-// partOf returns the name of a stream as shown to operators.
-func partOf(name string) string {
-	switch name {
-	case streamEvents:
-		return "events"
-	case streamWork:
-		return "work"
-	case streamRecords:
-		return "records"
-	case streamDead:
-		return "dead"
-	case streamWeddings:
-		return "weddings"
-	case streamIndex:
-		return "wedding-index"
+// storeSize returns the limit for all streams together. 0 means whatever the external server allows.
+func (c Config) storeSize(room int64) int64 {
+	if room > 0 && c.MaxStore == 0 {
+		return max(min(defaultMaxStore, room/5*4), minStore)
 	}
-	return strings.TrimPrefix(name, "KV_")
+	return c.MaxStore
 }
+
+var parts = map[string]string{
+	streamEvents: "events", streamWork: "work", streamRecords: "records", streamDead: "dead", streamWeddings: "weddings", streamIndex: "wedding-index",
+}
+
+// partOf returns the name of a stream as shown to operators.
+func partOf(name string) string { return cmp.Or(parts[name], strings.TrimPrefix(name, "KV_")) }
 
 // chooseSizes keeps the configured sizes and divides the remaining space among the other streams, in proportion to
 // their default sizes. No stream gets less than its minimum. Streams exceed their defaults only if MaxStore is set, and
 // only if their contents grow with the traffic. room is the disk space available to the store, or 0 if unknown.
 func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
-	s := configuredSizes(cfg)
-	if room > 0 && s.store == 0 {
-		s.store = max(min(defaultMaxStore, room/5*4), minStore)
-	}
-	fixed := s.events + s.work + s.records + s.dead + s.seen + s.answers + s.weddings + s.index
-	open := []struct {
-		size         *int64
-		usual, least int64
-		grows        bool
-	}{
-		{&s.events, 8 * gib, least, true},
-		{&s.work, 4 * gib, least, true},
-		{&s.records, 10 * gib, least, true},
-		{&s.dead, gib, least, true},
-		{&s.config, 256 * mib, leastConfig, false},
-		{&s.secrets, 64 * mib, least, false},
-		{&s.shards, 16 * mib, least, false},
-		{&s.routed, 16 * mib, leastRouted, false},
-		{&s.seen, 2 * gib, least, true},
-		{&s.answers, 512 * mib, least, true},
-		{&s.clients, 256 * mib, least, true},
-		{&s.syncs, 256 * mib, least, true},
-		{&s.weddings, 2 * gib, least, true},
-		{&s.index, 2 * gib / indexShare, least, true},
-	}
-	var usual, sure, growing int64
-	for _, o := range open {
-		if *o.size == 0 {
+	s, store := configuredSizes(cfg), cfg.storeSize(room)
+	var fixed, usual, sure, growing int64
+	for name, o := range shares {
+		if fixed += s[name]; s[name] == 0 {
 			usual += o.usual
 			sure += o.least
 			if o.grows {
@@ -112,19 +98,19 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 			}
 		}
 	}
-	left := s.store - fixed
-	if s.store > 0 && left < leastLeft {
-		return s, &StoreError{path, fmt.Errorf("%w: MaxStore is %d bytes and the configured stream sizes use %d of them, but %d must remain for the other streams", ErrFull, s.store, fixed, int64(leastLeft)), "raise MaxStore or lower the sizes"}
+	left := store - fixed
+	if store > 0 && left < leastLeft {
+		return s, &StoreError{path, fmt.Errorf("%w: MaxStore is %d bytes and the configured stream sizes use %d of them, but %d must remain for the other streams", ErrFull, store, fixed, int64(leastLeft)), "raise MaxStore or lower the sizes"}
 	}
-	for _, o := range open {
+	for name, o := range shares {
 		switch {
-		case *o.size > 0:
+		case s[name] > 0:
 		case cfg.MaxStore > 0 && usual <= left && o.grows:
-			*o.size = o.usual + int64(float64(o.usual)/float64(growing)*float64(left-usual))
-		case s.store == 0 || usual <= left:
-			*o.size = o.usual
+			s[name] = o.usual + int64(float64(o.usual)/float64(growing)*float64(left-usual))
+		case store == 0 || usual <= left:
+			s[name] = o.usual
 		default:
-			*o.size = o.least + int64(float64(o.usual)/float64(usual)*float64(max(left-sure, 0)))
+			s[name] = o.least + int64(float64(o.usual)/float64(usual)*float64(max(left-sure, 0)))
 		}
 	}
 	return s, nil

@@ -29,8 +29,8 @@ func weddingStreams() []string { return []string{streamIndex, streamWeddings} }
 func weddingConfigs(base jetstream.StreamConfig, s sizes) (records, index jetstream.StreamConfig) {
 	base.MaxMsgsPerSubject = 1 // the messages have no ids, so the deduplication window stays empty
 	records, index = base, base
-	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingstore.RecordPrefix + "*"}, s.weddings
-	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{weddingstore.IndexPrefix + "*"}, s.index
+	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingstore.RecordPrefix + "*"}, s[streamWeddings]
+	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{weddingstore.IndexPrefix + "*"}, s[streamIndex]
 	index.AllowMsgTTL = true // for removal markers
 	return records, index
 }
