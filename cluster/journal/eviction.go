@@ -48,12 +48,7 @@ func newEvictor(reg prometheus.Registerer) (*evictor, error) {
 	for _, name := range []string{streamEvents, streamRecords, streamOf(bucketSeen), streamOf(bucketAnswers)} {
 		r.removed.WithLabelValues(partOf(name))
 	}
-	if reg != nil {
-		if err := reg.Register(r.removed); err != nil {
-			return nil, fmt.Errorf("journal: metrics: %w", err)
-		}
-	}
-	return r, nil
+	return r, register(reg, r.removed)
 }
 
 // withEviction calls write. If the stream is full and evictable, it evicts old entries and retries.

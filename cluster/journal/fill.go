@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
@@ -65,51 +64,21 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	return all, nil
 }
 
-// fillMetrics queries the log on each scrape.
-type fillMetrics struct {
-	j                          *Journal
-	fill, retention, shortened *prometheus.Desc
-}
-
 func (j *Journal) measureFills() error {
-	if j.cfg.Metrics == nil {
-		return nil
-	}
 	fill := prometheus.NewDesc("wedsync_log_fill_ratio", "Fraction of its size limit that a part of the log uses; 1 means full.", []string{"part"}, nil)
 	retention := prometheus.NewDesc("wedsync_log_retention_seconds", "Age of the oldest event in the log.", nil, nil)
 	shortened := prometheus.NewDesc("wedsync_log_retention_shortened", "1 if events younger than log.eventAge were removed to make room, otherwise 0.", nil, nil)
-	if err := j.cfg.Metrics.Register(&fillMetrics{j, fill, retention, shortened}); err != nil {
-		return fmt.Errorf("journal: metrics: %w", err)
-	}
-	return nil
-}
-
-// Describe implements prometheus.Collector.
-func (m *fillMetrics) Describe(to chan<- *prometheus.Desc) {
-	to <- m.fill
-	to <- m.retention
-	to <- m.shortened
-}
-
-// Collect implements prometheus.Collector.
-func (m *fillMetrics) Collect(to chan<- prometheus.Metric) {
-	ctx, cancel := context.WithTimeout(context.Background(), coresTimeout)
-	defer cancel()
-	all, err := m.j.Fills(ctx)
-	if err != nil {
-		return // /readyz and wedsync_component_trouble report an unavailable log
-	}
-	for _, f := range all {
-		to <- prometheus.MustNewConstMetric(m.fill, prometheus.GaugeValue, f.Ratio, f.Part)
-	}
-	r, err := m.j.actualRetention(ctx, time.Now())
-	if err != nil {
-		return
-	}
-	shortened := 0.0
-	if r.Shortened {
-		shortened = 1
-	}
-	to <- prometheus.MustNewConstMetric(m.retention, prometheus.GaugeValue, float64(r.Seconds))
-	to <- prometheus.MustNewConstMetric(m.shortened, prometheus.GaugeValue, shortened)
+	return register(j.cfg.Metrics, &gauges{[]*prometheus.Desc{fill, retention, shortened}, func(ctx context.Context, set setGauge) {
+		all, err := j.Fills(ctx)
+		if err != nil {
+			return // /readyz and wedsync_component_trouble report an unavailable log
+		}
+		for _, f := range all {
+			set(fill, f.Ratio, f.Part)
+		}
+		if r, err := j.actualRetention(ctx, time.Now()); err == nil {
+			set(retention, float64(r.Seconds))
+			set(shortened, truth[r.Shortened])
+		}
+	}})
 }

@@ -1,62 +1,70 @@
 package journal
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// coreMetrics reports the replication state of the core nodes or the external servers. It queries the log on each scrape.
-type coreMetrics struct {
-	j                    *Journal
-	online, leader, lags *prometheus.Desc
-}
-
-// coresTimeout limits that query, because the metrics matter most when the log is unavailable.
-const coresTimeout = time.Second
-
-func (j *Journal) measureCoreNodes() error {
-	if j.cfg.Cluster == nil && !j.sharesExternal() || j.cfg.Metrics == nil {
-		return nil
-	}
-	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, []string{"peer"}, nil) }
-	err := j.cfg.Metrics.Register(&coreMetrics{
-		j:      j,
-		online: desc("wedsync_log_peer_online", "1 if a core node was heard from recently, 0 if it is down and has not been removed. Absent while the log is unavailable."),
-		leader: desc("wedsync_log_peer_leader", "1 for the node that leads the event log."),
-		lags:   desc("wedsync_log_peer_lag", "Entries of the event log that a node has yet to replicate."),
-	})
-	if err != nil {
-		return fmt.Errorf("journal: metrics: %w", err)
+// register registers metrics, unless reg is nil.
+func register(reg prometheus.Registerer, all ...prometheus.Collector) error {
+	for i := 0; reg != nil && i < len(all); i++ {
+		if err := reg.Register(all[i]); err != nil {
+			return fmt.Errorf("journal: metrics: %w", err)
+		}
 	}
 	return nil
 }
 
+// gauges queries the log on each scrape.
+type gauges struct {
+	all  []*prometheus.Desc
+	read func(ctx context.Context, set setGauge)
+}
+
+type setGauge = func(gauge *prometheus.Desc, value float64, labels ...string)
+
+// scrapeTimeout limits that query, because the metrics matter most when the log is unavailable.
+const scrapeTimeout = time.Second
+
+var truth = map[bool]float64{true: 1}
+
 // Describe implements prometheus.Collector.
-func (m *coreMetrics) Describe(to chan<- *prometheus.Desc) {
-	to <- m.online
-	to <- m.leader
-	to <- m.lags
+func (g *gauges) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range g.all {
+		to <- d
+	}
 }
 
 // Collect implements prometheus.Collector.
-func (m *coreMetrics) Collect(to chan<- prometheus.Metric) {
-	ctx, cancel := context.WithTimeout(context.Background(), coresTimeout)
+func (g *gauges) Collect(to chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
-	nodes, err := m.j.Replicas(ctx)
-	if err != nil {
-		return
+	g.read(ctx, func(d *prometheus.Desc, value float64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
+	})
+}
+
+// measureCoreNodes reports the replication state of the core nodes or the external servers.
+func (j *Journal) measureCoreNodes() error {
+	if j.cfg.Cluster == nil && !j.sharesExternal() {
+		return nil
 	}
-	truth := map[bool]float64{true: 1}
-	for _, p := range nodes {
-		for d, v := range map[*prometheus.Desc]float64{m.online: truth[p.Online], m.leader: truth[p.Leader], m.lags: float64(p.Lag)} {
-			to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, p.Name)
+	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, []string{"peer"}, nil) }
+	online := desc("wedsync_log_peer_online", "1 if a core node was heard from recently, 0 if it is down and has not been removed. Absent while the log is unavailable.")
+	leader := desc("wedsync_log_peer_leader", "1 for the node that leads the event log.")
+	lag := desc("wedsync_log_peer_lag", "Entries of the event log that a node has yet to replicate.")
+	return register(j.cfg.Metrics, &gauges{[]*prometheus.Desc{online, leader, lag}, func(ctx context.Context, set setGauge) {
+		if nodes, err := j.Replicas(ctx); err == nil {
+			for _, p := range nodes {
+				set(online, truth[p.Online], p.Name)
+				set(leader, truth[p.Leader], p.Name)
+				set(lag, float64(p.Lag), p.Name)
+			}
 		}
-	}
+	}})
 }
 
 // syncMetrics counts the syncs that writes on a single node wait for.
@@ -71,11 +79,7 @@ func newSyncMetrics(reg prometheus.Registerer) (syncMetrics, error) {
 			Name: "wedsync_log_sync_seconds_total", Help: "Time spent in the syncs that wedsync_log_syncs_total counts.",
 		}, []string{"part"}),
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	if err := errors.Join(reg.Register(m.count), reg.Register(m.seconds)); err != nil {
-		return m, fmt.Errorf("journal: metrics: %w", err)
-	}
-	return m, nil
+	return m, register(reg, m.count, m.seconds)
 }
 
 // observer returns a function that counts one sync of a part of the log.
