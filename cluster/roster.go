@@ -78,12 +78,10 @@ func (r *roster) wake() {
 }
 
 // NotifyJoin records a node that has joined or rejoined.
-func (r *roster) NotifyJoin(n *memberlist.Node) { r.note(n) }
+func (r *roster) NotifyJoin(n *memberlist.Node) { r.NotifyUpdate(n) }
 
 // NotifyUpdate records a node's new metadata.
-func (r *roster) NotifyUpdate(n *memberlist.Node) { r.note(n) }
-
-func (r *roster) note(n *memberlist.Node) {
+func (r *roster) NotifyUpdate(n *memberlist.Node) {
 	m, err := decodeMeta(n.Meta)
 	if err != nil {
 		r.log.Warn().Err(err).Str("member", n.Name).Str("addr", n.Address()).Msg("ignoring a node whose gossip metadata this release cannot decode")

@@ -16,35 +16,28 @@ func encode(v any) ([]byte, error) {
 	return data, nil
 }
 
-func decodeEvent(data []byte) (*event.Event, error) {
-	ev := new(event.Event)
-	if err := event.Decode(data, ev); err != nil {
+// decode decodes a stored value. It fails with the text lacking if the value is not complete.
+func decode[T any](data []byte, lacking string, complete func(*T) bool) (*T, error) {
+	v := new(T)
+	if err := event.Decode(data, v); err != nil {
 		return nil, err
 	}
-	if ev.ID == "" || ev.Channel == "" {
-		return nil, errors.New("the event has no id or no channel")
+	if !complete(v) {
+		return nil, errors.New(lacking)
 	}
-	return ev, nil
+	return v, nil
+}
+
+func decodeEvent(data []byte) (*event.Event, error) {
+	return decode(data, "the event has no id or no channel", func(ev *event.Event) bool { return ev.ID != "" && ev.Channel != "" })
 }
 
 func decodeDelivery(data []byte) (*event.Delivery, error) {
-	d := new(event.Delivery)
-	if err := event.Decode(data, d); err != nil {
-		return nil, err
-	}
-	if d.ID == "" || d.Integration == "" {
-		return nil, errors.New("the delivery has no id or no integration")
-	}
-	return d, nil
+	return decode(data, "the delivery has no id or no integration", isAddressed)
 }
 
 func decodeLetter(data []byte) (*event.DeadLetter, error) {
-	l := new(event.DeadLetter)
-	if err := event.Decode(data, l); err != nil {
-		return nil, err
-	}
-	if l.Delivery.ID == "" || l.Delivery.Integration == "" {
-		return nil, errors.New("the dead letter has no delivery id or no integration")
-	}
-	return l, nil
+	return decode(data, "the dead letter has no delivery id or no integration", func(l *event.DeadLetter) bool { return isAddressed(&l.Delivery) })
 }
+
+func isAddressed(d *event.Delivery) bool { return d.ID != "" && d.Integration != "" }

@@ -41,14 +41,10 @@ func (j *Journal) connect() error {
 		j.jet.Resumes.Add(1)
 		j.jet.Resumed.Notify()
 	})
-	if j.js, err = jetstream.New(j.query, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
-		return err
-	}
-	if j.reader, err = jetstream.New(j.read, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
-		return err
-	}
-	if j.batches, err = jetstream.New(j.pub, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
-		return err
+	for nc, js := range map[*nats.Conn]*jetstream.JetStream{j.query: &j.js, j.read: &j.reader, j.pub: &j.batches} {
+		if *js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
+			return err
+		}
 	}
 	if j.evictor, err = newEvictor(j.cfg.Metrics); err != nil {
 		return err
@@ -79,14 +75,7 @@ func (j *Journal) connect() error {
 	if j.cfg.Replicas == 1 && !j.jet.MayReplicate {
 		return nil // there are no elections to watch
 	}
-	return j.watchElections()
-}
-
-// watchElections calls moved whenever a stream elects a leader.
-func (j *Journal) watchElections() error {
-	_, err := j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) {
-		j.moved(m.Subject[len(streamElected):])
-	})
+	_, err = j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) { j.moved(m.Subject[len(streamElected):]) })
 	return err
 }
 

@@ -91,12 +91,10 @@ func (j *Journal) Erase(ctx context.Context, s Selection, only bool) (Erased, er
 // deliveries need. The event's Seq is set.
 func (j *Journal) EachEvent(ctx context.Context, found func(*event.Event)) error {
 	s := Selection{Event: func(ev *event.Event) bool { found(ev); return false }}
-	visit := func(m *jetstream.RawStreamMsg) bool {
-		return s.event(cmp.Or(copiedEvent(m.Subject), m.Sequence), m.Data)
-	}
-	_, err := j.erase(ctx, streamEvents, "ev.>", visit, true)
+	visit := func(m *jetstream.RawStreamMsg) { s.event(cmp.Or(copiedEvent(m.Subject), m.Sequence), m.Data) }
+	err := j.jet.Scan(ctx, streamEvents, "ev.>", 0, 1<<62, visit)
 	if err == nil {
-		_, err = j.erase(ctx, streamWork, copyPrefix+"*", visit, true)
+		err = j.jet.Scan(ctx, streamWork, copyPrefix+"*", 0, 1<<62, visit)
 	}
 	return j.fail("reading events", err)
 }

@@ -206,9 +206,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 
 // wanted returns the marker that this journal expects. Its shard count is 0 if any count will do.
 func (j *Journal) wanted() marker {
-	m := newMarker(j.mode, j.cfg)
-	m.Restoring = j.restoring
-	return m
+	return marker{Format: format, Mode: j.mode, Shards: j.cfg.Shards, Created: time.Now().UTC().Truncate(time.Second), Restoring: j.restoring}
 }
 
 // start determines the mode. For an embedded log, it also opens the directory and starts the server.

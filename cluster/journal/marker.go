@@ -34,12 +34,6 @@ type marker struct {
 	Restoring bool `json:"restoring,omitempty"`
 }
 
-func newMarker(mode string, cfg Config) marker {
-	return marker{
-		Format: format, Mode: mode, Shards: cfg.Shards, Created: time.Now().UTC().Truncate(time.Second),
-	}
-}
-
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 || m.Format == format && !m.hasValidShards() {

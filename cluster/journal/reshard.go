@@ -54,15 +54,8 @@ func reshardSubject(subject string, shards int) string {
 	return strings.Join(tokens, ".")
 }
 
-// resharded returns a snapshot with the subjects for another number of shards. The caller must close the reader.
-func resharded(snapshot io.Reader, shards int) io.ReadCloser {
-	r, w := io.Pipe()
-	go func() { w.CloseWithError(writeResharded(w, snapshot, shards)) }()
-	return r
-}
-
-// writeResharded copies a snapshot. Each message is an entry whose name is its subject, and an entry without a name ends
-// the snapshot (stream_backup.go of nats-server 2.15).
+// writeResharded copies a snapshot, with the subjects for another number of shards. Each message is an entry whose name
+// is its subject, and an entry without a name ends the snapshot (stream_backup.go of nats-server 2.15).
 func writeResharded(to io.Writer, snapshot io.Reader, shards int) (err error) {
 	compressed := s2.NewWriter(to)
 	defer func() { err = errors.Join(err, compressed.Close()) }()

@@ -224,12 +224,14 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 	t := NewTally(s.File(), from.Told)
 	in := io.TeeReader(file, t)
 	if leap > 0 {
-		r := withGap(in, leap)
+		snapshot := in
+		r := piped(func(to io.Writer) error { return writeWithGap(to, snapshot, leap) })
 		defer func() { _ = r.Close() }()
 		in = r
 	}
 	if reshard {
-		r := resharded(in, j.Shards())
+		snapshot := in
+		r := piped(func(to io.Writer) error { return writeResharded(to, snapshot, j.Shards()) })
 		defer func() { _ = r.Close() }()
 		in = r
 	}

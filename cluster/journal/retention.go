@@ -50,7 +50,7 @@ const (
 
 // retention is a node's state for removing events.
 type retention struct {
-	turn chan struct{} // a lock for the fields below, which a waiter can give up on
+	turn semaphore // guards the fields below
 
 	work      workIndex
 	copied    bool      // this node has made copies, and some may still exist
@@ -61,18 +61,16 @@ type retention struct {
 
 // exclusive calls do while no other goroutine of this node removes events or copies.
 func (r *retention) exclusive(ctx context.Context, do func() error) error {
-	select {
-	case r.turn <- struct{}{}:
-		defer func() { <-r.turn }()
-		return do()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := r.turn.acquire(ctx); err != nil {
+		return err
 	}
+	defer r.turn.release()
+	return do()
 }
 
 // startRetention starts the periodic removal of events. An edge node removes events only when Append needs room.
 func (j *Journal) startRetention() {
-	j.keeper.turn = make(chan struct{}, 1)
+	j.keeper.turn = make(semaphore, 1)
 	if j.mode != modeCluster || j.server != nil {
 		j.background.Go(j.enforceRetention)
 	}

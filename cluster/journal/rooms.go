@@ -139,8 +139,7 @@ type interest struct {
 	nc      *nats.Conn
 	prefix  string
 	queue   chan *nats.Msg
-	quit    chan struct{}
-	stop    func() // closes quit
+	stop    context.CancelFunc
 	running sync.WaitGroup
 
 	mu    sync.Mutex
@@ -153,14 +152,14 @@ type roomSubscription struct {
 }
 
 func newInterest(nc *nats.Conn, prefix string, handle func(*nats.Msg)) *interest {
-	in := &interest{nc: nc, prefix: prefix, queue: make(chan *nats.Msg, roomQueue), quit: make(chan struct{}), rooms: map[uint64]roomSubscription{}}
-	in.stop = sync.OnceFunc(func() { close(in.quit) })
+	life, stop := context.WithCancel(context.Background())
+	in := &interest{nc: nc, prefix: prefix, queue: make(chan *nats.Msg, roomQueue), stop: stop, rooms: map[uint64]roomSubscription{}}
 	in.running.Go(func() {
 		for {
 			select {
 			case m := <-in.queue:
 				handle(m)
-			case <-in.quit:
+			case <-life.Done():
 				return
 			}
 		}

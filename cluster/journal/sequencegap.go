@@ -20,13 +20,14 @@ const epochGap = 1 << 20
 // stateEntry is the first entry of a snapshot, as nats-server 2.15 writes it (stream_backup.go there).
 const stateEntry = "state.json"
 
-// withGap returns the snapshot with a gap before its next sequence. The caller must close the reader.
-func withGap(snapshot io.Reader, by uint64) io.ReadCloser {
+// piped returns a reader of what write writes. The caller must close it.
+func piped(write func(to io.Writer) error) io.ReadCloser {
 	r, w := io.Pipe()
-	go func() { w.CloseWithError(writeWithGap(w, snapshot, by)) }()
+	go func() { w.CloseWithError(write(w)) }()
 	return r
 }
 
+// writeWithGap copies a snapshot, with a gap before its next sequence.
 func writeWithGap(to io.Writer, snapshot io.Reader, by uint64) (err error) {
 	in := bufio.NewReaderSize(s2.NewReader(snapshot), snapshotChunk) // archive.NewReader reuses this buffer, so the rest can be copied from it
 	entries := archive.NewReader(in)

@@ -30,11 +30,9 @@ type Shard struct {
 
 	nextQueued uint64 // where queued continues
 
-	life    context.Context // done when the shard hands out no more work
-	stop    context.CancelFunc
-	stopped sync.Once
-	why     error // set before life is done
-	once    sync.Once
+	life context.Context         // done when the shard hands out no more work
+	end  context.CancelCauseFunc // the first reason is kept
+	once sync.Once
 }
 
 // place holds the Shard that this node last opened for a shard number.
@@ -86,10 +84,10 @@ func (j *Journal) Shard(ctx context.Context, n int, lease *Lease) (*Shard, error
 
 func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, err error) {
 	s := &Shard{number: n, j: j, lease: lease}
-	s.life, s.stop = context.WithCancel(context.Background())
+	s.life, s.end = context.WithCancelCause(context.Background())
 	defer func() {
 		if err != nil {
-			s.stop()
+			s.end(err)
 		}
 	}()
 	if _, s.nextQueued, err = j.bounds(ctx, streamWork); err != nil {
@@ -135,19 +133,11 @@ func (s *Shard) Close() {
 	})
 }
 
-// end stops handing out work. The first reason is kept.
-func (s *Shard) end(why error) {
-	s.stopped.Do(func() {
-		s.why = why
-		s.stop()
-	})
-}
-
 // alive returns an error if the shard hands out no more work.
 func (s *Shard) alive() error {
 	select {
 	case <-s.life.Done():
-		return fmt.Errorf("shard %d: %w", s.number, s.why)
+		return fmt.Errorf("shard %d: %w", s.number, context.Cause(s.life))
 	case <-s.j.closed:
 		return ErrClosed
 	default:

@@ -74,7 +74,10 @@ func (f *follower) follow(ctx context.Context) error {
 	defer c.Close()
 	for caughtUp := false; ; {
 		caughtUp = caughtUp || c.Delivered >= c.Pending
-		f.completed(caughtUp)
+		if caughtUp && !f.complete {
+			f.complete = true
+			f.ready()
+		}
 		if caughtUp && time.Since(f.listed) >= f.j.listEvery { // heartbeats are frequent enough for this check
 			f.last, f.missed = 0, f.last
 			return nil
@@ -121,12 +124,4 @@ func (f *follower) take(c *jsclient.Consumer, m *nats.Msg) bool {
 		Deleted: isDeletion(m.Header),
 	})
 	return false
-}
-
-// completed calls ready the first time that all is true.
-func (f *follower) completed(all bool) {
-	if all && !f.complete {
-		f.complete = true
-		f.ready()
-	}
 }
