@@ -2,114 +2,72 @@
 // run, for example: clickhouse-client --param_since=0 --queries-file summary.sql.
 package queries
 
-import _ "embed"
+import "embed"
+
+//go:embed *.sql
+var files embed.FS
+
+func file(name string) string {
+	text, err := files.ReadFile(name)
+	if err != nil {
+		panic(err) // unreachable in a program that has been started once
+	}
+	return string(text)
+}
 
 // The queries. Each file's comment describes its named parameters.
 var (
-	//go:embed summary.sql
-	Summary string
-	//go:embed by_minutes.sql
-	ByMinutes string
-	//go:embed by_hours.sql
-	ByHours string
-	//go:embed by_parts.sql
-	ByParts string // replace {counts} with ByMinutes or ByHours
-	//go:embed worst.sql
-	Worst string // replace {counts} with ByMinutes or ByHours
-	//go:embed series_minutes.sql
-	SeriesMinutes string
-	//go:embed series_hours.sql
-	SeriesHours string
-	//go:embed burnt.sql
-	Burnt string
-	//go:embed lock_age.sql
-	LockAge string
-	//go:embed tables.sql
-	Tables string
-	//go:embed minutes_have.sql
-	MinutesHave string
-	//go:embed hours_have.sql
-	HoursHave string
-	//go:embed unrolled.sql
-	Unrolled string
-	//go:embed roll_up.sql
-	RollUp string
-	//go:embed list_failures.sql
-	ListFailures string
-	//go:embed rolled_up.sql
-	RolledUp string
-	//go:embed attempts.sql
-	Attempts string
-	//go:embed receipts.sql
-	Receipts string
-	//go:embed audit.sql
-	Audit string
-	//go:embed deliveries.sql
-	Deliveries string
-	//go:embed erase_attempts.sql
-	EraseAttempts string
-	//go:embed erase_deliveries.sql
-	EraseDeliveries string
-	//go:embed erase_failures.sql
-	EraseFailures string
-	//go:embed erase_receipts.sql
-	EraseReceipts string
-	//go:embed erase_minutes.sql
-	EraseMinutes string
-	//go:embed erase_hours.sql
-	EraseHours string
-	//go:embed erase_details.sql
-	EraseDetails string
-	//go:embed erase_said.sql
-	EraseSaid string
-	//go:embed erase_audit.sql
-	EraseAudit string
-	//go:embed erase_confirmations.sql
-	EraseConfirmations string
-	//go:embed confirmations_of.sql
-	ConfirmationsOf string
-	//go:embed stored_confirmations.sql
-	StoredConfirmations string
-	//go:embed adopt_confirmations.sql
-	AdoptConfirmations string
-	//go:embed pending_lookup.sql
-	PendingLookup string
-	//go:embed pending_overdue.sql
-	PendingOverdue string
-	//go:embed pending_counts.sql
-	PendingCounts string
-	//go:embed pending_of.sql
-	PendingOf string
-	//go:embed pending_identified.sql
-	PendingIdentified string
-	//go:embed erase_pending.sql
-	ErasePending string
-	//go:embed names.sql
-	Names string
-	//go:embed data_of.sql
-	DataOf string
-	//go:embed identified.sql
-	Identified string
-	//go:embed counts.sql
-	Counts string
-	//go:embed last_batch.sql
-	LastBatch string
-	//go:embed batches_within.sql
-	BatchesWithin string
-	//go:embed settled.sql
-	Settled string
-	//go:embed present.sql
-	Present string
-	//go:embed index_size.sql
-	IndexSize string
-	//go:embed index_keys.sql
-	IndexKeys string
-	//go:embed index_lookup.sql
-	IndexLookup string
-	//go:embed stored_results.sql
-	StoredResults string
-	//go:embed index_results.sql
-	IndexResults string
-	//go:embed running.sql
-	Running string
+	Summary             = file("summary.sql")
+	ByMinutes           = file("by_minutes.sql")
+	ByHours             = file("by_hours.sql")
+	ByParts             = file("by_parts.sql") // replace {counts} with ByMinutes or ByHours
+	Worst               = file("worst.sql")    // replace {counts} with ByMinutes or ByHours
+	SeriesMinutes       = file("series_minutes.sql")
+	SeriesHours         = file("series_hours.sql")
+	Burnt               = file("burnt.sql")
+	LockAge             = file("lock_age.sql")
+	Tables              = file("tables.sql")
+	MinutesHave         = file("minutes_have.sql")
+	HoursHave           = file("hours_have.sql")
+	Unrolled            = file("unrolled.sql")
+	RollUp              = file("roll_up.sql")
+	ListFailures        = file("list_failures.sql")
+	RolledUp            = file("rolled_up.sql")
+	Attempts            = file("attempts.sql")
+	Receipts            = file("receipts.sql")
+	Audit               = file("audit.sql")
+	Deliveries          = file("deliveries.sql")
+	EraseAttempts       = file("erase_attempts.sql")
+	EraseDeliveries     = file("erase_deliveries.sql")
+	EraseFailures       = file("erase_failures.sql")
+	EraseReceipts       = file("erase_receipts.sql")
+	EraseMinutes        = file("erase_minutes.sql")
+	EraseHours          = file("erase_hours.sql")
+	EraseDetails        = file("erase_details.sql")
+	EraseSaid           = file("erase_said.sql")
+	EraseAudit          = file("erase_audit.sql")
+	EraseConfirmations  = file("erase_confirmations.sql")
+	ConfirmationsOf     = file("confirmations_of.sql")
+	StoredConfirmations = file("stored_confirmations.sql")
+	AdoptConfirmations  = file("adopt_confirmations.sql")
+	PendingLookup       = file("pending_lookup.sql")
+	PendingOverdue      = file("pending_overdue.sql")
+	PendingCounts       = file("pending_counts.sql")
+	PendingOf           = file("pending_of.sql")
+	PendingIdentified   = file("pending_identified.sql")
+	ErasePending        = file("erase_pending.sql")
+	Names               = file("names.sql")
+	DataOf              = file("data_of.sql")
+	Identified          = file("identified.sql")
+	Counts              = file("counts.sql")
+	LastBatch           = file("last_batch.sql")
+	BatchesWithin       = file("batches_within.sql")
+	Settled             = file("settled.sql")
+	Present             = file("present.sql")
+	IndexSize           = file("index_size.sql")
+	IndexKeys           = file("index_keys.sql")
+	IndexLookup         = file("index_lookup.sql")
+	StoredResults       = file("stored_results.sql")
+	IndexResults        = file("index_results.sql")
+	Running             = file("running.sql")
 )
