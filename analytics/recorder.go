@@ -190,6 +190,9 @@ func (r *Recorder) session(ctx context.Context) error {
 	if err := r.resume(ctx); err != nil {
 		return err
 	}
+	if err := r.rollUp(ctx); err != nil {
+		return err
+	}
 	r.observe(ctx, false) // count dropped records before the next batch moves the position past them
 	r.connected()
 	var next *preparedBatch // read ahead
@@ -311,10 +314,7 @@ func (r *Recorder) insert(ctx context.Context, f *preparedBatch, b batch) error 
 		return err
 	}
 	all, inserting := errgroup.WithContext(ctx)
-	for _, block := range append(f.rows.blocks(), f.rows.rollups.block) {
-		if block.len() == 0 {
-			continue
-		}
+	for _, block := range f.rows.filled() {
 		all.Go(func() error {
 			return r.timed(inserting, block.table, func(ctx context.Context) error {
 				return insert(ctx, r.server.conn, block, b.name(), b.name())

@@ -7,17 +7,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// resume starts a session. It migrates the schema, finds the log's last batch and completes it.
+// resume migrates the schema, finds the log's last batch and completes it.
 func (r *Recorder) resume(ctx context.Context) error {
-	catchUp, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
 	defer cancel()
-	if err := r.catchUp(catchUp); err != nil {
-		return err
-	}
-	return r.rollUp(ctx)
-}
-
-func (r *Recorder) catchUp(ctx context.Context) error {
 	if err := r.server.Migrate(ctx); err != nil {
 		return err
 	}
@@ -82,10 +75,7 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 		return false, err
 	}
 	repaired := 0
-	for _, block := range append(f.rows.blocks(), f.rows.rollups.block) {
-		if block.len() == 0 {
-			continue
-		}
+	for _, block := range f.rows.filled() {
 		var n int
 		if err := r.timed(ctx, block.table, func(ctx context.Context) (err error) {
 			if block == f.rows.rollups.block {

@@ -3,6 +3,7 @@ package analytics
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -138,6 +139,11 @@ func finishedAt(o *origin) time.Time {
 // blocks returns the blocks of all tables except the rollups, the index and pending_changes.
 func (r *rows) blocks() []*block {
 	return []*block{r.attempts, r.deliveries, r.receipts, r.audit, r.health, r.failures, r.confirmations.block}
+}
+
+// filled returns those blocks, and that of the rollups, if they have rows.
+func (r *rows) filled() []*block {
+	return slices.DeleteFunc(append(r.blocks(), r.rollups.block), func(b *block) bool { return b.len() == 0 })
 }
 
 func (r *rows) reset() {

@@ -16,12 +16,10 @@ type Books struct {
 
 // Books returns the store together with its recorder. It returns nil whenever Current does.
 func (r *Recording) Books() *Books {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.store == nil || r.migrating() {
-		return nil
+	if b := r.books.Load(); b != nil && !r.migrating(b.recorder.Status()) {
+		return b
 	}
-	return &Books{r.store, r.rec, r}
+	return nil
 }
 
 // Erase waits for pending records to reach ClickHouse, and then erases a couple or a person.

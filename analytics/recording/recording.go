@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/oklog/run"
@@ -49,17 +50,15 @@ type Recording struct {
 	cfg     Config
 	copying *semaphore.Weighted
 
-	mu      sync.Mutex
-	state   string // why there is no recorder
-	store   *analytics.Store
-	rec     *analytics.Recorder
-	leading bool // this node owns the recorder lease
+	state   atomic.Value          // a string that says why there is no recorder
+	books   atomic.Pointer[Books] // nil until there is a recorder
+	leading atomic.Bool           // this node owns the recorder lease
 }
 
 // New returns a Recording. Use AddTo to run it.
 func New(cfg Config) *Recording {
 	r := &Recording{cfg: cfg, copying: semaphore.NewWeighted(1)}
-	r.state = r.firstState()
+	r.state.Store(r.firstState())
 	return r
 }
 
@@ -72,25 +71,23 @@ const (
 
 // Current returns the store for queries, or nil if there is none or its schema is still being migrated.
 func (r *Recording) Current() *analytics.Store {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.migrating() {
-		return nil
+	if b := r.Books(); b != nil {
+		return b.Store
 	}
-	return r.store
+	return nil
 }
 
 // Trouble returns the reason why records are not reaching ClickHouse, or "" if they are.
 func (r *Recording) Trouble() string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.rec == nil {
-		return r.state
+	b := r.books.Load()
+	if b == nil {
+		state, _ := r.state.Load().(string)
+		return state
 	}
-	switch status := r.rec.Status(); {
-	case r.migrating():
+	switch status := b.recorder.Status(); {
+	case r.migrating(status):
 		return stateStarting
-	case status.Connected, !r.leading && !r.cfg.Alone: // another node records
+	case status.Connected, !r.records():
 		return ""
 	default:
 		return fmt.Sprintf("not connected since %s, %d records wait in the log: %s", status.Since.UTC().Format(time.RFC3339), status.Lag, status.LastError)
@@ -100,19 +97,12 @@ func (r *Recording) Trouble() string {
 // Starts reports whether ClickHouse is still starting.
 func (r *Recording) Starts() bool { return r.Trouble() == stateStarting }
 
-// migrating reports whether this node has yet to finish migrating the schema. The caller must hold mu.
-func (r *Recording) migrating() bool {
-	if r.rec == nil || !r.leading && !r.cfg.Alone { // another node migrates
-		return false
-	}
-	status := r.rec.Status()
-	return !status.Connected && status.LastError == ""
-}
+// records reports whether this node is the one that migrates the schema and records.
+func (r *Recording) records() bool { return r.leading.Load() || r.cfg.Alone }
 
-func (r *Recording) set(state string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.state = state
+// migrating reports whether this node has yet to finish migrating the schema.
+func (r *Recording) migrating(s analytics.RecorderStatus) bool {
+	return r.records() && !s.Connected && s.LastError == ""
 }
 
 // AddTo adds the engine and the recorder to the group. The recorder is stopped before the engine.
@@ -147,16 +137,15 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	if err != nil {
 		return fmt.Errorf("recorder: %w", err)
 	}
-	r.mu.Lock()
-	r.store, r.rec = store, rec
-	r.mu.Unlock()
+	books := &Books{store, rec, r}
+	r.books.Store(books)
 	err = r.cfg.Lead(ctx, recorderLease, func(ctx context.Context) error {
-		r.setLeading(true)
-		defer r.setLeading(false)
+		r.leading.Store(true)
+		defer r.leading.Store(false)
 		if r.cfg.Weddings != nil {
 			var copier sync.WaitGroup
 			defer copier.Wait() // Run returns only when ctx is done
-			copier.Go(func() { (&Books{store, rec, r}).followWeddings(ctx) })
+			copier.Go(func() { books.followWeddings(ctx) })
 		}
 		return rec.Run(ctx)
 	})
@@ -168,12 +157,6 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 
 // recorderLease is the name of the lease that the recording node owns.
 const recorderLease = "recorder"
-
-func (r *Recording) setLeading(leading bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.leading = leading
-}
 
 // embeds reports whether the configuration asks for the embedded engine.
 func (r *Recording) embeds() bool {
@@ -215,7 +198,7 @@ func (r *Recording) runEngine(ctx context.Context, dsn chan<- string) error {
 	case r.cfg.DSN == Embedded:
 		return fmt.Errorf("clickhouse.dsn is embedded: %w", err)
 	default:
-		r.set(stateMissing + ": " + err.Error())
+		r.state.Store(stateMissing + ": " + err.Error())
 		r.cfg.Logger.Warn().Err(err).Msg("ClickHouse is not available; records wait in the log")
 		<-ctx.Done()
 		return nil
