@@ -113,30 +113,14 @@ func (e *Evaluator) config() Config {
 // Run evaluates immediately and then periodically, until ctx is done.
 func (e *Evaluator) Run(ctx context.Context) error {
 	defer e.metrics.open(&state{}) // another node reports the active alerts from now on
-	every := e.config().Every
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
-	failing := false
-	for {
+	evaluate := func(ctx context.Context) error {
 		err := e.Evaluate(ctx)
-		if ctx.Err() != nil {
-			return nil
+		if ctx.Err() == nil {
+			e.metrics.evaluated(err)
 		}
-		if err != nil && !failing {
-			e.cfg.Logger.Warn().Err(err).Msg("cannot evaluate burn rate alerts; retrying")
-		}
-		failing = err != nil
-		e.metrics.evaluated(err)
-		if now := e.config().Every; now != every {
-			every = now
-			ticker.Reset(every)
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return nil
-		}
+		return err
 	}
+	return repeat(ctx, evaluate, func() time.Duration { return e.config().Every }, &e.cfg.Logger, "cannot evaluate burn rate alerts; retrying")
 }
 
 // Evaluate checks the burn rates once and publishes any pending notices. If it fails, the next call retries

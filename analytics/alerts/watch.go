@@ -88,28 +88,29 @@ func (w *Watch) config() WatchConfig {
 // Lead publishes alerts through the log until ctx is done. Only one node should run it at a time, but running
 // two is safe.
 func (w *Watch) Lead(ctx context.Context) error {
-	return w.repeat(ctx, w.Look, "cannot evaluate or send node alerts; retrying")
+	return repeat(ctx, w.Look, w.every, &w.cfg.Logger, "cannot evaluate or send node alerts; retrying")
 }
 
 // Run sends direct alerts about log outages until ctx is done. Every node runs it all the time.
 func (w *Watch) Run(ctx context.Context) error {
-	return w.repeat(ctx, w.LookAtLog, "cannot send the log outage alert to every recipient; retrying")
+	return repeat(ctx, w.LookAtLog, w.every, &w.cfg.Logger, "cannot send the log outage alert to every recipient; retrying")
 }
 
-// repeat calls look periodically. It logs only the first of consecutive failures.
-func (w *Watch) repeat(ctx context.Context, look func(context.Context) error, says string) error {
-	failing := false
-	for {
+func (w *Watch) every() time.Duration { return w.config().Every }
+
+// repeat calls look immediately and then periodically, until ctx is done. It logs only the first of consecutive failures.
+func repeat(ctx context.Context, look func(context.Context) error, every func() time.Duration, log *zerolog.Logger, says string) error {
+	for failing := false; ; {
 		err := look(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
 		if err != nil && !failing {
-			w.cfg.Logger.Warn().Err(err).Msg(says)
+			log.Warn().Err(err).Msg(says)
 		}
 		failing = err != nil
 		select {
-		case <-time.After(w.config().Every):
+		case <-time.After(every()):
 		case <-ctx.Done():
 			return nil
 		}

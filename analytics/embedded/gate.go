@@ -99,28 +99,26 @@ func (g *gate) passNative(ctx context.Context, client net.Conn, in *bufio.Reader
 		_, _ = client.Write(no.packet())
 		return
 	}
-	engine, err := dial(ctx, to.port)
+	ahead, _ := in.Peek(in.Buffered())
+	forward(ctx, client, to.port, func(engine io.Writer) error {
+		_, err := engine.Write(append(h.raw, ahead...))
+		return err
+	})
+}
+
+// forward connects to a port of the engine, calls begin to write what the gate has read, and then copies data in both
+// directions. However the client disconnects, the engine sees a clean EOF, and its remaining output is drained.
+func forward(ctx context.Context, client net.Conn, port int, begin func(engine io.Writer) error) {
+	address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port)) // #nosec G115 -- it is a port
+	engine, err := new(net.Dialer).DialTCP(ctx, "tcp4", netip.AddrPort{}, address)
 	if err != nil {
 		return
 	}
 	defer engine.Close() //nolint:errcheck // Both directions have finished.
-	ahead, _ := in.Peek(in.Buffered())
-	if _, err := engine.Write(append(h.raw, ahead...)); err != nil {
+	if begin(engine) != nil {
 		return
 	}
 	_ = client.SetDeadline(time.Time{})
-	join(client, engine)
-}
-
-// dial connects to a port of the engine.
-func dial(ctx context.Context, port int) (*net.TCPConn, error) {
-	address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port)) // #nosec G115 -- it is a port
-	return new(net.Dialer).DialTCP(ctx, "tcp4", netip.AddrPort{}, address)
-}
-
-// join copies data in both directions. However the client disconnects, the engine sees a clean EOF, and its
-// remaining output is drained.
-func join(client net.Conn, engine *net.TCPConn) {
 	var up sync.WaitGroup
 	up.Go(func() {
 		_, _ = io.Copy(engine, client)

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"time"
 )
 
 // gateHeader carries the secret without which the engine's own HTTP port answers nothing. That port is open to every
@@ -42,15 +41,7 @@ func (g *gate) passHTTP(ctx context.Context, client net.Conn, in io.Reader, to *
 		r.Header.Del("Expect")
 		_, _ = io.WriteString(client, "HTTP/1.1 100 Continue\r\n\r\n")
 	}
-	engine, err := dial(ctx, to.httpPort)
-	if err != nil {
-		return
-	}
-	defer engine.Close() //nolint:errcheck // Both directions have finished.
-	if r.Write(engine) == nil {
-		_ = client.SetDeadline(time.Time{})
-		join(client, engine)
-	}
+	forward(ctx, client, to.httpPort, r.Write)
 }
 
 // takeCredentials removes the credentials from a request, in any of the three forms that ClickHouse accepts.

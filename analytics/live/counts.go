@@ -35,19 +35,6 @@ type Figures struct {
 	Latencies Latencies `json:"latencies,omitempty"` // successful deliveries only
 }
 
-func (f *Figures) add(o *Figures) error {
-	var h histogram
-	if err := h.add(f.Latencies); err != nil {
-		return err
-	}
-	if err := h.add(o.Latencies); err != nil {
-		return err
-	}
-	f.Counts.add(&o.Counts)
-	f.Latencies = h.pack()
-	return nil
-}
-
 // Quantiles returns the given latency percentiles of successful deliveries. It returns zeros if the histogram
 // is empty or invalid.
 func (f *Figures) Quantiles(percents ...float64) []time.Duration {

@@ -60,7 +60,7 @@ func (r *Row) Sum() Figures {
 	var latencies histogram
 	for i := range r.Minutes {
 		m := &r.Minutes[i]
-		sum.Counts.add(&m.Counts)
+		sum.add(&m.Counts)
 		_ = latencies.add(m.Latencies) // an invalid histogram is skipped
 	}
 	sum.Latencies = latencies.pack()
@@ -143,44 +143,45 @@ func take(all []cursor, key string, series bool) []Minute {
 
 // Add merges another node's report into r. On error, r is unchanged.
 func (r *Report) Add(o Report) error {
-	sum := Report{Since: r.Since, Rows: []Row{}}
-	if o.Since.After(sum.Since) {
-		sum.Since = o.Since
-	}
-	for a, b := r.Rows, o.Rows; len(a)+len(b) > 0; {
-		switch {
-		case len(b) == 0 || len(a) > 0 && a[0].Key < b[0].Key:
-			sum.Rows, a = append(sum.Rows, a[0]), a[1:]
-		case len(a) == 0 || b[0].Key < a[0].Key:
-			sum.Rows, b = append(sum.Rows, b[0]), b[1:]
-		default:
-			minutes, err := join(a[0].Minutes, b[0].Minutes)
-			if err != nil {
-				return fmt.Errorf("%.100s: %w", a[0].Key, err)
-			}
-			sum.Rows, a, b = append(sum.Rows, Row{a[0].Key, minutes}), a[1:], b[1:]
+	rows, err := merge(r.Rows, o.Rows, func(row Row) string { return row.Key }, func(a, b Row) (_ Row, err error) {
+		if a.Minutes, err = merge(a.Minutes, b.Minutes, func(m Minute) int64 { return m.At }, sumOf); err != nil {
+			err = fmt.Errorf("%.100s: %w", a.Key, err)
 		}
+		return a, err
+	})
+	if err != nil {
+		return err
 	}
-	*r = sum
+	if *r = (Report{Since: r.Since, Rows: rows}); o.Since.After(r.Since) {
+		r.Since = o.Since
+	}
 	return nil
 }
 
-// join merges two nodes' minutes for one key.
-func join(a, b []Minute) ([]Minute, error) {
-	var out []Minute
-	for len(a)+len(b) > 0 {
-		switch {
-		case len(b) == 0 || len(a) > 0 && a[0].At < b[0].At:
+// merge merges two lists that are sorted by key. It uses sum for the elements that have the same key.
+func merge[T any, K cmp.Ordered](a, b []T, key func(T) K, sum func(a, b T) (T, error)) ([]T, error) {
+	out := []T{}
+	for len(a) > 0 && len(b) > 0 {
+		switch cmp.Compare(key(a[0]), key(b[0])) {
+		case -1:
 			out, a = append(out, a[0]), a[1:]
-		case len(a) == 0 || b[0].At < a[0].At:
+		case 1:
 			out, b = append(out, b[0]), b[1:]
 		default:
-			m := a[0]
-			if err := m.add(&b[0].Figures); err != nil {
+			both, err := sum(a[0], b[0])
+			if err != nil {
 				return nil, err
 			}
-			out, a, b = append(out, m), a[1:], b[1:]
+			out, a, b = append(out, both), a[1:], b[1:]
 		}
 	}
-	return out, nil
+	return append(append(out, a...), b...), nil
+}
+
+func sumOf(a, b Minute) (Minute, error) {
+	var h histogram
+	err := cmp.Or(h.add(a.Latencies), h.add(b.Latencies))
+	a.add(&b.Counts)
+	a.Latencies = h.pack()
+	return a, err
 }
