@@ -26,24 +26,17 @@ func init() {
 		event.TimelineCoordination: "Timeline coordination",
 		event.ProjectManagement:    "Project management",
 	} {
-		contract.Register(newChannelVendor(category, name))
+		contract.Register(&settings.Vendor{Description: describe(category, name), Read: connect})
 	}
 }
 
-// channelVendor is an internal target: each delivery becomes an event on another channel. The new event keeps
+// describe describes an internal target: each delivery becomes an event on another channel. The new event keeps
 // the original's payload, time, correlation ID and trace. Its ID is derived from the delivery ID.
 //
 // The channel setting is a template. Its variables are looked up first in the owner variables, then in the
 // captures of the mapping's pattern, then in the payload. The type setting overrides the event type.
-type channelVendor struct{ desc contract.Description }
-
-var (
-	_ contract.Adapter    = (*channelVendor)(nil)
-	_ contract.Connection = (*channelConn)(nil)
-)
-
-func newChannelVendor(category event.Category, name string) *channelVendor {
-	return &channelVendor{desc: contract.Description{
+func describe(category event.Category, name string) contract.Description {
+	return contract.Description{
 		Vendor:     string(category),
 		Name:       name,
 		Category:   category,
@@ -60,29 +53,22 @@ func newChannelVendor(category event.Category, name string) *channelVendor {
 			},
 		},
 		Samples: sample.Events(sample.Types()...),
-	}}
+	}
 }
 
-func (v *channelVendor) Describe() contract.Description { return v.desc }
-
-func (v *channelVendor) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&v.desc, in, secrets)
-	c := &channelConn{id: in.ID, owner: in.Owner, eventType: f.Text("type")}
+func connect(f *settings.Form, in *event.Integration) contract.Connection {
+	c := &channelConn{id: in.ID, owner: in.Owner}
 	if text := f.Text("channel"); text != "" {
 		var err error
 		if c.channel, err = event.ParseTemplate(text); err != nil {
 			f.Problem("settings.channel", plain.Clip(err.Error(), 400))
 		}
 	}
-	if c.eventType != "" {
-		if err := event.CheckType(c.eventType); err != nil {
-			f.Problem("settings.type", err.Error())
-		}
-	}
-	return f.Done(c)
+	c.eventType = f.Checked("type", event.CheckType)
+	return c
 }
 
-// channelConn is a channelVendor bound to one integration.
+// channelConn is an internal target bound to one integration.
 type channelConn struct {
 	id        string
 	owner     map[string]string

@@ -47,8 +47,7 @@ func isPostponed(w *event.WeddingSummary) bool { return w.Start == "" && w.Postp
 
 // placeOf returns the venue, followed by the room.
 func placeOf(p payload.Object, w *event.WeddingSummary) string {
-	venue, _ := payload.Scalar(p[payload.Venue])
-	room, _ := payload.Scalar(p[payload.Room])
+	venue, room := p.Scalar(payload.Venue), p.Scalar(payload.Room)
 	switch {
 	case venue == "" || !p.States(payload.Venue, w):
 		return w.Place

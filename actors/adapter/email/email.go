@@ -1,4 +1,5 @@
-// Package email sends mail and calendar invitations over SMTP, and reads replies, bounces and the mail providers' reports.
+// Package email sends mail by SMTP (RFC 5321), and reads replies, bounces and the mail providers' reports. If an event has
+// the wedding's time, the mail includes a calendar invitation (RFC 5545, 5546 and 6047).
 package email
 
 import (
@@ -6,7 +7,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"html/template"
 	"net/mail"
 	"slices"
 	"strings"
@@ -24,21 +24,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { contract.Register(newEmail()) }
-
-// email sends mail by SMTP (RFC 5321). If an event has the wedding's time, the mail includes a calendar
-// invitation (RFC 5545, 5546 and 6047). Its webhooks are bounces and replies.
-type email struct {
-	desc contract.Description
-	html *template.Template
+func init() {
+	contract.Register(&settings.Addresser{Vendor: settings.Vendor{Description: describe(), Read: connect}, Check: checkRecipient})
 }
 
 var (
-	_ contract.Digester   = (*emailConn)(nil)
-	_ contract.Adapter    = (*email)(nil)
-	_ contract.Addresser  = (*email)(nil)
-	_ contract.Connection = (*emailConn)(nil)
-
+	_ contract.Digester    = (*emailConn)(nil)
 	_ contract.Exchanger   = (*emailConn)(nil)
 	_ contract.Multicaster = (*emailConn)(nil)
 	_ contract.Renewer     = (*emailConn)(nil)
@@ -51,39 +42,52 @@ const maxSubject = 200 // characters
 // the message has been transmitted, the shorter delivery.SenderConfig.CallTimeout applies.
 const emailTimeout = 12 * time.Minute
 
-func newEmail() *email {
-	return &email{
-		html: newEmailTemplate(),
-		desc: contract.Description{
-			Vendor:   "email",
-			Name:     "E-mail",
-			Icon:     contract.Icon{Color: "#3b6fd4", Picture: "M4 6.500h16v11H4zM4 7l8 6 8-6"},
-			Category: event.EmailService,
-			Reach:    contract.Reach{Kind: "email", Name: "Email", Address: contract.AddressEmail, Setting: "to", Rank: 10, Weddings: 25},
-			Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
-				"5546 and 6047; any mail server.",
-			Receives: []string{contract.TypeDeliveryStatus},
-			Settings: slices.Concat([]contract.Field{
-				{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
-				{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},
-				{Name: "tls", Label: "Encryption", Default: "starttls", Help: "use starttls or implicit; none is only for test servers"},
-				{Name: "username", Label: "User name", Help: "leave empty if the server does not require authentication"},
-				{Name: "from", Label: "From", Required: true, Example: "Weddings <weddings@example.com>", Help: "the sender's address, with or without a name"},
-				{Name: "to", Label: "To", Required: true, Example: "Amélie <amelie@example.com>, jonas@example.com", Help: "the recipients' addresses, separated by commas"},
-				notice.LanguageField(),
-				notice.TimeZoneField(),
-			}, brandSettings(), settings.Advanced(oauthSettings()...), mailHookSettings()),
-			Secrets: slices.Concat([]contract.Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, settings.Advanced(oauthSecrets()...), mailHookSecrets()),
-			Limits:  event.Limits{Timeout: event.Duration(emailTimeout), WebhooksPerHour: 100_000},
-			Samples: sample.Events(sample.NoticeTypes()...),
-		},
+func describe() contract.Description {
+	return contract.Description{
+		Vendor:   "email",
+		Name:     "E-mail",
+		Icon:     contract.Icon{Color: "#3b6fd4", Picture: "M4 6.500h16v11H4zM4 7l8 6 8-6"},
+		Category: event.EmailService,
+		Reach:    contract.Reach{Kind: "email", Name: "Email", Address: contract.AddressEmail, Setting: "to", Rank: 10, Weddings: 25},
+		Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
+			"5546 and 6047; any mail server.",
+		Receives: []string{contract.TypeDeliveryStatus},
+		Settings: slices.Concat([]contract.Field{
+			{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
+			{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},
+			{Name: "tls", Label: "Encryption", Default: "starttls", Help: "use starttls or implicit; none is only for test servers"},
+			{Name: "username", Label: "User name", Help: "leave empty if the server does not require authentication"},
+			{Name: "from", Label: "From", Required: true, Example: "Weddings <weddings@example.com>", Help: "the sender's address, with or without a name"},
+			{Name: "to", Label: "To", Required: true, Example: "Amélie <amelie@example.com>, jonas@example.com", Help: "the recipients' addresses, separated by commas"},
+			notice.LanguageField(),
+			notice.TimeZoneField(),
+			notice.PlannerField("shown at the top and the bottom of each mail; the default is the sender's name"),
+			{Name: "logo_url", Label: "Logo address", Uncalled: true, Example: "https://example.com/logo.png", Help: "a public PNG or JPEG image for the top of each mail; it is shown 40 pixels high"},
+			{Name: "color", Label: "Color", Example: defaultBrandColor, Help: "the color of the button and the top edge, as # and six hexadecimal digits"},
+		}, settings.Advanced([]contract.Field{
+			{Name: "sign_in", Label: "Sign-in", Default: signInPassword, Help: "use password, or choose microsoft365 or google to sign in with OAuth 2.0"},
+			{Name: "client_id", Label: "Client ID", Help: "the ID of the OAuth 2.0 application that is allowed to send mail"},
+			{Name: "tenant", Label: "Tenant", Default: "organizations", Help: "the ID or domain of the Microsoft 365 directory that contains the mailbox"},
+			{Name: "token_url", Label: "Token address", Help: "the URL that issues access tokens; set it only to use a test server"},
+			{
+				Name: "inbound_server", Label: "Receiving server", Example: "mx.example.com",
+				Help: "the name that the server which receives replies puts first in Authentication-Results, or microsoft365, or mx.sendgrid.net; without it, no reply counts as an answer",
+			},
+		}...)),
+		Secrets: slices.Concat([]contract.Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, settings.Advanced([]contract.Field{
+			{Name: "client_secret", Label: "Client secret", Help: "the secret of the OAuth 2.0 application"},
+			{Name: "refresh_token", Label: "Refresh token", Help: "the mailbox's refresh token; optional for Microsoft 365 if the application itself has permission to send"},
+			{Name: "webhook_password", Label: "Webhook password", Help: "the password in the webhook URL, for Postmark, Amazon SES and inbound mail"},
+			{Name: "mailgun_signing_key", Label: "Mailgun signing key", Help: "the HTTP webhook signing key; it verifies Mailgun's bounces"},
+			{Name: "sendgrid_verification_key", Label: "SendGrid verification key", Help: "the verification key of the signed event webhook; it verifies SendGrid's bounces"},
+		}...)),
+		Limits:  event.Limits{Timeout: event.Duration(emailTimeout), WebhooksPerHour: 100_000},
+		Samples: sample.Events(sample.NoticeTypes()...),
 	}
 }
 
-func (e *email) Describe() contract.Description { return e.desc }
-
-// CheckRecipient accepts an email address, with or without a display name.
-func (e *email) CheckRecipient(to string) error {
+// checkRecipient accepts an email address, with or without a display name.
+func checkRecipient(to string) error {
 	_, err := readAddress(to)
 	return err
 }
@@ -101,11 +105,9 @@ func readAddress(text string) (*mail.Address, error) {
 	return &mail.Address{Name: a.Name, Address: unquoted.Address}, nil
 }
 
-// Connect validates the syntax of the server and the addresses. It does not check that they exist.
-func (e *email) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&e.desc, in, secrets)
+// connect validates the syntax of the server and the addresses. It does not check that they exist.
+func connect(f *settings.Form, in *event.Integration) contract.Connection {
 	c := &emailConn{
-		email:    e,
 		builder:  notice.NewBuilder(notice.ReadLanguage(f), f.TimeZone("time_zone")),
 		calendar: calendarSource{id: in.ID, uniqueUID: !in.Created.IsZero()},
 		host:     f.Matching("host", `^[A-Za-z0-9._:-]{1,253}$`, "a host name or an IP address"),
@@ -115,17 +117,9 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (contract.C
 		password: settings.First(f.Secret("password", settings.AnyText)),
 		hooks:    readMailHooks(f),
 	}
-	var sender string
-	if from := f.Text("from"); from != "" {
-		a, err := readAddress(from)
-		if err != nil {
-			f.Problem("settings.from", err.Error())
-		}
-		if c.from = a; a != nil {
-			sender = a.Name
-		}
-	}
-	c.brand = readBrand(f, sender)
+	from, _ := readAddress(f.Checked("from", checkRecipient)) // the form has the problem
+	c.from = cmp.Or(from, &mail.Address{})
+	c.brand = readBrand(f, c.from.Name)
 	if to := f.Text("to"); to != "" {
 		list, err := mail.ParseAddressList(to)
 		for i := 0; i < len(list) && err == nil; i++ {
@@ -140,20 +134,20 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (contract.C
 	switch {
 	case signIn == signInMicrosoft || signIn == signInGoogle:
 		c.tokens = mailTokens(f, signIn)
-		if c.username == "" && c.from != nil {
-			c.username = c.from.Address
-		}
+		c.username = cmp.Or(c.username, c.from.Address)
 	case c.username != "" && c.password.Reveal() == "":
 		f.Problem("secrets.password", "is required with a user name")
 	case c.username == "" && c.password.Reveal() != "":
 		f.Problem("settings.username", "is required with a password")
 	}
-	return f.Done(c)
+	return c
 }
+
+// domainOf returns what follows the last "@" of an address, or all of it if it has none.
+func domainOf(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
 
 // emailConn is the email adapter bound to one integration.
 type emailConn struct {
-	*email
 	protocol.Referrer
 	hooks    mailHooks
 	builder  *notice.Builder
@@ -224,7 +218,7 @@ func (c *emailConn) mail(ev *event.Event, n *notice.Notice, p payload.Object, ca
 	}
 	page := emailView(n, c.brand, b.Unsubscribe)
 	var html bytes.Buffer
-	if err := c.html.Execute(&html, page); err != nil {
+	if err := layout.Execute(&html, page); err != nil {
 		return nil, fmt.Errorf("render the HTML for %s: %w", ev.Type, err)
 	}
 	b.HTML = html.String()
@@ -239,11 +233,7 @@ func (c *emailConn) mail(ev *event.Event, n *notice.Notice, p payload.Object, ca
 	if id := notice.WeddingOf(ev, p); id != "" && !ev.Test && !several { // a reply in a thread is taken to be about its wedding
 		b.Thread = protocol.WeddingKey(id)
 	}
-	raw, err := payload.WriteJSON(b)
-	if err != nil {
-		return nil, fmt.Errorf("encode the mail for %s: %w", ev.Type, err)
-	}
-	return raw, nil
+	return payload.WriteJSON(b)
 }
 
 // Call addresses the mail to the recipient that the mapping names. Without one it uses the current "to"
@@ -262,7 +252,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 		}
 		to = []*mail.Address{a}
 	}
-	domain := c.from.Address[strings.LastIndexByte(c.from.Address, '@')+1:]
+	domain := domainOf(c.from.Address)
 	m := &event.Mail{
 		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password,
 		From: c.from.String(), MessageID: d.ID + "@" + domain, Date: d.AcceptedAt,

@@ -48,21 +48,6 @@ type mailHooks struct {
 	receiver                     string // the authserv-id of the server that receives replies
 }
 
-func mailHookSettings() []contract.Field {
-	return settings.Advanced(contract.Field{
-		Name: "inbound_server", Label: "Receiving server", Example: "mx.example.com",
-		Help: "the name that the server which receives replies puts first in Authentication-Results, or microsoft365, or mx.sendgrid.net; without it, no reply counts as an answer",
-	})
-}
-
-func mailHookSecrets() []contract.Field {
-	return settings.Advanced(
-		contract.Field{Name: "webhook_password", Label: "Webhook password", Help: "the password in the webhook URL, for Postmark, Amazon SES and inbound mail"},
-		contract.Field{Name: "mailgun_signing_key", Label: "Mailgun signing key", Help: "the HTTP webhook signing key; it verifies Mailgun's bounces"},
-		contract.Field{Name: "sendgrid_verification_key", Label: "SendGrid verification key", Help: "the verification key of the signed event webhook; it verifies SendGrid's bounces"},
-	)
-}
-
 func readMailHooks(f *settings.Form) mailHooks {
 	return mailHooks{
 		passwords: f.Secret("webhook_password", settings.CheckToken),
@@ -291,6 +276,5 @@ func (in *mailReception) add(r mailReport) {
 		p.Status, p.Reason, p.Errors = string(event.ReceiptFailed), r.outcome, []protocol.StatusError{{Code: 550, Detail: protocol.Detail(r.detail)}}
 	}
 	p.Refer(text)
-	payload, err := payload.WriteJSON(p)
-	in.Messages = append(in.Messages, contract.Message{ID: id, Type: contract.TypeDeliveryStatus, Payload: payload, Err: err})
+	in.Messages = append(in.Messages, contract.Message{ID: id, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p)})
 }

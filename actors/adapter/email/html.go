@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/notice"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -20,16 +19,14 @@ import (
 //go:embed email.html
 var emailHTML string
 
-// newEmailTemplate parses the layout of a mail. It uses tables and inline styles, because Outlook renders with Word.
-func newEmailTemplate() *template.Template {
-	return template.Must(template.New("mail").Funcs(template.FuncMap{
-		// Outlook ignores max-width, so it gets a table of its own. The template would strip these comments.
-		"outlookOpen": func() template.HTML {
-			return `<!--[if mso]><table role="presentation" width="600" cellpadding="0" cellspacing="0"><tr><td><![endif]-->`
-		},
-		"outlookClose": func() template.HTML { return `<!--[if mso]></td></tr></table><![endif]-->` },
-	}).Parse(emailHTML))
-}
+// layout is the layout of a mail. It uses tables and inline styles, because Outlook renders with Word.
+var layout = template.Must(template.New("mail").Funcs(template.FuncMap{
+	// Outlook ignores max-width, so it gets a table of its own. The template would strip these comments.
+	"outlookOpen": func() template.HTML {
+		return `<!--[if mso]><table role="presentation" width="600" cellpadding="0" cellspacing="0"><tr><td><![endif]-->`
+	},
+	"outlookClose": func() template.HTML { return `<!--[if mso]></td></tr></table><![endif]-->` },
+}).Parse(emailHTML))
 
 // brand is the planner's appearance in a mail.
 type brand struct {
@@ -38,14 +35,6 @@ type brand struct {
 }
 
 const defaultBrandColor = "#2f4f46"
-
-func brandSettings() []contract.Field {
-	return []contract.Field{
-		notice.PlannerField("shown at the top and the bottom of each mail; the default is the sender's name"),
-		{Name: "logo_url", Label: "Logo address", Uncalled: true, Example: "https://example.com/logo.png", Help: "a public PNG or JPEG image for the top of each mail; it is shown 40 pixels high"},
-		{Name: "color", Label: "Color", Example: defaultBrandColor, Help: "the color of the button and the top edge, as # and six hexadecimal digits"},
-	}
-}
 
 func readBrand(f *settings.Form, sender string) brand {
 	b := brand{

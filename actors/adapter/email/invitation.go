@@ -1,6 +1,7 @@
 package email
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"net/mail"
@@ -106,13 +107,8 @@ func newInvitation(ev *event.Event, n *notice.Notice, p payload.Object, cancelle
 	if n.Couple != "" {
 		i.Summary += n.Words.Colon + n.Couple
 	}
-	if venue, ok := payload.Scalar(p[payload.Venue]); ok {
-		i.Location = plain.Shorten(plain.OneLine(venue), 200)
-	}
-	if err := i.sequence(ev, p); err != nil {
-		return nil, err
-	}
-	if err := i.times(p); err != nil {
+	i.Location = plain.Shorten(plain.OneLine(p.Scalar(payload.Venue)), 200)
+	if err := cmp.Or(i.sequence(ev, p), i.times(p)); err != nil {
 		return nil, err
 	}
 	return i, nil
@@ -210,7 +206,7 @@ func newCalendar(method ics.Method) *ics.Calendar {
 
 // addTo adds the entry to a calendar, without attendees.
 func (i *invitation) addTo(cal *ics.Calendar, in calendarSource, from *mail.Address) *ics.VEvent {
-	e := cal.AddEvent(i.uid(in, from.Address[strings.LastIndexByte(from.Address, '@')+1:]))
+	e := cal.AddEvent(i.uid(in, domainOf(from.Address)))
 	e.SetDtStampTime(i.Stamp)
 	e.SetSequence(i.Sequence)
 	switch {

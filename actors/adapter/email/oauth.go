@@ -20,22 +20,6 @@ const (
 	signInGoogle    = "google"       // developers.google.com/workspace/gmail/imap/xoauth2-protocol
 )
 
-func oauthSettings() []contract.Field {
-	return []contract.Field{
-		{Name: "sign_in", Label: "Sign-in", Default: signInPassword, Help: "use password, or choose microsoft365 or google to sign in with OAuth 2.0"},
-		{Name: "client_id", Label: "Client ID", Help: "the ID of the OAuth 2.0 application that is allowed to send mail"},
-		{Name: "tenant", Label: "Tenant", Default: "organizations", Help: "the ID or domain of the Microsoft 365 directory that contains the mailbox"},
-		{Name: "token_url", Label: "Token address", Help: "the URL that issues access tokens; set it only to use a test server"},
-	}
-}
-
-func oauthSecrets() []contract.Field {
-	return []contract.Field{
-		{Name: "client_secret", Label: "Client secret", Help: "the secret of the OAuth 2.0 application"},
-		{Name: "refresh_token", Label: "Refresh token", Help: "the mailbox's refresh token; optional for Microsoft 365 if the application itself has permission to send"},
-	}
-}
-
 // mailTokens reads the OAuth settings of a mailbox.
 func mailTokens(f *settings.Form, provider string) *oauth.Tokens {
 	client := f.Matching("client_id", `^[!-~]{1,200}$`, "a valid client ID; copy it again")

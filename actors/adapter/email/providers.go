@@ -220,9 +220,7 @@ func (in *mailReception) ses(message []byte) error {
 			ComplainedRecipients  []sesRecipient
 		}
 		Delivery struct{ Recipients []string }
-		// These describe a mail that SES has received.
-		Content string
-		Receipt struct{ DKIMVerdict, SPFVerdict, DMARCVerdict struct{ Status string } }
+		Content  string // a mail that SES has received
 	}
 	if err := decodeProvider("Amazon SES", message, &n); err != nil {
 		return err
@@ -232,8 +230,7 @@ func (in *mailReception) ses(message []byte) error {
 		if err != nil {
 			raw = []byte(n.Content)
 		}
-		r := n.Receipt
-		return in.mail(raw, providerSES, map[string]string{"dkim": r.DKIMVerdict.Status, "spf": r.SPFVerdict.Status, "dmarc": r.DMARCVerdict.Status})
+		return in.mail(raw, providerSES, nil)
 	}
 	if len(n.Mail.Headers) == 0 && len(n.Bounce.BouncedRecipients)+len(n.Complaint.ComplainedRecipients)+len(n.Delivery.Recipients) > 0 {
 		in.ignore("a notification from Amazon SES has no headers; include the original email headers in the identity's feedback notifications")

@@ -119,5 +119,5 @@ func mailboxOf(a *ics.Attendee) string {
 // SentInvitation reports whether uid identifies the connection's invitations to a wedding.
 func (c *emailConn) SentInvitation(uid, wedding string) bool {
 	i := invitation{UID: protocol.WeddingKey(wedding)}
-	return uid == i.uid(c.calendar, c.from.Address[strings.LastIndexByte(c.from.Address, '@')+1:])
+	return uid == i.uid(c.calendar, domainOf(c.from.Address))
 }

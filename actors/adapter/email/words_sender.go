@@ -37,7 +37,7 @@ func (m *inboundMail) author(receiver string) (from string, verified bool) {
 	if invalid != nil {
 		return "", false
 	}
-	domain := strings.ToLower(parsed.Value[strings.LastIndexByte(parsed.Value, '@')+1:])
+	domain := strings.ToLower(domainOf(parsed.Value))
 	return parsed.Value, err == nil && len(m.header["From"]) == 1 && m.results(strings.ToLower(receiver)).prove(domain)
 }
 
@@ -100,7 +100,7 @@ func (c checks) passed(method string, properties ...string) (domains []string) {
 		for _, word := range words {
 			if words[0] == method+"=pass" && slices.ContainsFunc(properties, func(p string) bool { return strings.HasPrefix(word, p) }) {
 				_, value, _ := strings.Cut(word, "=")
-				domains = append(domains, value[strings.LastIndexByte(value, '@')+1:])
+				domains = append(domains, domainOf(value))
 			}
 		}
 	}

@@ -55,8 +55,8 @@ func decodeSlackActions(body []byte) (contract.Reception, error) {
 
 // slackAcknowledgement repeats a button's label, which is in the reader's language, to the person who pressed it.
 func slackAcknowledgement(responseURL, label string) *event.Call {
-	body, err := payload.WriteJSON(map[string]any{"response_type": "ephemeral", "replace_original": false, "text": "✓ " + plain.Shorten(label, 75)})
-	if err != nil || settings.CheckURL(responseURL) != "" {
+	body := payload.MustJSON(map[string]any{"response_type": "ephemeral", "replace_original": false, "text": "✓ " + plain.Shorten(label, 75)})
+	if settings.CheckURL(responseURL) != "" {
 		return nil
 	}
 	return &event.Call{HTTP: &event.HTTPCall{

@@ -154,10 +154,7 @@ func (e *slackEnvelope) messages() (contract.Reception, error) {
 	if m.Type == "" {
 		return contract.Reception{Reply: []byte{}}, nil
 	}
-	if m.Payload, err = payload.WriteJSON(fields); err != nil {
-		return contract.Reception{}, fmt.Errorf("encode the payload of %s: %w", m.Type, err)
-	}
-	m.Payload = protocol.WithoutTokens(m.Payload)
+	m.Payload = protocol.WithoutTokens(payload.MustJSON(fields))
 	return contract.Reception{Messages: []contract.Message{m}, Signals: e.replies(&ev, &m)}, nil
 }
 

@@ -1,4 +1,5 @@
-// Package slack posts messages to Slack, and reads its events and button presses.
+// Package slack posts Block Kit messages, either to an incoming webhook (docs.slack.dev, "Sending messages using incoming
+// webhooks") or by chat.postMessage with a bot token, and reads Slack's events and button presses.
 package slack
 
 import (
@@ -22,25 +23,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { contract.Register(newSlack()) }
-
-// slack posts Block Kit messages, either to an incoming webhook (docs.slack.dev, "Sending messages
-// using incoming webhooks") or by chat.postMessage with a bot token, and receives Events API webhooks.
-type slack struct {
-	desc contract.Description
+func init() {
+	contract.Register(&settings.Addresser{Vendor: settings.Vendor{Description: describe(), Read: connect}, Check: checkRecipient})
 }
 
 var (
-	_ contract.Digester   = (*slackConn)(nil)
-	_ contract.Adapter    = (*slack)(nil)
-	_ contract.Addresser  = (*slack)(nil)
-	_ contract.Connection = (*slackConn)(nil)
-	_ contract.Receiver   = (*slackConn)(nil)
-	_ contract.Prober     = (*slackBot)(nil)
+	_ contract.Digester = (*slackConn)(nil)
+	_ contract.Receiver = (*slackConn)(nil)
+	_ contract.Prober   = (*slackBot)(nil)
 )
 
-func newSlack() *slack {
-	return &slack{desc: contract.Description{
+func describe() contract.Description {
+	return contract.Description{
 		Vendor:   "slack",
 		Name:     "Slack",
 		Icon:     contract.Icon{Color: "#c9417f", Picture: "M3.500 4h11v8H9l-3 3v-3H3.500zM17 8.500h3.500v8H18v3l-3-3h-4v-1"},
@@ -63,27 +57,23 @@ func newSlack() *slack {
 		// "Generally 1 message per second per channel, short bursts allowed."
 		Limits:  event.Limits{PerSecond: 1, Burst: 3},
 		Samples: sample.Events(sample.NoticeTypes()...),
-	}}
+	}
 }
-
-func (s *slack) Describe() contract.Description { return s.desc }
 
 // slackChannel matches a channel name, or the ID of a channel, conversation or user.
 var slackChannel = regexp.MustCompile(`^(#[^\s#@.A-Z]{1,80}|[CDGUW][A-Z0-9]{2,30})$`)
 
-// CheckRecipient accepts a channel name or ID.
-func (s *slack) CheckRecipient(address string) error {
+// checkRecipient accepts a channel name or ID.
+func checkRecipient(address string) error {
 	if !slackChannel.MatchString(address) {
 		return fmt.Errorf("%.80q is not a channel such as #weddings or C024BE91L", address)
 	}
 	return nil
 }
 
-// Connect requires either the webhook_url secret, or the bot_token secret and the channel setting.
-func (s *slack) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&s.desc, in, secrets)
+// connect requires either the webhook_url secret, or the bot_token secret and the channel setting.
+func connect(f *settings.Form, in *event.Integration) contract.Connection {
 	c := &slackConn{
-		slack:   s,
 		builder: notice.NewBuilder(notice.ReadLanguage(f), f.TimeZone("time_zone")),
 		id:      in.ID,
 		channel: f.Text("channel"),
@@ -103,15 +93,14 @@ func (s *slack) Connect(in event.Integration, secrets event.Secrets) (contract.C
 		f.Problem("settings.channel", "can only be used with a bot_token; an incoming webhook always posts to its own channel")
 	}
 	if c.token.Reveal() != "" {
-		return f.Done(&slackBot{c})
+		return &slackBot{c}
 	}
-	return f.Done(c)
+	return c
 }
 
 // slackConn is Slack bound to one integration.
 type slackConn struct {
 	builder *notice.Builder
-	*slack
 	id      string // the integration ID
 	channel string
 	base    string
@@ -138,34 +127,27 @@ func (c *slackConn) header() http.Header {
 	return h
 }
 
-// slackMetadata is machine-readable message metadata. Its event ID lets a reader detect duplicates.
-type slackMetadata struct {
-	EventType    string            `json:"event_type"`
-	EventPayload map[string]string `json:"event_payload"`
-}
-
 // Call builds the request that posts the message. In bot mode it posts to the channel that the mapping names.
 // Without one it uses the current channel setting, even for a delayed delivery.
 func (c *slackConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	if c.hook.Reveal() != "" && d.Recipient != "" {
-		return nil, &contract.SettingsError{Vendor: c.desc.Vendor, Problems: []contract.Problem{
+		return nil, &contract.SettingsError{Vendor: "slack", Problems: []contract.Problem{
 			{Field: "secrets.bot_token", Reason: "is needed to post to " + d.Recipient + ", which the mapping names; an incoming webhook posts to its own channel"},
 		}}
 	}
 	if c.hook.Reveal() != "" {
 		return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.hook.Reveal(), Header: c.header(), Body: d.Body}}, nil
 	}
-	envelope, err := payload.WriteJSON(struct {
-		Channel  string        `json:"channel"`
-		Metadata slackMetadata `json:"metadata"`
-	}{cmp.Or(d.Recipient, c.channel), slackMetadata{
-		EventType:    "wedsync_event",
-		EventPayload: map[string]string{"event_id": d.EventID, "event_type": d.EventType, "delivery_id": d.ID},
-	}})
-	if err != nil {
-		return nil, fmt.Errorf("address the message: %w", err)
-	}
-	body, err := payload.JoinObjects(envelope, d.Body)
+	envelope := struct {
+		Channel  string   `json:"channel"`
+		Metadata struct { // its event ID lets a reader detect duplicates
+			Type    string            `json:"event_type"`
+			Payload map[string]string `json:"event_payload"`
+		} `json:"metadata"`
+	}{Channel: cmp.Or(d.Recipient, c.channel)}
+	envelope.Metadata.Type = "wedsync_event"
+	envelope.Metadata.Payload = map[string]string{"event_id": d.EventID, "event_type": d.EventType, "delivery_id": d.ID}
+	body, err := payload.JoinObjects(payload.MustJSON(envelope), d.Body)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
@@ -80,11 +81,7 @@ func (c *smsConn) Verify(r *contract.Inbound, _ time.Time) (string, error) {
 func (c *smsConn) addresses(called string) []string {
 	all := []string{"https://" + called, "http://" + called}
 	if _, query, _ := strings.Cut(called, "?"); c.callback != "" {
-		own := c.callback
-		if query != "" {
-			own += "?" + query
-		}
-		all = append(all, own)
+		all = append(all, plain.Join("?", c.callback, query))
 	}
 	for _, address := range all {
 		u, err := url.Parse(address)
@@ -144,9 +141,8 @@ func (c *smsConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 		return contract.Reception{}, &contract.DecodeError{Field: "MessageSid", Reason: "is missing"}
 	}
 	if status := form.Scalar("MessageStatus"); status != "" && status != "received" {
-		var err error
-		got.Messages, err = smsStatus(id, status, form, r.URL)
-		return got, err
+		got.Messages = smsStatus(id, status, form, r.URL)
+		return got, nil
 	}
 	if form.Scalar("From") == "" {
 		return contract.Reception{}, &contract.DecodeError{Field: "From", Reason: "is missing"}
@@ -159,9 +155,8 @@ func (c *smsConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 		p.Kind = "media"
 	}
 	got.Signals = p.signals(form)
-	payload, err := payload.WriteJSON(p)
-	got.Messages = []contract.Message{{ID: id, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload)}}
-	return got, err
+	got.Messages = []contract.Message{{ID: id, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p))}}
+	return got, nil
 }
 
 // smsConsent returns whether a message opts out or in, or 0. Twilio sets OptOutType for the account's own keywords.
@@ -177,14 +172,14 @@ func smsConsent(form payload.Object) contract.SignalKind {
 }
 
 // smsStatus returns a delivery.status message, or nothing for an intermediate status such as "queued".
-func smsStatus(id, status string, form payload.Object, called string) ([]contract.Message, error) {
+func smsStatus(id, status string, form payload.Object, called string) []contract.Message {
 	receipt := event.ReceiptStatus(status)
 	switch receipt {
 	case event.ReceiptSent, event.ReceiptDelivered, event.ReceiptRead, event.ReceiptFailed:
 	case "undelivered", "canceled":
 		receipt = event.ReceiptFailed
 	default:
-		return nil, nil
+		return nil
 	}
 	p := protocol.StatusPayload{Vendor: "sms", Status: string(receipt), MessageID: id, Recipient: form.Scalar("To")}
 	if code, err := strconv.Atoi(form.Scalar("ErrorCode")); err == nil && code != 0 {
@@ -194,6 +189,5 @@ func smsStatus(id, status string, form payload.Object, called string) ([]contrac
 	if values, err := url.ParseQuery(query); err == nil {
 		p.Refer(values.Get(smsReference))
 	}
-	payload, err := payload.WriteJSON(p)
-	return []contract.Message{{ID: id + ":" + status, Type: contract.TypeDeliveryStatus, Payload: payload}}, err
+	return []contract.Message{{ID: id + ":" + status, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p)}}
 }

@@ -1,4 +1,5 @@
-// Package sms sends text messages through Twilio, and reads replies and status reports.
+// Package sms sends text messages with Twilio Programmable Messaging, and reads replies and status reports
+// (twilio.com/docs/messaging/api/message-resource).
 package sms
 
 import (
@@ -22,22 +23,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { contract.Register(newSMS()) }
-
-// sms sends text messages with Twilio Programmable Messaging and receives its webhooks
-// (twilio.com/docs/messaging/api/message-resource).
-type sms struct {
-	desc contract.Description
+func init() {
+	contract.Register(&settings.Addresser{Vendor: settings.Vendor{Description: describe(), Read: connect}, Check: checkRecipient})
 }
 
 var (
-	_ contract.Adapter    = (*sms)(nil)
-	_ contract.Addresser  = (*sms)(nil)
-	_ contract.Connection = (*smsConn)(nil)
-	_ contract.Digester   = (*smsConn)(nil)
-	_ contract.Prober     = (*smsConn)(nil)
-	_ contract.Receiver   = (*smsConn)(nil)
-	_ contract.Reporter   = (*smsConn)(nil)
+	_ contract.Digester = (*smsConn)(nil)
+	_ contract.Prober   = (*smsConn)(nil)
+	_ contract.Receiver = (*smsConn)(nil)
+	_ contract.Reporter = (*smsConn)(nil)
 )
 
 // smsMaxText is the maximum length that Twilio recommends, although it accepts 1600 characters. Twilio bills
@@ -47,8 +41,8 @@ const smsMaxText = 320
 // smsLimit is the length up to which a link or cancellations may extend a message.
 const smsLimit = 1600
 
-func newSMS() *sms {
-	return &sms{desc: contract.Description{
+func describe() contract.Description {
+	return contract.Description{
 		Vendor:     "sms",
 		Name:       "SMS (Twilio)",
 		Icon:       contract.Icon{Color: "#7d7a1c", Picture: "M7.500 3h9v18h-9zM11 18h2"},
@@ -77,49 +71,38 @@ func newSMS() *sms {
 		// delivered and a reply.
 		Limits:  event.Limits{PerSecond: 10, Burst: 10, ParkLimit: event.Duration(48 * time.Hour), WebhooksPerHour: 3 * 10 * 3600},
 		Samples: sample.Events(sample.NoticeTypes()...),
-	}}
+	}
 }
 
-func (s *sms) Describe() contract.Description { return s.desc }
-
-// CheckRecipient accepts a phone number with a country code.
-func (s *sms) CheckRecipient(to string) error {
+// checkRecipient accepts a phone number with a country code.
+func checkRecipient(to string) error {
 	_, err := address.ParsePhone(to, "")
 	return err
 }
 
-// Connect validates the SIDs, the sender and the credentials.
-func (s *sms) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&s.desc, in, secrets)
-	to := f.Text("to")
+// connect validates the SIDs, the sender and the credentials.
+func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &smsConn{
-		sms:      s,
 		builder:  notice.NewBuilder(inGSM()[notice.ReadLanguage(f).Code()], f.TimeZone("time_zone")),
 		planner:  notice.ReadPlanner(f),
 		stopHint: f.OneOf("stop_hint", stopFirst, stopAlways, "never"),
 		account:  f.Matching("account_sid", `^AC[0-9a-fA-F]{32}$`, "an Account SID (AC followed by 32 hexadecimal digits)"),
 		service:  f.Matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID (MG followed by 32 hexadecimal digits)"),
 		key:      f.Matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID (SK followed by 32 hexadecimal digits)"),
-		to:       protocol.PhoneNumber(to),
+		to:       protocol.PhoneNumber(f.Checked("to", checkRecipient)),
 		base:     strings.TrimSuffix(f.Address("base_url"), "/"),
 		tokens:   f.Secret("auth_token", settings.CheckToken),
 		secret:   settings.First(f.Secret("api_key_secret", settings.CheckToken)),
 	}
-	if from := f.Text("from"); from != "" {
-		if c.from = cmp.Or(protocol.PhoneNumber(from), smsSender(from)); c.from == "" {
-			f.Problem("settings.from", fmt.Sprintf("%.80q is not a number such as +15557122661, a short code, or a name of up to 11 letters and digits", from))
-		}
-	}
-	if to != "" && c.to == "" {
-		f.Problem("settings.to", s.CheckRecipient(to).Error())
-	}
-	switch sender, service := f.Text("from") != "", f.Text("messaging_service_sid") != ""; {
+	from := f.Checked("from", checkSender)
+	c.from = cmp.Or(protocol.PhoneNumber(from), from)
+	switch sender, service := from != "", c.service != ""; {
 	case !sender && !service:
 		f.Problem("settings.from", "is required, unless a messaging_service_sid is given")
 	case sender && service:
 		f.Problem("settings.from", "set either this or a messaging_service_sid, not both")
 	}
-	switch key, secret := f.Text("api_key_sid") != "", f.Given("api_key_secret"); {
+	switch key, secret := c.key != "", f.Given("api_key_secret"); {
 	case key && !secret:
 		f.Problem("secrets.api_key_secret", "is required with an api_key_sid")
 	case secret && !key:
@@ -128,25 +111,24 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (contract.Con
 		f.Problem("secrets.auth_token", "is required, unless an api_key_sid is given")
 	}
 	c.callback, c.overrides = readCallback(f)
-	return f.Done(c)
+	return c
 }
 
-// smsSender returns s if it is a short code or an alphanumeric sender ID, and "" otherwise
+// checkSender accepts a phone number, a short code or an alphanumeric sender ID
 // (docs/glossary/what-alphanumeric-sender-id).
-func smsSender(s string) string {
+func checkSender(s string) error {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	const allowed = letters + "0123456789 +-_&"
 	isCode := len(s) >= 3 && len(s) <= 8 && strings.Trim(s, "0123456789") == ""
-	if isCode || len(s) <= 11 && strings.Trim(s, allowed) == "" && strings.ContainsAny(s, letters) {
-		return s
+	if protocol.PhoneNumber(s) != "" || isCode || len(s) <= 11 && strings.Trim(s, allowed) == "" && strings.ContainsAny(s, letters) {
+		return nil
 	}
-	return ""
+	return fmt.Errorf("%.80q is not a number such as +15557122661, a short code, or a name of up to 11 letters and digits", s)
 }
 
 // smsConn is Twilio bound to one integration.
 type smsConn struct {
 	builder *notice.Builder
-	*sms
 	protocol.Referrer
 	planner   string
 	stopHint  string

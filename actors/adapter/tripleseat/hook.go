@@ -97,19 +97,17 @@ func (c *tripleseatConn) Decode(r *contract.Inbound) (contract.Reception, error)
 	if at := tripleseatSetup(hook.Event["setup_time"], result[payload.CeremonyTime]); at != "" {
 		result[payload.SetupTime] = at
 	}
-	m := contract.Message{Type: kind, WeddingID: c.coupleID}
-	if kind == contract.TypeBookingUpdated {
-		m.Type = tripleseatStatus(fmt.Sprint(result["status"]))
+	switch status := strings.ToUpper(fmt.Sprint(result["status"])); {
+	case kind == contract.TypeBookingUpdated && status == "DEFINITE":
+		kind = contract.TypeBookingConfirmed
+	case kind == contract.TypeBookingUpdated && status == "LOST":
+		kind = contract.TypeBookingCancelled
 	}
 	if c.coupleID != "" {
 		result[payload.CoupleID] = c.coupleID
 	}
 	stamp, _ := readTripleseatSignature(r.Header.Get(tripleseatSignature))
-	m.OccurredAt = protocol.SecondsText(stamp)
-	if m.Payload, err = payload.WriteJSON(result); err != nil {
-		return contract.Reception{}, err
-	}
-	got.Messages = []contract.Message{m}
+	got.Messages = []contract.Message{{Type: kind, WeddingID: c.coupleID, Payload: payload.MustJSON(result), OccurredAt: protocol.SecondsText(stamp)}}
 	return got, nil
 }
 
@@ -123,17 +121,6 @@ func tripleseatSetup(minutes json.RawMessage, start any) string {
 		return ""
 	}
 	return at.Add(-time.Duration(n) * time.Minute).Format(time.RFC3339)
-}
-
-// tripleseatStatus returns the event type for a change to the given booking status.
-func tripleseatStatus(status string) string {
-	switch strings.ToUpper(status) {
-	case "DEFINITE":
-		return contract.TypeBookingConfirmed
-	case "LOST":
-		return contract.TypeBookingCancelled
-	}
-	return contract.TypeBookingUpdated
 }
 
 // tripleseatRules returns the event type and the field rules for a webhook trigger. The type is "" if the

@@ -1,4 +1,5 @@
-// Package tripleseat keeps the events of a Tripleseat venue up to date, and reads its webhooks.
+// Package tripleseat keeps the events of a Tripleseat venue up to date, and reads its webhooks
+// (support.tripleseat.com: "API Authentication", "Events API", "API Webhooks").
 package tripleseat
 
 import (
@@ -7,7 +8,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -21,26 +21,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { contract.Register(newTripleseat()) }
-
-// tripleseat updates a venue's events through the Tripleseat REST API, and receives its webhooks
-// (support.tripleseat.com: "API Authentication", "Events API", "API Webhooks").
-//
-// Settings: client_id, event_id, base_url. Secrets: client_secret, refresh_token, signing_key.
-type tripleseat struct{ desc contract.Description }
+func init() { contract.Register(&settings.Vendor{Description: describe(), Read: connect}) }
 
 var (
-	_ contract.Adapter    = (*tripleseat)(nil)
-	_ contract.Connection = (*tripleseatConn)(nil)
-	_ contract.Exchanger  = (*tripleseatConn)(nil)
-	_ contract.Receiver   = (*tripleseatConn)(nil)
-	_ contract.Prober     = (*tripleseatConn)(nil)
-	_ contract.Renewer    = (*tripleseatConn)(nil)
+	_ contract.Exchanger = (*tripleseatConn)(nil)
+	_ contract.Receiver  = (*tripleseatConn)(nil)
+	_ contract.Prober    = (*tripleseatConn)(nil)
+	_ contract.Renewer   = (*tripleseatConn)(nil)
 )
 
-func newTripleseat() *tripleseat {
+func describe() contract.Description {
 	sends := []string{contract.TypeGuestCountChanged, contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails}
-	return &tripleseat{desc: contract.Description{
+	return contract.Description{
 		Vendor:   "tripleseat",
 		Name:     "Tripleseat",
 		Icon:     contract.Icon{Color: "#8f55cf", Picture: contract.PictureHouse},
@@ -63,28 +55,24 @@ func newTripleseat() *tripleseat {
 		},
 		Limits:  event.Limits{PerSecond: 10}, // on the events endpoint
 		Samples: sample.Events(sends...),
-	}}
+	}
 }
-
-func (t *tripleseat) Describe() contract.Description { return t.desc }
 
 // tripleseatTokenLife is the lifetime of an access token ("API Authentication").
 const tripleseatTokenLife = 7200 * time.Second
 
-// Connect reads the settings and secrets. The owner variable coupleId, if set, assigns webhooks to a wedding.
-func (t *tripleseat) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&t.desc, in, secrets)
+// connect reads the settings and secrets. The owner variable coupleId, if set, assigns webhooks to a wedding.
+func connect(f *settings.Form, in *event.Integration) contract.Connection {
 	client := f.Matching("client_id", `^[!-~]{1,200}$`, "a valid client UID; copy it again")
 	c := &tripleseatConn{
-		tripleseat: t,
-		eventID:    f.Matching("event_id", `^[0-9]{1,18}$`, "a numeric event ID"),
-		coupleID:   in.Owner[payload.CoupleID],
-		base:       strings.TrimSuffix(f.Address("base_url"), "/"),
-		keys:       f.Secret("signing_key", settings.CheckToken),
+		eventID:  f.Matching("event_id", `^[0-9]{1,18}$`, "a numeric event ID"),
+		coupleID: in.Owner[payload.CoupleID],
+		base:     strings.TrimSuffix(f.Address("base_url"), "/"),
+		keys:     f.Secret("signing_key", settings.CheckToken),
 	}
 	c.tokens = oauth.New(c.base+"/oauth2/token", client, settings.First(f.Secret("client_secret", settings.CheckToken)), tripleseatTokenLife)
 	c.tokens.Authorize(settings.First(f.Secret("refresh_token", oauth.CheckAuthorization)))
-	return f.Done(c)
+	return c
 }
 
 // Renewed returns the authorization from the latest grant, if it has not been stored yet.
@@ -92,7 +80,6 @@ func (c *tripleseatConn) Renewed() map[string]event.Secret { return c.tokens.Tak
 
 // tripleseatConn is Tripleseat bound to one integration.
 type tripleseatConn struct {
-	*tripleseat
 	eventID  string // if empty, each payload names the event
 	coupleID string // empty if unknown
 	base     string
@@ -125,15 +112,14 @@ func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	}
 	switch ev.Type {
 	case contract.TypeGuestCountChanged:
-		err = b.Event.guests(p)
-	case contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated:
+	case contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails:
 		err = b.Event.times(p)
-	case contract.TypeEventDetails:
-		if err = b.Event.times(p); err == nil && p.Has(payload.GuestCount) {
-			err = b.Event.guests(p)
-		}
 	default:
 		return nil, contract.ErrUnsupported
+	}
+	if err == nil && (ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails && p.Has(payload.GuestCount)) {
+		b.Event.GuestCount = new(int)
+		*b.Event.GuestCount, err = p.NeedInt(payload.GuestCount)
 	}
 	if err != nil {
 		return nil, err
@@ -148,12 +134,6 @@ func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 		return nil, &contract.EncodeError{Field: payload.VenueEventID, Reason: "is missing, and the integration has no event_id"}
 	}
 	return payload.WriteJSON(b)
-}
-
-func (e *tripleseatEvent) guests(p payload.Object) error {
-	n, err := p.NeedInt(payload.GuestCount)
-	e.GuestCount = &n
-	return err
 }
 
 func (e *tripleseatEvent) times(p payload.Object) error {
@@ -197,10 +177,7 @@ func (c *tripleseatConn) Call(d *event.Delivery, _ time.Time) (*event.Call, erro
 	if id == "" {
 		return nil, errors.New("the payload had no venueEventId, and the integration no longer has an event_id")
 	}
-	body, err := payload.WriteJSON(map[string]json.RawMessage{"event": stored.Event})
-	if err != nil {
-		return nil, fmt.Errorf("address the event: %w", err)
-	}
+	body := payload.MustJSON(map[string]json.RawMessage{"event": stored.Event})
 	return &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodPut, URL: c.base + "/v1/events/" + id + ".json", Body: body,
 		Header: http.Header{

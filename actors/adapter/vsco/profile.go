@@ -3,7 +3,6 @@ package vsco
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/url"
 	"strings"
 	"time"
@@ -91,25 +90,11 @@ func (c *vscoConn) profileCall(d *event.Delivery) (*event.Call, error) {
 		return nil, errors.New("the stored body is not a profile; it was not written by this adapter")
 	}
 	stored.Person.Mappings = []vscoMapping{{ID: stored.ClientID, URL: c.link}}
-	body, err := payload.WriteJSON(stored.Person)
-	if err != nil {
-		return nil, fmt.Errorf("address the contact: %w", err)
-	}
-	return c.post(d, vscoAddressBook, body), nil
+	return c.post(d, vscoAddressBook, stored.Person), nil
 }
 
-// planContactWrite derives the vscoWrite from a request that profileCall built.
-func planContactWrite(call *event.HTTPCall) (vscoWrite, error) {
-	var person vscoPerson
-	if err := json.Unmarshal(call.Body, &person); err != nil || len(person.Mappings) == 0 {
-		return vscoWrite{}, errors.New("the request contains no contact")
-	}
-	client := person.Mappings[0].ID
-	return vscoWrite{
-		path: vscoAddressBook, client: client, query: url.Values{"email": {person.Email}, "pageSize": {"100"}},
-		update: func(*vscoRecord) ([]byte, error) {
-			person.Mappings = nil
-			return payload.WriteJSON(person)
-		},
-	}, nil
+func (p *vscoPerson) search(string) url.Values {
+	return url.Values{"email": {p.Email}, "pageSize": {"100"}}
 }
+
+func (p *vscoPerson) overwrite(*vscoRecord) { p.Mappings = nil }

@@ -1,4 +1,10 @@
-// Package vsco keeps the jobs and contacts of a VSCO Workspace up to date.
+// Package vsco maintains one calendar entry per wedding, and one contact per client, in VSCO Workspace, formerly Tave.
+// It uses the REST API (workspace.vsco.co/api, version v2: ApiKeyAuth, /event, ExternalMapping, Error). The API has no
+// idempotency key, so the adapter looks for the couple's entry before creating one.
+//
+// The adapter receives no webhooks, because Workspace does not document how its REST hooks are signed. Notes go
+// into the entry's description: Workspace notes cannot be looked up by an external ID, so each retry would
+// create a duplicate.
 package vsco
 
 import (
@@ -25,31 +31,17 @@ import (
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
-func init() { contract.Register(newVSCO()) }
-
-// vsco maintains one calendar entry per wedding, and one contact per client (vscoprofile.go), in VSCO Workspace,
-// formerly Tave. It uses the REST API (workspace.vsco.co/api, version v2: ApiKeyAuth, /event, ExternalMapping,
-// Error). The API has no idempotency key, so the adapter looks for the couple's entry before creating one.
-//
-// The adapter receives no webhooks, because Workspace does not document how its REST hooks are signed. Notes go
-// into the entry's description: Workspace notes cannot be looked up by an external ID, so each retry would
-// create a duplicate.
-//
-// Settings: link, job_id, time_zone, base_url. Secrets: api_key.
-type vsco struct {
-	desc contract.Description
-}
+func init() { contract.Register(&settings.Vendor{Description: describe(), Read: connect}) }
 
 var (
-	_ contract.Adapter    = (*vsco)(nil)
-	_ contract.Connection = (*vscoConn)(nil)
-	_ contract.Exchanger  = (*vscoConn)(nil)
-	_ contract.Prober     = (*vscoConn)(nil)
+	_ contract.Exchanger = (*vscoConn)(nil)
+	_ contract.Prober    = (*vscoConn)(nil)
 )
 
-func newVSCO() *vsco {
-	sends := []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed}
-	return &vsco{desc: contract.Description{
+var sends = []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed}
+
+func describe() contract.Description {
+	return contract.Description{
 		Vendor:   "vsco",
 		Name:     "VSCO Workspace (Tave)",
 		Icon:     contract.Icon{Color: "#976a4a", Picture: contract.PictureCamera},
@@ -68,10 +60,8 @@ func newVSCO() *vsco {
 			{Name: "api_key", Label: "API key", Required: true, Help: "a key with Read/Write permission, from Settings > API Integrations"},
 		},
 		Samples: sample.Events(sends...),
-	}}
+	}
 }
-
-func (v *vsco) Describe() contract.Description { return v.desc }
 
 // Size limits of the vendor's fields, in characters (ExternalMapping, Event, Address).
 const (
@@ -83,11 +73,8 @@ const (
 	vscoMaxText    = 8000 // wedsync's own limit: the lookup response includes the description and must fit the read limit
 )
 
-// Connect reads settings and secrets.
-func (v *vsco) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&v.desc, in, secrets)
+func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &vscoConn{
-		vsco:  v,
 		link:  f.Address("link"),
 		jobID: f.Matching("job_id", `^[0-9a-z]{26}$`, "a job ID (26 digits and lowercase letters)"),
 		base:  strings.TrimSuffix(f.Address("base_url"), "/"),
@@ -99,12 +86,11 @@ func (v *vsco) Connect(in event.Integration, secrets event.Secrets) (contract.Co
 	if n := utf8.RuneCountInString(c.link); c.link != "" && (n < vscoMinLink || n > vscoMaxLink) {
 		f.Problem("settings.link", fmt.Sprintf("has %d characters; 12 to 255 are allowed", n))
 	}
-	return f.Done(c)
+	return c
 }
 
 // vscoConn is VSCO Workspace bound to one integration.
 type vscoConn struct {
-	*vsco
 	link, jobID, base string
 	zone              *time.Location // if nil, each time keeps its own offset
 	key               event.Secret
@@ -119,38 +105,16 @@ type vscoBody struct {
 // vscoEvent holds the fields of an entry that wedsync writes (Event). Dates and times are separate, and are in
 // the studio's time zone without an offset. An unknown end is omitted.
 type vscoEvent struct {
-	Name        string        `json:"name"`
-	StartDate   string        `json:"startDate"`
-	StartTime   string        `json:"startTime"`
-	EndDate     nullable      `json:"endDate,omitempty"`
-	EndTime     nullable      `json:"endTime,omitempty"`
-	Location    *vscoLocation `json:"location,omitempty"`
-	Description string        `json:"descriptionHtml"`
-	Confirmed   bool          `json:"confirmed,omitempty"`
-	JobID       string        `json:"jobId,omitempty"`
-	Mappings    []vscoMapping `json:"externalMappings,omitempty"`
-}
-
-// nullable is a string that can be sent as JSON null to clear a field. An empty string is omitted.
-type nullable string
-
-const null nullable = "null"
-
-// MarshalJSON encodes the constant null as JSON null.
-func (n nullable) MarshalJSON() ([]byte, error) {
-	if n == null {
-		return []byte("null"), nil
-	}
-	return json.Marshal(string(n))
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (n *nullable) UnmarshalJSON(raw []byte) error {
-	*n = null
-	if string(raw) == "null" {
-		return nil
-	}
-	return json.Unmarshal(raw, (*string)(n))
+	Name        string          `json:"name"`
+	StartDate   string          `json:"startDate"`
+	StartTime   string          `json:"startTime"`
+	EndDate     json.RawMessage `json:"endDate,omitempty"` // a string, or null to clear the end
+	EndTime     json.RawMessage `json:"endTime,omitempty"`
+	Location    *vscoLocation   `json:"location,omitempty"`
+	Description string          `json:"descriptionHtml"`
+	Confirmed   bool            `json:"confirmed,omitempty"`
+	JobID       string          `json:"jobId,omitempty"`
+	Mappings    []vscoMapping   `json:"externalMappings,omitempty"`
 }
 
 type vscoLocation struct {
@@ -166,7 +130,7 @@ type vscoMapping struct {
 
 // Encode converts an event to the wedding's calendar entry.
 func (c *vscoConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	if !slices.Contains(c.desc.Sends, ev.Type) {
+	if !slices.Contains(sends, ev.Type) {
 		return nil, contract.ErrUnsupported
 	}
 	n, p, err := notice.NewBuilder(wording.In("en"), nil).Build(ev)
@@ -213,7 +177,7 @@ func (e *vscoEvent) times(p payload.Object, zone *time.Location) error {
 		return m.Format(time.DateOnly), m.Format(time.TimeOnly)
 	}
 	if e.StartDate, e.StartTime = clock(start); start.AllDay {
-		e.EndDate, e.EndTime = nullable(e.StartDate), "23:59:00"
+		e.EndDate, e.EndTime = payload.MustJSON(e.StartDate), payload.MustJSON("23:59:00")
 	}
 	if !p.Has(payload.EndTime) {
 		return nil
@@ -223,15 +187,8 @@ func (e *vscoEvent) times(p payload.Object, zone *time.Location) error {
 		return err
 	}
 	date, at := clock(end)
-	e.EndDate, e.EndTime = nullable(date), nullable(at)
+	e.EndDate, e.EndTime = payload.MustJSON(date), payload.MustJSON(at)
 	return nil
-}
-
-// clearStaleEnd clears the existing entry's end if the update has none and the old end is not after the new start.
-func (e *vscoEvent) clearStaleEnd(found *vscoRecord) {
-	if e.EndDate == "" && found.EndDate != "" && found.EndDate+" "+found.EndTime <= e.StartDate+" "+e.StartTime {
-		e.EndDate, e.EndTime = null, null
-	}
 }
 
 // Call builds a request that creates the entry. Exchange turns it into an update if the entry exists.
@@ -245,18 +202,14 @@ func (c *vscoConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	}
 	stored.Event.JobID = c.jobID
 	stored.Event.Mappings = []vscoMapping{{ID: stored.CoupleID, URL: c.link}}
-	body, err := payload.WriteJSON(stored.Event)
-	if err != nil {
-		return nil, fmt.Errorf("address the entry: %w", err)
-	}
-	return c.post(d, "/event", body), nil
+	return c.post(d, "/event", stored.Event), nil
 }
 
-func (c *vscoConn) post(d *event.Delivery, path string, body []byte) *event.Call {
+func (c *vscoConn) post(d *event.Delivery, path string, record any) *event.Call {
 	h := c.header()
 	h["Content-Type"] = []string{"application/json"}
 	h[protocol.HeaderDeliveryID], h[protocol.HeaderEventID], h[protocol.HeaderEventType] = []string{d.ID}, []string{d.EventID}, []string{d.EventType}
-	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.base + path, Header: h, Body: body}}
+	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.base + path, Header: h, Body: payload.MustJSON(record)}}
 }
 
 func (c *vscoConn) header() http.Header {
@@ -274,33 +227,35 @@ func (c *vscoConn) Exchange(ctx context.Context, call *event.Call, _ time.Time, 
 	if call.HTTP.Method != http.MethodPost {
 		return do(ctx, call)
 	}
-	write, err := c.planWrite(call.HTTP)
-	if err != nil {
-		return &event.Answer{Err: fmt.Errorf("%w: %w", errLookup, err)}
+	var record writable = new(vscoEvent)
+	if strings.HasSuffix(call.HTTP.URL, vscoAddressBook) {
+		record = new(vscoPerson)
 	}
-	found, refused := c.lookUp(ctx, write, do)
+	var sent vscoRecord
+	if json.Unmarshal(call.HTTP.Body, record) != nil || json.Unmarshal(call.HTTP.Body, &sent) != nil || len(sent.Mappings) == 0 {
+		return &event.Answer{Err: fmt.Errorf("%w: the request contains no calendar entry or contact", errLookup)}
+	}
+	client := sent.Mappings[0].ID
+	found, refused := c.lookUp(ctx, call.HTTP.URL, client, record.search(client), do)
 	if refused != nil {
 		return refused
 	}
 	if found == nil {
 		return do(ctx, call)
 	}
-	body, err := write.update(found)
-	if err != nil {
-		return &event.Answer{Err: fmt.Errorf("%w: %w", errLookup, err)}
-	}
+	record.overwrite(found)
 	update := *call.HTTP
-	update.Method, update.URL, update.Body = http.MethodPut, call.HTTP.URL+"/"+found.ID, body
+	update.Method, update.URL, update.Body = http.MethodPut, call.HTTP.URL+"/"+found.ID, payload.MustJSON(record)
 	return do(ctx, &event.Call{HTTP: &update, Recipient: call.Recipient})
 }
 
-// vscoWrite describes how to find an existing record and how to update it.
-type vscoWrite struct {
-	path, client string
-	query        url.Values
-	// update returns the body that overwrites the record. It omits the mappings, which "can not be updated
+// writable is a calendar entry or a contact, as Call sends it.
+type writable interface {
+	// search returns the query that finds the client's record.
+	search(client string) url.Values
+	// overwrite turns the record into an update of an existing one. It omits the mappings, which "can not be updated
 	// currently" (ExternalMapping).
-	update func(found *vscoRecord) ([]byte, error)
+	overwrite(found *vscoRecord)
 }
 
 // vscoRecord holds the fields that a lookup reads from an entry or a contact.
@@ -312,35 +267,25 @@ type vscoRecord struct {
 	Mappings  []vscoMapping `json:"externalMappings"`
 }
 
-// planWrite derives the vscoWrite from a request that Call built.
-func (c *vscoConn) planWrite(call *event.HTTPCall) (vscoWrite, error) {
-	path := strings.TrimPrefix(call.URL, c.base)
-	if path == vscoAddressBook {
-		return planContactWrite(call)
+func (e *vscoEvent) search(client string) url.Values {
+	return url.Values{"externalMappingId": {client}, "pageSize": {"10"}}
+}
+
+func (e *vscoEvent) overwrite(found *vscoRecord) {
+	e.Mappings = nil
+	e.Confirmed = e.Confirmed || found.Confirmed // only a booking sets it, and later events must not clear it
+	if e.EndDate == nil && found.EndDate != "" && found.EndDate+" "+found.EndTime <= e.StartDate+" "+e.StartTime {
+		e.EndDate, e.EndTime = json.RawMessage("null"), json.RawMessage("null") // the old end is not after the new start
 	}
-	var entry vscoEvent
-	if err := json.Unmarshal(call.Body, &entry); err != nil || len(entry.Mappings) == 0 {
-		return vscoWrite{}, errors.New("the request contains no calendar entry")
-	}
-	client := entry.Mappings[0].ID
-	return vscoWrite{
-		path: path, client: client, query: url.Values{"externalMappingId": {client}, "pageSize": {"10"}},
-		update: func(found *vscoRecord) ([]byte, error) {
-			entry.Confirmed = entry.Confirmed || found.Confirmed // only a booking sets it, and later events must not clear it
-			entry.Mappings = nil
-			entry.clearStaleEnd(found)
-			return payload.WriteJSON(entry)
-		},
-	}, nil
 }
 
 // lookUp returns the record that is mapped to the client, or nil if there is none. If the lookup fails, it
 // returns the response, whose Err wraps errLookup. Hidden records are included, because they would otherwise
 // be created again on every delivery.
-func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do contract.Doer) (entry *vscoRecord, refused *event.Answer) {
-	w.query.Set("includeHidden", "true")
+func (c *vscoConn) lookUp(ctx context.Context, collection, client string, query url.Values, do contract.Doer) (entry *vscoRecord, refused *event.Answer) {
+	query.Set("includeHidden", "true")
 	answer := *do(ctx, &event.Call{HTTP: &event.HTTPCall{
-		Method: http.MethodGet, URL: c.base + w.path + "?" + w.query.Encode(), Header: c.header(),
+		Method: http.MethodGet, URL: collection + "?" + query.Encode(), Header: c.header(),
 	}})
 	var found struct {
 		Items []vscoRecord `json:"items"`
@@ -354,13 +299,13 @@ func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do contract.Doer) (e
 		cause = errors.New("the response is not a list of entries")
 	}
 	for i, item := range found.Items {
-		switch mine := slices.ContainsFunc(item.Mappings, func(m vscoMapping) bool { return m.ID == w.client }); {
+		switch mine := slices.ContainsFunc(item.Mappings, func(m vscoMapping) bool { return m.ID == client }); {
 		case cause != nil:
 		case mine && protocol.IsCode(item.ID):
 			return &found.Items[i], nil
 		case mine:
 			cause = errors.New("the entry found has no usable id")
-		case w.path != vscoAddressBook: // several contacts can share an email address
+		case !query.Has("email"): // several contacts can share an email address
 			cause = errors.New("the entry found belongs to another couple") // never overwrite it
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
@@ -25,22 +24,6 @@ type credentials struct {
 
 // secretMark is the placeholder for header_secret in a header value, and for url_secret in the URL.
 const secretMark = "{secret}"
-
-func credentialSettings() []contract.Field {
-	return []contract.Field{{
-		Name: "headers", Label: "Headers", Example: `{"X-Api-Key": "{secret}"}`,
-		Help: "extra headers to send with each webhook, as a JSON object of strings; {secret} is replaced by header_secret",
-	}}
-}
-
-func credentialSecrets() []contract.Field {
-	return []contract.Field{
-		{Name: "url_secret", Label: "Secret for the address", Help: "replaces {secret} in the url setting; use it if the URL contains a token"},
-		{Name: "header_secret", Label: "Secret for headers", Help: "replaces {secret} in the headers setting"},
-		{Name: "bearer_token", Label: "Bearer token", Help: "sent as Authorization: Bearer"},
-		{Name: "basic_auth", Label: "Basic authentication", Example: "user:password", Help: "sent as Authorization: Basic"},
-	}
-}
 
 var headerName = regexp.MustCompile(`^[A-Za-z0-9-]{1,64}$`)
 

@@ -38,29 +38,7 @@ func encodeByRules(ev *event.Event, rules map[string][]convert.Rule) (json.RawMe
 			return nil, &contract.EncodeError{Field: f.Ours, Reason: reason}
 		}
 	}
-	raw, err := payload.WriteJSON(data)
-	if err != nil {
-		return nil, fmt.Errorf("encode the data of %s: %w", ev.Type, err)
-	}
-	return payload.WriteJSON(webhookBody{Type: ev.Type, Timestamp: payload.LooseText(ev.OccurredAt.Format(time.RFC3339)), Data: raw})
-}
-
-// readWebhookBody parses a webhookBody. The returned message has its type and time set, but no payload yet.
-func readWebhookBody(body []byte) (b webhookBody, m contract.Message, err error) {
-	if err := json.Unmarshal(body, &b); err != nil {
-		return b, m, &contract.DecodeError{Reason: "the body is not a webhook {type, timestamp, data}: " + payload.JSONReason(err)}
-	}
-	b.Type = strings.ToLower(b.Type)
-	m.Type = b.Type
-	if b.Timestamp != "" {
-		if m.OccurredAt, err = readStamp(string(b.Timestamp)); err != nil {
-			return b, m, err
-		}
-	}
-	if len(b.Data) == 0 {
-		b.Data, err = remainingFields(body)
-	}
-	return b, m, err
+	return payload.WriteJSON(webhookBody{Type: ev.Type, Timestamp: payload.LooseText(ev.OccurredAt.Format(time.RFC3339)), Data: payload.MustJSON(data)})
 }
 
 // readStamp parses a timestamp: a date and time, or a Unix time in seconds, milliseconds or a finer unit.
@@ -82,55 +60,56 @@ func readStamp(s string) (time.Time, error) {
 	return at.Time, nil
 }
 
-// remainingFields returns all fields except type and timestamp, or nil if there are none. They serve as the
+// remainingFields returns all fields of an object except type and timestamp, or nil if there are none. They serve as the
 // data of a webhook that has no data field.
-func remainingFields(body []byte) (json.RawMessage, error) {
+func remainingFields(body []byte) json.RawMessage {
 	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(body, &fields); err != nil {
-		return nil, err
-	}
+	_ = json.Unmarshal(body, &fields) // the caller has parsed it
 	delete(fields, "type")
 	delete(fields, "timestamp")
 	if len(fields) == 0 {
-		return nil, nil
+		return nil
 	}
-	return payload.WriteJSON(fields)
-}
-
-// fields decodes the data, which must be an object.
-func (b *webhookBody) fields() (map[string]json.RawMessage, error) {
-	var data map[string]json.RawMessage
-	if err := json.Unmarshal(b.Data, &data); err != nil || data == nil {
-		return nil, &contract.DecodeError{Field: "data", Reason: "must be an object"}
-	}
-	return data, nil
+	return payload.MustJSON(fields)
 }
 
 // errUnknownType comes with a message whose type is a valid name that has no rules.
 var errUnknownType = errors.New("unknown type")
 
-// decodeByRules translates a webhookBody with the rules for its type. Fields without a rule are dropped, so
-// unknown data never gets through.
-func decodeByRules(body []byte, rules map[string][]convert.Rule) (contract.Message, error) {
-	b, m, err := readWebhookBody(body)
-	fields, ok := rules[m.Type]
-	switch {
-	case !ok && event.CheckType(m.Type) == nil: // its other fields do not matter
+// decodeBody translates a webhookBody with the rules for its type. Fields without a rule are dropped, so unknown data
+// never gets through. If rules is nil, it accepts any type and keeps the data unchanged.
+func decodeBody(body []byte, rules map[string][]convert.Rule) (m contract.Message, err error) {
+	var b webhookBody
+	if err := json.Unmarshal(body, &b); err != nil {
+		return m, &contract.DecodeError{Reason: "the body is not a webhook {type, timestamp, data}: " + payload.JSONReason(err)}
+	}
+	if b.Timestamp != "" {
+		m.OccurredAt, err = readStamp(string(b.Timestamp))
+	}
+	if m.Type, m.Payload = strings.ToLower(b.Type), b.Data; len(b.Data) == 0 {
+		m.Payload = remainingFields(body)
+	}
+	var data map[string]json.RawMessage
+	switch invalid := event.CheckType(m.Type); {
+	case rules != nil && rules[m.Type] == nil && invalid == nil: // its other fields do not matter
 		return m, errUnknownType
 	case err != nil:
 		return contract.Message{}, err
-	case !ok:
-		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", b.Type, strings.Join(slices.Sorted(maps.Keys(rules)), ", "))}
+	case invalid != nil && rules == nil:
+		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: invalid.Error()}
+	case invalid != nil:
+		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", m.Type, typesOf(rules))}
+	case json.Unmarshal(m.Payload, &data) != nil || data == nil:
+		return contract.Message{}, &contract.DecodeError{Field: "data", Reason: "must be an object"}
+	case rules == nil:
+		return m, nil
 	}
-	data, err := b.fields()
-	if err != nil {
-		return contract.Message{}, err
-	}
-	result, err := convert.Translate(data, "data.", fields)
-	if err != nil {
-		return contract.Message{}, err
-	}
+	result, err := convert.Translate(data, "data.", rules[m.Type])
 	m.WeddingID, _ = result[payload.CoupleID].(string)
-	m.Payload, err = payload.WriteJSON(result)
+	m.Payload = payload.MustJSON(result)
 	return m, err
+}
+
+func typesOf(rules map[string][]convert.Rule) string {
+	return strings.Join(slices.Sorted(maps.Keys(rules)), ", ")
 }

@@ -5,20 +5,12 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/expression"
 )
-
-func bodySetting() contract.Field {
-	return contract.Field{
-		Name: "body", Label: "Body", Lines: true, Example: `{"text": payload.coupleName + ": " + type}`,
-		Help: "an expression that builds the request body, replacing the format; an object or array is sent as JSON, and a string as plain text",
-	}
-}
 
 // readBody compiles the expression in the body setting. It returns nil if there is none.
 func readBody(f *settings.Form) *expression.Expression {
@@ -39,11 +31,11 @@ func readBody(f *settings.Form) *expression.Expression {
 }
 
 // encodeBy returns an encoder that evaluates the body expression.
-func encodeBy(body *expression.Expression) func(*event.Event) (json.RawMessage, error) {
+func encodeBy(body *expression.Expression) encoder {
 	return func(ev *event.Event) (json.RawMessage, error) {
 		values, err := expression.FactsOf(ev).Values(ev.Wedding(nil))
 		if err != nil {
-			return nil, &contract.EncodeError{Reason: "the payload is not a JSON object"}
+			return nil, payload.ErrNoObject
 		}
 		values["id"] = ev.ID
 		raw, err := body.JSON(values)

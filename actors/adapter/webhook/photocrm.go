@@ -2,14 +2,11 @@ package webhook
 
 import (
 	"encoding/json"
-	"maps"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
-	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -22,30 +19,18 @@ func init() {
 
 var _ contract.ProfileKeeper = (*photoConn)(nil)
 
-// newPhotoCRM returns the adapter for a photography CRM that has no suitable API. It sends generic signed webhooks (see
-// signed.go) to a service that the studio runs in front of its account. The body is a photoBody.
-//
-// Settings: url. Secrets: signing, webhook.
-func newPhotoCRM(vendor, name, color, documented string) *signedVendor {
-	sends := []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed, contract.TypeClientMessage}
-	rules := photoRules()
-	return &signedVendor{
-		desc: contract.Description{
-			Vendor:     vendor,
-			Name:       name,
-			Icon:       contract.Icon{Color: color, Picture: contract.PictureCamera},
-			Category:   event.PhotographyCRM,
-			Documented: documented + " Requests are signed with Standard Webhooks 1.0, and the body uses field names that are common in photography CRMs.",
-			Sends:      sends,
-			Receives:   slices.Sorted(maps.Keys(rules)),
-			Profiles:   true,
-			Settings:   signedSettings("https://studio.example.com/webhooks/wedding"),
-			Secrets:    signedSecrets(true),
-			Samples:    sample.Events(sends...),
-		},
-		encode: encodePhoto,
-		decode: func(body []byte) (contract.Message, error) { return decodeByRules(body, rules) },
-	}
+// newPhotoCRM returns the adapter for a photography CRM that has no suitable API. It sends generic signed webhooks to a
+// service that the studio runs in front of its account. The body is a photoBody.
+func newPhotoCRM(vendor, name, color, documented string) contract.Adapter {
+	return signedVendor(contract.Description{
+		Vendor:     vendor,
+		Name:       name,
+		Icon:       contract.Icon{Color: color, Picture: contract.PictureCamera},
+		Category:   event.PhotographyCRM,
+		Documented: documented + " Requests are signed with Standard Webhooks 1.0, and the body uses field names that are common in photography CRMs.",
+		Sends:      []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed, contract.TypeClientMessage},
+		Profiles:   true,
+	}, "https://studio.example.com/webhooks/wedding", encodePhoto, photoRules())
 }
 
 // photoConn is a signedConn that also encodes profiles.

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"crypto/sha1" // #nosec G505 -- some vendors sign with HMAC-SHA1
 	"crypto/sha256"
 	"crypto/sha512"
@@ -33,18 +34,6 @@ type scheme struct {
 // bodyPrefix marks a verify_id value as a field path in the body.
 const bodyPrefix = "body."
 
-func schemeSettings() []contract.Field {
-	return []contract.Field{
-		{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "the header with the signature, for senders that do not follow Standard Webhooks. The webhook secret is then used as the key without decoding. Without a message ID, an identical body within 24 hours counts as a duplicate"},
-		{Name: "verify_id", Label: "Message id", Example: "X-GitHub-Delivery", Help: "the header or body field (such as body.event.id) with the message ID, which distinguishes messages that have identical bodies"},
-		{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "the HMAC hash function: sha256, sha1 or sha512"},
-		{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "how the signature is encoded: hex or base64"},
-		{Name: "verify_prefix", Label: "Signature prefix", Example: "sha256=", Help: "the text that precedes the signature in the header"},
-		{Name: "verify_timestamp", Label: "Timestamp header", Help: "the header with the send time, such as Unix seconds or milliseconds; if this is the signature header, its t= or ts= value is used"},
-		{Name: "verify_signed", Label: "Signed text", Example: "v0:{timestamp}:{body}", Help: "the template of the signed text; the default is {body}, or {timestamp}.{body} if a timestamp header is set"},
-	}
-}
-
 // readScheme reads the verify_ settings. It returns nil if the sender follows Standard Webhooks.
 func readScheme(f *settings.Form) *scheme {
 	const name = `^[A-Za-z0-9-]{1,64}$`
@@ -55,12 +44,10 @@ func readScheme(f *settings.Form) *scheme {
 		prefix: f.Text("verify_prefix"), template: f.Text("verify_signed"),
 		hash: hashes[f.OneOf("verify_algorithm", "sha256", "sha1", "sha512")], decode: decoders[f.OneOf("verify_encoding", "hex", "base64")],
 	}
-	if s.template == "" {
-		s.template = "{body}"
-		if s.stamp != "" {
-			s.template = "{timestamp}.{body}"
-		}
+	if s.stamp != "" {
+		s.template = cmp.Or(s.template, "{timestamp}.{body}")
 	}
+	s.template = cmp.Or(s.template, "{body}")
 	if strings.Count(s.template, "{body}") != 1 || strings.Contains(s.template, "{timestamp}") != (s.stamp != "") {
 		f.Problem("settings.verify_signed", "must contain {body} once, and must contain {timestamp} if and only if verify_timestamp is set")
 	}

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -15,7 +16,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -35,37 +38,26 @@ const (
 	signedReplayWindow = 96 * time.Hour
 )
 
-// signedVendor is the adapter for vendors that publish no API. It sends generic signed webhooks whose bodies
-// use the vendor's field names.
-type signedVendor struct {
-	desc   contract.Description
-	encode func(*event.Event) (json.RawMessage, error)
-	decode func([]byte) (contract.Message, error)
+var _ contract.Receiver = (*signedConn)(nil)
+
+// signedVendor returns the adapter for a vendor that publishes no API. It sends generic signed webhooks whose bodies use
+// the vendor's field names, and decodes webhooks with the rules for their event types. example is an example of its URL.
+func signedVendor(d contract.Description, example string, encode encoder, rules map[string][]convert.Rule) contract.Adapter {
+	d.Receives, d.Samples = slices.Sorted(maps.Keys(rules)), sample.Events(d.Sends...)
+	d.Settings, d.Secrets = signedSettings(example), signedSecrets(true)
+	return &settings.Vendor{Description: d, Read: func(f *settings.Form, _ *event.Integration) contract.Connection {
+		c := &signedConn{
+			sends: d.Sends, encode: encode, rules: rules,
+			url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret)), webhook: keys(f.Secret("webhook", checkSecret)),
+		}
+		if d.Profiles {
+			return &photoConn{c}
+		}
+		return c
+	}}
 }
 
-var (
-	_ contract.Adapter    = (*signedVendor)(nil)
-	_ contract.Connection = (*signedConn)(nil)
-	_ contract.Receiver   = (*signedConn)(nil)
-)
-
-func (s *signedVendor) Describe() contract.Description { return s.desc }
-
-// Connect reads the settings and secrets that signedSettings and signedSecrets declare.
-func (s *signedVendor) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&s.desc, in, secrets)
-	c := &signedConn{
-		signedVendor: s,
-		encode:       s.encode,
-		url:          f.Address("url"),
-		signing:      keys(f.Secret("signing", checkSecret)),
-		webhook:      keys(f.Secret("webhook", checkSecret)),
-	}
-	if s.desc.Profiles {
-		return f.Done(&photoConn{c})
-	}
-	return f.Done(c)
-}
+type encoder func(*event.Event) (json.RawMessage, error)
 
 func signedSettings(example string) []contract.Field {
 	return []contract.Field{{
@@ -74,7 +66,7 @@ func signedSettings(example string) []contract.Field {
 	}}
 }
 
-// signedSecrets returns the two secrets. Unless alwaysSigns is set, Connect decides whether the signing secret is required.
+// signedSecrets returns the two secrets. Unless alwaysSigns is set, connect decides whether the signing secret is required.
 func signedSecrets(alwaysSigns bool) []contract.Field {
 	const format = "paste an existing secret or generate one (whsec_ followed by 24 to 64 bytes in base64)"
 	return []contract.Field{
@@ -105,10 +97,11 @@ func keys(secrets []event.Secret) []event.Secret {
 	return all
 }
 
-// signedConn is a signedVendor bound to one integration.
+// signedConn exchanges signed webhooks for one integration.
 type signedConn struct {
-	*signedVendor
-	encode  func(*event.Event) (json.RawMessage, error)
+	sends   []string // nil means every event type
+	encode  encoder
+	rules   map[string][]convert.Rule // for incoming webhooks; nil accepts any type and keeps the data unchanged
 	url     string
 	signing []event.Secret // the current key first; during a rotation, requests are signed with every key
 	webhook []event.Secret
@@ -116,7 +109,7 @@ type signedConn struct {
 
 // Encode converts an event to the vendor's body, if the vendor accepts its type.
 func (c *signedConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	if c.desc.Sends != nil && !slices.Contains(c.desc.Sends, ev.Type) {
+	if c.sends != nil && !slices.Contains(c.sends, ev.Type) {
 		return nil, contract.ErrUnsupported
 	}
 	return c.encode(ev)
@@ -187,7 +180,7 @@ func (c *signedConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 	m, err := c.message(r)
 	switch {
 	case errors.Is(err, errUnknownType):
-		return contract.Reception{Ignored: fmt.Sprintf("the type %q is not one of %s", m.Type, strings.Join(c.desc.Receives, ", "))}, nil
+		return contract.Reception{Ignored: fmt.Sprintf("the type %q is not one of %s", m.Type, typesOf(c.rules))}, nil
 	case err != nil:
 		return contract.Reception{}, err
 	}
@@ -196,7 +189,7 @@ func (c *signedConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 
 // message decodes the body. If the body has no timestamp, it uses the timestamp header.
 func (c *signedConn) message(r *contract.Inbound) (contract.Message, error) {
-	m, err := c.decode(r.Body)
+	m, err := decodeBody(r.Body, c.rules)
 	if m.OccurredAt.IsZero() {
 		m.OccurredAt = protocol.SecondsText(signedHeader(r, headerTimestamp))
 	}

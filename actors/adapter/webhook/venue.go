@@ -2,13 +2,10 @@ package webhook
 
 import (
 	"encoding/json"
-	"maps"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
-	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -51,29 +48,19 @@ func init() {
 type venueWords map[string]string
 
 // newVenue returns the adapter for a venue system that publishes no API. Both directions use generic signed
-// webhooks (see signed.go) with the body {type, timestamp, data}, where data uses the system's field names.
-//
-// Settings: url. Secrets: signing, webhook.
-func newVenue(vendor, name string, icon contract.Icon, words venueWords) *signedVendor {
-	sends := []string{contract.TypeGuestCountChanged, contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeSetupChanged, contract.TypeEventDetails}
-	out, in := venueOut(words), venueIn(words)
-	return &signedVendor{
-		desc: contract.Description{
-			Vendor:   vendor,
-			Name:     name,
-			Icon:     icon,
-			Category: event.VenueManagement,
-			Documented: "Nothing: the vendor has no known API documentation. Both directions use " +
-				"Standard Webhooks 1.0 with the body {type, timestamp, data}.",
-			Sends:    sends,
-			Receives: slices.Sorted(maps.Keys(in)),
-			Settings: signedSettings("https://venue.example.com/webhooks/wedding"),
-			Secrets:  signedSecrets(true),
-			Samples:  sample.Events(sends...),
-		},
-		encode: func(ev *event.Event) (json.RawMessage, error) { return encodeByRules(ev, out) },
-		decode: func(body []byte) (contract.Message, error) { return decodeByRules(body, in) },
-	}
+// webhooks with the body {type, timestamp, data}, where data uses the system's field names.
+func newVenue(vendor, name string, icon contract.Icon, words venueWords) contract.Adapter {
+	out := venueOut(words)
+	encode := func(ev *event.Event) (json.RawMessage, error) { return encodeByRules(ev, out) }
+	return signedVendor(contract.Description{
+		Vendor:   vendor,
+		Name:     name,
+		Icon:     icon,
+		Category: event.VenueManagement,
+		Documented: "Nothing: the vendor has no known API documentation. Both directions use " +
+			"Standard Webhooks 1.0 with the body {type, timestamp, data}.",
+		Sends: []string{contract.TypeGuestCountChanged, contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeSetupChanged, contract.TypeEventDetails},
+	}, "https://venue.example.com/webhooks/wedding", encode, venueIn(words))
 }
 
 // rule returns the rule for an optional field.

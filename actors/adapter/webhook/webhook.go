@@ -18,7 +18,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { contract.Register(newGenericWebhook()) }
+func init() {
+	contract.Register(&genericWebhook{Vendor: settings.Vendor{Description: describe(), Read: connect}})
+}
 
 // Values of the format setting.
 const (
@@ -30,29 +32,47 @@ const (
 // signed.go) for every event type, with wedsync's field names.
 //
 // It can also authenticate with custom headers instead of a signature, and verify a sender's own signature scheme.
-type genericWebhook struct{ signedVendor }
+type genericWebhook struct {
+	settings.Vendor
+	handshaker
+}
 
-func newGenericWebhook() *genericWebhook {
-	return &genericWebhook{signedVendor{
-		desc: contract.Description{
-			Vendor: "webhook",
-			Name:   "Signed webhook",
-			Icon:   contract.Icon{Color: "#66758a", Picture: "M9 3v5M15 3v5M6 8h12v3a6 6 0 01-12 0zM12 17v4"},
-			Documented: "Everything: Standard Webhooks 1.0 (standardwebhooks.com) with the body {type, timestamp, data}, " +
-				"or CloudEvents 1.0 (cloudevents.io) in JSON.",
-			Receives: []string{contract.AnyType},
-			Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), settings.Advanced(slices.Concat([]contract.Field{
-				{Name: "format", Label: "Format", Default: formatStandard, Help: "the format of outgoing webhooks: standard, or cloudevents for CloudEvents 1.0"},
-				bodySetting(),
-				{Name: "signature", Label: "Signature", Default: signatureStandard, Help: "how outgoing webhooks are signed: standard or none"},
-				{Name: "event_type", Label: "Event type", Example: "form.submitted", Help: "the event type of incoming webhooks, for senders that include none; the whole body then becomes the payload"},
-			}, credentialSettings(), schemeSettings())...)),
-			Secrets: append(signedSecrets(false), settings.Advanced(credentialSecrets()...)...),
-			Samples: sample.Events(sample.Types()...),
-		},
-		encode: encodeStandard,
-		decode: decodeAny,
-	}}
+func describe() contract.Description {
+	return contract.Description{
+		Vendor: "webhook",
+		Name:   "Signed webhook",
+		Icon:   contract.Icon{Color: "#66758a", Picture: "M9 3v5M15 3v5M6 8h12v3a6 6 0 01-12 0zM12 17v4"},
+		Documented: "Everything: Standard Webhooks 1.0 (standardwebhooks.com) with the body {type, timestamp, data}, " +
+			"or CloudEvents 1.0 (cloudevents.io) in JSON.",
+		Receives: []string{contract.AnyType},
+		Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), settings.Advanced([]contract.Field{
+			{Name: "format", Label: "Format", Default: formatStandard, Help: "the format of outgoing webhooks: standard, or cloudevents for CloudEvents 1.0"},
+			{
+				Name: "body", Label: "Body", Lines: true, Example: `{"text": payload.coupleName + ": " + type}`,
+				Help: "an expression that builds the request body, replacing the format; an object or array is sent as JSON, and a string as plain text",
+			},
+			{Name: "signature", Label: "Signature", Default: signatureStandard, Help: "how outgoing webhooks are signed: standard or none"},
+			{Name: "event_type", Label: "Event type", Example: "form.submitted", Help: "the event type of incoming webhooks, for senders that include none; the whole body then becomes the payload"},
+			{
+				Name: "headers", Label: "Headers", Example: `{"X-Api-Key": "{secret}"}`,
+				Help: "extra headers to send with each webhook, as a JSON object of strings; {secret} is replaced by header_secret",
+			},
+			{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "the header with the signature, for senders that do not follow Standard Webhooks. The webhook secret is then used as the key without decoding. Without a message ID, an identical body within 24 hours counts as a duplicate"},
+			{Name: "verify_id", Label: "Message id", Example: "X-GitHub-Delivery", Help: "the header or body field (such as body.event.id) with the message ID, which distinguishes messages that have identical bodies"},
+			{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "the HMAC hash function: sha256, sha1 or sha512"},
+			{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "how the signature is encoded: hex or base64"},
+			{Name: "verify_prefix", Label: "Signature prefix", Example: "sha256=", Help: "the text that precedes the signature in the header"},
+			{Name: "verify_timestamp", Label: "Timestamp header", Help: "the header with the send time, such as Unix seconds or milliseconds; if this is the signature header, its t= or ts= value is used"},
+			{Name: "verify_signed", Label: "Signed text", Example: "v0:{timestamp}:{body}", Help: "the template of the signed text; the default is {body}, or {timestamp}.{body} if a timestamp header is set"},
+		}...)),
+		Secrets: append(signedSecrets(false), settings.Advanced([]contract.Field{
+			{Name: "url_secret", Label: "Secret for the address", Help: "replaces {secret} in the url setting; use it if the URL contains a token"},
+			{Name: "header_secret", Label: "Secret for headers", Help: "replaces {secret} in the headers setting"},
+			{Name: "bearer_token", Label: "Bearer token", Help: "sent as Authorization: Bearer"},
+			{Name: "basic_auth", Label: "Basic authentication", Example: "user:password", Help: "sent as Authorization: Basic"},
+		}...)...),
+		Samples: sample.Events(sample.Types()...),
+	}
 }
 
 // Values of the signature setting.
@@ -64,6 +84,7 @@ const (
 // genericConn is genericWebhook bound to one integration.
 type genericConn struct {
 	*signedConn
+	handshaker
 	credentials credentials
 	scheme      *scheme // nil means Standard Webhooks
 	eventType   string  // the type of incoming events; if empty, the body names it
@@ -74,11 +95,9 @@ var (
 	_ contract.Receiver   = (*genericConn)(nil)
 )
 
-// Connect is like signedVendor.Connect, and also reads the settings that only the generic webhook has.
-func (a *genericWebhook) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&a.desc, in, secrets)
-	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.Text("event_type")}
-	c.signedConn = &signedConn{signedVendor: &a.signedVendor, encode: a.encode, url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
+func connect(f *settings.Form, _ *event.Integration) contract.Connection {
+	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.Checked("event_type", event.CheckType)}
+	c.signedConn = &signedConn{encode: encodeStandard, url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
 	if strings.Contains(c.url, secretMark) != f.Given("url_secret") {
 		f.Problem("secrets.url_secret", "must be set if the url setting contains "+secretMark+", and must be empty otherwise")
 	}
@@ -101,13 +120,10 @@ func (a *genericWebhook) Connect(in event.Integration, secrets event.Secrets) (c
 		c.signing = nil
 	case signatureStandard:
 		if !f.Given("signing") {
-			f.Problem("secrets.signing", "is required, unless the signature setting is none: "+settings.Find(a.desc.Secrets, "signing").Help)
+			f.Problem("secrets.signing", "is required, unless the signature setting is none: "+settings.Find(signedSecrets(false), "signing").Help)
 		}
 	}
-	if c.eventType != "" && event.CheckType(c.eventType) != nil {
-		f.Problem("settings.event_type", event.CheckType(c.eventType).Error())
-	}
-	return f.Done(c)
+	return c
 }
 
 // Call is like signedConn.Call, and adds the configured headers and credentials. It sends a body that is stored as a
@@ -158,14 +174,12 @@ func (c *genericConn) ReplayWindow() time.Duration {
 	return 24 * time.Hour
 }
 
-// Handshake responds as the adapter does.
-func (c *genericConn) Handshake(query url.Values) (string, error) {
-	return new(genericWebhook).Handshake(query)
-}
+// handshaker lets both the adapter and its connections respond to a handshake.
+type handshaker struct{}
 
 // Handshake responds to a URL verification request with its challenge, or with "ok" if it has none. The request
 // carries no credentials, so the response must not depend on an integration.
-func (*genericWebhook) Handshake(query url.Values) (string, error) {
+func (handshaker) Handshake(query url.Values) (string, error) {
 	for _, name := range []string{"challenge", "hub.challenge", "validationToken"} {
 		if challenge := query.Get(name); challenge != "" {
 			if reason := protocol.CheckChallenge(challenge); reason != "" {
@@ -232,20 +246,4 @@ func encodeWhole(ev *event.Event, body any) (json.RawMessage, error) {
 		return nil, payload.ErrNoObject
 	}
 	return raw, nil
-}
-
-// decodeAny decodes a webhookBody of any type and keeps its data unchanged.
-func decodeAny(body []byte) (contract.Message, error) {
-	b, m, err := readWebhookBody(body)
-	if err != nil {
-		return contract.Message{}, err
-	}
-	if err := event.CheckType(b.Type); err != nil {
-		return contract.Message{}, &contract.DecodeError{Field: "type", Reason: err.Error()}
-	}
-	if _, err := b.fields(); err != nil {
-		return contract.Message{}, err
-	}
-	m.Payload = b.Data
-	return m, nil
 }

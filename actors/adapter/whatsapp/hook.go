@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -138,39 +137,40 @@ func (c *whatsAppConn) Decode(r *contract.Inbound) (contract.Reception, error) {
 
 // add decodes each status and message separately, so that an unreadable item does not affect the others.
 func (v *whatsAppValue) add(got *contract.Reception) {
-	read := func(field string, items []json.RawMessage, message func(json.RawMessage) (contract.Message, error)) {
-		for i, raw := range items {
-			m, err := message(raw)
-			if err != nil {
-				var item struct {
-					ID string `json:"id"`
-				}
-				_ = json.Unmarshal(raw, &item) // best effort, to name the item in the error
-				m = contract.Message{ID: item.ID, Err: &contract.DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: payload.JSONReason(err)}}
-			}
-			got.Messages = append(got.Messages, m)
+	unreadable := func(field string, i int, id string, err error) {
+		got.Messages = append(got.Messages, contract.Message{ID: id, Err: &contract.DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: payload.JSONReason(err)}})
+	}
+	for i, raw := range v.Statuses {
+		var s whatsAppStatus
+		switch err := json.Unmarshal(raw, &s); {
+		case err != nil:
+			unreadable("statuses", i, s.ID, err)
+		case s.ID == "" || s.Status == "":
+			unreadable("statuses", i, s.ID, errors.New("id and status are both required"))
+		default:
+			got.Messages = append(got.Messages, s.message())
 		}
 	}
-	read("statuses", v.Statuses, readWhatsAppStatus)
-	read("messages", slices.DeleteFunc(v.Messages, func(raw json.RawMessage) bool {
-		s, ok := v.readAnswer(raw)
-		if ok {
-			got.Signals = append(got.Signals, s)
-		} else if s, ok := v.readReply(raw); ok {
+	for i, raw := range v.Messages {
+		var m whatsAppInbound
+		err := json.Unmarshal(raw, &m)
+		s := v.signal(&m) // the planner hears of a message even if a part of it is unreadable
+		if s.Kind != 0 {
 			got.Signals = append(got.Signals, s)
 		}
-		return ok
-	}), v.readMessage)
+		switch {
+		case s.Kind == contract.SignalButton: // an answer must not become an event
+		case err != nil:
+			unreadable("messages", i, m.ID, err)
+		case m.ID == "" || m.author() == "":
+			unreadable("messages", i, m.ID, errors.New("id and either from or from_user_id are required"))
+		default:
+			got.Messages = append(got.Messages, v.message(&m, raw))
+		}
+	}
 }
 
-func readWhatsAppStatus(raw json.RawMessage) (contract.Message, error) {
-	var s whatsAppStatus
-	if err := json.Unmarshal(raw, &s); err != nil {
-		return contract.Message{}, err
-	}
-	if s.ID == "" || s.Status == "" {
-		return contract.Message{}, errors.New("id and status are both required")
-	}
+func (s *whatsAppStatus) message() contract.Message {
 	p := protocol.StatusPayload{
 		Vendor: "whatsapp", Status: s.Status, MessageID: s.ID, Recipient: cmp.Or(s.Recipient, s.RecipientUser),
 	}
@@ -178,8 +178,7 @@ func readWhatsAppStatus(raw json.RawMessage) (contract.Message, error) {
 	for _, e := range s.Errors {
 		p.Errors = append(p.Errors, protocol.StatusError{Code: e.Code, Detail: cmp.Or(e.Data.Details, e.Title)})
 	}
-	payload, err := payload.WriteJSON(p)
 	return contract.Message{
-		ID: s.ID + ":" + s.Status, Type: contract.TypeDeliveryStatus, Payload: payload, OccurredAt: protocol.SecondsText(string(s.Timestamp)),
-	}, err
+		ID: s.ID + ":" + s.Status, Type: contract.TypeDeliveryStatus, Payload: payload.MustJSON(p), OccurredAt: protocol.SecondsText(string(s.Timestamp)),
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -34,15 +33,9 @@ type whatsAppInbound struct {
 		Payload string `json:"payload"`
 	} `json:"button"`
 	Interactive struct {
-		Button struct {
-			ID    string `json:"id"`
-			Title string `json:"title"`
-		} `json:"button_reply"`
-		List struct {
-			ID    string `json:"id"`
-			Title string `json:"title"`
-		} `json:"list_reply"`
-		Form whatsAppForm `json:"nfm_reply"`
+		Button whatsAppChoice `json:"button_reply"`
+		List   whatsAppChoice `json:"list_reply"`
+		Form   whatsAppForm   `json:"nfm_reply"`
 	} `json:"interactive"`
 	Image    whatsAppMedia `json:"image"`
 	Video    whatsAppMedia `json:"video"`
@@ -61,6 +54,11 @@ type whatsAppInbound struct {
 	System struct {
 		Body string `json:"body"`
 	} `json:"system"`
+}
+
+type whatsAppChoice struct {
+	ID    string `json:"id"`
+	Title string `json:"title"`
 }
 
 type whatsAppMedia struct {
@@ -189,44 +187,28 @@ func (p *whatsAppMessagePayload) unread(message json.RawMessage) json.RawMessage
 	return fields[p.Kind]
 }
 
-// readMessage decodes one message and takes the author's name from v.Contacts.
-func (v *whatsAppValue) readMessage(raw json.RawMessage) (contract.Message, error) {
-	var m whatsAppInbound
-	if err := json.Unmarshal(raw, &m); err != nil {
-		return contract.Message{}, err
-	}
-	from := cmp.Or(m.From, m.FromUser)
-	if m.ID == "" || from == "" {
-		return contract.Message{}, errors.New("id and either from or from_user_id are required")
-	}
+// author returns the sender's phone number, or the user ID if the number is hidden.
+func (m *whatsAppInbound) author() string { return cmp.Or(m.From, m.FromUser) }
+
+// message returns the message.received for m, which was decoded from raw.
+func (v *whatsAppValue) message(m *whatsAppInbound, raw json.RawMessage) contract.Message {
 	p := whatsAppMessagePayload{
-		Vendor: "whatsapp", MessageID: m.ID, From: from, UserID: m.FromUser, Kind: m.Type,
-		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID), Name: v.nameOf(&m),
+		Vendor: "whatsapp", MessageID: m.ID, From: m.author(), UserID: m.FromUser, Kind: m.Type,
+		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID), Name: v.nameOf(m),
 		Attachments: m.attachments(), Answers: m.Interactive.Form.answers(),
 		ButtonID: cmp.Or(m.Button.Payload, m.Interactive.Button.ID, m.Interactive.List.ID),
 	}
 	p.Content = p.unread(raw)
-	payload, err := payload.WriteJSON(p)
 	return contract.Message{
-		ID: m.ID, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload), OccurredAt: protocol.SecondsText(string(m.Timestamp)),
-	}, err
+		ID: m.ID, Type: contract.TypeMessageReceived, Payload: protocol.WithoutTokens(payload.MustJSON(p)), OccurredAt: protocol.SecondsText(string(m.Timestamp)),
+	}
 }
 
 func (v *whatsAppValue) nameOf(m *whatsAppInbound) (name string) {
 	for _, contact := range v.Contacts {
-		if contact.WaID == cmp.Or(m.From, m.FromUser) || contact.UserID != "" && contact.UserID == m.FromUser {
+		if contact.WaID == m.author() || contact.UserID != "" && contact.UserID == m.FromUser {
 			name = contact.Profile.Name
 		}
 	}
 	return name
-}
-
-// readAnswer returns the signal for a message that is a tap on a button to confirm or decline.
-func (v *whatsAppValue) readAnswer(raw json.RawMessage) (contract.Signal, bool) {
-	var m whatsAppInbound
-	_ = json.Unmarshal(raw, &m) // an answer must not become an event, even if another field is unreadable
-	button, ok := protocol.ReadButton(cmp.Or(m.Button.Payload, m.Interactive.Button.ID))
-	s := v.signal(&m)
-	s.Kind, s.Token, s.Declined = button.Kind, button.Token, button.Declined
-	return s, ok
 }

@@ -10,16 +10,17 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 )
 
-// readReply returns the signal for a message that is not a tap on a button to confirm or decline. Meta leaves it to the
-// business to honor STOP.
-func (v *whatsAppValue) readReply(raw json.RawMessage) (contract.Signal, bool) {
-	var m whatsAppInbound
-	_ = json.Unmarshal(raw, &m) // the planner hears of a message even if a part of it is unreadable
-	s := v.signal(&m)
-	s.Address = cmp.Or(m.From, m.FromUser)
+// signal returns what a message means. Its Kind is 0 if it means nothing. Meta leaves it to the business to honor STOP.
+func (v *whatsAppValue) signal(m *whatsAppInbound) contract.Signal {
+	s := contract.Signal{
+		ID: m.ID, Address: m.author(), At: protocol.SecondsText(string(m.Timestamp)),
+		By: cmp.Or(plain.JoinGiven(" ", v.nameOf(m), protocol.PhoneNumber("+"+m.From)), m.FromUser),
+	}
+	button, tapped := protocol.ReadButton(cmp.Or(m.Button.Payload, m.Interactive.Button.ID))
 	switch typed := cmp.Or(m.Text.Body, m.Button.Text); {
+	case tapped:
+		s.Kind, s.Address, s.Token, s.Declined = button.Kind, m.From, button.Token, button.Declined
 	case s.ID == "", s.Address == "", m.Type == "request_welcome", m.Type == "reaction" && m.Reaction.Emoji == "":
-		return s, false
 	case protocol.IsKeyword(typed, "STOP", "STOPALL", "UNSUBSCRIBE", "STOPP", "ARRÊT", "ARRET", "BAJA"):
 		s.Kind = contract.SignalOptOut
 	case protocol.IsKeyword(typed, "START", "UNSTOP"):
@@ -27,15 +28,7 @@ func (v *whatsAppValue) readReply(raw json.RawMessage) (contract.Signal, bool) {
 	default:
 		s.Kind, s.Text, s.Token, s.Automatic = contract.SignalReply, m.words(), protocol.TokenIn(m.text()), m.Type == "system"
 	}
-	return s, true
-}
-
-// signal returns who sent a message and when.
-func (v *whatsAppValue) signal(m *whatsAppInbound) contract.Signal {
-	return contract.Signal{
-		ID: m.ID, Address: m.From, At: protocol.SecondsText(string(m.Timestamp)),
-		By: cmp.Or(plain.JoinGiven(" ", v.nameOf(m), protocol.PhoneNumber("+"+m.From)), m.FromUser),
-	}
+	return s
 }
 
 // words returns a message's text. For anything but a text, it also says what the message was.

@@ -159,9 +159,7 @@ func (c *whatsAppConn) borrow(eventType string, n *notice.Notice, p payload.Obje
 	_, err := t.components(n, p)
 	// A template that only lists facts would omit a reply, or read as if the recipient were still expected.
 	misleads := (n.Cancels || eventType == event.WeddingReplied) && like == contract.TypeTimelineUpdated &&
-		!slices.ContainsFunc(slices.Concat(t.Header, t.Parameters), func(p struct{ name, value string }) bool {
-			return p.value == paramTitle || p.value == paramSummary
-		})
+		!slices.Concat(t.Header, t.Parameters).has(paramTitle, paramSummary)
 	return t, err == nil && !misleads
 }
 
@@ -273,8 +271,12 @@ func (t *whatsAppTemplate) carriesSeveral() bool {
 
 // hasLink reports whether the template has a place of its own for the link.
 func (t *whatsAppTemplate) hasLink() bool {
-	return slices.Contains(t.Buttons, paramToken) ||
-		slices.ContainsFunc(t.Parameters, func(p struct{ name, value string }) bool { return p.value == paramLink })
+	return slices.Contains(t.Buttons, paramToken) || t.Parameters.has(paramLink)
+}
+
+// has reports whether any parameter has one of the values.
+func (p whatsAppParameters) has(values ...string) bool {
+	return slices.ContainsFunc(p, func(p struct{ name, value string }) bool { return slices.Contains(values, p.value) })
 }
 
 // parameterValue returns the value of a template parameter. Meta rejects values that are empty or contain a newline,

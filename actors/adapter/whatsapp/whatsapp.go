@@ -1,4 +1,5 @@
-// Package whatsapp sends messages through the WhatsApp Cloud API, and reads replies and status reports.
+// Package whatsapp sends messages through the WhatsApp Cloud API, and reads replies and status reports
+// (developers.facebook.com/docs/whatsapp/cloud-api).
 package whatsapp
 
 import (
@@ -26,19 +27,12 @@ import (
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
-func init() { contract.Register(newWhatsApp()) }
-
-// whatsApp sends messages with the WhatsApp Business Cloud API and receives its webhooks
-// (developers.facebook.com/docs/whatsapp/cloud-api).
-type whatsApp struct {
-	desc contract.Description
+func init() {
+	contract.Register(&settings.Addresser{Vendor: settings.Vendor{Description: describe(), Read: connect}, Check: checkRecipient})
 }
 
 var (
 	_ contract.Digester   = (*whatsAppConn)(nil)
-	_ contract.Adapter    = (*whatsApp)(nil)
-	_ contract.Addresser  = (*whatsApp)(nil)
-	_ contract.Connection = (*whatsAppConn)(nil)
 	_ contract.Receiver   = (*whatsAppConn)(nil)
 	_ contract.Handshaker = (*whatsAppConn)(nil)
 	_ contract.Prober     = (*whatsAppConn)(nil)
@@ -58,8 +52,8 @@ const (
 	whatsAppMaxHeader     = 45 // of 60, with a quarter reserved in the same way
 )
 
-func newWhatsApp() *whatsApp {
-	return &whatsApp{desc: contract.Description{
+func describe() contract.Description {
+	return contract.Description{
 		Vendor:   "whatsapp",
 		Name:     "WhatsApp Business",
 		Icon:     contract.Icon{Color: "#0f8577", Picture: "M4 5h16v11h-9l-4 4v-4H4zM8 10.500h8"},
@@ -98,19 +92,14 @@ func newWhatsApp() *whatsApp {
 			WebhooksPerHour: 3 * 80 * 3600,
 		},
 		Samples: sample.Events(sample.NoticeTypes()...),
-	}}
+	}
 }
 
-func (w *whatsApp) Describe() contract.Description { return w.desc }
-
-// Connect checks the numbers, the templates and the tokens.
-func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&w.desc, in, secrets)
-	to := f.Text("to")
+// connect checks the numbers, the templates and the tokens.
+func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &whatsAppConn{
-		whatsApp:    w,
 		numberID:    f.Matching("phone_number_id", `^[0-9]{5,32}$`, "a numeric ID such as 106540352242922"),
-		to:          whatsAppAddress(to),
+		to:          whatsAppAddress(f.Checked("to", checkRecipient)),
 		textMode:    f.OneOf("mode", "template", "text") == "text",
 		language:    f.Matching("language", whatsAppLanguage, "a language code such as en_US or fr"),
 		base:        strings.TrimSuffix(f.Address("base_url"), "/"),
@@ -121,9 +110,6 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (contrac
 	}
 	f.Matching("other_languages", `^`+whatsAppLocale+`(, *`+whatsAppLocale+`)*$`, "a list of language codes such as de, fr")
 	c.builder = notice.NewBuilder(wording.In(c.language), f.TimeZone("time_zone"))
-	if to != "" && c.to == "" {
-		f.Problem("settings.to", w.CheckRecipient(to).Error())
-	}
 	if f.Decode("templates", "an object of templates by event type", &c.templates) {
 		for _, eventType := range slices.Sorted(maps.Keys(c.templates)) {
 			t := c.templates[eventType]
@@ -132,7 +118,7 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (contrac
 			}
 		}
 	}
-	return f.Done(c)
+	return c
 }
 
 const (
@@ -140,8 +126,8 @@ const (
 	whatsAppLanguage = `^` + whatsAppLocale + `$`
 )
 
-// CheckRecipient accepts a phone number with a country code, or a user ID.
-func (w *whatsApp) CheckRecipient(to string) error {
+// checkRecipient accepts a phone number with a country code, or a user ID.
+func checkRecipient(to string) error {
 	if whatsAppAddress(to) == "" {
 		return fmt.Errorf("%.80q is not a number with its country code, such as +33612345678, or a user ID such as FR.13491208655302741918", to)
 	}
@@ -159,7 +145,6 @@ func whatsAppAddress(s string) string {
 // whatsAppConn is WhatsApp bound to one integration.
 type whatsAppConn struct {
 	builder *notice.Builder
-	*whatsApp
 	protocol.Referrer
 	numberID    string
 	to          string
@@ -224,10 +209,7 @@ func (c *whatsAppConn) content(eventType string, n *notice.Notice, p payload.Obj
 	if err != nil {
 		return nil, err
 	}
-	var content whatsAppContent
-	if content.Template, err = payload.WriteJSON(template); err != nil {
-		return nil, fmt.Errorf("encode the template for %s: %w", eventType, err)
-	}
+	content := whatsAppContent{Template: payload.MustJSON(template)}
 	if !c.textMode || eventType == contract.TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return payload.WriteJSON(content)
 	}
@@ -235,26 +217,21 @@ func (c *whatsAppConn) content(eventType string, n *notice.Notice, p payload.Obj
 	if utf8.RuneCountInString(text) > whatsAppMaxText && (n.Digest || len(n.More) > 0) {
 		text = n.Brief(whatsAppMaxText, whatsAppMaxText)
 	}
-	if content.Text, err = payload.WriteJSON(whatsAppText{Body: plain.Shorten(text, whatsAppMaxText)}); err != nil {
-		return nil, fmt.Errorf("encode the text for %s: %w", eventType, err)
-	}
-	if content.Interactive, err = c.withButtons(n, text); err != nil {
-		return nil, fmt.Errorf("encode the buttons for %s: %w", eventType, err)
-	}
+	content.Text, content.Interactive = payload.MustJSON(whatsAppText{Body: plain.Shorten(text, whatsAppMaxText)}), c.withButtons(n, text)
 	return payload.WriteJSON(content)
 }
 
 // withButtons returns a text with reply buttons. It returns nil if there is no single question, if a tap could not be
 // received, or if the text is too long to have buttons.
-func (c *whatsAppConn) withButtons(n *notice.Notice, text string) (json.RawMessage, error) {
+func (c *whatsAppConn) withButtons(n *notice.Notice, text string) json.RawMessage {
 	var buttons []any
 	for _, r := range n.Replies(whatsAppMaxReplyID) {
 		buttons = append(buttons, map[string]any{"type": "reply", "reply": map[string]string{"id": r.Payload, "title": r.Label}})
 	}
 	if len(buttons) == 0 || n.AsksSeveral() || len(c.appSecrets) == 0 || utf8.RuneCountInString(text) > whatsAppMaxButtonText {
-		return nil, nil
+		return nil
 	}
-	return payload.WriteJSON(map[string]any{"type": "button", "body": map[string]string{"text": text}, "action": map[string]any{"buttons": buttons}})
+	return payload.MustJSON(map[string]any{"type": "button", "body": map[string]string{"text": text}, "action": map[string]any{"buttons": buttons}})
 }
 
 // whatsAppMessage is the message on the wire.
@@ -295,12 +272,8 @@ func (c *whatsAppConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error)
 	if content.Interactive != nil {
 		m.Type, m.Text, m.Interactive = "interactive", nil, content.Interactive
 	}
-	body, err := payload.WriteJSON(m)
-	if err != nil {
-		return nil, fmt.Errorf("address the message: %w", err)
-	}
 	return &event.Call{Recipient: to, HTTP: &event.HTTPCall{
-		Method: http.MethodPost, URL: c.endpoint() + "/messages", Body: body,
+		Method: http.MethodPost, URL: c.endpoint() + "/messages", Body: payload.MustJSON(m),
 		Header: http.Header{"Content-Type": {"application/json"}, "Authorization": {"Bearer " + c.token.Reveal()}},
 	}}, nil
 }
@@ -375,24 +348,14 @@ func (c *whatsAppConn) classifyCode(d *event.Delivery, code int, words string, b
 		v.Reason = strconv.Itoa(code)
 	}
 	v.Detail = protocol.Detail(words, c.token.Reveal())
-	if v.Kind == contract.KindInstead {
-		v = c.fallBackToTemplate(d, v)
-	}
-	return v
-}
-
-// fallBackToTemplate replaces a text message with its template after the 24-hour window has closed. If there is
-// nothing to fall back to, the delivery is dead-lettered.
-func (c *whatsAppConn) fallBackToTemplate(d *event.Delivery, v contract.Verdict) contract.Verdict {
-	var content whatsAppContent
-	if d != nil && json.Unmarshal(d.Body, &content) == nil && content.Text != nil && content.Template != nil {
-		raw, err := payload.WriteJSON(whatsAppContent{Template: content.Template})
-		if err == nil {
-			v.Instead = raw
-			return v
+	if v.Kind == contract.KindInstead { // the 24-hour window has closed, so the template replaces the text
+		var content whatsAppContent
+		if d != nil && json.Unmarshal(d.Body, &content) == nil && content.Text != nil && content.Template != nil {
+			v.Instead = payload.MustJSON(whatsAppContent{Template: content.Template})
+		} else {
+			v.Kind = contract.KindDead
 		}
 	}
-	v.Kind = contract.KindDead
 	return v
 }
 
@@ -416,9 +379,8 @@ func whatsAppVerdict(code int, byStatus contract.Verdict) contract.Verdict {
 		return contract.Verdict{Kind: contract.KindInstead}
 	case 131050:
 		return contract.Verdict{Kind: contract.KindDead, Reason: event.ReasonOptedOut}
-	case 130497: // the account may not send to this country, which Meta reports with status 403
-		return contract.Verdict{Kind: contract.KindDead}
-	case 100, 131008, 131009, 131026, 131051, 131062, 132000, 132001, 132005, 132007, 132012:
+	case 130497, // the account may not send to this country, which Meta reports with status 403
+		100, 131008, 131009, 131026, 131051, 131062, 132000, 132001, 132005, 132007, 132012:
 		return contract.Verdict{Kind: contract.KindDead}
 	}
 	if code >= 200 && code <= 299 { // a permission is missing

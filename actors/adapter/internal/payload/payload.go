@@ -169,12 +169,9 @@ func JoinObjects(a, b json.RawMessage) (json.RawMessage, error) {
 		return nil, errors.New("the stored body is not a JSON object; it was not written by this adapter")
 	}
 	if len(a) == 2 || len(b) == 2 {
-		return append(append(json.RawMessage{}, a[:len(a)-1]...), b[1:]...), nil
+		return slices.Concat(a[:len(a)-1], b[1:]), nil
 	}
-	out := make(json.RawMessage, 0, len(a)+len(b))
-	out = append(out, a[:len(a)-1]...)
-	out = append(out, ',')
-	return append(out, b[1:]...), nil
+	return slices.Concat(a[:len(a)-1], []byte(","), b[1:]), nil
 }
 
 // Messages to people are completed from event.Event.Current. A payload field takes precedence, because a mapping may
@@ -218,4 +215,13 @@ func WriteJSON(v any) (json.RawMessage, error) {
 		return nil, fmt.Errorf("encode the body: %w", err)
 	}
 	return body, nil
+}
+
+// MustJSON is like WriteJSON, for a value that cannot fail: one without times, floats and unchecked raw JSON.
+func MustJSON(v any) json.RawMessage {
+	body, err := WriteJSON(v)
+	if err != nil {
+		panic(err)
+	}
+	return body
 }

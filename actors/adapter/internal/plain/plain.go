@@ -2,6 +2,7 @@
 package plain
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -21,17 +22,10 @@ func Clip(s string, n int) string {
 
 // Shorten truncates s to at most n characters. A truncated string ends with "…".
 func Shorten(s string, n int) string {
-	if len(s) <= n || utf8.RuneCountInString(s) <= n {
+	if n < 1 || len(s) <= n || utf8.RuneCountInString(s) <= n {
 		return s
 	}
-	count := 0
-	for i := range s {
-		if count == n-1 {
-			return strings.TrimRightFunc(s[:i], unicode.IsSpace) + "…"
-		}
-		count++
-	}
-	return s
+	return strings.TrimRightFunc(fmt.Sprintf("%.*s", n-1, s), unicode.IsSpace) + "…"
 }
 
 // OneLine replaces every run of white space and control characters by one space, and trims.

@@ -142,6 +142,15 @@ func (f *Form) Text(name string) string {
 	return cmp.Or(s, field.Default)
 }
 
+// Checked returns a string setting that, if it is set, must pass a check.
+func (f *Form) Checked(name string, check func(string) error) string {
+	s := f.Text(name)
+	if s != "" && check(s) != nil {
+		f.Problem("settings."+name, check(s).Error())
+	}
+	return s
+}
+
 // OneOf returns a string setting that must be one of the allowed values.
 func (f *Form) OneOf(name string, allowed ...string) string {
 	s := f.Text(name)
@@ -161,7 +170,7 @@ func (f *Form) Matching(name, form, like string) string {
 	return s
 }
 
-// compiledForms caches the constant patterns of form.matching. Compiling one takes most of the time of a Connect.
+// compiledForms caches the constant patterns of Form.Matching. Compiling one takes most of the time of a Connect.
 var compiledForms sync.Map
 
 func compiled(pattern string) *regexp.Regexp {
