@@ -263,11 +263,8 @@ func (s *System) storedHealth(ctx context.Context, id string) (*event.Health, er
 }
 
 func readHealth(data []byte) *event.Health {
-	if data == nil {
-		return nil
-	}
 	h := new(event.Health)
-	if json.Unmarshal(data, h) != nil {
+	if data == nil || json.Unmarshal(data, h) != nil {
 		return nil
 	}
 	return h

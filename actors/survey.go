@@ -62,7 +62,11 @@ func (s *System) survey(ctx context.Context, r healthsRequest) *surveyResult {
 			mu.Lock()
 			defer mu.Unlock()
 			for _, page := range pages {
-				found.add(page, r.Held)
+				for _, h := range page.Healths {
+					found.live[h.Integration] = h
+				}
+				maps.Copy(found.held, page.Held)
+				found.lacksHeld = found.lacksHeld || r.Held && page.Held == nil
 			}
 			if err != nil {
 				found.silent[node], found.lacksHeld = true, r.Held
@@ -72,14 +76,6 @@ func (s *System) survey(ctx context.Context, r healthsRequest) *surveyResult {
 	}
 	all.Wait()
 	return found
-}
-
-func (r *surveyResult) add(page healthsResponse, wantsHeld bool) {
-	for _, h := range page.Healths {
-		r.live[h.Integration] = h
-	}
-	maps.Copy(r.held, page.Held)
-	r.lacksHeld = r.lacksHeld || wantsHeld && page.Held == nil
 }
 
 // healthsOf fetches the reports of a node. On an error, it also returns the pages received so far.
@@ -149,7 +145,7 @@ func (s *System) surveyHere(ctx context.Context, ids []string) map[string]event.
 		shard := s.cfg.Journal.ShardOf(id)
 		byShard[shard] = append(byShard[shard], id)
 	}
-	collector := &collector{missing: 1, asked: map[string]bool{}, found: map[string]event.Health{}, full: make(chan struct{})}
+	collector := &collector{missing: 1, found: map[string]event.Health{}, full: make(chan struct{})}
 	for i := range s.shards {
 		if pid := s.shards[i].Load(); pid != nil && (ids == nil || byShard[i] != nil) {
 			collector.expect("")
@@ -157,13 +153,14 @@ func (s *System) surveyHere(ctx context.Context, ids []string) map[string]event.
 		}
 	}
 	collector.done()
-	found, silent := collector.wait(ctx, time.Second)
-	for _, id := range silent {
-		h := event.Health{Integration: id, State: event.Unknown, Reason: "not known yet: the integration's actor is not responding", SuccessRate: 1}
-		if entry, ok := s.cfg.Registry.Lookup(id); ok {
-			h.Vendor = entry.Integration.Vendor
+	found := collector.wait(ctx, time.Second)
+	for id, h := range found {
+		if h.Vendor == "" {
+			if entry, ok := s.cfg.Registry.Lookup(id); ok {
+				h.Vendor = entry.Integration.Vendor
+				found[id] = h
+			}
 		}
-		found[id] = h
 	}
 	return found
 }
@@ -173,8 +170,7 @@ func (s *System) surveyHere(ctx context.Context, ids []string) map[string]event.
 type collector struct {
 	mu      sync.Mutex
 	missing int
-	asked   map[string]bool // IDs of the integrations that were asked
-	found   map[string]event.Health
+	found   map[string]event.Health // an integration that was asked is Unknown until it replies
 	full    chan struct{}
 }
 
@@ -182,7 +178,7 @@ type collector struct {
 func (c *collector) expect(integration string) {
 	c.mu.Lock()
 	if c.missing++; integration != "" {
-		c.asked[integration] = true
+		c.found[integration] = event.Health{Integration: integration, State: event.Unknown, Reason: "not known yet: the integration's actor is not responding", SuccessRate: 1}
 	}
 	c.mu.Unlock()
 }
@@ -202,21 +198,14 @@ func (c *collector) done() {
 	}
 }
 
-// wait blocks until all actors have replied, limit has passed or ctx is done. It returns the reports received and
-// the IDs of the integrations that did not reply.
-func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[string]event.Health, silent []string) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
+// wait returns the reports when all actors have replied, limit has passed or ctx is done.
+func (c *collector) wait(ctx context.Context, limit time.Duration) map[string]event.Health {
 	select {
 	case <-c.full:
+	case <-time.After(limit):
 	case <-ctx.Done():
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for id := range c.asked {
-		if _, ok := c.found[id]; !ok {
-			silent = append(silent, id)
-		}
-	}
-	return maps.Clone(c.found), silent
+	return maps.Clone(c.found)
 }

@@ -74,16 +74,11 @@ func Condition(source string, names Names) (*Expression, error) {
 // Holds evaluates a condition. A nil result, such as a missing field, counts as false. Errors are of type *Error.
 func (e *Expression) Holds(values Values) (bool, error) {
 	out, err := e.run(values)
-	if err != nil {
-		return false, err
+	holds, ok := out.(bool)
+	if !ok && out != nil {
+		return false, e.Fail(fmt.Errorf("the result is %s, but a condition must be true or false", kindOf(out)))
 	}
-	switch out := out.(type) {
-	case nil:
-		return false, nil
-	case bool:
-		return out, nil
-	}
-	return false, e.Fail(fmt.Errorf("the result is %s, but a condition must be true or false", kindOf(out)))
+	return holds, err
 }
 
 // JSON evaluates the expression and returns the result as JSON. The result must fit the payload size limit.
@@ -94,7 +89,7 @@ func (e *Expression) JSON(values Values) (json.RawMessage, error) {
 		return nil, err
 	}
 	size := &budget{left: event.MaxPayloadBytes} // measure before encoding, because the value may reference one part many times
-	if size.chargeSize(out, 1) != nil {
+	if size.chargeSize(out, 1); size.left < 0 {
 		return nil, e.Fail(fmt.Errorf("the value exceeds the payload limit of %d bytes", event.MaxPayloadBytes))
 	}
 	raw, err := json.Marshal(out)

@@ -43,34 +43,21 @@ func FactsOf(ev *event.Event) *Facts { return &Facts{ev: ev} }
 
 // Values returns the event's values for the variables of NamesOf. It fails if the payload is not a JSON object.
 func (f *Facts) Values(weddingID string) (Values, error) {
-	if err := f.read(); err != nil {
-		return nil, err
+	if f.payload == nil && f.err == nil {
+		d := json.NewDecoder(bytes.NewReader(f.ev.Payload))
+		d.UseNumber() // integers stay integers, so that a 19-digit ID keeps its precision
+		if f.err = d.Decode(&f.payload); f.payload == nil {
+			f.payload = map[string]any{}
+		}
+		convertNumbers(f.payload)
+	}
+	if f.err != nil {
+		return nil, f.err
 	}
 	return Values{
 		"type": f.ev.Type, "channel": f.ev.Channel, "payload": f.payload, "occurredAt": f.ev.OccurredAt,
 		"source": f.ev.Source, "weddingId": weddingID, workName: &budget{left: workBudget},
 	}, nil
-}
-
-// read decodes the payload. Integers stay integers, so that a 19-digit ID keeps its precision.
-func (f *Facts) read() error {
-	if f.payload != nil || f.err != nil {
-		return f.err
-	}
-	d := json.NewDecoder(bytes.NewReader(f.ev.Payload))
-	d.UseNumber()
-	var payload map[string]any
-	if f.err = d.Decode(&payload); f.err != nil {
-		return f.err
-	}
-	for name, v := range payload {
-		payload[name] = convertNumbers(v)
-	}
-	f.payload = payload
-	if payload == nil {
-		f.payload = map[string]any{}
-	}
-	return nil
 }
 
 // convertNumbers converts each json.Number in a decoded value to an int or a float64.

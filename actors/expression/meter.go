@@ -46,47 +46,35 @@ var (
 	errText = fmt.Errorf("the expression builds a string of more than %d bytes", maxText)
 )
 
-// budget is the remaining budget of an evaluation.
+// budget is the remaining budget of an evaluation. It is negative once it has run out.
 type budget struct{ left int }
-
-func (w *budget) spend(units int) error {
-	if w.left -= units; w.left < 0 {
-		return errWork
-	}
-	return nil
-}
 
 // chargeSize charges the size of v, multiplied by each. It stops when the budget runs out, so that measuring a value
 // that references one part many times cannot take unbounded time.
-func (w *budget) chargeSize(v any, each int) error {
+func (w *budget) chargeSize(v any, each int) {
+	if w.left < 0 {
+		return
+	}
+	w.left -= each * valueCost
 	switch v := v.(type) {
 	case string:
-		return w.spend(each * (valueCost + len(v)))
+		w.left -= each * len(v)
 	case []any:
 		for _, item := range v {
-			if err := w.chargeSize(item, each); err != nil {
-				return err
-			}
+			w.chargeSize(item, each)
 		}
 	case map[string]any:
 		for name, item := range v {
-			if err := w.spend(each * (valueCost + len(name))); err != nil {
-				return err
-			}
-			if err := w.chargeSize(item, each); err != nil {
-				return err
-			}
+			w.left -= each * (valueCost + len(name))
+			w.chargeSize(item, each)
 		}
 	case []string:
 		for _, item := range v {
-			if err := w.spend(each * (valueCost + len(item))); err != nil {
-				return err
-			}
+			w.left -= each * (valueCost + len(item))
 		}
 	case []int:
-		return w.spend(each * valueCost * (1 + len(v)))
+		w.left -= each * valueCost * len(v)
 	}
-	return w.spend(each * valueCost)
 }
 
 // spendFunction is the call that the meter wraps around a node. $spend($work, value, each, flat) charges flat plus
@@ -97,13 +85,11 @@ var spendFunction = &builtin.Function{
 		w, _ := args[0].(*budget)
 		each, _ := args[2].(int)
 		flat, _ := args[3].(int)
-		if err := w.spend(flat); err != nil {
-			return nil, err
+		if w.left -= flat; each > 0 {
+			w.chargeSize(args[1], each)
 		}
-		if each > 0 {
-			if err := w.chargeSize(args[1], each); err != nil {
-				return nil, err
-			}
+		if w.left < 0 {
+			return nil, errWork
 		}
 		return args[1], nil
 	},

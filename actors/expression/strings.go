@@ -15,14 +15,8 @@ func toJSON(args ...any) (any, error) {
 }
 
 func repeat(args ...any) (any, error) {
-	s, err := textArg(args, 0)
-	if err != nil {
-		return nil, err
-	}
-	n, err := numberArg(args, 1)
+	s, n := textArg(args[0]), numberArg(args[1])
 	switch {
-	case err != nil:
-		return nil, err
 	case n < 0:
 		return nil, fmt.Errorf("cannot repeat a string %d times", n)
 	case len(s) > 0 && n > maxText/len(s):
@@ -32,24 +26,10 @@ func repeat(args ...any) (any, error) {
 }
 
 func replace(args ...any) (any, error) {
-	var texts [3]string
-	for i := range texts {
-		s, err := textArg(args, i)
-		if err != nil {
-			return nil, err
-		}
-		texts[i] = s
-	}
-	s, before, after := texts[0], texts[1], texts[2]
+	s, before, after := textArg(args[0]), textArg(args[1]), textArg(args[2])
 	times := strings.Count(s, before)
-	if len(args) > 3 {
-		n, err := numberArg(args, 3)
-		if err != nil {
-			return nil, err
-		}
-		if n >= 0 {
-			times = min(times, n)
-		}
+	if len(args) > 3 && numberArg(args[3]) >= 0 {
+		times = min(times, numberArg(args[3]))
 	}
 	if len(s)+times*(len(after)-len(before)) > maxText {
 		return nil, errText
@@ -60,25 +40,18 @@ func replace(args ...any) (any, error) {
 func join(args ...any) (any, error) {
 	glue := ""
 	if len(args) > 1 {
-		var err error
-		if glue, err = textArg(args, 1); err != nil {
-			return nil, err
-		}
+		glue = textArg(args[1])
 	}
-	parts, ok := args[0].([]string)
-	if !ok {
-		items, ok := args[0].([]any)
-		if !ok {
-			return nil, fmt.Errorf("expected an array, got %s", kindOf(args[0]))
+	var parts []string
+	switch items := args[0].(type) {
+	case []string:
+		parts = items
+	case []any:
+		for _, item := range items {
+			parts = append(parts, textArg(item))
 		}
-		parts = make([]string, len(items))
-		for i := range items {
-			s, err := textArg(items, i)
-			if err != nil {
-				return nil, err
-			}
-			parts[i] = s
-		}
+	default:
+		return nil, fmt.Errorf("expected an array, got %s", kindOf(items))
 	}
 	size := 0
 	for _, s := range parts {
@@ -89,20 +62,22 @@ func join(args ...any) (any, error) {
 	return strings.Join(parts, glue), nil
 }
 
-func textArg(args []any, i int) (string, error) {
-	s, ok := args[i].(string)
+// textArg panics if the argument is not a string. Like expr's own type errors, the panic becomes the evaluation's error.
+func textArg(arg any) string {
+	s, ok := arg.(string)
 	if !ok {
-		return "", fmt.Errorf("expected a string, got %s; convert it with string()", kindOf(args[i]))
+		panic(fmt.Errorf("expected a string, got %s; convert it with string()", kindOf(arg)))
 	}
-	return s, nil
+	return s
 }
 
-func numberArg(args []any, i int) (int, error) {
-	n, ok := args[i].(int)
+// numberArg is like textArg, for an integer.
+func numberArg(arg any) int {
+	n, ok := arg.(int)
 	if !ok {
-		return 0, fmt.Errorf("expected an integer, got %s; convert it with int()", kindOf(args[i]))
+		panic(fmt.Errorf("expected an integer, got %s; convert it with int()", kindOf(arg)))
 	}
-	return n, nil
+	return n
 }
 
 // kindOf returns the JSON type of v, for error messages.

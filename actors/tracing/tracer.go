@@ -2,7 +2,7 @@ package tracing
 
 import (
 	"context"
-	"encoding/hex"
+	"strconv"
 	"time"
 
 	"go.opentelemetry.io/otel/attribute"
@@ -56,7 +56,7 @@ func (t *Tracer) start(traceparent, name string, options ...trace.SpanStartOptio
 	}
 	_, span := t.tracer.Start(ctx, name, options...)
 	if c := span.SpanContext(); c.IsValid() { // invalid after the provider has shut down
-		traceparent = format(c)
+		traceparent = "00-" + c.TraceID().String() + "-" + c.SpanID().String() + "-" + c.TraceFlags().String()
 	}
 	return Span{span: span, traceparent: traceparent}
 }
@@ -113,28 +113,9 @@ func parse(traceparent string) (trace.SpanContext, bool) {
 	if event.TraceID(traceparent) == "" {
 		return trace.SpanContext{}, false
 	}
-	var c trace.SpanContextConfig
-	var flags [1]byte
-	for _, part := range []struct {
-		into []byte
-		at   int
-	}{{c.TraceID[:], 3}, {c.SpanID[:], 36}, {flags[:], 53}} {
-		// TraceID has verified that these are hex digits.
-		_, _ = hex.Decode(part.into, []byte(traceparent[part.at:part.at+2*len(part.into)]))
-	}
-	c.TraceFlags, c.Remote = trace.TraceFlags(flags[0]), true
-	return trace.NewSpanContext(c), true
-}
-
-// format writes a traceparent of version 00.
-func format(c trace.SpanContext) string {
-	traceID, spanID := c.TraceID(), c.SpanID()
-	b := make([]byte, 0, 55)
-	b = append(b, "00-"...)
-	b = hex.AppendEncode(b, traceID[:])
-	b = append(b, '-')
-	b = hex.AppendEncode(b, spanID[:])
-	b = append(b, '-')
-	b = hex.AppendEncode(b, []byte{byte(c.TraceFlags())})
-	return string(b)
+	// TraceID has verified that these are hex digits.
+	traceID, _ := trace.TraceIDFromHex(traceparent[3:35])
+	spanID, _ := trace.SpanIDFromHex(traceparent[36:52])
+	flags, _ := strconv.ParseUint(traceparent[53:55], 16, 8)
+	return trace.NewSpanContext(trace.SpanContextConfig{TraceID: traceID, SpanID: spanID, TraceFlags: trace.TraceFlags(flags), Remote: true}), true
 }

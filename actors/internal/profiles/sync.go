@@ -2,6 +2,7 @@
 package profiles
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -79,11 +80,8 @@ func (s *Syncer) Sync(ctx context.Context, id, syncID string, profiles []event.P
 func (s *Syncer) Status(ctx context.Context, id, syncID string) (event.ProfileSync, error) {
 	sync := event.ProfileSync{SyncID: syncID}
 	parts, err := s.Journal.Synced(ctx, id, syncID)
-	if err != nil {
-		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, err)
-	}
-	if len(parts) == 0 {
-		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, journal.ErrNotFound)
+	if err != nil || len(parts) == 0 {
+		return sync, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, cmp.Or(err, journal.ErrNotFound))
 	}
 	slices.SortFunc(parts, func(a, b journal.Synced) int { return strings.Compare(a.ID, b.ID) })
 	for _, p := range parts {
@@ -229,18 +227,15 @@ func forEachClient(ctx context.Context, n int, do func(ctx context.Context, i in
 // invalid or the sync already has a valid profile for the client.
 func (q *request) storeInvalid(ctx context.Context, wrong []event.ProfileResult) (unnoted []event.ProfileResult, err error) {
 	for _, r := range wrong {
-		if !event.ValidSegment(r.ClientID) {
-			unnoted = append(unnoted, r)
-			continue
+		if event.ValidSegment(r.ClientID) {
+			if err := q.storeStatus(ctx, journal.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: q.now}); err != nil {
+				return nil, err
+			}
+			if part, err := q.Journal.SyncedClient(ctx, q.entry.Integration.ID, q.syncID, r.ClientID); err != nil || part.Hash == "" {
+				continue
+			}
 		}
-		err := q.storeStatus(ctx, journal.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: q.now})
-		if err != nil {
-			return nil, err
-		}
-		part, err := q.Journal.SyncedClient(ctx, q.entry.Integration.ID, q.syncID, r.ClientID)
-		if err == nil && part.Hash != "" {
-			unnoted = append(unnoted, r)
-		}
+		unnoted = append(unnoted, r)
 	}
 	return unnoted, nil
 }
@@ -314,12 +309,10 @@ func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Re
 	case !arrived:
 		part.Outcome, part.Reason = event.ProfileFailed, result.Reason
 	case part.Outcome == event.ProfileCreated, part.Outcome == event.ProfileUpdated:
-	case kept != "":
-		part.Outcome, part.Reason = kept, ""
 	case c.Had:
-		part.Outcome, part.Reason = event.ProfileUpdated, ""
+		part.Outcome, part.Reason = cmp.Or(kept, event.ProfileUpdated), ""
 	default:
-		part.Outcome, part.Reason = event.ProfileCreated, ""
+		part.Outcome, part.Reason = cmp.Or(kept, event.ProfileCreated), ""
 	}
 	part.V, part.ID, part.At = event.Version, d.WeddingID, s.Now().UTC()
 	_, part.Hash, _ = strings.Cut(d.Profile, ".") // enqueue stores this too, but may not have done so yet
@@ -347,14 +340,11 @@ func (s *Syncer) Finish(ctx context.Context, d *event.Delivery, result *event.Re
 // MarkPending marks a replayed profile delivery as pending.
 func (s *Syncer) MarkPending(ctx context.Context, d *event.Delivery) error {
 	part, err := s.Journal.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
-	switch {
-	case err == nil:
+	if err == nil {
 		part.Outcome, part.Reason, part.At = event.ProfilePending, "", d.RoutedAt
 		err = s.Journal.PutSynced(ctx, d.Integration, d.EventID, part)
-	case errors.Is(err, journal.ErrNotFound): // the sync has expired
-		err = nil
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, journal.ErrNotFound) { // the sync may have expired
 		return err
 	}
 	return s.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) { c.Queued, c.At = d.ID, d.RoutedAt })

@@ -42,10 +42,9 @@ func (s *Service) Correct(ctx context.Context, cause, channel string, all []wedd
 // repeatEvent sends the correction's own event again, and reports whether that is possible.
 func (s *Service) repeatEvent(ctx context.Context, entry *registry.Entry, cause string, c *wedding.Correction) (bool, error) {
 	ev, err := s.Journal.EventAt(ctx, c.Stamp.Seq)
-	if err != nil {
-		if errors.Is(err, journal.ErrNotFound) {
-			err = nil
-		}
+	if errors.Is(err, journal.ErrNotFound) {
+		return false, nil
+	} else if err != nil {
 		return false, err
 	}
 	st := s.Weddings.Statement(ev)

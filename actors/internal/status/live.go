@@ -44,15 +44,15 @@ func (s *Service) Live(ctx context.Context, q live.Query) (sum live.Report, sile
 // liveOf fetches another node's statistics.
 func (s *Service) liveOf(ctx context.Context, node string, q live.Query) (all live.Report, err error) {
 	for more := true; more; {
-		body, err := json.Marshal(q)
-		if err != nil {
-			return all, err
-		}
-		if body, err = s.Peers.Ask(ctx, node, KindLive, body); err != nil {
-			return all, err
-		}
 		var r live.Report
-		if err := json.Unmarshal(body, &r); err != nil {
+		body, err := json.Marshal(q)
+		if err == nil {
+			body, err = s.Peers.Ask(ctx, node, KindLive, body)
+		}
+		if err == nil {
+			err = json.Unmarshal(body, &r)
+		}
+		if err != nil {
 			return all, err
 		}
 		all.Since, all.Rows = r.Since, append(all.Rows, r.Rows...)
@@ -73,12 +73,8 @@ func (s *Service) ServeLive(_ context.Context, _ string, question []byte) ([]byt
 		return nil, err
 	}
 	for q.MaxRows = livePage; ; q.MaxRows = max(q.MaxRows/16, 1) {
-		body, err := json.Marshal(s.Book.Report(q))
-		if err != nil {
-			return nil, err
-		}
-		if len(body) <= peers.MaxBody || q.MaxRows == 1 {
-			return body, nil
+		if body, err := json.Marshal(s.Book.Report(q)); err != nil || len(body) <= peers.MaxBody || q.MaxRows == 1 {
+			return body, err
 		}
 	}
 }

@@ -82,12 +82,11 @@ func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time
 		}
 		over = f.allFinished() && (!more || f.passed) || !more && !time.Now().Before(until)
 	}
-	if f.allFinished() {
-		return f.all(), nil
-	}
-	f.askActors(ctx)
-	if _, err := f.read(ctx, 0); err != nil { // pick up deliveries that finished in the meantime
-		return nil, err
+	if !f.allFinished() {
+		f.askActors(ctx)
+		if _, err := f.read(ctx, 0); err != nil { // pick up deliveries that finished in the meantime
+			return nil, err
+		}
 	}
 	return f.all(), nil
 }
@@ -197,25 +196,21 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 
 // askActors asks the integrations' actors why each delivery is pending and when it will next be attempted.
 func (f *progressTracker) askActors(ctx context.Context) {
-	waiting := map[string][]*Progress{}
+	waiting := map[string][]string{} // delivery IDs by integration
 	for _, p := range f.deliveries {
 		if p.Outcome == Waiting {
-			waiting[p.Integration] = append(waiting[p.Integration], p)
+			waiting[p.Integration] = append(waiting[p.Integration], p.ID)
 		}
 	}
-	for id, all := range waiting {
-		ids := make([]string, len(all))
-		for i, p := range all {
-			ids[i] = p.ID
-		}
+	for id, ids := range waiting {
 		a, known := f.AskActor(ctx, id, ids)
 		if !known { // the integration is moving to another node or was deleted; keep the recorded status
 			continue
 		}
 		held := f.HeldCounts(ctx, id)[id]
-		for _, p := range all {
-			next, inMemory := a.Deliveries[p.ID]
-			switch {
+		for _, delivery := range ids {
+			p := f.deliveries[delivery]
+			switch next, inMemory := a.Deliveries[delivery]; {
 			case inMemory:
 				p.Reason, p.NextAttempt = a.Reason, next
 			case a.Waiting > 0:
