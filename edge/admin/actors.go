@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strconv"
@@ -51,9 +52,9 @@ func actorKinds() []string { return []string{"host", "shard", "integration", "ch
 // counted returns the number of actors with its noun, such as "3 matching actors".
 func (x *actorsView) counted() string {
 	if x.filter == (api.ActorFilter{}) {
-		return count(x.Total) + plural(x.Total, " actor", " actors")
+		return countOf(x.Total, "actor", "actors")
 	}
-	return count(x.Total) + plural(x.Total, " matching actor", " matching actors")
+	return countOf(x.Total, "matching actor", "matching actors")
 }
 
 // actorName returns an actor's title. Hosts and shards have no ID.
@@ -93,13 +94,5 @@ func actorsURL(node, kind string) string {
 
 // actorTone returns the state whose icon and color represent an actor.
 func actorTone(s *actors.ActorStatus) string {
-	switch s.State {
-	case "running":
-		return "healthy"
-	case "paused":
-		return "paused"
-	case "backoff":
-		return "degraded"
-	}
-	return "open"
+	return cmp.Or(map[string]string{"running": "healthy", "paused": "paused", "backoff": "degraded"}[s.State], "open")
 }

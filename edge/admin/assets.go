@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
-	"fmt"
 	"mime"
 	"net/http"
 	"path"
@@ -47,21 +46,18 @@ func staticFile(name string) []byte {
 
 // asset is a bundle that is ready to send.
 type asset struct {
+	name   string // contains the content's hash, so browsers can cache it forever
 	kind   string // content type
 	plain  []byte
 	zipped []byte
 }
 
-// assets holds the bundles. Each is served under a name that contains its content hash, so browsers can cache it
-// forever.
-type assets struct {
-	byName map[string]asset
-	names  map[string]string // hashed names by plain name
-}
+// assets holds the bundles by their plain and by their hashed names.
+type assets map[string]*asset
 
 // loadAssets builds and compresses every bundle.
 func loadAssets() assets {
-	all := assets{map[string]asset{}, map[string]string{}}
+	all := assets{}
 	for name, files := range bundles {
 		var b bytes.Buffer
 		for _, file := range files {
@@ -71,8 +67,8 @@ func loadAssets() assets {
 		hash := sha256.Sum256(b.Bytes())
 		ext := path.Ext(name)
 		hashed := strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(hash[:6]) + ext
-		all.names[name] = hashed
-		all.byName[hashed] = asset{mime.TypeByExtension(ext), b.Bytes(), zip(b.Bytes(), gzip.BestCompression)}
+		all[name] = &asset{hashed, mime.TypeByExtension(ext), b.Bytes(), zip(b.Bytes(), gzip.BestCompression)}
+		all[hashed] = all[name]
 	}
 	return all
 }
@@ -89,18 +85,12 @@ func zip(data []byte, level int) []byte {
 	return b.Bytes()
 }
 
-// url returns the path at which a bundle is served.
-func (a assets) url(name string) string {
-	hashed, ok := a.names[name]
-	if !ok {
-		panic(fmt.Sprintf("admin: there is no asset %q", name))
-	}
-	return "/admin/assets/" + hashed
-}
+// url returns the path at which a bundle is served. The bundle must exist.
+func (a assets) url(name string) string { return "/admin/assets/" + a[name].name }
 
 func (a assets) serve(w http.ResponseWriter, r *http.Request) {
-	one, ok := a.byName[r.PathValue("name")]
-	if !ok {
+	one := a[r.PathValue("name")]
+	if one == nil || one.name != r.PathValue("name") {
 		problem.Write(w, r, problem.New(problem.NotFound, "this asset does not exist in this release; reload the page"))
 		return
 	}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,10 +23,7 @@ func objectiveName(o analytics.Objective) string {
 
 // dimensionName returns a dimension's label.
 func dimensionName(d analytics.Dimension) string {
-	switch d {
-	case analytics.ByOverall:
-		return "Overall"
-	case analytics.ByEventType:
+	if d == analytics.ByEventType {
 		return "Event type"
 	}
 	return sentence(string(d))
@@ -96,10 +94,12 @@ func burnMeans(b analytics.Burn) string {
 	switch {
 	case b.Long.Total == 0:
 		return "No deliveries finished in this period."
-	case b.Burning && b.Severity == analytics.SeverityPage:
-		return "At this rate, a full 30-day budget lasts " + exhausted(b.Long.Rate) + ". Investigate now."
 	case b.Burning:
-		return "At this rate, a full 30-day budget lasts " + exhausted(b.Long.Rate) + ". Investigate during working hours."
+		lasts := "At this rate, a full 30-day budget lasts " + hours(max(time.Duration(float64(budgetPeriod)/b.Long.Rate), time.Minute))
+		if b.Severity == analytics.SeverityPage {
+			return lasts + ". Investigate now."
+		}
+		return lasts + ". Investigate during working hours."
 	case long && !short:
 		return "The burn rate was high but has recovered. No alert is active."
 	case short:
@@ -110,11 +110,6 @@ func burnMeans(b analytics.Burn) string {
 		return "Some deliveries failed, but fewer than the objective allows."
 	}
 	return "Failures exceed the budget in the long run, but are below the alert threshold."
-}
-
-// exhausted returns how long the 30-day budget lasts at a burn rate.
-func exhausted(rate float64) string {
-	return hours(max(time.Duration(float64(budgetPeriod)/rate), time.Minute))
 }
 
 // burnState returns the state whose icon and color represent a burn rate.
@@ -142,9 +137,6 @@ func (c *objectiveChart) words() string {
 		return "No deliveries finished in this period."
 	}
 	values = values[:len(values)-1] // drop the gap that widen appends
-	low := *values[0]
-	for _, v := range values {
-		low = min(low, *v)
-	}
+	low := *slices.MinFunc(values, func(a, b *float64) int { return cmp.Compare(*a, *b) })
 	return objectiveName(c.objective) + ", latest " + percent(*values[len(values)-1]/100) + ", lowest " + percent(low/100) + ", objective " + percent(c.objective.Goal())
 }

@@ -42,24 +42,14 @@ type channelsView struct {
 	wrong   string // why the pattern is invalid
 }
 
-// anyChannel is the pattern that matches every channel.
-const anyChannel = "**"
-
-// patternOf converts a search for a name, pattern or prefix into a pattern.
-func patternOf(text string) string {
-	switch {
-	case text == "":
-		return anyChannel
-	case strings.HasSuffix(text, ":"):
-		return text + anyChannel
-	}
-	return text
-}
-
 func (a *Admin) channels(v *visit) (screen, error) {
-	c := channelsView{pattern: strings.TrimSpace(v.query("q"))}
+	c := channelsView{pattern: v.trimmed("q")}
+	pattern := c.pattern
+	if pattern == "" || strings.HasSuffix(pattern, ":") { // a prefix
+		pattern += "**"
+	}
 	var err error
-	c.found, err = v.Channels(v.Context(), patternOf(c.pattern))
+	c.found, err = v.Channels(v.Context(), pattern)
 	if p := problem.Of(err); err != nil && p.Code == problem.FieldInvalid {
 		c.wrong, err = p.Detail, nil
 	}
@@ -94,8 +84,7 @@ type shownEvent struct {
 
 func (a *Admin) channel(v *visit) (screen, error) {
 	c := channelView{name: v.PathValue("name"), wanted: v.query("event")}
-	c.page, _ = strconv.Atoi(v.query("page"))
-	c.page = min(max(c.page, 1), historyMost/historyShown)
+	c.page, _ = v.pageOf(historyMost, historyShown)
 	read := min(c.page*historyShown+1, historyMost) // the extra event shows whether there is another page
 	if c.wanted != "" {
 		read = historyMost

@@ -113,7 +113,7 @@ func (c *clusterView) logLead() string {
 	case c.leader == "":
 		return "Deliveries resume when the nodes are back."
 	case c.lag > 0:
-		return c.leader + " is the event log's leader. The slowest replica is behind by " + count(c.lag) + plural(int(min(c.lag, 2)), " entry.", " entries.") // #nosec G115 -- two at most
+		return c.leader + " is the event log's leader. The slowest replica is behind by " + countOf(c.lag, "entry.", "entries.")
 	}
 	return c.leader + " is the event log's leader."
 }
@@ -175,32 +175,25 @@ func logWords(n *api.Member) string {
 }
 
 // owns reports whether a node owns a shard.
-func owns(n *api.Member, shard int) bool {
-	_, has := slices.BinarySearch(n.Shards, shard)
-	return has
-}
+func owns(n *api.Member, shard int) bool { return slices.Contains(n.Shards, shard) }
 
 // ranges formats ascending numbers as ranges, such as "0–3, 7".
 func ranges(all []int) string {
 	var parts []string
-	for i := 0; i < len(all); {
-		j := i
-		for j+1 < len(all) && all[j+1] == all[j]+1 {
-			j++
+	for i, n := range all {
+		if i > 0 && all[i-1] == n-1 {
+			first, _, _ := strings.Cut(parts[len(parts)-1], "–")
+			parts[len(parts)-1] = first + "–" + strconv.Itoa(n)
+		} else {
+			parts = append(parts, strconv.Itoa(n))
 		}
-		text := strconv.Itoa(all[i])
-		if j > i {
-			text += "–" + strconv.Itoa(all[j])
-		}
-		parts, i = append(parts, text), j+1
 	}
 	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
 // drainWords returns the text of the dialog that confirms draining this node.
 func (c *clusterView) drainWords() string {
-	n := len(c.self.Shards)
-	return "Its " + count(n) + plural(n, " shard moves", " shards move") + " to the other nodes, one at a time. Deliveries pause briefly, and none are lost. " +
+	return "Its " + countOf(len(c.self.Shards), "shard moves", "shards move") + " to the other nodes, one at a time. Deliveries pause briefly, and none are lost. " +
 		"The node keeps serving clients and can then be stopped. It takes no new shards until it is restarted."
 }
 

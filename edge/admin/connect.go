@@ -166,11 +166,11 @@ func (a *Admin) connecting(v *visit) (screen, error) {
 	if err != nil {
 		return screen{}, err
 	}
-	x := integrationView{member: member{Integration: in}}
-	if err := x.findMappings(v); err != nil {
+	mappings, err := v.mappingsTo(&in)
+	if err != nil {
 		return screen{}, err
 	}
-	return screen{title: "Connect " + d.Name, body: connectSteps(v, in, d, x.mappings)}, nil
+	return screen{title: "Connect " + d.Name, body: connectSteps(v, in, d, mappings)}, nil
 }
 
 // ownPattern returns the conventional channel of a supplier, or "" if the owner is not a supplier.
@@ -183,13 +183,9 @@ func ownPattern(owner map[string]string) string {
 
 // mappingOf reads the wizard's mapping form.
 func mappingOf(v *visit) api.Mapping {
-	m := api.Mapping{Pattern: strings.TrimSpace(v.PostFormValue("pattern")), Targets: []event.Target{{Integration: v.PathValue("id")}}}
-	for t := range strings.SplitSeq(v.PostFormValue("types"), ",") {
-		if t = strings.TrimSpace(t); t != "" {
-			m.Types = append(m.Types, t)
-		}
+	return api.Mapping{
+		Pattern: strings.TrimSpace(v.PostFormValue("pattern")), Types: listOf(v.PostFormValue("types")), Targets: []event.Target{{Integration: v.PathValue("id")}},
 	}
-	return m
 }
 
 // A preview examines the latest previewed events and shows at most previewedShown of them.

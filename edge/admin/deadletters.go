@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -83,15 +82,6 @@ func (x *deadList) url(after uint64) string {
 		q["after"] = strconv.FormatUint(after, 10)
 	}
 	return address(deadPath, q)
-}
-
-func allVendors() []vendor {
-	var all []vendor
-	for id, name := range vendorNames() {
-		all = append(all, vendor{id, name})
-	}
-	slices.SortFunc(all, func(a, b vendor) int { return strings.Compare(a.name, b.name) })
-	return all
 }
 
 // letterView is the view model of one dead letter, with a preview of its replay.
@@ -203,7 +193,7 @@ func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
 			return nil, err
 		}
 	}
-	text := count(discarded) + plural(discarded, " failed delivery discarded.", " failed deliveries discarded.")
+	text := countOf(discarded, "failed delivery discarded.", "failed deliveries discarded.")
 	if gone := len(seqs) - discarded; gone > 0 {
 		return warning(text + " " + count(gone) + " had already been replayed or discarded."), nil
 	}

@@ -81,33 +81,20 @@ func (s *selection) moreFilters() string {
 }
 
 // url returns the URL that lists the selected deliveries.
-func (s selection) url() string {
-	q := map[string]string{"after": s.After, "outcome": string(s.Outcome)}
+func (s selection) url() string { return s.with("after", s.After) }
+
+// with is like url, but changes one parameter. A changed filter leads to the first page.
+func (s selection) with(name, value string) string {
+	q := map[string]string{"outcome": string(s.Outcome)}
 	for _, f := range s.filters() {
 		q[f.name] = *f.value
 	}
+	q[name] = value
 	return address(deliveriesPath, q)
 }
 
-// with is like url, but changes one filter and returns to the first page.
-func (s selection) with(name, value string) string {
-	for _, f := range s.filters() {
-		if f.name == name {
-			*f.value = value
-		}
-	}
-	if name == "outcome" {
-		s.Outcome = event.Outcome(value)
-	}
-	s.After = ""
-	return s.url()
-}
-
 // next returns the URL of the page after a cursor.
-func (s selection) next(after string) string {
-	s.After = after
-	return s.url()
-}
+func (s selection) next(after string) string { return s.with("after", after) }
 
 // deliveriesShown is the number of deliveries per page.
 const deliveriesShown = 50
@@ -162,11 +149,8 @@ func (x *deliveriesView) findAffected(v *visit, all []api.Waits) {
 	}
 	today := v.now().Add(-24 * time.Hour)
 	slices.SortStableFunc(x.affected, func(a, b affectedWedding) int {
-		if past := a.day.Before(today); past != b.day.Before(today) {
-			if past {
-				return 1
-			}
-			return -1
+		if a.day.Before(today) != b.day.Before(today) {
+			a, b = b, a // the later one is upcoming
 		}
 		return a.day.Compare(b.day.Time)
 	})

@@ -119,6 +119,17 @@ type fleet struct {
 
 type vendor struct{ id, name string }
 
+func allVendors() []vendor { return byName(vendorNames()) }
+
+// byName sorts vendors, given their names by ID.
+func byName(names map[string]string) (all []vendor) {
+	for id, name := range names {
+		all = append(all, vendor{id, name})
+	}
+	slices.SortFunc(all, func(a, b vendor) int { return strings.Compare(a.name, b.name) })
+	return all
+}
+
 func findFleet(v *visit) (*fleet, error) {
 	healths, err := v.Healths(v.Context())
 	if err != nil {
@@ -129,20 +140,17 @@ func findFleet(v *visit) (*fleet, error) {
 		return nil, err
 	}
 	f := &fleet{members: make([]member, 0, len(integrations))}
-	names, has := vendorNames(), map[string]bool{}
+	names, used := vendorNames(), map[string]string{}
 	for _, in := range integrations {
 		at, ok := slices.BinarySearchFunc(healths, in.ID, func(h event.Health, id string) int { return strings.Compare(h.Integration, id) })
 		m := member{Integration: in, health: event.Health{State: event.Unknown}, vendorName: cmp.Or(names[in.Vendor], in.Vendor)}
 		if ok {
 			m.health = healths[at]
 		}
-		if !has[in.Vendor] {
-			has[in.Vendor] = true
-			f.vendors = append(f.vendors, vendor{in.Vendor, m.vendorName})
-		}
+		used[in.Vendor] = m.vendorName
 		f.add(&m)
 	}
-	slices.SortFunc(f.vendors, func(a, b vendor) int { return strings.Compare(a.name, b.name) })
+	f.vendors = byName(used)
 	slices.SortStableFunc(f.members, func(a, b member) int {
 		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(strings.ToLower(a.title()), strings.ToLower(b.title())))
 	})

@@ -31,12 +31,19 @@ func hasAll(text string, words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-func plural(n int, one, many string) string {
+func plural[N int | uint64](n N, one, many string) string {
 	if n == 1 {
 		return one
 	}
 	return many
 }
+
+// countOf formats a number with its noun, such as "3 actors".
+func countOf[N int | uint64](n N, one, many string) string {
+	return count(n) + " " + plural(n, one, many)
+}
+
+func countDeliveries(n uint64) string { return countOf(n, "delivery", "deliveries") }
 
 // percent formats a share as a percentage. It never rounds up to 100.
 func percent(share float64) string {
@@ -68,14 +75,10 @@ func formatDuration(d time.Duration) string {
 	case d < time.Minute:
 		return strconv.FormatFloat(d.Seconds(), 'f', 1, 64) + " s"
 	}
-	text := d.Round(time.Second).String()
-	for _, none := range []string{"m0s", "h0m"} {
-		if strings.HasSuffix(text, none) {
-			text = text[:len(text)-2]
-		}
-	}
-	return text
+	return zeroUnits.Replace(d.Round(time.Second).String())
 }
+
+var zeroUnits = strings.NewReplacer("h0m0s", "h", "m0s", "m")
 
 // at formats a time for the datetime attribute and for display. The zero time is shown as "never".
 func at(t time.Time) (machine, person string) {
@@ -101,11 +104,11 @@ func stateName(s event.State) string {
 func hours(d time.Duration) string {
 	switch {
 	case d >= 24*time.Hour:
-		return count(int(d/(24*time.Hour))) + plural(int(d/(24*time.Hour)), " day", " days")
+		return countOf(int(d/(24*time.Hour)), "day", "days")
 	case d >= time.Hour:
-		return count(int(d/time.Hour)) + plural(int(d/time.Hour), " hour", " hours")
+		return countOf(int(d/time.Hour), "hour", "hours")
 	}
-	return count(int(d/time.Minute)) + plural(int(d/time.Minute), " minute", " minutes")
+	return countOf(int(d/time.Minute), "minute", "minutes")
 }
 
 // indent pretty-prints JSON. It returns any other text unchanged.

@@ -21,12 +21,7 @@ const integrationPath = "/admin/integration/{id}"
 
 // integrationURL returns the URL of an integration's page, followed by optional path segments.
 func integrationURL(id string, below ...string) string {
-	var address strings.Builder
-	address.WriteString("/admin/integration/" + url.PathEscape(id))
-	for _, b := range below {
-		address.WriteString("/" + url.PathEscape(b))
-	}
-	return address.String()
+	return strings.Join(append([]string{"/admin/integration", url.PathEscape(id)}, below...), "/")
 }
 
 func (a *Admin) routeIntegration(s *site) {
@@ -41,15 +36,12 @@ func (a *Admin) routeIntegration(s *site) {
 	s.act(integrationPath+"/reset-breaker", func(v *visit) (templ.Component, error) {
 		return done("Retrying pending deliveries now."), v.ResetBreaker(v.Context(), v.PathValue("id"))
 	})
-	s.act(integrationPath+"/delete", a.deleteIntegration)
+	s.act(integrationPath+"/delete", func(v *visit) (templ.Component, error) {
+		return goTo(home), v.DeleteIntegration(v.Context(), v.PathValue("id"))
+	})
 	s.act(integrationPath+"/reinstate", func(v *visit) (templ.Component, error) {
 		return done("Reinstated. The integration is active again."), v.Reinstate(v.Context(), v.PathValue("id"))
 	})
-}
-
-// deleteIntegration deletes an integration and redirects to the overview.
-func (a *Admin) deleteIntegration(v *visit) (templ.Component, error) {
-	return goTo(home), v.DeleteIntegration(v.Context(), v.PathValue("id"))
 }
 
 // deletion returns the text of the dialog that confirms deleting the integration.
@@ -62,10 +54,10 @@ func (x *integrationView) deletion(all []member) string {
 		}
 	}
 	if users > 0 {
-		words = count(users) + plural(users, " other integration sends", " other integrations send") + " through this account and will stop working. " + words
+		words = countOf(users, "other integration sends", "other integrations send") + " through this account and will stop working. " + words
 	}
 	if n := x.health.InLine() + x.health.Held; n > 0 {
-		words = count(n) + " " + plural(int(min(n, 2)), "pending event", "pending events") + " will not be delivered. " + words // #nosec G115 -- two at most
+		words = countOf(n, "pending event", "pending events") + " will not be delivered. " + words
 	}
 	return words
 }
@@ -91,15 +83,14 @@ func (a *Admin) integration(v *visit) (screen, error) {
 	if err != nil {
 		return screen{}, err
 	}
-	id := in.ID
 	x := integrationView{member: member{Integration: in, vendorName: d.Name}, vendor: d, now: v.now(), tab: v.query("tab"), couple: v.couple}
-	if x.health, err = v.Health(v.Context(), id); err != nil {
+	if x.health, err = v.Health(v.Context(), in.ID); err != nil {
 		x.health = event.Health{State: event.Unknown, Reason: problem.Of(err).Detail}
 	}
 	s := screen{title: x.title(), charts: true, live: []part{{"health", healthPart(&x)}, {"actions", actionsPart(v, &x)}}}
 	switch x.tab {
 	case eventsTab:
-		err = x.findMappings(v)
+		x.mappings, err = v.mappingsTo(&in)
 	case settingsTab:
 	default:
 		s.live, err = x.activity(v, s.live)
@@ -139,35 +130,29 @@ func (x *integrationView) activity(v *visit, live []part) ([]part, error) {
 	if err := x.lastHour(v); err != nil {
 		return nil, err
 	}
-	if err := x.lastDeliveries(v); err != nil {
-		return nil, err
-	}
-	return append(live, part{"latency", latencyPart(x)}, part{"deliveries", lastPart(x)}), nil
+	var err error
+	x.last, _, err = v.finishedDeliveries(api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})
+	x.unknown, err = inlineError(err)
+	return append(live, part{"latency", latencyPart(x)}, part{"deliveries", lastPart(x)}), err
 }
 
-// findMappings loads the mappings that send events to the integration, directly or through its category.
-func (x *integrationView) findMappings(v *visit) error {
+// mappingsTo returns the mappings that send events to an integration, directly or through its category.
+func (v *visit) mappingsTo(in *api.Integration) ([]api.Mapping, error) {
 	if !v.may(access.MappingsRead) {
-		return nil
+		return nil, nil
 	}
 	all, err := v.Mappings(v.Context(), "", everything)
-	x.mappings = slices.DeleteFunc(all, func(m api.Mapping) bool { return !v.Feeds(&m, &x.Integration) })
-	return err
+	return slices.DeleteFunc(all, func(m api.Mapping) bool { return !v.Feeds(&m, in) }), err
 }
 
-// target returns the mapping's target for this integration, or nil.
-func (x *integrationView) target(m *api.Mapping) *event.Target {
-	at := slices.IndexFunc(m.Targets, func(t event.Target) bool {
-		return t.Integration == x.ID || t.Category != "" && t.Category == x.Category
-	})
-	if at < 0 {
-		return nil
-	}
-	return &m.Targets[at]
-}
-
+// rulesIn describes the rules of the mapping's target for this integration.
 func (x *integrationView) rulesIn(m *api.Mapping) string {
-	return strings.Join(rulesOf(x.target(m)), "; ")
+	for i, t := range m.Targets {
+		if t.Integration == x.ID || t.Category != "" && t.Category == x.Category {
+			return strings.Join(rulesOf(&m.Targets[i]), "; ")
+		}
+	}
+	return ""
 }
 
 // lastHour loads the last hour's statistics from the nodes' memory.
@@ -177,10 +162,6 @@ func (x *integrationView) lastHour(v *visit) error {
 		return err
 	}
 	c := chart{Unit: "ms", Span: 3600, Lines: []line{{Name: "median (p50)"}, {Name: "p95"}, {Name: "p99"}}}
-	milliseconds := func(d event.Duration) *float64 {
-		ms := time.Duration(d).Seconds() * 1000
-		return &ms
-	}
 	x.hourly = &api.LiveRow{}
 	for i := range report.Rows { // at most one row
 		x.hourly = &report.Rows[i]
@@ -190,7 +171,7 @@ func (x *integrationView) lastHour(v *visit) error {
 			}
 			c.Times = append(c.Times, m.At.Unix())
 			for i, d := range []event.Duration{m.P50, m.P95, m.P99} {
-				c.Lines[i].Values = append(c.Lines[i].Values, milliseconds(d))
+				c.Lines[i].Values = append(c.Lines[i].Values, new(time.Duration(d).Seconds()*1000))
 			}
 		}
 	}
@@ -244,11 +225,3 @@ func (a *Admin) test(v *visit) (templ.Component, error) {
 
 // shownDeliveries is the number of deliveries on an integration's page.
 const shownDeliveries = 20
-
-// lastDeliveries loads the latest finished deliveries.
-func (x *integrationView) lastDeliveries(v *visit) error {
-	var err error
-	x.last, _, err = v.finishedDeliveries(api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})
-	x.unknown, err = inlineError(err)
-	return err
-}

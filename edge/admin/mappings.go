@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -65,7 +64,11 @@ func (a *Admin) mappings(v *visit) (screen, error) {
 	}
 	words := wordsOf(x.search)
 	found := slices.DeleteFunc(all, func(m api.Mapping) bool {
-		return !hasAll(m.ID+" "+m.Title+" "+m.Pattern+" "+strings.Join(m.Types, " ")+" "+targetsText(m.Targets, x.names)+" "+targetsText(m.Targets, nil)+" "+categoriesOf(m.Targets), words)
+		texts := append([]string{m.ID, m.Title, m.Pattern}, m.Types...)
+		for _, t := range m.Targets {
+			texts = append(texts, targetName(t, x.names), t.Integration, string(t.Category))
+		}
+		return !hasAll(strings.Join(texts, " "), words)
 	})
 	x.page, x.pages = v.pageOf(len(found), shownAtOnce)
 	from := (x.page - 1) * shownAtOnce
@@ -96,15 +99,6 @@ func targetsText(targets []event.Target, names map[string]string) string {
 		all[i] = targetName(t, names)
 	}
 	return strings.Join(all, ", ")
-}
-
-// categoriesOf returns the raw category values of targets, for searching.
-func categoriesOf(targets []event.Target) string {
-	var all strings.Builder
-	for _, t := range targets {
-		all.WriteString(string(t.Category) + " ")
-	}
-	return all.String()
 }
 
 // mappingView is the view model of the mapping editor.
@@ -253,13 +247,12 @@ func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 			return nil, err
 		}
 	}
-	put := v.PutMapping
+	var stored api.Mapping
 	if m.ID == "" {
-		put = func(ctx context.Context, m api.Mapping) (api.Mapping, error) {
-			return v.CreateMappingOnce(ctx, v.PostFormValue("form"), m)
-		}
+		stored, err = v.CreateMappingOnce(v.Context(), v.PostFormValue("form"), m)
+	} else {
+		stored, err = v.PutMapping(v.Context(), m)
 	}
-	stored, err := put(v.Context(), m)
 	if problem.Of(err).Code == problem.PreconditionFailed {
 		return asNotice{editConflict(was.Revision, changesOf(&m, &was, v.titles()))}, nil
 	}

@@ -89,17 +89,14 @@ func findObjectives(v *visit) (*objectives, error) {
 	}
 	var err error
 	o.report, err = v.FindSLO(v.Context(), o.sought(), limit, o.compare)
-	p := problem.Of(err)
-	switch {
+	switch p := problem.Of(err); {
 	case err == nil && o.report.Source == analytics.Live:
 		o.wrong, o.report.Rows = o.report.Why, nil
-		err = o.findLive(v)
-		return o, err
-	case err != nil && (p.Code == problem.AnalyticsMissing || p.Code == problem.AnalyticsFailed): // a dimension that only ClickHouse has
+		return o, o.findLive(v)
+	case p.Code == problem.AnalyticsMissing, p.Code == problem.AnalyticsFailed: // a dimension that only ClickHouse has
 		o.wrong = p.Detail
-		err = o.findLive(v)
-		return o, err
-	case err != nil && p.Code == problem.FieldInvalid:
+		return o, o.findLive(v)
+	case p.Code == problem.FieldInvalid:
 		o.invalid = p.Detail
 		return o, nil
 	case err != nil:

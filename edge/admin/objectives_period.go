@@ -92,10 +92,3 @@ func (o *objectives) url(by analytics.Dimension, key string) string {
 func (o *objectives) spanURL(span time.Duration) string {
 	return (&objectives{span: span, compare: o.compare}).url(o.by, o.key)
 }
-
-func countDeliveries(n uint64) string {
-	if n == 1 {
-		return "1 delivery"
-	}
-	return count(n) + " deliveries"
-}

@@ -112,11 +112,7 @@ func (p *plan) countAll(v *visit, f api.DeadFilter, counts map[string]int) error
 			p.last = max(p.last, item.Seq)
 		}
 		p.total += len(found.Items)
-		if after = found.Next; after == 0 {
-			return nil
-		}
-		if p.total >= planMost {
-			p.more = true
+		if after, p.more = found.Next, found.Next != 0; !p.more || p.total >= planMost {
 			return nil
 		}
 	}
@@ -199,19 +195,17 @@ func (a *Admin) replayChosen(v *visit, p *progress) (templ.Component, error) {
 func (p *progress) done() int { return p.replayed + p.newer + p.stay }
 
 func (p *progress) count(one api.ReplayedOne) {
-	if one.Superseded {
+	switch {
+	case one.Superseded:
 		p.newer++
-		return
-	}
-	if one.Problem == "" {
-		p.replayed++
-		if p.replayed <= planMost { // keeps the form within its size limit
+	case one.Problem != "":
+		p.stay++
+		p.problems = append(p.problems, one)
+	default:
+		if p.replayed++; p.replayed <= planMost { // keeps the form within its size limit
 			p.sent = append(p.sent, api.ShortID(one.Delivery))
 		}
-		return
 	}
-	p.stay++
-	p.problems = append(p.problems, one)
 }
 
 // replayEnd shows the outcomes of the replayed deliveries so far.

@@ -40,11 +40,8 @@ func (v *visit) periods(channel string, now event.Health, until time.Time) ([]pe
 	if n := len(all); n == 0 || all[n-1].state != now.State {
 		all = append(all, period{state: now.State, reason: now.Reason, from: now.Since})
 	}
-	for i := range all {
-		all[i].to = until
-		if i+1 < len(all) {
-			all[i].to = all[i+1].from
-		}
+	for i := range slices.Backward(all) {
+		all[i].to, until = until, all[i].from
 	}
 	return all, nil
 }
