@@ -91,12 +91,12 @@ func (n *node) measurePages() []row {
 // during publishes 1,000 events a second while do runs.
 func (n *node) during(channel func(i int) string, do func()) {
 	var done atomic.Bool
-	n.together(func() {
+	n.Together(func() {
 		defer done.Store(true)
 		do()
 	}, func() {
 		for !done.Load() {
-			n.atRate(adminRate, adminRate, func(i int, _ time.Time) { must.Do(n.api.Publish(n.ctx, channel(i), []byte(eventBody(channel(i), "")))) })
+			n.atRate(adminRate, adminRate, func(i int, _ time.Time) { must.Do(n.api.Publish(n.Ctx, channel(i), []byte(eventBody(channel(i), "")))) })
 		}
 	})
 }
@@ -104,7 +104,7 @@ func (n *node) during(channel func(i int) string, do func()) {
 // browse opens the pages in Chromium, one at a time.
 func (n *node) browse(pages []adminPage) (all []pageStats) {
 	input := must.Get(json.Marshal(map[string]any{"url": n.api.URL, "key": n.api.Key, "pages": pages}))
-	cmd := exec.CommandContext(n.ctx, "node", "admin-bench.mjs")
+	cmd := exec.CommandContext(n.Ctx, "node", "admin-bench.mjs")
 	cmd.Dir, cmd.Stdin, cmd.Stderr = "loadtest/js", bytes.NewReader(input), os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -145,24 +145,24 @@ func (n *node) measurePageCost(v *vendor) row {
 func (n *node) turn(v *vendor, cookie *http.Cookie, pages []string) float64 {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
-	watching, stop := context.WithCancel(n.ctx)
+	watching, stop := context.WithCancel(n.Ctx)
 	defer stop()
 	open := newCounter(1)
 	for _, page := range pages {
-		watchers.Go(func() { n.try(func() { n.watch(watching, cookie, page, open.increment) }) })
+		watchers.Go(func() { n.Try(func() { n.watch(watching, cookie, page, open.increment) }) })
 	}
-	must.Do(open.await(n.ctx, int64(len(pages))))
+	must.Do(open.await(n.Ctx, int64(len(pages))))
 	const count = 5 * adminRate
 	end := v.taken.Load() + count
 	return useOf([]target{n.target()}, func() {
 		n.atRate(adminRate, count, func(i int, _ time.Time) { n.publish("s"+strconv.Itoa(i%suppliers), "x", "") })
-		must.Do(v.taken.await(n.ctx, end))
+		must.Do(v.taken.await(n.Ctx, end))
 	}).processors()
 }
 
 // signIn begins a session of the admin page.
 func (n *node) signIn() *http.Cookie {
-	req := must.Get(http.NewRequestWithContext(n.ctx, http.MethodPost, n.api.URL+"/admin/sign-in", strings.NewReader(url.Values{"key": {n.api.Key}}.Encode())))
+	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.api.URL+"/admin/sign-in", strings.NewReader(url.Values{"key": {n.api.Key}}.Encode())))
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	resp := must.Get(http.DefaultTransport.RoundTrip(req))
 	_ = resp.Body.Close()

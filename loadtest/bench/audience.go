@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -25,7 +26,7 @@ type audience struct {
 
 	start     time.Time         // the origin of the times in events
 	timing    atomic.Bool       // the subscribers record latencies
-	latencies [][]time.Duration // by subscriber
+	latencies []latency.Samples // by subscriber
 }
 
 // numbered returns a function that cycles through the names of count channels.
@@ -35,7 +36,7 @@ func numbered(prefix string, count int) func(int) string {
 
 // subscribe connects each subscribers to every channel, and returns when all are subscribed. The poller may be nil.
 func (n *node) subscribe(channels, each int, channel func(int) string, poller *poller) *audience {
-	a := &audience{node: n, channel: channel, received: newCounter(each), start: time.Now(), latencies: make([][]time.Duration, channels*each)}
+	a := &audience{node: n, channel: channel, received: newCounter(each), start: time.Now(), latencies: make([]latency.Samples, channels*each)}
 	for i := range channels * each {
 		last := uint64(0)
 		a.all = append(a.all, &subscriber{addr: n.cfg.Addr, channel: channel(i), poller: poller, take: func(reply []byte) {
@@ -53,8 +54,8 @@ func (n *node) subscribe(channels, each int, channel func(int) string, poller *p
 			a.received.increment()
 		}})
 	}
-	n.cleanup(func() { closeAll(a.all) })
-	n.parallel(dials, len(a.all), func(i int) { a.all[i].connect(n.ctx, "") })
+	n.Cleanup(func() { closeAll(a.all) })
+	n.Parallel(dials, len(a.all), func(i int) { a.all[i].connect(n.Ctx, "") })
 	return a
 }
 
@@ -95,7 +96,7 @@ func (a *audience) fanOut(links, events, window int) float64 {
 // flood publishes events on all links, cycling through the channels. At most window events are undelivered at
 // any time. It returns when every subscriber has received all of them.
 func (a *audience) flood(p *wsPublishers, events, window int) {
-	ctx := a.node.ctx
+	ctx := a.node.Ctx
 	a.received.Store(0)
 	var gate sync.Mutex // only one goroutine at a time may call await
 	sent := 0
@@ -106,7 +107,7 @@ func (a *audience) flood(p *wsPublishers, events, window int) {
 		a.await(ctx, min(sent-window, events))
 		return sent
 	}
-	a.node.parallel(len(p.links), len(p.links), func(link int) {
+	a.node.Parallel(len(p.links), len(p.links), func(link int) {
 		for i := next(); i <= events; i = next() {
 			p.publish(ctx, link, a.channel(i), frame256)
 		}
@@ -120,14 +121,14 @@ func (a *audience) pace(p *wsPublishers, events int, gap time.Duration) {
 	a.timing.Store(true)
 	defer a.timing.Store(false)
 	begun := time.Now().Add(gap)
-	a.node.parallel(len(p.links), len(p.links), func(link int) {
+	a.node.Parallel(len(p.links), len(p.links), func(link int) {
 		for i := link; i < events; i += len(p.links) {
 			at := begun.Add(time.Duration(i) * gap)
 			wait(time.Until(at))
-			p.publish(a.node.ctx, link, a.channel(i), fmt.Sprintf(`"at":%d,%s`, at.Sub(a.start), frame256))
+			p.publish(a.node.Ctx, link, a.channel(i), fmt.Sprintf(`"at":%d,%s`, at.Sub(a.start), frame256))
 		}
 	})
-	a.await(a.node.ctx, events)
+	a.await(a.node.Ctx, events)
 }
 
 // wait sleeps with a precision of about 0.1 ms. Go's timers can be 1 ms late, which would distort the result.
@@ -139,8 +140,4 @@ func wait(d time.Duration) {
 }
 
 // latency returns a percentile of the recorded latencies, in milliseconds.
-func (a *audience) latency(percentile int) float64 {
-	all := slices.Concat(a.latencies...)
-	slices.Sort(all)
-	return all[(len(all)-1)*percentile/100].Seconds() * 1000
-}
+func (a *audience) latency(p float64) float64 { return slices.Concat(a.latencies...).Milliseconds(p) }

@@ -29,11 +29,11 @@ const bareFlag = "-bare-server"
 // responds, like a node with the default settings.
 func (b *bench) bare(synced bool) *side {
 	v := b.startVendor()
-	cmd := exec.CommandContext(b.ctx, must.Get(os.Executable()), bareFlag, v.url, b.tempDir(), strconv.FormatBool(synced))
+	cmd := exec.CommandContext(b.Ctx, must.Get(os.Executable()), bareFlag, v.url, b.tempDir(), strconv.FormatBool(synced))
 	cmd.Stderr = os.Stderr
 	out := must.Get(cmd.StdoutPipe())
 	server := must.Get(nodeproc.StartProcess(cmd))
-	b.cleanup(server.Kill)
+	b.Cleanup(server.Kill)
 	t := target{pid: server.PID(), key: "none", body: eventBody}
 	must.Get(fmt.Fscanln(out, &t.addr))
 	return &side{[]target{t}, v}

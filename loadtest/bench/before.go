@@ -11,7 +11,7 @@ import (
 
 // earlier returns a bench for the earlier binary.
 func (b *bench) earlier() *bench {
-	example, err := exec.CommandContext(b.ctx, b.before, "config", "example").Output()
+	example, err := exec.CommandContext(b.Ctx, b.before, "config", "example").Output()
 	if err != nil {
 		must.Failf("run %s: %w", b.before, err)
 	}
@@ -28,7 +28,7 @@ func before(b *bench) []row {
 	}
 	old := b.earlier()
 	compare := func(name string, start func(*bench) *side) []row {
-		defer b.section()()
+		defer b.Section()()
 		runs := b.inTurns(windowEvents, 1000, start(b), start(old))
 		return []row{
 			{name + ": rate, CPU time per 1,000, memory", runs[0].String(), ""},

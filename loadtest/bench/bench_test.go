@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,14 +22,14 @@ func TestFailureStopsGoroutinesAndRunsCleanups(t *testing.T) {
 	var steps []string
 	step := func(name string) func() { return func() { steps = append(steps, name) } }
 	dir := ""
-	err := inScope(t.Context(), func(s *scope) {
-		dir = s.tempDir()
-		s.cleanup(step("first"))
-		end := s.section()
-		s.cleanup(step("section"))
+	err := must.InScope(t.Context(), func(s *must.Scope) {
+		dir = (&bench{Scope: s}).tempDir()
+		s.Cleanup(step("first"))
+		end := s.Section()
+		s.Cleanup(step("section"))
 		end()
-		s.cleanup(step("last"))
-		s.together(func() { receive(s.ctx, make(chan int)) }, func() { must.Do(io.ErrShortWrite) })
+		s.Cleanup(step("last"))
+		s.Together(func() { receive(s.Ctx, make(chan int)) }, func() { must.Do(io.ErrShortWrite) })
 		step("after the failure")()
 	})
 	if !errors.Is(err, io.ErrShortWrite) || !slices.Equal(steps, []string{"section", "last", "first"}) {
@@ -41,18 +42,28 @@ func TestFailureStopsGoroutinesAndRunsCleanups(t *testing.T) {
 
 func TestEachLoadReachesTheVendor(t *testing.T) {
 	t.Parallel()
-	err := inScope(t.Context(), func(s *scope) {
-		b := &bench{scope: s}
+	err := must.InScope(t.Context(), func(s *must.Scope) {
+		b := &bench{Scope: s}
 		plain, broadcast := b.bare(false), broadcasting(b.bare(false), timelineBody)
 		b.inTurns(10*turns, 4, plain)
 		accept, deliver := b.pace(plain, "paced", 1000, 20*time.Millisecond)
 		b.flow(broadcast, prefixOf(0), 7, 2, changeSuppliers)
-		got := []int64{plain.vendor.taken.Load(), accept.TotalCount(), deliver.TotalCount(), broadcast.vendor.taken.Load()}
+		got := []int64{plain.vendor.taken.Load(), int64(len(accept)), int64(len(deliver)), broadcast.vendor.taken.Load()}
 		if want := []int64{10*(1+turns) + 20, 20, 20, 7 * changeSuppliers}; !slices.Equal(got, want) {
 			t.Errorf("counted %v, want %v", got, want)
 		}
 	})
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+func TestChoose(t *testing.T) {
+	t.Parallel()
+	if all, two := choose(""), choose("idle,lasting"); len(all) != len(measurements)-len(slow) || len(two) != 2 || two[1].name != "lasting" {
+		t.Errorf("%d measurements run by default, and -only chooses %v", len(all), two)
+	}
+	if err := must.Catch(func() { choose("idle,lost") }); err == nil || !strings.Contains(err.Error(), `"lost"`) {
+		t.Errorf("an unknown name gives %v", err)
 	}
 }

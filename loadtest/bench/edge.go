@@ -33,12 +33,12 @@ const crowded = 10_000
 // clientMemory returns the resident memory per client in KB, read after the given time for stabilizing. By default the
 // node lets garbage grow to 300 MB before collecting, which would hide the result, so this node runs with a lower GOGC.
 func (b *bench) clientMemory(channels, each int, channel func(int) string, stabilize time.Duration) float64 {
-	defer b.section()()
+	defer b.Section()()
 	n := b.withEnv("GOGC=50").start()
-	b.sleep(stabilize)
+	b.Sleep(stabilize)
 	empty := n.rss()
 	n.subscribe(channels, each, channel, nil)
-	b.sleep(stabilize)
+	b.Sleep(stabilize)
 	return (n.rss() - empty) * 1024 / float64(channels*each)
 }
 
@@ -146,24 +146,24 @@ func storm(n *node) []row {
 		p := n.wsPublishers(1)
 		defer p.close()
 		for range count {
-			p.publish(n.ctx, 0, oneChannel(0), fmt.Sprintf(`"n":%d,%s`, published, frame256))
+			p.publish(n.Ctx, 0, oneChannel(0), fmt.Sprintf(`"n":%d,%s`, published, frame256))
 			published++
 		}
 	}
-	n.parallel(dials, size, func(i int) { all[i].connect(n.ctx, "") })
+	n.Parallel(dials, size, func(i int) { all[i].connect(n.Ctx, "") })
 	publish(before)
-	must.Do(came.await(n.ctx, before*size))
+	must.Do(came.await(n.Ctx, before*size))
 	n.Kill()
 	closeAll(subscribers)
 	n.restart()
 	publish(missed)
 	took := timed(func() {
-		n.together(func() { publish(after) }, func() {
-			n.parallel(dials, size, func(i int) {
-				all[i].connect(n.ctx, fmt.Sprintf(`,"recover":true,"offset":%d,"epoch":%q`, all[i].offset, all[i].epoch))
+		n.Together(func() { publish(after) }, func() {
+			n.Parallel(dials, size, func(i int) {
+				all[i].connect(n.Ctx, fmt.Sprintf(`,"recover":true,"offset":%d,"epoch":%q`, all[i].offset, all[i].epoch))
 			})
 		})
-		must.Do(came.await(n.ctx, (before+missed+after)*size))
+		must.Do(came.await(n.Ctx, (before+missed+after)*size))
 	})
 	for _, f := range all {
 		f.verify(published)

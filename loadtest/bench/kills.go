@@ -31,17 +31,17 @@ func kills(b *bench) []row {
 	var killed atomic.Bool
 	var up time.Duration
 	accepted := make([][]int, windowConnections)
-	b.together(func() {
+	b.Together(func() {
 		defer killed.Store(true)
 		up = n.killRepeatedly()
 	}, func() {
-		b.parallel(len(accepted), len(accepted), func(c int) { accepted[c] = b.publishThroughKills(s, c, &killed) })
+		b.Parallel(len(accepted), len(accepted), func(c int) { accepted[c] = b.publishThroughKills(s, c, &killed) })
 	})
 	events := slices.Concat(accepted...)
-	waiting, cancel := context.WithTimeout(b.ctx, killPatience)
+	waiting, cancel := context.WithTimeout(b.Ctx, killPatience)
 	defer cancel()
 	_ = v.taken.await(waiting, int64(len(events))) // missing events are counted as lost below
-	must.Do(b.ctx.Err())
+	must.Do(b.Ctx.Err())
 	lost, reordered := v.judge(events)
 	return []row{
 		{fmt.Sprintf("%d kills at %d/s: events accepted", killCount, killRate), fmt.Sprintf("%d; the node was ready for %v", len(events), up.Round(time.Second)), ""},
@@ -55,7 +55,7 @@ func (n *node) killRepeatedly() (up time.Duration) {
 	moments := rand.New(rand.NewPCG(1, 0)) // a fixed seed keeps runs comparable
 	for range killCount {
 		while := killAfter + time.Duration(moments.Int64N(int64(killAfter)))
-		n.sleep(while)
+		n.Sleep(while)
 		up += while
 		n.Kill()
 		n.restart()
@@ -66,12 +66,12 @@ func (n *node) killRepeatedly() (up time.Duration) {
 // publishThroughKills publishes one connection's share of the events until killed is set, and returns their
 // numbers. It retries each event until it is accepted. All events of a channel use the same connection.
 func (b *bench) publishThroughKills(s *side, first int, killed *atomic.Bool) (accepted []int) {
-	b.sleep(time.Duration(first) * time.Second / killRate)
+	b.Sleep(time.Duration(first) * time.Second / killRate)
 	tick := time.Tick(windowConnections * time.Second / killRate)
 	p := &publisher{target: s.targets[0]}
 	defer p.close()
 	for i := first; ; {
-		receive(b.ctx, tick)
+		receive(b.Ctx, tick)
 		supplier, lane := s.vendor.channel(i)
 		if p.conn == nil && p.dial() != nil || p.publish(supplier, lane, strconv.Itoa(i)) != nil {
 			p.close()
@@ -89,8 +89,8 @@ func (b *bench) publishThroughKills(s *side, first int, killed *atomic.Bool) (ac
 func (v *vendor) judge(accepted []int) (lost, reordered int) {
 	var previous [windowChannels]time.Time
 	for _, i := range accepted {
-		at, ok := v.at(strconv.Itoa(i))
-		if !ok {
+		at := v.at(strconv.Itoa(i))
+		if at.IsZero() {
 			lost++
 			continue
 		}

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // row is one line of the result table.
@@ -26,6 +28,39 @@ type measurement struct {
 	run  func(*bench) []row
 }
 
+var measurements = []measurement{
+	{"change", change},
+	{"idle", onNode(idle)},
+	{"deliveries", deliveries},
+	{"unsynced", unsynced},
+	{"lasting", lasting},
+	{"latency", latencies},
+	{"edge-few", onNode(fewLarge)},
+	{"edge-many", onNode(manySmall)},
+	{"edge-rooms", rooms},
+	{"edge-crowd", onNode(crowd)},
+	{"edge-room", room},
+	{"edge-steady", onNode(steady)},
+	{"edge-storm", onNode(storm)},
+	{"stuck", stuck},
+	{"owners", owners},
+	{"configured", onNode(configured)},
+	{"backlog", backlog},
+	{"weddings", weddings},
+	{"webhooks", onNode(webhooks)},
+	{"transformation", transformation},
+	{"notification", onNode(notification)},
+	{"health", onNode(health)},
+	{"admin", onNode(adminPages)},
+	{"cluster-deliveries", clusterDeliveries},
+	{"workers", workers},
+	{"season", season},
+	{"roles", roles},
+	{"quiet", quiet},
+	{"kills", kills},
+	{"before", before},
+}
+
 // slow lists the measurements that take more than ten minutes or need -before. They run only if -only names them.
 var slow = []string{"lasting", "backlog", "before"}
 
@@ -34,83 +69,45 @@ const longest = 20 * time.Minute
 
 func main() {
 	serveBareIfAsked()
-	if err := run(); err != nil {
+	if err := must.Catch(run); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
 }
 
-func run() error {
-	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before, edge-rooms, quiet and weddings")
-	channels := flag.Int("rooms", 1000, "how many channels to open, for -only edge-rooms")
-	count := flag.Int("weddings", 200_000, "how many weddings to store, for -only weddings")
-	size := flag.Float64("size", 1, "a factor for the size and the load of -only season and -only roles")
-	quietMB := flag.Int("quiet-mb", 256, "how many MB of events to store first, for -only quiet")
-	quietChannels := flag.Int("quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
+func run() {
+	var b bench
+	flag.StringVar(&b.binary, "binary", "bin/wedsync", "the wedsync binary to measure")
+	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, quiet and weddings")
+	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
+	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
+	flag.Float64Var(&b.size, "size", 1, "a factor for the size and the load of -only season and -only roles")
+	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
+	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
-	if *count < 1 {
-		return fmt.Errorf("-weddings is %d; it must be at least 1", *count)
-	}
-	if *channels < 1 {
-		return fmt.Errorf("-rooms is %d; it must be at least 1", *channels)
-	}
-	if !(*size > 0 && *size <= 100) {
-		return fmt.Errorf("-size is %v; it must be greater than 0 and at most 100", *size)
-	}
-	if _, err := os.Stat(*binary); err != nil {
-		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
+	switch _, err := os.Stat(b.binary); {
+	case b.weddings < 1:
+		must.Failf("-weddings is %d; it must be at least 1", b.weddings)
+	case b.rooms < 1:
+		must.Failf("-rooms is %d; it must be at least 1", b.rooms)
+	case !(b.size > 0 && b.size <= 100):
+		must.Failf("-size is %v; it must be greater than 0 and at most 100", b.size)
+	case err != nil:
+		must.Failf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels, size: *size, quiet: quietSize{*quietMB, *quietChannels}}
-	all := []measurement{
-		{"change", change},
-		{"idle", onNode(idle)},
-		{"throughput", throughput},
-		{"deliveries", deliveries},
-		{"unsynced", unsynced},
-		{"lasting", lasting},
-		{"latency", latency},
-		{"edge-few", onNode(fewLarge)},
-		{"edge-many", onNode(manySmall)},
-		{"edge-rooms", rooms},
-		{"edge-crowd", onNode(crowd)},
-		{"edge-room", room},
-		{"edge-steady", onNode(steady)},
-		{"edge-storm", onNode(storm)},
-		{"stuck", stuck},
-		{"owners", owners},
-		{"configured", onNode(configured)},
-		{"backlog", backlog},
-		{"weddings", weddings},
-		{"webhooks", onNode(webhooks)},
-		{"transformation", transformation},
-		{"notification", onNode(notification)},
-		{"health", onNode(health)},
-		{"admin", onNode(adminPages)},
-		{"cluster", clustered},
-		{"cluster-deliveries", clusterDeliveries},
-		{"workers", workers},
-		{"season", season},
-		{"roles", roles},
-		{"quiet", quiet},
-		{"kills", kills},
-		{"before", before},
-	}
 	var rows []row
-	for _, m := range all {
-		if named := strings.Contains(","+*only+",", ","+m.name+","); !named && (*only != "" || slices.Contains(slow, m.name)) {
-			continue
-		}
+	for _, m := range choose(*only) {
 		fmt.Fprintf(os.Stderr, "%s ...\n", m.name)
-		err := inScope(ctx, func(s *scope) {
-			b.scope = s
-			rows = append(rows, m.run(b)...)
+		limited, cancel := context.WithTimeout(ctx, longest)
+		err := must.InScope(limited, func(s *must.Scope) {
+			b.Scope = s
+			rows = append(rows, m.run(&b)...)
 		})
-		if err != nil {
-			return fmt.Errorf("%s: %w", m.name, err)
+		if cancel(); err != nil {
+			must.Failf("%s: %w", m.name, err)
 		}
 	}
 	fmt.Fprintf(os.Stdout, "%d processors, shared by node, load and vendor; %s\n\n", runtime.NumCPU(), runtime.Version())
@@ -119,5 +116,20 @@ func run() error {
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", r.what, r.got, r.target)
 	}
-	return w.Flush()
+	must.Do(w.Flush())
+}
+
+// choose returns the measurements that -only asks for.
+func choose(only string) (chosen []measurement) {
+	if only == "" {
+		return slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return slices.Contains(slow, m.name) })
+	}
+	for name := range strings.SplitSeq(only, ",") {
+		i := slices.IndexFunc(measurements, func(m measurement) bool { return m.name == name })
+		if i < 0 {
+			must.Failf("-only names the unknown measurement %q; see docs/performance.md", name)
+		}
+		chosen = append(chosen, measurements[i])
+	}
+	return chosen
 }

@@ -10,7 +10,7 @@ import (
 
 // idle measures the startup time and memory of an idle node.
 func idle(n *node) []row {
-	n.sleep(5 * time.Second) // until the garbage from startup has been released
+	n.Sleep(5 * time.Second) // until the garbage from startup has been released
 	return []row{
 		{"start to ready, empty store", n.up.Round(time.Millisecond).String(), "< 1 s"},
 		{"idle node, resident memory", fmt.Sprintf("%.0f MB", n.rss()), "< 80 MB"},
@@ -27,7 +27,7 @@ func configured(n *node) []row {
 			n.publish("s"+strconv.Itoa(i), "x", fmt.Sprintf("r%d-%d", round, i))
 		}
 	}
-	must.Do(v.taken.await(n.ctx, 10*active))
+	must.Do(v.taken.await(n.Ctx, 10*active))
 	return []row{{"100,000 integrations configured, 1,000 active, resident memory", fmt.Sprintf("%.0f MB", n.rss()), "< 400 MB"}}
 }
 
@@ -40,9 +40,9 @@ func backlog(b *bench) []row {
 	v, n := b.startVendor(), b.sharedBy(1).start()
 	n.pileUp(v, 1_000_000)
 	fresh := n.rss()
-	b.sleep(dedupExpiry)
+	b.Sleep(dedupExpiry)
 	old := n.rss()
-	must.Do(n.Stop(b.ctx))
+	must.Do(n.Stop(b.Ctx))
 	n.restart()
 	return []row{
 		{"a million pending deliveries, resident memory", fmt.Sprintf("%.0f MB; %.0f MB right after publishing, %.0f MB after a restart", old, fresh, n.rss()), "< 300 MB"},

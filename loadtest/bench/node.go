@@ -19,7 +19,7 @@ import (
 
 // bench holds the settings with which a measurement starts nodes.
 type bench struct {
-	*scope
+	*must.Scope
 	binary string
 	flags  []string // extra flags for nodes
 	env    []string // extra environment for nodes: NAME=value
@@ -48,10 +48,17 @@ func (b *bench) withEnv(variable string) *bench {
 	return &c
 }
 
+// tempDir returns a new directory, which is removed like any other resource of the scope.
+func (b *bench) tempDir() string {
+	dir := must.Get(os.MkdirTemp("", "wedsync-bench-*"))
+	b.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return dir
+}
+
 // node is a wedsync process under measurement.
 type node struct {
 	*nodeproc.Node
-	*scope
+	*bench
 	cfg nodeproc.Config
 	api *nodeproc.Client
 	up  time.Duration // from its start until it was ready
@@ -75,8 +82,8 @@ func (b *bench) launch(more ...string) *node {
 	cfg := nodeproc.Config{
 		Binary: b.binary, Dir: b.tempDir(), Addr: must.Get(nodeproc.FreeAddress()), Flags: slices.Concat(flags, b.flags, more), Env: b.env, Stderr: os.Stderr,
 	}
-	n := &node{Node: must.Get(nodeproc.Start(cfg)), scope: b.scope, cfg: cfg}
-	b.cleanup(func() { _ = n.stop() })
+	n := &node{Node: must.Get(nodeproc.Start(cfg)), bench: b, cfg: cfg}
+	b.Cleanup(func() { _ = n.stop() })
 	return n
 }
 
@@ -88,7 +95,7 @@ func (n *node) restart() {
 
 // await waits until the node is ready.
 func (n *node) await() {
-	limited, cancel := context.WithTimeout(n.ctx, 30*time.Second)
+	limited, cancel := context.WithTimeout(n.Ctx, 30*time.Second)
 	defer cancel()
 	must.Do(n.Ready(limited))
 	n.up, n.api = time.Since(n.Started()), must.Get(n.Client())
@@ -96,7 +103,7 @@ func (n *node) await() {
 
 // stop stops the node, even if the measurement was cancelled.
 func (n *node) stop() error {
-	limited, cancel := context.WithTimeout(context.WithoutCancel(n.ctx), time.Minute)
+	limited, cancel := context.WithTimeout(context.WithoutCancel(n.Ctx), time.Minute)
 	defer cancel()
 	return n.Stop(limited)
 }
@@ -110,8 +117,8 @@ func integration(id, vendor, supplier, address string) event.Integration {
 
 // connectWebhook adds a generic webhook integration, and a mapping that sends it the channels of its supplier.
 func (n *node) connectWebhook(in event.Integration, quiet *event.QuietHours) {
-	must.Do(n.api.Connect(n.ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
-	must.Do(n.api.Map(n.ctx, event.Mapping{ID: in.ID, Pattern: "supplier:dashboard:" + in.ID + ":**", Targets: []event.Target{{Integration: in.ID, QuietHours: quiet}}}))
+	must.Do(n.api.Connect(n.Ctx, in, event.Secrets{"signing": {event.SecretOf(signing)}}))
+	must.Do(n.api.Map(n.Ctx, event.Mapping{ID: in.ID, Pattern: "supplier:dashboard:" + in.ID + ":**", Targets: []event.Target{{Integration: in.ID, QuietHours: quiet}}}))
 }
 
 // connectAll adds count integrations that deliver to v, and maps their suppliers' channels to them.
@@ -123,12 +130,12 @@ func (n *node) connectAll(v *vendor, count int) {
 
 // connect adds an integration that delivers to address. It belongs to the supplier with the same ID.
 func (n *node) connect(id, address string) {
-	must.Do(n.api.Connect(n.ctx, integration(id, "studiocloud", id, address), secrets()))
+	must.Do(n.api.Connect(n.Ctx, integration(id, "studiocloud", id, address), secrets()))
 }
 
 // connectMany adds count integrations, named s0, s1 and so on.
 func (n *node) connectMany(count int, address string) {
-	n.parallel(32, count, func(i int) { n.connect("s"+strconv.Itoa(i), address) })
+	n.Parallel(32, count, func(i int) { n.connect("s"+strconv.Itoa(i), address) })
 }
 
 func secrets() event.Secrets {
@@ -137,7 +144,7 @@ func secrets() event.Secrets {
 }
 
 func (n *node) mapAll() {
-	must.Do(n.api.Map(n.ctx, event.Mapping{ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
+	must.Do(n.api.Map(n.Ctx, event.Mapping{ID: "all", Pattern: "supplier:dashboard:{supplierId}:**", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
 }
 
 const notes = "Grandmother Odile needs step-free access. The ceremony begins an hour later, since the registrar is held up. " +
@@ -158,12 +165,12 @@ func messageBody(id, couple string) string {
 
 // publish appends an event for a supplier.
 func (n *node) publish(supplier, lane, id string) {
-	must.Do(n.api.Publish(n.ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id))))
+	must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id))))
 }
 
 // get returns the body of a successful response.
 func (n *node) get(path string) string {
-	return string(must.Get(n.api.Send(n.ctx, http.MethodGet, path, nil)))
+	return string(must.Get(n.api.Send(n.Ctx, http.MethodGet, path, nil)))
 }
 
 // metric returns the value of a metric without labels.
@@ -177,13 +184,13 @@ func (n *node) metric(name string) (value float64) {
 
 // awaitRouted waits until the node has routed count events.
 func (n *node) awaitRouted(count int) {
-	n.until("all events are routed", 500*time.Millisecond, func() bool { return n.metric("wedsync_events_routed_total") >= float64(count) })
+	n.Until("all events are routed", 500*time.Millisecond, func() bool { return n.metric("wedsync_events_routed_total") >= float64(count) })
 }
 
 // awaitIdleWeddings waits until no wedding has an actor or the time is up, and returns the number of actors.
 func (n *node) awaitIdleWeddings(limit time.Duration) (actors float64) {
 	end := time.Now().Add(limit)
-	n.until("the weddings are idle", 500*time.Millisecond, func() bool {
+	n.Until("the weddings are idle", 500*time.Millisecond, func() bool {
 		actors = n.metric("wedsync_wedding_actors")
 		return actors == 0 || time.Now().After(end)
 	})

@@ -35,7 +35,7 @@ func owners(b *bench) []row {
 		defer hanging.Add(-1)
 		<-r.Context().Done()
 	}))
-	b.cleanup(tarpit.Close)
+	b.Cleanup(tarpit.Close)
 	quiet, noisy := b.start(), b.start()
 	sides := []*side{b.webhookSide(1, quiet), b.webhookSide(1, noisy)}
 	defer func() { // end the hanging calls first, because a node waits for its calls when it stops
@@ -43,9 +43,9 @@ func owners(b *bench) []row {
 		tarpit.CloseClientConnections()
 	}()
 	noisy.connectHanging(tarpit.URL)
-	b.until("a call hangs", 10*time.Millisecond, func() bool { return hanging.Load() > 0 })
+	b.Until("a call hangs", 10*time.Millisecond, func() bool { return hanging.Load() > 0 })
 	runs := b.steadily(3*steadyTurn, sides...) // the p99 is noisy unless it spans many garbage collections
-	alone, beside := runs[0].deliver.quantile(99), runs[1].deliver.quantile(99)
+	alone, beside := runs[0].deliver.Percentile(99), runs[1].deliver.Percentile(99)
 	return []row{
 		{"an owner's p99 at 1,000/s while another owner's 100 systems hang", fmt.Sprintf("%v, without them %v: %.2f times", beside, alone, float64(beside)/float64(alone)), "<= 1.2 times"},
 		{"calls that the hanging systems hold", strconv.FormatInt(hanging.Load(), 10), "<= 25"},
@@ -58,8 +58,8 @@ func (n *node) connectHanging(address string) {
 	for i := range hangingSystems {
 		in := integration("hanging"+strconv.Itoa(i), "studiocloud", "noisy", address)
 		in.Limits.Timeout = event.Duration(longest)
-		must.Do(n.api.Connect(n.ctx, in, secrets()))
+		must.Do(n.api.Connect(n.Ctx, in, secrets()))
 	}
-	must.Do(n.api.Map(n.ctx, event.Mapping{ID: "hanging", Pattern: "supplier:dashboard:{supplierId}:hanging", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
+	must.Do(n.api.Map(n.Ctx, event.Mapping{ID: "hanging", Pattern: "supplier:dashboard:{supplierId}:hanging", Targets: []event.Target{{Category: event.PhotographyCRM}}}))
 	n.publish("noisy", "hanging", "hang")
 }

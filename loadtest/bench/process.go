@@ -63,9 +63,9 @@ func cpuDuring(pids []int, do func()) []time.Duration {
 }
 
 // idleShares lets the processes finish their work, and then returns their CPU use in percent of a core.
-func (s *scope) idleShares(pids []int, watch time.Duration) (shares []float64) {
-	s.sleep(3 * time.Second)
-	for _, cpu := range cpuDuring(pids, func() { s.sleep(watch) }) {
+func (b *bench) idleShares(pids []int, watch time.Duration) (shares []float64) {
+	b.Sleep(3 * time.Second)
+	for _, cpu := range cpuDuring(pids, func() { b.Sleep(watch) }) {
 		shares = append(shares, 100*cpu.Seconds()/watch.Seconds())
 	}
 	return shares

@@ -13,8 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
@@ -75,13 +74,13 @@ func (p *publisher) publish(supplier, lane, id string) error {
 type channelOf func(i int) (supplier, lane string)
 
 // flood publishes the events 1 to count over the given number of connections, as fast as the targets respond.
-func (s *scope) flood(connections int, targets []target, prefix string, count int, to channelOf) {
+func (b *bench) flood(connections int, targets []target, prefix string, count int, to channelOf) {
 	var next atomic.Int64
-	s.parallel(connections, connections, func(c int) {
+	b.Parallel(connections, connections, func(c int) {
 		p := &publisher{target: targets[c%len(targets)]}
 		must.Do(p.dial())
 		defer p.close()
-		for i := int(next.Add(1)); i <= count && s.ctx.Err() == nil; i = int(next.Add(1)) {
+		for i := int(next.Add(1)); i <= count && b.Ctx.Err() == nil; i = int(next.Add(1)) {
 			supplier, lane := to(i)
 			must.Do(p.publish(supplier, lane, prefix+strconv.Itoa(i)))
 		}
@@ -90,33 +89,29 @@ func (s *scope) flood(connections int, targets []target, prefix string, count in
 
 // atRate starts count calls at a fixed rate without waiting for earlier calls. It measures each call from its
 // scheduled time.
-func (s *scope) atRate(rate, count int, call func(i int, due time.Time)) histogram {
-	took := newHistogram()
-	var mu sync.Mutex
+func (b *bench) atRate(rate, count int, call func(i int, due time.Time)) latency.Samples {
+	took := make(latency.Samples, count)
 	var calls sync.WaitGroup
 	begun := time.Now()
 	for i := range count {
 		due := begun.Add(time.Duration(i) * time.Second / time.Duration(rate))
-		if wait := time.Until(due); wait > 0 && nodeproc.Sleep(s.ctx, wait) != nil {
+		if wait := time.Until(due); wait > 0 && nodeproc.Sleep(b.Ctx, wait) != nil {
 			break
 		}
 		calls.Go(func() {
-			s.try(func() {
+			b.Try(func() {
 				call(i, due)
-				after := time.Since(due)
-				mu.Lock()
-				defer mu.Unlock()
-				took.add(after)
+				took[i] = time.Since(due)
 			})
 		})
 	}
 	calls.Wait()
-	must.Do(s.ctx.Err())
+	must.Do(b.Ctx.Err())
 	return took
 }
 
 // schedule publishes count events at a fixed rate. It returns when each was due, and how much later they were accepted.
-func (s *scope) schedule(t target, prefix string, rate, count int, to channelOf) (due []time.Time, accept histogram) {
+func (b *bench) schedule(t target, prefix string, rate, count int, to channelOf) (due []time.Time, accept latency.Samples) {
 	free := make(chan *publisher, windowConnections)
 	defer func() {
 		for len(free) > 0 {
@@ -129,9 +124,9 @@ func (s *scope) schedule(t target, prefix string, rate, count int, to channelOf)
 		free <- p
 	}
 	due = make([]time.Time, count)
-	return due, s.atRate(rate, count, func(i int, at time.Time) {
+	return due, b.atRate(rate, count, func(i int, at time.Time) {
 		due[i] = at
-		p := receive(s.ctx, free)
+		p := receive(b.Ctx, free)
 		defer func() { free <- p }()
 		supplier, lane := to(i)
 		must.Do(p.publish(supplier, lane, prefix+strconv.Itoa(i)))
@@ -140,33 +135,23 @@ func (s *scope) schedule(t target, prefix string, rate, count int, to channelOf)
 
 // pace publishes at a fixed rate for the given duration, and waits for the deliveries. It measures each event from its
 // scheduled time.
-func (s *scope) pace(to *side, prefix string, rate int, length time.Duration) (accept, deliver histogram) {
+func (b *bench) pace(to *side, prefix string, rate int, length time.Duration) (accept, deliver latency.Samples) {
 	v, count := to.vendor, int(length.Seconds()*float64(rate))
 	v.noting.Store(true)
 	end := v.taken.Load() + int64(count)
-	due, accept := s.schedule(to.targets[0], prefix, rate, count, v.channel)
-	must.Do(v.taken.await(s.ctx, end))
-	deliver = newHistogram()
+	due, accept := b.schedule(to.targets[0], prefix, rate, count, v.channel)
+	must.Do(v.taken.await(b.Ctx, end))
 	for i := range count {
-		at, ok := v.at(prefix + strconv.Itoa(i))
-		if !ok {
+		at := v.at(prefix + strconv.Itoa(i))
+		if at.IsZero() {
 			must.Failf("event %s%d was never delivered", prefix, i)
 		}
-		deliver.add(at.Sub(due[i]))
+		deliver = append(deliver, at.Sub(due[i]))
 	}
 	return accept, deliver
 }
 
-// histogram holds durations of up to a minute, in microseconds.
-type histogram struct{ *hdrhistogram.Histogram }
-
-func newHistogram() histogram { return histogram{hdrhistogram.New(1, time.Minute.Microseconds(), 3)} }
-
-func (h histogram) add(d time.Duration) { must.Do(h.RecordValue(d.Microseconds())) }
-
-func (h histogram) quantile(q float64) time.Duration {
-	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
+// medianAndTail returns the 50th and the 99th percentile.
+func medianAndTail(s latency.Samples) string {
+	return fmt.Sprintf("%v, %v", s.Percentile(50), s.Percentile(99))
 }
-
-// String returns the median and the 99th percentile.
-func (h histogram) String() string { return fmt.Sprintf("%v, %v", h.quantile(50), h.quantile(99)) }

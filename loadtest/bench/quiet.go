@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -34,7 +35,7 @@ func quiet(b *bench) []row {
 }
 
 func (b *bench) measureQuiet(title string) []row {
-	defer b.section()()
+	defer b.Section()()
 	t, size := b.startTrio(), b.quiet
 	b.fillQuiet(t)
 	at := t.leader()
@@ -67,7 +68,7 @@ func (b *bench) measureQuiet(title string) []row {
 		{fmt.Sprintf("  %d quiet channels", size.channels), result(quietSide), ""},
 		{"  the rate of quiet channels relative to busy ones", fmt.Sprintf("%.2f", uses[busySide].took.Seconds()/uses[quietSide].took.Seconds()), ">= 0.9"},
 		{"  the leader's memory: before the turns, and the most after any turn", fmt.Sprintf("%.0f MB, %.0f MB", filled, memory), ""},
-		{"  published to received by a client of a follower: p50, p99", follower.liveLatency().String(), ""},
+		{"  published to received by a client of a follower: p50, p99", medianAndTail(follower.liveLatency()), ""},
 	}
 }
 
@@ -87,17 +88,16 @@ func (b *bench) fillQuiet(t trio) {
 }
 
 // liveLatency publishes events one at a time, and reports how long they take to reach a client of the same node.
-func (n *node) liveLatency() histogram {
+func (n *node) liveLatency() (took latency.Samples) {
 	const events = 300
-	client := must.Get(wsclient.Config{URL: n.WebSocketURL()}.Dial(n.ctx))
+	client := must.Get(wsclient.Config{URL: n.WebSocketURL()}.Dial(n.Ctx))
 	defer func() { _ = client.Close() }()
 	arrived := make(chan time.Time, events)
-	must.Do(client.Subscribe(n.ctx, wsclient.Subscribe{Channel: "supplier:dashboard:live:1", Publication: func(wsclient.Publication) { arrived <- time.Now() }}))
-	took := newHistogram()
+	must.Do(client.Subscribe(n.Ctx, wsclient.Subscribe{Channel: "supplier:dashboard:live:1", Publication: func(wsclient.Publication) { arrived <- time.Now() }}))
 	for i := range events {
 		begun := time.Now()
 		n.publish("live", "1", strconv.Itoa(i))
-		took.add(receive(n.ctx, arrived).Sub(begun))
+		took = append(took, receive(n.Ctx, arrived).Sub(begun))
 	}
 	return took
 }

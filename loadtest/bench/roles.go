@@ -104,7 +104,7 @@ func (n *node) streamBytes() map[string]int64 {
 
 // clients connects rooms of clients to the edge node. It publishes on a follower, so that the edge node only sends.
 func (c roleCluster) clients(b *bench) []row {
-	defer b.section()()
+	defer b.Section()()
 	rooms, rate := b.scaled(roomCount), b.scaled(roomRate)
 	empty := c.edge.rss()
 	a := c.edge.subscribe(rooms, roomClients, numbered("supplier:dashboard:rooms:", rooms), nil)
@@ -112,7 +112,7 @@ func (c roleCluster) clients(b *bench) []row {
 	count := rate * rolesSeconds
 	used := cpuDuring(c.pids(), func() {
 		b.atRate(rate, count, func(i int, _ time.Time) { c.follower.publish("rooms", strconv.Itoa(i%rooms), "room"+strconv.Itoa(i)) })
-		limited, cancel := context.WithTimeout(b.ctx, 30*time.Second) // a client that was disconnected never catches up
+		limited, cancel := context.WithTimeout(b.Ctx, 30*time.Second) // a client that was disconnected never catches up
 		defer cancel()
 		a.await(limited, count)
 	})

@@ -35,7 +35,7 @@ func rooms(b *bench) []row {
 		s := &roomSide{rooms: b.rooms, kb: build.clientMemory(b.rooms, roomSize, channel, 0)}
 		n := build.start()
 		s.audience, s.publishers = n.subscribe(b.rooms, roomSize, channel, nil), n.wsPublishers(roomLinks)
-		b.cleanup(s.publishers.close)
+		b.Cleanup(s.publishers.close)
 		sides = append(sides, s)
 	}
 	for turn := range 1 + turns {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -59,7 +60,7 @@ func (s *installation) connect(n *node) {
 	const clock = "15:04"
 	now := time.Now().UTC()
 	night := &event.QuietHours{From: now.Add(-time.Hour).Format(clock), To: now.Add(time.Hour).Format(clock), TimeZone: "UTC"}
-	n.parallel(64, s.suppliers(), func(i int) {
+	n.Parallel(64, s.suppliers(), func(i int) {
 		id, _ := s.channel(i)
 		if !s.quiet(i) {
 			n.connect(id, s.vendor.url)
@@ -93,31 +94,25 @@ func statesFacts(event int) bool { return event%factsEvery == 0 }
 // fill gives each channel an event, and so each wedding its facts and participants. Only the suppliers in quiet hours
 // have a mapping yet, so their deliveries are held and nothing else is routed.
 func (s *installation) fill(n *node) {
-	n.flood(many.clients, []target{seasonal(n)}, "first-", s.channels, func(i int) (supplier, lane string) { return s.channel(i - 1) })
+	n.flood(manyPublishers, []target{seasonal(n)}, "first-", s.channels, func(i int) (supplier, lane string) { return s.channel(i - 1) })
 	n.awaitRouted(s.channels)
 }
 
 // offer publishes count events at a fixed rate, and waits for their deliveries. It returns the latencies of the events
 // that are sure to be sent: a delivery may be held in quiet hours, or superseded if it states facts.
-func (s *installation) offer(n *node, prefix string, rate, count int) histogram {
+func (s *installation) offer(n *node, prefix string, rate, count int) (took latency.Samples) {
 	channels := make([]int, count)
 	for i := range channels {
 		channels[i] = int(s.busy.Uint64())
 	}
 	due, _ := n.schedule(seasonal(n), prefix, rate, count, func(i int) (supplier, lane string) { return s.channel(channels[i]) })
-	took := newHistogram()
 	for i, channel := range channels {
 		if statesFacts(i) || s.quiet(channel) {
 			continue
 		}
 		id := prefix + strconv.Itoa(i)
-		n.until("event "+id+" is delivered", 10*time.Millisecond, func() bool {
-			at, ok := s.vendor.at(id)
-			if ok {
-				took.add(at.Sub(due[i]))
-			}
-			return ok
-		})
+		n.Until("event "+id+" is delivered", 10*time.Millisecond, func() bool { return !s.vendor.at(id).IsZero() })
+		took = append(took, s.vendor.at(id).Sub(due[i]))
 	}
 	return took
 }
@@ -127,7 +122,7 @@ type seasonRun struct {
 	*installation
 	node       *node
 	clickHouse int // its process ID
-	latency    histogram
+	latency    latency.Samples
 	restMB     float64 // the node's memory before the load
 }
 
@@ -139,13 +134,13 @@ func (b *bench) startSeason(channels int) seasonRun {
 	s.connect(n)
 	s.fill(n)
 	n.mapAll()
-	must.Do(n.Stop(b.ctx))
+	must.Do(n.Stop(b.Ctx))
 	n.cfg.Flags = append(n.cfg.Flags, "--set", "log.syncAlways=true", "--set", seasonSlots, "--clickhouse", "embedded")
 	n.restart()
-	b.until("the recorder has connected to ClickHouse", 500*time.Millisecond, func() bool {
+	b.Until("the recorder has connected to ClickHouse", 500*time.Millisecond, func() bool {
 		return strings.Contains(n.get("/metrics"), "\nwedsync_recorder_connected 1\n") // the metric does not exist before that
 	})
-	return seasonRun{installation: s, node: n, clickHouse: childOf(n.PID()), latency: newHistogram(), restMB: n.rss()}
+	return seasonRun{installation: s, node: n, clickHouse: childOf(n.PID()), restMB: n.rss()}
 }
 
 // season offers the same load to a node with a season's channels, integrations and weddings, and to one with a tenth of
@@ -158,7 +153,7 @@ func season(b *bench) []row {
 	analytics := cpuDuring([]int{runs[0].clickHouse, runs[1].clickHouse}, func() {
 		uses = takeTurns([]*side{sideOf(nil, runs[0].node), sideOf(nil, runs[1].node)}, func(i, turn int) {
 			if took := runs[i].offer(runs[i].node, prefixOf(turn), rate, count); turn > 0 {
-				runs[i].latency.Merge(took.Histogram)
+				runs[i].latency = append(runs[i].latency, took...)
 			}
 		})
 	})
@@ -166,15 +161,12 @@ func season(b *bench) []row {
 	compare := func(what, format, target string, value func(i int) float64) row {
 		return row{"  " + what, fmt.Sprintf(format+", "+format+": %.2f times", value(0), value(1), value(1)/value(0)), target}
 	}
-	latency := func(q float64) func(int) float64 {
-		return func(i int) float64 { return runs[i].latency.quantile(q).Seconds() * 1000 }
-	}
 	return []row{
 		{fmt.Sprintf("a season at %d events/s: channels", rate), fmt.Sprintf("%d, %d", runs[0].channels, runs[1].channels), ""},
 		compare("the node's CPU time per 1,000 events", "%.2f s", "<= 1.3 times", func(i int) float64 { return perThousand(uses[i].cpu, turns*count) }),
 		compare("ClickHouse's CPU time per 1,000 events", "%.2f s", "", func(i int) float64 { return perThousand(analytics[i], (1+turns)*count) }),
-		compare("scheduled to received by the vendor, p50", "%.1f ms", "", latency(50)),
-		compare("scheduled to received by the vendor, p99", "%.0f ms", "", latency(99)),
+		compare("scheduled to received by the vendor, p50", "%.1f ms", "", func(i int) float64 { return runs[i].latency.Milliseconds(50) }),
+		compare("scheduled to received by the vendor, p99", "%.0f ms", "", func(i int) float64 { return runs[i].latency.Milliseconds(99) }),
 		compare("the node's memory after a restart", "%.0f MB", "", func(i int) float64 { return runs[i].restMB }),
 		compare("the node's memory under load", "%.0f MB", "", func(i int) float64 { return uses[i].rss }),
 		compare("the node's idle CPU use, in percent of a core", "%.1f %%", "", func(i int) float64 { return idle[i] }),

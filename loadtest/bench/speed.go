@@ -14,25 +14,26 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // webhooks sends 1,000 signed webhooks a second, and measures the time until each event is stored durably.
 func webhooks(n *node) []row {
-	must.Do(n.api.Connect(n.ctx, event.Integration{
+	must.Do(n.api.Connect(n.Ctx, event.Integration{
 		ID: "venue", Vendor: "venuemaster", Settings: json.RawMessage(`{"url":"http://127.0.0.1:1"}`), Channel: "couple:updates:{coupleId}",
 		Limits: event.Limits{WebhooksPerHour: 1_000_000},
 	}, secrets()))
 	signer := must.Get(standardwebhooks.NewWebhook(signing))
-	send := func(prefix string, count int) histogram {
+	send := func(prefix string, count int) latency.Samples {
 		return n.atRate(1000, count, func(i int, _ time.Time) { n.sendWebhook(signer, prefix+strconv.Itoa(i)) })
 	}
 	send("w", 3_000) // a warm-up
 	took := send("e", 15_000)
 	return []row{
-		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p50", took.quantile(50).String(), ""},
-		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p99", took.quantile(99).String(), "< 10 ms"},
+		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p50", took.Percentile(50).String(), ""},
+		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p99", took.Percentile(99).String(), "< 10 ms"},
 	}
 }
 
@@ -40,7 +41,7 @@ func (n *node) sendWebhook(signer *standardwebhooks.Webhook, id string) {
 	now := time.Now()
 	body := fmt.Sprintf(`{"type":"capacity.changed","timestamp":%q,"data":{"venue_id":"ven_1","client_id":"c7","capacity":90,`+
 		`"reason":"<b>Fire inspection</b>: the west door stays closed"}}`, now.UTC().Format(time.RFC3339))
-	req := must.Get(http.NewRequestWithContext(n.ctx, http.MethodPost, n.api.URL+"/api/webhooks/venuemaster/venue", strings.NewReader(body)))
+	req := must.Get(http.NewRequestWithContext(n.Ctx, http.MethodPost, n.api.URL+"/api/webhooks/venuemaster/venue", strings.NewReader(body)))
 	req.Header = http.Header{
 		"Content-Type": {"application/json"}, "Webhook-Id": {id},
 		"Webhook-Timestamp": {strconv.FormatInt(now.Unix(), 10)}, "Webhook-Signature": {must.Get(signer.Sign(id, now, []byte(body)))},
@@ -55,24 +56,24 @@ func (n *node) sendWebhook(signer *standardwebhooks.Webhook, id string) {
 
 // transformation encodes every vendor's samples in this process.
 func transformation(b *bench) []row {
-	set := must.Get(vendors.StartAll(b.ctx, vendors.Config{}))
+	set := must.Get(vendors.StartAll(b.Ctx, vendors.Config{}))
 	defer func() { _ = set.Close() }()
-	took := newHistogram()
+	var took latency.Samples
 	for _, v := range set.All() {
 		a := must.Get(adapter.Lookup(v.Name()))
 		conn, samples := must.Get(a.Connect(v.Integration(v.Name()))), a.Describe().Samples
 		for i := range 10_000 {
-			took.add(timed(func() { must.Get(conn.Encode(&samples[i%len(samples)])) }))
+			took = append(took, timed(func() { must.Get(conn.Encode(&samples[i%len(samples)])) }))
 		}
 	}
-	return []row{{"encoding an event for a vendor, all vendors, p99", took.quantile(99).String(), "< 1 ms"}}
+	return []row{{"encoding an event for a vendor, all vendors, p99", took.Percentile(99).String(), "< 1 ms"}}
 }
 
 // notification measures the time from publishing until the photographer's CRM, WhatsApp, Slack and the mail
 // server have the event. The vendors respond immediately and there is no other load.
 func notification(n *node) []row {
 	taken := newCounter(1)
-	set := must.Get(vendors.StartAll(n.ctx, vendors.Config{Notify: func(r vendors.Receipt) {
+	set := must.Get(vendors.StartAll(n.Ctx, vendors.Config{Notify: func(r vendors.Receipt) {
 		if r.Taken {
 			taken.increment()
 		}
@@ -83,25 +84,25 @@ func notification(n *node) []row {
 	for _, v := range four {
 		in, secrets := v.Integration(v.Name())
 		in.Limits = event.Limits{PerSecond: 1000, Burst: 1000, PerRecipient: event.Duration(time.Millisecond)} // keep the vendors' rate limits out of the result
-		must.Do(n.api.Connect(n.ctx, in, secrets))
+		must.Do(n.api.Connect(n.Ctx, in, secrets))
 		m.Targets = append(m.Targets, event.Target{Integration: in.ID})
 	}
-	must.Do(n.api.Map(n.ctx, m))
+	must.Do(n.api.Map(n.Ctx, m))
 	const warm, events = 50, 1_000
-	took := newHistogram()
+	var took latency.Samples
 	for i := range warm + events {
 		body := fmt.Sprintf(`{"id":"n%d","type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill"}}`, i)
 		one := timed(func() {
-			must.Do(n.api.Publish(n.ctx, "supplier:dashboard:42", []byte(body)))
-			limited, cancel := context.WithTimeout(n.ctx, 10*time.Second)
+			must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:42", []byte(body)))
+			limited, cancel := context.WithTimeout(n.Ctx, 10*time.Second)
 			defer cancel()
 			must.Do(taken.await(limited, int64((i+1)*len(four))))
 		})
 		if i >= warm {
-			took.add(one)
+			took = append(took, one)
 		}
 	}
-	return []row{{"published to delivered at CRM, WhatsApp, Slack and email, p99", took.quantile(99).String(), "< 100 ms"}}
+	return []row{{"published to delivered at CRM, WhatsApp, Slack and email, p99", took.Percentile(99).String(), "< 100 ms"}}
 }
 
 // health measures a request for the health of 10,000 integrations.

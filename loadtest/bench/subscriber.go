@@ -160,7 +160,7 @@ func (n *node) wsPublishers(links int) *wsPublishers {
 				done <- struct{}{}
 			}
 		}}
-		s.connect(n.ctx, "")
+		s.connect(n.Ctx, "")
 		p.links, p.done = append(p.links, s), append(p.done, done)
 	}
 	return p

@@ -29,17 +29,17 @@ type vendor struct {
 	release      atomic.Pointer[chan struct{}] // each accepted delivery frees one slot of this window
 }
 
-func (s *scope) startVendor() *vendor {
-	listener := must.Get(new(net.ListenConfig).Listen(s.ctx, "tcp", "127.0.0.1:0"))
+func (b *bench) startVendor() *vendor {
+	listener := must.Get(new(net.ListenConfig).Listen(b.Ctx, "tcp", "127.0.0.1:0"))
 	v := &vendor{url: "http://" + listener.Addr().String(), taken: newCounter(1), arrived: map[string]time.Time{}, integrations: 1}
-	open, hangUp := context.WithCancel(context.WithoutCancel(s.ctx))
+	open, hangUp := context.WithCancel(context.WithoutCancel(b.Ctx))
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for c, err := listener.Accept(); err == nil; c, err = listener.Accept() {
 			serving.Go(func() { v.serve(open, c) })
 		}
 	})
-	s.cleanup(func() {
+	b.Cleanup(func() {
 		_ = listener.Close()
 		hangUp()
 		serving.Wait()
@@ -139,9 +139,9 @@ func readMessage(r *bufio.Reader, names ...string) (m message, err error) {
 	return m, err
 }
 
-func (v *vendor) at(id string) (time.Time, bool) {
+// at returns when an event first arrived, or the zero time.
+func (v *vendor) at(id string) time.Time {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	at, ok := v.arrived[id]
-	return at, ok
+	return v.arrived[id]
 }

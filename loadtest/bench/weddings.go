@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -48,12 +49,12 @@ func timelineBody(id string, n int) string {
 // storedWeddings creates the weddings by publishing one event for each, waits until their actors are idle, and reads
 // them. The node does not sync, which speeds up loading and does not affect reads.
 func storedWeddings(b *bench) []row {
-	defer b.section()()
+	defer b.Section()()
 	n := b.with(noSync).start()
 	stating := n.target()
 	stating.body = factsBody(b.weddings)
 	took := timed(func() {
-		b.flood(many.clients, []target{stating}, prefixOf(0), b.weddings, func(i int) (supplier, lane string) { return "s" + strconv.Itoa(i%1000), "x" })
+		b.flood(manyPublishers, []target{stating}, prefixOf(0), b.weddings, func(i int) (supplier, lane string) { return "s" + strconv.Itoa(i%1000), "x" })
 		n.awaitRouted(b.weddings)
 	})
 	busy := n.rss()
@@ -68,19 +69,20 @@ func storedWeddings(b *bench) []row {
 
 // readWeddings times reading random weddings, and listing each day. The lists must add up to all weddings.
 func readWeddings(n *node, count int) []row {
-	one, day, listed := newHistogram(), newHistogram(), 0
+	var one, day latency.Samples
+	listed := 0
 	for range 2000 {
-		one.add(timed(func() { n.get("/api/weddings/w" + strconv.Itoa(rand.IntN(count))) }))
+		one = append(one, timed(func() { n.get("/api/weddings/w" + strconv.Itoa(rand.IntN(count))) }))
 	}
 	for i := range seasonDays + 1 { // one more, in case midnight has passed since loading began
-		day.add(timed(func() { listed += n.listDay(ceremonyOf(0).AddDate(0, 0, i-1).Format(time.DateOnly)) }))
+		day = append(day, timed(func() { listed += n.listDay(ceremonyOf(0).AddDate(0, 0, i-1).Format(time.DateOnly)) }))
 	}
 	if listed != count {
 		must.Failf("the days' lists have %d weddings, want %d", listed, count)
 	}
 	return []row{
-		{"reading one wedding: p50, p99", one.String(), "< 5 ms"},
-		{fmt.Sprintf("listing a day's %d weddings, all pages: p50, p99", count/seasonDays), day.String(), "< 100 ms"},
+		{"reading one wedding: p50, p99", medianAndTail(one), "< 5 ms"},
+		{fmt.Sprintf("listing a day's %d weddings, all pages: p50, p99", count/seasonDays), medianAndTail(day), "< 100 ms"},
 	}
 }
 
@@ -92,7 +94,7 @@ func (n *node) listDay(day string) (count int) {
 			Items []json.RawMessage
 			Next  string
 		}
-		must.Do(n.api.Call(n.ctx, http.MethodGet, "/api/weddings?"+query.Encode(), nil, &page))
+		must.Do(n.api.Call(n.Ctx, http.MethodGet, "/api/weddings?"+query.Encode(), nil, &page))
 		if count += len(page.Items); page.Next == "" {
 			return count
 		}

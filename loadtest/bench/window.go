@@ -40,7 +40,7 @@ func (t windowResult) String() string {
 func deliveries(b *bench) (rows []row) {
 	for _, integrations := range []int{1, 200} {
 		for _, under := range []int{200, 1000} {
-			end := b.section()
+			end := b.Section()
 			runs := b.inTurns(windowEvents, under, b.one(integrations), b.bare(true))
 			end()
 			run, bare := runs[0], runs[1]
@@ -56,7 +56,7 @@ func deliveries(b *bench) (rows []row) {
 
 // unsynced compares a node that has log.syncAlways=false with a bare server that does not sync.
 func unsynced(b *bench) []row {
-	end := b.section()
+	end := b.Section()
 	runs := b.inTurns(windowEvents, 1000, b.with(noSync).one(1), b.bare(false))
 	end()
 	paced := b.steadily(steadyTurn, b.with(noSync).one(1), b.bare(false))
@@ -65,8 +65,8 @@ func unsynced(b *bench) []row {
 		{"log.syncAlways=false, 1 integration, 1000 in flight: rate, CPU time per 1,000, memory", run.String(), "< 200 MB"},
 		{"  a bare server with an unsynced log", bare.String(), ""},
 		{"  the node's rate and CPU time relative to the bare server", fmt.Sprintf("%.2f, %.1f", run.rate/bare.rate, run.cpu/bare.cpu), ""},
-		{"log.syncAlways=false, at 1,000/s: scheduled to delivered, p99", paced[0].deliver.quantile(99).String(), ""},
-		{"  a bare server with an unsynced log", paced[1].deliver.quantile(99).String(), ""},
+		{"log.syncAlways=false, at 1,000/s: scheduled to delivered, p99", paced[0].deliver.Percentile(99).String(), ""},
+		{"  a bare server with an unsynced log", paced[1].deliver.Percentile(99).String(), ""},
 	}
 }
 
@@ -78,7 +78,7 @@ func lasting(b *bench) []row {
 	run := b.steadily(steadyTurn, s)[0]
 	return []row{
 		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", run.rss), "< 200 MB"},
-		{"after that: scheduled to delivered, p99", run.deliver.quantile(99).String(), "< 8 ms"},
+		{"after that: scheduled to delivered, p99", run.deliver.Percentile(99).String(), "< 8 ms"},
 		{"cores used by the node", fmt.Sprintf("%.2f", run.processors()), ""},
 	}
 }
@@ -109,12 +109,12 @@ func (b *bench) flow(s *side, prefix string, count, under, each int) {
 		for range each {
 			select {
 			case room <- struct{}{}:
-			case <-b.ctx.Done():
+			case <-b.Ctx.Done():
 			}
 		}
 		return v.channel(i)
 	})
-	must.Do(v.taken.await(b.ctx, end))
+	must.Do(v.taken.await(b.Ctx, end))
 }
 
 // channel returns the channel for event i. Each channel is routed to one integration, if there are any.

@@ -2,16 +2,11 @@ package main
 
 import (
 	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 const (
@@ -26,17 +21,9 @@ const (
 // call slots, so the slots limit the rate and the CPU does not. The workers join a running cluster with a backlog.
 func workers(b *bench) (rows []row) {
 	b = b.with("delivery.maxConcurrentWebhooks=" + strconv.Itoa(workerSlots))
-	var delivered atomic.Int64
-	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body)
-		if nodeproc.Sleep(r.Context(), vendorDelay) == nil {
-			delivered.Add(1)
-		}
-	}))
-	b.cleanup(slow.Close)
-	cores := b.startTrio()
-	cores[0].connectMany(workerSuppliers, slow.URL)
-	cores[0].mapAll()
+	slow, cores := b.startVendor(), b.startTrio()
+	slow.delay.Store(int64(vendorDelay))
+	cores[0].connectAll(slow, workerSuppliers)
 	var running []*node
 	var published int
 	var one float64
@@ -49,12 +36,12 @@ func workers(b *bench) (rows []row) {
 		}
 		most := float64(count*workerSlots) / vendorDelay.Seconds()
 		// The backlog is twice what the workers can deliver, so that none of them runs out of work.
-		for ; published-int(delivered.Load()) < int(2*most*workerWatch.Seconds()); published += workerSuppliers {
-			b.parallel(32, workerSuppliers, func(i int) { cores[0].publish("s"+strconv.Itoa(i), "lane", "e"+strconv.Itoa(published+i)) })
+		for ; published-int(slow.taken.Load()) < int(2*most*workerWatch.Seconds()); published += workerSuppliers {
+			b.Parallel(32, workerSuppliers, func(i int) { cores[0].publish("s"+strconv.Itoa(i), "lane", "e"+strconv.Itoa(published+i)) })
 		}
-		before := delivered.Load()
-		took := timed(func() { b.sleep(workerWatch) })
-		rate := float64(delivered.Load()-before) / took.Seconds()
+		before := slow.taken.Load()
+		took := timed(func() { b.Sleep(workerWatch) })
+		rate := float64(slow.taken.Load()-before) / took.Seconds()
 		if count == 1 {
 			one = rate
 		}

@@ -1,11 +1,12 @@
 package simulation
 
 import (
-	"container/heap"
+	"cmp"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -55,8 +56,8 @@ type world struct {
 	result Result
 
 	now    time.Duration
-	timers timers
-	serial uint64 // numbers timers and Inboxes
+	timers []timer // the next one is last
+	serial uint64  // numbers the Inboxes
 
 	power        *process // everything that a power cut stops
 	nodes        [3]*process
@@ -90,36 +91,16 @@ func (p *process) alive() bool { return p == nil || !p.stopped && p.parent.alive
 
 type timer struct {
 	at      time.Duration
-	serial  uint64
 	process *process
 	fire    func()
 }
 
-// timers is a heap. Timers with the same time fire in the order in which they were set.
-type timers []*timer
-
-func (h timers) Len() int      { return len(h) }
-func (h timers) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-
-func (h timers) Less(i, j int) bool {
-	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].serial < h[j].serial
-}
-
-func (h *timers) Push(x any) {
-	t, _ := x.(*timer)
-	*h = append(*h, t)
-}
-
-func (h *timers) Pop() any {
-	t := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return t
-}
-
-// after calls fire after a delay, unless p has stopped by then.
+// after calls fire after a delay, unless p has stopped by then. Timers with the same time fire in the order in which they
+// were set.
 func (w *world) after(p *process, delay time.Duration, fire func()) {
-	w.serial++
-	heap.Push(&w.timers, &timer{w.now + max(delay, 0), w.serial, p, fire})
+	at := w.now + max(delay, 0)
+	i, _ := slices.BinarySearchFunc(w.timers, at, func(t timer, at time.Duration) int { return cmp.Compare(at, t.at) })
+	w.timers = slices.Insert(w.timers, i, timer{at, p, fire})
 }
 
 // alarm is a timer that can be moved to an earlier time.
@@ -145,8 +126,8 @@ func (w *world) wake(p *process, a *alarm, at time.Time, fire func()) {
 // run fires timers until none is left, or until there is a finding.
 func (w *world) run() {
 	for steps := 0; len(w.timers) > 0 && len(w.result.Findings) == 0; steps++ {
-		t := w.timers[0]
-		heap.Pop(&w.timers)
+		t := w.timers[len(w.timers)-1]
+		w.timers = w.timers[:len(w.timers)-1]
 		if w.now = t.at; w.now > timeBound || steps > stepBound {
 			w.fail("the run has not settled after %d steps", steps)
 		} else if t.process.alive() {
