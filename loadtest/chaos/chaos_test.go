@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -25,7 +26,7 @@ func TestWrongArguments(t *testing.T) {
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},
 	} {
-		if err := run(t.Context(), c.args, t.Output(), t.Output()); err == nil || !strings.Contains(err.Error(), c.says) {
+		if err := must.Catch(func() { run(t.Context(), c.args, t.Output(), t.Output()) }); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%v: %v; want %q", c.args, err, c.says)
 		}
 	}

@@ -3,20 +3,17 @@ package main
 import (
 	"context"
 	"maps"
-	"math/rand/v2"
 	"net/url"
 	"path/filepath"
 	"syscall"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
-	"github.com/Shopify/toxiproxy/v2"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // recordsFor is how long records may take to reach ClickHouse.
@@ -26,42 +23,33 @@ const recordsFor = time.Minute
 type database struct {
 	cfg    embedded.Config
 	server *embedded.Server
-	proxy  *toxiproxy.Proxy
 	conn   driver.Conn
 	dsn    string // for nodes
 }
 
-// openDatabase starts ClickHouse. If it fails, closing the stage stops the parts that have started.
-func (s *stage) openDatabase(ctx context.Context) {
-	d := &database{cfg: embedded.Config{Dir: filepath.Join(s.dir, "clickhouse")}}
-	d.server = must.Get(embedded.Start(ctx, d.cfg))
-	s.database = d
+func (s *stage) openDatabase() {
+	d := &s.database
+	d.cfg.Dir = filepath.Join(s.dir, "clickhouse")
+	d.server = must.Get(embedded.Start(s.Ctx, d.cfg))
+	s.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		_ = d.server.Stop(ctx)
+	})
 	at := must.Get(url.Parse(d.server.DSN()))
-	d.proxy = startProxy(newProxies(), at.Host, s.net.host())
-	at.Host = d.proxy.Listen
+	at.Host = s.startProxy(at.Host).Listen
 	d.dsn, d.conn = at.String(), must.Get(history.Open(d.server.DSN()))
-}
-
-func (d *database) close() {
-	if d.conn != nil {
-		_ = d.conn.Close()
-	}
-	if d.proxy != nil {
-		d.proxy.Stop()
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	_ = d.server.Stop(ctx)
+	s.Cleanup(func() { _ = d.conn.Close() })
 }
 
 // killDatabase kills ClickHouse with SIGKILL, and restarts it on the same data a few seconds later.
-func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	d := s.database
+func killDatabase(s *stage) []int {
+	d := &s.database
 	must.Do(syscall.Kill(d.server.PID(), syscall.SIGKILL))
-	must.Do(d.server.Stop(ctx)) // prevents an immediate automatic restart
-	sleep(ctx, time.Duration(5+rng.IntN(10))*time.Second)
+	must.Do(d.server.Stop(s.Ctx)) // prevents an immediate automatic restart
+	s.Sleep(s.seconds(5, 14))
 	before := d.server.DSN()
-	if d.server = must.Get(embedded.Start(ctx, d.cfg)); d.server.DSN() != before {
+	if d.server = must.Get(embedded.Start(s.Ctx, d.cfg)); d.server.DSN() != before {
 		must.Failf("ClickHouse restarted on a different address")
 	}
 	return nil
@@ -70,21 +58,15 @@ func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) []int {
 // rows returns ClickHouse's rows by channel. It first waits, for at most recordsFor, until ClickHouse has the
 // outcome of each of the given deliveries and no row has arrived for a second.
 func (d *database) rows(ctx context.Context, deliveries map[string]bool) (map[string][]checker.Row, error) {
-	end := time.Now().Add(recordsFor)
-	var last uint64
-	for time.Now().Before(end) {
-		var all uint64
-		err := d.conn.QueryRow(ctx, `SELECT count() + (SELECT count() FROM attempts) FROM deliveries`).Scan(&all)
-		if err == nil && all == last {
-			if rows, err := history.Rows(ctx, d.conn); err == nil && finished(rows, deliveries) {
-				return rows, nil
-			}
-		}
+	var last, all uint64
+	_ = must.Poll(ctx, recordsFor, time.Second, func(ctx context.Context) (bool, error) {
 		last = all
-		if err := nodeproc.Sleep(ctx, time.Second); err != nil {
-			return nil, err
+		if err := d.conn.QueryRow(ctx, `SELECT count() + (SELECT count() FROM attempts) FROM deliveries`).Scan(&all); err != nil || all != last {
+			return false, err
 		}
-	}
+		rows, err := history.Rows(ctx, d.conn)
+		return finished(rows, deliveries), err
+	})
 	return history.Rows(ctx, d.conn) // the checker reports missing rows
 }
 

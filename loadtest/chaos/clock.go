@@ -4,13 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
@@ -54,19 +52,18 @@ func init() {
 
 // jumpNodeClock moves one node's wall clock forward, then backward, and then back to the correct time. Linux has no
 // namespace for the wall clock, so the node is temporarily replaced by a build with a patched time package.
-func jumpNodeClock(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	i := rng.IntN(s.size())
+func jumpNodeClock(s *stage) []int {
+	i := s.rng.IntN(s.size())
 	right := s.runs[i]
 	s.runs[i] = s.skewedBinary
-	s.replace(ctx, i)
-	ahead := 60 * (30 + rng.IntN(90))
+	s.replace(i)
+	ahead := 60 * (30 + s.rng.IntN(90))
 	for _, seconds := range []int{ahead, -ahead, 0} {
 		must.Do(os.WriteFile(s.clock(nodeName(i)), []byte(strconv.Itoa(seconds)), 0o600))
-		sleep(ctx, time.Duration(3+rng.IntN(3))*time.Second)
+		s.Sleep(s.seconds(3, 5))
 	}
 	s.runs[i] = right
-	s.replace(ctx, i)
-	return []int{i}
+	return s.replace(i)
 }
 
 // clock returns the path of the file that holds a node's clock offset.

@@ -20,40 +20,25 @@ const groups = "/sys/fs/cgroup/blkio/"
 
 // disk is one node's file system on a loop device, so that it can be filled or throttled independently.
 type disk struct {
-	dir    string // the mount point, which is the node's data directory
-	group  string // the cgroup that throttles it
-	filler string
+	dir   string // the mount point, which is the node's data directory
+	group string // the cgroup that throttles it
 }
 
-// newDisk creates and mounts a disk.
-func newDisk(ctx context.Context, dir, name string) (*disk, error) {
-	d := &disk{dir: dir, group: groups + name, filler: filepath.Join(dir, "filler")}
-	image := d.image()
-	f, err := os.OpenFile(image, os.O_CREATE|os.O_WRONLY, 0o600)
-	if err == nil {
-		err = errors.Join(f.Truncate(diskSize), f.Close(), os.MkdirAll(dir, 0o700))
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err := command(ctx, "mkfs.ext4", "-q", "-m", "0", image); err != nil {
-		return nil, fmt.Errorf("creating a disk: %w", err)
-	}
-	if err := d.mount(ctx); err != nil {
-		return nil, err
-	}
-	return d, nil
+// create creates and mounts the disk.
+func (d *disk) create(ctx context.Context) {
+	must.Do(errors.Join(os.WriteFile(d.image(), nil, 0o600), os.Truncate(d.image(), diskSize), os.MkdirAll(d.dir, 0o700)))
+	must.Do(command(ctx, "mkfs.ext4", "-q", "-m", "0", d.image()))
+	d.mount(ctx)
 }
 
 // image returns the path of the file behind the loop device.
 func (d *disk) image() string { return d.dir + ".img" }
 
 // mount mounts the image on a loop device. Unmounting releases the device.
-func (d *disk) mount(ctx context.Context) error {
+func (d *disk) mount(ctx context.Context) {
 	if err := command(ctx, "mount", "-o", "loop", d.image(), d.dir); err != nil {
-		return fmt.Errorf("mounting a disk: %w; are loop devices permitted here?", err)
+		must.Failf("mounting a disk: %w; are loop devices permitted here?", err)
 	}
-	return nil
 }
 
 // remove deletes the disk, ignoring parts that do not exist. The node must have exited.
@@ -72,7 +57,7 @@ func (d *disk) empty() {
 
 // fill uses up all free space.
 func (d *disk) fill() {
-	f := must.Get(os.OpenFile(d.filler, os.O_CREATE|os.O_WRONLY, 0o600))
+	f := must.Get(os.OpenFile(filepath.Join(d.dir, "filler"), os.O_CREATE|os.O_WRONLY, 0o600))
 	defer func() { _ = f.Close() }()
 	var offset int64
 	for size := int64(256 << 20); size >= 4<<10; {
@@ -86,7 +71,7 @@ func (d *disk) fill() {
 	}
 }
 
-func (d *disk) unfill() { must.Do(os.Remove(d.filler)) }
+func (d *disk) unfill() { must.Do(os.Remove(filepath.Join(d.dir, "filler"))) }
 
 // slow limits a process to the given number of disk writes a second; 0 removes the limit. It needs the blkio
 // controller of cgroup version 1, because version 2 would require a delegated subtree.

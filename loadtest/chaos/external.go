@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -44,12 +43,9 @@ func (t topology) serverPlaces() []int {
 	return indexes(t.size()+1, t.size()+1+natsServers)
 }
 
-// startServers builds and starts the external servers, if the topology has them.
-func (s *stage) startServers(ctx context.Context) {
-	if !s.external {
-		return
-	}
-	binary := must.Get(natstest.Build(ctx, s.dir))
+// startServers builds and starts the external servers.
+func (s *stage) startServers() {
+	binary := must.Get(natstest.Build(s.Ctx, s.dir))
 	var places [natsServers]natstest.Place
 	for i, p := range s.serverPlaces() {
 		places[i] = natstest.Place{
@@ -57,23 +53,16 @@ func (s *stage) startServers(ctx context.Context) {
 		}
 	}
 	s.servers = must.Get(natstest.StartCluster(binary, s.dir, places))
-}
-
-// logFlags returns the flags that connect a node to the external servers, if there are any.
-func (s *stage) logFlags() []string {
-	if s.servers == nil {
-		return nil
-	}
-	return s.servers.Flags()
+	s.Cleanup(s.servers.Close)
 }
 
 // serverAfterLeader waits until all replicas are current, and returns the server that is offset places after the leader
 // of the events.
-func (s *stage) serverAfterLeader(ctx context.Context, offset int) int {
+func (s *stage) serverAfterLeader(offset int) int {
 	var leader int
-	retry(ctx, "waiting for the NATS servers", func(ctx context.Context) (err error) {
+	s.await("the NATS servers are current", time.Minute, func(ctx context.Context) (_ bool, err error) {
 		leader, err = s.servers.Leader(ctx, "EV")
-		return err
+		return true, err
 	})
 	return (leader + offset) % natsServers
 }
@@ -81,28 +70,27 @@ func (s *stage) serverAfterLeader(ctx context.Context, offset int) int {
 // killServers kills the servers at the given offsets from the leader, and restarts them a few seconds later. Only the
 // loss of all servers excuses the nodes.
 func killServers(offsets ...int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int) {
-		leader := s.serverAfterLeader(ctx, 0)
+	return func(s *stage) (hit []int) {
+		leader := s.serverAfterLeader(0)
 		for _, offset := range offsets {
 			s.servers.Process((leader + offset) % natsServers).Kill()
 		}
 		if len(offsets) == natsServers {
 			hit = s.all()
 		}
-		sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second)
+		s.Sleep(s.seconds(1, 10))
 		for _, offset := range offsets {
 			must.Do(s.servers.Start((leader + offset) % natsServers))
 		}
-		s.serverAfterLeader(ctx, 0)
+		s.serverAfterLeader(0)
 		return hit
 	}
 }
 
 // pauseServer suspends a server with SIGSTOP, for longer than an election timeout.
 func pauseServer(offset int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		i := s.serverAfterLeader(ctx, offset)
-		suspend(ctx, s.servers.Process(i).PID(), time.Duration(8+rng.IntN(14))*time.Second)
+	return func(s *stage) []int {
+		s.suspend(s.servers.Process(s.serverAfterLeader(offset)).PID(), s.seconds(8, 21))
 		return s.all()
 	}
 }
@@ -110,14 +98,12 @@ func pauseServer(offset int) faultFunc {
 // cutOffServer partitions a server from the other servers, and also from the nodes if fromNodes is true. The partition
 // can outlast the time that a publish may take, so the nodes must move to another server.
 func cutOffServer(offset int, fromNodes bool) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		i := s.serverAfterLeader(ctx, offset)
+	return func(s *stage) []int {
 		others := s.serverPlaces()
-		place := others[i]
 		if fromNodes {
 			others = append(others, s.all()...)
 		}
-		s.filtered(ctx, []int{place}, s.drop("saddr", others, place), s.drop("daddr", others, place), time.Duration(16+rng.IntN(8))*time.Second)
+		s.cutOff([]int{others[s.serverAfterLeader(offset)]}, others, s.seconds(16, 23))
 		return s.all()
 	}
 }

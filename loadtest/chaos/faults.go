@@ -1,15 +1,11 @@
 package main
 
 import (
-	"context"
-	"math/rand/v2"
 	"slices"
-	"sync"
 	"syscall"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // fault breaks something, and repairs it before run returns. The nodes that run returns may fail requests in the
@@ -26,9 +22,12 @@ type fault struct {
 }
 
 // faultFunc fails through package must if it cannot inject or repair its fault.
-type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int)
+type faultFunc func(s *stage) (hit []int)
 
-func sleep(ctx context.Context, d time.Duration) { must.Do(nodeproc.Sleep(ctx, d)) }
+// seconds returns a random number of whole seconds, from least to most.
+func (s *stage) seconds(least, most int) time.Duration {
+	return time.Duration(least+s.rng.IntN(most-least+1)) * time.Second
+}
 
 // faults apply to three core nodes. The other topologies start from this list.
 var faults = []fault{
@@ -41,8 +40,8 @@ var faults = []fault{
 	{name: "power cut all", run: cutPower(roles.all)},
 	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true},
 	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true},
-	{name: "cut off one", run: partitionNode(true)},
-	{name: "cut one way", run: partitionNode(false)},
+	{name: "cut off one", run: cutOffOne},
+	{name: "cut one way", run: cutOneWay},
 	{name: "lose 30 %", run: dropPackets},
 	{name: "cut a route", run: cutRoute, serving: true},
 	{name: "freeze connections", run: freezeConnections, serving: true},
@@ -59,93 +58,81 @@ var faults = []fault{
 	{name: "roll all", run: rollAll, inOrder: true},
 }
 
-func nothing(ctx context.Context, _ *stage, _ *rand.Rand) []int {
-	sleep(ctx, 3*time.Second)
+func nothing(s *stage) []int {
+	s.Sleep(3 * time.Second)
 	return nil
 }
 
 // drainOne replaces one node.
-func drainOne(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	i := rng.IntN(s.size())
-	s.replace(ctx, i)
-	return []int{i}
-}
+func drainOne(s *stage) []int { return s.replace(s.rng.IntN(s.size())) }
 
 // rollAll replaces all nodes, one after the other.
-func rollAll(ctx context.Context, s *stage, _ *rand.Rand) []int {
-	return s.roll(ctx, s.runs, 2*time.Second)
-}
+func rollAll(s *stage) []int { return s.roll(s.runs, 2*time.Second) }
 
 // roll replaces each node in turn by one that runs the given binary, and pauses after each.
-func (s *stage) roll(ctx context.Context, binaries []string, pause time.Duration) []int {
+func (s *stage) roll(binaries []string, pause time.Duration) []int {
 	for i := range s.size() {
 		s.runs[i] = binaries[i]
-		s.replace(ctx, i)
-		sleep(ctx, pause)
+		s.replace(i)
+		s.Sleep(pause)
 	}
 	return s.all()
 }
 
 // killNodes kills nodes, and restarts them a few seconds later.
 func killNodes(whom func(roles) []int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		hit := s.kill(ctx, whom)
-		s.restartLater(ctx, hit, rng)
-		return hit
-	}
+	return func(s *stage) []int { return s.restartLater(s.kill(whom(s.roles()))) }
 }
 
-// kill sends SIGKILL to the chosen nodes at the same moment, and returns them once they have exited.
-func (s *stage) kill(ctx context.Context, whom func(roles) []int) []int {
-	hit := whom(s.roles(ctx))
-	var killed sync.WaitGroup
-	for _, i := range hit {
-		killed.Go(s.nodes[i].Kill)
-	}
-	killed.Wait()
+// kill sends SIGKILL to nodes at the same moment, and returns them once they have exited.
+func (s *stage) kill(hit []int) []int {
+	s.Parallel(len(hit), len(hit), func(i int) { s.nodes[hit[i]].Kill() })
 	return hit
 }
 
-// restartLater starts killed nodes after 1 to 10 s, and waits until they are ready.
-func (s *stage) restartLater(ctx context.Context, hit []int, rng *rand.Rand) {
-	sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second)
-	s.start(ctx, hit...)
+// restartLater starts killed nodes after a few seconds, and returns them once they are ready.
+func (s *stage) restartLater(hit []int) []int {
+	s.Sleep(s.seconds(1, 10))
+	s.start(hit...)
+	return hit
 }
 
 // pauseNode suspends a node with SIGSTOP for longer than the gossip and lease timeouts.
 func pauseNode(whom func(roles) int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		i := whom(s.roles(ctx))
-		suspend(ctx, s.nodes[i].PID(), time.Duration(4+rng.IntN(12))*time.Second)
+	return func(s *stage) []int {
+		i := whom(s.roles())
+		s.suspend(s.nodes[i].PID(), s.seconds(4, 15))
 		return []int{i}
 	}
 }
 
 // suspend stops a process with SIGSTOP for the given time.
-func suspend(ctx context.Context, pid int, length time.Duration) {
+func (s *stage) suspend(pid int, length time.Duration) {
 	must.Do(syscall.Kill(pid, syscall.SIGSTOP))
 	defer func() { must.Do(syscall.Kill(pid, syscall.SIGCONT)) }()
-	sleep(ctx, length)
+	s.Sleep(length)
 }
 
-// partitionNode partitions a node from the other nodes. Clients and vendors can still reach it. Unless bothWays is set,
-// the packets that it sends still arrive.
-func partitionNode(bothWays bool) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		i := rng.IntN(s.size())
-		var output []string
-		if bothWays {
-			output = s.drop("daddr", s.all(), i)
-		}
-		s.filtered(ctx, []int{i}, s.drop("saddr", s.all(), i), output, time.Duration(5+rng.IntN(12))*time.Second)
-		return []int{i}
-	}
+// cutOffOne partitions a node from the other nodes. Clients and vendors can still reach it.
+func cutOffOne(s *stage) []int {
+	return s.cutOff([]int{s.rng.IntN(s.size())}, s.all(), s.seconds(5, 16))
 }
 
-// drop returns rules that drop the packets from ("saddr") or to ("daddr") the given nodes, other than self.
-func (s *stage) drop(side string, nodes []int, self int) (rules []string) {
-	for _, k := range nodes {
-		if k != self {
+// cutOneWay is like cutOffOne, but the packets that the node sends still arrive.
+func cutOneWay(s *stage) []int {
+	hit := []int{s.rng.IntN(s.size())}
+	return s.filtered(hit, s.drop("saddr", s.all(), hit), nil, s.seconds(5, 16))
+}
+
+// cutOff partitions the places in hit from the other places in from, and returns hit.
+func (s *stage) cutOff(hit, from []int, length time.Duration) []int {
+	return s.filtered(hit, s.drop("saddr", from, hit), s.drop("daddr", from, hit), length)
+}
+
+// drop returns rules that drop the packets from ("saddr") or to ("daddr") the given places, apart from the exceptions.
+func (s *stage) drop(side string, places, exceptions []int) (rules []string) {
+	for _, k := range places {
+		if !slices.Contains(exceptions, k) {
 			rules = append(rules, "ip "+side+" "+s.net.addr(k)+" drop")
 		}
 	}
@@ -153,58 +140,54 @@ func (s *stage) drop(side string, nodes []int, self int) (rules []string) {
 }
 
 // dropPackets drops 30 % of the packets between nodes.
-func dropPackets(ctx context.Context, s *stage, _ *rand.Rand) []int {
+func dropPackets(s *stage) []int {
 	var rules []string
 	for k := range s.size() {
 		rules = append(rules, "ip saddr "+s.net.addr(k)+" numgen random mod 100 < 30 drop")
 	}
-	s.filtered(ctx, s.all(), rules, nil, 10*time.Second)
-	return s.all()
+	return s.filtered(s.all(), rules, nil, 10*time.Second)
 }
 
 // cutRoute cuts the log's connections between two nodes, and nothing else.
-func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	i := rng.IntN(s.cores)
+func cutRoute(s *stage) []int {
+	i := s.rng.IntN(s.cores)
 	k := (i + 1) % s.cores
 	rules := []string{
 		"ip saddr " + s.net.addr(k) + " tcp dport 7947 drop", "ip saddr " + s.net.addr(k) + " tcp sport 7947 drop",
 	}
-	s.filtered(ctx, []int{i}, rules, nil, 8*time.Second)
+	s.filtered([]int{i}, rules, nil, 8*time.Second)
 	return []int{i, k}
 }
 
 // freezeConnections drops all packets on the existing connections between two nodes, but allows new connections. The
 // nodes recover only if they detect the dead connections.
-func freezeConnections(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	i := rng.IntN(s.size())
+func freezeConnections(s *stage) []int {
+	i := s.rng.IntN(s.size())
 	k := (i + 1) % s.size()
 	rules := func(side string) []string {
 		other := "ip " + side + " " + s.net.addr(k)
 		return []string{other + " tcp flags & (syn | ack) == syn ct mark set 1", other + " meta l4proto tcp ct mark != 1 drop"}
 	}
-	s.filtered(ctx, []int{i}, rules("saddr"), rules("daddr"), 15*time.Second)
+	s.filtered([]int{i}, rules("saddr"), rules("daddr"), 15*time.Second)
 	return []int{i, k}
 }
 
-func (s *stage) filtered(ctx context.Context, whom []int, input, output []string, length time.Duration) {
-	defer func() {
-		for _, i := range whom {
-			s.net.filter(context.WithoutCancel(ctx), i, nil, nil)
-		}
-	}()
-	for _, i := range whom {
-		s.net.filter(ctx, i, input, output)
-	}
-	sleep(ctx, length)
+// filtered applies nftables rules to places for the given time, and returns the places.
+func (s *stage) filtered(places []int, input, output []string, length time.Duration) []int {
+	defer s.net.filter(places, nil, nil)
+	s.net.filter(places, input, output)
+	s.Sleep(length)
+	return places
 }
 
 // upgrade performs a rolling upgrade to the binary under test.
-func upgrade(ctx context.Context, s *stage, _ *rand.Rand) []int {
-	return s.roll(ctx, slices.Repeat([]string{s.binary}, s.size()), 4*time.Second)
+func upgrade(s *stage) []int {
+	return s.roll(slices.Repeat([]string{s.binary}, s.size()), 4*time.Second)
 }
 
-// replace stops a node gracefully and starts it again.
-func (s *stage) replace(ctx context.Context, i int) {
-	stopNode(ctx, s.nodes[i], nodeName(i))
-	s.start(ctx, i)
+// replace stops a node gracefully and starts it again. It returns that node, as a fault does.
+func (s *stage) replace(i int) []int {
+	s.stopNode(s.nodes[i], nodeName(i))
+	s.start(i)
+	return []int{i}
 }

@@ -1,11 +1,6 @@
 package main
 
-import (
-	"context"
-	"math/rand/v2"
-	"slices"
-	"time"
-)
+import "time"
 
 // fiveFaults apply to five core nodes, which must survive the loss of any two.
 var fiveFaults = []fault{
@@ -22,17 +17,12 @@ const twoAway = 20 * time.Second
 func leaderAndOwner(r roles) []int { return []int{r.leader, r.owner} }
 
 // killTwoForLong kills any two core nodes, and keeps them down for longer than twoAway.
-func killTwoForLong(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	hit := s.kill(ctx, func(roles) []int { return rng.Perm(s.cores)[:2] })
-	sleep(ctx, twoAway)
-	s.restartLater(ctx, hit, rng)
-	return hit
+func killTwoForLong(s *stage) []int {
+	s.roles() // waits until all nodes are up
+	hit := s.kill(s.rng.Perm(s.cores)[:2])
+	s.Sleep(twoAway)
+	return s.restartLater(hit)
 }
 
 // cutOffTwo partitions the leader and another core node from the other three. The two can still reach each other.
-func cutOffTwo(ctx context.Context, s *stage, _ *rand.Rand) []int {
-	hit := leaderAndOwner(s.roles(ctx))
-	others := slices.DeleteFunc(s.all(), func(i int) bool { return slices.Contains(hit, i) })
-	s.filtered(ctx, hit, s.drop("saddr", others, -1), s.drop("daddr", others, -1), twoAway)
-	return hit
-}
+func cutOffTwo(s *stage) []int { return s.cutOff(leaderAndOwner(s.roles()), s.all(), twoAway) }

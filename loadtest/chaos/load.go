@@ -11,7 +11,6 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -26,16 +25,16 @@ const (
 
 // load runs the clients of one round and records what they observe.
 type load struct {
-	s     *stage
-	round string
+	s       *stage
+	round   string
+	clients []*wsclient.Client
+	logs    map[string][]checker.Entry
 
 	mu        sync.Mutex
 	ops       []checker.Op
 	sightings []checker.Sighting
 	reads     []checker.Read
-	logs      map[string][]checker.Entry
 	strange   []string
-	clients   []*wsclient.Client
 }
 
 func (l *load) channel(i int) string { return channelName(l.round, i) }
@@ -43,14 +42,14 @@ func (l *load) channel(i int) string { return channelName(l.round, i) }
 func watcher(node, k int) string { return fmt.Sprintf("subscriber %d of %s", k+1, nodeName(node)) }
 
 // listen subscribes on every node to every channel.
-func (l *load) listen(ctx context.Context) {
+func (l *load) listen() {
 	for i := range l.s.size() {
 		for k := range subscribers {
 			who := watcher(i, k)
-			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(ctx))
+			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(l.s.Ctx))
 			l.clients = append(l.clients, c)
 			for ch := range channels {
-				must.Do(c.Subscribe(ctx, wsclient.Subscribe{
+				must.Do(c.Subscribe(l.s.Ctx, wsclient.Subscribe{
 					Channel:     l.channel(ch),
 					Publication: func(p wsclient.Publication) { l.saw(who, p) },
 					Subscribed: func(s wsclient.Subscribed) {
@@ -77,34 +76,21 @@ func (l *load) note(format string, args ...any) {
 
 func (l *load) saw(who string, p wsclient.Publication) {
 	mark, _ := marked(p.Data)
-	l.s.arrival()
+	l.s.arrivals.Add(1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sightings = append(l.sightings, checker.Sighting{Subscriber: who, Channel: p.Channel, EventID: mark, Seq: p.Offset, At: time.Now()})
 }
 
-func (l *load) client(node int) *nodeproc.Client {
-	l.s.mu.Lock()
-	defer l.s.mu.Unlock()
-	return l.s.clients[node]
-}
-
 // read reads the channels' histories in turn until ctx is done. Failed reads are ignored.
 func (l *load) read(ctx context.Context) {
 	var after [channels]uint64
-	tick := time.NewTicker(2 * pace)
-	defer tick.Stop()
-	for n := 0; ; n++ {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
+	for n := range ticks(ctx, 2*pace) {
 		ch := n % channels
 		node := n / channels % l.s.size()
 		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels + planners, After: after[ch], Start: time.Now()}
 		asked, cancel := context.WithTimeout(ctx, time.Second)
-		entries, more, err := history.Behind(asked, l.client(node), r.Channel, r.After, markIn)
+		entries, more, err := history.Behind(asked, l.s.clients[node], r.Channel, r.After, markIn)
 		cancel()
 		if err != nil {
 			continue
@@ -126,41 +112,25 @@ func (l *load) read(ctx context.Context) {
 }
 
 // readLogs reads each channel's complete history.
-func (l *load) readLogs(ctx context.Context) (err error) {
+func (l *load) readLogs() {
 	logs := map[string][]checker.Entry{}
 	for ch := range l.s.channels() {
-		channel := l.channel(ch)
-		if logs[channel], err = history.Log(ctx, l.client(ch%l.s.size()), channel, markIn); err != nil {
-			return err
-		}
+		logs[l.channel(ch)] = must.Get(history.Log(l.s.Ctx, l.s.clients[ch%l.s.size()], l.channel(ch), markIn))
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	l.logs = logs
-	return nil
 }
 
 // settle waits until every accepted or stored event has arrived everywhere and arrivals have stopped, or until
 // settleFor has passed. The checker reports anything that is still missing.
-func (l *load) settle(ctx context.Context) error {
-	over := time.NewTimer(settleFor)
-	defer over.Stop()
-	timer := time.NewTimer(quiet)
-	defer timer.Stop()
-	for {
-		select {
-		case <-l.s.arrived:
-		case <-timer.C:
-			if err := l.readLogs(ctx); err == nil && checker.Missing(l.history(nil)) == 0 {
-				return nil
-			}
-		case <-over.C:
-			return l.readLogs(ctx)
-		case <-ctx.Done():
-			return ctx.Err()
+func (l *load) settle() {
+	for end := time.Now().Add(settleFor); time.Until(end) > quiet; {
+		before := l.s.arrivals.Load()
+		l.s.Sleep(quiet)
+		if l.s.arrivals.Load() == before && must.Catch(l.readLogs) == nil && checker.Missing(l.history(nil)) == 0 {
+			return
 		}
-		timer.Reset(quiet)
 	}
+	l.readLogs()
 }
 
 // history returns the observations so far.

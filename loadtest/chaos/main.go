@@ -7,21 +7,20 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/signal"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 func main() {
 	embedded.MaybeRunChild() // the embedded ClickHouse re-executes this program
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	err := must.Catch(func() { run(ctx, os.Args[1:], os.Stdout, os.Stderr) })
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "chaos:", err)
@@ -29,7 +28,7 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, args []string, out, progress io.Writer) error {
+func run(ctx context.Context, args []string, out, progress io.Writer) {
 	c := campaign{progress: progress}
 	flags := flag.NewFlagSet("chaos", flag.ContinueOnError)
 	flags.SetOutput(progress)
@@ -43,45 +42,22 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	flags.BoolVar(&c.lenient, "lenient", false, "for slow machines: allow publishes and duplicate deliveries that take longer than a node waits for its log")
 	keepAll := flags.Bool("keep", false, "keep node logs and histories even if all rounds pass")
 	asJSON := flags.Bool("json", false, "print JSON")
-	if err := flags.Parse(args); err != nil {
-		return err
+	must.Do(flags.Parse(args))
+	c.topology = topologyNamed(*shape)
+	if c.before != "" && c.workers > 0 {
+		must.Failf("-before needs a topology without workers, because earlier releases do not know that role")
 	}
-	var names []string
-	if *only != "" {
-		names = strings.Split(*only, ",")
-	}
-	var err error
-	if c.topology, err = topologyNamed(*shape); err != nil {
-		return err
-	}
-	if c.before != "" && c.topology.workers > 0 {
-		return errors.New("-before needs a topology without workers, because earlier releases do not know that role")
-	}
-	if c.faults, err = c.topology.pick(names); err != nil {
-		return err
-	}
-	if c.binary, err = filepath.Abs(c.binary); err != nil {
-		return err
-	}
+	c.chosen, c.binary = c.pick(*only), must.Get(filepath.Abs(c.binary))
 	if _, err := os.Stat(c.binary); err != nil {
-		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
+		must.Failf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
-	if err := checkNetworkSupport(); err != nil {
-		return err
-	}
-	if c.before, err = filepath.Abs(cmp.Or(c.before, c.binary)); err != nil {
-		return err
-	}
-	if c.dir, err = os.MkdirTemp("", fmt.Sprintf("wedsync-chaos-%x-*", os.Getpid())); err != nil {
-		return err
-	}
-	c.rng = rand.New(rand.NewPCG(c.seed, 1)) // #nosec G404 -- runs must be reproducible
+	checkNetworkSupport()
+	c.before = must.Get(filepath.Abs(cmp.Or(c.before, c.binary)))
+	c.dir = must.Get(os.MkdirTemp("", fmt.Sprintf("wedsync-chaos-%x-*", os.Getpid())))
 	fmt.Fprintf(progress, "seed %d\n", c.seed)
-	results, err := c.run(ctx)
+	err, write := c.run(ctx), writeTable
 	if *asJSON {
-		err = errors.Join(err, writeJSON(out, results))
-	} else {
-		err = errors.Join(err, writeTable(out, results))
+		write = writeJSON
 	}
-	return c.leave(results, *keepAll, err)
+	must.Do(c.leave(c.results, *keepAll, errors.Join(err, write(out, c.results))))
 }

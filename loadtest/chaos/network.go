@@ -24,22 +24,20 @@ type network struct {
 	subnet int    // 10.77.<subnet>.0/24
 }
 
-// checkNetworkSupport returns an error if this process cannot create the network.
-func checkNetworkSupport() error {
+// checkNetworkSupport fails if this process cannot create the network.
+func checkNetworkSupport() {
 	if os.Geteuid() != 0 {
-		return errors.New("network namespaces need root; run chaos as root, or in a container that may create them")
+		must.Failf("network namespaces need root; run chaos as root, or in a container that may create them")
 	}
 	for _, tool := range []string{"ip", "nft"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			return fmt.Errorf("%s is missing; install the packages iproute2 and nftables", tool)
+			must.Failf("%s is missing; install the packages iproute2 and nftables", tool)
 		}
 	}
-	return nil
 }
 
-func newNetwork(ctx context.Context, places int) *network {
-	sweep(ctx)
-	n := &network{id: fmt.Sprintf("%x", os.Getpid()), subnet: 1 + os.Getpid()%250}
+// create creates the bridge and the given number of namespaces.
+func (n *network) create(ctx context.Context, places int) {
 	lines := []string{
 		"link add " + n.bridge() + " type bridge",
 		fmt.Sprintf("addr add %s/24 dev %s", n.host(), n.bridge()),
@@ -60,11 +58,9 @@ func newNetwork(ctx context.Context, places int) *network {
 	}
 	for _, line := range lines {
 		if err := command(ctx, "ip", strings.Fields(line)...); err != nil {
-			n.remove()
 			must.Failf("creating the network: %w; are network namespaces permitted here?", err)
 		}
 	}
-	return n
 }
 
 func (n *network) bridge() string         { return "ws" + n.id + "br" }
@@ -121,38 +117,31 @@ func gone(id string) bool {
 	return err == nil && errors.Is(syscall.Kill(int(pid), 0), syscall.ESRCH)
 }
 
-// filter replaces a node's nftables input and output rules. With no rules, nothing is dropped.
-func (n *network) filter(ctx context.Context, i int, input, output []string) {
-	var b strings.Builder
-	b.WriteString("table inet chaos\ndelete table inet chaos\ntable inet chaos {\n")
-	for hook, rules := range map[string][]string{"input": input, "output": output} {
-		fmt.Fprintf(&b, "chain %s { type filter hook %s priority 0;\n%s\n}\n", hook, hook, strings.Join(rules, "\n"))
-	}
-	b.WriteString("}\n")
-	n.nft(ctx, i, b.String())
+// filter replaces the nftables input and output rules of places. With no rules, nothing is dropped.
+func (n *network) filter(places []int, input, output []string) {
+	n.nft(places, "inet chaos", chain("filter", "input", 0, input)+chain("filter", "output", 0, output))
 }
 
-// redirect rewrites the destinations (host:port) of a node's new connections. An empty map removes the
-// redirects.
-func (n *network) redirect(ctx context.Context, i int, elsewhere map[string]string) {
-	var b strings.Builder
-	b.WriteString("table ip chaosnat\ndelete table ip chaosnat\n")
-	if len(elsewhere) > 0 {
-		b.WriteString("table ip chaosnat {\nchain output { type nat hook output priority -100;\n")
-		for from, to := range elsewhere {
-			host, port, _ := strings.Cut(from, ":")
-			fmt.Fprintf(&b, "ip daddr %s tcp dport %s dnat to %s\n", host, port, to)
+// redirect replaces the rules that rewrite the destinations of new connections. With no rules, none is rewritten.
+func (n *network) redirect(places []int, rules []string) {
+	n.nft(places, "ip chaosnat", chain("nat", "output", -100, rules))
+}
+
+func chain(kind, hook string, priority int, rules []string) string {
+	if len(rules) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("chain %s { type %s hook %[1]s priority %[3]d;\n%s\n}\n", hook, kind, priority, strings.Join(rules, "\n"))
+}
+
+// nft replaces a table. It cannot be cancelled, because it also repairs faults.
+func (n *network) nft(places []int, table, chains string) {
+	for _, i := range places {
+		cmd := exec.CommandContext(context.Background(), "ip", "netns", "exec", n.namespace(i), "nft", "-f", "-")
+		cmd.Stdin = strings.NewReader(fmt.Sprintf("table %s\ndelete table %[1]s\ntable %[1]s {\n%s}\n", table, chains))
+		if out, err := cmd.CombinedOutput(); err != nil {
+			must.Failf("nft: %w: %s", err, out)
 		}
-		b.WriteString("}\n}\n")
-	}
-	n.nft(ctx, i, b.String())
-}
-
-func (n *network) nft(ctx context.Context, i int, rules string) {
-	cmd := exec.CommandContext(ctx, "ip", "netns", "exec", n.namespace(i), "nft", "-f", "-")
-	cmd.Stdin = strings.NewReader(rules)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		must.Failf("nft: %w: %s", err, out)
 	}
 }
 

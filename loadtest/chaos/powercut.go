@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -21,35 +20,30 @@ const (
 
 // cutPower kills nodes, discards the writes that they had not synced, and restarts them a few seconds later.
 func cutPower(whom func(roles) []int) faultFunc {
-	return func(ctx context.Context, s *stage, rng *rand.Rand) []int {
-		hit := s.kill(ctx, whom)
+	return func(s *stage) []int {
+		hit := s.kill(whom(s.roles()))
 		// Stop all disks before the slower restarts, so that the kernel has no time to write anything back.
 		cores := slices.DeleteFunc(slices.Clone(hit), func(i int) bool { return i >= s.cores }) // workers have no disk
 		for _, i := range cores {
-			must.Do(s.disks[i].powerOff())
+			s.disks[i].powerOff()
 		}
 		for _, i := range cores {
-			must.Do(s.disks[i].powerOn(ctx))
+			s.disks[i].powerOn(s.Ctx)
 		}
-		s.restartLater(ctx, hit, rng)
-		return hit
+		return s.restartLater(hit)
 	}
 }
 
 // powerOff shuts the file system down without writing what it has cached.
-func (d *disk) powerOff() error {
-	root, err := os.Open(d.dir)
-	if err != nil {
-		return err
-	}
+func (d *disk) powerOff() {
+	root := must.Get(os.Open(d.dir))
 	defer func() { _ = root.Close() }()
 	if !d.holds(root) {
-		return fmt.Errorf("cutting the power: %s is not mounted from %s, so its file system is left running", d.dir, d.image())
+		must.Failf("cutting the power: %s is not mounted from %s, so its file system is left running", d.dir, d.image())
 	}
 	if err := unix.IoctlSetPointerInt(int(root.Fd()), ext4Shutdown, ext4NoLogFlush); err != nil {
-		return fmt.Errorf("cutting the power of %s: %w; it needs root and the ext4 shutdown ioctl", d.dir, err)
+		must.Failf("cutting the power of %s: %w; it needs root and the ext4 shutdown ioctl", d.dir, err)
 	}
-	return nil
 }
 
 // holds reports whether an open file is on this disk's loop device. A shutdown applies to the whole file system
@@ -73,16 +67,12 @@ func (d *disk) holds(f *os.File) bool {
 
 // powerOn mounts what had reached the disk before powerOff. It mounts a copy of the image, because the mount
 // namespaces of the other nodes can keep the stopped file system attached to the original.
-func (d *disk) powerOn(ctx context.Context) error {
+func (d *disk) powerOn(ctx context.Context) {
 	copied := d.image() + ".copy"
-	if err := command(ctx, "cp", "--sparse=always", d.image(), copied); err != nil {
-		return err
-	}
+	must.Do(command(ctx, "cp", "--sparse=always", d.image(), copied))
 	if err := unix.Unmount(d.dir, unix.MNT_DETACH); err != nil {
-		return fmt.Errorf("unmounting %s: %w", d.dir, err)
+		must.Failf("unmounting %s: %w", d.dir, err)
 	}
-	if err := os.Rename(copied, d.image()); err != nil {
-		return err
-	}
-	return d.mount(ctx)
+	must.Do(os.Rename(copied, d.image()))
+	d.mount(ctx)
 }

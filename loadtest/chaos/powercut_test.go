@@ -6,14 +6,15 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestCrashLosesOnlyUnsyncedWrites(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	d, err := newDisk(t.Context(), filepath.Join(t.TempDir(), "n1"), "wedsync-power-cut-test")
-	if err != nil {
+	d := &disk{dir: filepath.Join(t.TempDir(), "n1")}
+	if err := must.Catch(func() { d.create(t.Context()) }); err != nil {
 		t.Fatalf("this test needs root, mkfs.ext4 and loop devices, as make chaos does: %v", err)
 	}
 	t.Cleanup(d.remove)
@@ -29,10 +30,10 @@ func TestCrashLosesOnlyUnsyncedWrites(t *testing.T) {
 		if err := errors.Join(first, synced, second, f.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if err := d.powerOff(); err != nil {
+		if err := must.Catch(d.powerOff); err != nil {
 			t.Fatal(err)
 		}
-		if err := d.powerOn(t.Context()); err != nil {
+		if err := must.Catch(func() { d.powerOn(t.Context()) }); err != nil {
 			t.Fatal(err)
 		}
 		want += "synced;"

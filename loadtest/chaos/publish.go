@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/http"
 	"sync"
 	"time"
@@ -20,38 +21,32 @@ const eventType = "timeline.updated"
 // answerWithin is the publish timeout. It is longer than a node waits for its log.
 const answerWithin = 25 * time.Second
 
-// way publishes an event on a node. It returns the event's sequence, or 0 if the response does not include it.
-type way func(ctx context.Context, node, ch int, mark string) (seq uint64, err error)
-
-// way returns a channel's transport. Two channels use WebSocket, two use vendor webhooks, and the rest use HTTP.
-func (l *load) way(ch int) way {
-	switch ch {
-	case 4, 5:
-		return l.overWebSocket
-	case 7, 9: // webhooks publish on couples' channels
-		return l.asVendor
+// ticks yields 0, 1, 2 and so on at an interval, until ctx is done.
+func ticks(ctx context.Context, interval time.Duration) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for n, tick := 0, time.Tick(interval); ; n++ {
+			select {
+			case <-tick:
+			case <-ctx.Done():
+			}
+			if ctx.Err() != nil || !yield(n) {
+				return
+			}
+		}
 	}
-	return l.overHTTP
 }
 
-// publish starts one publisher per channel. Each publishes one event at a time until ctx is done.
-func (l *load) publish(ctx context.Context) *sync.WaitGroup {
+// publishDuring runs a reader, and one publisher per channel, while do runs. Each publishes one event at a time.
+func (l *load) publishDuring(do func()) {
 	var all sync.WaitGroup
+	defer all.Wait()
+	ctx, stop := context.WithCancel(l.s.Ctx)
+	defer stop()
 	for ch := range l.s.channels() {
 		all.Go(func() {
-			tick := time.NewTicker(pace)
-			defer tick.Stop()
 			node := ch % l.s.size()
-			for n := 0; ; n++ {
-				select {
-				case <-tick.C:
-				case <-ctx.Done():
-					return
-				}
+			for n := range ticks(ctx, pace) {
 				op := l.one(ch, n, &node)
-				if op.Outcome != checker.Accepted {
-					node = (node + 1) % l.s.size()
-				}
 				l.mu.Lock()
 				l.ops = append(l.ops, op)
 				l.mu.Unlock()
@@ -59,7 +54,7 @@ func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 		})
 	}
 	all.Go(func() { l.read(ctx) })
-	return &all
+	do()
 }
 
 // one publishes an event. If it cannot connect, nothing was sent, so it fails over to the next node as a real
@@ -68,14 +63,12 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
 	defer cancel()
 	op := checker.Op{Channel: l.channel(ch), ID: markOf(l.round, ch, n), Client: ch, Start: time.Now()}
-	send := l.way(ch)
 	if ch >= channels {
 		op.States = l.change(ch, n, op.Start)
-		send = l.asPlanner(op.States)
 	}
 	var err error
 	for range l.s.size() {
-		if op.Seq, err = send(ctx, *node, ch, op.ID); !history.Unsent(err) {
+		if op.Seq, err = l.send(ctx, *node, ch, &op); !history.Unsent(err) {
 			break
 		}
 		*node = (*node + 1) % l.s.size()
@@ -83,38 +76,33 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 	op.End, op.Node, op.Outcome = time.Now(), nodeName(*node), history.Outcome(err)
 	if op.Outcome != checker.Accepted {
 		l.note("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start), err)
+		*node = (*node + 1) % l.s.size()
 	}
 	return op
 }
 
-// payload puts a space before each mark, because Slack's JSON has "\n" there, which is no word boundary.
-// It states no facts, because they cost several synced writes for each event, and the planners already cover them.
-func (l *load) payload(ch int, mark string) map[string]any {
-	id := fmt.Sprintf("%sc%d", l.round, ch)
-	return map[string]any{"coupleId": id, "reference": "no. " + mark, "notes": "no. " + mark}
-}
-
-func (l *load) overHTTP(ctx context.Context, node, ch int, mark string) (uint64, error) {
-	var at struct{ Seq uint64 }
-	err := l.client(node).Call(ctx, http.MethodPost, "/api/channels/"+l.channel(ch)+"/publish",
-		map[string]any{"id": mark, "type": eventType, "payload": l.payload(ch, mark)}, &at)
-	return at.Seq, err
-}
-
-// overWebSocket publishes as the node's first subscriber.
-func (l *load) overWebSocket(ctx context.Context, node, ch int, mark string) (uint64, error) {
-	c := l.clients[node*subscribers]
-	if !c.Connected() {
+// send publishes an event on a node. It returns the event's sequence, or 0 if the response does not include it. Two
+// channels use WebSocket, two use vendor webhooks, and the rest use HTTP.
+func (l *load) send(ctx context.Context, node, ch int, op *checker.Op) (seq uint64, err error) {
+	// A space precedes each mark, because Slack's JSON has "\n" there, which is no word boundary. Only planners state
+	// facts, because facts cost several synced writes for each event.
+	payload := map[string]any{"coupleId": fmt.Sprintf("%sc%d", l.round, ch), "reference": "no. " + op.ID, "notes": "no. " + op.ID}
+	e := wsclient.Event{ID: op.ID, Type: eventType}
+	if s := op.States; s != nil {
+		payload, e.OccurredAt = map[string]any{"coupleId": s.Wedding, "ceremonyTime": s.Facts["ceremonyTime"], "notes": op.ID}, s.OccurredAt
+	}
+	e.Payload, _ = json.Marshal(payload) // a map of strings always encodes
+	switch ch {
+	case 4, 5: // as the node's first subscriber
+		if c := l.clients[node*subscribers]; c.Connected() {
+			return 0, c.Publish(ctx, op.Channel, e)
+		}
 		return 0, history.ErrNoConnection
+	case 7, 9: // webhooks publish on couples' channels
+		hook := vendors.Webhook{ID: op.ID, Type: eventType, Data: payload}
+		return history.SendWebhook(ctx, l.s.sims.AnySystem, l.s.clients[node].URL, "/api/webhooks/"+inbound+"/"+inbound, hook)
 	}
-	payload, err := json.Marshal(l.payload(ch, mark))
-	if err != nil {
-		return 0, err
-	}
-	return 0, c.Publish(ctx, l.channel(ch), wsclient.Event{ID: mark, Type: eventType, Payload: payload})
-}
-
-func (l *load) asVendor(ctx context.Context, node, ch int, mark string) (uint64, error) {
-	return history.SendWebhook(ctx, l.s.sims.AnySystem, l.client(node).URL, "/api/webhooks/"+inbound+"/"+inbound,
-		vendors.Webhook{ID: mark, Type: eventType, Data: l.payload(ch, mark)})
+	var at struct{ Seq uint64 }
+	err = l.s.clients[node].Call(ctx, http.MethodPost, "/api/channels/"+op.Channel+"/publish", e, &at)
+	return at.Seq, err
 }

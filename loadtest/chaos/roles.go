@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 )
 
 // roles holds the index of the node in each role.
@@ -30,17 +31,17 @@ func (s *stage) members(ctx context.Context, i int) ([]member, error) {
 }
 
 // roles polls the nodes until one reports the log's leader and the shard owners.
-func (s *stage) roles(ctx context.Context) (r roles) {
+func (s *stage) roles() (r roles) {
 	if s.alone() {
 		return roles{topology: s.topology}
 	}
 	asked := 0
-	retry(ctx, "finding the leader and shard owners", func(ctx context.Context) error {
+	s.await("the leader and the shard owners are known", time.Minute, func(ctx context.Context) (bool, error) {
 		list, err := s.members(ctx, asked%s.size())
 		if asked++; err == nil {
 			r, err = s.rolesOf(list)
 		}
-		return err
+		return true, err
 	})
 	return r
 }

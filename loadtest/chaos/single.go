@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"strconv"
 	"strings"
@@ -64,18 +63,19 @@ func (r *register) check(ctx context.Context) error {
 }
 
 // cutPowerInSaves repeatedly cuts the power of a single node while weddings, a mapping and API keys are being replaced.
-func cutPowerInSaves(ctx context.Context, s *stage, rng *rand.Rand) []int {
-	c, id := s.clients[0], fmt.Sprintf("saved-%x", rng.Uint32())
+func cutPowerInSaves(s *stage) []int {
+	c, id := s.clients[0], fmt.Sprintf("saved-%x", s.rng.Uint32())
 	registers := []*register{mappingRegister(c, id), keyRegister(c)}
 	for i := range savedWeddings {
 		registers = append(registers, weddingRegister(c, fmt.Sprintf("%s-%d", id, i)))
 	}
 	for range cutsInSaves {
-		must.Do(s.cutWhileFilling(ctx, registers, time.Duration(2000+rng.IntN(2000))*time.Millisecond))
-		s.start(ctx, 0)
+		s.cutWhileFilling(registers, time.Duration(2000+s.rng.IntN(2000))*time.Millisecond)
+		s.disks[0].powerOn(s.Ctx)
+		s.start(0)
 		var err error
 		for _, r := range registers {
-			err = errors.Join(err, r.check(ctx))
+			err = errors.Join(err, r.check(s.Ctx))
 		}
 		must.Do(err)
 	}
@@ -83,25 +83,22 @@ func cutPowerInSaves(ctx context.Context, s *stage, rng *rand.Rand) []int {
 }
 
 // cutWhileFilling stops the disk before the node, because a kill would wait for the syncs that are in progress.
-func (s *stage) cutWhileFilling(ctx context.Context, registers []*register, after time.Duration) (err error) {
-	filling, stop := context.WithCancel(ctx)
-	defer stop()
-	failed := make(chan error, len(registers))
+func (s *stage) cutWhileFilling(registers []*register, after time.Duration) {
 	var writers sync.WaitGroup
+	defer writers.Wait()
+	filling, stop := context.WithCancel(s.Ctx)
+	defer stop()
+	defer s.nodes[0].Kill()
+	failed := make(chan error, len(registers))
 	for _, r := range registers {
 		writers.Go(func() { failed <- r.fill(filling) })
 	}
 	select {
-	case err = <-failed:
+	case err := <-failed:
+		must.Do(err)
 	case <-time.After(after):
-		err = s.disks[0].powerOff()
+		s.disks[0].powerOff()
 	}
-	s.nodes[0].Kill()
-	stop()
-	if writers.Wait(); err != nil {
-		return err
-	}
-	return s.disks[0].powerOn(ctx)
 }
 
 // weddingRegister keeps its version in the participants' names. No event states them, so none can hide a loss.

@@ -1,9 +1,10 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // topology is the shape of a cluster, with the faults that apply to it. The core nodes come first in a stage's
@@ -33,12 +34,12 @@ func topologyNames() string {
 	return strings.Join(names, ", ")
 }
 
-func topologyNamed(name string) (topology, error) {
+func topologyNamed(name string) topology {
 	i := slices.IndexFunc(topologies, func(t topology) bool { return t.name == name })
 	if i < 0 {
-		return topology{}, fmt.Errorf("unknown topology %q; use one of %s", name, topologyNames())
+		must.Failf("unknown topology %q; use one of %s", name, topologyNames())
 	}
-	return topologies[i], nil
+	return topologies[i]
 }
 
 // faultsExcept returns the faults of three core nodes, without the named ones.
@@ -46,20 +47,19 @@ func faultsExcept(names ...string) []fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return slices.Contains(names, f.name) })
 }
 
-// pick returns the named faults, or all faults if there are no names.
-func (t topology) pick(names []string) ([]fault, error) {
-	if len(names) == 0 {
-		return t.faults, nil
+// pick returns the faults in a comma-separated list, or all faults if it is empty.
+func (t topology) pick(names string) (chosen []fault) {
+	if names == "" {
+		return t.faults
 	}
-	var chosen []fault
-	for _, name := range names {
+	for name := range strings.SplitSeq(names, ",") {
 		i := slices.IndexFunc(t.faults, func(f fault) bool { return f.name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("unknown fault %q for the topology %s; see docs/chaos.md for the list", name, t.name)
+			must.Failf("unknown fault %q for the topology %s; see docs/chaos.md for the list", name, t.name)
 		}
 		chosen = append(chosen, t.faults[i])
 	}
-	return chosen, nil
+	return chosen
 }
 
 // size returns the number of nodes.
@@ -78,12 +78,4 @@ func indexes(from, to int) (all []int) {
 		all = append(all, i)
 	}
 	return all
-}
-
-// roleFlags returns the flags that give a node its roles. A node that joins later is a worker if the topology has workers.
-func (t topology) roleFlags(i int) []string {
-	if i < t.cores || t.workers == 0 {
-		return nil
-	}
-	return []string{"--roles", "worker,edge"}
 }

@@ -69,32 +69,32 @@ func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
 }
 
 // fillQueue fills the work queue with deliveries for a paused integration, and then disables that integration.
-func fillQueue(ctx context.Context, s *stage, rng *rand.Rand) []int {
+func fillQueue(s *stage) []int {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
 	in.Everybody, in.Paused = true, &event.Pause{Reason: "chaos", By: "admin:chaos"}
-	c := s.clients[rng.IntN(s.size())]
-	must.Do(c.Connect(ctx, in, secrets))
-	must.Do(c.Map(ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}}))
+	c := s.clients[s.rng.IntN(s.size())]
+	must.Do(c.Connect(s.Ctx, in, secrets))
+	must.Do(c.Map(s.Ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}}))
 	large := must.Get(json.Marshal(map[string]any{"type": eventType, "payload": map[string]any{"coupleId": "h", "a": longText, "b": longText, "c": longText}}))
 	for range 100 {
-		must.Do(c.Publish(ctx, "hoard:1", large))
+		must.Do(c.Publish(s.Ctx, "hoard:1", large))
 	}
-	sleep(ctx, 10*time.Second)
+	s.Sleep(10 * time.Second)
 	in.Disabled = true
-	must.Do(c.Connect(ctx, in, secrets))
+	must.Do(c.Connect(s.Ctx, in, secrets))
 	return nil
 }
 
 var longText = strings.Repeat("x", 60<<10)
 
 // connect creates the integrations, each backed by its vendor's simulator.
-func (s *stage) connect(ctx context.Context) {
+func (s *stage) connect() {
 	for kind, k := range kinds {
 		var targets []event.Target
 		if s.bounded && kind == 1 {
 			in, secrets := s.sims.Lookup(owned).Integration(owned)
 			in.Owner, in.Limits.PerSecond, in.Limits.Burst = map[string]string{"coupleId": ownedBy}, 1000, 1000
-			must.Do(s.clients[0].Connect(ctx, in, secrets))
+			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))
 			targets = append(targets, event.Target{Integration: owned})
 		}
 		for _, name := range routes(kind) {
@@ -103,7 +103,7 @@ func (s *stage) connect(ctx context.Context) {
 			if name == inbound {
 				in.Channel, in.Limits.WebhooksPerHour = kinds[1].pattern, 1_000_000
 			}
-			must.Do(s.clients[0].Connect(ctx, in, secrets))
+			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))
 			target := event.Target{Integration: name}
 			if name == digestVendor {
 				target.Digest = &event.Digest{Window: event.Duration(window)}
@@ -112,10 +112,10 @@ func (s *stage) connect(ctx context.Context) {
 		}
 		id := fmt.Sprintf("kind-%d", kind)
 		fields := map[string]string{"ceremonyTime": strconv.Quote(ceremonyTime)} // the vendors require one
-		must.Do(s.clients[0].Map(ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}))
+		must.Do(s.clients[0].Map(s.Ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}))
 	}
-	s.mapPlanners(ctx)
-	must.Do(s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`))) // see history.Behind
+	s.mapPlanners()
+	must.Do(s.clients[0].Publish(s.Ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`))) // see history.Behind
 }
 
 const ceremonyTime = "2027-06-12T16:00:00+02:00"
@@ -158,6 +158,8 @@ func (s *stage) received(r vendors.Receipt) {
 	all := marks.FindAllString(string(r.Body), -1) // a digest has several
 	_, channel := marked(r.Body)
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.arrivals.Add(1)
 	switch {
 	case r.Vendor == flakyVendor && r.Status == http.StatusServiceUnavailable:
 	case !r.Taken || len(all) == 0:
@@ -173,8 +175,6 @@ func (s *stage) received(r vendors.Receipt) {
 			s.truncated = append(s.truncated, truncatedDigest{s.receipts[len(s.receipts)-len(all)], n})
 		}
 	}
-	s.mu.Unlock()
-	s.arrival()
 }
 
 // lastOccurrences removes duplicate marks, keeping the last of each. A digest's title repeats one of its events.
@@ -213,25 +213,11 @@ func (s *stage) rest(logs map[string][]checker.Entry) []checker.Receipt {
 	return all
 }
 
-// arrival signals settle that an event arrived.
-func (s *stage) arrival() {
-	select {
-	case s.arrived <- struct{}{}:
-	default:
-	}
-}
-
 // receiptsOf returns the vendors' receipts for a round.
 func (s *stage) receiptsOf(round string) []checker.Receipt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var got []checker.Receipt
-	for _, r := range s.receipts {
-		if strings.HasPrefix(r.EventID, round+"c") {
-			got = append(got, r)
-		}
-	}
-	return got
+	return slices.DeleteFunc(slices.Clone(s.receipts), func(r checker.Receipt) bool { return !strings.HasPrefix(r.EventID, round+"c") })
 }
 
 // deliveries returns the IDs of the deliveries that vendors received.

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -32,12 +30,12 @@ func (s *stage) channels() int {
 	return channels
 }
 
-func (s *stage) mapPlanners(ctx context.Context) {
+func (s *stage) mapPlanners() {
 	m := event.Mapping{ID: "planners", Pattern: plannerPrefix + "*"}
 	for _, name := range plannerRoutes() {
 		m.Targets = append(m.Targets, event.Target{Integration: name})
 	}
-	must.Do(s.clients[0].Map(ctx, m))
+	must.Do(s.clients[0].Map(s.Ctx, m))
 }
 
 // change returns a planner's nth change. No two changes of a round have the same ceremony time.
@@ -51,18 +49,6 @@ func (l *load) change(ch, n int, now time.Time) *checker.Statement {
 		s.OccurredAt = now.Add(-lateBy)
 	}
 	return s
-}
-
-// asPlanner returns a way to publish a change.
-func (l *load) asPlanner(s *checker.Statement) way {
-	return func(ctx context.Context, node, ch int, mark string) (uint64, error) {
-		var at struct{ Seq uint64 }
-		err := l.client(node).Call(ctx, http.MethodPost, "/api/channels/"+l.channel(ch)+"/publish", map[string]any{
-			"id": mark, "type": s.Type, "occurredAt": s.OccurredAt,
-			"payload": map[string]any{"coupleId": s.Wedding, "ceremonyTime": s.Facts["ceremonyTime"], "notes": mark},
-		}, &at)
-		return at.Seq, err
-	}
 }
 
 // noteValues records the facts in a call for a planner's event, and reports whether the call is a correction. The

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -67,7 +68,7 @@ func StartCluster(binary, dir string, places [3]Place) (*Cluster, error) {
 		host, _, _ := net.SplitHostPort(p.Clients)
 		addresses = append(addresses, net.ParseIP(host))
 	}
-	if err := writeCertificates(dir, addresses); err != nil {
+	if err := must.Catch(func() { writeCertificates(dir, addresses) }); err != nil {
 		return nil, err
 	}
 	for i := range places {
