@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -62,51 +63,48 @@ type Result struct {
 	ClickHouse  string  `json:"clickhouse"` // its version; empty if ClickHouse was not used
 }
 
-// scene is one part of the demo.
-type scene struct {
-	name, about string
-	play        func(*stage, context.Context) error
-}
-
 // sceneLimit is the timeout for one scene. It is far longer than a scene normally takes.
 const sceneLimit = 45 * time.Second
 
 // Run plays the scenes and returns the result. It also returns an error if a scene fails or a delivery is
 // missing.
 func Run(ctx context.Context, cfg Config) (Result, error) {
-	begun := time.Now().Add(-time.Second)
-	s, err := setStage(ctx, cfg)
-	if err != nil {
+	s := &stage{Config: cfg, story: &story{out: cfg.Out, colour: cfg.Colour, from: time.Now()}, begun: time.Now().Add(-time.Second)}
+	var failed error
+	if err := s.within(ctx, func() {
+		s.setUp()
+		failed = cmp.Or(
+			s.play(ctx, "Timeline", "the ceremony moves from 15:00 to 16:00", s.timeline),
+			s.play(ctx, "Capacity", "the venue lowers its guest capacity", s.capacity),
+			s.play(ctx, "Cascade", "the date changes while vendors fail, and an older change arrives late", s.cascade),
+			s.within(ctx, s.verify),
+			// This scene follows the count, because its bounce is meant to fail and its reminders depend on timing.
+			s.play(ctx, "Confirmations", "does everybody know the new date?", s.confirmations),
+		)
+	}); err != nil {
 		return Result{}, fmt.Errorf("demo: setup: %w", err)
 	}
-	defer s.close()
-	scenes := []scene{
-		{"Timeline", "the ceremony moves from 15:00 to 16:00", (*stage).timeline},
-		{"Capacity", "the venue lowers its guest capacity", (*stage).capacity},
-		{"Cascade", "the date changes while vendors fail, and an older change arrives late", (*stage).cascade},
-	}
-	var result Result
-	var failed error
-	for _, sc := range scenes {
-		failed = cmp.Or(s.play(ctx, sc, &result), failed)
-	}
-	failed = cmp.Or(failed, s.verify(ctx, begun, &result))
-	// This scene follows the count, because its bounce is meant to fail and its reminders depend on timing.
-	last := scene{"Confirmations", "does everybody know the new date?", (*stage).confirmations}
-	failed = cmp.Or(failed, s.play(ctx, last, &result))
-	return result, failed
+	return s.result, failed
 }
 
-// play plays the next scene and counts it in result.
-func (s *stage) play(ctx context.Context, sc scene, result *Result) error {
-	result.Scenes++
-	s.story.scene(result.Scenes, sc.name, sc.about)
+// within runs a part of the demo in a scope of its own, so that its failure does not end the other parts.
+func (s *stage) within(ctx context.Context, part func()) error {
+	return must.InScope(ctx, func(scope *must.Scope) {
+		s.Scope = scope
+		part()
+	})
+}
+
+// play plays the next scene and counts it in the result.
+func (s *stage) play(ctx context.Context, name, about string, scene func()) error {
+	s.result.Scenes++
+	s.story.scene(fmt.Sprintf("Scene %d: %s", s.result.Scenes, name), about)
 	ctx, cancel := context.WithTimeout(ctx, sceneLimit)
 	defer cancel()
-	if err := sc.play(s, ctx); err != nil {
+	if err := s.within(ctx, scene); err != nil {
 		s.story.fail(err.Error())
-		return fmt.Errorf("demo: scene %d, %s: %w", result.Scenes, sc.name, err)
+		return fmt.Errorf("demo: scene %d, %s: %w", s.result.Scenes, name, err)
 	}
-	result.Passed++
+	s.result.Passed++
 	return nil
 }

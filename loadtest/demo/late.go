@@ -1,54 +1,48 @@
 package demo
 
 import (
-	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
 // lateUpdate publishes a date change that occurred before the others. Every system has a newer date, so none gets it.
-func (s *stage) lateUpdate(ctx context.Context) error {
+func (s *stage) lateUpdate() {
 	const id, systems = "demo-date-late", 4
 	s.story.begin("A phone that was offline for an hour sends its older change: 3 September")
 	late := wsclient.Event{ID: id, Type: "wedding.date_changed", Payload: json.RawMessage(moved(0)), OccurredAt: time.Now().Add(-time.Hour)}
 	var result struct {
 		Deliveries []struct{ Integration, Outcome, Reason string }
 	}
-	if err := s.cfg.Node.Call(ctx, http.MethodPost, "/api/channels/"+milestone+"/publish?wait=30s", late, &result); err != nil {
-		return err
-	}
-	if _, err := s.events.await(ctx, "Jonas sees "+id, 1, func(e event.Event) bool { return e.ID == id }); err != nil {
-		return err
-	}
+	s.call(http.MethodPost, "/api/channels/"+milestone+"/publish?wait=30s", late, &result)
+	s.seen(id)
 	for _, d := range result.Deliveries {
 		if d.Reason != event.ReasonSuperseded {
-			return fmt.Errorf("the older change to %s is %s, want it skipped as superseded", d.Integration, d.Outcome)
+			must.Failf("the older change to %s is %s, want it skipped as superseded", d.Integration, d.Outcome)
 		}
-		s.superseded++
+		s.result.Superseded++
 	}
-	if s.superseded != systems {
-		return fmt.Errorf("the older change was superseded for %d systems, want %d", s.superseded, systems)
+	if s.result.Superseded != systems {
+		must.Failf("the older change was superseded for %d systems, want %d", s.result.Superseded, systems)
 	}
 	s.story.step("The older change loses: all %d deliveries are skipped as superseded", systems)
 	const newest = "2027-09-08T13:30:00Z"
 	if held := s.lastCeremonyAtCRM(); held != newest {
-		return fmt.Errorf("the CRM ends on %s, want %s", held, newest)
+		must.Failf("the CRM ends on %s, want %s", held, newest)
 	}
 	s.story.step("Studio Cloud still has the newest date, 8 September")
-	return nil
 }
 
 func (s *stage) lastCeremonyAtCRM() string {
-	receipts, _ := s.cfg.Receipts.now()
+	receipts, _ := s.Receipts.now()
 	for _, r := range slices.Backward(receipts) {
 		if r.Taken && r.Vendor == "studiocloud" {
-			_, facts := s.cfg.Vendors.FactsOf(r)
+			_, facts := s.Vendors.FactsOf(r)
 			return facts["ceremonyTime"]
 		}
 	}

@@ -5,24 +5,23 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"text/tabwriter"
-	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // readNodeCounts fills in r from the node's own counts, for runs without ClickHouse. It waits a limited time for
 // the wanted number of deliveries. The node must have started with the demo. The node counts only a delivery's
 // first outcome, so the dead letter list is used to find out which failures were replayed.
-func (s *stage) readNodeCounts(ctx context.Context, _ time.Time, wanted uint64, r *Result) error {
+func (s *stage) readNodeCounts(wanted uint64, r *Result) {
 	var report analytics.SLOReport
-	err := poll(ctx, func(ctx context.Context) (bool, error) {
+	err := s.poll(func(ctx context.Context) (bool, error) {
 		report = analytics.SLOReport{}
-		if err := s.cfg.Node.Call(ctx, http.MethodGet, "/api/slo?by="+string(analytics.ByIntegration), nil, &report); err != nil {
+		if err := s.Node.Call(ctx, http.MethodGet, "/api/slo?by="+string(analytics.ByIntegration), nil, &report); err != nil {
 			return false, err
 		}
 		var dead struct{ Items []json.RawMessage }
-		err := s.cfg.Node.Call(ctx, http.MethodGet, "/api/dead-letters", nil, &dead)
+		err := s.Node.Call(ctx, http.MethodGet, "/api/dead-letters", nil, &dead)
 		r.Deliveries, r.Dead = 0, uint64(len(dead.Items))
 		for _, row := range report.Rows {
 			r.Deliveries += row.Total
@@ -30,16 +29,11 @@ func (s *stage) readNodeCounts(ctx context.Context, _ time.Time, wanted uint64, 
 		r.Delivered = r.Deliveries - min(r.Dead, r.Deliveries)
 		return r.Delivered >= wanted, err
 	})
-	if r.Deliveries == 0 {
-		return err
+	if r.Deliveries == 0 { // otherwise the caller reports missing deliveries
+		must.Do(err)
 	}
-	r.SuccessRate = float64(r.Delivered) / float64(r.Deliveries)
-	w := tabwriter.NewWriter(s.cfg.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, "\n  integration\tdelivered without replay\tdead-lettered\t")
-	for _, row := range report.Rows {
-		fmt.Fprintf(w, "  %s\t%d\t%d\t\n", row.Key, row.Delivered, row.Dead)
-	}
-	_ = w.Flush()
-	fmt.Fprintln(s.cfg.Out)
-	return nil // the caller reports missing deliveries
+	r.SuccessRate = float64(r.Delivered) / float64(max(1, r.Deliveries))
+	printTable(s.Out, "integration\tdelivered without replay\tdead-lettered", report.Rows, func(row analytics.SLORow) string {
+		return fmt.Sprintf("%s\t%d\t%d", row.Key, row.Delivered, row.Dead)
+	})
 }

@@ -2,9 +2,10 @@ package demo
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"sync"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -35,23 +36,18 @@ func (s *watchList[T]) now() ([]T, <-chan struct{}) {
 	return s.all[:len(s.all):len(s.all)], s.changed
 }
 
-// await blocks until at least count items match, and returns them.
-func (s *watchList[T]) await(ctx context.Context, what string, count int, match func(T) bool) ([]T, error) {
+// await blocks until at least count items match, and returns them. It fails if ctx is done first.
+func (s *watchList[T]) await(ctx context.Context, what string, count int, match func(T) bool) []T {
 	for {
 		all, changed := s.now()
-		var found []T
-		for _, item := range all {
-			if match(item) {
-				found = append(found, item)
-			}
-		}
+		found := slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !match(item) })
 		if len(found) >= count {
-			return found, nil
+			return found
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return found, fmt.Errorf("waiting until %s: got %d of %d: %w", what, len(found), count, ctx.Err())
+			must.Failf("waiting until %s: got %d of %d: %w", what, len(found), count, ctx.Err())
 		}
 	}
 }

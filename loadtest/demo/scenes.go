@@ -1,148 +1,99 @@
 package demo
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
-	"sync"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // timeline is scene 1. The couple moves the ceremony, which updates the viewer, the photographer's CRM and the
 // guests. At a wedding with a run sheet, the same move gives the photographer her own time.
-func (s *stage) timeline(ctx context.Context) error {
+func (s *stage) timeline() {
 	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
 	const id = "demo-timeline-1"
-	if err := s.publish(ctx, dashboard, "timeline.updated", id, `{
+	s.publish(dashboard, "timeline.updated", id, `{
 		"coupleId": "`+coupleID+`", "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie",
 		"ceremonyTime": "2027-06-19T16:00:00+02:00", "previousCeremonyTime": "2027-06-19T15:00:00+02:00",
 		"schedule": [{"time": "14:30", "title": "First look"}, {"time": "16:00", "title": "Ceremony"}],
-		"notes": "Grandmother Odile needs step-free access."}`); err != nil {
-		return err
-	}
+		"notes": "Grandmother Odile needs step-free access."}`)
 	s.story.step("Jonas sees it live")
-	crm, err := s.delivered(ctx, "studiocloud", studio, id)
-	if err != nil {
-		return err
-	}
 	var body struct {
 		ClientID  string `json:"client_id"`
 		ShootDate string `json:"shoot_date"`
-		Location  string `json:"location"`
 	}
-	if err := json.Unmarshal(crm[0].Body, &body); err != nil {
-		return fmt.Errorf("the CRM's body: %w", err)
-	}
-	if body.ClientID != coupleID || body.ShootDate != "2027-06-19T16:00:00+02:00" {
-		return fmt.Errorf("the CRM received the wrong data: %+v", body)
+	raw := s.delivered(crm, id)[0].Body
+	if json.Unmarshal(raw, &body) != nil || body.ClientID != coupleID || body.ShootDate != "2027-06-19T16:00:00+02:00" {
+		must.Failf("the CRM received the wrong data: %s", raw)
 	}
 	s.story.step("Studio Cloud received it, signature verified: client_id %s, shoot_date %s", body.ClientID, body.ShootDate)
-	mails, err := s.delivered(ctx, "email", email, id)
-	if err != nil {
-		return err
-	}
-	invitation, ok := vendors.InvitationOf(mails[0])
+	invitation, ok := vendors.InvitationOf(s.delivered(guests, id)[0])
 	if !ok || invitation.Method != "REQUEST" {
-		return errors.New("the email has no iCalendar invitation")
+		must.Failf("the email has no iCalendar invitation")
 	}
 	s.story.step("The guests' email arrived over SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
-	return s.ownTime(ctx)
+	s.ownTime()
 }
 
 // capacity is scene 2. A venue lowers its capacity by webhook. The couple sees the sanitized event, the caterer
 // is notified, and the venue receives the new guest count.
-func (s *stage) capacity(ctx context.Context) error {
-	to := s.cfg.Node.URL + "/api/webhooks/venuemaster/" + venue
-	sim := s.cfg.Vendors.VenueMaster
-	hook := vendors.Webhook{ID: "vm-capacity-1", Type: "capacity.changed", Data: map[string]any{
-		"venue_id": "ven_41", "venue_name": "Château de Vaux", "client_id": coupleID, "capacity": 110, "previous_capacity": 140,
-		"reason": `Fire inspection: the <b onclick="steal()">west</b> door stays closed`,
-	}}
+func (s *stage) capacity() {
+	sim := s.Vendors.VenueMaster
+	post := func(what string, fault vendors.WebhookFault, want int) []byte {
+		sim.Faults().SpoilWebhooks(fault)
+		defer sim.Faults().SpoilWebhooks(vendors.WebhookFault{})
+		sent := must.Get(sim.Send(s.Ctx, s.Node.URL+"/api/webhooks/venuemaster/"+venue, vendors.Webhook{ID: "vm-capacity-1", Type: "capacity.changed", Data: map[string]any{
+			"venue_id": "ven_41", "venue_name": "Château de Vaux", "client_id": coupleID, "capacity": 110, "previous_capacity": 140,
+			"reason": `Fire inspection: the <b onclick="steal()">west</b> door stays closed`,
+		}}))[0]
+		if sent.Status != want {
+			must.Failf("%s got status %d, want %d: %s", what, sent.Status, want, sent.Body)
+		}
+		return sent.Body
+	}
 
 	s.story.begin("An impostor posts a webhook as VenueMaster, without the signing secret")
-	sim.Faults().SpoilWebhooks(vendors.WebhookFault{WrongSignature: true})
-	sent, err := sim.Send(ctx, to, hook)
-	sim.Faults().SpoilWebhooks(vendors.WebhookFault{})
-	if err != nil {
-		return err
-	}
-	if sent[0].Status != http.StatusUnauthorized {
-		return fmt.Errorf("a webhook with a wrong signature got status %d, want 401", sent[0].Status)
-	}
-	s.story.step("Rejected: %d %s", sent[0].Status, problemCode(sent[0].Body))
+	var problem struct{ Code string }
+	must.Do(json.Unmarshal(post("a webhook with a wrong signature", vendors.WebhookFault{WrongSignature: true}, http.StatusUnauthorized), &problem))
+	s.story.step("Rejected: %d %s", http.StatusUnauthorized, problem.Code)
 
 	s.story.begin("VenueMaster lowers the capacity from 140 to 110 with a signed webhook")
-	if sent, err = sim.Send(ctx, to, hook); err != nil {
-		return err
-	}
-	if sent[0].Status != http.StatusAccepted {
-		return fmt.Errorf("VenueMaster's webhook got status %d: %s", sent[0].Status, sent[0].Body)
-	}
-	s.story.step("Accepted: %d", sent[0].Status)
-	found, err := s.events.await(ctx, "the couple sees the capacity", 1, func(e event.Event) bool { return e.Type == "capacity.changed" })
-	if err != nil {
-		return err
-	}
+	post("VenueMaster's webhook", vendors.WebhookFault{}, http.StatusAccepted)
+	s.story.step("Accepted: %d", http.StatusAccepted)
+	change := s.events.await(s.Ctx, "the couple sees the capacity", 1, func(e event.Event) bool { return e.Type == "capacity.changed" })[0]
 	var seen struct{ Reason string }
-	if err := json.Unmarshal(found[0].Payload, &seen); err != nil {
-		return err
-	}
+	must.Do(json.Unmarshal(change.Payload, &seen))
 	if strings.ContainsAny(seen.Reason, "<>") || !strings.Contains(seen.Reason, "west") {
-		return fmt.Errorf("the event that the couple sees was not sanitized: %q", seen.Reason)
+		must.Failf("the event that the couple sees was not sanitized: %q", seen.Reason)
 	}
 	s.story.step("Jonas sees it live, with the HTML removed: %q", seen.Reason)
-	if sent, err = sim.Send(ctx, to, hook); err != nil {
-		return err
-	}
-	if sent[0].Status != http.StatusOK {
-		return fmt.Errorf("the duplicate webhook got status %d, want 200", sent[0].Status)
-	}
-	s.story.step("A duplicate of the webhook gets status %d and is not applied twice", sent[0].Status)
-	slack, err := s.delivered(ctx, "slack", caterer, found[0].ID)
-	if err != nil {
-		return err
-	}
-	if !strings.Contains(string(slack[0].Body), `"blocks"`) {
-		return fmt.Errorf("the caterer's Slack got no Block Kit message: %s", slack[0].Body)
+	post("the duplicate webhook", vendors.WebhookFault{}, http.StatusOK)
+	s.story.step("A duplicate of the webhook gets status %d and is not applied twice", http.StatusOK)
+	if body := string(s.delivered(slack, change.ID)[0].Body); !strings.Contains(body, `"blocks"`) {
+		must.Failf("the caterer's Slack got no Block Kit message: %s", body)
 	}
 	s.story.step("The caterer's Slack shows a Block Kit message")
 
 	s.story.begin("Amélie sends the venue the new guest count: 104")
 	const id = "demo-guests-1"
-	if err := s.publish(ctx, updates, "guest_count.changed", id, `{"coupleId":"`+coupleID+`","guestCount":104,"previousGuestCount":124}`); err != nil {
-		return err
-	}
-	got, err := s.delivered(ctx, "venuemaster", venue, id)
-	if err != nil {
-		return err
-	}
-	s.story.step("VenueMaster received it, signature verified: %s", got[0].Body)
-	return nil
+	s.publish(updates, "guest_count.changed", id, `{"coupleId":"`+coupleID+`","guestCount":104,"previousGuestCount":124}`)
+	s.story.step("VenueMaster received it, signature verified: %s", s.delivered(location, id)[0].Body)
 }
 
 // cascade is scene 3. The wedding date changes for all suppliers while some vendors fail. An older change then arrives
 // late.
-func (s *stage) cascade(ctx context.Context) error {
+func (s *stage) cascade() {
 	s.story.begin("Amélie and Jonas move the wedding to 4 September")
-	if err := s.publish(ctx, milestone, "wedding.date_changed", "demo-date-1", moved(1)); err != nil {
-		return err
-	}
-	if err := s.everywhere(ctx, "demo-date-1"); err != nil {
-		return err
-	}
-	if err := s.outage(ctx); err != nil {
-		return err
-	}
-	if err := s.refusal(ctx); err != nil {
-		return err
-	}
-	return s.lateUpdate(ctx)
+	s.reach([]system{crm, phone.as("WhatsApp (template message)"), slack, guests}, s.move(1))
+	s.outage()
+	s.refusal()
+	s.lateUpdate()
 }
 
 // moved returns the payload of the nth date change.
@@ -152,113 +103,64 @@ func moved(n int) string {
 		coupleID, 3+n, 2+n)
 }
 
-// everywhere waits until all four systems have received the events.
-func (s *stage) everywhere(ctx context.Context, events ...string) error {
-	return s.at(ctx, []system{
-		{"studiocloud", studio, "Studio Cloud"},
-		{"whatsapp", whatsapp, "WhatsApp (template message)"},
-		{"slack", caterer, "Slack"},
-		{"email", email, "Email"},
-	}, events...)
+// move publishes the nth date change, and returns its ID.
+func (s *stage) move(n int) string {
+	id := "demo-date-" + strconv.Itoa(n)
+	s.publish(milestone, "wedding.date_changed", id, moved(n))
+	return id
 }
 
-type system struct{ vendor, integration, name string }
-
-func (s *stage) at(ctx context.Context, systems []system, events ...string) error {
-	var wg sync.WaitGroup
-	errs := make([]error, len(systems))
-	for i, to := range systems {
-		wg.Go(func() {
-			var got []vendors.Receipt
-			if got, errs[i] = s.delivered(ctx, to.vendor, to.integration, events...); errs[i] != nil {
-				return
-			}
-			errs[i] = s.inOrder(to, got, events)
-			s.story.step("%s received %s", to.name, count(len(events)))
-		})
+// reach waits until the systems have received the events, and reports each system as soon as it has.
+func (s *stage) reach(systems []system, events ...string) {
+	what := "it"
+	if len(events) > 1 {
+		what = fmt.Sprintf("all %d, in order", len(events))
 	}
-	wg.Wait()
-	return errors.Join(errs...)
-}
-
-func count(n int) string {
-	if n == 1 {
-		return "it"
-	}
-	return "all " + strconv.Itoa(n) + ", in order"
-}
-
-// inOrder checks that the deliveries arrived in the order of their events.
-func (s *stage) inOrder(to system, got []vendors.Receipt, events []string) error {
-	for i, r := range got {
-		if !s.dueOf(to.vendor, to.integration, events[i]).is(r) {
-			return fmt.Errorf("%s received %s at position %d, want %s", to.name, r.EventID, i+1, events[i])
-		}
-	}
-	return nil
+	s.Parallel(len(systems), len(systems), func(i int) {
+		s.delivered(systems[i], events...)
+		s.story.step("%s received %s", systems[i].name, what)
+	})
 }
 
 // outage makes the CRM respond with 503 five times in a row. Its deliveries stay pending and then arrive in
 // order.
-func (s *stage) outage(ctx context.Context) error {
+func (s *stage) outage() {
 	s.story.begin("Studio Cloud goes down: its next 5 calls fail with 503. The date changes three more times")
-	s.cfg.Vendors.StudioCloud.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Times: 5})
-	events := []string{"demo-date-2", "demo-date-3", "demo-date-4"}
-	for i, id := range events {
-		if err := s.publish(ctx, milestone, "wedding.date_changed", id, moved(i+2)); err != nil {
-			return err
-		}
-	}
-	errs := make(chan error, 1)
-	go func() {
-		errs <- s.at(ctx, []system{{"whatsapp", whatsapp, "WhatsApp"}, {"slack", caterer, "Slack"}, {"email", email, "Email"}}, events...)
-	}()
-	opened, err := s.healths.await(ctx, "the breaker opens", 1, func(h event.Health) bool {
-		return h.Integration == studio && h.State == event.Open
+	s.Vendors.StudioCloud.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Times: 5})
+	events := []string{s.move(2), s.move(3), s.move(4)}
+	s.reach([]system{phone, slack, guests}, events...)
+	opened := s.healths.await(s.Ctx, "the breaker opens", 1, func(h event.Health) bool { return h.Integration == studio && h.State == event.Open })[0]
+	s.story.note("Studio Cloud's circuit breaker is open (%s); pending deliveries: %d", opened.Reason, opened.Waiting+int(opened.Parked))
+	s.reach([]system{crm.as("A probe succeeds and the circuit breaker closes: Studio Cloud")}, events...)
+	s.healths.await(s.Ctx, "the breaker closes", 1, func(h event.Health) bool {
+		return h.Integration == studio && h.State != event.Open && h.Since.After(opened.Since)
 	})
-	if err := errors.Join(err, <-errs); err != nil {
-		return err
-	}
-	s.story.note("Studio Cloud's circuit breaker is open (%s); pending deliveries: %d", opened[0].Reason, opened[0].Waiting+int(opened[0].Parked))
-	if err := s.at(ctx, []system{{"studiocloud", studio, "A probe succeeds and the circuit breaker closes: Studio Cloud"}}, events...); err != nil {
-		return err
-	}
-	_, err = s.healths.await(ctx, "the breaker closes", 1, func(h event.Health) bool {
-		return h.Integration == studio && h.State != event.Open && h.Since.After(opened[0].Since)
-	})
-	return err
 }
 
 // refusal makes WhatsApp reject one message permanently. The message is dead-lettered, and replayed after the
 // fix.
-func (s *stage) refusal(ctx context.Context) error {
-	const id = "demo-date-5"
+func (s *stage) refusal() {
 	s.story.begin("WhatsApp no longer knows the message template (error 132001). The date changes again")
-	restore := s.cfg.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
+	restore := s.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
 	defer restore()
-	if err := s.publish(ctx, milestone, "wedding.date_changed", id, moved(5)); err != nil {
-		return err
+	id := s.move(5)
+	s.reach([]system{crm, slack, guests}, id)
+	var dead struct {
+		Items []struct {
+			Seq    uint64
+			Letter event.DeadLetter
+		}
 	}
-	if err := s.at(ctx, []system{{"studiocloud", studio, "Studio Cloud"}, {"slack", caterer, "Slack"}, {"email", email, "Email"}}, id); err != nil {
-		return err
-	}
-	seq, letter, err := s.deadLetter(ctx, whatsapp)
-	if err != nil {
-		return err
-	}
+	s.Until(whatsapp+" has a dead letter", 20*time.Millisecond, func() bool {
+		s.call(http.MethodGet, "/api/dead-letters?integration="+whatsapp, nil, &dead)
+		return len(dead.Items) > 0
+	})
+	letter := dead.Items[0].Letter
 	if letter.Delivery.EventID != id {
-		return fmt.Errorf("the dead letter is for the wrong event, %s", letter.Delivery.EventID)
+		must.Failf("the dead letter is for the wrong event, %s", letter.Delivery.EventID)
 	}
 	s.story.note("The WhatsApp delivery moves to the dead letters: %s %s", letter.Reason, letter.Detail)
 	restore()
-	if err := s.cfg.Node.Call(ctx, http.MethodPost, fmt.Sprintf("/api/dead-letters/%d/replay", seq), nil, nil); err != nil {
-		return fmt.Errorf("replay: %w", err)
-	}
-	return s.at(ctx, []system{{"whatsapp", whatsapp, "The template is restored and the dead letter is replayed: WhatsApp"}}, id)
-}
-
-func problemCode(body []byte) string {
-	var p struct{ Code string }
-	_ = json.Unmarshal(body, &p)
-	return p.Code
+	s.call(http.MethodPost, fmt.Sprintf("/api/dead-letters/%d/replay", dead.Items[0].Seq), nil, nil)
+	s.reach([]system{phone.as("The template is restored and the dead letter is replayed: WhatsApp")}, id)
 }

@@ -4,112 +4,54 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"sync/atomic"
+	"sync"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// couple is the couple's client.
-type couple interface {
-	Publish(ctx context.Context, channel string, e wsclient.Event) error
-	Close() error
-}
-
-var (
-	_ couple = (*sdk)(nil)
-	_ couple = (*wsclient.Client)(nil)
-)
-
-// sdk implements couple with the Centrifuge JavaScript SDK. It controls a Node.js process with JSON lines, in
-// the format that client.mjs defines.
+// sdk is a client that uses the Centrifuge JavaScript SDK. It controls a Node.js process with JSON lines, in the format
+// that client.mjs defines.
 type sdk struct {
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	said watchList[sdkEvent]
-	refs atomic.Int64
-	done chan struct{} // closed when the process's output ends
+	commands *json.Encoder
+	said     watchList[sdkEvent]
 }
 
-type sdkEvent struct {
-	Event  string `json:"event"`
-	Ref    string `json:"ref"`
-	Reason string `json:"reason"`
-}
+type sdkEvent struct{ Event, Ref, Reason string }
 
-// startSDK starts the process and connects.
-func startSDK(ctx context.Context, dir, url, token string) (*sdk, error) {
-	script, err := filepath.Abs(filepath.Join(dir, "client.mjs"))
-	if err != nil {
-		return nil, err
+// startSDK starts the process and connects. The process ends with the scope.
+func (s *stage) startSDK(token string) *sdk {
+	cmd := exec.Command("node", must.Get(filepath.Abs(filepath.Join(s.SDK, "client.mjs")))) //nolint:noctx // it exits when its input is closed
+	in, out := must.Get(cmd.StdinPipe()), must.Get(cmd.StdoutPipe())
+	if err := cmd.Start(); err != nil {
+		must.Failf("the JavaScript SDK: %w", err)
 	}
-	s := &sdk{cmd: exec.Command("node", script), done: make(chan struct{})} //nolint:noctx // it exits when its input is closed
-	if s.in, err = s.cmd.StdinPipe(); err != nil {
-		return nil, err
-	}
-	out, err := s.cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := s.cmd.Start(); err != nil {
-		return nil, err
-	}
-	go func() {
-		defer close(s.done)
+	c := &sdk{commands: json.NewEncoder(in)}
+	var reading sync.WaitGroup
+	reading.Go(func() {
 		for lines := bufio.NewScanner(out); lines.Scan(); {
 			var e sdkEvent
 			if json.Unmarshal(lines.Bytes(), &e) == nil {
-				s.said.add(e)
+				c.said.add(e)
 			}
 		}
-	}()
-	if err = json.NewEncoder(s.in).Encode(map[string]any{"op": "connect", "url": url, "token": token}); err == nil {
-		_, err = s.said.await(ctx, "the couple's SDK connects", 1, func(e sdkEvent) bool { return e.Event == "connected" })
-	}
-	if err != nil {
-		_ = s.Close()
-		return nil, err
-	}
-	return s, nil
+	})
+	s.Cleanup(func() {
+		_ = in.Close()
+		reading.Wait()
+		_ = cmd.Wait()
+	})
+	must.Do(c.commands.Encode(map[string]any{"op": "connect", "url": s.webSocketURL(), "token": token}))
+	c.said.await(s.Ctx, "the couple's SDK connects", 1, func(e sdkEvent) bool { return e.Event == "connected" })
+	return c
 }
 
-// Publish implements couple.
-func (s *sdk) Publish(ctx context.Context, channel string, e wsclient.Event) error {
-	ref := strconv.FormatInt(s.refs.Add(1), 10)
-	if err := json.NewEncoder(s.in).Encode(map[string]any{"op": "publish", "ref": ref, "channel": channel, "data": e}); err != nil {
-		return err
+// publish publishes an event. Its ID must be unique, because it also identifies the reply.
+func (c *sdk) publish(ctx context.Context, channel string, e wsclient.Event) {
+	must.Do(c.commands.Encode(map[string]any{"op": "publish", "ref": e.ID, "channel": channel, "data": e}))
+	if said := c.said.await(ctx, "the SDK's publish finishes", 1, func(reply sdkEvent) bool { return reply.Ref == e.ID })[0]; said.Event != "done" {
+		must.Failf("the SDK's publish was rejected: %s", said.Reason)
 	}
-	said, err := s.said.await(ctx, "the SDK's publish finishes", 1, func(e sdkEvent) bool { return e.Ref == ref })
-	if err != nil {
-		return err
-	}
-	if said[0].Event != "done" {
-		return errors.New("the SDK's publish was rejected: " + said[0].Reason)
-	}
-	return nil
-}
-
-// Close implements couple.
-func (s *sdk) Close() error {
-	_ = s.in.Close()
-	<-s.done
-	return s.cmd.Wait()
-}
-
-// newCouple connects the couple, using the JavaScript SDK if sdkDir is set.
-func newCouple(ctx context.Context, sdkDir, url, token string) (couple, string, error) {
-	if sdkDir != "" {
-		c, err := startSDK(ctx, sdkDir, url, token)
-		if err != nil {
-			return nil, "", fmt.Errorf("the JavaScript SDK: %w", err)
-		}
-		return c, "JavaScript SDK", nil
-	}
-	c, err := wsclient.Dial(ctx, url, token)
-	return c, "Go client", err
 }

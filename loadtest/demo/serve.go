@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -29,47 +30,38 @@ var (
 
 // Serve gives a node a simulated mail account and a sample season, and serves the mail on a page until ctx is done.
 // It calls ready with that page's URL.
-func Serve(ctx context.Context, n Node, ready func(inbox string)) (err error) {
+func Serve(ctx context.Context, n Node, ready func(inbox string)) error {
 	receipts := &Receipts{}
 	sims, err := vendors.StartAll(ctx, vendors.Config{Notify: receipts.Add})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, sims.Close()) }()
-	if err := enterSeason(ctx, n, sims); err != nil {
-		return fmt.Errorf("demo: entering the season: %w", err)
-	}
-	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	page := template.Must(template.New("").Parse(inboxPage))
-	server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_ = page.Execute(w, receipts.letters()) // the browser may have gone
-	})}
-	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	ready("http://" + l.Addr().String())
-	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return nil
+	return errors.Join(must.Catch(func() {
+		enterSeason(ctx, n, sims)
+		l := must.Get(new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0"))
+		page := template.Must(template.New("").Parse(inboxPage))
+		server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_ = page.Execute(w, receipts.letters()) // the browser may have gone
+		})}
+		defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+		ready("http://" + l.Addr().String())
+		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			must.Do(err)
+		}
+	}), sims.Close())
 }
 
 // enterSeason sets the node up, and imports weddings on the next Saturdays.
-func enterSeason(ctx context.Context, n Node, sims *vendors.Set) error {
+func enterSeason(ctx context.Context, n Node, sims *vendors.Set) {
 	account, secrets := sims.Email.Integration(PlannerAccount)
-	if err := n.Connect(ctx, account, secrets); err != nil {
-		return err
-	}
+	must.Do(n.Connect(ctx, account, secrets))
 	settings := map[string]any{"name": "Lindenhof Weddings", "timeZone": "Europe/Berlin", "url": n.URL, "accounts": []string{PlannerAccount}, "plannerEmail": "planner@agency.test"}
 	file, saturday := season, time.Now().AddDate(0, 0, 7-(int(time.Now().Weekday())+1)%7)
 	for week := range 4 {
 		file = strings.ReplaceAll(file, fmt.Sprint("WEEK", week), saturday.AddDate(0, 0, 7*week).Format(time.DateOnly))
 	}
-	if err := n.Call(ctx, http.MethodPatch, "/api/settings", settings, nil); err != nil {
-		return err
-	}
-	return n.Call(ctx, http.MethodPost, "/api/imports", map[string]any{"file": []byte(file)}, nil)
+	must.Do(n.Call(ctx, http.MethodPatch, "/api/settings", settings, nil))
+	must.Do(n.Call(ctx, http.MethodPost, "/api/imports", map[string]any{"file": []byte(file)}, nil))
 }
 
 // letter is a mail as the inbox shows it.
@@ -79,12 +71,21 @@ type letter struct{ At, To, Subject, HTML string }
 func (r *Receipts) letters() (all []letter) {
 	receipts, _ := r.now()
 	for _, receipt := range slices.Backward(receipts) {
-		if m, err := mail.ReadMessage(bytes.NewReader(receipt.Body)); err == nil && receipt.Taken {
-			subject, _ := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject")) // the node has encoded it
-			all = append(all, letter{receipt.At.Format(time.TimeOnly), m.Header.Get("To"), subject, htmlIn(m.Header.Get("Content-Type"), m.Body)})
+		if l, ok := letterOf(receipt); ok {
+			all = append(all, l)
 		}
 	}
 	return all
+}
+
+// letterOf reads a mail that the simulator has accepted. ok is false for any other receipt.
+func letterOf(r vendors.Receipt) (l letter, ok bool) {
+	m, err := mail.ReadMessage(bytes.NewReader(r.Body))
+	if err != nil || !r.Taken {
+		return l, false
+	}
+	subject, _ := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject")) // the node has encoded it
+	return letter{r.At.Format(time.TimeOnly), m.Header.Get("To"), subject, htmlIn(m.Header.Get("Content-Type"), m.Body)}, true
 }
 
 // htmlIn returns the first HTML part of a mail, or "".

@@ -3,12 +3,12 @@ package demo
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -28,71 +28,85 @@ const (
 	milestone = "journey:milestone:" + coupleID
 )
 
-// stage holds the state of a running demo.
+// system is an integration, its vendor, and its name in the story.
+type system struct{ vendor, integration, name string }
+
+var (
+	crm      = system{"studiocloud", studio, "Studio Cloud"}
+	phone    = system{"whatsapp", whatsapp, "WhatsApp"}
+	slack    = system{"slack", caterer, "Slack"}
+	guests   = system{"email", email, "Email"}
+	location = system{"venuemaster", venue, "VenueMaster"}
+)
+
+func (to system) as(name string) system { return system{to.vendor, to.integration, name} }
+
+// stage holds the state of a running demo. Its methods fail through package must.
 type stage struct {
-	cfg     Config
+	Config
+	*must.Scope // of the current scene
+
 	story   *story
-	couple  couple
-	viewer  *wsclient.Client // subscribes to every channel
+	begun   time.Time
+	result  Result
+	couple  func(ctx context.Context, channel string, e wsclient.Event) // publishes as Amélie
 	events  watchList[event.Event]
-	planner watchList[event.Event] // answers and requests to call
+	notices watchList[event.Event] // to the planner: answers and requests to call
 	healths watchList[event.Health]
 	due     watchList[expectedDelivery]
-
-	superseded int // deliveries that were rightly skipped
 }
 
-func (s *stage) close() {
-	if s.couple != nil {
-		_ = s.couple.Close()
-	}
-	if s.viewer != nil {
-		_ = s.viewer.Close()
-	}
-}
-
-// setStage connects the vendors and the clients.
-func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
-	s := &stage{cfg: cfg, story: &story{out: cfg.Out, colour: cfg.Colour, from: time.Now()}}
-	defer func() {
-		if err != nil {
-			s.close()
-		}
-	}()
-	s.story.begin("Setting up the demo on %s", cfg.Node.URL)
-	if err := s.connectVendors(ctx); err != nil {
-		return nil, err
-	}
-	ws := "ws" + strings.TrimPrefix(cfg.Node.URL, "http") + "/connection/websocket"
-	token, err := cfg.Node.Token("jonas", []string{"**", event.PlannerChannel + "*"}, nil)
-	if err != nil {
-		return nil, err
-	}
-	if s.viewer, err = wsclient.Dial(ctx, ws, token); err != nil {
-		return nil, err
-	}
+// setUp connects the vendors and the clients.
+func (s *stage) setUp() {
+	s.story.begin("Setting up the demo on %s", s.Node.URL)
+	s.connectVendors()
+	viewer := s.dial(must.Get(s.Node.Token("jonas", []string{"**", event.PlannerChannel + "*"}, nil)))
 	for channel, saw := range map[string]func(event.Event){
 		dashboard: s.events.add, updates: s.events.add, milestone: s.events.add, herDashboard: s.events.add,
-		"integration:health:*": s.sawHealth, event.PlannerChannel + coupleID: s.planner.add,
+		"integration:health:*": s.sawHealth, event.PlannerChannel + coupleID: s.notices.add,
 	} {
-		if err := s.viewer.Subscribe(ctx, wsclient.Subscribe{Channel: channel, Publication: func(p wsclient.Publication) {
+		must.Do(viewer.Subscribe(s.Ctx, wsclient.Subscribe{Channel: channel, Publication: func(p wsclient.Publication) {
 			if e, err := p.Event(); err == nil {
 				saw(*e)
 			}
-		}}); err != nil {
-			return nil, err
-		}
+		}}))
 	}
-	if token, err = cfg.Node.Token("amelie", []string{dashboard, updates, milestone}, []string{dashboard, updates, milestone}); err != nil {
-		return nil, err
+	own, by := []string{dashboard, updates, milestone}, "Go client"
+	if token := must.Get(s.Node.Token("amelie", own, own)); s.SDK != "" {
+		s.couple, by = s.startSDK(token).publish, "JavaScript SDK"
+	} else {
+		client := s.dial(token)
+		s.couple = func(ctx context.Context, channel string, e wsclient.Event) { must.Do(client.Publish(ctx, channel, e)) }
 	}
-	couple, by, err := newCouple(ctx, cfg.SDK, ws, token)
-	if err != nil {
-		return nil, err
-	}
-	s.couple = couple
 	s.story.step("Amélie is connected (%s), Jonas watches (Go client)", by)
-	return s, nil
+}
+
+func (s *stage) webSocketURL() string {
+	return "ws" + strings.TrimPrefix(s.Node.URL, "http") + "/connection/websocket"
+}
+
+func (s *stage) dial(token string) *wsclient.Client {
+	client := must.Get(wsclient.Dial(s.Ctx, s.webSocketURL(), token))
+	s.Cleanup(func() { _ = client.Close() })
+	return client
+}
+
+// call sends a request to the node's API. in and out may be nil.
+func (s *stage) call(method, path string, in, out any) {
+	must.Do(s.Node.Call(s.Ctx, method, path, in, out))
+}
+
+func (s *stage) connect(in event.Integration, secrets event.Secrets) {
+	must.Do(s.Node.Connect(s.Ctx, in, secrets))
+}
+
+// route stores a mapping that sends one type of events to integrations.
+func (s *stage) route(id, pattern, kind string, integrations ...string) {
+	m := event.Mapping{ID: id, Pattern: pattern, Types: []string{kind}}
+	for _, in := range integrations {
+		m.Targets = append(m.Targets, event.Target{Integration: in})
+	}
+	must.Do(s.Node.Map(s.Ctx, m))
 }
 
 func (s *stage) sawHealth(e event.Event) {
@@ -103,70 +117,44 @@ func (s *stage) sawHealth(e event.Event) {
 }
 
 // connectVendors creates an integration for each simulator, and the mappings for the scenes.
-func (s *stage) connectVendors(ctx context.Context) error {
-	v := s.cfg.Vendors
-	for id, vendor := range map[string]vendors.Vendor{
-		studio: v.StudioCloud, venue: v.VenueMaster, caterer: v.Slack, whatsapp: v.WhatsApp, email: v.Email,
-	} {
-		in, secrets := vendor.Integration(id)
+func (s *stage) connectVendors() {
+	for _, to := range []system{crm, location, slack, phone, guests} {
+		in, secrets := s.Vendors.Lookup(to.vendor).Integration(to.integration)
 		in.Limits.Unpaced = true // the scenes compress days into seconds
-		switch id {
-		case studio:
+		switch to {
+		case crm:
 			in.Owner = map[string]string{"supplierId": "42"}
-		case venue:
+		case location:
 			in.Channel = "couple:updates:{coupleId}"
-		case whatsapp:
+		case phone:
 			in.Limits.PerRecipient = event.Duration(250 * time.Millisecond) // the default of 6 s would slow the demo down
 		}
-		if err := s.cfg.Node.Connect(ctx, in, secrets); err != nil {
-			return fmt.Errorf("integration %s: %w", id, err)
-		}
+		s.connect(in, secrets)
 	}
-	for _, m := range []event.Mapping{
-		{
-			ID: "timeline", Pattern: "supplier:dashboard:{supplierId}", Types: []string{"timeline.updated"},
-			Targets: []event.Target{{Category: event.PhotographyCRM}},
-		},
-		{ID: "timeline-guests", Pattern: dashboard, Types: []string{"timeline.updated"}, Targets: []event.Target{{Integration: email}}},
-		{ID: "capacity", Pattern: "couple:updates:*", Types: []string{"capacity.changed"}, Targets: []event.Target{{Integration: caterer}}},
-		{ID: "guests", Pattern: "couple:updates:*", Types: []string{"guest_count.changed"}, Targets: []event.Target{{Integration: venue}}},
-		{
-			ID: "cascade", Pattern: "journey:milestone:{coupleId}", Types: []string{"wedding.date_changed"},
-			Targets: []event.Target{{Integration: studio}, {Integration: whatsapp}, {Integration: caterer}, {Integration: email}},
-		},
-	} {
-		if err := s.cfg.Node.Map(ctx, m); err != nil {
-			return fmt.Errorf("mapping %s: %w", m.ID, err)
-		}
-	}
+	must.Do(s.Node.Map(s.Ctx, event.Mapping{
+		ID: "timeline", Pattern: "supplier:dashboard:{supplierId}", Types: []string{"timeline.updated"},
+		Targets: []event.Target{{Category: event.PhotographyCRM}},
+	}))
+	s.route("timeline-guests", dashboard, "timeline.updated", email)
+	s.route("capacity", "couple:updates:*", "capacity.changed", caterer)
+	s.route("guests", "couple:updates:*", "guest_count.changed", venue)
+	s.route("cascade", "journey:milestone:{coupleId}", "wedding.date_changed", studio, whatsapp, caterer, email)
 	s.story.step("5 vendors connected: %s", strings.Join([]string{studio, venue, caterer, whatsapp, email}, ", "))
-	return nil
 }
 
 // publish publishes an event as the couple, and waits until the viewer receives it.
-func (s *stage) publish(ctx context.Context, channel, kind, id, payload string) error {
-	err := s.couple.Publish(ctx, channel, wsclient.Event{Type: kind, ID: id, Payload: json.RawMessage(payload)})
-	if err != nil {
-		return err
-	}
-	_, err = s.events.await(ctx, "Jonas sees "+id, 1, func(e event.Event) bool { return e.ID == id })
-	return err
+func (s *stage) publish(channel, kind, id, payload string) {
+	s.couple(s.Ctx, channel, wsclient.Event{Type: kind, ID: id, Payload: json.RawMessage(payload)})
+	s.seen(id)
+}
+
+// seen waits until the viewer has received an event, and returns it.
+func (s *stage) seen(id string) event.Event {
+	return s.events.await(s.Ctx, "Jonas sees "+id, 1, func(e event.Event) bool { return e.ID == id })[0]
 }
 
 // expectedDelivery is a delivery that must arrive.
 type expectedDelivery struct{ vendor, event, delivery string }
-
-// dueOf returns the expected delivery of an event that the viewer has received.
-func (s *stage) dueOf(vendor, integration, id string) expectedDelivery {
-	d := expectedDelivery{vendor: vendor, event: id}
-	events, _ := s.events.now()
-	for _, e := range events {
-		if e.ID == id {
-			d.delivery = event.DeliveryID(e.Channel, id, integration)
-		}
-	}
-	return d
-}
 
 // is reports whether a receipt belongs to this delivery. If the vendor's protocol has no delivery ID, it
 // compares the event ID.
@@ -174,14 +162,20 @@ func (d expectedDelivery) is(r vendors.Receipt) bool {
 	return r.Vendor == d.vendor && r.Taken && (r.ID == d.delivery || r.EventID == d.event)
 }
 
-// delivered waits until a vendor has accepted the events' deliveries, and returns the receipts in arrival order.
-func (s *stage) delivered(ctx context.Context, vendor, integration string, events ...string) ([]vendors.Receipt, error) {
+// delivered waits until a system has accepted the events' deliveries, checks their order, and returns the receipts.
+func (s *stage) delivered(to system, events ...string) []vendors.Receipt {
 	all := make([]expectedDelivery, len(events))
 	for i, id := range events {
-		all[i] = s.dueOf(vendor, integration, id)
+		all[i] = expectedDelivery{to.vendor, id, event.DeliveryID(s.seen(id).Channel, id, to.integration)}
 		s.due.add(all[i])
 	}
-	return s.cfg.Receipts.await(ctx, vendor+" accepts the delivery", len(events), func(r vendors.Receipt) bool {
+	got := s.Receipts.await(s.Ctx, to.vendor+" accepts the delivery", len(events), func(r vendors.Receipt) bool {
 		return r.Repeat == 0 && slices.ContainsFunc(all, func(d expectedDelivery) bool { return d.is(r) })
 	})
+	for i, d := range all {
+		if !d.is(got[i]) {
+			must.Failf("%s received %s at position %d, want %s", to.name, got[i].EventID, i+1, d.event)
+		}
+	}
+	return got
 }

@@ -31,13 +31,10 @@ func (s *story) paint(code, text string) string {
 	return "\x1b[" + code + "m" + text + "\x1b[0m"
 }
 
-// scene prints a scene's heading. If n is 0, the heading has no number.
-func (s *story) scene(n int, name, about string) {
+// scene prints a scene's heading.
+func (s *story) scene(name, about string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if n > 0 {
-		name = fmt.Sprintf("Scene %d: %s", n, name)
-	}
 	fmt.Fprintf(s.out, "\n%s  %s\n", s.paint(bold, name), s.paint(grey, about))
 	s.from = time.Now()
 }
