@@ -39,42 +39,32 @@ type wait struct {
 
 // causes counts the deliveries that were late or did not arrive, by their most likely cause. It also counts the
 // deliveries to healthy vendors in the report.
-func (t *ledger) causes(p *Profile, rep *Report) []Tally {
-	calls, arrived := map[string][]call{}, map[string]time.Time{}
-	for _, one := range t.calls {
-		calls[one.integration] = append(calls[one.integration], one)
+func (t *ledger) causes(rep *Report) []Tally {
+	calls, counts := map[string][]call{}, map[string]int{}
+	for _, c := range t.calls {
+		calls[c.integration] = append(calls[c.integration], c)
 	}
-	for _, one := range t.firsts() {
-		arrived[one.receipt.DeliveryID] = one.ended
-	}
-	counts := map[string]int{}
-	for i := range t.accepted {
-		a := &t.plan.arrivals[i]
-		for _, integration := range t.needed(a) {
-			id := event.DeliveryID(a.channel, a.id, integration)
-			vendor := t.byDelivery[id].vendor
-			w := wait{vendor: vendor, limits: p.limitsOf(vendor), from: a.at, to: t.ended.Sub(t.begun), calls: calls[integration]}
-			at, delivered := arrived[id]
-			if delivered {
-				w.to = at.Sub(t.begun)
-			}
-			var cause string
-			switch died, dead := t.ends[id]; {
-			case delivered && w.to-w.from <= analytics.LatencyLimit:
-			case delivered, t.pending[id]:
-				cause = w.cause(t.begun, rep)
-			case dead:
-				cause = "they were dead-lettered at " + vendor + " with " + died.why
-			default:
-				cause = "they were lost"
-			}
-			if cause != "" {
-				counts[cause]++
-			}
-			if !w.meetsFault(rep.Faults) && !strings.Contains(cause, rateLimit) {
-				if rep.Deliveries.Healthy++; cause == "" {
-					rep.Deliveries.HealthyInTime++
-				}
+	for _, d := range t.deliveries {
+		if !d.needed() {
+			continue
+		}
+		w := wait{d.vendor, t.plan.profile.limitsOf(d.vendor), d.of.at, cmp.Or(d.arrived, t.ended).Sub(t.begun), calls[d.integration]}
+		var cause string
+		switch {
+		case t.inTime(d):
+		case d.delivered(), d.pending:
+			cause = w.cause(t.begun, rep)
+		case d.dead():
+			cause = "they were dead-lettered at " + d.vendor + " with " + d.why
+		default:
+			cause = "they were lost"
+		}
+		if cause != "" {
+			counts[cause]++
+		}
+		if !w.meetsFault(rep.Faults) && !strings.Contains(cause, rateLimit) {
+			if rep.Deliveries.Healthy++; cause == "" {
+				rep.Deliveries.HealthyInTime++
 			}
 		}
 	}
@@ -110,7 +100,7 @@ func (w wait) cause(begun time.Time, rep *Report) string {
 	var made, throttled, failed int
 	var inCalls time.Duration
 	for _, c := range w.calls {
-		from, to := max(w.from, c.receipt.At.Sub(begun)), min(w.to, c.ended.Sub(begun))
+		from, to := max(w.from, c.at.Sub(begun)), min(w.to, c.ended.Sub(begun))
 		switch {
 		case to < from:
 			continue

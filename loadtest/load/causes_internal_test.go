@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
 func TestCauseOfAWait(t *testing.T) {
@@ -18,7 +17,7 @@ func TestCauseOfAWait(t *testing.T) {
 	calls := func(from, n, status int, lasting time.Duration) (all []call) {
 		for i := range n {
 			at := begun.Add(time.Duration(from+i) * time.Second)
-			all = append(all, call{receipt: checker.Receipt{At: at}, ended: at.Add(lasting), status: status, taken: status == http.StatusOK})
+			all = append(all, call{at: at, ended: at.Add(lasting), status: status, taken: status == http.StatusOK})
 		}
 		return all
 	}

@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/url"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,41 +27,29 @@ type crowd struct {
 	watch   *wsclient.Client // subscribed to integration health events
 
 	subscriptions int
-	subscribed    atomic.Int64 // active subscriptions
 	lost          atomic.Int64 // resubscriptions that could not recover all missed events
 
 	current []atomic.Pointer[clientConn] // each client's latest connection
-	mu      sync.Mutex
-	conns   map[*clientConn]bool
 }
 
-// clientConn is a client's connection. Closing it removes its subscriptions from the active count.
+// clientConn is a client's connection.
 type clientConn struct {
 	net.Conn
-	crowd  *crowd
-	node   int // index of the connected node
-	active atomic.Int64
-	once   sync.Once
+	node   int          // index of the connected node
+	active atomic.Int64 // subscriptions
+	closed atomic.Bool
 }
 
 // Close implements net.Conn.
 func (h *clientConn) Close() error {
-	h.once.Do(func() {
-		h.crowd.mu.Lock()
-		defer h.crowd.mu.Unlock()
-		delete(h.crowd.conns, h)
-		h.crowd.subscribed.Add(-h.active.Swap(0))
-	})
+	h.closed.Store(true)
 	return h.Conn.Close()
 }
 
-// connectCrowd connects and subscribes all clients.
+// connectCrowd connects and subscribes all clients. The caller must close the crowd, even after an error.
 func connectCrowd(ctx context.Context, nodes []*node, t *ledger, token func(context.Context) (string, error)) (*crowd, error) {
 	n := len(t.plan.people.channels)
-	c := &crowd{
-		nodes: nodes, ledger: t, token: token, conns: map[*clientConn]bool{},
-		clients: make([]*wsclient.Client, n), current: make([]atomic.Pointer[clientConn], n),
-	}
+	c := &crowd{nodes: nodes, ledger: t, token: token, clients: make([]*wsclient.Client, n), current: make([]atomic.Pointer[clientConn], n)}
 	err := c.observe(ctx)
 	g, joining := errgroup.WithContext(ctx)
 	g.SetLimit(64) // concurrent connection attempts
@@ -71,24 +57,14 @@ func connectCrowd(ctx context.Context, nodes []*node, t *ledger, token func(cont
 		c.subscriptions += len(channels)
 		g.Go(func() error { return c.join(joining, i, channels) })
 	}
-	if err = errors.Join(err, g.Wait()); err != nil {
-		c.close()
-		return nil, err
-	}
-	return c, nil
+	return c, errors.Join(err, g.Wait())
 }
 
-func (c *crowd) dial(ctx context.Context, i int) (*wsclient.Client, error) {
-	first, err := url.Parse(c.nodes[0].url)
-	if err != nil {
-		return nil, err
-	}
+func (c *crowd) dial(ctx context.Context, i int) (_ *wsclient.Client, err error) {
 	cfg := wsclient.Config{
-		URL:      strings.Replace(first.Scheme, "http", "ws", 1) + "://" + first.Host + first.Path + "/connection/websocket",
+		URL:      c.nodes[0].socket,
 		MaxDelay: time.Second, DialTimeout: 15 * time.Second, CommandTimeout: 20 * time.Second,
-		Network: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return c.open(ctx, network, i)
-		},
+		Network: func(ctx context.Context, network, _ string) (net.Conn, error) { return c.open(ctx, network, i) },
 	}
 	if c.token != nil {
 		cfg.NewToken = c.token
@@ -100,32 +76,18 @@ func (c *crowd) dial(ctx context.Context, i int) (*wsclient.Client, error) {
 }
 
 // open connects to a client's preferred node, or to the next reachable one.
-func (c *crowd) open(ctx context.Context, network string, i int) (net.Conn, error) {
-	var d net.Dialer
-	var last error
+func (c *crowd) open(ctx context.Context, network string, i int) (conn net.Conn, err error) {
 	for k := range c.nodes {
 		at := (max(0, i) + k) % len(c.nodes)
-		conn, err := d.DialContext(ctx, network, c.nodes[at].host)
-		if err != nil {
-			last = err
-			continue
+		if conn, err = new(net.Dialer).DialContext(ctx, network, c.nodes[at].host); err == nil {
+			h := &clientConn{Conn: conn, node: at}
+			if i != observer {
+				c.current[i].Store(h)
+			}
+			return h, nil
 		}
-		if i == observer {
-			return conn, nil
-		}
-		return c.track(conn, i, at), nil
 	}
-	return nil, last
-}
-
-// track registers a client's new connection.
-func (c *crowd) track(conn net.Conn, i, at int) *clientConn {
-	h := &clientConn{Conn: conn, crowd: c, node: at}
-	c.current[i].Store(h)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.conns[h] = true
-	return h
+	return nil, err
 }
 
 // join connects a client and subscribes it to its channels.
@@ -142,10 +104,7 @@ func (c *crowd) join(ctx context.Context, i int, channels []string) error {
 				c.ledger.saw(clientName(i), p.Channel, idIn(p.Data), p.Offset)
 			},
 			Subscribed: func(s wsclient.Subscribed) {
-				if h := c.current[i].Load(); h != nil {
-					h.active.Add(1)
-					c.subscribed.Add(1)
-				}
+				c.current[i].Load().active.Add(1)
 				if s.WasRecovering && !s.Recovered {
 					c.lost.Add(1)
 				}
@@ -174,7 +133,9 @@ func (c *crowd) observe(ctx context.Context) (err error) {
 	return c.watch.Subscribe(ctx, wsclient.Subscribe{Channel: "integration:health:*", Publication: func(p wsclient.Publication) {
 		var h event.Health
 		if e, err := p.Event(); err == nil && json.Unmarshal(e.Payload, &h) == nil {
-			c.ledger.stateChanged(h)
+			c.ledger.record(func() {
+				c.ledger.breakers = append(c.ledger.breakers, change{time.Now(), h.Integration, h.Vendor, h.State})
+			})
 		}
 	}})
 }
@@ -191,12 +152,10 @@ func (c *crowd) cut(at int) int {
 	return len(all)
 }
 
-// connsTo returns the connections to a node.
+// connsTo returns the open connections to a node.
 func (c *crowd) connsTo(at int) (all []*clientConn) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for h := range c.conns {
-		if h.node == at {
+	for i := range c.current {
+		if h := c.current[i].Load(); h.node == at && !h.closed.Load() {
 			all = append(all, h)
 		}
 	}
@@ -206,10 +165,20 @@ func (c *crowd) connsTo(at int) (all []*clientConn) {
 // with counts the connections to a node.
 func (c *crowd) with(at int) int { return len(c.connsTo(at)) }
 
+// subscribed counts the active subscriptions.
+func (c *crowd) subscribed() (n int) {
+	for i := range c.current {
+		if h := c.current[i].Load(); !h.closed.Load() {
+			n += int(h.active.Load())
+		}
+	}
+	return n
+}
+
 // awaitReconnect waits until no client is connected to the dead node and all subscriptions are active. Pass -1
 // if no node died.
 func (c *crowd) awaitReconnect(ctx context.Context, dead int) error {
-	for c.with(dead) > 0 || int(c.subscribed.Load()) < c.subscriptions {
+	for c.with(dead) > 0 || c.subscribed() < c.subscriptions {
 		if err := nodeproc.Sleep(ctx, 50*time.Millisecond); err != nil { // each check reads every connection
 			return err
 		}
@@ -235,9 +204,4 @@ func idIn(data []byte) string {
 }
 
 // node returns the name of the node that a client last connected to.
-func (c *crowd) node(client int) string {
-	if h := c.current[client].Load(); h != nil {
-		return c.nodes[h.node].name
-	}
-	return ""
-}
+func (c *crowd) node(client int) string { return c.nodes[c.current[client].Load().node].name }

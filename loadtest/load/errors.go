@@ -37,8 +37,10 @@ func (t *ledger) errorCounts() []Tally {
 			counts[fmt.Sprintf("%s: status %d", c.vendor, c.status)]++
 		}
 	}
-	for id, died := range t.ends {
-		counts[t.byDelivery[id].vendor+": dead letter, "+died.why]++
+	for _, d := range t.deliveries {
+		if d.dead() {
+			counts[d.vendor+": dead letter, "+d.why]++
+		}
 	}
 	return tallies(counts)
 }

@@ -1,8 +1,8 @@
 package load
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -11,12 +11,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
-	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // recordsFor is how long records may take to reach ClickHouse.
@@ -26,17 +24,16 @@ const recordsFor = 30 * time.Second
 const maxStrange = 50
 
 // report reads ClickHouse, runs the checker, and builds the report.
-func (r *run) report(ctx context.Context) (*Report, error) {
+func (r *run) report(ctx context.Context) *Report {
 	r.say("reading ClickHouse")
 	h := r.ledger.history(r.logs)
 	h.Backlog = r.backlog
-	r.ledger.noteSuperseded(h)
-	r.ledger.notePending(h)
+	r.ledger.classify(h)
 	p := r.cfg.Profile
 	rep := &Report{
 		Profile: p.Name, About: p.About, Seed: r.cfg.Seed, Begun: r.ledger.begun.UTC(), Lasts: p.Lasts.Seconds(),
-		Story: [2]string{p.Begins.String(), p.Ends.String()}, Planned: len(r.ledger.plan.arrivals), Deaths: r.ledger.deaths,
-		Series: r.ledger.series(r.sample), Missing: r.missing(ctx), Processors: runtime.NumCPU(),
+		Story: [2]string{p.Begins.String(), p.Ends.String()}, Planned: len(r.plan.arrivals), Deaths: r.ledger.deaths,
+		Series: r.ledger.series(r.samples), Missing: r.missing(ctx), Processors: runtime.NumCPU(),
 		Clients: Clients{
 			Connections: len(r.crowd.clients), Subscriptions: r.crowd.subscriptions, Joined: r.joined.Seconds(),
 			Seen: len(r.ledger.sightings), NotRecovered: int(r.crowd.lost.Load()),
@@ -50,10 +47,9 @@ func (r *run) report(ctx context.Context) (*Report, error) {
 	}
 	slices.SortStableFunc(rep.Faults, func(a, b Span) int { return int(1000 * (a.From - b.From)) })
 	rep.Strange = r.ledger.strange[:min(maxStrange, len(r.ledger.strange))]
-	r.durations(rep)
-	rep.Types, rep.Errors, rep.Causes = r.ledger.byType(), r.ledger.errorCounts(), r.ledger.causes(p, rep)
-	var err error
-	if rep.ClickHouse, h.Rows, err = r.compareClickHouse(ctx, &rep.Deliveries); err != nil {
+	r.ledger.count(rep)
+	rep.Errors, rep.Causes = r.ledger.errorCounts(), r.ledger.causes(rep)
+	if err := must.Catch(func() { rep.ClickHouse, h.Rows = r.compareClickHouse(ctx, &rep.Deliveries) }); err != nil {
 		rep.ClickHouse = &Compared{Detail: err.Error()}
 	}
 	rep.Publishes = checker.Check(h)
@@ -61,58 +57,13 @@ func (r *run) report(ctx context.Context) (*Report, error) {
 		rep.Verdicts = append(rep.Verdicts, Verdict{What: "run completed", Want: p.Ends.String(), Got: "interrupted at " + r.cut})
 	}
 	rep.judge(p.Thresholds)
-	return rep, nil
-}
-
-// durations counts the deliveries and computes latencies from the scheduled publish times.
-func (r *run) durations(rep *Report) {
-	t := r.ledger
-	accept, live := newHistogram(), newHistogram()
-	vendors := map[string]*hdrhistogram.Histogram{}
-	for i, op := range t.ops {
-		if op.Outcome == checker.Accepted {
-			a := &t.plan.arrivals[t.of[i]]
-			record(accept, op.End.Sub(t.begun)-a.at)
-			rep.Deliveries.Due += len(t.needed(a))
-		}
-	}
-	for k, s := range t.sightings {
-		if i := t.seen[k]; i >= 0 {
-			record(live, s.At.Sub(t.begun)-t.plan.arrivals[i].at)
-		}
-	}
-	firsts := t.firsts()
-	for _, one := range firsts {
-		late := one.ended.Sub(t.begun) - t.plan.arrivals[one.arrival].at
-		if !t.accepted[one.arrival] { // delivered although the publisher saw no success
-			rep.Deliveries.Due++
-		}
-		if late <= analytics.LatencyLimit {
-			rep.Deliveries.InTime++
-		}
-		if vendors[one.vendor] == nil {
-			vendors[one.vendor] = newHistogram()
-		}
-		record(vendors[one.vendor], late)
-	}
-	d := &rep.Deliveries
-	d.Delivered, d.Dead, d.Calls = len(firsts), len(t.dead), len(t.calls)
-	for _, one := range t.calls {
-		if !one.taken {
-			d.Refused++
-		}
-	}
-	d.Success = shareOf(d.Delivered, d.Due)
-	rep.Accept, rep.Live, rep.Vendors = quantiles(accept), quantiles(live), map[string]Quantiles{}
-	for name, h := range vendors {
-		rep.Vendors[name] = quantiles(h)
-	}
+	return rep
 }
 
 // readLogs reads the complete history of every channel in the plan.
-func (r *run) readLogs(ctx context.Context) (map[string][]checker.Entry, error) {
+func (r *run) readLogs(ctx context.Context) error {
 	names := map[string]bool{}
-	for _, a := range r.ledger.plan.arrivals {
+	for _, a := range r.plan.arrivals {
 		names[a.channel] = true
 	}
 	channels := slices.Sorted(maps.Keys(names))
@@ -121,67 +72,44 @@ func (r *run) readLogs(ctx context.Context) (map[string][]checker.Entry, error) 
 		found[i], err = history.Log(ctx, r.nodes[i%len(r.nodes)].api, channels[i], idIn)
 		return err
 	})
-	logs := map[string][]checker.Entry{}
+	r.logs = map[string][]checker.Entry{}
 	for i, channel := range channels {
-		logs[channel] = found[i]
+		r.logs[channel] = found[i]
 	}
-	return logs, err
+	return err
 }
 
 // compareClickHouse waits until ClickHouse has all finished deliveries, and compares its SLO counts with the
 // observed ones. It returns nil if the nodes have no ClickHouse.
-func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (*Compared, []checker.Row, error) {
-	ctx, cancel := context.WithTimeout(ctx, recordsFor)
-	defer cancel()
+func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (c *Compared, rows []checker.Row) {
+	dsn := r.cfg.Target.clickhouse
 	var node struct{ Analytics bool }
-	for {
-		if err := r.nodes[0].api.Call(ctx, http.MethodGet, "/api/status", nil, &node); err != nil {
-			return nil, nil, err
-		}
-		if node.Analytics {
-			break
-		}
-		if r.cfg.Target.clickhouse == "" {
-			return nil, nil, nil
-		}
-		if late := nodeproc.Sleep(ctx, 500*time.Millisecond); late != nil { // ClickHouse is configured but not connected yet
-			return nil, nil, late
-		}
+	if must.Do(r.nodes[0].api.Call(ctx, http.MethodGet, "/api/status", nil, &node)); !node.Analytics && dsn == "" {
+		return nil, nil
 	}
-	var c *Compared
-	for {
-		var err error
-		c, err = r.slo(ctx)
-		if err == nil && c.Delivered+c.Dead >= d.Delivered+d.Dead {
-			break
-		}
-		if late := nodeproc.Sleep(ctx, 500*time.Millisecond); late != nil {
-			if c == nil {
-				return nil, nil, errors.Join(err, late)
-			}
-			break // compare the incomplete counts
-		}
+	err := must.Poll(ctx, recordsFor, 500*time.Millisecond, func(ctx context.Context) (bool, error) {
+		now, err := r.slo(ctx) // it fails until the node has connected to ClickHouse
+		c = cmp.Or(now, c)
+		return err == nil && c.Delivered+c.Dead >= d.Delivered+d.Dead, err
+	})
+	if c == nil { // otherwise compare the counts, even if they are incomplete
+		must.Do(err)
 	}
-	c.compare(d, len(r.ledger.pending))
-	if r.cfg.Target.clickhouse == "" {
-		return c, nil, nil
+	pending := slices.DeleteFunc(slices.Clone(r.ledger.deliveries), func(d *delivery) bool { return !d.pending })
+	if c.compare(d, len(pending)); dsn == "" {
+		return c, nil
 	}
-	conn, err := history.Open(r.cfg.Target.clickhouse)
-	if err != nil {
-		return c, nil, err
-	}
+	conn := must.Get(history.Open(dsn))
 	defer func() { _ = conn.Close() }()
-	all, err := history.Rows(context.WithoutCancel(ctx), conn)
-	var rows []checker.Row
-	for _, of := range all {
-		for _, row := range of {
+	for _, ofChannel := range must.Get(history.Rows(ctx, conn)) {
+		for _, row := range ofChannel {
 			// A delivery that never arrived has no outcome row, and is already reported as pending or lost.
-			if _, ours := r.ledger.byDelivery[row.DeliveryID]; ours && (row.Deliveries > 0 || r.ledger.got[row.DeliveryID]) {
+			if ours := r.ledger.byDelivery[row.DeliveryID]; ours != nil && (row.Deliveries > 0 || ours.finished()) {
 				rows = append(rows, row)
 			}
 		}
 	}
-	return c, rows, err
+	return c, rows
 }
 
 // compare sets Agrees. The nodes keep working after the run, so ClickHouse may also have the outcomes of the deliveries
@@ -195,13 +123,7 @@ func (c *Compared) compare(d *Deliveries, pending int) {
 
 // slo sums the API's SLO counts for the run's integrations.
 func (r *run) slo(ctx context.Context) (*Compared, error) {
-	var report struct {
-		Source, Why string
-		Rows        []struct {
-			Key             string
-			Delivered, Dead int
-		}
-	}
+	var report analytics.SLOReport
 	path := "/api/slo?by=integration&since=" + r.ledger.begun.Add(-time.Minute).UTC().Format(time.RFC3339)
 	if err := r.nodes[0].api.Call(ctx, http.MethodGet, path, nil, &report); err != nil {
 		return nil, err
@@ -210,14 +132,13 @@ func (r *run) slo(ctx context.Context) (*Compared, error) {
 		return nil, fmt.Errorf("%s returned %s counts instead of recorded ones: %s", path, report.Source, report.Why)
 	}
 	ours := map[string]bool{}
-	for _, in := range r.ledger.plan.people.integrations {
+	for _, in := range r.plan.people.integrations {
 		ours[in.id] = true
 	}
 	c := &Compared{}
 	for _, row := range report.Rows {
 		if ours[row.Key] {
-			c.Delivered += row.Delivered
-			c.Dead += row.Dead
+			c.Delivered, c.Dead = c.Delivered+int(row.Delivered), c.Dead+int(row.Dead)
 		}
 	}
 	c.Success = shareOf(c.Delivered, c.Delivered+c.Dead)

@@ -2,6 +2,7 @@ package load
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -57,29 +58,23 @@ func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries i
 
 // Missing accepts every event of a plan and returns the missing deliveries. became gives each delivery's
 // outcome: "" for pending, "lost", "taken" for delivered, or else its dead letter reason.
-func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, map[string][]string) {
+func (p *Profile) Missing(seed uint64, became func(n int) string) []Missing {
 	t := newLedger(newPlan(p, seed, "r"))
-	var dead []checker.Receipt
-	t.pending = map[string]bool{}
-	ends, n := map[string]deadLetter{}, 0
-	for i, a := range t.plan.arrivals {
-		t.published(i, checker.Op{Channel: a.channel, ID: a.id, Outcome: checker.Accepted})
-		for _, to := range a.to {
-			id := event.DeliveryID(a.channel, a.id, to)
-			switch how := became(n); how {
-			case "":
-				t.received(vendors.Receipt{ID: id}) // a failed attempt
-				t.pending[id] = true
-			case "lost":
-			case "taken":
-				t.received(vendors.Receipt{ID: id, Taken: true})
-			default:
-				dead, ends[id] = append(dead, checker.Receipt{DeliveryID: id}), deadLetter{why: how}
-			}
-			n++
+	for i := range t.publishes {
+		t.published(&t.publishes[i], checker.Op{Outcome: checker.Accepted})
+	}
+	for n, d := range t.deliveries {
+		switch how := became(n); how {
+		case "":
+			t.received(vendors.Receipt{ID: d.id}) // a failed attempt
+			d.pending = true
+		case "lost":
+		case "taken":
+			t.received(vendors.Receipt{ID: d.id, Taken: true})
+		default:
+			t.died(&event.DeadLetter{Delivery: event.Delivery{ID: d.id}, Reason: how, DiedAt: time.Now()})
 		}
 	}
-	t.died(dead, ends)
 	return t.missing()
 }
 
@@ -99,7 +94,7 @@ func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
 		if before {
 			see(a)
 		}
-		t.published(i, checker.Op{Channel: a.channel, ID: a.id, Outcome: checker.Accepted})
+		t.published(&t.publishes[i], checker.Op{Channel: a.channel, ID: a.id, Outcome: checker.Accepted})
 		if !before {
 			see(a)
 		}
@@ -109,12 +104,13 @@ func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
 
 // Victim returns the node to kill, given which nodes are edges and their client counts.
 func Victim(edges []bool, clients []int) int {
-	c := &crowd{conns: map[*clientConn]bool{}}
-	s := &script{crowd: c}
+	c := &crowd{}
+	s := &run{crowd: c}
 	for i, edge := range edges {
 		s.nodes = append(s.nodes, &node{edge: edge})
 		for range clients[i] {
-			c.conns[&clientConn{node: i}] = true
+			c.current = append(c.current, atomic.Pointer[clientConn]{})
+			c.current[len(c.current)-1].Store(&clientConn{node: i})
 		}
 	}
 	return s.victim()
@@ -125,7 +121,13 @@ func (p *Profile) Fits(files uint64) error { return p.fits(files) }
 
 // Evenly resamples a series into n steps of one second.
 func Evenly(seconds, samples []float64, n int) []float64 {
-	return (&sampler{step: time.Second, Seconds: seconds}).evenly(n)(samples)
+	var all []sample
+	for i, at := range seconds {
+		all = append(all, sample{at: at, cpu: samples[i]})
+	}
+	c := &chart{step: time.Second, n: n}
+	c.resample(all)
+	return c.CPU
 }
 
 // BusyIn parses the machine's busy CPU time.

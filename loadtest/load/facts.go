@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -60,28 +59,27 @@ func (a *arrival) occurredAt(begun time.Time) time.Time {
 	return begun.Add(a.at - a.late)
 }
 
-// statement returns what arrival i says about its wedding, or nil if the convergence rule does not apply to it.
-func (pl *plan) statement(i int, begun time.Time) *checker.Statement {
-	a := &pl.arrivals[i]
+// statement returns what an arrival says about its wedding, or nil if the convergence rule does not apply to it.
+func (t *ledger) statement(a *arrival) *checker.Statement {
 	fact := factOf(a.kind)
 	if fact == "" {
 		return nil
 	}
 	return &checker.Statement{
-		Wedding: pl.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(begun),
+		Wedding: t.plan.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(t.begun),
 		Facts: map[string]string{fact: a.value},
 	}
 }
 
 // noteValues records the facts in an accepted call. A message to a person is prose, so it is taken to state the facts
 // of its event. The caller must hold t.mu.
-func (t *ledger) noteValues(d plannedDelivery, r vendors.Receipt) {
-	if factOf(t.plan.arrivals[d.arrival].kind) == "" {
+func (t *ledger) noteValues(d *delivery, r vendors.Receipt) {
+	s := t.statement(d.of.arrival)
+	if s == nil {
 		return
 	}
 	wedding, facts := t.factsOf(r)
 	if wedding == "" {
-		s := t.plan.statement(d.arrival, t.begun)
 		wedding, facts = s.Wedding, s.Facts
 	}
 	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At}, facts)
@@ -109,17 +107,4 @@ func (t *ledger) addValues(v checker.Value, facts map[string]string) {
 	for v.Fact, v.Value = range facts {
 		t.values = append(t.values, v)
 	}
-}
-
-// noteSuperseded records the deliveries that the checker accepts as superseded. The run must be over.
-func (t *ledger) noteSuperseded(h *checker.History) {
-	t.skipped = map[string]bool{}
-	for _, d := range checker.Superseded(h) {
-		t.skipped[event.DeliveryID(d.Channel, d.EventID, d.Integration)] = true
-	}
-}
-
-// needed returns the integrations that must get an event, without those for which it was superseded.
-func (t *ledger) needed(a *arrival) []string {
-	return slices.DeleteFunc(slices.Clone(a.to), func(id string) bool { return t.skipped[event.DeliveryID(a.channel, a.id, id)] })
 }

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/fnv"
@@ -42,13 +43,6 @@ func (l Latency) draw(seed uint64, call string) time.Duration {
 	return time.Duration(float64(l.P50) * math.Exp(deviation*min(normal, 4)))
 }
 
-// applyLatencies gives the simulated vendors their latencies.
-func applyLatencies(sims *vendors.Set, t *ledger) {
-	for name, v := range t.plan.profile.Vendors {
-		sims.Lookup(name).Faults().Add(vendors.Fault{Delay: t.delays(v.Latency)})
-	}
-}
-
 // delays returns a function that picks the latency of each call. A given attempt of a given delivery has the
 // same latency in every run of a plan. Each retry draws a new latency, because a call that timed out once would
 // otherwise time out forever. A simulator never calls the function concurrently.
@@ -56,43 +50,33 @@ func (t *ledger) delays(l Latency) func(*vendors.Receipt) time.Duration {
 	tries := map[string]int{}
 	return func(r *vendors.Receipt) time.Duration {
 		tries[r.ID]++
-		d := t.byDelivery[r.ID]
-		return l.draw(t.plan.seed, fmt.Sprint(d.arrival, strings.TrimPrefix(d.integration, t.plan.people.run), tries[r.ID]))
+		d := cmp.Or(t.byDelivery[r.ID], &delivery{of: &publish{}}) // a correction is not in the plan
+		return l.draw(t.plan.seed, fmt.Sprint(d.of.index, strings.TrimPrefix(d.integration, t.plan.people.run), tries[r.ID]))
 	}
 }
 
-// script injects the profile's faults at their scheduled times.
-type script struct {
-	plan   *plan
-	ledger *ledger
-	sims   *vendors.Set
-	crowd  *crowd
-	nodes  []*node
-	say    func(format string, args ...any)
-}
-
-// run returns when all faults are over or ctx is done. When story is done, faults that have not started are
-// skipped and active ones are removed.
-func (s *script) run(ctx, story context.Context) error {
+// inject injects the profile's faults at their scheduled times. It returns when all are over or ctx is done. When story is
+// done, faults that have not started are skipped and active ones are removed.
+func (r *run) inject(ctx, story context.Context) error {
 	g, story := errgroup.WithContext(story)
-	p := s.plan.profile
+	p := r.cfg.Profile
 	for name, v := range p.Vendors {
 		for _, f := range v.Faults {
-			g.Go(func() error { return s.vendor(story, name, f) })
+			g.Go(func() error { return r.failVendor(story, name, f) })
 		}
 	}
 	for _, e := range p.Edges {
-		g.Go(func() error { return s.edge(ctx, story, e) })
+		g.Go(func() error { return r.killEdge(ctx, story, e) })
 	}
 	return g.Wait()
 }
 
-func (s *script) until(ctx context.Context, m Moment) error {
-	return nodeproc.Sleep(ctx, time.Until(s.ledger.begun.Add(s.plan.profile.When(m))))
+func (r *run) until(ctx context.Context, m Moment) error {
+	return nodeproc.Sleep(ctx, time.Until(r.ledger.begun.Add(r.cfg.Profile.When(m))))
 }
 
-func (s *script) vendor(story context.Context, name string, f VendorFault) error {
-	if err := s.until(story, f.From); err != nil {
+func (r *run) failVendor(story context.Context, name string, f VendorFault) error {
+	if err := r.until(story, f.From); err != nil {
 		return err
 	}
 	fault := vendors.Fault{
@@ -106,64 +90,62 @@ func (s *script) vendor(story context.Context, name string, f VendorFault) error
 		}
 	}
 	w := checker.Window{Fault: name + " " + f.About, From: time.Now()}
-	s.say("fault started: %s", w.Fault)
-	remove := s.sims.Lookup(name).Faults().Add(fault)
-	err := s.until(story, f.To)
+	r.announce("fault started: %s", w.Fault)
+	remove := r.sims.Lookup(name).Faults().Add(fault)
+	err := r.until(story, f.To)
 	remove()
 	w.To = time.Now()
-	s.say("fault ended: %s", w.Fault)
-	s.ledger.broken(w)
+	r.announce("fault ended: %s", w.Fault)
+	r.ledger.broken(w)
 	return err
 }
 
 // victim chooses the node to fail. It prefers an edge node that this run started and that has clients. Otherwise
 // it chooses the node with the most clients, whose connections are then reset.
-func (s *script) victim() (most int) {
-	for i, n := range s.nodes {
-		with := s.crowd.with(i)
+func (r *run) victim() (most int) {
+	for i, n := range r.nodes {
+		with := r.crowd.with(i)
 		if n.edge && with > 0 {
 			return i
 		}
-		if with > s.crowd.with(most) {
+		if with > r.crowd.with(most) {
 			most = i
 		}
 	}
 	return most
 }
 
-func (s *script) edge(ctx, story context.Context, e EdgeDeath) error {
-	if err := s.until(story, e.At); err != nil {
+func (r *run) killEdge(ctx, story context.Context, e EdgeDeath) error {
+	if err := r.until(story, e.At); err != nil {
 		return err
 	}
-	at := s.victim()
-	n := s.nodes[at]
-	d := &Death{About: e.About, Node: n.name, Clients: s.crowd.with(at), Back: -1}
-	s.say("%s: %s, with %d clients", e.About, n.name, d.Clients)
+	at := r.victim()
+	n := r.nodes[at]
+	d := &Death{About: e.About, Node: n.name, Clients: r.crowd.with(at), Back: -1}
+	r.announce("%s: %s, with %d clients", e.About, n.name, d.Clients)
 	w := checker.Window{Fault: e.About, Nodes: []string{n.name}, From: time.Now()}
 	dead := -1
 	if n.edge {
 		n.proc.Kill()
 		dead = at
 	} else {
-		d.Clients = s.crowd.cut(at)
+		d.Clients = r.crowd.cut(at)
 	}
-	d.At = w.From.Sub(s.ledger.begun).Seconds()
-	s.ledger.mu.Lock()
-	s.ledger.deaths = append(s.ledger.deaths, d)
-	s.ledger.mu.Unlock()
-	err := s.crowd.awaitReconnect(ctx, dead)
+	d.At = w.From.Sub(r.ledger.begun).Seconds()
+	r.ledger.record(func() { r.ledger.deaths = append(r.ledger.deaths, d) })
+	err := r.crowd.awaitReconnect(ctx, dead)
 	if err == nil {
 		d.Back = time.Since(w.From).Seconds()
-		s.say("all clients reconnected after %.1f s", d.Back)
+		r.announce("all clients reconnected after %.1f s", d.Back)
 	}
 	if n.edge && err == nil {
-		_ = s.until(story, e.Back) // restart early if the run is interrupted
+		_ = r.until(story, e.Back) // restart early if the run is interrupted
 		if n.proc, err = nodeproc.Start(n.cfg); err == nil {
 			err = n.await(ctx)
 		}
 	}
 	w.To = time.Now()
-	s.ledger.broken(w)
+	r.ledger.broken(w)
 	if err != nil {
 		return fmt.Errorf("%s: %w", e.About, err)
 	}

@@ -62,10 +62,7 @@ func payload(name string, c *couple, seed uint64) json.RawMessage {
 		t.rng = rand.New(rand.NewPCG(c.number, 2))
 		t.fields["notes"] = t.text()
 	}
-	text, err := json.Marshal(t.fields)
-	if err != nil {
-		return json.RawMessage("{}") // unreachable: maps of strings and numbers always encode
-	}
+	text, _ := json.Marshal(t.fields) // maps of strings and numbers always encode
 	return text
 }
 

@@ -1,10 +1,12 @@
 package load
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -15,49 +17,76 @@ type ledger struct {
 	begun time.Time
 	ended time.Time // when recording stopped
 
-	byDelivery map[string]plannedDelivery // by the delivery's id
-	byEvent    map[string]int             // arrival index by channel and event ID
-	arrived    chan struct{}              // signaled when a vendor or client receives an event
+	byEvent    map[string]*publish  // by channel and event ID
+	byDelivery map[string]*delivery // by the delivery's ID
 
-	mu        sync.Mutex
-	sims      *vendors.Set // nil until the simulators have started
-	ops       []checker.Op // in order of completion
-	of        []int        // the arrival index of each op
-	calls     []call
-	values    []checker.Value
-	skipped   map[string]bool // superseded deliveries; set when the run is over
-	pending   map[string]bool // deliveries that the nodes still have; set when the run is over
-	sightings []checker.Sighting
-	seen      []int // the arrival index of each sighting; -1 if unknown
-	dead      []checker.Receipt
-	ends      map[string]deadLetter // dead letters by delivery ID
-	strange   []string
-	errors    map[string]int          // of publishers and clients, by kind
-	accepted  map[int]bool            // arrivals
-	got       map[string]bool         // deliveries that were accepted by a vendor or dead-lettered
-	viewers   map[int]map[string]bool // by arrival index: the clients that received the event
-	owed      int                     // pending deliveries of accepted events
-	unseen    int                     // pending client messages of accepted events
-	windows   []checker.Window
-	breakers  []change
-	deaths    []*Death
-	over      bool // the run is over: nothing more is recorded, so reads need no lock
+	mu         sync.Mutex
+	sims       *vendors.Set // nil until the simulators have started
+	publishes  []publish    // one for each arrival of the plan
+	deliveries []*delivery  // in the order of the plan
+	ops        []checker.Op // in order of completion
+	calls      []call
+	values     []checker.Value
+	sightings  []checker.Sighting
+	strange    []string
+	errors     map[string]int // of publishers and clients, by kind
+	progress   counts
+	windows    []checker.Window
+	breakers   []change
+	deaths     []*Death
+	over       bool // the run is over: nothing more is recorded, so reads need no lock
 }
 
-// plannedDelivery is a delivery that an arrival must cause.
-type plannedDelivery struct {
-	arrival     int
-	integration string
-	vendor      string
+// counts describes a run's progress.
+type counts struct {
+	answered, calls, dead, seen int
+	corrections                 int // includes any other accepted call that is not in the plan
+	owed                        int // pending deliveries of accepted events
+	unseen                      int // pending client messages of accepted events
+}
+
+// publish is the outcome of one arrival.
+type publish struct {
+	*arrival
+	index      int
+	answered   time.Time // zero if the run was interrupted first
+	accepted   bool
+	viewers    map[string]bool // the clients that received the event
+	deliveries []*delivery
+}
+
+// delivery is a delivery that an arrival must cause, and its outcome.
+type delivery struct {
+	of                      *publish
+	id, integration, vendor string
+
+	arrived time.Time // when its vendor first accepted it
+	died    time.Time // when it was dead-lettered
+	why     string    // the reason for its dead letter
+	// These are set when the run is over. The checker has found that it was superseded, or that the nodes still have it.
+	skipped, pending bool
+}
+
+func (d *delivery) delivered() bool { return !d.arrived.IsZero() }
+func (d *delivery) dead() bool      { return !d.died.IsZero() }
+func (d *delivery) finished() bool  { return d.delivered() || d.dead() }
+
+// needed reports whether the delivery's event was accepted, and has not been superseded for its integration.
+func (d *delivery) needed() bool { return d.of.accepted && !d.skipped }
+
+// due reports whether the objectives count the delivery. It can arrive although its publisher saw no success.
+func (d *delivery) due() bool { return d.needed() || d.delivered() }
+
+func (d *delivery) receipt(at time.Time) checker.Receipt {
+	return checker.Receipt{Integration: d.integration, Channel: d.of.channel, EventID: d.of.id, DeliveryID: d.id, At: at}
 }
 
 // call is one request that a vendor received.
 type call struct {
-	plannedDelivery
-	receipt checker.Receipt
-	ended   time.Time
-	taken   bool
-	status  int // 0 if the vendor did not respond
+	*delivery
+	at, ended time.Time
+	taken     bool
+	status    int // 0 if the vendor did not respond
 }
 
 // change records a change in an integration's state.
@@ -68,201 +97,151 @@ type change struct {
 	state       event.State
 }
 
-// deadLetter records when and why a delivery was dead-lettered.
-type deadLetter struct {
-	at  time.Time
-	why string
-}
-
 func newLedger(pl *plan) *ledger {
 	t := &ledger{
-		plan: pl, byDelivery: map[string]plannedDelivery{}, byEvent: map[string]int{}, arrived: make(chan struct{}, 1),
-		accepted: map[int]bool{}, got: map[string]bool{}, viewers: map[int]map[string]bool{}, errors: map[string]int{},
+		plan: pl, publishes: make([]publish, len(pl.arrivals)), byEvent: map[string]*publish{}, byDelivery: map[string]*delivery{}, errors: map[string]int{},
 	}
 	vendorOf := map[string]string{}
 	for _, in := range pl.people.integrations {
 		vendorOf[in.id] = in.vendor
 	}
-	for i, a := range pl.arrivals {
-		t.byEvent[a.channel+" "+a.id] = i
-		for _, id := range a.to {
-			t.byDelivery[event.DeliveryID(a.channel, a.id, id)] = plannedDelivery{i, id, vendorOf[id]}
+	for i := range pl.arrivals {
+		p := &t.publishes[i]
+		p.arrival, p.index, p.viewers = &pl.arrivals[i], i, map[string]bool{}
+		t.byEvent[p.channel+" "+p.id] = p
+		for _, to := range p.to {
+			d := &delivery{of: p, id: event.DeliveryID(p.channel, p.id, to), integration: to, vendor: vendorOf[to]}
+			t.byDelivery[d.id], t.deliveries, p.deliveries = d, append(t.deliveries, d), append(p.deliveries, d)
 		}
 	}
 	return t
 }
 
-// follow sets the simulators whose calls the ledger reads.
-func (t *ledger) follow(sims *vendors.Set) {
+// record calls change under the lock, unless the run is over.
+func (t *ledger) record(change func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.sims = sims
+	if !t.over {
+		change()
+	}
 }
 
-func (t *ledger) wake() {
-	select {
-	case t.arrived <- struct{}{}:
-	default:
-	}
+// since returns how long after an event's scheduled time something happened.
+func (t *ledger) since(p *publish, at time.Time) time.Duration { return at.Sub(t.begun) - p.at }
+
+// inTime reports whether a delivery arrived within the limit of the latency objective.
+func (t *ledger) inTime(d *delivery) bool {
+	return d.delivered() && t.since(d.of, d.arrived) <= analytics.LatencyLimit
 }
 
 // published records a publish's outcome.
-func (t *ledger) published(i int, op checker.Op) {
-	a := &t.plan.arrivals[i]
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	op.To = a.to
-	t.ops, t.of = append(t.ops, op), append(t.of, i)
-	if op.Outcome != checker.Accepted {
-		return
-	}
-	t.accepted[i] = true
-	for _, id := range a.to {
-		if !t.got[event.DeliveryID(a.channel, a.id, id)] { // a delivery can arrive before the publish response
-			t.owed++
+func (t *ledger) published(p *publish, op checker.Op) {
+	t.record(func() {
+		op.To, p.answered, p.accepted = p.to, op.End, op.Outcome == checker.Accepted
+		t.ops = append(t.ops, op)
+		if t.progress.answered++; !p.accepted {
+			return
 		}
+		for _, d := range p.deliveries {
+			if !d.finished() { // a delivery can arrive before the publish response
+				t.progress.owed++
+			}
+		}
+		t.progress.unseen += len(t.plan.people.watchers[p.channel]) - len(p.viewers)
+	})
+}
+
+// finish must be called before a delivery is marked as delivered or dead. The caller must hold t.mu.
+func (t *ledger) finish(d *delivery) {
+	if d.of.accepted && !d.finished() {
+		t.progress.owed--
 	}
-	t.unseen += len(t.plan.people.watchers[a.channel]) - len(t.viewers[i])
 }
 
 // received records a call to a vendor. It is the simulators' Notify function.
 func (t *ledger) received(r vendors.Receipt) {
-	defer t.wake()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	d, ok := t.byDelivery[r.ID]
-	switch {
-	case t.over:
-	case !ok && r.Taken:
-		if !t.noteCorrection(r) {
-			t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
-		}
-	case !ok:
-		// Part of an SMTP exchange, or a call that was cut off before its ID was read.
-	default:
-		a := &t.plan.arrivals[d.arrival]
-		t.calls = append(t.calls, call{d, checker.Receipt{
-			Integration: d.integration, Channel: a.channel, EventID: a.id, DeliveryID: r.ID, At: r.At,
-		}, time.Now(), r.Taken, r.Status})
-		if r.Taken {
-			t.noteValues(d, r)
-		}
-		if r.Taken && !t.got[r.ID] {
-			t.got[r.ID] = true
-			if t.accepted[d.arrival] {
-				t.owed--
+	t.record(func() {
+		switch d, now := t.byDelivery[r.ID], time.Now(); {
+		case d != nil:
+			t.calls = append(t.calls, call{d, r.At, now, r.Taken, r.Status})
+			if t.progress.calls++; r.Taken {
+				t.noteValues(d, r)
+				t.finish(d)
+				d.arrived = cmp.Or(d.arrived, now)
+			}
+		case r.Taken: // otherwise it is part of an SMTP exchange, or was cut off before its ID was read
+			if t.progress.corrections++; !t.noteCorrection(r) {
+				t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
 			}
 		}
-	}
+	})
 }
 
 // saw records an event that a client received.
 func (t *ledger) saw(client, channel, id string, seq uint64) {
-	defer t.wake()
 	now := time.Now()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.over {
-		return
-	}
-	i, ok := t.byEvent[channel+" "+id]
-	if !ok {
-		i = -1
-	}
-	t.sightings = append(t.sightings, checker.Sighting{Subscriber: client, Channel: channel, EventID: id, Seq: seq, At: now})
-	t.seen = append(t.seen, i)
-	if i < 0 || t.viewers[i][client] { // an unknown event or a duplicate
-		return
-	}
-	if t.viewers[i] == nil {
-		t.viewers[i] = map[string]bool{}
-	}
-	t.viewers[i][client] = true
-	if t.accepted[i] {
-		t.unseen--
-	}
+	t.record(func() {
+		t.sightings = append(t.sightings, checker.Sighting{Subscriber: client, Channel: channel, EventID: id, Seq: seq, At: now})
+		t.progress.seen++
+		if p := t.byEvent[channel+" "+id]; p != nil && !p.viewers[client] {
+			if p.viewers[client] = true; p.accepted {
+				t.progress.unseen--
+			}
+		}
+	})
 }
 
-// stateChanged records a change in an integration's state.
-func (t *ledger) stateChanged(h event.Health) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.over {
-		return
-	}
-	t.breakers = append(t.breakers, change{time.Now(), h.Integration, h.Vendor, h.State})
+// died records a dead letter, if its delivery belongs to the run.
+func (t *ledger) died(letter *event.DeadLetter) {
+	t.record(func() {
+		if d := t.byDelivery[letter.Delivery.ID]; d != nil && !d.dead() {
+			t.finish(d)
+			d.died, d.why = letter.DiedAt, letter.Reason
+			t.progress.dead++
+		}
+	})
 }
 
-func (t *ledger) broken(w checker.Window) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.windows = append(t.windows, w)
-}
+func (t *ledger) broken(w checker.Window) { t.record(func() { t.windows = append(t.windows, w) }) }
 
-func (t *ledger) note(text string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.over {
-		t.strange = append(t.strange, text)
-	}
-}
+func (t *ledger) note(text string) { t.record(func() { t.strange = append(t.strange, text) }) }
 
 // failed counts an error under its kind, and notes its details.
 func (t *ledger) failed(kind, details string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.over {
-		t.errors[kind]++
-		t.strange = append(t.strange, details)
-	}
-}
-
-// died records dead-lettered deliveries.
-func (t *ledger) died(dead []checker.Receipt, ends map[string]deadLetter) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, d := range dead {
-		if t.got[d.DeliveryID] {
-			continue
-		}
-		t.got[d.DeliveryID] = true // no longer pending
-		if t.accepted[t.byDelivery[d.DeliveryID].arrival] {
-			t.owed--
-		}
-	}
-	t.dead, t.ends = dead, ends
-}
-
-// close stops recording.
-func (t *ledger) close() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.over, t.ended = true, time.Now()
-}
-
-// counts is a snapshot of a run's progress.
-type counts struct {
-	answered, calls, owed, unseen, dead, seen int
+	t.note(details)
+	t.record(func() { t.errors[kind]++ })
 }
 
 func (t *ledger) counts() counts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return counts{answered: len(t.ops), calls: len(t.calls), owed: t.owed, unseen: t.unseen, dead: len(t.dead), seen: len(t.sightings)}
+	return t.progress
 }
 
 // history returns the observations and the log's contents, for the checker.
 func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	h := &checker.History{
-		Ops: t.ops, Values: t.values, Sightings: t.sightings, Dead: t.dead, Faults: t.windows, Logs: logs,
-		Routes: map[string][]string{}, Watchers: t.plan.people.watchers,
-	}
+	h := &checker.History{Ops: t.ops, Values: t.values, Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
 	for _, c := range t.calls {
 		if c.taken {
-			h.Receipts = append(h.Receipts, c.receipt)
+			h.Receipts = append(h.Receipts, c.receipt(c.at))
+		}
+	}
+	for _, d := range t.deliveries {
+		if d.dead() {
+			h.Dead = append(h.Dead, d.receipt(time.Time{}))
 		}
 	}
 	return h
+}
+
+// classify marks the deliveries that the checker accepts as superseded or pending. The run must be over.
+func (t *ledger) classify(h *checker.History) {
+	for _, d := range checker.Superseded(h) {
+		t.byDelivery[event.DeliveryID(d.Channel, d.EventID, d.Integration)].skipped = true
+	}
+	for _, d := range checker.Pending(h) {
+		t.byDelivery[event.DeliveryID(d.Channel, d.EventID, d.Integration)].pending = true
+	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
 // Missing counts the deliveries of accepted events that did not reach an integration's vendor.
@@ -40,8 +39,8 @@ func (r *run) readBacklog(ctx context.Context) map[string]int {
 	}
 	ids := r.ledger.unfinished()
 	health := make([]event.Health, len(ids))
-	_ = forEach(ctx, len(ids), func(ctx context.Context, i int) error {
-		if err := r.nodes[0].api.Call(ctx, http.MethodGet, "/api/integrations/"+ids[i]+"/health", nil, &health[i]); err != nil {
+	_ = forEach(ctx, len(ids), func(ctx context.Context, i int) (err error) {
+		if health[i], err = r.nodes[0].api.Health(ctx, ids[i]); err != nil {
 			r.ledger.note("cannot count the pending deliveries of " + ids[i] + ": " + err.Error())
 		}
 		return nil // keep asking about the other integrations
@@ -58,83 +57,56 @@ func (t *ledger) unfinished() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	ids := map[string]bool{}
-	for id, d := range t.byDelivery {
-		if !t.got[id] {
+	for _, d := range t.deliveries {
+		if !d.finished() {
 			ids[d.integration] = true
 		}
 	}
 	return slices.Collect(maps.Keys(ids))
 }
 
-// notePending records the deliveries that the checker accepts as pending. The run must be over.
-func (t *ledger) notePending(h *checker.History) {
-	t.pending = map[string]bool{}
-	for _, d := range checker.Pending(h) {
-		t.pending[event.DeliveryID(d.Channel, d.EventID, d.Integration)] = true
-	}
-}
-
 // missing returns the missing deliveries, with the reasons that the nodes report.
 func (r *run) missing(ctx context.Context) []Missing {
-	found, reasons := r.ledger.missing()
-	for i := range found {
-		m := &found[i]
+	found := r.ledger.missing()
+	for i, m := range found {
 		if m.Waiting+m.Lost == 0 {
-			m.Why = strings.Join(reasons[m.Integration], ", ")
 			continue
 		}
-		var h event.Health
-		if err := r.nodes[0].api.Call(ctx, http.MethodGet, "/api/integrations/"+m.Integration+"/health", nil, &h); err != nil {
-			m.Why = err.Error()
-			continue
+		switch h, err := r.nodes[0].api.Health(ctx, m.Integration); {
+		case err != nil:
+			found[i].Why = err.Error()
+		case h.State == event.Open:
+			found[i].Why = "its circuit breaker is open; last error: " + cmp.Or(h.LastError, "none")
+		default:
+			found[i].Why = "its state is " + string(h.State) + "; last error: " + cmp.Or(h.LastError, "none")
 		}
-		is := "its state is " + string(h.State)
-		if h.State == event.Open {
-			is = "its circuit breaker is open"
-		}
-		m.Why = is + "; last error: " + cmp.Or(h.LastError, "none")
 	}
 	return found
 }
 
-// missing returns the integrations with the most missing deliveries, and their dead letter reasons.
-func (t *ledger) missing() (found []Missing, reasons map[string][]string) {
-	taken := map[string]bool{}
-	for _, one := range t.calls {
-		taken[one.receipt.DeliveryID] = taken[one.receipt.DeliveryID] || one.taken
-	}
-	all := map[string]*Missing{}
-	reasons = map[string][]string{}
-	for i, op := range t.ops {
-		if op.Outcome != checker.Accepted {
+// missing returns the integrations with the most missing deliveries. Why lists the reasons for their dead letters.
+func (t *ledger) missing() []Missing {
+	all, reasons := map[string]Missing{}, map[string][]string{}
+	for _, d := range t.deliveries {
+		if !d.needed() || d.delivered() {
 			continue
 		}
-		a := &t.plan.arrivals[t.of[i]]
-		for _, to := range t.needed(a) {
-			id := event.DeliveryID(a.channel, a.id, to)
-			if taken[id] {
-				continue
-			}
-			if all[to] == nil {
-				all[to] = &Missing{Integration: to, Vendor: t.byDelivery[id].vendor}
-			}
-			switch died, dead := t.ends[id]; {
-			case t.pending[id]:
-				all[to].Waiting++
-			case !dead:
-				all[to].Lost++
-			default:
-				all[to].Dead++
-				if !slices.Contains(reasons[to], died.why) {
-					reasons[to] = append(reasons[to], died.why)
-				}
+		m := cmp.Or(all[d.integration], Missing{Integration: d.integration, Vendor: d.vendor})
+		switch {
+		case d.pending:
+			m.Waiting++
+		case !d.dead():
+			m.Lost++
+		default:
+			if m.Dead++; !slices.Contains(reasons[d.integration], d.why) {
+				reasons[d.integration] = append(reasons[d.integration], d.why)
+				m.Why = strings.Join(reasons[d.integration], ", ")
 			}
 		}
+		all[d.integration] = m
 	}
-	for _, m := range slices.SortedFunc(maps.Values(all), func(a, b *Missing) int {
+	found := slices.SortedFunc(maps.Values(all), func(a, b Missing) int {
 		return cmp.Or(cmp.Compare(b.Waiting+b.Lost+b.Dead, a.Waiting+a.Lost+a.Dead), strings.Compare(a.Integration, b.Integration))
-	}) {
-		found = append(found, *m)
-	}
-	return found[:min(maxMissing, len(found))], reasons
+	})
+	return found[:min(maxMissing, len(found))]
 }

@@ -12,12 +12,12 @@ import (
 func TestMissing(t *testing.T) {
 	t.Parallel()
 	p := profile(t, strings.Replace(small, "{timeline.updated: 3, capacity.changed: 1}", "{timeline.updated: 1}", 1))
-	if found, _ := p.Missing(1, func(int) string { return "taken" }); len(found) > 0 {
+	if found := p.Missing(1, func(int) string { return "taken" }); len(found) > 0 {
 		t.Errorf("all was taken, and missing are %+v", found)
 	}
 	// Of every eight deliveries, one is pending, one is lost, one is dead-lettered and the rest are delivered.
 	waiting, lost, dead := 0, 0, 0
-	found, reasons := p.Missing(1, func(n int) string {
+	found := p.Missing(1, func(n int) string {
 		switch n % 8 {
 		case 0:
 			waiting++
@@ -38,8 +38,8 @@ func TestMissing(t *testing.T) {
 			t.Errorf("%+v, after one that misses %d", m, last)
 		}
 		last = m.Waiting + m.Lost + m.Dead
-		if got := strings.Join(reasons[m.Integration], " "); (m.Dead > 0) != (got == "rejected") {
-			t.Errorf("%+v died of %q", m, got)
+		if (m.Dead > 0) != (m.Why == "rejected") {
+			t.Errorf("%+v has the wrong reason", m)
 		}
 	}
 	if len(found) == 0 || waiting != 0 || lost != 0 || dead != 0 {

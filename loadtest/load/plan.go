@@ -42,13 +42,8 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	pl := &plan{profile: p, seed: seed, people: newPopulation(p.Population, run, rng)}
 	pl.routing = pl.people.routing()
-	names := slices.Sorted(maps.Keys(p.Mix))
-	total := 0
-	for _, name := range names {
-		total += p.Mix[name]
-	}
 	if p.Rate > 0 {
-		pl.addBackground(rng, names, total)
+		pl.addBackground(rng)
 	}
 	for _, s := range p.Storms {
 		for _, c := range rng.Perm(p.Population.Couples)[:s.Weddings] {
@@ -70,7 +65,8 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 
 // addBackground adds the events that follow the profile's curve. They form a Poisson process whose rate is
 // updated at short intervals.
-func (pl *plan) addBackground(rng *rand.Rand, names []string, total int) {
+func (pl *plan) addBackground(rng *rand.Rand) {
+	names := slices.Sorted(maps.Keys(pl.profile.Mix))
 	const steps = 2000
 	step := pl.profile.Lasts / steps
 	for at, due := time.Duration(0), rng.ExpFloat64(); at < pl.profile.Lasts; at += step {
@@ -81,8 +77,7 @@ func (pl *plan) addBackground(rng *rand.Rand, names []string, total int) {
 				break
 			}
 			left -= time.Duration(due / rate * float64(time.Second))
-			draw := rng.IntN(total)
-			i := slices.IndexFunc(names, func(name string) bool { draw -= pl.profile.Mix[name]; return draw < 0 })
+			i := drawByWeight(rng, names, func(name string) int { return pl.profile.Mix[name] })
 			pl.add(at+step-left, names[i], rng.IntN(len(pl.people.couples)), rng)
 			due = rng.ExpFloat64()
 		}

@@ -22,6 +22,7 @@ type population struct {
 	suppliers    []supplier
 	integrations []integration
 	watchers     map[string][]string // clients by channel
+	seats        map[string][]int    // the indexes of those clients
 	channels     [][]string          // channels by client
 }
 
@@ -119,7 +120,7 @@ func (p *population) due(routing []event.Mapping, channel, kind string, own []in
 
 // newPopulation generates a population. The result is determined by its arguments.
 func newPopulation(c Crowd, run string, rng *rand.Rand) *population {
-	p := &population{run: run, watchers: map[string][]string{}}
+	p := &population{run: run, watchers: map[string][]string{}, seats: map[string][]int{}}
 	for i := range c.Suppliers {
 		s := supplier{id: fmt.Sprintf("%ss%d", run, i)}
 		for _, v := range drawVendors(c.Integrations[0]+rng.IntN(c.Integrations[1]-c.Integrations[0]+1), rng) {
@@ -156,16 +157,21 @@ func integrationID(owner, vendor string) string { return owner + "-" + vendor }
 func drawVendors(n int, rng *rand.Rand) (drawn []weightedVendor) {
 	left := supplierVendors()
 	for range n {
-		total := 0
-		for _, v := range left {
-			total += v.weight
-		}
-		at := rng.IntN(total)
-		i := slices.IndexFunc(left, func(v weightedVendor) bool { at -= v.weight; return at < 0 })
+		i := drawByWeight(rng, left, func(v weightedVendor) int { return v.weight })
 		drawn = append(drawn, left[i])
 		left = slices.Delete(left, i, i+1)
 	}
 	return drawn
+}
+
+// drawByWeight returns the index of a random option.
+func drawByWeight[T any](rng *rand.Rand, options []T, weight func(T) int) int {
+	total := 0
+	for _, option := range options {
+		total += weight(option)
+	}
+	at := rng.IntN(total)
+	return slices.IndexFunc(options, func(option T) bool { at -= weight(option); return at < 0 })
 }
 
 // assignChannels gives each client its channels. Of every ten clients, six belong to couples, three to
@@ -188,7 +194,7 @@ func (p *population) assignChannels(clients int) {
 		}
 		p.channels = append(p.channels, channels)
 		for _, c := range channels {
-			p.watchers[c] = append(p.watchers[c], clientName(i))
+			p.watchers[c], p.seats[c] = append(p.watchers[c], clientName(i)), append(p.seats[c], i)
 		}
 	}
 }

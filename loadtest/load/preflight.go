@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"syscall"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -33,15 +34,14 @@ func (p *Profile) fits(files uint64) error {
 }
 
 // checkAccess verifies that each node is reachable and accepts the API key.
-func (r *run) checkAccess(ctx context.Context) error {
+func (r *run) checkAccess(ctx context.Context) {
 	for _, n := range r.nodes {
 		err := n.api.Call(ctx, http.MethodGet, "/api/mappings?limit=1", nil, nil)
 		if status, ok := errors.AsType[*nodeproc.StatusError](err); ok && status.Status == http.StatusUnauthorized {
-			return fmt.Errorf("%s rejected the API key; use a key of that cluster", n.url)
+			must.Failf("%s rejected the API key; use a key of that cluster", n.url)
 		}
 		if err != nil {
-			return fmt.Errorf("%s is unreachable or is not a wedsync node: %w", n.url, err)
+			must.Failf("%s is unreachable or is not a wedsync node: %w", n.url, err)
 		}
 	}
-	return nil
 }

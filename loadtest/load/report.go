@@ -3,9 +3,8 @@ package load
 import (
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 )
 
 // Report is the result of a run. Durations are in milliseconds, and times in seconds since the start of the run.
@@ -137,16 +136,7 @@ type VendorSeries struct {
 	Open    []float64 `json:"open"`    // integrations whose breaker is open
 }
 
-func newHistogram() *hdrhistogram.Histogram {
-	return hdrhistogram.New(1, int64(time.Hour/time.Microsecond), 3)
-}
-
-// record adds a duration to the histogram, capped at one hour.
-func record(h *hdrhistogram.Histogram, d time.Duration) {
-	_ = h.RecordValue(min(max(1, d.Microseconds()), h.HighestTrackableValue())) // it is in range
-}
-
-func quantiles(h *hdrhistogram.Histogram) Quantiles {
-	ms := func(q float64) float64 { return float64(h.ValueAtQuantile(q)) / 1000 }
-	return Quantiles{Count: h.TotalCount(), P50: ms(50), P90: ms(90), P99: ms(99), P999: ms(99.9), Max: float64(h.Max()) / 1000}
+func quantiles(s latency.Samples) Quantiles {
+	ms := s.Milliseconds
+	return Quantiles{Count: int64(len(s)), P50: ms(50), P90: ms(90), P99: ms(99), P999: ms(99.9), Max: ms(100)}
 }

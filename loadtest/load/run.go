@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -31,46 +32,40 @@ type Config struct {
 // Run runs a profile and returns the report. It removes the integrations and mappings that it created. If ctx is
 // cancelled during the run, Run stops publishing, waits for the accepted events, and returns a report that is
 // marked as interrupted.
-func Run(ctx context.Context, cfg Config) (_ *Report, err error) {
-	t := newLedger(newPlan(cfg.Profile, cfg.Seed, "l"+strconv.FormatInt(time.Now().UnixMilli(), 36)))
-	sims, err := vendors.StartAll(ctx, vendors.Config{Host: cfg.SimHost, Keep: 1, Notify: t.received})
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, sims.Close()) }()
-	t.follow(sims)
-	r := &run{cfg: cfg, ledger: t, sims: sims, nodes: cfg.Target.nodes}
-	if err := r.checkAccess(ctx); err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, r.disconnect(context.WithoutCancel(ctx))) }()
-	r.say("connecting %d integrations", len(t.plan.people.integrations))
-	if err := r.connect(ctx); err != nil {
-		return nil, err
-	}
-	r.say("connecting %d clients", len(t.plan.people.channels))
-	begun := time.Now()
-	if r.crowd, err = connectCrowd(ctx, r.nodes, t, cfg.Target.token); err != nil {
-		return nil, err
-	}
-	defer r.crowd.close()
-	r.joined = time.Since(begun)
-	if err := r.play(ctx); err != nil {
-		return nil, err
-	}
-	return r.report(context.WithoutCancel(ctx))
+func Run(ctx context.Context, cfg Config) (rep *Report, err error) {
+	pl := newPlan(cfg.Profile, cfg.Seed, "l"+strconv.FormatInt(time.Now().UnixMilli(), 36))
+	r := &run{cfg: cfg, plan: pl, ledger: newLedger(pl), nodes: cfg.Target.nodes}
+	failed := must.Catch(func() {
+		r.sims = must.Get(vendors.StartAll(ctx, vendors.Config{Host: cfg.SimHost, Keep: 1, Notify: r.ledger.received}))
+		defer func() { err = errors.Join(err, r.sims.Close()) }()
+		r.ledger.record(func() { r.ledger.sims = r.sims })
+		r.checkAccess(ctx)
+		defer func() { err = errors.Join(err, r.disconnect(context.WithoutCancel(ctx))) }()
+		r.say("connecting %d integrations", len(pl.people.integrations))
+		r.connect(ctx)
+		r.say("connecting %d clients", len(pl.people.channels))
+		begun := time.Now()
+		clients, refused := connectCrowd(ctx, r.nodes, r.ledger, cfg.Target.token)
+		defer clients.close()
+		must.Do(refused)
+		r.crowd, r.joined = clients, time.Since(begun)
+		must.Do(r.play(ctx))
+		rep = r.report(context.WithoutCancel(ctx))
+	})
+	return rep, errors.Join(failed, err)
 }
 
 // run holds the state of a load test in progress.
 type run struct {
 	cfg     Config
+	plan    *plan
 	ledger  *ledger
 	sims    *vendors.Set
 	nodes   []*node
 	crowd   *crowd
 	joined  time.Duration // how long the clients took to connect and subscribe
 	cut     string        // the simulated time of the interruption, if any
-	sample  *sampler
+	samples []sample
 	logs    map[string][]checker.Entry // the log's final contents, by channel
 	backlog map[string]int             // the nodes' pending deliveries by integration; nil if the run settled
 	saying  sync.Mutex
@@ -122,10 +117,12 @@ func forEach(ctx context.Context, n int, do func(ctx context.Context, i int) err
 }
 
 // connect creates the mappings and the integrations, each backed by its vendor's simulator.
-func (r *run) connect(ctx context.Context) error {
-	people, p := r.ledger.plan.people, r.cfg.Profile
-	applyLatencies(r.sims, r.ledger)
-	err := forEach(ctx, len(people.integrations), func(ctx context.Context, i int) error {
+func (r *run) connect(ctx context.Context) {
+	people, p := r.plan.people, r.cfg.Profile
+	for name, v := range p.Vendors {
+		r.sims.Lookup(name).Faults().Add(vendors.Fault{Delay: r.ledger.delays(v.Latency)})
+	}
+	must.Do(forEach(ctx, len(people.integrations), func(ctx context.Context, i int) error {
 		one := people.integrations[i]
 		in, secrets := r.sims.Lookup(one.vendor).Integration(one.id)
 		in.Owner = one.owner
@@ -136,16 +133,12 @@ func (r *run) connect(ctx context.Context) error {
 			in.Channel = "couple:updates:{coupleId}"
 		}
 		return r.nodes[i%len(r.nodes)].api.Connect(ctx, in, secrets)
-	})
-	for _, m := range r.ledger.plan.routing {
-		if err == nil {
-			err = r.nodes[0].api.Map(ctx, m)
-		}
+	}))
+	for _, m := range r.plan.routing {
+		must.Do(r.nodes[0].api.Map(ctx, m))
 	}
-	if err == nil { // use up sequence 1, which history.Behind cannot read
-		err = r.nodes[0].api.Publish(ctx, "load:begins", []byte(`{"type":"load.begins","payload":{}}`))
-	}
-	return err
+	// Use up sequence 1, which history.Behind cannot read.
+	must.Do(r.nodes[0].api.Publish(ctx, "load:begins", []byte(`{"type":"load.begins","payload":{}}`)))
 }
 
 // disconnect removes what connect created, unless the nodes were started only for this run.
@@ -155,10 +148,10 @@ func (r *run) disconnect(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	for _, m := range r.ledger.plan.routing {
+	for _, m := range r.plan.routing {
 		_ = r.nodes[0].api.Call(ctx, http.MethodDelete, "/api/mappings/"+m.ID, nil, nil)
 	}
-	people := r.ledger.plan.people
+	people := r.plan.people
 	return forEach(ctx, len(people.integrations), func(ctx context.Context, i int) error {
 		err := r.nodes[i%len(r.nodes)].api.Call(ctx, http.MethodDelete, "/api/integrations/"+people.integrations[i].id, nil, nil)
 		if status, ok := errors.AsType[*nodeproc.StatusError](err); ok && status.Status == http.StatusNotFound {
@@ -178,21 +171,18 @@ func (r *run) play(playing context.Context) error {
 	ctx, stop := context.WithCancel(context.WithoutCancel(playing))
 	defer stop()
 	r.ledger.begun = time.Now().Add(100 * time.Millisecond)
-	r.sample = newSampler(r.nodes, r.crowd, r.ledger.begun, r.cfg.Profile.step())
 	var beside sync.WaitGroup
 	defer beside.Wait()
-	beside.Go(func() { r.sample.run(ctx) })
+	beside.Go(func() { r.sample(ctx) })
 	beside.Go(func() { r.progress(ctx) })
 	acting := make(chan error, 1)
-	s := &script{r.ledger.plan, r.ledger, r.sims, r.crowd, r.nodes, r.announce}
 	scripted, cut := context.WithCancel(ctx)
 	defer cut()
 	story, over := context.WithCancel(scripted)
 	defer over()
 	defer context.AfterFunc(playing, over)()
-	go func() { acting <- s.run(scripted, story) }()
-	p := &publisher{plan: r.ledger.plan, ledger: r.ledger, crowd: r.crowd, nodes: r.nodes, sims: r.sims}
-	p.run(playing)
+	go func() { acting <- r.inject(scripted, story) }()
+	r.publish(playing)
 	end := r.ledger.begun.Add(r.cfg.Profile.Lasts)
 	if playing.Err() != nil {
 		r.cut, end = r.moment(), time.Now()
@@ -204,7 +194,7 @@ func (r *run) play(playing context.Context) error {
 		err = failed
 	}
 	stop()
-	r.ledger.close()
+	r.ledger.record(func() { r.ledger.over, r.ledger.ended = true, time.Now() })
 	return err
 }
 
@@ -216,80 +206,56 @@ const (
 // settle waits until every accepted event has been delivered, superseded or dead-lettered and arrivals have stopped,
 // or until Profile.Settle has passed. The checker reports anything that is still missing.
 func (r *run) settle(ctx context.Context, end time.Time) error {
-	until := time.NewTimer(time.Until(end.Add(r.cfg.Profile.Settle)))
-	defer until.Stop()
-	timer := time.NewTimer(quiet)
-	defer timer.Stop()
-	for {
-		select {
-		case <-r.ledger.arrived:
-		case <-timer.C:
-			if r.noteDeadLetters(ctx) != nil { // the log is unavailable; try again later
-				break
-			}
-			if s := r.ledger.counts(); s.unseen > 0 {
-				break
-			}
-			// An unanswered publish may have been stored, and a superseded delivery never arrives, so ask the checker.
-			var err error
-			if r.logs, err = r.readLogs(ctx); err == nil && checker.Missing(r.ledger.history(r.logs)) == 0 {
-				return nil
-			}
-		case <-until.C:
-			return r.readFinalState(ctx)
-		case <-ctx.Done():
-			return ctx.Err()
+	deadline := end.Add(r.cfg.Profile.Settle)
+	for time.Now().Before(deadline) {
+		before := r.ledger.counts()
+		if err := nodeproc.Sleep(ctx, min(quiet, time.Until(deadline))); err != nil {
+			return err
 		}
-		timer.Reset(quiet)
+		if time.Now().Before(deadline) && r.ledger.counts() == before && r.complete(ctx) {
+			return nil
+		}
 	}
+	return r.readFinalState(ctx)
+}
+
+// complete reports whether nothing is missing. It reports false if the log is unavailable.
+func (r *run) complete(ctx context.Context) bool {
+	if r.noteDeadLetters(ctx) != nil || r.ledger.counts().unseen > 0 {
+		return false
+	}
+	// An unanswered publish may have been stored, and a superseded delivery never arrives, so ask the checker.
+	return r.readLogs(ctx) == nil && checker.Missing(r.ledger.history(r.logs)) == 0
 }
 
 // readFinalState reads the log, the backlog and the dead letters. That is the order in which a delivery passes through
 // them, so none is overlooked. It retries, so that a leader election does not waste the run.
-func (r *run) readFinalState(ctx context.Context) (err error) {
-	for until := time.Now().Add(patience); ; {
-		if r.logs, err = r.readLogs(ctx); err == nil {
-			r.backlog = r.readBacklog(ctx)
-			err = r.noteDeadLetters(ctx)
+func (r *run) readFinalState(ctx context.Context) error {
+	return must.Poll(ctx, patience, time.Second, func(context.Context) (bool, error) { // an attempt may outlast patience
+		if err := r.readLogs(ctx); err != nil {
+			return false, err
 		}
-		if err == nil || time.Now().After(until) {
-			return err
-		}
-		if ended := nodeproc.Sleep(ctx, time.Second); ended != nil {
-			return ended
-		}
-	}
+		r.backlog = r.readBacklog(ctx)
+		return true, r.noteDeadLetters(ctx)
+	})
 }
 
 // noteDeadLetters records the run's dead-lettered deliveries.
 func (r *run) noteDeadLetters(ctx context.Context) error {
-	var dead []checker.Receipt
-	ends := map[string]deadLetter{}
 	for after, more := uint64(0), true; more; {
 		var page struct {
-			Items []struct {
-				Letter struct {
-					Delivery event.Delivery
-					Reason   string
-					DiedAt   time.Time
-				}
-			}
-			Next uint64
+			Items []struct{ Letter event.DeadLetter }
+			Next  uint64
 		}
 		path := fmt.Sprintf("/api/dead-letters?limit=1000&after=%d&since=%s", after, r.ledger.begun.UTC().Format(time.RFC3339))
 		if err := r.nodes[0].api.Call(ctx, http.MethodGet, path, nil, &page); err != nil {
 			return fmt.Errorf("reading the dead letters: %w", err)
 		}
 		for _, item := range page.Items {
-			d := item.Letter.Delivery
-			if _, ours := r.ledger.byDelivery[d.ID]; ours {
-				dead = append(dead, checker.Receipt{Integration: d.Integration, Channel: d.Channel, EventID: d.EventID, DeliveryID: d.ID})
-				ends[d.ID] = deadLetter{item.Letter.DiedAt, item.Letter.Reason}
-			}
+			r.ledger.died(&item.Letter)
 		}
 		after, more = page.Next, page.Next != 0
 	}
-	r.ledger.died(dead, ends)
 	return nil
 }
 
@@ -300,12 +266,10 @@ func (r *run) progress(ctx context.Context) {
 		every = time.Second
 		defer r.status("") // clear the status line
 	}
-	tick := time.NewTicker(every)
-	defer tick.Stop()
 	var before counts
-	for {
+	for tick := time.Tick(every); ; {
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return
 		}
@@ -313,7 +277,7 @@ func (r *run) progress(ctx context.Context) {
 		rate := func(now, then int) float64 { return float64(now-then) / every.Seconds() }
 		r.status("%s  %.0f events/s, %.0f calls/s, %.0f seen/s; %d of %d published, %d deliveries pending or superseded, %d dead; %d of %d subscriptions",
 			r.moment(), rate(s.answered, before.answered), rate(s.calls, before.calls), rate(s.seen, before.seen),
-			s.answered, len(r.ledger.plan.arrivals), s.owed, s.dead, r.crowd.subscribed.Load(), r.crowd.subscriptions)
+			s.answered, len(r.plan.arrivals), s.owed, s.dead, r.crowd.subscribed(), r.crowd.subscriptions)
 		before = s
 	}
 }

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"net/http"
@@ -22,127 +21,84 @@ type NodeSeries struct {
 	Queued      []float64 `json:"queued"`      // integrations waiting for a call slot
 }
 
-// The metrics that are sampled from each node's /metrics.
+// The metrics that are converted to the units of NodeSeries when they are sampled.
 const (
-	metricCPU         = "process_cpu_seconds_total"
-	metricMemory      = "process_resident_memory_bytes"
-	metricConnections = "wedsync_ws_connections"
-	metricInFlight    = "wedsync_calls_in_flight"
-	metricQueued      = "wedsync_integrations_queued"
+	metricCPU    = "process_cpu_seconds_total"
+	metricMemory = "process_resident_memory_bytes"
 )
+
+// add appends a node's metrics to the series.
+func (s *NodeSeries) add(metrics map[string]float64) {
+	for name, series := range map[string]*[]float64{
+		metricCPU: &s.CPU, metricMemory: &s.Memory,
+		"wedsync_ws_connections": &s.Connections, "wedsync_calls_in_flight": &s.InFlight, "wedsync_integrations_queued": &s.Queued,
+	} {
+		value, ok := metrics[name]
+		if !ok {
+			value = -1
+		}
+		*series = append(*series, value)
+	}
+}
 
 // scrapeEvery is the least time between two requests for a node's metrics. Each wakes all of its integrations, and would
 // otherwise be a noticeable part of the load.
 const scrapeEvery = 1900 * time.Millisecond
 
-// sampler periodically samples the nodes and this process.
-type sampler struct {
-	nodes []*node
-	crowd *crowd
-	begun time.Time
-	step  time.Duration
+// sample is the state of the nodes and of this process at one time.
+type sample struct {
+	at      float64 // seconds since the start of the run
+	clients float64 // active subscriptions
+	cpu     float64 // cores used by this process: clients, vendors and bookkeeping
+	machine float64 // cores in use on the whole machine; -1 if unknown
 
-	Seconds []float64
-	Nodes   map[string]*NodeSeries
-	Clients []float64 // active subscriptions
-	CPU     []float64 // cores used by this process: clients, vendors and bookkeeping
-	Machine []float64 // cores in use on the whole machine; -1 if unknown
-	last    map[string]float64
-
-	scraped   map[string]map[string]float64 // each node's last metrics, in the units of NodeSeries
-	scrapedAt float64                       // in seconds
+	nodes map[string]map[string]float64 // each node's last metrics
 }
 
-func newSampler(nodes []*node, c *crowd, begun time.Time, step time.Duration) *sampler {
-	s := &sampler{nodes: nodes, crowd: c, begun: begun, step: step, Nodes: map[string]*NodeSeries{}, last: map[string]float64{}}
-	s.scraped = map[string]map[string]float64{}
-	for _, n := range nodes {
-		s.Nodes[n.name] = &NodeSeries{}
+// meter turns a counter into a rate.
+type meter struct {
+	total float64
+	at    time.Time
+}
+
+// rate returns the counter's increase per second. It returns 0 for the first reading and after a counter reset.
+func (m *meter) rate(total float64) float64 {
+	before := *m
+	if *m = (meter{total, time.Now()}); before.at.IsZero() || total < before.total {
+		return 0
 	}
-	return s
+	return (total - before.total) / m.at.Sub(before.at).Seconds()
 }
 
-// run samples until ctx is done.
-func (s *sampler) run(ctx context.Context) {
-	tick := time.NewTicker(s.step)
-	defer tick.Stop()
-	for {
-		s.look(ctx)
+// sample takes a sample at each step until ctx is done.
+func (r *run) sample(ctx context.Context) {
+	var s sample
+	var own, machine meter
+	var scraped time.Time
+	nodes := make([]meter, len(r.nodes))
+	for tick := time.Tick(r.cfg.Profile.step()); ; {
+		s.at, s.clients, s.cpu, s.machine = time.Since(r.ledger.begun).Seconds(), float64(r.crowd.subscribed()), own.rate(ownCPU()), -1
+		text, _ := os.ReadFile("/proc/stat") // only Linux has it
+		if busy, ok := busyIn(text); ok {
+			s.machine = machine.rate(busy)
+		}
+		if time.Since(scraped) >= scrapeEvery {
+			scraped, s.nodes = time.Now(), map[string]map[string]float64{}
+			for i, n := range r.nodes {
+				m := n.metrics(ctx)
+				if total, ok := m[metricCPU]; ok {
+					m[metricCPU], m[metricMemory] = nodes[i].rate(total), m[metricMemory]/1e6
+				}
+				s.nodes[n.name] = m
+			}
+		}
+		r.samples = append(r.samples, s)
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return
 		}
 	}
-}
-
-func (s *sampler) look(ctx context.Context) {
-	now := time.Since(s.begun).Seconds()
-	elapsed := s.step.Seconds()
-	if n := len(s.Seconds); n > 0 {
-		elapsed = now - s.Seconds[n-1]
-	}
-	s.Seconds = append(s.Seconds, now)
-	s.Clients = append(s.Clients, float64(s.crowd.subscribed.Load()))
-	s.CPU = append(s.CPU, s.rate("load", ownCPU(), elapsed))
-	machine := -1.0
-	if busy, ok := machineCPU(); ok {
-		machine = s.rate("machine", busy, elapsed)
-	}
-	s.Machine = append(s.Machine, machine)
-	if since := now - s.scrapedAt; len(s.scraped) == 0 || since >= scrapeEvery.Seconds() {
-		s.scrapedAt = now
-		for _, n := range s.nodes {
-			m := n.metrics(ctx)
-			if total, ok := m[metricCPU]; ok {
-				m[metricCPU], m[metricMemory] = s.rate("node "+n.name, total, since), m[metricMemory]/1e6
-			}
-			s.scraped[n.name] = m
-		}
-	}
-	for name, m := range s.scraped {
-		series := s.Nodes[name]
-		series.CPU, series.Memory = append(series.CPU, value(m, metricCPU)), append(series.Memory, value(m, metricMemory))
-		series.Connections = append(series.Connections, value(m, metricConnections))
-		series.InFlight = append(series.InFlight, value(m, metricInFlight))
-		series.Queued = append(series.Queued, value(m, metricQueued))
-	}
-}
-
-// evenly returns a function that resamples a series into n equal steps, using the last sample before each step's
-// end. On a busy machine, samples can be late or missing.
-func (s *sampler) evenly(n int) func(samples []float64) []float64 {
-	of := make([]int, n)
-	for i, k := 0, 0; i < n; i++ {
-		for k+1 < len(s.Seconds) && s.Seconds[k+1] < float64(i+1)*s.step.Seconds() {
-			k++
-		}
-		of[i] = k
-	}
-	return func(samples []float64) []float64 {
-		even := make([]float64, n)
-		for i, k := range of {
-			even[i] = samples[k]
-		}
-		return even
-	}
-}
-
-func value(m map[string]float64, name string) float64 {
-	if v, ok := m[name]; ok {
-		return v
-	}
-	return -1
-}
-
-// rate returns a counter's increase per second. It returns 0 for the first sample and after a counter reset.
-func (s *sampler) rate(name string, total, elapsed float64) float64 {
-	before, known := s.last[name]
-	s.last[name] = total
-	if !known || total < before || elapsed <= 0 {
-		return 0
-	}
-	return (total - before) / elapsed
 }
 
 // metrics fetches a node's metrics. It returns nil if the node does not respond.
@@ -159,8 +115,8 @@ func (n *node) metrics(ctx context.Context) map[string]float64 {
 // parseMetrics returns the unlabeled samples in Prometheus's text format.
 func parseMetrics(text []byte) map[string]float64 {
 	found := map[string]float64{}
-	for lines := bufio.NewScanner(bytes.NewReader(text)); lines.Scan(); {
-		name, number, ok := strings.Cut(lines.Text(), " ")
+	for line := range strings.SplitSeq(string(text), "\n") {
+		name, number, ok := strings.Cut(line, " ")
 		if !ok || strings.HasPrefix(name, "#") || strings.Contains(name, "{") {
 			continue
 		}
@@ -181,16 +137,8 @@ func ownCPU() float64 {
 // userHertz is the number of /proc/stat ticks per second (sysconf(3), _SC_CLK_TCK).
 const userHertz = 100
 
-// machineCPU returns the whole machine's busy CPU time in seconds. ok is false if it is unavailable.
-func machineCPU() (seconds float64, ok bool) {
-	text, err := os.ReadFile("/proc/stat")
-	if err != nil {
-		return 0, false
-	}
-	return busyIn(text)
-}
-
-// busyIn sums the busy times in the first line of proc_stat(5): user, nice, system, irq, softirq and steal.
+// busyIn returns the machine's busy CPU time from the first line of proc_stat(5). It is the sum of user,
+// nice, system, irq, softirq and steal.
 func busyIn(text []byte) (seconds float64, ok bool) {
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	fields := strings.Fields(string(line))

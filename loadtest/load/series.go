@@ -2,14 +2,10 @@ package load
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 )
 
 // chart groups the observations into time steps.
@@ -21,24 +17,34 @@ type chart struct {
 }
 
 // series builds the chart data from the observations so far.
-func (t *ledger) series(s *sampler) Series {
-	c := &chart{t: t, step: s.step, n: int(s.Seconds[len(s.Seconds)-1]/s.step.Seconds()) + 1}
-	for i := range c.n {
-		c.Seconds = append(c.Seconds, float64(i)*c.step.Seconds())
-	}
-	evenly := s.evenly(c.n)
-	c.Clients, c.CPU, c.Machine, c.Nodes = evenly(s.Clients), evenly(s.CPU), evenly(s.Machine), map[string]*NodeSeries{}
-	for name, n := range s.Nodes {
-		c.Nodes[name] = &NodeSeries{
-			CPU: evenly(n.CPU), Memory: evenly(n.Memory), Connections: evenly(n.Connections), InFlight: evenly(n.InFlight), Queued: evenly(n.Queued),
-		}
-	}
+func (t *ledger) series(samples []sample) Series {
+	step := t.plan.profile.step()
+	c := &chart{t: t, step: step, n: int(samples[len(samples)-1].at/step.Seconds()) + 1}
+	c.resample(samples)
 	c.Vendors = map[string]*VendorSeries{}
 	c.publishes()
 	c.deliveries()
+	c.calls()
 	c.live()
 	c.open()
 	return c.Series
+}
+
+// resample adds the last sample before each step's end. On a busy machine, samples can be late or missing.
+func (c *chart) resample(samples []sample) {
+	c.Nodes = map[string]*NodeSeries{}
+	for i := range c.n {
+		for len(samples) > 1 && samples[1].at < float64(i+1)*c.step.Seconds() {
+			samples = samples[1:]
+		}
+		s := samples[0]
+		c.Seconds, c.Clients = append(c.Seconds, float64(i)*c.step.Seconds()), append(c.Clients, s.clients)
+		c.CPU, c.Machine = append(c.CPU, s.cpu), append(c.Machine, s.machine)
+		for name, metrics := range s.nodes {
+			c.Nodes[name] = orNone(c.Nodes[name])
+			c.Nodes[name].add(metrics)
+		}
+	}
 }
 
 // at returns the step that contains a time.
@@ -60,19 +66,16 @@ func (c *chart) perSecond(rows ...[]float64) {
 
 func (c *chart) publishes() {
 	c.Planned, c.Accepted, c.NotTaken = c.row(), c.row(), c.row()
-	for _, a := range c.t.plan.arrivals {
-		if at := int(a.at / c.step); at < c.n { // later events were skipped because the run was interrupted
+	took := make([]latency.Samples, c.n)
+	for _, p := range c.t.publishes {
+		if at := int(p.at / c.step); at < c.n { // later events were skipped because the run was interrupted
 			c.Planned[at]++
 		}
-	}
-	took := make([]*hdrhistogram.Histogram, c.n)
-	for i, op := range c.t.ops {
-		if op.Outcome == checker.Accepted {
-			c.Accepted[c.at(op.End)]++
-			scheduled := c.t.plan.arrivals[c.t.of[i]].at
-			note(took, c.after(scheduled), op.End.Sub(c.t.begun)-scheduled)
-		} else {
-			c.NotTaken[c.at(op.End)]++
+		if p.accepted {
+			c.Accepted[c.at(p.answered)]++
+			took[c.after(p.at)] = append(took[c.after(p.at)], c.t.since(&p, p.answered))
+		} else if !p.answered.IsZero() {
+			c.NotTaken[c.at(p.answered)]++
 		}
 	}
 	c.AcceptP50, c.AcceptP99 = percentiles(took)
@@ -93,50 +96,28 @@ func share(part, all []float64) []float64 {
 
 func (c *chart) deliveries() {
 	owed, came, soon := c.row(), c.row(), c.row()
-	took := map[string][]*hdrhistogram.Histogram{}
-	for i, op := range c.t.ops {
-		if op.Outcome != checker.Accepted {
+	took := map[string][]latency.Samples{}
+	for _, d := range c.t.deliveries {
+		if !d.due() {
 			continue
 		}
-		a := &c.t.plan.arrivals[c.t.of[i]]
-		owed[c.after(a.at)] += float64(len(c.t.needed(a)))
-		for _, id := range c.t.needed(a) {
-			v := c.vendor(c.t.byDelivery[event.DeliveryID(a.channel, a.id, id)].vendor)
-			v.Waiting[c.at(op.End)]++
+		v, scheduled := c.vendor(d.vendor), c.after(d.of.at)
+		if owed[scheduled]++; d.of.accepted {
+			if v.Waiting[c.at(d.of.answered)]++; d.finished() {
+				v.Waiting[c.at(cmp.Or(d.arrived, d.died))]--
+			}
 		}
-	}
-	c.Calls, c.Refused = c.row(), c.row()
-	taken := c.row()
-	for _, one := range c.t.calls {
-		c.Calls[c.at(one.ended)]++
-		if one.taken {
-			taken[c.at(one.ended)]++
-		} else {
-			c.Refused[c.at(one.ended)]++
+		if !d.delivered() {
+			continue
 		}
-	}
-	for _, one := range c.t.firsts() {
-		a := &c.t.plan.arrivals[one.arrival]
-		late := one.ended.Sub(c.t.begun) - a.at
-		came[c.after(a.at)]++
-		if late <= analytics.LatencyLimit {
-			soon[c.after(a.at)]++
+		if came[scheduled]++; c.t.inTime(d) {
+			soon[scheduled]++
 		}
-		v := c.vendor(one.vendor)
-		if c.t.accepted[one.arrival] {
-			v.Waiting[c.at(one.ended)]--
-		} else { // delivered although the publisher saw no success
-			owed[c.after(a.at)]++
+		if took[d.vendor] == nil {
+			took[d.vendor] = make([]latency.Samples, c.n)
 		}
-		if took[one.vendor] == nil {
-			took[one.vendor] = make([]*hdrhistogram.Histogram, c.n)
-		}
-		note(took[one.vendor], c.at(one.ended), late)
-	}
-	for id, died := range c.t.ends {
-		if d := c.t.byDelivery[id]; c.t.accepted[d.arrival] {
-			c.vendor(d.vendor).Waiting[c.at(died.at)]--
-		}
+		step := &took[d.vendor][c.at(d.arrived)]
+		*step = append(*step, c.t.since(d.of, d.arrived))
 	}
 	for name, steps := range took {
 		c.Vendors[name].P50, c.Vendors[name].P99 = percentiles(steps)
@@ -149,7 +130,20 @@ func (c *chart) deliveries() {
 			v.Waiting[i] = max(0, v.Waiting[i]) // a delivery can arrive before the publish response
 		}
 	}
-	c.Success, c.InTime, c.Attempts = share(came, owed), share(soon, owed), share(taken, c.Calls)
+	c.Success, c.InTime = share(came, owed), share(soon, owed)
+}
+
+func (c *chart) calls() {
+	c.Calls, c.Refused = c.row(), c.row()
+	taken := c.row()
+	for _, one := range c.t.calls {
+		if c.Calls[c.at(one.ended)]++; one.taken {
+			taken[c.at(one.ended)]++
+		} else {
+			c.Refused[c.at(one.ended)]++
+		}
+	}
+	c.Attempts = share(taken, c.Calls)
 	c.perSecond(c.Calls, c.Refused)
 }
 
@@ -161,47 +155,25 @@ func (c *chart) vendor(name string) *VendorSeries {
 	return c.Vendors[name]
 }
 
-// note adds a duration to a step's histogram. Two significant digits are enough for a chart.
-func note(steps []*hdrhistogram.Histogram, at int, d time.Duration) {
-	if steps[at] == nil {
-		steps[at] = hdrhistogram.New(1, int64(time.Hour/time.Microsecond), 2)
-	}
-	record(steps[at], d)
-}
-
 // percentiles returns each step's p50 and p99, or -1 for empty steps.
-func percentiles(steps []*hdrhistogram.Histogram) (p50, p99 []float64) {
-	for _, h := range steps {
+func percentiles(steps []latency.Samples) (p50, p99 []float64) {
+	for _, took := range steps {
 		q := Quantiles{P50: -1, P99: -1}
-		if h != nil {
-			q = quantiles(h)
+		if len(took) > 0 {
+			q = quantiles(took)
 		}
 		p50, p99 = append(p50, q.P50), append(p99, q.P99)
 	}
 	return p50, p99
 }
 
-// firsts returns the first accepted call of each delivery.
-func (t *ledger) firsts() (first []call) {
-	known := map[string]bool{}
-	calls := slices.Clone(t.calls)
-	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.ended.UnixNano(), b.ended.UnixNano()) })
-	for _, one := range calls {
-		if one.taken && !known[one.receipt.DeliveryID] {
-			known[one.receipt.DeliveryID] = true
-			first = append(first, one)
-		}
-	}
-	return first
-}
-
 func (c *chart) live() {
 	c.Seen = c.row()
-	steps := make([]*hdrhistogram.Histogram, c.n)
-	for k, s := range c.t.sightings {
+	steps := make([]latency.Samples, c.n)
+	for _, s := range c.t.sightings {
 		c.Seen[c.at(s.At)]++
-		if i := c.t.seen[k]; i >= 0 {
-			note(steps, c.at(s.At), s.At.Sub(c.t.begun)-c.t.plan.arrivals[i].at)
+		if p := c.t.byEvent[s.Channel+" "+s.EventID]; p != nil {
+			steps[c.at(s.At)] = append(steps[c.at(s.At)], c.t.since(p, s.At))
 		}
 	}
 	c.LiveP50, c.LiveP99 = percentiles(steps)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -30,6 +31,7 @@ type Target struct {
 // node is one node of a Target.
 type node struct {
 	name, url, host string
+	socket          string // the URL for WebSocket clients
 	api             *nodeproc.Client
 	proc            *nodeproc.Node // nil for an external node
 	cfg             nodeproc.Config
@@ -57,7 +59,8 @@ func Reach(e External) (*Target, error) {
 		if u.Port() == "" {
 			host += map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
 		}
-		t.nodes = append(t.nodes, &node{name: u.Host, url: address, host: host, api: nodeproc.NewClient(strings.TrimSuffix(address, "/"), e.Key)})
+		socket := strings.Replace(u.Scheme, "http", "ws", 1) + "://" + u.Host + u.Path + "/connection/websocket"
+		t.nodes = append(t.nodes, &node{name: u.Host, url: address, host: host, socket: socket, api: nodeproc.NewClient(strings.TrimSuffix(address, "/"), e.Key)})
 	}
 	return t, nil
 }
@@ -73,19 +76,17 @@ type Local struct {
 func LocalNodes() []int { return []int{1, 3, 5} }
 
 // Start starts a ClickHouse server and nodes with the given settings. Call Close to stop them.
-func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target, err error) {
+func Start(ctx context.Context, l Local, settings map[string]string) (*Target, error) {
 	t := &Target{}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, t.Close())
-		}
-	}()
-	if t.dir, err = os.MkdirTemp("", "wedsync-load-"); err != nil {
-		return nil, err
+	if err := must.Catch(func() { t.start(ctx, l, settings) }); err != nil {
+		return nil, errors.Join(err, t.Close())
 	}
-	if t.database, err = embedded.Start(ctx, embedded.Config{Dir: t.dir}); err != nil {
-		return nil, err
-	}
+	return t, nil
+}
+
+func (t *Target) start(ctx context.Context, l Local, settings map[string]string) {
+	t.dir = must.Get(os.MkdirTemp("", "wedsync-load-"))
+	t.database = must.Get(embedded.Start(ctx, embedded.Config{Dir: t.dir}))
 	t.clickhouse = t.database.DSN()
 	flags := []string{
 		"--insecure", "--clickhouse", t.clickhouse, "--log-level", "error",
@@ -94,63 +95,35 @@ func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target,
 	for key, value := range settings {
 		flags = append(flags, "--set", key+"="+value)
 	}
-	if err := t.configure(l, flags); err != nil {
-		return nil, err
+	if l.Nodes == 1 {
+		t.launch(l, &node{name: "node-1"}, flags)
+	} else {
+		key, seeds := make([]byte, 32), make([]string, l.Nodes)
+		_, _ = rand.Read(key) // it does not fail
+		for i := range seeds {
+			seeds[i] = must.Get(nodeproc.FreeBind())
+		}
+		flags = append(flags, "--join", strings.Join(seeds, ","), "--cluster-key", base64.StdEncoding.EncodeToString(key))
+		for i, seed := range seeds {
+			t.launch(l, &node{name: fmt.Sprintf("node-%d", i+1)}, flags, "--bind", seed)
+		}
+		t.launch(l, &node{name: "edge-1", edge: true}, flags, "--bind", must.Get(nodeproc.FreeBind()), "--set", "cluster.roles=edge")
 	}
 	for _, n := range t.nodes {
-		if n.proc, err = nodeproc.Start(n.cfg); err != nil {
-			return nil, err
-		}
+		must.Do(n.await(ctx))
+		n.api = must.Get(n.proc.Client())
 	}
-	for _, n := range t.nodes {
-		if err := n.await(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return t, nil
 }
 
-// configure prepares each node's command line and log file.
-func (t *Target) configure(l Local, flags []string) error {
-	key := make([]byte, 32)
-	_, _ = rand.Read(key) // it does not fail
-	var binds []string
-	for range l.Nodes + 1 {
-		bind, err := nodeproc.FreeBind()
-		if err != nil {
-			return err
-		}
-		binds = append(binds, bind)
+// launch adds a node, and starts it without waiting for it.
+func (t *Target) launch(l Local, n *node, common []string, own ...string) {
+	t.nodes = append(t.nodes, n)
+	n.host, n.log = must.Get(nodeproc.FreeAddress()), must.Get(os.Create(filepath.Join(t.dir, n.name+".log")))
+	n.cfg = nodeproc.Config{
+		Binary: l.Binary, Dir: filepath.Join(t.dir, n.name), Addr: n.host, Flags: slices.Concat(common, own, []string{"--name", n.name}), Env: l.Env, Stderr: n.log,
 	}
-	seeds := binds[:l.Nodes]
-	for i := range l.Nodes + 1 {
-		n := &node{name: fmt.Sprintf("node-%d", i+1), edge: i == l.Nodes}
-		if n.edge {
-			n.name = "edge-1"
-		}
-		addr, err := nodeproc.FreeAddress()
-		if err != nil {
-			return err
-		}
-		own := append(slices.Clone(flags), "--name", n.name)
-		if l.Nodes > 1 {
-			own = append(own, "--bind", binds[i], "--join", strings.Join(seeds, ","), "--cluster-key", base64.StdEncoding.EncodeToString(key))
-		} else if n.edge {
-			break // a single node has no edge
-		}
-		if n.edge {
-			own = append(own, "--set", "cluster.roles=edge")
-		}
-		log, err := os.Create(filepath.Join(t.dir, n.name+".log"))
-		if err != nil {
-			return err
-		}
-		n.log = log
-		n.cfg = nodeproc.Config{Binary: l.Binary, Dir: filepath.Join(t.dir, n.name), Addr: addr, Flags: own, Env: l.Env, Stderr: log}
-		n.host, n.url = addr, "http://"+addr
-		t.nodes = append(t.nodes, n)
-	}
-	return nil
+	n.proc = must.Get(nodeproc.Start(n.cfg))
+	n.url, n.socket = n.proc.URL(), n.proc.WebSocketURL()
 }
 
 // startWithin is how long a node may take to be ready.
@@ -163,12 +136,7 @@ func (n *node) await(ctx context.Context) error {
 		said, _ := os.ReadFile(n.log.Name())
 		return fmt.Errorf("%s: %w\n%s", n.name, err, said)
 	}
-	if n.api != nil {
-		return nil
-	}
-	var err error
-	n.api, err = n.proc.Client()
-	return err
+	return nil
 }
 
 // Close stops the processes that Start started, and removes their data.

@@ -46,11 +46,7 @@ const (
 // StartEmail starts the simulator. If Config.Port is set, the SMTP server listens on the next port. ctx applies
 // only to startup.
 func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
-	keys, err := newMailKeys()
-	if err != nil {
-		return nil, err
-	}
-	v := &Email{web: newWeb("email", cfg), keys: keys, tls: "none", password: secret("email", "password")}
+	v := &Email{web: newWeb("email", cfg), keys: newMailKeys(), tls: "none", password: secret("email", "password")}
 	v.tokens.access, v.tokens.refresh = map[string]bool{}, "refresh-first"
 	v.route("POST /oauth2/token", endpoint{take: v.grant, fail: signedFailure, probe: true})
 	if _, err := listen(ctx, v.web, v); err != nil {

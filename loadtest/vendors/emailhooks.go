@@ -22,6 +22,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 var _ Sender = (*Email)(nil)
@@ -37,15 +39,11 @@ type mailKeys struct {
 }
 
 // newMailKeys returns the same keys in every process, like the other simulators' secrets.
-func newMailKeys() (k mailKeys, err error) {
-	k.password, k.mailgun = secret("email", "webhook_password"), secret("email", "mailgun_signing_key")
+func newMailKeys() mailKeys {
 	seed := sha256.Sum256([]byte(secret("email", "sendgrid")))
-	if k.sendGrid, err = ecdsa.ParseRawPrivateKey(elliptic.P256(), seed[:]); err != nil {
-		return k, err
-	}
-	der, err := x509.MarshalPKIXPublicKey(&k.sendGrid.PublicKey)
-	k.sendGridPublic = base64.StdEncoding.EncodeToString(der)
-	return k, err
+	key := must.Get(ecdsa.ParseRawPrivateKey(elliptic.P256(), seed[:])) // the seed is a valid key
+	public := base64.StdEncoding.EncodeToString(must.Get(x509.MarshalPKIXPublicKey(&key.PublicKey)))
+	return mailKeys{secret("email", "webhook_password"), secret("email", "mailgun_signing_key"), key, public}
 }
 
 // Webhooks returns a realistic webhook of each type that the vendor sends.

@@ -15,12 +15,7 @@ type receipts struct {
 	kept    []Receipt
 	taken   map[string]int // by ID
 	counts  Counts
-	waiters []waiter
-}
-
-type waiter struct {
-	n    int
-	done chan struct{}
+	changed chan struct{} // closed by the next request; nil if no caller waits
 }
 
 // add records a request and sets its Repeat field.
@@ -42,13 +37,10 @@ func (l *receipts) add(r *Receipt) {
 	if l.cfg.Notify != nil {
 		l.cfg.Notify(*r)
 	}
-	reached := l.reached()
-	l.waiters = slices.DeleteFunc(l.waiters, func(w waiter) bool {
-		if reached >= w.n {
-			close(w.done)
-		}
-		return reached >= w.n
-	})
+	if l.changed != nil {
+		close(l.changed)
+		l.changed = nil
+	}
 }
 
 func (l *receipts) count(r *Receipt) {
@@ -67,11 +59,17 @@ func (l *receipts) count(r *Receipt) {
 	}
 }
 
-func (l *receipts) reached() int {
-	if l.cfg.Discard {
-		return l.counts.Taken
+// progress returns the count that Wait looks at, and a channel that is closed by the next request.
+func (l *receipts) progress() (int, <-chan struct{}) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.changed == nil {
+		l.changed = make(chan struct{})
 	}
-	return l.counts.Distinct
+	if l.cfg.Discard {
+		return l.counts.Taken, l.changed
+	}
+	return l.counts.Distinct, l.changed
 }
 
 // Received returns the retained receipts, oldest first.
@@ -97,21 +95,12 @@ func (l *receipts) Forget() {
 
 // Wait blocks until n distinct deliveries have been accepted, or ctx is done.
 func (l *receipts) Wait(ctx context.Context, n int) error {
-	l.mu.Lock()
-	if l.reached() >= n {
-		l.mu.Unlock()
-		return nil
+	for reached, changed := l.progress(); reached < n; reached, changed = l.progress() {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return fmt.Errorf("%d of %d deliveries were accepted: %w", reached, n, context.Cause(ctx))
+		}
 	}
-	w := waiter{n, make(chan struct{})}
-	l.waiters = append(l.waiters, w)
-	l.mu.Unlock()
-	select {
-	case <-w.done:
-		return nil
-	case <-ctx.Done():
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.waiters = slices.DeleteFunc(l.waiters, func(o waiter) bool { return o.done == w.done })
-	return fmt.Errorf("%d of %d deliveries were accepted: %w", l.reached(), n, context.Cause(ctx))
+	return nil
 }

@@ -16,6 +16,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // signedService simulates a vendor without an API of its own, using Standard Webhooks in both directions. It
@@ -24,13 +25,9 @@ type signedService struct {
 	*web
 	title    string
 	category event.Category
-	check    func(body []byte) error // validates a request body
-	clients  *clients                // nil if the vendor does not accept profiles
-	signing  string                  // verifies incoming requests
-	webhook  string                  // signs outgoing webhooks
-	verify   *standardwebhooks.Webhook
-	sign     *standardwebhooks.Webhook
-	wrong    *standardwebhooks.Webhook
+	check    func(body []byte) error   // validates a request body
+	clients  *clients                  // nil if the vendor does not accept profiles
+	verify   *standardwebhooks.Webhook // has the key for incoming requests
 }
 
 // secret returns a secret that is the same on every start.
@@ -44,21 +41,15 @@ func webhookSecret(name, use string) string {
 	return "whsec_" + base64.StdEncoding.EncodeToString(sum[:])
 }
 
+func webhookKey(name, use string) *standardwebhooks.Webhook {
+	return must.Get(standardwebhooks.NewWebhook(webhookSecret(name, use))) // the secret is always well-formed
+}
+
 const signedPath = "/webhooks/wedding"
 
 // startSigned starts a simulator. outer wraps it in the vendor's exported type.
-func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func([]byte) error, outer func(*signedService) V) (none V, err error) {
-	v := &signedService{
-		web: newWeb(name, cfg), title: title, category: category, check: check,
-		signing: webhookSecret(name, "signing"), webhook: webhookSecret(name, "webhook"),
-	}
-	var errs [3]error
-	v.verify, errs[0] = standardwebhooks.NewWebhook(v.signing)
-	v.sign, errs[1] = standardwebhooks.NewWebhook(v.webhook)
-	v.wrong, errs[2] = standardwebhooks.NewWebhook(webhookSecret(name, "wrong"))
-	if err := errors.Join(errs[:]...); err != nil {
-		return none, err
-	}
+func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func([]byte) error, outer func(*signedService) V) (V, error) {
+	v := &signedService{web: newWeb(name, cfg), title: title, category: category, check: check, verify: webhookKey(name, "signing")}
 	v.route("POST "+signedPath, endpoint{read: v.read, take: v.take, fail: signedFailure})
 	return listen(ctx, v.web, outer(v))
 }
@@ -66,7 +57,7 @@ func startSigned[V Vendor](ctx context.Context, name, title string, category eve
 // Integration returns an integration for this simulator, and its secrets.
 func (v *signedService) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, v.title, v.category, map[string]any{"url": v.url + signedPath})
-	return in, event.Secrets{"signing": {event.SecretOf(v.signing)}, "webhook": {event.SecretOf(v.webhook)}}
+	return in, event.Secrets{"signing": {event.SecretOf(webhookSecret(v.name, "signing"))}, "webhook": {event.SecretOf(webhookSecret(v.name, "webhook"))}}
 }
 
 func (v *signedService) read(h http.Header, r *Receipt) {
@@ -123,11 +114,7 @@ func (v *signedService) Send(ctx context.Context, to string, w Webhook) ([]Sent,
 		return nil, fmt.Errorf("%s: encode the webhook: %w", v.name, err)
 	}
 	return v.sendSigned(ctx, to, w.ID, body, func(at time.Time, wrong string) http.Header {
-		key := v.sign
-		if wrong != "" {
-			key = v.wrong
-		}
-		signature, _ := key.Sign(w.ID, at, body) // it never fails
+		signature, _ := webhookKey(v.name, "webhook"+wrong).Sign(w.ID, at, body) // it never fails
 		h := http.Header{}
 		h.Set(standardwebhooks.HeaderWebhookID, w.ID)
 		h.Set(standardwebhooks.HeaderWebhookTimestamp, strconv.FormatInt(at.Unix(), 10))
