@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -46,54 +47,41 @@ Examples:
 
 func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := queryOf(map[string]string{"limit": strconv.Itoa(c.Limit), "node": c.Node, "shard": c.Shard, "kind": c.Kind, "id": c.ID})
-	found, raw, err := fetchJSON[actors.ActorList](ctx, node, http.MethodGet, "/api/actors", query, nil)
-	switch {
-	case err != nil:
+	return render(ctx, node, p, http.MethodGet, "/api/actors", query, nil, func(found actors.ActorList) (err error) {
+		switch {
+		case found.Total == 0:
+			p.say("No actors found. Idle channels and integrations have no actor, and neither do edge nodes.")
+		case c.Totals:
+			err = list(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t actors.ActorTotal) []string {
+				return []string{t.Node, t.Kind, strconv.Itoa(t.Actors), strconv.Itoa(t.Unhealthy), strconv.Itoa(t.Mailbox), count(t.Restarts)}
+			})
+		default:
+			err = printActors(p, &found)
+		}
+		for _, m := range found.Missing {
+			p.say("The actors of node %s are not shown: %s.", plain(m.Node), plain(m.Reason))
+		}
 		return err
-	case p.json:
-		return p.object(raw)
-	case found.Total == 0:
-		p.say("No actors found. Idle channels and integrations have no actor, and neither do edge nodes.")
-	case c.Totals:
-		err = printActorTotals(p, &found)
-	default:
-		err = printActors(p, &found)
-	}
-	for _, m := range found.Missing {
-		p.say("The actors of node %s are not shown: %s.", plain(m.Node), plain(m.Reason))
-	}
-	return err
+	})
 }
 
 func printActors(p printer, found *actors.ActorList) error {
 	head := []string{"node", "shard", "kind", "id", "state", "mailbox", "breaker", "backoff", "restarts", "last panic"}
 	err := list(p, found.Items, head, func(a actors.ActorStatus) []string {
-		shard, state, backoff, lastPanic := "", a.State, "", ""
-		if a.Shard != nil {
-			shard = strconv.Itoa(*a.Shard)
-		}
+		state, backoff, lastPanic := a.State, "", ""
 		if state == "stuck" {
 			state += " for " + time.Duration(a.BusyFor).Round(time.Second).String()
 		}
-		switch {
-		case !a.RestartAt.IsZero():
-			backoff = "until " + clock(a.RestartAt)
-		case !a.NextAttempt.IsZero():
-			backoff = "until " + clock(a.NextAttempt)
+		if until := cmp.Or(clock(a.RestartAt), clock(a.NextAttempt)); until != "" {
+			backoff = "until " + until
 		}
 		if a.LastPanic != nil {
 			lastPanic = clock(a.LastPanic.At) + " " + short(a.LastPanic.Text, 80)
 		}
-		return []string{a.Node, shard, a.Kind, a.ID, state, strconv.Itoa(a.Mailbox), a.Breaker, backoff, strconv.FormatUint(a.Restarts, 10), lastPanic}
+		return []string{a.Node, optionalCount(a.Shard), a.Kind, a.ID, state, strconv.Itoa(a.Mailbox), a.Breaker, backoff, count(a.Restarts), lastPanic}
 	})
 	if len(found.Items) < found.Total {
 		p.say("Showing the worst %d of %d actors. Use --limit or a filter to see others.", len(found.Items), found.Total)
 	}
 	return err
-}
-
-func printActorTotals(p printer, found *actors.ActorList) error {
-	return list(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t actors.ActorTotal) []string {
-		return []string{t.Node, t.Kind, strconv.Itoa(t.Actors), strconv.Itoa(t.Unhealthy), strconv.Itoa(t.Mailbox), strconv.FormatUint(t.Restarts, 10)}
-	})
 }

@@ -97,11 +97,7 @@ func (c analyticsQueryCmd) format(p printer) rowFormat {
 	return rowFormat{
 		head: func(names []string) error { head = names; return nil },
 		row: func(values []any) error {
-			cells := make([]string, len(values))
-			for i, v := range values {
-				cells[i] = fmt.Sprint(cell(v))
-			}
-			rows = append(rows, cells)
+			rows = append(rows, convert(values, func(v any) string { return fmt.Sprint(cell(v)) }))
 			return nil
 		},
 		end: func() error { return p.table(head, rows) },
@@ -111,20 +107,9 @@ func (c analyticsQueryCmd) format(p printer) rowFormat {
 func csvRows(out io.Writer) rowFormat {
 	w := sheet.NewWriter(out)
 	return rowFormat{
-		head: func(names []string) error {
-			cells := make([]any, len(names))
-			for i, name := range names {
-				cells[i] = name
-			}
-			return w.Write(cells...)
-		},
-		row: func(values []any) error {
-			for i, v := range values {
-				values[i] = cell(v)
-			}
-			return w.Write(values...)
-		},
-		end: w.Flush,
+		head: func(names []string) error { return w.Write(convert(names, func(name string) any { return name })...) },
+		row:  func(values []any) error { return w.Write(convert(values, cell)...) },
+		end:  w.Flush,
 	}
 }
 

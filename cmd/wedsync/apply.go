@@ -82,9 +82,9 @@ func (c applyCmd) Run(ctx context.Context, node *client, w world, p printer) err
 			return err
 		}
 	}
-	for i := range plan {
-		if err := plan[i].carryOut(ctx, node, p.note); err != nil {
-			return fmt.Errorf("%w; the earlier steps of the plan were applied, the later ones were not", err)
+	for _, a := range plan {
+		if err := a.carryOut(ctx, node, p.note); err != nil {
+			return fmt.Errorf("%s %s: %w; the earlier steps of the plan were applied, the later ones were not", a.Kind, a.ID, err)
 		}
 	}
 	return printPlanJSON(p, plan, true)
@@ -104,8 +104,7 @@ func printPlanJSON(p printer, plan []planStep, applied bool) error {
 func showPlan(p printer, plan []planStep) error {
 	counts := map[string]int{}
 	var rows [][]string
-	for i := range plan {
-		a := &plan[i]
+	for _, a := range plan {
 		counts[a.Action]++
 		notes := slices.Clone(a.Changes)
 		if len(a.Secrets) > 0 {

@@ -51,7 +51,7 @@ type backfillSum struct {
 }
 
 func (c integrationsBackfillCmd) Run(ctx context.Context, node *client, p printer) error {
-	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun}
+	sum := backfillSum{Run: cmp.Or(c.RunID, "run_"+strings.ToLower(rand.Text()[:16])), DryRun: c.DryRun, Events: []actors.BackfillCount{}}
 	in := map[string]any{"run": sum.Run, "since": c.Since, "until": c.Until, "dryRun": c.DryRun}
 	counts := map[actors.BackfillCount]int{}
 	for {
@@ -75,11 +75,8 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, node *client, p printe
 			break
 		}
 		in["since"], in["until"], in["after"] = part.Since, part.Until, part.Next
-		if !p.json {
-			p.say("%d deliveries so far", sum.Sent)
-		}
+		p.note(fmt.Sprint(sum.Sent, " deliveries so far"))
 	}
-	sum.Events = []actors.BackfillCount{}
 	for e, n := range counts {
 		e.Events = n
 		sum.Events = append(sum.Events, e)
@@ -97,20 +94,15 @@ func (s *backfillSum) show(p printer) error {
 	if p.json {
 		return p.object(s)
 	}
-	var rows [][]string
-	for _, e := range s.Events[:min(len(s.Events), maxCounts)] {
-		rows = append(rows, []string{strconv.Itoa(e.Events), e.Type, e.Channel})
-	}
-	if err := p.table([]string{"events", "type", "channel"}, rows); err != nil {
-		return err
-	}
-	if more := len(s.Events) - len(rows); more > 0 {
+	shown := s.Events[:min(len(s.Events), maxCounts)]
+	err := list(p, shown, []string{"events", "type", "channel"}, func(e actors.BackfillCount) []string { return []string{strconv.Itoa(e.Events), e.Type, e.Channel} })
+	if more := len(s.Events) - len(shown); more > 0 {
 		p.say("and %d more combinations of type and channel; use --json to list all", more)
 	}
 	if s.DryRun {
 		p.say("%d deliveries would be sent, %d skipped as superseded, %d events cannot be encoded", s.Sent, s.Superseded, s.Dead)
-		return nil
+	} else {
+		p.say("run %s: %d deliveries queued, %d skipped as superseded, %d dead-lettered", s.Run, s.Sent, s.Superseded, s.Dead)
 	}
-	p.say("run %s: %d deliveries queued, %d skipped as superseded, %d dead-lettered", s.Run, s.Sent, s.Superseded, s.Dead)
-	return nil
+	return err
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -150,10 +151,7 @@ func (f *backupFolder) close() error {
 func (f *backupFolder) receive(name string, from io.Reader, onProgress func(journal.Progress)) error {
 	if name == "problem.json" {
 		p := &problemError{}
-		if err := json.NewDecoder(from).Decode(p); err != nil {
-			return err
-		}
-		return p
+		return cmp.Or[error](json.NewDecoder(from).Decode(p), p)
 	}
 	if name != journal.ManifestFile && (!strings.HasSuffix(name, ".snapshot") || filepath.Base(name) != name) {
 		return fmt.Errorf("the node sent the file %.80q, which is not part of a backup", name)

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -109,7 +110,7 @@ func (c *client) call(ctx context.Context, method, path string, query url.Values
 	defer func() { _ = resp.Body.Close() }()
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, c.unreachable(err)
+		return nil, c.explain(err)
 	}
 	if len(text) > 0 && !json.Valid(text) {
 		return nil, fmt.Errorf("the server at %s is not a wedsync node: its response is not JSON", c.base)
@@ -119,11 +120,7 @@ func (c *client) call(ctx context.Context, method, path string, query url.Values
 
 // show prints the resource at path as JSON.
 func (c *client) show(ctx context.Context, p printer, path string) error {
-	text, err := c.call(ctx, http.MethodGet, path, nil, nil)
-	if err != nil {
-		return err
-	}
-	return p.object(text)
+	return render(ctx, c, p, http.MethodGet, path, nil, nil, func(raw json.RawMessage) error { return p.object(raw) })
 }
 
 // perform sends a request without a body. It then prints the message, or with --json one field that names the resource.
@@ -146,17 +143,10 @@ func (c *client) open(ctx context.Context, method, path string, query url.Values
 
 // explain converts an error of the API client into a message for the command's user.
 func (c *client) explain(err error) error {
-	if err == nil {
-		return nil
-	}
 	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return (*problemError)(p)
 	}
-	return c.unreachable(err)
-}
-
-func (c *client) unreachable(err error) error {
-	if errors.Is(err, context.Canceled) {
+	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
 	if u, ok := errors.AsType[*url.Error](err); ok {
@@ -194,19 +184,33 @@ func fetchWithRetry[T any](ctx context.Context, c *client, method, path string, 
 	end := time.Now().Add(retryFor)
 	for {
 		out, text, err := fetchJSON[T](ctx, c, method, path, nil, in)
-		var p *problemError
-		if !errors.As(err, &p) || p.RetryAfter <= 0 {
-			return out, text, err
-		}
-		wait := time.Duration(p.RetryAfter) * time.Second
-		if time.Now().Add(wait).After(end) {
+		p, ok := errors.AsType[*problemError](err)
+		if !ok || p.RetryAfter <= 0 || time.Until(end) < time.Duration(p.RetryAfter)*time.Second {
 			return out, text, err
 		}
 		select {
-		case <-time.After(wait):
+		case <-time.After(time.Duration(p.RetryAfter) * time.Second):
 			c.retries++
 		case <-ctx.Done():
 			return out, text, ctx.Err()
 		}
 	}
+}
+
+// render calls the API. It prints the response as it is with --json, and otherwise passes it to text.
+func render[T any](ctx context.Context, c *client, p printer, method, path string, query url.Values, in any, text func(T) error) error {
+	out, raw, err := fetchJSON[T](ctx, c, method, path, query, in)
+	switch {
+	case err != nil:
+		return err
+	case p.json:
+		return p.object(raw)
+	}
+	return text(out)
+}
+
+// hasStatus reports whether err is a response of the API with one of the statuses.
+func hasStatus(err error, statuses ...int) bool {
+	p, ok := errors.AsType[*problemError](err)
+	return ok && slices.Contains(statuses, p.Status)
 }

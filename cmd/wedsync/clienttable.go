@@ -70,12 +70,10 @@ func showTable(p printer, t *clients.Table) error {
 	if err := p.table([]string{"column", "profile field"}, rows); err != nil {
 		return err
 	}
-	rows = rows[:0]
-	for _, c := range t.Profiles[:min(len(t.Profiles), 3)] {
-		rows = append(rows, []string{c.ClientID, c.Name, c.Email, c.Phone, c.WeddingDate, short(c.Venue, 30), short(c.Notes, 30)})
-	}
 	p.say("\n%d clients, starting with:", len(t.Profiles))
-	err := p.table([]string{"clientId", "name", "email", "phone", "weddingDate", "venue", "notes"}, rows)
+	err := list(p, t.Profiles[:min(len(t.Profiles), 3)], []string{"clientId", "name", "email", "phone", "weddingDate", "venue", "notes"}, func(c event.Profile) []string {
+		return []string{c.ClientID, c.Name, c.Email, c.Phone, c.WeddingDate, short(c.Venue, 30), short(c.Notes, 30)}
+	})
 	showNotes(p.out, t.Notes)
 	return err
 }

@@ -60,13 +60,13 @@ func suggest(at *kong.Node, words []string) []suggestion {
 	var awaits *kong.Flag // the flag whose value is the next word
 	arguments := 0
 	for _, word := range words[:len(words)-1] {
-		switch child := childOf(at, word); {
+		switch child := slices.IndexFunc(at.Children, func(n *kong.Node) bool { return n.Name == word }); {
 		case awaits != nil:
 			awaits = nil
 		case strings.HasPrefix(word, "-"):
 			awaits = flagOf(at, word)
-		case child != nil:
-			at = child
+		case child >= 0:
+			at = at.Children[child]
 		default:
 			arguments++
 		}
@@ -77,11 +77,7 @@ func suggest(at *kong.Node, words []string) []suggestion {
 	case awaits != nil:
 		all = valuesOf(awaits.Value)
 	case strings.HasPrefix(typed, "-"):
-		for _, group := range at.AllFlags(true) {
-			for _, flag := range group {
-				all = append(all, suggestion{"--" + flag.Name, flag.Help})
-			}
-		}
+		all = convert(slices.Concat(at.AllFlags(true)...), func(f *kong.Flag) suggestion { return suggestion{"--" + f.Name, f.Help} })
 	case len(at.Children) > 0:
 		for _, child := range at.Children {
 			if !child.Hidden {
@@ -94,34 +90,20 @@ func suggest(at *kong.Node, words []string) []suggestion {
 	return slices.DeleteFunc(all, func(s suggestion) bool { return !strings.HasPrefix(s.word, typed) })
 }
 
-func childOf(at *kong.Node, name string) *kong.Node {
-	for _, child := range at.Children {
-		if child.Name == name {
-			return child
-		}
-	}
-	return nil
-}
-
 // flagOf returns the flag that word names, if its value is the next word.
 func flagOf(at *kong.Node, word string) *kong.Flag {
-	for _, group := range at.AllFlags(false) {
-		for _, flag := range group {
-			named := word == "--"+flag.Name || flag.Short != 0 && word == "-"+string(flag.Short)
-			if named && !flag.IsBool() && !flag.IsCounter() {
-				return flag
-			}
+	for _, flag := range slices.Concat(at.AllFlags(false)...) {
+		named := word == "--"+flag.Name || flag.Short != 0 && word == "-"+string(flag.Short)
+		if named && !flag.IsBool() && !flag.IsCounter() {
+			return flag
 		}
 	}
 	return nil
 }
 
 func valuesOf(v *kong.Value) []suggestion {
-	var all []suggestion
-	if v.Enum != "" {
-		for _, value := range v.EnumSlice() {
-			all = append(all, suggestion{value, ""})
-		}
+	if v.Enum == "" {
+		return nil
 	}
-	return all
+	return convert(v.EnumSlice(), func(value string) suggestion { return suggestion{word: value} })
 }

@@ -16,19 +16,11 @@ type configCmd struct {
 	Example configExampleCmd `cmd:"" help:"Print a configuration file that describes every setting."`
 }
 
-type configCheckCmd struct {
-	configFlags `embed:""`
-}
+type configCheckCmd struct{ configFlags }
 
 func (configCheckCmd) Help() string {
 	return `The command reads the same file, environment and flags as "wedsync serve", and lists every error with its
 location. The exit code is 0 if the configuration is valid and 2 if it is invalid.`
-}
-
-// checkedConfig is the JSON output of "config check".
-type checkedConfig struct {
-	Addr string `json:"addr"`
-	Data string `json:"data"`
 }
 
 func (c configCheckCmd) Run(w world, p printer) error {
@@ -40,7 +32,7 @@ func (c configCheckCmd) Run(w world, p printer) error {
 	if err != nil {
 		return err
 	}
-	return p.result(checkedConfig{cfg.HTTP.Addr, data}, "valid: the node listens on %s and keeps its data in %s", cfg.HTTP.Addr, data)
+	return p.result(map[string]string{"addr": cfg.HTTP.Addr, "data": data}, "valid: the node listens on %s and keeps its data in %s", cfg.HTTP.Addr, data)
 }
 
 type configExampleCmd struct{}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/wedsync/wedsync/actors/wedding"
 	api "github.com/wedsync/wedsync/edge/client"
 )
@@ -14,15 +16,19 @@ import (
 // pendingNote explains a change that the node has published but not saved.
 const pendingNote = `published, but not saved yet, so "weddings show" has the old values for now`
 
-// settleFlags are the arguments of the commands that settle a conflict in favor of its other value.
-type settleFlags struct {
+// weddingsSettleCmd is both "undo" and "accept". They settle a conflict in favor of its other value.
+type weddingsSettleCmd struct {
 	weddingArg
 	Fact  string `arg:"" help:"The fact that the conflict is about, such as status, start or item:set-up; see \"weddings show\"."`
 	Value string `name:"if-value" help:"Fail unless this is still the conflict's other value." placeholder:"VALUE"`
 }
 
-func (c settleFlags) run(ctx context.Context, node *client, p printer, settle func(*api.Client, context.Context, string, string, string) (api.PatchedWedding, error)) error {
-	w, err := settle(node.api, ctx, c.ID, c.Fact, c.Value)
+func (c weddingsSettleCmd) Run(ctx context.Context, k *kong.Context, node *client, p printer) error {
+	settle := node.api.UndoConflict
+	if k.Selected().Name == "accept" {
+		settle = node.api.AcceptProposal
+	}
+	w, err := settle(ctx, c.ID, c.Fact, c.Value)
 	if err != nil {
 		return node.explain(err)
 	}
@@ -39,18 +45,6 @@ func (c settleFlags) run(ctx context.Context, node *client, p printer, settle fu
 		value += "; the change is " + pendingNote
 	}
 	return p.result(w, "wedding %s: %s is now %s", plain(w.ID), plain(c.Fact), plain(value))
-}
-
-type weddingsUndoCmd struct{ settleFlags }
-
-func (c weddingsUndoCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.run(ctx, node, p, (*api.Client).UndoConflict)
-}
-
-type weddingsAcceptCmd struct{ settleFlags }
-
-func (c weddingsAcceptCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.run(ctx, node, p, (*api.Client).AcceptProposal)
 }
 
 type weddingsDismissCmd struct {

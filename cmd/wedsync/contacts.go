@@ -72,15 +72,21 @@ func (c contactArg) find(ctx context.Context, node *client) (string, error) {
 		return c.Contact, nil
 	}
 	owner := parseOwner(c.Contact)
-	for contact, err := range node.api.AllContacts(ctx, api.ContactQuery{Owner: owner}) {
-		if err != nil {
-			return "", node.explain(err)
-		}
-		if maps.Equal(contact.Owner, owner) {
-			return contact.ID, nil
+	contact, err := contactOf(ctx, node.api, owner)
+	if err == nil && contact.ID == "" {
+		return "", fmt.Errorf("%s has no contact; find one with \"wedsync contacts list\"", plain(event.TenantOf(owner)))
+	}
+	return contact.ID, node.explain(err)
+}
+
+// contactOf returns an owner's contact, or a new one without an ID if there is none.
+func contactOf(ctx context.Context, node *api.Client, owner map[string]string) (api.Contact, error) {
+	for contact, err := range node.AllContacts(ctx, api.ContactQuery{Owner: owner}) {
+		if err != nil || maps.Equal(contact.Owner, owner) {
+			return contact, err
 		}
 	}
-	return "", fmt.Errorf("%s has no contact; find one with \"wedsync contacts list\"", plain(event.TenantOf(owner)))
+	return api.Contact{Owner: owner}, nil
 }
 
 type contactsShowCmd struct{ contactArg }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +26,7 @@ recognized. An existing contact only gains the values that it lacks, so the impo
 correction.`
 }
 
-func (c contactsImportCmd) Run(ctx context.Context, w world, p printer) error {
+func (c contactsImportCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	raw, err := readFile(strings.TrimPrefix(c.File, "@"), w.stdin)
 	if err != nil {
 		return err
@@ -35,10 +34,6 @@ func (c contactsImportCmd) Run(ctx context.Context, w world, p printer) error {
 	rows, err := contacts.Read(raw, contacts.Options{Encoding: c.Encoding, Sheet: c.Sheet, Columns: c.Column, IDFrom: c.IDFrom})
 	if err != nil {
 		return usageError{fmt.Errorf("%w\nuse --column, --id-from, --encoding or --sheet to describe the table; nothing was changed", err)}
-	}
-	node, err := c.client()
-	if err != nil {
-		return err
 	}
 	counts := map[string]int{"created": 0, "updated": 0, "unchanged": 0}
 	for i, row := range rows {
@@ -53,13 +48,9 @@ func (c contactsImportCmd) Run(ctx context.Context, w world, p printer) error {
 
 // importContact creates or completes a supplier's contact, and returns which of them it did.
 func importContact(ctx context.Context, node *api.Client, row contacts.Row) (action string, err error) {
-	c := api.Contact{Owner: parseOwner(row.ID)}
-	page, err := node.Contacts(ctx, api.ContactQuery{Owner: c.Owner})
+	c, err := contactOf(ctx, node, parseOwner(row.ID))
 	if err != nil {
 		return "", err
-	}
-	if at := slices.IndexFunc(page.Items, func(found api.Contact) bool { return maps.Equal(found.Owner, c.Owner) }); at >= 0 {
-		c = page.Items[at]
 	}
 	changed := false
 	for field, value := range map[*string]string{&c.Name: row.Name, &c.Role: row.Role, &c.Language: row.Language} {

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -54,24 +52,20 @@ type deadListCmd struct {
 	listFlags
 }
 
-func (c deadListCmd) query() url.Values {
-	q := c.fields()
-	q.Set("limit", c.pageSize())
-	if c.After > 0 {
-		q.Set("after", strconv.FormatUint(c.After, 10))
-	}
-	return q
-}
-
 func (c deadListCmd) Run(ctx context.Context, node *client, p printer) error {
+	query := c.fields()
+	query.Set("limit", c.pageSize())
+	if c.After > 0 {
+		query.Set("after", count(c.After))
+	}
 	if c.CSV {
-		return printCSV[deadPage](ctx, p, node, "/api/dead-letters", c.query(), c.Limit, export.DeadLetters())
+		return printCSV[deadPage](ctx, p, node, "/api/dead-letters", query, c.Limit, export.DeadLetters())
 	}
 	head := []string{"seq", "failed", "integration", "type", "channel", "attempts", "reason", "detail"}
-	return printPage[deadPage](ctx, p, node, "/api/dead-letters", c.query(), "no dead letters", head, func(d deadLetter) []string {
+	return printPage[deadPage](ctx, p, node, "/api/dead-letters", query, "no dead letters", head, func(d deadLetter) []string {
 		l := &d.Letter
 		return []string{
-			strconv.FormatUint(d.Seq, 10), clock(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
+			count(d.Seq), clock(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
 			strconv.Itoa(len(l.Attempts)), l.Reason, short(l.Detail, 60),
 		}
 	})
@@ -107,17 +101,10 @@ func (c deadReplayCmd) Run(ctx context.Context, node *client, p printer) error {
 		return usageError{errors.New("pass either sequence numbers or --all with optional filters")}
 	case !c.All && (c.deadFilter != deadFilter{} || c.DryRun):
 		return usageError{errors.New("filters and --dry-run require --all")}
-	}
-	if c.All {
+	case c.All:
 		return c.replayAll(ctx, node, p)
 	}
-	return eachDead(ctx, node, p, c.Seq, http.MethodPost, "/replay", func(answer json.RawMessage) string {
-		var done replayedDead
-		if _ = json.Unmarshal(answer, &done); done.Superseded {
-			return "skipped (" + supersededText + ")"
-		}
-		return "replayed"
-	})
+	return eachDead(ctx, node, p, c.Seq, http.MethodPost, "/replay", "replayed")
 }
 
 const supersededText = "superseded by a newer update to the same recipient"
@@ -128,24 +115,24 @@ type deadDiscardCmd struct {
 }
 
 func (c deadDiscardCmd) Run(ctx context.Context, node *client, p printer) error {
-	return eachDead(ctx, node, p, c.Seq, http.MethodDelete, "", func(json.RawMessage) string { return "discarded" })
+	return eachDead(ctx, node, p, c.Seq, http.MethodDelete, "", "discarded")
 }
 
-// eachDead applies an action to each dead letter, and stops at the first error.
-func eachDead(ctx context.Context, node *client, p printer, seqs []uint64, method, action string, message func(answer json.RawMessage) string) error {
+// eachDead applies an action to each dead letter, and stops at the first error. done says what the action has done.
+func eachDead(ctx context.Context, node *client, p printer, seqs []uint64, method, action, done string) error {
 	for _, seq := range seqs {
-		text, err := node.call(ctx, method, fmt.Sprintf("/api/dead-letters/%d%s", seq, action), nil, nil)
+		answer, text, err := fetchJSON[replayedDead](ctx, node, method, fmt.Sprintf("/api/dead-letters/%d%s", seq, action), nil, nil)
 		if err != nil {
 			return fmt.Errorf("dead letter %d: %w", seq, err)
 		}
-		if !p.json {
-			p.say("dead letter %d %s", seq, message(text))
-			continue
-		}
 		if len(text) == 0 {
-			text = json.RawMessage(fmt.Sprintf(`{"seq":%d}`, seq))
+			text = fmt.Appendf(nil, `{"seq":%d}`, seq)
 		}
-		if err := p.line(text); err != nil {
+		outcome := done
+		if answer.Superseded {
+			outcome = "skipped (" + supersededText + ")"
+		}
+		if err := printDone(p, fmt.Sprintf("dead letter %d %s", seq, outcome), text); err != nil {
 			return err
 		}
 	}
@@ -174,7 +161,7 @@ func (c deadReplayCmd) replayAll(ctx context.Context, node *client, p printer) e
 			}
 		}
 		for _, d := range page.Items {
-			message := cmp.Or(d.Problem, "-")
+			message := d.Problem
 			switch {
 			case d.Problem != "":
 				failed++
@@ -182,7 +169,7 @@ func (c deadReplayCmd) replayAll(ctx context.Context, node *client, p printer) e
 				message = supersededText
 				superseded++
 			}
-			rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Integration, d.Reason, message})
+			rows = append(rows, []string{count(d.Seq), d.Integration, d.Reason, message})
 		}
 		if page.Next == 0 {
 			break

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // eraseWait is the request timeout for an erasure. It is longer than the node's own limit.
@@ -56,32 +56,17 @@ lists places that it cannot reach, such as backups, and how long the data stays 
 
 // dataCounts counts the stored items about a couple or a person.
 type dataCounts struct {
-	Events      int    `json:"events"`
-	Deliveries  int    `json:"deliveries"`
-	DeadLetters int    `json:"deadLetters"`
-	Clients     int    `json:"clients"`
-	Weddings    int    `json:"weddings"`
-	Contacts    int    `json:"contacts"`
-	Calendars   int    `json:"calendars"`
-	Portal      int    `json:"portal"`
-	Records     int    `json:"records"`
-	Rows        uint64 `json:"rows"`
+	journal.Erased
+	Weddings, Contacts, Calendars, Portal, Rows int
 }
 
 func (w dataCounts) none() bool { return w == dataCounts{} }
 
 type eraseResult struct {
-	Analytics bool       `json:"analytics"`
-	Removed   dataCounts `json:"removed"`
-	Left      dataCounts `json:"left"`
-	Settings  []struct {
-		Kind string `json:"kind"`
-		ID   string `json:"id"`
-	} `json:"settings"`
-	Elsewhere []struct {
-		What  string `json:"what"`
-		Until string `json:"until"`
-	} `json:"elsewhere"`
+	Analytics     bool
+	Removed, Left dataCounts
+	Settings      []struct{ Kind, ID string }
+	Elsewhere     []struct{ What, Until string }
 }
 
 func (c eraseCmd) Run(ctx context.Context, node *client, p printer, w world) error {
@@ -100,7 +85,7 @@ func (c eraseCmd) Run(ctx context.Context, node *client, p printer, w world) err
 	if !p.json {
 		defer printElapsed(w.stderr)()
 	}
-	path, body := "/api/weddings/"+url.PathEscape(c.Wedding)+"/erase", map[string]any{"dryRun": c.DryRun}
+	path, body := weddingPath(c.Wedding)+"/erase", map[string]any{"dryRun": c.DryRun}
 	if c.Person != "" {
 		path, body["person"] = "/api/people/erase", c.Person
 	}
@@ -132,21 +117,7 @@ const retriedNotice = "the request was retried, so these counts omit data remove
 
 // printElapsed prints the elapsed time periodically, until stop is called.
 func printElapsed(to io.Writer) (stop func()) {
-	began, ended, done := time.Now(), make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(done)
-		tick := time.NewTicker(progressInterval)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				fmt.Fprintf(to, "the node is searching its log (%v elapsed)\n", time.Since(began).Round(time.Second))
-			case <-ended:
-				return
-			}
-		}
-	}()
-	return func() { close(ended); <-done }
+	return every(progressInterval, func(elapsed time.Duration) { fmt.Fprintf(to, "the node is searching its log (%v elapsed)\n", elapsed) })
 }
 
 // deleteCommands maps each kind of setting to the command that deletes it.
@@ -154,10 +125,7 @@ var deleteCommands = map[string]string{"integration": "integrations delete", "ma
 
 func (e eraseResult) print(p printer) error {
 	row := func(name string, w dataCounts) []string {
-		return []string{
-			name, strconv.Itoa(w.Events), strconv.Itoa(w.Deliveries), strconv.Itoa(w.DeadLetters), strconv.Itoa(w.Clients),
-			strconv.Itoa(w.Calendars), strconv.Itoa(w.Portal), strconv.Itoa(w.Records), strconv.FormatUint(w.Rows, 10), strconv.Itoa(w.Weddings), strconv.Itoa(w.Contacts),
-		}
+		return numbers(name, w.Events, w.Deliveries, w.DeadLetters, w.Clients, w.Calendars, w.Portal, w.Records, w.Rows, w.Weddings, w.Contacts)
 	}
 	err := p.table([]string{"", "events", "deliveries", "dead letters", "profiles", "calendars", "portal", "records", "rows", "weddings", "contacts"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
 	if !e.Analytics {

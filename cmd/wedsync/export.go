@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -75,18 +74,16 @@ type (
 
 func (s nodeResources) manifest() exportedManifest {
 	out := exportedManifest{Integrations: []exportedIntegration{}, Mappings: []exportedMapping{}}
-	for _, in := range s.integrations {
-		plain := plainIntegration(in.Integration, false)
+	for _, id := range slices.Sorted(maps.Keys(s.integrations)) {
+		plain := plainIntegration(s.integrations[id].Integration, false)
 		out.Integrations = append(out.Integrations, exportedIntegration{Integration: plain, Category: plain.Category})
 	}
-	for _, m := range s.mappings {
-		out.Mappings = append(out.Mappings, exportedMapping{Mapping: m.Mapping})
+	for _, id := range slices.Sorted(maps.Keys(s.mappings)) {
+		out.Mappings = append(out.Mappings, exportedMapping{Mapping: s.mappings[id].Mapping})
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.eventTypes)) {
 		out.EventTypes = append(out.EventTypes, s.eventTypes[name])
 	}
-	slices.SortFunc(out.Integrations, func(a, b exportedIntegration) int { return cmp.Compare(a.ID, b.ID) })
-	slices.SortFunc(out.Mappings, func(a, b exportedMapping) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 
@@ -94,11 +91,13 @@ func (s nodeResources) manifest() exportedManifest {
 func (s exportedManifest) yaml() ([]byte, error) {
 	return writeYAML(s, func(doc *yaml.Node) {
 		doc.HeadComment = "# Input for \"wedsync apply -f\". Secrets are not exported; add any that you want to set."
-		if root := doc.Content[0]; len(s.Integrations) > 0 {
-			for i, entry := range root.Content[1].Content {
-				if names := secretNames(s.Integrations[i].Vendor); names != "" {
-					entry.HeadComment = "# secrets: {" + names + "}"
-				}
+		for i, in := range s.Integrations {
+			var names []string
+			for _, f := range vendorOf(in.Vendor).Secrets {
+				names = append(names, f.Name+": ...")
+			}
+			if names != nil {
+				doc.Content[0].Content[1].Content[i].HeadComment = "# secrets: {" + strings.Join(names, ", ") + "}"
 			}
 		}
 	})
@@ -134,13 +133,4 @@ func plainStyle(n *yaml.Node) {
 	for _, child := range n.Content {
 		plainStyle(child)
 	}
-}
-
-// secretNames returns a template of a vendor's secrets, such as "signing: ..., webhook: ...".
-func secretNames(vendor string) string {
-	var names []string
-	for _, f := range vendorOf(vendor).Secrets {
-		names = append(names, f.Name+": ...")
-	}
-	return strings.Join(names, ", ")
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -28,31 +27,26 @@ any browser. The export includes what other people wrote to or about the couple 
 you hand it over.`
 }
 
-func (c exportDataCmd) Run(ctx context.Context, p printer, w world) error {
+func (c exportDataCmd) Run(ctx context.Context, node *client, p printer, w world) error {
 	if err := c.check(); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(c.Output); c.Output != "" && err == nil {
 		return usageError{fmt.Errorf("--output %s already exists; choose a new file name", c.Output)}
 	}
-	node, err := c.client()
-	if err != nil {
-		return err
-	}
 	node.http.Timeout = eraseWait
-	stop := printElapsed(w.stderr)
-	var text json.RawMessage
+	method, path, body := http.MethodGet, weddingPath(c.Wedding)+"/data", any(nil)
 	if c.Person != "" {
-		text, err = node.call(ctx, http.MethodPost, "/api/people/data", nil, map[string]string{"person": c.Person})
-	} else {
-		text, err = node.call(ctx, http.MethodGet, "/api/weddings/"+url.PathEscape(c.Wedding)+"/data", nil, nil)
+		method, path, body = http.MethodPost, "/api/people/data", map[string]string{"person": c.Person}
 	}
+	stop := printElapsed(w.stderr)
+	text, err := node.call(ctx, method, path, nil, body)
 	stop()
 	if err != nil {
 		return err
 	}
 	if c.Output == "" {
-		return printer{p.out, true}.object(text)
+		return p.object(text)
 	}
 	var out bytes.Buffer
 	if strings.EqualFold(filepath.Ext(c.Output), ".html") {

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
@@ -16,28 +18,24 @@ import (
 )
 
 type integrationsCmd struct {
-	List      integrationsListCmd      `cmd:"" default:"withargs" help:"List integrations."`
-	Show      integrationsShowCmd      `cmd:"" help:"Show an integration."`
-	Delete    integrationsDeleteCmd    `cmd:"" help:"Delete an integration and its secrets. Its pending deliveries are skipped."`
-	Pause     integrationsPauseCmd     `cmd:"" help:"Pause an integration. Its deliveries stay pending."`
-	Resume    integrationsResumeCmd    `cmd:"" help:"Resume a paused integration, starting with its pending deliveries."`
-	Reset     integrationsResetCmd     `cmd:"" help:"Close the circuit breaker and retry pending deliveries immediately."`
-	Reinstate integrationsReinstateCmd `cmd:"" help:"Reactivate an integration that was suspended after repeated failures."`
-	Secrets   integrationsSecretsCmd   `cmd:"" help:"Set and rotate secrets."`
-	Health    integrationsHealthCmd    `cmd:"" help:"Show the health of integrations."`
-	Test      integrationsTestCmd      `cmd:"" help:"Send a sample event to the vendor and show the result."`
-	Preview   integrationsPreviewCmd   `cmd:"" help:"Show the request for an event without sending it."`
-	Backfill  integrationsBackfillCmd  `cmd:"" help:"Send past events to an integration."`
-	Sync      integrationsSyncCmd      `cmd:"" name:"sync-profiles" help:"Send client profiles to the vendor."`
-	Vendors   vendorsCmd               `cmd:"" help:"List the supported vendors, or the settings and secrets of one vendor."`
+	List      integrationsListCmd     `cmd:"" default:"withargs" help:"List integrations."`
+	Show      integrationsShowCmd     `cmd:"" help:"Show an integration."`
+	Delete    integrationsActionCmd   `cmd:"" method:"DELETE" done:"deleted" help:"Delete an integration and its secrets. Its pending deliveries are skipped."`
+	Pause     integrationsPauseCmd    `cmd:"" help:"Pause an integration. Its deliveries stay pending."`
+	Resume    integrationsActionCmd   `cmd:"" action:"resume" done:"resumed" help:"Resume a paused integration, starting with its pending deliveries."`
+	Reset     integrationsActionCmd   `cmd:"" action:"reset-breaker" done:"circuit breaker reset" help:"Close the circuit breaker and retry pending deliveries immediately."`
+	Reinstate integrationsActionCmd   `cmd:"" action:"reinstate" done:"reinstated" help:"Reactivate an integration that was suspended after repeated failures."`
+	Secrets   integrationsSecretsCmd  `cmd:"" help:"Set and rotate secrets."`
+	Health    integrationsHealthCmd   `cmd:"" help:"Show the health of integrations."`
+	Test      integrationsTestCmd     `cmd:"" help:"Send a sample event to the vendor and show the result."`
+	Preview   integrationsPreviewCmd  `cmd:"" help:"Show the request for an event without sending it."`
+	Backfill  integrationsBackfillCmd `cmd:"" help:"Send past events to an integration."`
+	Sync      integrationsSyncCmd     `cmd:"" name:"sync-profiles" help:"Send client profiles to the vendor."`
+	Vendors   vendorsCmd              `cmd:"" help:"List the supported vendors, or the settings and secrets of one vendor."`
 }
 
 func integrationPath(id, action string) string {
-	path := "/api/integrations/" + url.PathEscape(id)
-	if action != "" {
-		path += "/" + action
-	}
-	return path
+	return strings.TrimSuffix("/api/integrations/"+url.PathEscape(id)+"/"+action, "/")
 }
 
 // page is one page of an API list.
@@ -131,10 +129,13 @@ func (c integrationsShowCmd) Run(ctx context.Context, node *client, p printer) e
 	return node.show(ctx, p, integrationPath(c.ID, ""))
 }
 
-type integrationsDeleteCmd struct{ integrationArg }
+// integrationsActionCmd is any command that takes only an integration. Its field's tags declare the request's method
+// (POST by default) and action, and what to print when it is done.
+type integrationsActionCmd struct{ integrationArg }
 
-func (c integrationsDeleteCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.act(ctx, node, p, http.MethodDelete, "", nil, nil, "deleted")
+func (c integrationsActionCmd) Run(ctx context.Context, k *kong.Context, node *client, p printer) error {
+	tag := k.Selected().Tag
+	return c.act(ctx, node, p, cmp.Or(tag.Get("method"), http.MethodPost), tag.Get("action"), nil, nil, tag.Get("done"))
 }
 
 type integrationsPauseCmd struct {
@@ -146,28 +147,10 @@ func (c integrationsPauseCmd) Run(ctx context.Context, node *client, p printer) 
 	return c.act(ctx, node, p, http.MethodPost, "pause", nil, map[string]string{"reason": c.Reason}, "paused")
 }
 
-type integrationsResumeCmd struct{ integrationArg }
-
-func (c integrationsResumeCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.act(ctx, node, p, http.MethodPost, "resume", nil, nil, "resumed")
-}
-
-type integrationsResetCmd struct{ integrationArg }
-
-func (c integrationsResetCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.act(ctx, node, p, http.MethodPost, "reset-breaker", nil, nil, "circuit breaker reset")
-}
-
-type integrationsReinstateCmd struct{ integrationArg }
-
-func (c integrationsReinstateCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.act(ctx, node, p, http.MethodPost, "reinstate", nil, nil, "reinstated")
-}
-
 type integrationsSecretsCmd struct {
 	Set    integrationsSecretsSetCmd    `cmd:"" help:"Set the secrets of an integration. They cannot be read back."`
 	Rotate integrationsSecretsRotateCmd `cmd:"" help:"Generate a new signing or webhook secret and show it once."`
-	Retire integrationsSecretsRetireCmd `cmd:"" help:"Finish a rotation: stop signing and verifying with the old secrets."`
+	Retire integrationsActionCmd        `cmd:"" action:"secrets/retire" done:"old secrets retired" help:"Finish a rotation: stop signing and verifying with the old secrets."`
 }
 
 type integrationsSecretsRotateCmd struct {
@@ -197,12 +180,6 @@ func (c integrationsSecretsRotateCmd) Run(ctx context.Context, node *client, p p
 		return err
 	}
 	return p.result(text, "%s", made.Secret)
-}
-
-type integrationsSecretsRetireCmd struct{ integrationArg }
-
-func (c integrationsSecretsRetireCmd) Run(ctx context.Context, node *client, p printer) error {
-	return c.act(ctx, node, p, http.MethodPost, "secrets/retire", nil, nil, "old secrets retired")
 }
 
 type integrationsSecretsSetCmd struct {
@@ -242,7 +219,7 @@ func (c integrationsHealthCmd) Run(ctx context.Context, node *client, p printer)
 	row := func(h event.Health) []string {
 		return []string{
 			h.Integration, h.Vendor, h.State.Words(), percent(h.SuccessRate), strconv.Itoa(h.InFlight),
-			strconv.FormatUint(h.InLine(), 10), clock(h.WaitingSince), strconv.FormatUint(h.Held, 10), clock(h.HeldUntil), clock(h.Since),
+			count(h.InLine()), clock(h.WaitingSince), count(h.Held), clock(h.HeldUntil), clock(h.Since),
 			short(delivery.Why(&h), 120),
 		}
 	}
@@ -272,11 +249,7 @@ func (c vendorsCmd) Run(p printer) error {
 		}
 		return describe(p, d)
 	}
-	all := make([]adapter.Description, 0, len(adapter.Vendors()))
-	for _, id := range adapter.Vendors() {
-		all = append(all, vendorOf(id))
-	}
-	return list(p, all, []string{"vendor", "name", "category", "accepts", "sends"}, func(d adapter.Description) []string {
+	return list(p, convert(adapter.Vendors(), vendorOf), []string{"vendor", "name", "category", "accepts", "sends"}, func(d adapter.Description) []string {
 		return []string{d.Vendor, d.Name, cmp.Or(string(d.Category), "any"), cmp.Or(strings.Join(d.Sends, " "), "all"), strings.ReplaceAll(strings.Join(d.Receives, " "), adapter.AnyType, "all")}
 	})
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -36,6 +35,6 @@ func (logStatusCmd) Run(ctx context.Context, node *client, p printer) error {
 		p.say("")
 	}
 	return list(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s journal.StreamStatus) []string {
-		return []string{s.Name, strconv.FormatUint(s.Messages, 10), megabytes(s.Bytes), megabytes(s.MaxBytes)}
+		return []string{s.Name, count(s.Messages), megabytes(s.Bytes), megabytes(s.MaxBytes)}
 	})
 }

@@ -85,19 +85,19 @@ func readManifest(text []byte) (manifest, error) {
 	for _, d := range docs {
 		for i, in := range d.Value.Integrations {
 			at := place{d.Lines, fmt.Sprintf("integrations[%d]", i)}
-			if err := s.note(at, "integration", in.ID, event.CheckID(in.ID)); err != nil {
+			if err := s.note(at, kindIntegration, in.ID, event.CheckID(in.ID)); err != nil {
 				return s, err
 			}
 		}
 		for i, m := range d.Value.Mappings {
 			at := place{d.Lines, fmt.Sprintf("mappings[%d]", i)}
-			if err := s.note(at, "mapping", m.ID, registry.CheckMapping(m)); err != nil {
+			if err := s.note(at, kindMapping, m.ID, registry.CheckMapping(m)); err != nil {
 				return s, err
 			}
 		}
-		for i := range d.Value.EventTypes {
-			t := d.Value.EventTypes[i].Type
-			t.Schema, t.Example = d.Value.EventTypes[i].Schema.RawMessage, d.Value.EventTypes[i].Example.RawMessage
+		for i, read := range d.Value.EventTypes {
+			t := read.Type
+			t.Schema, t.Example = read.Schema.RawMessage, read.Example.RawMessage
 			at := place{d.Lines, fmt.Sprintf("eventTypes[%d]", i)}
 			if err := s.note(at, kindEventType, t.Name, t.Validate()); err != nil {
 				return s, err
@@ -137,7 +137,7 @@ func (s *manifest) note(at place, kind, id string, wrong error) error {
 func (s *manifest) checkSecrets(file string) error {
 	var wrong []error
 	for _, in := range s.Integrations {
-		at := s.places["integration "+in.ID]
+		at := s.places[kindIntegration+" "+in.ID]
 		for _, name := range slices.Sorted(maps.Keys(in.Secrets)) {
 			if placeholder.In(in.Secrets[name]) {
 				wrong = append(wrong, fmt.Errorf(`%s: line %d: the secret %s of %s %s; remove it from the file, and run "wedsync integrations secrets set %s %s=@FILE" after applying`,
@@ -146,13 +146,4 @@ func (s *manifest) checkSecrets(file string) error {
 		}
 	}
 	return errors.Join(wrong...)
-}
-
-// printDone prints a confirmation message, or the response as one line of JSON.
-func printDone(p printer, message string, answer any) error {
-	if p.json {
-		return p.line(answer)
-	}
-	p.say("%s", message)
-	return nil
 }

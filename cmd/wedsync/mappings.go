@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -43,34 +42,25 @@ type listedMapping struct {
 	Problems []api.Field `json:"problems,omitempty"`
 }
 
-// putMapping saves a mapping, and reports through say any target that can never receive an event from it.
-func putMapping(ctx context.Context, node *client, m listedMapping, say func(string)) (json.RawMessage, error) {
-	m.Problems, m.Title = nil, ""
-	stored, text, err := fetchJSON[listedMapping](ctx, node, http.MethodPut, mappingPath(m.ID), nil, m)
-	for _, p := range stored.Problems {
-		say("mapping " + m.ID + ": " + p.Field + ": " + p.Reason)
+// sayProblems reports the targets that can never receive an event from a mapping.
+func sayProblems(say func(string), name string, problems []api.Field) {
+	for _, p := range problems {
+		say(name + ": " + p.Field + ": " + p.Reason)
 	}
-	return text, err
 }
 
 // mappingNames returns a function that labels a mapping ID for display. It adds the title if the mapping has a
 // name or a generated ID.
 func mappingNames(ctx context.Context, node *client) func(id string) string {
-	named := sync.OnceValue(func() map[string]string {
-		found, _ := fetchAll[listedMapping](ctx, node, "/api/mappings") // on error, show IDs only
-		names := map[string]string{}
-		for _, m := range found {
-			if m.Name != "" || strings.HasPrefix(m.ID, "map_") {
-				names[m.ID] = m.Title
-			}
-		}
-		return names
+	stored := sync.OnceValue(func() map[string]listedMapping {
+		all, _ := fetchByID(ctx, node, "/api/mappings", func(m listedMapping) string { return m.ID }) // on error, show IDs only
+		return all
 	})
 	return func(id string) string {
-		if id == "" || named()[id] == "" {
+		if id == "" || stored()[id].Title == "" || stored()[id].Name == "" && !strings.HasPrefix(id, "map_") {
 			return id
 		}
-		return id + " (" + named()[id] + ")"
+		return id + " (" + stored()[id].Title + ")"
 	}
 }
 
@@ -79,11 +69,7 @@ type mappingsListCmd struct{ nodeFlags }
 func (mappingsListCmd) Run(ctx context.Context, node *client, p printer) error {
 	head := []string{"id", "name", "pattern", "types", "targets", "when", "fields"}
 	return listAll(ctx, node, p, "/api/mappings", head, func(m listedMapping) []string {
-		targets := make([]string, 0, len(m.Targets))
-		for _, t := range m.Targets {
-			targets = append(targets, targetInWords(t))
-		}
-		types := cmp.Or(strings.Join(m.Types, " "), "all")
+		types, targets := cmp.Or(strings.Join(m.Types, " "), "all"), convert(m.Targets, targetInWords)
 		return []string{m.ID, short(cmp.Or(m.Title, m.Name), 80), m.Pattern, types, strings.Join(targets, " "), short(m.When, 60), strconv.Itoa(len(m.Fields))}
 	})
 }
@@ -189,10 +175,12 @@ func (c mappingsPutCmd) Run(ctx context.Context, node *client, p printer) error 
 	if err != nil {
 		return err
 	}
-	text, err := putMapping(ctx, node, m, p.note)
+	m.Problems, m.Title = nil, ""
+	stored, text, err := fetchJSON[listedMapping](ctx, node, http.MethodPut, mappingPath(c.ID), nil, m)
 	if err != nil {
 		return err
 	}
+	sayProblems(p.note, "mapping "+c.ID, stored.Problems)
 	return printDone(p, "mapping "+c.ID+" saved", text)
 }
 
@@ -208,19 +196,9 @@ func (c mappingsPreviewCmd) Run(ctx context.Context, node *client, w world, p pr
 	if err != nil {
 		return err
 	}
-	comparison, text, err := fetchJSON[actors.Comparison](ctx, node, http.MethodPost, "/api/mappings/preview", nil, map[string]any{"mapping": m, "last": c.Last})
-	if err != nil {
-		return err
-	}
-	if p.json {
-		return p.object(text)
-	}
-	called := mappingNames(ctx, node)
-	for i := range comparison.Differences {
-		d := &comparison.Differences[i]
-		d.Before.Mapping, d.After.Mapping = called(d.Before.Mapping), called(d.After.Mapping)
-	}
-	return showComparison(p, comparison)
+	return render(ctx, node, p, http.MethodPost, "/api/mappings/preview", nil, map[string]any{"mapping": m, "last": c.Last}, func(found actors.Comparison) error {
+		return showComparison(p, found, mappingNames(ctx, node))
+	})
 }
 
 // mapping returns the mapping to preview.
@@ -241,7 +219,8 @@ func (c mappingsPreviewCmd) mapping(ctx context.Context, w world, node *client) 
 	return s.Mappings[at], nil
 }
 
-func showComparison(p printer, c actors.Comparison) error {
+// showComparison prints the effects of a change. called labels a mapping ID.
+func showComparison(p printer, c actors.Comparison, called func(id string) string) error {
 	p.say("%d events examined; %d deliveries unchanged", c.Events, c.Unchanged)
 	if len(c.Integrations) == 0 {
 		p.say("nothing would change")
@@ -249,16 +228,15 @@ func showComparison(p printer, c actors.Comparison) error {
 	}
 	var rows [][]string
 	for _, in := range c.Integrations {
-		rows = append(rows, []string{in.Integration, strconv.Itoa(in.More), strconv.Itoa(in.Fewer), strconv.Itoa(in.Other), strconv.Itoa(in.Dead), strconv.Itoa(in.Later)})
+		rows = append(rows, numbers(in.Integration, in.More, in.Fewer, in.Other, in.Dead, in.Later))
 	}
 	p.say("")
-	if err := p.table([]string{"integration", "more", "fewer", "other", "dead", "later"}, rows); err != nil {
-		return err
-	}
+	err := p.table([]string{"integration", "more", "fewer", "other", "dead", "later"}, rows)
 	p.say("")
-	err := list(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d actors.Difference) []string {
+	err = cmp.Or(err, list(p, c.Differences, []string{"seq", "channel", "type", "integration", "change", "how"}, func(d actors.Difference) []string {
+		d.Before.Mapping, d.After.Mapping = called(d.Before.Mapping), called(d.After.Mapping)
 		return []string{count(d.Seq), d.Channel, d.Type, d.Integration, d.Change, short(describeChange(d), 200)}
-	})
+	}))
 	if c.More > 0 {
 		p.say("and %d more", c.More)
 	}

@@ -62,11 +62,7 @@ func (f masterKeyFlags) read(data string) (k keyset, err error) {
 }
 
 // fetchMasterKeys asks a node which keys the stored secrets and the running nodes use.
-func fetchMasterKeys(ctx context.Context, f nodeFlags) (registry.MasterKeys, error) {
-	node, err := f.client()
-	if err != nil {
-		return registry.MasterKeys{}, err
-	}
+func fetchMasterKeys(ctx context.Context, node *client) (registry.MasterKeys, error) {
 	all, _, err := fetchJSON[registry.MasterKeys](ctx, node, http.MethodGet, "/api/master-key", nil, nil)
 	if err == nil && len(all.Nodes) == 0 {
 		err = errors.New("no node has reported which keys it has")
@@ -105,24 +101,22 @@ nodes have the new key, set again any secrets that were encrypted with the lost 
 
 func (c masterKeyAddCmd) Run(p printer) error {
 	k, err := c.read(c.Data)
-	if errors.Is(err, os.ErrNotExist) {
-		text, err := registry.GenerateKey()
-		if err == nil {
-			k.newest, _, err = registry.NewestKey(text)
-		}
-		return k.write(p, text, err, map[string]any{}, "created %s with new key %d, which will encrypt secrets from now on; copy the file to all nodes and restart them", k.path, k.newest)
-	}
-	if err != nil {
+	message := "%s now has new key %d; copy the file to all nodes, restart them one at a time, then run: wedsync master-key promote"
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		message = "created %s with new key %d, which will encrypt secrets from now on; copy the file to all nodes and restart them"
+		k.text, err = registry.GenerateKey()
+	case err != nil:
 		return err
-	}
-	if !k.seals {
+	case !k.seals:
 		return fmt.Errorf("%s already has a new key, %d; next: wedsync master-key promote", k.path, k.newest)
+	default:
+		k.text, err = registry.AddKey(k.text)
 	}
-	text, err := registry.AddKey(k.text)
 	if err == nil {
-		k.newest, _, err = registry.NewestKey(text)
+		k.newest, _, err = registry.NewestKey(k.text)
 	}
-	return k.write(p, text, err, map[string]any{}, "%s now has new key %d; copy the file to all nodes, restart them one at a time, then run: wedsync master-key promote", k.path, k.newest)
+	return k.write(p, k.text, err, map[string]any{}, message, k.path, k.newest)
 }
 
 type masterKeyPromoteCmd struct {
@@ -130,7 +124,7 @@ type masterKeyPromoteCmd struct {
 	nodeFlags
 }
 
-func (c masterKeyPromoteCmd) Run(ctx context.Context, p printer) error {
+func (c masterKeyPromoteCmd) Run(ctx context.Context, node *client, p printer) error {
 	k, err := c.read(c.Data)
 	if err != nil {
 		return err
@@ -138,7 +132,7 @@ func (c masterKeyPromoteCmd) Run(ctx context.Context, p printer) error {
 	if k.seals {
 		return p.result(map[string]any{"file": k.path, "key": k.newest}, "%s has no new key; its newest key, %d, is already active", k.path, k.newest)
 	}
-	all, err := fetchMasterKeys(ctx, c.nodeFlags)
+	all, err := fetchMasterKeys(ctx, node)
 	if err != nil {
 		return err
 	}
@@ -154,7 +148,7 @@ type masterKeyRetireCmd struct {
 	nodeFlags
 }
 
-func (c masterKeyRetireCmd) Run(ctx context.Context, p printer) error {
+func (c masterKeyRetireCmd) Run(ctx context.Context, node *client, p printer) error {
 	k, err := c.read(c.Data)
 	if err != nil {
 		return err
@@ -168,7 +162,7 @@ func (c masterKeyRetireCmd) Run(ctx context.Context, p printer) error {
 	case !k.seals:
 		return fmt.Errorf("the new key in %s, %d, is not active yet and would be removed; first run: wedsync master-key promote", k.path, k.newest)
 	}
-	all, err := fetchMasterKeys(ctx, c.nodeFlags)
+	all, err := fetchMasterKeys(ctx, node)
 	if err != nil {
 		return err
 	}

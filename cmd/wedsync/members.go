@@ -41,12 +41,9 @@ Examples:
 func (membersListCmd) Run(ctx context.Context, node *client, p printer) error {
 	head := []string{"name", "roles", "state", "shards", "log", "lag", "version", "gossip", "http", "started", "troubles"}
 	return listAll(ctx, node, p, "/api/cluster/members", head, func(m member) []string {
-		gossip, http := "", ""
-		if m.Addresses != nil {
-			gossip, http = m.Addresses.Gossip, m.Addresses.HTTP
-		}
+		at := orZero(m.Addresses)
 		return []string{
-			m.Name, strings.Join(m.Roles, ","), m.State, strconv.Itoa(len(m.Shards)), m.Log, strconv.FormatUint(m.Lag, 10), m.Version, gossip, http, clock(m.StartedAt), brief(m.Troubles),
+			m.Name, strings.Join(m.Roles, ","), m.State, strconv.Itoa(len(m.Shards)), m.Log, count(m.Lag), m.Version, at.Gossip, at.HTTP, clock(m.StartedAt), brief(m.Troubles),
 		}
 	})
 }

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
+	"sync"
 	"text/tabwriter"
 	"time"
 	"unicode"
@@ -74,11 +76,7 @@ func list[T any](p printer, items []T, head []string, row func(T) []string) erro
 	if p.json {
 		return p.object(items)
 	}
-	rows := make([][]string, len(items))
-	for i, item := range items {
-		rows[i] = row(item)
-	}
-	return p.table(head, rows)
+	return p.table(head, convert(items, row))
 }
 
 // section writes an empty line and a table of items, unless there are none.
@@ -132,4 +130,44 @@ func (p printer) confirm(stdin io.Reader, question string) error {
 		return errors.New("nothing was changed")
 	}
 	return nil
+}
+
+// printDone prints a confirmation message, or the response as one line of JSON.
+func printDone(p printer, message string, answer any) error {
+	if p.json {
+		return p.line(answer)
+	}
+	p.say("%s", message)
+	return nil
+}
+
+// numbers returns a row that has a label and counts.
+func numbers(label string, counts ...int) []string {
+	return append([]string{label}, convert(counts, strconv.Itoa)...)
+}
+
+// every calls tick with the elapsed time at each interval, until stop is called.
+func every(interval time.Duration, tick func(elapsed time.Duration)) (stop func()) {
+	began, ended := time.Now(), make(chan struct{})
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ticks := time.Tick(interval); ; {
+			select {
+			case <-ticks:
+				tick(time.Since(began).Round(time.Second))
+			case <-ended:
+				return
+			}
+		}
+	})
+	return func() { close(ended); running.Wait() }
+}
+
+// convert returns the result of to for each item.
+func convert[T, U any](items []T, to func(T) U) []U {
+	all := make([]U, len(items))
+	for i, item := range items {
+		all[i] = to(item)
+	}
+	return all
 }

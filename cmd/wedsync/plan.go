@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,13 +9,16 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/wI2L/jsondiff"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 )
 
@@ -28,72 +30,57 @@ const (
 	actionUnchanged = "unchanged"
 )
 
-// kindEventType is the kind of an event type of the catalogue.
-const kindEventType = "event-type"
+// The kinds of resource. The API has a collection for each, such as /api/mappings.
+const (
+	kindIntegration = "integration"
+	kindMapping     = "mapping"
+	kindEventType   = "event-type"
+)
 
 // planStep is one step of a plan: the action for one integration, mapping or event type.
 type planStep struct {
-	Kind    string   `json:"kind"` // "integration", "mapping" or "event-type"
+	Kind    string   `json:"kind"`
 	ID      string   `json:"id"`
 	Action  string   `json:"action"`
 	Changes []string `json:"changes,omitempty"` // such as `settings.url: "a" -> "b"`
 	Secrets []string `json:"secrets,omitempty"` // names of the secrets to set; the plan cannot know whether their values change
 
-	integration manifestIntegration
-	mapping     event.Mapping
-	eventType   eventtypes.Type
-	revision    uint64 // revision of the stored resource that this step updates
+	body    any // of the request that saves the resource
+	secrets map[string]string
 }
 
 func (a *planStep) idle() bool { return a.Action == actionUnchanged && len(a.Secrets) == 0 }
 
-// leftTo returns the step for a resource that belongs to a contact, and that a manifest therefore never changes.
-func (a *planStep) leftTo(contact string) planStep {
-	return planStep{Kind: a.Kind, ID: a.ID, Action: actionUnchanged, Changes: []string{"belongs to the contact " + contact + "; remove it from the file"}}
-}
-
 // plan compares the manifest with the node's resources. Resources that are not in the manifest are deleted if
 // prune is true, and ignored otherwise.
-func (s *manifest) plan(have nodeResources, prune bool) ([]planStep, error) {
-	var plan []planStep
-	for _, in := range s.Integrations {
-		a := planStep{Kind: "integration", ID: in.ID, Action: actionCreate, Secrets: slices.Sorted(maps.Keys(in.Secrets)), integration: in}
-		if was, ok := have.integrations[in.ID]; was.Contact != "" {
-			a = a.leftTo(was.Contact)
-		} else if ok {
-			a.revision = was.Revision
-			before, after := plainIntegration(was.Integration, in.Paused != nil), plainIntegration(in.Integration, true)
-			before.Settings, after.Settings = settingsAsText(before.Settings), settingsAsText(after.Settings)
-			if err := a.compare(before, after); err != nil {
-				return nil, err
-			}
+func (s *manifest) plan(have nodeResources, prune bool) (plan []planStep, err error) {
+	add := func(a planStep, exists bool, contact string, was, wanted any) {
+		switch a.Action = actionCreate; {
+		case contact != "": // a manifest never changes it
+			a = planStep{Kind: a.Kind, ID: a.ID, Action: actionUnchanged, Changes: []string{"belongs to the contact " + contact + "; remove it from the file"}}
+		case exists:
+			err = errors.Join(err, a.compare(was, wanted))
 		}
 		plan = append(plan, a)
+	}
+	for _, in := range s.Integrations {
+		was, ok := have.integrations[in.ID]
+		before, after := plainIntegration(was.Integration, in.Paused != nil), plainIntegration(in.Integration, true)
+		before.Settings, after.Settings = settingsAsText(before.Settings), settingsAsText(after.Settings)
+		body := listedIntegration{Integration: in.Integration, Revision: was.Revision}
+		add(planStep{Kind: kindIntegration, ID: in.ID, Secrets: slices.Sorted(maps.Keys(in.Secrets)), body: body, secrets: in.Secrets}, ok, was.Contact, before, after)
 	}
 	for _, m := range s.Mappings {
-		a := planStep{Kind: "mapping", ID: m.ID, Action: actionCreate, mapping: m}
-		if was, ok := have.mappings[m.ID]; was.Contact != "" {
-			a = a.leftTo(was.Contact)
-		} else if ok {
-			a.revision = was.Revision
-			was.V, m.V = 0, 0
-			if err := a.compare(was.Mapping, m); err != nil {
-				return nil, err
-			}
-		}
-		plan = append(plan, a)
+		was, ok := have.mappings[m.ID]
+		was.V = m.V
+		add(planStep{Kind: kindMapping, ID: m.ID, body: listedMapping{Mapping: m, Revision: was.Revision}}, ok, was.Contact, was.Mapping, m)
 	}
 	for _, t := range s.EventTypes {
-		a := planStep{Kind: kindEventType, ID: t.Name, Action: actionCreate, eventType: t}
-		if was, ok := have.eventTypes[t.Name]; ok {
-			if err := a.compare(was, t); err != nil {
-				return nil, err
-			}
-		}
-		plan = append(plan, a)
+		was, ok := have.eventTypes[t.Name]
+		add(planStep{Kind: kindEventType, ID: t.Name, body: t}, ok, "", was, t)
 	}
-	if !prune {
-		return plan, nil
+	if err != nil || !prune {
+		return plan, err
 	}
 	remove := func(kind string, stored iter.Seq[string]) {
 		for _, id := range slices.Sorted(stored) {
@@ -104,8 +91,8 @@ func (s *manifest) plan(have nodeResources, prune bool) ([]planStep, error) {
 	}
 	have = have.withoutContacts()
 	remove(kindEventType, maps.Keys(have.eventTypes))
-	remove("mapping", maps.Keys(have.mappings)) // first, so that no mapping points to a deleted integration
-	remove("integration", maps.Keys(have.integrations))
+	remove(kindMapping, maps.Keys(have.mappings)) // first, so that no mapping points to a deleted integration
+	remove(kindIntegration, maps.Keys(have.integrations))
 	return plan, nil
 }
 
@@ -132,36 +119,18 @@ func vendorOf(id string) adapter.Description {
 	return a.Describe()
 }
 
+// stringOrNumber matches one of those values in valid JSON.
+var stringOrNumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*`)
+
 // settingsAsText converts numbers to strings for comparison. Manifests keep settings as typed, and vendors
 // accept both forms.
 func settingsAsText(raw json.RawMessage) json.RawMessage {
-	d := json.NewDecoder(bytes.NewReader(raw))
-	d.UseNumber()
-	var settings any
-	if d.Decode(&settings) != nil {
-		return raw // the node reports the error later
-	}
-	var text func(any) any
-	text = func(v any) any {
-		switch v := v.(type) {
-		case json.Number:
-			return v.String()
-		case []any:
-			for i := range v {
-				v[i] = text(v[i])
-			}
-		case map[string]any:
-			for name := range v {
-				v[name] = text(v[name])
-			}
+	return stringOrNumber.ReplaceAllFunc(raw, func(value []byte) []byte {
+		if value[0] == '"' {
+			return value
 		}
-		return v
-	}
-	out, err := json.Marshal(text(settings))
-	if err != nil {
-		return raw
-	}
-	return out
+		return strconv.AppendQuote(nil, string(value))
+	})
 }
 
 // compare sets the step's action and changes from the difference between was and wanted.
@@ -206,90 +175,63 @@ func (s nodeResources) withoutContacts() nodeResources {
 	return s
 }
 
-func fetchStored(ctx context.Context, node *client) (nodeResources, error) {
-	s := nodeResources{map[string]listedIntegration{}, map[string]listedMapping{}, map[string]eventtypes.Type{}}
-	integrations, err := fetchAll[listedIntegration](ctx, node, "/api/integrations")
-	if err != nil {
+func fetchStored(ctx context.Context, node *client) (s nodeResources, err error) {
+	if s.integrations, err = fetchByID(ctx, node, "/api/integrations", func(in listedIntegration) string { return in.ID }); err != nil {
 		return s, err
 	}
-	mappings, err := fetchAll[listedMapping](ctx, node, "/api/mappings")
-	if err != nil {
+	if s.mappings, err = fetchByID(ctx, node, "/api/mappings", func(m listedMapping) string { return m.ID }); err != nil {
 		return s, err
 	}
-	for _, in := range integrations {
-		s.integrations[in.ID] = in
-	}
-	for _, m := range mappings {
-		s.mappings[m.ID] = m
-	}
-	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath)
-	if old, ok := errors.AsType[*problemError](err); ok && old.Status == http.StatusNotFound {
+	s.eventTypes, err = fetchByID(ctx, node, eventTypesPath, func(t eventtypes.Type) string { return t.Name })
+	if hasStatus(err, http.StatusNotFound) {
 		return s, nil // older nodes have no event types API
 	}
-	for _, t := range types {
-		if !t.BuiltIn {
-			s.eventTypes[t.Name] = t
-		}
-	}
+	maps.DeleteFunc(s.eventTypes, func(_ string, t eventtypes.Type) bool { return t.BuiltIn })
 	return s, err
+}
+
+// fetchByID fetches every page of a list, and indexes the items.
+func fetchByID[T any](ctx context.Context, node *client, path string, id func(T) string) (map[string]T, error) {
+	items, err := fetchAll[T](ctx, node, path)
+	byID := map[string]T{}
+	for _, item := range items {
+		byID[id(item)] = item
+	}
+	return byID, err
 }
 
 // carryOut applies the step and reports its progress through say. If another client changed the resource after
 // the plan was made, it returns an error and changes nothing.
 func (a *planStep) carryOut(ctx context.Context, node *client, say func(string)) (err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("%s %s: %w", a.Kind, a.ID, err)
-		}
-	}()
-	var answer json.RawMessage
-	path := integrationPath(a.ID, "")
-	switch a.Kind {
-	case "mapping":
-		path = mappingPath(a.ID)
-	case kindEventType:
-		path = eventTypesPath + "/" + url.PathEscape(a.ID)
-	}
+	name, path := a.Kind+" "+a.ID, "/api/"+a.Kind+"s/"+url.PathEscape(a.ID)
+	type findings struct{ Problems, Warnings []api.Field }
+	var stored findings
 	switch a.Action {
 	case actionDelete:
-		_, err := node.call(ctx, http.MethodDelete, path, nil, nil)
-		if gone, ok := errors.AsType[*problemError](err); ok && gone.Status == http.StatusNotFound {
-			err = nil
-		}
-		if err != nil {
+		if _, err := node.call(ctx, http.MethodDelete, path, nil, nil); err != nil && !hasStatus(err, http.StatusNotFound) {
 			return err
 		}
-		say(a.Kind + " " + a.ID + " deleted")
+		say(name + " deleted")
 		return nil
 	case actionCreate, actionChange:
-		switch a.Kind {
-		case "mapping":
-			_, err = putMapping(ctx, node, listedMapping{Mapping: a.mapping, Revision: a.revision}, say)
-		case kindEventType:
-			_, err = node.call(ctx, http.MethodPut, path, nil, a.eventType)
-		default:
-			answer, err = node.call(ctx, http.MethodPut, path, nil, listedIntegration{Integration: a.integration.Integration, Revision: a.revision})
-		}
-		if err != nil {
+		if stored, _, err = fetchJSON[findings](ctx, node, http.MethodPut, path, nil, a.body); err != nil {
 			return err
 		}
-		var stored listedIntegration
-		if a.Kind == "integration" && json.Unmarshal(answer, &stored) == nil {
-			for _, w := range stored.Warnings {
-				say("warning: " + a.ID + ": " + w.Field + " " + w.Reason)
-			}
-		}
+	}
+	for _, w := range stored.Warnings {
+		say("warning: " + a.ID + ": " + w.Field + " " + w.Reason)
 	}
 	if len(a.Secrets) > 0 {
-		if answer, err = node.call(ctx, http.MethodPut, integrationPath(a.ID, "secrets"), nil, a.integration.Secrets); err != nil {
+		if stored, _, err = fetchJSON[findings](ctx, node, http.MethodPut, path+"/secrets", nil, a.secrets); err != nil {
 			return fmt.Errorf("secrets: %w", err)
 		}
 	}
-	var now listedIntegration
-	if a.Kind == "integration" && json.Unmarshal(answer, &now) == nil && len(now.Problems) > 0 {
-		say("warning: integration " + a.ID + " saved, but it is incomplete: " + now.Problems[0].Field + " " + now.Problems[0].Reason)
-	} else if !a.idle() {
-		say(a.Kind + " " + a.ID + " saved")
+	switch {
+	case a.Kind == kindIntegration && len(stored.Problems) > 0:
+		say("warning: " + name + " saved, but it is incomplete: " + stored.Problems[0].Field + " " + stored.Problems[0].Reason)
+	case !a.idle():
+		sayProblems(say, name, stored.Problems)
+		say(name + " saved")
 	}
 	return nil
 }

@@ -131,10 +131,7 @@ func preflightRecords(weddings []api.Readiness) [][]string {
 	for _, w := range weddings {
 		for _, f := range w.Problems {
 			record := []string{w.ID, w.Couple, w.Start, w.Status, f.Kind, f.Subject, f.Row, f.Role, f.Phone, f.Detail, f.Remedy}
-			for i := range record {
-				record[i] = sheet.Text(plain(record[i]))
-			}
-			records = append(records, record)
+			records = append(records, convert(record, func(cell string) string { return sheet.Text(plain(cell)) }))
 		}
 	}
 	return records

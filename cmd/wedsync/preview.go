@@ -48,16 +48,11 @@ func (c integrationsPreviewCmd) Run(ctx context.Context, node *client, w world, 
 	if c.Source != "" {
 		ev["source"] = c.Source
 	}
-	preview, text, err := fetchJSON[actors.Preview](ctx, node, http.MethodPost, integrationPath(c.ID, "preview"), nil, ev)
-	if err != nil {
-		return err
-	}
-	if p.json {
-		return p.object(text)
-	}
-	preview.Mapping = mappingNames(ctx, node)(preview.Mapping)
-	showPreview(p, preview)
-	return nil
+	return render(ctx, node, p, http.MethodPost, integrationPath(c.ID, "preview"), nil, ev, func(preview actors.Preview) error {
+		preview.Mapping = mappingNames(ctx, node)(preview.Mapping)
+		showPreview(p, preview)
+		return nil
+	})
 }
 
 func showPreview(p printer, v actors.Preview) {
@@ -102,9 +97,5 @@ func readable(body string) string {
 
 // lines applies plain to each line of text.
 func lines(text string) string {
-	all := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
-	for i := range all {
-		all[i] = plain(all[i])
-	}
-	return strings.Join(all, "\n")
+	return strings.Join(convert(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), plain), "\n")
 }

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -83,7 +82,10 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error 
 	for _, id := range slices.Sorted(maps.Keys(failed)) { // these have invalid IDs, so they appear only in the response to their own request
 		sync.Add(failed[id])
 	}
-	return showSync(p, sync)
+	if err := printSync(p, sync); err != nil || sync.Failed == 0 {
+		return err
+	}
+	return fmt.Errorf("%d of %d profiles failed", sync.Failed, sync.Total)
 }
 
 // readProfiles parses profiles from JSON. It leaves validation to the node, which rejects invalid profiles and
@@ -101,16 +103,14 @@ func readProfiles(raw []byte) ([]event.Profile, error) {
 
 // follow polls the sync until no profile is pending, and prints the progress.
 func (c integrationsSyncCmd) follow(ctx context.Context, node *client, p printer, path string, sync event.ProfileSync) (event.ProfileSync, error) {
-	tick := time.NewTicker(syncPoll)
-	defer tick.Stop()
-	printed := -1
+	tick, printed := time.Tick(syncPoll), -1
 	for sync.Pending > 0 {
 		if done := sync.Total - sync.Pending; !p.json && done != printed {
 			p.say("%d of %d", done, sync.Total)
 			printed = done
 		}
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return sync, ctx.Err()
 		}
@@ -122,25 +122,12 @@ func (c integrationsSyncCmd) follow(ctx context.Context, node *client, p printer
 	return sync, nil
 }
 
-func showSync(p printer, sync event.ProfileSync) error {
-	var err error
-	if p.json {
-		err = p.object(sync)
-	} else {
-		err = printSync(p, sync)
-	}
-	if err == nil && sync.Failed > 0 {
-		err = fmt.Errorf("%d of %d profiles failed", sync.Failed, sync.Total)
-	}
-	return err
-}
-
 // printSync prints the totals and the profiles that failed.
 func printSync(p printer, sync event.ProfileSync) error {
-	counts := []string{sync.SyncID}
-	for _, n := range []int{sync.Total, sync.Created, sync.Updated, sync.Unchanged, sync.Failed, sync.Pending} {
-		counts = append(counts, strconv.Itoa(n))
+	if p.json {
+		return p.object(sync)
 	}
+	counts := numbers(sync.SyncID, sync.Total, sync.Created, sync.Updated, sync.Unchanged, sync.Failed, sync.Pending)
 	err := p.table([]string{"sync", "total", "created", "updated", "unchanged", "failed", "pending"}, [][]string{counts})
 	if err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/ws"
 )
 
 type publishCmd struct {
@@ -43,16 +44,6 @@ Examples:
     wedsync publish couple:updates:c1 ceremony.moved '{"to":"16:00"}' --also supplier:dashboard:42 --wait 1m`
 }
 
-// publication is the body of POST /api/channels/{name}/publish.
-type publication struct {
-	Type          string          `json:"type"`
-	Payload       json.RawMessage `json:"payload"`
-	ID            string          `json:"id,omitempty"`
-	OccurredAt    time.Time       `json:"occurredAt,omitzero"`
-	CorrelationID string          `json:"correlationId,omitempty"`
-	WeddingID     string          `json:"weddingId,omitempty"`
-}
-
 func (c publishCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	payload, err := readPayload(c.Payload, w.stdin)
 	if err != nil {
@@ -61,19 +52,16 @@ func (c publishCmd) Run(ctx context.Context, node *client, w world, p printer) e
 	if len(c.Also) > 0 || c.Wait > 0 {
 		return c.follow(ctx, p, node, payload)
 	}
-	receipt, text, err := fetchJSON[ingest.Receipt](ctx, node, http.MethodPost, "/api/channels/"+url.PathEscape(c.Channel)+"/publish", nil,
-		publication{c.Type, payload, c.ID, c.OccurredAt, c.Correlation, c.Wedding})
-	switch {
-	case err != nil:
+	body := ws.Publication{Type: c.Type, Payload: payload, ID: c.ID, OccurredAt: c.OccurredAt, CorrelationID: c.Correlation, WeddingID: c.Wedding}
+	receipt, text, err := fetchJSON[ingest.Receipt](ctx, node, http.MethodPost, "/api/channels/"+url.PathEscape(c.Channel)+"/publish", nil, body)
+	if err != nil {
 		return err
-	case p.json:
-		return p.line(text)
-	case receipt.Duplicate:
-		p.say("event %s is already in the log at sequence %d", receipt.ID, receipt.Seq)
-	default:
-		p.say("event %s is in the log at sequence %d", receipt.ID, receipt.Seq)
 	}
-	return nil
+	format := "event %s is in the log at sequence %d"
+	if receipt.Duplicate {
+		format = "event %s is already in the log at sequence %d"
+	}
+	return printDone(p, fmt.Sprintf(format, receipt.ID, receipt.Seq), text)
 }
 
 // follow handles --also and --wait: it publishes on all channels, and optionally waits for the deliveries.
@@ -85,10 +73,8 @@ func (c publishCmd) follow(ctx context.Context, p printer, node *client, payload
 	if err != nil {
 		return node.explain(err)
 	}
-	if !p.json {
-		for _, at := range done.Channels {
-			p.say("event %s is in the log at sequence %d, on %s", done.ID, at.Seq, at.Channel)
-		}
+	for _, at := range done.Channels {
+		p.note(fmt.Sprintf("event %s is in the log at sequence %d, on %s", done.ID, at.Seq, at.Channel))
 	}
 	if c.Wait > 0 {
 		return showProgress(ctx, node, p, done.ID, c.Wait)

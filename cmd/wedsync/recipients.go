@@ -57,10 +57,10 @@ func (c weddingsAskCmd) Run(ctx context.Context, node *client, p printer) error 
 // visibleRecipients returns a wedding's recipients, or none if the API key may see only its facts.
 func visibleRecipients(ctx context.Context, node *client, id string) ([]api.Recipient, error) {
 	all, err := node.api.Recipients(ctx, id)
-	if p, ok := errors.AsType[*api.Problem](err); err == nil || ok && p.Status == http.StatusForbidden {
-		return all.Items, nil
+	if err = node.explain(err); hasStatus(err, http.StatusForbidden) {
+		return nil, nil
 	}
-	return nil, node.explain(err)
+	return all.Items, err
 }
 
 func printRecipients(p printer, all []api.Recipient) error {

@@ -28,7 +28,7 @@ func (s *manifest) refusals(ctx context.Context, node *client, plan []planStep) 
 	reported := map[string]bool{}
 	for part := range slices.Chunk(plan, checkBatchSize) {
 		answer, _, err := fetchJSON[struct{ Refused []refusal }](ctx, node, http.MethodPost, "/api/check", nil, s.checkRequest(part))
-		if old, ok := errors.AsType[*problemError](err); ok && (old.Status == http.StatusNotFound || old.Status == http.StatusMethodNotAllowed) {
+		if hasStatus(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
 			return nil
 		}
 		if err != nil {
@@ -54,16 +54,14 @@ func (s *manifest) checkRequest(part []planStep) any {
 	}
 	body.Secrets = map[string]map[string]string{}
 	named := map[string]bool{}
-	for i := range part {
-		switch a := &part[i]; {
-		case a.Action == actionDelete || a.idle() || a.Kind == kindEventType: // event types were validated when the file was read
-		case a.Kind == "integration":
-			named[a.ID] = true
-		default:
-			body.Mappings = append(body.Mappings, a.mapping)
-			for _, t := range a.mapping.Targets {
+	for _, a := range part { // event types were validated when the file was read
+		if m, ok := a.body.(listedMapping); ok && !a.idle() {
+			body.Mappings = append(body.Mappings, m.Mapping)
+			for _, t := range m.Targets {
 				named[t.Integration] = true
 			}
+		} else if _, ok := a.body.(listedIntegration); ok && !a.idle() {
+			named[a.ID] = true
 		}
 	}
 	for _, in := range s.Integrations {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	api "github.com/wedsync/wedsync/edge/client"
@@ -64,7 +63,7 @@ func remarkRow(r api.Remark) []string {
 	if r.Unclear {
 		kind += ", wedding unclear"
 	}
-	return []string{strconv.FormatUint(r.Number, 10), short(r.Name, 40), clock(r.At), r.Via, kind, strings.Join(strings.Fields(r.Text), " ")}
+	return []string{count(r.Number), short(r.Name, 40), clock(r.At), r.Via, kind, strings.Join(strings.Fields(r.Text), " ")}
 }
 
 type weddingsWithdrawCmd struct {

@@ -162,13 +162,10 @@ Example:
 type tracedDelivery = api.Delivered
 
 func (c deliveriesShowCmd) Run(ctx context.Context, node *client, p printer) error {
-	d, text, err := fetchJSON[tracedDelivery](ctx, node, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil)
-	if err != nil {
-		return err
-	}
-	if p.json {
-		return p.object(text)
-	}
+	return render(ctx, node, p, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil, func(d tracedDelivery) error { return printDelivery(p, d) })
+}
+
+func printDelivery(p printer, d tracedDelivery) error {
 	if len(d.Ends) == 0 {
 		p.say("pending")
 	}
@@ -181,7 +178,7 @@ func (c deliveriesShowCmd) Run(ctx context.Context, node *client, p printer) err
 		p.say("  accepted %s, finished %s, replay %d", clock(e.AcceptedAt), clock(e.FinishedAt), e.Replay)
 	}
 	head := []string{"attempt", "started", "took", "status", "verdict", "reason", "node", "detail"}
-	err = list(p, d.Attempts, head, func(a analytics.AttemptRow) []string {
+	err := list(p, d.Attempts, head, func(a analytics.AttemptRow) []string {
 		return []string{strconv.Itoa(a.Number), clock(a.StartedAt), took(a.Duration), strconv.Itoa(a.Status), a.Verdict, a.Reason, a.Node, short(a.Detail, 60)}
 	})
 	if err != nil {

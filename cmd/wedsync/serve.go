@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/signal"
-	"strconv"
+	"reflect"
+	"regexp"
 	"strings"
 	"syscall"
 
@@ -17,21 +19,21 @@ import (
 )
 
 // configFlags configure a node. They are shared by "wedsync serve" and the other commands that read its
-// configuration.
+// configuration. A key tag names the configuration key that a flag sets.
 type configFlags struct {
 	Config      string   `short:"c" help:"Configuration file. Default: wedsync.yaml, if it exists." env:"WEDSYNC_CONFIG" placeholder:"FILE"`
-	Addr        *string  `help:"Address to listen on; port 0 picks a free port (http.addr, default 127.0.0.1:8080)." placeholder:"HOST:PORT"`
-	AllowPublic *bool    `help:"Allow listening on addresses that other machines can reach (http.allowPublic)."`
-	Data        *string  `help:"Data folder (data, default ./data)." placeholder:"DIR"`
-	Name        *string  `help:"Node name (node.name, default the host name)." placeholder:"NAME"`
-	Bind        *string  `help:"Address for cluster traffic. The node also uses the next two ports (cluster.bind)." placeholder:"HOST:PORT"`
-	Join        *string  `help:"The --bind addresses of the cluster's 3 or 5 core nodes (cluster.join)." placeholder:"HOST:PORT,..."`
-	ClusterKey  *string  `help:"Key shared by all nodes of the cluster (cluster.key). Prefer setting WEDSYNC_CLUSTER_KEY." placeholder:"KEY"`
-	Roles       *string  `help:"Roles in the cluster: one or more of core, worker and edge (cluster.roles, default core,edge)." placeholder:"ROLES"`
-	ClickHouse  *string  `name:"clickhouse" help:"ClickHouse for analytics: auto, embedded, off or an address (clickhouse.dsn, default auto)." placeholder:"DSN"`
-	Insecure    *bool    `help:"Accept WebSocket clients without a token, for development (ws.insecure)."`
-	LogLevel    *string  `help:"trace, debug, info, warn or error (logging.level, default info)." placeholder:"LEVEL"`
-	LogFormat   *string  `help:"auto, console or json (logging.format, default auto)." placeholder:"FORMAT"`
+	Addr        *string  `key:"http.addr" help:"Address to listen on; port 0 picks a free port (http.addr, default 127.0.0.1:8080)." placeholder:"HOST:PORT"`
+	AllowPublic *bool    `key:"http.allowPublic" help:"Allow listening on addresses that other machines can reach (http.allowPublic)."`
+	Data        *string  `key:"data" help:"Data folder (data, default ./data)." placeholder:"DIR"`
+	Name        *string  `key:"node.name" help:"Node name (node.name, default the host name)." placeholder:"NAME"`
+	Bind        *string  `key:"cluster.bind" help:"Address for cluster traffic. The node also uses the next two ports (cluster.bind)." placeholder:"HOST:PORT"`
+	Join        *string  `key:"cluster.join" help:"The --bind addresses of the cluster's 3 or 5 core nodes (cluster.join)." placeholder:"HOST:PORT,..."`
+	ClusterKey  *string  `key:"cluster.key" help:"Key shared by all nodes of the cluster (cluster.key). Prefer setting WEDSYNC_CLUSTER_KEY." placeholder:"KEY"`
+	Roles       *string  `key:"cluster.roles" help:"Roles in the cluster: one or more of core, worker and edge (cluster.roles, default core,edge)." placeholder:"ROLES"`
+	ClickHouse  *string  `key:"clickhouse.dsn" name:"clickhouse" help:"ClickHouse for analytics: auto, embedded, off or an address (clickhouse.dsn, default auto)." placeholder:"DSN"`
+	Insecure    *bool    `key:"ws.insecure" help:"Accept WebSocket clients without a token, for development (ws.insecure)."`
+	LogLevel    *string  `key:"logging.level" help:"trace, debug, info, warn or error (logging.level, default info)." placeholder:"LEVEL"`
+	LogFormat   *string  `key:"logging.format" help:"auto, console or json (logging.format, default auto)." placeholder:"FORMAT"`
 	Set         []string `help:"Set any configuration key, such as --set log.syncAlways=false." placeholder:"KEY=VALUE" sep:"none"`
 }
 
@@ -52,6 +54,9 @@ immediately. SIGHUP reloads the configuration. Changes to logging.level and aler
 the node logs which other changes need a restart. If the node runs in a terminal, SIGHUP stops it instead.`
 }
 
+// wordStart matches where kong puts a hyphen when it derives a flag from the name of a field.
+var wordStart = regexp.MustCompile(`\B[A-Z]`)
+
 // values returns the configuration keys that the flags set.
 func (c configFlags) values() ([]node.Flag, error) {
 	var values []node.Flag
@@ -62,28 +67,12 @@ func (c configFlags) values() ([]node.Flag, error) {
 		}
 		values = append(values, node.Flag{Key: key, Value: value, Name: "--set"})
 	}
-	text := func(key, flag string, value *string) {
-		if value != nil {
-			values = append(values, node.Flag{Key: key, Value: *value, Name: flag})
+	for field, value := range reflect.ValueOf(c).Fields() {
+		if key := field.Tag.Get("key"); key != "" && !value.IsNil() {
+			name := cmp.Or(field.Tag.Get("name"), strings.ToLower(wordStart.ReplaceAllString(field.Name, "-$0")))
+			values = append(values, node.Flag{Key: key, Value: fmt.Sprint(value.Elem()), Name: "--" + name})
 		}
 	}
-	truth := func(key, flag string, value *bool) {
-		if value != nil {
-			values = append(values, node.Flag{Key: key, Value: strconv.FormatBool(*value), Name: flag})
-		}
-	}
-	text("http.addr", "--addr", c.Addr)
-	truth("http.allowPublic", "--allow-public", c.AllowPublic)
-	text("data", "--data", c.Data)
-	text("node.name", "--name", c.Name)
-	text("cluster.bind", "--bind", c.Bind)
-	text("cluster.join", "--join", c.Join)
-	text("cluster.key", "--cluster-key", c.ClusterKey)
-	text("cluster.roles", "--roles", c.Roles)
-	text("clickhouse.dsn", "--clickhouse", c.ClickHouse)
-	truth("ws.insecure", "--insecure", c.Insecure)
-	text("logging.level", "--log-level", c.LogLevel)
-	text("logging.format", "--log-format", c.LogFormat)
 	return values, nil
 }
 

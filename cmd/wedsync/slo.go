@@ -66,7 +66,6 @@ func (c sloCmd) Run(ctx context.Context, node *client, p printer) error {
 		}
 		switch {
 		case err != nil:
-			return err
 		case c.CSV:
 			err = export.WriteSLO(ctx, p.out, &report)
 		case p.json && c.Watch > 0:

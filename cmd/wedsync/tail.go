@@ -47,9 +47,15 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	if c.NoFollow && c.Last == 0 {
 		c.Last = 10
 	}
-	token, renew := c.token()
 	target := url.URL{Scheme: map[string]string{"http": "ws", "https": "wss"}[base.Scheme], Host: base.Host, Path: base.Path + ws.Path}
-	conn, err := wsclient.Config{URL: target.String(), Token: token, NewToken: renew}.Dial(ctx)
+	cfg := wsclient.Config{URL: target.String(), Token: c.Token} // a node in insecure mode needs no token
+	if key := readKey(filepath.Join(c.Data, node.TokenKeyFile)); c.Token == "" && key != "" {
+		cfg.NewToken = func(context.Context) (string, error) {
+			return api.Claims{User: "wedsync-cli", Channels: []string{"**"}, WeddingViewer: &api.WeddingViewer{Planner: true}}.Token(key)
+		}
+		cfg.Token, _ = cfg.NewToken(ctx) // fails only for a blank key
+	}
+	conn, err := cfg.Dial(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot connect to %s: %w", target.String(), err)
 	}
@@ -75,26 +81,6 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	case <-ctx.Done():
 		return nil
 	}
-}
-
-// token returns a client token and a function that renews it. If there is no key, the token is empty, which
-// works when the node is in insecure mode.
-func (c tailCmd) token() (string, func(context.Context) (string, error)) {
-	if c.Token != "" {
-		return c.Token, nil
-	}
-	key := readKey(filepath.Join(c.Data, node.TokenKeyFile))
-	if key == "" {
-		return "", nil
-	}
-	renew := func(context.Context) (string, error) {
-		return api.Claims{User: "wedsync-cli", Channels: []string{"**"}, WeddingViewer: &api.WeddingViewer{Planner: true}}.Token(key)
-	}
-	token, err := renew(context.Background())
-	if err != nil {
-		return "", nil
-	}
-	return token, renew
 }
 
 // tail prints publications. While following, it runs on the client's single reader goroutine. If printing

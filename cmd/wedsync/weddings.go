@@ -32,8 +32,8 @@ type weddingsCmd struct {
 	Review   weddingsReviewCmd   `cmd:"" help:"After a restore, list the weddings that need a review, or mark them as reviewed."`
 	Import   weddingsImportCmd   `cmd:"" help:"Create or update weddings and their suppliers from a CSV, Excel or iCalendar file."`
 	Export   weddingsExportCmd   `cmd:"" help:"Print all weddings and their suppliers as CSV, which imports again without changes."`
-	Undo     weddingsUndoCmd     `cmd:"" help:"Undo the change that caused a conflict, such as a supplier's cancellation, and notify everyone."`
-	Accept   weddingsAcceptCmd   `cmd:"" help:"Accept a proposed value and any that were proposed with it, and notify everyone."`
+	Undo     weddingsSettleCmd   `cmd:"" help:"Undo the change that caused a conflict, such as a supplier's cancellation, and notify everyone."`
+	Accept   weddingsSettleCmd   `cmd:"" help:"Accept a proposed value and any that were proposed with it, and notify everyone."`
 	Dismiss  weddingsDismissCmd  `cmd:"" help:"Hide a conflict, a proposal or a problem, and keep the current value."`
 }
 
@@ -147,7 +147,7 @@ func printWeddingSections(p printer, w api.Wedding, participants []api.Participa
 		section(p, slices.Sorted(maps.Keys(w.Facts)), []string{"fact", "value", "previous", "source", "at"}, func(name string) []string {
 			f := w.Facts[name]
 			if name == wedding.FactSchedule { // it has its own table
-				return []string{name, itemCount(len(w.RunSheet.Items)), "", f.Source, clock(f.At)}
+				return []string{name, countOf(len(w.RunSheet.Items), "item", "items"), "", f.Source, clock(f.At)}
 			}
 			return []string{name, factText(f.Value), factText(f.Previous), f.Source, clock(f.At)}
 		}),

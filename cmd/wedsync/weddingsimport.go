@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	server "github.com/wedsync/wedsync/edge/api"
@@ -50,12 +49,8 @@ const (
 	importProgress = 5 * time.Second
 )
 
-func (c weddingsImportCmd) Run(ctx context.Context, w world, p printer) error {
+func (c weddingsImportCmd) Run(ctx context.Context, node *client, w world, p printer) error {
 	raw, err := readFile(strings.TrimPrefix(c.File, "@"), w.stdin)
-	if err != nil {
-		return err
-	}
-	node, err := c.client()
 	if err != nil {
 		return err
 	}
@@ -99,20 +94,9 @@ func sendImport(ctx context.Context, node *client, p printer, in server.Import) 
 	if len(in.File) > weddings.MaxBytes {
 		return nil, usageError{fmt.Errorf("the file is %d MiB, but the limit is %d MiB; split it", len(in.File)>>20, weddings.MaxBytes>>20)}
 	}
-	done := make(chan struct{})
-	var progress sync.WaitGroup
-	defer progress.Wait()
-	defer close(done)
-	progress.Go(func() {
-		for waited := importProgress; !p.json; waited += importProgress {
-			select {
-			case <-time.After(importProgress):
-				p.say("still %s the weddings after %s", map[bool]string{true: "checking", false: "importing"}[in.DryRun], waited)
-			case <-done:
-				return
-			}
-		}
-	})
+	defer every(importProgress, func(waited time.Duration) {
+		p.note(fmt.Sprintf("still %s the weddings after %s", map[bool]string{true: "checking", false: "importing"}[in.DryRun], waited))
+	})()
 	node.http.Timeout = 0 // the node has its own
 	report, _, err := fetchJSON[*server.ImportReport](ctx, node, http.MethodPost, "/api/imports", nil, in)
 	return report, err
@@ -135,10 +119,7 @@ func importBlocker(report *server.ImportReport) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	for i := range lines {
-		lines[i] = plain(lines[i])
-	}
-	return usageError{errors.New(strings.Join(lines, "\n") + "\nnothing was changed")}
+	return usageError{errors.New(strings.Join(convert(lines, plain), "\n") + "\nnothing was changed")}
 }
 
 // importSummary describes a finished import.
@@ -165,24 +146,15 @@ func (c weddingsImportCmd) confirm(w world, p printer, report *server.ImportRepo
 
 // showImport prints the field of each column, the first rows that differ from their wedding, and the totals.
 func showImport(p printer, report *server.ImportReport) error {
-	var rows [][]string
-	for _, c := range report.Columns {
-		rows = append(rows, []string{c.Title, c.Field})
-	}
-	if err := p.table([]string{"column", "field"}, rows); err != nil || len(report.Mistakes) > 0 {
+	err := list(p, report.Columns, []string{"column", "field"}, func(c server.ImportColumn) []string { return []string{c.Title, c.Field} })
+	if err != nil || len(report.Mistakes) > 0 {
 		return err
 	}
-	rows = nil
 	changed := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *server.ImportedRow) bool { return len(r.Changes)+len(r.Kept) == 0 })
 	shown := changed[:min(len(changed), importPreview)]
-	for _, r := range shown {
-		rows = append(rows, []string{strconv.Itoa(r.Line), r.Action, r.ID, short(r.Couple, 30), r.Start, r.End, short(r.Place, 30), optionalCount(r.GuestCount), r.Status})
-	}
-	var err error
-	if len(rows) > 0 {
-		p.say("")
-		err = p.table([]string{"line", "action", "id", "couple", "start", "end", "place", "guests", "status"}, rows)
-	}
+	err = section(p, shown, []string{"line", "action", "id", "couple", "start", "end", "place", "guests", "status"}, func(r *server.ImportedRow) []string {
+		return []string{strconv.Itoa(r.Line), r.Action, r.ID, short(r.Couple, 30), r.Start, r.End, short(r.Place, 30), optionalCount(r.GuestCount), r.Status}
+	})
 	for _, r := range shown {
 		for _, c := range r.Changes {
 			if r.Action != server.ImportCreate || c.Field == "supplier" {

@@ -16,7 +16,7 @@ func (c weddingsScheduleCmd) Run(ctx context.Context, node *client, p printer) e
 	if err != nil {
 		return node.explain(err)
 	}
-	if err := p.result(s, "wedding %s: %s, %s", plain(c.ID), itemCount(len(s.Items)), delayText(s.Delay)); err != nil || p.json {
+	if err := p.result(s, "wedding %s: %s, %s", plain(c.ID), countOf(len(s.Items), "item", "items"), delayText(s.Delay)); err != nil || p.json {
 		return err
 	}
 	return printRunSheet(p, s.RunSheet)
@@ -54,13 +54,6 @@ func delayText(minutes int) string {
 		return "on time"
 	}
 	return fmt.Sprintf("%d min late", minutes)
-}
-
-func itemCount(n int) string {
-	if n == 1 {
-		return "1 item"
-	}
-	return fmt.Sprint(n, " items")
 }
 
 func printRunSheet(p printer, s api.RunSheet) error {

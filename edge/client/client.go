@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -195,8 +196,35 @@ func (c *Client) doJSON(ctx context.Context, method, path string, query url.Valu
 	return json.NewDecoder(resp.Body).Decode(out)
 }
 
-// get reads a resource, with retries.
-func get[T any](ctx context.Context, c *Client, path string, query url.Values) (out T, err error) {
-	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodGet, path, query, nil, &out) })
+// call is like doJSON, but retries, and returns the response as a T.
+func call[T any](ctx context.Context, c *Client, method, path string, query url.Values, in any, header ...string) (out T, err error) {
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, method, path, query, in, &out, header...) })
 	return out, err
+}
+
+// get reads a resource, with retries.
+func get[T any](ctx context.Context, c *Client, path string, query url.Values) (T, error) {
+	return call[T](ctx, c, http.MethodGet, path, query, nil)
+}
+
+// allPages iterates over the items of a list, from the page after the cursor first. It stops after an error.
+func allPages[T any](first string, page func(after string) (items []T, next string, err error)) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for after := first; ; {
+			items, next, err := page(after)
+			if err != nil {
+				var none T
+				yield(none, err)
+				return
+			}
+			for _, item := range items {
+				if !yield(item, nil) {
+					return
+				}
+			}
+			if after = next; after == "" {
+				return
+			}
+		}
+	}
 }

@@ -87,23 +87,12 @@ func (c *Client) Contacts(ctx context.Context, q ContactQuery) (page ContactPage
 
 // AllContacts iterates over the contacts on all pages. It stops after an error.
 func (c *Client) AllContacts(ctx context.Context, q ContactQuery) iter.Seq2[Contact, error] {
-	return func(yield func(Contact, error) bool) {
-		for q := q; ; {
-			page, err := c.Contacts(ctx, q)
-			if err != nil {
-				yield(Contact{}, err)
-				return
-			}
-			for _, contact := range page.Items {
-				if !yield(contact, nil) {
-					return
-				}
-			}
-			if q.After = page.Next; q.After == "" {
-				return
-			}
-		}
-	}
+	return allPages(q.After, func(after string) ([]Contact, string, error) {
+		q := q // the iterator may be used concurrently
+		q.After = after
+		page, err := c.Contacts(ctx, q)
+		return page.Items, page.Next, err
+	})
 }
 
 // Contact returns the contact with the given ID. If there is none, the error is a *Problem with status 404.
@@ -113,11 +102,7 @@ func (c *Client) Contact(ctx context.Context, id string) (contact Contact, err e
 
 // CreateContact creates a contact. If its owner has one, the error is a *Problem with the code contact_exists.
 func (c *Client) CreateContact(ctx context.Context, contact Contact) (stored Contact, err error) {
-	key := rand.Text()
-	err = c.retry(ctx, func() error {
-		return c.doJSON(ctx, http.MethodPost, contactsPath, nil, contact, &stored, "Idempotency-Key", key)
-	})
-	return stored, err
+	return call[Contact](ctx, c, http.MethodPost, contactsPath, nil, contact, "Idempotency-Key", rand.Text())
 }
 
 // ChangeContact changes a contact, and returns the result.
@@ -126,8 +111,7 @@ func (c *Client) ChangeContact(ctx context.Context, id string, change ContactCha
 	if change.Revision != 0 {
 		header = append(header, "If-Match", `"`+strconv.FormatUint(change.Revision, 10)+`"`)
 	}
-	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPatch, contactPath(id), nil, change, &stored, header...) })
-	return stored, err
+	return call[Contact](ctx, c, http.MethodPatch, contactPath(id), nil, change, header...)
 }
 
 // RemoveContact removes a contact and its addresses. It is not retried.

@@ -51,10 +51,7 @@ func (c *Client) SetParticipant(ctx context.Context, wedding string, p Participa
 
 // SetParticipantWith is like SetParticipant, with options.
 func (c *Client) SetParticipantWith(ctx context.Context, wedding string, p Participant, o ParticipantOptions) (stored Participant, err error) {
-	err = c.retry(ctx, func() error {
-		return c.doJSON(ctx, http.MethodPut, participantPath(wedding, p.ID), o.query(), p, &stored)
-	})
-	return stored, err
+	return call[Participant](ctx, c, http.MethodPut, participantPath(wedding, p.ID), o.query(), p)
 }
 
 // RemoveParticipant removes a participant. It is not retried.

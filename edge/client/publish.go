@@ -103,9 +103,7 @@ const (
 
 // Publish publishes an event on all of its channels. It returns once the event is stored durably.
 func (c *Client) Publish(ctx context.Context, e Event) (p Published, err error) {
-	e = e.withDefaults()
-	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPost, "/api/events", nil, e, &p) })
-	return p, err
+	return call[Published](ctx, c, http.MethodPost, "/api/events", nil, e.withDefaults())
 }
 
 // PublishAll publishes events in as few requests as possible. Events on the same channel are stored in order. It
@@ -114,7 +112,7 @@ func (c *Client) Publish(ctx context.Context, e Event) (p Published, err error) 
 func (c *Client) PublishAll(ctx context.Context, events []Event) ([]Result, error) {
 	results := make([]Result, 0, len(events))
 	for len(events) > 0 {
-		batch, n, err := nextBatch(events)
+		batch, err := nextBatch(events)
 		if err != nil {
 			return results, err
 		}
@@ -122,27 +120,26 @@ func (c *Client) PublishAll(ctx context.Context, events []Event) ([]Result, erro
 		if err != nil {
 			return results, err
 		}
-		results, events = append(results, done...), events[n:]
+		results, events = append(results, done...), events[len(batch):]
 	}
 	return results, nil
 }
 
 // nextBatch encodes as many leading events as fit in one request, and always at least one.
-func nextBatch(events []Event) (batch []json.RawMessage, n int, err error) {
+func nextBatch(events []Event) (batch []json.RawMessage, err error) {
 	count, size := 0, 0
-	for _, e := range events {
+	for n, e := range events {
 		text, err := json.Marshal(e.withDefaults())
 		if err != nil {
-			return nil, 0, fmt.Errorf("event %d: %w", n, err)
+			return nil, fmt.Errorf("event %d: %w", n, err)
 		}
 		count, size = count+max(len(e.Channels), 1), size+len(text)+1
 		if n > 0 && (count > maxEvents || size > maxBytes) {
 			break
 		}
 		batch = append(batch, text)
-		n++
 	}
-	return batch, n, nil
+	return batch, nil
 }
 
 // publishBatch sends a batch, and retries the events that failed with a temporary error.
@@ -157,9 +154,7 @@ func (c *Client) publishBatch(ctx context.Context, batch []json.RawMessage) ([]R
 		for i, of := range left {
 			events[i] = batch[of]
 		}
-		var answer struct {
-			Items []Result `json:"items"`
-		}
+		var answer struct{ Items []Result }
 		if err := c.doJSON(ctx, http.MethodPost, "/api/events", nil, map[string]any{"events": events}, &answer); err != nil {
 			return err
 		}

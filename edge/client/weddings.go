@@ -138,23 +138,12 @@ func (c *Client) Weddings(ctx context.Context, q WeddingQuery) (page WeddingPage
 
 // AllWeddings iterates over the weddings on all pages. It stops after an error.
 func (c *Client) AllWeddings(ctx context.Context, q WeddingQuery) iter.Seq2[ListedWedding, error] {
-	return func(yield func(ListedWedding, error) bool) {
-		for q := q; ; {
-			page, err := c.Weddings(ctx, q)
-			if err != nil {
-				yield(ListedWedding{}, err)
-				return
-			}
-			for _, w := range page.Items {
-				if !yield(w, nil) {
-					return
-				}
-			}
-			if q.After = page.Next; q.After == "" {
-				return
-			}
-		}
-	}
+	return allPages(q.After, func(after string) ([]ListedWedding, string, error) {
+		q := q // the iterator may be used concurrently
+		q.After = after
+		page, err := c.Weddings(ctx, q)
+		return page.Items, page.Next, err
+	})
 }
 
 // WeddingChanges holds new values for a wedding's facts. A field with the zero value leaves its fact unchanged;
@@ -262,7 +251,7 @@ func edit[T any](ctx context.Context, c *Client, method, path string, changes an
 	if o.DryRun {
 		query.Set("dryRun", "true")
 	}
-	err = c.retry(ctx, func() error { return c.doJSON(ctx, method, path, query, changes, &w, header...) })
+	w, err = call[T](ctx, c, method, path, query, changes, header...)
 	return w, asStale(err)
 }
 

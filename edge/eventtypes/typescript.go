@@ -63,13 +63,10 @@ func (ts *typeScript) of(schema any, indent string) string {
 	if values, ok := s["enum"].([]any); ok {
 		return ts.join(values, " | ", literal)
 	}
-	for _, union := range []string{"oneOf", "anyOf"} {
-		if parts, ok := s[union].([]any); ok {
-			return ts.join(parts, " | ", func(part any) string { return ts.of(part, indent) })
+	for _, c := range [][2]string{{"oneOf", " | "}, {"anyOf", " | "}, {"allOf", " & "}} {
+		if parts, ok := s[c[0]].([]any); ok {
+			return ts.join(parts, c[1], func(part any) string { return ts.of(part, indent) })
 		}
-	}
-	if parts, ok := s["allOf"].([]any); ok {
-		return ts.join(parts, " & ", func(part any) string { return ts.of(part, indent) })
 	}
 	if names, ok := s["type"].([]any); ok {
 		return ts.join(names, " | ", func(name any) string { return ts.named(name, s, indent) })
