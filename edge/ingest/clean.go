@@ -47,44 +47,25 @@ func fromHTML(s string, key bool) string {
 			return s
 		}
 	}
-	s = strings.Map(func(r rune) rune {
-		if r == '<' || r == '>' || r == '&' {
-			return -1
-		}
-		return r
-	}, s)
-	return s
+	return strings.NewReplacer("<", "", ">", "", "&", "").Replace(s)
 }
 
 // decodeReferences decodes numeric character references, and named ones that end with a semicolon ("&amp;",
 // "&eacute;"). Browsers also accept some names without a semicolon. Those are decoded only if they could hide
 // markup, so that a URL such as "?a=1&copy=2" keeps its parameter.
 func decodeReferences(s string) string {
-	i := strings.IndexByte(s, '&')
-	if i < 0 {
-		return s
-	}
 	var b strings.Builder
-	at := 0
-	for i >= 0 {
-		i += at
+	for i := strings.IndexByte(s, '&'); i >= 0; i = strings.IndexByte(s, '&') {
 		end := referenceEnd(s, i)
 		ref := s[i:end]
 		if plain := html.UnescapeString(ref); plain != ref && (closed(ref, plain) || hides(plain, s[end:])) {
-			b.WriteString(s[at:i])
-			b.WriteString(plain)
-			at = end
-		} else {
-			b.WriteString(s[at : i+1])
-			at = i + 1
+			ref = plain
 		}
-		i = strings.IndexByte(s[at:], '&')
+		b.WriteString(s[:i])
+		b.WriteString(ref)
+		s = s[end:]
 	}
-	if b.Len() == 0 {
-		return s
-	}
-	b.WriteString(s[at:])
-	return b.String()
+	return b.String() + s
 }
 
 // referenceEnd returns the furthest position at which the reference that begins at s[i] can end.

@@ -110,7 +110,13 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej := checkReserved(d.Channel, d.Source); rej != nil {
 		return Receipt{}, rej
 	}
-	return in.append(ctx, a.on(d.Channel))
+	ev, start := a.on(d.Channel), time.Now()
+	done, err := in.log.Append(ctx, ev)
+	if err != nil {
+		return Receipt{}, appendFailed(ctx, ev, err)
+	}
+	in.metrics.appended(time.Since(start), done.Duplicate)
+	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate}, nil
 }
 
 // checkReserved rejects events on system channels unless they come from the system.
@@ -119,16 +125,6 @@ func checkReserved(channel, source string) *Reject {
 		return reject(problem.ChannelReserved, "%v", err)
 	}
 	return nil
-}
-
-func (in *Ingest) append(ctx context.Context, ev *event.Event) (Receipt, *Reject) {
-	start := time.Now()
-	done, err := in.log.Append(ctx, ev)
-	if err != nil {
-		return Receipt{}, appendFailed(ctx, ev, err)
-	}
-	in.metrics.appended(time.Since(start), done.Duplicate)
-	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate}, nil
 }
 
 // Prepare returns the event that Publish would append, without appending it. Every error is a [*Reject].
@@ -195,8 +191,10 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	}
 	s := in.scanners.Get().(*scanner) //nolint:errcheck // the pool contains only scanners
 	payload, rej := s.run(d.Payload)
-	if ev.WeddingID == "" {
-		ev.WeddingID = weddingOf(s)
+	for _, id := range []string{s.wedding, s.couple} {
+		if ev.WeddingID == "" && plainID(id) {
+			ev.WeddingID = id
+		}
 	}
 	statesWedding := s.statesWedding
 	s.in, s.out = nil, nil
@@ -293,16 +291,6 @@ func plainID(id string) bool {
 		}
 	}
 	return id != "" && len(id) <= event.MaxIDBytes
-}
-
-// weddingOf returns the wedding id from the scanned payload, or "".
-func weddingOf(s *scanner) string {
-	for _, id := range []string{s.wedding, s.couple} {
-		if plainID(id) {
-			return id
-		}
-	}
-	return ""
 }
 
 // appendFailed converts an error from the log to a rejection.

@@ -194,19 +194,12 @@ func readComment(token string) treatment {
 
 // openTags inserts a space after each '<' that begins a tag.
 func openTags(s string) string {
-	i := markupAt(s, 0)
-	if i < 0 {
-		return s
-	}
 	var b strings.Builder
-	at := 0
-	for ; i >= 0; i = markupAt(s, at) {
-		b.WriteString(s[at : i+1])
-		b.WriteByte(' ')
-		at = i + 1
+	for i := markupAt(s, 0); i >= 0; i = markupAt(s, 0) {
+		b.WriteString(s[:i+1] + " ")
+		s = s[i+1:]
 	}
-	b.WriteString(s[at:])
-	return b.String()
+	return b.String() + s
 }
 
 // markupAt returns the first index at or after from where markup may begin, or -1. Markup begins with a '<'

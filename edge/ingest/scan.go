@@ -55,7 +55,9 @@ func (s *scanner) run(in []byte) ([]byte, *Reject) {
 
 func kindOf(c byte) string {
 	switch c {
-	case '[':
+	case '}':
+		return "an object"
+	case '[', ']':
 		return "an array"
 	case '"':
 		return "a string"
@@ -82,13 +84,8 @@ func (s *scanner) peek() byte {
 // space skips white space and omits it from the output.
 func (s *scanner) space() {
 	from := s.pos
-	for s.pos < len(s.in) {
-		switch s.in[s.pos] {
-		case ' ', '\t', '\n', '\r':
-			s.pos++
-			continue
-		}
-		break
+	for c := s.peek(); c == ' ' || c == '\t' || c == '\n' || c == '\r'; c = s.peek() {
+		s.pos++
 	}
 	if s.pos > from {
 		s.replace(from, nil)
@@ -116,7 +113,7 @@ func (s *scanner) value() ([]byte, *Reject) {
 	case c == '{':
 		return nil, s.object()
 	case c == '[':
-		return nil, s.array()
+		return nil, s.members(']', s.element)
 	case c == '-' || c >= '0' && c <= '9':
 		return s.number()
 	case c == 't':
@@ -139,26 +136,35 @@ func (s *scanner) word(w string) *Reject {
 	return nil
 }
 
-func (s *scanner) enter() *Reject {
+// members reads an object or an array, from its opening bracket to the closing one, which is end.
+func (s *scanner) members(end byte, member func() *Reject) *Reject {
 	if s.depth++; s.depth > s.limits.Depth {
 		return reject(problem.PayloadTooDeep, "the JSON is nested more than %d levels deep (at byte %d)", s.limits.Depth, s.pos)
 	}
 	s.pos++
 	s.space()
+	for more := s.peek() != end; more; {
+		if rej := member(); rej != nil {
+			return rej
+		}
+		s.space()
+		if more = s.peek() == ','; more {
+			s.pos++
+			s.space()
+		}
+	}
+	if s.peek() != end {
+		return s.malformed(`"," or "` + string(rune(end)) + `" is expected in ` + kindOf(end))
+	}
+	s.pos++
+	s.depth--
 	return nil
 }
 
 func (s *scanner) object() *Reject {
-	if rej := s.enter(); rej != nil {
-		return rej
-	}
 	names := newNames(s)
-	if s.peek() == '}' {
-		s.pos++
-		s.depth--
-		return nil
-	}
-	for {
+	defer names.close()
+	return s.members('}', func() *Reject {
 		key, rej := s.key()
 		if rej != nil {
 			return rej
@@ -167,28 +173,11 @@ func (s *scanner) object() *Reject {
 			return reject(problem.DuplicateKey, "the key %.80q appears twice in one object (at byte %d)", key, s.pos)
 		}
 		v, rej := s.value()
-		if rej != nil {
-			return rej
+		if rej == nil && s.cleans && s.depth == 1 {
+			return s.note(key, v)
 		}
-		if s.cleans && s.depth == 1 {
-			if rej := s.note(key, v); rej != nil {
-				return rej
-			}
-		}
-		s.space()
-		switch s.peek() {
-		case ',':
-			s.pos++
-			s.space()
-		case '}':
-			s.pos++
-			s.depth--
-			names.close()
-			return nil
-		default:
-			return s.malformed(`"," or "}" is expected in an object`)
-		}
-	}
+		return rej
+	})
 }
 
 // key reads a key and its colon.
@@ -230,35 +219,12 @@ func (s *scanner) note(key, v []byte) *Reject {
 	return nil
 }
 
-func (s *scanner) array() *Reject {
-	if rej := s.enter(); rej != nil {
-		return rej
+func (s *scanner) element() *Reject {
+	if s.elements++; s.elements > s.limits.Elements {
+		return reject(problem.TooManyElements, "the JSON has more than %d array elements", s.limits.Elements)
 	}
-	if s.peek() == ']' {
-		s.pos++
-		s.depth--
-		return nil
-	}
-	for {
-		if s.elements++; s.elements > s.limits.Elements {
-			return reject(problem.TooManyElements, "the JSON has more than %d array elements", s.limits.Elements)
-		}
-		if _, rej := s.value(); rej != nil {
-			return rej
-		}
-		s.space()
-		switch s.peek() {
-		case ',':
-			s.pos++
-			s.space()
-		case ']':
-			s.pos++
-			s.depth--
-			return nil
-		default:
-			return s.malformed(`"," or "]" is expected in an array`)
-		}
-	}
+	_, rej := s.value()
+	return rej
 }
 
 func (s *scanner) number() ([]byte, *Reject) {

@@ -2,8 +2,10 @@ package ingest
 
 import (
 	"bytes"
-	"unicode/utf16"
+	"encoding/hex"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -23,8 +25,9 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 	}
 	text, broken := raw, false
 	if escaped {
-		s.text, broken = unescape(s.text[:0], raw)
-		if text = s.text; key {
+		var err error // for a lone surrogate, which cannot be encoded in UTF-8 and becomes U+FFFD
+		s.text, err = jsontext.AppendUnquote(s.text[:0], s.in[from:s.pos])
+		if text, broken = s.text, err != nil; key {
 			text = bytes.Clone(text) // a key must outlive the scratch buffer
 		}
 		suspect = suspect || suspicious(text, key)
@@ -37,7 +40,8 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 		if key && plain == "" {
 			return nil, reject(problem.PayloadKeyInvalid, "the key %.80q contains no plain text", text)
 		}
-		s.replace(from, quote(plain))
+		quoted, _ := jsontext.AppendQuote(nil, plain) // it is valid UTF-8
+		s.replace(from, quoted)
 	}
 	return []byte(plain), nil
 }
@@ -95,19 +99,10 @@ func (s *scanner) span(key bool) (escaped, suspect bool, rej *Reject) {
 
 // suspicious reports whether decoded text may need sanitizing, as span does for raw text.
 func suspicious(text []byte, key bool) bool {
-	for i := 0; i < len(text); {
-		if c := text[i]; c < utf8.RuneSelf {
-			if !plainByte[c] && c != '"' && c != '\\' && (key || c != '\n' && c != '\t') {
-				return true
-			}
-			i++
-			continue
-		}
-		r, n := utf8.DecodeRune(text[i:])
-		if unseen(r, key) {
+	for _, r := range string(text) {
+		if r == '<' || r == '&' || unseen(r, key) {
 			return true
 		}
-		i += n
 	}
 	return false
 }
@@ -121,92 +116,10 @@ func escapeLen(b []byte) int {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		return 2
 	case 'u':
-		if _, ok := hex4(b); ok {
+		var code [2]byte
+		if n, _ := hex.Decode(code[:], b[2:min(len(b), 6)]); n == len(code) {
 			return 6
 		}
 	}
 	return 0
-}
-
-// hex4 reads the \uXXXX that b begins with.
-func hex4(b []byte) (rune, bool) {
-	if len(b) < 6 || b[0] != '\\' || b[1] != 'u' {
-		return 0, false
-	}
-	var r rune
-	for _, c := range b[2:6] {
-		switch {
-		case c >= '0' && c <= '9':
-			c -= '0'
-		case c >= 'a' && c <= 'f':
-			c -= 'a' - 10
-		case c >= 'A' && c <= 'F':
-			c -= 'A' - 10
-		default:
-			return 0, false
-		}
-		r = r<<4 | rune(c)
-	}
-	return r, true
-}
-
-// unescape appends the decoded form of raw to dst. The escapes must already be validated. A lone surrogate
-// cannot be encoded in UTF-8, so it becomes U+FFFD and is reported as broken.
-func unescape(dst, raw []byte) (text []byte, broken bool) {
-	for len(raw) > 0 {
-		i := bytes.IndexByte(raw, '\\')
-		if i < 0 {
-			return append(dst, raw...), broken
-		}
-		dst = append(dst, raw[:i]...)
-		raw = raw[i:]
-		n := 2
-		switch c := raw[1]; c {
-		case 'b':
-			dst = append(dst, '\b')
-		case 'f':
-			dst = append(dst, '\f')
-		case 'n':
-			dst = append(dst, '\n')
-		case 'r':
-			dst = append(dst, '\r')
-		case 't':
-			dst = append(dst, '\t')
-		case 'u':
-			n = 6
-			r, _ := hex4(raw)
-			if utf16.IsSurrogate(r) {
-				low, _ := hex4(raw[6:])
-				if r = utf16.DecodeRune(r, low); r != utf8.RuneError {
-					n = 12
-				} else {
-					broken = true
-				}
-			}
-			dst = utf8.AppendRune(dst, r)
-		default:
-			dst = append(dst, c)
-		}
-		raw = raw[n:]
-	}
-	return dst, broken
-}
-
-// quote encodes sanitized text as a JSON string.
-func quote(text string) []byte {
-	b := make([]byte, 0, len(text)+2)
-	b = append(b, '"')
-	for i := range len(text) {
-		switch c := text[i]; c {
-		case '"', '\\':
-			b = append(b, '\\', c)
-		case '\n':
-			b = append(b, '\\', 'n')
-		case '\t':
-			b = append(b, '\\', 't')
-		default:
-			b = append(b, c)
-		}
-	}
-	return append(b, '"')
 }

@@ -75,20 +75,11 @@ func Nodes(raw []byte) ([]*yaml.Node, error) {
 		return []*yaml.Node{root}, err
 	}
 	text = hardSpace.ReplaceAllFunc(text, func(begin []byte) []byte { return bytes.ReplaceAll(begin, []byte("\u00a0"), []byte(" ")) })
-	var roots []*yaml.Node
-	for d := yaml.NewDecoder(bytes.NewReader(text)); ; {
-		var doc yaml.Node
-		switch err := d.Decode(&doc); {
-		case errors.Is(err, io.EOF):
-			return roots, nil
-		case err != nil:
-			return nil, malformed(text, err)
-		}
-		if root := doc.Content[0]; !IsNull(root) {
-			rejoinNumbers(root)
-			roots = append(roots, root)
-		}
+	roots, err := parse(text)
+	if err != nil {
+		return nil, malformed(text, err)
 	}
+	return roots, nil
 }
 
 // rejoinNumbers undoes the split of a number at its comma. YAML reads {share: 0,5} as the value 0 and a key 5,
@@ -148,12 +139,15 @@ var remedies = []struct{ says, means string }{
 // malformed converts a parser error to an Error. The parser often reports the line of an enclosing construct,
 // so malformed searches for the shortest prefix of the text that fails with the same error.
 func malformed(text []byte, err error) *Error {
-	says := reason(err)
+	says := place.ReplaceAllString(err.Error(), "")
 	ends := []int{0} // ends[n] is the length of the first n lines
 	for at := range bytes.SplitAfterSeq(text, []byte("\n")) {
 		ends = append(ends, ends[len(ends)-1]+len(at))
 	}
-	line := sort.Search(len(ends)-2, func(i int) bool { return reason(parse(text[:ends[i+1]])) == says }) + 1
+	line := sort.Search(len(ends)-2, func(i int) bool {
+		_, err := parse(text[:ends[i+1]])
+		return err != nil && place.ReplaceAllString(err.Error(), "") == says
+	}) + 1
 	switch at := text[ends[line-1]:]; {
 	case tabIndent.Match(at):
 		return newError(line, "", "this line is indented with a tab; YAML requires spaces")
@@ -168,20 +162,18 @@ func malformed(text []byte, err error) *Error {
 	return newError(line, "", "%s", says)
 }
 
-func reason(err error) string {
-	if err == nil {
-		return ""
-	}
-	return place.ReplaceAllString(err.Error(), "")
-}
-
-// parse returns the first YAML syntax error in text, if any.
-func parse(text []byte) error {
+// parse is like Nodes, but returns the parser's own error.
+func parse(text []byte) (roots []*yaml.Node, err error) {
 	for d := yaml.NewDecoder(bytes.NewReader(text)); ; {
-		if err := d.Decode(new(yaml.Node)); errors.Is(err, io.EOF) {
-			return nil
+		var doc yaml.Node
+		if err := d.Decode(&doc); errors.Is(err, io.EOF) {
+			return roots, nil
 		} else if err != nil {
-			return err
+			return nil, err
+		}
+		if root := doc.Content[0]; !IsNull(root) {
+			rejoinNumbers(root)
+			roots = append(roots, root)
 		}
 	}
 }

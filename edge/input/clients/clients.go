@@ -53,15 +53,11 @@ func Read(raw []byte, o Options) (*Table, error) {
 	for _, c := range file.Columns {
 		t.Columns = append(t.Columns, Column{c.Title, c.Field})
 	}
-	var wrong []error
-	for r := range file.Records() {
-		if len(r.Errors) == 0 {
-			if p := profile(r); len(r.Errors) == 0 {
-				t.Profiles, t.Lines = append(t.Profiles, p), append(t.Lines, r.Line)
-			}
+	wrong := file.Each(func(r *table.Record) {
+		if p := profile(r); len(r.Errors) == 0 {
+			t.Profiles, t.Lines = append(t.Profiles, p), append(t.Lines, r.Line)
 		}
-		wrong = append(wrong, r.Errors...)
-	}
+	})
 	t.Notes = file.Notes
 	return t, schema.Verdict(wrong, len(t.Profiles))
 }

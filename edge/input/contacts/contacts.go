@@ -37,13 +37,7 @@ func Read(raw []byte, o Options) (rows []Row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var wrong []error
-	for r := range file.Records() {
-		if len(r.Errors) == 0 {
-			rows = append(rows, read(r))
-		}
-		wrong = append(wrong, r.Errors...)
-	}
+	wrong := file.Each(func(r *table.Record) { rows = append(rows, read(r)) })
 	return rows, schema.Verdict(wrong, len(rows))
 }
 

@@ -109,15 +109,8 @@ func Inspect(raw []byte, o Options) (t *Table, err error) {
 	for _, c := range file.Columns {
 		t.Columns = append(t.Columns, Column{c.Title, c.Field})
 	}
-	var wrong []error
 	lines := map[string]int{} // of the weddings so far, by their cells
-	for cells := range file.Records() {
-		r := record{cells, file, o.TimeZone, file.Has("id") || o.IDFrom != ""}
-		if len(r.Errors) == 0 {
-			t.add(&r, lines)
-		}
-		wrong = append(wrong, r.Errors...)
-	}
+	wrong := file.Each(func(r *table.Record) { t.add(&record{r, file, o.TimeZone, file.Has("id") || o.IDFrom != ""}, lines) })
 	t.Notes, t.Doubts, t.AssumedEncoding = file.Notes, append(t.Doubts, file.Doubts...), file.AssumedEncoding
 	if len(t.Rows)+len(wrong) == 0 && !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field != "" }) {
 		return t, errors.New("none of the titles is known; say which columns have the couple and the date")

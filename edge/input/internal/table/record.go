@@ -3,7 +3,6 @@ package table
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 
@@ -20,23 +19,23 @@ type Record struct {
 	column map[string]int // by field; only those that have a value
 }
 
-// Records returns the rows below the header, except those in which no field has a value.
-func (t *Table) Records() iter.Seq[*Record] {
-	return func(yield func(*Record) bool) {
-		padded := !slices.ContainsFunc(t.rows, func(r Row) bool { return len(r.Cells) > 0 && r.width == t.header.width })
-		for _, row := range t.rows {
-			r := t.record(row)
-			if len(r.column) == 0 {
-				continue
-			}
-			if err := t.checkWidth(row, padded); err != nil {
-				r.Errors = []error{atLine(row.Line, err)}
-			}
-			if !yield(r) {
-				return
-			}
+// Each calls read for each row below the header, except those in which no field has a value or whose cells are
+// misplaced. It returns the mistakes in all rows.
+func (t *Table) Each(read func(*Record)) (wrong []error) {
+	padded := !slices.ContainsFunc(t.rows, func(r Row) bool { return len(r.Cells) > 0 && r.width == t.header.width })
+	for _, row := range t.rows {
+		r := t.record(row)
+		if len(r.column) == 0 {
+			continue
 		}
+		if err := t.checkWidth(row, padded); err != nil {
+			r.Errors = []error{atLine(row.Line, err)}
+		} else if len(r.Errors) == 0 {
+			read(r)
+		}
+		wrong = append(wrong, r.Errors...)
 	}
+	return wrong
 }
 
 func (t *Table) record(row Row) *Record {
