@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/internal/batch"
 	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
@@ -19,8 +21,6 @@ const (
 	broadcastInterval = 50 * time.Millisecond
 	// joinTimeout limits how long a starting node waits for the other nodes' counts.
 	joinTimeout = time.Second
-	// maxMessageBytes is the approximate size limit of one message. It leaves ample room for one more count.
-	maxMessageBytes = journal.MaxTold / 2
 )
 
 // Peers connects a node to the other nodes. *journal.Journal implements it.
@@ -32,14 +32,9 @@ type Peers interface {
 // it has and broadcasts what it allowed, so the limit can be exceeded by the counts that are still in transit.
 type budgets struct {
 	*window.Counter[string]
-	now   func() time.Time
-	topic *journal.Topic // nil on a single node
-
-	mu         sync.Mutex
-	unsent     map[string]*webhookCount
-	timer      *time.Timer // runs while unsent is not empty
-	broadcasts sync.WaitGroup
-	closed     bool
+	now    func() time.Time
+	topic  *journal.Topic // nil on a single node
+	unsent batch.Queue[webhookCount]
 }
 
 // countsMessage is a message on budgetTopic.
@@ -59,7 +54,8 @@ type webhookCount struct {
 
 // newBudgets returns budgets that start with the other nodes' current counts.
 func newBudgets(peers Peers, now func() time.Time) (*budgets, error) {
-	b := &budgets{Counter: window.New[string](time.Hour), now: now, unsent: map[string]*webhookCount{}}
+	b := &budgets{Counter: window.New[string](time.Hour), now: now}
+	b.unsent.Delay, b.unsent.Send = broadcastInterval, b.broadcast
 	if peers == nil {
 		return b, nil
 	}
@@ -74,73 +70,39 @@ func newBudgets(peers Peers, now func() time.Time) (*budgets, error) {
 
 // close broadcasts any unsent counts and leaves the topic.
 func (b *budgets) close() {
-	b.mu.Lock()
-	b.closed = true
-	if b.timer != nil && b.timer.Stop() {
-		b.broadcasts.Done()
-	}
-	b.mu.Unlock()
-	b.broadcasts.Wait()
 	if b.topic != nil {
-		b.broadcast()
+		b.unsent.Close()
 		b.topic.Leave()
 	}
 }
 
-// spend is like allow, and also schedules a broadcast of the new count.
+// spend is like Allow, and also schedules a broadcast of the new count.
 func (b *budgets) spend(id string, limit int, now time.Time) (ok bool, after time.Duration) {
-	ok, after = b.Allow(id, limit, now)
-	if !ok || b.topic == nil {
-		return ok, after
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	c := b.unsent[id]
-	if c == nil {
-		c = &webhookCount{ID: id, Limit: limit}
-		b.unsent[id] = c
-	}
-	c.N++
-	if b.timer == nil && !b.closed {
-		b.broadcasts.Add(1)
-		b.timer = time.AfterFunc(broadcastInterval, func() {
-			defer b.broadcasts.Done()
-			b.broadcast()
-		})
+	if ok, after = b.Allow(id, limit, now); ok && b.topic != nil {
+		b.unsent.Add(webhookCount{ID: id, Limit: limit})
 	}
 	return ok, after
 }
 
-// broadcast sends the unsent counts to the other nodes. Lost messages are not resent.
-func (b *budgets) broadcast() {
-	b.mu.Lock()
-	counts := make([]webhookCount, 0, len(b.unsent))
-	for _, c := range b.unsent {
-		counts = append(counts, *c)
+// broadcast sends the number of each integration's allowed webhooks to the other nodes. Lost messages are not resent.
+func (b *budgets) broadcast(allowed []webhookCount) {
+	sums := map[string]webhookCount{}
+	for _, c := range allowed {
+		c.N = sums[c.ID].N + 1
+		sums[c.ID] = c
 	}
-	clear(b.unsent)
-	b.timer = nil
-	b.mu.Unlock()
-	for _, message := range encodeCounts(counts) {
+	for _, message := range encodeCounts(slices.Collect(maps.Values(sums))) {
 		_ = b.topic.Tell(message) // fails only without a connection to the log, when this node accepts no webhooks anyway
 	}
 }
 
-// encodeCounts encodes counts as messages of at most about maxMessageBytes each.
-func encodeCounts(counts []webhookCount) [][]byte {
-	var out [][]byte
-	for size, from, i := 0, 0, 0; i < len(counts); i++ {
-		size += len(counts[i].ID) + 64
-		if size < maxMessageBytes && i < len(counts)-1 {
-			continue
-		}
-		data, err := json.Marshal(countsMessage{event.Version, counts[from : i+1]})
-		if err == nil {
-			out = append(out, data)
-		}
-		size, from = 0, i+1
+// encodeCounts encodes counts in as many messages as necessary.
+func encodeCounts(counts []webhookCount) (messages [][]byte) {
+	for _, part := range batch.Split(counts, func(c webhookCount) int { return len(c.ID) + 64 }) {
+		data, _ := json.Marshal(countsMessage{event.Version, part}) // text and numbers cannot fail
+		messages = append(messages, data)
 	}
-	return out
+	return messages
 }
 
 // merge adds another node's counts. It ignores messages that it cannot read, such as those of a newer version.

@@ -28,13 +28,10 @@ func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 		}
 		return scalar(fields[name])
 	})
-	if err != nil {
-		if bad, ok := errors.AsType[*event.ChannelError](err); ok {
-			return "", problem.New(problem.ChannelUnfilled, "channel %q: %s; provide the value as an owner variable or in the webhook", in.Channel, bad.Reason)
-		}
-		return "", err
+	if bad, ok := errors.AsType[*event.ChannelError](err); ok {
+		return "", problem.New(problem.ChannelUnfilled, "channel %q: %s; provide the value as an owner variable or in the webhook", in.Channel, bad.Reason)
 	}
-	return name, nil
+	return name, err
 }
 
 func noChannel(in event.Integration) *problem.Problem {
@@ -76,14 +73,10 @@ func (h *Handler) ownChannel(in event.Integration, channel string) error {
 }
 
 // scalar converts a JSON string or number to a Go string.
-func scalar(raw json.RawMessage) (string, bool) {
-	if len(raw) == 0 {
-		return "", false
-	}
-	if raw[0] == '"' {
-		var s string
-		err := json.Unmarshal(raw, &s)
-		return s, err == nil
+func scalar(raw json.RawMessage) (text string, ok bool) {
+	if len(raw) > 0 && raw[0] == '"' {
+		err := json.Unmarshal(raw, &text)
+		return text, err == nil
 	}
 	var n json.Number
 	err := json.Unmarshal(raw, &n)

@@ -64,7 +64,7 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 			return nil, err
 		}
 	}
-	return h.publish(ctx, c, in, window, batch{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{
+	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{
 		Messages: []adapter.Message{{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}},
 	}})
 }
@@ -91,18 +91,15 @@ func decodeChannelEvent(body []byte, limits ingest.Limits) (*channelEvent, error
 		}
 		return nil, problem.New(problem.JSONMalformed, "%v", err)
 	}
-	for _, f := range []struct {
-		name    string
-		missing bool
-	}{{"channelName", ev.Channel == ""}, {"eventType", ev.Type == ""}, {"payload", len(ev.Payload) == 0}} {
-		if f.missing {
-			return nil, problem.New(problem.FieldInvalid, "%s is missing", f.name)
-		}
+	switch {
+	case ev.Channel == "":
+		return nil, problem.New(problem.FieldInvalid, "channelName is missing")
+	case ev.Type == "":
+		return nil, problem.New(problem.FieldInvalid, "eventType is missing")
+	case len(ev.Payload) == 0:
+		return nil, problem.New(problem.FieldInvalid, "payload is missing")
 	}
-	if err := ev.readTime(); err != nil {
-		return nil, err
-	}
-	return ev, nil
+	return ev, ev.readTime()
 }
 
 // readTime parses the timestamp: RFC 3339, or Unix seconds as a number or a string.

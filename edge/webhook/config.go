@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net"
 	"net/http"
 	"net/netip"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
@@ -113,7 +113,7 @@ func (c Config) WithDefaults() Config {
 	c.RefusalsPerMinute = cmp.Or(c.RefusalsPerMinute, 60)
 	c.Timeout = cmp.Or(c.Timeout, 20*time.Second)
 	if c.Source == nil {
-		c.Source = connectionAddr
+		c.Source = access.Source(nil)
 	}
 	return c
 }
@@ -127,13 +127,4 @@ func (c Config) Validate() error {
 		return errors.New("webhook: MaxBytes, PerHour, RefusalsPerMinute and Timeout must be positive")
 	}
 	return nil
-}
-
-func connectionAddr(r *http.Request) netip.Addr {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		return netip.Addr{}
-	}
-	addr, _ := netip.ParseAddr(host)
-	return addr.Unmap().WithZone("")
 }

@@ -58,10 +58,9 @@ func New(cfg Config) (*Handler, error) {
 		refusals: newRefusals(cfg.RefusalsPerMinute),
 		notes:    window.New[string](time.Minute),
 		perHour:  map[string]int{},
-		limits:   ingest.Limits{Bytes: cfg.MaxBytes, Depth: maxDepth, Keys: maxKeys, Elements: maxElements},
+		limits:   ingest.Limits{Bytes: cfg.MaxBytes, Depth: maxDepth, Keys: maxKeys, Elements: maxElements}.WithDefaults(),
 		channel:  ingest.Limits{}.Around(),
 	}
-	h.limits = h.limits.WithDefaults()
 	for _, d := range vendors.All() {
 		h.perHour[d.Vendor] = d.Limits.WebhooksPerHour
 	}

@@ -66,7 +66,7 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if in.Channel == "" && slices.ContainsFunc(got.Signals, func(s adapter.Signal) bool { return s.Kind == adapter.SignalReply }) {
 		got.Messages = nil // the reply has reached its wedding, and an account needs no channel for that
 	}
-	return h.publish(ctx, c, in, receiver.ReplayWindow(), batch{id: id, body: inbound.Body, Reception: got})
+	return h.publish(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
 }
 
 // checkedBody returns the body that the receiver decodes, after converting a form and validating the JSON.
@@ -146,8 +146,8 @@ func decodeFailed(err error) error {
 	return fmt.Errorf("webhook: decode: %w", err)
 }
 
-// batch is a decoded webhook.
-type batch struct {
+// decoded is a webhook that its adapter has decoded.
+type decoded struct {
 	id   string // the webhook ID; empty if the protocol has none
 	body []byte
 	adapter.Reception
@@ -157,7 +157,7 @@ type batch struct {
 // publish appends the messages as events. An invalid message does not affect the others. If the log fails, the
 // sender must resend the whole webhook, and the messages already appended are deduplicated. All log operations
 // together wait for an unavailable log no longer than a single publish does.
-func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b batch) (*response, error) {
+func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b decoded) (*response, error) {
 	ctx = journal.Patient(ctx)
 	a := &response{Events: make([]ingest.Receipt, 0, len(b.Messages)), Ignored: b.Ignored, reply: b.Reply}
 	var first error
@@ -169,9 +169,7 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 			if p.Status >= 500 {
 				return nil, err
 			}
-			if first == nil {
-				first = err
-			}
+			first = cmp.Or(first, err)
 			a.Refused = append(a.Refused, rejectedMessage{Message: i, ID: b.Messages[i].ID, Code: p.Code, Detail: p.Detail})
 			if len(b.Messages) > 1 {
 				h.recordRejected(c, p)
@@ -192,7 +190,7 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 	return a, nil
 }
 
-func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration, window time.Duration, b *batch, i int) (ingest.Receipt, error) {
+func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration, window time.Duration, b *decoded, i int) (ingest.Receipt, error) {
 	m := &b.Messages[i]
 	if m.Err != nil {
 		return ingest.Receipt{}, decodeFailed(m.Err)

@@ -22,7 +22,7 @@ func eventID(integration, message string) string {
 
 // messageID identifies message i among all messages of the integration. It prefers the message's own ID, then
 // the webhook ID with the index, and finally a hash of the body with the index.
-func (b *batch) messageID(i int) string {
+func (b *decoded) messageID(i int) string {
 	if id := b.Messages[i].ID; id != "" {
 		return id
 	}

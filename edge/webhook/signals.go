@@ -76,7 +76,7 @@ func challenge(next http.HandlerFunc) http.HandlerFunc {
 // checksCertificate reports whether a request is Slack's ssl_check. The body can be read again afterwards.
 func checksCertificate(w http.ResponseWriter, r *http.Request) bool {
 	const longest = 128 // the form has only ssl_check and token
-	if r.ContentLength <= 0 || r.ContentLength > longest || !strings.HasPrefix(r.Header.Get("Content-Type"), "application/x-www-form-urlencoded") {
+	if r.ContentLength <= 0 || r.ContentLength > longest || !strings.HasPrefix(r.Header.Get("Content-Type"), formType) {
 		return false
 	}
 	body, _ := problem.ReadBody(w, r, longest) // an incomplete body then fails the check of its signature

@@ -58,12 +58,10 @@ func (h *hub) withFirstMissed(r recovery, channel string, newest uint64) recover
 func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entry, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
-	select {
-	case h.reading <- struct{}{}:
-		defer func() { <-h.reading }()
-	case <-h.ctx.Done():
-		return nil, h.ctx.Err()
+	if err := h.reading.Acquire(h.ctx, 1); err != nil {
+		return nil, err
 	}
+	defer h.reading.Release(1)
 	page, err := h.upTo(ctx, newest, at, func() ([]journal.Entry, bool, error) {
 		entries, err := h.journal.History(ctx, channel, at, limit)
 		return entries, len(entries) == limit, err

@@ -83,10 +83,11 @@ func (c *client) run(cmd *protocol.Command) {
 	defer c.heart.command(false)
 	reply := &protocol.Reply{Id: cmd.Id}
 	switch kind {
-	case "connect", "subscribe":
-		if reply.Error = c.open(ctx, cmd); reply.Error == nil {
-			reply = nil // open has already sent the reply
-		}
+	case "connect":
+		reply.Error = c.connect(ctx, cmd.Id, cmd.Connect)
+		c.refused = reply.Error != nil
+	case "subscribe":
+		reply.Error = c.subscribe(ctx, cmd.Id, cmd.Subscribe)
 	case "refresh":
 		reply.Refresh, reply.Error = c.refresh(ctx, cmd.Refresh)
 	case "sub_refresh":
@@ -113,15 +114,6 @@ func (c *client) run(cmd *protocol.Command) {
 	c.answer(kind, reply)
 }
 
-// open runs a connect or subscribe command. Both send their own reply, because it must precede the first
-// publication.
-func (c *client) open(ctx context.Context, cmd *protocol.Command) *protocol.Error {
-	if cmd.Connect != nil {
-		return c.connect(ctx, cmd.Id, cmd.Connect)
-	}
-	return c.subscribe(ctx, cmd.Id, cmd.Subscribe)
-}
-
 // misplaced returns a close code if the command is not allowed in the current state, and 0 otherwise.
 func (c *client) misplaced(kind string, id uint32) CloseCode {
 	switch {
@@ -142,12 +134,13 @@ func (c *client) misplaced(kind string, id uint32) CloseCode {
 
 func (c *client) answer(kind string, reply *protocol.Reply) {
 	var code uint32
-	if reply != nil && reply.Error != nil {
+	if reply.Error != nil {
 		code = reply.Error.Code
 		c.log().Debug().Str("command", kind).Uint32("code", code).Str("reason", bound.Message(reply.Error.Message)).Msg("websocket command rejected")
 	}
 	c.server.metrics.command(kind, code)
-	if reply != nil && c.out.closedBy() == 0 {
+	sent := reply.Error == nil && (kind == "connect" || kind == "subscribe") // their replies must precede the first publication
+	if !sent && c.out.closedBy() == 0 {
 		c.out.pushNow(c.wire.encode(reply))
 	}
 }

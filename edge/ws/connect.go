@@ -19,26 +19,21 @@ func (c *client) connect(ctx context.Context, id uint32, req *protocol.ConnectRe
 	c.handshake = nil
 	if req.Token == "" && header != nil {
 		who, refused := c.server.authorizeConnect(ctx, c.authRequest(), header, req)
-		if refused == nil {
-			refused = c.accept(ctx, who, id, req.Subs)
+		if refused != nil {
+			return refused
 		}
-		c.refused = refused != nil
-		return refused
+		return c.accept(ctx, who, id, req.Subs)
 	}
 	who, err := c.server.authority.identify(ctx, req.Token)
 	switch {
 	case errors.Is(err, errTokenExpired):
-		c.refused = true
 		return replyError(ErrTokenExpired, "token expired")
 	case errors.Is(err, errKeysUnavailable):
-		c.refused = true
 		return c.keysUnavailable(err)
 	case err != nil:
 		return c.invalidToken(err)
 	}
-	refused := c.accept(ctx, who, id, req.Subs)
-	c.refused = refused != nil
-	return refused
+	return c.accept(ctx, who, id, req.Subs)
 }
 
 // accept opens the client's server-side subscriptions and replies to command id.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -22,13 +23,13 @@ type hub struct {
 	ctx      context.Context // parent context of tasks and commands
 	cancel   context.CancelFunc
 	arrivals *arrivals
-	reading  chan struct{}  // semaphore for the log reads of catching-up clients
-	tasks    sync.WaitGroup // the sweep, repairs, calls, and clients that catch up
+	reading  *semaphore.Weighted // limits the log reads of catching-up clients
+	tasks    sync.WaitGroup      // the sweep, repairs, calls, and clients that catch up
 	shared   shared[logBounds]
 	ages     ages // used only by the sweep
 
-	stateReads chan struct{}  // semaphore for the reads of state feeds
-	unreadable zerolog.Logger // limited to one line a minute, because an outage affects every state feed
+	stateReads *semaphore.Weighted // limits the reads of state feeds
+	unreadable zerolog.Logger      // limited to one line a minute, because an outage affects every state feed
 
 	mu     sync.Mutex
 	feeds  map[string]*feed
@@ -36,8 +37,8 @@ type hub struct {
 }
 
 func newHub(cfg Config, m *metrics) (*hub, error) {
-	h := &hub{journal: cfg.Log, cfg: cfg, log: cfg.Logger, metrics: m, feeds: make(map[string]*feed), reading: make(chan struct{}, readers), ages: ages{every: cfg.LogAge / 4}}
-	h.states, h.stateReads = make(map[string]*stateFeed), make(chan struct{}, readers)
+	h := &hub{journal: cfg.Log, cfg: cfg, log: cfg.Logger, metrics: m, feeds: make(map[string]*feed), reading: semaphore.NewWeighted(readers), ages: ages{every: cfg.LogAge / 4}}
+	h.states, h.stateReads = make(map[string]*stateFeed), semaphore.NewWeighted(readers)
 	h.unreadable = cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 1, Period: time.Minute})
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	var err error

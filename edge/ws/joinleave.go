@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/centrifugal/protocol"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/internal/batch"
 )
 
 const (
@@ -19,10 +19,6 @@ const (
 	arrivalsTopic = "arrivals"
 	// broadcastDelay is how long joins and leaves are batched before they are broadcast.
 	broadcastDelay = 20 * time.Millisecond
-	// broadcastBytes is the target size of one broadcast. It leaves ample room for the arrival that exceeds it.
-	broadcastBytes = journal.MaxTold / 2
-	// maxPendingArrivals bounds the broadcast queue. Further arrivals, as in a reconnect storm, are dropped.
-	maxPendingArrivals = 100_000
 )
 
 // arrival records that a client joined or left a channel.
@@ -47,17 +43,10 @@ type arrivalBatch struct {
 // occupies a channel's room while it has subscribers, and listens to the room while it has watchers.
 // Delivery is best effort: a client that needs an exact list must request the channel's presence.
 type arrivals struct {
-	hub   *hub
-	topic *journal.Topic // nil on a single node
-	rooms *journal.Rooms // nil on a single node
-
-	sending sync.Mutex // held by flush, so that a leave cannot overtake its join
-
-	mu      sync.Mutex
-	pending []arrival
-	timer   *time.Timer // runs while pending is not empty
-	flushes sync.WaitGroup
-	closed  bool
+	hub     *hub
+	topic   *journal.Topic       // nil on a single node
+	rooms   *journal.Rooms       // nil on a single node
+	pending batch.Queue[arrival] // its order keeps a leave from overtaking its join
 }
 
 // joinTimeout limits how long a starting node waits to join the topic.
@@ -65,6 +54,7 @@ const joinTimeout = time.Second
 
 func newArrivals(h *hub) (*arrivals, error) {
 	a := &arrivals{hub: h}
+	a.pending.Delay, a.pending.Send = broadcastDelay, a.broadcast
 	if h.cfg.Nodes == nil {
 		return a, nil
 	}
@@ -132,15 +122,8 @@ func (a *arrivals) unwatch(s *subscription) {
 
 // close broadcasts the pending arrivals and leaves the topic.
 func (a *arrivals) close() {
-	a.mu.Lock()
-	a.closed = true
-	if a.timer != nil && a.timer.Stop() {
-		a.flushes.Done()
-	}
-	a.mu.Unlock()
-	a.flushes.Wait()
 	if a.topic != nil {
-		a.flush()
+		a.pending.Close()
 		a.rooms.Close()
 		a.topic.Leave()
 	}
@@ -148,34 +131,13 @@ func (a *arrivals) close() {
 
 // note queues a join or leave for the next broadcast.
 func (a *arrivals) note(s *subscription, left bool) {
-	if a.topic == nil {
-		return
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if len(a.pending) >= maxPendingArrivals {
-		return
-	}
-	a.pending = append(a.pending, arrival{
-		s.name, s.info.User, s.info.Client, json.RawMessage(s.info.ConnInfo), json.RawMessage(s.info.ChanInfo), left,
-	})
-	if a.timer == nil && !a.closed {
-		a.flushes.Add(1)
-		a.timer = time.AfterFunc(broadcastDelay, func() {
-			defer a.flushes.Done()
-			a.flush()
-		})
+	if a.topic != nil {
+		a.pending.Add(arrival{s.name, s.info.User, s.info.Client, json.RawMessage(s.info.ConnInfo), json.RawMessage(s.info.ChanInfo), left})
 	}
 }
 
-// flush sends the pending arrivals to their channels' rooms, or to all nodes during an upgrade.
-func (a *arrivals) flush() {
-	a.sending.Lock()
-	defer a.sending.Unlock()
-	a.mu.Lock()
-	all := a.pending
-	a.pending, a.timer = nil, nil
-	a.mu.Unlock()
+// broadcast sends arrivals to their channels' rooms, or to all nodes during an upgrade.
+func (a *arrivals) broadcast(all []arrival) {
 	if !a.upgraded() {
 		a.sendAll(all, a.topic.Tell)
 		return
@@ -190,15 +152,10 @@ func (a *arrivals) flush() {
 	}
 }
 
-// sendAll sends arrivals in messages of about broadcastBytes.
+// sendAll sends arrivals in as many messages as necessary.
 func (a *arrivals) sendAll(all []arrival, tell func([]byte) error) {
-	for size, from, i := 0, 0, 0; i < len(all); i++ {
-		size += len(all[i].Channel) + len(all[i].User) + 2*(len(all[i].Conn)+len(all[i].Chan)) + 128
-		if size < broadcastBytes && i < len(all)-1 {
-			continue
-		}
-		a.send(arrivalBatch{Arrivals: all[from : i+1]}, tell)
-		size, from = 0, i+1
+	for _, part := range batch.Split(all, func(one arrival) int { return len(one.Channel) + len(one.User) + 2*(len(one.Conn)+len(one.Chan)) + 128 }) {
+		a.send(arrivalBatch{Arrivals: part}, tell)
 	}
 }
 

@@ -23,26 +23,15 @@ func (s *Server) originAllowed(r *http.Request) bool {
 	if err != nil || u.Host == "" {
 		return false // includes "null", from a sandboxed frame or a local file
 	}
-	here := loopback(u.Hostname()) && loopback(hostname(r.Host))
+	here := loopback(u.Hostname()) && loopback((&url.URL{Host: r.Host}).Hostname())
 	if strings.EqualFold(u.Host, r.Host) { // the node's own page
 		return here || !s.cfg.Insecure
 	}
 	return here && len(s.cfg.AllowedOrigins) == 0
 }
 
-func hostname(host string) string {
-	if h, _, err := net.SplitHostPort(host); err == nil {
-		return h
-	}
-	return strings.Trim(host, "[]")
-}
-
 func loopback(host string) bool {
-	if strings.EqualFold(host, "localhost") {
-		return true
-	}
-	ip := net.ParseIP(host)
-	return ip != nil && ip.IsLoopback()
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
 // preflight sets the CORS headers (fetch.spec.whatwg.org, section 3.3). If the request is a preflight request,

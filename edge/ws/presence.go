@@ -190,10 +190,7 @@ func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(n
 
 // ask sends a presence request to another node.
 func (h *hub) ask(ctx context.Context, node string, req presenceRequest) (a presenceResponse, err error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return a, err
-	}
+	body, _ := json.Marshal(req) // text cannot fail
 	answer, err := h.cfg.Nodes.Ask(ctx, node, kindPresence, body)
 	if err != nil {
 		return a, err

@@ -230,23 +230,14 @@ const drainTick = 20 * time.Millisecond
 // drain disconnects clients gradually over Config.DrainTime, so that they do not all reconnect to the other
 // nodes at the same moment.
 func (s *Server) drain(ctx context.Context, all []*client) {
-	beats := int(max(s.cfg.DrainTime/drainTick, 1))
-	tick := time.NewTicker(drainTick)
-	defer tick.Stop()
-	for i := range beats {
-		for _, c := range all[len(all)*i/beats : len(all)*(i+1)/beats] {
-			c.out.close(CloseShutdown)
+	beats, beat, tick := int(max(s.cfg.DrainTime/drainTick, 1)), 0, time.Tick(drainTick)
+	for i, c := range all {
+		for ; beat < ((i+1)*beats-1)/len(all); beat++ {
+			select {
+			case <-tick:
+			case <-ctx.Done(): // there is no time left
+			}
 		}
-		if len(all)*(i+1)/beats == len(all) || ctx.Err() != nil {
-			all = all[len(all)*(i+1)/beats:]
-			break
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-		}
-	}
-	for _, c := range all { // there is no time left
 		c.out.close(CloseShutdown)
 	}
 }
@@ -263,26 +254,20 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.stopping = true
 	s.mu.Unlock()
 	s.drain(ctx, all)
-
-	gone := make(chan struct{})
-	go func() {
-		s.readers.Wait()
-		s.hub.stop()
-		s.authority.close()
-		s.application.CloseIdleConnections()
-		close(gone)
-	}()
-	select {
-	case <-gone:
-		return nil
-	case <-ctx.Done():
+	inTime := context.AfterFunc(ctx, func() {
+		s.hub.cancel()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for c := range s.clients {
+			c.out.to.cut()
+		}
+	})
+	s.readers.Wait()
+	s.hub.stop()
+	s.authority.close()
+	s.application.CloseIdleConnections()
+	if !inTime() {
+		return ctx.Err()
 	}
-	s.hub.cancel()
-	s.mu.Lock()
-	for c := range s.clients {
-		c.out.to.cut()
-	}
-	s.mu.Unlock()
-	<-gone
-	return ctx.Err()
+	return nil
 }

@@ -170,12 +170,10 @@ func (f *stateFeed) startRead() bool {
 }
 
 func (f *stateFeed) read() (*wedding.Wedding, error) {
-	select {
-	case f.hub.stateReads <- struct{}{}:
-		defer func() { <-f.hub.stateReads }()
-	case <-f.hub.ctx.Done():
-		return nil, f.hub.ctx.Err()
+	if err := f.hub.stateReads.Acquire(f.hub.ctx, 1); err != nil {
+		return nil, err
 	}
+	defer f.hub.stateReads.Release(1)
 	ctx, cancel := context.WithTimeout(f.hub.ctx, f.hub.cfg.CommandTimeout)
 	defer cancel()
 	return f.hub.readWedding(ctx, f.id)

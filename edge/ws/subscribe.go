@@ -128,20 +128,18 @@ func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest
 	if s == nil || s.lease == nil || s.lease.asked || req.Type != 0 {
 		return nil, replyError(ErrBadRequest, "there is no subscription with a token to refresh")
 	}
-	p, err := c.server.authority.admit(ctx, req.Token, c.identity.user, s.name)
-	switch {
-	case errors.Is(err, errTokenExpired): // the SDK resubscribes with a new token only if the unsubscribe precedes the error
+	renewed := subscription{name: s.name}
+	switch refused := c.lease(ctx, &renewed, req.Token); {
+	case refused.GetCode() == ErrTokenExpired: // the SDK resubscribes with a new token only if the unsubscribe precedes the error
 		c.lose(s, UnsubscribeExpired, "subscription expired")
 		return nil, replyError(ErrExpired, "the new token has also expired")
-	case errors.Is(err, errKeysUnavailable):
-		return nil, c.keysUnavailable(err)
-	case err != nil:
-		return nil, replyError(ErrPermissionDenied, "invalid subscription token: "+err.Error())
+	case refused != nil:
+		return nil, refused
 	}
-	s.lease.expires = p.expires
+	s.lease.expires = renewed.lease.expires
 	c.extend(s)
 	res := &protocol.SubRefreshResult{}
-	res.Expires, res.Ttl = c.ttl(p.expires)
+	res.Expires, res.Ttl = c.ttl(s.lease.expires)
 	return res, nil
 }
 

@@ -132,7 +132,7 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 		}
 	}
 	if req.Recover {
-		h.metrics.recoveries.WithLabelValues(label(r.complete)).Inc()
+		h.metrics.recoveries.WithLabelValues(map[bool]string{true: "yes", false: "no"}[r.complete]).Inc()
 		if !r.complete && req.Flag&flagRejectUnrecovered != 0 {
 			h.leave(s)
 			return pendingSubscription{}, replyError(ErrUnrecoverable, "unrecoverable position")
@@ -159,13 +159,6 @@ func (h *hub) begin(o pendingSubscription, answer []byte) bool {
 		h.arrivals.note(o.sub, false)
 	}
 	return true
-}
-
-func label(complete bool) string {
-	if complete {
-		return "yes"
-	}
-	return "no"
 }
 
 func (h *hub) failed(s *subscription, err error) *protocol.Error {
