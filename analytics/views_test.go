@@ -97,7 +97,7 @@ func TestReplaysChangeTheState(t *testing.T) {
 	}
 }
 
-// fortnight returns the records behind TestTenQuestions. now is noon on a Wednesday.
+// fortnight returns the records behind TestTwelveQuestions. now is noon on a Wednesday.
 func fortnight(now time.Time) []*event.Record {
 	const day = 24 * time.Hour
 	saturday, monday := now.Add(-4*day), now.Add(-2*day)
@@ -131,19 +131,35 @@ func fortnight(now time.Time) []*event.Record {
 		note("c7", "s1", "asked", 2, time.Second), note("c7", "s1", "reminder", 2, day))
 }
 
-func TestTenQuestions(t *testing.T) {
+func TestTwelveQuestions(t *testing.T) {
 	t.Parallel()
 	store, conn := newStore(t)
 	now := seasonEnd.Truncate(7 * 24 * time.Hour).Add(-(4*24 + 12) * time.Hour) // the zero time is a Monday
 	log := newLog()
 	log.append(fortnight(now)...)
 	recordLog(t, store, log)
+	start := now.AddDate(0, 0, 3)
+	wedding := func(guests *int64, people []analytics.Participant, ids ...string) *analytics.Wedding {
+		return &analytics.Wedding{
+			Key: ids[0], IDs: ids, Venue: "Orangery", Guests: guests, Status: "planned",
+			Start: start.Format(time.RFC3339), StartsAt: start, OverAt: start.Add(6 * time.Hour), Participants: people,
+		}
+	}
+	person := func(id, name, state string, answered *time.Time) analytics.Participant {
+		return analytics.Participant{ID: id, Supplier: "supplierId=" + id, Name: name, Role: "florist", State: state, Confirmed: answered != nil, AnsweredAt: answered}
+	}
+	monday := now.AddDate(0, 0, -2)
+	copyWeddings(t, store,
+		wedding(new(int64(80)), []analytics.Participant{
+			person("s1", "Rosa", "confirmed", new(monday.Add(90*time.Minute))), person("s2", "Ida", "confirmed", new(monday.Add(10*time.Minute))),
+		}, "w6", "c6"),
+		wedding(nil, []analytics.Participant{person("s1", "Rosa", "delivered", nil), person("s3", "Uwe", "unreachable", nil)}, "c7"))
 
 	noon := func(days int) string { return now.AddDate(0, 0, days).Format(time.DateTime) }
 	dates := strings.NewReplacer("Fri", noon(-5), "Sat", noon(-4), "Mon", noon(-2), "Next", noon(3))
 	want := []string{
 		"('c2',0,0,1,0) ('c3',0,0,0,1) ('couple-42',1,1,0,0)",
-		"('c6','Mon.000000',0,4,0,90) ('c7','Mon.000000',1,NULL,1,NULL)",
+		"('c7','Mon.000000',1,NULL,2,NULL) ('w6','Mon.000000',0,4,0,90)",
 		"('email',0,2,0,190) ('slack',2,4,388,381) ('whatsapp',0,0,0,0)",
 		"('last week',100,2,98,95.05) ('this week',3,0,100,75)",
 		"('slack','slack','pending',2,2,'Sat.000000')",
@@ -151,10 +167,12 @@ func TestTenQuestions(t *testing.T) {
 		"('email',2,60,60) ('whatsapp',98,1,2)",
 		"('Fri','slack',1,1,0,0) ('Sat','email',2,0,0,0) ('Sat','slack',1,1,1,0) ('Mon','slack',0,0,1,0)",
 		"('Sat.000000','timeline.updated','email','fixed','rejected',3600,1) ('Sat.000000','timeline.updated','slack','dead','rejected',NULL,0)",
-		"('Next','c7','s1','florist','unanswered',1)",
+		"('Next','c7','planned','Rosa','florist','delivered') ('Next','c7','planned','Uwe','florist','unreachable')",
+		"('Orangery',2,80,1)",
+		"('Ida','supplierId=s2',1,0,10) ('Rosa','supplierId=s1',4,1,1380)",
 	}
 	page, err := os.ReadFile("../docs/analytics.md")
-	_, questions, _ := strings.Cut(string(page), "## Ten questions")
+	_, questions, _ := strings.Cut(string(page), "## Twelve questions")
 	found := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(questions, -1)
 	if err != nil || len(found) != len(want) {
 		t.Fatalf("the page has %d queries, %v; want %d", len(found), err, len(want))

@@ -225,7 +225,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 	}
 	for name, planted := range map[string][]string{
 		"log":        {"REC"},
-		"ClickHouse": {"table attempts", "table deliveries", "table failures", "table receipts", "table audit"},
+		"ClickHouse": {"table attempts", "table deliveries", "table failures", "table receipts", "table audit", "table wedding_copies"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -113,6 +113,12 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 	if counted.Contacts, err = a.cfg.Contacts.Find(ctx, who, !what.Only, nil); err != nil {
 		return nil, err
 	}
+	// ClickHouse's copy of the weddings is derived from everything above.
+	if s, ok := a.cfg.Analytics().(interface{ RefreshWeddings(context.Context) error }); ok && !what.Only {
+		if err := s.RefreshWeddings(ctx); err != nil {
+			return nil, problem.New(problem.AnalyticsFailed, "the data was erased, but not from ClickHouse's copy of the weddings; run the erasure again").Because(err)
+		}
+	}
 	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(a.cfg.Now(), out.Analytics)
 	return &body[erasedWedding]{out}, nil
 }

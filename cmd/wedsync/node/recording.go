@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/recording"
 )
 
@@ -13,6 +14,10 @@ func (n *Node) openRecording(context.Context) error {
 		DSN: c.DSN, Cluster: c.Cluster, Library: c.Library, Dir: n.cfg.Data, Node: n.cfg.Node.Name, Alone: n.ring == nil,
 		Source: n.Journal, Lead: n.Journal.Leases().Lead, StopTimeout: CloseTimeout, Metrics: n.Metrics, Tracer: n.tracer, Logger: n.part("analytics"),
 		Busy: func() bool { return n.System.Busy() }, // the actors are opened later
+		Weddings: func(ctx context.Context, found func(*analytics.Wedding) error) error {
+			return n.System.Weddings().ForAnalytics(ctx, found)
+		},
+		WeddingsRevision: n.Journal.Weddings().Revision,
 	})
 	return nil
 }
