@@ -1,5 +1,5 @@
-// Package access authenticates callers and decides what they may do. It manages API keys, their scopes and
-// owners, and sessions.
+// Package access authenticates callers and decides what they may do. It manages API keys, people, their scopes
+// and owners, and sessions.
 //
 // # Keys
 //
@@ -39,6 +39,12 @@
 // hash of the token and a proof of the key. Every node watches these records too, so a session starts and
 // ends on all nodes together. A session lasts twelve hours, or less if it is idle for [SessionConfig.Idle].
 // It never outlives its key, which is checked on each request.
+//
+// # People
+//
+// A person is a stored key whose secret was discarded, with an address, a name and a role that determines its
+// scopes. [People] stores her under the rules for keys, the keyring lists and revokes her like any key, and a
+// mailed code, an OpenID provider or a caller with her access yields an [Entrance], which starts one session.
 //
 // # Guests
 //

@@ -94,10 +94,19 @@ func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token 
 // Accept redeems a link and returns the token of the new session. It fails with [ErrUnknown] if the link was
 // already used on any node, and with [ErrExpired] if it has expired.
 func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret, err error) {
+	return s.redeem(ctx, link, true)
+}
+
+// Enter is like Accept, for the token of a person's [Entrance].
+func (s *Sessions) Enter(ctx context.Context, link string) (token event.Secret, err error) {
+	return s.redeem(ctx, link, false)
+}
+
+func (s *Sessions) redeem(ctx context.Context, link string, guest bool) (token event.Secret, err error) {
 	name, now := hashOf(link), s.cfg.Now()
 	one, ok := (*s.open.Load())[name]
 	switch {
-	case !ok || !one.Link:
+	case !ok || !one.Link || guest != (one.Guest != nil):
 		return token, ErrUnknown
 	case !now.Before(one.Ends):
 		return token, ErrExpired

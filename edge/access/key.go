@@ -24,7 +24,7 @@ const (
 	maxChannels = 32
 )
 
-// Key describes an API key. It does not include the secret.
+// Key describes an API key, or a person. It does not include the secret.
 type Key struct {
 	ID        string            `json:"id,omitempty" doc:"Assigned by the server. It is part of the key itself and is not secret."`
 	Name      string            `json:"name" doc:"Who uses the key: 1 to 64 printable characters without spaces."`
@@ -36,6 +36,9 @@ type Key struct {
 	CreatedAt time.Time         `json:"createdAt,omitzero"`
 
 	LastUsedAt time.Time `json:"lastUsedAt,omitzero" doc:"Accurate to the minute. Omitted if the key was never used. Requests rejected for a missing scope count as use."`
+
+	Email string `json:"email,omitempty" readOnly:"true" doc:"Set for a person, who signs in to the admin page and has no secret. See POST /api/people."`
+	Role  string `json:"role,omitempty" readOnly:"true" doc:"A person's role, which determines her scopes: admin, planner or viewer."`
 }
 
 // keyRecord is a key as stored in the bucket.
@@ -44,6 +47,7 @@ type keyRecord struct {
 	Key
 	Hash      string `json:"hash"`                // hex SHA-256 of the full key
 	ChargedTo string `json:"chargedTo,omitempty"` // the tenant of the bound key that created this key, if any
+	Subject   string `json:"subject,omitempty"`   // the hash of a person's Attempt.Subject, if she has one
 }
 
 // InvalidError reports that the settings for a new key or invitation are invalid.
@@ -96,7 +100,7 @@ func checkName(name string) error {
 
 // check validates a new key.
 func (k *Key) check(now time.Time) error {
-	if err := checkName(k.Name); err != nil {
+	if err := checkName(k.Name); err != nil && k.Email == "" {
 		return err
 	}
 	if len(k.Owner) > event.MaxChannelSegments {
@@ -151,13 +155,13 @@ func exceeds(format string, args ...any) error { return &ExceedsError{fmt.Sprint
 
 // within returns an *ExceedsError if the key has any access that the caller lacks.
 func (k *Key) within(by *Caller) error {
+	if !by.Owns(k.Owner) {
+		return exceeds("owner: the calling API key has no access to this owner")
+	}
 	for _, s := range k.Scopes {
 		if !by.Has(s) {
 			return exceeds("scopes: the calling API key does not have %s; it has %s", s, by.Scopes())
 		}
-	}
-	if !by.Owns(k.Owner) {
-		return exceeds("owner: the calling API key has no access to this owner")
 	}
 	if len(k.Channels) == 0 && len(k.Owner) == 0 && by.Limited() {
 		return exceeds("channels: required, because the calling API key cannot access all channels")
@@ -178,8 +182,15 @@ func (k *Key) outlasts(by *Caller) error {
 	return nil
 }
 
-// Actor returns the key's name in audit records.
-func (k *Key) Actor() string { return "key:" + k.Name + "/" + k.ID }
+func (k *Key) expired(now time.Time) bool { return !k.ExpiresAt.IsZero() && !now.Before(k.ExpiresAt) }
+
+// Actor returns the key's name in audit records. A person's has her address, so that an erasure finds it.
+func (k *Key) Actor() string {
+	if k.Email != "" {
+		return PersonPrefix + k.Name + "/" + k.ID + " <" + k.Email + ">"
+	}
+	return "key:" + k.Name + "/" + k.ID
+}
 
 // caller returns the identity that the key authenticates. Unknown scopes and invalid patterns grant nothing.
 func (k *Key) caller() *Caller {
@@ -202,6 +213,9 @@ type cachedKey struct {
 	hash   [sha256.Size]byte
 	caller *Caller
 	used   *usage
+
+	subject  string
+	revision uint64
 }
 
 // decode parses a stored key. The record's id must equal id, which comes from its bucket key.
@@ -219,12 +233,15 @@ func decode(id string, data []byte) (*cachedKey, error) {
 	case err != nil || len(hash) != sha256.Size:
 		return nil, errors.New("the record's hash is not a valid SHA-256")
 	}
-	k := &cachedKey{s.Key, [sha256.Size]byte(hash), s.caller(), &usage{}}
+	if s.Email != "" { // the stored scopes are for releases that do not know roles
+		s.Scopes = scopesOf(s.Role, len(s.Owner) > 0)
+	}
+	k := &cachedKey{key: s.Key, hash: [sha256.Size]byte(hash), caller: s.caller(), used: &usage{}, subject: s.Subject}
 	k.caller.setKey(id, k.hash)
 	k.caller.chargedTo = s.ChargedTo
 	return k, nil
 }
 
 func encode(k Key, text event.Secret, chargedTo string) ([]byte, error) {
-	return json.Marshal(keyRecord{event.Version, k, hashOf(text.Reveal()), chargedTo})
+	return json.Marshal(keyRecord{event.Version, k, hashOf(text.Reveal()), chargedTo, ""})
 }

@@ -137,14 +137,14 @@ func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.
 		return nil, ErrUnknown
 	}
 	now := r.cfg.Now()
-	if !k.key.ExpiresAt.IsZero() && !now.Before(k.key.ExpiresAt) {
+	if k.key.expired(now) {
 		return nil, ErrExpired
 	}
 	r.use(k, now)
 	return k.caller, nil
 }
 
-// Keys returns the keys that the caller can access, sorted by id.
+// Keys returns the keys and people that the caller can access, sorted by id.
 func (r *Keyring) Keys(by *Caller) []Key {
 	var all []Key
 	for _, k := range *r.cache.Load() {
@@ -182,11 +182,22 @@ func (k Key) clone() Key {
 // [Quota]. Create returns once all reachable nodes know the key.
 func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	k = k.clone()
-	if by.Bound() {
-		owner := by.Owner()
-		maps.Copy(owner, k.Owner)
-		k.Owner = owner
+	k.Owner, k.Email, k.Role = inherited(by, k.Owner), "", ""
+	return r.add(ctx, by, k)
+}
+
+// inherited returns the caller's owner variables, overridden by those of owner.
+func inherited(by *Caller, owner map[string]string) map[string]string {
+	if !by.Bound() {
+		return owner
 	}
+	all := by.Owner()
+	maps.Copy(all, owner)
+	return all
+}
+
+// add checks and stores a key or a person.
+func (r *Keyring) add(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	now := r.cfg.Now().UTC().Truncate(time.Second)
 	if err := k.check(now); err != nil {
 		return Key{}, event.Secret{}, &InvalidError{err}
@@ -196,7 +207,7 @@ func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Sec
 	}
 	var text event.Secret
 	k.ID, text = newText()
-	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.actor, now, time.Time{}
+	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.Pseudonym(), now, time.Time{}
 	data, err := encode(k, text, by.Tenant())
 	if err != nil {
 		return Key{}, event.Secret{}, err

@@ -61,7 +61,7 @@ type session struct {
 	Until time.Time `json:"until,omitzero"` // the latest possible Ends; zero if Ends is fixed
 
 	Guest *Invitation `json:"guest,omitempty"` // set for guests, who do not get the key's permissions; see Invite
-	Link  bool        `json:"link,omitempty"`  // the record is a guest's unused link
+	Link  bool        `json:"link,omitempty"`  // the record is an unused link of a guest or a person
 
 	revision uint64
 }
@@ -70,9 +70,9 @@ type session struct {
 // release, which does not know guests, cannot mistake a guest for the holder of the key.
 const guestVersion = 2
 
-// valid reports whether this release understands the record.
+// valid reports whether this release understands the record. Releases without people ignore a person's link.
 func (s *session) valid() bool {
-	return s.V == event.Version && s.Guest == nil && !s.Link || s.V == guestVersion && s.Guest != nil
+	return s.V == event.Version && s.Guest == nil || s.V == guestVersion && s.Guest != nil
 }
 
 // proofOf derives the value that ties a session to its key.
@@ -173,7 +173,7 @@ func (s *Sessions) Look(token string) (*Caller, error) {
 func (s *Sessions) find(token string, use func(string, session, time.Time)) (*Caller, error) {
 	name := hashOf(token)
 	one, ok := (*s.open.Load())[name]
-	if !ok || one.Guest != nil {
+	if !ok || one.Guest != nil || one.Link {
 		return nil, ErrUnknown
 	}
 	now := s.cfg.Now()

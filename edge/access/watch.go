@@ -52,7 +52,7 @@ func (r *Keyring) applyChange(all map[string]*cachedKey, c journal.Change) {
 		r.cfg.Logger.Error().Err(err).Str("key", c.Key).Uint64("revision", c.Revision).Msg("a stored API key is unreadable; requests that use it are rejected")
 		return
 	}
-	if was != nil {
+	if k.revision = c.Revision; was != nil {
 		k.used = was.used
 	}
 	all[id] = k

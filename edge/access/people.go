@@ -1,0 +1,268 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// The roles of people.
+const (
+	RoleAdmin   = "admin"
+	RolePlanner = "planner"
+	RoleViewer  = "viewer"
+)
+
+// scopesOf returns a role's scopes, or nil if it is unknown. An owner's admin has all that an owner's key can have.
+func scopesOf(role string, bound bool) (all []Scope) {
+	if role != RoleAdmin || !bound {
+		return map[string][]Scope{RoleAdmin: {Admin}, RolePlanner: {WeddingsRead, WeddingsWrite, PeopleWrite}, RoleViewer: {WeddingsRead}}[role]
+	}
+	for _, k := range table {
+		if !k.Unbound {
+			all = append(all, k.Scope)
+		}
+	}
+	return all
+}
+
+// PersonPrefix begins a person's [Caller.Actor] and [Caller.Pseudonym].
+const PersonPrefix = "person:"
+
+// PersonID returns the caller's [Key.ID] if the caller is a person, and "" otherwise.
+func (c *Caller) PersonID() string {
+	if strings.HasPrefix(c.actor, PersonPrefix) {
+		return c.key
+	}
+	return ""
+}
+
+// Pseudonym is like Actor, but has a person's ID in place of her name and address.
+func (c *Caller) Pseudonym() string {
+	if c.PersonID() != "" {
+		return PersonPrefix + c.key
+	}
+	return c.actor
+}
+
+// People invites people and signs them in. The keyring lists and removes them. It is safe for concurrent use.
+type People struct {
+	Sessions *Sessions
+	Codes    *journal.Bucket // the log's "answers" bucket
+}
+
+// where returns the people who match and have not expired.
+func (p *People) where(matches func(*cachedKey) bool) (all []*cachedKey) {
+	keys := p.Sessions.cfg.Keys
+	for _, k := range *keys.cache.Load() {
+		if k.key.Email != "" && matches(k) && !k.key.expired(keys.cfg.Now()) {
+			all = append(all, k)
+		}
+	}
+	return all
+}
+
+func (p *People) withEmail(email string) []*cachedKey {
+	return p.where(func(k *cachedKey) bool { return k.key.Email == email })
+}
+
+// Any reports whether anybody can sign in.
+func (p *People) Any() bool { return len(p.where(func(*cachedKey) bool { return true })) > 0 }
+
+// readEmail returns the one spelling of an address that is stored, compared and written to.
+func readEmail(text string) (string, error) {
+	a, err := address.ParseEmail(text)
+	if err != nil {
+		return "", &event.FieldError{Field: "email", Reason: err.Error()}
+	}
+	return strings.ToLower(a.Value), nil
+}
+
+var personName = regexp.MustCompile(`^[^/\p{Cc}]{1,64}$`)
+
+// Invite stores the person with in's address, name, role and owner, under the rules of [Keyring.Create]. She expires
+// with the caller. If her owner already has a person with that address, Invite changes her and returns her former role.
+func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former string, err error) {
+	k = Key{Name: strings.TrimSpace(in.Name), Role: in.Role, Owner: inherited(by, in.Owner), ExpiresAt: by.expires}
+	k.Scopes = scopesOf(k.Role, len(k.Owner) > 0)
+	if k.Email, err = readEmail(in.Email); err != nil {
+		return Key{}, "", err
+	} else if !personName.MatchString(k.Name) {
+		return Key{}, "", &event.FieldError{Field: "name", Reason: "must have 1 to 64 characters, without a slash or a line break"}
+	}
+	for _, old := range p.withEmail(k.Email) {
+		if maps.Equal(old.key.Owner, k.Owner) && by.Manages(k.Owner, old.caller.chargedTo) {
+			if err := cmp.Or(k.within(by), old.key.within(by)); err != nil {
+				return Key{}, "", err
+			}
+			k.ID, k.CreatedBy, k.CreatedAt = old.key.ID, old.key.CreatedBy, old.key.CreatedAt
+			return k, old.key.Role, p.update(ctx, old, k, old.subject)
+		}
+	}
+	k, _, err = p.Sessions.cfg.Keys.add(ctx, by, k)
+	return k, "", err
+}
+
+// update replaces a person's record and keeps her sessions. It fails if she was changed or removed in the meantime.
+func (p *People) update(ctx context.Context, old *cachedKey, k Key, subject string) error {
+	keys := p.Sessions.cfg.Keys
+	data, _ := json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(old.hash[:]), old.caller.chargedTo, subject}) // cannot fail
+	if _, err := keys.cfg.Bucket.Update(ctx, recordPrefix+k.ID, data, old.revision); err != nil {
+		return err
+	}
+	return keys.enforce(ctx, func() bool { return (*keys.cache.Load())[k.ID] != old })
+}
+
+// Entrance is a single-use link to one person's pages. An address has one for each owner that has invited it.
+type Entrance struct {
+	Person Key
+	Token  event.Secret // for [Sessions.Enter], within LinkAge
+}
+
+// admit returns an entrance for each person, or [ErrUnknown]. It gives them the subject, unless that is empty.
+func (p *People) admit(ctx context.Context, people []*cachedKey, subject string) (all []Entrance, err error) {
+	if len(people) == 0 {
+		return nil, ErrUnknown
+	}
+	for _, k := range people {
+		link := session{V: event.Version, Key: k.key.ID, Proof: k.caller.proof, Ends: p.Sessions.cfg.Now().Add(LinkAge).UTC(), Link: true}
+		token, err := p.Sessions.store(ctx, link)
+		if err == nil && subject != "" && subject != k.subject {
+			err = p.update(ctx, k, k.key, subject)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Entrance{k.snapshot(), token})
+	}
+	return all, nil
+}
+
+// Link returns the entrance of a person who has no more access than the caller. It fails like [Keyring.Revoke].
+func (p *People) Link(ctx context.Context, by *Caller, id string) ([]Entrance, error) {
+	found := p.where(func(k *cachedKey) bool { return k.key.ID == id && by.Manages(k.key.Owner, k.caller.chargedTo) })
+	if len(found) > 0 && found[0].key.within(by) != nil {
+		return nil, found[0].key.within(by)
+	}
+	return p.admit(ctx, found, "")
+}
+
+// Identify returns the entrances of the address that a code has tied to an [Attempt.Subject], or [ErrUnknown].
+func (p *People) Identify(ctx context.Context, subject string) ([]Entrance, error) {
+	subject = hashOf(subject)
+	found := p.where(func(k *cachedKey) bool { return k.subject == subject })
+	return p.admit(ctx, p.where(func(k *cachedKey) bool {
+		return slices.ContainsFunc(found, func(own *cachedKey) bool { return own.key.Email == k.key.Email })
+	}), "")
+}
+
+// Limits on sign-in codes, across all nodes. They allow 25 guesses an hour at an address's codes of eight digits.
+const (
+	CodeAge      = 15 * time.Minute
+	codeTries    = 5
+	codesPerHour = 5
+)
+
+// ErrTooManyCodes means that an hourly limit on sign-in codes has been reached.
+var ErrTooManyCodes = errors.New("too many codes were requested")
+
+// Attempt describes who is trying to sign in with a code.
+type Attempt struct {
+	Email   string
+	Browser string // a random secret in a cookie; other browsers can neither use the code nor spend its tries
+	Subject string // the issuer and subject that an OpenID provider has authenticated, if any
+}
+
+// sentCode is a code of the last hour. An address's codes are stored together, under its hash.
+type sentCode struct {
+	Browser string    `json:"browser"` // hashed, like the subject
+	Subject string    `json:"subject,omitempty"`
+	Hash    string    `json:"hash"` // of the browser's secret and the code
+	At      time.Time `json:"at"`
+	Tries   int       `json:"tries,omitempty"`
+}
+
+// changeCodes stores the result of edit, unless that fails. It repeats if another request has changed the codes.
+func (p *People) changeCodes(ctx context.Context, email string, edit func(all []sentCode, now time.Time) ([]sentCode, error)) error {
+	for key := "sign-in-code." + hashOf(email); ; {
+		value, err := p.Codes.Get(ctx, key)
+		if err != nil && !errors.Is(err, journal.ErrNotFound) {
+			return err
+		}
+		var all []sentCode
+		_ = json.Unmarshal(value.Data, &all) // a missing record has none
+		now := p.Sessions.cfg.Now().UTC()
+		if all, err = edit(slices.DeleteFunc(all, func(c sentCode) bool { return now.Sub(c.At) >= time.Hour }), now); err != nil {
+			return err
+		}
+		data, _ := json.Marshal(all) // cannot fail
+		if value.Revision == 0 {
+			_, err = p.Codes.Create(ctx, key, data)
+		} else {
+			_, err = p.Codes.Update(ctx, key, data, value.Revision)
+		}
+		if !errors.Is(err, journal.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// NewCode stores a code for an attempt, and returns it with the address to send it to. That is "" if nobody has the
+// address, which is otherwise treated the same. NewCode fails with an [*event.FieldError] or [ErrTooManyCodes].
+func (p *People) NewCode(ctx context.Context, a Attempt) (code, to string, err error) {
+	email, err := readEmail(a.Email)
+	if err != nil {
+		return "", "", err
+	} else if len(p.withEmail(email)) > 0 {
+		to = email
+	}
+	if a.Subject != "" {
+		a.Subject = hashOf(a.Subject)
+	}
+	var random [8]byte
+	_, _ = rand.Read(random[:]) // never fails
+	code = fmt.Sprintf("%08d", binary.BigEndian.Uint64(random[:])%1e8)
+	return code, to, p.changeCodes(ctx, email, func(all []sentCode, now time.Time) ([]sentCode, error) {
+		if len(all) >= codesPerHour {
+			return nil, ErrTooManyCodes
+		}
+		return append(all, sentCode{Browser: hashOf(a.Browser), Subject: a.Subject, Hash: hashOf(a.Browser + " " + code), At: now}), nil
+	})
+}
+
+// CheckCode spends one try of each of the browser's codes, and all tries of the right one. It fails with [ErrUnknown]
+// if the code is wrong, used or expired.
+func (p *People) CheckCode(ctx context.Context, a Attempt, code string) ([]Entrance, error) {
+	email, _ := readEmail(a.Email) // an invalid address has no codes
+	var people []*cachedKey
+	var subject string
+	err := p.changeCodes(ctx, email, func(all []sentCode, now time.Time) (_ []sentCode, err error) {
+		people, err = nil, ErrUnknown
+		for i := range all {
+			if c := &all[i]; c.Browser == hashOf(a.Browser) && c.Tries < codeTries && now.Sub(c.At) < CodeAge {
+				if c.Tries, err = c.Tries+1, nil; c.Hash == hashOf(a.Browser+" "+strings.Join(strings.Fields(code), "")) {
+					c.Tries, people, subject = codeTries, p.withEmail(email), c.Subject
+				}
+			}
+		}
+		return all, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return p.admit(ctx, people, subject)
+}
