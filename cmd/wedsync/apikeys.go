@@ -40,7 +40,7 @@ func (keysListCmd) Run(ctx context.Context, node *client, p printer) error {
 	}
 	return list(p, items, []string{"id", "name", "scopes", "owner", "channels", "expires", "last used", "created by", "created"}, func(k access.Key) []string {
 		return []string{
-			k.ID, k.Name, scopesText(k.Scopes), variables(k.Owner), strings.Join(k.Channels, " "), cmp.Or(clock(k.ExpiresAt), "never"), cmp.Or(clock(k.LastUsedAt), "never"), k.CreatedBy, clock(k.CreatedAt),
+			k.ID, strings.TrimSpace(k.Name + " " + k.Email), scopesText(k.Scopes), variables(k.Owner), strings.Join(k.Channels, " "), cmp.Or(clock(k.ExpiresAt), "never"), cmp.Or(clock(k.LastUsedAt), "never"), k.CreatedBy, clock(k.CreatedAt),
 		}
 	})
 }

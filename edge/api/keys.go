@@ -11,7 +11,7 @@ import (
 )
 
 type keyInput struct {
-	ID string `path:"id" doc:"The key's id."`
+	ID string `path:"id" doc:"The id of the key or person."`
 }
 
 type createKeyInput struct{ Body access.Key }
@@ -29,7 +29,7 @@ type scopeKind struct {
 
 func (a *API) routeKeys(r router) {
 	handle(r, "list-keys", "GET /api/keys", a.listKeys, needs(access.KeysRead),
-		"List API keys, without their secret values")
+		"List API keys and people, without secret values")
 	handle(r, "create-key", "POST /api/keys", a.createKey, needs(access.KeysWrite),
 		"Create an API key", responds(http.StatusCreated), returnsSecret,
 		details("The new key cannot have more access than the calling key. Its secret value is shown only in this response. "+
@@ -69,11 +69,17 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 	return &body[newKey]{newKey{made, text.Reveal()}}, noKey(err, "")
 }
 
-func (a *API) revokeKey(ctx context.Context, in *keyInput) (_ *struct{}, err error) {
-	var k access.Key
-	defer func() { a.audit(ctx, auditedOwner(k.Owner, callerOf(ctx).Tenant()), "key.revoke", in.ID, k.Name, err) }()
-	k, err = a.cfg.Keys.Revoke(ctx, callerOf(ctx).Caller, in.ID)
-	return nil, noKey(err, in.ID)
+func (a *API) revokeKey(ctx context.Context, in *keyInput) (*struct{}, error) {
+	action := "key.revoke"
+	k, err := a.cfg.Keys.Revoke(ctx, callerOf(ctx).Caller, in.ID)
+	if err = noKey(err, in.ID); k.Email != "" {
+		action = "person.remove"
+	}
+	if k.Role == access.RoleAdmin {
+		err = errors.Join(err, a.disconnectAdmin(ctx, k.ID))
+	}
+	a.auditKey(ctx, action, in.ID, &k, err)
+	return nil, err
 }
 
 // noKey converts the keyring's ErrUnknown and *ExceedsError to problems.

@@ -1,4 +1,4 @@
-// Package oneoff makes single calls to vendors that bypass the log and the actors: tests, verification codes and alerts.
+// Package oneoff makes single calls to vendors that bypass the log and the actors: tests, codes, invitations and alerts.
 package oneoff
 
 import (
@@ -66,11 +66,11 @@ func (s *Sender) Test(ctx context.Context, id, eventType string) (event.Attempt,
 }
 
 // Tell sends an event within the limits of the call slots and of a shared account, and returns the attempt. Every
-// event except a verification code is marked as a test.
+// event except a verification code or an invitation is marked as a test.
 func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error) {
 	in, now := &entry.Integration, s.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
-	ev.Test = ev.Type != adapter.TypeAddressCode
+	ev.Test = ev.Type != adapter.TypeAddressCode && ev.Type != adapter.TypeTeamInvitation
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
 	conn, err := entry.Callable()
 	if err != nil {
