@@ -27,6 +27,7 @@ func (a *Admin) keys(v *visit) (screen, error) {
 	if err != nil {
 		return screen{}, err
 	}
+	all = slices.DeleteFunc(all, func(k access.Key) bool { return k.Email != "" }) // people have their own page
 	slices.SortFunc(all, func(a, b access.Key) int { return strings.Compare(a.Name, b.Name) })
 	return screen{title: "Keys", body: keysBody(v, all), live: []part{{"keys", keysTable(v, all)}}}, nil
 }

@@ -81,6 +81,15 @@ func (l *live) shutdown(ctx context.Context) error {
 	}
 }
 
+// background runs a task that shutdown cancels and waits for. After shutdown, it does nothing.
+func (l *live) background(task func(context.Context)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.ctx.Err() == nil {
+		l.running.Go(func() { task(l.ctx) })
+	}
+}
+
 // around is the address of the view that all pages share: the banner and the badges.
 const around = ""
 
@@ -296,8 +305,8 @@ func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 	a.follow(v, view, shell, send)
 }
 
-// follow sends heartbeats and the changes to a page and its banner. When the session expires, it sends a
-// "signed-out" event and returns.
+// follow sends heartbeats and the changes to a page and its banner. When the session expires or its person gets
+// another role, it sends a "signed-out" event and returns.
 func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 	own := func(text []byte) frame { return frame{data: text, zipped: a.live.compress(text)} }
 	tick := time.NewTicker(liveEvery)
@@ -316,7 +325,7 @@ func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 				changed = append(changed, f)
 			}
 		}
-		if _, err := a.cfg.Sessions.Look(v.token); err != nil {
+		if who, err := a.cfg.Sessions.Look(v.token); err != nil || who != v.Caller() && who.Rights() != v.Caller().Rights() {
 			send(own(sse("signed-out", nil)))
 			return
 		}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -102,8 +104,15 @@ func (a *Admin) routeSessions() {
 		a.showSignIn(w, r, http.StatusOK, "")
 	})
 	handle("POST "+signInPath, func(w http.ResponseWriter, r *http.Request) {
+		if _, err := a.cfg.Sessions.Find(cookie(r, sessionCookie)); err == nil && r.PostFormValue("key") == "" {
+			redirectBack(w, r) // a person has signed in again in another tab
+			return
+		}
 		a.signIn(w, r, strings.TrimSpace(r.PostFormValue("key")))
 	})
+	if a.cfg.People != nil {
+		a.routeSignIn(handle)
+	}
 	handle("GET "+enterPath, a.enter)
 	handle("POST /admin/sign-out", a.signOut)
 	handle("POST /admin/theme", a.setTheme)
@@ -114,7 +123,7 @@ func (a *Admin) showSignIn(w http.ResponseWriter, r *http.Request, status int, w
 	if !access.Loopback(r.Host) && !overTLS(r) {
 		hint = "This connection is not encrypted, so your browser will not keep you signed in. Use HTTPS, or open the page on the node's own machine."
 	}
-	a.send(w, r, status, document(a, r, "Sign in", false, signIn(r.FormValue("to"), wrong, hint)))
+	a.send(w, r, status, document(a, r, "Sign in", false, signIn(a, r, wrong, hint)))
 }
 
 // signInLink lets one visitor sign in with a key that she does not know. It is only in this node's memory.
@@ -131,8 +140,9 @@ func (a *Admin) SignInLink(key string) string {
 }
 
 func (a *Admin) enter(w http.ResponseWriter, r *http.Request) {
-	link := a.link.Load()
-	if link != nil && r.Method == http.MethodGet && subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1 &&
+	if link := a.link.Load(); r.Method == http.MethodGet && r.FormValue("person") != "" { // a HEAD must not spend a link
+		a.enterAs(w, r, r.FormValue("person"))
+	} else if link != nil && r.Method == http.MethodGet && subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1 &&
 		a.cfg.Now().Before(link.until) && a.link.CompareAndSwap(link, nil) {
 		a.signIn(w, r, link.key)
 	} else if _, err := a.cfg.Sessions.Find(cookie(r, sessionCookie)); err == nil {
@@ -155,13 +165,17 @@ func (a *Admin) signIn(w http.ResponseWriter, r *http.Request, key string) {
 		a.showSignIn(w, r, http.StatusUnauthorized, "This API key is not valid. It may have been revoked or copied incompletely.")
 		return
 	case err != nil:
-		a.cfg.Logger.Error().Err(err).Msg("could not store an admin session")
-		a.showSignIn(w, r, http.StatusServiceUnavailable, "Sign-in is unavailable because the event log is not accepting writes. Try again in a few seconds.")
+		a.refuseSignIn(w, r, err)
 		return
 	}
+	a.beginSession(w, r, token, who)
+	redirectBack(w, r)
+}
+
+// beginSession audits a new session and gives it to the browser.
+func (a *Admin) beginSession(w http.ResponseWriter, r *http.Request, token event.Secret, who *access.Caller) {
 	a.cfg.API.As(who, r).Audit(r.Context(), "session.begin", "", "", nil)
 	setCookie(w, r, &http.Cookie{Name: sessionCookie, Value: token.Reveal(), MaxAge: int(access.SessionAge / time.Second), HttpOnly: true}) //nolint:gosec // setCookie sets the rest
-	redirectBack(w, r)
 }
 
 func (a *Admin) signOut(w http.ResponseWriter, r *http.Request) {
@@ -196,9 +210,9 @@ func theme(r *http.Request) string {
 	return ""
 }
 
-// setCookie sets a cookie that is never sent with cross-site requests. Except on loopback, it also requires TLS.
+// setCookie sets a cookie that, by default, is never sent with cross-site requests. Except on loopback, it also requires TLS.
 func setCookie(w http.ResponseWriter, r *http.Request, c *http.Cookie) { //nolint:gosec // only browsers on loopback, which have no TLS, get it without Secure
-	c.Path, c.SameSite, c.Secure = "/admin", http.SameSiteStrictMode, !access.Loopback(r.Host) || overTLS(r)
+	c.Path, c.SameSite, c.Secure = "/admin", cmp.Or(c.SameSite, http.SameSiteStrictMode), !access.Loopback(r.Host) || overTLS(r)
 	http.SetCookie(w, c)
 }
 
@@ -219,6 +233,14 @@ func destination(r *http.Request) string {
 		return to
 	}
 	return startPath
+}
+
+// originOf returns the scheme and host at which the browser has reached the node.
+func originOf(r *http.Request) string {
+	if overTLS(r) {
+		return "https://" + r.Host
+	}
+	return "http://" + r.Host
 }
 
 // overTLS reports whether the browser used HTTPS, according to the connection, the Origin header or a proxy.

@@ -1,0 +1,143 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/window"
+)
+
+const (
+	emailPath     = signInPath + "/email"
+	codePath      = signInPath + "/code"
+	attemptCookie = "wedsync_sign_in" // the browser's secret, and the address that it has requested a code for
+)
+
+// Hourly limits on the codes that one node stores. Unknown addresses count too, because they are treated the same.
+const (
+	codesPerSource = 60
+	codesPerNode   = 5000
+)
+
+func (a *Admin) routeSignIn(handle func(string, http.HandlerFunc)) {
+	handle("POST "+emailPath, func(w http.ResponseWriter, r *http.Request) {
+		a.sendCode(w, r, access.Attempt{Email: r.PostFormValue("email")})
+	})
+	handle("GET "+codePath, func(w http.ResponseWriter, r *http.Request) { a.showCode(w, r, http.StatusOK, "") })
+	handle("POST "+codePath, a.checkCode)
+	if a.cfg.OIDC.Issuer != "" {
+		handle("GET "+oidcPath, a.startOIDC)
+		handle("GET "+callbackPath, a.finishOIDC)
+	}
+}
+
+// remember stores the state of a sign-in in a cookie.
+func remember(w http.ResponseWriter, r *http.Request, name string, site http.SameSite, state url.Values) {
+	setCookie(w, r, &http.Cookie{Name: name, Value: state.Encode(), MaxAge: int(access.CodeAge / time.Second), HttpOnly: true, SameSite: site}) //nolint:gosec // setCookie sets the rest
+}
+
+func attemptOf(r *http.Request) access.Attempt {
+	values, _ := url.ParseQuery(cookie(r, attemptCookie))
+	return access.Attempt{Browser: values.Get("browser"), Email: values.Get("email")}
+}
+
+// sendCode mails a code in the background, so that neither the response nor its timing shows whether the address is known.
+func (a *Admin) sendCode(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+	allowed, _ := a.codes.Allow(window.Network(a.cfg.API.SourceOf(r)), codesPerSource, a.cfg.Now())
+	if allowed {
+		allowed, _ = a.codes.Allow(netip.IPv4Unspecified(), codesPerNode, a.cfg.Now())
+	}
+	attempt.Browser = cmp.Or(attemptOf(r).Browser, rand.Text()) // an earlier code that arrives late stays valid
+	code, to, err := "", "", access.ErrTooManyCodes
+	if allowed {
+		code, to, err = a.cfg.People.NewCode(r.Context(), attempt)
+	}
+	if err != nil {
+		a.refuseSignIn(w, r, err)
+		return
+	}
+	if to != "" {
+		a.live.background(func(ctx context.Context) {
+			if err := a.cfg.API.MailCode(ctx, to, code); err != nil {
+				a.cfg.Logger.Error().Err(err).Msg("could not mail a sign-in code")
+			}
+		})
+	}
+	remember(w, r, attemptCookie, http.SameSiteStrictMode, url.Values{"browser": {attempt.Browser}, "email": {attempt.Email}})
+	a.proceed(w, r, address(codePath, map[string]string{"to": r.FormValue("to")}))
+}
+
+func (a *Admin) showCode(w http.ResponseWriter, r *http.Request, status int, wrong string) {
+	if email := attemptOf(r).Email; email != "" {
+		a.send(w, r, status, document(a, r, "Enter your code", false, codeForm(email, r.FormValue("to"), wrong)))
+		return
+	}
+	a.showSignIn(w, r, http.StatusUnauthorized, "Request a new code. A code works for 15 minutes, and only in the browser that requested it.")
+}
+
+func (a *Admin) checkCode(w http.ResponseWriter, r *http.Request) {
+	all, err := a.cfg.People.CheckCode(r.Context(), attemptOf(r), r.PostFormValue("code"))
+	if errors.Is(err, access.ErrUnknown) {
+		_ = a.cfg.API.RefuseKey(r, "", err) // writes the audit record
+		a.showCode(w, r, http.StatusUnauthorized, "This code is wrong or has expired. After five tries, request a new one.")
+		return
+	}
+	a.admit(w, r, all, err)
+}
+
+// admit signs in a visitor who has proved who she is. If several owners have invited her, she chooses one.
+func (a *Admin) admit(w http.ResponseWriter, r *http.Request, all []access.Entrance, err error) {
+	switch {
+	case err != nil:
+		a.refuseSignIn(w, r, err)
+	case len(all) == 1:
+		a.enterAs(w, r, all[0].Token.Reveal())
+	default:
+		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(all, r.FormValue("to"))))
+	}
+}
+
+func (a *Admin) enterAs(w http.ResponseWriter, r *http.Request, link string) {
+	token, err := a.cfg.Sessions.Enter(r.Context(), link)
+	who, ended := a.cfg.Sessions.Find(token.Reveal())
+	if err = cmp.Or(err, ended); err != nil {
+		a.refuseSignIn(w, r, err)
+		return
+	}
+	a.beginSession(w, r, token, who)
+	a.proceed(w, r, destination(r))
+}
+
+// proceed leads to another page. A GET may come from another site, and the browser would then withhold the strict
+// cookies from a redirect.
+func (a *Admin) proceed(w http.ResponseWriter, r *http.Request, to string) {
+	if r.Method == http.MethodGet {
+		a.send(w, r, http.StatusOK, again(to))
+		return
+	}
+	http.Redirect(w, r, to, http.StatusSeeOther) //nolint:gosec // callers pass only paths under /admin/
+}
+
+func (a *Admin) refuseSignIn(w http.ResponseWriter, r *http.Request, err error) {
+	var invalid *event.FieldError
+	switch {
+	case errors.As(err, &invalid):
+		a.showSignIn(w, r, http.StatusUnprocessableEntity, "Enter an email address such as amelie@example.com.")
+	case errors.Is(err, access.ErrTooManyCodes):
+		a.showSignIn(w, r, http.StatusTooManyRequests, "Too many codes were requested. Try again in an hour.")
+	case errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrExpired):
+		_ = a.cfg.API.RefuseKey(r, "", err) // writes the audit record
+		a.showSignIn(w, r, http.StatusUnauthorized, "This link has been used, or has expired. Go back to where you found it, or sign in here.")
+	default:
+		a.cfg.Logger.Error().Err(err).Msg("could not store an admin session")
+		a.showSignIn(w, r, http.StatusServiceUnavailable, "Sign-in is unavailable because the event log is not accepting writes. Try again in a few seconds.")
+	}
+}
