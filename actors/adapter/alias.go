@@ -82,6 +82,7 @@ const (
 	TypeMessageEdited       = contract.TypeMessageEdited
 	TypeMessageDeleted      = contract.TypeMessageDeleted
 	TypeAddressCode         = contract.TypeAddressCode
+	TypeTeamInvitation      = contract.TypeTeamInvitation
 	TypeReactionReceived    = contract.TypeReactionReceived
 	AnyType                 = contract.AnyType
 )

@@ -119,6 +119,8 @@ type Intent struct {
 	Items map[string]string `json:"items,omitempty"`
 	// Derived is set if the payload's schedule follows from the run sheet, and does not replace it.
 	Derived bool `json:"derived,omitempty"`
+	// Person is the ID of the signed-in person who made the edit, if any. Subscribers see it, so it is not her name.
+	Person string `json:"person,omitempty"`
 }
 
 // OwnIntent returns the event's intent or, for a forwarded event, that of its original. It is zero if there is none.

@@ -40,6 +40,7 @@ type Statement struct {
 	Quiet    bool              `json:"quiet,omitempty"`    // the event is old, so it alerts no planner
 	Approved bool              `json:"approved,omitempty"` // see event.Intent
 	Derived  bool              `json:"derived,omitempty"`  // see event.Intent
+	Person   string            `json:"person,omitempty"`   // see event.Intent
 	// Scope is the supplier whose items the schedule lists, or empty if it is the whole schedule; see Participant.PersonKey.
 	Scope string `json:"scope,omitempty"`
 
@@ -75,7 +76,7 @@ const maxDetails = 8
 func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Stamp, s.Channel, s.Keep = ev.Stamp(), ev.Channel, !isUpdate(ev.Type)
 	intent, disputed := ev.OwnIntent(), s.Stamp
-	disputed.At, s.Approved = dissent, intent.Approved
+	disputed.At, s.Approved, s.Person = dissent, intent.Approved, intent.Person
 	for _, name := range slices.Sorted(maps.Keys(intent.Proposes)) {
 		s.Proposed = append(s.Proposed, event.Fact{Name: name, Value: intent.Proposes[name], Stamp: disputed})
 	}

@@ -76,6 +76,7 @@ type Change struct {
 	Version uint64      `json:"version"`
 	Source  string      `json:"source"`
 	Stamp   event.Stamp `json:"stamp"`
+	Person  string      `json:"person,omitempty"` // see event.Intent
 }
 
 const (
@@ -134,6 +135,13 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 		w.involve(s)
 	}
 	w.noteChanges(before, now)
+	for _, s := range statements {
+		for i := range w.History {
+			if s.Person != "" && w.History[i].Stamp == s.Stamp {
+				w.History[i].Person = s.Person
+			}
+		}
+	}
 	w.noteConflicts(conflicts)
 	w.noteSettled(statements)
 }
@@ -225,7 +233,7 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
 		} else if isPart(name) {
 			change.Value, change.Previous = partWords(name, change.Value), partWords(name, change.Previous)
 		}
-		w.Version, w.History = version, append(w.History, Change{change, version, cause.Source, cause.Stamp})
+		w.Version, w.History = version, append(w.History, Change{FactChange: change, Version: version, Source: cause.Source, Stamp: cause.Stamp})
 	}
 	if w.noteSheets(version, now) || w.Version == version {
 		w.Version = version

@@ -127,7 +127,7 @@ func (d *desk) portalLink(body string) string {
 func (d *desk) bearer() http.Header {
 	d.t.Helper()
 	var made struct{ Key string }
-	d.read(&made, "keys", "create", "product", "--scope=portals:write,integrations:read")
+	d.read(&made, "keys", "create", "product", "--scope=portals:write,integrations:read,people:write,weddings:read")
 	return http.Header{"Authorization": {"Bearer " + made.Key}}
 }
 
@@ -199,6 +199,16 @@ func plantMarkers(d *desk) {
 	d.portalLink(couple)
 	d.portalGuest(`{"owner":{"supplierId":"42"},"channels":["supplier:dashboard:42","couple:updates:` + markerID + `"]}`)
 	d.portalGuest(`{"owner":{"supplierId":"43"}}`).open("/portal/notify", code(markerAddress))
+
+	// A person who signs in must be removed first. The audit log then still has her address.
+	product := d.bearer()
+	var person struct{ ID string }
+	_, text := d.asks(http.MethodPost, "/api/people", "", "application/json", `{"email":"`+markerAddress+`","name":"Zephyrine","role":"viewer"}`, product)
+	if err := json.Unmarshal([]byte(text), &person); err != nil {
+		d.t.Fatal(err)
+	}
+	d.portalGuest(`{"owner":{"supplierId":"43"}}`).open("/admin/sign-in/email", url.Values{"email": {markerAddress}})
+	d.do("keys", "revoke", person.ID)
 
 	// Audit records are stored in the background, in order, so the others precede this one.
 	d.do("integrations", "pause", "sim-email")

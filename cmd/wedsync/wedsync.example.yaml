@@ -54,6 +54,16 @@ api:
   # Idle timeout for admin page sessions. A page with live updates counts as activity each time it connects. 0s:
   # every session lasts twelve hours.
   sessionIdle: 0s
+  # Lets invited people sign in with OpenID Connect. See docs/sign-in.md.
+  oidc:
+    # The provider's issuer URL, such as https://accounts.google.com. Empty: OpenID Connect is off.
+    issuer: ""
+    # The ID under which wedsync is registered at the provider.
+    clientId: ""
+    # The secret that belongs to clientId. Empty for a public client.
+    clientSecret: ""
+    # For Google: the Workspace domain that accounts must belong to (the hd claim). Empty: any account.
+    domain: ""
 
 # The portal for suppliers and couples. See docs/portal.md.
 portal:

@@ -35,6 +35,7 @@ const (
 	WeddingsWrite     Scope = "weddings:write"
 	ContactsRead      Scope = "contacts:read"
 	ContactsWrite     Scope = "contacts:write"
+	PeopleWrite       Scope = "people:write"
 )
 
 // ScopeKind describes a scope.
@@ -73,6 +74,7 @@ var table = []ScopeKind{
 	{WeddingsWrite, "change the facts and participants of weddings", false},
 	{ContactsRead, "view contacts and their addresses", false},
 	{ContactsWrite, "create, change and remove contacts", false},
+	{PeopleWrite, "view people, and invite, remove and sign in those with the same or less access", false},
 }
 
 // set is a set of scopes.

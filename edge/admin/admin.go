@@ -4,23 +4,28 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/netip"
 	"sync/atomic"
 	"time"
 
+	"github.com/coreos/go-oidc/v3/oidc"
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
 // Config configures [New]. API and Sessions are required.
 type Config struct {
 	API      *api.API // must be mounted before the admin page serves requests
 	Sessions *access.Sessions
-	Node     string // name of this node
-	Version  string // release version, shown in the navigation
+	People   *access.People // the same as the API's; if it is nil, only API keys sign in
+	OIDC     OIDCConfig     // requires People
+	Node     string         // name of this node
+	Version  string         // release version, shown in the navigation
 	Logger   zerolog.Logger
 	Now      func() time.Time // default time.Now
 }
@@ -41,6 +46,8 @@ type Admin struct {
 	live         *live
 	same         *http.CrossOriginProtection
 	link         atomic.Pointer[signInLink]
+	codes        *window.Counter[netip.Addr] // sign-in codes by source; the unspecified address counts all
+	provider     atomic.Pointer[oidc.Provider]
 }
 
 // New returns the admin page. It fails if a required field of cfg is missing.
@@ -51,7 +58,7 @@ func New(cfg Config) (*Admin, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	a := &Admin{cfg: cfg, assets: loadAssets(), live: newLive(cfg.Logger), same: http.NewCrossOriginProtection()}
+	a := &Admin{cfg: cfg, assets: loadAssets(), live: newLive(cfg.Logger), same: http.NewCrossOriginProtection(), codes: window.New[netip.Addr](time.Hour)}
 	a.same.SetDenyHandler(http.HandlerFunc(a.refuseOrigin))
 	return a, nil
 }
@@ -62,6 +69,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeSessions()
 	a.routeWeddings(&a.site)
 	a.routeSuppliers(&a.site)
+	a.routePeople(&a.site)
 	a.routeSetup(&a.site)
 	a.routeOverview(&a.site)
 	a.routeDeliveries(&a.site)

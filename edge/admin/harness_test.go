@@ -59,6 +59,7 @@ type node struct {
 	registry *registry.Registry
 	journal  *journal.Journal
 	keys     *access.Keyring
+	people   *access.People
 	ingest   *ingest.Ingest
 	weddings *actors.Weddings
 	admin    *admin.Admin
@@ -142,7 +143,9 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	clients, err := ws.New(ws.Config{Log: n.journal, Publisher: n.ingest, TokenKeys: []event.Secret{event.SecretOf(strings.Repeat("k", 32))}, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(func() { must(t, clients.Shutdown(context.Background())) })
+	n.people = &access.People{Sessions: sessions, Codes: buckets["answers"]}
 	cfg := api.Config{
+		People: n.people,
 		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{ended: &atomic.Int32{}}},
 		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
 		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
@@ -154,7 +157,7 @@ func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(
 	}
 	a, err := api.New(cfg)
 	must(t, err)
-	n.admin, err = admin.New(admin.Config{API: a, Sessions: sessions, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
+	n.admin, err = admin.New(admin.Config{API: a, Sessions: sessions, People: n.people, Node: "n1", Version: "1.2.3", Logger: zerolog.Nop()})
 	must(t, err)
 	srv, err := edge.New(edge.Config{Addr: "127.0.0.1:0", Mounts: []edge.Mount{a.Mount, n.admin.Mount, clients.Mount}, WebSocket: clients, Logger: zerolog.Nop()})
 	must(t, err)

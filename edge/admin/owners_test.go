@@ -34,7 +34,7 @@ type routeCase struct {
 }
 
 // routeCases lists every route that needs a session. A route that is missing here fails the test.
-func routeCases(dead, revision uint64, address, key string) map[string]routeCase {
+func routeCases(dead, revision uint64, address, key, person string) map[string]routeCase {
 	integration := func(path string, form ...string) routeCase {
 		return routeCase{path: "/admin/integration/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: formOf(form...)}
 	}
@@ -108,6 +108,10 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 		"GET /admin/keys":              {path: "/admin/keys"},
 		"POST /admin/keys/create":      {path: "/admin/keys/create", form: formOf("name", "{own}2", "scope", "keys:read", "owner", "supplierId={own}"), last: 1},
 		"POST /admin/keys/{id}/revoke": later(4, routeCase{path: "/admin/keys/%s/revoke", alpha: key, nothing: "gamma", form: formOf()}),
+
+		"GET /admin/people":              {path: "/admin/people"},
+		"POST /admin/people/invite":      {path: "/admin/people/invite", form: formOf("name", "N", "email", "n@example.com", "role", "viewer", "owner", "supplierId=alpha")},
+		"POST /admin/people/{id}/remove": later(4, routeCase{path: "/admin/people/%s/remove", alpha: person, nothing: "gamma", form: formOf()}),
 
 		"POST /admin/portal/open": {path: "/admin/portal/open", form: formOf("owner", "supplierId=alpha"), refused: true},
 		"POST /admin/portal/end":  {path: "/admin/portal/end", form: formOf("owner", "supplierId=alpha"), refused: true},
@@ -304,7 +308,9 @@ func TestPagesKeepOwnersApart(t *testing.T) {
 	e, _ := n.registry.Lookup("alpha-crm")
 	var settings struct{ URL string }
 	must(t, json.Unmarshal(e.Integration.Settings, &settings))
-	all, before := routeCases(1, e.Revision, settings.URL, n.spare), n.alphas(t)
+	person, _, err := n.people.Invite(t.Context(), access.Everybody("x"), access.Key{Name: "alpha", Email: "alpha@example.com", Role: access.RoleViewer, Owner: e.Integration.Owner})
+	must(t, err)
+	all, before := routeCases(1, e.Revision, settings.URL, n.spare, person.ID), n.alphas(t)
 	pages := n.admin.Pages()
 	endpoints := slices.Concat(pages, n.admin.Endpoints())
 	for _, endpoint := range endpoints {

@@ -16,11 +16,7 @@ func (a *Admin) routePortal(s *site) {
 		if err != nil {
 			return nil, err
 		}
-		base := "http://" + v.Host
-		if overTLS(v.Request) {
-			base = "https://" + v.Host
-		}
-		link, err := v.PortalLink(v.Context(), owner, base)
+		link, err := v.PortalLink(v.Context(), owner, originOf(v.Request))
 		return portalLink(api.OwnerWords(owner), link), err
 	})
 	s.act(portalPath+"/end", endSessions)

@@ -284,6 +284,14 @@ func (x *weddingView) held(r *wedding.Row) (all []heldValue) {
 	return all
 }
 
+// author says who made a change.
+func (x *weddingView) author(c *api.ChangedFact) string {
+	if c.PersonID != "" {
+		return cmp.Or(c.Person, "a former colleague")
+	}
+	return x.source(c.Source)
+}
+
 // source says who stated a value.
 func (x *weddingView) source(source string) string {
 	switch kind, id, _ := strings.Cut(source, ":"); {

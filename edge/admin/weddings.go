@@ -33,8 +33,10 @@ func (a *Admin) routeWeddings(s *site) {
 // seesWeddings reports whether the key may open the planner's pages.
 func (v *visit) seesWeddings() bool { return v.may(access.WeddingsRead) && v.allOwners() }
 
-// plannerOnly reports whether Weddings is the key's only page. Such a visitor is shown nothing technical.
-func (v *visit) plannerOnly() bool { return v.seesWeddings() && len(v.menu()) == 1 }
+// plannerOnly reports whether Weddings is the key's only page, apart from People. Such a visitor is shown nothing technical.
+func (v *visit) plannerOnly() bool {
+	return v.seesWeddings() && len(slices.DeleteFunc(v.menu(), func(p *page) bool { return p.path == peoplePath })) == 1
+}
 
 // weddingList is the view model of the Weddings page.
 type weddingList struct {

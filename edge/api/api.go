@@ -59,6 +59,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeLive(router{h, "analytics"})
 	a.routeAudit(router{h, "audit"})
 	a.routeKeys(router{h, "keys"})
+	a.routePeople(router{h, "keys"})
 	a.routePortal(router{h, "portal"})
 	a.routeWeddings(router{h, "weddings"})
 	a.routeFindWeddings(router{h, "weddings"})

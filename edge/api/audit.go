@@ -17,7 +17,7 @@ type Paging struct {
 }
 
 type auditInput struct {
-	Actor   string `query:"actor" doc:"Who acted: admin:NAME, key:NAME, key:NAME/ID, webhook:INTEGRATION or system."`
+	Actor   string `query:"actor" doc:"Who acted: admin:NAME, key:NAME, key:NAME/ID, person:NAME, webhook:INTEGRATION or system."`
 	Action  string `query:"action" doc:"An action such as integration.put, or a prefix such as integration for all actions on integrations."`
 	Target  string `query:"target" doc:"The id of the affected object."`
 	Outcome string `query:"outcome" doc:"ok, or an error code."`

@@ -264,6 +264,8 @@ type Config struct {
 	Clients func() Clients
 	// Portal configures portal links. If Portal.Guests is nil, their endpoints are not served.
 	Portal PortalConfig
+	// People are those who sign in without a key. If it is nil, their endpoints are not served.
+	People *access.People
 	// Burning returns the vendors that have an active burn rate alert. Optional.
 	Burning func(ctx context.Context) ([]alerts.Burning, error)
 	// ClusterKeys is nil on a standalone node.

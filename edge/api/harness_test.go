@@ -368,6 +368,7 @@ func start(tb testing.TB, change func(*api.Config)) *node {
 	tb.Cleanup(sessions.Close)
 	cfg := api.Config{
 		Portal: api.PortalConfig{Guests: sessions, Calendars: n},
+		People: &access.People{Sessions: sessions, Codes: n.answers},
 		Keys:   n.keys, Answers: n.answers, Now: func() time.Time { return n.now() }, Publisher: in, History: n.journal, Members: cluster.NewSolo("n1"), Drain: drained, Dead: n.journal, Integrations: n.registry, Controls: n.registry,
 		Mappings: n.registry, Engine: n.engine, Clients: func() api.Clients { return n }, Auditor: n, Node: "n1", Version: "1.2.3",
 		Analytics: func() api.Analytics {

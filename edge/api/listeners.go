@@ -145,7 +145,7 @@ func (a *API) listen(ctx context.Context, in *presenceInput) (*event.Secret, err
 	if err != nil {
 		return nil, err
 	}
-	token, err := clients.Token(callerOf(ctx).Actor(), in.Name, ListenFor)
+	token, err := clients.Token(callerOf(ctx).Pseudonym(), in.Name, ListenFor)
 	return &token, err
 }
 

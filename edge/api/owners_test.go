@@ -37,7 +37,7 @@ const putBody = `{"vendor":"studiocloud","settings":{"url":"https://crm.example.
 
 // crossings must list every operation in the document. A missing one fails the test, so that every new
 // operation is checked for isolation between owners.
-func crossings(dead uint64, key string) map[string]crossing {
+func crossings(dead uint64, key, person string) map[string]crossing {
 	item := func(path, body string) crossing {
 		return crossing{path: "/api/integrations/%s" + path, body: body, alpha: "alpha-crm", nothing: "gamma-crm"}
 	}
@@ -194,6 +194,11 @@ func crossings(dead uint64, key string) map[string]crossing {
 
 		"create-portal-link": {path: "/api/portal-links", body: `{"owner":{"supplierId":"alpha"}}`, own: 201},
 		"end-portal-visits":  {path: "/api/portal-links/revoke", body: `{"owner":{"supplierId":"alpha"}}`},
+
+		"list-people":         {path: "/api/people"},
+		"invite-person":       {path: "/api/people", body: `{"email":"a@example.com","name":"alpha","role":"viewer","owner":{"supplierId":"alpha"}}`},
+		"create-sign-in-link": {path: "/api/people/%s/sign-in-link", alpha: person, nothing: "gamma", own: 201},
+		"remove-person":       gone(crossing{path: "/api/people/%s", alpha: person, nothing: "gamma"}),
 
 		"list-keys":  {path: "/api/keys"},
 		"create-key": {path: "/api/keys", body: `{"name":"alpha2","scopes":["keys:write"],"owner":{"supplierId":"alpha"}}`, own: 201},
@@ -365,7 +370,8 @@ func (n *node) showsAll(t *testing.T, o operation, c *crossing, unbound string) 
 func TestOwnersDoNotSeeEachOther(t *testing.T) {
 	t.Parallel()
 	n, keys, dead, key := populated(t)
-	all, ops, others := crossings(dead, key), n.operations(t), n.narrow(t)
+	person := into[access.Key](t, n.do(t, "POST", "/api/people", `{"email":"alpha@example.com","name":"alpha","role":"viewer"}`, as(keys["alpha"])...)).ID
+	all, ops, others := crossings(dead, key, person), n.operations(t), n.narrow(t)
 	for _, o := range ops {
 		if c, known := all[o.id]; known {
 			n.showsAll(t, o, &c, others.unbound)
@@ -410,7 +416,7 @@ func TestOwnersDoNotSeeEachOther(t *testing.T) {
 		t.Errorf("beta has changed what is alpha's, from\n%s\nto\n%s", before, after)
 	}
 	// Alpha can run every operation. Destructive operations come last.
-	all = crossings(dead, key)
+	all = crossings(dead, key, person)
 	slices.SortStableFunc(ops, func(a, b operation) int { return ending(all[a.id]) - ending(all[b.id]) })
 	for _, o := range ops {
 		c := all[o.id]

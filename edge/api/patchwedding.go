@@ -144,6 +144,9 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	case err == nil && len(p.Events) == 0 && p.wedding.Version == 0 && !exists:
 		return nil, problem.New(problem.FieldInvalid, "there is no wedding %q yet; to create it, also give a fact such as couple or start", in.ID)
 	}
+	for _, ev := range p.Events {
+		ev.Intent.Person = p.who.PersonID()
+	}
 	return p, err
 }
 

@@ -36,6 +36,8 @@ type ChangedFact struct {
 	Source   string    `json:"source"`
 	At       time.Time `json:"at"`
 	Undoable bool      `json:"undoable,omitempty" doc:"A PATCH of the wedding with this version as undo would reverse the whole change."`
+	PersonID string    `json:"personId,omitempty" doc:"Set if a person made the change on the planner's pages."`
+	Person   string    `json:"person,omitempty" doc:"That person's name. Omitted if she has been removed."`
 }
 
 type rowInput struct {
@@ -192,7 +194,7 @@ func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[
 			c.Value, c.Previous = "", ""
 		}
 		_, err := w.Undo(c.Version)
-		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), err == nil})
+		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), err == nil, c.Person, a.PersonName(c.Person)})
 	}
 	return &body[page[ChangedFact]]{page[ChangedFact]{Items: items}}, nil
 }

@@ -10,6 +10,7 @@
 //   trio = {…}                               // flows that get three nodes and kill some of them
 //   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
 //   firstDay = {…}                           // flows that begin on an empty node
+//   people = {…}                             // flows that get a node with a mail account and OpenID Connect
 //   confirmations = {…}                      // flows that get a node with reminders on
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
@@ -29,6 +30,7 @@
 //   timed(what, run)            reports how long run took
 //   nodes                       in a trio, [{name, pid}], starting with the node that serves the page
 //   couplePage                  in confirmations, the URL of a page whose button publishes an event
+//   issuer                      in people, the URL at which the node expects its OpenID provider
 //
 // The output is one line of JSON for each page or flow: {"name", "error"?, "took"}.
 import { launch } from './browser.mjs';
@@ -128,6 +130,7 @@ function tools(page) {
     shot: async (name, options, of = page) => { if (allShots) await of.screenshot({ path: `${config.shots}/${name}.png`, caret: 'initial', ...options }); },
     nodes: config.nodes,
     couplePage: config.couplePage,
+    issuer: config.issuer,
     timed: (what, run) => report(what, run, true),
     vendors: Object.keys(config.vendors),
     vendor(name) {

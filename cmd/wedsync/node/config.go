@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -78,7 +79,8 @@ type APIConfig struct {
 	// RequireOwner rejects integrations that have neither an owner nor "everybody: true".
 	RequireOwner bool `koanf:"requireOwner"`
 	// SessionIdle is the idle timeout of admin page sessions. If it is zero, a session lasts twelve hours.
-	SessionIdle time.Duration `koanf:"sessionIdle"`
+	SessionIdle time.Duration    `koanf:"sessionIdle"`
+	OIDC        admin.OIDCConfig `koanf:"oidc"`
 }
 
 // PortalConfig configures the portal for suppliers and couples.

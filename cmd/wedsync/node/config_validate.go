@@ -71,6 +71,12 @@ func (c Config) Validate() []*ValueError {
 	if n := len(c.API.Key.Reveal()); n > 0 && n < access.MinKeyBytes {
 		v.wrong("api.key", c.API.Key, fmt.Sprintf("has %d bytes; use at least %d random bytes", n, access.MinKeyBytes))
 	}
+	if o := c.API.OIDC; o.Issuer+o.ClientID != "" {
+		u, err := url.Parse(o.Issuer)
+		if err != nil || o.ClientID == "" || u.Scheme != "https" && (u.Scheme != "http" || !access.Loopback(u.Host)) {
+			v.wrong("api.oidc.issuer", o.Issuer, "must be an https URL such as https://accounts.google.com, and be set together with api.oidc.clientId")
+		}
+	}
 	c.Portal.validate(v)
 	c.Contacts.validate(v)
 	c.Planner.validate(v, c.Contacts.Country)

@@ -89,6 +89,7 @@ type Node struct {
 	apiKeys   *access.Keyring
 	api       *api.API
 	sessions  *access.Sessions
+	people    *access.People
 	calendars *portal.Calendars
 	portal    *portal.Portal
 	admin     *admin.Admin

@@ -171,7 +171,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 		return err
 	}
 	c := api.Config{
-		Country: n.cfg.Contacts.Country,
+		Country: n.cfg.Contacts.Country, People: n.people,
 		Portal: api.PortalConfig{
 			Guests: n.sessions, Calendars: n.calendars, URL: n.cfg.Portal.URL, Channels: n.cfg.Portal.Channels, Accounts: n.cfg.Portal.Accounts,
 		},
@@ -203,7 +203,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 func (n *Node) openAdmin(context.Context) error {
 	var err error
 	n.admin, err = admin.New(admin.Config{
-		API: n.api, Sessions: n.sessions, Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("admin"),
+		API: n.api, Sessions: n.sessions, People: n.people, OIDC: n.cfg.API.OIDC, Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("admin"),
 	})
 	if err != nil {
 		return err

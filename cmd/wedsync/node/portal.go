@@ -14,6 +14,7 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 		return err
 	}
 	n.onClose(func(context.Context) { n.sessions.Close() })
+	n.people = &access.People{Sessions: n.sessions, Codes: n.buckets.answers}
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
 		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
 		Owners: n.Registry, Logger: n.part("calendars"),

@@ -112,7 +112,7 @@
   });
   async function signInAgain(form) {
     const answer = await fetch(form.action, { method: 'POST', body: new URLSearchParams(new FormData(form)), redirect: 'manual' }).catch(() => null);
-    $('#session-wrong').textContent = answer?.type === 'opaqueredirect' ? '' : 'Sign-in failed. Check that the key is complete and still valid.';
+    $('#session-wrong').textContent = answer?.type === 'opaqueredirect' ? '' : $('#session-wrong').dataset.text;
     if (answer?.type !== 'opaqueredirect') return;
     form.reset();
     form.closest('dialog').close();
