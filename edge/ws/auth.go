@@ -95,6 +95,9 @@ type authority struct {
 	now      func() time.Time
 	parser   *jwt.Parser
 	early    *jwt.Parser // for tokens whose nbf is ahead of this node's clock
+
+	channelsClaim string   // see Config.ChannelsClaim
+	templates     []string // see Config.ChannelTemplates
 }
 
 // clockSkew is how far the token issuer's clock may be ahead of this node's.
@@ -112,6 +115,7 @@ func newAuthority(cfg Config) (*authority, error) {
 	}
 	a := &authority{insecure: cfg.Insecure, revoked: cfg.Revocations, maxAge: cfg.MaxTokenAge, now: cfg.Now, parser: jwt.NewParser(options...)}
 	a.early = jwt.NewParser(append(options, jwt.WithLeeway(clockSkew))...)
+	a.channelsClaim, a.templates = cfg.ChannelsClaim, cfg.ChannelTemplates
 	var err error
 	if a.visitors, err = patterns(cfg.Visitors); err != nil {
 		return nil, fmt.Errorf("ws: Visitors: %w", err)
@@ -264,6 +268,11 @@ func (a *authority) identify(ctx context.Context, token string) (*identity, erro
 	if c.Subject == "" {
 		return nil, fmt.Errorf("the sub claim has 0 bytes; it must have 1 to %d", maxUserBytes)
 	}
+	claimed, err := a.claimedChannels(token)
+	if err != nil {
+		return nil, err
+	}
+	c.Channels = append(c.Channels, claimed...)
 	return a.identityFrom(c)
 }
 

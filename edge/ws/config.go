@@ -94,6 +94,11 @@ type Config struct {
 	JWKS string
 	// Issuer and Audience, if set, must appear in a token's iss and aud claims.
 	Issuer, Audience string
+	// ChannelsClaim is the path of a claim that adds to a token's channels claim, such as "app_metadata.channels".
+	ChannelsClaim string
+	// ChannelTemplates add to a token's channels claim too. Each is a pattern in which a segment such as {sub} or
+	// {app_metadata.weddings} stands for each value of that claim.
+	ChannelTemplates []string
 	// Visitors are patterns for the channels that clients without a token may subscribe to and read the history
 	// of. By default such clients are rejected.
 	Visitors []string
@@ -232,6 +237,14 @@ func (c Config) Validate() error {
 	for i, k := range c.TokenKeys {
 		if n := len(k.Reveal()); n < minKeyBytes {
 			return fmt.Errorf("ws: TokenKeys[%d] has %d bytes; HS256 needs at least %d", i, n, minKeyBytes)
+		}
+	}
+	if err := CheckClaimPath(c.ChannelsClaim); c.ChannelsClaim != "" && err != nil {
+		return fmt.Errorf("ws: ChannelsClaim %q %w", c.ChannelsClaim, err)
+	}
+	for _, template := range c.ChannelTemplates {
+		if err := CheckChannelTemplate(template); err != nil {
+			return fmt.Errorf("ws: ChannelTemplates: %q %w", template, err)
 		}
 	}
 	if err := c.validateLimits(); err != nil {

@@ -1,0 +1,123 @@
+package ws
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// CheckClaimPath validates the path of a claim, such as app_metadata.channels. Its errors are phrased to follow the value.
+func CheckClaimPath(path string) error {
+	names := strings.Split(path, ".")
+	switch {
+	case slices.Contains(names, "user_metadata"):
+		return errors.New("uses user_metadata, which users can edit themselves; use app_metadata")
+	case slices.Contains(names, "") || strings.ContainsAny(path, "{} "):
+		return errors.New("must name a claim, with dots between nested names, such as app_metadata.channels")
+	}
+	return nil
+}
+
+// CheckChannelTemplate validates an item of Config.ChannelTemplates. Its errors are phrased to follow the value.
+func CheckChannelTemplate(template string) error {
+	segments := strings.Split(template, ":")
+	for i, segment := range segments {
+		if path, ok := placeholder(segment); ok {
+			if err := CheckClaimPath(path); err != nil {
+				return err
+			}
+			segments[i] = "x"
+		}
+	}
+	filled := strings.Join(segments, ":")
+	if _, err := event.ParsePattern(filled); err != nil || filled == template {
+		return errors.New("must be a channel or a pattern with a claim as a whole segment, such as couple:updates:{app_metadata.weddings}")
+	}
+	return nil
+}
+
+// placeholder returns the claim that a template's segment names.
+func placeholder(segment string) (path string, ok bool) {
+	path, opens := strings.CutPrefix(segment, "{")
+	path, closes := strings.CutSuffix(path, "}")
+	return path, opens && closes
+}
+
+// claimedChannels returns the patterns that Config.ChannelsClaim and Config.ChannelTemplates grant to a verified token.
+func (a *authority) claimedChannels(token string) (granted []string, err error) {
+	if a.channelsClaim == "" && len(a.templates) == 0 {
+		return nil, nil
+	}
+	payload, err := a.parser.DecodeSegment(strings.Split(token, ".")[1])
+	if err != nil {
+		return nil, err
+	}
+	var all any
+	d := json.NewDecoder(bytes.NewReader(payload))
+	d.UseNumber() // a float would round long IDs
+	if err := d.Decode(&all); err != nil {
+		return nil, err
+	}
+	for _, value := range claimValues(all, a.channelsClaim) {
+		pattern, ok := value.(string)
+		if !ok {
+			return nil, fmt.Errorf("the %s claim must be a list of strings", a.channelsClaim)
+		}
+		granted = append(granted, pattern)
+	}
+	for _, template := range a.templates {
+		granted = append(granted, fillTemplate(template, all)...)
+	}
+	return granted, nil
+}
+
+// claimValues returns the value at a path or, if that is a list, its items. A name may itself contain dots, as a URL does.
+func claimValues(claims any, path string) []any {
+	object, _ := claims.(map[string]any)
+	if object == nil || path == "" {
+		return nil
+	}
+	switch value := object[path].(type) {
+	case nil:
+		name, rest, _ := strings.Cut(path, ".")
+		return claimValues(object[name], rest)
+	case []any:
+		return value
+	default:
+		return []any{value}
+	}
+}
+
+// fillTemplate returns a pattern for each combination of the claims' values. It skips values that are not a valid segment,
+// so that a value cannot add a wildcard or reach another channel. It stops when there are too many for a token.
+func fillTemplate(template string, claims any) []string {
+	filled := []string{""}
+	for segment := range strings.SplitSeq(template, ":") {
+		texts := []string{segment}
+		if path, ok := placeholder(segment); ok {
+			texts = nil
+			for _, value := range claimValues(claims, path) {
+				text, _ := value.(string)
+				if number, ok := value.(json.Number); ok {
+					text = number.String()
+				}
+				if event.CheckChannel(text) == nil && !strings.Contains(text, ":") {
+					texts = append(texts, text)
+				}
+			}
+		}
+		var longer []string
+		for _, prefix := range filled {
+			for _, text := range texts[:min(len(texts), maxPatterns+1-len(longer))] {
+				longer = append(longer, strings.TrimPrefix(prefix+":"+text, ":"))
+			}
+		}
+		filled = longer
+	}
+	return filled
+}
