@@ -52,6 +52,8 @@ NSPAWN          := /usr/bin/systemd-nspawn
 PROXIES := $(TOOLS)/proxies
 # So is Prometheus, which evaluates the alert rules and the dashboard's queries in a test.
 PROMETHEUS := $(TOOLS)/prometheus
+# So are PostgreSQL and PgBouncer, for the tests of the outbox.
+export WEDSYNC_TEST_POSTGRES := $(TOOLS)/postgres
 export PATH := $(PATH):$(PROXIES)/usr/sbin:$(PROXIES)/usr/bin:$(PROMETHEUS)/usr/bin
 
 .PHONY: help
@@ -65,8 +67,8 @@ help: ## Show this list
 
 # ---- dependencies -----------------------------------------------------------------------------
 
-.PHONY: needs deps deps-go deps-js deps-browser deps-net deps-clickhouse deps-proxies deps-prometheus
-deps: needs deps-go deps-js deps-browser ## Install the dependencies of the build and the tests: Go modules, npm packages, Chromium
+.PHONY: needs deps deps-go deps-js deps-browser deps-net deps-clickhouse deps-postgres deps-proxies deps-prometheus
+deps: needs deps-go deps-js deps-browser deps-postgres ## Install the dependencies of the build and the tests: Go modules, npm packages, Chromium, PostgreSQL
 
 # Lists every missing tool that make cannot install.
 needs:
@@ -108,9 +110,12 @@ $(CHROMIUM):
 	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium-headless-shell >/dev/null ||
 		command -v chromium >/dev/null || { echo 'make: apt-get could not install chromium-headless-shell' >&2; exit 1; }
 
-# The proxies and Prometheus are unpacked rather than installed, because Debian would start them on a public address.
-# This depends on deps-browser because only one apt-get can run at a time.
-deps-proxies: deps-browser
+# The servers are unpacked rather than installed, because Debian would start them, some on a public address.
+# Each target depends on the previous one because only one apt-get can run at a time.
+deps-postgres: deps-browser
+	@loadtest/unpack-postgres.sh $(WEDSYNC_TEST_POSTGRES)
+
+deps-proxies: deps-postgres
 	@$(call unpack,nginx caddy,$(PROXIES))
 
 deps-prometheus: deps-proxies

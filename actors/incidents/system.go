@@ -69,6 +69,8 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		if how := troubles[name][diskComponent]; how != "" {
 			f.Filling = append(f.Filling, alerts.Filling{ID: "disk:" + name, What: "the disk of " + name, How: how})
 		}
+		f.Outbox.Late = cmp.Or(f.Outbox.Late, troubles[name][OutboxComponent])
+		f.Outbox.Invalid = cmp.Or(f.Outbox.Invalid, troubles[name][OutboxRowsComponent])
 	}
 	for _, p := range f.Filling {
 		if p.Refuses {
@@ -99,6 +101,9 @@ const (
 	logComponent    = "log"
 	diskComponent   = "disk"
 	shardsComponent = "shards"
+
+	OutboxComponent     = "outbox"      // rows of the database's outbox are delayed
+	OutboxRowsComponent = "outbox-rows" // rows of the database's outbox are set aside
 )
 
 // allRefuse returns the reason if every core node rejects events, and "" otherwise.

@@ -33,6 +33,7 @@ type cli struct {
 	Sim          simCmd          `cmd:"" help:"Run the vendor simulators without a node."`
 	Load         loadCmd         `cmd:"" help:"Run a load test that simulates a wedding season with vendor failures."`
 	Publish      publishCmd      `cmd:"" help:"Publish an event on a channel."`
+	Outbox       outboxCmd       `cmd:"" help:"Set up the table from which a node publishes your database's events."`
 	Tail         tailCmd         `cmd:"" help:"Follow channels and print their events."`
 	Weddings     weddingsCmd     `cmd:"" help:"List, show and import weddings, and record confirmations."`
 	Contacts     contactsCmd     `cmd:"" help:"Manage the people and businesses that are notified, and their addresses."`

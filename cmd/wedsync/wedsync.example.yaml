@@ -114,6 +114,11 @@ ws:
   # Required iss and aud claims. Empty: any value. The tokens that "wedsync tail" creates have neither claim.
   issuer: ""
   audience: ""
+  # Another claim that lists channels, for tokens from an identity provider, such as app_metadata.channels.
+  channelsClaim: ""
+  # Channels that are filled from a token's claims, such as "couple:updates:{app_metadata.weddings}". The client may
+  # subscribe to one channel for each value of the claim.
+  channelTemplates: []
   # Lifetime of a token that has no exp claim, counted from its iat claim. 0s: unlimited.
   maxTokenAge: 0s
   # URL at which your application handles client RPCs, such as http://127.0.0.1:3000/rpc. Empty: RPCs are
@@ -208,6 +213,11 @@ log:
   # Set this on the nodes of a new cluster that you restore from a backup. The node then waits for "wedsync log
   # restore" on another node instead of creating an empty log. It has no effect once the log exists.
   awaitRestore: false
+
+# The node can publish the rows of a table in your PostgreSQL database. "wedsync outbox init" prints the SQL for it.
+outbox:
+  # The database or its pooler, such as postgres://user:password@host:5432/database. Empty: no table is read.
+  dsn: ""
 
 # ClickHouse stores attempts, deliveries and audit records for analytics.
 clickhouse:

@@ -47,3 +47,13 @@ groups:
         for: 5m
         annotations:
           summary: "The log removes events after less than an hour to make room, so clients and calendars may miss some. Raise log.maxStore."
+      - alert: OutboxLags
+        expr: max(wedsync_outbox_lag_seconds) > 30
+        for: 1m
+        annotations:
+          summary: "Rows of the database's outbox are not being published in time. Run wedsync incidents for the reason."
+      - alert: OutboxHasInvalidRows
+        expr: max(wedsync_outbox_invalid_rows) > 0
+        for: 1m
+        annotations:
+          summary: "{{ $value }} rows of the database's outbox are set aside. The error column of wedsync.outbox has the reasons."

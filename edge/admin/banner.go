@@ -88,7 +88,7 @@ func (v *visit) incidents() ([]alerts.Incident, error) {
 func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	fails := address(home, map[string]string{"state": failingState, "vendor": i.Vendor})
 	switch {
-	case i.Kind == alerts.LogDown || i.Kind == alerts.NodeDown || i.Kind == alerts.Full || i.Kind == alerts.Unapplied:
+	case i.Kind == alerts.LogDown || i.Kind == alerts.NodeDown || i.Kind == alerts.Full || i.Kind == alerts.Unapplied || i.Kind == alerts.Outbox:
 		return clusterPath, "Show nodes"
 	case i.Kind == alerts.Refused:
 		return fails, "Show affected integrations"

@@ -30,6 +30,7 @@ type Config struct {
 	Reminders  RemindersConfig  `koanf:"reminders"`
 	WS         WSConfig         `koanf:"ws"`
 	Log        LogConfig        `koanf:"log"`
+	Outbox     OutboxConfig     `koanf:"outbox"`
 	ClickHouse ClickHouseConfig `koanf:"clickhouse"`
 	Delivery   DeliveryConfig   `koanf:"delivery"`
 	Owners     OwnersConfig     `koanf:"owners"`
@@ -110,6 +111,8 @@ type WSConfig struct {
 	AskSubscribe     string         `koanf:"askSubscribe"`     // application URL that authorizes subscriptions beyond a token's claims
 	Issuer           string         `koanf:"issuer"`           // required iss claim; empty accepts any
 	Audience         string         `koanf:"audience"`         // required aud claim; empty accepts any
+	ChannelsClaim    string         `koanf:"channelsClaim"`    // path of another claim that lists a token's channels
+	ChannelTemplates []string       `koanf:"channelTemplates"` // channels that are filled from a token's claims
 	MaxTokenAge      time.Duration  `koanf:"maxTokenAge"`      // lifetime of tokens without exp, counted from iat; 0 is unlimited
 	Insecure         bool           `koanf:"insecure"`         // clients need no token; for development
 	Visitors         []string       `koanf:"visitors"`         // channels and patterns for clients without a token

@@ -83,6 +83,7 @@ func (c Config) Validate() []*ValueError {
 	c.Reminders.validate(v)
 	c.WS.validate(v)
 	c.Log.validate(v)
+	c.Outbox.validate(v)
 	c.ClickHouse.validate(v)
 	c.Delivery.validate(v)
 	c.Owners.validate(v)
@@ -200,6 +201,14 @@ func (c WSConfig) validate(v *validator) {
 	for _, key := range c.PublicKeys {
 		if _, err := ws.ParsePublicKey(key); err != nil {
 			v.wrong("ws.publicKeys", key, err.Error())
+		}
+	}
+	if err := ws.CheckClaimPath(c.ChannelsClaim); c.ChannelsClaim != "" && err != nil {
+		v.wrong("ws.channelsClaim", c.ChannelsClaim, err.Error())
+	}
+	for _, template := range c.ChannelTemplates {
+		if err := ws.CheckChannelTemplate(template); err != nil {
+			v.wrong("ws.channelTemplates", template, err.Error())
 		}
 	}
 	for _, p := range c.Visitors {

@@ -29,6 +29,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin"
@@ -86,6 +87,7 @@ type Node struct {
 	audit     *audit.Log
 	types     *eventtypes.Catalogue
 	webhooks  *webhook.Handler
+	outbox    *outbox.Reader
 	apiKeys   *access.Keyring
 	api       *api.API
 	sessions  *access.Sessions
@@ -148,7 +150,7 @@ func (n *Node) start(ctx context.Context) error {
 	})
 	for _, open := range []func(context.Context) error{
 		n.openSelf, n.openTracing, n.openCluster, n.awaitCores, n.openJournal, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
-		n.openActors, n.openIngress, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
+		n.openActors, n.openIngress, n.openOutbox, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
 	} {
 		if err := open(ctx); err != nil {
 			n.closeParts()
@@ -234,6 +236,7 @@ func (n *Node) addParts() {
 		defer cancel()
 		n.warn("http", n.server.Shutdown(ctx))
 	})
+	n.addOutbox()
 	n.addAlerts()
 	n.addLeaderTask(noticesLease, n.System.TellFailures)
 	n.addLeaderTask(outagesLease, n.System.TellOutages)

@@ -273,6 +273,7 @@ func (n *Node) openClients(ctx context.Context) error {
 	n.clients, err = ws.New(ws.Config{
 		Log: n.Journal, Publisher: n.Ingest, Nodes: others, Node: n.cfg.Node.Name, Revocations: revocations, AllowedOrigins: c.Origins,
 		TokenKeys: n.keys.token, PublicKeys: c.PublicKeys, JWKS: c.JWKS, Issuer: c.Issuer, Audience: c.Audience, RPC: c.RPC, AskConnect: c.AskConnect, AskSubscribe: c.AskSubscribe, Insecure: c.Insecure, Visitors: c.Visitors,
+		ChannelsClaim: c.ChannelsClaim, ChannelTemplates: c.ChannelTemplates,
 		Version: ReadVersion().Version, PingInterval: c.PingInterval, MaxConnections: c.MaxClients,
 		MaxSubscriptions: c.MaxSubscriptions, MaxMessageBytes: int(c.MaxMessage), QueueBytes: int(c.ClientBuffer), Deflate: c.Deflate,
 		MaxPerAddress: c.MaxPerAddress, MaxPerUser: c.MaxPerUser, TrustedProxies: n.proxies, MaxTokenAge: c.MaxTokenAge, DrainTime: min(c.DrainTime, n.cfg.Shutdown/4),
@@ -357,5 +358,5 @@ func (n *Node) checks() []edge.Check {
 	if n.cfg.Cluster.roles().Has(cluster.Worker) {
 		checks = append(checks, edge.Check{Name: "worker", State: n.workerTrouble})
 	}
-	return checks
+	return append(checks, n.outboxChecks()...)
 }

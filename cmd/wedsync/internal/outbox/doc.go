@@ -1,0 +1,16 @@
+// Package outbox publishes the rows of a table in the product's PostgreSQL database. A [Reader] repeats these steps:
+//
+//  1. It reads the oldest committed rows. It keeps no cursor, so it cannot miss a transaction that commits late.
+//  2. It claims the rows by storing the log's position in them, and waits until that is on disk.
+//  3. If a row had a position already, an earlier attempt may have published it. The reader searches the row's
+//     channels after that position, and leaves out those that have the event. This does not depend on how long the
+//     log remembers IDs.
+//  4. It publishes the rows in order.
+//  5. It deletes the published rows, and stores the reason in the invalid ones.
+//
+// Each query is one statement without session state, so it works through a pooler in transaction mode, and a node that
+// hangs holds no locks. The caller elects one reader with a lease. If two readers overlap during a takeover, both
+// publish the claimed rows in the same order, and the log discards the duplicates.
+//
+// The package starts no goroutine.
+package outbox

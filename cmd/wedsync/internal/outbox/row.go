@@ -1,0 +1,60 @@
+package outbox
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/ingest"
+)
+
+const (
+	// maxRowBytes limits a row's event as text. It leaves room for the channels beside the largest payload.
+	maxRowBytes = 2 * event.MaxPayloadBytes
+	// maxChannels limits the channels of a row, like those of a request to the API.
+	maxChannels = 1000
+)
+
+// row is a pending row of the outbox.
+type row struct {
+	Seq      int64
+	ID       string
+	Created  int64   // in Unix microseconds
+	Age      float64 // in seconds, by the database's clock
+	Position *uint64 // the log's position before the first attempt; nil if there was none
+	Size     int
+	Event    string // empty if Size exceeds maxRowBytes
+}
+
+// broadcast decodes the row's event. Package ingest validates the values.
+func (r row) broadcast() (ingest.Broadcast, error) {
+	if r.Size > maxRowBytes {
+		return ingest.Broadcast{}, fmt.Errorf("the event is %d bytes; the limit is %d, and %d for its payload", r.Size, maxRowBytes, event.MaxPayloadBytes)
+	}
+	var e struct {
+		Channels      []string        `json:"channels"`
+		Type          string          `json:"type"`
+		Payload       json.RawMessage `json:"payload"`
+		OccurredAt    time.Time       `json:"occurredAt"`
+		WeddingID     string          `json:"weddingId"`
+		CorrelationID string          `json:"correlationId"`
+	}
+	d := json.NewDecoder(strings.NewReader(r.Event))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&e); err != nil {
+		return ingest.Broadcast{}, fmt.Errorf("%.300v; the event must be an object with a list of channels, a type and a payload, "+
+			"and may have the strings weddingId, correlationId and occurredAt (RFC 3339)", err)
+	}
+	if n := len(e.Channels); n == 0 || n > maxChannels {
+		return ingest.Broadcast{}, fmt.Errorf("the event has %d channels; it must have 1 to %d", n, maxChannels)
+	}
+	slices.Sort(e.Channels)
+	return ingest.Broadcast{Channels: slices.Compact(e.Channels), Draft: ingest.Draft{
+		ID: r.ID, Type: e.Type, Payload: e.Payload, OccurredAt: cmp.Or(e.OccurredAt, time.UnixMicro(r.Created)),
+		WeddingID: e.WeddingID, CorrelationID: e.CorrelationID, Source: "api", // the product itself
+	}}, nil
+}

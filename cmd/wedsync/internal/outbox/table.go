@@ -1,0 +1,126 @@
+package outbox
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// Schema is the SQL that creates the outbox. It ends with an example trigger in a comment.
+//
+//go:embed schema.sql
+var Schema string
+
+const (
+	batchRows    = 256
+	batchBytes   = 4 << 20          // a batch ends with the row that exceeds this size
+	queryTimeout = 15 * time.Second // limits connecting and each statement
+	settleGrace  = time.Second      // how long a reader that stops waits for its last deletion
+)
+
+// ParseDSN returns the settings for a connection that also works through a pooler in transaction mode. Its error does not
+// quote dsn, which may contain a password.
+func ParseDSN(dsn string) (*pgx.ConnConfig, error) {
+	c, err := pgx.ParseConfig(dsn)
+	if err != nil {
+		return nil, errors.New("must be a URL such as postgres://user:password@host:5432/database; " +
+			"percent-encode special characters in the password, and check the parameters and the files that they name")
+	}
+	c.DefaultQueryExecMode = pgx.QueryExecModeExec // a prepared statement would belong to one session
+	c.RuntimeParams["client_encoding"] = "UTF8"
+	if c.RuntimeParams["application_name"] == "" {
+		c.RuntimeParams["application_name"] = "wedsync"
+	}
+	return c, nil
+}
+
+// table runs the reader's statements. It connects when necessary, and is not safe for concurrent use.
+type table struct {
+	config *pgx.ConnConfig
+	conn   *pgx.Conn // nil while disconnected
+}
+
+// query returns the rows of one statement. It disconnects after an error, because the server may have become a standby.
+func query[T any](ctx context.Context, t *table, scan pgx.RowToFunc[T], sql string, args ...any) (all []T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	if t.conn == nil {
+		if t.conn, err = pgx.ConnectConfig(ctx, t.config); err != nil {
+			return nil, err
+		}
+	}
+	rows, _ := t.conn.Query(ctx, sql, args...) // CollectRows returns the error
+	if all, err = pgx.CollectRows(rows, scan); err != nil {
+		t.close(ctx)
+	}
+	return all, err
+}
+
+func (t *table) close(ctx context.Context) {
+	if t.conn != nil {
+		_ = t.conn.Close(ctx) // the connection is closed even after an error
+		t.conn = nil
+	}
+}
+
+// pending returns the next batch. Claimed rows come first, so that no other row passes one that is partly published.
+func (t *table) pending(ctx context.Context) ([]row, error) {
+	return query(ctx, t, pgx.RowToStructByPos[row], `
+		SELECT seq, id::text, (extract(epoch FROM created_at) * 1e6)::bigint, extract(epoch FROM clock_timestamp() - created_at)::float8,
+			log_position, size, CASE WHEN size <= $2 THEN event::text ELSE '' END
+		FROM (
+			SELECT *, sum(size) OVER (ORDER BY log_position, seq) - size AS bytes_before
+			FROM (SELECT *, octet_length(event::text) AS size FROM wedsync.outbox WHERE error IS NULL ORDER BY log_position, seq LIMIT $1) oldest
+		) sized
+		WHERE bytes_before < $3 ORDER BY log_position, seq`, batchRows, maxRowBytes, batchBytes)
+}
+
+// claim stores the log's position in the rows. It lowers a position that is ahead of the log, as after a power cut or in a
+// new log. The claim is durable even if the database's commits are asynchronous.
+func (t *table) claim(ctx context.Context, rows []row, position uint64) error {
+	seqs := make([]int64, len(rows))
+	for i, r := range rows {
+		seqs[i] = r.Seq
+	}
+	claimed, err := query(ctx, t, pgx.RowTo[int64], `
+		UPDATE wedsync.outbox SET log_position = least(log_position, $2)
+		WHERE seq = ANY($1) AND error IS NULL AND set_config('synchronous_commit', 'on', true) = 'on' RETURNING seq`, seqs, position)
+	if err == nil && len(claimed) < len(rows) {
+		return errors.New("rows changed before they were claimed; if this persists, check for row-level security and for other readers of the table")
+	}
+	return err
+}
+
+// results are the finished rows of a batch.
+type results struct {
+	published []int64
+	invalid   []int64
+	reasons   []string // one for each invalid row
+}
+
+// settle deletes the published rows and sets the invalid ones aside.
+func (t *table) settle(ctx context.Context, r results) error {
+	if len(r.published)+len(r.invalid) == 0 {
+		return nil
+	}
+	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(settleGrace, cancel) })()
+	_, err := query(late, t, pgx.RowTo[int64], `
+		WITH published AS (DELETE FROM wedsync.outbox WHERE seq = ANY($1))
+		UPDATE wedsync.outbox o SET error = i.reason FROM unnest($2::bigint[], $3::text[]) i(seq, reason) WHERE o.seq = i.seq`,
+		r.published, r.invalid, r.reasons)
+	return err
+}
+
+// countInvalid returns the number of rows that are set aside.
+func (t *table) countInvalid(ctx context.Context) (int64, error) {
+	counts, err := query(ctx, t, pgx.RowTo[int64], `SELECT count(*) FROM wedsync.outbox WHERE error IS NOT NULL`)
+	if err != nil {
+		return 0, err
+	}
+	return counts[0], nil
+}
