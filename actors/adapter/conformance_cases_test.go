@@ -73,7 +73,8 @@ func ways() map[string][]way {
 				return v.(*vendors.Slack).BotIntegration(id)
 			}},
 		},
-		"email": {{name: "smtp", connect: plain, outgoing: "password", faults: emailFaults()}},
+		"google-calendar": {{name: "rest", connect: plain, outgoing: "refresh_token", faults: googleFaults()}},
+		"email":           {{name: "smtp", connect: plain, outgoing: "password", faults: emailFaults()}},
 	}
 }
 
@@ -115,6 +116,18 @@ func signedFaults() []faultCase {
 func tripleseatFaults() []faultCase {
 	all := slices.DeleteFunc(httpFaults(), func(f faultCase) bool { return f.fault.Status == 401 })
 	return append(all, faultCase{name: "401", fault: vendors.Fault{Status: 401, Code: "invalid_client"}, kind: adapter.KindPause, reason: "invalid_client"})
+}
+
+// googleFaults is like httpFaults, but a rate limit can be a 403, and a write that finds its entry changed is repeated.
+func googleFaults() []faultCase {
+	all := slices.DeleteFunc(httpFaults(), func(f faultCase) bool { return f.fault.Status == 404 || f.fault.Status == 410 })
+	for _, status := range []int{404, 409, 410, 412} {
+		all = append(all, faultCase{name: fmt.Sprint(status), fault: vendors.Fault{Status: status}, kind: adapter.KindRetry, reason: fmt.Sprint("http_", status)})
+	}
+	for _, code := range []string{"rateLimitExceeded", "userRateLimitExceeded", "quotaExceeded"} {
+		all = append(all, faultCase{name: code, fault: vendors.Fault{Code: code}, kind: adapter.KindRetry, reason: "rate_limited"})
+	}
+	return append(all, faultCase{name: "accessNotConfigured", fault: vendors.Fault{Code: "accessNotConfigured"}, kind: adapter.KindPause, reason: "http_403"})
 }
 
 func coded(kind adapter.Kind, faulted bool, after time.Duration, codes ...string) []faultCase {

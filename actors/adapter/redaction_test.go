@@ -35,6 +35,9 @@ func planted(vendor string) (sets map[string]event.Secrets) {
 	case "tripleseat":
 		settings, _ := adaptertest.ValidConfig(vendor)
 		return map[string]event.Secrets{settings: {"client_secret": {plain}, "refresh_token": {plain}, "signing_key": {plain, plain}}}
+	case "google-calendar":
+		settings, _ := adaptertest.ValidConfig(vendor)
+		return map[string]event.Secrets{settings: {"client_secret": {plain}, "refresh_token": {plain}}}
 	case "vsco":
 		settings, _ := adaptertest.ValidConfig(vendor)
 		return map[string]event.Secrets{settings: {"api_key": {plain}}}

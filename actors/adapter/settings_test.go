@@ -92,6 +92,7 @@ func TestInvalidSettings(t *testing.T) {
 		{"studiocloud", "url", "https://x.example/#a", "fragment"},
 		{"studiocloud", "url", "https://x.example/\u0000", "control character"},
 		{"studiocloud", "url", "https://x example:99/", "not a URL"},
+		{"google-calendar", "calendar_id", "../primary", "a calendar ID"},
 		{"vsco", "link", "http://a.b", "12 to 255"},
 		{"vsco", "job_id", "42", "26"},
 		{"vsco", "base_url", "workspace.vsco.co", "https://"},
@@ -178,7 +179,7 @@ func TestSecrets(t *testing.T) {
 func TestLookup(t *testing.T) {
 	t.Parallel()
 	want := []string{
-		"client-communications", "email", "eventplanning", "irisworks", "partyrental", "project-management", "shootq", "slack", "sms", "studiocloud", "supplier-dashboards",
+		"client-communications", "email", "eventplanning", "google-calendar", "irisworks", "partyrental", "project-management", "shootq", "slack", "sms", "studiocloud", "supplier-dashboards",
 		"timeline-coordination", "tripleseat", "venuemaster", "vsco", "webhook", "whatsapp",
 	}
 	if got := adapter.Vendors(); !slices.Equal(got, want) {

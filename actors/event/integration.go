@@ -28,13 +28,14 @@ const (
 	ProjectManagement    Category = "project-management"
 	TimelineCoordination Category = "timeline-coordination"
 	ClientCommunications Category = "client-communications"
+	CalendarSync         Category = "calendar-sync" // kept up to date even if its owner is not notified
 )
 
 // Categories returns the built-in categories.
 func Categories() []Category {
 	return []Category{
 		PhotographyCRM, VenueManagement, WhatsAppBusiness, SlackNotifications, EmailService, SMSNotifications,
-		SupplierDashboards, ProjectManagement, TimelineCoordination, ClientCommunications,
+		SupplierDashboards, ProjectManagement, TimelineCoordination, ClientCommunications, CalendarSync,
 	}
 }
 
@@ -100,6 +101,22 @@ const PausedBySystem = "system"
 
 // Wanted reports whether an admin requested the pause. It returns false for an automatic pause and for nil.
 func (p *Pause) Wanted() bool { return p != nil && p.By != PausedBySystem }
+
+// Reasons for an automatic pause that only the integration's owner can end, by connecting it again.
+const (
+	ReasonRevoked         = "access_revoked"
+	ReasonCalendarDeleted = "calendar_deleted"
+)
+
+// NeedsConsent reports whether the pause is automatic, and has one of the reasons that only the owner can fix. p may be nil.
+func (p *Pause) NeedsConsent() bool {
+	return p != nil && !p.Wanted() && (strings.HasPrefix(p.Reason, ReasonRevoked) || strings.HasPrefix(p.Reason, ReasonCalendarDeleted))
+}
+
+// NeedsConsent is like [Pause.NeedsConsent].
+func (h *Health) NeedsConsent() bool {
+	return h.State == Paused && (&Pause{Reason: h.Reason, By: PausedBySystem}).NeedsConsent()
+}
 
 // Limits are the limits of one integration. A zero field uses the vendor's default, or else the node's.
 type Limits struct {

@@ -152,7 +152,7 @@ func TestMappingValidate(t *testing.T) {
 func TestCategories(t *testing.T) {
 	t.Parallel()
 	all := event.Categories()
-	if len(all) != 10 || len(slices.Compact(slices.Sorted(slices.Values(all)))) != 10 {
+	if len(all) != 11 || len(slices.Compact(slices.Sorted(slices.Values(all)))) != 11 {
 		t.Errorf("got %v", all)
 	}
 	all[0] = "changed"

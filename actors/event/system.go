@@ -14,6 +14,7 @@ const (
 	BurnChannel       = "slo:burn:"           // prefix for error budget alerts, followed by the vendor
 	IncidentsChannel  = "wedsync:incidents"   // incidents that affect the nodes or the log
 	ErasedChannel     = "wedsync:erased"      // erased weddings
+	CalendarsChannel  = "wedsync:calendars"   // removals of erased weddings from connected calendars
 	WeddingChannel    = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
 )
 
@@ -97,7 +98,7 @@ const SystemSource = "system"
 
 // CheckNotSystem returns a *ChannelError if name is a system channel.
 func CheckNotSystem(name string) error {
-	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel ||
+	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel || name == CalendarsChannel ||
 		IsStateChannel(name) || IsPlannerChannel(name) {
 		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
 	}
@@ -137,6 +138,7 @@ type Outage struct {
 	System      string    `json:"system"`            // display name of the system
 	Since       time.Time `json:"since"`             // when the outage began, or when the system recovered
 	Waiting     uint64    `json:"waiting,omitempty"` // number of pending deliveries
+	Notes       string    `json:"notes,omitempty"`   // what the owner must do, if that is known
 }
 
 // Failures summarizes the new dead letters of an integration.

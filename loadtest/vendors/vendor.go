@@ -147,6 +147,7 @@ type Set struct {
 	ShootQ        *ShootQ
 	VSCO          *VSCO
 	SMS           *SMS
+	Google        *Google
 
 	started []Vendor
 }
@@ -170,6 +171,7 @@ func StartAll(ctx context.Context, cfg Config) (*Set, error) {
 		func(c Config) error { return begin(ctx, s, c, StartShootQ, &s.ShootQ) },
 		func(c Config) error { return begin(ctx, s, c, StartVSCO, &s.VSCO) },
 		func(c Config) error { return begin(ctx, s, c, StartSMS, &s.SMS) },
+		func(c Config) error { return begin(ctx, s, c, StartGoogle, &s.Google) },
 	} {
 		if err := start(cfg); err != nil {
 			return nil, errors.Join(err, s.Close())

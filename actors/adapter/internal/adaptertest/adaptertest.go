@@ -188,6 +188,8 @@ func ValidConfig(vendor string) (settings string, secrets event.Secrets) {
 		return `{"url":"https://vendor.example.com/hook"}`, event.Secrets{"signing": {event.SecretOf(TestSecret)}, "webhook": {event.SecretOf(TestSecret)}}
 	case "tripleseat":
 		return `{"client_id":"uid","event_id":"61680687"}`, event.Secrets{"client_secret": {event.SecretOf("secret")}, "signing_key": {event.SecretOf("key")}}
+	case "google-calendar":
+		return `{"calendar_id":"c_1@group.calendar.google.com"}`, event.Secrets{"refresh_token": {event.SecretOf("1//token")}}
 	case "vsco":
 		return `{"link":"https://weddings.example.com/couples","job_id":"01h35ccwymj5ctckp8px1azhg6"}`, event.Secrets{"api_key": {event.SecretOf("key")}}
 	case "whatsapp":
