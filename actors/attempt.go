@@ -52,7 +52,7 @@ func (in *integration) startAttempt(c call) {
 		if lateFailure {
 			a.Attempt, a.verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			a.Attempt, a.verdict, a.heard = in.sys.exchange(ctx, conn, withTraceParent(span, d), timeout)
+			a.Attempt, a.verdict, a.heard = in.sys.exchange(ctx, in.sys.calendars.Follow(ctx, conn), withTraceParent(span, d), timeout)
 			in.sys.gate.Heard(in.id, a.Status != 0)
 		}
 		in.sys.gate.Release(in.id)

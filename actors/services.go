@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/calendars"
 	"github.com/wedsync/wedsync/actors/internal/contacts"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
@@ -29,6 +30,7 @@ type services struct {
 	weddings  *weddings.Service
 	preflight *weddings.DailyPreflight
 	admission *admission.Checker
+	calendars *calendars.Service
 	writer    *submit.Writer
 	syncs     *logsync.Services
 
@@ -73,7 +75,8 @@ func (s *System) wireServices() {
 		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,
 	}
 	s.notices = &notices.Service{Common: common, Writer: s.writer, NotableHealths: s.NotableHealths, HealthsOf: s.HealthsOf}
-	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased}
+	s.calendars = &calendars.Service{Service: s.weddings, Do: cfg.Caller.Do, Persist: s.persist, Deliver: s.Deliver}
+	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased, Calendars: s.calendars.Erase}
 	s.reminders = reminders.New(reminders.Config{
 		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
 		Owns:   func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },

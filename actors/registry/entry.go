@@ -113,7 +113,7 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 }
 
 // newEntry binds an integration to its adapter and its sealed secrets. The secrets are decrypted only when needed.
-func newEntry(in event.Integration, sealer *Sealer, sealed []byte, secretsRevision uint64) *Entry {
+func newEntry(in event.Integration, sealer *Sealer, google *adapter.OAuthClient, sealed []byte, secretsRevision uint64) *Entry {
 	open := func() (event.Secrets, error) { return sealer.Open(in.ID, sealed) }
 	e := &Entry{
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision,
@@ -126,6 +126,9 @@ func newEntry(in event.Integration, sealer *Sealer, sealed []byte, secretsRevisi
 		conn, err := e.connectWith(in, nil)
 		if r, ok := conn.(referrer); ok && err == nil {
 			r.UseReferenceKeys(sealer.references)
+		}
+		if c, ok := conn.(adapter.Calendar); ok {
+			c.UseClient(*google)
 		}
 		return conn, err
 	})

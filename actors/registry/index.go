@@ -19,6 +19,7 @@ type index struct {
 	sealer     *Sealer
 	requireTLS bool              // calls to vendors must use TLS
 	names      map[string]string // interned vendor and category names; read-only
+	google     adapter.OAuthClient
 
 	integrations   map[string]*slot
 	deleted        map[string]struct{} // IDs that were deleted and not stored again
@@ -109,7 +110,7 @@ func (x *index) open(s *slot) *Entry {
 
 // bind creates the Entry for an integration and links it to its shared account, if it has one.
 func (x *index) bind(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
-	e := newEntry(in, x.sealer, sealed, secretsRevision)
+	e := newEntry(in, x.sealer, &x.google, sealed, secretsRevision)
 	e.requireTLS = x.requireTLS
 	if in.Account != "" && in.Account != in.ID {
 		e.useAccount(x.entry(in.Account))

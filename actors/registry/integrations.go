@@ -109,10 +109,14 @@ func (r *Registry) write(ctx context.Context, in event.Integration) (event.Integ
 
 // Delete removes an integration and its secrets. It returns ErrNotFound if the integration does not exist. The
 // secrets are removed first, so after a partial failure the integration still exists and Delete can be retried.
+// Before that, a calendar that its owner connected is deleted at its vendor; if that fails, Delete returns an *InvalidError.
 func (r *Registry) Delete(ctx context.Context, id string) error {
 	key := integrationPrefix + id
 	if !r.isStored(recordKey{configBucket, key}) {
 		return fmt.Errorf("%s: %w", key, ErrNotFound)
+	}
+	if err := r.disconnect(ctx, id); err != nil {
+		return err
 	}
 	err := r.remove(ctx, recordKey{secretsBucket, key})
 	if err != nil && !errors.Is(err, ErrNotFound) {

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -55,6 +56,8 @@ type Config struct {
 	Metrics    prometheus.Registerer // if nil, metrics are not exported
 	Planner    Planner
 	Fixed      Settings // each field that is set takes precedence over the stored one
+	// Google is the client of the Google calendars that have none of their own.
+	Google adapter.OAuthClient
 }
 
 // WithDefaults returns the config with each zero field set to its default.
@@ -126,7 +129,7 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		applied:  map[string]uint64{},
 		waiters:  map[recordKey][]chan struct{}{},
 	}
-	r.index.requireTLS = config.RequireTLS
+	r.index.requireTLS, r.index.google = config.RequireTLS, config.Google
 	r.setStored(&Stored{})
 	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)

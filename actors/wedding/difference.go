@@ -29,7 +29,13 @@ func (w *Wedding) keeps(roles ...*Participant) bool {
 // KeepsUpToDate reports whether [Wedding.BringUpToDate] must be called after each change.
 func (w *Wedding) KeepsUpToDate() bool {
 	status := w.Facts[FactStatus]
-	return w.keeps(w.Active()...) || w.itemized() || status != nil && status.Unrouted
+	return w.keeps(w.Active()...) || w.itemized() || status != nil && status.Unrouted || slices.ContainsFunc(w.Active(), w.hasCalendar)
+}
+
+// hasCalendar reports whether a participant may have a method that is a Calendar.
+func (w *Wedding) hasCalendar(p *Participant) bool {
+	policy, ok := w.policy.(interface{ HasCalendar(person string) bool })
+	return ok && w.Private == nil && policy.HasCalendar(p.PersonKey())
 }
 
 // cause returns the fact whose change can change another without a statement about it, or "".

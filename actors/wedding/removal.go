@@ -24,7 +24,8 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 		if notify != nil {
 			p.Notify = notify
 		}
-		if w.ParticipantOf(p.Owner) != nil || !w.keeps(&p) || w.Over(now) || w.Status() == Cancelled {
+		tells := w.keeps(&p) && !w.Over(now) && w.Status() != Cancelled // a calendar loses its entry in any case
+		if w.ParticipantOf(p.Owner) != nil || !tells && !w.hasCalendar(&p) {
 			continue
 		}
 		u := &Update{Occasion: event.Removal, Facts: []string{BookingPrefix + p.PersonKey()}, Removed: &Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels}}
@@ -34,7 +35,7 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 		person := w.People[p.PersonKey()]
 		for _, m := range dir.Methods(w, &p) {
 			r := w.at(m)
-			if m.Unreachable != "" || !r.told() && (m.Kind == KindSystem || person == nil || person.Answer == nil) || !w.hearsRemoval(u, m) {
+			if !tells && !m.Calendar || m.Unreachable != "" || !r.told() && (m.Kind == KindSystem || person == nil || person.Answer == nil) || !w.hearsRemoval(u, m) {
 				continue
 			}
 			own := *u
@@ -47,7 +48,7 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 			*w.Recipient(m.Address) = *r
 			w.raiseSequence(now)
 			w.notify(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: &own})
-			if person != nil {
+			if person != nil && tells {
 				person.Outdated, person.Chase = true, nil
 			}
 		}

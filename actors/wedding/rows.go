@@ -76,6 +76,7 @@ type Method struct {
 	Unreachable string `json:"unreachable,omitempty" doc:"Why the address is known to fail, such as a bounce or STOP."`
 
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
+	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not
 }
 
 // Directory knows the current integrations and mappings.

@@ -51,7 +51,8 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 		}
 		seen[key] = true
 		roles, how := w.ParticipantsOf(key), onlyImplied
-		switch waits := now.Before(settled) && p.Joined.Before(w.Changed); {
+		waits := now.Before(settled) && p.Joined.Before(w.Changed)
+		switch {
 		case waits && w.itemized(): // her items are implied, but may be about to be routed
 			next = settled
 			continue
@@ -72,7 +73,12 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 			if len(w.Notices) >= maxNotices/2 { // the wedding is woken again once they are sent
 				return next
 			}
-			if m.Unreachable == "" {
+			switch {
+			case m.Calendar && waits:
+				next = settled
+			case m.Calendar:
+				w.update(roles, m, anyNew, now)
+			case m.Unreachable == "":
 				w.update(roles, m, how, now)
 			}
 		}

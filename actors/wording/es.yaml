@@ -98,11 +98,14 @@
 "%s now %s": "%s ahora %s"
 "Notes": "Notas"
 "Wedding": "Boda"
+"Cancelled|wedding": "Cancelada"
+"Postponed": "Aplazada"
 "%d updates": "%d novedades"
 "several weddings": "varias bodas"
 "Before": "Antes"
 "%d more": "%d más"
 "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.": "Seguimos intentándolo y lo enviaremos todo en orden cuando funcione. Compruebe que está en marcha y configurado por completo."
+"Our access has ended, or the calendar has been deleted. Please open the calendar page of your planner’s portal and connect it again.": "Ya no tenemos acceso al calendario, o se ha eliminado. Vuelva a conectarlo desde la página del calendario, en el portal de su wedding planner."
 
 # Messages: requests
 "Reminder": "Recordatorio"

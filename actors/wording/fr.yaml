@@ -98,11 +98,14 @@
 "%s now %s": "%s désormais %s"
 "Notes": "Remarques"
 "Wedding": "Mariage"
+"Cancelled|wedding": "Annulé"
+"Postponed": "Reporté"
 "%d updates": "%d mises à jour"
 "several weddings": "plusieurs mariages"
 "Before": "Avant"
 "%d more": "%d autres"
 "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.": "Nous réessayons et enverrons tout dans l’ordre dès qu’il fonctionnera. Veuillez vérifier qu’il est en marche et entièrement configuré."
+"Our access has ended, or the calendar has been deleted. Please open the calendar page of your planner’s portal and connect it again.": "Nous n’avons plus accès à l’agenda, ou il a été supprimé. Veuillez le reconnecter depuis la page du calendrier, sur le portail de votre wedding planner."
 
 # Messages: requests
 "Reminder": "Rappel"

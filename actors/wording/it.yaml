@@ -98,11 +98,14 @@
 "%s now %s": "%s ora %s"
 "Notes": "Note"
 "Wedding": "Matrimonio"
+"Cancelled|wedding": "Annullato"
+"Postponed": "Rinviato"
 "%d updates": "%d aggiornamenti"
 "several weddings": "più matrimoni"
 "Before": "Prima"
 "%d more": "altri %d"
 "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.": "Continuiamo a provare e invieremo tutto in ordine appena funzionerà. Verifichi che sia attivo e impostato del tutto."
+"Our access has ended, or the calendar has been deleted. Please open the calendar page of your planner’s portal and connect it again.": "Non abbiamo più accesso al calendario, oppure è stato eliminato. Lo colleghi di nuovo dalla pagina del calendario, nel portale del suo wedding planner."
 
 # Messages: requests
 "Reminder": "Promemoria"

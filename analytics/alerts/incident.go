@@ -224,7 +224,7 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	works, lates := false, uint64(0)
 	for _, s := range all {
 		switch h := &s.Health; {
-		case h.State == event.Paused && !s.Refused, s.stuck() && s.waiting() == 0: // paused on purpose, or no delivery is affected
+		case h.State == event.Paused && !s.Refused, s.stuck() && s.waiting() == 0 && !h.NeedsConsent(): // paused on purpose, or no delivery is affected
 		case s.stuck() && !s.Refused:
 			down = append(down, s)
 		case s.Refused:

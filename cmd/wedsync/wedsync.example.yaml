@@ -75,6 +75,14 @@ portal:
   channels: ["supplier:dashboard:{supplierId}", "couple:updates:{coupleId}"]
   # IDs of your email, WhatsApp and SMS integrations through which suppliers and the planner are notified.
   accounts: []
+  # The OAuth client with which suppliers connect Google Calendar. Give all nodes the same one. See docs/vendors/google-calendar.md.
+  google:
+    # The client's ID. Empty: the portal offers only the calendar feed.
+    clientId: ""
+    # The client's secret.
+    clientSecret: ""
+    # A test server that replaces Google, such as the simulator of "wedsync sim". Empty: Google.
+    url: ""
 
 contacts:
   # Country of phone numbers that are written without a country code, as a two-letter ISO 3166 code. With DE,

@@ -46,7 +46,7 @@ func TestEachVendorHasAGuide(t *testing.T) {
 		d := a.Describe()
 		hasRecipient := slices.ContainsFunc(d.Settings, func(f adapter.Field) bool { return f.Name == "to" })
 		g, has := guides.For(vendor, "en")
-		if has == (d.Internal || hasRecipient) {
+		if has == (d.Internal || hasRecipient || vendor == adapter.GoogleCalendar) {
 			t.Errorf("%s has a guide: %v", vendor, has)
 		}
 		if !has {

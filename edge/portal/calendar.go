@@ -20,6 +20,10 @@ func (p *Portal) routeCalendar(mux *http.ServeMux) {
 	p.endpoint(mux, "GET "+calendarPath, p.showCalendar)
 	p.endpoint(mux, "POST "+calendarPath+"/renew", p.renewCalendar)
 	mux.HandleFunc("GET /portal/calendars/{name}", p.serveCalendar)
+	if p.cfg.Google.ID != "" {
+		mux.HandleFunc("GET "+googlePath, p.returnFromGoogle)
+		p.endpoint(mux, "POST "+googlePath+"/delete", p.deleteGoogle)
+	}
 }
 
 // calendar returns the guest's calendar, brought up to date.
@@ -36,8 +40,13 @@ func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	scheme, host, _ := strings.Cut(cmp.Or(strings.TrimRight(p.cfg.URL, "/"), p.cfg.API.Settings().URL, schemeOf(v.Request)+"://"+v.Host), "://")
+	scheme, host, _ := strings.Cut(v.baseURL(), "://")
 	return v.show(http.StatusOK, v.calendarTitle, calendarPath, calendarPage(v, all, scheme, host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics")), nil
+}
+
+// baseURL returns the node's public URL.
+func (v *visit) baseURL() string {
+	return cmp.Or(strings.TrimRight(v.portal.cfg.URL, "/"), v.portal.cfg.API.Settings().URL, schemeOf(v.Request)+"://"+v.Host)
 }
 
 // schemeOf returns the URL scheme that the browser used.

@@ -8,13 +8,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	ics "github.com/arran4/golang-ical"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -115,7 +113,7 @@ func (l *listing) addTo(cal *ics.Calendar, uid string, t *texts, day *event.Work
 	if day != nil {
 		start, _ := event.ReadMoment(day.Start) // the wedding has written it
 		end, _ := event.ReadMoment(day.End)     // zero if there is none
-		w.Start, w.End, w.AllDay, w.Venue = start.UTC(), end.UTC(), false, cmp.Or(singleLine(day.Place), w.Venue)
+		w.Start, w.End, w.AllDay, w.Venue = start.UTC(), end.UTC(), false, cmp.Or(strings.Join(strings.Fields(day.Place), " "), w.Venue)
 		date = start.Format(time.DateOnly)
 	} else if sheet != nil {
 		date = l.record.Start().Format(time.DateOnly)
@@ -137,37 +135,10 @@ func (l *listing) addTo(cal *ics.Calendar, uid string, t *texts, day *event.Work
 		e.SetStatus(ics.ObjectStatusCancelled)
 		e.SetTimeTransparency(ics.TransparencyTransparent)
 	} else if sheet != nil {
-		e.SetDescription(feedAgenda(sheet.Lines, date, wording.In(t.code)))
+		e.SetDescription(adapter.Agenda(sheet.Lines, date, wording.In(t.code)))
 	}
 	e.SetSummary(summary)
 	if w.Venue != "" {
 		e.SetLocation(w.Venue)
 	}
-}
-
-// feedAgenda lists a person's items in the wedding's local time. Those that are not on the given date have their own.
-func feedAgenda(lines []event.SheetLine, date string, words *wording.Catalog) string {
-	all := make([]string, len(lines))
-	for i, line := range lines {
-		when := line.Start
-		if start, err := event.ReadMoment(line.Start); err == nil && !start.AllDay {
-			if when = start.Format("15:04"); start.Format(time.DateOnly) != date {
-				when = words.Date(words.Say("{weekday} {day} {month}"), start.Time) + ", " + when
-			}
-		}
-		if end, err := event.ReadMoment(line.End); err == nil {
-			when += end.Format("–15:04")
-		}
-		if line.ID == wedding.Ceremony && line.Title == "Ceremony" {
-			line.Title = words.Label("ceremonyTime")
-		}
-		text := strings.TrimSuffix(when+" "+line.Title+", "+line.Place, ", ")
-		all[i] = singleLine(strings.TrimSuffix(text+" – "+line.Note, " – "))
-	}
-	return strings.Join(all, "\n")
-}
-
-// singleLine replaces each run of white space and control characters by a space.
-func singleLine(text string) string {
-	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
 }

@@ -36,9 +36,9 @@ func (p *Portal) routeSystems(mux *http.ServeMux) {
 }
 
 // connectable returns the external vendors that a guest can connect. Vendors that notify people, such as email,
-// are set up on the notification page instead.
+// are set up on the notification page instead, and calendars on the calendar page.
 func connectable() []adapter.Description {
-	return slices.DeleteFunc(vendors.External(), func(d adapter.Description) bool { return d.Reach.Setting == "to" })
+	return slices.DeleteFunc(vendors.External(), func(d adapter.Description) bool { return d.Reach.Setting == "to" || d.Category == event.CalendarSync })
 }
 
 func describe(vendor string) (adapter.Description, error) {

@@ -73,6 +73,7 @@ type texts struct {
 	inGoogle, inOutlook                                 string
 	weddings, noWeddings, wedding, cancelled, postponed string
 	linkHelp, renew, renewHelp                          string
+	google                                              googleTexts
 
 	systemsTitle, systemsIntro, needsYou, connected string
 	connectOne, connect, disconnect, more, settings string
@@ -85,6 +86,13 @@ type texts struct {
 	fixIt, tryNowText, trying                       string
 	notReady, tookTest, checkAddress, keyMissing    string
 	refusedTest                                     string // %d: the HTTP status
+}
+
+// googleTexts holds the texts about a connected Google calendar.
+type googleTexts struct {
+	title, intro, connect, connected, lost, broken string
+	disconnectHelp, closeTab, others               string
+	results                                        map[string]string // by the value of the "google" query parameter
 }
 
 // topic is an event type with the name and example that guests see.
@@ -245,6 +253,20 @@ func newTexts(code string) *texts { //nolint:funlen // one line for each text
 		renew:     say("Create a new link"),
 		linkHelp:  say("Anyone with the link can see your calendar. If it has fallen into the wrong hands, create a new one."),
 		renewHelp: say("The old link will stop working, so you will need to add the calendar again."),
+		google: googleTexts{
+			title: say("Google Calendar"), connect: say("Connect Google Calendar"), others: say("Other calendar apps"),
+			intro:          say("Get changes within seconds. We create a separate calendar for your weddings, and cannot see your other calendars."),
+			connected:      say("Connected. Your upcoming weddings appear in a calendar of their own, with your times."),
+			lost:           say("Your Google calendar is no longer being updated, because our access has ended or the calendar has been deleted. Please connect it again."),
+			broken:         say("Your Google calendar is not being updated right now. Please contact your planner."),
+			disconnectHelp: say("We will delete the wedding calendar from your Google account, including any entries that you have added to it. If we no longer have access, please delete it yourself."),
+			closeTab:       say("You can close this tab and reload the page that you came from."),
+			results: map[string]string{
+				googleDenied: say("Nothing was connected, because you did not allow access."),
+				googleFailed: say("We could not connect your calendar. Please try again, and allow the access that Google asks about."),
+				googleKept:   say("Google did not delete the calendar, so it is still connected. Please try again later."),
+			},
+		},
 
 		systemsTitle: say("My systems"),
 		systemsIntro: say("Connect the software you work with, and it receives every change automatically."),

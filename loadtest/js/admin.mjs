@@ -11,6 +11,7 @@
 //   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
 //   firstDay = {…}                           // flows that begin on an empty node
 //   people = {…}                             // flows that get a node with a mail account and OpenID Connect
+//   google, googleInFrame = {…}              // flows that google_test.go starts, with Google's simulator
 //   confirmations = {…}                      // flows that get a node with reminders on
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.

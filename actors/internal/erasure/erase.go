@@ -21,6 +21,8 @@ type Service struct {
 	Erased   *List
 	Weddings *weddings.Service
 	Notify   func(ctx context.Context, wedding string) error // reports a completed erasure; wedding is empty for a person
+	// Calendars queues the removal of a couple's entries from connected calendars, given the keys of their records.
+	Calendars func(ctx context.Context, keys []string) error
 }
 
 // erasure is an erased couple or person. Their events from before the erasure are not delivered, even if an actor
@@ -68,6 +70,9 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 	}
 	if err == nil && !what.Only && what.Person != "" {
 		err = s.Weddings.Marks.Erase(ctx, all[0].Person)
+	}
+	if err == nil && !what.Only && what.Person == "" {
+		err = s.Calendars(ctx, subject.Keys)
 	}
 	if err == nil && what.Finish != nil {
 		err = what.Finish(ctx)

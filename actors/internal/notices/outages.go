@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wording"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -43,7 +44,7 @@ type outage struct {
 // send to the owner, or "" if there is nothing to report.
 func (o outage) next(h *event.Health, now time.Time) (_ outage, tell string) {
 	switch {
-	case !o.Told && partlySucceeded(h):
+	case !o.Told && partlySucceeded(h) && !h.NeedsConsent():
 		return outage{}, ""
 	case isDown(h):
 		o.V, o.Works = event.Version, time.Time{}
@@ -53,7 +54,7 @@ func (o outage) next(h *event.Health, now time.Time) (_ outage, tell string) {
 				o.Since = h.Since
 			}
 		}
-		if !o.Told && now.Sub(o.Since) >= outageAfter {
+		if !o.Told && (now.Sub(o.Since) >= outageAfter || h.NeedsConsent()) {
 			o.Told = true
 			return o, event.OutageStarted
 		}
@@ -185,6 +186,11 @@ func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, syst
 		about, began := event.Outage{Integration: system.ID, System: cmp.Or(system.Name, registry.VendorName(system.Vendor))}, after.Since
 		if tell == event.OutageStarted {
 			about.Since, about.Waiting = began, h.InLine()
+			if h.NeedsConsent() {
+				var settings struct{ Language string }
+				_ = json.Unmarshal(system.Settings, &settings) // the default is English
+				about.Notes = wording.In(settings.Language).Say("Our access has ended, or the calendar has been deleted. Please open the calendar page of your planner’s portal and connect it again.")
+			}
 		} else {
 			about.Since, began = before.Works, before.Since
 		}

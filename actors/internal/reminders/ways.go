@@ -2,6 +2,7 @@ package reminders
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -16,7 +17,12 @@ const (
 
 // rerouted reports whether the ways to reach an upcoming wedding's participants have changed since it last compared them.
 func (d *Dispatcher) rerouted(e *wedding.Entry) bool {
-	return e.Ways != "" && (e.Day() == "" || d.upcoming(e)) && e.Ways != d.Weddings.Ways(e)
+	return d.followsWays(e) && (e.Day() == "" || d.upcoming(e)) && e.Ways != d.Weddings.Ways(e)
+}
+
+// followsWays reports whether a wedding keeps anybody up to date, or must begin to because a participant has connected a calendar.
+func (d *Dispatcher) followsWays(e *wedding.Entry) bool {
+	return e.Ways != "" || e.Private == "" && slices.ContainsFunc(e.Owners, d.Weddings.HasCalendar)
 }
 
 func (d *Dispatcher) upcoming(e *wedding.Entry) bool {
@@ -35,7 +41,7 @@ func (d *Dispatcher) followWays(ctx context.Context) {
 	})()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Marks.Changed(), time.Now()
-		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return e.Ways != "" || d.Weddings.Reminds() && !e.Planned }}) {
+		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return d.followsWays(e) || d.Weddings.Reminds() && !e.Planned }}) {
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))

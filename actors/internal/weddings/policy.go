@@ -14,6 +14,12 @@ import (
 // Notifies implements wedding.Policy.
 func (s *Service) Notifies() bool { return s.Notify }
 
+// HasCalendar reports whether the participant with a key may have a connected calendar.
+func (s *Service) HasCalendar(person string) bool {
+	variable, _, _ := strings.Cut(person, ",")
+	return s.Registry.HasCalendar(variable)
+}
+
 // Passes implements wedding.Policy.
 func (s *Service) Passes(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement) bool {
 	_, ev := s.MatchFor(w, p, to, a)

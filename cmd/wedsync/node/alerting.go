@@ -19,12 +19,13 @@ import (
 )
 
 // These leases elect the one node that reports burning error budgets, node and log incidents, dead-lettered
-// deliveries, and vendor outages.
+// deliveries, and vendor outages, and the one that checks calendars.
 const (
 	alertsLease    = "alerts"
 	incidentsLease = "incidents"
 	noticesLease   = "notices"
 	outagesLease   = "outages"
+	calendarsLease = "calendars"
 )
 
 // These keys in the config bucket store the state of error budget alerts and of node and log incidents.

@@ -86,10 +86,18 @@ type APIConfig struct {
 
 // PortalConfig configures the portal for suppliers and couples.
 type PortalConfig struct {
-	URL      string   `koanf:"url"`      // public URL of the node; default: the address at which a link was requested
-	Frames   []string `koanf:"frames"`   // origins that may embed the portal in a frame
-	Channels []string `koanf:"channels"` // patterns of the channels that belong to an owner
-	Accounts []string `koanf:"accounts"` // integrations through which owners can receive notifications
+	URL      string       `koanf:"url"`      // public URL of the node; default: the address at which a link was requested
+	Frames   []string     `koanf:"frames"`   // origins that may embed the portal in a frame
+	Channels []string     `koanf:"channels"` // patterns of the channels that belong to an owner
+	Accounts []string     `koanf:"accounts"` // integrations through which owners can receive notifications
+	Google   GoogleConfig `koanf:"google"`
+}
+
+// GoogleConfig is the OAuth client with which suppliers connect their Google calendars.
+type GoogleConfig struct {
+	ClientID     string       `koanf:"clientId"`
+	ClientSecret event.Secret `koanf:"clientSecret"`
+	URL          string       `koanf:"url"` // a test server that replaces Google
 }
 
 // RemindersConfig says when participants who have not confirmed a change are asked again. See [wedding.Reminders].

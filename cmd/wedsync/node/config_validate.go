@@ -150,6 +150,12 @@ func (c PortalConfig) validate(v *validator) {
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "") {
 		v.wrong("portal.url", c.URL, "must be a URL without a path, such as https://sync.example.com")
 	}
+	if (c.Google.ClientID == "") != (c.Google.ClientSecret.Reveal() == "") {
+		v.wrong("portal.google.clientId", c.Google.ClientID, "must be set together with portal.google.clientSecret")
+	}
+	if u, err := url.Parse(c.Google.URL); c.Google.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http") {
+		v.wrong("portal.google.url", c.Google.URL, "must be the URL of a test server, or empty for Google")
+	}
 	for _, frame := range c.Frames {
 		if u, err := url.Parse(frame); err != nil || u.Host == "" || u.Scheme+"://"+u.Host != frame || strings.ContainsAny(frame, " ;,") {
 			v.wrong("portal.frames", frame, "must be an origin such as https://app.example.com")

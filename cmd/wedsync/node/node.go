@@ -84,6 +84,7 @@ type Node struct {
 	proxies   []netip.Prefix                                           // the networks whose X-Forwarded-For header is trusted, on every kind of request
 	tracer    *tracing.Tracer                                          // nil if tracing is off
 	keys      nodeKeys
+	sender    actors.Caller // makes the calls to vendors
 	audit     *audit.Log
 	types     *eventtypes.Catalogue
 	webhooks  *webhook.Handler
@@ -240,6 +241,7 @@ func (n *Node) addParts() {
 	n.addAlerts()
 	n.addLeaderTask(noticesLease, n.System.TellFailures)
 	n.addLeaderTask(outagesLease, n.System.TellOutages)
+	n.addLeaderTask(calendarsLease, n.System.WatchCalendars)
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {

@@ -111,7 +111,7 @@ func (n *Node) openJournal(ctx context.Context) error {
 func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
-		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(),
+		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)
@@ -232,6 +232,7 @@ func (n *Node) openActors(context.Context) error {
 		Guard: delivery.NewGuard(allow), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout,
 	})
+	n.sender = sender
 	n.onClose(func(context.Context) { sender.Close() })
 	config := actors.Config{
 		Direct: true,

@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/portal"
 )
@@ -31,7 +33,17 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 func (n *Node) openPortal(_ context.Context) (err error) {
 	n.portal, err = portal.New(portal.Config{
 		API: n.api, Sessions: n.sessions, Calendars: n.calendars, Codes: n.buckets.answers, Frames: n.cfg.Portal.Frames, Logger: n.part("portal"),
-		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(),
+		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(), Google: n.googleClient(),
 	})
 	return err
+}
+
+// googleClient returns the client for Google calendars. It can make requests once openActors has run.
+func (n *Node) googleClient() adapter.OAuthClient {
+	c := n.cfg.Portal.Google
+	if c.ClientID == "" {
+		return adapter.OAuthClient{}
+	}
+	do := func(ctx context.Context, call *event.Call) *event.Answer { return n.sender.Do(ctx, call) }
+	return adapter.OAuthClient{ID: c.ClientID, Secret: c.ClientSecret, URL: c.URL, Do: do}
 }
