@@ -175,7 +175,7 @@ func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Del
 		}
 	}
 	now := s.cfg.Now()
-	call, err := conn.Call(d, now)
+	call, err := s.buildCall(conn, d, now)
 	if err != nil {
 		return 0, verdict
 	}
@@ -191,6 +191,23 @@ func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Del
 		verdict = noResponseVerdict(verdict, answer.Err)
 	}
 	return status, retryOnClockSkew(verdict, answer, now)
+}
+
+// buildCall returns the call for a delivery. A mail for an agency has its name as the sender, and its reply address.
+func (s *System) buildCall(conn adapter.Connection, d *event.Delivery, now time.Time) (*event.Call, error) {
+	if d.Agency == "" || d.Category != event.EmailService {
+		return conn.Call(d, now)
+	}
+	if entry, ok := s.cfg.Registry.Lookup(d.Integration); ok {
+		if branded, err := entry.ConnectionFor(d.Agency); err == nil {
+			conn = branded
+		}
+	}
+	call, err := conn.Call(d, now)
+	if to := s.cfg.Registry.SettingsOf(d.Agency).ReplyTo; err == nil && call.Mail != nil && to != "" {
+		call.Mail.ReplyTo = to
+	}
+	return call, err
 }
 
 // encodeLate returns a copy of d with its body. It is for deliveries that are paced, or were routed while their

@@ -59,6 +59,9 @@ func (in *integration) requestPermit(t *core.Task) bool {
 		return false
 	}
 	d, tenant, held := t.Delivery, in.tenant, in.permit.turn
+	if d.Agency != "" && in.account != nil { // the agency pays, unless it or the supplier has the account
+		tenant, charge = event.TenantOf(event.AgencyOwner(d.Agency)), charge && len(in.account.Owner) == 0
+	}
 	if held.at.Before(in.sys.cfg.Now()) { // saved-up turns would let the account's users send in a burst
 		held = turn{}
 	}

@@ -25,6 +25,11 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 	if err := msg.To(m.To...); err != nil {
 		return nil, &CallError{Field: "to", Reason: err.Error()}
 	}
+	if m.ReplyTo != "" {
+		if err := msg.ReplyTo(m.ReplyTo); err != nil {
+			return nil, &CallError{Field: "reply-to", Reason: err.Error()}
+		}
+	}
 	date := m.Date
 	if date.IsZero() {
 		date = s.cfg.Now()

@@ -45,6 +45,7 @@ type Mail struct {
 	Password   Secret
 	Token      Secret // access token that replaces the password (XOAUTH2)
 	From       string // RFC 5322 address, with or without a name
+	ReplyTo    string // an address, or ""
 	To         []string
 	Later      []string // addresses in To, without display names, to leave out of this attempt
 	MessageID  string   // without angle brackets; the same across retries

@@ -52,6 +52,7 @@ type DeliveryRecord struct {
 	Vendor      string    `json:"vendor"`
 	Category    Category  `json:"category"`
 	WeddingID   string    `json:"weddingId,omitempty"`
+	Agency      string    `json:"agency,omitempty"`
 	TraceParent string    `json:"traceparent,omitempty"` // of the last attempt
 	AcceptedAt  time.Time `json:"acceptedAt"`
 	RoutedAt    time.Time `json:"routedAt"`
@@ -80,7 +81,7 @@ func (r *DeliveryRecord) CountsFrom() time.Time {
 func RecordOf(d *Delivery) *DeliveryRecord {
 	return &DeliveryRecord{
 		ID: d.ID, Replay: d.Replay, EventID: d.EventID, EventType: d.EventType, Channel: d.Channel,
-		Integration: d.Integration, Vendor: d.Vendor, Category: d.Category, WeddingID: d.WeddingID,
+		Integration: d.Integration, Vendor: d.Vendor, Category: d.Category, WeddingID: d.WeddingID, Agency: d.Agency,
 		TraceParent: d.TraceParent, AcceptedAt: d.AcceptedAt, RoutedAt: d.RoutedAt, NotBefore: d.NotBefore, Died: d.Died,
 	}
 }

@@ -72,8 +72,8 @@ type PlannerNotice struct {
 	Unclear    bool   `json:"unclear,omitempty"`
 }
 
-// IsPlannerChannel reports whether only the planner may read the channel. Its events never reach an integration with
-// an owner or a caller who is bound to one, whatever their patterns are.
+// IsPlannerChannel reports whether only the planner may read the channel. Whatever their patterns are, its events
+// reach no integration or caller with an owner, unless that is the channel's agency.
 func IsPlannerChannel(name string) bool {
 	return strings.HasPrefix(name, PlannerChannel) || strings.HasPrefix(name, RemindersChannel) || strings.HasPrefix(name, ProposalsChannel)
 }

@@ -148,6 +148,7 @@ type WeddingSummary struct {
 	Version  uint64 `json:"version"`
 	Sequence int    `json:"sequence"` // an iCalendar sequence number that rises with Version
 
+	Agency     string `json:"agency,omitempty"`
 	Couple     string `json:"couple,omitempty"`
 	Start      string `json:"start,omitempty"` // local to the wedding; see ReadMoment
 	End        string `json:"end,omitempty"`

@@ -24,6 +24,7 @@ type Entry struct {
 	SecretsRevision uint64 // revision of the secrets; 0 if there are none
 
 	connect func() (adapter.Connection, error)
+	keys    func(adapter.Connection) // gives a connection the keys that sign references
 	secrets func() (event.Secrets, error)
 
 	// For an integration that shares an account; see account.go.
@@ -31,6 +32,7 @@ type Entry struct {
 	accountErr error                                     // set if the account is missing or cannot be shared
 
 	requireTLS bool // calls to the vendor must use TLS
+	stored     func(agency string) *Stored
 }
 
 // Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
@@ -119,13 +121,18 @@ func newEntry(in event.Integration, sealer *Sealer, google *adapter.OAuthClient,
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision,
 		secrets: open, complete: func(in event.Integration) event.Integration { return in },
 	}
+	e.keys = func(conn adapter.Connection) {
+		if r, ok := conn.(referrer); ok {
+			r.UseReferenceKeys(sealer.references)
+		}
+	}
 	e.connect = sync.OnceValues(func() (adapter.Connection, error) {
 		if e.accountErr != nil {
 			return nil, e.accountErr
 		}
 		conn, err := e.connectWith(in, nil)
-		if r, ok := conn.(referrer); ok && err == nil {
-			r.UseReferenceKeys(sealer.references)
+		if err == nil {
+			e.keys(conn)
 		}
 		if c, ok := conn.(adapter.Calendar); ok {
 			c.UseClient(*google)

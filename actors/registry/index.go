@@ -20,6 +20,7 @@ type index struct {
 	requireTLS bool              // calls to vendors must use TLS
 	names      map[string]string // interned vendor and category names; read-only
 	google     adapter.OAuthClient
+	stored     func(agency string) *Stored
 
 	integrations   map[string]*slot
 	deleted        map[string]struct{} // IDs that were deleted and not stored again
@@ -111,7 +112,7 @@ func (x *index) open(s *slot) *Entry {
 // bind creates the Entry for an integration and links it to its shared account, if it has one.
 func (x *index) bind(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := newEntry(in, x.sealer, &x.google, sealed, secretsRevision)
-	e.requireTLS = x.requireTLS
+	e.requireTLS, e.stored = x.requireTLS, x.stored
 	if in.Account != "" && in.Account != in.ID {
 		e.useAccount(x.entry(in.Account))
 	}
@@ -281,7 +282,7 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 		}
 	}
 	if event.IsPlannerChannel(channel) { // even the record of a skipped delivery would tell an owner too much
-		found = slices.DeleteFunc(found, func(m Match) bool { return len(m.Entry.Integration.Owner) > 0 })
+		found = slices.DeleteFunc(found, func(m Match) bool { return !event.MayPlan(m.Entry.Integration.Owner, channel) })
 	}
 	slices.SortStableFunc(found, func(a, b Match) int {
 		return cmp.Or(strings.Compare(a.Entry.Integration.ID, b.Entry.Integration.ID),

@@ -47,7 +47,10 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 // OtherChannel is like NotFor, but examines only the channel. An integration neither receives events from another
 // owner's channel nor publishes on it.
 func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[string]string) string {
-	if len(in.Owner) > 0 && event.IsPlannerChannel(channel) {
+	if event.IsPlannerChannel(channel) {
+		if event.MayPlan(in.Owner, channel) {
+			return ""
+		}
 		return "the planner"
 	}
 	segments, of := strings.Split(channel, ":"), ""
@@ -140,7 +143,7 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 		if !ok {
 			continue
 		}
-		if len(e.Integration.Owner) > 0 && event.IsPlannerChannel(m.Pattern) {
+		if event.IsPlannerChannel(m.Pattern) && !event.MayPlan(e.Integration.Owner, m.Pattern) {
 			add("", "%s receives no events from these channels: they are for the planner only. Choose an integration without an owner", t.Integration)
 			continue
 		}

@@ -48,11 +48,11 @@ func (a *plannerAddress) wants(ev *event.Event) bool {
 }
 
 // plannerAccount returns the account that sends to one of the planner's addresses, or nil.
-func (r *Registry) plannerAccount(a *plannerAddress) *Entry {
+func (r *Registry) plannerAccount(a *plannerAddress, channel string) *Entry {
 	for _, kind := range a.kinds {
-		for _, id := range r.Settings().Accounts {
+		for _, id := range r.SettingsOf(event.AgencyOfChannel(channel)).Accounts {
 			e, ok := r.Lookup(id)
-			if ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled && len(e.Integration.Owner) == 0 {
+			if ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled && event.MayPlan(e.Integration.Owner, channel) {
 				return e
 			}
 		}
@@ -63,7 +63,7 @@ func (r *Registry) plannerAccount(a *plannerAddress) *Entry {
 // PlannerUnreachable returns the planner's addresses to which no account can send.
 func (r *Registry) PlannerUnreachable() (all []string) {
 	for _, a := range r.Settings().plannerAddresses() {
-		if r.plannerAccount(&a) == nil {
+		if r.plannerAccount(&a, event.PlannerChannel) == nil {
 			all = append(all, a.to)
 		}
 	}
@@ -75,11 +75,11 @@ func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
 	if !strings.HasPrefix(ev.Channel, event.PlannerChannel) {
 		return chosen
 	}
-	for _, a := range r.Settings().plannerAddresses() {
+	for _, a := range r.SettingsOf(event.AgencyOfChannel(ev.Channel)).plannerAddresses() {
 		if !a.wants(ev) || slices.ContainsFunc(chosen, func(m Match) bool { return m.sendsTo(a.to) }) {
 			continue
 		}
-		if account := r.plannerAccount(&a); account != nil {
+		if account := r.plannerAccount(&a, ev.Channel); account != nil {
 			own := Match{Entry: account, Recipient: a.to, Mapping: a.setting}
 			chosen = append(slices.DeleteFunc(chosen, func(m Match) bool { return m.same(&own) }), own) // a mapping that cannot be evaluated
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,17 @@ const (
 // minOwnerBytes is the least that an owner may store in each bucket, unless that exceeds an eighth of the bucket.
 // On a small log, a percentage alone would leave too little.
 const minOwnerBytes = 128 << 10
+
+// agencyFactor is how many times more integrations and mappings an agency may have, because its contacts count too.
+const agencyFactor = 20
+
+// AgencyOfTenant returns the agency that a tenant is, or "" if it is not an existing one.
+func (r *Registry) AgencyOfTenant(tenant string) string {
+	if id, ok := strings.CutPrefix(tenant, event.AgencyVar+"="); ok && r.Stored(id) != nil {
+		return id
+	}
+	return ""
+}
 
 // meteredBucket is a Bucket with a size limit. Other buckets have no byte limit per owner.
 type meteredBucket interface {
@@ -132,6 +144,9 @@ func (r *Registry) exceeded(tenant string, growth usage) *event.OwnerLimitError 
 		return tenant != "" && growth > 0 && limit > 0 && used+growth > limit
 	}
 	limit, e := r.quota.limit, &event.OwnerLimitError{Tenant: tenant, Setting: settingBytes, Limit: r.config.Owners.ConfigPercent}
+	if r.AgencyOfTenant(tenant) != "" {
+		limit.integrations, limit.mappings = agencyFactor*limit.integrations, agencyFactor*limit.mappings
+	}
 	switch {
 	case over(used.integrations, growth.integrations, limit.integrations):
 		e.Setting, e.Limit, e.Remedy = settingIntegrations, limit.integrations, "delete an integration"

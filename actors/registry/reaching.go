@@ -87,5 +87,13 @@ func (x *index) groupsWith(vars map[string]string) []string {
 	})
 }
 
-// varsOf returns the owner's variables in a group key, each as name=value.
-func varsOf(group string) []string { return strings.Split(group, ";")[1:] }
+// varsOf returns the owner's variables in a group key, each as name=value. An agency's own supplier also has the agency's.
+func varsOf(group string) []string {
+	pairs := strings.Split(group, ";")[1:]
+	if len(pairs) == 1 {
+		if _, id, _ := strings.Cut(pairs[0], "="); event.AgencyOfID(id) != "" {
+			return append(pairs, event.AgencyVar+"="+event.AgencyOfID(id))
+		}
+	}
+	return pairs
+}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -97,7 +96,7 @@ type Registry struct {
 	readers *journal.Readers
 	quota   *quota
 
-	settings atomic.Pointer[Stored]
+	settings sync.Map // a *Stored for each agency, and for the installation under ""
 
 	mu          sync.RWMutex // guards the six fields below
 	index       *index
@@ -129,8 +128,8 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		applied:  map[string]uint64{},
 		waiters:  map[recordKey][]chan struct{}{},
 	}
-	r.index.requireTLS, r.index.google = config.RequireTLS, config.Google
-	r.setStored(&Stored{})
+	r.index.requireTLS, r.index.google, r.index.stored = config.RequireTLS, config.Google, r.Stored
+	r.setStored("", Stored{})
 	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
 	})

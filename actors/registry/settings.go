@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -15,12 +16,13 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wording"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const settingsKey = "settings"
 
-// Settings are the installation's settings that can change while it runs. A zero field is not set.
+// Settings are the settings of the installation or an agency that can change while it runs. A zero field is not set.
 type Settings struct {
 	Name          string   `json:"name,omitempty" doc:"The planner's or agency's name."`
 	Logo          string   `json:"logo,omitempty" doc:"The URL of a public image."`
@@ -30,9 +32,19 @@ type Settings struct {
 	Country       string   `json:"country,omitempty" doc:"Like contacts.country."`
 	PlannerEmail  string   `json:"plannerEmail,omitempty" doc:"Like planner.email."`
 	PlannerMobile string   `json:"plannerMobile,omitempty" doc:"Like planner.mobile."`
-	Reminders     bool     `json:"reminders,omitempty" doc:"Like reminders.enabled."`
+	Reminders     *bool    `json:"reminders,omitempty" doc:"Like reminders.enabled."`
 	MovedBy       string   `json:"movedBy,omitempty" doc:"If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners."`
+
+	Color          string            `json:"color,omitempty" example:"#2f4f46" doc:"An agency's color in messages and pages."`
+	ReplyTo        string            `json:"replyTo,omitempty" doc:"The address that gets the replies to an agency's mails. They then do not appear in wedsync."`
+	Language       string            `json:"language,omitempty" example:"de" doc:"The language of an agency's messages to people who have not chosen one."`
+	FactOwners     map[string]string `json:"factOwners,omitempty" doc:"An agency's replacement for weddings.factOwners."`
+	PreflightAt    string            `json:"preflightAt,omitempty" example:"07:00" doc:"When an agency gets its daily preflight, in its time zone."`
+	MessagesPerDay int               `json:"messagesPerDay,omitempty" minimum:"0" doc:"An agency's budget at the installation's accounts. Only an admin sets it. Default: owners.messagesPerDay."`
 }
+
+// Reminds reports whether the settings turn reminders on.
+func (s Settings) Reminds() bool { return s.Reminders != nil && *s.Reminders }
 
 // Stored is the record of what has been set or learned while the installation ran.
 type Stored struct {
@@ -42,7 +54,7 @@ type Stored struct {
 	Layouts     []Layout `json:"layouts,omitempty"`     // newest first
 
 	revision uint64
-	merged   Settings // with Config.Fixed
+	merged   Settings // with Config.Fixed or, for an agency, with the installation's
 }
 
 // Layout holds what a planner has said about one kind of spreadsheet.
@@ -83,10 +95,15 @@ func (s *Settings) Check() error {
 	check("timeZone", &s.TimeZone, must("is not a time zone; use a name such as Europe/Berlin", func(text string) bool { return fact.Location(text) != nil }))
 	check("movedBy", &s.MovedBy, must("must be api or empty", func(text string) bool { return text == "api" }))
 	check("country", &s.Country, address.ParseCountry)
-	check("plannerEmail", &s.PlannerEmail, func(text string) (string, error) {
+	email := func(text string) (string, error) {
 		a, err := address.ParseEmail(text)
 		return a.Value, err
-	})
+	}
+	check("plannerEmail", &s.PlannerEmail, email)
+	check("replyTo", &s.ReplyTo, email)
+	check("color", &s.Color, must("must be a color such as #2f4f46", regexp.MustCompile(`^#[0-9a-fA-F]{6}$`).MatchString))
+	check("language", &s.Language, must("is not one of "+strings.Join(wording.Languages(), ", "), func(text string) bool { return slices.Contains(wording.Languages(), text) }))
+	check("preflightAt", &s.PreflightAt, must("must be a time such as 07:00", regexp.MustCompile(`^([01]\d|2[0-3]):[0-5]\d$`).MatchString))
 	check("plannerMobile", &s.PlannerMobile, func(text string) (string, error) {
 		a, err := address.ParsePhone(text, s.Country)
 		return a.Value, err
@@ -114,48 +131,93 @@ func (r *Registry) Fixed() []string {
 	return slices.Sorted(maps.Keys(set))
 }
 
-// Settings returns the settings that are in effect. The result is shared and must not be modified.
-func (r *Registry) Settings() *Settings { return &r.Stored().merged }
+// Settings returns the installation's settings that are in effect. The result is shared and must not be modified.
+func (r *Registry) Settings() *Settings { return r.SettingsOf("") }
 
-// Stored returns the stored record. It is shared and must not be modified.
-func (r *Registry) Stored() *Stored {
-	if s := r.settings.Load(); s != nil {
-		return s
-	}
-	return &Stored{}
+// SettingsOf is like Settings, for an agency. It returns the installation's if there is no such agency.
+func (r *Registry) SettingsOf(agency string) *Settings {
+	return &cmp.Or(r.Stored(agency), r.Stored(""), &Stored{}).merged
 }
 
-// Change stores the record as edit leaves it. It calls edit again if another write comes first.
-func (r *Registry) Change(ctx context.Context, edit func(*Stored) error) error {
-	key := recordKey{configBucket, settingsKey}
+// Stored returns the record of an agency, or nil if there is none. The empty ID stands for the installation. The record is
+// shared and must not be modified.
+func (r *Registry) Stored(agency string) *Stored {
+	found, _ := r.settings.Load(agency)
+	s, _ := found.(*Stored)
+	return s
+}
+
+// Agencies returns the sorted IDs of all agencies.
+func (r *Registry) Agencies() (ids []string) {
+	for key := range r.settings.Range {
+		if id, _ := key.(string); id != "" {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+func settingsKeyOf(agency string) recordKey {
+	return recordKey{configBucket, strings.TrimSuffix(settingsKey+"."+agency, ".")}
+}
+
+// Change stores the record of the installation or an agency as edit leaves it, and creates the agency if necessary. It
+// calls edit again if another write comes first.
+func (r *Registry) Change(ctx context.Context, agency string, edit func(*Stored) error) error {
+	key := settingsKeyOf(agency)
 	for {
-		s := *r.Stored()
-		s.V, s.Settings.Accounts, s.FailedTests, s.Layouts = event.Version, slices.Clone(s.Settings.Accounts), slices.Clone(s.FailedTests), slices.Clone(s.Layouts)
+		old, s := cmp.Or(r.Stored(agency), &Stored{}), Stored{}
+		overlay(&s, old)
+		s.V = event.Version
 		if err := cmp.Or(r.writable(key), edit(&s)); err != nil {
 			return err
 		}
 		data, _ := json.Marshal(s) // text cannot fail
 		var err error
-		if s.revision == 0 {
-			err = r.CreateCharged(ctx, "", settingsKey, data)
+		if old.revision == 0 {
+			err = r.CreateCharged(ctx, "", key.key, data)
 		} else {
-			_, err = r.put(ctx, settingsKey, data, s.revision)
+			_, err = r.put(ctx, key.key, data, old.revision)
 		}
 		if !errors.Is(err, journal.ErrConflict) && !errors.Is(err, ErrConflict) {
 			return err
 		}
-		if err := r.awaitConflictingWrite(ctx, key, s.revision); err != nil {
+		if err := r.awaitConflictingWrite(ctx, key, old.revision); err != nil {
 			return err
 		}
 	}
 }
 
-// setStored makes a record current.
-func (r *Registry) setStored(s *Stored) bool {
-	s.merged = s.Settings
-	s.merged.Accounts = slices.Clone(s.merged.Accounts)
-	fixed, _ := json.Marshal(r.config.Fixed) // text cannot fail
-	_ = json.Unmarshal(fixed, &s.merged)
-	r.settings.Store(s)
+// DeleteAgency removes an agency's record. It returns ErrNotFound if there is none.
+func (r *Registry) DeleteAgency(ctx context.Context, agency string) error {
+	return r.remove(ctx, settingsKeyOf(agency))
+}
+
+// overlay sets the fields that each layer has, in order. The result shares no memory with the layers.
+func overlay[T any](to *T, layers ...*T) {
+	for _, layer := range layers {
+		data, _ := json.Marshal(layer) // text cannot fail
+		_ = json.Unmarshal(data, to)
+	}
+}
+
+// setStored makes a record current. It removes an agency whose record has no revision.
+func (r *Registry) setStored(agency string, s Stored) bool {
+	switch s.merged = (Settings{}); {
+	case agency == "":
+		overlay(&s.merged, &s.Settings, &r.config.Fixed)
+		r.settings.Store(agency, &s)
+		for _, id := range r.Agencies() {
+			r.setStored(id, *r.Stored(id))
+		}
+	case s.revision == 0:
+		r.settings.Delete(agency)
+	default:
+		defaults := *r.Settings()
+		defaults.PlannerEmail, defaults.PlannerMobile = "", "" // they are another planner's
+		overlay(&s.merged, &defaults, &s.Settings)
+		r.settings.Store(agency, &s)
+	}
 	return true
 }

@@ -44,7 +44,7 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 		}
 		delete(r.waiters, key)
 	}
-	if r.remapped != nil && (strings.HasPrefix(c.Key, mappingPrefix) || c.Key == settingsKey) {
+	if r.remapped != nil && (strings.HasPrefix(c.Key, mappingPrefix) || strings.HasPrefix(c.Key, settingsKey)) {
 		close(r.remapped)
 		r.remapped = nil
 	}
@@ -123,12 +123,12 @@ func (r *Registry) decodeChange(bucket string, c journal.Change) (apply func() b
 		contact, err := decodeContact(id, c)
 		return func() bool { return r.index.setContact(id, contact) }, "", err
 	}
-	if c.Key == settingsKey && bucket == configBucket {
+	if name, agency, _ := strings.Cut(c.Key, "."); name == settingsKey && bucket == configBucket {
 		s := &Stored{}
 		if !c.Deleted {
 			s.revision, err = c.Revision, decodeRecord(c.Data, s, &s.V)
 		}
-		return func() bool { return r.setStored(s) }, "", err
+		return func() bool { return r.setStored(agency, *s) }, "", err
 	}
 	id, ok := strings.CutPrefix(c.Key, integrationPrefix)
 	switch {

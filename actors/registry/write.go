@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -119,8 +120,8 @@ func (r *Registry) revision(key recordKey) uint64 {
 		}
 		return 0
 	}
-	if key.key == settingsKey {
-		return r.Stored().revision
+	if name, agency, _ := strings.Cut(key.key, "."); name == settingsKey {
+		return cmp.Or(r.Stored(agency), &Stored{}).revision
 	}
 	if id, ok := strings.CutPrefix(key.key, contactPrefix); ok && r.index.contacts[id] != nil {
 		return r.index.contacts[id].Revision

@@ -23,7 +23,7 @@ func (r *Router) Message(match registry.Match, events []*event.Event) *Message {
 	var p Preview
 	now := r.Now().UTC()
 	d, _, err := r.Route(match, events[0], now)
-	conn, _ := match.Entry.Connection() // Route has reported a misconfigured integration
+	conn, _ := match.Entry.ConnectionFor(events[0].Agency()) // Route has reported a misconfigured integration
 	if digester, ok := conn.(adapter.Digester); ok && err == nil && len(events) > 1 {
 		d.Body, err = digester.EncodeDigest(events)
 	}

@@ -18,6 +18,8 @@ type Router struct {
 	Registry *registry.Registry
 	Now      func() time.Time
 	MaxHops  int // events caused by a longer chain of deliveries are skipped
+	// AgencyOf, unless it is nil, returns the agency of a wedding, or "".
+	AgencyOf func(wedding string) string
 }
 
 // Route builds the delivery of an event to one integration and recipient. If the delivery must not be sent,
@@ -37,6 +39,9 @@ func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d 
 func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (d *event.Delivery, skipped string, err error) {
 	d = NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
 	d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
+	if d.Agency == "" && r.AgencyOf != nil {
+		d.Agency = r.AgencyOf(d.WeddingID)
+	}
 	if reason := r.PassOver(match, ev); reason != "" {
 		return d, reason, nil
 	}
@@ -57,7 +62,7 @@ func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string,
 	return &event.Delivery{
 		V: event.Version, ID: event.DeliveryID(ev.Channel, ev.ID, in.ID), EventID: ev.ID, EventSeq: ev.Seq, EventType: ev.Type,
 		Channel: ev.Channel, Integration: in.ID, Vendor: in.Vendor, Category: in.Category,
-		WeddingID: ev.Wedding(vars), CorrelationID: ev.CorrelationID, TraceParent: ev.TraceParent,
+		WeddingID: ev.Wedding(vars), Agency: ev.Agency(), CorrelationID: ev.CorrelationID, TraceParent: ev.TraceParent,
 		Vars: vars, AcceptedAt: ev.AcceptedAt, RoutedAt: now,
 	}
 }
@@ -102,7 +107,7 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 // returns an error.
 func Encode(match registry.Match, ev *event.Event) (body []byte, err error) {
 	defer Recovered(&err)
-	conn, err := match.Entry.Connection()
+	conn, err := match.Entry.ConnectionFor(ev.Agency())
 	if err != nil {
 		return nil, err
 	}

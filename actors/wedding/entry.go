@@ -17,6 +17,7 @@ type Entry struct {
 	Renamed string `json:"id,omitempty"` // the ID, if it differs from the key
 	Kinds
 	Aliases   []string `json:"aliases,omitempty"`
+	Agency    string   `json:"agency,omitempty"`
 	Private   string   `json:"private,omitempty"` // see Wedding.Private and Owner.String
 	Couple    string   `json:"couple,omitempty"`
 	Start     string   `json:"start,omitempty"`  // see View.Start
@@ -44,7 +45,7 @@ const recordWithin = time.Minute
 func (w *Wedding) Entry() *Entry {
 	e := &Entry{
 		ID: w.ID, Key: w.Key(), Kinds: w.Kinds, Aliases: slices.Clone(w.Aliases), Private: w.Private.String(), Couple: w.Facts[FactCouple].Current().Value,
-		Start: w.Start().Text, Cancelled: w.Status() == Cancelled, Channels: slices.Clone(w.Channels), Ways: w.Ways,
+		Start: w.Start().Text, Cancelled: w.Status() == Cancelled, Channels: slices.Clone(w.Channels), Ways: w.Ways, Agency: w.Agency,
 	}
 	e.Settled, e.Postponed, e.Unread, e.Notifying = w.Recovery.settled(), w.Postponed(), w.unread(), w.Notifying
 	if e.CoupleIDs = slices.Clone(w.CoupleIDs); e.ID != e.Key {
@@ -93,7 +94,7 @@ func (e *Entry) Expired(now time.Time) bool {
 
 // Admits is like [Wedding.Admits].
 func (e *Entry) Admits(owner Owner) bool {
-	if len(owner) == 0 || e.Private == "" && e.identity().belongsTo(owner) {
+	if len(owner) == 0 || owner.is(e.Agency) || e.Private == "" && e.identity().belongsTo(owner) {
 		return true
 	}
 	return slices.ContainsFunc(e.Owners, func(key string) bool {
@@ -112,6 +113,7 @@ type Query struct {
 	Name     string // words of the couple's name, in any order; case and accents are ignored
 	// Owner limits the result to the weddings that admit the owner, and adds the owner's private records of other weddings.
 	Owner      Owner
+	Agency     string            // limits the result to an agency's weddings
 	AllPrivate bool              // includes every private record
 	Match      func(*Entry) bool // an optional further condition
 	After      *Entry            // the last entry of the previous page; only its Start and ID matter

@@ -134,7 +134,7 @@ func (w *Wedding) ParticipantOn(channel string) *Participant {
 // Admits reports whether an owner may see and change the wedding. A nil owner is the product itself.
 func (w *Wedding) Admits(owner Owner) bool {
 	switch {
-	case len(owner) == 0:
+	case len(owner) == 0, w.PlannedBy(owner):
 		return true
 	case w.Private != nil:
 		return w.Private.Includes(owner)

@@ -313,9 +313,14 @@ func (w *Wedding) authorOf(c Conflict, source string) string {
 // NewPreflight combines the weddings of the next days, which must be ordered by start. It adds a problem to each wedding
 // for each participant who has another one on the same date.
 func NewPreflight(days int, weddings []*Readiness) *Preflight {
+	return NewPreflightBeside(days, weddings, nil)
+}
+
+// NewPreflightBeside is like NewPreflight, but also looks for the participants in other weddings, which it does not name.
+func NewPreflightBeside(days int, weddings, others []*Readiness) *Preflight {
 	p := &Preflight{Days: days, Dates: []PreflightDay{}, Weddings: append([]*Readiness{}, weddings...)}
 	slices.SortStableFunc(p.Weddings, func(a, b *Readiness) int { return strings.Compare(a.Day(), b.Day()) })
-	addDoubleBookings(p.Weddings)
+	addDoubleBookings(p.Weddings, others)
 	for rest := p.Weddings; len(rest) > 0; {
 		day := PreflightDay{Date: rest[0].Day()}
 		for day.Weddings < len(rest) && rest[day.Weddings].Day() == day.Date {
@@ -329,9 +334,12 @@ func NewPreflight(days int, weddings []*Readiness) *Preflight {
 	return p
 }
 
-func addDoubleBookings(weddings []*Readiness) {
+func addDoubleBookings(weddings, others []*Readiness) {
 	booked := map[[2]string][]*Readiness{} // by person and date
-	for _, r := range weddings {
+	for i, r := range slices.Concat(weddings, others) {
+		if i >= len(weddings) {
+			r = &Readiness{working: r.working, dates: r.dates}
+		}
 		for _, row := range r.working {
 			for _, date := range r.dates[row.Person] {
 				booked[[2]string{row.Person, date}] = append(booked[[2]string{row.Person, date}], r)
@@ -356,7 +364,9 @@ func (r *Readiness) doubleBooking(all []*Readiness, date string) Finding {
 		other = all[1]
 	}
 	detail := "Also works on the wedding of " + cmp.Or(other.Couple, other.ID)
-	if len(all) > 2 {
+	if other.ID == "" {
+		detail = "Has another wedding"
+	} else if len(all) > 2 {
 		detail += fmt.Sprintf(" and on %d more", len(all)-2)
 	}
 	if date != r.Day() {

@@ -87,6 +87,16 @@ type Directory interface {
 	Describe(a Address) (Method, bool)
 }
 
+// Describe is like [Directory.Describe], but takes into account who has unsubscribed from the wedding's agency.
+func (w *Wedding) Describe(dir Directory, a Address) (Method, bool) {
+	if d, ok := dir.(interface {
+		DescribeFor(agency string, a Address) (Method, bool)
+	}); ok {
+		return d.DescribeFor(w.Agency, a)
+	}
+	return dir.Describe(a)
+}
+
 // ReasonNoMapping is the Reason of a participant whom no mapping reaches.
 const ReasonNoMapping = "no_mapping"
 
@@ -133,7 +143,7 @@ func (w *Wedding) Rows(dir Directory) []Row {
 		if systems[r.Address] != nil || p != nil && r.Personal || !w.Admits(r.Owner) {
 			continue
 		}
-		if m, ok := dir.Describe(r.Address); ok {
+		if m, ok := w.Describe(dir, r.Address); ok {
 			if row := w.recipientRow(r, m, p, all); p != nil || !w.disconnected(dir, &row) {
 				rows = append(rows, row)
 			}

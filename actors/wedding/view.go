@@ -15,6 +15,7 @@ type View struct {
 	Aliases    []string        `json:"aliases,omitempty" doc:"The wedding's other ids."`
 	WeddingID  string          `json:"weddingId,omitempty" doc:"The id that events give as weddingId, if that is known."`
 	CoupleIDs  []string        `json:"coupleIds,omitempty" doc:"The ids that events give as coupleId, if they are known."`
+	Agency     string          `json:"agency,omitempty" doc:"The agency that plans the wedding."`
 	Version    uint64          `json:"version" doc:"Rises with each change of a fact."`
 	ChangedAt  time.Time       `json:"changedAt"`
 	Couple     string          `json:"couple"`
@@ -63,13 +64,16 @@ func (w *Wedding) outline(values map[string]string) *View {
 		ID: PublicID(w.ID), Aliases: w.Aliases, WeddingID: w.WeddingID, CoupleIDs: w.CoupleIDs, Version: w.Version, ChangedAt: w.Changed, Couple: values[FactCouple],
 		Start: values[FactStart], End: values[FactEnd], TimeZone: values[FactTimeZone], Place: values[FactPlace], Room: values[FactRoom],
 		GuestCount: count(values[FactGuestCount]), Capacity: count(values[FactCapacity]), Schedule: json.RawMessage(values[FactSchedule]),
-		Status: values[FactStatus], Postponed: w.Postponed(),
+		Status: values[FactStatus], Postponed: w.Postponed(), Agency: w.Agency,
 	}
 }
 
 // View returns what an owner may see of the wedding. A nil owner sees everything, and a supplier sees only their own
 // bookings. The caller must have checked [Wedding.Admits].
 func (w *Wedding) View(owner Owner) *View {
+	if w.PlannedBy(owner) {
+		owner = nil
+	}
 	values := w.listed()
 	v := w.outline(values)
 	v.Facts, v.Cleared, v.RunSheet = map[string]FactView{}, w.cleared(), w.RunSheet(owner)

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -26,6 +27,7 @@ type Wedding struct {
 	Stored  []string `json:"keys,omitempty"`    // the result of Keys, if that differs from the ID and the aliases
 	Merging bool     `json:"merging,omitempty"` // it is absorbing a duplicate, and must not be absorbed itself
 	Kinds
+	Agency string `json:"agency,omitempty"` // the agency that plans it, if any
 	// Private is set if the record holds what one owner has said about a wedding that they do not work on. It is
 	// separate from that wedding's own record; see PrivateID.
 	Private Owner `json:"private,omitempty"`
@@ -108,6 +110,10 @@ func PublicID(id string) string {
 func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 	before, conflicts := w.beginChange(), w.conflictKeys(statements)
 	for _, s := range statements {
+		if w.PlannedBy(s.Author) { // the agency has the product's authority
+			own := *s
+			own.Author, s = nil, &own
+		}
 		for _, f := range slices.Concat(s.Facts, s.Proposed) {
 			c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source}
 			if s.disputes(f) || isDecisive(f.Name) && s.bySupplier() && w.Private == nil {
@@ -256,6 +262,7 @@ func (w *Wedding) trimHistory() {
 // Absorb adds everything in another record of the same wedding, and makes its ID an alias.
 func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 	w.absorbIDs(other)
+	w.Agency = cmp.Or(w.Agency, other.Agency)
 	other.adoptSheets()
 	before := w.beginChange()
 	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
@@ -322,7 +329,7 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 		ID: calendarID(PublicID(w.Key())), Version: w.Version, Sequence: w.Sequence, Couple: w.Facts[FactCouple].Current().Value,
 		Start: w.Start().Text, End: w.End().Text, TimeZone: w.Facts[FactTimeZone].Current().Value, Place: w.Location(),
 		GuestCount: w.Facts[FactGuestCount].Current().Value, Cancelled: w.Status() == Cancelled,
-		PostponedFrom: w.postponedFrom(), Cleared: w.cleared(),
+		Agency: w.Agency, PostponedFrom: w.postponedFrom(), Cleared: w.cleared(),
 	}
 	if p := w.ParticipantOf(s.Author); p != nil {
 		sum.From = p.Name

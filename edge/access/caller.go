@@ -17,6 +17,7 @@ type Caller struct {
 	owner    map[string]string
 	channels []event.Pattern // if nil, a caller without an owner can access all channels
 	expires  time.Time
+	agency   string // see AsAgency
 
 	chargedTo string // the tenant of the bound key that created the caller's key or portal link, if any
 
@@ -46,7 +47,7 @@ func (c *Caller) Scopes() string { return c.scopes.names() }
 
 // Rights returns a fingerprint of the caller's permissions. Callers with equal fingerprints have the same access.
 func (c *Caller) Rights() string {
-	return fmt.Sprintf("%d %q %q", c.scopes, c.owner, c.channels) // fmt sorts map keys
+	return fmt.Sprintf("%d %q %q %s", c.scopes, c.owner, c.channels, c.agency) // fmt sorts map keys
 }
 
 // Bound reports whether the caller is bound to an owner.
@@ -55,10 +56,36 @@ func (c *Caller) Bound() bool { return len(c.owner) > 0 }
 // Owner returns a copy of the owner variables that the caller is bound to.
 func (c *Caller) Owner() map[string]string { return maps.Clone(c.owner) }
 
+// AsAgency returns the caller with the powers of an agency, if it is bound to one that exists and to nothing else.
+// Otherwise it returns c. The guest of a portal never has those powers.
+func (c *Caller) AsAgency(exists func(agency string) bool) *Caller {
+	id := c.owner[event.AgencyVar]
+	if id == "" || len(c.owner) > 1 || c.proof == "" || !exists(id) {
+		return c
+	}
+	own := *c
+	own.agency = id
+	return &own
+}
+
+// Agency returns the agency whose powers the caller has, or "".
+func (c *Caller) Agency() string { return c.agency }
+
+// Plans reports whether the caller is a planner: of all weddings, or of an agency's.
+func (c *Caller) Plans() bool { return !c.Limited() || c.agency != "" }
+
+// reachesAsAgency reports whether a channel or a pattern belongs to the caller's agency.
+func (c *Caller) reachesAsAgency(name string) bool {
+	return c.agency != "" && event.AgencyOfChannel(name) == c.agency && (c.Has(WeddingsRead) || !event.IsPlannerChannel(name))
+}
+
 // Owns reports whether the caller can access a resource with the given owner variables. An unrestricted
 // caller can access every resource. A caller that is restricted only by channels can access resources that
-// have no owner.
+// have no owner. An agency can access its own and those of the owners whose IDs it has chosen.
 func (c *Caller) Owns(owner map[string]string) bool {
+	if c.agency != "" { // with another variable, it could pose as one of the product's suppliers
+		return event.AgencyOf(owner) == c.agency
+	}
 	if c.SomeChannels() {
 		return len(owner) == 0
 	}
@@ -82,7 +109,7 @@ func (c *Caller) Reaches(channel string) bool {
 	if !c.Limited() {
 		return c.Has(WeddingsRead) || !event.IsPlannerChannel(channel)
 	}
-	return slices.ContainsFunc(c.channels, func(p event.Pattern) bool {
+	return c.reachesAsAgency(channel) || slices.ContainsFunc(c.channels, func(p event.Pattern) bool {
 		_, ok := p.Match(channel)
 		return ok && !c.hides(p, channel)
 	})
@@ -96,7 +123,7 @@ func (c *Caller) hides(p event.Pattern, name string) bool {
 // Covers reports whether the caller can access every channel that matches the pattern. Variables in the
 // pattern are first replaced with their values in owner. A restricted caller never covers an invalid pattern.
 func (c *Caller) Covers(pattern string, owner map[string]string) bool {
-	if !c.Limited() {
+	if !c.Limited() || c.reachesAsAgency(fill(pattern, owner)) {
 		return true
 	}
 	wanted, err := event.ParsePattern(fill(pattern, owner))

@@ -36,6 +36,7 @@ const (
 	ContactsRead      Scope = "contacts:read"
 	ContactsWrite     Scope = "contacts:write"
 	PeopleWrite       Scope = "people:write"
+	SettingsWrite     Scope = "settings:write"
 )
 
 // ScopeKind describes a scope.
@@ -75,6 +76,7 @@ var table = []ScopeKind{
 	{ContactsRead, "view contacts and their addresses", false},
 	{ContactsWrite, "create, change and remove contacts", false},
 	{PeopleWrite, "view people, and invite, remove and sign in those with the same or less access", false},
+	{SettingsWrite, "change the settings of the installation, or of the key's agency", false},
 }
 
 // set is a set of scopes.

@@ -33,7 +33,7 @@ func (c *Caller) Manages(owner map[string]string, chargedTo string) bool {
 			shared++
 		}
 	}
-	return chargedTo == "" || shared == len(c.owner) || shared == strings.Count(chargedTo, ",")+1
+	return chargedTo == "" || event.AgencyOf(owner) != "" || shared == len(c.owner) || shared == strings.Count(chargedTo, ",")+1
 }
 
 // create stores a record, and charges it to the tenant, if there is one.

@@ -83,6 +83,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeObjectives(&a.site)
 	a.routeAudit(&a.site)
 	a.routeDownloads(&a.site)
+	a.routeAgencies(&a.site)
 	a.routeKeys(&a.site)
 	a.routePortal(&a.site)
 	a.routeCluster(&a.site)

@@ -19,7 +19,7 @@ import (
 
 // routeChanges adds the form of a wedding. Every change is first shown with its messages, and then saved.
 func (a *Admin) routeChanges(s *site) {
-	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, allOwners: true, show: func(v *visit) (screen, error) {
+	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: func(v *visit) (screen, error) {
 		x, err := v.findWedding()
 		if err != nil {
 			return screen{}, err
@@ -188,7 +188,11 @@ func (c *change) addRecipients(after *api.PatchedWedding) {
 		c.cautions = append(c.cautions, c.x.participantName(id)+" cannot be reached. Please call.")
 	}
 	for _, clash := range after.Clashes {
-		c.cautions = append(c.cautions, c.x.participantName(clash.Participant)+" also works at the wedding of "+clash.Couple+" on "+longDay(clash.Date)+".")
+		other := " also works at the wedding of " + clash.Couple
+		if clash.Wedding == "" {
+			other = " has another wedding"
+		}
+		c.cautions = append(c.cautions, c.x.participantName(clash.Participant)+other+" on "+longDay(clash.Date)+".")
 	}
 	for _, w := range after.RunSheet.Warnings {
 		c.cautions = append(c.cautions, w.Message)

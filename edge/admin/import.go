@@ -21,7 +21,7 @@ const (
 
 // routeImport adds the page for spreadsheets. The browser sends the file again with each correction, so the node keeps nothing.
 func (a *Admin) routeImport(s *site) {
-	s.page(page{path: importPath, under: weddingsPath, scope: access.WeddingsWrite, allOwners: true, show: func(v *visit) (screen, error) {
+	s.page(page{path: importPath, under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: func(v *visit) (screen, error) {
 		setup, err := v.Setup(v.Context())
 		return screen{title: "Import a spreadsheet", body: importBody(setup.TimeZone)}, err
 	}})

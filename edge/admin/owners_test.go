@@ -159,6 +159,9 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"GET /admin/wedding/{id}/people/{row}/address":   planner("/people/beta/address"),
 		"POST /admin/wedding/{id}/people/{row}/address":  planner("/people/beta/address", "method", "email", "address", "b@example.com"),
 
+		"GET /admin/agencies":  {path: "/admin/agencies", refused: true},
+		"POST /admin/agencies": {path: "/admin/agencies", refused: true},
+
 		"GET /admin/actors":                       {path: "/admin/actors", refused: true},
 		"GET /admin/cluster":                      {path: "/admin/cluster", refused: true},
 		"POST /admin/cluster/drain":               {path: "/admin/cluster/drain", form: formOf("node", "n1"), refused: true},

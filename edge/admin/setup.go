@@ -22,7 +22,7 @@ const (
 )
 
 func (a *Admin) routeSetup(s *site) {
-	s.page(page{path: setupPath, name: "Settings", icon: "settings", scope: access.Admin, allOwners: true, show: a.setup})
+	s.page(page{path: setupPath, name: "Settings", icon: "settings", scope: access.SettingsWrite, planners: true, show: a.setup})
 	s.act(setupPath, a.saveSetup)
 	s.act(setupPath+"/account/{vendor}", a.saveAccount)
 	s.part(startPath, func(v *visit) (templ.Component, error) {
@@ -32,7 +32,7 @@ func (a *Admin) routeSetup(s *site) {
 		weddings, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
 		systems, _ := v.Integrations(v.Context(), "", 1) // a planner's key sees none
 		switch {
-		case len(weddings) == 0 && len(systems) > 0:
+		case len(weddings) == 0 && len(systems) > 0 && v.allOwners():
 			return goTo(home), err
 		case len(weddings) == 0 && v.may(access.Admin):
 			return goTo(setupPath), err
@@ -49,6 +49,7 @@ type account struct {
 	label          string
 	order          []string // of the fields
 	listed, failed bool
+	shared         bool // an agency uses the installation's
 }
 
 // accountForms lists the vendors in the order of the page, each with its fields in order.
@@ -63,11 +64,12 @@ type setupView struct {
 	api.Setup
 	accounts []*account
 	weddings bool // there is at least one
+	agency   bool // the settings are an agency's
 }
 
 func (v *visit) readSetup() (*setupView, error) {
 	setup, err := v.Setup(v.Context())
-	x := &setupView{Setup: setup}
+	x := &setupView{Setup: setup, agency: v.Caller().Agency() != ""}
 	for _, kind := range accountForms {
 		a := &account{Integration: api.Integration{ID: "agency-" + kind.vendor, Name: "Your " + kind.label + " account", Vendor: kind.vendor}, label: kind.label}
 		if at := slices.IndexFunc(setup.Accounts, func(id string) bool { return v.AccountVendor(id) == kind.vendor }); at >= 0 {
@@ -75,6 +77,8 @@ func (v *visit) readSetup() (*setupView, error) {
 		}
 		if in, err := v.Integration(v.Context(), a.ID); err == nil {
 			a.Integration = in
+		} else if x.agency {
+			a.ID, a.shared = "", a.listed // the server chooses the ID of its own
 		}
 		a.failed = slices.Contains(setup.FailedTests, a.ID)
 		a.form, _ = describe(kind.vendor) // these vendors are built in
@@ -91,7 +95,7 @@ func (x *setupView) locked(name string) bool { return slices.Contains(x.Locked, 
 
 // done reports which of the required steps are finished: the name, the address and the mail account.
 func (x *setupView) done() []bool {
-	return []bool{x.Name != "", x.URL != "", x.accounts[0].listed && !x.accounts[0].failed}
+	return []bool{x.Name != "", x.URL != "" || x.agency, x.accounts[0].listed && !x.accounts[0].failed}
 }
 
 func (*Admin) setup(v *visit) (screen, error) {
@@ -117,7 +121,7 @@ func (*Admin) saveSetup(v *visit) (templ.Component, error) {
 	}
 	x, err := v.readSetup()
 	for _, a := range x.accounts {
-		if a.listed && err == nil && v.PostForm.Has("name") {
+		if a.listed && err == nil && !x.agency && v.PostForm.Has("name") {
 			err = v.storeAccount(x, a, nil, true)
 		}
 	}
@@ -147,8 +151,12 @@ func (v *visit) storeAccount(x *setupView, a *account, changed map[string]any, b
 		p.Errors = wrong
 		return p
 	}
-	if a.Problems, a.Category, a.Everybody = nil, whole.Category, len(a.Owner) == 0; err == nil {
-		_, err = v.Put(v.Context(), a.Integration)
+	store := v.Put
+	if a.ID == "" {
+		store = v.Create
+	}
+	if a.Problems, a.Category, a.Everybody = nil, whole.Category, len(a.Owner) == 0 && !x.agency; err == nil {
+		a.Integration, err = store(v.Context(), a.Integration)
 	}
 	if err == nil && len(checked.Secrets) > 0 {
 		err = v.SetSecrets(v.Context(), a.ID, checked.Secrets)
@@ -171,7 +179,9 @@ func (*Admin) saveAccount(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	change := api.SettingsChange{}
-	if !a.listed {
+	if a.shared {
+		change["accounts"] = append([]string{a.ID}, x.Accounts...)
+	} else if !a.listed {
 		change["accounts"] = append(slices.Clone(x.Accounts), a.ID)
 	}
 	if to := v.PostFormValue(settingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {

@@ -37,8 +37,8 @@ type page struct {
 	scope access.Scope // scope required to see the page
 	show  func(*visit) (screen, error)
 
-	orScope   access.Scope // a scope that is enough instead; optional
-	allOwners bool         // the key must not be bound to an owner or restricted to some channels
+	orScope  access.Scope // a scope that is enough instead; optional
+	planners bool         // see access.Caller.Plans
 }
 
 // The headings in the navigation.
@@ -52,8 +52,8 @@ func (p *page) refusal(v *visit) error {
 	switch {
 	case !v.may(p.scope) && (p.orScope == "" || !v.may(p.orScope)):
 		return problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
-	case p.allOwners:
-		return v.requireAllOwners()
+	case p.planners:
+		return v.requirePlanner()
 	}
 	return nil
 }
@@ -86,10 +86,10 @@ type visit struct {
 func (v *visit) may(s access.Scope) bool { return v.Caller().Has(s) }
 
 // allOwners reports whether the key is neither bound to an owner nor restricted to some channels.
-func (v *visit) allOwners() bool { return !v.Caller().Bound() && !v.Caller().SomeChannels() }
+func (v *visit) allOwners() bool { return !v.Caller().Limited() }
 
-func (v *visit) requireAllOwners() error {
-	if !v.allOwners() {
+func (v *visit) requirePlanner() error {
+	if !v.Caller().Plans() {
 		return problem.New(problem.OwnerBound, "this page is for planners, but your API key is limited to one owner or to some channels")
 	}
 	return nil
@@ -143,10 +143,10 @@ func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
 	})
 }
 
-// forPlanners refuses a key that is limited to one owner or to some channels before it calls do.
+// forPlanners refuses a visitor who is not a planner before it calls do.
 func forPlanners(do func(*visit) (templ.Component, error)) func(*visit) (templ.Component, error) {
 	return func(v *visit) (templ.Component, error) {
-		if err := v.requireAllOwners(); err != nil {
+		if err := v.requirePlanner(); err != nil {
 			return nil, err
 		}
 		return do(v)

@@ -95,7 +95,7 @@ func (x *weddingView) nameSystems(v *visit) {
 func (v *visit) findWedding() (*weddingView, error) { return v.readWedding(v.PathValue("id")) }
 
 func (v *visit) readWedding(id string) (*weddingView, error) {
-	if err := v.requireAllOwners(); err != nil {
+	if err := v.requirePlanner(); err != nil {
 		return nil, err
 	}
 	w, err := v.Wedding(v.Context(), id)
@@ -284,8 +284,8 @@ func (x *weddingView) held(r *wedding.Row) (all []heldValue) {
 	return all
 }
 
-// author says who made a change.
-func (x *weddingView) author(c *api.ChangedFact) string {
+// changedBy says who made a change.
+func (x *weddingView) changedBy(c *api.ChangedFact) string {
 	if c.PersonID != "" {
 		return cmp.Or(c.Person, "a former colleague")
 	}

@@ -20,8 +20,8 @@ const (
 )
 
 func (a *Admin) routeWeddings(s *site) {
-	s.page(page{path: weddingsPath, name: "Weddings", icon: "calendar", scope: access.WeddingsRead, allOwners: true, show: a.weddings})
-	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, allOwners: true, show: a.wedding})
+	s.page(page{path: weddingsPath, name: "Weddings", icon: "calendar", scope: access.WeddingsRead, planners: true, show: a.weddings})
+	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, planners: true, show: a.wedding})
 	a.routeAnswers(s)
 	a.routeReview(s)
 	a.routeChanges(s)
@@ -31,7 +31,7 @@ func (a *Admin) routeWeddings(s *site) {
 }
 
 // seesWeddings reports whether the key may open the planner's pages.
-func (v *visit) seesWeddings() bool { return v.may(access.WeddingsRead) && v.allOwners() }
+func (v *visit) seesWeddings() bool { return v.may(access.WeddingsRead) && v.Caller().Plans() }
 
 // plannerOnly reports whether Weddings is the key's only page, apart from People. Such a visitor is shown nothing technical.
 func (v *visit) plannerOnly() bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -16,7 +17,8 @@ type API struct {
 	cfg    Config
 	limits ingest.Limits // for the body of a publish request
 
-	insecure *access.Caller // the identity of every caller if Config.Insecure is set
+	registry *registry.Registry // nil if the integrations are kept elsewhere
+	insecure *access.Caller     // the identity of every caller if Config.Insecure is set
 
 	operations map[string]*huma.Operation // by id; written by Mount
 
@@ -34,7 +36,9 @@ func New(cfg Config) (*API, error) {
 	if cfg.Incidents == nil {
 		cfg.Incidents = cfg.newFinder()
 	}
-	return &API{cfg: cfg, limits: ingest.Limits{}.Around(), insecure: access.Everybody("insecure"), operations: map[string]*huma.Operation{}}, nil
+	a := &API{cfg: cfg, limits: ingest.Limits{}.Around(), insecure: access.Everybody("insecure"), operations: map[string]*huma.Operation{}}
+	a.registry, _ = cfg.Integrations.(*registry.Registry)
+	return a, nil
 }
 
 // Mount registers the API's routes on mux.
@@ -73,6 +77,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routePreflight(router{h, "weddings"})
 	a.routeReview(router{h, "weddings"})
 	a.routeExport(router{h, "weddings"})
+	a.routeAgencies(router{h, "agencies"})
 	a.routeMembers(router{h, "cluster"})
 	a.routeActors(router{h, "cluster"})
 	a.routeClusterKeys(router{h, "cluster"})

@@ -55,6 +55,9 @@ func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
 	case op.Security == nil:
 		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
 	case len(op.Security) > 0:
+		if strings.HasPrefix(path, "/api/weddings/{id}") {
+			serve = d.api.resolvingWedding(serve)
+		}
 		serve = d.api.guarded(op, serve)
 		d.api.operations[op.OperationID] = op
 	}
@@ -92,7 +95,7 @@ func (a *API) authenticate(r *http.Request) (*access.Caller, error) {
 	if err != nil {
 		return nil, a.RefuseKey(r, token, err)
 	}
-	return c, nil
+	return a.empower(c), nil
 }
 
 // allow returns a problem unless the caller has the scope.
@@ -159,11 +162,16 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 }
 
 // audit records an action or a rejected attempt. The record belongs to owner or, if that is empty, to the
-// caller's owner.
+// caller's owner or the wedding's agency.
 func (a *API) audit(ctx context.Context, owner map[string]string, action, target, detail string, err error) {
 	c := callerOf(ctx)
 	if len(owner) == 0 {
 		owner = c.Owner()
+	}
+	if len(owner) == 0 && strings.HasPrefix(action, "wedding.") {
+		if e := a.lookupWedding(c.Caller, target); e != nil && e.Agency != "" {
+			owner = event.AgencyOwner(e.Agency)
+		}
 	}
 	rec := event.Audit{At: a.cfg.Now(), Actor: c.Actor(), Action: action, Target: target, Outcome: "ok", Detail: detail, Owner: owner}
 	if err != nil {

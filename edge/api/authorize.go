@@ -71,6 +71,9 @@ func (a *API) ownerOf(ctx context.Context, id string) map[string]string {
 // auditedOwner returns the owner of a resource without the variables that the tenant chargedTo has added, so that
 // one owner cannot write into another's audit log.
 func auditedOwner(owner map[string]string, chargedTo string) map[string]string {
+	if agency := event.AgencyOf(owner); agency != "" {
+		return event.AgencyOwner(agency)
+	}
 	owner = maps.Clone(owner)
 	if chargedTo != "" {
 		own := strings.Split(chargedTo, ",")
@@ -175,7 +178,10 @@ func assignOwner(c caller, in *event.Integration) error {
 			return problem.New(problem.IntegrationInvalid, "owner: the API key is bound to %s=%s", name, own)
 		}
 	}
-	if c.Bound() {
+	if c.Agency() != "" && len(in.Owner) > 0 && !c.Owns(in.Owner) {
+		return problem.New(problem.IntegrationInvalid, "owner: must be the agency or one of its own contacts; leave it out")
+	}
+	if c.Bound() && !c.Owns(in.Owner) {
 		maps.Copy(owner, in.Owner)
 		in.Owner = owner
 	}

@@ -76,9 +76,10 @@ func (c *Config) defaultContacts() *actors.Contacts {
 
 // editor describes the caller to the contacts. detail explains their writes in the audit log.
 func (a *API) editor(ctx context.Context, detail string) actors.ContactEditor {
-	s := a.Settings()
+	c := callerOf(ctx).Caller
+	s := a.SettingsOf(c.Agency())
 	return actors.ContactEditor{
-		Rights: callerOf(ctx).Caller, Accounts: s.Accounts, Channels: a.cfg.Portal.Channels, Country: s.Country,
+		Rights: c, Agency: c.Agency(), Accounts: s.Accounts, Channels: a.cfg.Portal.Channels, Country: s.Country,
 		Audit: func(action, id string, of *event.Integration, err error) {
 			a.audit(ctx, auditedOwner(of.Owner, of.ChargedTo), action, id, detail, err)
 		},
@@ -132,7 +133,9 @@ func (a *API) createContact(ctx context.Context, in *createContactInput) (_ *tag
 	var c actors.Contact
 	defer func() { a.onContact(ctx, "contact.create", c.ID)("", err) }()
 	wanted := in.Body
-	if owner := callerOf(ctx).Owner(); len(owner) > 0 {
+	if agency := callerOf(ctx).Agency(); agency != "" {
+		wanted.Owner = ownedBy(agency, wanted.Owner)
+	} else if owner := callerOf(ctx).Owner(); len(owner) > 0 {
 		maps.Copy(owner, wanted.Owner)
 		wanted.Owner = owner
 	}

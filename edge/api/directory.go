@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -30,8 +31,9 @@ func (l Local) Directory(ctx context.Context) (all []Participant, err error) {
 		}
 	}
 	for _, s := range suppliers {
-		if s.Name != "" {
-			all = append(all, Participant{Owner: s.Owner, Name: s.Name, Role: s.Role})
+		c := l.api.cfg.Contacts.Of(actors.ContactEditor{}, s.Owner) // an agency's list lacks the product's suppliers
+		if name := cmp.Or(c.Name, s.Name); name != "" && s.Owner != nil {
+			all = append(all, Participant{Owner: s.Owner, Name: name, Role: cmp.Or(c.Role, s.Role), Email: c.First(adapter.AddressEmail), Mobile: c.First(adapter.AddressPhone)})
 		}
 	}
 	slices.SortFunc(all, func(a, b Participant) int {
@@ -43,7 +45,7 @@ func (l Local) Directory(ctx context.Context) (all []Participant, err error) {
 // Recognize gives a supplier who was entered by name and address an owner: that of the known supplier with the same
 // address, or with the same name and no other address, or else a new one. It drops a mobile number that no account can reach.
 func (l Local) Recognize(p Participant, known []Participant) Participant {
-	mobile, _ := address.ParsePhone(p.Mobile, l.api.Settings().Country) // put-participant reports a mistake
+	mobile, _ := address.ParsePhone(p.Mobile, l.settings().Country) // put-participant reports a mistake
 	at := slices.IndexFunc(known, func(k Participant) bool {
 		return p.Email != "" && address.Same(k.Email, p.Email) || p.Email == "" && mobile.Value != "" && address.Same(k.Mobile, mobile.Value)
 	})
@@ -56,7 +58,7 @@ func (l Local) Recognize(p Participant, known []Participant) Participant {
 		p.Owner, p.Role = known[at].Owner, cmp.Or(p.Role, known[at].Role)
 	} else {
 		sum := sha256.Sum256([]byte(wedding.Fold(p.Name + "\n" + p.Email))) // entering her twice makes no second supplier
-		p.Owner = wedding.Owner{wedding.SupplierVar: "s-" + hex.EncodeToString(sum[:6])}
+		p.Owner = wedding.Owner{wedding.SupplierVar: event.AgencyID(l.who.Agency(), "s-"+hex.EncodeToString(sum[:6]))}
 	}
 	if !l.reaches(adapter.AddressPhone) {
 		p.Mobile = ""
@@ -66,7 +68,7 @@ func (l Local) Recognize(p Participant, known []Participant) Participant {
 
 // reaches reports whether one of the accounts can send to a kind of address.
 func (l Local) reaches(kind adapter.AddressKind) bool {
-	return slices.ContainsFunc(l.Accounts(l.api.Settings().Accounts...), func(a actors.ContactAccount) bool { return a.Address == kind })
+	return slices.ContainsFunc(l.Accounts(l.settings().Accounts...), func(a actors.ContactAccount) bool { return a.Address == kind })
 }
 
 // SamePerson reports whether two participants have the same owner.

@@ -29,6 +29,9 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if _, err := a.managedWedding(ctx, in.ID, decidesWeddings); err != nil {
 		return nil, err
 	}
+	if err := a.resolveWedding(ctx, &in.Body.Duplicate); err != nil {
+		return nil, err
+	}
 	duplicate, _, err := a.visibleWedding(ctx, in.Body.Duplicate)
 	if err != nil {
 		return nil, err

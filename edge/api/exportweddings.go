@@ -17,7 +17,7 @@ type csvOutput struct {
 
 // exportWeddings writes a row for each supplier of each wedding, with the titles that an import recognizes.
 func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, error) {
-	if err := requireAllOwners(ctx, plannersOnly); err != nil {
+	if err := requirePlanner(ctx, plannersOnly); err != nil {
 		return nil, err
 	}
 	entries, err := a.findEntries(ctx, wedding.Query{}, false)

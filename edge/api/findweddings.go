@@ -17,11 +17,12 @@ import (
 )
 
 type weddingsInput struct {
-	Name  string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
-	From  string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
-	To    string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
-	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+	Name   string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
+	From   string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
+	To     string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
+	Agency string `query:"agency" doc:"Lists only this agency's weddings. An agency's API key always does."`
+	After  string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 type weddingInput struct {
@@ -39,7 +40,7 @@ type foundWedding struct {
 	Place      string `json:"place,omitempty"`
 	GuestCount *int   `json:"guestCount,omitempty"`
 	Postponed  bool   `json:"postponed,omitempty"`
-	Unread     int    `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for callers with access to all owners."`
+	Unread     int    `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for planners."`
 }
 
 // weddingReaders is the number of records that one list reads at a time.
@@ -88,7 +89,7 @@ func cursorAfter(e *wedding.Entry) string {
 
 // query validates the input. The query asks for one more entry than fits on the page.
 func (in *weddingsInput) query() (wedding.Query, error) {
-	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Limit: in.Limit + 1}
+	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Agency: in.Agency, Limit: in.Limit + 1}
 	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
 		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
 			return q, problem.New(problem.FieldInvalid, "%s %.60q must be a date such as 2027-06-12", f[0], f[1])
@@ -120,7 +121,7 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 	q.Match = func(e *wedding.Entry) bool { return (private || e.Private == "") && (c.Bound() || seesWedding(c, e)) }
 	var found []*wedding.Entry
 	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries
-		some, err := a.cfg.Weddings.Find(ctx, q)
+		some, err := a.weddings(ctx).Find(ctx, q)
 		if err != nil {
 			return nil, err
 		}
@@ -154,7 +155,7 @@ func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry) ([
 					ID: v.ID, Couple: v.Couple, Day: v.Start, Start: v.Start, End: v.End,
 					Status: v.Status, Version: v.Version, Place: v.Place, GuestCount: v.GuestCount, Postponed: v.Postponed,
 				}
-				if !c.Bound() && !c.SomeChannels() {
+				if c.Plans() {
 					items[i].Unread = w.Entry().Unread
 				}
 			}

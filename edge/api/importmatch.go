@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 )
@@ -42,7 +43,7 @@ func (im *importer) recognize(ctx context.Context) error {
 	}
 	rows = slices.DeleteFunc(rows, func(r *ImportedRow) bool {
 		couple := strings.Join(namesIn(r.Couple), " ")
-		r.ID = "id-1" + checksum(couple+"\n"+r.day()) // the ID in a channel's name needs a digit
+		r.ID = event.AgencyID(im.agency, "id-1"+checksum(couple+"\n"+r.day())) // the ID in a channel's name needs a digit
 		same := slices.DeleteFunc(slices.Clone(byCouple[couple]), func(e *wedding.Entry) bool { return e.Day() != r.day() })
 		if own := im.lookupWedding(callerOf(ctx).Caller, r.ID); own != nil && len(same) != 1 {
 			same = []*wedding.Entry{own}

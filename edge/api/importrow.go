@@ -94,6 +94,9 @@ func plainValue(raw json.RawMessage) (text string) {
 // compare finds out what importing a row would do.
 func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	r.Action = ImportNone
+	if err := im.resolveWedding(ctx, &r.ID); err != nil {
+		return err
+	}
 	w, viewer, err := im.readWedding(ctx, r.ID)
 	exists := err == nil
 	if errors.Is(err, wedding.ErrNotFound) {
@@ -220,7 +223,7 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 	}
 	for _, s := range r.suppliers {
 		p := Participant{Name: s.Name, Role: s.Role, Email: s.Email, Phone: s.Phone}
-		if _, err := address.ParsePhone(s.Phone, im.Settings().Country); err == nil && s.Email == "" {
+		if _, err := address.ParsePhone(s.Phone, im.SettingsOf(im.agency).Country); err == nil && s.Email == "" {
 			p.Mobile = s.Phone
 		}
 		if p = local.Recognize(p, slices.Concat(present, byName, im.known)); p.Email != "" && !local.reaches(adapter.AddressEmail) {

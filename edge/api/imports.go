@@ -100,7 +100,8 @@ type importer struct {
 	*API
 	Import
 	report  *ImportReport
-	planner bool          // the caller has access to all owners
+	planner bool // see access.Caller.Plans
+	agency  string
 	known   []Participant // the directory
 }
 
@@ -109,7 +110,7 @@ func (a *API) importWeddings(ctx context.Context, in *body[Import]) (_ *body[*Im
 		return nil, a.checkNewWedding("")
 	}
 	report := &ImportReport{DryRun: true, Weddings: []*ImportedRow{}}
-	im := &importer{API: a, Import: in.Body, report: report, planner: requireAllOwners(ctx, plannersOnly) == nil}
+	im := &importer{API: a, Import: in.Body, report: report, planner: callerOf(ctx).Plans(), agency: callerOf(ctx).Agency()}
 	if err := im.plan(ctx); err != nil || im.DryRun || report.Blocked() {
 		return &body[*ImportReport]{report}, err
 	}
@@ -182,12 +183,12 @@ func (im *importer) plan(ctx context.Context) (err error) {
 // read parses the file, with the corrections that are remembered for its layout.
 func (im *importer) read() *weddings.Table {
 	options := weddings.Options{
-		Dates: im.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: im.Columns, TimeZone: cmp.Or(im.TimeZone, im.Settings().TimeZone),
+		Dates: im.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: im.Columns, TimeZone: cmp.Or(im.TimeZone, im.SettingsOf(im.agency).TimeZone),
 		IDFrom: im.IDFrom, Preview: im.Checked, WithoutIDs: true,
 	}
 	t, err := weddings.Inspect(im.File, options)
-	if at := slices.IndexFunc(im.stored().Layouts, func(l registry.Layout) bool { return fits(l, t.Columns) }); at >= 0 && im.planner {
-		layout := im.stored().Layouts[at]
+	if at := slices.IndexFunc(im.stored(im.agency).Layouts, func(l registry.Layout) bool { return fits(l, t.Columns) }); at >= 0 && im.planner {
+		layout := im.stored(im.agency).Layouts[at]
 		options.Columns = maps.Collect(maps.All(layout.Fields))
 		maps.Copy(options.Columns, im.Columns)
 		im.Columns, options.Dates = options.Columns, cmp.Or(im.Dates, layout.Dates)
@@ -226,7 +227,7 @@ func (im *importer) remember(ctx context.Context) error {
 	if !im.planner || len(im.Columns) == 0 && im.Dates == "" || len(strings.Join(layout.Titles, "")) > 2000 {
 		return nil
 	}
-	err := im.changeStored(ctx, func(s *registry.Stored) error {
+	err := im.changeStored(ctx, im.agency, func(s *registry.Stored) error {
 		s.Layouts = slices.Insert(slices.DeleteFunc(s.Layouts, func(l registry.Layout) bool { return fits(l, columns) }), 0, layout)
 		s.Layouts = s.Layouts[:min(len(s.Layouts), layoutsKept)]
 		return nil

@@ -252,6 +252,9 @@ func (a *API) admit(c caller, in *event.Integration) error {
 	if in.Account != "" && !a.reachable(c, in.Account) {
 		return problem.New(problem.IntegrationInvalid, "account: there is no integration %.80q", in.Account)
 	}
+	if c.Agency() != "" && a.cfg.Contacts.Verified(in) {
+		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
+	}
 	a.chargeIntegration(c, in)
 	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in))
 }

@@ -42,7 +42,7 @@ type Delivered = traced
 // As returns the API for a caller. The request supplies the client address for audit records. Mount must have
 // been called.
 func (a *API) As(who *access.Caller, r *http.Request) Local {
-	return Local{a, caller{who, a.cfg.Source(r)}}
+	return Local{a, caller{a.empower(who), a.cfg.Source(r)}}
 }
 
 // Caller returns the caller that l acts for.

@@ -29,7 +29,7 @@ const (
 // asPlanner runs f with the scopes and restrictions of get-preflight. It does nothing if the node keeps no weddings.
 func (l Local) asPlanner(ctx context.Context, f func(context.Context) error) error {
 	return errOf(call(ctx, l, "get-preflight", func(ctx context.Context, _ *struct{}) (*struct{}, error) {
-		if err := requireAllOwners(ctx, plannersOnly); err != nil || l.api.cfg.Weddings == nil {
+		if err := requirePlanner(ctx, plannersOnly); err != nil || l.api.cfg.Weddings == nil {
 			return nil, err
 		}
 		return nil, f(ctx)
@@ -41,7 +41,7 @@ func (l Local) asPlanner(ctx context.Context, f func(context.Context) error) err
 func (l Local) Suppliers(ctx context.Context) (map[string]*Supplier, error) {
 	all := map[string]*Supplier{}
 	return all, l.asPlanner(ctx, func(ctx context.Context) error {
-		entries, err := l.api.cfg.Weddings.Find(ctx, wedding.Query{})
+		entries, err := l.api.weddings(ctx).Find(ctx, wedding.Query{})
 		if err != nil {
 			return err
 		}
@@ -142,7 +142,7 @@ func (l Local) KnowsWedding(id string) bool {
 // get-preflight. It reads only the index, so it sets only ID, Couple, Start and Unread.
 func (l Local) UnreadWeddings(ctx context.Context) (all []Wedding, err error) {
 	err = l.asPlanner(ctx, func(ctx context.Context) error {
-		entries, err := l.api.cfg.Weddings.Find(ctx, wedding.Query{})
+		entries, err := l.api.weddings(ctx).Find(ctx, wedding.Query{})
 		for _, e := range entries {
 			if e.Unread > 0 {
 				all = append(all, Wedding{ID: wedding.PublicID(e.ID), Couple: e.Couple, Start: e.Start, Unread: e.Unread})

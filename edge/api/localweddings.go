@@ -78,6 +78,9 @@ func (l Local) PatchWedding(ctx context.Context, id string, p WeddingPatch) (Pat
 		if p.Version != nil {
 			in.IfMatch = etag(*p.Version)
 		}
+		if err := l.api.resolveWedding(ctx, &in.ID); err != nil {
+			return nil, err
+		}
 		return l.api.patchWedding(ctx, in)
 	}, &p)
 	if err != nil {

@@ -173,11 +173,17 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"get-preflight":         {path: "/api/preflight", refused: problem.OwnerBound},
 
 		"get-settings":    {path: "/api/settings", refused: problem.OwnerBound},
-		"patch-settings":  {path: "/api/settings", body: `{}`, refused: problem.ScopeMissing},
+		"patch-settings":  {path: "/api/settings", body: `{}`, refused: problem.OwnerBound},
 		"export-weddings": {path: "/api/weddings.csv", refused: problem.OwnerBound},
 		"import-weddings": {path: "/api/imports", body: `{"file":"Q291cGxlLERhdGUKTm9ib2R5LDIwOTctMDEtMDEK"}`, public: true}, // TestImportWithASuppliersKey has more
 		"merge-wedding":   {path: "/api/weddings/alpha-day/merge", body: `{"duplicate":"beta-day"}`, refused: problem.OwnerBound},
 		"delete-wedding":  {path: "/api/weddings/alpha-day", refused: problem.OwnerBound},
+
+		"list-agencies":  {path: "/api/agencies", refused: problem.ScopeMissing},
+		"patch-agency":   {path: "/api/agencies/alpha", body: `{"name":"Mine"}`, refused: problem.ScopeMissing},
+		"export-agency":  {path: "/api/agencies/alpha/data", refused: problem.ScopeMissing},
+		"erase-agency":   {path: "/api/agencies/alpha/erase", body: `{}`, refused: problem.ScopeMissing},
+		"assign-wedding": {path: "/api/weddings/alpha-day/agency", body: `{"agency":"beta"}`, refused: problem.OwnerBound},
 
 		"list-unreviewed": {path: "/api/review", refused: problem.OwnerBound},
 		"review-weddings": {path: "/api/review", refused: problem.OwnerBound},

@@ -1,9 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"github.com/wedsync/wedsync/actors"
 	"slices"
 	"strings"
 
@@ -20,8 +22,8 @@ type Participant struct {
 	ID       string            `json:"id,omitempty" doc:"In a request, it must be left out or match the path."`
 	Role     string            `json:"role,omitempty" maxLength:"80" example:"photographer"`
 	Name     string            `json:"name,omitempty" maxLength:"200" doc:"The name to display."`
-	Phone    string            `json:"phone,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"The number that the planner calls. Only API keys with access to all owners see it."`
-	Email    string            `json:"email,omitempty" maxLength:"254" doc:"Makes the supplier's contact reachable at this address, for all weddings, through an account in portal.accounts. Omitting it changes nothing. Only API keys with access to all owners see it."`
+	Phone    string            `json:"phone,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"The number that the planner calls. Only planners see it."`
+	Email    string            `json:"email,omitempty" maxLength:"254" doc:"Makes the supplier's contact reachable at this address, for all weddings, through an account in portal.accounts. Omitting it changes nothing. Only planners see it."`
 	Mobile   string            `json:"mobile,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"Like email, for text messages."`
 	Owner    map[string]string `json:"owner,omitempty" maxProperties:"8" doc:"The owner of the supplier's keys and integrations. Default: supplierId, with the participant's id as its value."`
 	Channels []string          `json:"channels,omitempty" doc:"Where a change of the wedding is published for the participant. Default: the channels that are already known, or supplier:dashboard:{supplierId}."`
@@ -61,11 +63,11 @@ func (a *API) routeParticipants(r router) {
 		details("Hides the conflict until its values change. If there is none, it hides the problems with that name."+plannersOnlyDoc))
 }
 
-// participantView includes the ways to reach a participant only for a caller with access to all owners.
+// participantView includes the ways to reach a participant only for a planner.
 func (a *API) participantView(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) Participant {
 	out := Participant{ID: p.ID, Role: p.Role, Name: p.Name, Owner: p.Owner, Channels: p.ChannelsOrDefault()}
-	if requireAllOwners(ctx, plannersOnly) == nil {
-		c, dir := a.cfg.Contacts.Of(a.editor(ctx, ""), p.Owner), a.cfg.Weddings.Directory()
+	if callerOf(ctx).Plans() {
+		c, dir := a.cfg.Contacts.Of(actors.ContactEditor{}, p.Owner), a.cfg.Weddings.Directory()
 		if out.Email, out.Mobile = c.First(adapter.AddressEmail), c.First(adapter.AddressPhone); p.Phone != "" {
 			out.Phone = wedding.Completed(dir, p, dir.Methods(w, p)).Phone
 		}
@@ -93,7 +95,7 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 	defer func() {
 		a.audit(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
 	}()
-	if err := requireAllOwners(ctx, decidesParticipants); err != nil {
+	if err := requirePlanner(ctx, decidesParticipants); err != nil {
 		return nil, err
 	}
 	p, err := a.readParticipant(in.Participant, in.Body)
@@ -101,8 +103,9 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 		return nil, err
 	}
 	p.Notify = choice(in.Notify)
-	if _, _, err = a.readWedding(ctx, in.ID); errors.Is(err, wedding.ErrNotFound) {
-		err = a.checkNewWedding(in.ID)
+	w, err := a.weddingOrNew(ctx, in.ID)
+	if err == nil && callerOf(ctx).Agency() != "" {
+		err = a.confine(ctx, w, &p)
 	}
 	if err == nil {
 		err = a.cfg.Contacts.Join(ctx, a.editor(ctx, "given with a participant"), in.ID, p, in.Body.Email, in.Body.Mobile)
@@ -110,14 +113,25 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 	if err != nil {
 		return nil, err
 	}
-	w, _, err := a.visibleWedding(ctx, in.ID)
-	if err != nil {
+	if w, _, err = a.visibleWedding(ctx, in.ID); err != nil {
 		return nil, err
 	}
 	if at := slices.IndexFunc(w.Active(), func(stored *wedding.Participant) bool { return stored.ID == p.ID }); at >= 0 {
 		p = *w.Active()[at] // it may have kept its channels
 	}
 	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
+}
+
+// confine resolves the owner of a participant whom an agency adds, and refuses channels that she does not have already.
+func (a *API) confine(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) (err error) {
+	if p.Owner, err = a.resolveOwner(ctx, p.Owner); err != nil {
+		return err
+	}
+	has := cmp.Or(w.ParticipantOf(p.Owner), &wedding.Participant{Owner: p.Owner}).ChannelsOrDefault()
+	if at := slices.IndexFunc(p.Channels, func(channel string) bool { return !slices.Contains(has, channel) }); at >= 0 {
+		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("an agency cannot choose the channel %q; leave the channels out", p.Channels[at])}
+	}
+	return a.cfg.Contacts.CheckOwner(p.Owner)
 }
 
 // choice returns the value of an optional Boolean parameter, or nil if it is not given.

@@ -27,7 +27,7 @@ type PreviewedMessage struct {
 // WeddingClash is another wedding that a participant works at on one of the same days.
 type WeddingClash struct {
 	Participant string `json:"participant"`
-	Wedding     string `json:"wedding"`
+	Wedding     string `json:"wedding" doc:"Empty, like couple and start, if the caller is an agency and the wedding is not its own."`
 	Couple      string `json:"couple"`
 	Start       string `json:"start"`
 	Date        string `json:"date" example:"2027-06-11" doc:"The first day on which the participant works at both. It need not be the day of either ceremony."`
@@ -79,12 +79,15 @@ func spared(w *wedding.Wedding, p *wedding.Participant, version uint64, day stri
 	})
 }
 
-// clashes returns the other weddings that participants have on their days at w, among those that the caller may see.
+// clashes returns the other weddings that participants have on their days at w, among those that the caller may see. An
+// agency learns only the dates of the others.
 func (a *API) clashes(ctx context.Context, w *wedding.Wedding, participants []*wedding.Participant) ([]WeddingClash, error) {
 	c, all := callerOf(ctx).Caller, []WeddingClash{}
 	err := a.cfg.Weddings.EachClash(ctx, w, participants, func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant) {
 		if viewer, ok := viewerOf(c, other); ok && seesParticipant(c, viewer, there) {
 			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start, a.sharedDate(ctx, w.WorkDates(p), other, there)})
+		} else if c.Agency() != "" {
+			all = append(all, WeddingClash{Participant: p.ID, Date: a.sharedDate(ctx, w.WorkDates(p), other, there)})
 		}
 	})
 	return all, err

@@ -26,7 +26,7 @@ type patchWeddingInput struct {
 	DryRun      bool   `query:"dryRun" doc:"Reports what would happen, without changing anything."`
 	Combine     bool   `query:"combine" doc:"The change is one of many, as in an import. Each person then gets one message for all of them."`
 	Together    bool   `query:"together" doc:"Each person gets one message, even if the change needs several events. It then waits a second or two."`
-	Messages    bool   `query:"messages" doc:"In a dry run, includes the messages to people. It requires an API key with access to all owners."`
+	Messages    bool   `query:"messages" doc:"In a dry run, includes the messages to people. It requires a planner's API key."`
 	Body        WeddingChanges
 }
 
@@ -53,7 +53,7 @@ func (a *API) routePatchWedding(r router) {
 	handle(r, "patch-wedding", "PATCH /api/weddings/{id}", a.patchWedding, needs(access.WeddingsWrite),
 		"Change a wedding's facts", validatesOwnBody,
 		details("Publishes the usual events for the values that differ, on the channels of the couple and of each participant. "+
-			"It creates the wedding if there is none, unless the API key is bound to an owner. If the wedding's version is not that of If-Match, the response is 412. "+
+			"It creates the wedding if there is none, unless the API key is bound to a supplier or a couple. If the wedding's version is not that of If-Match, the response is 412. "+
 			"It is 202 if the change is only proposed, or is still pending."))
 	a.routeConflicts(r)
 }
@@ -87,7 +87,7 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 		out := &patchWeddingOutput{Status: http.StatusOK, ETag: etag(p.wedding.Version)}
 		switch {
 		case in.DryRun:
-			out.Body, err = a.previewPatch(ctx, p, in.Messages && requireAllOwners(ctx, plannersOnly) == nil)
+			out.Body, err = a.previewPatch(ctx, p, in.Messages && p.who.Plans())
 			return out, err
 		case len(p.Events) == 0:
 			out.Body = PatchedWedding{View: *p.wedding.View(p.viewer), Events: []actors.PublishedEvent{}}
@@ -159,11 +159,8 @@ func (a *API) openPatch(ctx context.Context, p *patchPlan, id string) (exists bo
 	if !errors.Is(err, wedding.ErrNotFound) {
 		return true, err
 	}
-	if errors.Is(err, errHidden) || p.who.Author("", nil) != nil {
-		return false, unknownWedding(id)
-	}
-	p.wedding = wedding.New(id)
-	return false, a.checkNewWedding(id)
+	p.wedding, err = a.weddingOrNew(ctx, id)
+	return false, err
 }
 
 // checkSameCouple returns a problem if a patch seems to be meant for a new wedding whose number is another couple's.

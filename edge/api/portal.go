@@ -118,10 +118,11 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 	defer func() { a.audit(ctx, owner, "portal.link", ownerText(owner), "", err) }()
 	page := in.Body.PortalPage
 	if page.Accounts == nil {
-		page.Accounts = a.Settings().Accounts
+		page.Accounts = a.SettingsOf(event.AgencyOf(owner)).Accounts
 	} else if err := a.checkAccounts(ctx, page.Accounts); err != nil {
 		return nil, err
 	}
+	page = a.AgencyPage(event.AgencyOf(owner), page)
 	if err := page.check(); err != nil {
 		return nil, err
 	}

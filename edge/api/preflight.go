@@ -30,7 +30,7 @@ func (a *API) routePreflight(r router) {
 }
 
 func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*wedding.Preflight], error) {
-	if err := requireAllOwners(ctx, plannersOnly); err != nil {
+	if err := requirePlanner(ctx, plannersOnly); err != nil {
 		return nil, err
 	}
 	if in.Days < 0 || in.Days > wedding.MaxPreflightDays {
@@ -39,7 +39,7 @@ func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*wedd
 	if a.cfg.Weddings == nil {
 		return &body[*wedding.Preflight]{wedding.NewPreflight(in.Days, nil)}, nil
 	}
-	p, err := a.cfg.Weddings.Preflight(ctx, in.Days, a.cfg.Engine.Healths)
+	p, err := a.weddings(ctx).Preflight(ctx, in.Days, a.cfg.Engine.Healths)
 	return &body[*wedding.Preflight]{p}, err
 }
 
@@ -56,7 +56,7 @@ func (a *API) publishPreflight(ctx context.Context, in *preflightInput) (_ *body
 	if err := a.cfg.Throttle(senderOf(callerOf(ctx).Caller), 1); err != nil {
 		return nil, err
 	}
-	return &body[PublishedPreflight]{PublishedPreflight{*p, id, a.cfg.Weddings.PreflightRouted()}}, a.cfg.Weddings.PublishPreflight(ctx, id, p)
+	return &body[PublishedPreflight]{PublishedPreflight{*p, id, a.weddings(ctx).PreflightRouted()}}, a.weddings(ctx).PublishPreflight(ctx, id, p)
 }
 
 // Preflight checks the weddings from today until some days later (get-preflight).

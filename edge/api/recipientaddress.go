@@ -46,7 +46,7 @@ func (l Local) CorrectAddress(ctx context.Context, id, row string, address NewAd
 
 // AddressKinds returns the kinds of contact methods that [Local.CorrectAddress] can add. It checks no scopes.
 func (l Local) AddressKinds() (kinds []string) {
-	for _, account := range l.Accounts(l.api.Settings().Accounts...) {
+	for _, account := range l.Accounts(l.settings().Accounts...) {
 		kinds = append(kinds, account.Kind)
 	}
 	return distinct(kinds)

@@ -53,7 +53,7 @@ type confirmInput struct {
 
 const (
 	plannersOnly    = "answers and addresses are for the planner"
-	plannersOnlyDoc = " It requires an API key with access to all owners."
+	plannersOnlyDoc = " It requires a planner's API key: one for all owners, or an agency's."
 )
 
 func (a *API) routeRecipients(r router) {
@@ -81,7 +81,7 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	if err != nil {
 		return nil, err
 	}
-	c, restricted := callerOf(ctx), requireAllOwners(ctx, plannersOnly)
+	c, restricted := callerOf(ctx), requirePlanner(ctx, plannersOnly)
 	if restricted != nil && (!c.Bound() || viewer.Couple() != "") {
 		return nil, restricted
 	}

@@ -50,14 +50,14 @@ func (a *API) routeReview(r router) {
 
 func (a *API) listUnreviewed(ctx context.Context, in *pageInput) (*body[Unreviewed], error) {
 	out := Unreviewed{Items: []UnreviewedWedding{}}
-	if err := requireAllOwners(ctx, reviewsForPlanners); err != nil || a.cfg.Weddings == nil {
+	if err := requirePlanner(ctx, reviewsForPlanners); err != nil || a.cfg.Weddings == nil {
 		return &body[Unreviewed]{out}, err
 	}
 	q, err := (&weddingsInput{After: in.After}).query()
 	if err != nil {
 		return nil, err
 	}
-	entries, gap, err := a.cfg.Weddings.Unreviewed(ctx, q.After)
+	entries, gap, err := a.weddings(ctx).Unreviewed(ctx, q.After)
 	if out.Missing, out.Count = gap, len(entries); len(entries) > in.Limit {
 		entries = entries[:in.Limit]
 		out.Next = cursorAfter(entries[in.Limit-1])
@@ -73,8 +73,8 @@ func (a *API) reviewWeddings(ctx context.Context, _ *struct{}) (_ *body[Reviewed
 	defer func() {
 		a.audit(ctx, nil, "weddings.review", "all weddings", fmt.Sprint(out.Weddings, " reviewed"), err)
 	}()
-	if err = requireAllOwners(ctx, reviewsForPlanners); err == nil && a.cfg.Weddings != nil {
-		out.Weddings, err = a.cfg.Weddings.ReviewAll(ctx)
+	if err = requirePlanner(ctx, reviewsForPlanners); err == nil && a.cfg.Weddings != nil {
+		out.Weddings, err = a.weddings(ctx).ReviewAll(ctx)
 	}
 	return &body[Reviewed]{out}, err
 }

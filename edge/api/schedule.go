@@ -161,7 +161,7 @@ func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*sched
 func (a *API) putDelay(ctx context.Context, in *delayInput) (*scheduleOutput, error) {
 	const action = "wedding.delay"
 	detail := fmt.Sprint(in.Body.Minutes, " minutes")
-	if c := callerOf(ctx); c.Bound() && wedding.Owner(c.Owner()).Couple() == "" {
+	if c := callerOf(ctx); c.Bound() && !c.Plans() && wedding.Owner(c.Owner()).Couple() == "" {
 		err := problem.New(problem.OwnerBound, "a delay moves everybody's times, but the API key is bound to a supplier; change your own items instead")
 		a.audit(ctx, nil, action, in.ID, detail, err)
 		return nil, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -22,10 +23,10 @@ import (
 // TestFailedReason is the reason in the health of an integration whose last test failed, while it makes no calls.
 const TestFailedReason = "its last test failed"
 
-// Setup is the installation's settings, and what is wrong with them.
+// Setup is the settings of the installation or an agency, and what is wrong with them.
 type Setup struct {
 	registry.Settings
-	Locked        []string `json:"locked,omitempty" doc:"The settings that come from the node's configuration, and cannot be changed here."`
+	Locked        []string `json:"locked,omitempty" doc:"The settings that cannot be changed here, such as those from the node's configuration."`
 	LoopbackLinks string   `json:"loopbackLinks,omitempty" doc:"The URL in messages' links, if only this machine can open it."`
 	FailedTests   []string `json:"failedTests,omitempty" doc:"The accounts whose last test failed."`
 }
@@ -38,88 +39,143 @@ func (SettingsChange) Schema(r huma.Registry) *huma.Schema {
 	return huma.SchemaFromType(r, reflect.TypeFor[registry.Settings]())
 }
 
+func (c SettingsChange) names() string { return strings.Join(slices.Sorted(maps.Keys(c)), ", ") }
+
 func (a *API) routeSettings(r router) {
+	const whose = "An agency's API key has the agency's settings, whose defaults are the installation's."
 	handle(r, "get-settings", "GET /api/settings", a.getSettings, readsWeddings(),
-		"Get the settings that can change while the nodes run", details(strings.TrimSpace(plannersOnlyDoc)))
-	handle(r, "patch-settings", "PATCH /api/settings", a.patchSettings, needs(access.Admin),
-		"Change settings on all nodes", details("Settings that are left out keep their values. A locked setting is refused."))
+		"Get the settings that can change while the nodes run", details(whose+plannersOnlyDoc))
+	handle(r, "patch-settings", "PATCH /api/settings", a.patchSettings, needs(access.SettingsWrite),
+		"Change settings on all nodes", details("Settings that are left out keep their values. A locked setting is refused. "+whose))
 }
 
-// stored returns the registry's record, which is empty if the integrations are kept elsewhere.
-func (a *API) stored() *registry.Stored {
-	if r, ok := a.cfg.Integrations.(*registry.Registry); ok {
-		return r.Stored()
+// stored returns the record of an agency or, if there is no such agency, that of the installation.
+func (a *API) stored(agency string) *registry.Stored {
+	if a.registry == nil {
+		return &registry.Stored{}
 	}
-	return &registry.Stored{}
+	return cmp.Or(a.registry.Stored(agency), a.registry.Stored(""))
 }
 
-func (a *API) changeStored(ctx context.Context, edit func(*registry.Stored) error) error {
-	if r, ok := a.cfg.Integrations.(*registry.Registry); ok {
-		return r.Change(ctx, edit)
+func (a *API) changeStored(ctx context.Context, agency string, edit func(*registry.Stored) error) error {
+	if a.registry == nil {
+		return problem.New(problem.NotFound, "this node stores no settings")
 	}
-	return problem.New(problem.NotFound, "this node stores no settings")
+	return a.registry.Change(ctx, agency, edit)
 }
 
-// Settings returns the settings that are in effect. It checks no permissions.
-func (a *API) Settings() (s registry.Settings) {
-	if r, ok := a.cfg.Integrations.(*registry.Registry); ok {
-		s = *r.Settings()
+// SettingsOf returns the settings that are in effect for an agency, or for the installation. It checks no permissions.
+func (a *API) SettingsOf(agency string) (s registry.Settings) {
+	if a.registry != nil {
+		s = *a.registry.SettingsOf(agency)
 	}
-	if len(a.cfg.Portal.Accounts) > 0 {
+	own := registry.Settings{}
+	if a.hasAgency(agency) {
+		own = a.stored(agency).Settings
+	}
+	if len(a.cfg.Portal.Accounts) > 0 && len(own.Accounts) == 0 {
 		s.Accounts = a.cfg.Portal.Accounts
 	}
-	s.URL, s.Country = cmp.Or(strings.TrimRight(a.cfg.Portal.URL, "/"), s.URL), cmp.Or(a.cfg.Country, s.Country)
+	s.URL, s.Country = cmp.Or(strings.TrimRight(a.cfg.Portal.URL, "/"), s.URL), cmp.Or(own.Country, a.cfg.Country, s.Country)
 	return s
 }
 
+// Settings is SettingsOf for the installation.
+func (a *API) Settings() registry.Settings { return a.SettingsOf("") }
+
+func (l Local) settings() registry.Settings { return l.api.SettingsOf(l.who.Agency()) }
+
+// locked returns the settings that the caller cannot change for an agency, or for the installation.
+func (a *API) locked(c caller, agency string) []string {
+	switch {
+	case c.Agency() != "":
+		return []string{"messagesPerDay", "url"}
+	case agency != "":
+		return []string{"url"}
+	case a.registry != nil:
+		return a.registry.Fixed()
+	}
+	return nil
+}
+
 func (a *API) getSettings(ctx context.Context, _ *struct{}) (*body[Setup], error) {
-	if err := requireAllOwners(ctx, "the settings are the planner's"); err != nil {
+	if err := requirePlanner(ctx, "the settings are the planner's"); err != nil {
 		return nil, err
 	}
-	s := Setup{Settings: a.Settings()}
-	if r, ok := a.cfg.Integrations.(*registry.Registry); ok {
-		s.Locked = r.Fixed()
-	}
+	c := callerOf(ctx)
+	s := Setup{Settings: a.SettingsOf(c.Agency()), Locked: a.locked(c, c.Agency())}
 	if a.cfg.Weddings != nil {
 		if u, err := url.Parse(a.cfg.Weddings.LinkURL()); err == nil && access.Loopback(u.Host) {
 			s.LoopbackLinks = u.String()
 		}
 	}
-	s.FailedTests = slices.DeleteFunc(slices.Clone(a.stored().FailedTests), func(id string) bool { return !slices.Contains(s.Accounts, id) })
+	s.FailedTests = slices.DeleteFunc(slices.Clone(a.stored(c.Agency()).FailedTests), func(id string) bool { return !slices.Contains(s.Accounts, id) })
 	return &body[Setup]{s}, nil
 }
 
 func (a *API) patchSettings(ctx context.Context, in *body[SettingsChange]) (_ *body[Setup], err error) {
-	names := slices.Sorted(maps.Keys(in.Body))
-	defer func() { a.audit(ctx, nil, "settings.change", "", strings.Join(names, ", "), err) }()
-	now, err := a.getSettings(ctx, nil)
-	if err != nil {
-		return nil, err
+	defer func() { a.audit(ctx, nil, "settings.change", "", in.Body.names(), err) }()
+	if err = requirePlanner(ctx, "the settings are the planner's"); err == nil {
+		err = a.changeSettings(ctx, callerOf(ctx).Agency(), in.Body)
 	}
-	if at := slices.IndexFunc(names, func(name string) bool { return slices.Contains(now.Body.Locked, name) }); at >= 0 {
-		return nil, &event.FieldError{Field: names[at], Reason: "is set in the node's configuration; change it there, or remove it there first"}
-	}
-	patch, _ := json.Marshal(in.Body) // it has been validated as JSON
-	err = a.changeStored(ctx, func(r *registry.Stored) error {
-		s := &r.Settings
-		if err := json.Unmarshal(patch, s); err != nil {
-			return err
-		}
-		for _, id := range s.Accounts {
-			if in.Body["accounts"] != nil && !slices.Contains(now.Body.Accounts, id) && len(a.cfg.Contacts.Accounts(id)) == 0 {
-				return &event.FieldError{Field: "accounts", Reason: fmt.Sprintf("%.80q is not an enabled email, SMS or WhatsApp integration; create it first", id)}
-			}
-		}
-		s.Accounts = distinct(s.Accounts)
-		if slices.Contains(now.Body.Locked, "country") { // the planner's number may need it
-			s.Country = now.Body.Country
-		}
-		return s.Check()
-	})
 	if err != nil {
 		return nil, err
 	}
 	return a.getSettings(ctx, nil)
+}
+
+// agencySettings are the settings that the installation has in its accounts and its configuration instead.
+var agencySettings = []string{"color", "replyTo", "language", "factOwners", "preflightAt", "messagesPerDay"}
+
+// changeSettings changes the settings of the installation or of an agency, which it creates if necessary.
+func (a *API) changeSettings(ctx context.Context, agency string, change SettingsChange) error {
+	for _, name := range slices.Sorted(maps.Keys(change)) {
+		switch locked := slices.Contains(a.locked(callerOf(ctx), agency), name); {
+		case locked && agency != "":
+			return &event.FieldError{Field: name, Reason: "is the installation's to decide; leave it out, or ask an admin"}
+		case locked:
+			return &event.FieldError{Field: name, Reason: "is set in the node's configuration; change it there, or remove it there first"}
+		case agency == "" && slices.Contains(agencySettings, name):
+			return &event.FieldError{Field: name, Reason: "is a setting of agencies; set the installation's in its accounts or its configuration"}
+		}
+	}
+	patch, _ := json.Marshal(change) // it has been validated as JSON
+	return a.changeStored(ctx, agency, func(r *registry.Stored) error {
+		s := &r.Settings
+		if _, replaced := change["factOwners"]; replaced {
+			s.FactOwners = nil
+		}
+		if err := json.Unmarshal(patch, s); err != nil {
+			return err
+		}
+		if s.Accounts = distinct(s.Accounts); change["accounts"] != nil {
+			if err := a.checkNewAccounts(agency, s.Accounts); err != nil {
+				return err
+			}
+		}
+		if err := wedding.CheckOwners(s.FactOwners); err != nil {
+			return &event.FieldError{Field: "factOwners", Reason: err.Error()}
+		}
+		if agency != "" && strings.TrimSpace(s.Name) == "" {
+			return &event.FieldError{Field: "name", Reason: "is required, because the agency's messages have it"}
+		}
+		if change["plannerMobile"] != nil && s.Country == "" { // the number may need it
+			s.Country = a.Settings().Country
+		}
+		return s.Check()
+	})
+}
+
+// checkNewAccounts returns an error unless each account is in use already, or is a working one of the agency or the installation.
+func (a *API) checkNewAccounts(agency string, ids []string) error {
+	for _, id := range ids {
+		e, ok := a.cfg.Integrations.Lookup(id)
+		usable := ok && len(a.cfg.Contacts.Accounts(id)) > 0 && (agency == "" || maps.Equal(e.Integration.Owner, event.AgencyOwner(agency)))
+		if !usable && !slices.Contains(a.Settings().Accounts, id) && !slices.Contains(a.SettingsOf(agency).Accounts, id) {
+			return &event.FieldError{Field: "accounts", Reason: fmt.Sprintf("%.80q is not an enabled email, SMS or WhatsApp integration; create it first", id)}
+		}
+	}
+	return nil
 }
 
 // failedTestsKept limits the size of the stored record.
@@ -127,10 +183,11 @@ const failedTestsKept = 200
 
 // noteTest remembers whether an integration's last test failed.
 func (a *API) noteTest(ctx context.Context, id string, failed bool) {
-	if slices.Contains(a.stored().FailedTests, id) == failed {
+	agency := callerOf(ctx).Agency()
+	if slices.Contains(a.stored(agency).FailedTests, id) == failed {
 		return
 	}
-	_ = a.changeStored(ctx, func(r *registry.Stored) error { // the caller gets the test's result in any case
+	_ = a.changeStored(ctx, agency, func(r *registry.Stored) error { // the caller gets the test's result in any case
 		if r.FailedTests = slices.DeleteFunc(r.FailedTests, func(other string) bool { return other == id }); failed {
 			r.FailedTests = append(r.FailedTests[max(0, len(r.FailedTests)+1-failedTestsKept):], id)
 		}

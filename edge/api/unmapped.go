@@ -78,7 +78,7 @@ func (a *API) markUnmapped(all []event.Health) {
 		if !slices.ContainsFunc(byTarget[target{integration: in.ID}], feeds) && !slices.ContainsFunc(byTarget[target{category: in.Category}], feeds) &&
 			(!a.cfg.Contacts.Shareable(in) || !accounts()[in.ID]) {
 			h.Reason = UnmappedReason
-		} else if h.Attempts == 0 && slices.Contains(a.stored().FailedTests, in.ID) {
+		} else if h.Attempts == 0 && slices.Contains(a.stored(event.AgencyOf(in.Owner)).FailedTests, in.ID) {
 			h.Reason = TestFailedReason
 		}
 	}

@@ -28,8 +28,11 @@ func mayReadWeddings(c *access.Caller) bool {
 // idsOf returns a wedding's ID, followed by its aliases.
 func idsOf(e *wedding.Entry) []string { return append([]string{wedding.PublicID(e.ID)}, e.Aliases...) }
 
-// viewerOf reports whether a caller may see a wedding, and as which owner. The owner is nil for the product itself.
+// viewerOf reports whether a caller may see a wedding, and as which owner. The owner is nil for the product and the wedding's agency.
 func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool) {
+	if c.Agency() != "" {
+		return nil, e.Agency == c.Agency()
+	}
 	if !c.SomeChannels() {
 		viewer = c.Owner()
 		return viewer, e.Admits(viewer)
@@ -102,13 +105,26 @@ func (a *API) visibleWedding(ctx context.Context, id string) (*wedding.Wedding, 
 	return w, viewer, err
 }
 
-// managedWedding is like visibleWedding, but requires an unrestricted caller; see requireAllOwners.
+// managedWedding is like visibleWedding, but requires a planner; see requirePlanner.
 func (a *API) managedWedding(ctx context.Context, id, why string) (*wedding.Wedding, error) {
-	if err := requireAllOwners(ctx, why); err != nil {
+	if err := requirePlanner(ctx, why); err != nil {
 		return nil, err
 	}
 	w, _, err := a.visibleWedding(ctx, id)
 	return w, err
+}
+
+// weddingOrNew returns a wedding that the caller may see or, if there is none and the caller may create it, its first record.
+func (a *API) weddingOrNew(ctx context.Context, id string) (*wedding.Wedding, error) {
+	switch w, _, err := a.readWedding(ctx, id); {
+	case !errors.Is(err, wedding.ErrNotFound):
+		return w, err
+	case errors.Is(err, errHidden), !mayCreateWedding(callerOf(ctx).Caller, id):
+		return nil, unknownWedding(id)
+	}
+	w := wedding.New(id)
+	w.Agency = callerOf(ctx).Agency()
+	return w, a.checkNewWedding(id)
 }
 
 // checkNewWedding returns a problem if no wedding can be created with the ID.

@@ -87,7 +87,7 @@ func (p *Portal) dress(l *link) {
 	l.methods = methodsOf(l.weddings.Directory(), l.wedding, l.person)
 	var own lang
 	for _, m := range l.methods {
-		page := p.cfg.API.PageOf(m.Integration)
+		page := p.cfg.API.PageFor(l.wedding.Agency, m.Integration)
 		l.page.Name, l.page.Logo, l.page.Color = cmp.Or(l.page.Name, page.Name), cmp.Or(l.page.Logo, page.Logo), cmp.Or(l.page.Color, page.Color)
 		own = cmp.Or(own, langOf(page.Language))
 	}
@@ -110,7 +110,7 @@ func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []
 		if w.PersonKey(r) != person && r.Owner.String() != person { // only the owner names a removed participant
 			continue
 		}
-		if m, ok := dir.Describe(r.Address); ok {
+		if m, ok := w.Describe(dir, r.Address); ok {
 			add(m)
 		}
 	}

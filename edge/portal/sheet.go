@@ -243,3 +243,11 @@ func mapURL(place string) string {
 }
 
 func telURL(phone string) string { return "tel:" + strings.ReplaceAll(phone, " ", "") }
+
+// plannerPhone returns the number that suppliers call about a wedding of an agency, or of none.
+func (p *Portal) plannerPhone(agency string) string {
+	if agency == "" && p.cfg.PlannerPhone != "" {
+		return p.cfg.PlannerPhone
+	}
+	return p.cfg.API.SettingsOf(agency).PlannerMobile
+}

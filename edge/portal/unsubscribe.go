@@ -92,7 +92,7 @@ func (p *Portal) unsubscribe(w http.ResponseWriter, l *link) {
 	}
 	for i, s := range all {
 		for _, m := range s.methods {
-			if err := l.weddings.SetSubscribed(l.Context(), m, undo); err != nil {
+			if err := l.weddings.For(l.wedding.Agency).SetSubscribed(l.Context(), m, undo); err != nil {
 				p.refuseLink(w, l.Request, err)
 				return
 			}

@@ -62,6 +62,7 @@ const (
 	WeddingUnknown     = "wedding_unknown"
 	ParticipantUnknown = "participant_unknown"
 	ConflictUnknown    = "conflict_unknown"
+	AgencyUnknown      = "agency_unknown"
 	ContactUnknown     = "contact_unknown"
 	ContactExists      = "contact_exists"
 
@@ -227,6 +228,7 @@ var table = map[string]Kind{
 	WeddingUnknown:     {Status: 404, Title: "Wedding not found"},
 	ParticipantUnknown: {Status: 404, Title: "Participant not found"},
 	ConflictUnknown:    {Status: 404, Title: "Conflict not found"},
+	AgencyUnknown:      {Status: 404, Title: "Agency not found"},
 	ContactUnknown:     {Status: 404, Title: "Contact not found"},
 	ContactExists:      {Status: 409, Title: "The owner already has a contact"},
 

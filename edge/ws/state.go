@@ -47,7 +47,7 @@ func presentFacts(_ Weddings, w *wedding.Wedding, v *viewer) (payload, unversion
 
 // presentRecipients has the answers and the addresses, so it is only for the planner.
 func presentRecipients(all Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
-	if v == nil || !v.Planner {
+	if v == nil || !v.Planner && !w.PlannedBy(v.Owner) {
 		return nil, nil
 	}
 	rows := append([]wedding.Row{}, all.Rows(w)...)
@@ -67,7 +67,7 @@ func (h *hub) stateOf(name string) (*stateKind, string) {
 // viewer is the weddingViewer claim, which decides how much of a wedding a client sees. A nil *viewer sees only the facts.
 type viewer struct {
 	Planner bool          `json:"planner"` // sees everything
-	Owner   wedding.Owner `json:"owner"`   // sees the weddings that admit this owner, with the owner's bookings
+	Owner   wedding.Owner `json:"owner"`   // sees the weddings that admit this owner, with the owner's bookings; an agency sees all of its own
 	Link    string        `json:"link"`    // sees the version of the wedding that accepts this confirmation link; see Server.LinkToken
 }
 

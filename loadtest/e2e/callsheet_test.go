@@ -33,6 +33,16 @@ func TestFirstDayInTheBrowser(t *testing.T) {
 	runWithMail(ctx, t, node, "firstDay")
 }
 
+// TestAgenciesInTheBrowser runs loadtest/js/admin/agencies.mjs. Two agencies work side by side, and share a supplier.
+func TestAgenciesInTheBrowser(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, 6*time.Minute)
+	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail")
+	node.start(ctx)
+	runWithMail(ctx, t, node, "agencies")
+}
+
 // runWithMail runs a browser suite beside an SMTP server, and stops the node.
 func runWithMail(ctx context.Context, t *testing.T, node *testNode, suite string) {
 	t.Helper()

@@ -12,6 +12,7 @@
 //   firstDay = {…}                           // flows that begin on an empty node
 //   people = {…}                             // flows that get a node with a mail account and OpenID Connect
 //   google, googleInFrame = {…}              // flows that google_test.go starts, with Google's simulator
+//   agencies = {…}                           // flows that get an empty node with a mail account
 //   confirmations = {…}                      // flows that get a node with reminders on
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
@@ -197,7 +198,7 @@ for (const file of files) {
         throw e;
       }
     });
-    if (failed && suite === 'firstDay') break; // its later flows would only time out
+    if (failed && ['firstDay', 'agencies'].includes(suite)) break; // its later flows would only time out
   }
 }
 

@@ -147,7 +147,7 @@ func encodeDigest(entry *registry.Entry, parts []digestPart) (json.RawMessage, e
 // EncodeDigest returns one body for several events, each as its match maps it.
 func EncodeDigest(entry *registry.Entry, matches []registry.Match, events []*event.Event) (_ json.RawMessage, err error) {
 	defer routing.Recovered(&err)
-	conn, err := entry.Connection()
+	conn, err := entry.ConnectionFor(events[len(events)-1].Agency())
 	if err != nil {
 		return nil, err
 	}

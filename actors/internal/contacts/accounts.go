@@ -58,7 +58,7 @@ func (d *draft) chooseAccount(a ContactAddress, parsed address.Address) (Account
 		case err != nil && (a.Kind != "" || a.Account != ""):
 			reason = err.Reason
 		case err != nil:
-		case e != nil && d.by.manages(e.Integration.Owner, e.Integration.ChargedTo):
+		case e != nil && d.by.Agency != "", e != nil && d.by.manages(e.Integration.Owner, e.Integration.ChargedTo):
 			return account, nil
 		default: // the owner could otherwise send to anyone in the planner's name
 			reason = fmt.Sprintf("%q must be verified with a code, because the API key has no access to the account; add it in the portal", a.Address)

@@ -33,7 +33,7 @@ const (
 // Create stores a new contact. If c has no owner, it gets a new supplierId. Create returns ErrExists if the owner has one.
 func (s *Service) Create(ctx context.Context, by Editor, c Contact) (Contact, error) {
 	if len(c.Owner) == 0 {
-		c.Owner = map[string]string{wedding.SupplierVar: "s0" + strings.ToLower(rand.Text()[:12])} // the digit marks it as an ID in a channel
+		c.Owner = map[string]string{wedding.SupplierVar: event.AgencyID(by.Agency, "s0"+strings.ToLower(rand.Text()[:12]))} // the digit marks it as an ID in a channel
 	}
 	if err := s.CheckOwner(c.Owner); err != nil {
 		return Contact{}, err
@@ -175,6 +175,8 @@ func (d *draft) prepare(edit func(*Contact) error, channels []string) (*plan, er
 		case !a.Managed:
 			return nil, &event.FieldError{Field: "addresses", Reason: fmt.Sprintf(
 				"%q is missing, but it is set in the integration %s, which an admin has created; keep it in the list, or delete that integration", a.Address, a.Integration)}
+		case a.Verified && d.by.Agency != "":
+			return nil, errVerified(a.Address)
 		default:
 			p.removed = append(p.removed, a)
 		}

@@ -206,6 +206,11 @@ func (s *Service) OfIntegration(in *event.Integration) string {
 	return ""
 }
 
+// Verified reports whether an integration is an address that its owner has verified.
+func (s *Service) Verified(in *event.Integration) bool {
+	return linkOf(s.registry.Contact(registry.ContactID(in.Owner)), in.ID).Verified
+}
+
 // OfMapping returns the ID of the contact that a mapping belongs to, or "".
 func (s *Service) OfMapping(m *event.Mapping) string {
 	if len(m.Targets) != 1 {

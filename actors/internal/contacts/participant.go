@@ -14,12 +14,24 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
+// errShared means that an agency has tried to change the address of one of the product's suppliers.
+var errShared = refusef("this supplier may also work for other agencies, so only she or an admin can change her addresses; call her, or ask her to use her portal")
+
 // Join adds a participant to a wedding or updates one, like [weddings.Client.SetParticipant]. It makes the participant
 // reachable at email and mobile, which may be empty.
 //
 // Each replaces the contact's first address of its kind, unless the owner has verified that one or an admin manages
 // it. An address that repeats the last one given here does not undo a correction.
 func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Participant, email, mobile string) error {
+	if by.Agency != "" && !by.manages(p.Owner, "") {
+		has := s.Of(Editor{}, p.Owner).Addresses
+		for _, text := range []string{email, mobile} {
+			if text != "" && !slices.ContainsFunc(has, func(a ContactAddress) bool { return a.is(ContactAddress{Address: text}, by.Country) }) {
+				return errShared
+			}
+		}
+		email, mobile, p.Notify = "", "", cmp.Or(p.Notify, new(true))
+	}
 	if email == "" && mobile == "" {
 		return s.weddings.SetParticipant(ctx, id, p)
 	}
@@ -166,6 +178,10 @@ func refusef(format string, args ...any) *event.FieldError {
 	return &event.FieldError{Reason: fmt.Sprintf(format, args...)}
 }
 
+func errVerified(address string) *event.FieldError {
+	return refusef("%q is an address that its owner has verified, so only she can change it, in her portal", address)
+}
+
 // Correction is a participant's correct address. Its other fields are optional, and select the method that it is for.
 type Correction struct {
 	Address     string
@@ -180,11 +196,17 @@ type Correction struct {
 // The editor need not have access to integrations and mappings. Correct therefore changes only this participant's
 // address, and its errors describe nothing but the participant's methods.
 func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p *wedding.Participant, wanted Correction) error {
+	if by.Agency != "" && !by.manages(p.Owner, "") {
+		return errShared
+	}
 	var m wedding.Method
 	var to string
 	err := s.update(ctx, by, p.Owner, func(d *draft) (err error) {
 		if m, to, err = d.chooseMethod(s.weddings.Directory().Methods(w, p), wanted); err != nil {
 			return err
+		}
+		if by.Agency != "" && m.Contact != to && linkOf(d.record, m.Integration).Verified {
+			return errVerified(m.Contact)
 		}
 		d.record.Name, d.record.Role = cmp.Or(d.record.Name, p.Name), cmp.Or(d.record.Role, p.Role)
 		switch d.noteReplaced(m.Contact, to); {

@@ -48,6 +48,8 @@ type Editor struct {
 	Accounts []string // the integrations through which new addresses are reached, in order of preference
 	Channels []string // patterns of an owner's channels, such as supplier:dashboard:{supplierId}
 	Country  string   // of phone numbers that have no country code; may be empty
+	// Agency is set if the editor is one. It may use all Accounts, but may not change an address that is verified.
+	Agency string
 	// Audit, if not nil, is called after each write to an integration or a mapping. of is that integration, or the target.
 	Audit func(action, id string, of *event.Integration, err error)
 }

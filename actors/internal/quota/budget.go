@@ -1,6 +1,7 @@
 package quota
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -118,9 +119,14 @@ func longHash(text string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// limitOf returns a tenant's budget.
+func (a *Accounts) limitOf(tenant string) int {
+	return cmp.Or(a.Registry.SettingsOf(a.Registry.AgencyOfTenant(tenant)).MessagesPerDay, a.MessagesPerDay)
+}
+
 func (a *Accounts) budgetError(tenant, remedy string) *event.OwnerLimitError {
 	a.Reached.WithLabelValues(budgetSetting).Inc()
-	return &event.OwnerLimitError{Tenant: tenant, Setting: budgetSetting, Limit: a.MessagesPerDay, Remedy: remedy}
+	return &event.OwnerLimitError{Tenant: tenant, Setting: budgetSetting, Limit: a.limitOf(tenant), Remedy: remedy}
 }
 
 // ChargeDelivery counts a delivery toward its owner's budget, once. It returns an *event.OwnerLimitError if the
@@ -134,7 +140,7 @@ func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.D
 			}
 			b.today(a.Now())
 			b.add(charge, d.Author)
-			spent = b.exceeds(a.MessagesPerDay, d.Author) && !exempt
+			spent = b.exceeds(a.limitOf(tenant), d.Author) && !exempt
 			return !spent
 		})
 	}
@@ -185,12 +191,12 @@ func (a *Accounts) ChargeTest(ctx context.Context, in *event.Integration, dryRun
 		now := a.Now()
 		b.today(now)
 		messages, tests = b.Messages.add(now, 24*time.Hour), b.Tests.add(now, time.Hour)
-		return !dryRun && messages <= a.MessagesPerDay && tests <= maxTestsPerHour
+		return !dryRun && messages <= a.limitOf(in.Tenant()) && tests <= maxTestsPerHour
 	})
 	switch {
 	case err != nil:
 		return err
-	case messages > a.MessagesPerDay:
+	case messages > a.limitOf(in.Tenant()):
 		return a.budgetError(in.Tenant(), "try again after midnight UTC")
 	case tests > maxTestsPerHour:
 		return &event.OwnerLimitError{Tenant: in.Tenant(), Setting: "on tests and codes per hour", Limit: maxTestsPerHour, Remedy: "try again in an hour"}

@@ -48,12 +48,16 @@ type Joiner struct {
 	Dispatcher *Dispatcher
 }
 
-// Join implements journal.Joiner. Of a batch, it combines the earliest weddings.
+// Join implements journal.Joiner. Of a batch, it combines the earliest weddings. A message is from one agency.
 func (j Joiner) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+	own := slices.DeleteFunc(slices.Clone(ds), func(d *event.Delivery) bool { return d.Agency != ds[0].Agency })
 	if !journal.Batched(ds[0]) {
+		if len(own) < len(ds) {
+			return nil, nil
+		}
 		return j.Joiner.Join(ctx, ds)
 	}
-	groups := j.Dispatcher.nextMessage(ds)
+	groups := j.Dispatcher.nextMessage(own)
 	if IsReminder(ds[0].Channel) {
 		return j.Dispatcher.joinUpdates(ctx, groups)
 	}

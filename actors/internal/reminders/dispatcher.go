@@ -70,7 +70,7 @@ func New(cfg Config) *Dispatcher {
 
 // needsPlan reports whether an upcoming wedding was last changed while reminders or updates were off, or is rerouted.
 func (d *Dispatcher) needsPlan(e *wedding.Entry) bool {
-	return (d.Weddings.Reminds() && !e.Planned || d.Weddings.Notify && !e.Notifying) && e.Private == "" && len(e.Owners) > 0 &&
+	return (d.Weddings.Reminds(e.Agency) && !e.Planned || d.Weddings.Notify && !e.Notifying) && e.Private == "" && len(e.Owners) > 0 &&
 		d.upcoming(e) || d.rerouted(e)
 }
 

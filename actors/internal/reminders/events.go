@@ -67,7 +67,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 	} else if !w.Awaits(n.Person, n.At, n.At) {
 		return nil
 	}
-	ev, err := d.newEvent(w, noticeID(w, n), event.PlannerChannel, eventType, about)
+	ev, err := d.newEvent(w, noticeID(w, n), event.PlannerChannelOf(w.Agency), eventType, about)
 	if err != nil {
 		return err
 	}

@@ -67,7 +67,7 @@ func (d *Dispatcher) update(ctx context.Context, w *wedding.Wedding, n wedding.N
 	}
 	stored.Seq = at.Seq
 	dl := routing.NewDelivery(stored, &u.match.Entry.Integration, origin.UnmappedVars(), stored.AcceptedAt)
-	dl.Recipient, dl.ID, dl.Contents = n.To.To, event.AddressedID(dl.ID, n.To.To), contents
+	dl.Recipient, dl.ID, dl.Contents, dl.Agency = n.To.To, event.AddressedID(dl.ID, n.To.To), contents, w.Agency
 	d.hold(dl, &u)
 	d.batch(ctx, dl, &u, n.Update)
 	b := d.Writer.NewBatch(stored)

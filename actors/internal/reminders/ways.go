@@ -41,7 +41,7 @@ func (d *Dispatcher) followWays(ctx context.Context) {
 	})()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Marks.Changed(), time.Now()
-		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return d.followsWays(e) || d.Weddings.Reminds() && !e.Planned }}) {
+		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return d.followsWays(e) || d.Weddings.Reminds(e.Agency) && !e.Planned }}) {
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))

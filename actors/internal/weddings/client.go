@@ -10,10 +10,22 @@ import (
 
 // Client reads and changes weddings, on any node. Wherever it takes an ID, an alias or an explicit form works too. It checks no
 // permissions; see [wedding.Wedding.Admits]. Its methods may be called concurrently.
-type Client struct{ s *Service }
+type Client struct {
+	s      *Service
+	agency string
+}
 
 // NewClient returns a Client.
-func NewClient(s *Service) *Client { return &Client{s} }
+func NewClient(s *Service) *Client { return &Client{s: s} }
+
+// For returns a Client whose lists, preflights and reviews cover only an agency's weddings, or all if agency is empty.
+// An unsubscription through it applies only to that agency.
+func (c *Client) For(agency string) *Client { return &Client{c.s, agency} }
+
+// Assign is like [wedding.Wedding.Assign]. It creates the wedding if necessary.
+func (c *Client) Assign(ctx context.Context, id, agency string) error {
+	return c.command(ctx, id, &Command{Assign: &agency})
+}
 
 // Get returns a copy of a wedding's record, or wedding.ErrNotFound. It starts no actor.
 func (c *Client) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
@@ -29,6 +41,7 @@ func (c *Client) Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, e
 	if err := c.s.Index.Await(ctx); err != nil {
 		return nil, err
 	}
+	q.Agency = cmp.Or(c.agency, q.Agency)
 	return c.s.Index.Find(q), nil
 }
 

@@ -59,7 +59,7 @@ func (k *Keeper) wake(ctx context.Context, m *Wake) (Result, error) {
 	k.noteWays(dir)
 	again := k.w.BringUpToDate(dir, k.Now())
 	reminders := k.Reminders
-	reminders.Enabled = k.Reminds()
+	reminders.Enabled = k.Reminds(k.w.Agency)
 	k.w.Due, k.w.Planned, k.w.Notifying, k.mustSave = k.w.Remind(dir, reminders, k.Now()), reminders.Enabled, k.Notify, true
 	k.wakeBy(again)
 	k.alert()
@@ -123,7 +123,7 @@ func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
 // replan makes the wedding due, because its reminders or updates may have changed.
 func (k *Keeper) replan() {
-	if k.w.Planned, k.w.Notifying = k.Reminds(), k.Notify; (k.w.Planned || k.w.KeepsUpToDate()) && len(k.w.Participants) > 0 && k.w.Private == nil {
+	if k.w.Planned, k.w.Notifying = k.Reminds(k.w.Agency), k.Notify; (k.w.Planned || k.w.KeepsUpToDate()) && len(k.w.Participants) > 0 && k.w.Private == nil {
 		k.w.Due = time.Unix(1, 0).UTC()
 	}
 }

@@ -38,7 +38,7 @@ func rank(m wedding.Method) int { return cmp.Or(adapter.ReachByKind(m.Kind).Rank
 // Methods implements wedding.Directory.
 func (d *directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods []wedding.Method) {
 	add := func(a wedding.Address, quiet *event.QuietHours) {
-		m, ok := d.Describe(a)
+		m, ok := d.DescribeFor(w.Agency, a)
 		if ok && !slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Address == a }) {
 			m.QuietUntil = quietUntil(quiet, d.Now())
 			methods = append(methods, m)
@@ -114,6 +114,18 @@ func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, own
 		}
 	}
 	return nil
+}
+
+// DescribeFor implements [wedding.Wedding.Describe].
+func (d *directory) DescribeFor(agency string, a wedding.Address) (wedding.Method, bool) {
+	m, ok := d.Describe(a)
+	if agency == "" || m.Kind == wedding.KindSystem || d.Marks.empty() {
+		return m, ok
+	}
+	if entry, found := d.Registry.Lookup(a.Integration); found {
+		m.Unreachable = d.Marks.reasonFor(agency, d.contactOf(&entry.Integration, m.Contact))
+	}
+	return m, ok
 }
 
 // Describe implements wedding.Directory.

@@ -36,6 +36,8 @@ func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error)
 	case other.AliasOf == k.id: // an earlier attempt has stored the pointer
 	case other.AliasOf != "", other.Merging:
 		return refuse("is being merged with another wedding; try again")
+	case other.Agency != "" && k.w.Agency != "" && other.Agency != k.w.Agency:
+		return refuse("belongs to another agency")
 	case other.WeddingID != "", len(other.Aliases) > 0:
 		return refuse("has ids that must keep leading to it; open that wedding, and merge this one into it")
 	case !k.w.HasRoomForAlias():

@@ -30,9 +30,10 @@ type Index struct {
 
 	mu      sync.RWMutex
 	entries []indexed
-	at      map[string]int    // position in entries, by key
-	aliases map[string]string // key, by each ID that differs from it
-	private map[string]int    // number of private records, by owner
+	at      map[string]int      // position in entries, by key
+	aliases map[string]string   // key, by each ID that differs from it
+	private map[string]int      // number of private records, by owner
+	planned map[string][]string // keys, by agency
 }
 
 // indexed is an entry with the values that queries compare.
@@ -64,7 +65,7 @@ func (x indexed) compare(other indexed) int {
 
 // NewIndex returns an empty Index.
 func NewIndex(common *deps.Common) *Index {
-	return &Index{common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{}}
+	return &Index{common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{}, planned: map[string][]string{}}
 }
 
 // Follow loads the index and keeps it up to date, until ctx is done.
@@ -116,6 +117,9 @@ func (x *Index) change(id string, data []byte) {
 	if e.Private != "" {
 		x.private[e.Private]++
 	}
+	if e.Agency != "" {
+		x.planned[e.Agency] = append(x.planned[e.Agency], id)
+	}
 }
 
 func (x *Index) remove(id string) {
@@ -131,6 +135,9 @@ func (x *Index) remove(id string) {
 	}
 	if x.private[old.Private]--; x.private[old.Private] <= 0 {
 		delete(x.private, old.Private)
+	}
+	if old.Agency != "" {
+		x.planned[old.Agency] = slices.DeleteFunc(x.planned[old.Agency], func(key string) bool { return key == id })
 	}
 	x.entries[at], x.at[x.entries[last].Key] = x.entries[last], at
 	x.entries = slices.Delete(x.entries, last, last+1)
@@ -175,6 +182,23 @@ func (x *Index) lookup(id string) *wedding.Entry {
 	return nil
 }
 
+// hasAgencies reports whether any wedding has had an agency.
+func (x *Index) hasAgencies() bool {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return len(x.planned) > 0
+}
+
+// AgencyOf returns the agency of the wedding that a caller means by an ID, or "".
+func (x *Index) AgencyOf(id string) string {
+	if id != "" && x.hasAgencies() {
+		if e := x.Lookup(id); e != nil {
+			return e.Agency
+		}
+	}
+	return event.AgencyOfID(event.ParseWeddingName(id).ID) // the index may lack a new wedding
+}
+
 // Private returns the number of an owner's private records.
 func (x *Index) Private(owner wedding.Owner) int {
 	x.mu.RLock()
@@ -207,7 +231,14 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 		}
 	}
 	x.mu.RLock()
-	for _, e := range x.entries {
+	candidates := x.entries
+	if q.Agency != "" {
+		candidates = make([]indexed, len(x.planned[q.Agency]))
+		for i, key := range x.planned[q.Agency] {
+			candidates[i] = x.entries[x.at[key]]
+		}
+	}
+	for _, e := range candidates {
 		if e.day < first || e.day > last {
 			continue
 		}

@@ -136,6 +136,9 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 	k.w.V, k.w.Changed = event.Version, k.Now().UTC()
 	k.w.Recovery.Restores = len(k.knownGaps())
 	k.w.Claim(n)
+	if agency := event.AgencyOfID(n.ID); agency != "" && k.id == wedding.PublicID(k.id) && k.Registry.Stored(agency) != nil {
+		k.w.Agency = agency
+	}
 	return nil
 }
 

@@ -139,6 +139,19 @@ func (m *Marks) empty() bool {
 	return len(m.groups) == 0
 }
 
+// at returns the contact as one agency writes to it. Only an unsubscription is marked there.
+func (c contact) at(agency string) contact {
+	if agency != "" {
+		c.kind += "/" + agency
+	}
+	return c
+}
+
+// reasonFor is like reason, for the messages of an agency.
+func (m *Marks) reasonFor(agency string, c contact) string {
+	return cmp.Or(m.reason(c.at(agency)), m.reason(c))
+}
+
 // reason returns why a contact is unreachable, or "".
 func (m *Marks) reason(c contact) (why string) {
 	m.mu.RLock()

@@ -46,17 +46,27 @@ func (s *Service) MatchFor(w *wedding.Wedding, p *wedding.Participant, to weddin
 	return registry.Match{}, nil
 }
 
-// Reminds reports whether reminders are on.
-func (s *Service) Reminds() bool { return s.Reminders.Enabled || s.Registry.Settings().Reminders }
-
-// factOwners returns FactOwners, with the owner of the start and the status from the settings if it names neither.
-func (s *Service) factOwners() map[string]string {
-	by := s.Registry.Settings().MovedBy
-	if by == "" || s.FactOwners[wedding.FactStart]+s.FactOwners[wedding.FactStatus] != "" {
-		return s.FactOwners
+// Reminds reports whether reminders are on for the weddings of an agency, or of none.
+func (s *Service) Reminds(agency string) bool {
+	if own := s.Registry.Stored(agency); agency != "" && own != nil && own.Settings.Reminders != nil {
+		return *own.Settings.Reminders
 	}
-	owners := map[string]string{wedding.FactStart: by, wedding.FactStatus: by}
-	maps.Copy(owners, s.FactOwners)
+	return s.Reminders.Enabled || s.Registry.Settings().Reminds()
+}
+
+// factOwners returns the owners of facts in the weddings of an agency, or of none. The installation's MovedBy counts only if
+// FactOwners names neither the start nor the status.
+func (s *Service) factOwners(agency string) map[string]string {
+	settings, owners := s.Registry.SettingsOf(agency), s.FactOwners
+	if settings.FactOwners != nil {
+		owners = settings.FactOwners
+	}
+	by := settings.MovedBy
+	if by == "" || by == s.Registry.Settings().MovedBy && owners[wedding.FactStart]+owners[wedding.FactStatus] != "" {
+		return owners
+	}
+	owners = maps.Collect(maps.All(owners))
+	owners[wedding.FactStart], owners[wedding.FactStatus] = by, by
 	return owners
 }
 

@@ -31,9 +31,11 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 	for _, e := range entries {
 		listed[e.Key] = true
 	}
-	entries = append(entries, c.s.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool {
+	entries = append(entries, c.s.Index.Find(wedding.Query{Agency: c.agency, Match: func(e *wedding.Entry) bool {
 		return slices.ContainsFunc(e.Former, func(day string) bool { return first <= day && day <= last }) && !listed[e.Key]
 	}})...)
+	own := len(entries)
+	entries = append(entries, c.sharingSuppliers(entries, first, last)...)
 	unreviewed, _, err := c.Unreviewed(ctx, nil)
 	if err != nil {
 		return nil, err
@@ -62,9 +64,27 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	p := wedding.NewPreflight(days, slices.DeleteFunc(found, func(r *wedding.Readiness) bool { return r == nil }))
+	none := func(r *wedding.Readiness) bool { return r == nil }
+	p := wedding.NewPreflightBeside(days, slices.DeleteFunc(found[:own], none), slices.DeleteFunc(found[own:], none))
 	p.Unreviewed = len(unreviewed)
 	return p, nil
+}
+
+// sharingSuppliers returns the weddings between two dates that are not the client's agency's, but have a participant of
+// one of the given ones.
+func (c *Client) sharingSuppliers(entries []*wedding.Entry, first, last string) []*wedding.Entry {
+	if c.agency == "" || len(entries) == 0 {
+		return nil
+	}
+	working := map[string]bool{}
+	for _, e := range entries {
+		for _, owner := range e.Owners {
+			working[owner] = true
+		}
+	}
+	return c.s.Index.Find(wedding.Query{From: first, To: last, Match: func(e *wedding.Entry) bool {
+		return e.Agency != c.agency && slices.ContainsFunc(e.Owners, func(owner string) bool { return working[owner] })
+	}})
 }
 
 // stalled returns a function that says why an integration does not send, or returns "".

@@ -1,10 +1,12 @@
 package weddings
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -24,18 +26,20 @@ func (c *Client) PublishPreflight(ctx context.Context, id string, p *wedding.Pre
 	}
 	now := c.s.Now().UTC()
 	_, err = c.s.Journal.Append(ctx, &event.Event{
-		V: event.Version, ID: id, Channel: event.PreflightChannel, Type: event.WeddingPreflight, Payload: payload,
+		V: event.Version, ID: id, Channel: c.preflightChannel(), Type: event.WeddingPreflight, Payload: payload,
 		OccurredAt: now, AcceptedAt: now, Source: event.SystemSource, CorrelationID: id,
 	})
 	return err
 }
 
+func (c *Client) preflightChannel() string { return event.PlannerChannelOf(c.agency) + "preflight" }
+
 // PreflightRouted reports whether a mapping can send the preflight event to the planner.
 func (c *Client) PreflightRouted() bool {
-	ev := &event.Event{Channel: event.PreflightChannel, Type: event.WeddingPreflight, Payload: json.RawMessage(`{}`)}
+	ev := &event.Event{Channel: c.preflightChannel(), Type: event.WeddingPreflight, Payload: json.RawMessage(`{}`)}
 	chosen, conditional := c.s.Registry.Explain(ev)
 	return slices.ContainsFunc(slices.Concat(chosen, conditional), func(m registry.Match) bool {
-		return len(m.Entry.Integration.Owner) == 0 && c.s.Router.PassOver(m, ev) == ""
+		return c.s.Router.PassOver(m, ev) == ""
 	})
 }
 
@@ -45,7 +49,7 @@ type DailyPreflight struct {
 	Schedule wedding.PreflightSchedule
 	Healths  func(context.Context) []event.Health
 
-	done string // the last date that needs nothing more
+	done map[string]string // by agency, the last date that needs nothing more
 }
 
 // Run calls Check every minute while this node leads, until ctx is done.
@@ -62,17 +66,29 @@ func (d *DailyPreflight) Run(ctx context.Context) {
 
 // Check publishes today's preflight if it is due, a mapping routes it, and there is an upcoming wedding. A record in the
 // log keeps other nodes from publishing it again. Until that record is stored, the event's ID does.
+// Each agency has a preflight of its own.
 func (d *DailyPreflight) Check(ctx context.Context) (err error) {
-	date, due := d.Schedule.Due(d.Now())
-	if !due || date == d.done {
-		return nil
+	if d.done == nil {
+		d.done = map[string]string{}
 	}
-	defer func() {
-		if err == nil {
-			d.done = date
+	for _, agency := range append([]string{""}, d.Registry.Agencies()...) {
+		schedule := d.Schedule
+		if own := d.Registry.Stored(agency); agency != "" && own != nil {
+			schedule.At, schedule.TimeZone = cmp.Or(own.Settings.PreflightAt, schedule.At), cmp.Or(own.Settings.TimeZone, schedule.TimeZone)
 		}
-	}()
-	c, id := NewClient(d.Service), "preflight_"+date
+		if date, due := schedule.Due(d.Now()); due && date != d.done[agency] {
+			if failed := d.publish(ctx, agency, date); failed != nil {
+				err = errors.Join(err, failed)
+			} else {
+				d.done[agency] = date
+			}
+		}
+	}
+	return err
+}
+
+func (d *DailyPreflight) publish(ctx context.Context, agency, date string) error {
+	c, id := NewClient(d.Service).For(agency), strings.TrimSuffix("preflight_"+date+"_"+agency, "_")
 	if !c.PreflightRouted() {
 		return nil
 	}

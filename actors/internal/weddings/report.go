@@ -32,7 +32,7 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 			r.Updated = ""
 		}
 		switch r := k.w.Peek(to); {
-		case r.Personal && k.Reminds() && m.Outcome == event.Dead:
+		case r.Personal && k.Reminds(k.w.Agency) && m.Outcome == event.Dead:
 			k.w.Undelivered(k.w.PersonKey(r), to)
 			k.replan()
 		case (effect.Superseded || ended) && len(r.Pending) == 0 && k.w.Lags(r):

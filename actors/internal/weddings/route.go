@@ -68,7 +68,11 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 	if own := st.Author.Name(); own.IsNumber() && names[0] == (event.WeddingName{ID: own.ID}) {
 		names[0] = own
 	}
-	st.Read(ev, s.factOwners())
+	agency := s.Index.AgencyOf(names[0].String())
+	if agency != "" && st.Source == "api:"+event.AgencyVar+"="+agency {
+		st.Source = "api"
+	}
+	st.Read(ev, s.factOwners(agency))
 	return st
 }
 
@@ -184,6 +188,9 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 			d.Contents = []event.Content{wedding.FactsOnly(contents[0])}
 		}
 		due := result.Dues[i]
+		if d.Agency = ""; due.Admitted {
+			d.Agency = result.Summary.Agency
+		}
 		if due.Unaffected {
 			routed[i].Outcome, routed[i].Reason, d.Contents = event.Skipped, event.ReasonUnaffected, nil
 			continue

@@ -54,7 +54,7 @@ func (l ScreenedLog) propose(ctx context.Context, proposal *event.Event) {
 // screen returns the result of [wedding.Wedding.Screen]. It leaves a stranger's event as it is. If the wedding cannot be
 // read, every value that the sender does not own counts as a change.
 func (l ScreenedLog) screen(ctx context.Context, ev *event.Event) *event.Event {
-	if len(l.s.factOwners()) == 0 {
+	if len(l.s.factOwners("")) == 0 && !l.s.Index.hasAgencies() {
 		return nil
 	}
 	st := l.s.Statement(ev)

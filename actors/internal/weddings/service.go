@@ -62,6 +62,7 @@ type Command struct {
 	Report            *wedding.Report      `json:"report,omitempty"`
 	Patch             *Patch               `json:"patch,omitempty"`
 	SetParticipant    *wedding.Participant `json:"setParticipant,omitempty"`
+	Assign            *string              `json:"assign,omitempty"` // an agency, or "" for none
 	RemoveParticipant string               `json:"removeParticipant,omitempty"`
 	DismissConflict   string               `json:"dismissConflict,omitempty"`
 	Import            *Import              `json:"import,omitempty"`

@@ -14,9 +14,9 @@ func (s *Service) cancelSiblings(ctx context.Context, st *wedding.Statement, key
 	if st.ForSibling(event.WeddingName{}) == nil || key != wedding.PublicID(key) {
 		return nil
 	}
-	couple, now := st.Named()[0].ID, s.Now()
+	couple, now, agency := st.Named()[0].ID, s.Now(), s.Index.AgencyOf(key)
 	siblings, err := NewClient(s).Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
-		return slices.Contains(e.CoupleIDs, couple) && e.Key != key && e.Private == "" && e.OnOrAfter(now)
+		return slices.Contains(e.CoupleIDs, couple) && e.Key != key && e.Private == "" && e.Agency == agency && e.OnOrAfter(now)
 	}})
 	for _, e := range siblings {
 		if err == nil {

@@ -67,7 +67,7 @@ func (c *Client) Reconsider(ctx context.Context, id string) error {
 func (k *Keeper) reconsider() {
 	for _, row := range k.w.Rows(k.directory()) {
 		for _, m := range row.Methods {
-			if m.Unreachable != "" && row.Answer == nil && k.Reminds() {
+			if m.Unreachable != "" && row.Answer == nil && k.Reminds(k.w.Agency) {
 				k.w.Undelivered(row.Person, m.Address)
 			}
 		}
@@ -97,7 +97,7 @@ func (s *Service) Refusals(ctx context.Context, d *event.Delivery) (refusing []s
 		return nil, 0, "", err
 	}
 	for _, c := range s.contactsOf(d) {
-		if why := s.Marks.reason(c); refuses(why) {
+		if why := s.Marks.reasonFor(d.Agency, c); refuses(why) {
 			refusing, reason = append(refusing, c.address), why
 		} else {
 			others++

@@ -14,11 +14,14 @@ func (c *Client) SetSubscribed(ctx context.Context, m wedding.Method, subscribed
 	if !ok {
 		return nil
 	}
-	switch to := c.s.contactOf(&entry.Integration, m.Contact); {
-	case !subscribed:
-		return c.s.Marks.set(ctx, to, event.ReasonUnsubscribed)
-	case c.s.Marks.reason(to) == event.ReasonUnsubscribed:
-		return c.s.Marks.clear(ctx, to)
+	to := c.s.contactOf(&entry.Integration, m.Contact)
+	if !subscribed {
+		return c.s.Marks.set(ctx, to.at(c.agency), event.ReasonUnsubscribed)
+	}
+	for _, marked := range []contact{to.at(c.agency), to} {
+		if c.s.Marks.reason(marked) == event.ReasonUnsubscribed {
+			return c.s.Marks.clear(ctx, marked)
+		}
 	}
 	return nil
 }

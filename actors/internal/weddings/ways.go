@@ -21,7 +21,7 @@ func (d *directory) ways(e *wedding.Entry) string {
 			p.Owner[name] = value
 		}
 		p.Channels = slices.Concat(p.ChannelsOrDefault(), e.Channels) // the entry does not say which of them are hers
-		for _, m := range d.Methods(&wedding.Wedding{}, p) {
+		for _, m := range d.Methods(&wedding.Wedding{Agency: e.Agency}, p) {
 			fmt.Fprintln(&text, key, m.Address, m.Contact, m.Unreachable != "")
 			d.writeFilters(&text, p.Channels, m.Integration)
 		}

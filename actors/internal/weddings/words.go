@@ -42,6 +42,7 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 		guess.Address, guess.Unverified = own, true
 		return s.handleReply(ctx, in, &guess)
 	}
+	seats = from.ofLastAgency(seats)
 	for _, at := range seats {
 		r := s.remark(in, signal, at.row.Person)
 		r.Unclear = slices.ContainsFunc(seats, func(other seat) bool { return other.w.ID != at.w.ID })
@@ -53,6 +54,20 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 		}
 	}
 	return false, nil
+}
+
+// ofLastAgency returns the seats in the weddings of the agency that wrote to the sender last.
+func (s *sender) ofLastAgency(seats []seat) []seat {
+	var agency string
+	var last time.Time
+	for i, at := range seats {
+		for _, m := range at.row.Methods {
+			if written := at.w.Peek(m.Address).DeliveredAt; s.uses(m) && written.After(last) || i == 0 && last.IsZero() {
+				agency, last = at.w.Agency, written
+			}
+		}
+	}
+	return slices.DeleteFunc(seats, func(at seat) bool { return at.w.Agency != agency })
 }
 
 // remark returns a signal as a remark on a person's row.

@@ -30,10 +30,14 @@ func (c PlannerConfig) validate(v *validator, country string) {
 func (c Config) fixed() registry.Settings {
 	email, _ := address.ParseEmail(c.Planner.Email) // Validate has rejected everything but an empty value
 	mobile, _ := address.ParsePhone(c.Planner.Mobile, c.Contacts.Country)
-	return registry.Settings{
+	s := registry.Settings{
 		URL: strings.TrimRight(c.Portal.URL, "/"), Accounts: c.Portal.Accounts, Country: c.Contacts.Country, PlannerEmail: email.Value, PlannerMobile: mobile.Value,
-		Reminders: c.Reminders.Enabled, MovedBy: cmp.Or(c.Weddings.FactOwners.Start, c.Weddings.FactOwners.Status),
+		MovedBy: cmp.Or(c.Weddings.FactOwners.Start, c.Weddings.FactOwners.Status),
 	}
+	if c.Reminders.Enabled {
+		s.Reminders = new(true)
+	}
+	return s
 }
 
 // plannerPhone returns the planner's number with its country code, and with the spaces that it was written with.
@@ -51,7 +55,7 @@ func (n *Node) checkPlanner() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
 	}
-	if s := n.Registry.Settings(); !s.Reminders || s.PlannerEmail+s.PlannerMobile != "" {
+	if s := n.Registry.Settings(); !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" {
 		return
 	}
 	var missed []string

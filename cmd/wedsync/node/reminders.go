@@ -28,7 +28,7 @@ func publicURL(portalURL, addr, path string) string {
 
 // checkReminders warns of settings with which reminders would not do their job.
 func (n *Node) checkReminders() {
-	if s := n.Registry.Settings(); s.Reminders && s.URL == "" {
+	if s := n.Registry.Settings(); s.Reminds() && s.URL == "" {
 		n.log.Warn().Msg("reminders are on, but portal.url is not set, so their links point to this node's own address")
 	}
 }

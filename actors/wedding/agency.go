@@ -1,0 +1,38 @@
+package wedding
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// is reports whether the owner is the given agency.
+func (o Owner) is(agency string) bool {
+	return agency != "" && len(o) == 1 && o[event.AgencyVar] == agency
+}
+
+// PlannedBy reports whether an owner is the wedding's agency, which sees and changes everything in it.
+func (w *Wedding) PlannedBy(owner Owner) bool { return owner.is(w.Agency) }
+
+// Assign gives the wedding to an agency, or to none. It refuses if the former agency would still learn of its changes.
+func (w *Wedding) Assign(agency string) *event.FieldError {
+	for _, n := range w.identity().names() {
+		if chosen := event.AgencyOfID(n.ID); chosen != "" && chosen != agency {
+			return &event.FieldError{Field: "agency", Reason: fmt.Sprintf("%s has created the wedding, so it cannot move; export and import it instead", chosen)}
+		}
+	}
+	for _, p := range w.Active() {
+		if own := event.AgencyOf(p.Owner); own != "" && own == w.Agency && own != agency {
+			return &event.FieldError{Field: "agency", Reason: fmt.Sprintf("the participant %q is a contact of %s; remove her first", p.ID, own)}
+		}
+	}
+	w.Agency = agency
+	return nil
+}
+
+// HasHad reports whether exactly this owner is or was a participant.
+func (e *Entry) HasHad(owner Owner) bool {
+	key := owner.String()
+	return slices.Contains(e.Owners, key) || slices.Contains(e.Left, key)
+}
