@@ -76,7 +76,7 @@ func (n *node) alphasData(t *testing.T, key string) (all string) {
 	t.Helper()
 	for _, path := range []string{
 		"integrations", "mappings", "weddings", "weddings/alpha-day", "weddings/alpha-day/participants", "weddings/alpha-day/recipients",
-		"contacts", "keys", "dead-letters", "settings",
+		"contacts", "keys", "people", "dead-letters", "settings",
 	} {
 		all += times.ReplaceAllString(n.do(t, "GET", "/api/"+path, "", as(key)...).body, "")
 	}
@@ -87,7 +87,8 @@ func (n *node) alphasData(t *testing.T, key string) (all string) {
 func TestAgenciesDoNotSeeEachOther(t *testing.T) {
 	t.Parallel()
 	n, keys, spare := twoAgencies(t)
-	all, ops, before := crossings(1, spare), n.operations(t), n.alphasData(t, keys["alpha"])
+	person := into[access.Key](t, n.do(t, "POST", "/api/people", `{"email":"alpha@example.com","name":"alpha","role":"viewer"}`, as(keys["alpha"])...)).ID
+	all, ops, before := crossings(1, spare, person), n.operations(t), n.alphasData(t, keys["alpha"])
 	kim, _ := n.key(t, access.Key{Name: "kim", Scopes: everyScope(), Owner: map[string]string{"supplierId": "kim"}})
 	// Reading comes first, because beta can create a wedding of its own with the ID of alpha's.
 	slices.SortStableFunc(ops, func(a, b operation) int { return strings.Count(b.method, "GET") - strings.Count(a.method, "GET") })

@@ -19,13 +19,13 @@ const agencyTimeout = time.Hour
 
 // agencyData is everything that belongs to an agency.
 type agencyData struct {
-	Agency       Agency              `json:"agency"`
-	WeddingIDs   []string            `json:"weddingIds,omitempty"`
-	Weddings     []dataOf            `json:"weddings,omitempty" doc:"Only in an export."`
-	Contacts     []actors.Contact    `json:"contacts,omitempty"`
-	Integrations []event.Integration `json:"integrations,omitempty" doc:"Its own and those of its contacts, without secrets."`
-	Mappings     []event.Mapping     `json:"mappings,omitempty"`
-	Keys         []access.Key        `json:"keys,omitempty" doc:"Its API keys and people."`
+	Agency       Agency           `json:"agency"`
+	WeddingIDs   []string         `json:"weddingIds,omitempty"`
+	Weddings     []dataOf         `json:"weddings,omitempty" doc:"Only in an export."`
+	Contacts     []actors.Contact `json:"contacts,omitempty"`
+	Integrations []integration    `json:"integrations,omitempty" doc:"Its own and those of its contacts, without secrets."`
+	Mappings     []mapping        `json:"mappings,omitempty"`
+	Keys         []access.Key     `json:"keys,omitempty" doc:"Its API keys and people."`
 }
 
 type eraseAgencyInput struct {
@@ -43,8 +43,16 @@ func (a *API) findAgencyData(ctx context.Context, id string) (out agencyData, er
 	other := func(owner map[string]string) bool { return event.AgencyOf(owner) != id }
 	out.Contacts = slices.DeleteFunc(a.cfg.Contacts.List(actors.ContactEditor{}, actors.ContactQuery{}), func(c actors.Contact) bool { return other(c.Owner) })
 	out.Keys = slices.DeleteFunc(a.cfg.Keys.Keys(callerOf(ctx).Caller), func(k access.Key) bool { return other(k.Owner) })
-	out.Integrations = slices.DeleteFunc(a.registry.OwnedBy(event.AgencyOwner(id)), func(in event.Integration) bool { return other(in.Owner) })
-	out.Mappings = slices.DeleteFunc(a.cfg.Mappings.Mappings(), func(m event.Mapping) bool { return event.AgencyOfChannel(m.Pattern) != id })
+	for _, in := range a.registry.OwnedBy(event.AgencyOwner(id)) {
+		if e, ok := a.registry.Lookup(in.ID); ok && !other(in.Owner) {
+			out.Integrations = append(out.Integrations, a.view(e))
+		}
+	}
+	for _, m := range a.cfg.Mappings.Mappings() {
+		if event.AgencyOfChannel(m.Pattern) == id {
+			out.Mappings = append(out.Mappings, a.viewMapping(m))
+		}
+	}
 	entries, err := a.findEntries(ctx, wedding.Query{Agency: id}, false)
 	for _, e := range entries {
 		out.WeddingIDs = append(out.WeddingIDs, e.ID)
