@@ -114,5 +114,12 @@ func (a *API) removeAgencyData(ctx context.Context, data agencyData) (err error)
 	for _, in := range data.Integrations {
 		note(a.cfg.Integrations.Delete(ctx, in.ID))
 	}
+	if s, ok := a.cfg.Analytics().(interface {
+		EraseAgency(ctx context.Context, agency string) error
+	}); ok {
+		if failed := s.EraseAgency(ctx, data.Agency.ID); failed != nil {
+			note(analyticsFailed(failed))
+		}
+	}
 	return err
 }

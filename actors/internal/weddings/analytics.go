@@ -24,7 +24,7 @@ func (c *Client) ForAnalytics(ctx context.Context, found func(*analytics.Wedding
 		w.Obey(c.s)
 		v := w.Outline()
 		out := analytics.Wedding{
-			Key: key, IDs: append([]string{w.ID}, w.Aliases...), Couple: v.Couple, Venue: v.Place,
+			Key: key, IDs: append([]string{w.ID}, w.Aliases...), Agency: w.Agency, Couple: v.Couple, Venue: v.Place,
 			Status: v.Status, Postponed: v.Postponed, Start: v.Start, StartsAt: w.Start().Time, OverAt: w.OverAt(),
 		}
 		if v.GuestCount != nil {
