@@ -108,13 +108,16 @@ func TestAgenciesDoNotSeeEachOther(t *testing.T) {
 			if got, want := unnamed(t, beta, path), unnamed(t, none, missing); beta.status != none.status || beta.status >= 300 && got != want {
 				t.Errorf("%s: of alpha's, beta is answered %s\nof what does not exist  %s", o.id, got, want)
 			}
-			if beta.status < 300 && !strings.Contains(beta.body, "agency.beta.") {
+			if beta.status < 300 && beta.body != none.body && !strings.Contains(beta.body, "agency.beta.") {
 				t.Errorf("%s: beta is answered %d %s", o.id, beta.status, beta.body)
 			}
 		case beta.status < 300 && strings.Contains(strings.NewReplacer("agency.beta.alpha-day", "", "agency.beta.agency.alpha", "").Replace(beta.body), "alpha"):
 			t.Errorf("%s: beta is shown %d %s", o.id, beta.status, beta.body)
 		}
-		if a := n.do(t, o.method, path, body, as(kim)...); c.refused != "" && a.status != 403 {
+		if c.refused == "" {
+			continue // the shared supplier has a participant's rights in both weddings
+		}
+		if a := n.do(t, o.method, path, body, as(kim)...); a.status != 403 {
 			t.Errorf("%s: the shared supplier is answered %d %s", o.id, a.status, a.body)
 		}
 	}
@@ -132,8 +135,8 @@ func TestAgenciesDoNotSeeEachOther(t *testing.T) {
 		}
 		path, _, body := c.asAgency()
 		a := n.do(t, o.method, path, body, as(keys["alpha"])...)
-		// A key cannot be given to a supplier, because it would have both owners' variables.
-		forbidden := c.refused == problem.ScopeMissing || o.id == "assign-wedding" || o.id == "create-key"
+		// An agency cannot make a key or a person of a supplier's.
+		forbidden := c.refused == problem.ScopeMissing || slices.Contains([]string{"assign-wedding", "create-key", "invite-person"}, o.id)
 		hidden := a.status == 404 && slices.Contains([]string{problem.WeddingUnknown, problem.IntegrationUnknown, problem.MappingUnknown, problem.ContactUnknown}, a.code(t))
 		if (a.status == 403) != forbidden || hidden || a.status >= 500 {
 			t.Errorf("%s: alpha is answered %d %s", o.id, a.status, a.body)

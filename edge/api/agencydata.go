@@ -19,7 +19,7 @@ const agencyTimeout = time.Hour
 
 // agencyData is everything that belongs to an agency.
 type agencyData struct {
-	Agency       Agency           `json:"agency"`
+	Agency       Agency           `json:"settings"`
 	WeddingIDs   []string         `json:"weddingIds,omitempty"`
 	Weddings     []dataOf         `json:"weddings,omitempty" doc:"Only in an export."`
 	Contacts     []actors.Contact `json:"contacts,omitempty"`

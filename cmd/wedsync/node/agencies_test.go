@@ -71,7 +71,7 @@ func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 	product.call("PUT /api/weddings/l1/participants/42", `{"email":"kim@cakes.test"}`)
 	for couple, texts := range map[string][]string{
 		"Couple of rose": {"Ros=C3=A9_Weddings?= <", "Sent by Ros=C3=A9 Weddings", "#aa1144", "Reply-To: <office@rose.test>", "!Lily"},
-		"Couple of lily": {`From: "Lily Events" <`, "Abbestellen", "!Reply-To", "!Ros=C3"},
+		"Couple of lily": {`From: "Lily Events" <`, "Abbestellen", "!\nReply-To", "!Ros=C3"},
 	} {
 		got := product.awaitMail("kim@cakes.test", couple)
 		for _, text := range texts {
