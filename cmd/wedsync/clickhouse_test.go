@@ -38,7 +38,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 		}
 		retried = strings.Contains(got.errors, retriedNotice)
 	}
-	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total-otherMails {
+	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || uint64(seen.Left.Rows) < total-otherMails {
 		t.Errorf("there was %+v, erased was %+v, left is %+v", seen.Left, erased.Removed, erased.Left)
 	}
 	if got := wedsync(t, "erase", couple, "-y", "--addr", addr, "--data", data); got.code != exitOK || !strings.Contains(got.out, "removed") {
