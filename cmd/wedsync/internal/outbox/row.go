@@ -3,6 +3,7 @@ package outbox
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,6 +52,9 @@ func (r row) broadcast() (ingest.Broadcast, error) {
 	}
 	if n := len(e.Channels); n == 0 || n > maxChannels {
 		return ingest.Broadcast{}, fmt.Errorf("the event has %d channels; it must have 1 to %d", n, maxChannels)
+	}
+	if e.Payload == nil {
+		return ingest.Broadcast{}, errors.New("the event has no payload; use {} for an empty one")
 	}
 	slices.Sort(e.Channels)
 	return ingest.Broadcast{Channels: slices.Compact(e.Channels), Draft: ingest.Draft{
