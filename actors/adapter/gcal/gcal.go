@@ -37,7 +37,7 @@ const (
 )
 
 func init() {
-	contract.Register(&google{contract.Description{
+	contract.Register(&settings.Vendor{Read: connect, Description: contract.Description{
 		Vendor:     Vendor,
 		Name:       "Google Calendar",
 		Icon:       contract.Icon{Color: "#3b78d8", Picture: "M4 6h16v14H4zM4 10h16M8 3v4M16 3v4"},
@@ -60,13 +60,7 @@ func init() {
 	}})
 }
 
-type google struct{ desc contract.Description }
-
-func (g *google) Describe() contract.Description { return g.desc }
-
-// Connect reads settings and secrets.
-func (g *google) Connect(in event.Integration, secrets event.Secrets) (contract.Connection, error) {
-	f := settings.Open(&g.desc, in, secrets)
+func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &conn{
 		calendar: f.Matching("calendar_id", `^[\w@#+-][\w@#+.-]{0,254}$`, "a calendar ID"),
 		words:    wording.In(f.OneOf("language", wording.Languages()...)),
@@ -83,7 +77,7 @@ func (g *google) Connect(in event.Integration, secrets event.Secrets) (contract.
 		f.Problem("secrets.client_secret", "is required with a client_id")
 	}
 	c.UseClient(own)
-	return f.Done(c)
+	return c
 }
 
 // conn is Google Calendar bound to one integration.
