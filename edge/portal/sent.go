@@ -45,6 +45,7 @@ type trouble struct {
 	waiting  uint64
 	lacking  bool // its setup is incomplete
 	unmapped bool
+	lost     bool // it is a calendar that the guest must connect again
 }
 
 // Limits of the list.
@@ -165,6 +166,8 @@ func (v *visit) troubles(all []api.Integration) (found []trouble) {
 		at := slices.IndexFunc(healths, func(h event.Health) bool { return h.Integration == all[i].ID })
 		switch {
 		case switchedOff(&all[i]):
+		case all[i].Paused.NeedsConsent():
+			found = append(found, trouble{id: all[i].ID, name: v.nameOf(&all[i]), lost: true})
 		case len(all[i].Problems) > 0:
 			found = append(found, trouble{id: all[i].ID, name: v.nameOf(&all[i]), lacking: true})
 		case at >= 0 && healths[at].Reason == api.UnmappedReason && all[i].Channel == "":

@@ -29,16 +29,23 @@ type photographer struct {
 	browser *http.Client
 }
 
-func openPhotographer(t *testing.T, change ...func(*node.Config)) photographer {
+// startGoogle returns a simulator, and a function that gives a node its client.
+func startGoogle(t *testing.T) (*vendors.Google, func(*node.Config)) {
 	t.Helper()
 	google, err := vendors.StartGoogle(t.Context(), vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = google.Close() })
-	a := openStudio(t, append(change, func(c *node.Config) {
+	return google, func(c *node.Config) {
 		c.Portal.Google = node.GoogleConfig{ClientID: vendors.GoogleClientID, ClientSecret: event.SecretOf(vendors.GoogleClientSecret), URL: google.URL()}
-	})...)
+	}
+}
+
+func openPhotographer(t *testing.T, change ...func(*node.Config)) photographer {
+	t.Helper()
+	google, configure := startGoogle(t)
+	a := openStudio(t, append(change, configure)...)
 	a.call("PUT /api/weddings/w1/participants/pia", `{"name":"Pia"}`)
 	return photographer{agency: a, google: google}.signIn("pia")
 }
@@ -118,17 +125,24 @@ func (p photographer) wantEntries(want ...string) {
 	})
 }
 
-// wantRow waits for the state of the calendar's row in the planner's table.
-func (p photographer) wantRow(want wedding.State) {
-	p.t.Helper()
-	testkit.Eventually(p.t, "the calendar's row to be "+string(want), func() (string, bool) {
+// wantCalendarRow waits for the state of pia's calendar in the planner's table of a wedding.
+func (a agency) wantCalendarRow(id string, want wedding.State) {
+	a.t.Helper()
+	testkit.Eventually(a.t, "the calendar's row to be "+string(want), func() (string, bool) {
 		var table struct{ Items []wedding.Row }
-		text := p.get("weddings/w1/recipients").text
-		p.must(json.Unmarshal([]byte(text), &table))
+		text := a.get("weddings/" + id + "/recipients").text
+		a.must(json.Unmarshal([]byte(text), &table))
 		return text, slices.ContainsFunc(table.Items, func(r wedding.Row) bool {
 			return r.Name == "Google Calendar" && r.Participant == "pia" && r.State == want
 		})
 	})
+}
+
+func (p photographer) eraseAgency(id string) {
+	p.t.Helper()
+	if status, text := p.try("POST /api/agencies/"+id+"/erase", "{}"); status != http.StatusOK {
+		p.t.Fatalf("erasing %s: %d %s", id, status, text)
+	}
 }
 
 func (p photographer) awaitPause(reason string) {
@@ -160,13 +174,13 @@ func TestAGoogleCalendarFollowsItsOwnersWeddings(t *testing.T) {
 	p.call("PUT /api/weddings/past/participants/pia", `{}`)
 	p.connect(piasAccount)
 	p.wantEntries(firstEntry)
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
 
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
 	p.emit("couple:updates:w1", "timeline.updated", 0, `"coupleId":"w1","venue":"Barn"`) // it is not routed to her
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Barn")
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
 
 	p.call("PUT /api/weddings/others/participants/pia", `{}`)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Barn", "others, 50, 14:00-15:00, ")
@@ -200,7 +214,19 @@ func TestAGoogleCalendarHasItsOwnersTimes(t *testing.T) {
 	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 16:00-16:45, Lakeside")
 	p.call(schedule, `{"items":{"rehearsal":{"title":"Rehearsal","time":"17:00","day":-1,"duration":60,"participants":["cake"]}}}`)
 	p.wantEntries("Noor & Sam, 40, 16:00-16:45, Lakeside")
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
+}
+
+func TestAGoogleCalendarCountsTowardTheObjectives(t *testing.T) {
+	t.Parallel()
+	p := openPhotographer(t)
+	p.connect(piasAccount)
+	p.wantCalendarRow("w1", wedding.Delivered)
+	p.emit("supplier:dashboard:pia", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(41))
+	testkit.Eventually(t, "one counted delivery", func() (string, bool) {
+		text := p.get("live?by=vendor").text
+		return text, strings.Contains(text, `"key":"google-calendar","total":1,"delivered":1,`)
+	})
 }
 
 func TestAGoogleCalendarOutlastsARateLimit(t *testing.T) {
@@ -209,7 +235,7 @@ func TestAGoogleCalendarOutlastsARateLimit(t *testing.T) {
 	limited := p.google.Faults().Add(vendors.Fault{Code: "rateLimitExceeded"})
 	p.connect(piasAccount)
 	testkit.Eventually(t, "a second attempt", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 1 })
-	p.wantRow(wedding.StatePending)
+	p.wantCalendarRow("w1", wedding.StatePending)
 	if pause := p.integration().Paused; pause != nil {
 		t.Errorf("it is paused: %+v", pause)
 	}
@@ -222,18 +248,19 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p := openPhotographer(t)
 	p.call("PUT /api/integrations/pias-mail", `{"vendor":"email","account":"email","owner":{"supplierId":"pia"},"settings":{"to":"pia@example.com"}}`)
 	p.connect(piasAccount)
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
 	before := p.integration()
 	p.google.Revoke()
 	p.run(p.System.WatchCalendars) // nothing needs to change for it to be noticed
 	p.awaitPause(event.ReasonRevoked)
 	p.wantText(p.calendarPage(), "Please connect it again")
+	p.wantText(p.page(p.browser.Get(p.URL()+"/portal")), "Please connect it again")
 	p.wantText(p.get("incidents").text, "Google Calendar has been rejecting requests")
 	p.run(p.System.TellOutages)
 	p.wantMail(1, "Google Calendar", "connect it again")
 
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
-	p.wantRow(wedding.StatePending)
+	p.wantCalendarRow("w1", wedding.StatePending)
 	p.connect(piasAccount)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
 	if after := p.integration(); after.ID != before.ID || len(p.google.Calendars(piasAccount)) != 1 {
@@ -254,7 +281,7 @@ func TestADeletedGoogleCalendarIsReplacedOnRequest(t *testing.T) {
 	}
 	p.connect(piasAccount)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
 }
 
 func TestDisconnectingDeletesTheGoogleCalendar(t *testing.T) {
@@ -288,7 +315,7 @@ func TestAnErasureReachesTheGoogleCalendarAfterAnOutage(t *testing.T) {
 	p.call("PUT /api/weddings/w2/participants/pia", `{}`)
 	p.connect(piasAccount)
 	p.wantEntries("Ada & Bo, 50, 14:00-15:00, ", firstEntry)
-	p.wantRow(wedding.Delivered)
+	p.wantCalendarRow("w1", wedding.Delivered)
 	recovered := p.google.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	for range 2 { // a repeat must not erase the removal
 		p.call("POST /api/weddings/w1/erase", "{}")
@@ -322,5 +349,48 @@ func TestASupplierAtHerLimitGetsNoGoogleCalendar(t *testing.T) {
 	p.wantText(p.page(p.browser.Get(p.allow(piasAccount))), "Limit reached")
 	if made := slices.Concat(p.google.Calendars(piasAccount), p.Registry.Calendars()); len(made) > 0 {
 		t.Errorf("%v are left", made)
+	}
+}
+
+func TestOneGoogleCalendarHasTheWeddingsOfTwoAgencies(t *testing.T) {
+	t.Parallel()
+	google, configure := startGoogle(t)
+	product, rose, lily := openAgencies(t, configure)
+	product.call("PUT /api/weddings/r1/participants/pia", `{"name":"Pia"}`)
+	p := photographer{agency: product, google: google}.signIn("pia")
+	p.connect(piasAccount)
+	product.call("PUT /api/weddings/l1/participants/pia", `{}`)
+	p.wantEntries("Couple of lily, 50, 14:00-15:00, ", "Couple of rose, 30, 14:00-15:00, ")
+
+	rose.call("PATCH /api/weddings/r1", `{"place":"Rose Barn"}`)
+	lily.call("PATCH /api/weddings/l1", `{"place":"Lily Pond"}`)
+	p.wantEntries("Couple of lily, 50, 14:00-15:00, Lily Pond", "Couple of rose, 30, 14:00-15:00, Rose Barn")
+	rose.wantCalendarRow("r1", wedding.Delivered)
+	lily.wantCalendarRow("l1", wedding.Delivered)
+	if all := google.Calendars(piasAccount); len(all) != 1 {
+		t.Errorf("her account has %v", all)
+	}
+
+	p.eraseAgency("rose")
+	p.wantEntries("Couple of lily, 50, 14:00-15:00, Lily Pond")
+	google.Revoke()
+	lily.call("PATCH /api/weddings/l1", `{"place":"Tent"}`)
+	p.awaitPause(event.ReasonRevoked)
+	lily.wantCalendarRow("l1", wedding.StatePending)
+	_, preflight := lily.try("GET /api/preflight?days=60", "")
+	p.wantText(preflight, "because Google Calendar is paused")
+}
+
+func TestErasingAnAgencyDeletesItsSuppliersGoogleCalendars(t *testing.T) {
+	t.Parallel()
+	google, configure := startGoogle(t)
+	product, rose, _ := openAgencies(t, configure)
+	rose.call("PUT /api/weddings/r1/participants/pia", `{"name":"Pia"}`)
+	p := photographer{agency: product, google: google}.signIn("agency.rose.pia")
+	p.connect(piasAccount)
+	p.wantEntries("Couple of rose, 30, 14:00-15:00, ")
+	p.eraseAgency("rose")
+	if left := slices.Concat(google.Calendars(piasAccount), p.Registry.Calendars()); len(left) > 0 {
+		t.Errorf("%v are left", left)
 	}
 }

@@ -48,11 +48,13 @@ export const google = {
     await fetch(`${t.vendor('google').url}/_sim/revoke`, { method: 'POST' });
     await t.api('PATCH', '/api/weddings/w1', { start: at('17:00') });
     await t.eventually('the incident', async () => JSON.stringify(await t.api('GET', '/api/incidents')).includes('Google Calendar'));
-    await t.open('/admin/weddings/w1');
+    await t.open('/admin/wedding/w1');
     await page.getByText('Google Calendar').first().waitFor();
     await t.shot('wedding-google', { fullPage: true });
     await page.goto(await portalLink(t, { language: 'de' }));
-    await t.follow(page.getByRole('link', { name: 'Kalender', exact: true }));
+    await page.getByRole('alert').waitFor();
+    await t.look('portal-google-home');
+    await t.follow(page.getByRole('alert').getByRole('link'));
     await page.getByRole('alert').getByText('Bitte verbinden Sie ihn erneut').waitFor();
     await page.locator('summary').first().click();
     await t.look('portal-google-lost');
