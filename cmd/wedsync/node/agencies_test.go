@@ -93,7 +93,9 @@ func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 
 	product.must(product.System.Weddings().Answer(t.Context(), "l1", "supplierId=42", w.Version, wedding.Answer{Via: "link", Declined: true, Comment: "On holiday"}))
 	product.awaitMail("uma@lily.test", "On holiday")
-	rose.call("POST /api/preflight?days=60", "")
+	if status, body := rose.try("POST /api/preflight?days=60", ""); status >= 300 {
+		t.Fatalf("sending the preflight: %d %s", status, body)
+	}
 	if got := product.awaitMail("pia@rose.test", "Couple of rose"); strings.Contains(got, "lily") || len(product.mailsTo("pia@rose.test")) != 1 {
 		t.Errorf("rose's planner got %q", product.mailsTo("pia@rose.test"))
 	}
@@ -195,7 +197,11 @@ func TestAnAgencyIsExportedAndErased(t *testing.T) {
 	for _, path := range []string{"agencies", "weddings", "contacts", "integrations", "mappings", "keys"} {
 		left += product.get(path).text
 	}
-	product.must(product.Journal.EachEvent(t.Context(), func(ev *event.Event) { left += ev.Channel + string(ev.Payload) }))
+	product.must(product.Journal.EachEvent(t.Context(), func(ev *event.Event) {
+		if ev.Channel != "wedsync:erased" { // it has only IDs
+			left += ev.Channel + string(ev.Payload)
+		}
+	}))
 	if strings.Contains(left, "rose") || strings.Contains(left, "of r1") {
 		t.Errorf("after the erasure, the node has %s", left)
 	}
