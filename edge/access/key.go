@@ -234,7 +234,7 @@ func decode(id string, data []byte) (*cachedKey, error) {
 		return nil, errors.New("the record's hash is not a valid SHA-256")
 	}
 	if s.Email != "" { // the stored scopes are for releases that do not know roles
-		s.Scopes = scopesOf(s.Role, len(s.Owner) > 0)
+		s.Scopes = scopesOf(s.Role, s.Owner)
 	}
 	k := &cachedKey{key: s.Key, hash: [sha256.Size]byte(hash), caller: s.caller(), used: &usage{}, subject: s.Subject}
 	k.caller.setKey(id, k.hash)

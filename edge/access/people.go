@@ -27,13 +27,21 @@ const (
 	RoleViewer  = "viewer"
 )
 
-// scopesOf returns a role's scopes, or nil if it is unknown. An owner's admin has all that an owner's key can have.
-func scopesOf(role string, bound bool) (all []Scope) {
-	if role != RoleAdmin || !bound {
-		return map[string][]Scope{RoleAdmin: {Admin}, RolePlanner: {WeddingsRead, WeddingsWrite, PeopleWrite}, RoleViewer: {WeddingsRead}}[role]
+// scopesOf returns a role's scopes, or nil if it is unknown. An owner's admin has all that an owner's key can have. Only
+// an agency's planner has settings and accounts, because the installation's send the codes of all people.
+func scopesOf(role string, owner map[string]string) (all []Scope) {
+	switch planner := []Scope{WeddingsRead, WeddingsWrite, PeopleWrite}; {
+	case role == RoleViewer:
+		return []Scope{WeddingsRead}
+	case role == RolePlanner && len(owner) == 1 && owner[event.AgencyVar] != "":
+		return append(planner, ContactsRead, ContactsWrite, SettingsWrite, IntegrationsRead, IntegrationsWrite, SecretsWrite, AuditRead)
+	case role == RolePlanner:
+		return planner
+	case role == RoleAdmin && len(owner) == 0:
+		return []Scope{Admin}
 	}
 	for _, k := range table {
-		if !k.Unbound {
+		if role == RoleAdmin && !k.Unbound {
 			all = append(all, k.Scope)
 		}
 	}
@@ -98,7 +106,7 @@ var personName = regexp.MustCompile(`^[^/\p{Cc}]{1,64}$`)
 // with the caller. If her owner already has a person with that address, Invite changes her and returns her former role.
 func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former string, err error) {
 	k = Key{Name: strings.TrimSpace(in.Name), Role: in.Role, Owner: inherited(by, in.Owner), ExpiresAt: by.expires}
-	k.Scopes = scopesOf(k.Role, len(k.Owner) > 0)
+	k.Scopes = scopesOf(k.Role, k.Owner)
 	if k.Email, err = readEmail(in.Email); err != nil {
 		return Key{}, "", err
 	} else if !personName.MatchString(k.Name) {
@@ -152,11 +160,14 @@ func (p *People) admit(ctx context.Context, people []*cachedKey, subject string)
 	return all, nil
 }
 
-// Link returns the entrance of a person who has no more access than the caller. It fails like [Keyring.Revoke].
+// Link returns the entrance of a person who has no more access than the caller, and does not expire later. It fails
+// like [Keyring.Revoke].
 func (p *People) Link(ctx context.Context, by *Caller, id string) ([]Entrance, error) {
 	found := p.where(func(k *cachedKey) bool { return k.key.ID == id && by.Manages(k.key.Owner, k.caller.chargedTo) })
-	if len(found) > 0 && found[0].key.within(by) != nil {
-		return nil, found[0].key.within(by)
+	for _, k := range found {
+		if err := cmp.Or(k.key.within(by), k.key.outlasts(by)); err != nil {
+			return nil, err
+		}
 	}
 	return p.admit(ctx, found, "")
 }

@@ -205,6 +205,12 @@ func TestPersonExpiresWithHerInviter(t *testing.T) {
 	one, _ := twoPeopleNodes(t)
 	by, _ := createKey(t, one.keys, access.Everybody("x"), access.Key{Name: "k", Scopes: []access.Scope{access.Admin}, ExpiresAt: time.Now().Add(time.Hour)})
 	_, token := one.signIn(t, one.invite(t, by, katrin, access.RoleAdmin, nil).ID)
+	lasting := one.invite(t, access.Everybody("x"), "boss@lindenhof.test", access.RoleAdmin, nil)
+	if _, err := one.Link(t.Context(), by, lasting.ID); !errors.As(err, new(*access.ExceedsError)) {
+		t.Errorf("a key signs in as a person who outlasts it: %v", err)
+	}
+	_, err := one.keys.Revoke(t.Context(), by, lasting.ID)
+	must(t, err)
 	one.ahead.Store(int64(2 * time.Hour))
 	if _, err := one.Sessions.Find(token); !errors.Is(err, access.ErrExpired) || one.Any() {
 		t.Errorf("after the inviter's expiry: %v", err)

@@ -325,7 +325,7 @@ func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 				changed = append(changed, f)
 			}
 		}
-		if who, err := a.cfg.Sessions.Look(v.token); err != nil || who != v.Caller() && who.Rights() != v.Caller().Rights() {
+		if who, err := a.cfg.Sessions.Look(v.token); err != nil || who != v.Caller() && a.cfg.API.As(who, v.Request).Caller().Rights() != v.Caller().Rights() {
 			send(own(sse("signed-out", nil)))
 			return
 		}

@@ -19,13 +19,15 @@ func (a *Admin) routePeople(s *site) {
 	s.page(page{path: peoplePath, name: "People", icon: "person", scope: access.PeopleWrite, show: func(v *visit) (screen, error) {
 		all, err := v.People(v.Context())
 		slices.SortStableFunc(all, func(a, b access.Key) int { return strings.Compare(a.Name, b.Name) })
-		return screen{title: "People", body: peopleBody(v, all), live: []part{{"staff", peopleTable(v, all)}}}, err
+		var agencies []api.Agency
+		if err == nil && v.may(access.Admin) {
+			agencies, err = v.Agencies(v.Context())
+		}
+		return screen{title: "People", body: peopleBody(v, all, agencies), live: []part{{"staff", peopleTable(v, all)}}}, err
 	}})
 	s.act(peoplePath+"/invite", func(v *visit) (_ templ.Component, err error) {
 		in := api.Invitee{Email: v.PostFormValue("email"), Name: v.PostFormValue("name"), Role: v.PostFormValue("role"), Quiet: v.PostForm.Has("quiet")}
-		if agency := strings.TrimSpace(v.PostFormValue("agency")); agency != "" {
-			in.Owner = map[string]string{"agencyId": agency}
-		} else if in.Owner, err = readOwner(v.PostFormValue("owner")); err != nil {
+		if in.Owner, err = readOwner(v.PostFormValue("owner")); err != nil {
 			return nil, err
 		}
 		person, err := v.InvitePerson(v.Context(), in)

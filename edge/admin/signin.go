@@ -101,7 +101,7 @@ func (a *Admin) admit(w http.ResponseWriter, r *http.Request, all []access.Entra
 	case len(all) == 1:
 		a.enterAs(w, r, all[0].Token.Reveal())
 	default:
-		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(all, r.FormValue("to"))))
+		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(a, all, r.FormValue("to"))))
 	}
 }
 

@@ -57,21 +57,41 @@ func (a *API) listPeople(ctx context.Context, in *pageInput) (*body[page[access.
 	return &body[page[access.Key]]{page[access.Key]{append([]access.Key{}, slice...), next}}, nil
 }
 
-func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (*body[InvitedPerson], error) {
-	by := callerOf(ctx)
-	k, former, err := a.cfg.People.Invite(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
-	if err = noGuest(err); err == nil && former == access.RoleAdmin && k.Role != former {
-		err = a.disconnectAdmin(ctx, k.ID)
+func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (_ *body[InvitedPerson], err error) {
+	by, out, former := callerOf(ctx), InvitedPerson{}, ""
+	if err = a.checkAgencyOf(by, in.Body.Owner); err == nil {
+		out.Key, former, err = a.cfg.People.Invite(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
 	}
-	a.auditKey(ctx, "person.invite", k.ID, &k, err)
-	out := InvitedPerson{Key: k}
+	if err = noGuest(err); err == nil && former == access.RoleAdmin && out.Role != former {
+		err = a.disconnectAdmin(ctx, out.ID)
+	}
+	a.auditKey(ctx, "person.invite", out.ID, &out.Key, err)
 	if err == nil && !in.Body.Quiet {
-		notes := "You are invited to work on weddings as " + k.Role + ". To sign in, enter this email address at " + a.publicURL() + "/admin/sign-in"
-		if err := a.mail(ctx, by.Tenant(), k.Email, adapter.TypeTeamInvitation, map[string]string{"from": a.PersonName(by.PersonID()), "notes": notes}); err != nil {
+		notes := fmt.Sprintf("You are invited to %s as %s. To sign in, enter this email address at %s/admin/sign-in", cmp.Or(a.AgencyName(out.Owner), "work on weddings"), out.Role, a.publicURL())
+		if err := a.mail(ctx, by.Tenant(), out.Email, adapter.TypeTeamInvitation, map[string]string{"from": a.PersonName(by.PersonID()), "notes": notes}); err != nil {
 			out.NotMailed = err.Error()
 		}
 	}
 	return &body[InvitedPerson]{out}, err
+}
+
+// checkAgencyOf returns an error if a person would be bound to an agencyId without belonging to an agency. Only an
+// unrestricted caller learns which agencies exist.
+func (a *API) checkAgencyOf(by caller, owner map[string]string) error {
+	id := cmp.Or(by.Owner()[event.AgencyVar], owner[event.AgencyVar])
+	if id == "" {
+		return nil
+	} else if len(owner) > 1 || !by.Plans() {
+		return &event.FieldError{Field: "owner", Reason: "agencyId must be the only variable, and name an agency that the API key has access to"}
+	}
+	_, err := a.agency(id)
+	return err
+}
+
+// AgencyName returns the name of the agency that an owner is, or "". It checks no permissions.
+func (a *API) AgencyName(owner map[string]string) string {
+	agency, _ := a.agency(owner[event.AgencyVar])
+	return agency.Name
 }
 
 func (a *API) removePerson(ctx context.Context, in *keyInput) (*struct{}, error) {

@@ -142,3 +142,122 @@ func TestPersonIsNamedUntilSheIsErased(t *testing.T) {
 		t.Errorf("the wedding's page: %s", page)
 	}
 }
+
+// colleague invites a person, and returns her ID and a browser in which she is signed in.
+func (a agency) colleague(name, role, agencyID string) (id string, visit func(string, ...string) (int, string)) {
+	a.t.Helper()
+	var made struct{ ID, URL string }
+	person := a.call("POST /api/people", `{"email":"%s@lindenhof.test","name":%[1]q,"role":%q,"owner":{"agencyId":%q},"quiet":true}`, name, role, agencyID)
+	a.must(json.Unmarshal([]byte(person.text), &made))
+	a.must(json.Unmarshal([]byte(a.call("POST /api/people/"+made.ID+"/sign-in-link", "").text), &made))
+	visit = a.visitor()
+	visit(strings.TrimPrefix(made.URL, a.URL()))
+	return made.ID, visit
+}
+
+func TestRolesInAnAgency(t *testing.T) {
+	t.Parallel()
+	product, rose, _ := openAgencies(t)
+	for role, may := range map[string]string{"viewer": "read", "planner": "read plan", "admin": "read plan keys"} {
+		_, visit := product.colleague(role, role, "rose")
+		version := strconv.FormatUint(rose.get("weddings/r1").Version, 10)
+		for _, step := range []struct {
+			needs, path string
+			form        []string
+		}{
+			{"read", "/admin/wedding/r1", nil},
+			{"plan", "/admin/wedding/r1/save", []string{"version", version, "changes", `{"place":"Barn of the ` + role + `"}`}},
+			{"plan", "/admin/suppliers", nil},
+			{"plan", "/admin/setup", nil},
+			{"plan", "/admin/people/invite", []string{"name", "N", "email", "n@lindenhof.test", "role", "planner", "quiet", "1"}},
+			{"keys", "/admin/keys", nil},
+			{"more", "/admin/agencies", nil},
+		} {
+			want := map[bool]int{true: http.StatusOK, false: http.StatusForbidden}[strings.Contains(may, step.needs)]
+			if status, page := visit(step.path, step.form...); status != want {
+				t.Errorf("the %s gets %d from %s, want %d: %s", role, status, step.path, want, page)
+			}
+		}
+		if _, page := visit("/admin/weddings"); !strings.Contains(page, "Couple of rose") || strings.Contains(page, "lily") || strings.Contains(page, "Noor") {
+			t.Errorf("the %s's weddings: %s", role, page)
+		}
+		if status, _ := visit("/admin/wedding/l1"); status != http.StatusNotFound {
+			t.Errorf("the %s gets %d for another agency's wedding", role, status)
+		}
+	}
+	if history := rose.get("weddings/r1/history").text; !strings.Contains(history, `"person":"planner"`) || strings.Contains(history, "viewer") {
+		t.Errorf("the history: %s", history)
+	}
+}
+
+func TestAnAgencySeesOnlyItsPeople(t *testing.T) {
+	t.Parallel()
+	product, _, _ := openAgencies(t)
+	_, pia := product.colleague("pia", "planner", "rose")
+	umaID, uma := product.colleague("uma", "planner", "lily")
+	if _, page := pia("/admin/people"); !strings.Contains(page, "pia@") || strings.Contains(page, "uma@") || strings.Contains(page, "Lily") {
+		t.Errorf("her page: %s", page)
+	}
+	alike := func(want int, taken, free string, try func(string) (int, string)) {
+		t.Helper()
+		status, got := try(taken)
+		_, other := try(free)
+		requestID := regexp.MustCompile(`[A-Z2-7]{10}-\w+`)
+		if status != want || requestID.ReplaceAllString(strings.ReplaceAll(got, taken, free), "") != requestID.ReplaceAllString(other, "") {
+			t.Errorf("%s gives %d %s\n%s gives %s", taken, status, got, free, other)
+		}
+	}
+	alike(http.StatusNotFound, umaID, "nobodys-id", func(id string) (int, string) { return pia("/admin/people/"+id+"/remove", "sure", "1") })
+	alike(http.StatusForbidden, "lily", "tulip", func(id string) (int, string) {
+		return pia("/admin/people/invite", "name", "N", "email", "n@lindenhof.test", "role", "viewer", "owner", "agencyId="+id)
+	})
+	alike(http.StatusOK, "uma@", "new@", func(name string) (int, string) {
+		return pia("/admin/people/invite", "name", "Guest", "email", name+"lindenhof.test", "role", "viewer")
+	})
+	product.awaitMail("uma@lindenhof.test", "Weddings as viewer")
+	if status, page := uma("/admin/people"); status != http.StatusOK || strings.Contains(page, "Guest") {
+		t.Errorf("after another agency's invitation, she gets %d: %s", status, page)
+	}
+
+	supplier := product.withKey("people:write weddings:read", `,"owner":{"supplierId":"42"}`)
+	const invite = `{"email":"n@lindenhof.test","name":"N","role":"viewer","owner":{"agencyId":%s}}`
+	alike(http.StatusUnprocessableEntity, `"lily"`, `"tulip"`, func(id string) (int, string) { return supplier.try("POST /api/people", invite, id) })
+	for owner, want := range map[string]string{`"tulip"`: "there is no agency", `"rose","venueId":"7"`: "must be the only variable"} {
+		if status, text := product.try("POST /api/people", invite, owner); status < 400 || !strings.Contains(text, want) {
+			t.Errorf("an invitation to %s: %d %s", owner, status, text)
+		}
+	}
+
+	if status, text := product.try("POST /api/agencies/rose/erase", `{}`); status != http.StatusOK {
+		t.Fatalf("the erasure: %d %s", status, text)
+	}
+	if _, page := pia("/admin/weddings"); !strings.Contains(page, "Send me a code") {
+		t.Errorf("after the erasure, she sees %s", page)
+	}
+	if left := product.get("people"); len(left.Items) != 1 || !strings.Contains(left.text, umaID) {
+		t.Errorf("after the erasure, the people are %s", left.text)
+	}
+}
+
+func TestAnAgencysAccountSendsNoCodes(t *testing.T) {
+	t.Parallel()
+	product, _, _ := openAgencies(t)
+	own, err := vendors.StartEmail(t.Context(), vendors.Config{})
+	product.must(err)
+	t.Cleanup(func() { _ = own.Close() })
+	in, secrets := own.Integration("rose-mail")
+	in.Owner = event.AgencyOwner("rose")
+	text, _ := json.Marshal(in)
+	product.call("PUT /api/integrations/rose-mail", "%s", text)
+	product.call("PUT /api/integrations/rose-mail/secrets", `{"password":%q}`, secrets["password"][0].Reveal())
+	product.call("PATCH /api/agencies/rose", `{"accounts":["rose-mail"]}`)
+	_, pia := product.colleague("pia", "planner", "rose")
+	pia("/admin/people/invite", "name", "Katrin", "email", katrinMail, "role", "viewer")
+	product.awaitMail(katrinMail, "as viewer")
+	visit := product.visitor()
+	visit("/admin/sign-in/email", "email", katrinMail)
+	code := regexp.MustCompile(`Code: (\d{8})`).FindStringSubmatch(product.awaitMail(katrinMail, "Code: "))[1]
+	if _, page := visit("/admin/sign-in/code", "code", code); !strings.Contains(page, "Couple of rose") || len(own.Received()) > 0 {
+		t.Errorf("the agency's account has sent %d mails, and she sees %s", len(own.Received()), page)
+	}
+}

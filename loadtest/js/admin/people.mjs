@@ -140,16 +140,32 @@ export const people = {
     t.must(await page.getByLabel('Email address').inputValue() === 'half@typed', 'the input is lost');
   }),
 
-  'a person with two invitations chooses one': async (t) => {
+  'a person with two invitations chooses an agency, and plans there': async (t) => {
     await invite(t, 'mia', 'viewer');
-    await invite(t, 'mia', 'planner', { owner: { venueId: 'boathouse' } });
+    await t.api('PATCH', '/api/agencies/rose', { name: 'Rose Weddings' });
+    await t.open('/admin/people');
+    const form = t.page.locator('section', { hasText: 'Invite a colleague' });
+    await form.getByLabel('Name').fill('Mia Rose');
+    await form.getByLabel('Email address').fill(address('mia'));
+    await form.getByLabel('Agency').selectOption('agencyId=rose');
+    await button(t.page, 'Send invitation').click();
+    await t.page.locator('#staff tr', { hasText: 'Rose Weddings' }).waitFor();
+    await t.look('people-agencies');
+    await mailWith(t, 'mia', 'Rose Weddings as planner');
     await visitor(t, async (page) => {
-      await page.goto(`${t.url}/admin/weddings`);
+      await page.goto(`${t.url}/admin/people`);
       await signInByCode(t, page, 'mia');
-      await page.getByRole('link', { name: 'Venue boathouse, as planner' }).waitFor();
+      await page.getByRole('link', { name: 'All weddings, as viewer' }).waitFor();
       await t.shot('people-choice', {}, page);
-      await page.getByRole('link', { name: 'All weddings, as viewer' }).click();
-      await page.getByText('Noor & Sam').waitFor();
+      await t.follow(page.getByRole('link', { name: 'Rose Weddings, as planner' }));
+      await t.check(page, { name: 'people-agency', path: '/admin/people', ready: '#staff' });
+      await page.evaluate(() => { window.notReloaded = true; });
+      await invite(t, 'noa', 'viewer', { owner: { agencyId: 'rose' } });
+      await page.getByText(address('noa')).waitFor();
+      t.must(await page.evaluate(() => window.notReloaded), 'her page is not live');
+      t.must(await page.locator('#staff tbody tr').count() === 2, 'she sees people outside her agency');
+      for (const path of ['weddings', 'suppliers', 'setup', 'integrations/channels']) await t.check(page, { name: `people-agency-${path.split('/')[0]}`, path: `/admin/${path}` });
+      t.must(await page.locator('#nav').getByText('Audit').count() === 1, 'she has no audit log');
     });
   },
 
