@@ -1,6 +1,7 @@
 package access
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,10 +22,16 @@ type Caller struct {
 
 	chargedTo string // the tenant of the bound key that created the caller's key or portal link, if any
 
-	// The id and proof of the API key that the caller presented, or empty if there was none. They tie the
-	// sessions that the caller starts to the key's lifetime.
+	// The id, hash and proof of the API key that the caller presented, or empty if there was none. The id and the
+	// proof tie the sessions that the caller starts to the key's lifetime.
 	key   string
+	hash  [sha256.Size]byte
 	proof string
+}
+
+// setKey records which API key the caller presented.
+func (c *Caller) setKey(id string, hash [sha256.Size]byte) {
+	c.key, c.hash, c.proof = id, hash, hashOf("wedsync session "+string(hash[:]))
 }
 
 // Everybody returns a caller with the given name and every permission.

@@ -55,6 +55,6 @@
 //
 // # Goroutines
 //
-// A [Keyring] and a [Sessions] each run two goroutines until Close: one watches the bucket, and one records
-// uses. [Revocations] runs one, which watches the bucket.
+// A [Keyring], a [Sessions] and a [Revocations] each run two goroutines until Close: one watches the bucket, and
+// one writes uses to it.
 package access

@@ -2,8 +2,6 @@ package access
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -54,12 +52,6 @@ func (i *Invitation) Patterns() []string {
 	return slices.Compact(all)
 }
 
-// setKey records which API key the caller presented.
-func (c *Caller) setKey(id string, hash [sha256.Size]byte) {
-	proof := proofOf(hash)
-	c.key, c.proof = id, hex.EncodeToString(proof[:])
-}
-
 // sameIdentity reports whether two sessions belong to the same key or the same guest.
 func (s *session) sameIdentity(other *session) bool {
 	if s.Guest != nil && other.Guest != nil {
@@ -103,30 +95,18 @@ func (s *Sessions) Enter(ctx context.Context, link string) (token event.Secret, 
 }
 
 func (s *Sessions) redeem(ctx context.Context, link string, guest bool) (token event.Secret, err error) {
-	name, now := hashOf(link), s.cfg.Now()
-	one, ok := (*s.open.Load())[name]
-	switch {
-	case !ok || !one.Link || guest != (one.Guest != nil):
-		return token, ErrUnknown
-	case !now.Before(one.Ends):
-		return token, ErrExpired
-	}
-	if _, err := s.keyOf(&one); err != nil {
-		return token, err
-	}
-	used := one
-	used.Ends = now.UTC()
-	data, err := json.Marshal(used)
+	one, _, err := s.lookup(link, guest, true)
 	if err != nil {
 		return token, err
 	}
-	if _, err := s.cfg.Bucket.Update(ctx, sessionPrefix+name, data, one.revision); err != nil {
-		if errors.Is(err, journal.ErrConflict) {
-			err = fmt.Errorf("%w: the link has already been used", ErrUnknown)
-		}
+	name := hashOf(link)
+	one.Ends = s.cfg.Now().UTC()
+	if err := s.update(ctx, name, one); errors.Is(err, journal.ErrConflict) {
+		return token, fmt.Errorf("%w: the link has already been used", ErrUnknown)
+	} else if err != nil {
 		return token, err
 	}
-	s.change(func(all map[string]session) { delete(all, name) })
+	s.change(0, func(all map[string]session) { delete(all, name) })
 	one.Link = false
 	return s.begin(ctx, one)
 }
@@ -134,19 +114,11 @@ func (s *Sessions) redeem(ctx context.Context, link string, guest bool) (token e
 // Guest returns the guest that a session token belongs to, and the invitation, which must not be modified. It
 // returns the same errors as [Sessions.Find].
 func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
-	name, now := hashOf(token), s.cfg.Now()
-	one, ok := (*s.open.Load())[name]
-	switch {
-	case !ok || one.Guest == nil || one.Link:
-		return nil, nil, ErrUnknown
-	case !now.Before(one.Ends):
-		return nil, nil, ErrExpired
-	}
-	by, err := s.keyOf(&one)
+	one, by, err := s.lookup(token, true, false)
 	if err != nil {
 		return nil, nil, err
 	}
-	s.use(name, one, now)
+	s.use(hashOf(token), one)
 	invited := *one.Guest
 	invited.chargedTo = by.Tenant() // a bound key cannot escape its limits by inviting guests
 	return invited.Caller(), &invited, nil
@@ -160,7 +132,7 @@ func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]str
 		return 0, exceeds("owner: the calling API key has no access to this owner")
 	}
 	dismissed := (&Invitation{Owner: owner}).Caller()
-	for name, one := range *s.open.Load() {
+	for name, one := range s.all() {
 		if one.Guest == nil || len(owner) == 0 || !dismissed.Owns(one.Guest.Owner) {
 			continue
 		}

@@ -210,7 +210,6 @@ func (k *Key) caller() *Caller {
 // cachedKey is a key in a node's memory.
 type cachedKey struct {
 	key    Key
-	hash   [sha256.Size]byte
 	caller *Caller
 	used   *usage
 
@@ -236,8 +235,8 @@ func decode(id string, data []byte) (*cachedKey, error) {
 	if s.Email != "" { // the stored scopes are for releases that do not know roles
 		s.Scopes = scopesOf(s.Role, s.Owner)
 	}
-	k := &cachedKey{key: s.Key, hash: [sha256.Size]byte(hash), caller: s.caller(), used: &usage{}, subject: s.Subject}
-	k.caller.setKey(id, k.hash)
+	k := &cachedKey{key: s.Key, caller: s.caller(), used: &usage{}, subject: s.Subject}
+	k.caller.setKey(id, [sha256.Size]byte(hash))
 	k.caller.chargedTo = s.ChargedTo
 	return k, nil
 }

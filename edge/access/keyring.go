@@ -10,7 +10,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 // Errors that callers can check with errors.Is.
@@ -45,10 +45,7 @@ var _ Bucket = (*journal.Bucket)(nil)
 const recordPrefix = "key."
 
 // Configured is an API key from the node's configuration. It has every permission.
-type Configured struct {
-	hash   [sha256.Size]byte
-	caller *Caller
-}
+type Configured struct{ caller *Caller }
 
 // NewConfigured returns a configured key with the given secret. The name appears in audit records.
 func NewConfigured(name string, secret event.Secret) (Configured, error) {
@@ -58,8 +55,8 @@ func NewConfigured(name string, secret event.Secret) (Configured, error) {
 	if n := len(secret.Reveal()); n < MinKeyBytes {
 		return Configured{}, fmt.Errorf("api key %s: is %d bytes long; use at least %d random bytes", name, n, MinKeyBytes)
 	}
-	c := Configured{sha256.Sum256([]byte(secret.Reveal())), Everybody(name)}
-	c.caller.setKey("", c.hash)
+	c := Configured{Everybody(name)}
+	c.caller.setKey("", sha256.Sum256([]byte(secret.Reveal())))
 	return c, nil
 }
 
@@ -76,11 +73,9 @@ type Config struct {
 
 // Keyring stores and authenticates API keys. It is safe for concurrent use.
 type Keyring struct {
-	watcher
-	cfg         Config
-	cache       atomic.Pointer[map[string]*cachedKey] // by id; copy-on-write
-	notes       chan *cachedKey                       // keys whose last use has not been stored yet
-	droppedUses prometheus.Counter
+	mirror[*cachedKey] // by id
+	cfg                Config
+	droppedUses        prometheus.Counter
 }
 
 // Open loads the keys and watches for changes until Close. ctx limits only the initial load.
@@ -94,46 +89,50 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	r := &Keyring{cfg: cfg, notes: make(chan *cachedKey, maxNotes)}
-	watching := r.start(ctx, cfg.Nodes, "access.keys", cfg.Logger)
-	r.cache.Store(&map[string]*cachedKey{})
+	r := &Keyring{cfg: cfg}
+	r.mirror = mirror[*cachedKey]{bucket: cfg.Bucket, prefix: recordPrefix, decode: r.read, absorb: applyUse}
 	r.droppedUses = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_api_key_uses_unnoted_total", Help: "API key uses that were not recorded because the log was slow or unavailable. The key's last-used time may be out of date.",
 	})
-	if cfg.Metrics != nil {
-		if err := cfg.Metrics.Register(r.droppedUses); err != nil {
-			r.Close()
-			return nil, fmt.Errorf("access: metrics: %w", err)
-		}
+	if err := metric.Register(cfg.Metrics, r.droppedUses); err != nil {
+		return nil, fmt.Errorf("access: metrics: %w", err)
 	}
-	r.watch.Go(func() { r.recordUses(watching) })
-	if err := journal.Follow(ctx, watching, &r.watch, r.follow); err != nil {
-		r.Close()
+	if err := r.open(ctx, cfg.Nodes, "access.keys", cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load API keys: %w", err)
 	}
 	return r, nil
 }
 
+// read decodes a stored key, which keeps the last use of the one that it replaces.
+func (r *Keyring) read(id string, v journal.Value, was *cachedKey) (*cachedKey, bool) {
+	k, err := decode(id, v.Data)
+	if err != nil {
+		r.cfg.Logger.Error().Err(err).Str("key", v.Key).Uint64("revision", v.Revision).Msg("a stored API key is unreadable; requests that use it are rejected")
+		return nil, false
+	}
+	if k.revision = v.Revision; was != nil {
+		k.used = was.used
+	}
+	return k, true
+}
+
 // Find authenticates a key and returns its caller. It fails with [ErrUnknown] or [ErrExpired]. Hashes are
 // compared in constant time. The lookup by id is not, but the id is not secret.
 func (r *Keyring) Find(text string) (*Caller, error) {
-	return r.find(idOf(text), sha256.Sum256([]byte(text)), func(hash [sha256.Size]byte) [sha256.Size]byte { return hash })
+	hash := sha256.Sum256([]byte(text))
+	return r.find(idOf(text), func(c *Caller) bool { return subtle.ConstantTimeCompare(hash[:], c.hash[:]) == 1 })
 }
 
-// find returns the caller of the key for which of(hash) equals proof. It tries the configured keys first,
-// then the stored key with the given id.
-func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.Size]byte) [sha256.Size]byte) (*Caller, error) {
-	proves := func(hash [sha256.Size]byte) bool {
-		made := of(hash)
-		return subtle.ConstantTimeCompare(proof[:], made[:]) == 1
-	}
-	for i := range r.cfg.Configured {
-		if c := &r.cfg.Configured[i]; proves(c.hash) {
+// find returns the caller of the key that has been proved. It tries the configured keys first, then the stored key
+// with the given id.
+func (r *Keyring) find(id string, proved func(*Caller) bool) (*Caller, error) {
+	for _, c := range r.cfg.Configured {
+		if proved(c.caller) {
 			return c.caller, nil
 		}
 	}
-	k := (*r.cache.Load())[id]
-	if k == nil || !proves(k.hash) {
+	k := r.all()[id]
+	if k == nil || !proved(k.caller) {
 		return nil, ErrUnknown
 	}
 	now := r.cfg.Now()
@@ -147,7 +146,7 @@ func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.
 // Keys returns the keys and people that the caller can access, sorted by id.
 func (r *Keyring) Keys(by *Caller) []Key {
 	var all []Key
-	for _, k := range *r.cache.Load() {
+	for _, k := range r.all() {
 		if by.Manages(k.key.Owner, k.caller.chargedTo) {
 			all = append(all, k.snapshot())
 		}
@@ -158,7 +157,7 @@ func (r *Keyring) Keys(by *Caller) []Key {
 
 // Key returns a key that the caller can access, or [ErrUnknown].
 func (r *Keyring) Key(by *Caller, id string) (Key, error) {
-	if k := (*r.cache.Load())[id]; k != nil && by.Manages(k.key.Owner, k.caller.chargedTo) {
+	if k := r.all()[id]; k != nil && by.Manages(k.key.Owner, k.caller.chargedTo) {
 		return k.snapshot(), nil
 	}
 	return Key{}, ErrUnknown
@@ -209,13 +208,13 @@ func (r *Keyring) add(ctx context.Context, by *Caller, k Key) (Key, event.Secret
 	k.ID, text = newText()
 	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.Pseudonym(), now, time.Time{}
 	data, err := encode(k, text, by.Tenant())
+	if err == nil {
+		err = r.create(ctx, by.Tenant(), recordPrefix+k.ID, data)
+	}
 	if err != nil {
 		return Key{}, event.Secret{}, err
 	}
-	if err := r.create(ctx, by.Tenant(), recordPrefix+k.ID, data); err != nil {
-		return Key{}, event.Secret{}, err
-	}
-	return k, text, r.enforce(ctx, func() bool { return (*r.cache.Load())[k.ID] != nil })
+	return k, text, r.enforce(ctx, func(uint64) bool { return r.all()[k.ID] != nil })
 }
 
 // Revoke deletes a key and returns it once all reachable nodes have applied the change. It fails with
@@ -233,24 +232,15 @@ func (r *Keyring) Revoke(ctx context.Context, by *Caller, id string) (Key, error
 	if err := r.delete(ctx, tenant, recordPrefix+id); err != nil {
 		return Key{}, err
 	}
-	err = r.enforce(ctx, func() bool { return (*r.cache.Load())[id] == nil })
+	err = r.enforce(ctx, func(uint64) bool { return r.all()[id] == nil })
 	_ = r.delete(ctx, tenant, recordPrefix+id+usedSuffix) // a leftover record is harmless
 	return k, err
-}
-
-// enforce waits until wanted is true on this node, and then until the other nodes have caught up.
-func (r *Keyring) enforce(ctx context.Context, wanted func() bool) error {
-	revision, err := r.seen.await(ctx, func(uint64) bool { return wanted() })
-	if err == nil {
-		r.readers.Await(ctx, "", revision)
-	}
-	return err
 }
 
 // Publishers returns the distinct owners who had a key that could publish on a channel at a given time. It does not
 // know of keys that have since been revoked.
 func (r *Keyring) Publishers(channel string, at time.Time) (owners []map[string]string) {
-	for _, k := range *r.cache.Load() {
+	for _, k := range r.all() {
 		c := k.caller
 		if c.Bound() && c.Has(ChannelsPublish) && c.Reaches(channel) && k.key.CreatedAt.Before(at.Add(clockSkew)) &&
 			!slices.ContainsFunc(owners, func(o map[string]string) bool { return maps.Equal(o, c.owner) }) {

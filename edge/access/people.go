@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"math/big"
 	"regexp"
 	"slices"
 	"strings"
@@ -76,7 +76,7 @@ type People struct {
 // where returns the people who match and have not expired.
 func (p *People) where(matches func(*cachedKey) bool) (all []*cachedKey) {
 	keys := p.Sessions.cfg.Keys
-	for _, k := range *keys.cache.Load() {
+	for _, k := range keys.all() {
 		if k.key.Email != "" && matches(k) && !k.key.expired(keys.cfg.Now()) {
 			all = append(all, k)
 		}
@@ -128,11 +128,11 @@ func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former 
 // update replaces a person's record and keeps her sessions. It fails if she was changed or removed in the meantime.
 func (p *People) update(ctx context.Context, old *cachedKey, k Key, subject string) error {
 	keys := p.Sessions.cfg.Keys
-	data, _ := json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(old.hash[:]), old.caller.chargedTo, subject}) // cannot fail
+	data, _ := json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(old.caller.hash[:]), old.caller.chargedTo, subject}) // cannot fail
 	if _, err := keys.cfg.Bucket.Update(ctx, recordPrefix+k.ID, data, old.revision); err != nil {
 		return err
 	}
-	return keys.enforce(ctx, func() bool { return (*keys.cache.Load())[k.ID] != old })
+	return keys.enforce(ctx, func(uint64) bool { return keys.all()[k.ID] != old })
 }
 
 // Entrance is a single-use link to one person's pages. An address has one for each owner that has invited it.
@@ -244,9 +244,8 @@ func (p *People) NewCode(ctx context.Context, a Attempt) (code, to string, err e
 	if a.Subject != "" {
 		a.Subject = hashOf(a.Subject)
 	}
-	var random [8]byte
-	_, _ = rand.Read(random[:]) // never fails
-	code = fmt.Sprintf("%08d", binary.BigEndian.Uint64(random[:])%1e8)
+	number, _ := rand.Int(rand.Reader, big.NewInt(1e8)) // never fails
+	code = fmt.Sprintf("%08d", number)
 	return code, to, p.changeCodes(ctx, email, func(all []sentCode, now time.Time) ([]sentCode, error) {
 		if len(all) >= codesPerHour {
 			return nil, ErrTooManyCodes

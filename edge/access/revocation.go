@@ -7,8 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -31,11 +29,8 @@ type RevocationConfig struct {
 // Revocations tracks, for each user, the time before which client tokens are no longer valid. It is safe for
 // concurrent use.
 type Revocations struct {
-	watcher
-	cfg RevocationConfig
-
-	mu     sync.RWMutex
-	before map[string]time.Time // by the user's hash
+	mirror[time.Time] // by the user's hash
+	cfg               RevocationConfig
 }
 
 // revocation is the record stored in the bucket.
@@ -52,10 +47,9 @@ func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, e
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	r := &Revocations{cfg: cfg, before: map[string]time.Time{}}
-	watching := r.start(ctx, cfg.Nodes, "access.revocations", cfg.Logger)
-	if err := journal.Follow(ctx, watching, &r.watch, r.follow); err != nil {
-		r.Close()
+	r := &Revocations{cfg: cfg}
+	r.mirror = mirror[time.Time]{bucket: cfg.Bucket, prefix: revokedPrefix, decode: r.read}
+	if err := r.open(ctx, cfg.Nodes, "access.revocations", cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load revoked tokens: %w", err)
 	}
 	return r, nil
@@ -63,27 +57,19 @@ func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, e
 
 // Revoke makes all nodes reject the tokens issued to the user so far.
 func (r *Revocations) Revoke(ctx context.Context, user string) error {
-	data, err := json.Marshal(revocation{event.Version, r.cfg.Now().UTC()})
-	if err != nil {
-		return err
-	}
+	data, _ := json.Marshal(revocation{event.Version, r.cfg.Now().UTC()}) // cannot fail
 	revision, err := r.cfg.Bucket.Put(ctx, revokedPrefix+hashOf(user), data)
 	if err != nil {
 		return err
 	}
-	_, err = r.seen.await(ctx, func(at uint64) bool { return at >= revision })
-	if err == nil {
-		r.readers.Await(ctx, "", revision)
-	}
-	return err
+	return r.enforce(ctx, func(at uint64) bool { return at >= revision })
 }
 
 // Revoked reports whether a token issued to the user at the given time is revoked. A zero time counts as
 // earlier than any revocation.
 func (r *Revocations) Revoked(user string, issued time.Time) bool {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return len(r.before) > 0 && issued.Before(r.before[hashOf(user)])
+	before := r.all()
+	return len(before) > 0 && issued.Before(before[hashOf(user)])
 }
 
 func hashOf(text string) string {
@@ -91,20 +77,11 @@ func hashOf(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// follow watches the bucket. A record that cannot be decoded, such as one from a later release, revokes nothing.
-func (r *Revocations) follow(ctx context.Context, loaded func()) error {
-	return r.cfg.Bucket.WatchKeys(ctx, revokedPrefix+">", func(c journal.Change) {
-		user := strings.TrimPrefix(c.Key, revokedPrefix)
-		var v revocation
-		if !c.Deleted && (json.Unmarshal(c.Data, &v) != nil || v.V != event.Version) {
-			r.cfg.Logger.Error().Str("key", c.Key).Uint64("revision", c.Revision).Msg("ignoring an unreadable token revocation")
-		}
-		r.seen.reach(c.Revision, func() {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			if r.before[user] = v.Before; v.Before.IsZero() {
-				delete(r.before, user)
-			}
-		})
-	}, loaded)
+// read decodes a revocation. A record that cannot be decoded, such as one from a later release, revokes nothing.
+func (r *Revocations) read(_ string, v journal.Value, _ time.Time) (time.Time, bool) {
+	var one revocation
+	if json.Unmarshal(v.Data, &one) != nil || one.V != event.Version {
+		r.cfg.Logger.Error().Str("key", v.Key).Uint64("revision", v.Revision).Msg("ignoring an unreadable token revocation")
+	}
+	return one.Before, !one.Before.IsZero()
 }

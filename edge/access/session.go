@@ -3,14 +3,10 @@ package access
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
+	"crypto/subtle"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -45,18 +41,15 @@ type SessionConfig struct {
 
 // Sessions tracks the signed-in sessions of all nodes. It is safe for concurrent use.
 type Sessions struct {
-	watcher
-	cfg  SessionConfig
-	open atomic.Pointer[map[string]session] // by token hash; copy-on-write
-
-	uses chan sessionUse
+	mirror[session] // by token hash
+	cfg             SessionConfig
 }
 
 // session is the record stored in the bucket. The API key cannot be derived from it.
 type session struct {
 	V     int       `json:"v"`
 	Key   string    `json:"key,omitempty"`  // the key's id; empty for a configured key
-	Proof string    `json:"proof"`          // proofOf the key, in hex
+	Proof string    `json:"proof"`          // see Caller.setKey
 	Ends  time.Time `json:"ends"`           // expiry; extended on use if there is an idle timeout
 	Until time.Time `json:"until,omitzero"` // the latest possible Ends; zero if Ends is fixed
 
@@ -70,14 +63,11 @@ type session struct {
 // release, which does not know guests, cannot mistake a guest for the holder of the key.
 const guestVersion = 2
 
-// valid reports whether this release understands the record. Releases without people ignore a person's link.
-func (s *session) valid() bool {
-	return s.V == event.Version && s.Guest == nil || s.V == guestVersion && s.Guest != nil
-}
-
-// proofOf derives the value that ties a session to its key.
-func proofOf(hash [sha256.Size]byte) [sha256.Size]byte {
-	return sha256.Sum256(append([]byte("wedsync session "), hash[:]...))
+// readSession decodes a record, if this release understands it. Releases without people ignore a person's link.
+func readSession(_ string, v journal.Value, _ session) (session, bool) {
+	s := session{revision: v.Revision}
+	err := json.Unmarshal(v.Data, &s)
+	return s, err == nil && (s.V == event.Version && s.Guest == nil || s.V == guestVersion && s.Guest != nil)
 }
 
 // OpenSessions loads the sessions and watches for changes until Close. ctx limits only the initial load.
@@ -88,12 +78,11 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	s := &Sessions{cfg: cfg, uses: make(chan sessionUse, 64)}
-	watching := s.start(ctx, cfg.Nodes, "access.sessions", cfg.Logger)
-	s.open.Store(&map[string]session{})
-	s.watch.Go(func() { s.recordUses(watching) })
-	if err := journal.Follow(ctx, watching, &s.watch, s.follow); err != nil {
-		s.Close()
+	s := &Sessions{cfg: cfg, mirror: mirror[session]{
+		bucket: cfg.Bucket, prefix: sessionPrefix, decode: readSession,
+		expired: func(_ string, one session) bool { return !cfg.Now().Before(one.Ends) },
+	}}
+	if err := s.open(ctx, cfg.Nodes, "access.sessions", cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load sessions: %w", err)
 	}
 	return s, nil
@@ -102,11 +91,9 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 // Begin authenticates an API key, starts a session for it and returns the session token. It returns the same
 // errors as [Keyring.Find]. When it returns, all reachable nodes know the session.
 func (s *Sessions) Begin(ctx context.Context, text string) (token event.Secret, by *Caller, err error) {
-	if by, err = s.cfg.Keys.Find(text); err != nil {
-		return token, nil, err
+	if by, err = s.cfg.Keys.Find(text); err == nil {
+		token, err = s.begin(ctx, session{V: event.Version, Key: by.key, Proof: by.proof})
 	}
-	proof := proofOf(sha256.Sum256([]byte(text)))
-	token, err = s.begin(ctx, session{V: event.Version, Key: idOf(text), Proof: hex.EncodeToString(proof[:])})
 	return token, by, err
 }
 
@@ -138,7 +125,7 @@ func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, 
 		return token, err
 	}
 	one.revision = revision
-	s.change(func(all map[string]session) { all[name] = one }) // the next request may arrive before the watch fires
+	s.change(0, func(all map[string]session) { all[name] = one }) // the next request may arrive before the watch fires
 	s.readers.Await(ctx, "", revision)
 	return token, nil
 }
@@ -146,7 +133,7 @@ func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, 
 // makeRoom ends the counted session that is closest to expiry, if there are at least limit of them.
 func (s *Sessions) makeRoom(ctx context.Context, limit int, counts func(*session) bool) error {
 	count, first, ends := 0, "", time.Time{}
-	for name, one := range *s.open.Load() {
+	for name, one := range s.all() {
 		if !counts(&one) {
 			continue
 		}
@@ -163,39 +150,36 @@ func (s *Sessions) makeRoom(ctx context.Context, limit int, counts func(*session
 // Find returns the caller that a session token belongs to, and resets the idle timeout. It fails with
 // [ErrUnknown] if there is no such session or its key was revoked, and with [ErrExpired] if the session or
 // its key has expired.
-func (s *Sessions) Find(token string) (*Caller, error) { return s.find(token, s.use) }
+func (s *Sessions) Find(token string) (*Caller, error) {
+	one, by, err := s.lookup(token, false, false)
+	if err == nil {
+		s.use(hashOf(token), one)
+	}
+	return by, err
+}
 
 // Look is like Find, but does not reset the idle timeout. Use it for a page's automatic refreshes.
 func (s *Sessions) Look(token string) (*Caller, error) {
-	return s.find(token, func(string, session, time.Time) {})
+	_, by, err := s.lookup(token, false, false)
+	return by, err
 }
 
-func (s *Sessions) find(token string, use func(string, session, time.Time)) (*Caller, error) {
-	name := hashOf(token)
-	one, ok := (*s.open.Load())[name]
-	if !ok || one.Guest != nil || one.Link {
-		return nil, ErrUnknown
+// lookup returns a token's record, which must be of the given kind, and the caller of the key that created it.
+func (s *Sessions) lookup(token string, guest, link bool) (session, *Caller, error) {
+	one, ok := s.all()[hashOf(token)]
+	switch {
+	case !ok || guest != (one.Guest != nil) || link != one.Link:
+		return one, nil, ErrUnknown
+	case !s.cfg.Now().Before(one.Ends):
+		return one, nil, ErrExpired
 	}
-	now := s.cfg.Now()
-	if !now.Before(one.Ends) {
-		return nil, ErrExpired
-	}
-	use(name, one, now)
-	return s.keyOf(&one)
+	by, err := s.cfg.Keys.find(one.Key, func(c *Caller) bool { return subtle.ConstantTimeCompare([]byte(one.Proof), []byte(c.proof)) == 1 })
+	return one, by, err
 }
 
-// keyOf returns the caller of the key that started the session.
-func (s *Sessions) keyOf(one *session) (*Caller, error) {
-	proof, err := hex.DecodeString(one.Proof)
-	if err != nil || len(proof) != sha256.Size {
-		return nil, ErrUnknown
-	}
-	return s.cfg.Keys.find(one.Key, [sha256.Size]byte(proof), proofOf)
-}
-
-// use extends a session's idle timeout. The change is written to the log in the background.
-func (s *Sessions) use(name string, one session, now time.Time) {
-	ends := now.Add(s.cfg.Idle).UTC()
+// use extends a session's idle timeout. The change is written to the log in the background, for the other nodes.
+func (s *Sessions) use(name string, one session) {
+	ends := s.cfg.Now().Add(s.cfg.Idle).UTC()
 	if ends.After(one.Until) {
 		ends = one.Until
 	}
@@ -203,45 +187,30 @@ func (s *Sessions) use(name string, one session, now time.Time) {
 		return
 	}
 	one.Ends = ends
-	s.change(func(all map[string]session) {
+	s.change(0, func(all map[string]session) {
 		if _, open := all[name]; open {
 			all[name] = one
 		}
 	})
-	select {
-	case s.uses <- sessionUse{name, one}:
-	default: // queue full; a later use will be recorded
-	}
-}
-
-// sessionUse is a session whose extended expiry must be written to the log.
-type sessionUse struct {
-	name string
-	session
-}
-
-// recordUses writes extended expiry times to the log, for the other nodes, until ctx is done.
-func (s *Sessions) recordUses(ctx context.Context) {
-	for {
-		select {
-		case u := <-s.uses:
-			data, err := json.Marshal(u.session)
-			if err == nil { // Update fails if the session was deleted, so it cannot revive one
-				_, err = s.cfg.Bucket.Update(ctx, sessionPrefix+u.name, data, u.revision)
-			}
-			if err != nil && !errors.Is(err, journal.ErrConflict) && ctx.Err() == nil {
-				s.cfg.Logger.Warn().Err(err).Msg("cannot store a session's extended expiry; it may expire early on other nodes")
-			}
-		case <-ctx.Done():
-			return
+	s.later(func(ctx context.Context) { // if the queue is full, a later use will be recorded
+		if err := s.update(ctx, name, one); err != nil && !errors.Is(err, journal.ErrConflict) && ctx.Err() == nil {
+			s.cfg.Logger.Warn().Err(err).Msg("cannot store a session's extended expiry; it may expire early on other nodes")
 		}
-	}
+	})
+}
+
+// update stores a changed record. It fails with journal.ErrConflict if the record has changed since it was read, so it
+// cannot revive a deleted session.
+func (s *Sessions) update(ctx context.Context, name string, one session) error {
+	data, _ := json.Marshal(one) // it has been stored before
+	_, err := s.cfg.Bucket.Update(ctx, sessionPrefix+name, data, one.revision)
+	return err
 }
 
 // End ends a session on every node. It returns nil if the session does not exist.
 func (s *Sessions) End(ctx context.Context, token string) error {
 	name := hashOf(token)
-	if _, ok := (*s.open.Load())[name]; !ok {
+	if _, ok := s.all()[name]; !ok {
 		return nil
 	}
 	return s.end(ctx, name)
@@ -251,48 +220,6 @@ func (s *Sessions) end(ctx context.Context, name string) error {
 	if err := s.cfg.Bucket.Delete(ctx, sessionPrefix+name); err != nil {
 		return err
 	}
-	s.change(func(all map[string]session) { delete(all, name) })
+	s.change(0, func(all map[string]session) { delete(all, name) })
 	return nil
-}
-
-// follow watches the bucket for session changes.
-func (s *Sessions) follow(ctx context.Context, loaded func()) error {
-	first, ready, newest := map[string]session{}, false, uint64(0)
-	return s.cfg.Bucket.WatchKeys(ctx, sessionPrefix+">", func(c journal.Change) {
-		if newest = c.Revision; ready {
-			s.seen.reach(newest, func() { s.change(func(all map[string]session) { applyChange(all, c) }) })
-		} else {
-			applyChange(first, c)
-		}
-	}, func() {
-		ready = true
-		s.seen.reach(newest, func() { s.change(func(all map[string]session) { clear(all); maps.Copy(all, first) }) })
-		loaded()
-	})
-}
-
-// applyChange applies a bucket change to all. An unreadable record is treated as deleted.
-func applyChange(all map[string]session, c journal.Change) {
-	name := strings.TrimPrefix(c.Key, sessionPrefix)
-	var one session
-	if c.Deleted || json.Unmarshal(c.Data, &one) != nil || !one.valid() {
-		delete(all, name)
-		return
-	}
-	one.revision = c.Revision
-	all[name] = one
-}
-
-// change applies do to a copy of the sessions, removes the expired ones, and swaps the copy in.
-func (s *Sessions) change(do func(map[string]session)) {
-	for {
-		was := s.open.Load()
-		all := maps.Clone(*was)
-		do(all)
-		now := s.cfg.Now()
-		maps.DeleteFunc(all, func(_ string, one session) bool { return !now.Before(one.Ends) })
-		if s.open.CompareAndSwap(was, &all) {
-			return
-		}
-	}
 }

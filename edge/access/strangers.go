@@ -1,7 +1,7 @@
 package access
 
 import (
-	"errors"
+	"cmp"
 	"io"
 	"net"
 	"net/http"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/wedsync/wedsync/edge/internal/metric"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -39,16 +40,13 @@ func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Register
 	s := &Strangers{source: source, each: map[netip.Addr]int{}, refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_strangers_refused_total", Help: "Requests and connections rejected because too much data was buffered for unauthenticated senders.",
 	})}
-	if reg == nil {
-		return s, nil
-	}
-	return s, errors.Join(reg.Register(s.refused), reg.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	return s, metric.Register(reg, s.refused, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_strangers_bytes", Help: "Bytes buffered for senders that have not yet presented a key, token or signature.",
 	}, func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return float64(s.held)
-	})))
+	}))
 }
 
 // Receive wraps the request's body so that the bytes read count toward the limit until [Stranger.Known] is called.
@@ -132,11 +130,7 @@ func (st *Stranger) Known() {
 // the right, past the trusted proxies. All audit records and per-address limits use this address.
 func Source(trusted []netip.Prefix) func(r *http.Request) netip.Addr {
 	return func(r *http.Request) netip.Addr {
-		host, _, err := net.SplitHostPort(r.RemoteAddr)
-		if err != nil {
-			host = r.RemoteAddr
-		}
-		from, _ := netip.ParseAddr(host)
+		from, _ := netip.ParseAddr(withoutPort(r.RemoteAddr))
 		hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
 		behind := func(p netip.Prefix) bool { return p.Contains(from.Unmap()) }
 		for i := len(hops) - 1; i >= 0 && slices.ContainsFunc(trusted, behind); i-- {
@@ -153,12 +147,12 @@ func Source(trusted []netip.Prefix) func(r *http.Request) netip.Addr {
 // Loopback reports whether a host, with or without a port, is the local machine. Browsers trust such hosts
 // without TLS.
 func Loopback(host string) bool {
-	if h, _, err := net.SplitHostPort(host); err == nil {
-		host = h
-	}
-	if host == "localhost" || strings.HasSuffix(host, ".localhost") {
-		return true
-	}
-	addr, err := netip.ParseAddr(strings.Trim(host, "[]"))
-	return err == nil && addr.IsLoopback()
+	host = withoutPort(host)
+	addr, _ := netip.ParseAddr(strings.Trim(host, "[]"))
+	return host == "localhost" || strings.HasSuffix(host, ".localhost") || addr.IsLoopback()
+}
+
+func withoutPort(address string) string {
+	host, _, _ := net.SplitHostPort(address)
+	return cmp.Or(host, address)
 }

@@ -55,7 +55,7 @@ func (r *Keyring) delete(ctx context.Context, tenant, key string) error {
 
 // tenantOf returns the tenant of the stored key with the given id, or "" if it has none.
 func (r *Keyring) tenantOf(id string) string {
-	if k := (*r.cache.Load())[id]; k != nil {
+	if k := r.all()[id]; k != nil {
 		return k.caller.Tenant()
 	}
 	return ""

@@ -16,10 +16,6 @@ const usedSuffix = ".used"
 // usedEvery is the resolution of the last-used time. A busy key causes one write per interval.
 const usedEvery = time.Minute
 
-// maxNotes is the size of the queue of uses to record. If it is full, a use is dropped, and the key's next
-// use in a later minute is recorded instead.
-const maxNotes = 256
-
 // usage is when a key was last used, as far as this node knows.
 type usage struct{ seconds atomic.Int64 } // Unix time, rounded down to usedEvery; 0 if never used
 
@@ -52,49 +48,31 @@ type usedRecord struct {
 }
 
 // use records that a key is being used. It never blocks, and queues a write only for the first use in each minute.
+// If the queue is full, the key's next use in a later minute is recorded instead.
 func (r *Keyring) use(k *cachedKey, now time.Time) {
-	if !k.used.raise(now) {
-		return
-	}
-	select {
-	case r.notes <- k:
-	default:
+	if k.used.raise(now) && !r.later(func(ctx context.Context) { r.recordUse(ctx, k) }) {
 		r.droppedUses.Inc()
 	}
 }
 
-// recordUses writes queued uses to the log until ctx is done.
-func (r *Keyring) recordUses(ctx context.Context) {
-	for {
-		select {
-		case k := <-r.notes:
-			r.recordUse(ctx, k)
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
 func (r *Keyring) recordUse(ctx context.Context, k *cachedKey) {
-	if (*r.cache.Load())[k.key.ID] == nil {
+	if r.all()[k.key.ID] == nil {
 		return // revoked in the meantime
 	}
-	data, err := json.Marshal(usedRecord{event.Version, k.used.at()})
-	if err == nil {
-		_, err = r.cfg.Bucket.Put(ctx, recordPrefix+k.key.ID+usedSuffix, data)
-	}
-	if err != nil && ctx.Err() == nil {
+	data, _ := json.Marshal(usedRecord{event.Version, k.used.at()}) // cannot fail
+	if _, err := r.cfg.Bucket.Put(ctx, recordPrefix+k.key.ID+usedSuffix, data); err != nil && ctx.Err() == nil {
 		r.droppedUses.Inc()
 		r.cfg.Logger.Warn().Err(err).Str("key", k.key.ID).Msg("cannot store the time an API key was last used")
 	}
 }
 
-// applyUse applies a last-used record from the bucket. It ignores unreadable records and deleted keys.
-func (r *Keyring) applyUse(all map[string]*cachedKey, key string, data []byte) {
-	k := all[strings.TrimSuffix(strings.TrimPrefix(key, recordPrefix), usedSuffix)]
+// applyUse reports whether name belongs to a last-used record, and applies it. It ignores unreadable records and
+// deleted keys.
+func applyUse(all map[string]*cachedKey, name string, data []byte) bool {
+	id, isUse := strings.CutSuffix(name, usedSuffix)
 	var u usedRecord
-	if k == nil || json.Unmarshal(data, &u) != nil || u.V != event.Version {
-		return
+	if isUse && all[id] != nil && json.Unmarshal(data, &u) == nil && u.V == event.Version {
+		all[id].used.raise(u.At)
 	}
-	k.used.raise(u.At)
+	return isUse
 }
