@@ -80,7 +80,7 @@ func (c Config) Validate() error {
 	if err != nil {
 		return fmt.Errorf("edge: invalid Addr %q; use host:port, such as 127.0.0.1:8080: %w", c.Addr, err)
 	}
-	if !c.AllowPublic && !loopback(host) {
+	if ip, _ := netip.ParseAddr(host); !c.AllowPublic && host != "localhost" && !ip.IsLoopback() {
 		return fmt.Errorf("edge: Addr %q: %w; listen on 127.0.0.1, or set AllowPublic", c.Addr, ErrPublic)
 	}
 	if c.MaxConns < 1 || c.MaxHeaderBytes < 1024 {
@@ -92,12 +92,4 @@ func (c Config) Validate() error {
 		}
 	}
 	return nil
-}
-
-func loopback(host string) bool {
-	if host == "localhost" {
-		return true
-	}
-	ip, err := netip.ParseAddr(host)
-	return err == nil && ip.IsLoopback()
 }

@@ -3,79 +3,56 @@ package edge
 import (
 	"bufio"
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"net"
 	"net/http"
 	"runtime/debug"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/tracing"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // guard is the middleware in front of every handler. It assigns a request id, records metrics, and converts
 // panics and the mux's plain-text errors into problem responses.
-type guard struct {
-	mux       *http.ServeMux
-	log       zerolog.Logger
-	refused   zerolog.Logger // logs server errors; sampled, because an outage causes thousands per second
-	metrics   metrics
-	tracer    *tracing.Tracer
-	headers   int          // maximum size of a request's headers, in bytes
-	last      *atomic.Bool // set while draining: each response closes its connection
-	strangers *access.Strangers
-	prefix    string
-	count     atomic.Uint64
-}
-
-func newGuard(mux *http.ServeMux, cfg Config, m metrics, last *atomic.Bool) *guard {
-	return &guard{
-		mux: mux, log: cfg.Logger, metrics: m, tracer: cfg.Tracer, headers: cfg.MaxHeaderBytes, last: last, strangers: cfg.Strangers, prefix: rand.Text()[:10] + "-",
-		refused: cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
-	}
-}
-
-func (g *guard) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+func (s *Server) guard(rw http.ResponseWriter, r *http.Request) {
 	start := time.Now()
-	w := &writer{ResponseWriter: rw, r: r, g: g}
+	w := &writer{ResponseWriter: rw, r: r, s: s}
 	h := rw.Header()
 	id := r.Header.Get(problem.RequestIDHeader)
 	if !validRequestID(id) {
-		id = g.prefix + strconv.FormatUint(g.count.Add(1), 36)
+		id = s.idPrefix + strconv.FormatUint(s.requests.Add(1), 36)
 	}
 	h.Set(problem.RequestIDHeader, id)
 	h.Set("X-Content-Type-Options", "nosniff")
-	if g.last.Load() {
+	if s.draining.Load() {
 		h.Set("Connection", "close")
 	}
-	w.span = g.trace(r)
-	defer g.finish(w, r, start)
+	w.span = s.trace(r)
+	defer s.finish(w, r, start)
 	if isExcess(r.Context()) {
 		h.Set("Connection", "close")
 		problem.Write(w, r, problem.New(problem.TooManyConnections, "this node has reached its connection limit").After(5*time.Second))
 		return
 	}
-	if n := headerBytes(r); n > g.headers {
+	if n := headerBytes(r); n > s.cfg.MaxHeaderBytes {
 		h.Set("Connection", "close")
-		problem.Write(w, r, problem.New(problem.HeadersTooLarge, "the headers and URL are %d bytes; the limit is %d", n, g.headers))
+		problem.Write(w, r, problem.New(problem.HeadersTooLarge, "the headers and URL are %d bytes; the limit is %d", n, s.cfg.MaxHeaderBytes))
 		return
 	}
-	if g.strangers != nil && (r.ContentLength != 0 || r.Header["Upgrade"] != nil) {
-		stranger := g.strangers.Receive(r)
+	if s.cfg.Strangers != nil && (r.ContentLength != 0 || r.Header["Upgrade"] != nil) {
+		stranger := s.cfg.Strangers.Receive(r)
 		defer func() {
 			if !w.hijacked { // a hijacking handler releases the bytes itself
 				stranger.Known()
 			}
 		}()
 	}
-	g.mux.ServeHTTP(w, r)
+	s.mux.ServeHTTP(w, r)
 }
 
 // tracedPrefix is the path prefix of the requests that are traced: the API and webhooks. Probes and scrapes would
@@ -83,11 +60,11 @@ func (g *guard) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 const tracedPrefix = "/api/"
 
 // trace starts the request's span and writes it into the request's Traceparent header.
-func (g *guard) trace(r *http.Request) tracing.Span {
-	if g.tracer == nil || !strings.HasPrefix(r.URL.Path, tracedPrefix) {
+func (s *Server) trace(r *http.Request) tracing.Span {
+	if s.cfg.Tracer == nil || !strings.HasPrefix(r.URL.Path, tracedPrefix) {
 		return tracing.Span{}
 	}
-	span := g.tracer.Start(r.Header.Get(problem.TraceHeader), "HTTP", tracing.Server)
+	span := s.cfg.Tracer.Start(r.Header.Get(problem.TraceHeader), "HTTP", tracing.Server)
 	r.Header.Set(problem.TraceHeader, span.TraceParent())
 	return span
 }
@@ -110,15 +87,15 @@ func headerBytes(r *http.Request) int {
 	return n
 }
 
-func (g *guard) finish(w *writer, r *http.Request, start time.Time) {
+func (s *Server) finish(w *writer, r *http.Request, start time.Time) {
 	defer w.span.End()
 	if panicValue := recover(); panicValue != nil {
 		if err, ok := panicValue.(error); ok && errors.Is(err, http.ErrAbortHandler) {
 			panic(panicValue)
 		}
-		g.log.Error().Interface("panic", panicValue).Str("method", r.Method).Str("route", r.Pattern).
+		s.cfg.Logger.Error().Interface("panic", panicValue).Str("method", r.Method).Str("route", r.Pattern).
 			Str("request_id", w.Header().Get(problem.RequestIDHeader)).EmbedObject(tracing.Log(r.Header.Get(problem.TraceHeader))).Bytes("stack", debug.Stack()).Msg("a handler panicked")
-		g.metrics.panics.Inc()
+		s.metrics.panics.Inc()
 		if w.status == 0 && !w.hijacked {
 			w.quiet = true
 			problem.Write(w, r, problem.New(problem.Internal, "an internal error occurred; search the server log for the request id to find the cause"))
@@ -128,7 +105,7 @@ func (g *guard) finish(w *writer, r *http.Request, start time.Time) {
 		return
 	}
 	w.status = cmp.Or(w.status, http.StatusOK)
-	g.metrics.served(r, w.status, time.Since(start))
+	s.metrics.served(r, w.status, time.Since(start))
 	if w.span.Recording() {
 		w.describe()
 	}
@@ -148,20 +125,14 @@ func (w *writer) describe() {
 }
 
 func validRequestID(id string) bool {
-	for i := range len(id) {
-		c := id[i]
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' {
-			return false
-		}
-	}
-	return id != "" && len(id) <= 64
+	return id != "" && len(id) <= 64 && strings.Trim(id, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == ""
 }
 
 // writer is a ResponseWriter that records the response status.
 type writer struct {
 	http.ResponseWriter
 	r        *http.Request
-	g        *guard
+	s        *Server
 	span     tracing.Span
 	status   int
 	hijacked bool
@@ -180,25 +151,20 @@ func (w *writer) WriteHeader(status int) {
 		w.ResponseWriter.WriteHeader(status)
 		return
 	}
-	if w.r.Pattern == "" && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed) {
-		w.swallow, w.status = true, status
-		// A second writer for the same response writes the problem that replaces the mux's body.
-		inner := &writer{ResponseWriter: w.ResponseWriter, r: w.r, g: w.g, status: -1}
-		problem.Write(inner, w.r, w.g.refusal(w, status))
-		return
+	switch w.status = status; {
+	case w.r.Pattern == "" && status == http.StatusNotFound:
+		w.replace(problem.New(problem.NotFound, "no endpoint at %.200q; see /api/openapi.json for the list of endpoints", w.r.URL.Path))
+	case w.r.Pattern == "" && status == http.StatusMethodNotAllowed: // the mux has set the Allow header
+		w.replace(problem.New(problem.MethodNotAllowed, "method %.16q is not allowed; allowed: %s", w.r.Method, w.Header().Get("Allow")))
+	default:
+		w.ResponseWriter.WriteHeader(status)
 	}
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
 }
 
-// refusal returns the problem for a request that matches no route.
-func (g *guard) refusal(w *writer, status int) *problem.Problem {
-	if status == http.StatusMethodNotAllowed {
-		p := problem.New(problem.MethodNotAllowed, "method %.16q is not allowed; allowed: %s", w.r.Method, w.Header().Get("Allow"))
-		p.Allow = w.Header().Get("Allow")
-		return p
-	}
-	return problem.New(problem.NotFound, "no endpoint at %.200q; see /api/openapi.json for the list of endpoints", w.r.URL.Path)
+// replace writes a problem instead of the mux's plain-text body.
+func (w *writer) replace(p *problem.Problem) {
+	problem.Write(w, w.r, p)
+	w.swallow = true
 }
 
 func (w *writer) Write(b []byte) (int, error) {
@@ -211,14 +177,14 @@ func (w *writer) Write(b []byte) (int, error) {
 
 // Observe counts and logs a problem. Server errors are logged as errors, and the rest at debug level.
 func (w *writer) Observe(p *problem.Problem) {
-	w.g.metrics.problems.WithLabelValues(p.Code).Inc()
+	w.s.metrics.problems.WithLabelValues(p.Code).Inc()
 	if w.quiet {
 		return
 	}
-	log, level := &w.g.log, zerolog.DebugLevel
+	log, level := &w.s.cfg.Logger, zerolog.DebugLevel
 	known := p.Code == problem.AnalyticsMissing                                             // a configuration choice, already logged at startup
 	if p.Status >= http.StatusInternalServerError && !known && w.r.Context().Err() == nil { // a cancelled context means the client left
-		log, level = &w.g.refused, zerolog.ErrorLevel
+		log, level = &w.s.refused, zerolog.ErrorLevel
 	}
 	log.WithLevel(level).Str("code", p.Code).Int("status", p.Status).Str("method", w.r.Method).Str("route", w.r.Pattern).
 		Str("request_id", p.RequestID).EmbedObject(tracing.Log(w.r.Header.Get(problem.TraceHeader))).AnErr("cause", p.Unwrap()).Msg("refused a request")

@@ -104,11 +104,6 @@ type readinessMetric struct {
 	desc *prometheus.Desc
 }
 
-func newReadinessMetric(s *Server) *readinessMetric {
-	return &readinessMetric{s, prometheus.NewDesc("wedsync_component_trouble",
-		"Status of each component of /readyz: 0 ok, 1 degraded, 2 down.", []string{"component"}, nil)}
-}
-
 // Describe implements prometheus.Collector.
 func (m *readinessMetric) Describe(to chan<- *prometheus.Desc) { to <- m.desc }
 

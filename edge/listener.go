@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net"
 	"sync"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/wedsync/wedsync/edge/problem"
@@ -17,31 +16,28 @@ import (
 // response.
 type limitListener struct {
 	net.Listener
-	limit   int64
-	open    atomic.Int64
-	metrics metrics
+	s *Server
 }
 
-func (l *limitListener) Accept() (net.Conn, error) {
-	for {
+func (l limitListener) Accept() (net.Conn, error) {
+	for limit := int64(l.s.cfg.MaxConns); ; {
 		c, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		open := l.open.Add(1)
-		if open <= l.limit+max(l.limit/4, 16) {
-			l.metrics.conns.Inc()
-			return &countedConn{Conn: c, l: l, excess: open > l.limit}, nil
+		open := l.s.open.Add(1)
+		counted := &countedConn{Conn: c, s: l.s, excess: open > limit}
+		if open <= limit+max(limit/4, 16) {
+			return counted, nil
 		}
-		l.open.Add(-1)
-		l.metrics.problems.WithLabelValues(problem.TooManyConnections).Inc()
-		_ = c.Close()
+		l.s.metrics.problems.WithLabelValues(problem.TooManyConnections).Inc()
+		_ = counted.Close()
 	}
 }
 
 type countedConn struct {
 	net.Conn
-	l      *limitListener
+	s      *Server
 	excess bool
 	idle   bool // between requests; accessed only by the connection's goroutine
 	once   sync.Once
@@ -50,10 +46,7 @@ type countedConn struct {
 var _ syscall.Conn = (*countedConn)(nil)
 
 func (c *countedConn) Close() error {
-	c.once.Do(func() {
-		c.l.open.Add(-1)
-		c.l.metrics.conns.Dec()
-	})
+	c.once.Do(func() { c.s.open.Add(-1) })
 	return c.Conn.Close()
 }
 

@@ -2,12 +2,13 @@ package edge
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 type metrics struct {
@@ -15,10 +16,9 @@ type metrics struct {
 	latency  *prometheus.HistogramVec
 	problems *prometheus.CounterVec
 	panics   prometheus.Counter
-	conns    prometheus.Gauge
 }
 
-func newMetrics(reg prometheus.Registerer) (metrics, error) {
+func (s *Server) registerMetrics() error {
 	m := metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_http_requests_total", Help: "HTTP requests served, by route and status.",
@@ -33,12 +33,14 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 		panics: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_http_panics_total", Help: "Handlers that panicked.",
 		}),
-		conns: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "wedsync_http_connections", Help: "Open connections, including WebSockets.",
-		}),
 	}
-	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
-	return m, errors.Join(reg.Register(m.requests), reg.Register(m.latency), reg.Register(m.problems), reg.Register(m.panics), reg.Register(m.conns))
+	conns := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "wedsync_http_connections", Help: "Open connections, including WebSockets.",
+	}, func() float64 { return float64(s.open.Load()) })
+	trouble := readinessMetric{s, prometheus.NewDesc("wedsync_component_trouble",
+		"Status of each component of /readyz: 0 ok, 1 degraded, 2 down.", []string{"component"}, nil)}
+	s.metrics = m
+	return metric.Register(s.cfg.Metrics, m.requests, m.latency, m.problems, m.panics, conns, &trouble)
 }
 
 // served counts a request. It labels by route pattern, not by path, to keep the number of series bounded.

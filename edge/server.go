@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	stdlog "log" //nolint:depguard // net/http complains to a *log.Logger; what it says goes to zerolog
@@ -20,6 +21,11 @@ type Server struct {
 	cfg      Config
 	metrics  metrics
 	http     *http.Server
+	mux      *http.ServeMux
+	refused  zerolog.Logger // logs server errors; sampled, because an outage causes thousands per second
+	idPrefix string         // of request ids
+	requests atomic.Uint64  // number of request ids
+	open     atomic.Int64   // number of connections
 	draining atomic.Bool
 	idle     atomic.Int64 // number of idle keep-alive connections
 
@@ -40,17 +46,14 @@ func New(cfg Config) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	m, err := newMetrics(cfg.Metrics)
-	if err != nil {
+	mux := http.NewServeMux()
+	s := &Server{
+		cfg: cfg, mux: mux, idPrefix: rand.Text()[:10] + "-", done: make(chan struct{}),
+		refused: cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
+	}
+	if err := s.registerMetrics(); err != nil {
 		return nil, fmt.Errorf("edge: metrics: %w", err)
 	}
-	s := &Server{cfg: cfg, metrics: m, done: make(chan struct{})}
-	if cfg.Metrics != nil && len(cfg.Checks) > 0 {
-		if err := cfg.Metrics.Register(newReadinessMetric(s)); err != nil {
-			return nil, fmt.Errorf("edge: metrics: %w", err)
-		}
-	}
-	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", healthz)
 	mux.HandleFunc("GET /readyz", s.readyz)
 	if cfg.Gatherer != nil {
@@ -63,7 +66,7 @@ func New(cfg Config) (*Server, error) {
 		mount(mux)
 	}
 	s.http = &http.Server{
-		Handler:           newGuard(mux, cfg, m, &s.draining),
+		Handler:           http.HandlerFunc(s.guard),
 		ReadHeaderTimeout: cfg.ReadHeaderTimeout, ReadTimeout: cfg.ReadTimeout,
 		WriteTimeout: cfg.WriteTimeout, IdleTimeout: cfg.IdleTimeout,
 		MaxHeaderBytes: headerSlack * cfg.MaxHeaderBytes,
@@ -89,7 +92,7 @@ func (s *Server) Start(ctx context.Context) (net.Addr, error) {
 	s.started, s.listener = true, l
 	go func() {
 		defer close(s.done)
-		err := s.http.Serve(&limitListener{Listener: l, limit: int64(s.cfg.MaxConns), metrics: s.metrics})
+		err := s.http.Serve(limitListener{l, s})
 		if !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) { // Shutdown causes both
 			s.err = fmt.Errorf("edge: the server stopped unexpectedly: %w", err)
 		}
@@ -111,46 +114,33 @@ func (s *Server) Drain() { s.draining.Store(true) }
 // their connections and returns ctx's error. It can be called more than once, and before Start.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
+	s.mu.Lock()
+	if !s.started {
+		s.started = true // prevents a later Start
+		close(s.done)
+	} else if s.listener != nil {
+		_ = s.listener.Close()
+	}
+	s.mu.Unlock()
+	<-s.done
 	s.linger(ctx)
 	err := s.http.Shutdown(ctx)
 	if err != nil {
 		_ = s.http.Close()
 	}
-	s.mu.Lock()
-	if !s.started {
-		s.started = true // prevents a later Start
-		close(s.done)
-	}
-	s.mu.Unlock()
-	<-s.done
 	return err
 }
 
 // lingerPoll is how often linger checks for remaining idle connections.
 const lingerPoll = 5 * time.Millisecond
 
-// linger stops listening and gives each idle connection time to send one more request, whose response has
-// "Connection: close". Closing an idle connection immediately could lose a request that is already in
-// transit.
+// linger gives each idle connection time to send one more request, whose response has "Connection: close".
+// Closing an idle connection immediately could lose a request that is already in transit.
 func (s *Server) linger(ctx context.Context) {
-	s.mu.Lock()
-	l := s.listener
-	s.mu.Unlock()
-	if l == nil {
-		return
-	}
-	_ = l.Close()
-	<-s.done
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Linger)
 	defer cancel()
-	look := time.NewTicker(lingerPoll)
-	defer look.Stop()
-	for s.idle.Load() > 0 {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return
-		}
+	for look := time.Tick(lingerPoll); s.idle.Load() > 0 && ctx.Err() == nil; {
+		<-look
 	}
 }
 

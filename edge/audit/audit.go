@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
 // Recorder is the record log. Record returns once the record is durable, and deduplicates by msgID.
@@ -50,7 +51,6 @@ type Log struct {
 
 	written prometheus.Counter
 	dropped prometheus.Counter
-	waiting prometheus.GaugeFunc
 
 	mu     sync.RWMutex
 	closed bool
@@ -88,18 +88,10 @@ func (l *Log) register(reg prometheus.Registerer) error {
 	l.dropped = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_audit_dropped_total", Help: "Audit records lost because the record log was unavailable and the queue was full. Should be 0.",
 	})
-	l.waiting = prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	waiting := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_audit_waiting", Help: "Audit records queued for writing.",
 	}, func() float64 { return float64(len(l.queue)) })
-	if reg == nil {
-		return nil
-	}
-	for _, c := range []prometheus.Collector{l.written, l.dropped, l.waiting} {
-		if err := reg.Register(c); err != nil {
-			return err
-		}
-	}
-	return nil
+	return metric.Register(reg, l.written, l.dropped, waiting)
 }
 
 // Audit queues a record and never blocks. A zero At is set to the current time.
@@ -162,18 +154,10 @@ func (l *Log) Close(ctx context.Context) error {
 		close(l.queue)
 	}
 	l.mu.Unlock()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		l.writers.Wait()
-	}()
 	defer l.stop()
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
+	interrupt := context.AfterFunc(ctx, l.stop)
+	if l.writers.Wait(); !interrupt() {
+		return fmt.Errorf("audit: closed before all records were written: %w", ctx.Err())
 	}
-	l.stop()
-	<-done
-	return fmt.Errorf("audit: closed before all records were written: %w", ctx.Err())
+	return nil
 }

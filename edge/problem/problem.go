@@ -1,6 +1,7 @@
 package problem
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -160,29 +161,28 @@ func (p *Problem) For(w http.ResponseWriter, r *http.Request) *Problem {
 	return &q
 }
 
+// preallocBytes is the most memory that is allocated based on Content-Length alone.
+const preallocBytes = 64 << 10
+
 // ReadBody reads the request's body of at most limit bytes. It fails with a *Problem.
 func ReadBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
-	var body []byte
-	err := receive(w, r, limit, func(from io.Reader) (err error) {
-		body, err = readAll(from, r.ContentLength)
-		return err
-	})
-	return body, err
+	body := bytes.NewBuffer(make([]byte, 0, max(0, min(r.ContentLength, limit, preallocBytes))+bytes.MinRead))
+	if err := receive(w, r, limit, body); err != nil {
+		return nil, err
+	}
+	return body.Bytes(), nil
 }
 
 // SkipBody is like [ReadBody], but discards the body.
 func SkipBody(w http.ResponseWriter, r *http.Request, limit int64) error {
-	return receive(w, r, limit, func(from io.Reader) error {
-		_, err := io.Copy(io.Discard, from)
-		return err
-	})
+	return receive(w, r, limit, io.Discard)
 }
 
-func receive(w http.ResponseWriter, r *http.Request, limit int64, read func(io.Reader) error) error {
+func receive(w http.ResponseWriter, r *http.Request, limit int64, to io.Writer) error {
 	if r.ContentLength > limit {
 		return New(BodyTooLarge, "the body is %d bytes; the limit is %d", r.ContentLength, limit)
 	}
-	err := read(http.MaxBytesReader(w, r.Body, limit))
+	_, err := io.Copy(to, http.MaxBytesReader(w, r.Body, limit))
 	if err == nil {
 		return nil
 	}
