@@ -18,7 +18,7 @@ func (a *Admin) routePeople(s *site) {
 	}
 	s.page(page{path: peoplePath, name: "People", icon: "person", scope: access.PeopleWrite, show: func(v *visit) (screen, error) {
 		all, err := v.People(v.Context())
-		slices.SortStableFunc(all, func(a, b access.Key) int { return strings.Compare(a.Name, b.Name) })
+		slices.SortStableFunc(all, func(a, b access.Key) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 		var agencies []api.Agency
 		if err == nil && v.may(access.Admin) {
 			agencies, err = v.Agencies(v.Context())

@@ -443,16 +443,25 @@ func personActions(v *visit, p access.Key) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 42, "<button data-dialog=\"")
+		var templ_7745c5c3_Var20 string
+		templ_7745c5c3_Var20, templ_7745c5c3_Err = templ.JoinStringErrs(" ")
+		if templ_7745c5c3_Err != nil {
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `people.templ`, Line: 107, Col: 6}
+		}
+		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var20))
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		var templ_7745c5c3_Var20 string
-		templ_7745c5c3_Var20, templ_7745c5c3_Err = templruntime.NewAttributeExpression("remove-" + p.ID).Resolve(ctx)
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 42, " <button data-dialog=\"")
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `people.templ`, Line: 107, Col: 39}
+			return templ_7745c5c3_Err
 		}
-		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var20)
+		var templ_7745c5c3_Var21 string
+		templ_7745c5c3_Var21, templ_7745c5c3_Err = templruntime.NewAttributeExpression("remove-" + p.ID).Resolve(ctx)
+		if templ_7745c5c3_Err != nil {
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `people.templ`, Line: 108, Col: 39}
+		}
+		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var21)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -508,11 +517,11 @@ func invited(p api.InvitedPerson, quiet bool) templ.Component {
 // roles returns the labels of the roles that the visitor can give.
 func (v *visit) roles() (all []pair) {
 	if v.may(access.WeddingsWrite) {
-		all = append(all, pair{"Planner: changes weddings, invites colleagues", access.RolePlanner})
+		all = append(all, pair{"Planner: changes and invites", access.RolePlanner})
 	}
-	all = append(all, pair{"Viewer: only looks at weddings", access.RoleViewer})
+	all = append(all, pair{"Viewer: only reads", access.RoleViewer})
 	if v.may(access.KeysWrite) {
-		all = append(all, pair{"Admin: also manages keys and integrations", access.RoleAdmin})
+		all = append(all, pair{"Admin: manages everything", access.RoleAdmin})
 	}
 	return all
 }

@@ -98,6 +98,12 @@ export const people = {
       t.must(await page.locator('#nav').innerText() === 'Weddings\nPeople', 'a planner sees other pages');
       t.must(await page.locator('option[value=admin]').count() === 0, 'a planner is offered to invite an admin');
 
+      const { version } = await t.api('GET', '/api/weddings/w1');
+      await page.request.post(`${t.url}/admin/wedding/w1/save`, { form: { version, changes: '{"place":"Barn"}' } });
+      await t.check(page, { name: 'people-history', path: '/admin/wedding/w1' });
+      t.must((await page.content()).includes('By Katrin Berg'), 'the history does not name her');
+      await page.goto(`${t.url}/admin/people`);
+
       const row = t.page.locator('#staff tr', { hasText: 'Katrin Berg' });
       await button(row, 'Change…').click();
       await row.getByLabel('Viewer').check();
