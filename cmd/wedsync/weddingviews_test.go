@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
@@ -10,12 +12,31 @@ import (
 
 	"github.com/ClickHouse/clickhouse-go/v2"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// The views follow a wedding through its life, and question 10 of docs/analytics.md names the people whom the preflight names.
+// rowsIn returns a function that runs a query in a database, and formats its sorted rows.
+func rowsIn(t *testing.T, dsn string) func(query string) string {
+	t.Helper()
+	options, err := clickhouse.ParseDSN(dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn := clickhouse.OpenDB(options)
+	t.Cleanup(func() { _ = conn.Close() })
+	return func(query string) (all string) {
+		t.Helper()
+		if err := conn.QueryRowContext(t.Context(), "SELECT arrayStringConcat(arraySort(groupArray(toString(tuple(*)))), ' ') FROM ("+query+")").Scan(&all); err != nil {
+			t.Fatal(err)
+		}
+		return all
+	}
+}
+
+// The views follow a wedding through its life, and questions 2 and 10 of docs/analytics.md agree with the preflight.
 func TestViewsOfWeddings(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
@@ -27,8 +48,8 @@ func TestViewsOfWeddings(t *testing.T) {
 		}
 	}
 	o := newWeddingOffice(t, func(c *node.Config) { c.Data = data })
-	start := time.Now().UTC().AddDate(0, 0, 3).Format(time.DateOnly) + "T15:00:00Z"
-	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Couple: "Ida & Ben", Start: start, Place: "Orangery"}, api.PatchOptions{}))
+	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n).Format(time.DateOnly) + "T15:00:00Z" }
+	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Couple: "Ida & Ben", Start: day(3), Place: "Orangery"}, api.PatchOptions{}))
 	for id, name := range map[string]string{"41": "Rosa", "42": "Uwe", "43": "Gone"} {
 		must(o.SetParticipant(t.Context(), "wed_1", api.Participant{ID: id, Name: name}))
 	}
@@ -36,25 +57,19 @@ func TestViewsOfWeddings(t *testing.T) {
 	o = newWeddingOffice(t, func(c *node.Config) { c.Data, c.ClickHouse.DSN = data, dsn })
 	waitComponent(t, o.node.URL(), "clickhouse", "")
 
-	options, err := clickhouse.ParseDSN(dsn)
-	must(nil, err)
-	conn, err := clickhouse.Open(options)
-	must(nil, err)
-	defer func() { _ = conn.Close() }()
-	rows := func(query string) (all string) {
-		must(nil, conn.QueryRow(t.Context(), "SELECT arrayStringConcat(arraySort(groupArray(toString(tuple(*)))), ' ') FROM ("+query+")").Scan(&all))
-		return all
-	}
+	rows := rowsIn(t, dsn)
 	await := func(query, want string) {
 		t.Helper()
 		testkit.EventuallyEqual(t, query, want, func() string { return rows(query) })
 	}
 	page, err := os.ReadFile("../../docs/analytics.md")
 	must(nil, err)
-	unconfirmed := "SELECT name, state FROM (" + string(regexp.MustCompile("(?s)### 10\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
+	question := func(number, columns string) string {
+		return "SELECT " + columns + " FROM (" + string(regexp.MustCompile("(?s)### " + number + "\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
+	}
 	agree := func(want string) {
 		t.Helper()
-		await(unconfirmed, want)
+		await(question("10", "name, state"), want)
 		p, err := o.Preflight(t.Context(), 7)
 		must(nil, err)
 		for _, f := range p.Weddings[0].Problems {
@@ -63,9 +78,18 @@ func TestViewsOfWeddings(t *testing.T) {
 			}
 		}
 		await("SELECT participants, confirmed FROM weddings", fmt.Sprintf("(%d,%d)", p.Weddings[0].People, p.Weddings[0].Confirmed))
+		await(question("2", "wedding_id, unconfirmed"), fmt.Sprintf("('wed_1',%d)", p.Weddings[0].People-p.Weddings[0].Confirmed))
 	}
 
 	t.Log("A wedding that was stored without ClickHouse appears.")
+	await("SELECT wedding_id FROM weddings", "('wed_1')")
+	vendor := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer vendor.Close()
+	must(o.node.Registry.Put(t.Context(), event.Integration{
+		ID: "archive", Vendor: "webhook", Category: event.VenueManagement, Settings: fmt.Appendf(nil, `{"url":%q,"signature":"none"}`, vendor.URL),
+	}))
+	must(o.node.Registry.PutMapping(t.Context(), event.Mapping{ID: "archive", Pattern: "couple:updates:*", Targets: []event.Target{{Integration: "archive"}}}))
+	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Start: day(4)}, api.PatchOptions{}))
 	agree("('Gone','unreachable') ('Rosa','unreachable') ('Uwe','unreachable')")
 	o.expect("", "weddings confirm wed_1 41", exitOK)
 	must(nil, o.node.System.Weddings().RemoveParticipant(t.Context(), "wed_1", "43"))
@@ -76,6 +100,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	await("SELECT count() FROM weddings", "(2)")
 	o.expect("", `publish couple:updates:cpl_1 timeline.updated {"weddingId":"wed_1","coupleId":"cpl_1","guestCount":80}`, exitOK)
 	await("SELECT arraySort(ids), venue, guests FROM weddings", "(['cpl_1','wed_1'],'Orangery',80)")
+	await(question("11", "*"), "('Orangery',1,80,0)")
 
 	t.Log("An erasure removes the wedding before it returns.")
 	o.expect("", "erase wed_1 --yes", exitOK)
