@@ -36,10 +36,7 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	if rows, err = s.Identified(ctx, who); err != nil || rows == 0 {
 		return 0, 0, err
 	}
-	// A lagging replica could match a receipt to different deliveries, so ClickHouse rejects these mutations unless
-	// they are allowed explicitly. Replicas adopt the first one's result, and left reveals any rows that it missed.
-	parameters := clickhouse.Context(ctx, clickhouse.WithParameters(subjectParameters(who)),
-		clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2, "allow_nondeterministic_mutations": 1}))
+	parameters := mutating(ctx, subjectParameters(who))
 	for _, statement := range erasures {
 		err := s.conn.Exec(parameters, expandNames(statement))
 		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see rowsOf
@@ -49,6 +46,28 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	}
 	left, err = s.Identified(ctx, who)
 	return rows, left, err
+}
+
+// EraseAgency anonymizes the rows of an agency's deliveries as Erase does, removes the agency from them, and deletes the
+// pending ones. The caller first erases each of the agency's weddings.
+func (s *Store) EraseAgency(ctx context.Context, agency string) error {
+	if missing, err := s.lacksAdditions(ctx); missing || err != nil || agency == "" {
+		return err
+	}
+	ctx = mutating(ctx, clickhouse.Parameters{"agency": param(agency), "word": event.Erased})
+	for statement := range strings.SplitSeq(queries.EraseAgency, ";\n") {
+		if err := s.conn.Exec(ctx, statement); err != nil {
+			return fmt.Errorf("erase the agency from ClickHouse: %w", err)
+		}
+	}
+	return nil
+}
+
+// mutating returns the context for an erasure's statements, which then wait for every replica.
+func mutating(ctx context.Context, parameters clickhouse.Parameters) context.Context {
+	// A lagging replica could match a receipt to different deliveries, so ClickHouse rejects these mutations unless
+	// they are allowed explicitly. Replicas adopt the first one's result, and Identified reveals any rows that it missed.
+	return clickhouse.Context(with(ctx, parameters), clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2, "allow_nondeterministic_mutations": 1}))
 }
 
 var namesOf = regexp.MustCompile(`names\(([^()]+)\)`)

@@ -29,21 +29,6 @@ COMMENT 'The schema files that were applied'`
 // The ClickHouse user needs CREATE TABLE, ALTER and DROP TABLE on the database, and CREATE DATABASE if the
 // database does not exist.
 func (s *Store) Migrate(ctx context.Context) error {
-	if err := s.applySteps(ctx); err != nil {
-		return err
-	}
-	if missing, err := s.lacksWeddings(ctx); !missing {
-		return err
-	}
-	for _, statement := range schema.Weddings() {
-		if err := s.define(ctx, s.conn, statement); err != nil {
-			return fmt.Errorf("create the views of weddings: %w", err)
-		}
-	}
-	return nil
-}
-
-func (s *Store) applySteps(ctx context.Context) error {
 	if err := s.createDatabase(ctx); err != nil {
 		return fmt.Errorf("database %s: %w", s.options.Auth.Database, err)
 	}
@@ -76,6 +61,9 @@ func (s *Store) applySteps(ctx context.Context) error {
 				return fmt.Errorf("schema %s: %w", step.Name, err)
 			}
 		}
+		if step.Version == 0 {
+			continue
+		}
 		err := s.conn.Exec(ctx, "INSERT INTO schema_versions (version, name) VALUES ($1, $2)", step.Version, step.Name)
 		if err != nil {
 			return fmt.Errorf("schema %s: record the migration: %w", step.Name, err)
@@ -107,7 +95,18 @@ func (s *Store) pending(ctx context.Context) ([]schema.Step, error) {
 		return nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
 			ErrNewerSchema, s.options.Auth.Database, at, len(steps))
 	}
-	return steps[at:], nil
+	missing, err := s.lacksAdditions(ctx)
+	if missing {
+		steps = append(steps, schema.Additions())
+	}
+	return steps[at:], err
+}
+
+// lacksAdditions reports whether the last view of schema/additions.sql is known to be missing.
+func (s *Store) lacksAdditions(ctx context.Context) (bool, error) {
+	var exists uint8
+	err := s.conn.QueryRow(ctx, "EXISTS participants").Scan(&exists)
+	return err == nil && exists == 0, err
 }
 
 // The schema lock is a table. If several processes create it at the same time, only one succeeds.
@@ -209,7 +208,14 @@ func (s *Store) SchemaStatus(ctx context.Context) (SchemaStatus, error) {
 	for _, step := range steps[min(status.Version, len(steps)):] {
 		status.Pending = append(status.Pending, step.Name)
 	}
-	return status, nil
+	if status.Version != status.Latest {
+		return status, nil
+	}
+	missing, err := s.lacksAdditions(ctx)
+	if missing {
+		status.Pending = append(status.Pending, schema.Additions().Name)
+	}
+	return status, err
 }
 
 func (s *Store) tables(ctx context.Context, status *SchemaStatus) error {

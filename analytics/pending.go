@@ -113,7 +113,7 @@ func newPendingRows() pendingRows {
 		label("excluded", func(o *origin) string { return string(exclusionWhilePending(o.Delivery)) }),
 		value("event_id", func(o *origin) string { return o.Delivery.EventID }),
 		value("channel", func(o *origin) string { return o.Delivery.Channel }),
-		value("wedding_id", wedding),
+		value("wedding_id", wedding), label("agency", agency),
 		label("event_type", eventType), label("integration", integration), label("vendor", vendor), label("category", category))}
 }
 

@@ -1,6 +1,7 @@
 package analytics
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -117,6 +118,7 @@ func deliveryColumns() []column {
 		value("event_id", func(o *origin) string { return o.Delivery.EventID }),
 		value("channel", func(o *origin) string { return o.Delivery.Channel }),
 		value("wedding_id", wedding),
+		label("agency", agency),
 		label("event_type", eventType),
 		label("integration", integration),
 		label("vendor", vendor),
@@ -131,6 +133,10 @@ func integration(o *origin) string { return o.Delivery.Integration }
 func vendor(o *origin) string      { return o.Delivery.Vendor }
 func category(o *origin) string    { return string(o.Delivery.Category) }
 func node(o *origin) string        { return o.Node }
+
+func agency(o *origin) string {
+	return cmp.Or(o.Delivery.Agency, event.AgencyOfChannel(o.Delivery.Channel))
+}
 
 func finishedAt(o *origin) time.Time {
 	return instant(o.Delivery.Result.FinishedAt, o.Delivery.RoutedAt, o.Delivery.AcceptedAt)

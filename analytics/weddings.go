@@ -7,7 +7,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 )
 
-// Wedding is the copy of a wedding. The views in schema/weddings.sql describe its fields.
+// Wedding is the copy of a wedding. The views in schema/additions.sql describe its fields.
 type Wedding struct {
 	Key                                  string   // identifies the stored record
 	IDs                                  []string // its ID, followed by its aliases
@@ -31,7 +31,7 @@ type WeddingScan func(ctx context.Context, found func(*Wedding) error) error
 // CopyWeddings copies the weddings, and then deletes the earlier copies on every replica. No two calls on one database
 // may overlap. It does nothing while the table is missing, as it is while an earlier release records.
 func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
-	if missing, err := s.lacksWeddings(ctx); missing || err != nil {
+	if missing, err := s.lacksAdditions(ctx); missing || err != nil {
 		return err
 	}
 	out, err := s.conn.PrepareBatch(insertContext(ctx, "weddings", uniqueSuffix()),
@@ -59,11 +59,4 @@ func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
 	}
 	ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2}))
 	return s.conn.Exec(ctx, "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "+micros(now))
-}
-
-// lacksWeddings reports whether the last view of schema/weddings.sql is known to be missing.
-func (s *Store) lacksWeddings(ctx context.Context) (bool, error) {
-	var exists uint8
-	err := s.conn.QueryRow(ctx, "EXISTS participants").Scan(&exists)
-	return err == nil && exists == 0, err
 }

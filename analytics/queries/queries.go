@@ -45,6 +45,7 @@ var (
 	EraseHours          = file("erase_hours.sql")
 	EraseDetails        = file("erase_details.sql")
 	EraseSaid           = file("erase_said.sql")
+	EraseAgency         = file("erase_agency.sql") // several statements
 	EraseAudit          = file("erase_audit.sql")
 	EraseConfirmations  = file("erase_confirmations.sql")
 	ConfirmationsOf     = file("confirmations_of.sql")

@@ -30,6 +30,14 @@ func (b *Books) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	return b.Store.Erase(ctx, who)
 }
 
+// EraseAgency waits for pending records to reach ClickHouse, and then erases an agency's deliveries.
+func (b *Books) EraseAgency(ctx context.Context, agency string) error {
+	if err := b.caughtUp(ctx); err != nil {
+		return err
+	}
+	return b.Store.EraseAgency(ctx, agency)
+}
+
 // DataOf waits for pending records to reach ClickHouse, and then calls found with each row about the subject.
 func (b *Books) DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error {
 	if err := b.caughtUp(ctx); err != nil {

@@ -14,11 +14,11 @@ import (
 //go:embed 0*.sql
 var files embed.FS
 
-//go:embed weddings.sql
-var weddings string
+//go:embed additions.sql
+var additions string
 
-// Weddings returns the statements that create the copy of the weddings. They belong to no schema version.
-func Weddings() []string { return statements(weddings) }
+// Additions returns the file that belongs to no schema version, so that earlier releases can still use the database.
+func Additions() Step { return Step{Name: "additions.sql", Statements: statements(additions)} }
 
 func statements(file string) []string {
 	return slices.DeleteFunc(strings.Split(file, ";\n"), func(s string) bool { return strings.TrimSpace(s) == "" })
@@ -26,7 +26,7 @@ func statements(file string) []string {
 
 // Step is one migration file.
 type Step struct {
-	Version    uint32 // the file name's numeric prefix, starting at 1
+	Version    uint32 // the file name's numeric prefix, starting at 1; 0 for Additions
 	Name       string
 	Statements []string
 }
