@@ -19,6 +19,10 @@ import (
 var (
 	sayCall     = regexp.MustCompile(`\b[sS]ay\(\s*("(?:[^"\\]|\\.)*")`)
 	placeholder = regexp.MustCompile(`%.|\{\w+\}`)
+
+	// The guides and the portal have two languages, except for the pages that a message's link opens.
+	englishAndGerman = regexp.MustCompile(`/edge/(guides|portal)/`)
+	linkPages        = regexp.MustCompile(`/portal/(confirm|facts|question|sheet|unsubscribe)[._]`)
 )
 
 // usedPhrases returns the languages that each phrase in the code needs.
@@ -31,7 +35,7 @@ func usedPhrases(t *testing.T) map[string][]string {
 				return err
 			}
 			languages := wording.Languages()[1:]
-			if path == "../../edge/portal/texts.go" {
+			if englishAndGerman.MatchString(path) && !linkPages.MatchString(path) {
 				languages = []string{"de"}
 			}
 			source, err := os.ReadFile(path)

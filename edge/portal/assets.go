@@ -1,9 +1,7 @@
 package portal
 
 import (
-	"crypto/sha256"
 	"embed"
-	"encoding/hex"
 	"mime"
 	"net/http"
 	"path"
@@ -25,12 +23,8 @@ type assets struct {
 func loadAssets() assets {
 	all := assets{map[string][]byte{}, map[string]string{}}
 	for _, name := range []string{"portal.css", "portal.js", "sheet.js", "icon.svg"} {
-		data, err := static.ReadFile("static/" + name)
-		if err != nil {
-			panic(err) // the file is embedded
-		}
-		hash, ext := sha256.Sum256(data), path.Ext(name)
-		all.names[name] = strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(hash[:6]) + ext
+		data, _ := static.ReadFile("static/" + name) // the file is embedded
+		all.names[name] = strings.Replace(name, ".", "."+hashOf(string(data))[:12]+".", 1)
 		all.byName[all.names[name]] = data
 	}
 	return all

@@ -16,19 +16,9 @@ import (
 
 const calendarPath = "/portal/calendar"
 
-func (p *Portal) routeCalendar(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+calendarPath, p.showCalendar)
-	p.endpoint(mux, "POST "+calendarPath+"/renew", p.renewCalendar)
-	mux.HandleFunc("GET /portal/calendars/{name}", p.serveCalendar)
-	if p.cfg.Google.ID != "" {
-		mux.HandleFunc("GET "+googlePath, p.returnFromGoogle)
-		p.endpoint(mux, "POST "+googlePath+"/delete", p.deleteGoogle)
-	}
-}
-
 // calendar returns the guest's calendar, brought up to date.
 func (v *visit) calendar() (*calendar, error) {
-	return v.portal.cfg.Calendars.forOwner(v.Context(), v.invited, v.page.Name, v.code)
+	return v.portal.cfg.Calendars.forOwner(v.Context(), v.invited, v.page.Name, string(v.lang))
 }
 
 func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
@@ -41,7 +31,7 @@ func (p *Portal) showCalendar(v *visit) (http.Handler, error) {
 		return nil, err
 	}
 	scheme, host, _ := strings.Cut(v.baseURL(), "://")
-	return v.show(http.StatusOK, v.calendarTitle, calendarPath, calendarPage(v, all, scheme, host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics")), nil
+	return v.show(http.StatusOK, v.say("Calendar"), calendarPath, calendarPage(v, all, scheme, host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics")), nil
 }
 
 // baseURL returns the node's public URL.
@@ -80,7 +70,7 @@ func (p *Portal) serveCalendar(w http.ResponseWriter, r *http.Request) {
 		text, err = p.cfg.Calendars.feed(r.Context(), id, c)
 	}
 	if err != nil {
-		problem.Write(w, r, problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").After(time.Minute).Because(err))
+		problem.Write(w, r, logUnavailable(err).After(time.Minute))
 		return
 	}
 	w.Header().Set("Content-Type", "text/calendar; charset=utf-8")

@@ -33,7 +33,7 @@ const (
 	finishTimeout = time.Minute
 )
 
-// The results of an action on the Google calendar, as values of the query parameter "google".
+// The results of an action on the Google calendar, as values of the query parameter "did".
 const (
 	googleDenied = "denied"
 	googleFailed = "failed"
@@ -113,10 +113,10 @@ func (p *Portal) returnFromGoogle(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 		if !detached {
-			return seeOther(strings.TrimSuffix(calendarPath+"?google="+result, "?google=")), nil
+			return seeOther(strings.TrimSuffix(calendarPath+"?did="+result, "?did=")), nil
 		}
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			p.send(w, r, http.StatusOK, bare(p, v.texts, v.google.title, note(v.google.title, cmp.Or(v.google.results[result], v.google.connected)+" "+v.google.closeTab)))
+			p.send(w, r, http.StatusOK, bare(p, v.lang, v.say("Google Calendar"), note(v.say("Google Calendar"), cmp.Or(v.result(result), v.say("Connected. Your upcoming weddings appear in a calendar of their own, with your times."))+" "+v.say("You can close this tab and reload the page that you came from."))))
 		}), nil
 	}).ServeHTTP(w, r)
 }
@@ -136,7 +136,7 @@ func (v *visit) connectGoogle() error {
 		former = api.SettingTexts(card.system.Settings)["calendar_id"]
 	}
 	query := v.URL.Query()
-	grant, err := v.consent(query.Get("state")).Finish(ctx, query.Get("code"), former, strings.TrimSuffix(v.weddings+" · "+v.page.Name, " · "), v.now())
+	grant, err := v.consent(query.Get("state")).Finish(ctx, query.Get("code"), former, strings.TrimSuffix(v.say("Weddings")+" · "+v.page.Name, " · "), v.now())
 	if err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (v *visit) connectGoogle() error {
 	}
 	var made api.Integration
 	if err == nil {
-		settings, _ := json.Marshal(map[string]string{"calendar_id": grant.CalendarID, "language": v.code}) // strings always encode
+		settings, _ := json.Marshal(map[string]string{"calendar_id": grant.CalendarID, "language": string(v.lang)}) // strings always encode
 		made, err = v.Create(ctx, api.Integration{Vendor: adapter.GoogleCalendar, Settings: settings})
 	}
 	if err == nil {
@@ -194,7 +194,7 @@ func (p *Portal) deleteGoogle(v *visit) (http.Handler, error) {
 	}
 	if err := v.disconnectGoogle(card.system.ID); err != nil {
 		p.cfg.Logger.Warn().Err(err).Str("integration", card.system.ID).Msg("cannot disconnect a Google calendar")
-		return seeOther(calendarPath + "?google=" + googleKept), nil
+		return redirect(calendarPath, googleKept), nil
 	}
 	return redirect(calendarPath, "disconnected"), nil
 }

@@ -3,9 +3,7 @@ package portal
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"crypto/subtle"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -104,8 +102,6 @@ type calendar struct {
 	Traced bool                `json:"traced,omitempty"` // only earlier releases use it
 	// Imported is set once Old is in the weddings. Earlier releases drop it when they change the calendar.
 	Imported bool `json:"imported,omitempty"`
-
-	revision uint64 // 0 if not stored yet
 }
 
 // OpenCalendars starts a goroutine that imports the weddings that earlier releases stored in the calendars. It ends
@@ -136,8 +132,7 @@ func ownerID(owner map[string]string) string {
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
 		fmt.Fprintf(&b, "%q=%q;", name, owner[name])
 	}
-	sum := sha256.Sum256([]byte(b.String()))
-	return hex.EncodeToString(sum[:12])
+	return hashOf(b.String())
 }
 
 // forOwner returns an owner's up-to-date calendar, and creates it if necessary.
@@ -148,13 +143,9 @@ func (c *Calendars) forOwner(ctx context.Context, i *access.Invitation, name, la
 			one.Owner, one.Secret = i.Owner, rand.Text()
 		}
 		one.Name, one.Language = name, language
-		for _, p := range i.Patterns() { // followGrant replaces them if the owner has a grant
-			if _, known := one.Read[p]; !known {
-				one.Read[p], changed = 0, true
-			}
-		}
+		added := one.add(i.Patterns()) // followGrant replaces them if the owner has a grant
 		followed, err := c.followGrant(ctx, one)
-		return changed || followed, err
+		return changed || added || followed, err
 	})
 	if err == nil && one.needsImport() {
 		err = c.importNow(ctx, ownerID(i.Owner))
@@ -208,44 +199,20 @@ func (c *Calendars) End(ctx context.Context, owner map[string]string) error {
 // load returns a stored calendar, or an empty one.
 func (c *Calendars) load(ctx context.Context, id string) (*calendar, error) {
 	one := &calendar{}
-	value, err := c.cfg.Bucket.Get(ctx, calendarPrefix+id)
-	if err == nil {
-		err = json.Unmarshal(value.Data, one)
-		one.revision = value.Revision
-	} else if errors.Is(err, journal.ErrNotFound) {
-		err = nil
-	}
-	if one.Read == nil {
-		one.Read = map[string]uint64{}
-	}
+	_, err := read(ctx, c.cfg.Bucket, calendarPrefix+id, one)
 	return one, err
 }
 
-// change applies edit to a calendar and stores the result if edit returns true. After a concurrent update, it
-// reloads the calendar and tries again.
+// change is like [modify], for a calendar.
 func (c *Calendars) change(ctx context.Context, id string, edit func(*calendar) (bool, error)) (*calendar, error) {
-	for {
-		one, err := c.load(ctx, id)
-		if err != nil {
-			return nil, err
-		}
+	return modify(ctx, c.cfg.Bucket, calendarPrefix+id, func(one *calendar) (bool, error) {
 		changed, err := edit(one)
-		if err != nil || !changed {
-			return one, err
+		if changed {
+			one.V = event.Version
+			one.prune(c.cfg.Now())
 		}
-		one.V = event.Version
-		one.prune(c.cfg.Now())
-		data, err := json.Marshal(one) //nolint:gosec // the secret protects only the data stored with it
-		if err == nil {
-			_, err = save(ctx, c.cfg.Bucket, calendarPrefix+id, data, one.revision)
-		}
-		if !errors.Is(err, journal.ErrConflict) {
-			return one, err
-		}
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-	}
+		return changed, err
+	})
 }
 
 // followGrant gives a calendar the channels of its owner's newest link, and reports whether they differed.

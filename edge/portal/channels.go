@@ -1,17 +1,15 @@
 package portal
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const (
@@ -34,15 +32,11 @@ type grant struct {
 // grantOf returns the grant with the given owner ID. It returns nil if all of the owner's links were created by
 // a release that stored no grants.
 func (c *Calendars) grantOf(ctx context.Context, id string) (*grant, error) {
-	value, err := c.cfg.Bucket.Get(ctx, grantPrefix+id)
-	if errors.Is(err, journal.ErrNotFound) {
-		return nil, nil
-	}
-	if err != nil {
+	g := &grant{}
+	if stored, err := read(ctx, c.cfg.Bucket, grantPrefix+id, g); stored == 0 || err != nil {
 		return nil, err
 	}
-	g := &grant{}
-	return g, json.Unmarshal(value.Data, g)
+	return g, nil
 }
 
 // Channels returns the channel patterns of an owner's newest link. If no link is on record, it returns the
@@ -56,7 +50,7 @@ func (c *Calendars) Channels(ctx context.Context, owner map[string]string) ([]st
 		return g.Channels, nil
 	}
 	one, err := c.load(ctx, ownerID(owner))
-	return slices.Sorted(maps.Keys(one.Read)), err
+	return one.patterns(), err
 }
 
 // SetChannels replaces an owner's channel patterns, for open sessions, unused links and the calendar. See
@@ -101,56 +95,41 @@ func (c *Calendars) checkAddedOwner(ctx context.Context, owner map[string]string
 
 // setGrant applies edit to an owner's grant. It writes nothing if the grant stays the same.
 func (c *Calendars) setGrant(ctx context.Context, owner map[string]string, edit func(*grant)) error {
-	key := grantPrefix + ownerID(owner)
-	for {
-		g := grant{V: event.Version, Owner: owner}
-		stored, err := c.cfg.Bucket.Get(ctx, key)
-		if err == nil {
-			err = json.Unmarshal(stored.Data, &g)
-		}
-		if err != nil && !errors.Is(err, journal.ErrNotFound) {
-			return err
-		}
-		edit(&g)
-		data, err := json.Marshal(g)
-		if err != nil || bytes.Equal(stored.Data, data) {
-			return err
-		}
-		if _, err = save(ctx, c.cfg.Bucket, key, data, stored.Revision); !errors.Is(err, journal.ErrConflict) || ctx.Err() != nil {
-			return err
-		}
-	}
-}
-
-// save writes a key that is at the given revision, or creates it if the revision is 0.
-func save(ctx context.Context, bucket Codes, key string, data []byte, revision uint64) (uint64, error) {
-	if revision == 0 {
-		return bucket.Create(ctx, key, data)
-	}
-	return bucket.Update(ctx, key, data, revision)
+	_, err := modify(ctx, c.cfg.Bucket, grantPrefix+ownerID(owner), func(g *grant) (bool, error) {
+		before := *g
+		g.V, g.Owner = event.Version, owner
+		edit(g)
+		return !reflect.DeepEqual(before, *g), nil
+	})
+	return err
 }
 
 // follow makes the calendar read exactly the given patterns, and drops the old entries that came only from other
 // channels. It reports whether the patterns changed.
 func (c *calendar) follow(patterns []string) bool {
-	var withdrawn []string
-	before := len(c.Read)
-	for p := range c.Read {
-		if !slices.Contains(patterns, p) {
-			withdrawn = append(withdrawn, p)
-			delete(c.Read, p)
-		}
-	}
+	withdrawn := slices.DeleteFunc(c.patterns(), func(p string) bool { return slices.Contains(patterns, p) })
 	if len(withdrawn) > 0 {
+		maps.DeleteFunc(c.Read, func(p string, _ uint64) bool { return !slices.Contains(patterns, p) })
 		c.withdraw(withdrawn, patterns)
+	}
+	return c.add(patterns) || len(withdrawn) > 0
+}
+
+// add makes the calendar read further patterns, and reports whether any of them is new.
+func (c *calendar) add(patterns []string) bool {
+	before := len(c.Read)
+	if c.Read == nil {
+		c.Read = map[string]uint64{}
 	}
 	for _, p := range patterns {
 		if _, known := c.Read[p]; !known {
 			c.Read[p] = 0
 		}
 	}
-	return len(withdrawn) > 0 || len(c.Read) != before
+	return len(c.Read) > before
 }
+
+func (c *calendar) patterns() []string { return slices.Sorted(maps.Keys(c.Read)) }
 
 // withdraw drops the old entries that none of the remaining patterns reaches.
 func (c *calendar) withdraw(withdrawn, remaining []string) {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"math/big"
 	"net/http"
@@ -61,52 +59,45 @@ func (v *visit) codeKey() string { return codePrefix + ownerID(v.invited.Owner) 
 
 // pendingOf returns the guest's pending contact. Its Code is empty if there is none or if it has expired.
 func (p *Portal) pendingOf(v *visit) (found pendingContact, err error) {
-	value, err := p.cfg.Codes.Get(v.Context(), v.codeKey())
-	if errors.Is(err, journal.ErrNotFound) {
-		return found, nil
+	revision, err := read(v.Context(), p.cfg.Codes, v.codeKey(), &found)
+	if revision > 0 && (err != nil || found.V != event.Version) {
+		found, err = pendingContact{}, nil
 	}
-	if err != nil {
-		return found, err
-	}
-	if json.Unmarshal(value.Data, &found) != nil || found.V != event.Version {
-		found = pendingContact{}
-	}
-	if found.revision = value.Revision; !v.now().Before(found.Until) {
+	if found.revision = revision; !v.now().Before(found.Until) {
 		found.Code = ""
 	}
-	return found, nil
+	return found, err
 }
 
 // savePending stores a pending contact. It fails if another request changed the record since it was read.
-func (p *Portal) savePending(v *visit, one *pendingContact) error {
+func (p *Portal) savePending(v *visit, one *pendingContact) (err error) {
 	one.V = event.Version
-	data, err := json.Marshal(one)
-	if err == nil {
-		one.revision, err = save(v.Context(), p.cfg.Codes, v.codeKey(), data, one.revision)
-	}
+	one.revision, err = save(v.Context(), p.cfg.Codes, v.codeKey(), one, one.revision)
 	return err
 }
 
 // sendCode sends a confirmation code to the address in the form. It returns an error message for the guest, or ""
 // on success.
 func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
+	tryAgain := v.say("Please try again in a moment. Nothing has been lost.")
 	one, err := p.pendingOf(v)
 	if err != nil {
-		return v.tryAgain
+		return tryAgain
 	}
 	now := v.now().UTC()
 	one.Sent = slices.DeleteFunc(one.Sent, func(at time.Time) bool { return now.Sub(at) >= time.Hour })
 	if len(one.Sent) >= codesPerHour {
-		return v.tooMany
+		return v.say("You have requested too many codes in the past hour. Please try again later.")
 	}
 	// The request is counted first, so that the hourly limit always applies. The code is stored last, so that the page
 	// never asks for a code that was not sent.
 	one = pendingContact{Owner: v.invited.Owner, Sent: append(one.Sent, now), revision: one.revision}
 	if err := p.savePending(v, &one); err != nil {
-		return v.tryAgain
+		return tryAgain
 	}
-	to, code := api.Told{Account: a.ID, Address: form.address, Language: v.code, TimeZone: form.preferences.Zone, Sender: v.page.Name}, newCode()
-	attempt, err := v.SendCode(v.Context(), to, code, v.codeHelp)
+	n, _ := rand.Int(rand.Reader, big.NewInt(1_000_000)) // crypto/rand never fails
+	to, code := api.Told{Account: a.ID, Address: form.address, Language: string(v.lang), TimeZone: form.preferences.Zone, Sender: v.page.Name}, fmt.Sprintf("%06d", n)
+	attempt, err := v.SendCode(v.Context(), to, code, v.say("Enter this code on the page where you requested it. If you did not request it, you can ignore this message."))
 	switch {
 	case atLimit(err):
 		form.status = http.StatusTooManyRequests
@@ -114,24 +105,15 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 	case err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
 		one.Sent = one.Sent[:len(one.Sent)-1]
 		_ = p.savePending(v, &one) // on error, the typo counts toward the limit
-		return v.wrongAddress
+		return v.say("Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.")
 	case err != nil || attempt.Verdict != adapter.KindDelivered.String():
-		return v.notSent
+		return v.say("We could not send the code. Please check the address or number, which must start with the country code, such as +44. You can also choose another contact method.")
 	}
 	one.Told, one.Wish, one.Code, one.Until = to, form.preferences, code, now.Add(codeFor)
 	if err := p.savePending(v, &one); err != nil {
-		return v.tryAgain
+		return tryAgain
 	}
 	return ""
-}
-
-// newCode returns six random digits.
-func newCode() string {
-	n, err := rand.Int(rand.Reader, big.NewInt(1_000_000))
-	if err != nil {
-		panic(err) // crypto/rand never fails
-	}
-	return fmt.Sprintf("%06d", n)
 }
 
 // confirm checks the code. If it is correct, confirm stores the contact and its preferences.
@@ -154,7 +136,7 @@ func (p *Portal) confirm(v *visit) (http.Handler, error) {
 		}
 	}
 	if !right {
-		form := contactForm{preferences: v.defaultPreferences(), wrong: v.wrongCode}
+		form := contactForm{preferences: v.defaultPreferences(), wrong: v.say("The code is incorrect or has expired. Please check it, or request a new one.")}
 		if one.Told.Address != "" { // after the code has expired, the form offers to request another
 			form.account, form.address, form.preferences = one.Told.Account, one.Told.Address, one.Wish
 		}

@@ -25,16 +25,6 @@ const (
 	linkTimeout       = 20 * time.Second
 )
 
-// routeLinks adds the pages that the link in a message opens. The token in the path is the only credential, so they
-// use no cookies and accept forms from any origin.
-func (p *Portal) routeLinks(mux *http.ServeMux) {
-	mux.Handle("GET "+linkPath+"{token}", p.linked(p.showQuestion))
-	mux.Handle("POST "+linkPath+"{token}", p.linked(p.answerLink))
-	mux.Handle("GET "+linkPath+"{token}"+unsubscribePath, p.linked(p.showUnsubscribe))
-	mux.Handle("POST "+linkPath+"{token}"+unsubscribePath, p.linked(p.unsubscribe))
-	mux.Handle(linkPath, p.linked(nil)) // it has no token
-}
-
 // link is a request with a valid token.
 type link struct {
 	*http.Request
@@ -142,7 +132,7 @@ func (p *Portal) refuseLink(w http.ResponseWriter, r *http.Request, err error) {
 	l := langFor(r)
 	if !errors.Is(err, wedding.ErrNotFound) {
 		w.Header().Set("Retry-After", "60")
-		p.sendLinkNote(w, r, unavailable(w, err), l.say("Something went wrong"), l.say("Please try again in a minute."))
+		p.sendLinkNote(w, r, observe(w, logUnavailable(err)), l.say("Something went wrong"), l.say("Please try again in a minute."))
 		return
 	}
 	refusal := problem.New(problem.NotFound, "the link is not valid")

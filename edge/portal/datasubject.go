@@ -6,11 +6,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // search is one search for a couple's or a person's data.
@@ -142,17 +140,6 @@ func (c *Calendars) FindAccess(ctx context.Context, who *event.DataSubject, remo
 	return s.count, err
 }
 
-// each calls do for every value whose key has the prefix, and passes the rest of the key.
-func each(ctx context.Context, bucket CalendarBucket, prefix string, do func(id string, data []byte) error) error {
-	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
-		return bucket.WatchKeys(ctx, prefix+"*", change, ready)
-	})
-	for _, value := range all {
-		err = errors.Join(err, do(strings.TrimPrefix(value.Key, prefix), value.Data))
-	}
-	return err
-}
-
 // otherChannels returns the patterns that do not mention the subject.
 func (s *search) otherChannels(patterns []string) []string {
 	return slices.DeleteFunc(slices.Clone(patterns), s.inChannel)
@@ -178,11 +165,11 @@ func (c *Calendars) findCalendars(ctx context.Context, s *search) error {
 		if err := json.Unmarshal(data, &one); err != nil {
 			return err
 		}
-		if edit, err := c.findOwner(ctx, s, "calendar", calendarPrefix+id, one.Owner, slices.Collect(maps.Keys(one.Read))); !edit {
+		if edit, err := c.findOwner(ctx, s, "calendar", calendarPrefix+id, one.Owner, one.patterns()); !edit {
 			return err
 		}
 		_, err := c.change(ctx, id, func(one *calendar) (bool, error) {
-			return one.follow(s.otherChannels(slices.Collect(maps.Keys(one.Read)))), nil
+			return one.follow(s.otherChannels(one.patterns())), nil
 		})
 		return err
 	})

@@ -22,10 +22,10 @@
 //
 // # Pages
 //
-// Each page has a file name.go with its routes and data, and a template name.templ. Pages are plain HTML, and
-// every action is a form, so they work without JavaScript. The script adds conveniences such as local times.
-// texts.go lists the portal's texts. TestThePortalKeepsOwnersApart checks that no route reveals another
-// owner's data.
+// portal.go lists the routes. Each page has a file name.go with its data, and a template name.templ. Pages are plain
+// HTML, and every action is a form, so they work without JavaScript. The script adds conveniences such as local times.
+// The pages that need a session are in English and German. TestThePortalKeepsOwnersApart checks that no route reveals
+// another owner's data.
 //
 // # Goroutines
 //

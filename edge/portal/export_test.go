@@ -1,5 +1,10 @@
 package portal
 
+import (
+	"maps"
+	"slices"
+)
+
 // Limits on confirmation codes.
 const (
 	CodeTries    = codeTries
@@ -7,7 +12,7 @@ const (
 )
 
 // Endpoints returns the patterns of all routes that need a guest session.
-func (p *Portal) Endpoints() []string { return p.endpoints }
+func (p *Portal) Endpoints() []string { return slices.Sorted(maps.Keys(p.pages())) }
 
 // Readable reports whether the adjusted color has enough contrast in each theme.
 func Readable(wanted [3]uint8) (light, dark bool) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/actors/wording"
 )
@@ -27,11 +28,8 @@ type describer struct {
 
 func (l lang) describe(w *wedding.Wedding) describer {
 	sum := w.Summary(&wedding.Statement{})
-	d := describer{lang: l, w: w, postponedFrom: sum.PostponedFrom, cleared: sum.Cleared}
-	if w.Facts[wedding.FactTimeZone].Current().Value != "" {
-		d.zone, _ = time.LoadLocation(w.Facts[wedding.FactTimeZone].Current().Value) // without it, each time keeps its offset
-	}
-	return d
+	zone := fact.Location(w.Facts[wedding.FactTimeZone].Current().Value) // without it, each time keeps its offset
+	return describer{lang: l, w: w, zone: zone, postponedFrom: sum.PostponedFrom, cleared: sum.Cleared}
 }
 
 func (d describer) couple() string {

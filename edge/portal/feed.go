@@ -13,7 +13,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wording"
 )
 
 // feed returns a calendar's iCalendar text, and notes the UIDs and sequence numbers in it.
@@ -48,25 +47,25 @@ func (c *calendar) serve(all []listing) bool {
 }
 
 // state returns the word for a wedding that does not take place on its listed date, or "".
-func (l *listing) state(t *texts) string {
+func (l *listing) state(t lang) string {
 	switch {
 	case l.Cancelled:
-		return t.cancelled
+		return t.say("Cancelled|wedding")
 	case l.postponed:
-		return t.postponed
+		return t.say("Postponed")
 	}
 	return ""
 }
 
 // ics serializes the calendar (RFC 5545; RFC 7986 for its name and refresh interval).
 func (c *calendar) ics(id string, all []listing) string {
-	t := textsIn(c.Language)
-	name := t.weddings
+	t := portalLang(c.Language)
+	name := t.say("Weddings")
 	if c.Name != "" {
 		name += " · " + c.Name
 	}
 	cal := ics.NewCalendar()
-	cal.SetProductId("-//wedsync//wedsync//" + strings.ToUpper(t.code))
+	cal.SetProductId("-//wedsync//wedsync//" + strings.ToUpper(string(t)))
 	cal.SetMethod(ics.MethodPublish)
 	cal.SetName(name)
 	cal.SetXWRCalName(name)
@@ -108,7 +107,7 @@ func (c *calendar) sheetOf(l *listing) *event.CallSheet {
 }
 
 // addTo adds an entry for one of the owner's days or, if day is nil, with the wedding's own times. sheet may be nil.
-func (l *listing) addTo(cal *ics.Calendar, uid string, t *texts, day *event.WorkDay, sheet *event.CallSheet) {
+func (l *listing) addTo(cal *ics.Calendar, uid string, t lang, day *event.WorkDay, sheet *event.CallSheet) {
 	w, date := l.details, ""
 	if day != nil {
 		start, _ := event.ReadMoment(day.Start) // the wedding has written it
@@ -129,13 +128,13 @@ func (l *listing) addTo(cal *ics.Calendar, uid string, t *texts, day *event.Work
 		e.SetStartAt(w.Start)
 		e.SetEndAt(cmp.Or(w.End, w.Start.Add(time.Hour)))
 	}
-	summary := cmp.Or(w.Couple, t.wedding)
+	summary := cmp.Or(w.Couple, t.say("Wedding"))
 	if state := l.state(t); state != "" { // not every calendar app displays the status
 		summary = state + ": " + summary
 		e.SetStatus(ics.ObjectStatusCancelled)
 		e.SetTimeTransparency(ics.TransparencyTransparent)
 	} else if sheet != nil {
-		e.SetDescription(adapter.Agenda(sheet.Lines, date, wording.In(t.code)))
+		e.SetDescription(adapter.Agenda(sheet.Lines, date, t.catalog()))
 	}
 	e.SetSummary(summary)
 	if w.Venue != "" {

@@ -37,13 +37,13 @@ func (v *visit) byWedding(list []update) (all []weddingUpdates) {
 		if !known {
 			i = len(all)
 			at[u.wedding] = i
-			all = append(all, weddingUpdates{name: cmp.Or(l.Couple, u.wedding, v.otherNews)})
+			all = append(all, weddingUpdates{name: cmp.Or(l.Couple, u.wedding, v.say("Other updates"))})
 		}
 		key := eventKey{u.wedding, u.event, u.accepted.UnixMicro()}
 		if entries[key] == nil {
 			entries[key] = &entry{kind: u.kind, at: u.accepted}
 			if l.record != nil && l.record.Admits(v.invited.Owner) {
-				entries[key].changed = lang(v.code).describe(l.record).changes(changesAt(l.record, v.invited.Owner, key.accepted))
+				entries[key].changed = v.describe(l.record).changes(changesAt(l.record, v.invited.Owner, key.accepted))
 			}
 			all[i].entries = append(all[i].entries, entries[key])
 		}

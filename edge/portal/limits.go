@@ -24,16 +24,16 @@ func atLimit(err error) bool {
 }
 
 // limitText explains an error for which atLimit is true.
-func (t *texts) limitText(err error) string {
+func (l lang) limitText(err error) string {
 	if limit, ok := errors.AsType[*event.OwnerLimitError](err); ok {
 		switch limit.Setting {
 		case "owners.messagesPerDay":
-			return t.messageLimit
+			return l.say("You have reached your daily message limit, which includes codes and tests. We will still notify you of cancellations and date changes. Please try again tomorrow, or contact your planner.")
 		case "owners.maxIntegrations", "owners.maxMappings", "owners.configPercent":
-			return t.setupLimit
+			return l.say("You cannot add any more systems or notifications. Remove one that you no longer need, or ask your planner to raise the limit.")
 		case "owners.queuePercent", "owners.deadPercent", "owners.callPercent":
-			return t.backlogLimit
+			return l.say("Too many of your updates have not been delivered yet. Please check that your systems are running, and try again later.")
 		}
 	}
-	return t.rateLimit
+	return l.say("You have sent too many tests or codes in a short time. Please try again in an hour.")
 }

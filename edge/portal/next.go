@@ -15,11 +15,6 @@ import (
 // nextShown is the number of weddings on the start page. Later ones appear only if a change awaits an answer.
 const nextShown = 20
 
-func (p *Portal) routeNext(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+home, p.showNext)
-	p.endpoint(mux, "POST /portal/weddings/{id}/answer", p.answer)
-}
-
 // next is the content of the start page.
 type next struct {
 	weddings []*question
@@ -37,7 +32,7 @@ func (p *Portal) showNext(v *visit) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.show(http.StatusOK, v.nextTitle, home, nextPage(v, n)), nil
+	return v.show(http.StatusOK, v.say("Your next weddings"), home, nextPage(v, n)), nil
 }
 
 func (v *visit) next() (*next, error) {
@@ -86,7 +81,7 @@ func (v *visit) question(l *listing) *question {
 	if all := personsOf(l.record, v.invited.Owner); len(all) > 0 {
 		person = all[0]
 	}
-	q := newQuestion(lang(v.code), l.record, person, v.now())
+	q := newQuestion(v.lang, l.record, person, v.now())
 	q.id, q.action, q.limited = hashOf(l.ids[0]), "/portal/weddings/"+url.PathEscape(l.ids[0])+"/answer", !l.record.Admits(v.invited.Owner)
 	q.preview = v.invited.Preview
 	if l.Cancelled {
@@ -114,7 +109,7 @@ func personsOf(w *wedding.Wedding, owner wedding.Owner) (keys []string) {
 func (p *Portal) answer(v *visit) (http.Handler, error) {
 	if v.invited.Preview {
 		status := observe(v.w, problem.New(problem.ScopeMissing, "an admin who views the portal cannot answer; record the answer on the wedding's page"))
-		return v.show(status, v.nextTitle, home, note(v.nextTitle, lang(v.code).previewNote())), nil
+		return v.show(status, v.say("Your next weddings"), home, note(v.say("Your next weddings"), v.previewNote())), nil
 	}
 	id := v.PathValue("id")
 	listed, err := v.listings(func(e *wedding.Entry) bool { return e.ID == id || slices.Contains(e.Aliases, id) })
@@ -140,5 +135,5 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 		}
 	}
 	q := v.question(&listed[0])
-	return v.show(q.refuse(v.w, given, refused), v.nextTitle, home, nextPage(v, &next{weddings: []*question{q}})), nil
+	return v.show(q.refuse(v.w, given, refused), v.say("Your next weddings"), home, nextPage(v, &next{weddings: []*question{q}})), nil
 }

@@ -16,26 +16,12 @@ import (
 
 const notifyPath = "/portal/notify"
 
-// routeNotify adds the notification pages. An address is stored only after the guest has entered the code that was sent there.
-func (p *Portal) routeNotify(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+notifyPath, p.showContacts)
-	p.endpoint(mux, "POST "+notifyPath, p.askForCode)
-	p.endpoint(mux, "POST "+notifyPath+"/confirm", p.confirm)
-	p.endpoint(mux, "POST "+notifyPath+"/forget", p.forgetCode)
-	p.endpoint(mux, "POST "+notifyPath+"/resend", p.resendCode)
-	p.endpoint(mux, "POST "+notifyPath+"/{id}/verify", withContact(p.verifyAgain))
-	p.endpoint(mux, "GET "+notifyPath+"/{id}", withContact(p.showContact))
-	p.endpoint(mux, "POST "+notifyPath+"/{id}", withContact(p.changeContact))
-	p.endpoint(mux, "POST "+notifyPath+"/{id}/test", withContact(p.testContact))
-	p.endpoint(mux, "POST "+notifyPath+"/{id}/delete", withContact(p.deleteContact))
-}
-
 // preferences says which updates a guest wants, and when.
 type preferences = actors.ContactPreferences
 
 // choices returns the event types that a guest can choose from, with custom types last.
 func (v *visit) choices() []topic {
-	all := slices.Clone(v.topics)
+	all := v.topics()
 	for _, t := range v.OwnTypes() {
 		if !slices.ContainsFunc(all, func(h topic) bool { return h.kind == t.Name }) {
 			all = append(all, topic{t.Name, t.Title, t.Description})
@@ -132,16 +118,16 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 	if err != nil {
 		return nil, err
 	}
-	return v.show(status, v.notifyTitle, notifyPath, contactsPage(v, all, v.Accounts(v.page.Accounts...), waiting, form)), nil
+	return v.show(status, v.say("Notifications"), notifyPath, contactsPage(v, all, v.Accounts(v.page.Accounts...), waiting, form)), nil
 }
 
 // validate returns an error message for the guest, or "" if the preferences are valid.
 func (v *visit) validate(w *preferences) string {
 	if len(w.Types) == 0 {
-		return v.chooseNews
+		return v.say("Please choose at least one type of update.")
 	}
 	if w.Check() != nil {
-		return v.wrongHours // the time zone and the quiet hours are the only free-form input
+		return v.say("Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.") // the time zone and the quiet hours are the only free-form input
 	}
 	return ""
 }
@@ -170,7 +156,7 @@ func (p *Portal) submitContact(v *visit, form contactForm) (http.Handler, error)
 	accounts := v.Accounts(v.page.Accounts...)
 	at := slices.IndexFunc(accounts, func(a account) bool { return a.ID == form.account })
 	if at < 0 {
-		form.wrong = v.chooseContact
+		form.wrong = v.say("Please choose how we should contact you.")
 	} else {
 		form.wrong = v.validate(&form.preferences)
 	}
@@ -188,7 +174,7 @@ func (p *Portal) changeContact(v *visit, one contact) (http.Handler, error) {
 	before := one.Preferences
 	one.Preferences = readPreferences(v.Request)
 	if wrong := v.validate(&one.Preferences); wrong != "" {
-		return v.show(http.StatusUnprocessableEntity, v.notifyTitle, notifyPath, contactPage(v, &one, wrong)), nil
+		return v.show(http.StatusUnprocessableEntity, v.say("Notifications"), notifyPath, contactPage(v, &one, wrong)), nil
 	}
 	if err := v.applyPreferences(one.Integration, one.Preferences); err != nil {
 		return nil, err
@@ -200,7 +186,7 @@ func (p *Portal) changeContact(v *visit, one contact) (http.Handler, error) {
 }
 
 func (p *Portal) showContact(v *visit, one contact) (http.Handler, error) {
-	return v.show(http.StatusOK, v.notifyTitle, notifyPath, contactPage(v, &one, "")), nil
+	return v.show(http.StatusOK, v.say("Notifications"), notifyPath, contactPage(v, &one, "")), nil
 }
 
 // applyPreferences sends the guest's channels to an integration with the given preferences.
@@ -244,23 +230,23 @@ func (p *Portal) deleteContact(v *visit, one contact) (http.Handler, error) {
 }
 
 // whyUnreachable explains the reason of an unreachable address.
-func (t *texts) whyUnreachable(reason string) string {
+func (l lang) whyUnreachable(reason string) string {
 	switch reason {
 	case event.ReasonBounced:
-		return t.bounced
+		return l.say("Our last message to this address could not be delivered.")
 	case event.ReasonComplained:
-		return t.complained
+		return l.say("One of our emails was reported as spam, so we have stopped writing to this address.")
 	}
-	return t.optedOut
+	return l.say("You have unsubscribed from messages to this address.")
 }
 
 // reachOf returns how a vendor reaches people.
 func reachOf(vendor string) adapter.Reach { return vendors.Describe(vendor).Reach }
 
 // contactName returns the display name of a notification vendor.
-func (t *texts) contactName(vendor string) string {
+func (l lang) contactName(vendor string) string {
 	if reachOf(vendor).Address == adapter.AddressEmail {
-		return t.email
+		return l.say("Email")
 	}
 	return cmp.Or(reachOf(vendor).Name, vendor)
 }

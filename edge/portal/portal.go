@@ -34,12 +34,11 @@ type Config struct {
 
 // Portal serves /portal and the confirmation pages below /c/. It is safe for concurrent use.
 type Portal struct {
-	cfg       Config
-	assets    assets
-	frames    string // value of the frame-ancestors directive
-	same      *http.CrossOriginProtection
-	badLinks  *window.Counter[netip.Addr]
-	endpoints []string // ServeMux patterns of the routes that need a session
+	cfg      Config
+	assets   assets
+	frames   string // value of the frame-ancestors directive
+	same     *http.CrossOriginProtection
+	badLinks *window.Counter[netip.Addr]
 }
 
 // New returns a portal. It fails if a required field of cfg is missing.
@@ -65,20 +64,61 @@ const home = "/portal"
 
 // Mount registers the portal's routes on mux.
 func (p *Portal) Mount(mux *http.ServeMux) {
-	p.routeLinks(mux)
-	p.routeEntry(mux)
-	p.routeNext(mux)
-	p.routeSent(mux)
-	p.routeNotify(mux)
-	p.routeCalendar(mux)
-	p.routeSystems(mux)
+	// The link in a message opens these pages. Its token is the only credential, so they use no cookies and accept forms
+	// from any origin.
+	mux.Handle("GET "+linkPath+"{token}", p.linked(p.showQuestion))
+	mux.Handle("POST "+linkPath+"{token}", p.linked(p.answerLink))
+	mux.Handle("GET "+linkPath+"{token}"+unsubscribePath, p.linked(p.showUnsubscribe))
+	mux.Handle("POST "+linkPath+"{token}"+unsubscribePath, p.linked(p.unsubscribe))
+	mux.Handle(linkPath, p.linked(nil)) // it has no token
+
+	mux.Handle("GET "+enterPath, p.protect(p.showEntry))
+	mux.Handle("POST "+enterPath, p.protect(p.enter))
+	mux.HandleFunc("GET /portal/calendars/{name}", p.serveCalendar)
 	mux.HandleFunc("GET /portal/assets/{name}", p.assets.serve)
 	mux.HandleFunc("GET /portal/colors/{color}", serveColors)
 	mux.Handle("/portal/", p.guest(p.notFound))
+	for pattern, h := range p.pages() {
+		mux.Handle(pattern, p.guest(h))
+	}
+	if p.cfg.Google.ID != "" {
+		mux.HandleFunc("GET "+googlePath, p.returnFromGoogle)
+		mux.Handle("POST "+googlePath+"/delete", p.guest(p.deleteGoogle))
+	}
 }
 
-// endpoint registers a route that needs a guest session.
-func (p *Portal) endpoint(mux *http.ServeMux, pattern string, h handler) {
-	p.endpoints = append(p.endpoints, pattern)
-	mux.Handle(pattern, p.guest(h))
+// pages returns the routes that need a guest's session.
+func (p *Portal) pages() map[string]handler {
+	return map[string]handler{
+		"GET " + home:                       p.showNext,
+		"POST /portal/weddings/{id}/answer": p.answer,
+		"GET " + sentPath:                   p.showSent,
+		"POST /portal/retry":                p.retry,
+		"POST /portal/retry/{seq}":          p.retry,
+		"GET " + calendarPath:               p.showCalendar,
+		"POST " + calendarPath + "/renew":   p.renewCalendar,
+
+		// An address is stored only after the guest has entered the code that was sent there.
+		"GET " + notifyPath:                   p.showContacts,
+		"POST " + notifyPath:                  p.askForCode,
+		"POST " + notifyPath + "/confirm":     p.confirm,
+		"POST " + notifyPath + "/forget":      p.forgetCode,
+		"POST " + notifyPath + "/resend":      p.resendCode,
+		"POST " + notifyPath + "/{id}/verify": withContact(p.verifyAgain),
+		"GET " + notifyPath + "/{id}":         withContact(p.showContact),
+		"POST " + notifyPath + "/{id}":        withContact(p.changeContact),
+		"POST " + notifyPath + "/{id}/test":   withContact(p.testContact),
+		"POST " + notifyPath + "/{id}/delete": withContact(p.deleteContact),
+
+		// The guest enters a system's settings, creates a secret and sends tests. Events are queued from the first step on.
+		"GET " + systemsPath:                          p.showSystems,
+		"GET " + connectPath + "/{vendor}":            p.showVendor,
+		"POST " + connectPath + "/{vendor}":           p.connect,
+		"GET " + systemsPath + "/{id}":                withSystem(func(*visit, *system) error { return nil }),
+		"POST " + systemsPath + "/{id}":               withSystem(changeSystem),
+		"POST " + systemsPath + "/{id}/secret/{name}": withSystem(makeSecret),
+		"POST " + systemsPath + "/{id}/test":          withSystem(testSystem),
+		"POST " + systemsPath + "/{id}/again":         withSystem(tryAgainNow),
+		"POST " + systemsPath + "/{id}/delete":        p.deleteSystem,
+	}
 }

@@ -139,12 +139,12 @@ func (q *question) refuse(w http.ResponseWriter, given reply, err error) int {
 	case errors.Is(err, errNoAnswer):
 		return http.StatusUnprocessableEntity
 	}
-	return unavailable(w, err)
+	return observe(w, logUnavailable(err))
 }
 
-// unavailable reports a failure of the event log to the server's log and metrics, and returns the page's status.
-func unavailable(w http.ResponseWriter, err error) int {
-	return observe(w, problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").Because(err))
+// logUnavailable returns the problem for a failure of the event log.
+func logUnavailable(err error) *problem.Problem {
+	return problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").Because(err)
 }
 
 // observe reports a problem to the server's log and metrics, and returns its status.

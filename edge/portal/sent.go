@@ -18,12 +18,6 @@ import (
 
 const sentPath = "/portal/updates"
 
-func (p *Portal) routeSent(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+sentPath, p.showSent)
-	p.endpoint(mux, "POST /portal/retry", p.retry)
-	p.endpoint(mux, "POST /portal/retry/{seq}", p.retry)
-}
-
 // update is a delivery to one of the guest's systems.
 type update struct {
 	kind, event, wedding string
@@ -71,7 +65,7 @@ func (p *Portal) showSent(v *visit) (http.Handler, error) {
 			letters++
 		}
 	}
-	return v.show(http.StatusOK, v.sentTitle, sentPath, sentPage(v, v.troubles(all), v.byWedding(list), letters, partial, next)), nil
+	return v.show(http.StatusOK, v.say("Updates"), sentPath, sentPage(v, v.troubles(all), v.byWedding(list), letters, partial, next)), nil
 }
 
 // isMissing reports whether err means that ClickHouse is not configured or not responding.
@@ -221,19 +215,19 @@ func (p *Portal) retry(v *visit) (http.Handler, error) {
 func (v *visit) why(reason string) string {
 	switch reason {
 	case event.ReasonExhausted, event.ReasonExpired, event.ReasonTimeout, event.ReasonConnection:
-		return v.noAnswer
+		return v.say("Your system did not respond.")
 	case event.ReasonEncode, event.ReasonExpression, event.ReasonPanic:
-		return v.lacking
+		return v.say("This update is missing information that your system needs.")
 	case event.ReasonMisconfigured:
-		return v.unready
+		return v.say("Your system was not fully set up.")
 	case event.ReasonOptedOut, event.ReasonUnsubscribed, event.ReasonComplained, event.ReasonBounced:
 		return v.whyUnreachable(reason)
 	case actors.ReasonNoMapping:
-		return v.withdrawn
+		return v.say("This update is no longer set up to be sent to you.")
 	case event.ReasonQueueShare:
-		return v.queueFull
+		return v.say("Too many updates were already waiting for your systems. Please check that they are running, then resend this update.")
 	case event.ReasonBudget, event.ReasonCeiling:
-		return v.budgetSpent
+		return v.say("Your daily message limit had been reached. You can resend this update from the next day.")
 	}
-	return v.refused
+	return v.say("Your system rejected this update.")
 }

@@ -21,20 +21,6 @@ const (
 	connectPath = "/portal/connect"
 )
 
-// routeSystems adds the pages that connect a guest's own software. The guest enters the settings, creates a secret
-// and sends tests. Events are queued for the system from the first step on.
-func (p *Portal) routeSystems(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+systemsPath, p.showSystems)
-	p.endpoint(mux, "GET "+connectPath+"/{vendor}", p.showVendor)
-	p.endpoint(mux, "POST "+connectPath+"/{vendor}", p.connect)
-	p.endpoint(mux, "GET "+systemsPath+"/{id}", withSystem(func(*visit, *system) error { return nil }))
-	p.endpoint(mux, "POST "+systemsPath+"/{id}", withSystem(changeSystem))
-	p.endpoint(mux, "POST "+systemsPath+"/{id}/secret/{name}", withSystem(makeSecret))
-	p.endpoint(mux, "POST "+systemsPath+"/{id}/test", withSystem(testSystem))
-	p.endpoint(mux, "POST "+systemsPath+"/{id}/again", withSystem(tryAgainNow))
-	p.endpoint(mux, "POST "+systemsPath+"/{id}/delete", p.deleteSystem)
-}
-
 // connectable returns the external vendors that a guest can connect. Vendors that notify people, such as email,
 // are set up on the notification page instead, and calendars on the calendar page.
 func connectable() []adapter.Description {
@@ -116,7 +102,7 @@ func (p *Portal) showSystems(v *visit) (http.Handler, error) {
 		_, err := describe(in.Vendor)
 		return err != nil || in.Account != ""
 	})
-	return v.show(http.StatusOK, v.systemsTitle, systemsPath, systemsPage(v, all, v.needAttention(all), connectable())), nil
+	return v.show(http.StatusOK, v.say("My systems"), systemsPath, systemsPage(v, all, v.needAttention(all), connectable())), nil
 }
 
 func (p *Portal) showVendor(v *visit) (http.Handler, error) {
@@ -139,31 +125,43 @@ func fixable(d *adapter.Description, all []api.Problem) []api.Problem {
 	})
 }
 
+// submitted adds the form's settings and secrets to given, and notes in s what is wrong with them.
+func (v *visit) submitted(s *system, given api.Checked) (api.Checked, error) {
+	given.Settings, given.Secrets = api.SettingsOf(v.PostForm, s.desc.Settings), api.SecretsOf(v.PostForm, s.desc.Secrets)
+	wrong, err := v.Check(v.Context(), given)
+	s.values, s.wrong = v.PostForm, fixable(&s.desc, wrong)
+	return given, err
+}
+
+// configure stores the submitted settings and secrets of a system.
+func (v *visit) configure(in api.Integration, given api.Checked) (err error) {
+	if !bytes.Equal(in.Settings, given.Settings) {
+		in.Settings, in.Revision = given.Settings, 0
+		_, err = v.Put(v.Context(), in)
+	}
+	if err == nil && len(given.Secrets) > 0 {
+		err = v.SetSecrets(v.Context(), in.ID, given.Secrets)
+	}
+	return err
+}
+
 // connect stores a system and maps the guest's channels to it. Submitting the form again updates the same system.
 func (p *Portal) connect(v *visit) (http.Handler, error) {
 	d, err := describe(v.PathValue("vendor"))
 	if err != nil {
 		return nil, err
 	}
-	s := system{desc: d}
-	s.values = v.PostForm
-	s.form = cmp.Or(s.values.Get("form"), rand.Text())
-	settings, secrets := api.SettingsOf(s.values, d.Settings), api.SecretsOf(s.values, d.Secrets)
-	s.wrong, err = v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
-	s.wrong = fixable(&d, s.wrong)
+	s := system{desc: d, form: cmp.Or(v.PostFormValue("form"), rand.Text())}
+	given, err := v.submitted(&s, api.Checked{Vendor: d.Vendor})
 	if err == nil && len(s.wrong) > 0 {
 		return v.show(http.StatusUnprocessableEntity, d.Name, systemsPath, vendorPage(v, &s)), nil
 	}
 	var made api.Integration
 	if err == nil {
-		made, err = v.CreateOnce(v.Context(), s.form, api.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: settings})
+		made, err = v.CreateOnce(v.Context(), s.form, api.Integration{Vendor: d.Vendor, Category: cmp.Or(d.Category, event.ProjectManagement), Settings: given.Settings})
 	}
-	if err == nil && !bytes.Equal(made.Settings, settings) {
-		made.Settings, made.Revision = settings, 0
-		made, err = v.Put(v.Context(), made)
-	}
-	if err == nil && len(secrets) > 0 {
-		err = v.SetSecrets(v.Context(), made.ID, secrets)
+	if err == nil {
+		err = v.configure(made, given)
 	}
 	for _, f := range s.signing() { // deliveries cannot be queued without a secret; the guest rotates it to see it
 		if err == nil && !slices.Contains(made.Secrets, f.Name) {
@@ -196,27 +194,14 @@ func withSystem(do func(*visit, *system) error) handler {
 
 // changeSystem saves new settings and secrets, and retries pending deliveries immediately.
 func changeSystem(v *visit, s *system) error {
-	form := v.PostForm
-	settings, secrets := api.SettingsOf(form, s.desc.Settings), api.SecretsOf(form, s.desc.Secrets)
-	wrong, err := v.Check(v.Context(), api.Checked{ID: s.ID, Settings: settings, Secrets: secrets})
-	if err != nil {
+	given, err := v.submitted(s, api.Checked{ID: s.ID})
+	if err != nil || len(s.wrong) > 0 {
 		return err
 	}
-	s.values = form
-	if s.wrong = fixable(&s.desc, wrong); len(s.wrong) > 0 {
-		return nil
-	}
-	changed := s.Integration
-	changed.Settings, changed.Revision = settings, 0
-	if _, err := v.Put(v.Context(), changed); err != nil {
+	if err := v.configure(s.Integration, given); err != nil {
 		return err
 	}
-	if len(secrets) > 0 {
-		if err := v.SetSecrets(v.Context(), s.ID, secrets); err != nil {
-			return err
-		}
-	}
-	s.told = v.did["saved"]
+	s.told = v.result("saved")
 	return v.tryNow(s)
 }
 
@@ -231,7 +216,7 @@ func (v *visit) tryNow(s *system) error {
 }
 
 func tryAgainNow(v *visit, s *system) error {
-	s.told, s.fails = v.trying, false
+	s.told, s.fails = v.say("We are trying again now. Outstanding updates will be sent in order."), false
 	return v.tryNow(s)
 }
 
@@ -249,17 +234,17 @@ func testSystem(v *visit, s *system) error {
 	attempt, err := v.TestType(v.Context(), s.ID, v.PostFormValue("type"))
 	switch {
 	case err != nil && problem.Of(err).Status >= http.StatusInternalServerError, err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
-		s.told, s.bad = v.notReady, true
+		s.told, s.bad = v.say("The setup is not complete yet. Please follow the steps on this page."), true
 	case err != nil:
 		return err
 	case attempt.Verdict == adapter.KindDelivered.String():
-		s.told = v.tookTest
+		s.told = v.say("It works: your system received the test.")
 	case attempt.Status == 0:
-		s.told, s.bad = v.noAnswer+" "+v.checkAddress, true
+		s.told, s.bad = v.say("Your system did not respond.")+" "+v.say("Please check that the address is correct and that the system is running."), true
 	case attempt.Status == http.StatusUnauthorized && len(s.signing()) > 0:
-		s.told, s.bad = with(v.refusedTest, attempt.Status)+" "+v.keyMissing, true
+		s.told, s.bad = v.say("Your system rejected the test (error %d).", attempt.Status)+" "+v.say("It probably does not have the key yet. Create a key on this page and enter it there."), true
 	default:
-		s.told, s.bad = with(v.refusedTest, attempt.Status)+" "+attempt.Detail, true
+		s.told, s.bad = v.say("Your system rejected the test (error %d).", attempt.Status)+" "+attempt.Detail, true
 	}
 	return nil
 }
@@ -274,18 +259,18 @@ func (p *Portal) deleteSystem(v *visit) (http.Handler, error) {
 
 // guide returns the vendor's setup guide in the page's language.
 func (v *visit) guide(s *system) guides.Guide {
-	g, _ := guides.For(s.desc.Vendor, v.code) // every connectable vendor has a guide
+	g, _ := guides.For(s.desc.Vendor, string(v.lang)) // every connectable vendor has a guide
 	return g
 }
 
 // localize translates a generic field into the page's language. Vendor-specific fields stay in English. It also
 // returns the language of the result.
 func (v *visit) localize(f adapter.Field) (adapter.Field, string) {
-	if own, has := v.fields[f.Name]; has && f.Label == webhookAddress {
-		f.Label, f.Help = own[0], own[1]
-		return f, v.code
+	if f.Name == "url" && f.Label == webhookAddress {
+		f.Label, f.Help = v.say("Webhook address"), v.say("We send your updates to this address.")
+		return f, string(v.lang)
 	}
-	return f, english.code
+	return f, "en"
 }
 
 // webhookAddress is the label that adapters use for a URL if the vendor has no term of its own.

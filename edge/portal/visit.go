@@ -25,7 +25,7 @@ const (
 type visit struct {
 	*http.Request
 	api.Local
-	*texts
+	lang
 	w       http.ResponseWriter // only for reporting problems; see observe
 	portal  *Portal
 	page    api.PortalPage
@@ -95,7 +95,7 @@ func (p *Portal) guest(h handler) http.Handler {
 func (v *visit) loadChannels() error {
 	g, err := v.portal.cfg.Calendars.grantOf(v.Context(), ownerID(v.invited.Owner))
 	if err != nil {
-		return problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").Because(err)
+		return logUnavailable(err)
 	}
 	if g != nil {
 		current := *v.invited
@@ -106,11 +106,7 @@ func (v *visit) loadChannels() error {
 }
 
 func (p *Portal) visitOf(r *http.Request) (*visit, error) {
-	c, err := r.Cookie(sessionCookie)
-	if err != nil {
-		return nil, err
-	}
-	who, invited, err := p.cfg.Sessions.Guest(c.Value)
+	who, invited, err := p.cfg.Sessions.Guest(sessionOf(r))
 	if err != nil {
 		return nil, err
 	}
@@ -118,20 +114,15 @@ func (p *Portal) visitOf(r *http.Request) (*visit, error) {
 	if err := json.Unmarshal(invited.Page, &v.page); err != nil {
 		return nil, err
 	}
-	v.texts = textsIn(v.page.Language)
+	v.lang = portalLang(v.page.Language)
 	return v, nil
-}
-
-func (p *Portal) routeEntry(mux *http.ServeMux) {
-	mux.Handle("GET "+enterPath, p.protect(p.showEntry))
-	mux.Handle("POST "+enterPath, p.protect(p.enter))
 }
 
 // showEntry shows a form that redeems the link with a POST. A GET, such as from a mail scanner, does not use it
 // up.
 func (p *Portal) showEntry(w http.ResponseWriter, r *http.Request) {
-	t := textsFor(r)
-	p.send(w, r, http.StatusOK, bare(p, t, t.opening, landing(t, r.URL.Query().Get("link"))))
+	l := portalLangFor(r)
+	p.send(w, r, http.StatusOK, bare(p, l, l.say("Opening your page"), landing(l, r.URL.Query().Get("link"))))
 }
 
 func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
@@ -147,9 +138,7 @@ func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	case err != nil:
-		p.cfg.Logger.Error().Err(err).Msg("could not store a portal session")
-		t := textsFor(r)
-		p.send(w, r, http.StatusServiceUnavailable, bare(p, t, t.broken, note(t.broken, t.tryAgain)))
+		p.failBare(w, r, logUnavailable(err))
 		return
 	default:
 		http.SetCookie(w, p.cookie(r, token.Reveal()))
@@ -171,8 +160,8 @@ func (p *Portal) cookie(r *http.Request, token string) *http.Cookie {
 
 // denyAccess shows a visitor without a session how to get one.
 func (p *Portal) denyAccess(w http.ResponseWriter, r *http.Request) {
-	t := textsFor(r)
-	p.send(w, r, http.StatusUnauthorized, bare(p, t, t.ended, sessionExpired(t)))
+	l := portalLangFor(r)
+	p.send(w, r, http.StatusUnauthorized, bare(p, l, l.say("Please open this page again"), sessionExpired(l)))
 }
 
 // notFound handles every unknown path.
@@ -182,24 +171,24 @@ func (p *Portal) notFound(v *visit) (http.Handler, error) {
 
 // failBare shows an error page to a visitor without a session.
 func (p *Portal) failBare(w http.ResponseWriter, r *http.Request, err error) {
-	t := textsFor(r)
-	status, title, text := t.explain(w, err)
-	p.send(w, r, status, bare(p, t, title, note(title, text)))
+	l := portalLangFor(r)
+	status, title, text := l.explain(w, err)
+	p.send(w, r, status, bare(p, l, title, note(title, text)))
 }
 
 // explain reports an error to the server's log and metrics, and returns the contents of its page.
-func (t *texts) explain(w http.ResponseWriter, err error) (status int, title, text string) {
+func (l lang) explain(w http.ResponseWriter, err error) (status int, title, text string) {
 	told := problem.Of(err)
 	observe(w, told)
 	switch {
 	case told.Status == http.StatusNotFound:
-		return told.Status, t.gone, t.goneText
+		return told.Status, l.say("Page not found"), l.say("It may have been changed or removed. Please choose a page from the menu.")
 	case told.Status == http.StatusRequestEntityTooLarge:
-		return told.Status, t.tooLong, t.tooLongText
+		return told.Status, l.say("Your entry is too long"), l.say("Nothing was saved. Please go back and shorten what you entered.")
 	case atLimit(err):
-		return told.Status, t.limitReached, t.limitText(err)
+		return told.Status, l.say("Limit reached"), l.limitText(err)
 	}
-	return told.Status, t.broken, t.tryAgain
+	return told.Status, l.say("Something went wrong"), l.say("Please try again in a moment. Nothing has been lost.")
 }
 
 // show returns a page in the standard layout.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -52,7 +51,7 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(*
 	if weddings == nil {
 		return nil, errNoWeddings
 	}
-	granted := matcher(slices.Collect(maps.Keys(one.Read)))
+	granted := matcher(one.patterns())
 	entries, err := c.candidates(ctx, weddings, one.Owner, granted)
 	if err != nil {
 		return nil, err

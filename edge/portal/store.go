@@ -1,0 +1,60 @@
+package portal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strings"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// read decodes a key's value and returns its revision, even if the value is invalid. A missing key has the revision 0.
+func read(ctx context.Context, bucket Codes, key string, into any) (revision uint64, err error) {
+	value, err := bucket.Get(ctx, key)
+	if err == nil {
+		return value.Revision, json.Unmarshal(value.Data, into)
+	}
+	if errors.Is(err, journal.ErrNotFound) {
+		return 0, nil
+	}
+	return 0, err
+}
+
+// save writes a key that is at the given revision, or creates it if the revision is 0.
+func save(ctx context.Context, bucket Codes, key string, value any, revision uint64) (uint64, error) {
+	data, _ := json.Marshal(value) // the callers' values always encode
+	if revision == 0 {
+		return bucket.Create(ctx, key, data)
+	}
+	return bucket.Update(ctx, key, data, revision)
+}
+
+// modify applies edit to a key's value, or to the zero value, and stores the result if edit returns true. After a concurrent
+// update, it tries again.
+func modify[T any](ctx context.Context, bucket Codes, key string, edit func(*T) (bool, error)) (*T, error) {
+	for {
+		value := new(T)
+		revision, err := read(ctx, bucket, key, value)
+		if err != nil {
+			return nil, err
+		}
+		if changed, err := edit(value); err != nil || !changed {
+			return value, err
+		}
+		if _, err = save(ctx, bucket, key, value, revision); !errors.Is(err, journal.ErrConflict) || ctx.Err() != nil {
+			return value, err
+		}
+	}
+}
+
+// each calls do for every value whose key has the prefix, and passes the rest of the key.
+func each(ctx context.Context, bucket CalendarBucket, prefix string, do func(id string, data []byte) error) error {
+	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
+		return bucket.WatchKeys(ctx, prefix+"*", change, ready)
+	})
+	for _, value := range all {
+		err = errors.Join(err, do(strings.TrimPrefix(value.Key, prefix), value.Data))
+	}
+	return err
+}
