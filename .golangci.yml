@@ -138,9 +138,9 @@ linters:
         delivery:
           files: ["${config-path}/actors/delivery/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event]
+          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/internal/collect]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event and collect only" }
         analytics:
           files: ["${config-path}/analytics/**/*.go", "${config-path}/analytics/*.go", "!$test"]
           list-mode: lax
@@ -185,6 +185,7 @@ linters:
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/actors/internal/collect
             - github.com/wedsync/wedsync/actors/expression
             - github.com/wedsync/wedsync/actors/internal/origin
             - github.com/wedsync/wedsync/actors/registry
@@ -216,6 +217,7 @@ linters:
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/actors/internal/collect
             - github.com/wedsync/wedsync/actors/fact
         wedding-services:
           files: ["${config-path}/actors/internal/weddings/*.go", "${config-path}/actors/internal/reminders/*.go", "!$test"]
@@ -227,6 +229,7 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/actors/internal/collect
             - github.com/wedsync/wedsync/actors/fact
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/expression
