@@ -31,6 +31,7 @@ type measurement struct {
 var measurements = []measurement{
 	{"change", change},
 	{"idle", onNode(idle)},
+	{"throughput", throughput},
 	{"deliveries", deliveries},
 	{"unsynced", unsynced},
 	{"lasting", lasting},
@@ -52,6 +53,7 @@ var measurements = []measurement{
 	{"notification", onNode(notification)},
 	{"health", onNode(health)},
 	{"admin", onNode(adminPages)},
+	{"cluster", clustered},
 	{"cluster-deliveries", clusterDeliveries},
 	{"workers", workers},
 	{"season", season},
