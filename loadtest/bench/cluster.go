@@ -45,7 +45,7 @@ func (t trio) leader() (leader int) {
 	t[0].Until("the log has a leader", 200*time.Millisecond, func() bool {
 		type member struct{ Name, Log string }
 		var members struct{ Items []member }
-		must.Do(t[0].api.Call(t[0].Ctx, http.MethodGet, "/api/cluster/members", nil, &members))
+		t[0].call(http.MethodGet, "/api/cluster/members", nil, &members)
 		leader = slices.IndexFunc(t, func(n *node) bool { return slices.Contains(members.Items, member{n.flag("--name"), "leader"}) })
 		return leader >= 0
 	})

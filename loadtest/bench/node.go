@@ -27,7 +27,7 @@ type bench struct {
 	before   string  // an earlier binary to compare with
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
-	size     float64 // the factor for the size and the load of season and roles
+	size     float64 // the factor for the size and the load of agencies, roles and season
 	quiet    quietSize
 	noShares bool // binary has no limits per owner
 }
@@ -171,6 +171,11 @@ func (n *node) publish(supplier, lane, id string) {
 // get returns the body of a successful response.
 func (n *node) get(path string) string {
 	return string(must.Get(n.api.Send(n.Ctx, http.MethodGet, path, nil)))
+}
+
+// call sends a request to the node's API. in and out may be nil.
+func (n *node) call(method, path string, in, out any) {
+	must.Do(n.api.Call(n.Ctx, method, path, in, out))
 }
 
 // metric returns the value of a metric without labels.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -100,4 +101,13 @@ func timed(do func()) time.Duration {
 	begun := time.Now()
 	do()
 	return time.Since(begun)
+}
+
+// timings times count calls, one after the other.
+func timings(count int, do func(i int)) latency.Samples {
+	took := make(latency.Samples, count)
+	for i := range took {
+		took[i] = timed(func() { do(i) })
+	}
+	return took
 }

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -24,12 +23,6 @@ const seasonDays = 365
 // ceremonyOf returns the nth of the season's ceremony times. The season begins tomorrow.
 func ceremonyOf(n int) time.Time {
 	return time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, 1+n%seasonDays).Add(10*time.Hour + time.Duration(n/seasonDays%480)*time.Minute)
-}
-
-// factsBody is like eventBody, for an event that states facts. The number at the end of its ID chooses one of count
-// weddings.
-func factsBody(count int) func(channel, id string) string {
-	return func(_, id string) string { return timelineBody(id, numberIn(id)%count) }
 }
 
 // numberIn returns the number at the end of an event's ID.
@@ -46,17 +39,21 @@ func timelineBody(id string, n int) string {
 		id, n, n, start.Format(time.RFC3339), notes)
 }
 
-// storedWeddings creates the weddings by publishing one event for each, waits until their actors are idle, and reads
-// them. The node does not sync, which speeds up loading and does not affect reads.
+// createWeddings publishes one event for each wedding from first to end-1, and waits until all are routed. The node must
+// have had no events except those for the earlier weddings.
+func (n *node) createWeddings(first, end int, body func(id string, wedding int) string) {
+	stating := n.target()
+	stating.body = func(_, id string) string { return body(id, first+numberIn(id)%(end-first)) }
+	n.flood(manyPublishers, []target{stating}, prefixOf(first), end-first, func(i int) (supplier, lane string) { return "s" + strconv.Itoa(i%1000), "x" })
+	n.awaitRouted(end)
+}
+
+// storedWeddings creates the weddings, waits until their actors are idle, and reads them. The node does not sync, which
+// speeds up loading and does not affect reads.
 func storedWeddings(b *bench) []row {
 	defer b.Section()()
 	n := b.with(noSync).start()
-	stating := n.target()
-	stating.body = factsBody(b.weddings)
-	took := timed(func() {
-		b.flood(manyPublishers, []target{stating}, prefixOf(0), b.weddings, func(i int) (supplier, lane string) { return "s" + strconv.Itoa(i%1000), "x" })
-		n.awaitRouted(b.weddings)
-	})
+	took := timed(func() { n.createWeddings(0, b.weddings, timelineBody) })
 	busy := n.rss()
 	actors := n.awaitIdleWeddings(3 * time.Minute)
 	rows := []row{
@@ -69,14 +66,10 @@ func storedWeddings(b *bench) []row {
 
 // readWeddings times reading random weddings, and listing each day. The lists must add up to all weddings.
 func readWeddings(n *node, count int) []row {
-	var one, day latency.Samples
+	one := timings(2000, func(int) { n.get("/api/weddings/w" + strconv.Itoa(rand.IntN(count))) })
 	listed := 0
-	for range 2000 {
-		one = append(one, timed(func() { n.get("/api/weddings/w" + strconv.Itoa(rand.IntN(count))) }))
-	}
-	for i := range seasonDays + 1 { // one more, in case midnight has passed since loading began
-		day = append(day, timed(func() { listed += n.listDay(ceremonyOf(0).AddDate(0, 0, i-1).Format(time.DateOnly)) }))
-	}
+	// There is one more day, in case midnight has passed since loading began.
+	day := timings(seasonDays+1, func(i int) { listed += n.listDay(ceremonyOf(0).AddDate(0, 0, i-1).Format(time.DateOnly)) })
 	if listed != count {
 		must.Failf("the days' lists have %d weddings, want %d", listed, count)
 	}
@@ -94,7 +87,7 @@ func (n *node) listDay(day string) (count int) {
 			Items []json.RawMessage
 			Next  string
 		}
-		must.Do(n.api.Call(n.Ctx, http.MethodGet, "/api/weddings?"+query.Encode(), nil, &page))
+		n.call(http.MethodGet, "/api/weddings?"+query.Encode(), nil, &page)
 		if count += len(page.Items); page.Next == "" {
 			return count
 		}
@@ -108,7 +101,7 @@ func factRates(b *bench) []row {
 	events := min(windowEvents, max(b.weddings, turns))
 	b = b.with("log.syncAlways=true")
 	sides := []*side{b.one(1), b.one(1)}
-	sides[1].targets[0].body = factsBody(events / turns)
+	sides[1].targets[0].body = func(_, id string) string { return timelineBody(id, numberIn(id)%(events/turns)) }
 	if b.before != "" {
 		sides = append(sides, b.earlier().one(1))
 	}
