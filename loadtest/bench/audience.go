@@ -18,11 +18,10 @@ import (
 
 // audience is a group of subscribers that count their messages and check that each arrives once and in order.
 type audience struct {
-	node     *node
-	channel  func(i int) string // of subscriber i, and of event i
-	all      []*subscriber
-	received *counter // its step is the number of subscribers per channel
-	wrong    atomic.Pointer[error]
+	node       *node
+	channel    func(i int) string // of subscriber i, and of event i
+	received   *counter           // its step is the number of subscribers per channel
+	publishers []func(channel, fields string)
 
 	start     time.Time         // the origin of the times in events
 	timing    atomic.Bool       // the subscribers record latencies
@@ -37,25 +36,32 @@ func numbered(prefix string, count int) func(int) string {
 // subscribe connects each subscribers to every channel, and returns when all are subscribed. The poller may be nil.
 func (n *node) subscribe(channels, each int, channel func(int) string, poller *poller) *audience {
 	a := &audience{node: n, channel: channel, received: newCounter(each), start: time.Now(), latencies: make([]latency.Samples, channels*each)}
-	for i := range channels * each {
+	ctx := n.sectionContext()
+	n.Parallel(dials, channels*each, func(i int) {
 		last := uint64(0)
-		a.all = append(a.all, &subscriber{addr: n.cfg.Addr, channel: channel(i), poller: poller, take: func(reply []byte) {
+		n.dial(ctx, channel(i), "", poller, func(reply []byte) {
 			if !bytes.HasPrefix(reply, pushKey) {
 				return
 			}
 			offset := offsetOf(reply)
 			if offset <= last {
-				a.wrong.Store(new(fmt.Errorf("after offset %d, received %.300s", last, reply)))
+				must.Failf("after offset %d, received %.300s", last, reply)
 			}
-			last = offset
-			if a.timing.Load() {
+			if last = offset; a.timing.Load() {
 				a.latencies[i] = append(a.latencies[i], time.Since(a.start)-sentAt(reply))
 			}
 			a.received.increment()
-		}})
+		})
+	})
+	return a
+}
+
+// withPublishers connects the clients that publish the audience's events.
+func (a *audience) withPublishers(count int) *audience {
+	ctx := a.node.sectionContext()
+	for range count {
+		a.publishers = append(a.publishers, a.node.wsPublisher(ctx))
 	}
-	n.Cleanup(func() { closeAll(a.all) })
-	n.Parallel(dials, len(a.all), func(i int) { a.all[i].connect(n.Ctx, "") })
 	return a
 }
 
@@ -76,26 +82,21 @@ func sentAt(push []byte) time.Duration {
 	return time.Duration(at)
 }
 
-// await waits until the subscribers have received the given number of events. It fails if any arrived out of order.
+// await waits until the subscribers have received the given number of events.
 func (a *audience) await(ctx context.Context, events int) {
 	must.Do(a.received.await(ctx, int64(events)*a.received.step))
-	if err := a.wrong.Load(); err != nil {
-		must.Do(*err)
-	}
 }
 
 // fanOut returns how many messages a second the audience receives from the given number of publishers.
-func (a *audience) fanOut(links, events, window int) float64 {
-	p := a.node.wsPublishers(links)
-	defer p.close()
-	a.flood(p, events/10, window) // to warm up
-	took := timed(func() { a.flood(p, events, window) })
+func (a *audience) fanOut(publishers, events, window int) float64 {
+	a.withPublishers(publishers).flood(events/10, window) // to warm up
+	took := timed(func() { a.flood(events, window) })
 	return float64(int64(events)*a.received.step) / took.Seconds()
 }
 
-// flood publishes events on all links, cycling through the channels. At most window events are undelivered at
+// flood publishes events from all publishers, cycling through the channels. At most window events are undelivered at
 // any time. It returns when every subscriber has received all of them.
-func (a *audience) flood(p *wsPublishers, events, window int) {
+func (a *audience) flood(events, window int) {
 	ctx := a.node.Ctx
 	a.received.Store(0)
 	var gate sync.Mutex // only one goroutine at a time may call await
@@ -107,25 +108,25 @@ func (a *audience) flood(p *wsPublishers, events, window int) {
 		a.await(ctx, min(sent-window, events))
 		return sent
 	}
-	a.node.Parallel(len(p.links), len(p.links), func(link int) {
+	a.node.Parallel(len(a.publishers), len(a.publishers), func(link int) {
 		for i := next(); i <= events; i = next() {
-			p.publish(ctx, link, a.channel(i), frame256)
+			a.publishers[link](a.channel(i), frame256)
 		}
 	})
 	a.await(ctx, events)
 }
 
 // pace publishes events with the given gap between them. The subscribers record latencies from each event's scheduled time.
-func (a *audience) pace(p *wsPublishers, events int, gap time.Duration) {
+func (a *audience) pace(events int, gap time.Duration) {
 	a.received.Store(0)
 	a.timing.Store(true)
 	defer a.timing.Store(false)
 	begun := time.Now().Add(gap)
-	a.node.Parallel(len(p.links), len(p.links), func(link int) {
-		for i := link; i < events; i += len(p.links) {
+	a.node.Parallel(len(a.publishers), len(a.publishers), func(link int) {
+		for i := link; i < events; i += len(a.publishers) {
 			at := begun.Add(time.Duration(i) * gap)
 			wait(time.Until(at))
-			p.publish(a.node.Ctx, link, a.channel(i), fmt.Sprintf(`"at":%d,%s`, at.Sub(a.start), frame256))
+			a.publishers[link](a.channel(i), fmt.Sprintf(`"at":%d,%s`, at.Sub(a.start), frame256))
 		}
 	})
 	a.await(a.node.Ctx, events)

@@ -1,9 +1,9 @@
 package main
 
 import (
+	"slices"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -55,28 +55,25 @@ func crowd(n *node) []row {
 // steady publishes 50 events a second to 1,000 subscribers, and measures latency from each event's scheduled
 // time.
 func steady(n *node) []row {
-	e := &poller{}
-	defer e.close()
-	a, p := n.subscribe(1, 1000, oneChannel, e), n.wsPublishers(4)
-	defer p.close()
-	a.pace(p, 500, 20*time.Millisecond)
+	a := n.subscribe(1, 1000, oneChannel, n.startPoller())
+	a.withPublishers(4).pace(500, 20*time.Millisecond)
 	return []row{{"edge: published to received, 1,000 subscribers, 50 events/s", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", a.latency(50), a.latency(99)), "p50 < 7, p99 < 15 ms"}}
 }
 
-// follower is a subscriber that checks that it receives every event in order.
+// follower is the state of a subscriber that must receive every event once and in order, across its connections.
 type follower struct {
-	subscriber
-	mu     sync.Mutex
 	offset uint64
 	epoch  string
-	next   int // the number of the next expected event
-	wrong  error
+	next   int      // the number of the next expected event
 	came   *counter // of all followers' events
 }
 
-func (f *follower) took(reply []byte) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+type numberedEvent struct {
+	Offset uint64
+	Data   struct{ Payload struct{ N int } }
+}
+
+func (f *follower) take(reply []byte) {
 	var r struct {
 		Push      struct{ Pub *numberedEvent }
 		Subscribe *struct {
@@ -87,13 +84,10 @@ func (f *follower) took(reply []byte) {
 			Publications  []*numberedEvent
 		}
 	}
-	if err := json.Unmarshal(reply, &r); err != nil {
-		f.wrong = err
-		return
-	}
+	must.Do(json.Unmarshal(reply, &r))
 	if s := r.Subscribe; s != nil {
 		if s.WasRecovering && !s.Recovered {
-			f.wrong = fmt.Errorf("not recovered: %.200s", reply)
+			must.Failf("not recovered: %.200s", reply)
 		}
 		f.offset, f.epoch = s.Offset, s.Epoch
 		for _, p := range s.Publications {
@@ -105,68 +99,44 @@ func (f *follower) took(reply []byte) {
 	}
 }
 
-type numberedEvent struct {
-	Offset uint64
-	Data   struct{ Payload struct{ N int } }
-}
-
 func (f *follower) got(p *numberedEvent) {
 	if n := p.Data.Payload.N; n != f.next {
-		f.wrong = fmt.Errorf("received event %d, want %d", n, f.next)
+		must.Failf("a client received event %d, want %d", n, f.next)
 	}
-	f.next++
-	f.offset = p.Offset
+	f.next, f.offset = f.next+1, p.Offset
 	f.came.increment()
 }
 
-// verify fails unless the follower has received exactly the published events, in order.
-func (f *follower) verify(published int) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.wrong != nil || f.next != published {
-		must.Failf("a client got %d of %d events: %w", f.next, published, f.wrong)
-	}
-}
-
 // storm kills a node that has 10,000 clients. They all reconnect at the same time and recover the events they
-// missed.
+// missed. No client can count an event twice, so the total shows that each has them all.
 func storm(n *node) []row {
-	const size, before, missed, after = 10_000, 5, 20, 5
-	came := newCounter(size)
-	all := make([]*follower, size)
-	var subscribers []*subscriber
-	for i := range all {
-		f := &follower{subscriber: subscriber{addr: n.cfg.Addr, channel: oneChannel(0)}, came: came}
-		f.take = f.took
-		all[i], subscribers = f, append(subscribers, &f.subscriber)
-	}
-	defer closeAll(subscribers)
-	published := 0
+	const before, missed, after = 5, 20, 5
+	came, published := newCounter(crowded), 0
+	all := slices.Repeat([]follower{{came: came}}, crowded)
 	publish := func(count int) {
-		p := n.wsPublishers(1)
-		defer p.close()
+		send := n.wsPublisher(n.Ctx)
 		for range count {
-			p.publish(n.Ctx, 0, oneChannel(0), fmt.Sprintf(`"n":%d,%s`, published, frame256))
+			send(oneChannel(0), fmt.Sprintf(`"n":%d,%s`, published, frame256))
 			published++
 		}
 	}
-	n.Parallel(dials, size, func(i int) { all[i].connect(n.Ctx, "") })
+	end := n.Section()
+	ctx := n.sectionContext()
+	n.Parallel(dials, crowded, func(i int) { n.dial(ctx, oneChannel(0), "", nil, all[i].take) })
 	publish(before)
-	must.Do(came.await(n.Ctx, before*size))
+	must.Do(came.await(n.Ctx, before*crowded))
 	n.Kill()
-	closeAll(subscribers)
+	end()
 	n.restart()
 	publish(missed)
+	ctx = n.sectionContext()
 	took := timed(func() {
 		n.Together(func() { publish(after) }, func() {
-			n.Parallel(dials, size, func(i int) {
-				all[i].connect(n.Ctx, fmt.Sprintf(`,"recover":true,"offset":%d,"epoch":%q`, all[i].offset, all[i].epoch))
+			n.Parallel(dials, crowded, func(i int) {
+				n.dial(ctx, oneChannel(0), fmt.Sprintf(`,"recover":true,"offset":%d,"epoch":%q`, all[i].offset, all[i].epoch), nil, all[i].take)
 			})
 		})
-		must.Do(came.await(n.Ctx, (before+missed+after)*size))
+		must.Do(came.await(n.Ctx, (before+missed+after)*crowded))
 	})
-	for _, f := range all {
-		f.verify(published)
-	}
 	return []row{{"edge: 10,000 clients reconnect and catch up after a kill", fmt.Sprintf("%.1f s, nothing lost or duplicated", took.Seconds()), "<= 10 s"}}
 }

@@ -55,6 +55,13 @@ func (b *bench) tempDir() string {
 	return dir
 }
 
+// sectionContext returns a context that is cancelled when the current section ends.
+func (b *bench) sectionContext() context.Context {
+	ctx, cancel := context.WithCancel(b.Ctx)
+	b.Cleanup(cancel)
+	return ctx
+}
+
 // node is a wedsync process under measurement.
 type node struct {
 	*nodeproc.Node

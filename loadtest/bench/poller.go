@@ -1,8 +1,7 @@
 package main
 
 import (
-	"errors"
-	"io"
+	"context"
 	"net"
 	"sync"
 
@@ -12,23 +11,28 @@ import (
 )
 
 // poller reads all subscribers' connections from one goroutine, using epoll. When messages arrive one at a time,
-// waking a goroutine per message costs a fifth more CPU, which the node needs too. The zero value is ready to
-// use.
+// waking a goroutine per message costs a fifth more CPU, which the node needs too.
 type poller struct {
-	reads sync.WaitGroup // the goroutine that reads while any connection is open
+	epoll int
 
-	mu    sync.Mutex
-	epoll int             // 0: there is none
-	links map[int32]*link // by file descriptor
-	open  int             // the number of open connections
+	mu   sync.Mutex
+	byFD map[int]*subscriber
 }
 
-// link is a subscriber's connection.
-type link struct {
-	*subscriber
-	fd         int
-	part       []byte      // an incomplete message
-	subscribed func(error) // called with the subscribe result, and again when the connection closes
+// startPoller starts a poller, which closes its connections when the current section ends.
+func (b *bench) startPoller() *poller {
+	e := &poller{epoll: must.Get(unix.EpollCreate1(unix.EPOLL_CLOEXEC)), byFD: map[int]*subscriber{}}
+	var reading sync.WaitGroup
+	b.Cleanup(func() {
+		reading.Wait()
+		for fd := range e.byFD {
+			_ = unix.Close(fd)
+		}
+		_ = unix.Close(e.epoll)
+	})
+	ctx := b.sectionContext()
+	reading.Go(func() { b.Try(func() { e.read(ctx) }) })
+	return e
 }
 
 // socket is a file descriptor that Go's network poller does not manage.
@@ -36,100 +40,31 @@ type socket int
 
 func (s socket) Write(b []byte) (int, error) { return unix.Write(int(s), b) }
 
-// add takes over a subscriber's connection.
-func (e *poller) add(s *subscriber, subscribed func(error)) {
-	fd := detach(s.conn)
-	s.conn, s.out = nil, socket(fd)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.epoll == 0 {
-		e.epoll, e.links = must.Get(unix.EpollCreate1(unix.EPOLL_CLOEXEC)), make(map[int32]*link)
-	}
-	must.Do(unix.EpollCtl(e.epoll, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLRDHUP | edge, Fd: int32(fd)}))
-	e.links[int32(fd)] = &link{subscriber: s, fd: fd, subscribed: subscribed}
-	if e.open++; e.open == 1 {
-		e.reads.Go(e.read)
-	}
-}
-
 // edge is EPOLLET, which package unix defines as a negative number.
 const edge = 1 << 31
 
-// detach returns a duplicate of the connection's descriptor and closes the connection, so that Go's network
+// add takes over a subscriber's connection. It keeps a duplicate of the descriptor and closes conn, so that Go's network
 // poller is not woken by incoming data too.
-func detach(conn *net.TCPConn) (fd int) {
-	defer func() { _ = conn.Close() }()
+func (e *poller) add(s *subscriber, conn *net.TCPConn) {
+	var fd int
 	must.Do(must.Get(conn.SyscallConn()).Control(func(old uintptr) { fd = must.Get(unix.FcntlInt(old, unix.F_DUPFD_CLOEXEC, 0)) }))
-	return fd
-}
-
-// close ends all connections.
-func (e *poller) close() {
-	e.mu.Lock()
-	for _, l := range e.links {
-		_ = unix.Shutdown(l.fd, unix.SHUT_RDWR)
-	}
-	e.mu.Unlock()
-	e.reads.Wait()
-	for _, l := range e.links {
-		_ = unix.Close(l.fd)
-	}
-	if e.epoll != 0 {
-		_ = unix.Close(e.epoll)
-	}
-	e.epoll, e.links = 0, nil
-}
-
-// read reads until no connection is open.
-func (e *poller) read() {
-	ready := make([]unix.EpollEvent, 256)
-	buf := make([]byte, 128<<10) // more than one message, which has at most 64 KiB
-	for {
-		n, _ := unix.EpollWait(e.epoll, ready, -1) // the only possible error is EINTR
-		for _, r := range ready[:max(n, 0)] {
-			e.mu.Lock()
-			l := e.links[r.Fd]
-			e.mu.Unlock()
-			if err := l.read(buf, r.Events&^unix.EPOLLIN != 0); err != nil && e.ended(l, err) {
-				return
-			}
-		}
-	}
-}
-
-// ended removes a closed connection and reports whether it was the last.
-func (e *poller) ended(l *link, err error) bool {
-	l.subscribed(err)
+	_ = conn.Close()
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	_ = unix.EpollCtl(e.epoll, unix.EPOLL_CTL_DEL, l.fd, nil)
-	e.open--
-	return e.open == 0
+	e.byFD[fd], s.out = s, socket(fd)
+	must.Do(unix.EpollCtl(e.epoll, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLRDHUP | edge, Fd: int32(fd)}))
 }
 
-// read processes the available data. A short read means that the socket is drained, so read skips the extra
-// system call unless the peer has closed.
-func (l *link) read(buf []byte, ended bool) error {
-	for {
-		had := copy(buf, l.part)
-		n, err := unix.Read(l.fd, buf[had:])
-		switch {
-		case errors.Is(err, unix.EINTR):
-			continue
-		case errors.Is(err, unix.EAGAIN):
-			return nil
-		case err != nil:
-			return err
-		case n == 0:
-			return io.EOF
-		}
-		rest, err := l.messages(buf[:had+n], l.subscribed)
-		if err != nil {
-			return err
-		}
-		l.part = append(l.part[:0], rest...)
-		if had+n < len(buf) && !ended {
-			return nil
+// read reads until ctx is done, which it notices within 100 ms.
+func (e *poller) read(ctx context.Context) {
+	ready, buf := make([]unix.EpollEvent, 256), new(buffer)
+	for ctx.Err() == nil {
+		n, _ := unix.EpollWait(e.epoll, ready, 100) // the only possible error is EINTR
+		for _, r := range ready[:max(n, 0)] {
+			e.mu.Lock()
+			s := e.byFD[int(r.Fd)]
+			e.mu.Unlock()
+			must.Do(s.read(int(r.Fd), buf, r.Events&^unix.EPOLLIN != 0))
 		}
 	}
 }

@@ -117,8 +117,8 @@ func (c roleCluster) clients(b *bench) []row {
 		a.await(limited, count)
 	})
 	return []row{
-		roleRow(fmt.Sprintf("idle CPU use with %d clients in rooms of %d", len(a.all), roomClients), "%.1f %%", func(i int) float64 { return idle[i] }),
+		roleRow(fmt.Sprintf("idle CPU use with %d clients in rooms of %d", rooms*roomClients, roomClients), "%.1f %%", func(i int) float64 { return idle[i] }),
 		{fmt.Sprintf("  edge: CPU time per 1,000 messages to clients, at %d/s", rate*roomClients), fmt.Sprintf("%.3f s", perThousand(used[len(used)-1], count*roomClients)), ""},
-		{"  edge: memory per client under that load", fmt.Sprintf("%.0f KB", (c.edge.rss()-empty)*1024/float64(len(a.all))), ""},
+		{"  edge: memory per client under that load", fmt.Sprintf("%.0f KB", (c.edge.rss()-empty)*1024/float64(rooms*roomClients)), ""},
 	}
 }

@@ -13,58 +13,35 @@ const (
 	floodEvents, pacedEvents = 8, 1
 )
 
-// roomSide is a node with its clients, and the totals of its measured turns.
-type roomSide struct {
-	*audience
-	rooms      int
-	publishers *wsPublishers
-
-	kb  float64 // per client
-	use use
-}
-
-// rooms measures many channels with a few clients each. With -before, the two builds take turns.
+// rooms measures many channels with a few clients each. With -before, the two builds take turns. Each turn measures the
+// rate under full load, and then the latency under a steady load.
 func rooms(b *bench) []row {
-	builds := []*bench{b}
+	builds, channel := []*bench{b}, numbered("bench:room:", b.rooms)
 	if b.before != "" {
 		builds = append(builds, b.earlier())
 	}
-	channel := numbered("bench:room:", b.rooms)
-	var sides []*roomSide
-	for _, build := range builds {
-		s := &roomSide{rooms: b.rooms, kb: build.clientMemory(b.rooms, roomSize, channel, 0)}
-		n := build.start()
-		s.audience, s.publishers = n.subscribe(b.rooms, roomSize, channel, nil), n.wsPublishers(roomLinks)
-		b.Cleanup(s.publishers.close)
-		sides = append(sides, s)
+	kb, sides, uses := make([]float64, len(builds)), make([]*audience, len(builds)), make([]use, len(builds))
+	for i, build := range builds {
+		kb[i] = build.clientMemory(b.rooms, roomSize, channel, 0)
+		sides[i] = build.start().subscribe(b.rooms, roomSize, channel, nil).withPublishers(roomLinks)
 	}
 	for turn := range 1 + turns {
-		for _, s := range sides {
-			s.turn(turn > 0)
+		for i, a := range sides {
+			if u := useOf([]target{a.node.target()}, func() { a.flood(floodEvents*b.rooms, 2*b.rooms) }); turn > 0 {
+				uses[i] = uses[i].plus(u)
+				a.pace(pacedEvents*b.rooms, time.Second/time.Duration(b.rooms))
+			}
 		}
 	}
+	result := func(i int) string {
+		messages, u := float64(turns*floodEvents*b.rooms*roomSize), uses[i]
+		return fmt.Sprintf("%.0f messages/s, %.1f µs, %.1f ms, %.1f KB", messages/u.took.Seconds(), float64(u.cpu.Microseconds())/messages, sides[i].latency(99), kb[i])
+	}
 	what := fmt.Sprintf("edge: %d channels x %d clients: rate, CPU time per message, p99 at %[1]d events/s, memory per client", b.rooms, roomSize)
-	rows := []row{{what, sides[0].String(), "<= 13 KB"}}
+	rows := []row{{what, result(0), "<= 13 KB"}}
 	if len(sides) > 1 {
-		now, old := sides[0].use, sides[1].use
-		rows = append(rows, row{"  the earlier build", sides[1].String(), ""}, row{
-			"  the rate and CPU time relative to the earlier build",
-			fmt.Sprintf("%.2f, %.2f", old.took.Seconds()/now.took.Seconds(), now.cpu.Seconds()/old.cpu.Seconds()), "",
-		})
+		relative := fmt.Sprintf("%.2f, %.2f", uses[1].took.Seconds()/uses[0].took.Seconds(), uses[0].cpu.Seconds()/uses[1].cpu.Seconds())
+		rows = append(rows, row{"  the earlier build", result(1), ""}, row{"  the rate and CPU time relative to the earlier build", relative, ""})
 	}
 	return rows
-}
-
-// turn measures the rate under full load, and then the latency under a steady load.
-func (s *roomSide) turn(measured bool) {
-	u := useOf([]target{s.node.target()}, func() { s.flood(s.publishers, floodEvents*s.rooms, 2*s.rooms) })
-	if measured {
-		s.use = s.use.plus(u)
-		s.pace(s.publishers, pacedEvents*s.rooms, time.Second/time.Duration(s.rooms))
-	}
-}
-
-func (s *roomSide) String() string {
-	messages := float64(turns * floodEvents * s.rooms * roomSize)
-	return fmt.Sprintf("%.0f messages/s, %.1f µs, %.1f ms, %.1f KB", messages/s.use.took.Seconds(), float64(s.use.cpu.Microseconds())/messages, s.latency(99), s.kb)
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"cmp"
 	"bufio"
 	"bytes"
 	"context"
@@ -12,45 +14,43 @@ import (
 	"strings"
 	"sync"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 // subscriber is a minimal WebSocket client. It uses as little CPU as possible, because it shares the processors
 // with the node.
 type subscriber struct {
-	addr    string // host:port of the node
-	channel string
-	take    func(reply []byte) // called with each reply or push
-	poller  *poller            // if nil, the subscriber reads in its own goroutine
-	conn    *net.TCPConn       // nil if the poller owns the connection
-	out     io.Writer          // the connection
+	take       func(reply []byte) // called with each reply or push; it may fail through package must
+	out        io.Writer
+	part       []byte     // an incomplete message
+	subscribed chan error // gets the result of subscribing, and then the reason why the connection has ended
 }
 
 // dials is how many connections are opened concurrently.
 const dials = 256
 
-// connect opens a connection, subscribes, and keeps reading in the background. more holds extra JSON fields for
-// the subscribe command.
-func (s *subscriber) connect(ctx context.Context, more string) {
-	conn := must.Get((&net.Dialer{}).DialContext(ctx, "tcp", s.addr))
-	s.conn = conn.(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
-	s.out = conn
+// dial opens a connection, subscribes, and keeps reading until ctx is done or the node hangs up. more holds extra JSON
+// fields for the subscribe command. If poller is nil, the subscriber reads in its own goroutine.
+func (n *node) dial(ctx context.Context, channel, more string, poller *poller, take func(reply []byte)) *subscriber {
+	conn := must.Get(new(net.Dialer).DialContext(ctx, "tcp", n.cfg.Addr)).(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	must.Get(fmt.Fprintf(conn, "GET /connection/websocket HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", s.addr))
+		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", n.cfg.Addr))
 	resp := must.Get(http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil)) // the server sends nothing more until it gets a command
-	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusSwitchingProtocols {
 		must.Failf("the node responded with %s", resp.Status)
 	}
-	subscribed := make(chan error, 2) // the subscribe result, then the read error
-	tell := func(err error) { subscribed <- err }
-	if s.poller == nil {
-		go func() { tell(s.read(tell)) }()
+	s := &subscriber{take: take, out: conn, subscribed: make(chan error, 2)}
+	if poller == nil {
+		go n.Try(func() { s.follow(conn) })
 	} else {
-		s.poller.add(s, tell)
+		poller.add(s, conn)
 	}
-	must.Do(s.send(fmt.Sprintf(`{"id":1,"connect":{}}`+"\n"+`{"id":2,"subscribe":{"channel":%q%s}}`, s.channel, more)))
-	must.Do(receive(ctx, subscribed))
+	must.Do(s.send(fmt.Sprintf(`{"id":1,"connect":{}}`+"\n"+`{"id":2,"subscribe":{"channel":%q%s}}`, channel, more)))
+	must.Do(receive(ctx, s.subscribed))
+	return s
 }
 
 // send writes a text message. It uses an all-zero mask, which leaves the payload unchanged.
@@ -71,50 +71,71 @@ var (
 	lineEnd       = []byte{'\n'}
 )
 
-// buffers are shared, because most of the ten thousand subscribers are idle at any time. Each holds more than
-// one message, which has at most 64 KiB.
-var buffers = sync.Pool{New: func() any { return new([128 << 10]byte) }}
+// buffer holds more than one message, which has at most 64 KiB.
+type buffer [128 << 10]byte
 
-// read processes messages until the connection closes. It makes one system call per wakeup, whereas net.Conn's
+// buffers are shared, because most of the ten thousand subscribers are idle at any time.
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+// follow processes messages until the connection closes. It makes one system call per wakeup, whereas net.Conn's
 // Read would make a second one to learn that the socket is drained.
-func (s *subscriber) read(subscribed func(error)) error {
-	raw, err := s.conn.SyscallConn()
-	if err != nil {
-		return err
+func (s *subscriber) follow(conn *net.TCPConn) {
+	defer func() { _ = conn.Close() }()
+	var ended error
+	raw, err := conn.SyscallConn()
+	if err == nil {
+		err = raw.Read(func(fd uintptr) bool {
+			buf := buffers.Get().(*buffer) //nolint:errcheck // the pool holds only this type
+			defer buffers.Put(buf)
+			ended = s.read(int(fd), buf, false)
+			return ended != nil
+		})
 	}
-	l := &link{subscriber: s, subscribed: subscribed}
-	return raw.Read(func(fd uintptr) bool {
-		buf := buffers.Get().(*[128 << 10]byte) //nolint:errcheck // the pool holds only this type
-		defer buffers.Put(buf)
-		l.fd = int(fd)
-		return l.read(buf[:], false) != nil
-	})
+	s.subscribed <- cmp.Or(ended, err)
 }
 
-// messages handles the replies in each complete message, and returns the remaining bytes.
-func (s *subscriber) messages(b []byte, subscribed func(error)) (rest []byte, err error) {
+// read processes the available data. A short read means that the socket is drained, so read skips the extra
+// system call unless the peer has closed.
+func (s *subscriber) read(fd int, buf *buffer, closed bool) error {
 	for {
-		m, after, whole := cutMessage(b)
-		if !whole {
-			return b, nil
+		had := copy(buf[:], s.part)
+		n, err := unix.Read(fd, buf[had:])
+		switch {
+		case errors.Is(err, unix.EINTR):
+			continue
+		case errors.Is(err, unix.EAGAIN):
+			return nil
+		case n <= 0:
+			return cmp.Or(err, io.EOF)
 		}
+		if err := s.messages(buf[:had+n]); err != nil || had+n < len(buf) && !closed {
+			return err
+		}
+	}
+}
+
+// messages handles the replies in each complete message, and keeps the remaining bytes.
+func (s *subscriber) messages(b []byte) error {
+	for m, rest, whole := cutMessage(b); whole; m, rest, whole = cutMessage(b) {
 		if b[0]&0x0f == 8 {
-			return nil, fmt.Errorf("closed: %q", m)
+			return fmt.Errorf("closed: %q", m)
 		}
-		b = after
+		b = rest
 		for reply := range bytes.SplitSeq(m, lineEnd) {
 			switch {
 			case bytes.Equal(reply, pingReply):
 				_ = s.send("{}")
 			case bytes.HasPrefix(reply, subscribedKey):
 				if bytes.Contains(reply, errorKey) {
-					err = fmt.Errorf("refused: %.200s", reply)
+					return fmt.Errorf("refused: %.200s", reply)
 				}
-				subscribed(err)
+				s.subscribed <- nil
 			}
 			s.take(reply)
 		}
 	}
+	s.part = append(s.part[:0], b...)
+	return nil
 }
 
 // cutMessage splits off the first message. The node's messages are single frames (RFC 6455 section 5.2).
@@ -137,42 +158,19 @@ func cutMessage(b []byte) (m, rest []byte, whole bool) {
 	return b[head:][:size], b[head:][size:], true
 }
 
-func closeAll(all []*subscriber) {
-	for _, s := range all {
-		if s.conn != nil {
-			_ = s.conn.Close()
-		}
-	}
-}
-
-// wsPublishers publish over WebSockets, one event at a time on each connection.
-type wsPublishers struct {
-	links []*subscriber
-	done  []chan struct{} // per link: signaled when its publish command finishes
-}
-
-func (n *node) wsPublishers(links int) *wsPublishers {
-	p := &wsPublishers{}
-	for range links {
-		done := make(chan struct{}, 1)
-		s := &subscriber{addr: n.cfg.Addr, channel: "bench:speaker", take: func(reply []byte) {
-			if bytes.HasPrefix(reply, publishedKey) {
-				done <- struct{}{}
-			}
-		}}
-		s.connect(n.Ctx, "")
-		p.links, p.done = append(p.links, s), append(p.done, done)
-	}
-	return p
-}
-
-func (p *wsPublishers) close() { closeAll(p.links) }
-
 // frame256 holds the JSON fields for a payload of about 256 bytes.
 var frame256 = `"text":"` + strings.Repeat("x", 240) + `"`
 
-// publish publishes an event on a link and returns once it is stored.
-func (p *wsPublishers) publish(ctx context.Context, link int, channel, fields string) {
-	must.Do(p.links[link].send(fmt.Sprintf(`{"id":3,"publish":{"channel":%q,"data":{"type":"bench.frame","payload":{%s}}}}`, channel, fields)))
-	receive(ctx, p.done[link])
+// wsPublisher opens a WebSocket, and returns a function that publishes an event on it and waits until it is stored.
+func (n *node) wsPublisher(ctx context.Context) func(channel, fields string) {
+	done := make(chan struct{}, 1)
+	s := n.dial(ctx, "bench:speaker", "", nil, func(reply []byte) {
+		if bytes.HasPrefix(reply, publishedKey) {
+			done <- struct{}{}
+		}
+	})
+	return func(channel, fields string) {
+		must.Do(s.send(fmt.Sprintf(`{"id":3,"publish":{"channel":%q,"data":{"type":"bench.frame","payload":{%s}}}}`, channel, fields)))
+		receive(ctx, done)
+	}
 }
