@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
@@ -82,32 +81,25 @@ func (c *check) sightings() {
 
 // missing reports stored events that did not reach every destination.
 func (c *check) missing() {
-	arrived := make(map[place]bool, len(c.h.Receipts)+len(c.h.Sightings))
-	for _, g := range c.h.Receipts {
-		arrived[place{g.Integration, g.Channel, g.EventID}] = true
-	}
-	maps.Copy(arrived, c.dead)
-	maps.Copy(arrived, c.superseded)
-	maps.Copy(arrived, c.pending)
 	c.r.Superseded, c.r.Pending = len(c.superseded), len(c.pending)
+	lost := func(who, verb string, op *Op) {
+		c.r.find(&c.r.Lost, "%s never %s event %s of %s, sequence %d, published at %s", who, verb, op.ID, op.Channel, c.seqs[at(op.Channel, op.ID)], clock(op.End))
+	}
+	for _, d := range c.owed {
+		if c.absent(d) && !c.pending[d.place] {
+			lost(d.where, "got", d.op)
+		}
+	}
+	seen := make(map[place]bool, len(c.h.Sightings))
 	for _, s := range c.h.Sightings {
-		arrived[place{s.Subscriber, s.Channel, s.EventID}] = true
+		seen[place{s.Subscriber, s.Channel, s.EventID}] = true
 	}
 	for _, op := range c.h.Ops {
-		if !c.due[at(op.Channel, op.ID)] {
-			continue
-		}
-		expect := func(verb string, list []string) {
-			for _, who := range list {
-				if !arrived[place{who, op.Channel, op.ID}] {
-					c.r.find(&c.r.Lost, "%s never %s event %s of %s, sequence %d, published at %s",
-						who, verb, op.ID, op.Channel, c.seqs[at(op.Channel, op.ID)], clock(op.End))
-				}
+		for _, who := range c.h.Watchers[op.Channel] {
+			if c.due[at(op.Channel, op.ID)] && !seen[place{who, op.Channel, op.ID}] {
+				lost(who, "saw", &op)
 			}
 		}
-		expect("got", c.h.Routes[op.Channel])
-		expect("got", op.To)
-		expect("saw", c.h.Watchers[op.Channel])
 	}
 }
 

@@ -174,6 +174,12 @@ type place struct{ where, channel, id string }
 // at returns the map key for an event in the log.
 func at(channel, id string) place { return place{"", channel, id} }
 
+// delivery is a delivery that a stored event must cause.
+type delivery struct {
+	place
+	op *Op
+}
+
 // check holds the state of one call to Check.
 type check struct {
 	h    *History
@@ -181,6 +187,7 @@ type check struct {
 	ops  map[place]*Op
 	seqs map[place]uint64 // from responses, the log, or subscribers
 	due  map[place]bool   // events that were accepted or are in the log
+	owed []delivery       // their deliveries, in the order of the publishes
 
 	calls     []*Receipt     // in order of arrival
 	dead      map[place]bool // dead-lettered deliveries
@@ -234,7 +241,7 @@ func begin(h *History) *check {
 		h: h.withDefaults(), r: &Report{}, ops: make(map[place]*Op, n), seqs: make(map[place]uint64, n), due: make(map[place]bool, n),
 		calls: make([]*Receipt, len(h.Receipts)), dead: map[place]bool{}, overtaken: map[place]bool{},
 		accepted: make(map[place]time.Time, n), first: make(map[place]*Receipt, len(h.Receipts)),
-		claims: map[subject][]claim{}, values: map[subject][]*Value{}, superseded: map[place]bool{},
+		claims: map[subject][]claim{}, values: map[subject][]*Value{}, superseded: map[place]bool{}, pending: map[place]bool{},
 	}
 	for i := range h.Receipts {
 		c.calls[i] = &h.Receipts[i]
@@ -260,9 +267,32 @@ func begin(h *History) *check {
 	for _, s := range h.Sightings {
 		c.recordSeq(s.Subscriber, s.Channel, s.EventID, s.Seq)
 	}
+	for i, op := range h.Ops {
+		for _, integration := range slices.Concat(h.Routes[op.Channel], op.To) {
+			if c.due[at(op.Channel, op.ID)] {
+				c.owed = append(c.owed, delivery{place{integration, op.Channel, op.ID}, &h.Ops[i]})
+			}
+		}
+	}
 	c.collectFacts()
 	c.collectPending()
 	return c
+}
+
+// absent reports whether a delivery has not arrived, although it was neither dead-lettered nor superseded.
+func (c *check) absent(d delivery) bool {
+	return c.first[d.place] == nil && !c.dead[d.place] && !c.superseded[d.place]
+}
+
+// list returns a set of deliveries in the order of their publishes. It empties the set.
+func (c *check) list(set map[place]bool) (all []Receipt) {
+	for _, d := range c.owed {
+		if set[d.place] {
+			delete(set, d.place)
+			all = append(all, Receipt{Integration: d.where, Channel: d.channel, EventID: d.id})
+		}
+	}
+	return all
 }
 
 // recordSeq records an event's sequence according to who, and reports a conflict. 0 means unknown.
@@ -287,11 +317,9 @@ func (c *check) gaps() {
 		}
 	}
 	for _, g := range c.h.Receipts {
-		if slices.Contains(c.h.Unsteady, g.Integration) {
-			continue
+		if lane := (place{g.Integration, g.Channel, ""}); !slices.Contains(c.h.Unsteady, g.Integration) {
+			delivered[lane] = append(delivered[lane], g.At)
 		}
-		lane := place{g.Integration, g.Channel, ""}
-		delivered[lane] = append(delivered[lane], g.At)
 	}
 	for _, s := range c.h.Sightings {
 		live = append(live, s.At)

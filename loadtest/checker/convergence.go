@@ -43,12 +43,13 @@ func (c *check) collectFacts() {
 	for _, values := range c.values {
 		slices.SortStableFunc(values, func(a, b *Value) int { return a.At.Compare(b.At) })
 	}
-	c.eachStated(func(integration string, op *Op) {
-		for fact, value := range op.States.Facts {
-			s := subject{integration, op.States.Wedding, fact}
-			c.claims[s] = append(c.claims[s], claim{op, value})
+	stated := slices.DeleteFunc(slices.Clone(c.owed), func(d delivery) bool { return d.op.States == nil })
+	for _, d := range stated {
+		for fact, value := range d.op.States.Facts {
+			s := subject{d.where, d.op.States.Wedding, fact}
+			c.claims[s] = append(c.claims[s], claim{d.op, value})
 		}
-	})
+	}
 	for _, claims := range c.claims {
 		slices.SortFunc(claims, func(a, b claim) int { return c.compare(a.op, b.op) })
 	}
@@ -58,21 +59,9 @@ func (c *check) collectFacts() {
 			c.first[here], lanes[lane] = g, append(lanes[lane], g)
 		}
 	}
-	c.eachStated(func(integration string, op *Op) {
-		here := place{integration, op.Channel, op.ID}
-		if c.first[here] == nil && !c.dead[here] && c.replaced(integration, op, c.passed(lanes[place{integration, op.Channel, ""}], op)) {
-			c.superseded[here] = true
-		}
-	})
-}
-
-// eachStated calls do for each delivery of a stored event that has a statement.
-func (c *check) eachStated(do func(integration string, op *Op)) {
-	for i := range c.h.Ops {
-		if op := &c.h.Ops[i]; op.States != nil && c.due[at(op.Channel, op.ID)] {
-			for _, integration := range slices.Concat(c.h.Routes[op.Channel], op.To) {
-				do(integration, op)
-			}
+	for _, d := range stated {
+		if c.absent(d) && c.replaced(d.where, d.op, c.passed(lanes[place{d.where, d.channel, ""}], d.op)) {
+			c.superseded[d.place] = true
 		}
 	}
 }
@@ -131,14 +120,9 @@ func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 
 // Superseded returns the deliveries that never arrived, and need not, because newer values had reached their
 // integrations. The results have no DeliveryID and no time.
-func Superseded(h *History) (all []Receipt) {
+func Superseded(h *History) []Receipt {
 	c := begin(h)
-	c.eachStated(func(integration string, op *Op) {
-		if c.superseded[place{integration, op.Channel, op.ID}] {
-			all = append(all, Receipt{Integration: integration, Channel: op.Channel, EventID: op.ID})
-		}
-	})
-	return all
+	return c.list(c.superseded)
 }
 
 // converged reports each integration that ends on a stale value, once per wedding.
