@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/centrifugal/protocol"
@@ -24,9 +25,9 @@ type Client struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	done   chan struct{}
+	token  atomic.Pointer[string]
 
 	mu    sync.Mutex
-	token string
 	link  *link // nil while not connected
 	ready chan struct{}
 	subs  map[string]*subscription
@@ -45,10 +46,8 @@ func (c Config) Dial(ctx context.Context) (*Client, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	cl := &Client{
-		cfg: c, token: c.Token,
-		done: make(chan struct{}), ready: make(chan struct{}), subs: make(map[string]*subscription),
-	}
+	cl := &Client{cfg: c, done: make(chan struct{}), ready: make(chan struct{}), subs: make(map[string]*subscription)}
+	cl.token.Store(&c.Token)
 	cl.ctx, cl.cancel = context.WithCancel(context.Background())
 	l, err := cl.connect(ctx)
 	if err != nil {
@@ -87,28 +86,28 @@ func (c *Client) Err() error {
 // run keeps the client connected until it is closed or gets a terminal error.
 func (c *Client) run(l *link) {
 	defer close(c.done)
-	for {
-		err := c.serve(l)
-		if c.terminal(err) {
-			c.finish(err)
-			return
+	err := c.serve(l)
+	for delay := c.cfg.MinDelay; !c.terminal(err); {
+		c.cfg.Logger.Debug().Err(err).Str("url", c.cfg.URL).Msg("not connected; reconnecting")
+		select {
+		case <-time.After(delay/2 + rand.N(delay/2+1)):
+		case <-c.ctx.Done():
+			continue
 		}
-		c.cfg.Logger.Debug().Err(err).Str("url", c.cfg.URL).Msg("connection lost; reconnecting")
-		if l, err = c.reconnect(); err != nil {
-			c.finish(err)
-			return
+		delay = min(2*delay, c.cfg.MaxDelay)
+		if l, err = c.connect(c.ctx); err == nil {
+			delay, err = c.cfg.MinDelay, c.serve(l)
 		}
 	}
+	c.finish(err)
 }
 
 // serve uses the connection until it ends.
 func (c *Client) serve(l *link) error {
-	stop := context.AfterFunc(c.ctx, l.close)
-	defer stop()
+	defer context.AfterFunc(c.ctx, l.close)()
 	c.attach(l)
-	err := l.wait()
-	c.detach()
-	return err
+	defer c.detach()
+	return l.wait()
 }
 
 // terminal reports whether err stops the client instead of causing a reconnect.
@@ -126,51 +125,27 @@ func (c *Client) terminal(err error) bool {
 	return false
 }
 
-func (c *Client) reconnect() (*link, error) {
-	for delay := c.cfg.MinDelay; ; delay = min(2*delay, c.cfg.MaxDelay) {
-		select {
-		case <-time.After(delay/2 + rand.N(delay/2+1)):
-		case <-c.ctx.Done():
-			return nil, c.ctx.Err()
-		}
-		l, err := c.connect(c.ctx)
-		if err == nil {
-			return l, nil
-		}
-		if c.terminal(err) {
-			return nil, err
-		}
-		c.cfg.Logger.Debug().Err(err).Str("url", c.cfg.URL).Msg("cannot connect; retrying")
-	}
-}
-
 // connect opens a connection and authenticates. If the token has expired, it retries once with a new token.
 func (c *Client) connect(ctx context.Context) (*link, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.DialTimeout)
 	defer cancel()
-	c.mu.Lock()
-	token := c.token
-	c.mu.Unlock()
-	l, err := dial(ctx, c, token)
-	var refused *Error
-	if !errors.As(err, &refused) || refused.Code != errTokenExpired || c.cfg.NewToken == nil {
+	l, err := dial(ctx, c)
+	if refused, ok := errors.AsType[*Error](err); !ok || refused.Code != errTokenExpired || c.cfg.NewToken == nil {
 		return l, err
 	}
-	if token, err = c.newToken(ctx); err != nil {
+	if err := c.replaceToken(ctx); err != nil {
 		return nil, err
 	}
-	return dial(ctx, c, token)
+	return dial(ctx, c)
 }
 
-func (c *Client) newToken(ctx context.Context) (string, error) {
+func (c *Client) replaceToken(ctx context.Context) error {
 	token, err := c.cfg.NewToken(ctx)
 	if err != nil {
-		return "", fmt.Errorf("getting a new token: %w", err)
+		return fmt.Errorf("getting a new token: %w", err)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.token = token
-	return token, nil
+	c.token.Store(&token)
+	return nil
 }
 
 // attach makes l the current connection and restores the subscriptions.
@@ -210,27 +185,15 @@ func (c *Client) finish(err error) {
 func (c *Client) do(ctx context.Context, cmd *protocol.Command) (*protocol.Reply, error) {
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
-	l, err := c.connected(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return l.do(ctx, cmd)
-}
-
-func (c *Client) bounded(ctx context.Context) (context.Context, context.CancelFunc) {
-	if _, ok := ctx.Deadline(); ok {
-		return context.WithCancel(ctx)
-	}
-	return context.WithTimeout(ctx, c.cfg.CommandTimeout)
-}
-
-func (c *Client) connected(ctx context.Context) (*link, error) {
 	for {
 		c.mu.Lock()
 		l, ready, err := c.link, c.ready, c.err
 		c.mu.Unlock()
-		if l != nil || err != nil {
-			return l, err
+		if err != nil {
+			return nil, err
+		}
+		if l != nil {
+			return l.do(ctx, cmd)
 		}
 		select {
 		case <-ready:
@@ -239,4 +202,11 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 			return nil, ctx.Err()
 		}
 	}
+}
+
+func (c *Client) bounded(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, ok := ctx.Deadline(); ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, c.cfg.CommandTimeout)
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/centrifugal/protocol"
@@ -17,18 +18,18 @@ import (
 // link is one connection of a Client. Its reading goroutine starts in dial and has finished when wait returns.
 type link struct {
 	gws.BuiltinEventHandler
-	client *Client
-	conn   *gws.Conn
-	gone   chan struct{}  // closed after err is set
-	err    error          // why it ended
-	tasks  sync.WaitGroup // token refreshes
-	ctx    context.Context
-	cancel context.CancelFunc
+	client  *Client
+	conn    *gws.Conn
+	gone    chan struct{}  // closed after err is set
+	err     error          // why it ended
+	tasks   sync.WaitGroup // token refreshes
+	ctx     context.Context
+	cancel  context.CancelFunc
+	silence atomic.Int64 // the read timeout in nanoseconds; 0: none
 
 	mu      sync.Mutex
 	lastID  uint32
 	waiting map[uint32]func(*protocol.Reply, error) // nil once the link is gone
-	silence time.Duration                           // the read timeout; 0: none
 }
 
 // dialer lets gws dial under a context.
@@ -52,7 +53,7 @@ type nopLogger struct{}
 func (nopLogger) Error(...any) {}
 
 // dial opens a connection and logs in.
-func dial(ctx context.Context, c *Client, token string) (*link, error) {
+func dial(ctx context.Context, c *Client) (*link, error) {
 	l := &link{client: c, gone: make(chan struct{}), waiting: make(map[uint32]func(*protocol.Reply, error))}
 	l.ctx, l.cancel = context.WithCancel(c.ctx)
 	d := &dialer{ctx: ctx, open: c.cfg.Network, stop: func() bool { return true }}
@@ -74,7 +75,7 @@ func dial(ctx context.Context, c *Client, token string) (*link, error) {
 	}
 	l.conn = conn
 	go conn.ReadLoop()
-	if err := l.login(ctx, token); err != nil {
+	if err := l.login(ctx); err != nil {
 		l.close()
 		_ = l.wait()
 		return nil, err
@@ -82,21 +83,25 @@ func dial(ctx context.Context, c *Client, token string) (*link, error) {
 	return l, nil
 }
 
-func (l *link) login(ctx context.Context, token string) error {
-	reply, err := l.do(ctx, &protocol.Command{Connect: &protocol.ConnectRequest{Token: token, Name: "wedsync-go"}})
+func (l *link) login(ctx context.Context) error {
+	reply, err := l.do(ctx, &protocol.Command{Connect: &protocol.ConnectRequest{Token: *l.client.token.Load(), Name: "wedsync-go"}})
 	if err != nil {
 		return err
 	}
 	res := reply.Connect
-	if res.GetPing() > 0 {
-		l.mu.Lock()
-		interval := time.Duration(res.Ping) * time.Second
-		l.silence = interval + cmp.Or(l.client.cfg.PingSlack, interval/2)
-		_ = l.conn.NetConn().SetReadDeadline(time.Now().Add(l.silence))
-		l.mu.Unlock()
+	if interval := time.Duration(res.GetPing()) * time.Second; interval > 0 {
+		l.silence.Store(int64(interval + cmp.Or(l.client.cfg.PingSlack, interval/2)))
+		l.expectMessage()
 	}
 	l.renewIn(res.GetExpires(), res.GetTtl())
 	return nil
+}
+
+// expectMessage makes reading fail unless the server sends at least a ping in time.
+func (l *link) expectMessage() {
+	if silence := time.Duration(l.silence.Load()); silence > 0 {
+		_ = l.conn.NetConn().SetReadDeadline(time.Now().Add(silence))
+	}
 }
 
 // renewIn schedules a token refresh in ttl seconds.
@@ -120,12 +125,11 @@ func (l *link) renewIn(expires bool, ttl uint32) {
 func (l *link) renew() {
 	ctx, cancel := context.WithTimeout(l.ctx, l.client.cfg.CommandTimeout)
 	defer cancel()
-	token, err := l.client.newToken(ctx)
-	if err != nil {
+	if err := l.client.replaceToken(ctx); err != nil {
 		l.client.cfg.Logger.Warn().Err(err).Msg("cannot refresh the token")
 		return
 	}
-	if reply, err := l.do(ctx, &protocol.Command{Refresh: &protocol.RefreshRequest{Token: token}}); err == nil {
+	if reply, err := l.do(ctx, &protocol.Command{Refresh: &protocol.RefreshRequest{Token: *l.client.token.Load()}}); err == nil {
 		l.renewIn(reply.Refresh.GetExpires(), reply.Refresh.GetTtl())
 	}
 }
@@ -142,7 +146,7 @@ func (l *link) do(ctx context.Context, cmd *protocol.Command) (*protocol.Reply, 
 	case a := <-got:
 		return a.reply, a.err
 	case <-ctx.Done():
-		l.forget(id)
+		l.claim(id)
 		return nil, ctx.Err()
 	}
 }
@@ -164,10 +168,12 @@ func (l *link) send(cmd *protocol.Command, then func(*protocol.Reply, error)) ui
 	return cmd.Id
 }
 
-func (l *link) forget(id uint32) {
+// claim removes and returns the function that waits for a reply, or nil.
+func (l *link) claim(id uint32) func(*protocol.Reply, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.waiting, id)
+	defer delete(l.waiting, id)
+	return l.waiting[id]
 }
 
 // close closes the link. It may be called at any time.
@@ -187,12 +193,7 @@ func (l *link) wait() error {
 // OnMessage implements gws.Event.
 func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 	defer func() { _ = m.Close() }()
-	l.mu.Lock()
-	silence := l.silence
-	l.mu.Unlock()
-	if silence > 0 {
-		_ = l.conn.NetConn().SetReadDeadline(time.Now().Add(silence))
-	}
+	l.expectMessage()
 	d := protocol.NewJSONReplyDecoder(m.Bytes())
 	for {
 		reply, err := d.Decode()
@@ -209,23 +210,16 @@ func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 }
 
 func (l *link) handle(r *protocol.Reply) {
-	switch {
+	switch then := l.claim(r.Id); {
 	case r.Push != nil:
 		l.client.pushed(r.Push)
 	case r.Id == 0: // a ping
 		_ = l.conn.WriteString("{}")
+	case then == nil:
+	case r.Error != nil:
+		then(nil, &Error{Code: r.Error.Code, Message: r.Error.Message, Temporary: r.Error.Temporary})
 	default:
-		l.mu.Lock()
-		then := l.waiting[r.Id]
-		delete(l.waiting, r.Id)
-		l.mu.Unlock()
-		switch {
-		case then == nil:
-		case r.Error != nil:
-			then(nil, &Error{Code: r.Error.Code, Message: r.Error.Message, Temporary: r.Error.Temporary})
-		default:
-			then(r, nil)
-		}
+		then(r, nil)
 	}
 }
 

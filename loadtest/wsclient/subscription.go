@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -66,9 +65,7 @@ type subscription struct {
 	first    chan error  // the result of the first attempt to subscribe
 	resolved atomic.Bool // a result has been sent on first
 	over     atomic.Bool
-
-	mu    sync.Mutex
-	since *Position // what to recover from; nil: nothing to recover
+	since    atomic.Pointer[Position] // what to recover from; nil: nothing to recover
 }
 
 // Subscribe subscribes and waits for the server's reply. If the server rejects the subscription, the error wraps
@@ -79,7 +76,8 @@ func (c *Client) Subscribe(ctx context.Context, req Subscribe) error {
 	}
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
-	s := &subscription{client: c, req: req, since: req.Since, first: make(chan error, 1)}
+	s := &subscription{client: c, req: req, first: make(chan error, 1)}
+	s.since.Store(req.Since)
 	if err := c.add(s); err != nil {
 		return err
 	}
@@ -129,12 +127,10 @@ func (s *subscription) leave() *link {
 // send subscribes on a link. The caller must hold client.mu. The reply is handled in another goroutine, or
 // immediately if the link is closed.
 func (s *subscription) send(l *link) {
-	s.mu.Lock()
 	req := &protocol.SubscribeRequest{Channel: s.req.Channel}
-	if s.since != nil {
-		req.Recover, req.Offset, req.Epoch = true, s.since.Offset, s.since.Epoch
+	if since := s.since.Load(); since != nil {
+		req.Recover, req.Offset, req.Epoch = true, since.Offset, since.Epoch
 	}
-	s.mu.Unlock()
 	l.send(&protocol.Command{Subscribe: req}, func(r *protocol.Reply, err error) { s.answered(l, r, err) })
 }
 
@@ -172,12 +168,11 @@ func (s *subscription) joined(res *protocol.SubscribeResult) {
 		WasRecovering: res.GetWasRecovering(),
 		Recovered:     res.GetRecovered(),
 	}
-	s.mu.Lock()
-	s.since = nil
+	var since *Position
 	if now.Recoverable {
-		s.since = &now.Position
+		since = &now.Position
 	}
-	s.mu.Unlock()
+	s.since.Store(since)
 	if s.req.Subscribed != nil {
 		s.req.Subscribed(now)
 	}
@@ -190,10 +185,8 @@ func (s *subscription) joined(res *protocol.SubscribeResult) {
 func (s *subscription) published(p *protocol.Publication, recovered bool) {
 	channel := cmp.Or(p.Channel, s.req.Channel)
 	s.req.Publication(Publication{Channel: channel, Offset: p.Offset, Data: json.RawMessage(p.Data), Recovered: recovered})
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.since != nil {
-		s.since = &Position{Offset: p.Offset, Epoch: s.since.Epoch}
+	if since := s.since.Load(); since != nil {
+		s.since.Store(&Position{Offset: p.Offset, Epoch: since.Epoch})
 	}
 }
 
