@@ -13,16 +13,15 @@ import (
 
 // Relay is a TCP proxy that injects faults between NATS clients and a server. It is safe for concurrent use.
 type Relay struct {
-	to    string
-	ln    net.Listener
-	mute  atomic.Bool
-	shut  atomic.Bool
-	block atomic.Pointer[[]byte]
-	live  sync.WaitGroup
+	to                 string
+	ln                 net.Listener
+	mute               atomic.Bool
+	shut               atomic.Bool
+	block              atomic.Pointer[[]byte]
+	conns              sync.Map // the open connections, as keys
+	accepting, passing sync.WaitGroup
 
 	mu       sync.Mutex
-	conns    map[net.Conn]struct{}
-	closed   bool
 	up, down bool      // traffic from the clients, and from the server, is paused
 	resumed  sync.Cond // signaled when up or down changes
 }
@@ -32,9 +31,9 @@ func Between(tb testing.TB, to string) *Relay {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // does not block
 	check(tb, err)
-	r := &Relay{to: to, ln: ln, conns: map[net.Conn]struct{}{}}
+	r := &Relay{to: to, ln: ln}
 	r.resumed.L = &r.mu
-	r.live.Go(r.accept)
+	r.accepting.Go(r.accept)
 	tb.Cleanup(r.close)
 	return r
 }
@@ -67,106 +66,71 @@ func (r *Relay) Shut(on bool) {
 
 // Cut closes all current connections.
 func (r *Relay) Cut() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for c := range r.conns {
-		_ = c.Close()
+	for c := range r.conns.Range {
+		_ = c.(net.Conn).Close() //nolint:errcheck // the map holds only this type
 	}
 }
 
 func (r *Relay) close() {
-	r.mu.Lock()
-	r.closed = true
-	r.mu.Unlock()
 	_ = r.ln.Close()
+	r.accepting.Wait()
 	r.Hold(false, false)
 	r.Cut()
-	r.live.Wait()
+	r.passing.Wait()
 }
 
 func (r *Relay) accept() {
-	for {
-		client, err := r.ln.Accept()
-		if err != nil {
-			return
+	for client, err := r.ln.Accept(); err == nil; client, err = r.ln.Accept() {
+		var server net.Conn
+		if !r.shut.Load() {
+			server, _ = net.Dial("tcp", r.to) //nolint:noctx // a loopback dial does not block
 		}
-		if r.shut.Load() {
+		if server == nil {
 			_ = client.Close()
 			continue
 		}
-		server, err := net.Dial("tcp", r.to) //nolint:noctx // a loopback dial does not block
-		if err != nil {
-			_ = client.Close()
-			continue
-		}
-		if !r.keep(client, server) {
-			return
-		}
-		r.live.Go(func() { r.pass(server, client, false) })
-		r.live.Go(func() { r.pass(client, server, true) })
+		r.pass(server, client, &r.up, chunk, func([]byte) bool { return false })
+		r.pass(client, server, &r.down, message, r.lost)
 	}
 }
 
-func (r *Relay) keep(conns ...net.Conn) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, c := range conns {
-		if r.closed {
-			_ = c.Close()
-			continue
+// pass starts copying pieces in one direction, until either side closes. It waits while held is true.
+func (r *Relay) pass(to, from net.Conn, held *bool, next func(*bufio.Reader) ([]byte, error), lost func([]byte) bool) {
+	r.conns.Store(from, nil)
+	r.passing.Go(func() {
+		defer r.conns.Delete(from)
+		defer func() { _, _ = to.Close(), from.Close() }()
+		in := bufio.NewReaderSize(from, 64<<10)
+		for piece, err := next(in); err == nil; piece, err = next(in) {
+			r.mu.Lock()
+			for *held {
+				r.resumed.Wait()
+			}
+			r.mu.Unlock()
+			if lost(piece) {
+				continue
+			}
+			if _, err := to.Write(piece); err != nil {
+				return
+			}
 		}
-		r.conns[c] = struct{}{}
-	}
-	return !r.closed
+	})
 }
 
-// pass copies data in one direction until either side closes. If lossy is true, it copies whole protocol
-// messages so that it can drop some of them.
-func (r *Relay) pass(to, from net.Conn, lossy bool) {
-	defer func() {
-		_, _ = to.Close(), from.Close()
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		delete(r.conns, from)
-	}()
-	in, buf := bufio.NewReaderSize(from, 64<<10), make([]byte, 64<<10)
-	for {
-		piece, held := buf, &r.up
-		var err error
-		if lossy {
-			held = &r.down
-			piece, err = message(in)
-		} else {
-			var n int
-			n, err = in.Read(piece)
-			piece = piece[:n]
-		}
-		if err != nil {
-			return
-		}
-		r.mu.Lock()
-		for *held {
-			r.resumed.Wait()
-		}
-		r.mu.Unlock()
-		if lossy && r.lost(piece) {
-			continue
-		}
-		if _, err := to.Write(piece); err != nil {
-			return
-		}
-	}
+// chunk reads whatever has arrived. The result is valid until the next read.
+func chunk(in *bufio.Reader) ([]byte, error) {
+	_, err := in.Peek(1)
+	piece, _ := in.Peek(in.Buffered())
+	_, _ = in.Discard(len(piece))
+	return piece, err
 }
 
 // message reads the server's next protocol message (NATS documentation, "NATS protocol"). A message is one line.
 // MSG and HMSG lines are followed by a payload, whose size is the line's last field, and a CRLF.
 func message(in *bufio.Reader) ([]byte, error) {
 	line, err := in.ReadBytes('\n')
-	if err != nil {
-		return nil, err
-	}
-	if !bytes.HasPrefix(line, []byte("MSG ")) && !bytes.HasPrefix(line, []byte("HMSG ")) {
-		return line, nil
+	if err != nil || !bytes.HasPrefix(line, []byte("MSG ")) && !bytes.HasPrefix(line, []byte("HMSG ")) {
+		return line, err
 	}
 	fields := bytes.Fields(line)
 	size, err := strconv.ParseUint(string(fields[len(fields)-1]), 10, 31)

@@ -1,7 +1,7 @@
 package natstest
 
 import (
-	"net"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -29,11 +29,7 @@ func Serve(tb testing.TB) *Server {
 		JetStreamMaxStore: 1 << 40, // the default depends on free disk space, and larger streams would be refused
 	}}
 	s.Start()
-	addr, ok := s.srv.Addr().(*net.TCPAddr)
-	if !ok {
-		tb.Fatalf("the server listens on %v", s.srv.Addr())
-	}
-	s.Options.Port = addr.Port // reuse the port after a restart
+	s.Options.Port = int(netip.MustParseAddrPort(s.Addr()).Port()) // reuse the port after a restart
 	tb.Cleanup(s.Stop)
 	return s
 }
