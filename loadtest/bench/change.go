@@ -23,13 +23,9 @@ func change(b *bench) []row {
 		broadcasting(b.bare(true), timelineBody),
 		broadcasting(b.withSuppliers(10*changeSuppliers), message),
 	}
-	uses := takeTurns(sides, func(i, turn int) {
+	runs := per(turns*changesPerTurn, takeTurns(sides, func(i, turn int) {
 		b.flow(sides[i], prefixOf(turn), changesPerTurn, changesInFlight, changeSuppliers)
-	})
-	var runs []windowResult
-	for _, u := range uses {
-		runs = append(runs, u.per(turns*changesPerTurn))
-	}
+	})...)
 	return []row{
 		{fmt.Sprintf("one change to a wedding with %d suppliers: rate, CPU time per 1,000, memory", changeSuppliers), runs[0].String(), ""},
 		{"  a bare server that syncs once and makes the same calls", runs[1].String(), ""},

@@ -1,9 +1,9 @@
 package main
 
 import (
-	"slices"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"

@@ -38,9 +38,8 @@ func kills(b *bench) []row {
 		b.Parallel(len(accepted), len(accepted), func(c int) { accepted[c] = b.publishThroughKills(s, c, &killed) })
 	})
 	events := slices.Concat(accepted...)
-	waiting, cancel := context.WithTimeout(b.Ctx, killPatience)
-	defer cancel()
-	_ = v.taken.await(waiting, int64(len(events))) // missing events are counted as lost below
+	// Missing events are counted as lost below.
+	_ = must.Within(b.Ctx, killPatience, func(ctx context.Context) error { return v.taken.await(ctx, int64(len(events))) })
 	must.Do(b.Ctx.Err())
 	lost, reordered := v.judge(events)
 	return []row{

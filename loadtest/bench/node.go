@@ -102,18 +102,12 @@ func (n *node) restart() {
 
 // await waits until the node is ready.
 func (n *node) await() {
-	limited, cancel := context.WithTimeout(n.Ctx, 30*time.Second)
-	defer cancel()
-	must.Do(n.Ready(limited))
+	must.Do(must.Within(n.Ctx, 30*time.Second, n.Ready))
 	n.up, n.api = time.Since(n.Started()), must.Get(n.Client())
 }
 
 // stop stops the node, even if the measurement was cancelled.
-func (n *node) stop() error {
-	limited, cancel := context.WithTimeout(context.WithoutCancel(n.Ctx), time.Minute)
-	defer cancel()
-	return n.Stop(limited)
-}
+func (n *node) stop() error { return must.Within(context.Background(), time.Minute, n.Stop) }
 
 const signing = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 

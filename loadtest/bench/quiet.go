@@ -59,9 +59,9 @@ func (b *bench) measureQuiet(title string) []row {
 		}
 		memory = max(memory, leader.rss())
 	})
+	runs := per(each*turns, uses...)
 	result := func(side int) string {
-		r := uses[side].per(each * turns)
-		return fmt.Sprintf("%.0f/s, %.2f s, %.1f KB", r.rate, r.cpu, float64(read[side])/1024/float64(each*turns))
+		return fmt.Sprintf("%.0f/s, %.2f s, %.1f KB", runs[side].rate, runs[side].cpu, float64(read[side])/1024/float64(each*turns))
 	}
 	return []row{
 		{fmt.Sprintf("%sthree nodes, %d MB log, busy channels: rate, CPU time per 1,000, the leader's reads per event", title, size.mb), result(busySide), ""},

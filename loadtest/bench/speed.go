@@ -62,9 +62,7 @@ func transformation(b *bench) []row {
 	for _, v := range set.All() {
 		a := must.Get(adapter.Lookup(v.Name()))
 		conn, samples := must.Get(a.Connect(v.Integration(v.Name()))), a.Describe().Samples
-		for i := range 10_000 {
-			took = append(took, timed(func() { must.Get(conn.Encode(&samples[i%len(samples)])) }))
-		}
+		took = append(took, timings(10_000, func(i int) { must.Get(conn.Encode(&samples[i%len(samples)])) })...)
 	}
 	return []row{{"encoding an event for a vendor, all vendors, p99", took.Percentile(99).String(), "< 1 ms"}}
 }
@@ -89,19 +87,11 @@ func notification(n *node) []row {
 	}
 	must.Do(n.api.Map(n.Ctx, m))
 	const warm, events = 50, 1_000
-	var took latency.Samples
-	for i := range warm + events {
+	took := timings(warm+events, func(i int) {
 		body := fmt.Sprintf(`{"id":"n%d","type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill"}}`, i)
-		one := timed(func() {
-			must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:42", []byte(body)))
-			limited, cancel := context.WithTimeout(n.Ctx, 10*time.Second)
-			defer cancel()
-			must.Do(taken.await(limited, int64((i+1)*len(four))))
-		})
-		if i >= warm {
-			took = append(took, one)
-		}
-	}
+		must.Do(n.api.Publish(n.Ctx, "supplier:dashboard:42", []byte(body)))
+		must.Do(must.Within(n.Ctx, 10*time.Second, func(ctx context.Context) error { return taken.await(ctx, int64((i+1)*len(four))) }))
+	})[warm:]
 	return []row{{"published to delivered at CRM, WhatsApp, Slack and email, p99", took.Percentile(99).String(), "< 100 ms"}}
 }
 

@@ -1,12 +1,12 @@
 package main
 
 import (
-	"errors"
-	"cmp"
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"

@@ -58,7 +58,7 @@ func (b *bench) sustain(s *side, l load, events int) floodResult {
 	own := -cpuOf(os.Getpid()) // this process runs the load and the vendor
 	u := useOf(s.targets, func() { accepted = send("e", events) })
 	own += cpuOf(os.Getpid())
-	return floodResult{u.per(events).rate, float64(events) / accepted.Seconds(), perThousand(u.cpu+own, events), perThousand(u.cpu, events)}
+	return floodResult{float64(events) / u.took.Seconds(), float64(events) / accepted.Seconds(), perThousand(u.cpu+own, events), perThousand(u.cpu, events)}
 }
 
 // clustered compares three nodes on this machine with a single node. They take turns, because the machine's

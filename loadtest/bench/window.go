@@ -27,8 +27,12 @@ type windowResult struct {
 	rss       float64 // MB, the maximum after any turn
 }
 
-func (u use) per(events int) windowResult {
-	return windowResult{rate: float64(events) / u.took.Seconds(), cpu: perThousand(u.cpu, events), rss: u.rss}
+// per relates each use to the number of events that has caused it.
+func per(events int, uses ...use) (runs []windowResult) {
+	for _, u := range uses {
+		runs = append(runs, windowResult{rate: float64(events) / u.took.Seconds(), cpu: perThousand(u.cpu, events), rss: u.rss})
+	}
+	return runs
 }
 
 func (t windowResult) String() string {
@@ -84,11 +88,8 @@ func lasting(b *bench) []row {
 }
 
 // inTurns sends each side the given number of events after a warm-up, with at most under events in flight.
-func (b *bench) inTurns(events, under int, sides ...*side) (runs []windowResult) {
-	for _, u := range takeTurns(sides, func(i, turn int) { b.flow(sides[i], prefixOf(turn), events/turns, under, 1) }) {
-		runs = append(runs, u.per(events))
-	}
-	return runs
+func (b *bench) inTurns(events, under int, sides ...*side) []windowResult {
+	return per(events, takeTurns(sides, func(i, turn int) { b.flow(sides[i], prefixOf(turn), events/turns, under, 1) })...)
 }
 
 // flow publishes count events that cause each deliveries, with at most under events in flight, and returns when the

@@ -31,11 +31,7 @@ func (s *stage) openDatabase() {
 	d := &s.database
 	d.cfg.Dir = filepath.Join(s.dir, "clickhouse")
 	d.server = must.Get(embedded.Start(s.Ctx, d.cfg))
-	s.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-		defer cancel()
-		_ = d.server.Stop(ctx)
-	})
+	s.Cleanup(func() { _ = must.Within(context.Background(), 20*time.Second, d.server.Stop) })
 	at := must.Get(url.Parse(d.server.DSN()))
 	at.Host = s.startProxy(at.Host).Listen
 	d.dsn, d.conn = at.String(), must.Get(history.Open(d.server.DSN()))

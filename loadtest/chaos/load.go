@@ -25,10 +25,11 @@ const (
 
 // load runs the clients of one round and records what they observe.
 type load struct {
-	s       *stage
-	round   string
-	clients []*wsclient.Client
-	logs    map[string][]checker.Entry
+	s        *stage
+	round    string
+	clients  []*wsclient.Client
+	watchers []string // the names of the clients
+	logs     map[string][]checker.Entry
 
 	mu        sync.Mutex
 	ops       []checker.Op
@@ -39,15 +40,13 @@ type load struct {
 
 func (l *load) channel(i int) string { return channelName(l.round, i) }
 
-func watcher(node, k int) string { return fmt.Sprintf("subscriber %d of %s", k+1, nodeName(node)) }
-
 // listen subscribes on every node to every channel.
 func (l *load) listen() {
 	for i := range l.s.size() {
 		for k := range subscribers {
-			who := watcher(i, k)
+			who := fmt.Sprintf("subscriber %d of %s", k+1, nodeName(i))
 			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(l.s.Ctx))
-			l.clients = append(l.clients, c)
+			l.clients, l.watchers = append(l.clients, c), append(l.watchers, who)
 			for ch := range channels {
 				must.Do(c.Subscribe(l.s.Ctx, wsclient.Subscribe{
 					Channel:     l.channel(ch),
@@ -139,21 +138,14 @@ func (l *load) history(faults []checker.Window) *checker.History {
 	defer l.mu.Unlock()
 	h := &checker.History{
 		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Reads: slices.Clone(l.reads), Logs: l.logs,
-		// The events that a digest only counts precede the events that it lists.
-		Receipts: append(l.s.rest(l.logs), l.s.receiptsOf(l.round)...),
-		Values:   l.s.valuesOf(l.round),
-		Faults:   faults, Unsteady: []string{flakyVendor, digestVendor},
+		Receipts: l.s.receiptsOf(l.round, l.logs), Values: l.s.valuesOf(l.round), Faults: faults, Unsteady: []string{flakyVendor, digestVendor},
 		Routes: map[string][]string{}, Watchers: map[string][]string{},
 	}
 	for ch := range l.s.channels() {
 		h.Routes[l.channel(ch)] = l.s.routesOf(ch, l.channel(ch))
 	}
 	for ch := range channels {
-		for i := range l.s.size() {
-			for k := range subscribers {
-				h.Watchers[l.channel(ch)] = append(h.Watchers[l.channel(ch)], watcher(i, k))
-			}
-		}
+		h.Watchers[l.channel(ch)] = l.watchers
 	}
 	return h
 }

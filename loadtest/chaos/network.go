@@ -38,28 +38,20 @@ func checkNetworkSupport() {
 
 // create creates the bridge and the given number of namespaces.
 func (n *network) create(ctx context.Context, places int) {
-	lines := []string{
-		"link add " + n.bridge() + " type bridge",
-		fmt.Sprintf("addr add %s/24 dev %s", n.host(), n.bridge()),
-		"link set " + n.bridge() + " up",
-	}
-	for i := range places {
-		ns, outer, inner := n.namespace(i), fmt.Sprintf("ws%sv%d", n.id, i), fmt.Sprintf("ws%sp%d", n.id, i)
-		lines = append(lines,
-			"netns add "+ns,
-			fmt.Sprintf("link add %s type veth peer name %s", outer, inner),
-			fmt.Sprintf("link set %s netns %s", inner, ns),
-			fmt.Sprintf("link set %s master %s", outer, n.bridge()),
-			fmt.Sprintf("link set %s up", outer),
-			fmt.Sprintf("-n %s addr add %s/24 dev %s", ns, n.addr(i), inner),
-			fmt.Sprintf("-n %s link set %s up", ns, inner),
-			fmt.Sprintf("-n %s link set lo up", ns),
-		)
-	}
-	for _, line := range lines {
-		if err := command(ctx, "ip", strings.Fields(line)...); err != nil {
+	ip := func(format string, args ...any) {
+		if err := command(ctx, "ip", strings.Fields(fmt.Sprintf(format, args...))...); err != nil {
 			must.Failf("creating the network: %w; are network namespaces permitted here?", err)
 		}
+	}
+	ip("link add %s up type bridge", n.bridge())
+	ip("addr add %s/24 dev %s", n.host(), n.bridge())
+	for i := range places {
+		ns, inner := n.namespace(i), fmt.Sprintf("ws%sp%d", n.id, i)
+		ip("netns add %s", ns)
+		ip("link add ws%sv%d up master %s type veth peer name %s netns %s", n.id, i, n.bridge(), inner, ns)
+		ip("-n %s addr add %s/24 dev %s", ns, n.addr(i), inner)
+		ip("-n %s link set %s up", ns, inner)
+		ip("-n %s link set lo up", ns)
 	}
 }
 

@@ -142,18 +142,14 @@ func (s *stage) flags(place int, name string) []string {
 func (s *stage) ready(i int) { s.awaitReady(s.nodes[i], nodeName(i)) }
 
 func (s *stage) awaitReady(n *nodeproc.Node, name string) {
-	limited, cancel := context.WithTimeout(s.Ctx, time.Minute)
-	defer cancel()
-	if err := n.Ready(limited); err != nil {
+	if err := must.Within(s.Ctx, time.Minute, n.Ready); err != nil {
 		must.Failf("node %s: %w", name, err)
 	}
 }
 
 // stopNode stops a node gracefully.
 func (s *stage) stopNode(n *nodeproc.Node, name string) {
-	limited, cancel := context.WithTimeout(s.Ctx, 40*time.Second)
-	defer cancel()
-	if err := n.Stop(limited); err != nil {
+	if err := must.Within(s.Ctx, 40*time.Second, n.Stop); err != nil {
 		must.Failf("stopping %s: %w", name, err)
 	}
 }

@@ -196,11 +196,11 @@ type truncatedDigest struct {
 
 var uncounted = regexp.MustCompile(`(\d+) more\b`)
 
-// rest returns receipts for the events that digests only counted, by looking them up in the log.
-func (s *stage) rest(logs map[string][]checker.Entry) []checker.Receipt {
+// receiptsOf returns the vendors' receipts for a round. Those for the events that a digest only counts are looked up in
+// the round's logs, and precede those for the events that it lists.
+func (s *stage) receiptsOf(round string, logs map[string][]checker.Entry) (all []checker.Receipt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var all []checker.Receipt
 	for _, c := range s.truncated {
 		log := logs[c.first.Channel]
 		at := slices.IndexFunc(log, func(e checker.Entry) bool { return e.EventID == c.first.EventID })
@@ -210,14 +210,7 @@ func (s *stage) rest(logs map[string][]checker.Entry) []checker.Receipt {
 			all = append(all, r)
 		}
 	}
-	return all
-}
-
-// receiptsOf returns the vendors' receipts for a round.
-func (s *stage) receiptsOf(round string) []checker.Receipt {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.receipts), func(r checker.Receipt) bool { return !strings.HasPrefix(r.EventID, round+"c") })
+	return slices.DeleteFunc(append(all, s.receipts...), func(r checker.Receipt) bool { return !strings.HasPrefix(r.EventID, round+"c") })
 }
 
 // deliveries returns the IDs of the deliveries that vendors received.

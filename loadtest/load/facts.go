@@ -9,19 +9,6 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// factOf returns the payload field that the convergence rule follows in events of a type, or "" if there is none.
-func factOf(kind string) string {
-	switch kind {
-	case "timeline.updated", "wedding.date_changed":
-		return "ceremonyTime"
-	case "guest_count.changed":
-		return "guestCount"
-	case "setup.changed":
-		return "setupTime"
-	}
-	return ""
-}
-
 const (
 	lateShare  = 0.1                   // of the updates
 	rivalGap   = 50 * time.Millisecond // the longest time between a date change and its rival
@@ -42,9 +29,9 @@ func (pl *plan) addConflicts(rng *rand.Rand) {
 		pl.arrivals = append(pl.arrivals, a)
 	}
 	for i := range pl.arrivals {
-		if a := &pl.arrivals[i]; factOf(a.kind) != "" && rng.Float64() < lateShare {
+		if a := &pl.arrivals[i]; kinds[a.kind].fact != "" && rng.Float64() < lateShare {
 			a.late = 1 + time.Duration(rng.Int64N(int64(pl.profile.Lasts)))
-			if kinds()[a.kind].way == overWebSocket {
+			if kinds[a.kind].way == overWebSocket {
 				a.late += clientSkew
 			}
 		}
@@ -61,7 +48,7 @@ func (a *arrival) occurredAt(begun time.Time) time.Time {
 
 // statement returns what an arrival says about its wedding, or nil if the convergence rule does not apply to it.
 func (t *ledger) statement(a *arrival) *checker.Statement {
-	fact := factOf(a.kind)
+	fact := kinds[a.kind].fact
 	if fact == "" {
 		return nil
 	}

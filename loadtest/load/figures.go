@@ -2,6 +2,7 @@ package load
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/latency"
 )
@@ -17,21 +18,24 @@ type TypeFigures struct {
 	Delivery  Quantiles `json:"delivery"` // from the scheduled time to the vendor
 }
 
+// grouped holds latencies by a key, such as a vendor or a step of a chart.
+type grouped[K comparable] map[K]latency.Samples
+
+func (g grouped[K]) add(key K, took time.Duration) { g[key] = append(g[key], took) }
+
 // count fills in the report's deliveries and latencies, overall, by vendor and by event type.
 func (t *ledger) count(rep *Report) {
 	var accept, live latency.Samples
-	byVendor, acceptByType, deliveryByType := map[string]latency.Samples{}, map[string]latency.Samples{}, map[string]latency.Samples{}
+	byVendor, acceptByType, deliveryByType := grouped[string]{}, grouped[string]{}, grouped[string]{}
 	rep.Types, rep.Vendors = map[string]*TypeFigures{}, map[string]Quantiles{}
-	for i := range t.publishes {
-		p := &t.publishes[i]
+	for _, p := range t.publishes {
 		if p.answered.IsZero() {
 			continue
 		}
-		f := cmp.Or(rep.Types[p.kind], &TypeFigures{})
-		rep.Types[p.kind] = f
-		if f.Published++; p.accepted {
-			f.Accepted++
-			accept, acceptByType[p.kind] = append(accept, t.since(p, p.answered)), append(acceptByType[p.kind], t.since(p, p.answered))
+		rep.Types[p.kind] = cmp.Or(rep.Types[p.kind], &TypeFigures{})
+		if rep.Types[p.kind].Published++; p.accepted {
+			accept = append(accept, t.since(&p, p.answered))
+			acceptByType.add(p.kind, t.since(&p, p.answered))
 		}
 	}
 	for _, s := range t.sightings {
@@ -41,10 +45,10 @@ func (t *ledger) count(rep *Report) {
 	}
 	all := &rep.Deliveries
 	for _, d := range t.deliveries {
-		tally := func(due, delivered, inTime *int, took map[string]latency.Samples, group string) {
+		tally := func(due, delivered, inTime *int, took grouped[string], group string) {
 			if *due++; d.delivered() {
 				*delivered++
-				took[group] = append(took[group], t.since(d.of, d.arrived))
+				took.add(group, t.since(d.of, d.arrived))
 			}
 			if t.inTime(d) {
 				*inTime++
@@ -68,6 +72,6 @@ func (t *ledger) count(rep *Report) {
 		rep.Vendors[name] = quantiles(took)
 	}
 	for kind, f := range rep.Types {
-		f.Accept, f.Delivery = quantiles(acceptByType[kind]), quantiles(deliveryByType[kind])
+		f.Accepted, f.Accept, f.Delivery = len(acceptByType[kind]), quantiles(acceptByType[kind]), quantiles(deliveryByType[kind])
 	}
 }

@@ -54,7 +54,7 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 	slices.SortStableFunc(pl.arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
 	for i := range pl.arrivals {
 		pl.name(i)
-		if fact := factOf(pl.arrivals[i].kind); fact != "" {
+		if fact := kinds[pl.arrivals[i].kind].fact; fact != "" {
 			var fields map[string]any
 			_ = json.Unmarshal(pl.payload(i), &fields) // it has just been encoded
 			pl.arrivals[i].value = vendors.FactValue(fields[fact])
@@ -85,7 +85,7 @@ func (pl *plan) addBackground(rng *rand.Rand) {
 }
 
 func (pl *plan) add(at time.Duration, name string, c int, rng *rand.Rand) {
-	channel, own := kinds()[name].channel(pl.people, &pl.people.couples[c], rng)
+	channel, own := kinds[name].channel(pl.people, &pl.people.couples[c], rng)
 	pl.arrivals = append(pl.arrivals, arrival{at: at, kind: name, couple: c, channel: channel, to: pl.people.due(pl.routing, channel, name, own)})
 }
 
@@ -94,7 +94,7 @@ func (pl *plan) add(at time.Duration, name string, c int, rng *rand.Rand) {
 func (pl *plan) name(i int) {
 	a := &pl.arrivals[i]
 	a.id = fmt.Sprintf("%s-%d", pl.people.run, i)
-	if kinds()[a.kind].way == byWebhook {
+	if kinds[a.kind].way == byWebhook {
 		a.webhook = a.id
 		sum := sha256.Sum256([]byte(pl.people.integrations[pl.people.couples[a.couple].venue].id + "\x00" + a.webhook))
 		a.id = "whk_" + hex.EncodeToString(sum[:16])

@@ -205,8 +205,8 @@ func (p *Profile) validate() error {
 	}
 	total := 0
 	for name, weight := range p.Mix {
-		if _, ok := kinds()[name]; !ok || weight < 0 {
-			return fmt.Errorf("mix: invalid entry %s: %d; use non-negative weights for %s", name, weight, strings.Join(slices.Sorted(maps.Keys(kinds())), ", "))
+		if _, ok := kinds[name]; !ok || weight < 0 {
+			return fmt.Errorf("mix: invalid entry %s: %d; use non-negative weights for %s", name, weight, strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
 		}
 		total += weight
 	}

@@ -67,7 +67,7 @@ func (r *run) publishOne(i int) checker.Op {
 func (r *run) send(ctx context.Context, n *node, i int, op *checker.Op) (seq uint64, err error) {
 	a := &r.plan.arrivals[i]
 	e := wsclient.Event{ID: a.id, Type: a.kind, Payload: r.plan.payload(i), OccurredAt: a.occurredAt(r.ledger.begun)}
-	switch kinds()[a.kind].way {
+	switch kinds[a.kind].way {
 	case byWebhook:
 		in := r.plan.people.integrations[r.plan.people.couples[a.couple].venue]
 		from, ok := r.sims.Lookup(in.vendor).(vendors.Sender)

@@ -2,10 +2,10 @@ package load
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/loadtest/internal/latency"
 )
 
 // chart groups the observations into time steps.
@@ -66,19 +66,19 @@ func (c *chart) perSecond(rows ...[]float64) {
 
 func (c *chart) publishes() {
 	c.Planned, c.Accepted, c.NotTaken = c.row(), c.row(), c.row()
-	took := make([]latency.Samples, c.n)
+	took := grouped[int]{}
 	for _, p := range c.t.publishes {
 		if at := int(p.at / c.step); at < c.n { // later events were skipped because the run was interrupted
 			c.Planned[at]++
 		}
 		if p.accepted {
 			c.Accepted[c.at(p.answered)]++
-			took[c.after(p.at)] = append(took[c.after(p.at)], c.t.since(&p, p.answered))
+			took.add(c.after(p.at), c.t.since(&p, p.answered))
 		} else if !p.answered.IsZero() {
 			c.NotTaken[c.at(p.answered)]++
 		}
 	}
-	c.AcceptP50, c.AcceptP99 = percentiles(took)
+	c.AcceptP50, c.AcceptP99 = c.percentiles(took)
 	c.perSecond(c.Planned, c.Accepted, c.NotTaken)
 }
 
@@ -96,7 +96,7 @@ func share(part, all []float64) []float64 {
 
 func (c *chart) deliveries() {
 	owed, came, soon := c.row(), c.row(), c.row()
-	took := map[string][]latency.Samples{}
+	took := map[string]grouped[int]{}
 	for _, d := range c.t.deliveries {
 		if !d.due() {
 			continue
@@ -114,20 +114,18 @@ func (c *chart) deliveries() {
 			soon[scheduled]++
 		}
 		if took[d.vendor] == nil {
-			took[d.vendor] = make([]latency.Samples, c.n)
+			took[d.vendor] = grouped[int]{}
 		}
-		step := &took[d.vendor][c.at(d.arrived)]
-		*step = append(*step, c.t.since(d.of, d.arrived))
+		took[d.vendor].add(c.at(d.arrived), c.t.since(d.of, d.arrived))
 	}
 	for name, steps := range took {
-		c.Vendors[name].P50, c.Vendors[name].P99 = percentiles(steps)
+		c.Vendors[name].P50, c.Vendors[name].P99 = c.percentiles(steps)
 	}
 	for _, v := range c.Vendors {
-		for i := 1; i < c.n; i++ {
-			v.Waiting[i] += v.Waiting[i-1]
-		}
-		for i := range v.Waiting {
-			v.Waiting[i] = max(0, v.Waiting[i]) // a delivery can arrive before the publish response
+		waiting := 0.0
+		for i, change := range v.Waiting {
+			waiting += change
+			v.Waiting[i] = max(0, waiting) // a delivery can arrive before the publish response
 		}
 	}
 	c.Success, c.InTime = share(came, owed), share(soon, owed)
@@ -156,27 +154,24 @@ func (c *chart) vendor(name string) *VendorSeries {
 }
 
 // percentiles returns each step's p50 and p99, or -1 for empty steps.
-func percentiles(steps []latency.Samples) (p50, p99 []float64) {
-	for _, took := range steps {
-		q := Quantiles{P50: -1, P99: -1}
-		if len(took) > 0 {
-			q = quantiles(took)
-		}
-		p50, p99 = append(p50, q.P50), append(p99, q.P99)
+func (c *chart) percentiles(steps grouped[int]) (p50, p99 []float64) {
+	p50, p99 = slices.Repeat([]float64{-1}, c.n), slices.Repeat([]float64{-1}, c.n)
+	for i, took := range steps {
+		p50[i], p99[i] = took.Milliseconds(50), took.Milliseconds(99)
 	}
 	return p50, p99
 }
 
 func (c *chart) live() {
 	c.Seen = c.row()
-	steps := make([]latency.Samples, c.n)
+	steps := grouped[int]{}
 	for _, s := range c.t.sightings {
 		c.Seen[c.at(s.At)]++
 		if p := c.t.byEvent[s.Channel+" "+s.EventID]; p != nil {
-			steps[c.at(s.At)] = append(steps[c.at(s.At)], c.t.since(p, s.At))
+			steps.add(c.at(s.At), c.t.since(p, s.At))
 		}
 	}
-	c.LiveP50, c.LiveP99 = percentiles(steps)
+	c.LiveP50, c.LiveP99 = c.percentiles(steps)
 	c.perSecond(c.Seen)
 }
 

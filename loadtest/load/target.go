@@ -130,9 +130,7 @@ func (t *Target) launch(l Local, n *node, common []string, own ...string) {
 const startWithin = time.Minute
 
 func (n *node) await(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startWithin)
-	defer cancel()
-	if err := n.proc.Ready(ctx); err != nil {
+	if err := must.Within(ctx, startWithin, n.proc.Ready); err != nil {
 		said, _ := os.ReadFile(n.log.Name())
 		return fmt.Errorf("%s: %w\n%s", n.name, err, said)
 	}
@@ -141,8 +139,6 @@ func (n *node) await(ctx context.Context) error {
 
 // Close stops the processes that Start started, and removes their data.
 func (t *Target) Close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
 	var errs []error
 	for _, n := range slices.Backward(t.nodes) {
 		if n.proc != nil {
@@ -156,7 +152,7 @@ func (t *Target) Close() error {
 		}
 	}
 	if t.database != nil {
-		errs = append(errs, t.database.Stop(ctx))
+		errs = append(errs, must.Within(context.Background(), time.Minute, t.database.Stop))
 	}
 	if t.dir != "" {
 		errs = append(errs, os.RemoveAll(t.dir))

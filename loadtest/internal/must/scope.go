@@ -100,3 +100,10 @@ func Poll(ctx context.Context, limit, interval time.Duration, done func(context.
 		}
 	}
 }
+
+// Within calls do with a context that ends after limit.
+func Within(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	return do(ctx)
+}

@@ -90,11 +90,7 @@ func (c *campaign) run(workers int) int {
 	c.began, c.shown = time.Now(), time.Now()
 	var group sync.WaitGroup
 	for range workers {
-		group.Go(func() {
-			for seed, ok := c.next(); ok; seed, ok = c.next() {
-				c.add(seed, simulation.Run(seed))
-			}
-		})
+		group.Go(c.work)
 	}
 	group.Wait()
 	if len(c.findings) > 0 {
@@ -107,19 +103,21 @@ func (c *campaign) run(workers int) int {
 	return 0
 }
 
-func (c *campaign) next() (seed uint64, ok bool) {
+// work runs seeds until the campaign is over. It holds the lock except while a seed runs.
+func (c *campaign) work() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.findings) > 0 || c.started == c.seeds || c.limit > 0 && c.started > 0 && time.Since(c.began) >= c.limit {
-		return 0, false
+	for len(c.findings) == 0 && c.started < c.seeds && (c.limit == 0 || c.started == 0 || time.Since(c.began) < c.limit) {
+		seed := c.from + c.started
+		c.started++
+		c.mu.Unlock()
+		result := simulation.Run(seed)
+		c.mu.Lock()
+		c.add(seed, result)
 	}
-	c.started++
-	return c.from + c.started - 1, true
 }
 
 func (c *campaign) add(seed uint64, result simulation.Result) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	c.done++
 	for name, n := range result.Counts {
 		c.counts[name] += n
