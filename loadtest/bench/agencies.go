@@ -23,7 +23,7 @@ func agencies(b *bench) []row {
 	own := nodeproc.NewClient(n.api.URL, created.Key)
 	median := func(path string, want int) time.Duration {
 		n.checkWeddings(own, path, want)
-		return timings(1000, func(int) { must.Get(own.Send(n.Ctx, http.MethodGet, path, nil)) }).Percentile(50)
+		return timings(300, func(int) { must.Get(own.Send(n.Ctx, http.MethodGet, path, nil)) }).Percentile(50)
 	}
 	list, preflight := median("/api/weddings", agencyWeddings), median("/api/preflight", 1)
 	n.addAgencies(1, count)
