@@ -40,18 +40,14 @@ func Behind(ctx context.Context, c *nodeproc.Client, channel string, after uint6
 }
 
 // Log returns all of a channel's events.
-func Log(ctx context.Context, c *nodeproc.Client, channel string, id func(event []byte) string) ([]checker.Entry, error) {
-	var all []checker.Entry
-	for after, more := uint64(0), true; more; {
-		var entries []checker.Entry
-		var err error
-		if entries, more, err = Behind(ctx, c, channel, after, id); err != nil {
+func Log(ctx context.Context, c *nodeproc.Client, channel string, id func(event []byte) string) (all []checker.Entry, err error) {
+	for after := uint64(0); ; after = all[len(all)-1].Seq {
+		entries, more, err := Behind(ctx, c, channel, after, id)
+		if err != nil {
 			return nil, fmt.Errorf("reading the log of %s: %w", channel, err)
 		}
-		all = append(all, entries...)
-		if more {
-			after = entries[len(entries)-1].Seq
+		if all = append(all, entries...); !more {
+			return all, nil
 		}
 	}
-	return all, nil
 }

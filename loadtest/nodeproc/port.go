@@ -33,41 +33,25 @@ func freePorts(n int) (string, error) {
 	return "", fmt.Errorf("no free port found: %w", err)
 }
 
-// reserved keeps the sockets that mark reserved ports open.
-var reserved struct {
-	sync.Mutex
-	marks []net.Listener
-}
+// marks keeps the sockets that mark reserved ports open. They are its keys.
+var marks sync.Map
 
-// reserve claims n unused ports. Each is marked by a socket name that only one process can bind.
+// reserve claims n unused ports. Each is marked by a socket name that only one process can bind. After an error, the
+// marks so far stay, which only keeps other calls away from ports that are in use or next to one.
 func reserve(first, n int) error {
-	var marks []net.Listener
 	for port := first; port < first+n; port++ {
-		mark, err := mark(port)
-		if err == nil {
-			marks = append(marks, mark)
-			err = listens(port)
-		}
+		name, err := mark(port)
 		if err != nil {
-			for _, mark := range marks {
-				_ = mark.Close()
-			}
 			return err
 		}
+		marks.Store(name, nil)
+		trial, err := net.Listen("tcp", local(port)) //nolint:noctx // it does not block
+		if err != nil {
+			return err
+		}
+		_ = trial.Close()
 	}
-	reserved.Lock()
-	defer reserved.Unlock()
-	reserved.marks = append(reserved.marks, marks...)
 	return nil
-}
-
-// listens returns an error if the port cannot be bound.
-func listens(port int) error {
-	l, err := net.Listen("tcp", local(port)) //nolint:noctx // it does not block
-	if err != nil {
-		return err
-	}
-	return l.Close()
 }
 
 func local(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
