@@ -1,7 +1,6 @@
 package vendors
 
 import (
-	"encoding/json"
 	"errors"
 	"net/http"
 	"sync"
@@ -18,11 +17,7 @@ type clients struct {
 	answers map[string]int // statuses by webhook ID
 }
 
-func (c *clients) take(webhook string, body []byte) reply {
-	client, err := readClient(body)
-	if err != nil {
-		return signedError(http.StatusUnprocessableEntity, "invalid_body", err)
-	}
+func (c *clients) take(webhook string, client map[string]any) reply {
 	id, _ := client["client_id"].(string)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -37,19 +32,15 @@ func (c *clients) take(webhook string, body []byte) reply {
 	return takenReply(status, map[string]string{"client_id": id})
 }
 
-func readClient(body []byte) (map[string]any, error) {
-	var b map[string]any
-	if err := json.Unmarshal(body, &b); err != nil {
-		return nil, err
-	}
+func checkClient(b map[string]any) error {
 	fields := []string{"client_id", "email", "name", "notes", "phone", "venue", "wedding_date"}
 	if err := onlyKnown(b, fields...); err != nil {
-		return nil, err
+		return err
 	}
 	for _, f := range fields {
 		if _, ok := b[f].(string); b[f] != nil && !ok {
-			return nil, errors.New(f + " must be a string")
+			return errors.New(f + " must be a string")
 		}
 	}
-	return b, missing(b, "client_id", "name")
+	return missing(b, "client_id", "name")
 }

@@ -26,16 +26,14 @@ import (
 // [Config].Certificate is set. It accepts only well-formed mails and invitations; see [InvitationOf].
 type Email struct {
 	*web
+	accessTokens
 	smtp     *smtp.Server
 	listener net.Listener
 	port     int
 	tls      string // the value for the integration's tls setting
 	password string
-	tokens   mailTokens
 	keys     mailKeys
 }
-
-var _ Vendor = (*Email)(nil)
 
 const (
 	emailUser = "weddings"
@@ -47,7 +45,6 @@ const (
 // only to startup.
 func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
 	v := &Email{web: newWeb("email", cfg), keys: newMailKeys(), tls: "none", password: secret("email", "password")}
-	v.tokens.access, v.tokens.refresh = map[string]bool{}, "refresh-first"
 	v.route("POST /oauth2/token", endpoint{take: v.grant, fail: signedFailure, probe: true})
 	if _, err := listen(ctx, v.web, v); err != nil {
 		return nil, err
@@ -118,10 +115,7 @@ type mailSession struct {
 	to     []string
 }
 
-var (
-	_ smtp.AuthSession = (*mailSession)(nil)
-	_ smtp.Logger      = quiet{}
-)
+var _ smtp.AuthSession = (*mailSession)(nil)
 
 // AuthMechanisms offers PLAIN and XOAUTH2.
 func (s *mailSession) AuthMechanisms() []string { return []string{sasl.Plain, xoauth2} }
@@ -163,7 +157,7 @@ func (s *mailSession) Data(body io.Reader) error {
 	if !s.v.enter() {
 		return &smtp.SMTPError{Code: 421, EnhancedCode: smtp.EnhancedCode{4, 3, 2}, Message: "shutting down"}
 	}
-	defer s.v.leave()
+	defer s.v.running.Done()
 	raw, err := io.ReadAll(body)
 	if err != nil {
 		return err
@@ -198,7 +192,7 @@ func (s *mailSession) Data(body io.Reader) error {
 		return s.drop(r)
 	}
 	r.Status = 250
-	s.v.record(r, endpoint{})
+	s.v.add(r)
 	if end != nil && end.LaterTo != "" {
 		s.v.afterwards(func(ctx context.Context) error { return s.v.failLater(ctx, end.LaterTo, *r, end.Code) })
 	}
@@ -207,7 +201,7 @@ func (s *mailSession) Data(body io.Reader) error {
 
 // drop records the request and breaks the connection.
 func (s *mailSession) drop(r *Receipt) error {
-	s.v.record(r, endpoint{})
+	s.v.add(r)
 	breakOff(s.conn)
 	return errors.New("the simulator broke the connection")
 }
@@ -215,7 +209,7 @@ func (s *mailSession) drop(r *Receipt) error {
 // reject records the request with an SMTP error, and returns that error.
 func (s *mailSession) reject(r *Receipt, err *smtp.SMTPError) error {
 	r.Status = err.Code
-	s.v.record(r, endpoint{})
+	s.v.add(r)
 	return err
 }
 

@@ -65,7 +65,7 @@ func (v *Email) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 	header := http.Header{}
 	if w.Type == "ses" || w.Type == "sns" { // SNS sends the password only after a challenge
 		header = http.Header{"Content-Type": {"text/plain; charset=UTF-8"}, "X-Amz-Sns-Message-Type": {fmt.Sprint(cmp.Or(w.Data["Type"], "Notification"))}}
-		if first, err := v.post(ctx, to, header.Clone(), body); err != nil || !strings.HasPrefix(first.Header.Get("WWW-Authenticate"), "Basic ") {
+		if first, err := v.request(ctx, http.MethodPost, to, header.Clone(), body); err != nil || !strings.HasPrefix(first.Header.Get("WWW-Authenticate"), "Basic ") {
 			return []Sent{first}, err
 		}
 	}

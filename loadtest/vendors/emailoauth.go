@@ -5,11 +5,10 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
+	"time"
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
-	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -18,49 +17,28 @@ import (
 // "user={mailbox}\x01auth=Bearer {token}\x01\x01".
 const xoauth2 = "XOAUTH2"
 
-// mailTokens holds the simulated mailbox's tokens. Every grant issues a new access token and a new refresh token.
-type mailTokens struct {
-	mu      sync.Mutex
-	access  map[string]bool
-	refresh string
-}
-
 // OAuthIntegration returns an integration that signs in with access tokens, as Microsoft 365 and Google require.
 func (v *Email) OAuthIntegration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "E-mail", event.EmailService, map[string]any{
 		"host": v.cfg.Host, "port": v.port, "tls": v.tls, "username": emailUser, "from": emailFrom, "to": emailTo,
 		"sign_in": "google", "client_id": "mailer", "token_url": v.url + "/oauth2/token",
 	})
-	v.tokens.mu.Lock()
-	defer v.tokens.mu.Unlock()
-	return in, event.Secrets{"client_secret": {event.SecretOf(v.password)}, "refresh_token": {event.SecretOf(v.tokens.refresh)}}
+	return in, event.Secrets{"client_secret": {event.SecretOf(v.password)}, "refresh_token": {event.SecretOf("refresh-first")}}
 }
 
-// Revoke invalidates all access tokens issued so far.
-func (v *Email) Revoke() {
-	v.tokens.mu.Lock()
-	defer v.tokens.mu.Unlock()
-	clear(v.tokens.access)
-}
-
+// grant issues a new access token and a new refresh token.
 func (v *Email) grant(_ *http.Request, body []byte) reply {
-	form, err := url.ParseQuery(string(body))
-	v.tokens.mu.Lock()
-	defer v.tokens.mu.Unlock()
-	switch {
+	switch form, err := url.ParseQuery(string(body)); {
 	case err != nil || form.Get("grant_type") != "refresh_token":
-		return jsonReply(http.StatusBadRequest, map[string]string{"error": "unsupported_grant_type"})
+		return errorReply(http.StatusBadRequest, "unsupported_grant_type")
 	case form.Get("client_id") != "mailer" || form.Get("client_secret") != v.password:
-		return jsonReply(http.StatusUnauthorized, map[string]string{"error": "invalid_client"})
+		return errorReply(http.StatusUnauthorized, "invalid_client")
 	case !strings.HasPrefix(form.Get("refresh_token"), "refresh-"): // earlier refresh tokens stay valid, as they do at Microsoft
-		return jsonReply(http.StatusBadRequest, map[string]string{"error": "invalid_grant"})
+		return errorReply(http.StatusBadRequest, "invalid_grant")
 	}
-	token := uuid.NewString()
-	v.tokens.access[token] = true
-	v.tokens.refresh = "refresh-" + uuid.NewString()
-	return jsonReply(http.StatusOK, map[string]any{
-		"access_token": token, "refresh_token": v.tokens.refresh, "token_type": "Bearer", "expires_in": 3600,
-	})
+	granted := v.issue(v.cfg.Now(), time.Hour)
+	granted["refresh_token"] = "refresh-" + randomHex()
+	return jsonReply(http.StatusOK, granted)
 }
 
 // bearer is the server side of XOAUTH2.
@@ -77,10 +55,7 @@ func (b *bearer) Next(response []byte) (challenge []byte, done bool, err error) 
 	}
 	user, rest, _ := strings.Cut(strings.TrimPrefix(string(response), "user="), "\x01")
 	token := strings.TrimSuffix(strings.TrimPrefix(rest, "auth=Bearer "), "\x01\x01")
-	tokens := &b.session.v.tokens
-	tokens.mu.Lock()
-	defer tokens.mu.Unlock()
-	if user != emailUser || !tokens.access[token] {
+	if v := b.session.v; user != emailUser || !v.valid(token, v.cfg.Now()) {
 		b.refused = true
 		return []byte(base64.StdEncoding.EncodeToString([]byte(`{"status":"401"}`))), false, nil
 	}

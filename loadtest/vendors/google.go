@@ -65,22 +65,18 @@ type GoogleEntry struct {
 func StartGoogle(ctx context.Context, cfg Config) (*Google, error) {
 	v := &Google{web: newWeb("google-calendar", cfg), calendars: map[string]string{googleCalendar: "preset"}}
 	v.grants = map[string]*googleGrant{googleRefresh: {account: "preset", scope: googleScope, until: v.cfg.Now().Add(googleIdle)}}
-	direct := func(pattern string, take func(*http.Request) reply) {
-		v.mux.HandleFunc(pattern, func(w http.ResponseWriter, req *http.Request) { write(w, take(req)) })
-	}
-	read := func(h http.Header, r *Receipt) { r.ID = h.Get("Wedsync-Delivery-Id") }
 	const calendar = "/calendar/v3/calendars/{calendar}"
-	direct("/o/oauth2/v2/auth", v.consent)
-	direct("POST /token", v.token)
-	direct("POST /revoke", v.revoke)
-	direct("/calendar/v3/", func(*http.Request) reply { return googleError(http.StatusForbidden, "insufficientPermissions") })
-	direct("POST /calendar/v3/calendars", func(req *http.Request) reply { return v.authorized(v.create)(req, nil) })
-	direct("GET "+calendar+"/events", func(req *http.Request) reply { return v.authorized(v.list)(req, nil) })
+	v.direct("/o/oauth2/v2/auth", v.consent)
+	v.direct("POST /token", v.token)
+	v.direct("POST /revoke", v.revoke)
+	v.direct("/calendar/v3/", func(*http.Request) reply { return googleError(http.StatusForbidden, "insufficientPermissions") })
+	v.direct("POST /calendar/v3/calendars", func(req *http.Request) reply { return v.authorized(v.create)(req, nil) })
+	v.direct("GET "+calendar+"/events", func(req *http.Request) reply { return v.authorized(v.list)(req, nil) })
 	v.route(calendar, endpoint{take: v.authorized(v.calendar), fail: googleError, probe: true})
-	v.route("POST "+calendar+"/events", endpoint{read: read, take: v.authorized(v.store), fail: googleError})
-	v.route("PATCH "+calendar+"/events/{id}", endpoint{read: read, take: v.authorized(v.store), fail: googleError})
-	direct("GET /_sim/entries", func(*http.Request) reply { return jsonReply(http.StatusOK, v.Entries()) })
-	direct("POST /_sim/revoke", func(*http.Request) reply { v.Revoke(); return jsonReply(http.StatusOK, true) })
+	v.route("POST "+calendar+"/events", endpoint{read: readWedsync, take: v.authorized(v.store), fail: googleError})
+	v.route("PATCH "+calendar+"/events/{id}", endpoint{read: readWedsync, take: v.authorized(v.store), fail: googleError})
+	v.direct("GET /_sim/entries", func(*http.Request) reply { return jsonReply(http.StatusOK, v.Entries()) })
+	v.direct("POST /_sim/revoke", func(*http.Request) reply { v.Revoke(); return jsonReply(http.StatusOK, true) })
 	return listen(ctx, v.web, v)
 }
 
@@ -147,11 +143,11 @@ func (v *Google) consent(req *http.Request) reply {
 	to, err := url.Parse(q.Get("redirect_uri"))
 	switch {
 	case q.Get("client_id") != GoogleClientID:
-		return oauthError(http.StatusUnauthorized, "invalid_client")
+		return errorReply(http.StatusUnauthorized, "invalid_client")
 	case err != nil || to.Scheme != "https" && !slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, to.Hostname()):
-		return oauthError(http.StatusBadRequest, "redirect_uri_mismatch")
+		return errorReply(http.StatusBadRequest, "redirect_uri_mismatch")
 	case q.Get("response_type") != "code" || q.Get("scope") != googleScope || q.Get("code_challenge_method") != "S256":
-		return oauthError(http.StatusBadRequest, "invalid_request")
+		return errorReply(http.StatusBadRequest, "invalid_request")
 	case req.Method != http.MethodPost:
 		return reply{status: http.StatusOK, header: http.Header{"Content-Type": {"text/html; charset=utf-8"}, "X-Frame-Options": {"DENY"}}, body: []byte(googleConsentPage)}
 	}
@@ -183,7 +179,7 @@ func (v *Google) valid(prefix, token string) *googleGrant {
 func (v *Google) token(req *http.Request) reply {
 	form := req.PostFormValue
 	if form("client_id") != GoogleClientID || form("client_secret") != GoogleClientSecret { // PKCE does not replace the secret
-		return oauthError(http.StatusUnauthorized, "invalid_client")
+		return errorReply(http.StatusUnauthorized, "invalid_client")
 	}
 	v.state.Lock()
 	defer v.state.Unlock()
@@ -195,7 +191,7 @@ func (v *Google) token(req *http.Request) reply {
 		g.until = v.cfg.Now().Add(googleIdle)
 	case form("grant_type") != "authorization_code" || code == nil || code.request.Get("redirect_uri") != form("redirect_uri") ||
 		code.request.Get("code_challenge") != base64.RawURLEncoding.EncodeToString(sum[:]):
-		return oauthError(http.StatusBadRequest, "invalid_grant")
+		return errorReply(http.StatusBadRequest, "invalid_grant")
 	default:
 		if g = code; g.request.Get("access_type") == "offline" && g.request.Get("prompt") == "consent" {
 			granted["refresh_token"] = v.issue("1//", *g, googleIdle)
@@ -212,14 +208,10 @@ func (v *Google) revoke(req *http.Request) reply {
 	defer v.state.Unlock()
 	g := v.valid("", token)
 	if g == nil {
-		return oauthError(http.StatusBadRequest, "invalid_token")
+		return errorReply(http.StatusBadRequest, "invalid_token")
 	}
 	maps.DeleteFunc(v.grants, func(_ string, other *googleGrant) bool { return other.account == g.account })
 	return jsonReply(http.StatusOK, struct{}{})
-}
-
-func oauthError(status int, code string) reply {
-	return jsonReply(status, map[string]string{"error": code})
 }
 
 // googleError returns an error of the Calendar API. A rate limit has the status 403 unless another is given.

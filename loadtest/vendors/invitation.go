@@ -31,15 +31,12 @@ type Invitation struct {
 
 // InvitationOf returns the invitation in a received mail. ok is false if the mail has no valid invitation.
 func InvitationOf(r Receipt) (i Invitation, ok bool) {
-	msg, err := mail.ReadMessage(bytes.NewReader(r.Body))
-	if err != nil {
-		return Invitation{}, false
+	if msg, err := mail.ReadMessage(bytes.NewReader(r.Body)); err == nil {
+		if found, err := readMail(msg); err == nil && found != nil {
+			return *found, true
+		}
 	}
-	found, err := readMail(msg)
-	if err != nil || found == nil {
-		return Invitation{}, false
-	}
-	return *found, true
+	return Invitation{}, false
 }
 
 // checkMail returns an error if a message is malformed.

@@ -2,7 +2,6 @@ package vendors
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -47,11 +46,7 @@ func startPhotoCRM[V Sender](ctx context.Context, name, title string, cfg Config
 	})
 }
 
-func checkShoot(body []byte) error {
-	var b map[string]any
-	if err := json.Unmarshal(body, &b); err != nil {
-		return err
-	}
+func checkShoot(b map[string]any) error {
 	if err := onlyKnown(b, "client_id", "location", "shoot_date", "special_requests", "timeline"); err != nil {
 		return err
 	}

@@ -28,7 +28,9 @@ func (l *receipts) add(r *Receipt) {
 	} else {
 		l.counts.Refused++
 	}
-	if !l.cfg.Discard {
+	if l.cfg.Discard {
+		r.Body, r.Header = nil, nil
+	} else {
 		if len(l.kept) >= 2*l.cfg.Keep {
 			l.kept = append(l.kept[:0], l.kept[len(l.kept)-l.cfg.Keep:]...)
 		}

@@ -25,9 +25,9 @@ type signedService struct {
 	*web
 	title    string
 	category event.Category
-	check    func(body []byte) error   // validates a request body
-	clients  *clients                  // nil if the vendor does not accept profiles
-	verify   *standardwebhooks.Webhook // has the key for incoming requests
+	check    func(body map[string]any) error // validates a request body
+	clients  *clients                        // nil if the vendor does not accept profiles
+	verify   *standardwebhooks.Webhook       // has the key for incoming requests
 }
 
 // secret returns a secret that is the same on every start.
@@ -48,7 +48,7 @@ func webhookKey(name, use string) *standardwebhooks.Webhook {
 const signedPath = "/webhooks/wedding"
 
 // startSigned starts a simulator. outer wraps it in the vendor's exported type.
-func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func([]byte) error, outer func(*signedService) V) (V, error) {
+func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func(map[string]any) error, outer func(*signedService) V) (V, error) {
 	v := &signedService{web: newWeb(name, cfg), title: title, category: category, check: check, verify: webhookKey(name, "signing")}
 	v.route("POST "+signedPath, endpoint{read: v.read, take: v.take, fail: signedFailure})
 	return listen(ctx, v.web, outer(v))
@@ -68,25 +68,26 @@ func (v *signedService) take(req *http.Request, body []byte) reply {
 	if err := v.verify.Verify(body, req.Header); err != nil {
 		return signedError(http.StatusUnauthorized, "signature_invalid", err)
 	}
-	if err := checkMedia(req.Header.Get("Content-Type"), body); err != nil {
-		return signedError(http.StatusUnprocessableEntity, "invalid_body", err)
+	var b map[string]any
+	err := json.Unmarshal(body, &b)
+	profile := v.clients != nil && req.Header.Get("Wedsync-Event-Type") == profileType
+	check := v.check
+	if profile {
+		check = checkClient
 	}
-	if v.clients != nil && req.Header.Get("Wedsync-Event-Type") == profileType {
-		return v.clients.take(req.Header.Get("Webhook-Id"), body)
-	}
-	if err := v.check(body); err != nil {
+	switch err = cmp.Or(err, checkMedia(req.Header.Get("Content-Type"), b), check(b)); {
+	case err != nil:
 		return signedError(http.StatusUnprocessableEntity, "invalid_body", err)
+	case profile:
+		return v.clients.take(req.Header.Get("Webhook-Id"), b)
 	}
 	return reply{status: http.StatusNoContent, taken: true}
 }
 
 // checkMedia checks that the content type matches the body. CloudEvents have their own content type.
-func checkMedia(media string, body []byte) error {
-	var b struct {
-		SpecVersion string `json:"specversion"`
-	}
+func checkMedia(media string, b map[string]any) error {
 	want := "application/json"
-	if json.Unmarshal(body, &b) == nil && b.SpecVersion != "" {
+	if missing(b, "specversion") == nil {
 		want = "application/cloudevents+json"
 	}
 	if media != want {

@@ -147,7 +147,7 @@ func slackHookFailure(status int, code string) reply {
 	status = cmp.Or(status, map[string]int{
 		"action_prohibited": 403, "channel_not_found": 404, "no_service": 404, "channel_is_archived": 410, "rollup_error": 500,
 	}[code], http.StatusBadRequest)
-	return reply{status: status, header: http.Header{"Content-Type": {"text/html"}}, body: []byte(code)}
+	return textReply(status, "text/html", code)
 }
 
 // slackFailure returns a Web API error, by default with status 200.

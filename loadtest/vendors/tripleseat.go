@@ -24,13 +24,13 @@ import (
 // the Events API and webhooks.
 type Tripleseat struct {
 	*web
+	accessTokens
 	client, clientSecret, signing string
 	limits                        *rateLimit // nil without Config.RateLimits
 
 	mu         sync.Mutex
-	granted    map[string]time.Time // expiry by access token
-	grants     int                  // the total number of grants
-	validGrant string               // the single-use code or refresh token that is currently valid
+	grants     int    // the total number of grants
+	validGrant string // the single-use code or refresh token that is currently valid
 }
 
 var _ Sender = (*Tripleseat)(nil)
@@ -46,7 +46,7 @@ func StartTripleseat(ctx context.Context, cfg Config) (*Tripleseat, error) {
 	v := &Tripleseat{
 		web: newWeb("tripleseat", cfg), limits: newRateLimit(cfg, 10, 10, 0, 0),
 		client: secret("tripleseat", "client"), clientSecret: secret("tripleseat", "client_secret"),
-		signing: secret("tripleseat", "signing"), granted: map[string]time.Time{},
+		signing: secret("tripleseat", "signing"),
 	}
 	v.route("POST /oauth2/token", endpoint{take: v.grant, fail: tripleseatFailure, probe: true})
 	v.route("GET /v1/sites.json", endpoint{take: v.sites, fail: tripleseatFailure, probe: true})
@@ -74,13 +74,6 @@ func (v *Tripleseat) AuthorizedIntegration(id string) (event.Integration, event.
 
 const tripleseatRedirect = "https://studio.example/connected"
 
-// Revoke invalidates all access tokens issued so far.
-func (v *Tripleseat) Revoke() {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	clear(v.granted)
-}
-
 // Grants returns the number of access tokens issued.
 func (v *Tripleseat) Grants() int {
 	v.mu.Lock()
@@ -100,10 +93,7 @@ func (v *Tripleseat) grant(req *http.Request, body []byte) reply {
 	case form.Get("client_id") != v.client || !hmac.Equal([]byte(form.Get("client_secret")), []byte(v.clientSecret)):
 		return tripleseatRefusal(http.StatusUnauthorized, "invalid_client", "Client authentication failed")
 	}
-	token, now := uuid.NewString(), v.cfg.Now()
-	granted := map[string]any{
-		"access_token": token, "token_type": "Bearer", "expires_in": int(tripleseatTokenLife / time.Second), "created_at": now.Unix(),
-	}
+	granted := map[string]any{"created_at": v.cfg.Now().Unix()}
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	given := form.Get("refresh_token")
@@ -123,16 +113,13 @@ func (v *Tripleseat) grant(req *http.Request, body []byte) reply {
 	default:
 		return tripleseatRefusal(http.StatusBadRequest, "unsupported_grant_type", "The authorization grant type is not supported")
 	}
-	v.granted[token] = now.Add(tripleseatTokenLife)
+	maps.Copy(granted, v.issue(v.cfg.Now(), tripleseatTokenLife))
 	v.grants++
 	return jsonReply(http.StatusOK, granted)
 }
 
 func (v *Tripleseat) hasValidToken(req *http.Request) bool {
-	token, _ := strings.CutPrefix(req.Header.Get("Authorization"), "Bearer ")
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.cfg.Now().Before(v.granted[token])
+	return v.valid(strings.TrimPrefix(req.Header.Get("Authorization"), "Bearer "), v.cfg.Now())
 }
 
 func (v *Tripleseat) sites(req *http.Request, _ []byte) reply {

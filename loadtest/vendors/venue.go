@@ -1,8 +1,8 @@
 package vendors
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -68,15 +68,13 @@ func startVenue[V Sender](ctx context.Context, name, title string, cfg Config, w
 	return startSigned(ctx, name, title, event.VenueManagement, cfg, words.check, func(s *signedService) V { return outer(&venue{s, words}) })
 }
 
-func (w *venueWords) check(body []byte) error {
-	kind, data, err := readSigned(body)
-	if err != nil {
+// check validates a body {type, timestamp, data}.
+func (w *venueWords) check(b map[string]any) error {
+	data, _ := b["data"].(map[string]any)
+	if err := cmp.Or(missing(b, "timestamp"), isTime(b, "timestamp"), missing(data, w.client)); err != nil {
 		return err
 	}
-	if err := missing(data, w.client); err != nil {
-		return err
-	}
-	switch kind {
+	switch b["type"] {
 	case "guest_count.changed":
 		return isCount(data, w.guests)
 	case "timeline.updated", "wedding.date_changed":
@@ -86,20 +84,7 @@ func (w *venueWords) check(body []byte) error {
 	case "event.details":
 		return errors.Join(missing(data, w.start), isTime(data, w.start), isTime(data, w.end), isTime(data, w.setup), isCount(data, w.guests))
 	}
-	return fmt.Errorf("type %q is not known", kind)
-}
-
-// readSigned reads a body {type, timestamp, data}.
-func readSigned(body []byte) (kind string, data map[string]any, err error) {
-	var b struct {
-		Type      string         `json:"type"`
-		Timestamp string         `json:"timestamp"`
-		Data      map[string]any `json:"data"`
-	}
-	if err := json.Unmarshal(body, &b); err != nil {
-		return "", nil, err
-	}
-	return b.Type, b.Data, isTime(map[string]any{"timestamp": b.Timestamp}, "timestamp")
+	return fmt.Errorf("type %q is not known", b["type"])
 }
 
 func isCount(data map[string]any, field string) error {

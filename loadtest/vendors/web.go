@@ -2,6 +2,7 @@ package vendors
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -79,6 +80,11 @@ func newWeb(name string, cfg Config) *web {
 // route serves a path of the vendor's API.
 func (s *web) route(pattern string, t endpoint) { s.mux.HandleFunc(pattern, s.handle(t)) }
 
+// direct serves a path that has neither faults nor receipts.
+func (s *web) direct(pattern string, take func(*http.Request) reply) {
+	s.mux.HandleFunc(pattern, func(w http.ResponseWriter, req *http.Request) { write(w, take(req)) })
+}
+
 // listen starts the simulator v, which embeds s, and returns it.
 func listen[V Vendor](ctx context.Context, s *web, v V) (none V, err error) {
 	if err := s.cfg.Validate(); err != nil {
@@ -103,7 +109,7 @@ func (s *web) serve(run func() error) {
 	})
 }
 
-// enter registers a request in progress, which must then call leave. It returns false if the simulator is closing.
+// enter registers a request in progress, which must then call running.Done. It returns false if the simulator is closing.
 func (s *web) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +118,6 @@ func (s *web) enter() bool {
 	}
 	return s.life.Err() == nil
 }
-
-func (s *web) leave() { s.running.Done() }
 
 // Name returns the vendor's adapter ID.
 func (s *web) Name() string { return s.name }
@@ -146,7 +150,7 @@ func (s *web) handle(t endpoint) http.HandlerFunc {
 		if !s.enter() {
 			return
 		}
-		defer s.leave()
+		defer s.running.Done()
 		body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxCallBytes))
 		if err != nil {
 			w.WriteHeader(http.StatusRequestEntityTooLarge)
@@ -165,7 +169,9 @@ func (s *web) handle(t endpoint) http.HandlerFunc {
 		if lost {
 			r.Status = 0
 		}
-		s.record(r, t)
+		if !t.probe {
+			s.add(r)
+		}
 		if lost {
 			reset(w)
 			return
@@ -206,16 +212,6 @@ func (s *web) answer(req *http.Request, body []byte, t endpoint, end *activeFaul
 	return answer, false
 }
 
-func (s *web) record(r *Receipt, t endpoint) {
-	if t.probe {
-		return
-	}
-	if s.cfg.Discard {
-		r.Body, r.Header = nil, nil
-	}
-	s.add(r)
-}
-
 func write(w http.ResponseWriter, r reply) {
 	maps.Copy(w.Header(), r.header)
 	w.WriteHeader(r.status)
@@ -236,17 +232,13 @@ func breakOff(conn net.Conn) {
 	_ = conn.Close()
 }
 
-// post sends a webhook once.
-func (s *web) post(ctx context.Context, to string, header http.Header, body []byte) (Sent, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
+// request sends a webhook once.
+func (s *web) request(ctx context.Context, method, to string, header http.Header, body []byte) (Sent, error) {
+	req, err := http.NewRequestWithContext(ctx, method, to, bytes.NewReader(body))
 	if err != nil {
 		return Sent{}, fmt.Errorf("%s: send a webhook: %w", s.name, err)
 	}
 	req.Header = header
-	return s.do(req)
-}
-
-func (s *web) do(req *http.Request) (Sent, error) {
 	resp, err := s.client.Do(req)
 	if err != nil {
 		return Sent{}, fmt.Errorf("%s: send a webhook: %w", s.name, err)
@@ -273,10 +265,8 @@ func (s *web) sendSigned(ctx context.Context, to, id string, body []byte, sign f
 	var all []Sent
 	for range tries {
 		header := sign(s.cfg.Now().Add(-time.Duration(fault.Age)), wrong)
-		if header.Get("Content-Type") == "" {
-			header.Set("Content-Type", "application/json")
-		}
-		sent, err := s.post(ctx, to, header, body)
+		header.Set("Content-Type", cmp.Or(header.Get("Content-Type"), "application/json"))
+		sent, err := s.request(ctx, http.MethodPost, to, header, body)
 		if err != nil {
 			return all, err
 		}
@@ -288,11 +278,17 @@ func (s *web) sendSigned(ctx context.Context, to, id string, body []byte, sign f
 
 // jsonReply returns a response with v as its JSON body.
 func jsonReply(status int, v any) reply {
-	body, err := json.Marshal(v)
-	if err != nil {
-		return reply{status: http.StatusInternalServerError, body: []byte(err.Error())}
-	}
+	body, _ := json.Marshal(v) // it has only constants and what was decoded from JSON
 	return reply{status: status, header: http.Header{"Content-Type": {"application/json"}}, body: body}
+}
+
+func textReply(status int, media, text string) reply {
+	return reply{status: status, header: http.Header{"Content-Type": {media}}, body: []byte(text)}
+}
+
+// errorReply returns an error in the form of OAuth 2.0 (RFC 6749, section 5.2).
+func errorReply(status int, code string) reply {
+	return jsonReply(status, map[string]string{"error": code})
 }
 
 // takenReply is like jsonReply, for a request that the vendor has accepted.
@@ -304,9 +300,6 @@ func takenReply(status int, v any) reply {
 
 // retryAfter returns the response with a Retry-After header.
 func (r reply) retryAfter(d time.Duration) reply {
-	if r.header == nil {
-		r.header = http.Header{}
-	}
 	r.header.Set("Retry-After", strconv.Itoa(int((d+time.Second-1)/time.Second)))
 	return r
 }

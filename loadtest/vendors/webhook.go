@@ -2,7 +2,6 @@ package vendors
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -31,11 +30,7 @@ func (v *AnySystem) CloudEventsIntegration(id string) (event.Integration, event.
 	return in, secrets
 }
 
-func checkAny(body []byte) error {
-	var b map[string]any
-	if err := json.Unmarshal(body, &b); err != nil {
-		return err
-	}
+func checkAny(b map[string]any) error {
 	if _, ok := b["data"].(map[string]any); !ok {
 		return errors.New("data must be an object")
 	}

@@ -275,11 +275,7 @@ func whatsAppFailure(status int, code string) reply {
 func (v *WhatsApp) Handshake(ctx context.Context, to string) error {
 	challenge := strconv.FormatInt(v.cfg.Now().UnixNano(), 10)
 	query := url.Values{"hub.mode": {"subscribe"}, "hub.challenge": {challenge}, "hub.verify_token": {v.verifyToken}}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, to+"?"+query.Encode(), nil)
-	if err != nil {
-		return fmt.Errorf("whatsapp: verify the webhook address: %w", err)
-	}
-	sent, err := v.do(req)
+	sent, err := v.request(ctx, http.MethodGet, to+"?"+query.Encode(), http.Header{}, nil)
 	if err == nil && (sent.Status != http.StatusOK || string(sent.Body) != challenge) {
 		err = fmt.Errorf("whatsapp: the URL responded with %d %.200q instead of the challenge", sent.Status, sent.Body)
 	}
