@@ -277,16 +277,24 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	return &event.Call{Mail: m}, nil
 }
 
-// EncodeDigest implements Digester.
+// EncodeDigest implements Digester. A mail about several weddings has the calendar entry that each one's own mail would have.
 func (c *emailConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	if groups := notice.Batch(events); groups != nil {
-		return c.encodeBatch(events, groups)
-	}
-	n, p, i, err := c.digest(events)
+	n, p, own, err := c.digest(events)
 	if err != nil {
 		return nil, err
 	}
-	return c.mail(events[len(events)-1], n, p, i)
+	var entries []*invitation
+	for _, group := range notice.Batch(events) {
+		_, _, i, err := c.digest(group)
+		if err != nil {
+			return nil, err
+		}
+		own = nil
+		if i != nil {
+			entries = append(entries, i)
+		}
+	}
+	return c.mail(events[len(events)-1], n, p, own, entries...)
 }
 
 // digest returns the notice of a digest, its last payload and its invitation. A mail has room for one invitation: the last one

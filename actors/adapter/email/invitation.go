@@ -197,6 +197,19 @@ func (i *invitation) text(in calendarSource, from *mail.Address, to []*mail.Addr
 	return text
 }
 
+// publish serializes the entries of several weddings or days as one iCalendar object. A REQUEST must have a single UID, so it uses
+// PUBLISH, which has no attendees (RFC 5546, 3.2.1). The entries keep the UIDs of their invitations.
+func publish(entries []*invitation, in calendarSource, from *mail.Address) string {
+	cal := newCalendar(ics.MethodPublish)
+	for _, i := range entries {
+		i.addTo(cal, in, from)
+		for _, day := range i.otherDays() {
+			day.addTo(cal, in, from)
+		}
+	}
+	return cal.Serialize(ics.WithNewLine("\r\n"))
+}
+
 func newCalendar(method ics.Method) *ics.Calendar {
 	cal := ics.NewCalendar()
 	cal.SetProductId("-//wedsync//wedsync//EN")

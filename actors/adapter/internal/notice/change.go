@@ -27,17 +27,8 @@ const (
 
 // summaryValue returns the wedding's value for a payload field. It reports false if a summary does not include it.
 func summaryValue(w *event.WeddingSummary, field string) (string, bool) {
-	switch field {
-	case payload.CeremonyTime:
-		return w.Start, true
-	case payload.EndTime:
-		return w.End, true
-	case payload.Venue:
-		return w.Place, true
-	case payload.GuestCount:
-		return w.GuestCount, true
-	}
-	return "", false
+	value, ok := map[string]string{payload.CeremonyTime: w.Start, payload.EndTime: w.End, payload.Venue: w.Place, payload.GuestCount: w.GuestCount}[field]
+	return value, ok
 }
 
 // sameValue reports whether two values mean the same, as one instant with two UTC offsets does.

@@ -96,20 +96,16 @@ func sameClock(a, b event.Moment) bool {
 
 // headline returns the news as one sentence, such as "today: ceremony now 16:00 (was 15:00)".
 func (t *story) headline() string {
+	t.told[payload.CeremonyTime] = t.Occasion == event.Removal || t.ends()
 	switch {
 	case t.Occasion == event.Removal:
-		t.told[payload.CeremonyTime] = true
 		return t.onTheDay(t.Say("you are no longer needed at this wedding"))
 	case t.Cancelled:
-		t.told[payload.CeremonyTime] = true
 		return t.onTheDay(t.Say("wedding cancelled"))
 	case t.Withdrawn:
-		t.told[payload.CeremonyTime] = true
 		return t.onTheDay(t.Say("your booking is cancelled"))
 	case t.Occasion == event.Introduction:
-		t.told[payload.CeremonyTime] = true
-		text := t.standing()
-		return t.onTheDay(text)
+		return t.onTheDay(t.standing())
 	case t.postpones, t.isOpen(payload.CeremonyTime) && !t.hasNews() && t.eventType != TypeDigest:
 		return t.postponement()
 	}
@@ -152,7 +148,6 @@ func (t *story) headline() string {
 		}
 	}
 	if len(parts) == 0 {
-		t.told[payload.CeremonyTime] = true
 		parts = []string{t.standing()}
 	}
 	text := strings.Join(parts, ", ")
@@ -229,6 +224,7 @@ func (t *story) statusPhrases() (parts []string) {
 
 // standing returns the phrase for a wedding of which nothing is new.
 func (t *story) standing() string {
+	t.told[payload.CeremonyTime] = true
 	switch lines := t.sheetNews(); {
 	case t.eventType == TypeDigest:
 		return t.Say("nothing has changed in the end")
@@ -301,7 +297,7 @@ func (t *story) line(field string, p payload.Object) Line {
 	c, changed := t.changes[field]
 	switch {
 	case field == payload.Schedule, field == payload.TimeZone && !changed, t.Occasion == event.Removal && field != payload.CeremonyTime,
-		field == payload.Room && c.Previous == "" && t.inPlace(cmp.Or(c.Value, p.Scalar(field))):
+		field == payload.Room && c.Previous == "" && strings.Contains(t.Place, cmp.Or(c.Value, p.Scalar(field))):
 		return Line{}
 	case t.isOpen(field) && (changed || field == payload.CeremonyTime || field == payload.Venue):
 		c.Value = t.Say("to be announced")
@@ -318,8 +314,6 @@ func (t *story) line(field string, p payload.Object) Line {
 	}
 	return Line{Label: t.Label(field), Value: plain.Shorten(value, maxNoticeValue), Before: before, told: t.told[field] || t.Occasion == event.Delayed}
 }
-
-func (t *story) inPlace(room string) bool { return strings.Contains(t.Place, room) }
 
 // capitalize converts the first letter to upper case.
 func capitalize(s string) string {

@@ -2,6 +2,7 @@
 package notice
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -172,9 +173,7 @@ func (t *Builder) describe(n *Notice, ev *event.Event, p payload.Object) {
 		about = []string{payload.System}
 	}
 	for _, name := range about {
-		if s, ok := payload.Scalar(p[name]); ok && n.Couple == "" {
-			n.Couple = plain.Shorten(plain.OneLine(s), 120)
-		}
+		n.Couple = cmp.Or(n.Couple, shortText(p, name))
 	}
 	if n.Notes = notesOf(p); n.Notes == "" && ev.Type == event.OutageStarted {
 		n.Notes = t.words.Say("We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.")
@@ -192,14 +191,13 @@ func (t *Builder) describe(n *Notice, ev *event.Event, p payload.Object) {
 }
 
 func notesOf(p payload.Object) string {
-	s, _ := payload.Scalar(p[payload.Notes])
-	return plain.Shorten(strings.TrimSpace(s), maxNoticeValue)
+	return plain.Shorten(strings.TrimSpace(p.Scalar(payload.Notes)), maxNoticeValue)
 }
 
 // add appends a line for a scalar field, including its previous value if the payload has one.
 func (n *Notice) add(p payload.Object, name string) {
-	value, ok := payload.Scalar(p[name])
-	if !ok || value == "" || len(n.Lines) >= maxNoticeLines {
+	value := p.Scalar(name)
+	if value == "" || len(n.Lines) >= maxNoticeLines {
 		return
 	}
 	n.Lines = append(n.Lines, Line{
@@ -240,13 +238,11 @@ func (w *Words) schedules(raw json.RawMessage) []string {
 	for _, item := range items[:min(len(items), maxNoticeSchedule)] {
 		s, ok := payload.Scalar(item)
 		if !ok {
-			var entry map[string]json.RawMessage
+			var entry payload.Object
 			if event.Decode(item, &entry) != nil {
 				continue
 			}
-			at, _ := payload.Scalar(entry["time"])
-			title, _ := payload.Scalar(entry["title"])
-			s = w.Value(at) + "  " + title
+			s = w.Value(entry.Scalar("time")) + "  " + entry.Scalar("title")
 		}
 		if s = strings.TrimSpace(oneLineKeep(s)); s != "" {
 			all = append(all, plain.Shorten(s, 200))
@@ -289,11 +285,7 @@ func WeddingOf(ev *event.Event, p payload.Object) string {
 	if ev.Current != nil && ev.Current.ID != "" {
 		return ev.Current.ID
 	}
-	if ev.WeddingID != "" {
-		return ev.WeddingID
-	}
-	id, _ := payload.Scalar(p[payload.CoupleID])
-	return id
+	return cmp.Or(ev.WeddingID, p.Scalar(payload.CoupleID))
 }
 
 // withSampleWedding returns a sample with the wedding that its payload describes, so that a test looks like a real

@@ -111,11 +111,15 @@ func (n *Notice) details() string {
 	if n.Notes != "" {
 		notes = n.Words.Say("Notes") + n.Words.Colon + n.Notes
 	}
-	facts := make([]string, len(n.Lines))
+	return plain.Join("\n\n", n.facts("\n"), schedule, notes)
+}
+
+func (n *Notice) facts(separator string) string {
+	all := make([]string, len(n.Lines))
 	for i, l := range n.Lines {
-		facts[i] = n.fact(l)
+		all[i] = n.fact(l)
 	}
-	return plain.Join("\n\n", strings.Join(facts, "\n"), schedule, notes)
+	return strings.Join(all, separator)
 }
 
 // Description renders the notice for a calendar entry. An entry is read later and by others, so it has neither "today"
@@ -268,14 +272,11 @@ func (n *Notice) Summary(most int, withLink bool) string {
 		})
 	}
 	if !n.Leads && len(n.More) == 0 && !n.Digest {
-		facts := make([]string, len(n.Lines))
-		for i, l := range n.Lines {
-			facts[i] = n.fact(l)
-		}
+		facts := n.facts("; ")
 		if n.retitled {
-			facts = slices.Insert(facts, 0, n.Title)
+			facts = plain.Join("; ", n.Title, facts)
 		}
-		text := cmp.Or(strings.Join(facts, "; "), plain.OneLine(n.Notes), n.Title)
+		text := cmp.Or(facts, plain.OneLine(n.Notes), n.Title)
 		request := n.question()
 		if withLink && n.Link != "" {
 			request = n.Request()

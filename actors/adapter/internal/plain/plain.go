@@ -51,13 +51,11 @@ func Sentence(s string) string {
 	return s + "."
 }
 
-// JoinGiven joins the non-empty strings.
+// JoinGiven is like Join, but trims each text first.
 func JoinGiven(separator string, texts ...string) string {
 	var given []string
 	for _, s := range texts {
-		if s = strings.TrimSpace(s); s != "" {
-			given = append(given, s)
-		}
+		given = append(given, strings.TrimSpace(s))
 	}
-	return strings.Join(given, separator)
+	return Join(separator, given...)
 }
