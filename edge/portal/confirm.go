@@ -52,8 +52,7 @@ func (p *Portal) linked(h func(http.ResponseWriter, *link)) http.Handler {
 			p.refuseOrExplain(w, l, err)
 			return
 		}
-		p.dress(l)
-		w.Header().Set("Content-Security-Policy", linkPolicy(l.page.Logo))
+		p.dress(w, l)
 		h(w, l)
 	})
 }
@@ -73,7 +72,7 @@ func (l *link) open() (err error) {
 }
 
 // dress gives the page the language and the appearance of the person's messages.
-func (p *Portal) dress(l *link) {
+func (p *Portal) dress(w http.ResponseWriter, l *link) {
 	l.methods = methodsOf(l.weddings.Directory(), l.wedding, l.person)
 	var own lang
 	for _, m := range l.methods {
@@ -82,6 +81,7 @@ func (p *Portal) dress(l *link) {
 		own = cmp.Or(own, langOf(page.Language))
 	}
 	l.lang = cmp.Or(own, l.lang)
+	w.Header().Set("Content-Security-Policy", linkPolicy(l.page.Logo))
 }
 
 // methodsOf returns the personal addresses that reach a person or have done so, the preferred one first.
@@ -118,8 +118,7 @@ func (p *Portal) refuseOrExplain(w http.ResponseWriter, l *link, err error) {
 		p.refuseLink(w, l.Request, err)
 		return
 	}
-	p.dress(l)
-	w.Header().Set("Content-Security-Policy", linkPolicy(l.page.Logo))
+	p.dress(w, l)
 	title := l.say("You are no longer needed at this wedding")
 	text := l.say("The planner has taken you off this wedding, so there is nothing to confirm. If this comes as a surprise, please contact the planner.")
 	p.send(w, l.Request, http.StatusGone, linkLayout(p, l.lang, title, l.page, note(title, text)))

@@ -136,7 +136,14 @@ func (c *Calendars) eraseEntries(ctx context.Context, one *calendar, entries map
 // never passes a secret or a code to found.
 func (c *Calendars) FindAccess(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
 	s := c.newSearch(who, remove, found)
-	err = errors.Join(c.findCalendars(ctx, s), c.findGrants(ctx, s), c.findCodes(ctx, s))
+	inCalendars := c.findOwners(ctx, s, "calendar", calendarPrefix, func(id string, _ map[string]string) error {
+		_, err := c.change(ctx, id, func(one *calendar) (bool, error) { return one.follow(s.otherChannels(one.patterns())), nil })
+		return err
+	})
+	inGrants := c.findOwners(ctx, s, "channels", grantPrefix, func(_ string, owner map[string]string) error {
+		return c.setGrant(ctx, owner, func(g *grant) { g.Channels = s.otherChannels(g.Channels) })
+	})
+	err = errors.Join(inCalendars, inGrants, c.findCodes(ctx, s))
 	return s.count, err
 }
 
@@ -145,46 +152,31 @@ func (s *search) otherChannels(patterns []string) []string {
 	return slices.DeleteFunc(slices.Clone(patterns), s.inChannel)
 }
 
-// findOwner reports a stored list of an owner's channel patterns if it mentions the subject. An erasure deletes the
-// subject's own list. edit is true if the caller must remove the subject's channels from another owner's list.
-func (c *Calendars) findOwner(ctx context.Context, s *search, kind, key string, owner map[string]string, patterns []string) (edit bool, err error) {
-	own, theirs := s.in(owner), slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return !s.inChannel(p) })
-	if !own && len(theirs) == 0 {
-		return false, nil
-	}
-	s.report(map[string]any{"kind": kind, "owner": owner, "channels": theirs})
-	if s.remove && own {
-		return false, c.cfg.Bucket.Delete(ctx, key)
-	}
-	return s.remove, nil
-}
-
-func (c *Calendars) findCalendars(ctx context.Context, s *search) error {
-	return each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
-		var one calendar
+// findOwners reports the calendars or the grants whose owner or channel patterns mention the subject. An erasure deletes the
+// subject's own, and calls withdraw for those of other owners.
+func (c *Calendars) findOwners(ctx context.Context, s *search, kind, prefix string, withdraw func(id string, owner map[string]string) error) error {
+	return each(ctx, c.cfg.Bucket, prefix, func(id string, data []byte) error {
+		var one struct {
+			Owner    map[string]string
+			Channels []string          // of a grant
+			Read     map[string]uint64 // of a calendar
+		}
 		if err := json.Unmarshal(data, &one); err != nil {
 			return err
 		}
-		if edit, err := c.findOwner(ctx, s, "calendar", calendarPrefix+id, one.Owner, one.patterns()); !edit {
-			return err
+		theirs := slices.DeleteFunc(slices.AppendSeq(one.Channels, maps.Keys(one.Read)), func(p string) bool { return !s.inChannel(p) })
+		own := s.in(one.Owner)
+		if !own && len(theirs) == 0 {
+			return nil
 		}
-		_, err := c.change(ctx, id, func(one *calendar) (bool, error) {
-			return one.follow(s.otherChannels(one.patterns())), nil
-		})
-		return err
-	})
-}
-
-func (c *Calendars) findGrants(ctx context.Context, s *search) error {
-	return each(ctx, c.cfg.Bucket, grantPrefix, func(id string, data []byte) error {
-		var g grant
-		if err := json.Unmarshal(data, &g); err != nil {
-			return err
+		s.report(map[string]any{"kind": kind, "owner": one.Owner, "channels": theirs})
+		switch {
+		case !s.remove:
+			return nil
+		case own:
+			return c.cfg.Bucket.Delete(ctx, prefix+id)
 		}
-		if edit, err := c.findOwner(ctx, s, "channels", grantPrefix+id, g.Owner, g.Channels); !edit {
-			return err
-		}
-		return c.setGrant(ctx, g.Owner, func(g *grant) { g.Channels = s.otherChannels(g.Channels) })
+		return withdraw(id, one.Owner)
 	})
 }
 

@@ -56,22 +56,18 @@ func readPreferences(r *http.Request) preferences {
 }
 
 // contact is an address at which the guest receives notifications.
-type contact struct {
-	actors.ContactSubscription
-	unmapped bool
-}
+type contact = actors.ContactSubscription
 
 // account is one of the planner's integrations through which notifications can be sent.
 type account = actors.ContactAccount
 
 // contacts returns the guest's addresses.
-func (v *visit) contacts() (all []contact, err error) {
-	stored, err := v.Subscriptions(v.Context())
-	for _, one := range stored {
-		if len(one.Types) == 0 {
-			one.Types = v.allKinds()
+func (v *visit) contacts() ([]contact, error) {
+	all, err := v.Subscriptions(v.Context())
+	for i := range all {
+		if len(all[i].Types) == 0 {
+			all[i].Types = v.allKinds()
 		}
-		all = append(all, contact{ContactSubscription: one})
 	}
 	return all, err
 }
@@ -109,16 +105,15 @@ func (p *Portal) showContactsWith(v *visit, status int, form contactForm) (http.
 		return nil, err
 	}
 	healths, _ := v.Healths(v.Context()) // the page is still useful without health data
-	for i := range all {
-		all[i].unmapped = slices.ContainsFunc(healths, func(h event.Health) bool {
-			return h.Integration == all[i].Integration && h.Reason == api.UnmappedReason
-		})
+	unmapped := map[string]bool{}
+	for _, h := range healths {
+		unmapped[h.Integration] = h.Reason == api.UnmappedReason
 	}
 	waiting, err := p.pendingOf(v)
 	if err != nil {
 		return nil, err
 	}
-	return v.show(status, v.say("Notifications"), notifyPath, contactsPage(v, all, v.Accounts(v.page.Accounts...), waiting, form)), nil
+	return v.show(status, v.say("Notifications"), notifyPath, contactsPage(v, all, unmapped, v.Accounts(v.page.Accounts...), waiting, form)), nil
 }
 
 // validate returns an error message for the guest, or "" if the preferences are valid.

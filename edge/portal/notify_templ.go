@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-func contactsPage(v *visit, all []contact, accounts []account, waiting pendingContact, form contactForm) templ.Component {
+func contactsPage(v *visit, all []contact, unmapped map[string]bool, accounts []account, waiting pendingContact, form contactForm) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -145,7 +145,7 @@ func contactsPage(v *visit, all []contact, accounts []account, waiting pendingCo
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				if !w.unmapped {
+				if !unmapped[w.Integration] {
 					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<span class=\"dim\">")
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
@@ -183,7 +183,7 @@ func contactsPage(v *visit, all []contact, accounts []account, waiting pendingCo
 						return templ_7745c5c3_Err
 					}
 				}
-				if w.unmapped {
+				if unmapped[w.Integration] {
 					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 17, "<span class=\"bad\">")
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err

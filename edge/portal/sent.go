@@ -176,15 +176,9 @@ func (v *visit) troubles(all []api.Integration) (found []trouble) {
 // fails reports whether an integration has been failing for an hour. Health.Since resets when the actor moves to
 // another node, so the age of the oldest pending delivery counts too.
 func fails(h *event.Health, now time.Time) bool {
-	switch h.State {
-	case event.Open, event.Degraded, event.Paused, event.Suspended:
-		since := h.Since
-		if !h.WaitingSince.IsZero() && h.WaitingSince.Before(since) {
-			since = h.WaitingSince
-		}
-		return now.Sub(since) >= failingFor
-	}
-	return false
+	long := func(since time.Time) bool { return now.Sub(since) >= failingFor }
+	return slices.Contains([]event.State{event.Open, event.Degraded, event.Paused, event.Suspended}, h.State) &&
+		(long(h.Since) || !h.WaitingSince.IsZero() && long(h.WaitingSince))
 }
 
 // retry resends one failed update, or all of them.

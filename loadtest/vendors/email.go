@@ -176,7 +176,7 @@ func (s *mailSession) Data(body io.Reader) error {
 	}
 	switch {
 	case end == nil:
-	case end.Hang && !end.hang(s.v.life), end.Reset:
+	case end.Hang && !await(s.v.life, end.removed), end.Reset:
 		return s.drop(r)
 	case end.LoseAnswer, end.Hang, end.LaterTo != "":
 	default:

@@ -167,22 +167,12 @@ func (f *Faults) pick(r *Receipt, stage string, probe bool) (delay time.Duration
 }
 
 // pause waits for d. It returns false if ctx is done first.
-func pause(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return true
-	}
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+func pause(ctx context.Context, d time.Duration) bool { return d <= 0 || await(ctx, time.After(d)) }
 
-// hang waits until the fault is removed. It returns false if ctx is done first.
-func (a *activeFault) hang(ctx context.Context) bool {
+// await receives from c. It returns false if ctx is done first.
+func await[T any](ctx context.Context, c <-chan T) bool {
 	select {
-	case <-a.removed:
+	case <-c:
 		return true
 	case <-ctx.Done():
 		return false

@@ -98,9 +98,7 @@ func (l *receipts) Forget() {
 // Wait blocks until n distinct deliveries have been accepted, or ctx is done.
 func (l *receipts) Wait(ctx context.Context, n int) error {
 	for reached, changed := l.progress(); reached < n; reached, changed = l.progress() {
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !await(ctx, changed) {
 			return fmt.Errorf("%d of %d deliveries were accepted: %w", reached, n, context.Cause(ctx))
 		}
 	}

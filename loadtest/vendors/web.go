@@ -196,7 +196,7 @@ func (s *web) afterwards(run func(context.Context) error) {
 // broken instead of responding.
 func (s *web) answer(req *http.Request, body []byte, t endpoint, end *activeFault) (answer reply, lost bool) {
 	switch {
-	case end == nil, end.Hang && end.hang(req.Context()):
+	case end == nil, end.Hang && await(req.Context(), end.removed):
 		return t.take(req, body), false
 	case end.Hang, end.Reset:
 		return reply{}, true

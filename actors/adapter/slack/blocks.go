@@ -2,6 +2,7 @@ package slack
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -166,29 +167,17 @@ func (c *slackConn) buttons(n *notice.Notice) (all []any) {
 // slackEscape escapes the three mrkdwn control characters and truncates the result to n characters. It never
 // cuts inside a character or an escape sequence.
 func slackEscape(s string, n int) string {
-	var b strings.Builder
-	count := 0
-	for i, r := range s {
-		piece := string(r)
-		switch r {
-		case '&':
-			piece = "&amp;"
-		case '<':
-			piece = "&lt;"
-		case '>':
-			piece = "&gt;"
-		}
-		size := utf8.RuneCountInString(piece)
-		last := i+utf8.RuneLen(r) >= len(s)
-		if count+size > n || count+size == n && !last {
-			b.WriteString("…")
-			break
-		}
-		count += size
-		b.WriteString(piece)
+	if s = slackEscaper.Replace(s); utf8.RuneCountInString(s) <= n {
+		return s
 	}
-	return b.String()
+	s = fmt.Sprintf("%.*s", max(n-1, 0), s)
+	if at := strings.LastIndexByte(s, '&'); at > strings.LastIndexByte(s, ';') {
+		s = s[:at]
+	}
+	return s + "…"
 }
+
+var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
 // EncodeDigest implements Digester.
 func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
