@@ -178,8 +178,10 @@ func TestRolesInAnAgency(t *testing.T) {
 				t.Errorf("the %s gets %d from %s, want %d: %s", role, status, step.path, want, page)
 			}
 		}
-		if _, page := visit("/admin/weddings"); !strings.Contains(page, "Couple of rose") || strings.Contains(page, "lily") || strings.Contains(page, "Noor") {
-			t.Errorf("the %s's weddings: %s", role, page)
+		for _, path := range []string{"/admin/weddings", "/admin/weddings.csv"} {
+			if _, page := visit(path); !strings.Contains(page, "Couple of rose") || strings.Contains(page, "lily") || strings.Contains(page, "Noor") {
+				t.Errorf("the %s's %s: %s", role, path, page)
+			}
 		}
 		if status, _ := visit("/admin/wedding/l1"); status != http.StatusNotFound {
 			t.Errorf("the %s gets %d for another agency's wedding", role, status)
