@@ -41,7 +41,7 @@ type mirror[T any] struct {
 
 // open loads the records and follows them until Close. kind names them in requests between nodes.
 func (m *mirror[T]) open(ctx context.Context, nodes journal.Nodes, kind string, log zerolog.Logger) error {
-	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	life, cancel := context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // Close calls it
 	m.cancel, m.closed, m.changed, m.writes = cancel, life.Done(), make(chan struct{}), make(chan func(context.Context), maxWrites)
 	m.records.Store(&map[string]T{})
 	m.readers = journal.NewReaders(nodes, kind, log, func(ctx context.Context, _ string, revision uint64) error {

@@ -55,7 +55,7 @@ func (a *Admin) startOIDC(w http.ResponseWriter, r *http.Request) {
 	}
 	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
 	remember(w, r, oidcCookie, http.SameSiteLaxMode, url.Values{"state": {state}, "nonce": {nonce}, "verifier": {verifier}, "to": {destination(r)}})
-	http.Redirect(w, r, client.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther)
+	http.Redirect(w, r, client.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther) //nolint:gosec // the target is the configured provider
 }
 
 // finishOIDC never trusts the provider's address. The first time, a code proves it and ties the subject to it.
