@@ -472,7 +472,8 @@ func TestPreviewsByCommand(t *testing.T) {
 		t.Errorf("paused: %s", out)
 	}
 
-	if out := d.do("mappings", "preview", "sim-dashboards"); !strings.Contains(out, fmt.Sprintf("1 events examined; %d deliveries unchanged\nnothing would change\n", len(externalVendors(t)))) {
+	routed := len(externalVendors(t)) - 1 // the mapping has no calendar as a target
+	if out := d.do("mappings", "preview", "sim-dashboards"); !strings.Contains(out, fmt.Sprintf("1 events examined; %d deliveries unchanged\nnothing would change\n", routed)) {
 		t.Errorf("without a change: %s", out)
 	}
 	out = d.do("mappings", "preview", "sim-dashboards", "--field", `notes="changed"`)

@@ -8,19 +8,19 @@ var internalLimits = strings.Fields(`
 	access.maxNotes actors.maxDetail actors.maxPause actors.maxReleaseDelay actors.maxSkew address.maxDigits
 	address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords analytics.maxBatchWait
 	analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows api.maxHistoryBytes
-	bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause client.maxProblem client.maxWait
+	batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause client.maxProblem client.maxWait
 	clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys contacts.maxReplaced contacts.maxTries
 	convert.MaxWebhookText convert.maxPeople delivery.maxDrain delivery.maxInterval delivery.maxParkPause
 	delivery.maxPostponeDelay delivery.maxRefusalDelay delivery.maxResponseBytes delivery.maxReusedMap
 	edge.Config.MaxConns email.maxSubject embedded.maxHelloText embedded.maxLine embedded.maxPause
 	embedded.maxRequestHead event.MaxRetryAfter event.maxRefusalText event.maxRefusals eventtypes.maxReasons
-	eventtypes.maxReferences expression.maxReason ingest.Limits.Bytes ingest.maxRounds input.maxDepth input.maxRepeated
+	eventtypes.maxReferences expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth input.maxRepeated
 	journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency main.maxCounts main.maxRatio
 	node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue notice.maxSheetLine notices.maxFailures
-	oauth.maxTokenLife observer.maxPanicText peers.MaxBody pool.maxIdleGoroutines protocol.MaxDetail
+	oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause peers.MaxBody pool.maxIdleGoroutines protocol.MaxDetail
 	registry.maxSecretValues reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes stream.maxTryPause table.MaxBytes
 	table.MaxRows table.MaxUnpacked table.maxAttributes table.maxCellBytes table.maxCells table.maxColumns
 	table.maxDefinitions table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.maxTextBytes
-	table.maxStyledBytes table.maxXMLDepth weddings.MaxBytes webhook.maxMessageBytes webhook.maxSecretBytes weddings.maxUnpacked window.maxWindows ws.maxJoin
-	ws.maxPendingArrivals ws.maxReady
+	table.maxStyledBytes table.maxXMLDepth weddings.MaxBytes webhook.maxSecretBytes weddings.maxUnpacked window.maxWindows ws.maxJoin
+	ws.maxReady
 `)
