@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/centrifugal/protocol"
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -30,21 +29,17 @@ func (s *Server) Present(ctx context.Context, channel string) (event.Presence, e
 	users := map[string]struct{}{}
 	for id, info := range all {
 		users[info.User] = struct{}{}
-		p.Items = append(p.Items, event.Present{Client: id, User: info.User, Info: infoOf(info)})
+		shown := info.ChanInfo
+		if len(shown) == 0 {
+			shown = info.ConnInfo
+		}
+		p.Items = append(p.Items, event.Present{Client: id, User: info.User, Info: []byte(shown)})
 	}
 	slices.SortFunc(p.Items, func(a, b event.Present) int {
 		return cmp.Or(strings.Compare(a.User, b.User), strings.Compare(a.Client, b.Client))
 	})
 	p.Clients, p.Users, p.Partial = len(all), len(users), partial
 	return p, nil
-}
-
-// infoOf returns the client's channel info, or its connection info if there is none.
-func infoOf(c *protocol.ClientInfo) []byte {
-	if len(c.ChanInfo) > 0 {
-		return c.ChanInfo
-	}
-	return c.ConnInfo
 }
 
 // Token creates a client token that lets the user subscribe to one channel for the given duration. In insecure

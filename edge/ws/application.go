@@ -63,19 +63,23 @@ func (s *Server) post(ctx context.Context, address string, header http.Header, r
 	}
 	maps.Copy(req.Header, header)
 	req.Header.Set("Content-Type", "application/json")
-	resp, err := s.application.Do(req) // #nosec G704 -- as above
+	data, _, err := exchange(&s.application, req, maxRPCAnswer)
+	return data, err
+}
+
+// exchange sends a request, and returns the response if it has status 200 and at most limit bytes.
+func exchange(client *http.Client, req *http.Request, limit int) ([]byte, http.Header, error) {
+	resp, err := client.Do(req) // #nosec G704 -- the operator chooses the address
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	data, err := io.ReadAll(io.LimitReader(resp.Body, maxRPCAnswer+1))
+	data, err := io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1))
 	switch {
-	case err != nil:
-		return nil, err
 	case resp.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("the application responded with %s", resp.Status)
-	case len(data) > maxRPCAnswer:
-		return nil, fmt.Errorf("the response is larger than %d bytes", maxRPCAnswer)
+		err = fmt.Errorf("the server responded with %s", resp.Status)
+	case len(data) > limit:
+		err = fmt.Errorf("the response is larger than %d bytes", limit)
 	}
-	return data, nil
+	return data, resp.Header, err
 }

@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/rsa"
@@ -84,20 +85,12 @@ type subscriptionClaims struct {
 
 // authority verifies tokens. It is safe for concurrent use.
 type authority struct {
-	keys     jwt.VerificationKeySet // for HS256
-	rsa      jwt.VerificationKeySet
-	ecdsa    jwt.VerificationKeySet
-	remote   *jwks // nil: none
-	insecure bool
-	visitors []event.Pattern // channels open to clients without a token; if empty, a token is required
-	revoked  Revocations     // nil: none
-	maxAge   time.Duration   // lifetime of tokens without an exp claim; 0: unlimited
-	now      func() time.Time
+	cfg      *Config
+	keys     map[string][]jwt.VerificationKey // by algorithm
+	remote   *jwks                            // nil: none
+	visitors []event.Pattern                  // channels open to clients without a token; if empty, a token is required
 	parser   *jwt.Parser
 	early    *jwt.Parser // for tokens whose nbf is ahead of this node's clock
-
-	channelsClaim string   // see Config.ChannelsClaim
-	templates     []string // see Config.ChannelTemplates
 }
 
 // clockSkew is how far the token issuer's clock may be ahead of this node's.
@@ -113,27 +106,21 @@ func newAuthority(cfg Config) (*authority, error) {
 	if cfg.Audience != "" {
 		options = append(options, jwt.WithAudience(cfg.Audience))
 	}
-	a := &authority{insecure: cfg.Insecure, revoked: cfg.Revocations, maxAge: cfg.MaxTokenAge, now: cfg.Now, parser: jwt.NewParser(options...)}
+	a := &authority{cfg: &cfg, keys: map[string][]jwt.VerificationKey{}, parser: jwt.NewParser(options...)}
 	a.early = jwt.NewParser(append(options, jwt.WithLeeway(clockSkew))...)
-	a.channelsClaim, a.templates = cfg.ChannelsClaim, cfg.ChannelTemplates
 	var err error
 	if a.visitors, err = patterns(cfg.Visitors); err != nil {
 		return nil, fmt.Errorf("ws: Visitors: %w", err)
 	}
 	for _, k := range cfg.TokenKeys {
-		a.keys.Keys = append(a.keys.Keys, []byte(k.Reveal()))
+		a.keys[algHS256] = append(a.keys[algHS256], []byte(k.Reveal()))
 	}
 	for i, text := range cfg.PublicKeys {
 		key, err := ParsePublicKey(text)
 		if err != nil {
 			return nil, fmt.Errorf("ws: PublicKeys[%d] %w", i, err)
 		}
-		switch k := key.(type) {
-		case *rsa.PublicKey:
-			a.rsa.Keys = append(a.rsa.Keys, k)
-		case *ecdsa.PublicKey:
-			a.ecdsa.Keys = append(a.ecdsa.Keys, k)
-		}
+		a.keys[algorithmOf(key)] = append(a.keys[algorithmOf(key)], key)
 	}
 	if cfg.JWKS != "" {
 		a.remote = newJWKS(cfg)
@@ -161,40 +148,43 @@ func (a *authority) close() {
 	}
 }
 
+// algorithmOf returns the algorithm that a public key verifies, or "".
+func algorithmOf(key any) string {
+	switch key.(type) {
+	case *rsa.PublicKey:
+		return algRS256
+	case *ecdsa.PublicKey:
+		return algES256
+	}
+	return ""
+}
+
 // keysFor returns a function that selects the keys for a token. It offers only keys for the token's own
 // algorithm, which prevents algorithm confusion attacks.
 func (a *authority) keysFor(ctx context.Context) jwt.Keyfunc {
 	return func(t *jwt.Token) (any, error) {
 		alg := t.Method.Alg()
-		set := map[string]jwt.VerificationKeySet{algHS256: a.keys, algRS256: a.rsa, algES256: a.ecdsa}[alg]
+		set := jwt.VerificationKeySet{Keys: a.keys[alg]}
 		if alg == algHS256 || a.remote == nil {
 			return set, nil
 		}
 		id, _ := t.Header["kid"].(string)
 		key, err := a.remote.key(ctx, id)
-		switch k := key.(type) {
-		case *rsa.PublicKey:
-			if alg == algRS256 {
-				return k, nil
-			}
-		case *ecdsa.PublicKey:
-			if alg == algES256 {
-				return k, nil
-			}
-		}
-		if len(set.Keys) > 0 {
+		switch {
+		case algorithmOf(key) == alg:
+			return key, nil
+		case len(set.Keys) > 0:
 			return set, nil
-		}
-		if err == nil {
+		case err == nil:
 			err = fmt.Errorf("the key is not for %s", alg)
 		}
 		return nil, fmt.Errorf("key id %.80q: %w", id, err)
 	}
 }
 
-// read verifies a token and decodes its claims. It returns errTokenExpired if the token has expired, and a
-// descriptive error if it is invalid.
-func (a *authority) read(ctx context.Context, token string, into jwt.Claims) error {
+// read verifies a token and decodes its claims, which embed registered. It returns errTokenExpired if the token has
+// expired, and a descriptive error if it is invalid.
+func (a *authority) read(ctx context.Context, token string, into jwt.Claims, registered *jwt.RegisteredClaims) error {
 	if token == "" {
 		return errors.New("no token was sent")
 	}
@@ -207,47 +197,24 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims) err
 	if errors.Is(err, jwt.ErrTokenExpired) { // the parser checks expiry only after the signature
 		return errTokenExpired
 	}
-	if err == nil && a.maxAge > 0 {
-		err = a.checkAge(into)
-	}
-	if err == nil && a.revoked != nil {
-		err = a.checkRevoked(into)
+	if err == nil {
+		return a.checkIssued(*registered)
 	}
 	return bound.Error(err) // the parser quotes claims before it verifies the signature
 }
 
-// checkRevoked rejects a token that was issued before its user's tokens were revoked. It reports the token as
-// expired, because the user may reconnect with a new one.
-func (a *authority) checkRevoked(c jwt.Claims) error {
-	user, err := c.GetSubject()
-	if err != nil {
-		return err
-	}
-	issued, err := c.GetIssuedAt()
+// checkIssued rejects a token that has no exp claim and is older than Config.MaxTokenAge, or that was issued before its
+// user's tokens were revoked. It reports the token as expired, because the user may reconnect with a new one.
+func (a *authority) checkIssued(c jwt.RegisteredClaims) error {
+	issued := cmp.Or(c.IssuedAt, &jwt.NumericDate{}).Time
+	ages := a.cfg.MaxTokenAge > 0 && c.ExpiresAt == nil
+	revoked := a.cfg.Revocations != nil && a.cfg.Revocations.Revoked(c.Subject, issued)
 	switch {
-	case err != nil:
-		return err
-	case issued == nil && a.revoked.Revoked(user, time.Time{}):
-		return errors.New("the user's tokens were revoked, and this token has no iat claim to show that it is newer")
-	case issued != nil && a.revoked.Revoked(user, issued.Time):
-		return errTokenExpired
-	}
-	return nil
-}
-
-// checkAge rejects a token that has no exp claim and is older than Config.MaxTokenAge.
-func (a *authority) checkAge(c jwt.Claims) error {
-	expires, err := c.GetExpirationTime()
-	if err != nil || expires != nil {
-		return err
-	}
-	issued, err := c.GetIssuedAt()
-	switch {
-	case err != nil:
-		return err
-	case issued == nil:
+	case ages && c.IssuedAt == nil:
 		return errors.New("the token has neither an exp nor an iat claim, and this node accepts only tokens that expire")
-	case !a.now().Before(issued.Add(a.maxAge)):
+	case revoked && c.IssuedAt == nil:
+		return errors.New("the user's tokens were revoked, and this token has no iat claim to show that it is newer")
+	case revoked, ages && !a.cfg.Now().Before(a.expiry(c)):
 		return errTokenExpired
 	}
 	return nil
@@ -255,14 +222,14 @@ func (a *authority) checkAge(c jwt.Claims) error {
 
 // identify verifies a connection token and returns its identity. It returns the same errors as read.
 func (a *authority) identify(ctx context.Context, token string) (*identity, error) {
-	if a.insecure {
+	if a.cfg.Insecure {
 		return &identity{user: "anonymous", all: true, viewer: &viewer{Planner: true}}, nil
 	}
 	if token == "" && len(a.visitors) > 0 {
 		return &identity{visitor: true, subscribe: a.visitors}, nil
 	}
 	var c claims
-	if err := a.read(ctx, token, &c); err != nil {
+	if err := a.read(ctx, token, &c, &c.RegisteredClaims); err != nil {
 		return nil, err
 	}
 	if c.Subject == "" {
@@ -306,33 +273,25 @@ func (a *authority) identityFrom(c claims) (*identity, error) {
 	return id, checkInfo(c.Info)
 }
 
-// grant holds the expiry and info of a valid subscription token.
-type grant struct {
-	expires time.Time // zero: never
-	info    []byte
-}
-
 // admit verifies that a subscription token allows the user to subscribe to the named channel or pattern.
-func (a *authority) admit(ctx context.Context, token, user, name string) (grant, error) {
-	var c subscriptionClaims
-	err := a.read(ctx, token, &c)
-	switch {
+func (a *authority) admit(ctx context.Context, token, user, name string) (c subscriptionClaims, err error) {
+	switch err := a.read(ctx, token, &c, &c.RegisteredClaims); {
 	case err != nil:
-		return grant{}, err
+		return c, err
 	case c.Subject != user:
-		return grant{}, errors.New("the token belongs to another user")
+		return c, errors.New("the token belongs to another user")
 	case c.Channel != name:
-		return grant{}, errors.New("the token is for another channel")
+		return c, errors.New("the token is for another channel")
 	}
-	return grant{a.expiry(c.RegisteredClaims), c.Info}, checkInfo(c.Info)
+	return c, checkInfo(c.Info)
 }
 
 func (a *authority) expiry(c jwt.RegisteredClaims) time.Time {
 	switch {
 	case c.ExpiresAt != nil:
 		return c.ExpiresAt.Time
-	case a.maxAge > 0 && c.IssuedAt != nil:
-		return c.IssuedAt.Add(a.maxAge)
+	case a.cfg.MaxTokenAge > 0 && c.IssuedAt != nil:
+		return c.IssuedAt.Add(a.cfg.MaxTokenAge)
 	}
 	return time.Time{}
 }

@@ -50,7 +50,7 @@ func placeholder(segment string) (path string, ok bool) {
 
 // claimedChannels returns the patterns that Config.ChannelsClaim and Config.ChannelTemplates grant to a verified token.
 func (a *authority) claimedChannels(token string) (granted []string, err error) {
-	if a.channelsClaim == "" && len(a.templates) == 0 {
+	if a.cfg.ChannelsClaim == "" && len(a.cfg.ChannelTemplates) == 0 {
 		return nil, nil
 	}
 	payload, err := a.parser.DecodeSegment(strings.Split(token, ".")[1])
@@ -63,14 +63,14 @@ func (a *authority) claimedChannels(token string) (granted []string, err error) 
 	if err := d.Decode(&all); err != nil {
 		return nil, err
 	}
-	for _, value := range claimValues(all, a.channelsClaim) {
+	for _, value := range claimValues(all, a.cfg.ChannelsClaim) {
 		pattern, ok := value.(string)
 		if !ok {
-			return nil, fmt.Errorf("the %s claim must be a list of strings", a.channelsClaim)
+			return nil, fmt.Errorf("the %s claim must be a list of strings", a.cfg.ChannelsClaim)
 		}
 		granted = append(granted, pattern)
 	}
-	for _, template := range a.templates {
+	for _, template := range a.cfg.ChannelTemplates {
 		granted = append(granted, fillTemplate(template, all)...)
 	}
 	return granted, nil

@@ -2,14 +2,21 @@ package ws
 
 import (
 	"context"
+	"runtime/debug"
 
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
-// receive runs the commands of one message.
-func (c *client) receive(data []byte) {
+// handle runs the commands of one message. A panic closes this connection instead of crashing the node.
+func (c *client) handle(data []byte) {
+	defer func() {
+		if p := recover(); p != nil {
+			c.log().Error().Any("panic", p).Bytes("stack", debug.Stack()).Msg("a websocket command panicked")
+			c.out.close(CloseInternal)
+		}
+	}()
 	if c.refused || c.out.closedBy() != 0 {
 		return
 	}

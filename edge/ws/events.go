@@ -1,10 +1,6 @@
 package ws
 
-import (
-	"runtime/debug"
-
-	"github.com/lxzan/gws"
-)
+import "github.com/lxzan/gws"
 
 // session links a gws connection to its client.
 type session struct {
@@ -38,17 +34,6 @@ func (events) OnMessage(conn *gws.Conn, m *gws.Message) {
 	}()
 	<-done
 	_ = m.Close()
-}
-
-// handle runs a message's commands. A panic closes this connection instead of crashing the node.
-func (c *client) handle(data []byte) {
-	defer func() {
-		if p := recover(); p != nil {
-			c.log().Error().Any("panic", p).Bytes("stack", debug.Stack()).Msg("a websocket command panicked")
-			c.out.close(CloseInternal)
-		}
-	}()
-	c.receive(data)
 }
 
 func (events) OnClose(conn *gws.Conn, err error) { sessionOf(conn).client.closed(err) }

@@ -44,7 +44,7 @@ type feed struct {
 	opened  chan struct{} // closed when open has returned
 	err     error         // the result of open; valid once opened is closed
 	refs    int           // guarded by hub.mu
-	swept   uint64        // the sweep has checked the log up to this sequence; only the sweep uses it
+	swept   uint64        // the sweep has checked the log up to this sequence; once the feed is open, only the sweep uses it
 
 	inbox inbox // live entries that are not processed yet
 
@@ -59,7 +59,6 @@ type feed struct {
 	remote map[string]map[string]*protocol.ClientInfo
 	deltas int                   // the number of delta subscribers
 	before *protocol.Publication // the last publication fanned out, as the base for deltas
-	first  uint64                // the log's last sequence when the feed opened
 	last   uint64                // every entry up to this sequence was fanned out or predates the feed
 	newest uint64                // the newest entry that was fanned out; 0: none yet
 	// Live entries are buffered while the feed opens or repairs a gap.
@@ -72,13 +71,11 @@ type feed struct {
 	frames    [][]byte      // deliver's buffer
 }
 
-func newFeed(h *hub, name string, pattern bool) *feed {
-	return &feed{hub: h, name: name, pattern: pattern, opened: make(chan struct{}), buffering: !pattern}
-}
-
 // open starts following the channel. Entries appended before the call predate the feed, and entries appended
 // after it returns are fanned out. For entries in between, the sequence decides.
-func (f *feed) open(ctx context.Context) error {
+func (f *feed) open() error {
+	ctx, cancel := context.WithTimeout(f.hub.ctx, f.hub.cfg.CommandTimeout) // not the first client's context, because others may wait too
+	defer cancel()
 	stop, err := f.hub.journal.Live(f.name, f.take)
 	if err != nil {
 		return fmt.Errorf("following %s: %w", f.name, err)
@@ -93,7 +90,7 @@ func (f *feed) open(ctx context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stop = stop
-	f.first, f.last = last, last
+	f.swept, f.last = last, last
 	if !f.pattern {
 		f.release()
 	}
@@ -138,8 +135,6 @@ func (f *feed) absorb(entries []journal.Entry) {
 		case f.pattern && event.Hides(f.name, e.Channel):
 		case f.pattern:
 			f.publish(e)
-		case f.buffering:
-			f.addToBuffer(e)
 		default:
 			f.follow(e)
 		}
@@ -155,9 +150,11 @@ func (f *feed) addToBuffer(e journal.Entry) {
 	f.size += len(e.Data)
 }
 
-// follow publishes the next entry, or starts repairing the gap before it.
+// follow publishes or buffers the next entry. If there is a gap before the entry, it starts the repair.
 func (f *feed) follow(e journal.Entry) {
 	switch {
+	case f.buffering:
+		f.addToBuffer(e)
 	case e.Seq <= f.last:
 	case predecessor(e) > f.last:
 		f.buffering = true
@@ -177,14 +174,8 @@ func (f *feed) release() {
 	defer f.fanOut()
 	held := f.buffer
 	f.buffering, f.buffer, f.size = false, nil, 0
-	for i, e := range held {
+	for _, e := range held {
 		f.follow(e)
-		if f.buffering {
-			for _, rest := range held[i+1:] {
-				f.addToBuffer(rest)
-			}
-			return
-		}
 	}
 }
 

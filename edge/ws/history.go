@@ -6,6 +6,7 @@ import (
 
 	"github.com/centrifugal/protocol"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -13,9 +14,12 @@ import (
 // position. Without a position it starts at the beginning or the end. If the result does not fit in one reply it
 // returns fewer than requested, and the client continues from the last offset.
 func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*protocol.HistoryResult, *protocol.Error) {
-	pattern, refused := c.readable(req.Channel)
+	pattern, err := event.ParsePattern(req.Channel)
+	if err != nil {
+		return nil, replyError(ErrUnknownChannel, err.Error())
+	}
 	kind, id := c.server.hub.stateOf(req.Channel)
-	switch {
+	switch refused := c.checkReadable(pattern, req.Channel); {
 	case refused != nil:
 		return nil, refused
 	case !pattern.IsChannel():

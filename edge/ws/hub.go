@@ -2,14 +2,11 @@ package ws
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
-
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // hub keeps one feed for each channel or pattern that has subscribers. It is safe for concurrent use.
@@ -67,7 +64,7 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 	h.mu.Lock()
 	f, known := h.feeds[name]
 	if !known {
-		f = newFeed(h, name, pattern)
+		f = &feed{hub: h, name: name, pattern: pattern, opened: make(chan struct{}), buffering: !pattern}
 		h.feeds[name] = f
 		h.metrics.feeds.Set(float64(len(h.feeds)))
 	}
@@ -76,7 +73,7 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 
 	if !known {
 		h.arrivals.occupy(f) // first, so that the log has processed it when the feed is open
-		f.err = h.start(f)
+		f.err = f.open()
 		close(f.opened)
 	}
 	select {
@@ -90,13 +87,6 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 		return nil, f.err
 	}
 	return f, nil
-}
-
-// start opens a feed. It does not use the first client's context, because other clients may be waiting too.
-func (h *hub) start(f *feed) error {
-	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
-	defer cancel()
-	return f.open(ctx)
 }
 
 // exit releases a feed. The last release closes it.
@@ -152,16 +142,4 @@ func (h *hub) giveUp(f *feed, why error) {
 	for _, s := range lost {
 		s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
 	}
-}
-
-// errTooMuch means that the entries after a position do not fit in one reply.
-var errTooMuch = errors.New("the missed events do not fit in one reply")
-
-// after returns all of a channel's entries after a sequence, or errTooMuch as soon as they exceed one reply.
-func (h *hub) after(ctx context.Context, channel string, seq uint64) ([]journal.Entry, error) {
-	all, err := h.first(ctx, channel, seq, h.cfg.MaxRecover+1)
-	if err == nil && (len(all) > h.cfg.MaxRecover || bytesOf(all) > h.cfg.MaxRecoverBytes) {
-		return nil, errTooMuch
-	}
-	return all, err
 }

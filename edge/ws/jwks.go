@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -9,9 +10,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -138,20 +139,12 @@ func (j *jwks) ask() (keys map[string]any, fresh time.Duration, err error) {
 		return nil, 0, err
 	}
 	req.Header.Set("Accept", "application/jwk-set+json, application/json")
-	resp, err := j.http.Do(req)
-	if err != nil {
-		return nil, 0, err
-	}
-	defer func() { _ = resp.Body.Close() }()
-	if resp.StatusCode != http.StatusOK {
-		return nil, 0, fmt.Errorf("the server responded with %s", resp.Status)
-	}
-	data, err := io.ReadAll(io.LimitReader(resp.Body, maxJWKSBytes+1))
+	data, header, err := exchange(&j.http, req, maxJWKSBytes)
 	if err != nil {
 		return nil, 0, err
 	}
 	keys, err = parseJWKS(data)
-	return keys, freshFor(resp.Header.Get("Cache-Control")), err
+	return keys, freshFor(header.Get("Cache-Control")), err
 }
 
 // freshFor reads max-age (RFC 9111 section 5.2.2.1).
@@ -174,9 +167,6 @@ type jwk struct {
 
 // parseJWKS returns the RS256 and ES256 signing keys by ID. It skips other keys.
 func parseJWKS(data []byte) (map[string]any, error) {
-	if len(data) > maxJWKSBytes {
-		return nil, fmt.Errorf("the key set is larger than %d bytes", maxJWKSBytes)
-	}
 	var set struct{ Keys []jwk }
 	if err := json.Unmarshal(data, &set); err != nil {
 		return nil, fmt.Errorf("the response is not a JWK set: %w", err)
@@ -201,33 +191,25 @@ func parseJWKS(data []byte) (map[string]any, error) {
 }
 
 // public returns the public key, or nil if the key type is not supported.
-func (k jwk) public() (any, error) {
+func (k jwk) public() (key any, err error) {
+	decode := func(name, text string) []byte {
+		data, wrong := base64.RawURLEncoding.DecodeString(text)
+		if wrong != nil && err == nil {
+			err = fmt.Errorf("%s: %w", name, wrong)
+		}
+		return data
+	}
 	switch {
 	case k.Kty == "RSA" && (k.Alg == "" || k.Alg == algRS256):
-		n, err := base64.RawURLEncoding.DecodeString(k.N)
-		if err != nil {
-			return nil, fmt.Errorf("n: %w", err)
+		n, e := new(big.Int).SetBytes(decode("n", k.N)), new(big.Int).SetBytes(decode("e", k.E))
+		if !e.IsInt64() || e.Int64() < 3 || e.Int64() > 1<<31-1 {
+			return nil, cmp.Or(err, errors.New("e is not a valid RSA exponent"))
 		}
-		e, err := base64.RawURLEncoding.DecodeString(k.E)
-		if err != nil {
-			return nil, fmt.Errorf("e: %w", err)
-		}
-		exponent := new(big.Int).SetBytes(e)
-		if !exponent.IsInt64() || exponent.Int64() < 3 || exponent.Int64() > 1<<31-1 {
-			return nil, errors.New("e is not a valid RSA exponent")
-		}
-		key := &rsa.PublicKey{N: new(big.Int).SetBytes(n), E: int(exponent.Int64())}
-		return key, checkKey(key)
+		key = &rsa.PublicKey{N: n, E: int(e.Int64())}
+		return key, cmp.Or(err, checkKey(key))
 	case k.Kty == "EC" && k.Crv == "P-256":
-		x, err := base64.RawURLEncoding.DecodeString(k.X)
-		if err != nil {
-			return nil, fmt.Errorf("x: %w", err)
-		}
-		y, err := base64.RawURLEncoding.DecodeString(k.Y)
-		if err != nil {
-			return nil, fmt.Errorf("y: %w", err)
-		}
-		return ecdsa.ParseUncompressedPublicKey(elliptic.P256(), append(append([]byte{4}, x...), y...))
+		key, wrong := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), slices.Concat([]byte{4}, decode("x", k.X), decode("y", k.Y)))
+		return key, cmp.Or(err, wrong)
 	}
 	return nil, nil
 }

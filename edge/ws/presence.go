@@ -14,6 +14,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -80,11 +81,11 @@ func (c *client) presenceStats(ctx context.Context, req *protocol.PresenceStatsR
 
 // watchable returns an error if the client may not read the channel's presence.
 func (c *client) watchable(name string) *protocol.Error {
-	p, err := parseName(name)
+	p, err := event.ParsePattern(name)
 	kind, _ := c.server.hub.stateOf(name)
 	switch {
 	case err != nil:
-		return err
+		return replyError(ErrUnknownChannel, err.Error())
 	case !p.IsChannel():
 		return replyError(ErrNotAvailable, "a pattern has no presence; request the presence of a channel")
 	case kind != nil:

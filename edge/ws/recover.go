@@ -13,6 +13,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
+// errTooMuch means that the entries after a position do not fit in one reply.
+var errTooMuch = errors.New("the missed events do not fit in one reply")
+
 // recovery describes the publications that a client missed.
 type recovery struct {
 	complete bool
@@ -90,7 +93,10 @@ func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool)
 func (f *feed) readShared(ctx context.Context, r *sharedRead) (err error) {
 	h := f.hub
 	r.entries, err = h.upTo(ctx, r.newest, r.offset, func() ([]journal.Entry, bool, error) {
-		entries, err := h.after(ctx, f.name, r.offset)
+		entries, err := h.first(ctx, f.name, r.offset, h.cfg.MaxRecover+1)
+		if len(entries) > h.cfg.MaxRecover || bytesOf(entries) > h.cfg.MaxRecoverBytes {
+			return nil, false, errTooMuch
+		}
 		return entries, false, err
 	})
 	if err != nil {

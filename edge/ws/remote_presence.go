@@ -42,9 +42,6 @@ func (f *feed) note(node string, info *protocol.ClientInfo, left bool) {
 		delete(known, info.Client)
 	case f.watchers == 0 || node == "" || len(known) >= f.hub.cfg.MaxPresent:
 	case known == nil:
-		if f.remote == nil {
-			f.remote = map[string]map[string]*protocol.ClientInfo{}
-		}
 		f.remote[node] = map[string]*protocol.ClientInfo{info.Client: info}
 	default:
 		known[info.Client] = info
@@ -52,17 +49,18 @@ func (f *feed) note(node string, info *protocol.ClientInfo, left bool) {
 }
 
 // lose sends watchers a leave for every client on the nodes for which gone reports true.
-func (f *feed) lose(gone func(node string) bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for node, clients := range f.remote {
-		if !gone(node) {
-			continue
+func (h *hub) lose(gone func(node string) bool) {
+	for _, f := range h.watched() {
+		f.mu.Lock()
+		for node, clients := range f.remote {
+			if gone(node) {
+				for _, info := range clients {
+					f.announce(info, true)
+				}
+				delete(f.remote, node)
+			}
 		}
-		for _, info := range clients {
-			f.announce(info, true)
-		}
-		delete(f.remote, node)
+		f.mu.Unlock()
 	}
 }
 
@@ -99,13 +97,6 @@ func (h *hub) checkNodes(before []string) (now []string) {
 		}
 	}
 	return now
-}
-
-// lose calls feed.lose on every feed that has watchers.
-func (h *hub) lose(gone func(node string) bool) {
-	for _, f := range h.watched() {
-		f.lose(gone)
-	}
 }
 
 // greet sends watchers a join for each client of a node that has appeared. If the node does not respond, they

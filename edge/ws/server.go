@@ -216,10 +216,10 @@ func (s *Server) register(to transport, speaks wire, from netip.Addr) *client {
 }
 
 func (s *Server) forget(c *client) {
+	defer s.release(c.from)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.clients, c)
-	s.releaseLocked(c.from)
 	s.untrackUser(c)
 	s.metrics.connections.Set(float64(len(s.clients)))
 }

@@ -44,11 +44,6 @@ func (s *Server) reserve(from netip.Addr) *problem.Problem {
 func (s *Server) release(from netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.releaseLocked(from)
-}
-
-// releaseLocked is like release, but the caller must hold mu.
-func (s *Server) releaseLocked(from netip.Addr) {
 	s.readers.Done()
 	s.slots.taken--
 	if s.cfg.MaxPerAddress > 0 {

@@ -24,15 +24,15 @@ type pendingSubscription struct {
 
 // subscribe starts a subscription and replies to command id.
 func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.SubscribeRequest) *protocol.Error {
-	pattern, refused := parseName(req.Channel)
-	if refused != nil {
-		return refused
+	pattern, err := event.ParsePattern(req.Channel)
+	if err != nil {
+		return replyError(ErrUnknownChannel, err.Error())
 	}
+	refused := c.checkReadable(pattern, req.Channel)
 	s := &subscription{client: c, name: strings.Clone(req.Channel), info: c.info}
 	if req.Token != "" && !c.identity.all { // insecure mode ignores tokens
 		refused = c.lease(ctx, s, req.Token)
-	} else if _, refused = c.readable(req.Channel); refused.GetCode() == ErrPermissionDenied && c.server.cfg.AskSubscribe != "" &&
-		!event.IsPlannerChannel(req.Channel) { // only a token can grant these
+	} else if refused != nil && c.server.cfg.AskSubscribe != "" && !event.IsPlannerChannel(req.Channel) { // only a token can grant these
 		refused = c.authorizeSubscribe(ctx, s, req)
 	}
 	switch {
@@ -77,7 +77,7 @@ func (c *client) admit(ctx context.Context, s *subscription, req *protocol.Subsc
 
 // lease verifies a subscription token and applies its expiry and info to s.
 func (c *client) lease(ctx context.Context, s *subscription, token string) *protocol.Error {
-	p, err := c.server.authority.admit(ctx, token, c.identity.user, s.name)
+	granted, err := c.server.authority.admit(ctx, token, c.identity.user, s.name)
 	switch {
 	case errors.Is(err, errTokenExpired):
 		return replyError(ErrTokenExpired, "token expired")
@@ -86,8 +86,8 @@ func (c *client) lease(ctx context.Context, s *subscription, token string) *prot
 	case err != nil:
 		return replyError(ErrPermissionDenied, "invalid subscription token: "+err.Error())
 	}
-	s.lease = &lease{expires: p.expires}
-	s.info = c.infoWith(p.info)
+	s.lease = &lease{expires: c.server.authority.expiry(granted.RegisteredClaims)}
+	s.info = c.infoWith(granted.Info)
 	return nil
 }
 
@@ -149,24 +149,12 @@ func (c *client) subscriptions() []*subscription {
 	return slices.Collect(maps.Values(c.subs))
 }
 
-func parseName(name string) (event.Pattern, *protocol.Error) {
-	p, err := event.ParsePattern(name)
-	if err != nil {
-		return p, replyError(ErrUnknownChannel, err.Error())
-	}
-	return p, nil
-}
-
-// readable parses a channel or pattern that the client may read.
-func (c *client) readable(name string) (event.Pattern, *protocol.Error) {
-	p, err := parseName(name)
-	if err != nil {
-		return p, err
-	}
+// checkReadable returns an error unless the client's token covers p, which is the parsed name.
+func (c *client) checkReadable(p event.Pattern, name string) *protocol.Error {
 	if !c.identity.maySubscribe(p) {
-		return p, replyError(ErrPermissionDenied, "the token's channels claim does not cover "+name)
+		return replyError(ErrPermissionDenied, "the token's channels claim does not cover "+name)
 	}
-	return p, nil
+	return nil
 }
 
 func (c *client) enlist(s *subscription) *protocol.Error {

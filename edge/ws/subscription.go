@@ -218,6 +218,7 @@ func (f *feed) begin(o pendingSubscription, reply []byte) bool {
 		s.present = true
 		if s.watches {
 			if f.watchers++; f.watchers == 1 && f.hub.cfg.Nodes != nil {
+				f.remote = map[string]map[string]*protocol.ClientInfo{}
 				f.hub.tasks.Go(f.fetchAllPresence)
 			}
 		}

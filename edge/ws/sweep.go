@@ -1,7 +1,6 @@
 package ws
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -113,22 +112,13 @@ func (h *hub) sweepable() []*feed {
 	defer h.mu.Unlock()
 	feeds := make([]*feed, 0, len(h.feeds))
 	for _, f := range h.feeds {
-		if !f.pattern && f.prepareSweep() {
+		f.mu.Lock()
+		if !f.pattern && !f.buffering && !f.closed {
 			feeds = append(feeds, f)
 		}
+		f.mu.Unlock()
 	}
 	return feeds
-}
-
-// prepareSweep sets the feed's initial sweep position, and reports whether the feed can be swept now.
-func (f *feed) prepareSweep() bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.buffering || f.closed {
-		return false
-	}
-	f.swept = cmp.Or(f.swept, f.first)
-	return true
 }
 
 // behind reports whether the feed is missing entries up to seq.
