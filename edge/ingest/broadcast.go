@@ -36,7 +36,7 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	spans := make([]tracing.Span, len(all))
 	copies := make([]channelCopy, 0, len(all))
 	for i, b := range all {
-		spans[i] = in.tracer.Start(b.TraceParent, "publish", tracing.Producer)
+		spans[i] = in.cfg.Tracer.Start(b.TraceParent, "publish", tracing.Producer)
 		b.TraceParent = spans[i].TraceParent()
 		a, rej := in.acceptFor(b)
 		if rej != nil {
@@ -71,7 +71,7 @@ func (in *Ingest) acceptFor(b Broadcast) (accepted, *Reject) {
 			return accepted{}, rej
 		}
 	}
-	if rej := in.rateLimiter.take(b.Sender, in.now(), len(b.Channels)); rej != nil {
+	if rej := in.rateLimiter.take(b.Sender, in.cfg.Now(), len(b.Channels)); rej != nil {
 		return accepted{}, rej
 	}
 	b.Channel = b.Channels[0]

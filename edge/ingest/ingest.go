@@ -45,14 +45,10 @@ var earliest = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Ingest validates drafts and appends them to the log. It is safe for concurrent use.
 type Ingest struct {
-	log         Appender
-	now         func() time.Time
-	limits      Limits
+	cfg         Config
 	scanners    sync.Pool
 	metrics     metrics
-	tracer      *tracing.Tracer
 	rateLimiter rateLimiter
-	check       func(eventType string, payload []byte) error
 }
 
 // New returns an Ingest. It fails if the configuration is invalid.
@@ -63,8 +59,8 @@ func New(cfg Config) (*Ingest, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	limits := cfg.Limits.WithDefaults()
-	if err := limits.Validate(); err != nil {
+	cfg.Limits = cfg.Limits.WithDefaults()
+	if err := cfg.Limits.Validate(); err != nil {
 		return nil, err
 	}
 	cfg.PerSecond = cmp.Or(cfg.PerSecond, defaultPerSecond)
@@ -75,15 +71,15 @@ func New(cfg Config) (*Ingest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ingest: metrics: %w", err)
 	}
-	in := &Ingest{log: cfg.Log, now: cfg.Now, limits: limits, metrics: m, tracer: cfg.Tracer, rateLimiter: newRateLimiter(cfg.PerSecond), check: cfg.Check}
-	in.scanners.New = func() any { return &scanner{limits: limits, cleans: true} }
+	in := &Ingest{cfg: cfg, metrics: m, rateLimiter: newRateLimiter(cfg.PerSecond)}
+	in.scanners.New = func() any { return &scanner{limits: cfg.Limits, cleans: true} }
 	return in, nil
 }
 
 // Publish validates and sanitizes the draft and appends it. It returns once the event is durable. Every error
 // is a [*Reject]. The draft's bytes are not retained.
 func (in *Ingest) Publish(ctx context.Context, d Draft) (Receipt, error) {
-	span := in.tracer.Start(d.TraceParent, "publish", tracing.Producer)
+	span := in.cfg.Tracer.Start(d.TraceParent, "publish", tracing.Producer)
 	defer span.End()
 	d.TraceParent = span.TraceParent()
 	receipt, rej := in.publish(ctx, d)
@@ -100,7 +96,7 @@ func (in *Ingest) Publish(ctx context.Context, d Draft) (Receipt, error) {
 }
 
 func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
-	if rej := in.rateLimiter.take(d.Sender, in.now(), 1); rej != nil {
+	if rej := in.rateLimiter.take(d.Sender, in.cfg.Now(), 1); rej != nil {
 		return Receipt{}, rej
 	}
 	a, rej := in.accept(d)
@@ -111,7 +107,7 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 		return Receipt{}, rej
 	}
 	ev, start := a.on(d.Channel), time.Now()
-	done, err := in.log.Append(ctx, ev)
+	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {
 		return Receipt{}, appendFailed(ctx, ev, err)
 	}
@@ -172,19 +168,22 @@ func (a *accepted) on(channel string) *event.Event {
 
 // accept validates and sanitizes a draft.
 func (in *Ingest) accept(d Draft) (accepted, *Reject) {
-	now := in.now()
+	now := in.cfg.Now()
 	if rej := checkNames(d); rej != nil {
 		return accepted{}, rej
 	}
 	if rej := checkTime(d.OccurredAt, now); rej != nil {
 		return accepted{}, rej
 	}
-	if len(d.Payload) > in.limits.Bytes {
-		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.limits.Bytes)
+	if len(d.Payload) > in.cfg.Limits.Bytes {
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.cfg.Limits.Bytes)
+	}
+	if d.OccurredAt.IsZero() {
+		d.OccurredAt = now
 	}
 	ev := event.Event{
-		V: event.Version, ID: d.ID, Type: d.Type, OccurredAt: d.OccurredAt,
-		AcceptedAt: now, Source: d.Source, Client: d.Client, CorrelationID: d.CorrelationID, WeddingID: d.WeddingID,
+		V: event.Version, ID: d.ID, Type: d.Type, OccurredAt: d.OccurredAt.UTC(),
+		AcceptedAt: now.UTC(), Source: d.Source, Client: d.Client, CorrelationID: d.CorrelationID, WeddingID: d.WeddingID,
 	}
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
@@ -203,35 +202,19 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if rej != nil {
 		return accepted{}, rej
 	}
-	if ev.Payload = payload; len(payload) > in.limits.Bytes {
-		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.limits.Bytes)
+	if ev.Payload = payload; len(payload) > in.cfg.Limits.Bytes {
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.cfg.Limits.Bytes)
 	}
-	if in.check != nil && (d.Source == "api" || strings.HasPrefix(d.Source, "client:")) {
-		if err := in.check(d.Type, payload); err != nil {
+	if in.cfg.Check != nil && (d.Source == "api" || strings.HasPrefix(d.Source, "client:")) {
+		if err := in.cfg.Check(d.Type, payload); err != nil {
 			return accepted{}, reject(problem.PayloadMismatch, "%v; see /api/event-types/%s for the schema", err, d.Type)
 		}
 	}
-	if err := fill(&ev, now); err != nil {
-		return accepted{}, err
-	}
-	return accepted{ev, d.Author, statesWedding}, nil
-}
-
-// fill sets defaults for the fields that the sender omitted.
-func fill(ev *event.Event, now time.Time) *Reject {
 	if ev.ID == "" {
-		id, err := uuid.NewV7()
-		if err != nil {
-			return &Reject{Code: problem.Internal, Status: problem.Status(problem.Internal), Detail: "cannot generate an event id", Err: err}
-		}
-		ev.ID = id.String()
+		ev.ID = uuid.Must(uuid.NewV7()).String() // crypto/rand never returns an error
 	}
 	ev.CorrelationID = cmp.Or(ev.CorrelationID, ev.ID)
-	if ev.OccurredAt.IsZero() {
-		ev.OccurredAt = now
-	}
-	ev.OccurredAt, ev.AcceptedAt = ev.OccurredAt.UTC(), now.UTC()
-	return nil
+	return accepted{ev, d.Author, statesWedding}, nil
 }
 
 func checkChannel(name string) *Reject {

@@ -132,11 +132,11 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 
 // appendAll is like orderedAppender.AppendAll. If the log lacks that method, each channel has its own order.
 func (in *Ingest) appendAll(ctx context.Context, events []*event.Event) (stored []journal.Appended, err error) {
-	if log, ok := in.log.(orderedAppender); ok && len(events) > 1 {
+	if log, ok := in.cfg.Log.(orderedAppender); ok && len(events) > 1 {
 		return log.AppendAll(ctx, events)
 	}
 	for _, ev := range events {
-		at, err := in.log.Append(ctx, ev)
+		at, err := in.cfg.Log.Append(ctx, ev)
 		if err != nil {
 			return stored, err
 		}

@@ -42,7 +42,7 @@ func (p *rateLimiter) take(sender string, now time.Time, n int) *Reject {
 // Throttle counts events toward a sender's rate limit, for a caller that appends the results of [Ingest.Prepare]
 // itself. It returns a [*Reject] if the sender must wait.
 func (in *Ingest) Throttle(sender string, events int) error {
-	if rej := in.rateLimiter.take(sender, in.now(), events); rej != nil {
+	if rej := in.rateLimiter.take(sender, in.cfg.Now(), events); rej != nil {
 		in.metrics.refused(rej.Code)
 		return rej
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/internal/batch"
 	"github.com/wedsync/wedsync/edge/internal/window"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
 const (
@@ -76,12 +77,15 @@ func (b *budgets) close() {
 	}
 }
 
-// spend is like Allow, and also schedules a broadcast of the new count.
-func (b *budgets) spend(id string, limit int, now time.Time) (ok bool, after time.Duration) {
-	if ok, after = b.Allow(id, limit, now); ok && b.topic != nil {
+// spend counts one webhook against an integration's limit, and schedules a broadcast of the new count.
+func (b *budgets) spend(id string, limit int, now time.Time) error {
+	if ok, after := b.Allow(id, limit, now); !ok {
+		return problem.New(problem.RateLimited, "the integration %q has reached its limit of %d webhooks per hour", id, limit).After(after)
+	}
+	if b.topic != nil {
 		b.unsent.Add(webhookCount{ID: id, Limit: limit})
 	}
-	return ok, after
+	return nil
 }
 
 // broadcast sends the number of each integration's allowed webhooks to the other nodes. Lost messages are not resent.

@@ -11,12 +11,9 @@ import (
 // channelOf fills in the integration's channel template. Variables come from the owner variables first, then
 // from the payload's top-level strings and numbers.
 func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
-	if in.Channel == "" {
-		return "", noChannel(in)
-	}
 	template, err := event.ParseTemplate(in.Channel)
 	if err != nil {
-		return "", noChannel(in).Because(err)
+		return "", noChannel(in, err)
 	}
 	var fields map[string]json.RawMessage
 	name, err := template.Fill(func(name string) (string, bool) {
@@ -34,18 +31,16 @@ func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 	return name, err
 }
 
-func noChannel(in event.Integration) *problem.Problem {
-	return problem.New(problem.ChannelUnset, "the integration %q has no channel for incoming events; ask an admin to set one", in.ID)
+// noChannel returns the problem for an integration whose channel is empty or cannot be parsed.
+func noChannel(in event.Integration, cause error) *problem.Problem {
+	return problem.New(problem.ChannelUnset, "the integration %q has no channel for incoming events; ask an admin to set one", in.ID).Because(cause)
 }
 
 // mayPublish checks that a channel matches the integration's template with the owner variables filled in.
 func mayPublish(in event.Integration, channel string) error {
-	if in.Channel == "" {
-		return noChannel(in)
-	}
 	pattern, err := event.ParsePattern(in.Channel)
 	if err != nil {
-		return noChannel(in).Because(err)
+		return noChannel(in, err)
 	}
 	vars, ok := pattern.Match(channel)
 	for name, v := range vars {

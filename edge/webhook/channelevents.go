@@ -55,8 +55,7 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 	if err != nil {
 		return nil, err
 	}
-	c.markVerified()
-	if err := h.spend(c, in); err != nil {
+	if err := h.admit(c, in); err != nil {
 		return nil, err
 	}
 	if err := event.CheckChannel(ev.Channel); err == nil { // ingest rejects invalid names
@@ -107,20 +106,15 @@ func (ev *channelEvent) readTime() error {
 	if len(ev.Timestamp) == 0 || string(ev.Timestamp) == "null" {
 		return nil
 	}
-	text, ok := scalar(ev.Timestamp)
-	if !ok {
+	var ok bool
+	if ev.stamp, ok = scalar(ev.Timestamp); !ok {
 		return problem.New(problem.TimestampInvalid, "timestamp must be an RFC 3339 time or Unix seconds")
 	}
-	ev.stamp = text
-	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
+	if seconds, err := strconv.ParseInt(ev.stamp, 10, 64); err == nil {
 		ev.at = time.Unix(seconds, 0)
-		return nil
+	} else if ev.at, err = time.Parse(time.RFC3339, ev.stamp); err != nil {
+		return problem.New(problem.TimestampInvalid, "timestamp %.40q is neither an RFC 3339 time nor Unix seconds", ev.stamp)
 	}
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return problem.New(problem.TimestampInvalid, "timestamp %.40q is neither an RFC 3339 time nor Unix seconds", text)
-	}
-	ev.at = at
 	return nil
 }
 

@@ -137,12 +137,13 @@ func (h *Handler) serve(steps func(context.Context, *call) (*response, error)) h
 			p := problem.Of(a.concealed)
 			verdict, detail = p.Code, auditDetail(c, p)
 		}
-		h.metrics.accepted(c.vendor, verdict, time.Since(start))
+		h.metrics.verdicts.WithLabelValues(c.vendor, verdict).Inc()
+		h.metrics.latency.Observe(time.Since(start).Seconds())
 		if c.verified || h.refusals.allow(c.from, c.now) {
 			h.audit(c, verdict, detail)
 		}
 		if a.first != "" {
-			h.recordAccepted(c, a)
+			h.note(c, "", func(b *event.Inbox) { b.TakenAt, b.Taken = c.now.UTC(), a.first })
 		}
 		a.write(w)
 	}

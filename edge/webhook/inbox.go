@@ -20,11 +20,6 @@ const (
 	inboxTimeout = 2 * time.Second
 )
 
-// recordAccepted records an accepted webhook in the integration's inbox.
-func (h *Handler) recordAccepted(c *call, a *response) {
-	h.note(c, "", func(b *event.Inbox) { b.TakenAt, b.Taken = c.now.UTC(), a.first })
-}
-
 // recordRejected records a rejected webhook in the integration's inbox, unless the cause is a server error.
 func (h *Handler) recordRejected(c *call, p *problem.Problem) {
 	if p.Status >= 500 {

@@ -3,7 +3,6 @@ package webhook
 import (
 	"cmp"
 	"errors"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -27,9 +26,4 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	}
 	reg = cmp.Or[prometheus.Registerer](reg, prometheus.NewRegistry())
 	return m, errors.Join(reg.Register(m.verdicts), reg.Register(m.latency))
-}
-
-func (m metrics) accepted(vendor, verdict string, took time.Duration) {
-	m.verdicts.WithLabelValues(vendor, verdict).Inc()
-	m.latency.Observe(took.Seconds())
 }

@@ -45,8 +45,7 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.markVerified()
-	if err := h.spend(c, in); err != nil {
+	if err := h.admit(c, in); err != nil {
 		return nil, err
 	}
 	if inbound.Body, err = h.checkedBody(receiver, inbound); err != nil {
@@ -129,14 +128,10 @@ func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	return &response{reply: []byte(text), concealed: lookupErr}, nil
 }
 
-// spend counts one webhook against the integration's hourly limit.
-func (h *Handler) spend(c *call, in event.Integration) error {
-	limit := cmp.Or(in.Limits.WebhooksPerHour, h.perHour[in.Vendor], h.cfg.PerHour)
-	ok, after := h.budgets.spend(in.ID, limit, c.now)
-	if ok {
-		return nil
-	}
-	return problem.New(problem.RateLimited, "the integration %q has reached its limit of %d webhooks per hour", in.ID, limit).After(after)
+// admit records that a webhook's signature is valid, and counts the webhook against the integration's hourly limit.
+func (h *Handler) admit(c *call, in event.Integration) error {
+	c.markVerified()
+	return h.budgets.spend(in.ID, cmp.Or(in.Limits.WebhooksPerHour, h.perHour[in.Vendor], h.cfg.PerHour), c.now)
 }
 
 func decodeFailed(err error) error {

@@ -133,8 +133,9 @@ func (r *Reader) publishNext(ctx context.Context, t *table) (done results, err e
 		return done, err
 	}
 	var age float64
-	for _, row := range rows {
-		age = max(age, row.Age)
+	seqs := make([]int64, len(rows))
+	for i, row := range rows {
+		age, seqs[i] = max(age, row.Age), row.Seq
 	}
 	r.update(func(s *state) { s.oldest = time.Now().Add(-time.Duration(age * float64(time.Second))) })
 	if len(rows) == 0 {
@@ -144,7 +145,7 @@ func (r *Reader) publishNext(ctx context.Context, t *table) (done results, err e
 	if err != nil {
 		return done, err
 	}
-	if err := t.claim(ctx, rows, position); err != nil {
+	if err := t.claim(ctx, seqs, position); err != nil {
 		return done, err
 	}
 	return r.publish(ctx, rows)

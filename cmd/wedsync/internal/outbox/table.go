@@ -80,15 +80,11 @@ func (t *table) pending(ctx context.Context) ([]row, error) {
 
 // claim stores the log's position in the rows. It lowers a position that is ahead of the log, as after a power cut or in a
 // new log. The claim is durable even if the database's commits are asynchronous.
-func (t *table) claim(ctx context.Context, rows []row, position uint64) error {
-	seqs := make([]int64, len(rows))
-	for i, r := range rows {
-		seqs[i] = r.Seq
-	}
+func (t *table) claim(ctx context.Context, seqs []int64, position uint64) error {
 	claimed, err := query(ctx, t, pgx.RowTo[int64], `
 		UPDATE wedsync.outbox SET log_position = least(log_position, $2)
 		WHERE seq = ANY($1) AND error IS NULL AND set_config('synchronous_commit', 'on', true) = 'on' RETURNING seq`, seqs, position)
-	if err == nil && len(claimed) < len(rows) {
+	if err == nil && len(claimed) < len(seqs) {
 		return errors.New("rows changed before they were claimed; if this persists, check for row-level security and for other readers of the table")
 	}
 	return err

@@ -34,18 +34,15 @@ func Plain(title string) string {
 
 // Column is a column of a table.
 type Column struct {
-	Title string
-	Field string // "" if the column is ignored
+	Title  string
+	Field  string // "" if the column is ignored
+	Chosen bool   // [Options.Columns] names the column
 
-	rank   int // of its title; the lowest is the most specific
-	chosen bool
+	rank int // of its title; the lowest is the most specific
 }
 
 // explicit is the rank of a column that [Options.Columns] maps.
 const explicit = 0
-
-// Chosen reports whether [Options.Columns] names the column.
-func (c Column) Chosen() bool { return c.chosen }
 
 // index returns the field and the rank of each known title.
 func index(titles map[string]string) map[string]Column {
@@ -65,7 +62,7 @@ func (t *Table) columns(header Row) []Column {
 	for i, c := range header.Cells {
 		title := strings.TrimSpace(c.Text)
 		if field, ok := t.options.Columns[title]; ok {
-			all[i] = Column{Field: field, rank: explicit, chosen: true}
+			all[i] = Column{Field: field, rank: explicit, Chosen: true}
 		} else {
 			all[i] = t.byTitle[Plain(title)]
 		}

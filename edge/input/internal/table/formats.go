@@ -158,7 +158,7 @@ func readSheet(f *excelize.File, sheet string) (rows []Row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	old := props.Date1904 != nil && *props.Date1904
+	since1904 := props.Date1904 != nil && *props.Date1904
 	var g grid
 	for line := 1; shown.Next() && stored.Next(); line++ {
 		texts, err := shown.Columns()
@@ -173,10 +173,7 @@ func readSheet(f *excelize.File, sheet string) (rows []Row, err error) {
 		for i, text := range texts {
 			r.Cells[i] = Cell{text, text}
 			if i < len(raws) {
-				r.Cells[i] = Cell{expandNumber(text, raws[i]), raws[i]}
-				if old && text != raws[i] {
-					r.Cells[i].Raw = since1900(raws[i])
-				}
+				r.Cells[i] = excelCell(text, raws[i], since1904)
 			}
 		}
 		if err := g.add(r); err != nil {
@@ -186,21 +183,16 @@ func readSheet(f *excelize.File, sheet string) (rows []Row, err error) {
 	return g.rows, nil
 }
 
-// since1900 converts a date serial from the 1904 system, which old Macs use, to the 1900 system.
-func since1900(raw string) string {
+// excelCell returns a cell of a workbook. It undoes the scientific notation that Excel uses for long numbers, such as phone
+// numbers, in narrow columns. If since1904 is set, it converts a date serial from the system of old Macs to the 1900 system.
+func excelCell(text, raw string, since1904 bool) Cell {
+	c := Cell{text, raw}
 	n, err := strconv.ParseFloat(raw, 64)
-	if err != nil {
-		return raw
+	if err == nil && strings.Contains(text, "E+") {
+		c.Text = strconv.FormatFloat(n, 'f', -1, 64)
 	}
-	return strconv.FormatFloat(n+1462, 'f', -1, 64)
-}
-
-// expandNumber undoes the scientific notation that Excel uses for long numbers, such as phone numbers, in
-// narrow columns.
-func expandNumber(text, raw string) string {
-	n, err := strconv.ParseFloat(raw, 64)
-	if err != nil || !strings.Contains(text, "E+") {
-		return text
+	if err == nil && since1904 && text != raw {
+		c.Raw = strconv.FormatFloat(n+1462, 'f', -1, 64)
 	}
-	return strconv.FormatFloat(n, 'f', -1, 64)
+	return c
 }
