@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 type analyticsCmd struct {
@@ -29,8 +30,8 @@ Example:
     wedsync analytics migrate --clickhouse clickhouse://admin:secret@ch1:9000/wedsync --set clickhouse.cluster=main`
 }
 
-func (c analyticsMigrateCmd) Run(ctx context.Context, p printer, w world) error {
-	return c.withStore(ctx, w, func(s *analytics.Store) error {
+func (analyticsMigrateCmd) Run(ctx context.Context, cfg node.Config, p printer) error {
+	return withStore(ctx, cfg, func(s *analytics.Store) error {
 		before, err := s.SchemaStatus(ctx)
 		if err != nil {
 			return err
@@ -57,8 +58,8 @@ Example:
     wedsync analytics status --clickhouse clickhouse://reader:secret@ch1:9000/wedsync`
 }
 
-func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
-	return c.withStore(ctx, w, func(s *analytics.Store) error {
+func (analyticsStatusCmd) Run(ctx context.Context, cfg node.Config, p printer) error {
+	return withStore(ctx, cfg, func(s *analytics.Store) error {
 		status, err := s.SchemaStatus(ctx)
 		if err != nil {
 			return err
@@ -77,8 +78,8 @@ func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
 }
 
 // withStore opens the configured ClickHouse, calls do with it, and closes it.
-func (c configFlags) withStore(ctx context.Context, w world, do func(*analytics.Store) error) error {
-	return c.withClickHouse(ctx, w, false, func(at clickHouse) error {
+func withStore(ctx context.Context, cfg node.Config, do func(*analytics.Store) error) error {
+	return withClickHouse(ctx, cfg, false, func(at clickHouse) error {
 		store, err := analytics.Open(ctx, at.writer, analytics.OnCluster(at.cluster))
 		if err != nil {
 			return fmt.Errorf("clickhouse: %w", err)

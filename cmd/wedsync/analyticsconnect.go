@@ -30,11 +30,7 @@ func (c clickHouse) readingDSN() string { return cmp.Or(c.analyst, c.writer) }
 
 // withClickHouse calls do with the configured ClickHouse. It starts the embedded engine for the call, unless share is
 // set and a node runs that engine.
-func (c configFlags) withClickHouse(ctx context.Context, w world, share bool, do func(clickHouse) error) (err error) {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
+func withClickHouse(ctx context.Context, cfg node.Config, share bool, do func(clickHouse) error) (err error) {
 	switch ch := cfg.ClickHouse; {
 	case ch.DSN != node.ClickHouseAuto && ch.DSN != node.ClickHouseEmbedded && ch.DSN != node.ClickHouseOff, share && ch.AnalystDSN != "":
 		return do(clickHouse{writer: ch.DSN, analyst: ch.AnalystDSN, cluster: ch.Cluster})
@@ -98,8 +94,8 @@ type connection struct {
 	Database string `json:"database"`
 }
 
-func (c analyticsConnectCmd) Run(ctx context.Context, p printer, w world) error {
-	return c.withClickHouse(ctx, w, true, func(at clickHouse) error {
+func (analyticsConnectCmd) Run(ctx context.Context, cfg node.Config, p printer) error {
+	return withClickHouse(ctx, cfg, true, func(at clickHouse) error {
 		u, err := url.Parse(at.readingDSN())
 		if err != nil {
 			return errors.New("the ClickHouse address cannot be parsed") // err would quote the password

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/sheet"
 )
 
@@ -40,7 +41,7 @@ Examples:
 // maxQueryBytes is ClickHouse's default limit for the text of a query.
 const maxQueryBytes = 256 << 10
 
-func (c analyticsQueryCmd) Run(ctx context.Context, p printer, w world) error {
+func (c analyticsQueryCmd) Run(ctx context.Context, cfg node.Config, p printer, w world) error {
 	if c.SQL == "-" {
 		text, err := io.ReadAll(io.LimitReader(w.stdin, maxQueryBytes+1))
 		if err != nil {
@@ -58,7 +59,7 @@ func (c analyticsQueryCmd) Run(ctx context.Context, p printer, w world) error {
 	case c.Timeout < 0 || c.MaxRows < 0:
 		return usageError{fmt.Errorf("--timeout is %v and --max-rows is %d; neither may be negative", c.Timeout, c.MaxRows)}
 	}
-	return c.withClickHouse(ctx, w, true, func(at clickHouse) error {
+	return withClickHouse(ctx, cfg, true, func(at clickHouse) error {
 		store, err := analytics.Open(ctx, at.readingDSN())
 		if err != nil {
 			return err

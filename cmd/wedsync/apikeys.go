@@ -39,18 +39,11 @@ func (keysListCmd) Run(ctx context.Context, node *client, p printer) error {
 		return p.result(items, "no API keys except the admin key")
 	}
 	return list(p, items, []string{"id", "name", "scopes", "owner", "channels", "expires", "last used", "created by", "created"}, func(k access.Key) []string {
+		scopes := strings.Join(convert(k.Scopes, func(s access.Scope) string { return string(s) }), " ")
 		return []string{
-			k.ID, strings.TrimSpace(k.Name + " " + k.Email), scopesText(k.Scopes), variables(k.Owner), strings.Join(k.Channels, " "), cmp.Or(clock(k.ExpiresAt), "never"), cmp.Or(clock(k.LastUsedAt), "never"), k.CreatedBy, clock(k.CreatedAt),
+			k.ID, strings.TrimSpace(k.Name + " " + k.Email), scopes, variables(k.Owner), strings.Join(k.Channels, " "), cmp.Or(clock(k.ExpiresAt), "never"), cmp.Or(clock(k.LastUsedAt), "never"), k.CreatedBy, clock(k.CreatedAt),
 		}
 	})
-}
-
-func scopesText(scopes []access.Scope) string {
-	texts := make([]string, len(scopes))
-	for i, s := range scopes {
-		texts[i] = string(s)
-	}
-	return strings.Join(texts, " ")
 }
 
 type keysCreateCmd struct {
@@ -82,11 +75,10 @@ type createdKey struct {
 func (c keysCreateCmd) Run(ctx context.Context, node *client, p printer) error {
 	k := access.Key{Name: c.Name, Scopes: c.Scope, Owner: c.Owner, Channels: c.Channel}
 	if c.Expires != "" {
-		at, err := parseExpiry(c.Expires, time.Now())
-		if err != nil {
-			return usageError{err}
+		var err error
+		if k.ExpiresAt, err = parseExpiry(c.Expires); err != nil {
+			return usageError{fmt.Errorf("--expires %q must be an RFC 3339 time or a duration such as 90d", c.Expires)}
 		}
-		k.ExpiresAt = at
 	}
 	made, text, err := fetchJSON[createdKey](ctx, node, http.MethodPost, "/api/keys", nil, k)
 	if err != nil {
@@ -96,15 +88,11 @@ func (c keysCreateCmd) Run(ctx context.Context, node *client, p printer) error {
 }
 
 // parseExpiry parses an RFC 3339 time, or a duration that is added to now.
-func parseExpiry(text string, now time.Time) (time.Time, error) {
+func parseExpiry(text string) (time.Time, error) {
 	if d, err := event.ParseSpan(text); err == nil {
-		return now.Add(d).UTC().Truncate(time.Second), nil
+		return time.Now().Add(d).UTC().Truncate(time.Second), nil
 	}
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return at, fmt.Errorf("--expires %q must be an RFC 3339 time or a duration such as 90d", text)
-	}
-	return at, nil
+	return time.Parse(time.RFC3339, text)
 }
 
 type keysRevokeCmd struct {
@@ -135,10 +123,7 @@ func (keysScopesCmd) Run(p printer) error {
 		Allows  string       `json:"allows"`
 		Unbound bool         `json:"unbound,omitempty"`
 	}
-	items := []scope{}
-	for _, k := range access.Scopes() {
-		items = append(items, scope(k))
-	}
+	items := convert(access.Scopes(), func(k access.ScopeKind) scope { return scope(k) })
 	return list(p, items, []string{"scope", "for owner keys", "permission"}, func(k scope) []string {
 		bound := "yes"
 		if k.Unbound {

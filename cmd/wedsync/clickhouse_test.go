@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/demo"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -158,7 +159,7 @@ func TestReceiptsReachClickHouse(t *testing.T) {
 			t.Fatalf("%s: %+v, %v", status, sent, err)
 		}
 	}
-	var traced tracedDelivery
+	var traced api.Delivered
 	testkit.Eventually(t, "two receipts", func() (result, bool) {
 		shown := d.run("deliveries", "show", id, "--json") // fails until the attempt is recorded
 		return shown, json.Unmarshal([]byte(shown.out), &traced) == nil && len(traced.Receipts) == 2

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -81,7 +82,7 @@ func TestClusterKeyRotatesWithoutDowntime(t *testing.T) {
 		n.ready()
 	}
 	a, b, c := nodes[0], nodes[1], nodes[2]
-	seen := func(by *childNode) (all []member) {
+	seen := func(by *childNode) (all []api.Member) {
 		if err := json.Unmarshal([]byte(by.do("members", "--json")), &all); err != nil {
 			t.Fatal(err)
 		}
@@ -90,9 +91,9 @@ func TestClusterKeyRotatesWithoutDowntime(t *testing.T) {
 		}
 		return all
 	}
-	up := func() ([][]member, bool) {
+	up := func() ([][]api.Member, bool) {
 		all, byB, byC := seen(a), seen(b), seen(c)
-		return [][]member{all, byB, byC}, len(all) == 3 && reflect.DeepEqual(all, byB) && reflect.DeepEqual(all, byC) && !slices.ContainsFunc(all, func(m member) bool {
+		return [][]api.Member{all, byB, byC}, len(all) == 3 && reflect.DeepEqual(all, byB) && reflect.DeepEqual(all, byC) && !slices.ContainsFunc(all, func(m api.Member) bool {
 			return m.State != "up" || m.Log != "leader" && m.Log != "replica"
 		})
 	}

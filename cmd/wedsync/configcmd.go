@@ -4,6 +4,8 @@ import (
 	_ "embed"
 	"io"
 	"path/filepath"
+
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 // exampleConfig describes every setting, with its default.
@@ -23,11 +25,7 @@ func (configCheckCmd) Help() string {
 location. The exit code is 0 if the configuration is valid and 2 if it is invalid.`
 }
 
-func (c configCheckCmd) Run(w world, p printer) error {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
+func (configCheckCmd) Run(cfg node.Config, p printer) error {
 	data, err := filepath.Abs(cfg.Data)
 	if err != nil {
 		return err

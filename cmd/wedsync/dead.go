@@ -19,14 +19,6 @@ type deadCmd struct {
 	Discard deadDiscardCmd `cmd:"" help:"Delete dead letters permanently."`
 }
 
-// deadLetter is one item of GET /api/dead-letters.
-type deadLetter = export.DeadLetter
-
-type deadPage struct {
-	Items []deadLetter `json:"items"`
-	Next  uint64       `json:"next"` // cursor of the next page; 0 on the last page
-}
-
 // deadFilter selects dead letters.
 type deadFilter struct {
 	Integration string `help:"Filter by integration." placeholder:"ID"`
@@ -54,21 +46,17 @@ type deadListCmd struct {
 
 func (c deadListCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := c.fields()
-	query.Set("limit", c.pageSize())
 	if c.After > 0 {
 		query.Set("after", count(c.After))
 	}
-	if c.CSV {
-		return printCSV[deadPage](ctx, p, node, "/api/dead-letters", query, c.Limit, export.DeadLetters())
-	}
 	head := []string{"seq", "failed", "integration", "type", "channel", "attempts", "reason", "detail"}
-	return printPage[deadPage](ctx, p, node, "/api/dead-letters", query, "no dead letters", head, func(d deadLetter) []string {
+	return search[export.DeadLetter]{"/api/dead-letters", "no dead letters", export.DeadLetters(), head, func(d export.DeadLetter) []string {
 		l := &d.Letter
 		return []string{
 			count(d.Seq), clock(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
 			strconv.Itoa(len(l.Attempts)), l.Reason, short(l.Detail, 60),
 		}
-	})
+	}}.print(ctx, node, p, c.listFlags, query)
 }
 
 type deadShowCmd struct {
@@ -121,7 +109,7 @@ func (c deadDiscardCmd) Run(ctx context.Context, node *client, p printer) error 
 // eachDead applies an action to each dead letter, and stops at the first error. done says what the action has done.
 func eachDead(ctx context.Context, node *client, p printer, seqs []uint64, method, action, done string) error {
 	for _, seq := range seqs {
-		answer, text, err := fetchJSON[replayedDead](ctx, node, method, fmt.Sprintf("/api/dead-letters/%d%s", seq, action), nil, nil)
+		answer, text, err := fetchJSON[api.ReplayedOne](ctx, node, method, fmt.Sprintf("/api/dead-letters/%d%s", seq, action), nil, nil)
 		if err != nil {
 			return fmt.Errorf("dead letter %d: %w", seq, err)
 		}
@@ -138,9 +126,6 @@ func eachDead(ctx context.Context, node *client, p printer, seqs []uint64, metho
 	}
 	return nil
 }
-
-// replayedDead is the result of replaying one dead letter, or of a dry run.
-type replayedDead = api.ReplayedOne
 
 // replayAll replays every page of matching dead letters.
 func (c deadReplayCmd) replayAll(ctx context.Context, node *client, p printer) error {
@@ -176,30 +161,25 @@ func (c deadReplayCmd) replayAll(ctx context.Context, node *client, p printer) e
 		}
 		body["after"] = page.Next
 	}
-	if !p.json {
-		if err := c.showReplayed(p, rows, len(rows)-failed-superseded, superseded); err != nil {
+	if len(rows) > 0 && !p.json {
+		if err := p.table([]string{"seq", "integration", "reason", "result"}, rows); err != nil {
 			return err
 		}
 	}
+	p.note(c.summary(len(rows)-failed-superseded, superseded))
 	if failed > 0 {
 		return fmt.Errorf("%d of %d dead letters could not be replayed and were kept", failed, len(rows))
 	}
 	return nil
 }
 
-func (c deadReplayCmd) showReplayed(p printer, rows [][]string, sent, superseded int) error {
-	if len(rows) > 0 {
-		if err := p.table([]string{"seq", "integration", "reason", "result"}, rows); err != nil {
-			return err
-		}
-	}
-	message := "%d replayed"
+func (c deadReplayCmd) summary(sent, superseded int) string {
+	text := fmt.Sprint(sent, " replayed")
 	if c.DryRun {
-		message = "%d would be replayed"
+		text = fmt.Sprint(sent, " would be replayed")
 	}
 	if superseded > 0 {
-		message += fmt.Sprintf(", %d superseded", superseded)
+		text += fmt.Sprintf(", %d superseded", superseded)
 	}
-	p.say(message, sent)
-	return nil
+	return text
 }

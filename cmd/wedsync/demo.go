@@ -114,20 +114,16 @@ func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string)
 	if err != nil {
 		return nil, err
 	}
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		if clickhouse == node.ClickHouseOff || n.Analytics() != nil {
-			return n, nil
-		}
+	for clickhouse != node.ClickHouseOff && n.Analytics() == nil {
 		select {
-		case <-tick.C:
+		case <-time.After(10 * time.Millisecond):
 		case <-n.Done():
 			return nil, n.Close()
 		case <-ctx.Done():
 			return nil, errors.Join(fmt.Errorf("ClickHouse did not start: %w", ctx.Err()), n.Close())
 		}
 	}
+	return n, nil
 }
 
 // demoClient returns what the demo needs to call n as an external client.

@@ -97,11 +97,8 @@ func configured(t *testing.T, name, file string, args []string, environ map[stri
 	if _, err := parser.Parse(args); err != nil {
 		t.Fatalf("%s: %v: %v", name, args, err)
 	}
-	flags, err := c.Serve.values()
-	if err != nil {
-		t.Fatalf("%s: %v", name, err)
-	}
-	cfg, err := node.ReadConfig(file, list, flags)
+	c.Serve.Config = file
+	cfg, err := c.Serve.ProvideConfig(world{environ: list})
 	if err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}

@@ -41,8 +41,7 @@ func tuneGC(ctx context.Context) {
 	heap := []metrics.Sample{
 		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
+	tick := time.Tick(time.Second)
 	pace := pace{}
 	looked, before := time.Now(), uint64(0)
 	for set := 0; ; {
@@ -59,7 +58,7 @@ func tuneGC(ctx context.Context) {
 			looked, before = time.Now(), total
 		}
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return
 		}

@@ -38,37 +38,6 @@ func integrationPath(id, action string) string {
 	return strings.TrimSuffix("/api/integrations/"+url.PathEscape(id)+"/"+action, "/")
 }
 
-// page is one page of an API list.
-type page[T any] struct {
-	Items []T    `json:"items"`
-	Next  string `json:"next"` // cursor of the next page; empty on the last page
-}
-
-// fetchAll fetches every page of a list.
-func fetchAll[T any](ctx context.Context, c *client, path string) ([]T, error) {
-	items, query := []T{}, url.Values{}
-	for {
-		part, _, err := fetchJSON[page[T]](ctx, c, http.MethodGet, path, query, nil)
-		if err != nil {
-			return nil, err
-		}
-		items = append(items, part.Items...)
-		if part.Next == "" {
-			return items, nil
-		}
-		query.Set("after", part.Next)
-	}
-}
-
-// listAll fetches every page at path and prints the items with list.
-func listAll[T any](ctx context.Context, node *client, p printer, path string, head []string, row func(T) []string) error {
-	items, err := fetchAll[T](ctx, node, path)
-	if err != nil {
-		return err
-	}
-	return list(p, items, head, row)
-}
-
 // listedIntegration is an integration as the API shows it.
 type listedIntegration struct {
 	event.Integration

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/loadtest/load/people"
@@ -40,14 +39,13 @@ func printPeople(p printer, off, on people.Result) error {
 	if p.json {
 		return p.line(map[string]people.Result{"withoutReminders": off, "withReminders": on})
 	}
-	row := func(what string, a, b int) []string { return []string{what, strconv.Itoa(a), strconv.Itoa(b)} }
 	return p.table([]string{"", "without reminders", "with reminders"}, [][]string{
-		row("suppliers", off.People, on.People),
-		row("stale 24 h before", off.Stale, on.Stale),
-		row("unconfirmed 24 h before", off.Unconfirmed, on.Unconfirmed),
-		row("of those, reported to the planner", off.Told, on.Told),
-		row("missed without the planner being told", off.Missed, on.Missed),
-		row("reminders sent", off.Reminders, on.Reminders),
-		row("requests to call", off.Calls, on.Calls),
+		numbers("suppliers", off.People, on.People),
+		numbers("stale 24 h before", off.Stale, on.Stale),
+		numbers("unconfirmed 24 h before", off.Unconfirmed, on.Unconfirmed),
+		numbers("of those, reported to the planner", off.Told, on.Told),
+		numbers("missed without the planner being told", off.Missed, on.Missed),
+		numbers("reminders sent", off.Reminders, on.Reminders),
+		numbers("requests to call", off.Calls, on.Calls),
 	})
 }

@@ -26,12 +26,7 @@ Example:
     wedsync log serve --config /etc/wedsync.yaml --backup /backup/last`
 }
 
-func (c logServeCmd) Run(ctx context.Context, p printer, w world) error {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
-	cfg.Logger = newLogger(w, cfg.Logging)
+func (c logServeCmd) Run(ctx context.Context, cfg node.Config, p printer, w world) error {
 	useLog := func(use func(*journal.Journal) error) error {
 		return dataFolder(cfg.Data).Write(func() error { return node.UseSharedLog(ctx, cfg, use) })
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -84,33 +85,24 @@ func readManifest(text []byte) (manifest, error) {
 	s := manifest{places: map[string]place{}}
 	for _, d := range docs {
 		for i, in := range d.Value.Integrations {
-			at := place{d.Lines, fmt.Sprintf("integrations[%d]", i)}
-			if err := s.note(at, kindIntegration, in.ID, event.CheckID(in.ID)); err != nil {
-				return s, err
-			}
+			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("integrations[%d]", i)}, kindIntegration, in.ID, event.CheckID(in.ID)))
 		}
 		for i, m := range d.Value.Mappings {
-			at := place{d.Lines, fmt.Sprintf("mappings[%d]", i)}
-			if err := s.note(at, kindMapping, m.ID, registry.CheckMapping(m)); err != nil {
-				return s, err
-			}
+			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("mappings[%d]", i)}, kindMapping, m.ID, registry.CheckMapping(m)))
 		}
 		for i, read := range d.Value.EventTypes {
 			t := read.Type
 			t.Schema, t.Example = read.Schema.RawMessage, read.Example.RawMessage
-			at := place{d.Lines, fmt.Sprintf("eventTypes[%d]", i)}
-			if err := s.note(at, kindEventType, t.Name, t.Validate()); err != nil {
-				return s, err
-			}
+			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("eventTypes[%d]", i)}, kindEventType, t.Name, t.Validate()))
 			s.EventTypes = append(s.EventTypes, t)
 		}
 		s.Integrations = append(s.Integrations, d.Value.Integrations...)
 		s.Mappings = append(s.Mappings, d.Value.Mappings...)
 	}
-	if len(s.places) == 0 {
-		return s, errors.New("the file contains no integrations, mappings or event types")
+	if err == nil && len(s.places) == 0 {
+		err = errors.New("the file contains no integrations, mappings or event types")
 	}
-	return s, nil
+	return s, err
 }
 
 // note records the location of an entry. If wrong is not nil or the entry is a duplicate, it returns an error

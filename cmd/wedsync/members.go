@@ -16,9 +16,6 @@ type membersCmd struct {
 	Remove membersRemoveCmd `cmd:"" help:"Remove a core node that will not return from the log's quorum."`
 }
 
-// member is a node as the API shows it.
-type member = api.Member
-
 type membersListCmd struct{ nodeFlags }
 
 func (membersListCmd) Help() string {
@@ -40,7 +37,7 @@ Examples:
 
 func (membersListCmd) Run(ctx context.Context, node *client, p printer) error {
 	head := []string{"name", "roles", "state", "shards", "log", "lag", "version", "gossip", "http", "started", "troubles"}
-	return listAll(ctx, node, p, "/api/cluster/members", head, func(m member) []string {
+	return listAll(ctx, node, p, "/api/cluster/members", head, func(m api.Member) []string {
 		at := orZero(m.Addresses)
 		return []string{
 			m.Name, strings.Join(m.Roles, ","), m.State, strconv.Itoa(len(m.Shards)), m.Log, count(m.Lag), m.Version, at.Gossip, at.HTTP, clock(m.StartedAt), brief(m.Troubles),

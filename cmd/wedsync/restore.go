@@ -41,14 +41,9 @@ Example:
     wedsync log restore --from /backup/monday --data /var/lib/wedsync`
 }
 
-func (c logRestoreCmd) Run(ctx context.Context, p printer, w world) error {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
-	cfg.Logger = newLogger(w, cfg.Logging)
+func (c logRestoreCmd) Run(ctx context.Context, cfg node.Config, p printer, w world) error {
 	var r restoreResult
-	err = dataFolder(cfg.Data).Write(func() (err error) {
+	err := dataFolder(cfg.Data).Write(func() (err error) {
 		r.Manifest, err = node.Restore(ctx, cfg, c.From, journal.Restore{
 			Open:      func(file string) (io.ReadCloser, error) { return os.Open(filepath.Join(c.From, file)) }, // #nosec G304 -- the operator chooses the folder
 			UsedSince: c.UsedSince, NothingMissing: c.NothingMissing, Missing: func(gap journal.Gap) { r.Missing = &gap },

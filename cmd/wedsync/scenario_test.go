@@ -15,6 +15,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/export"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -262,7 +264,7 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 	if out := d.do("dead", "--after", seq); out != "no dead letters\n" {
 		t.Errorf("behind the last: %s", out)
 	}
-	var shown deadLetter
+	var shown export.DeadLetter
 	if d.read(&shown, "dead", "show", seq); len(shown.Letter.Attempts) == 0 || len(shown.Letter.Delivery.Body) == 0 {
 		t.Errorf("show: %+v", shown)
 	}
@@ -292,9 +294,9 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 }
 
 // waitDead waits until there are at least count dead letters.
-func (d *desk) waitDead(count int) deadPage {
+func (d *desk) waitDead(count int) page[export.DeadLetter] {
 	d.t.Helper()
-	return testkit.Eventually(d.t, fmt.Sprint(count, " dead letters"), func() (page deadPage, ok bool) {
+	return testkit.Eventually(d.t, fmt.Sprint(count, " dead letters"), func() (page page[export.DeadLetter], ok bool) {
 		d.read(&page, "dead")
 		return page, len(page.Items) >= count
 	})
@@ -335,7 +337,7 @@ func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	if out := d.do("dead", "replay", "--all", "--integration=sim-studiocloud", "--since=1h", "--dry-run"); !strings.Contains(out, "http_422") || !strings.HasSuffix(out, "3 would be replayed\n") {
 		t.Errorf("a dry run: %s", out)
 	}
-	var found struct{ Items []replayedDead }
+	var found struct{ Items []api.ReplayedOne }
 	if d.read(&found, "dead", "replay", "--all"); len(found.Items) != 3 || found.Items[0].Problem != "" {
 		t.Errorf("replayed: %+v", found)
 	}

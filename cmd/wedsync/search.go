@@ -24,26 +24,8 @@ type findFlags struct {
 
 // query builds a URL query from the flags and filters, omitting empty values.
 func (f findFlags) query(filters map[string]string) url.Values {
-	filters["limit"], filters["since"], filters["until"], filters["after"] = f.pageSize(), f.Since, f.Until, f.After
+	filters["since"], filters["until"], filters["after"] = f.Since, f.Until, f.After
 	return queryOf(filters)
-}
-
-// printPage fetches one page and prints it as JSON, or as a table whose rows come from row. It prints none if the page is
-// empty. P is the type of the list's pages.
-func printPage[P cursorPage[T], T any](ctx context.Context, p printer, node *client, path string, query url.Values, none string, head []string, row func(T) []string) error {
-	part, text, err := fetchJSON[P](ctx, node, http.MethodGet, path, query, nil)
-	if err != nil {
-		return err
-	}
-	items, next := part.split()
-	if p.json || len(items) == 0 {
-		return p.result(text, "%s", none)
-	}
-	if err := list(p, items, head, row); err != nil || next == "" {
-		return err
-	}
-	p.say("more: --after %s", plain(next))
-	return nil
 }
 
 type auditCmd struct {
@@ -69,13 +51,10 @@ Examples:
 
 func (c auditCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := c.query(map[string]string{"actor": c.Actor, "action": c.Action, "target": c.Target, "outcome": c.Outcome})
-	if c.CSV {
-		return printCSV[page[analytics.AuditRow]](ctx, p, node, "/api/audit", query, c.Limit, export.Audit())
-	}
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
-	return printPage[page[analytics.AuditRow]](ctx, p, node, "/api/audit", query, "nothing found", head, func(r analytics.AuditRow) []string {
+	return search[analytics.AuditRow]{"/api/audit", "nothing found", export.Audit(), head, func(r analytics.AuditRow) []string {
 		return []string{clock(r.At), r.Actor, r.Action, r.Target, r.Outcome, r.From, short(r.Detail, 60)}
-	})
+	}}.print(ctx, node, p, c.listFlags, query)
 }
 
 type deliveriesCmd struct {
@@ -132,15 +111,12 @@ func (c deliveriesListCmd) Run(ctx context.Context, node *client, p printer) err
 	query := c.query(map[string]string{
 		"channel": c.Channel, "integration": c.Integration, "eventId": c.Event, "weddingId": c.Wedding, "outcome": c.Outcome,
 	})
-	if c.CSV {
-		return printCSV[page[analytics.DeliveryRow]](ctx, p, node, "/api/deliveries", query, c.Limit, export.Deliveries())
-	}
 	head := []string{"id", "finished", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
-	return printPage[page[analytics.DeliveryRow]](ctx, p, node, "/api/deliveries", query, "nothing found", head, func(d analytics.DeliveryRow) []string {
+	return search[analytics.DeliveryRow]{"/api/deliveries", "nothing found", export.Deliveries(), head, func(d analytics.DeliveryRow) []string {
 		return []string{
 			d.ID, clock(d.FinishedAt), string(d.Outcome), d.Integration, d.EventType, d.Channel, d.EventID, strconv.Itoa(d.Attempts), took(d.Latency), d.Reason,
 		}
-	})
+	}}.print(ctx, node, p, c.listFlags, query)
 }
 
 func took(d event.Duration) string { return time.Duration(d).Round(time.Millisecond / 10).String() }
@@ -158,14 +134,11 @@ Example:
     wedsync deliveries show dlv_0123456789abcdef0123456789abcdef`
 }
 
-// tracedDelivery is the response of GET /api/deliveries/{id}.
-type tracedDelivery = api.Delivered
-
 func (c deliveriesShowCmd) Run(ctx context.Context, node *client, p printer) error {
-	return render(ctx, node, p, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil, func(d tracedDelivery) error { return printDelivery(p, d) })
+	return render(ctx, node, p, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil, func(d api.Delivered) error { return printDelivery(p, d) })
 }
 
-func printDelivery(p printer, d tracedDelivery) error {
+func printDelivery(p printer, d api.Delivered) error {
 	if len(d.Ends) == 0 {
 		p.say("pending")
 	}

@@ -12,8 +12,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/rs/zerolog"
-
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
@@ -57,13 +55,14 @@ the node logs which other changes need a restart. If the node runs in a terminal
 // wordStart matches where kong puts a hyphen when it derives a flag from the name of a field.
 var wordStart = regexp.MustCompile(`\B[A-Z]`)
 
-// values returns the configuration keys that the flags set.
-func (c configFlags) values() ([]node.Flag, error) {
+// ProvideConfig builds the configuration from the file, the environment and the flags. It lets kong pass a node.Config to
+// the Run method of a command that embeds configFlags.
+func (c configFlags) ProvideConfig(w world) (node.Config, error) {
 	var values []node.Flag
 	for _, set := range c.Set {
 		key, value, ok := strings.Cut(set, "=")
 		if !ok {
-			return nil, usageError{fmt.Errorf("--set %s: expected KEY=VALUE, such as --set http.addr=127.0.0.1:8080", set)}
+			return node.Config{}, usageError{fmt.Errorf("--set %s: expected KEY=VALUE, such as --set http.addr=127.0.0.1:8080", set)}
 		}
 		values = append(values, node.Flag{Key: key, Value: value, Name: "--set"})
 	}
@@ -73,26 +72,14 @@ func (c configFlags) values() ([]node.Flag, error) {
 			values = append(values, node.Flag{Key: key, Value: fmt.Sprint(value.Elem()), Name: "--" + name})
 		}
 	}
-	return values, nil
+	cfg, err := node.ReadConfig(c.Config, w.environ, values)
+	cfg.Logger = newLogger(w, cfg.Logging)
+	return cfg, err
 }
 
-// load builds the configuration from the file, the environment and the flags.
-func (c configFlags) load(w world) (node.Config, error) {
-	flags, err := c.values()
-	if err != nil {
-		return node.Config{}, err
-	}
-	return node.ReadConfig(c.Config, w.environ, flags)
-}
-
-func (c serveCmd) Run(ctx context.Context, w world) error {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
+func (c serveCmd) Run(ctx context.Context, cfg node.Config, w world) error {
 	go tuneGC(ctx)
 	hangup := hangups(w)
-	cfg.Logger = newLogger(w, cfg.Logging)
 	defer func() {
 		if err := dataFolder(cfg.Data).HandOver(); err != nil {
 			cfg.Logger.Warn().Err(err).Msg("files in the data folder still belong to root")
@@ -114,7 +101,11 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 	for {
 		select {
 		case <-hangup:
-			c.reload(w, n, cfg.Logger)
+			if changed, err := c.ProvideConfig(w); err != nil {
+				cfg.Logger.Error().Err(err).Msg("configuration is invalid and was not reloaded")
+			} else {
+				n.Reload(changed)
+			}
 			continue
 		case <-ctx.Done():
 		case <-n.Done(): // an essential component stopped
@@ -132,16 +123,6 @@ func hangups(w world) <-chan os.Signal {
 		signal.Notify(c, syscall.SIGHUP)
 	}
 	return c
-}
-
-// reload reads the configuration again and applies it to n.
-func (c serveCmd) reload(w world, n *node.Node, log zerolog.Logger) {
-	cfg, err := c.load(w)
-	if err != nil {
-		log.Error().Err(err).Msg("configuration is invalid and was not reloaded")
-		return
-	}
-	n.Reload(cfg)
 }
 
 // writeReadyFile waits until the node is ready, and then writes its URL to path.

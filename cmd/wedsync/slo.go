@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -51,7 +52,7 @@ Examples:
 func (c sloCmd) Run(ctx context.Context, node *client, p printer) error {
 	if c.CSV {
 		if p.json || c.Watch != 0 {
-			return errCSVAlone
+			return usageError{errors.New("use --csv without --json and --watch")}
 		}
 		c.Limit = cmp.Or(c.Limit, -1)
 	}

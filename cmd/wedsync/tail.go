@@ -94,19 +94,15 @@ type tail struct {
 // show prints the last events of channels.
 func (t *tail) show(ctx context.Context, conn *wsclient.Client, channels []string, last int) error {
 	for _, channel := range channels {
-		if pattern, err := event.ParsePattern(channel); err != nil || !pattern.IsChannel() {
+		if event.CheckChannel(channel) != nil {
 			return usageError{fmt.Errorf("%s is a pattern, and patterns have no history; --no-follow requires a channel", channel)}
 		}
 		if _, err := t.history(ctx, conn, channel, last); err != nil {
 			return err
 		}
 	}
-	select {
-	case err := <-t.ended:
-		return err
-	default:
-		return nil
-	}
+	t.end(nil) // unless printing has failed
+	return <-t.ended
 }
 
 func (t *tail) follow(ctx context.Context, conn *wsclient.Client, channel string, last int) error {
