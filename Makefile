@@ -215,7 +215,7 @@ check: deps-go ## Run the short tests of the edited packages and those that impo
 	$(edited)
 	$(call gotest,-short -p 4 -timeout=10m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$$edited))
 
-test: needs ## Test every package with real JetStream, ClickHouse, SDKs and a browser
+test: needs ## Test every package with real JetStream, ClickHouse, PostgreSQL, SDKs and a browser
 	@! git grep -nE '^(<<<<<<<|>>>>>>>) ' || { echo 'make: remove the merge conflict markers above' >&2; exit 1; }
 	$(MAKE) --silent --jobs build deps
 	$(in-memory)
