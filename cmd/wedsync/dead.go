@@ -56,7 +56,7 @@ func (c deadListCmd) Run(ctx context.Context, node *client, p printer) error {
 			count(d.Seq), clock(l.DiedAt), l.Delivery.Integration, l.Event.Type, l.Event.Channel,
 			strconv.Itoa(len(l.Attempts)), l.Reason, short(l.Detail, 60),
 		}
-	}}.print(ctx, node, p, c.listFlags, query)
+	}}.show(ctx, node, p, c.listFlags, query)
 }
 
 type deadShowCmd struct {

@@ -5,7 +5,7 @@ import "strings"
 // internalLimits need no row in docs/limits.md. They only shorten text, cap a wait or size a buffer, or the page of
 // their feature describes them.
 var internalLimits = strings.Fields(`
-	access.maxNotes actors.maxDetail actors.maxPause actors.maxReleaseDelay actors.maxSkew address.maxDigits
+	access.maxWrites actors.maxDetail actors.maxPause actors.maxReleaseDelay actors.maxSkew address.maxDigits
 	address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords analytics.maxBatchWait
 	analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows api.maxHistoryBytes
 	batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause client.maxProblem client.maxWait

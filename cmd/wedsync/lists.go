@@ -25,8 +25,12 @@ type cursor string
 
 // UnmarshalJSON accepts a string, or a sequence number as dead letters have. The number 0 means that there is no next page.
 func (c *cursor) UnmarshalJSON(text []byte) error {
-	if json.Unmarshal(text, (*string)(c)) != nil && string(text) != "0" {
-		*c = cursor(text)
+	var seq uint64
+	if json.Unmarshal(text, &seq) != nil {
+		return json.Unmarshal(text, (*string)(c))
+	}
+	if seq > 0 {
+		*c = cursor(count(seq))
 	}
 	return nil
 }
@@ -69,8 +73,8 @@ type search[T any] struct {
 	row  func(T) []string
 }
 
-// print prints one page of the items that match query as JSON or as a table, or all pages as CSV.
-func (s search[T]) print(ctx context.Context, node *client, p printer, f listFlags, query url.Values) error {
+// show prints one page of the items that match query as JSON or as a table, or all pages as CSV.
+func (s search[T]) show(ctx context.Context, node *client, p printer, f listFlags, query url.Values) error {
 	if f.CSV {
 		return s.printCSV(ctx, node, p, f.Limit, query)
 	}

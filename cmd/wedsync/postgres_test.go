@@ -100,8 +100,8 @@ func (p *postgres) nodeDSN() string { return p.dsn("wedsync", poolerPort) }
 func (p *postgres) command(program string, args ...string) *exec.Cmd {
 	p.tb.Helper()
 	root := filepath.Join(p.dir, "programs")
-	inBin, _ := filepath.Glob(filepath.Join(root, "usr/lib/postgresql/*/bin", program))
-	inSbin, _ := filepath.Glob(filepath.Join(root, "usr/sbin", program))
+	inBin, _ := filepath.Glob(root + "/usr/lib/postgresql/*/bin/" + program)
+	inSbin, _ := filepath.Glob(root + "/usr/sbin/" + program)
 	path, err := exec.LookPath(append(append(inBin, inSbin...), program)[0])
 	if err != nil {
 		p.tb.Fatalf(`%v; run "make deps", which downloads PostgreSQL and PgBouncer`, err)
@@ -110,8 +110,8 @@ func (p *postgres) command(program string, args ...string) *exec.Cmd {
 	if os.Geteuid() == 0 {
 		cmd = exec.Command("setpriv", append([]string{"--reuid=nobody", "--regid=65534", "--clear-groups", "--pdeathsig=keep", path}, args...)...)
 	}
-	libraries, _ := filepath.Glob(filepath.Join(root, "usr/lib/*-linux-*"))
-	more, _ := filepath.Glob(filepath.Join(root, "lib/*-linux-*"))
+	libraries, _ := filepath.Glob(root + "/usr/lib/*-linux-*")
+	more, _ := filepath.Glob(root + "/lib/*-linux-*")
 	cmd.Dir, cmd.Env = p.dir, []string{"LC_ALL=C", "LD_LIBRARY_PATH=" + strings.Join(append(libraries, more...), ":")}
 	return cmd
 }

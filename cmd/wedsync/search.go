@@ -54,7 +54,7 @@ func (c auditCmd) Run(ctx context.Context, node *client, p printer) error {
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
 	return search[analytics.AuditRow]{"/api/audit", "nothing found", export.Audit(), head, func(r analytics.AuditRow) []string {
 		return []string{clock(r.At), r.Actor, r.Action, r.Target, r.Outcome, r.From, short(r.Detail, 60)}
-	}}.print(ctx, node, p, c.listFlags, query)
+	}}.show(ctx, node, p, c.listFlags, query)
 }
 
 type deliveriesCmd struct {
@@ -116,7 +116,7 @@ func (c deliveriesListCmd) Run(ctx context.Context, node *client, p printer) err
 		return []string{
 			d.ID, clock(d.FinishedAt), string(d.Outcome), d.Integration, d.EventType, d.Channel, d.EventID, strconv.Itoa(d.Attempts), took(d.Latency), d.Reason,
 		}
-	}}.print(ctx, node, p, c.listFlags, query)
+	}}.show(ctx, node, p, c.listFlags, query)
 }
 
 func took(d event.Duration) string { return time.Duration(d).Round(time.Millisecond / 10).String() }

@@ -98,7 +98,8 @@ func decodeChannelEvent(body []byte, limits ingest.Limits) (*channelEvent, error
 	case len(ev.Payload) == 0:
 		return nil, problem.New(problem.FieldInvalid, "payload is missing")
 	}
-	return ev, ev.readTime()
+	err := ev.readTime()
+	return ev, err
 }
 
 // readTime parses the timestamp: RFC 3339, or Unix seconds as a number or a string.
