@@ -73,10 +73,10 @@ func (j *Journal) writeLocked(ctx context.Context, all []encodedEvent) ([]Append
 	waiting, cancel := context.WithTimeout(ctx, j.cfg.Patience+j.cfg.ackTimeout)
 	defer cancel()
 	for _, n := range slices.Compact(locks) {
-		if err := j.channelLocks[n].acquire(waiting); err != nil {
+		if err := j.channelLocks[n].Acquire(waiting, 1); err != nil {
 			return nil, j.fail("appending events", err)
 		}
-		defer j.channelLocks[n].release() //nolint:gocritic // every lock is held until the function returns
+		defer j.channelLocks[n].Release(1) //nolint:gocritic // every lock is held until the function returns
 	}
 	// A caller that gives up must not leave an event on only some of its channels.
 	return j.writeEach(context.WithoutCancel(ctx), all, false)
@@ -144,10 +144,10 @@ func (j *Journal) writeEventBatch(ctx context.Context, all []encodedEvent) (last
 		size += len(e.data)
 	}
 	attempt := func(ctx context.Context) error {
-		if err := j.batchSlots.acquire(ctx); err != nil {
+		if err := j.batchSlots.Acquire(ctx, 1); err != nil {
 			return err
 		}
-		defer j.batchSlots.release()
+		defer j.batchSlots.Release(1)
 		msgs := make([]*nats.Msg, len(all)) // each attempt adds its own batch headers
 		for i, e := range all {
 			msgs[i] = stream.NewMessage(j.eventSubject(e.Channel), e.DedupKey(), e.data)
@@ -167,26 +167,4 @@ func (j *Journal) writeEventBatch(ctx context.Context, all []encodedEvent) (last
 func hasCode(err error, codes ...jetstream.ErrorCode) bool {
 	api, ok := errors.AsType[*jetstream.APIError](err)
 	return ok && slices.Contains(codes, api.ErrorCode)
-}
-
-// semaphore is a counting semaphore. Unlike with a mutex, a caller can stop waiting for it.
-type semaphore chan struct{}
-
-func (s semaphore) acquire(ctx context.Context) error {
-	select {
-	case s <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (s semaphore) release() { <-s }
-
-func newChannelLocks() []semaphore {
-	locks := make([]semaphore, channelLockCount)
-	for i := range locks {
-		locks[i] = make(semaphore, 1)
-	}
-	return locks
 }

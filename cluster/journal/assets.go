@@ -3,7 +3,6 @@ package journal
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -88,7 +87,7 @@ func workOf(shard int) string { return "dl." + strconv.Itoa(shard) + ".*" }
 
 // ensureAssets creates the missing streams and buckets, and updates the configuration of the existing ones.
 func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
-	if j.mode != modeStandalone {
+	if !j.Alone() {
 		if err := j.makeMarkerBucket(ctx); err != nil {
 			return err
 		}
@@ -106,10 +105,11 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 	if err := j.useErasableBuckets(ctx); err != nil {
 		return err
 	}
-	if j.mode == modeCluster || j.sharesExternal() {
-		return j.noteAssets(ctx)
+	if j.mode != modeCluster && !j.sharesExternal() || j.marker.Assets >= assetsVersion {
+		return nil
 	}
-	return nil
+	j.marker.Assets = assetsVersion // other nodes can now open the assets
+	return j.writeMarker(ctx)
 }
 
 // useErasableBuckets opens the buckets that are created as plain streams.
@@ -173,11 +173,7 @@ func (j *Journal) lowerAssetsVersion(ctx context.Context) error {
 		return err
 	}
 	m.Assets = agelessAssets
-	data, err := json.Marshal(m)
-	if err != nil {
-		return err
-	}
-	if _, err = bucket.Update(ctx, markerKey, data, v.Revision); errors.Is(err, ErrConflict) { // another node was faster
+	if _, err = bucket.Update(ctx, markerKey, m.data(), v.Revision); errors.Is(err, ErrConflict) { // another node was faster
 		return nil
 	}
 	return err

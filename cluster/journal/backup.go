@@ -124,7 +124,7 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 	}
 	defer func() { _ = chunks.Unsubscribe() }()
 	var begun server.JSApiStreamSnapshotResponse
-	err = apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamSnapshotT, name), server.JSApiStreamSnapshotRequest{
+	err = jsclient.Call(ctx, j.read, fmt.Sprintf(server.JSApiStreamSnapshotT, name), server.JSApiStreamSnapshotRequest{
 		DeliverSubject: chunks.Subject, ChunkSize: snapshotChunk, WindowSize: snapshotWindow,
 	}, &begun)
 	if err != nil {
@@ -158,21 +158,6 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 			}
 		}
 	}
-}
-
-// apiRequest calls a JetStream API that nats.go does not wrap, and decodes the response.
-func apiRequest(ctx context.Context, nc *nats.Conn, subject string, request, answer any) error {
-	data, err := json.Marshal(request)
-	if err != nil {
-		return err
-	}
-	return stream.Bounded(ctx, apiTimeout, func(ctx context.Context) error {
-		m, err := nc.RequestWithContext(ctx, subject, data)
-		if err != nil {
-			return err
-		}
-		return jsclient.DecodeResponse(m.Data, answer)
-	})
 }
 
 // readSharedInto adds all entries of the marker bucket to shared, except the marker itself.

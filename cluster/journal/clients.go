@@ -39,16 +39,15 @@ func keysOf(bucket string) string   { return subjectOf(bucket, ">") }
 
 func subjectOf(bucket, key string) string { return "$KV." + bucket + "." + key }
 
-// clientKey encodes a client id as a single key segment, which must not contain a dot.
-func clientKey(id string) (string, error) {
+// clientKey returns the key for a client below the given IDs. The client's ID becomes a single segment, without a dot.
+func clientKey(id string, below ...string) (key string, err error) {
 	if !event.ValidSegment(id) {
-		return "", fmt.Errorf("client %.80q: an id must have 1 to %d characters from A-Z a-z 0-9 _ . and -", id, event.MaxSegmentBytes)
+		err = fmt.Errorf("client %.80q: an id must have 1 to %d characters from A-Z a-z 0-9 _ . and -", id, event.MaxSegmentBytes)
 	}
-	return strings.ReplaceAll(id, ".", "="), nil
-}
-
-func checkIDs(integration, syncID string) error {
-	return errors.Join(event.CheckID(integration), event.CheckID(syncID))
+	for _, parent := range below {
+		key, err = key+parent+".", errors.Join(err, event.CheckID(parent))
+	}
+	return key + strings.ReplaceAll(id, ".", "="), err
 }
 
 // Client returns the sync state of a client at an integration. An unknown client has an empty state.
@@ -59,11 +58,11 @@ func (j *Journal) Client(ctx context.Context, integration, id string) (Client, e
 
 func (j *Journal) client(ctx context.Context, integration, id string) (c Client, revision uint64, err error) {
 	c = Client{V: event.Version, ID: id}
-	key, err := clientKey(id)
-	if err = errors.Join(err, event.CheckID(integration)); err != nil {
+	key, err := clientKey(id, integration)
+	if err != nil {
 		return c, 0, err
 	}
-	v, err := j.buckets[bucketClients].Get(ctx, integration+"."+key)
+	v, err := j.buckets[bucketClients].Get(ctx, key)
 	if errors.Is(err, ErrNotFound) {
 		return c, 0, nil
 	}
@@ -90,10 +89,9 @@ func (j *Journal) ChangeClient(ctx context.Context, integration, id string, chan
 		if err != nil {
 			return err
 		}
-		key, _ := clientKey(id)
+		key, _ := clientKey(id, integration)
 		// With revision 0, Update creates the key.
-		_, err = j.buckets[bucketClients].Update(ctx, integration+"."+key, data, revision)
-		if !errors.Is(err, ErrConflict) {
+		if _, err := j.buckets[bucketClients].Update(ctx, key, data, revision); !errors.Is(err, ErrConflict) {
 			return err
 		}
 	}
@@ -102,19 +100,17 @@ func (j *Journal) ChangeClient(ctx context.Context, integration, id string, chan
 // ForgetClient removes a client's sync state at an integration and its result in one sync. The stored bytes are
 // overwritten.
 func (j *Journal) ForgetClient(ctx context.Context, integration, syncID, id string) error {
-	key, err := clientKey(id)
-	if err = errors.Join(err, checkIDs(integration, syncID)); err != nil {
+	synced, err := clientKey(id, integration, syncID)
+	if err != nil {
 		return err
 	}
-	for bucket, key := range map[string]string{bucketClients: integration + "." + key, bucketSyncs: integration + "." + syncID + "." + key} {
+	state, _ := clientKey(id, integration)
+	for bucket, key := range map[string]string{bucketClients: state, bucketSyncs: synced} {
 		v, err := j.buckets[bucket].Get(ctx, key)
-		if errors.Is(err, ErrNotFound) {
-			continue
+		if err == nil {
+			err = j.removeAs(ctx, streamOf(bucket), v.Revision, overwrite) // a revision is a stream sequence
 		}
-		if err != nil {
-			return err
-		}
-		if err := j.removeAs(ctx, streamOf(bucket), v.Revision, overwrite); err != nil { // a revision is a stream sequence
+		if err != nil && !errors.Is(err, ErrNotFound) {
 			return err
 		}
 	}
@@ -150,25 +146,25 @@ func (j *Journal) PutSynced(ctx context.Context, integration, syncID string, s S
 }
 
 func (j *Journal) putSynced(ctx context.Context, integration, syncID string, s Synced, put func(context.Context, string, []byte) (uint64, error)) error {
-	key, err := clientKey(s.ID)
-	if err = errors.Join(err, checkIDs(integration, syncID)); err != nil {
+	key, err := clientKey(s.ID, integration, syncID)
+	if err != nil {
 		return err
 	}
 	data, err := encode(s)
 	if err != nil {
 		return err
 	}
-	_, err = put(ctx, integration+"."+syncID+"."+key, data)
+	_, err = put(ctx, key, data)
 	return err
 }
 
 // SyncedClient returns a client's result in a sync, or ErrNotFound.
 func (j *Journal) SyncedClient(ctx context.Context, integration, syncID, id string) (Synced, error) {
-	key, err := clientKey(id)
-	if err = errors.Join(err, checkIDs(integration, syncID)); err != nil {
+	key, err := clientKey(id, integration, syncID)
+	if err != nil {
 		return Synced{}, err
 	}
-	v, err := j.buckets[bucketSyncs].Get(ctx, integration+"."+syncID+"."+key)
+	v, err := j.buckets[bucketSyncs].Get(ctx, key)
 	if err != nil {
 		return Synced{}, err
 	}
@@ -177,7 +173,7 @@ func (j *Journal) SyncedClient(ctx context.Context, integration, syncID, id stri
 
 // Synced returns the results of all clients in a sync, in no particular order.
 func (j *Journal) Synced(ctx context.Context, integration, syncID string) ([]Synced, error) {
-	if err := checkIDs(integration, syncID); err != nil {
+	if err := errors.Join(event.CheckID(integration), event.CheckID(syncID)); err != nil {
 		return nil, err
 	}
 	var found []Synced

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
@@ -62,24 +63,16 @@ func (c *Cluster) network() natsserver.Network {
 
 // awaitQuorum waits until the log's servers have elected a leader.
 func (j *Journal) awaitQuorum(ctx context.Context) error {
-	for loggedAt := time.Now(); ; {
-		err := stream.Bounded(ctx, time.Second, func(ctx context.Context) error {
-			_, err := j.js.AccountInfo(ctx)
-			return err
-		})
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() != nil {
-			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other"}
-		}
-		if time.Since(loggedAt) > 5*time.Second {
-			loggedAt = time.Now()
-			j.log.Warn().Strs("peers", j.cfg.Cluster.Peers).Strs("servers", j.cfg.Cluster.Servers).AnErr("because", err).
-				Msg("waiting for core nodes: a new log needs all of them, and an existing log needs a majority")
-		}
-		signal.Sleep(ctx.Done(), 200*time.Millisecond)
+	log := j.log.With().Strs("peers", j.cfg.Cluster.Peers).Strs("servers", j.cfg.Cluster.Servers).Logger()
+	if err := retry(ctx, log, "waiting for core nodes: a new log needs all of them, and an existing log needs a majority", func() error {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		_, err := j.js.AccountInfo(ctx)
+		return err
+	}, func(err error) bool { return err != nil }); err != nil {
+		return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other"}
 	}
+	return nil
 }
 
 const (
@@ -94,7 +87,7 @@ const (
 // update a stream concurrently (nats-server 2.15.2).
 func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 	began := time.Now()
-	return j.retry(ctx, "waiting for the other core nodes before opening the log", func() error {
+	return retry(ctx, j.log, "waiting for the other core nodes before opening the log", func() error {
 		err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { return j.useAssets(ctx, s) })
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
@@ -106,7 +99,7 @@ func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 }
 
 // retry repeats a step of opening the log while its error is temporary. It logs the message every five seconds.
-func (j *Journal) retry(ctx context.Context, message string, step func() error, temporary func(error) bool) error {
+func retry(ctx context.Context, log zerolog.Logger, message string, step func() error, temporary func(error) bool) error {
 	for loggedAt := time.Now(); ; {
 		err := step()
 		if !temporary(err) || ctx.Err() != nil {
@@ -114,9 +107,9 @@ func (j *Journal) retry(ctx context.Context, message string, step func() error, 
 		}
 		if time.Since(loggedAt) > 5*time.Second {
 			loggedAt = time.Now()
-			j.log.Warn().AnErr("because", err).Msg(message)
+			log.Warn().AnErr("because", err).Msg(message)
 		}
-		signal.Sleep(ctx.Done(), 300*time.Millisecond)
+		signal.Sleep(ctx.Done(), 200*time.Millisecond)
 	}
 }
 

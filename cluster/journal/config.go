@@ -131,23 +131,19 @@ func (c Config) Validate() error {
 	if err := event.CheckID(c.Node); err != nil {
 		bad("Node: %w", err)
 	}
-	for _, size := range []struct {
-		name  string
-		bytes int64
-	}{
-		{"MaxStore", c.MaxStore},
-		{"EventBytes", c.EventBytes},
-		{"WorkBytes", c.WorkBytes},
-		{"RecordBytes", c.RecordBytes},
-		{"DeadBytes", c.DeadBytes},
-		{"SeenBytes", c.SeenBytes},
-		{"AnswerBytes", c.AnswerBytes},
-		{"WeddingBytes", c.WeddingBytes},
-	} {
-		if size.bytes < 0 {
-			bad("%s is %d; it cannot be negative", size.name, size.bytes)
+	size := func(name string, bytes int64) {
+		if bytes < 0 {
+			bad("%s is %d; it cannot be negative", name, bytes)
 		}
 	}
+	size("MaxStore", c.MaxStore)
+	size("EventBytes", c.EventBytes)
+	size("WorkBytes", c.WorkBytes)
+	size("RecordBytes", c.RecordBytes)
+	size("DeadBytes", c.DeadBytes)
+	size("SeenBytes", c.SeenBytes)
+	size("AnswerBytes", c.AnswerBytes)
+	size("WeddingBytes", c.WeddingBytes)
 	return errors.Join(errs...)
 }
 

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -135,34 +134,23 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 
 // makeMarkerBucket creates the marker of a shared log if it does not exist, and reads it.
 func (j *Journal) makeMarkerBucket(ctx context.Context) error {
-	create := j.js.CreateOrUpdateKeyValue
-	if j.mode == modeCluster || j.sharesExternal() { // an update could collide with other nodes, or remove replicas
-		create = j.openOrCreateBucket
+	c := jetstream.KeyValueConfig{Bucket: bucketMarker, Storage: jetstream.FileStorage, History: 1, MaxBytes: markerBytes, Replicas: j.cfg.Replicas}
+	var kv jetstream.KeyValue
+	var err error
+	if j.mode != modeCluster && !j.sharesExternal() { // otherwise an update could collide with other nodes, or remove replicas
+		kv, err = j.js.CreateOrUpdateKeyValue(ctx, c)
+	} else if kv, err = j.js.KeyValue(ctx, bucketMarker); errors.Is(err, jetstream.ErrBucketNotFound) {
+		kv, err = j.js.CreateKeyValue(ctx, c)
 	}
-	kv, err := create(ctx, jetstream.KeyValueConfig{
-		Bucket: bucketMarker, Storage: jetstream.FileStorage, History: 1, MaxBytes: markerBytes, Replicas: j.cfg.Replicas,
-	})
 	if err != nil {
 		return j.storeError(fmt.Errorf("bucket %s: %w", bucketMarker, err))
 	}
 	m := j.wanted()
 	m.Shards = j.newShardCount()
-	data, err := json.Marshal(m)
-	if err != nil {
-		return err
-	}
-	if _, err := kv.Create(ctx, markerKey, data); err != nil && !errors.Is(err, jetstream.ErrKeyExists) {
+	if _, err := kv.Create(ctx, markerKey, m.data()); err != nil && !errors.Is(err, jetstream.ErrKeyExists) {
 		return j.storeError(err)
 	}
 	return j.readMarker(ctx)
-}
-
-func (j *Journal) openOrCreateBucket(ctx context.Context, c jetstream.KeyValueConfig) (jetstream.KeyValue, error) {
-	kv, err := j.js.KeyValue(ctx, c.Bucket)
-	if errors.Is(err, jetstream.ErrBucketNotFound) {
-		return j.js.CreateKeyValue(ctx, c)
-	}
-	return kv, err
 }
 
 func (j *Journal) readMarker(ctx context.Context) error {
@@ -179,24 +167,12 @@ func (j *Journal) readMarker(ctx context.Context) error {
 	return j.marker.check(j.path, j.wanted())
 }
 
-// noteAssets records in the marker that the assets are up to date, so that other nodes can open them.
-func (j *Journal) noteAssets(ctx context.Context) error {
-	if j.marker.Assets >= assetsVersion {
-		return nil
-	}
-	j.marker.Assets = assetsVersion
-	return j.writeMarker(ctx)
-}
-
 // writeMarker stores j.marker.
 func (j *Journal) writeMarker(ctx context.Context) error {
 	if j.mode == modeStandalone {
 		return j.writeMarkerFile(j.marker)
 	}
-	data, err := json.Marshal(j.marker)
-	if err == nil {
-		_, err = j.buckets[bucketMarker].Put(ctx, markerKey, data)
-	}
+	_, err := j.buckets[bucketMarker].Put(ctx, markerKey, j.marker.data())
 	return err
 }
 

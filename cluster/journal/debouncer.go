@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
 // rounds lets several debouncers make their calls at the same moments, so that the log can store their writes together.
@@ -26,62 +28,38 @@ func (r *rounds) join(now time.Time, every time.Duration) time.Duration {
 
 // debouncer calls a function in the next round after it is triggered. It calls the function a final time on close.
 type debouncer struct {
-	rounds *rounds
-	every  time.Duration
-	do     func(ctx context.Context) // never called concurrently
-
-	wake   chan struct{}
-	stop   chan struct{}
-	over   chan struct{}
-	cancel context.CancelFunc
+	wake         chan struct{}
+	stop, cancel context.CancelFunc // stop begins the final call, and cancel interrupts a call
+	running      sync.WaitGroup
 }
 
+// newDebouncer starts a debouncer. It never calls do concurrently.
 func newDebouncer(r *rounds, every time.Duration, do func(ctx context.Context)) *debouncer {
-	b := &debouncer{
-		rounds: r, every: every, do: do,
-		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}),
-	}
 	ctx, cancel := context.WithCancel(context.Background())
-	b.cancel = cancel
-	go b.run(ctx)
+	open, stop := context.WithCancel(ctx)
+	b := &debouncer{wake: make(chan struct{}, 1), stop: stop, cancel: cancel}
+	b.running.Go(func() {
+		defer cancel()
+		for open.Err() == nil {
+			select {
+			case <-b.wake:
+				if signal.Sleep(open.Done(), r.join(time.Now(), every)) {
+					do(ctx)
+				}
+			case <-open.Done():
+			}
+		}
+		do(ctx)
+	})
 	return b
 }
 
 // trigger schedules a call.
-func (b *debouncer) trigger() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
-}
+func (b *debouncer) trigger() { signal.Wake(b.wake) }
 
-func (b *debouncer) run(ctx context.Context) {
-	defer close(b.over)
-	delay := time.NewTimer(b.every)
-	defer delay.Stop()
-	for {
-		select {
-		case <-b.wake:
-			delay.Reset(b.rounds.join(time.Now(), b.every))
-			select {
-			case <-delay.C:
-				b.do(ctx)
-			case <-b.stop:
-			}
-		case <-b.stop:
-			b.do(ctx)
-			return
-		}
-	}
-}
-
-// close makes the final call, cancels it after limit, and waits for it to return. Call close only once.
+// close makes the final call, cancels it after limit, and waits for it to return.
 func (b *debouncer) close(limit time.Duration) {
-	close(b.stop)
-	select {
-	case <-b.over:
-	case <-time.After(limit):
-	}
-	b.cancel()
-	<-b.over
+	b.stop()
+	defer time.AfterFunc(limit, b.cancel).Stop()
+	b.running.Wait()
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 )
 
 // Selection selects the data to erase.
@@ -136,7 +137,7 @@ func (j *Journal) erase(ctx context.Context, name, subject string, selects func(
 			return
 		}
 		if found = append(found, m.Sequence); strings.HasPrefix(m.Subject, "wait.") {
-			holding[shardIn(m.Subject)] = true
+			holding[evsubject.Shard(m.Subject)] = true
 		}
 	})
 	if err != nil || only {

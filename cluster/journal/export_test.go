@@ -27,7 +27,7 @@ const (
 
 // SetDiskFree overrides the free disk space that the journal sees.
 func (j *Journal) SetDiskFree(free *atomic.Int64) {
-	j.disk.Free = func(string) (int64, error) { return free.Load(), nil }
+	j.disk.Space = func(string) (int64, int64, error) { return free.Load(), 0, nil }
 	j.disk.Expire()
 }
 
@@ -58,8 +58,8 @@ func RunDecoders(data []byte) {
 	_, _ = parseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
-	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
-	_ = writeResharded(io.Discard, bytes.NewReader(data), 16)
+	_ = rewriteSnapshot(io.Discard, bytes.NewReader(data), 1, 0)
+	_ = rewriteSnapshot(io.Discard, bytes.NewReader(data), 0, 16)
 	_ = reshardSubject(string(data), 16)
 }
 

@@ -73,7 +73,7 @@ func (j *Journal) sharesExternal() bool {
 // persist repeats a step of opening an external log while it fails for a temporary reason. A single node with a single
 // server does not wait.
 func (j *Journal) persist(ctx context.Context, step func() error) error {
-	return j.retry(ctx, "waiting for the NATS servers before opening the log", step, func(err error) bool {
+	return retry(ctx, j.log, "waiting for the NATS servers before opening the log", step, func(err error) bool {
 		_, final := errors.AsType[finalError](err)
 		return !final && (j.sharesExternal() || j.servers.clustered) && isTransient(err)
 	})

@@ -61,11 +61,7 @@ func (j *Journal) HistoryLast(ctx context.Context, channel string, limit int) ([
 	if err != nil || newest == 0 || limit <= 0 {
 		return nil, err
 	}
-	entries, err := tail{j: j, subject: j.eventSubject(channel), newest: newest, limit: limit}.last(ctx)
-	if err != nil {
-		return nil, j.fail("reading the history of "+channel, err)
-	}
-	return entries, nil
+	return tail{j: j, subject: j.eventSubject(channel), newest: newest, limit: limit}.last(ctx, channel)
 }
 
 // HistoryOf returns the newest limit events from all channels that match the pattern, in ascending order. Prev
@@ -78,14 +74,11 @@ func (j *Journal) HistoryOf(ctx context.Context, pattern string, limit int) ([]E
 	if err := j.alive(); err != nil {
 		return nil, err
 	}
-	entries, err := tail{j: j, subject: subject, limit: limit}.last(ctx)
-	if err != nil {
-		return nil, j.fail("reading the history of "+pattern, err)
-	}
+	entries, err := tail{j: j, subject: subject, limit: limit}.last(ctx, pattern)
 	for i := range entries {
 		entries[i].Prev = 0
 	}
-	return entries, nil
+	return entries, err
 }
 
 // tail finds the last events of a channel. JetStream can read a subject only forward, and the cost grows with
@@ -98,14 +91,17 @@ type tail struct {
 	limit   int
 }
 
-// last returns up to t.limit of the newest entries.
-func (t tail) last(ctx context.Context) ([]Entry, error) {
+// last returns up to t.limit of the newest entries. name is for errors.
+func (t tail) last(ctx context.Context, name string) ([]Entry, error) {
 	entries, err := t.read(ctx)
-	if err == nil && len(entries) > t.limit {
+	if err != nil {
+		return nil, t.j.fail("reading the history of "+name, err)
+	}
+	if len(entries) > t.limit {
 		entries = append(entries[:0:0], entries[len(entries)-t.limit:]...)
 		entries[0].Prev = 0
 	}
-	return entries, err
+	return entries, nil
 }
 
 func (t tail) read(ctx context.Context) ([]Entry, error) {
@@ -123,16 +119,17 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 		if dense || at >= high {
 			at = low + (high-low)/2
 		}
-		entries, pending, err := t.page(ctx, at)
+		var entries []Entry // more than needed, so that a starting point that is somewhat too early still succeeds
+		_, end, err := t.j.jet.Page(ctx, streamEvents, t.subject, at, 2*t.limit+64, collect(&entries))
 		if err != nil {
 			return nil, err
 		}
-		have := uint64(len(entries)) + pending
+		have := uint64(len(entries)) + end.Pending
 		switch {
 		case have < want && at > 0:
 			high = at
 			back = further(back, have, want)
-		case pending > 0:
+		case end.Pending > 0:
 			low, dense = at, true
 		case t.j.jet.Replicated(): // the replica that responded may be lagging
 			return t.j.history(ctx, t.subject, at, 1<<30)
@@ -151,10 +148,4 @@ func further(back, have, want uint64) uint64 {
 		return 4 * back
 	}
 	return min(4*back, back+back*(want-have)/have*4/3+100)
-}
-
-// page reads more entries than needed, so that a starting point that is somewhat too early still succeeds.
-func (t tail) page(ctx context.Context, after uint64) (entries []Entry, pending uint64, err error) {
-	_, end, err := t.j.jet.Page(ctx, streamEvents, t.subject, after, 2*t.limit+64, collect(&entries))
-	return entries, end.Pending, err
 }

@@ -14,10 +14,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/lastseq"
@@ -75,8 +77,8 @@ type Journal struct {
 	streams  map[string]jetstream.Stream // written by Open only
 	buckets  map[string]*Bucket          // written by Open only
 
-	channelLocks []semaphore // order the calls of AppendAll on a single node
-	batchSlots   semaphore   // limits the calls of AppendAll that write to a shared log
+	channelLocks [channelLockCount]*semaphore.Weighted // order the calls of AppendAll on a single node
+	batchSlots   *semaphore.Weighted                   // limits the calls of AppendAll that write to a shared log
 
 	republishing   republishing
 	listEvery      time.Duration
@@ -89,9 +91,10 @@ type Journal struct {
 	mu         sync.Mutex
 	leases     *Leases // nil until the first call of Leases
 	shards     []place
-	closed     chan struct{}
-	background sync.WaitGroup // goroutines that end when closed is closed
-	markClosed func()         // closes closed; may be called more than once
+	life       context.Context // ends with the cause ErrClosed
+	closed     <-chan struct{} // life.Done()
+	background sync.WaitGroup  // goroutines that end when closed is closed
+	markClosed func()          // ends life; may be called more than once
 	once       sync.Once
 }
 
@@ -126,13 +129,15 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.clampMarks(ctx) // before startSyncer, which syncs the result
 	}
 	if err == nil {
-		err = j.startSyncer(ctx)
+		err = j.startSyncer()
 	}
 	if err == nil && !j.Alone() {
 		err = j.followSharedEvents(ctx)
 	}
 	if err == nil {
-		j.startRetention()
+		if j.mode != modeCluster || j.server != nil { // an edge node removes events only when Append needs room
+			j.background.Go(j.enforceRetention)
+		}
 		err = j.measureCoreNodes()
 	}
 	if err == nil {
@@ -162,15 +167,18 @@ func newJournal(cfg Config) (*Journal, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	closed := make(chan struct{})
+	life, end := context.WithCancelCause(context.Background())
 	j := &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery, fixedReplicas: fixedReplicas,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
-		channelLocks: newChannelLocks(), batchSlots: make(semaphore, parallelBatches),
-		closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
+		batchSlots: semaphore.NewWeighted(parallelBatches), keeper: retention{turn: semaphore.NewWeighted(1)},
+		life: life, closed: life.Done(), markClosed: func() { end(ErrClosed) },
 	}
-	j.newEvents = &sharedFeed{j: j, stream: streamEvents}
-	j.newWork = &sharedFeed{j: j, stream: streamWork, headersOnly: true}
+	for i := range j.channelLocks {
+		j.channelLocks[i] = semaphore.NewWeighted(1)
+	}
+	j.newEvents = &sharedFeed{j: j, stream: streamEvents, filter: evsubject.ShardFilter}
+	j.newWork = &sharedFeed{j: j, stream: streamWork, filter: workOf, headersOnly: true}
 	return j, nil
 }
 
@@ -227,16 +235,11 @@ func (j *Journal) start() (sizes, error) {
 	if j.Alone() {
 		j.followOwnEvents(j.dir)
 	}
-	const access = "check that this user can read the whole directory"
-	disk, err := datadir.NewDisk(j.path)
+	disk, room, err := datadir.NewDisk(j.path)
 	if err != nil {
-		return sizes{}, &StoreError{j.path, err, access}
+		return sizes{}, &StoreError{j.path, err, "check that this user can read the whole directory"}
 	}
 	j.disk = disk
-	room, err := disk.Room()
-	if err != nil {
-		return sizes{}, &StoreError{j.path, err, access}
-	}
 	size, err := chooseSizes(j.cfg, j.path, room)
 	if err != nil {
 		return sizes{}, err
@@ -331,31 +334,11 @@ func (j *Journal) shut() error {
 	return nil
 }
 
-// untilClosed returns a context that is cancelled when the log is closed or after d.
-func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	j.background.Go(func() {
-		select {
-		case <-j.closed:
-			cancel()
-		case <-ctx.Done():
-		}
-	})
-	return ctx, cancel
-}
-
 // lost reports whether the embedded server has disabled JetStream, which is permanent until a restart.
 func (j *Journal) lost() bool { return j.server != nil && !j.server.JetStreamEnabled() }
 
 // alive returns ErrClosed after Close, so that callers see that error instead of a side effect of closing.
-func (j *Journal) alive() error {
-	select {
-	case <-j.closed:
-		return ErrClosed
-	default:
-		return nil
-	}
-}
+func (j *Journal) alive() error { return context.Cause(j.life) }
 
 // fail is like stream.Wrap, but returns ErrClosed if the journal was closed during the call.
 func (j *Journal) fail(doing string, err error) error {

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -61,14 +60,8 @@ const releaseEvery = 100 * time.Millisecond
 
 // release keeps dropping the replaced values whose successors have been written, until closed is closed.
 func (all keepers) release(closed <-chan struct{}) {
-	tick := time.NewTicker(releaseEvery)
-	defer tick.Stop()
 	for open := true; open; {
-		select {
-		case <-tick.C:
-		case <-closed:
-			open = false
-		}
+		open = signal.Sleep(closed, releaseEvery)
 		for _, k := range all {
 			_ = k.Release(context.Background()) // the next call tries again, and a failed sync stops the log
 		}
@@ -114,15 +107,8 @@ func (j *Journal) repair(ctx context.Context) error {
 
 // repairReplica is like repair for a core node, whose replica may become the leader. It retries until the log is closed.
 func (j *Journal) repairReplica() {
-	for j.alive() == nil {
-		ctx, cancel := j.untilClosed(time.Hour)
-		err := j.removeRevivedWeddings(ctx)
-		if err != nil {
-			signal.Sleep(ctx.Done(), j.cfg.Patience)
-		}
-		if cancel(); err == nil {
-			return
-		}
+	for open := true; open && stream.Bounded(j.life, time.Hour, j.removeRevivedWeddings) != nil; {
+		open = signal.Sleep(j.closed, j.cfg.Patience)
 	}
 }
 
@@ -146,10 +132,8 @@ func (j *Journal) restoreIfLost(ctx context.Context, name string, m blockfile.Me
 		maps.DeleteFunc(msg.Header, func(key string, _ []string) bool { return strings.HasPrefix(key, "Nats-Expected-") })
 	}
 	j.log.Warn().Str("log_part", partOf(name)).Msg("a change was lost, probably in a power cut; restoring the previous value")
-	if _, err = j.js.PublishMsg(ctx, msg); errors.Is(stream.KindOf(err), ErrFull) {
-		if err = j.enlarge(ctx, name, int64(msg.Size()+entryOverhead)); err == nil {
-			_, err = j.js.PublishMsg(ctx, msg)
-		}
-	}
-	return err
+	return j.force(ctx, name, int64(msg.Size()+entryOverhead), func() error {
+		_, err := j.js.PublishMsg(ctx, msg)
+		return err
+	})
 }

@@ -99,5 +99,11 @@ func (m marker) encode(w io.Writer) error {
 	return out.Encode(m)
 }
 
+// data returns the marker as the bucket stores it.
+func (m marker) data() []byte {
+	data, _ := json.Marshal(m) // its fields always encode
+	return data
+}
+
 // EmptyDir reports whether a directory has no data of a clustered log.
 func EmptyDir(dir string) bool { return datadir.Empty(dir) }

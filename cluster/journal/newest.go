@@ -79,10 +79,7 @@ func (j *Journal) idleSince(ctx context.Context, channel string, after uint64) (
 // to which the response is complete. The subjects include the last event's subject, so a replica that finds
 // nothing is lagging.
 func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, newest map[string]uint64) (upTo uint64, err error) {
-	body, err := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes})
-	if err != nil {
-		return 0, err
-	}
+	body, _ := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes}) // numbers and strings always encode
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	sub, stop, err := jsclient.Ask(j.read, "$JS.API.DIRECT.GET."+streamEvents, body)

@@ -98,16 +98,21 @@ func (b *Bucket) write(ctx context.Context, key string, size int, do func(contex
 	return err
 }
 
-// force calls do. If the bucket is full, it enlarges the bucket by at least need bytes and calls do again.
+// force is like call, but enlarges a full bucket by at least need bytes.
 func (b *Bucket) force(ctx context.Context, need int64, do func(context.Context) error) error {
-	err := b.call(ctx, do)
+	return b.j.force(ctx, streamOf(b.kv.Bucket()), need, func() error { return b.call(ctx, do) })
+}
+
+// force calls write. If the stream is full, it enlarges the stream by at least need bytes and calls write again.
+func (j *Journal) force(ctx context.Context, name string, need int64, write func() error) error {
+	err := write()
 	if !errors.Is(stream.KindOf(err), ErrFull) {
 		return err
 	}
-	if failed := b.j.enlarge(ctx, streamOf(b.kv.Bucket()), need); failed != nil {
+	if failed := j.enlarge(ctx, name, need); failed != nil {
 		return errors.Join(err, failed)
 	}
-	return b.call(ctx, do)
+	return write()
 }
 
 // enlarge raises a stream's size limit. The new limit depends on the stored bytes and not on the old limit, so

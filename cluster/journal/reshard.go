@@ -3,14 +3,9 @@ package journal
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
-
-	"github.com/klauspost/compress/s2"
-	"github.com/nats-io/nats-server/v2/server/archive"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
@@ -35,7 +30,7 @@ func checkNewShardCount(stored, wanted int) error {
 
 // reshardSubject returns the subject that a message has in a log with the given number of shards.
 func reshardSubject(subject string, shards int) string {
-	if shardIn(subject) < 0 {
+	if evsubject.Shard(subject) < 0 {
 		return subject
 	}
 	var id string
@@ -52,33 +47,6 @@ func reshardSubject(subject string, shards int) string {
 	}
 	tokens[1] = strconv.Itoa(shardOf(id, shards))
 	return strings.Join(tokens, ".")
-}
-
-// writeResharded copies a snapshot, with the subjects for another number of shards. Each message is an entry whose name
-// is its subject, and an entry without a name ends the snapshot (stream_backup.go of nats-server 2.15).
-func writeResharded(to io.Writer, snapshot io.Reader, shards int) (err error) {
-	compressed := s2.NewWriter(to)
-	defer func() { err = errors.Join(err, compressed.Close()) }()
-	in, out := archive.NewReader(s2.NewReader(snapshot)), archive.NewWriter(compressed)
-	buf := make([]byte, snapshotChunk)
-	for {
-		head, err := in.Next()
-		if err != nil {
-			return fmt.Errorf("%w: cannot read the snapshot; was it made by an older NATS server? %s", ErrForeign, err.Error()) // io.EOF would look like its end
-		}
-		if head.Sequence > 0 {
-			head.Name = reshardSubject(head.Name, shards)
-		}
-		if err := out.WriteHeader(head); err != nil {
-			return err
-		}
-		if _, err := io.CopyBuffer(out, in, buf); err != nil {
-			return err
-		}
-		if head.Name == "" {
-			return out.Close()
-		}
-	}
 }
 
 // divideMarks replaces the routing marks of a restored log, which had the given number of shards before.
@@ -108,7 +76,7 @@ func (j *Journal) divideMark(ctx context.Context, m progress.Mark, old, before i
 		if err != nil {
 			return err
 		}
-		shard := shardIn(ev.Subject) // -1 if the event was erased
+		shard := evsubject.Shard(ev.Subject) // -1 if the event was erased
 		open[shard] = append(open[shard], seq)
 	}
 	for shard := old; shard < j.Shards(); shard += before {

@@ -159,7 +159,7 @@ func (j *Journal) claimLog(ctx context.Context) error {
 	if j.mode == modeExternal {
 		return j.persist(ctx, step)
 	}
-	return j.retry(ctx, "waiting for the other core nodes before restoring the log", step, isTransient)
+	return retry(ctx, j.log, "waiting for the other core nodes before restoring the log", step, isTransient)
 }
 
 // refill writes the backup into the log.
@@ -175,11 +175,11 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 		if s.Name == streamEvents && (from.UsedSince || m.Online) {
 			c.Metadata, leap = map[string]string{epochKey: uuid.NewString()}, epochGap
 		}
-		reshard := m.Shards != j.Shards() && (s.Name == streamEvents || s.Name == streamWork)
-		if reshard {
-			c.MaxBytes = max(c.MaxBytes, int64(s.State.Bytes+shardDigits*s.State.Msgs))
+		shards := 0
+		if m.Shards != j.Shards() && (s.Name == streamEvents || s.Name == streamWork) {
+			shards, c.MaxBytes = j.Shards(), max(c.MaxBytes, int64(s.State.Bytes+shardDigits*s.State.Msgs))
 		}
-		if err := j.restoreStream(ctx, s, c, from, leap, reshard); err != nil {
+		if err := j.restoreStream(ctx, s, c, from, leap, shards); err != nil {
 			return j.storeError(fmt.Errorf("restoring %s: %w", s.Name, err))
 		}
 	}
@@ -215,7 +215,8 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 
 // restoreStream creates a stream from a snapshot (NATS documentation, "JetStream wire API reference",
 // STREAM.RESTORE). The server acknowledges each chunk. Its response to the final, empty chunk gives the outcome.
-func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.StreamConfig, from Restore, leap uint64, reshard bool) error {
+// For leap and shards, see rewriteSnapshot.
+func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.StreamConfig, from Restore, leap uint64, shards int) error {
 	file, err := from.Open(s.File())
 	if err != nil {
 		return err
@@ -223,20 +224,14 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 	defer func() { _ = file.Close() }()
 	t := NewTally(s.File(), from.Told)
 	in := io.TeeReader(file, t)
-	if leap > 0 {
-		snapshot := in
-		r := piped(func(to io.Writer) error { return writeWithGap(to, snapshot, leap) })
+	if leap > 0 || shards > 0 {
+		r, w := io.Pipe()
 		defer func() { _ = r.Close() }()
-		in = r
-	}
-	if reshard {
-		snapshot := in
-		r := piped(func(to io.Writer) error { return writeResharded(to, snapshot, j.Shards()) })
-		defer func() { _ = r.Close() }()
+		go func(snapshot io.Reader) { w.CloseWithError(rewriteSnapshot(w, snapshot, leap, shards)) }(in)
 		in = r
 	}
 	var begun server.JSApiStreamRestoreResponse
-	if err := apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamRestoreT, s.Name), server.JSApiStreamRestoreRequest{Config: c, State: s.State}, &begun); err != nil {
+	if err := jsclient.Call(ctx, j.read, fmt.Sprintf(server.JSApiStreamRestoreT, s.Name), server.JSApiStreamRestoreRequest{Config: c, State: s.State}, &begun); err != nil {
 		return err
 	}
 	chunk := make([]byte, snapshotChunk)

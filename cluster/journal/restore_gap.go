@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"time"
-
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // gapsKey is the key of the gaps in the configuration bucket. Later backups therefore include them.
@@ -52,12 +50,7 @@ func (j *Journal) noteGap(ctx context.Context, m Manifest, from Restore) error {
 	if err != nil {
 		return err
 	}
-	_, err = j.buckets[bucketConfig].Put(ctx, gapsKey, data)
-	if errors.Is(stream.KindOf(err), ErrFull) {
-		if err = j.enlarge(ctx, streamOf(bucketConfig), int64(len(data))+entryOverhead); err == nil {
-			_, err = j.buckets[bucketConfig].Put(ctx, gapsKey, data)
-		}
-	}
+	_, err = j.buckets[bucketConfig].Reserved().Put(ctx, gapsKey, data)
 	if err == nil && from.Missing != nil {
 		from.Missing(gap)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
@@ -50,7 +51,7 @@ const (
 
 // retention is a node's state for removing events.
 type retention struct {
-	turn semaphore // guards the fields below
+	turn *semaphore.Weighted // guards the fields below
 
 	work      workIndex
 	copied    bool      // this node has made copies, and some may still exist
@@ -61,19 +62,11 @@ type retention struct {
 
 // exclusive calls do while no other goroutine of this node removes events or copies.
 func (r *retention) exclusive(ctx context.Context, do func() error) error {
-	if err := r.turn.acquire(ctx); err != nil {
+	if err := r.turn.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer r.turn.release()
+	defer r.turn.Release(1)
 	return do()
-}
-
-// startRetention starts the periodic removal of events. An edge node removes events only when Append needs room.
-func (j *Journal) startRetention() {
-	j.keeper.turn = make(semaphore, 1)
-	if j.mode != modeCluster || j.server != nil {
-		j.background.Go(j.enforceRetention)
-	}
 }
 
 // enforceRetention checks the event stream until the log is closed.
@@ -82,7 +75,7 @@ func (j *Journal) enforceRetention() {
 	for open, failed := true, false; open; open = signal.Sleep(j.closed, retentionEvery) {
 		var err error
 		if !j.cfg.External.Shared || j.ownsAnyShard() { // leaves out the edge nodes
-			ctx, cancel := j.untilClosed(retentionTimeout)
+			ctx, cancel := context.WithTimeout(j.life, retentionTimeout)
 			err = j.checkEvents(ctx)
 			if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
 				expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/semaphore"
 )
 
 // SeenCache is a copy of those entries of the "seen" bucket whose keys are a prefix and an ID. It reads each change once,
@@ -16,7 +17,7 @@ type SeenCache struct {
 	j      *Journal
 	prefix string // of the subjects
 
-	updating semaphore
+	updating *semaphore.Weighted
 	read     uint64 // the last revision that was read; guarded by updating
 
 	mu      sync.Mutex
@@ -30,15 +31,15 @@ type seenEntry struct {
 
 // SeenCache returns an empty cache for the keys with the given prefix, which must end in a dot.
 func (j *Journal) SeenCache(prefix string) *SeenCache {
-	return &SeenCache{j: j, prefix: subjectOf(bucketSeen, prefix), updating: make(semaphore, 1), entries: map[string]seenEntry{}}
+	return &SeenCache{j: j, prefix: subjectOf(bucketSeen, prefix), updating: semaphore.NewWeighted(1), entries: map[string]seenEntry{}}
 }
 
 // Update reads the changes since the last call. If it fails, the next call continues where it stopped.
 func (c *SeenCache) Update(ctx context.Context) error {
-	if err := c.updating.acquire(ctx); err != nil {
+	if err := c.updating.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer c.updating.release()
+	defer c.updating.Release(1)
 	err := c.j.jet.Scan(ctx, streamOf(bucketSeen), c.prefix+"*", c.read, math.MaxInt32, func(m *jetstream.RawStreamMsg) {
 		c.mu.Lock()
 		defer c.mu.Unlock()

@@ -23,14 +23,13 @@ type Shard struct {
 	lease  *Lease
 	routed *routeProgress
 	events *reader
-	cached *cacheReader // single node only
-	queued *reader      // of new entries in the work queue, without their bodies
+	queued *reader // of new entries in the work queue, without their bodies
 	work   *workReader
 	*heldShard
 
 	nextQueued uint64 // where queued continues
 
-	life context.Context         // done when the shard hands out no more work
+	life context.Context         // done when the shard hands out no more work, at the latest when the log is closed
 	end  context.CancelCauseFunc // the first reason is kept
 	once sync.Once
 }
@@ -84,7 +83,7 @@ func (j *Journal) Shard(ctx context.Context, n int, lease *Lease) (*Shard, error
 
 func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, err error) {
 	s := &Shard{number: n, j: j, lease: lease}
-	s.life, s.end = context.WithCancelCause(context.Background())
+	s.life, s.end = context.WithCancelCause(j.life)
 	defer func() {
 		if err != nil {
 			s.end(err)
@@ -101,13 +100,11 @@ func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, 
 		return nil, err
 	}
 	s.events = &reader{s: s, stream: streamEvents, filter: evsubject.ShardFilter(n), from: s.routed.from}
-	if j.mode == modeStandalone {
-		s.cached = j.readCache(n)
-	}
 	s.queued = &reader{s: s, stream: streamWork, filter: workOf(n), from: func() uint64 { return s.nextQueued }, headersOnly: true}
-	if !j.Alone() {
-		s.events.tap = j.newEvents.open(n, s.events.filter, s.routed.tip+1)
-		s.queued.tap = j.newWork.open(n, s.queued.filter, s.nextQueued)
+	if j.Alone() {
+		s.events.tap = j.follower.Cache.Open(n)
+	} else {
+		s.events.tap, s.queued.tap = j.newEvents.open(n, s.routed.tip+1), j.newWork.open(n, s.nextQueued)
 	}
 	s.work = newWorkReader(s)
 	return s, nil
@@ -120,8 +117,8 @@ func (s *Shard) Close() {
 	s.once.Do(func() {
 		s.events.close()
 		s.queued.close()
-		s.events.tap.close()
-		s.queued.tap.close()
+		s.j.newEvents.close(s.number)
+		s.j.newWork.close(s.number)
 		limit := saveTimeout
 		if !s.lease.Valid() { // the next owner does not wait for the final save
 			limit = 0
@@ -135,12 +132,8 @@ func (s *Shard) Close() {
 
 // alive returns an error if the shard hands out no more work.
 func (s *Shard) alive() error {
-	select {
-	case <-s.life.Done():
+	if s.life.Err() != nil {
 		return fmt.Errorf("shard %d: %w", s.number, context.Cause(s.life))
-	case <-s.j.closed:
-		return ErrClosed
-	default:
 	}
 	if s.lease.Lost() {
 		return fmt.Errorf("shard %d: %w", s.number, ErrLost)
@@ -154,7 +147,6 @@ func (s *Shard) pause(ctx context.Context) {
 	case <-time.After(retryEvery):
 	case <-ctx.Done():
 	case <-s.life.Done():
-	case <-s.j.closed:
 	}
 }
 
@@ -185,48 +177,37 @@ func (e *RoutedEvent) Ended(delivery string) bool { return slices.Contains(e.set
 // ErrTaken.
 func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, error) {
 	for {
-		msgs, err := s.nextEvents(ctx, limit)
+		msgs, err := s.events.next(ctx, limit)
 		if err != nil {
 			return nil, err
 		}
-		if len(msgs) > 0 && s.j.syncEvents(ctx, msgs[len(msgs)-1].seq) != nil {
+		if len(msgs) > 0 && s.j.syncEvents(ctx, msgs[len(msgs)-1].Seq) != nil {
 			s.events.close() // so that the same events are read again
 			s.pause(ctx)
 			continue
 		}
 		events := make([]*RoutedEvent, 0, len(msgs))
 		for _, m := range msgs {
-			settled, ok := s.routed.give(m.seq)
+			settled, ok := s.routed.give(m.Seq)
 			if !ok {
 				continue
 			}
-			ev, err := m.event, error(nil)
+			ev, err := m.Event, error(nil)
 			if ev == nil {
-				ev, err = decodeEvent(m.data)
+				ev, err = decodeEvent(m.Data)
 			}
 			if err != nil {
-				s.j.logUndecodable(streamEvents, m.seq, m.subject, err)
-				s.routed.done(m.seq)
+				s.j.logUndecodable(streamEvents, m.Seq, m.Subject, err)
+				s.routed.done(m.Seq)
 				continue
 			}
-			ev.Seq = m.seq
-			events = append(events, &RoutedEvent{Event: ev, Fresh: m.seq > s.routed.tip, settled: settled, of: s.routed})
+			ev.Seq = m.Seq
+			events = append(events, &RoutedEvent{Event: ev, Fresh: m.Seq > s.routed.tip, settled: settled, of: s.routed})
 		}
 		if len(events) > 0 {
 			return events, nil
 		}
 	}
-}
-
-// nextEvents returns events from memory if they were just appended, and otherwise from the log.
-func (s *Shard) nextEvents(ctx context.Context, limit int) ([]message, error) {
-	if s.cached != nil {
-		if msgs, err := s.cached.next(ctx, s, limit); err != nil || len(msgs) > 0 {
-			s.events.close()
-			return msgs, err
-		}
-	}
-	return s.events.next(ctx, limit)
 }
 
 // Queued is an entry that was added to an integration's queue.
@@ -241,10 +222,10 @@ func (s *Shard) NextQueued(ctx context.Context) (entries []Queued, err error) {
 	msgs, err := s.queued.next(ctx, feedRoom)
 	seen := map[string]bool{}
 	for _, m := range slices.Backward(msgs) {
-		s.nextQueued = max(s.nextQueued, m.seq+1)
-		if !seen[m.subject] {
-			seen[m.subject] = true
-			entries = append(entries, Queued{integrationOf(m.subject), m.seq})
+		s.nextQueued = max(s.nextQueued, m.Seq+1)
+		if !seen[m.Subject] {
+			seen[m.Subject] = true
+			entries = append(entries, Queued{integrationOf(m.Subject), m.Seq})
 		}
 	}
 	return entries, err

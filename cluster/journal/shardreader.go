@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 )
 
 const (
@@ -30,7 +31,7 @@ type reader struct {
 	stream, filter string
 	from           func() uint64 // returns the sequence at which a new feed starts
 	headersOnly    bool
-	tap            *tap // may be nil
+	tap            *tap.Queue // may be nil
 
 	mu     sync.Mutex // held by next
 	feed   *feed      // nil if there is none
@@ -41,32 +42,31 @@ type reader struct {
 func (r *reader) start() uint64 { return max(r.from(), r.passed+1) }
 
 // fromTap waits for messages in the tap. It returns none if the reader is behind the tap, or ctx or the shard has ended.
-func (r *reader) fromTap(ctx context.Context, limit int) []message {
+func (r *reader) fromTap(ctx context.Context, limit int) []tap.Message {
 	for r.tap != nil && ctx.Err() == nil && r.s.alive() == nil {
 		changed := r.s.lease.Changed()
 		if r.s.lease.Valid() {
-			msgs, complete := r.tap.read(r.start(), limit)
+			msgs, complete := r.tap.Read(r.start(), limit)
 			if !complete {
 				return nil
 			}
 			if r.endFeed(); len(msgs) > 0 {
-				r.passed = msgs[len(msgs)-1].seq
+				r.passed = msgs[len(msgs)-1].Seq
 				return msgs
 			}
 		}
 		select {
-		case <-r.tap.added:
+		case <-r.tap.Added:
 		case <-changed:
 		case <-ctx.Done():
 		case <-r.s.life.Done():
-		case <-r.s.j.closed:
 		}
 	}
 	return nil
 }
 
 // next returns between 1 and limit messages. It may repeat earlier ones.
-func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
+func (r *reader) next(ctx context.Context, limit int) ([]tap.Message, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for tries := 0; ; {
@@ -94,22 +94,12 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 			r.endFeed()
 		}
 		if err != nil || len(msgs) > 0 {
-			return placed(msgs), err
+			return msgs, err
 		}
 		if fruitless {
 			r.s.pause(ctx)
 		}
 	}
-}
-
-// placed pairs a consumer's messages with their sequences in the stream.
-func placed(msgs []*nats.Msg) []message {
-	some := make([]message, len(msgs))
-	for i, m := range msgs {
-		seq, _ := jsclient.Sequences(m.Reply)
-		some[i] = message{seq: seq, subject: m.Subject, data: m.Data}
-	}
-	return some
 }
 
 // begin starts a feed.
@@ -121,19 +111,18 @@ func (r *reader) begin(ctx context.Context) error {
 	policy := jsclient.From(r.start())
 	policy["headers_only"] = r.headersOnly
 	var err error
-	f.Consumer, err = r.s.j.jet.Consume(ctx, r.stream, r.filter, policy, func(inbox string) (*nats.Subscription, error) {
-		return r.s.j.sub.ChanSubscribe(inbox, f.msgs)
-	})
+	f.Consumer, err = r.s.j.jet.Consume(ctx, r.stream, r.filter, policy, f.msgs)
 	if err == nil {
 		r.feed = f
 	}
 	return err
 }
 
-// close ends the feed, if there is one. The next call of next starts another.
+// close ends the feed, if there is one. The next call of next begins at from again.
 func (r *reader) close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.passed = 0
 	r.endFeed()
 }
 
@@ -153,7 +142,7 @@ type feed struct {
 }
 
 // next returns 1 to limit messages, or none when the feed is over or has passed messages of other shards.
-func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
+func (f *feed) next(ctx context.Context, limit int) ([]tap.Message, error) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for passed := f.Passed; !f.Over && f.Passed == passed; {
@@ -165,7 +154,7 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 		if !f.s.lease.Valid() {
 			in = nil // nothing is handed out
 		} else {
-			if msgs := f.queued(limit); len(msgs) > 0 {
+			if msgs := f.takeQueued(nil, limit); len(msgs) > 0 {
 				return msgs, nil
 			}
 			pause = time.Until(f.Deadline)
@@ -176,8 +165,8 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 		timer.Reset(pause)
 		select {
 		case m := <-in:
-			if f.take(m) {
-				return append([]*nats.Msg{m}, f.queued(limit-1)...), nil
+			if msgs := f.take(nil, m); len(msgs) > 0 {
+				return f.takeQueued(msgs, limit), nil
 			}
 		case <-timer.C:
 		case <-changed:
@@ -185,37 +174,25 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 		case <-elected:
 		case <-ctx.Done():
 		case <-f.s.life.Done():
-		case <-f.s.j.closed:
 		}
 	}
 	return nil, nil
 }
 
-// queued returns the messages that have already arrived.
-func (f *feed) queued(limit int) []*nats.Msg {
-	n := min(limit, len(f.msgs))
-	if n == 0 {
-		return nil
-	}
-	msgs := make([]*nats.Msg, 0, n)
-	for len(msgs) < limit && !f.Over && f.s.alive() == nil {
-		select {
-		case m := <-f.msgs:
-			if f.take(m) {
-				msgs = append(msgs, m)
-			}
-		default:
-			return msgs
-		}
+// takeQueued appends the messages that have already arrived to msgs, until it has limit of them.
+func (f *feed) takeQueued(msgs []tap.Message, limit int) []tap.Message {
+	for len(f.msgs) > 0 && len(msgs) < limit && !f.Over && f.s.alive() == nil {
+		msgs = f.take(msgs, <-f.msgs)
 	}
 	return msgs
 }
 
-// take reports whether m may be handed out.
-func (f *feed) take(m *nats.Msg) bool {
+// take appends m to msgs if it may be handed out.
+func (f *feed) take(msgs []tap.Message, m *nats.Msg) []tap.Message {
 	if jsclient.IsFlowControl(m) {
 		f.full = true
-		return false
+	} else if f.Take(m) {
+		return append(msgs, tap.Message{Seq: f.Passed, Subject: m.Subject, Data: m.Data})
 	}
-	return f.Take(m)
+	return msgs
 }

@@ -3,16 +3,17 @@ package journal
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 )
 
 // tapBytes limits the messages that wait in one tap. Older ones are dropped, and the shard reads them from the log.
@@ -23,89 +24,41 @@ const tapBytes = 1 << 20
 type sharedFeed struct {
 	j           *Journal
 	stream      string
+	filter      func(shard int) string
 	headersOnly bool
 
 	mu      sync.Mutex
-	taps    map[int]*tap       // by shard
+	taps    map[int]*tap.Queue // by shard
 	next    uint64             // the taps have received all their messages before this sequence
 	restart context.CancelFunc // ends the current consumer; nil if the goroutine is not running
 	running sync.WaitGroup
 }
 
-// tap holds one shard's messages from a sharedFeed. The feed's mutex guards its fields.
-type tap struct {
-	of     *sharedFeed
-	shard  int
-	filter string
-	added  chan struct{} // signals a new message
-
-	since uint64 // msgs lacks no unread message from this sequence on
-	msgs  []message
-	bytes int
-}
-
 // open returns a tap for a shard. end is the sequence that follows the stream's last message.
-func (f *sharedFeed) open(shard int, filter string, end uint64) *tap {
+func (f *sharedFeed) open(shard int, end uint64) *tap.Queue {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.taps) == 0 {
-		f.taps, f.next = map[int]*tap{}, end
+		f.taps, f.next = map[int]*tap.Queue{}, end
 	}
-	t := &tap{of: f, shard: shard, filter: filter, added: make(chan struct{}, 1), since: f.next}
-	f.taps[shard] = t
+	f.taps[shard] = tap.New(f.next-1, tapBytes)
 	if f.restart == nil {
 		f.restart = func() {}
 		f.running.Go(f.run)
 	}
 	f.restart()
-	return t
+	return f.taps[shard]
 }
 
-// close removes the tap from its feed. t may be nil.
-func (t *tap) close() {
-	if t == nil {
-		return
-	}
-	f := t.of
+// close removes a shard's tap, if it has one.
+func (f *sharedFeed) close(shard int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	delete(f.taps, t.shard)
-	t.msgs = nil
-	f.restart()
-}
-
-// read removes and returns up to limit messages, starting at from. complete is false if the tap does not reach back
-// that far.
-func (t *tap) read(from uint64, limit int) (msgs []message, complete bool) {
-	t.of.mu.Lock()
-	defer t.of.mu.Unlock()
-	if from < t.since {
-		return nil, false
+	if t := f.taps[shard]; t != nil {
+		t.Read(math.MaxUint64, 0) // frees its messages
+		delete(f.taps, shard)
+		f.restart()
 	}
-	for len(t.msgs) > 0 && len(msgs) < limit {
-		if m := t.pop(); m.seq >= from {
-			msgs = append(msgs, m)
-		}
-	}
-	return msgs, true
-}
-
-func (t *tap) push(m message) {
-	t.msgs, t.bytes = append(t.msgs, m), t.bytes+len(m.subject)+len(m.data)
-	for t.bytes > tapBytes && len(t.msgs) > 1 {
-		t.pop()
-	}
-	select {
-	case t.added <- struct{}{}:
-	default:
-	}
-}
-
-func (t *tap) pop() message {
-	m := t.msgs[0]
-	t.msgs[0] = message{}
-	t.msgs, t.bytes, t.since = t.msgs[1:], t.bytes-len(m.subject)-len(m.data), m.seq+1
-	return m
 }
 
 // position returns a sequence that the stream has reached. It follows messages of other shards within a few seconds.
@@ -144,7 +97,7 @@ func (f *sharedFeed) plan() (_ context.Context, filters []string, from uint64) {
 		return nil, nil, 0
 	}
 	for _, shard := range slices.Sorted(maps.Keys(f.taps)) {
-		filters = append(filters, f.taps[shard].filter)
+		filters = append(filters, f.filter(shard))
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	f.restart = cancel
@@ -157,9 +110,7 @@ func (f *sharedFeed) follow(ctx context.Context, filters []string, from uint64) 
 	policy := jsclient.From(from)
 	policy["headers_only"], policy["filter_subjects"] = f.headersOnly, filters
 	begin, cancel := context.WithTimeout(ctx, beginTry)
-	c, err := jet.Consume(begin, f.stream, "", policy, func(inbox string) (*nats.Subscription, error) {
-		return f.j.sub.ChanSubscribe(inbox, msgs)
-	})
+	c, err := jet.Consume(begin, f.stream, "", policy, msgs)
 	if cancel(); err != nil {
 		return false, err
 	}
@@ -197,19 +148,8 @@ func (f *sharedFeed) receive(ctx context.Context, c *jsclient.Consumer, m *nats.
 	if ctx.Err() != nil { // this consumer may lack the filter of a new tap
 		return
 	}
-	if t := f.taps[shardIn(m.Subject)]; isData && t != nil && c.Passed >= f.next {
-		t.push(message{seq: c.Passed, subject: m.Subject, data: m.Data})
+	if t := f.taps[evsubject.Shard(m.Subject)]; isData && t != nil && c.Passed >= f.next {
+		t.Add(tap.Message{Seq: c.Passed, Subject: m.Subject, Data: m.Data})
 	}
 	f.next = max(f.next, c.Passed+1)
-}
-
-// shardIn returns the shard in the subject of an event or a pending delivery, or -1 for any other subject.
-func shardIn(subject string) int {
-	_, rest, _ := strings.Cut(subject, ".")
-	number, _, _ := strings.Cut(rest, ".")
-	shard, err := strconv.Atoi(number)
-	if err != nil {
-		return -1
-	}
-	return shard
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -79,13 +78,14 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	return s, nil
 }
 
-// streamStatuses returns the state of each stream, sorted by name.
+// streamStatuses returns the state of each of the log's own streams, sorted by name.
 func (j *Journal) streamStatuses(ctx context.Context) ([]StreamStatus, error) {
 	var all []StreamStatus
 	streams := j.js.ListStreams(ctx)
 	for info := range streams.Info() {
-		if j.owns(info.Config.Name) {
-			all = append(all, streamStatus(info))
+		c, s := &info.Config, &info.State
+		if bucket, isBucket := strings.CutPrefix(c.Name, "KV_"); j.streams[c.Name] != nil || isBucket && j.buckets[bucket] != nil {
+			all = append(all, StreamStatus{Name: c.Name, Messages: s.Msgs, Bytes: s.Bytes, MaxBytes: uint64(max(c.MaxBytes, 0)), FirstSeq: s.FirstSeq, LastSeq: s.LastSeq})
 		}
 	}
 	if err := streams.Err(); err != nil {
@@ -93,16 +93,4 @@ func (j *Journal) streamStatuses(ctx context.Context) ([]StreamStatus, error) {
 	}
 	slices.SortFunc(all, func(a, b StreamStatus) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
-}
-
-func (j *Journal) owns(name string) bool {
-	bucket, isBucket := strings.CutPrefix(name, "KV_")
-	return j.streams[name] != nil || isBucket && j.buckets[bucket] != nil
-}
-
-func streamStatus(info *jetstream.StreamInfo) StreamStatus {
-	return StreamStatus{
-		Name: info.Config.Name, Messages: info.State.Msgs, Bytes: info.State.Bytes,
-		MaxBytes: uint64(max(info.Config.MaxBytes, 0)), FirstSeq: info.State.FirstSeq, LastSeq: info.State.LastSeq,
-	}
 }

@@ -42,7 +42,7 @@ func (c Config) syncedStreams() []string {
 
 // startSyncer sets up syncing for a single node. It also syncs the whole store, because the server has just
 // rewritten the streams' definitions, and a killed process may have left unsynced data.
-func (j *Journal) startSyncer(context.Context) error {
+func (j *Journal) startSyncer() error {
 	if !j.Alone() {
 		return nil
 	}

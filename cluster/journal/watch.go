@@ -108,8 +108,7 @@ func (f *follower) take(c *jsclient.Consumer, m *nats.Msg) bool {
 		c.Over = c.Over || m.Header.Get("Nats-Consumer-Stalled") != "" // our flow control response was lost
 		return !c.Over
 	}
-	revision, _ := jsclient.Sequences(m.Reply)
-	key := strings.TrimPrefix(m.Subject, subjectOf(f.bucket, ""))
+	revision, key := c.Passed, strings.TrimPrefix(m.Subject, subjectOf(f.bucket, ""))
 	f.last = max(f.last, revision)
 	hash := maphash.String(f.seed, key)
 	if f.reported[hash] >= revision {

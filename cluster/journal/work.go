@@ -120,12 +120,12 @@ func (s *Shard) NextDeliveries(ctx context.Context, limit int) (works []*Work, e
 			return nil, err
 		}
 		for _, m := range msgs {
-			if !s.work.give(m.seq) {
+			if !s.work.give(m.Seq) {
 				continue
 			}
-			w := &Work{Seq: m.seq, of: s.work}
-			if w.Delivery, err = decodeDelivery(m.data); err != nil {
-				s.j.logUndecodable(streamWork, m.seq, m.subject, err)
+			w := &Work{Seq: m.Seq, of: s.work}
+			if w.Delivery, err = decodeDelivery(m.Data); err != nil {
+				s.j.logUndecodable(streamWork, m.Seq, m.Subject, err)
 				_ = w.Ack()
 				continue
 			}

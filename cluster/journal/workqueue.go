@@ -50,26 +50,18 @@ const (
 // putTogether stores deliveries in order, in atomic batches (NATS ADR-50), and returns when they are durable.
 // JetStream refuses a batch that contains a delivery that is already stored.
 func (j *Journal) putTogether(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
-	if err := j.disk.Check(datadir.FinishWork); err != nil {
+	msgs, err := j.workMessages(prefix, subject, ds)
+	if err != nil {
 		return 0, err
 	}
-	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
-		msgs, size := make([]*nats.Msg, 0, len(ds)), 0
-		for i, d := range ds {
-			data, err := encodeWork(d)
-			if err != nil {
-				return 0, err
+	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, err error) {
+		for i, first, size := 0, 0, 0; i < len(msgs) && err == nil; i++ {
+			if size += len(msgs[i].Data); size >= parkBytes || i == len(msgs)-1 {
+				last, err = j.writeBatch(ctx, msgs[first:i+1])
+				first, size = i+1, 0
 			}
-			msgs = append(msgs, stream.NewMessage(subject(d), prefix+workID(d), data))
-			if size += len(data); size < parkBytes && i < len(ds)-1 {
-				continue
-			}
-			if last, err = j.writeBatch(ctx, msgs); err != nil {
-				return 0, err
-			}
-			msgs, size = msgs[:0], 0
 		}
-		return last, nil
+		return last, err
 	})
 	return last, err
 }
@@ -94,6 +86,27 @@ func (j *Journal) putWork(ctx context.Context, doing, prefix string, subject fun
 	return last, j.fail(doing, err)
 }
 
+// writeWork is like putWork, but does not sync.
+func (j *Journal) writeWork(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, failed error) {
+	msgs, failed := j.workMessages(prefix, subject, ds)
+	var calls []*stream.Call
+	for i := 0; i < len(msgs) && failed == nil; i++ {
+		if c, err := j.writer.Start(ctx, msgs[i]); err != nil {
+			failed = fmt.Errorf("delivery %s: %w", ds[i].ID, err)
+		} else {
+			calls = append(calls, c)
+		}
+	}
+	for i, c := range calls { // every started call must be waited for
+		at, err := j.writer.Wait(ctx, c)
+		if err != nil && failed == nil {
+			failed = fmt.Errorf("delivery %s: %w", ds[i].ID, err)
+		}
+		last = max(last, at.Seq)
+	}
+	return last, failed
+}
+
 // newestEvent returns the highest sequence of the deliveries' events.
 func newestEvent(ds []*event.Delivery) (seq uint64) {
 	for _, d := range ds {
@@ -102,44 +115,20 @@ func newestEvent(ds []*event.Delivery) (seq uint64) {
 	return seq
 }
 
-// writeWork is like putWork, but does not sync.
-func (j *Journal) writeWork(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
-	if err := j.disk.Check(datadir.FinishWork); err != nil {
-		return 0, err
-	}
-	calls := make([]*stream.Call, 0, len(ds))
-	var failed error
-	for _, d := range ds {
-		c, err := j.startDelivery(ctx, prefix, subject, d)
+// workMessages encodes deliveries, and checks that the disk has room.
+func (j *Journal) workMessages(prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) ([]*nats.Msg, error) {
+	msgs := make([]*nats.Msg, len(ds))
+	for i, d := range ds {
+		if err := event.CheckID(d.Integration); err != nil {
+			return nil, fmt.Errorf("delivery %s: integration: %w", d.ID, err)
+		}
+		data, err := encode(d)
 		if err != nil {
-			failed = fmt.Errorf("delivery %s: %w", d.ID, err)
-			break
+			return nil, fmt.Errorf("delivery %s: %w", d.ID, err)
 		}
-		calls = append(calls, c)
+		msgs[i] = stream.NewMessage(subject(d), prefix+workID(d), data)
 	}
-	for i, d := range ds[:len(calls)] { // every started call must be waited for
-		at, err := j.writer.Wait(ctx, calls[i])
-		if err != nil && failed == nil {
-			failed = fmt.Errorf("delivery %s: %w", d.ID, err)
-		}
-		last = max(last, at.Seq)
-	}
-	return last, failed
-}
-
-func (j *Journal) startDelivery(ctx context.Context, prefix string, subject func(*event.Delivery) string, d *event.Delivery) (*stream.Call, error) {
-	data, err := encodeWork(d)
-	if err != nil {
-		return nil, err
-	}
-	return j.writer.Start(ctx, stream.NewMessage(subject(d), prefix+workID(d), data))
-}
-
-func encodeWork(d *event.Delivery) ([]byte, error) {
-	if err := event.CheckID(d.Integration); err != nil {
-		return nil, fmt.Errorf("integration: %w", err)
-	}
-	return encode(d)
+	return msgs, j.disk.Check(datadir.FinishWork)
 }
 
 // workID returns the message id of a delivery. Routing an event twice gives the same ids. Each named recipient,

@@ -29,3 +29,11 @@ func (s *Signal) Notify() {
 		s.ch = nil
 	}
 }
+
+// Wake puts a value into a channel that has a buffer of one, unless one is already waiting there.
+func Wake(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
+	}
+}

@@ -80,15 +80,23 @@ func (a *Admin) Start(ctx context.Context) error {
 // serve responds to the requests on a subject with JSON. If queue is not empty, only one of the core nodes responds.
 func (a *Admin) serve(subject, queue string, handle func(request []byte) any) error {
 	_, err := a.Client.Sub.QueueSubscribe(subject, queue, func(m *nats.Msg) {
-		answer, err := json.Marshal(handle(m.Data))
-		if err == nil {
-			err = m.Respond(answer)
-		}
-		if err != nil {
+		answer, _ := json.Marshal(handle(m.Data)) // the responses always encode
+		if err := m.Respond(answer); err != nil {
 			a.Logger.Warn().Err(err).Str("subject", subject).Msg("failed to respond to another node")
 		}
 	})
 	return err
+}
+
+// ask sends a request, and decodes the JSON response unless response is nil.
+func ask(ctx context.Context, nc *nats.Conn, within time.Duration, subject, body string, response any) error {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	m, err := nc.RequestWithContext(ctx, subject, []byte(body))
+	if err != nil || response == nil {
+		return err
+	}
+	return json.Unmarshal(m.Data, response)
 }
 
 // Close stops the goroutines and hands this node's leaderships to other nodes.

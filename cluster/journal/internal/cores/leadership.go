@@ -86,15 +86,11 @@ func (a *Admin) Leaders() map[string]bool {
 
 // stepDown asks a leader to step down, in favor of the preferred node if one is named. It is best effort.
 func (a *Admin) stepDown(ctx context.Context, nc *nats.Conn, subject, preferred string) {
-	var body []byte
+	body := ""
 	if preferred != "" {
-		body = []byte(`{"placement":{"preferred":"` + preferred + `"}}`)
+		body = `{"placement":{"preferred":"` + preferred + `"}}`
 	}
-	err := stream.Bounded(ctx, stream.TryTimeout, func(ctx context.Context) error {
-		_, err := nc.RequestWithContext(ctx, subject, body)
-		return err
-	})
-	if err != nil {
+	if err := ask(ctx, nc, stream.TryTimeout, subject, body, nil); err != nil {
 		a.Logger.Debug().Err(err).Str("subject", subject).Msg("no response to a leader step-down request")
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // NATS servers do not forward messages for each other. If the leader and another core node are partitioned from
@@ -59,10 +58,7 @@ func (a *Admin) probe(ctx context.Context, node, other string, within time.Durat
 	if event.CheckID(node) != nil {
 		return false // the server reports a placeholder until it knows the node's name
 	}
-	return stream.Bounded(ctx, within, func(ctx context.Context) error {
-		_, err := a.Client.Query.RequestWithContext(ctx, probeSubject+node, []byte(other))
-		return err
-	}) == nil
+	return ask(ctx, a.Client.Query, within, probeSubject+node, other, nil) == nil
 }
 
 // watchPartitions hands leadership to a better connected node when necessary, until ctx is done. After a

@@ -3,9 +3,9 @@ package cores
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -39,27 +39,20 @@ func peerID(name string) string {
 
 // restoreNames replaces placeholders with the nodes' names.
 func (a *Admin) restoreNames(ctx context.Context, nodes []Node) error {
-	var names map[string]string // by id
-	for i := range nodes {
-		if !strings.Contains(nodes[i].Name, unnamed) {
-			continue
-		}
-		if names == nil {
-			s, err := a.JS.Stream(ctx, a.LeaseStream)
-			if err != nil {
-				return err
-			}
-			info, err := s.Info(ctx, jetstream.WithSubjectFilter(a.SessionPrefix+"*"))
-			if err != nil {
-				return err
-			}
-			names = map[string]string{}
-			for subject := range info.State.Subjects {
-				name := strings.TrimPrefix(subject, a.SessionPrefix)
-				names[peerID(name)] = name
-			}
-		}
-		if name := names[peerID(nodes[i].Name)]; name != "" {
+	if !slices.ContainsFunc(nodes, func(n Node) bool { return strings.Contains(n.Name, unnamed) }) {
+		return nil
+	}
+	s, err := a.JS.Stream(ctx, a.LeaseStream)
+	if err != nil {
+		return err
+	}
+	info, err := s.Info(ctx, jetstream.WithSubjectFilter(a.SessionPrefix+"*"))
+	if err != nil {
+		return err
+	}
+	for subject := range info.State.Subjects {
+		name := strings.TrimPrefix(subject, a.SessionPrefix)
+		if i := slices.IndexFunc(nodes, func(n Node) bool { return peerID(n.Name) == peerID(name) }); i >= 0 {
 			nodes[i].Name = name
 		}
 	}
@@ -69,8 +62,6 @@ func (a *Admin) restoreNames(ctx context.Context, nodes []Node) error {
 // Remove permanently removes a core node from the cluster.
 func (a *Admin) Remove(ctx context.Context, name string) error {
 	doing := "removing " + name + " from the log"
-	ctx, cancel := context.WithTimeout(ctx, jsclient.Timeout)
-	defer cancel()
 	if a.Server == nil {
 		return a.Fail(doing, a.requestRemoval(ctx, name))
 	}
@@ -79,27 +70,17 @@ func (a *Admin) Remove(ctx context.Context, name string) error {
 		return a.Fail(doing, err)
 	}
 	defer nc.Close()
-	body, err := json.Marshal(server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)})
-	if err != nil {
-		return err
-	}
-	m, err := nc.RequestWithContext(ctx, server.JSApiRemoveServer, body)
-	if err != nil {
-		return a.Fail(doing, err)
-	}
-	var answer server.JSApiMetaServerRemoveResponse
-	if err := json.Unmarshal(m.Data, &answer); err != nil {
-		return err
-	}
-	switch {
-	case answer.Error == nil && answer.Success:
-		return nil
-	case answer.Error != nil && answer.Error.ErrCode == uint16(server.JSClusterServerNotMemberErr):
+	var answer struct{ Success bool }
+	err = jsclient.Call(ctx, nc, server.JSApiRemoveServer, server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)}, &answer)
+	switch refused, ok := errors.AsType[*jetstream.APIError](err); {
+	case ok && refused.ErrorCode == jetstream.ErrorCode(server.JSClusterServerNotMemberErr):
 		return fmt.Errorf("%s: %w", doing, stream.ErrNotFound)
-	case answer.Error != nil:
-		return fmt.Errorf("%s: %s", doing, answer.Error.Description)
+	case ok:
+		return fmt.Errorf("%s: %s", doing, refused.Description)
+	case err == nil && !answer.Success:
+		return errors.New(doing + ": the server refused without giving a reason")
 	}
-	return errors.New(doing + ": the server refused without giving a reason")
+	return a.Fail(doing, err)
 }
 
 // removeSubject is the subject on which an edge node, which lacks the permission itself, asks a core node to
@@ -122,17 +103,12 @@ func (a *Admin) removeFor(name []byte) any {
 
 // requestRemoval asks a core node to remove another one.
 func (a *Admin) requestRemoval(ctx context.Context, name string) error {
-	m, err := a.Client.Query.RequestWithContext(ctx, removeSubject, []byte(name))
-	if errors.Is(err, nats.ErrNoResponders) {
-		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", stream.ErrUnavailable)
-	}
-	if err != nil {
-		return err
-	}
 	var result removal
-	switch err := json.Unmarshal(m.Data, &result); {
+	switch err := ask(ctx, a.Client.Query, jsclient.Timeout, removeSubject, name, &result); {
+	case errors.Is(err, nats.ErrNoResponders):
+		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", stream.ErrUnavailable)
 	case err != nil:
-		return fmt.Errorf("decoding the core node's response: %w", err)
+		return err
 	case result.Unknown:
 		return stream.ErrNotFound
 	case result.Error != "":

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
@@ -53,57 +52,39 @@ func (a *Admin) behind(ctx context.Context, marks map[string]uint64, wanted int)
 		return "", err
 	}
 	defer nc.Close()
-	states, err := a.statesOf(ctx, nc)
-	if err != nil {
-		return "", err
-	}
-	for _, name := range slices.Sorted(maps.Keys(marks)) {
-		replicas := 0
-		for _, server := range states {
-			if has, ok := server[name]; ok && has.LastSeq >= marks[name] { // replicas are filled in order
-				replicas++
-			}
-		}
-		if replicas < wanted {
-			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, wanted, name), nil
-		}
-	}
-	return "", nil
-}
-
-// statesOf polls the servers for the state of their streams. It returns when all core nodes have responded, or after a
-// timeout.
-func (a *Admin) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
 	body, _ := json.Marshal(server.JSzOptions{Account: Account, Streams: true}) // strings and booleans always encode
 	answers, stop, err := jsclient.Ask(nc, "$SYS.REQ.SERVER.PING.JSZ", body)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, replicaStateTimeout)
 	defer cancel()
-	var all []map[string]server.StreamState
+	complete := map[string]int{} // replicas, by stream
 	for range a.allCores() {
 		m, err := answers.NextMsgWithContext(ctx)
 		if ctx.Err() != nil {
 			break
 		}
+		var answer struct{ Data server.JSInfo }
+		if err == nil {
+			err = json.Unmarshal(m.Data, &answer)
+		}
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		var answer server.ServerAPIJszResponse
-		if err := json.Unmarshal(m.Data, &answer); err != nil {
-			return nil, err
-		}
-		has := map[string]server.StreamState{}
-		if answer.Data != nil {
-			for _, account := range answer.Data.AccountDetails {
-				for _, s := range account.Streams {
-					has[s.Name] = s.State
+		for _, account := range answer.Data.AccountDetails {
+			for _, s := range account.Streams {
+				if s.State.LastSeq >= marks[s.Name] { // replicas are filled in order
+					complete[s.Name]++
 				}
 			}
 		}
-		all = append(all, has)
 	}
-	return all, nil
+	for _, name := range slices.Sorted(maps.Keys(marks)) {
+		if complete[name] < wanted {
+			return fmt.Sprintf("only %d of %d replicas of %s are complete", complete[name], wanted, name), nil
+		}
+	}
+	return "", nil
 }

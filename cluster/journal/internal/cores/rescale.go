@@ -2,7 +2,6 @@ package cores
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -48,22 +47,11 @@ func (a *Admin) capacities(ctx context.Context, names []string) map[string]capac
 	all := map[string]capacity{}
 	for _, name := range names {
 		var c capacity
-		if a.ask(ctx, capacitySubject+name, &c) == nil {
+		if ask(ctx, a.Client.Query, stream.TryTimeout, capacitySubject+name, "", &c) == nil {
 			all[name] = c
 		}
 	}
 	return all
-}
-
-// ask sends an empty request and decodes the JSON response.
-func (a *Admin) ask(ctx context.Context, subject string, response any) error {
-	return stream.Bounded(ctx, stream.TryTimeout, func(ctx context.Context) error {
-		m, err := a.Client.Query.RequestWithContext(ctx, subject, nil)
-		if err != nil {
-			return err
-		}
-		return json.Unmarshal(m.Data, response)
-	})
 }
 
 // keepReplicas keeps the streams at the wanted number of replicas, until ctx is done.
@@ -175,7 +163,7 @@ func (a *Admin) readLayout(ctx context.Context) (l layout, err error) {
 			continue
 		}
 		var s server.JSApiStreamInfoResponse
-		if err := a.ask(ctx, fmt.Sprintf(server.JSApiStreamInfoT, name), &s); err != nil {
+		if err := ask(ctx, a.Client.Query, stream.TryTimeout, fmt.Sprintf(server.JSApiStreamInfoT, name), "", &s); err != nil {
 			return l, err
 		}
 		if s.StreamInfo == nil {

@@ -102,11 +102,24 @@ func (d *Dir) Replace(name string, write func(io.Writer) error) error {
 	if err := os.Rename(f.Name(), filepath.Join(d.Path, name)); err != nil {
 		return err
 	}
-	dir, err := os.Open(filepath.Dir(f.Name()))
+	return Sync(filepath.Dir(f.Name()), (*os.File).Sync)
+}
+
+// Sync opens a file or a directory, and calls fsync with it.
+func Sync(path string, fsync func(*os.File) error) error {
+	file, err := os.Open(path) // #nosec G304 -- in the log's own directory
 	if err != nil {
 		return err
 	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return errors.Join(fsync(file), file.Close())
+}
+
+// IgnoreMissing returns err, or nil if err means that a file does not exist.
+func IgnoreMissing(err error) error {
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	return err
 }
 
 // Close unlocks the directory.

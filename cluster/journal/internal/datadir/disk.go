@@ -1,10 +1,8 @@
 package datadir
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
@@ -24,23 +22,35 @@ const (
 
 // Disk tracks the free space of the store's file system. A nil Disk always has enough.
 type Disk struct {
-	Reserve int64                            // bytes; read-only
-	Free    func(path string) (int64, error) // reads the free bytes; tests replace it
+	Reserve int64                                           // bytes; read-only
+	Space   func(path string) (free, size int64, err error) // tests replace it
 
 	path string
 	next atomic.Int64 // time of the next reading, in Unix nanoseconds
 	left atomic.Int64 // free bytes at the last reading
 }
 
-// NewDisk measures the file system of path.
-func NewDisk(path string) (*Disk, error) {
-	size, err := diskSize(path)
+// NewDisk measures the file system of path. room is the total space that the store can use: the free space above the
+// reserve, plus the log's current size.
+func NewDisk(path string) (d *Disk, room int64, err error) {
+	free, size, err := diskSpace(path)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	d := &Disk{path: path, Free: diskFree, Reserve: min(max(size/20, diskReserveMin), diskReserve)}
+	d = &Disk{path: path, Space: diskSpace, Reserve: min(max(size/20, diskReserveMin), diskReserve)}
 	d.Available()
-	return d, nil
+	room = max(free-d.Reserve, 0)
+	err = filepath.WalkDir(filepath.Join(path, LogDir), func(_ string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		info, err := e.Info()
+		if err == nil {
+			room += info.Size()
+		}
+		return err
+	})
+	return d, room, IgnoreMissing(err)
 }
 
 // Purpose determines how much of the reserve a write may use.
@@ -69,7 +79,7 @@ func (d *Disk) Check(p Purpose) error {
 func (d *Disk) Available() int64 {
 	now, next := time.Now().UnixNano(), d.next.Load()
 	if now >= next && d.next.CompareAndSwap(next, now+int64(diskCacheTTL)) {
-		free, err := d.Free(d.path)
+		free, _, err := d.Space(d.path)
 		if err != nil {
 			free = d.Reserve // a failed reading must not stop the log
 		}
@@ -80,28 +90,3 @@ func (d *Disk) Available() int64 {
 
 // Expire discards the cached reading.
 func (d *Disk) Expire() { d.next.Store(0) }
-
-// Room returns the total space that the store can use: the free space above the reserve, plus the log's current
-// size.
-func (d *Disk) Room() (int64, error) {
-	free, err := d.Free(d.path)
-	if err != nil {
-		return 0, err
-	}
-	free = max(free-d.Reserve, 0)
-	err = filepath.WalkDir(filepath.Join(d.path, LogDir), func(_ string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		info, err := e.Info()
-		if err != nil {
-			return err
-		}
-		free += info.Size()
-		return nil
-	})
-	if errors.Is(err, os.ErrNotExist) {
-		err = nil
-	}
-	return free, err
-}

@@ -22,20 +22,9 @@ func tryLock(f *os.File) (held bool, err error) {
 // started shares the descriptor until it calls exec.
 func unlock(f *os.File) error { return errors.Join(unix.Flock(int(f.Fd()), unix.LOCK_UN), f.Close()) }
 
-// diskFree returns how many bytes this user may still write to the file system of path.
-func diskFree(path string) (int64, error) {
+// diskSpace returns how many bytes this user may still write to the file system of path, and its total size.
+func diskSpace(path string) (free, size int64, err error) {
 	var st unix.Statfs_t
-	if err := unix.Statfs(path, &st); err != nil {
-		return 0, err
-	}
-	return int64(st.Bavail) * int64(st.Bsize), nil //nolint:unconvert // the types differ between systems
-}
-
-// diskSize returns the total size of the file system of path.
-func diskSize(path string) (int64, error) {
-	var st unix.Statfs_t
-	if err := unix.Statfs(path, &st); err != nil {
-		return 0, err
-	}
-	return int64(st.Blocks) * int64(st.Bsize), nil //nolint:unconvert // the types differ between systems
+	err = unix.Statfs(path, &st)
+	return int64(st.Bavail) * int64(st.Bsize), int64(st.Blocks) * int64(st.Bsize), err //nolint:unconvert // the types differ between systems
 }

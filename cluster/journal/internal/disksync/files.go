@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 const (
@@ -126,7 +127,7 @@ func (f *files) flushIndex(index int) (b *block, err error) {
 	for ; ; b = nil {
 		if b == nil || !b.inPlace() {
 			if b, err = openBlock(f.path(index)); err != nil {
-				return nil, unlessMissing(err)
+				return nil, datadir.IgnoreMissing(err)
 			}
 		}
 		if err = b.scan(f.reader); err == nil {
@@ -160,10 +161,10 @@ func (f *files) syncBlock(b *block) error {
 func (f *files) syncDir() error {
 	info, err := os.Stat(f.dir)
 	if err == nil {
-		err = syncPath(f.dir, f.sync)
+		err = datadir.Sync(f.dir, f.sync)
 	}
 	if err == nil && !os.SameFile(info, f.dirInfo) {
-		err = syncPath(filepath.Dir(f.dir), f.sync)
+		err = datadir.Sync(filepath.Dir(f.dir), f.sync)
 	}
 	if err == nil {
 		f.dirInfo = info
@@ -188,21 +189,6 @@ func (f *files) unlessPurged(err error) error {
 	return err
 }
 
-func unlessMissing(err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
-}
-
-func syncPath(path string, fsync func(*os.File) error) error {
-	file, err := os.Open(path) // #nosec G304 -- in the log's own directory
-	if err != nil {
-		return err
-	}
-	return errors.Join(fsync(file), file.Close())
-}
-
 // Tree calls fsync for root, for its parent, and for every file and directory below it. It skips those that are
 // removed meanwhile.
 func Tree(root string, fsync func(*os.File) error) error {
@@ -210,9 +196,9 @@ func Tree(root string, fsync func(*os.File) error) error {
 	g.SetLimit(treeWorkers)
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 		if err == nil {
-			g.Go(func() error { return unlessMissing(syncPath(path, fsync)) })
+			g.Go(func() error { return datadir.IgnoreMissing(datadir.Sync(path, fsync)) })
 		}
-		return unlessMissing(err)
+		return datadir.IgnoreMissing(err)
 	})
-	return errors.Join(err, g.Wait(), syncPath(filepath.Dir(root), fsync))
+	return errors.Join(err, g.Wait(), datadir.Sync(filepath.Dir(root), fsync))
 }

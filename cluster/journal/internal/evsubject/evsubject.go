@@ -25,15 +25,15 @@ func Of(shard int, channel string) string {
 	return "ev." + strconv.Itoa(shard) + "." + toSubject.Replace(channel)
 }
 
-// Shard returns the shard of an event's subject. ok is false for any other subject.
-func Shard(subject string) (shard int, ok bool) {
-	rest, ok := strings.CutPrefix(subject, "ev.")
-	if !ok {
-		return 0, false
-	}
+// Shard returns the shard in the subject of an event or a pending delivery, or -1 for any other subject.
+func Shard(subject string) int {
+	_, rest, _ := strings.Cut(subject, ".")
 	number, _, _ := strings.Cut(rest, ".")
 	shard, err := strconv.Atoi(number)
-	return shard, err == nil
+	if err != nil {
+		return -1
+	}
+	return shard
 }
 
 // ShardFilter returns the filter that matches the events of one shard.

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -35,10 +36,7 @@ func (st *Store) Open(life context.Context, shard int) (*Shard, error) {
 		if strings.HasSuffix(m.Subject, noticeErased) {
 			s.held.outdated.Store(true)
 		}
-		select {
-		case s.earlier <- struct{}{}:
-		default:
-		}
+		signal.Wake(s.earlier)
 	})
 	if err == nil {
 		context.AfterFunc(life, func() { _ = sub.Unsubscribe() })
@@ -158,10 +156,8 @@ func (s *Shard) release(ctx context.Context, e *heldEntry, joiner Joiner, early 
 		if len(held) == 0 {
 			return s.forgetHeld(ctx, e, after)
 		}
-		select {
-		case <-s.life.Done():
+		if s.life.Err() != nil {
 			return stream.ErrClosed // the next owner releases them
-		default:
 		}
 		after = held[len(held)-1].Seq
 		for _, h := range held {

@@ -2,7 +2,6 @@ package jsclient
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"strconv"
 	"strings"
@@ -41,13 +40,17 @@ type Consumer struct {
 	moves          *atomic.Uint64
 }
 
-// Consume creates a consumer with the given policy on the stream's leader. receive must subscribe to its inbox.
-// filter is empty if the policy has several filters.
+// Consume creates a consumer with the given policy on the stream's leader, which sends to msgs. filter is empty
+// if the policy has several filters.
 //
 // It uses the leader because a lagging replica could return deleted messages or miss new ones. The consumer is
 // "direct", like those that JetStream uses for mirrors. A direct consumer is local to its server, so it works
 // even while the cluster has no meta leader.
-func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(inbox string) (*nats.Subscription, error)) (*Consumer, error) {
+func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[string]any, msgs chan *nats.Msg) (*Consumer, error) {
+	return c.consume(ctx, stream, filter, policy, func(inbox string) (*nats.Subscription, error) { return c.Sub.ChanSubscribe(inbox, msgs) })
+}
+
+func (c *Client) consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(inbox string) (*nats.Subscription, error)) (*Consumer, error) {
 	con := &Consumer{client: c, beat: beatEvery, moves: c.Moves[stream]}
 	if c.Alone {
 		con.beat = beatAlone
@@ -66,18 +69,11 @@ func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[
 		"deliver_subject": inbox, "flow_control": true, "idle_heartbeat": con.beat,
 	}
 	maps.Copy(config, policy)
-	var m *nats.Msg
-	body, err := json.Marshal(map[string]any{"stream_name": stream, "action": "create", "config": config})
-	if err == nil {
-		m, err = nc.RequestWithContext(ctx, strings.TrimSuffix("$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, "."), body)
-	}
 	var made struct {
 		Pending uint64 `json:"num_pending"`
 	}
-	if err == nil {
-		err = DecodeResponse(m.Data, &made)
-	}
-	if err != nil {
+	subject := strings.TrimSuffix("$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, ".")
+	if err := Call(ctx, nc, subject, map[string]any{"stream_name": stream, "action": "create", "config": config}, &made); err != nil {
 		con.Close()
 		return nil, err
 	}
@@ -144,11 +140,8 @@ func Sequences(reply string) (stream, number uint64) {
 		return 0, 0
 	}
 	stream, err := strconv.ParseUint(fields[at], 10, 64)
-	if err != nil {
-		return 0, 0
-	}
-	number, err = strconv.ParseUint(fields[at+1], 10, 64)
-	if err != nil {
+	number, err2 := strconv.ParseUint(fields[at+1], 10, 64)
+	if err != nil || err2 != nil {
 		return 0, 0
 	}
 	return stream, number
@@ -183,7 +176,7 @@ func (c *Client) Feed(ctx context.Context, name, filter string, policy map[strin
 		}
 	}
 	err := c.Retrier.Read(ctx, c.AckTimeout, func(ctx context.Context) (err error) {
-		f.Consumer, err = c.Consume(ctx, name, filter, policy, func(inbox string) (*nats.Subscription, error) {
+		f.Consumer, err = c.consume(ctx, name, filter, policy, func(inbox string) (*nats.Subscription, error) {
 			sub, err := c.Sub.Subscribe(inbox, receive)
 			if err == nil {
 				err = sub.SetPendingLimits(-1, -1) // flow control bounds it

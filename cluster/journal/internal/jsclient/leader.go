@@ -103,6 +103,18 @@ func (c *Client) AskLeader(ctx context.Context, api, what string) (answer []byte
 	}
 }
 
+// Call calls a JetStream API that nats.go does not wrap, and decodes the response. It waits for at most Timeout.
+func Call(ctx context.Context, nc *nats.Conn, subject string, request, response any) error {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	body, _ := json.Marshal(request) // the API's requests always encode
+	m, err := nc.RequestWithContext(ctx, subject, body)
+	if err != nil {
+		return err
+	}
+	return DecodeResponse(m.Data, response)
+}
+
 // Ask sends a request that can have many responses, and returns the subscription for them. The caller must call stop.
 func Ask(nc *nats.Conn, subject string, body []byte) (responses *nats.Subscription, stop func(), err error) {
 	if responses, err = nc.SubscribeSync(nc.NewInbox()); err != nil {

@@ -77,26 +77,25 @@ func (c *Client) ScanLeader(ctx context.Context, name, subject string, after uin
 	if !c.Replicated() {
 		return c.Scan(ctx, name, subject, after, limit, fn)
 	}
-	var msgs []*nats.Msg
+	var msgs []*jetstream.RawStreamMsg
 	err := c.Retrier.Read(ctx, Timeout, func(ctx context.Context) (err error) {
 		msgs, err = c.leaderPage(ctx, name, subject, after, limit)
 		return err
 	})
 	for _, m := range msgs {
-		seq, _ := Sequences(m.Reply)
-		fn(&jetstream.RawStreamMsg{Subject: m.Subject, Sequence: seq, Data: m.Data})
+		fn(m)
 	}
 	return err
 }
 
 // leaderPage reads up to limit messages through a consumer. The consumer stops at limit because it waits for
 // acknowledgements, which are never sent.
-func (c *Client) leaderPage(ctx context.Context, name, subject string, after uint64, limit int) (page []*nats.Msg, err error) {
+func (c *Client) leaderPage(ctx context.Context, name, subject string, after uint64, limit int) (page []*jetstream.RawStreamMsg, err error) {
 	msgs := make(chan *nats.Msg, limit+16) // room for the page and for control messages
 	resumed, elected := c.Resumed.Wait(), c.Elected.Wait()
 	policy := From(after + 1)
 	policy["ack_policy"], policy["max_ack_pending"], policy["inactive_threshold"] = "explicit", limit, time.Second
-	consumer, err := c.Consume(ctx, name, subject, policy, func(inbox string) (*nats.Subscription, error) { return c.Sub.ChanSubscribe(inbox, msgs) })
+	consumer, err := c.Consume(ctx, name, subject, policy, msgs)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +107,7 @@ func (c *Client) leaderPage(ctx context.Context, name, subject string, after uin
 			case IsFlowControl(m):
 				_ = m.Respond(nil) // the channel has room for the whole page
 			case consumer.Take(m):
-				page = append(page, m)
+				page = append(page, &jetstream.RawStreamMsg{Subject: m.Subject, Sequence: consumer.Passed, Data: m.Data})
 			case consumer.Over:
 				return nil, fmt.Errorf("%w: a message of %s was lost in transit", stream.ErrUnavailable, name)
 			default:

@@ -3,7 +3,6 @@ package lastseq
 import (
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,11 +31,11 @@ func repair(d *datadir.Dir, stream string) (uint64, error) {
 	receiptPath := filepath.Join(d.Path, streamsDir, stream, receiptFile)
 	r, err := readReceipt(receiptPath)
 	if err != nil || r.LastSeq == 0 {
-		return 0, ignoreMissing(err)
+		return 0, datadir.IgnoreMissing(err)
 	}
 	snapshot, err := os.Stat(filepath.Join(d.Path, groupsDir, r.Snapshot))
 	if err != nil { // the replica has a newer snapshot, or starts again without one
-		return 0, errors.Join(ignoreMissing(err), os.Remove(receiptPath))
+		return 0, errors.Join(datadir.IgnoreMissing(err), os.Remove(receiptPath))
 	}
 	dir := filepath.Join(streamsDir, stream, blockfile.PurgeDir)
 	blocks, err := blockfile.List(filepath.Join(d.Path, dir))
@@ -87,11 +86,4 @@ func reaches(dir, stream string, blocks []int, r receipt) (bool, error) {
 		newest = newest && c.Removed == 0
 	}
 	return false, nil
-}
-
-func ignoreMissing(err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
 }

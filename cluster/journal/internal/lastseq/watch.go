@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
@@ -22,19 +23,12 @@ const pollEvery = 100 * time.Millisecond
 // Watch writes a receipt whenever a replica on srv has reached a new snapshot. It returns when stop is closed.
 func Watch(stop <-chan struct{}, d *datadir.Dir, srv *server.Server, log zerolog.Logger) {
 	w := watcher{dir: d, server: srv, replicas: map[string]*replica{}}
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
-	for failing := false; ; {
+	for open, failing := true, false; open; open = signal.Sleep(stop, pollEvery) {
 		err := w.poll()
 		if err != nil && !failing {
 			log.Warn().Err(err).Msg("cannot write a replica's receipt; after a power cut, the replica may need another node to recover")
 		}
 		failing = err != nil
-		select {
-		case <-stop:
-			return
-		case <-tick.C:
-		}
 	}
 }
 
@@ -64,7 +58,7 @@ func (w *watcher) poll() error {
 			streams = w.streams()
 		}
 		if s, ok := streams[group]; ok { // the server may delete any file at any time
-			err = errors.Join(err, ignoreMissing(w.confirm(w.replicas[group], s, snapshot)))
+			err = errors.Join(err, datadir.IgnoreMissing(w.confirm(w.replicas[group], s, snapshot)))
 		}
 	}
 	return err
@@ -117,9 +111,9 @@ func (r *replica) sync(dir string) (newest int, err error) {
 		path := filepath.Join(dir, blockfile.Name(index))
 		info, err := os.Stat(path)
 		if err == nil && !unchanged(r.synced[index], info) {
-			err = syncFile(path)
+			err = datadir.Sync(path, (*os.File).Sync)
 		}
-		if ignoreMissing(err) != nil {
+		if datadir.IgnoreMissing(err) != nil {
 			return 0, err
 		}
 		synced[index], newest = info, index
@@ -130,12 +124,4 @@ func (r *replica) sync(dir string) (newest int, err error) {
 
 func unchanged(old, now fs.FileInfo) bool {
 	return old != nil && old.Size() == now.Size() && old.ModTime().Equal(now.ModTime())
-}
-
-func syncFile(path string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY, 0) // #nosec G304 -- in the log's own directory
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }

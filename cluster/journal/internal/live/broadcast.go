@@ -68,9 +68,7 @@ func (b *broadcaster) open(ctx context.Context) (err error) {
 	}
 	b.next = beat{After: after, UpTo: after, Newest: map[uint64]uint64{}}
 	b.events = make(chan *nats.Msg, feedRoom)
-	b.consumer, err = log.Consume(ctx, log.Main, evsubject.All, jsclient.From(after+1), func(inbox string) (*nats.Subscription, error) {
-		return log.Sub.ChanSubscribe(inbox, b.events)
-	})
+	b.consumer, err = log.Consume(ctx, log.Main, evsubject.All, jsclient.From(after+1), b.events)
 	return err
 }
 
@@ -108,8 +106,7 @@ func (b *broadcaster) take(m *nats.Msg) error {
 	if !b.consumer.Take(m) {
 		return nil
 	}
-	e := Entry{Channel: evsubject.Channel(m.Subject), Data: m.Data}
-	e.Seq, _ = jsclient.Sequences(m.Reply)
+	e := Entry{Seq: b.consumer.Passed, Channel: evsubject.Channel(m.Subject), Data: m.Data}
 	if b.hub.heads.add(&e, time.Now()) && e.Channel != "" { // otherwise another node has broadcast it, or it is no event
 		b.buffer = appendEntry(b.buffer[:0], e)
 		if err := b.hub.cfg.Pub.Publish(evsubject.Live(m.Subject), b.buffer); err != nil {
@@ -126,10 +123,7 @@ func (b *broadcaster) take(m *nats.Msg) error {
 // beat sends the next beat. It uses the same connection as the events, so that it arrives after them.
 func (b *broadcaster) beat() error {
 	b.next.Rank = b.hub.cfg.Rank()
-	data, err := json.Marshal(b.next)
-	if err != nil {
-		return err
-	}
+	data, _ := json.Marshal(b.next) // numbers always encode
 	b.next.After = b.next.UpTo
 	clear(b.next.Newest)
 	return b.hub.cfg.Pub.Publish(beatPrefix+b.hub.id, data)

@@ -161,11 +161,8 @@ const erasedPage = 16 << 10
 func (l *Shared) Forget(erased []uint64) {
 	l.heads.forget(erased)
 	for page := range slices.Chunk(erased, erasedPage) {
-		data, err := json.Marshal(page)
-		if err == nil {
-			err = l.cfg.Pub.Publish(erasedSubject, data)
-		}
-		if err != nil {
+		data, _ := json.Marshal(page) // numbers always encode
+		if err := l.cfg.Pub.Publish(erasedSubject, data); err != nil {
 			l.cfg.Logger.Warn().Err(err).Msg("failed to notify the other nodes of erased events")
 			return
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -135,10 +136,7 @@ func (k *Keeper) Release(ctx context.Context) error {
 	err := k.cfg.Sync(ctx, upTo)
 	for _, link := range links {
 		if err == nil {
-			if err = os.Remove(link); errors.Is(err, fs.ErrNotExist) {
-				err = nil
-			}
-			k.unsynced = true
+			err, k.unsynced = datadir.IgnoreMissing(os.Remove(link)), true
 		}
 		if err != nil {
 			k.finish(link, upTo)
@@ -157,11 +155,7 @@ func (k *Keeper) Flush(ctx context.Context) error {
 	if !k.unsynced {
 		return nil
 	}
-	dir, err := os.Open(filepath.Join(k.cfg.Dir, Dir))
-	if err != nil {
-		return err
-	}
-	err = errors.Join(k.cfg.Fsync(dir), dir.Close())
+	err := datadir.Sync(filepath.Join(k.cfg.Dir, Dir), k.cfg.Fsync)
 	k.unsynced = err != nil
 	return err
 }

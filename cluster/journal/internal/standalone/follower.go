@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
@@ -46,8 +47,8 @@ type Follower struct {
 
 	cfg     Config
 	index   dedupIndex
-	wake    chan struct{} // a gap was found
-	reading chan struct{} // held while the log is read; unlike a mutex, a caller can stop waiting for it
+	wake    chan struct{}       // a gap was found
+	reading *semaphore.Weighted // held while the log is read; unlike a mutex, a caller can stop waiting for it
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
@@ -64,7 +65,7 @@ type Follower struct {
 func NewFollower(cfg Config) *Follower {
 	f := &Follower{
 		Cache: newCache(), Live: cfg.Live, cfg: cfg, index: dedupIndex{window: cfg.DedupWindow},
-		wake: make(chan struct{}, 1), reading: make(chan struct{}, 1), stop: func() {}, last: unknown,
+		wake: make(chan struct{}, 1), reading: semaphore.NewWeighted(1), stop: func() {}, last: unknown,
 	}
 	f.noteGap() // the first read loads the index
 	return f
@@ -126,10 +127,7 @@ func (f *Follower) pass(seq uint64, subject string, header nats.Header, data []b
 // noteGap records that the log may have events that were not passed on. The caller must hold mu.
 func (f *Follower) noteGap() {
 	f.found++
-	select {
-	case f.wake <- struct{}{}:
-	default:
-	}
+	signal.Wake(f.wake)
 }
 
 func (f *Follower) gaps() (found, filled uint64) {
@@ -159,12 +157,10 @@ func (f *Follower) catchUp(ctx context.Context) error {
 	if filled >= needed {
 		return nil
 	}
-	select {
-	case f.reading <- struct{}{}:
-		defer func() { <-f.reading }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := f.reading.Acquire(ctx, 1); err != nil {
+		return err
 	}
+	defer f.reading.Release(1)
 	found, filled := f.gaps()
 	if filled >= needed {
 		return nil // another caller has read the log meanwhile

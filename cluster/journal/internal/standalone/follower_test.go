@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -55,7 +56,7 @@ type fixture struct {
 	*standalone.Follower
 	t     *testing.T
 	log   *memoryLog
-	queue *standalone.Queue
+	queue *tap.Queue
 	heard chan uint64
 }
 
@@ -90,7 +91,11 @@ func (f *fixture) expectEvents(want ...uint64) {
 		}
 	}
 	var cached []uint64
-	if !f.queue.Read(3, 100, func(e standalone.Event) { cached = append(cached, e.Seq) }) || !slices.Equal(cached, want) {
+	msgs, complete := f.queue.Read(3, 100)
+	for _, m := range msgs {
+		cached = append(cached, m.Seq)
+	}
+	if !complete || !slices.Equal(cached, want) {
 		f.t.Errorf("the cache has %v, want %v", cached, want)
 	}
 }

@@ -156,9 +156,8 @@ func (f *indexFollower) follow(ctx context.Context) error {
 func (f *indexFollower) take(ctx context.Context, c *jsclient.Consumer, m *nats.Msg) error {
 	switch {
 	case c.Take(m):
-		seq, _ := jsclient.Sequences(m.Reply)
-		f.report(m, seq)
-		f.gap, f.last = f.gap || seq != f.last+1, seq
+		f.report(m, c.Passed)
+		f.gap, f.last = f.gap || c.Passed != f.last+1, c.Passed
 		return f.advance(ctx, jsclient.Remaining(m.Reply) == 0)
 	case c.Over || m.Header.Get("Nats-Consumer-Stalled") != "": // a message or our flow control response was lost
 		c.Over = true

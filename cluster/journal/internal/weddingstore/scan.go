@@ -51,8 +51,7 @@ func (w *weddingScan) consume(ctx context.Context) (idle bool, err error) {
 		if m == nil || !c.Take(m) { // after a heartbeat or a lost message, a new consumer knows whether any records remain
 			return false, err
 		}
-		seq, _ := jsclient.Sequences(m.Reply)
-		w.visit(seq, m.Subject, m.Data)
+		w.visit(c.Passed, m.Subject, m.Data)
 		idle = jsclient.Remaining(m.Reply) == 0
 	}
 	return idle, nil
