@@ -57,18 +57,19 @@ func (c GossipConfig) Validate() error {
 	if !nodeName.MatchString(c.Name) {
 		bad("Name is %q; use 1 to 64 of A-Z a-z 0-9 _ and -", c.Name)
 	}
-	if err := checkHostPort(c.Bind); err != nil {
-		bad("Bind is %q: %w", c.Bind, err)
-	}
-	if c.Advertise != "" {
-		if err := checkHostPort(c.Advertise); err != nil {
-			bad("Advertise is %q: %w", c.Advertise, err)
+	address := func(field, addr string) {
+		if _, port, err := net.SplitHostPort(addr); err != nil {
+			bad("%s %q: use host:port", field, addr)
+		} else if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+			bad("%s %q: %q is not a port; use a number up to 65535", field, addr, port)
 		}
+	}
+	address("Bind is", c.Bind)
+	if c.Advertise != "" {
+		address("Advertise is", c.Advertise)
 	}
 	for _, seed := range c.Join {
-		if err := checkHostPort(seed); err != nil {
-			bad("Join contains %q: %w", seed, err)
-		}
+		address("Join contains", seed)
 	}
 	if c.Roles == 0 || !(Core | Worker | Edge).Has(c.Roles) {
 		bad("Roles is %d; use one or more of Core, Worker and Edge", c.Roles)
@@ -76,28 +77,13 @@ func (c GossipConfig) Validate() error {
 	if c.Keyring == nil {
 		bad("Keyring is required, because the nodes of a cluster share a key")
 	}
-	for _, d := range []struct {
-		name  string
-		value time.Duration
-	}{
-		{"ProbeInterval", c.ProbeInterval},
-		{"SyncInterval", c.SyncInterval},
-		{"NameWait", c.NameWait},
-	} {
-		if d.value <= 0 {
-			bad("%s is %v; it must be positive", d.name, d.value)
+	positive := func(field string, d time.Duration) {
+		if d <= 0 {
+			bad("%s is %v; it must be positive", field, d)
 		}
 	}
+	positive("ProbeInterval", c.ProbeInterval)
+	positive("SyncInterval", c.SyncInterval)
+	positive("NameWait", c.NameWait)
 	return errors.Join(errs...)
-}
-
-func checkHostPort(addr string) error {
-	_, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return errors.New("use host:port")
-	}
-	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("%q is not a port; use a number up to 65535", port)
-	}
-	return nil
 }

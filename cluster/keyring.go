@@ -97,11 +97,9 @@ func ParseKeys(text string) ([]Key, error) {
 
 // List returns the keys, the primary one first.
 func (r *Keyring) List() []KeyInfo {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	list := make([]KeyInfo, len(r.keys))
-	for i, k := range r.keys {
-		list[i] = KeyInfo{k.ID(), i == 0}
+	var list []KeyInfo
+	for i, k := range r.all() {
+		list = append(list, KeyInfo{k.ID(), i == 0})
 	}
 	return list
 }

@@ -17,13 +17,8 @@ const (
 
 // String returns the state's name.
 func (s State) String() string {
-	switch s {
-	case Joining:
-		return "joining"
-	case Up:
-		return "up"
-	case Draining:
-		return "draining"
+	if s <= Draining {
+		return [...]string{Joining: "joining", Up: "up", Draining: "draining"}[s]
 	}
 	return fmt.Sprintf("State(%d)", uint8(s))
 }

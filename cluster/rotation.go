@@ -145,10 +145,7 @@ func (r *Rotation) check(ctx context.Context, id, problem string, ready func(key
 
 // all applies a change on every node, including this one, and returns the resulting key lists.
 func (r *Rotation) all(ctx context.Context, c keyChange, problem string) ([]NodeKeys, error) {
-	body, err := json.Marshal(c)
-	if err != nil {
-		return nil, err
-	}
+	body, _ := json.Marshal(c) // strings always encode
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	members := r.Members.View().Members()

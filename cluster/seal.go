@@ -14,22 +14,14 @@ var ErrNotSealed = errors.New("cluster: none of this node's cluster keys can dec
 // Seal encrypts data that nodes share through the log. It uses AES-256-GCM with the primary key and prepends a
 // random nonce. purpose is not secret, but Open must be given the same value.
 func (r *Keyring) Seal(purpose string, plain []byte) ([]byte, error) {
-	box, err := newAEAD(r.all()[0])
-	if err != nil {
-		return nil, err
-	}
-	return box.Seal(nil, nil, plain, []byte(purpose)), nil // #nosec G407 -- the AEAD generates its own nonces
+	return newAEAD(r.all()[0]).Seal(nil, nil, plain, []byte(purpose)), nil // #nosec G407 -- the AEAD generates its own nonces
 }
 
 // Open decrypts the output of Seal with any key in the keyring, or fails with ErrNotSealed. If primary is false,
 // the secondary key was used and the caller should seal the data again.
 func (r *Keyring) Open(purpose string, sealed []byte) (plain []byte, primary bool, err error) {
 	for i, k := range r.all() {
-		box, err := newAEAD(k)
-		if err != nil {
-			return nil, false, err
-		}
-		if plain, err := box.Open(nil, nil, sealed, []byte(purpose)); err == nil {
+		if plain, err := newAEAD(k).Open(nil, nil, sealed, []byte(purpose)); err == nil {
 			return plain, i == 0, nil
 		}
 	}
@@ -42,10 +34,8 @@ func (r *Keyring) all() []Key {
 	return slices.Clone(r.keys)
 }
 
-func newAEAD(k Key) (cipher.AEAD, error) {
-	block, err := aes.NewCipher(k.derive("seal", KeyBytes))
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCMWithRandomNonce(block)
+func newAEAD(k Key) cipher.AEAD {
+	block, _ := aes.NewCipher(k.derive("seal", KeyBytes)) // fails only for a key of another size
+	box, _ := cipher.NewGCMWithRandomNonce(block)         // fails only for another cipher
+	return box
 }

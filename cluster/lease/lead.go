@@ -12,23 +12,14 @@ func (l *Leases) Lead(ctx context.Context, name string, run func(ctx context.Con
 			return err
 		}
 		for err == nil {
-			var over bool
-			if over, err = lease.run(ctx, run); over {
+			while, end := lease.Context(ctx)
+			err = run(while)
+			expired := while.Err() != nil && ctx.Err() == nil
+			if end(); !expired {
 				_ = lease.Release(context.WithoutCancel(ctx)) // if this fails, the lease expires
 				return err
 			}
 			err = lease.Wait(ctx) // fails if another node has taken the lease
 		}
 	}
-}
-
-// run calls run while the lease is valid. over is false if run returned because the lease expired.
-func (le *Lease) run(ctx context.Context, run func(ctx context.Context) error) (over bool, err error) {
-	while, end := le.Context(ctx)
-	defer end()
-	err = run(while)
-	if ctx.Err() != nil || while.Err() == nil {
-		return true, err
-	}
-	return false, nil
 }

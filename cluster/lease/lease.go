@@ -23,10 +23,10 @@ type Leases struct {
 	node   string
 	ttl    time.Duration
 	alone  bool
-	clock  func() time.Duration
+	now    func() time.Duration // keeps running while the machine is suspended, because other nodes may claim the leases meanwhile
 	closed <-chan struct{}
 
-	until   atomic.Int64  // expiry of this node's leases, on clock
+	until   atomic.Int64  // expiry of this node's leases, as now counts
 	changed signal.Signal // a lease may have become free, valid, invalid or lost
 	wake    chan struct{} // wakes renewLoop
 	stop    context.CancelFunc
@@ -54,11 +54,12 @@ type Lease struct {
 // New returns the lease manager for this node and starts watching the store.
 func New(cfg Config) *Leases {
 	l := &Leases{
-		store: cfg.Store, log: cfg.Logger, node: cfg.Node, ttl: cfg.TTL, alone: cfg.Alone, clock: cfg.Clock, closed: cfg.Closed,
-		wake: make(chan struct{}, 1), view: newView(), owned: map[string]*Lease{}, claiming: map[string]int{},
+		store: cfg.Store, log: cfg.Logger, node: cfg.Node, ttl: cfg.TTL, alone: cfg.Alone, now: cfg.Clock, closed: cfg.Closed,
+		wake: make(chan struct{}, 1), owned: map[string]*Lease{}, claiming: map[string]int{},
+		view: view{claims: map[string]claim{}, sessions: map[string]session{}},
 	}
-	if l.clock == nil {
-		l.clock = Uptime()
+	if l.now == nil {
+		l.now = Uptime()
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	l.stop = stop
@@ -86,10 +87,6 @@ func (l *Leases) Close() {
 	l.until.Store(0)
 	l.changed.Notify()
 }
-
-// now reads the lease clock. Unlike Go's clock, it keeps running while the machine is suspended, because other
-// nodes may claim this node's leases during that time.
-func (l *Leases) now() time.Duration { return l.clock() }
 
 // left returns the time until the leases expire. It is zero or negative if they have expired.
 func (l *Leases) left() time.Duration { return time.Duration(l.until.Load()) - l.now() }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -53,12 +54,7 @@ func (l *Leases) renewLoop(ctx context.Context) {
 	}
 }
 
-func (l *Leases) wakeRenewLoop() {
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
-}
+func (l *Leases) wakeRenewLoop() { signal.Wake(l.wake) }
 
 // sessionNeeded reports whether this node owns or is claiming any lease.
 func (l *Leases) sessionNeeded() bool {

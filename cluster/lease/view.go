@@ -42,10 +42,6 @@ type view struct {
 	sessions map[string]session
 }
 
-func newView() view {
-	return view{claims: map[string]claim{}, sessions: map[string]session{}}
-}
-
 // see records a key's value and reports whether it is more than a renewal. A value that cannot be decoded counts
 // as absent, because its writer cannot renew it.
 func (v *view) see(c stream.Change, now time.Duration) (news bool, err error) {

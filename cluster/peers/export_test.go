@@ -7,4 +7,4 @@ type Frame = frame
 func Decode(data []byte) (*Frame, error) { return decode(data) }
 
 // Encode writes a message.
-func Encode(f *Frame) ([]byte, error) { return f.encode() }
+func Encode(f *Frame) ([]byte, error) { return f.encode(), nil }

@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
 )
 
 // Handler handles one kind of request. It runs in its own goroutine and must return when ctx is done.
@@ -29,7 +31,7 @@ type Peers struct {
 	transport   Log            // nil until UseLog is called
 	closed      bool
 
-	slots   chan struct{} // semaphore that limits concurrent handlers
+	slots   *semaphore.Weighted // limits concurrent handlers
 	running sync.WaitGroup
 	stop    context.CancelFunc
 	alive   context.Context // cancelled by Close
@@ -47,7 +49,7 @@ func New(cfg Config) (*Peers, error) {
 	}
 	p := &Peers{
 		cfg: cfg, log: cfg.Logger, metrics: m, addr: newAddr(),
-		handlers: map[string]Handler{}, outstanding: map[string]int{}, slots: make(chan struct{}, cfg.MaxHandled),
+		handlers: map[string]Handler{}, outstanding: map[string]int{}, slots: semaphore.NewWeighted(int64(cfg.MaxHandled)),
 	}
 	p.alive, p.stop = context.WithCancel(context.Background())
 	return p, nil
@@ -96,11 +98,11 @@ func (p *Peers) ask(ctx context.Context, node, kind string, body []byte) ([]byte
 		return nil, err
 	}
 	defer p.release(addr)
-	request, err := (&frame{From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}).encode()
-	if err != nil {
+	if err := checkSize(body); err != nil {
 		return nil, err
 	}
-	response, err := p.roundTrip(ctx, log, node, addr, request)
+	request := &frame{From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}
+	response, err := p.roundTrip(ctx, log, node, addr, request.encode())
 	if err != nil {
 		return nil, err
 	}
@@ -143,67 +145,49 @@ func (p *Peers) dispatch(data []byte, respond func([]byte)) {
 		return
 	}
 	p.mu.Lock()
-	h := p.handlers[f.Kind]
-	closed := p.closed
+	h, closed := p.handlers[f.Kind], p.closed
 	if !closed {
 		p.running.Add(1)
+		defer p.running.Done()
 	}
 	p.mu.Unlock()
 	switch {
-	case closed:
-		return // the caller's next ping fails
+	case closed: // the caller's next ping fails
 	case err != nil:
+		p.reply(respond, f, nil, err)
 	case f.Kind == pingKind:
-		defer p.running.Done()
 		p.reply(respond, f, []byte(p.addr), nil)
-		return
 	case h == nil:
-		err = fmt.Errorf("%w: %q", ErrUnsupported, f.Kind)
+		p.reply(respond, f, nil, fmt.Errorf("%w: %q", ErrUnsupported, f.Kind))
+	case !p.slots.TryAcquire(1):
+		p.reply(respond, f, nil, ErrBusy)
 	default:
-		select {
-		case p.slots <- struct{}{}:
-			go func() {
-				defer p.running.Done()
-				defer func() { <-p.slots }()
-				p.handle(respond, f, h)
-			}()
-			return
-		default:
-			err = ErrBusy
-		}
+		p.running.Go(func() {
+			defer p.slots.Release(1)
+			p.handle(respond, f, h)
+		})
 	}
-	defer p.running.Done()
-	p.reply(respond, f, nil, err)
 }
 
 func (p *Peers) handle(respond func([]byte), f *frame, h Handler) {
 	ctx, cancel := context.WithTimeout(p.alive, f.Left)
 	defer cancel()
-	body, err := func() (body []byte, err error) {
-		defer func() {
-			if reason := recover(); reason != nil {
-				p.log.Error().Str("kind", f.Kind).Any("panic", reason).Bytes("stack", debug.Stack()).Msg("request handler panicked")
-				err = errors.New("the request handler panicked; see that node's log output")
-			}
-		}()
-		return h(ctx, f.From, f.Body)
+	defer func() {
+		if reason := recover(); reason != nil {
+			p.log.Error().Str("kind", f.Kind).Any("panic", reason).Bytes("stack", debug.Stack()).Msg("request handler panicked")
+			p.reply(respond, f, nil, errors.New("the request handler panicked; see that node's log output"))
+		}
 	}()
+	body, err := h(ctx, f.From, f.Body)
 	p.reply(respond, f, body, err)
 }
 
 func (p *Peers) reply(respond func([]byte), request *frame, body []byte, err error) {
 	f := &frame{ID: request.ID, From: p.cfg.Node, Body: body}
-	if err != nil {
+	if err = cmp.Or(err, checkSize(body)); err != nil {
 		f.Code, f.Text, f.Body = p.codeOf(err), err.Error(), nil
 	}
-	data, err := f.encode()
-	if err != nil {
-		f.Code, f.Text, f.Body = p.codeOf(err), err.Error(), nil
-		if data, err = f.encode(); err != nil {
-			return
-		}
-	}
-	respond(data)
+	respond(f.encode())
 }
 
 // Close cancels running handlers and waits for them to return. Outstanding calls of Ask fail with ErrClosed.

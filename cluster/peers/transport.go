@@ -75,11 +75,7 @@ func (p *Peers) roundTrip(ctx context.Context, log Log, node, addr string, reque
 func (p *Peers) ping(ctx context.Context, log Log, node, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	request, err := (&frame{From: p.cfg.Node, Kind: pingKind}).encode()
-	if err != nil {
-		return err
-	}
-	response, there, err := log.Request(ctx, node, request)
+	response, there, err := log.Request(ctx, node, (&frame{From: p.cfg.Node, Kind: pingKind}).encode())
 	if err != nil || !there {
 		return errors.New("it stopped responding to pings")
 	}

@@ -30,12 +30,17 @@ type frame struct {
 	Body []byte `json:"body,omitempty"`
 }
 
-func (f *frame) encode() ([]byte, error) {
-	if len(f.Body) > MaxBody {
-		return nil, fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(f.Body), MaxBody)
+func checkSize(body []byte) error {
+	if len(body) > MaxBody {
+		return fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(body), MaxBody)
 	}
+	return nil
+}
+
+func (f *frame) encode() []byte {
 	f.V = version
-	return json.Marshal(f)
+	data, _ := json.Marshal(f) // numbers and strings always encode
+	return data
 }
 
 func decode(data []byte) (*frame, error) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/nats-io/nats.go/jetstream"
 )
@@ -53,12 +54,6 @@ func parsePlainAck(data []byte) (Ack, bool) {
 	if !ok || bytes.ContainsAny(name, `"\`) || len(rest) < 2 || len(rest) > 20 || rest[0] == '0' || rest[len(rest)-1] != '}' {
 		return Ack{}, false
 	}
-	var seq uint64
-	for _, c := range rest[:len(rest)-1] {
-		if c < '0' || c > '9' {
-			return Ack{}, false
-		}
-		seq = seq*10 + uint64(c-'0')
-	}
-	return Ack{Seq: seq}, true
+	seq, err := strconv.ParseUint(string(rest[:len(rest)-1]), 10, 64)
+	return Ack{Seq: seq}, err == nil
 }

@@ -3,7 +3,6 @@ package stream
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"sync"
@@ -38,7 +37,7 @@ type Publisher struct {
 	mu       sync.Mutex
 	last     uint64
 	free     []uint64            // call numbers available for reuse
-	waiting  map[uint64]*Call    // calls in flight, by number; nil after Close
+	waiting  map[uint64]*Call    // calls in flight, by number
 	batchers map[string]*batcher // by stream; nil disables batching
 	streamOf func(subject string) string
 	stored   func(*nats.Msg, Ack)
@@ -83,7 +82,7 @@ func NewPublisher(nc *nats.Conn, within time.Duration, streamOf func(subject str
 	p.calls.New = func() any { return &Call{done: make(chan answer, 1)} }
 	lost := nc.DisconnectErrHandler()
 	nc.SetDisconnectErrHandler(func(nc *nats.Conn, err error) {
-		p.fail(err)
+		p.drop(fmt.Errorf("%w: %w", ErrUnavailable, cmp.Or(err, nats.ErrConnectionClosed)), everyCall) // no response will arrive
 		lost(nc, err)
 	})
 	sub, err := nc.Subscribe(p.prefix+"*", p.receive)
@@ -98,7 +97,7 @@ func NewPublisher(nc *nats.Conn, within time.Duration, streamOf func(subject str
 // Close makes all calls in flight and all later calls fail with ErrClosed.
 func (p *Publisher) Close() {
 	close(p.closed)
-	p.failAll(nil, ErrClosed)
+	p.drop(ErrClosed, everyCall)
 }
 
 // expireLoop fails overdue calls until Close. A timer per call would cost more than the rest of the call.
@@ -139,6 +138,8 @@ func (p *Publisher) drop(why error, which func(*Call) bool) {
 		}
 	}
 }
+
+func everyCall(*Call) bool { return true }
 
 // Publish stores one message and waits until it is durable.
 func (p *Publisher) Publish(ctx context.Context, subject, id string, data []byte) (Ack, error) {
@@ -220,8 +221,10 @@ func (p *Publisher) Start(ctx context.Context, m *nats.Msg) (*Call, error) {
 func (p *Publisher) register(c *Call) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.waiting == nil {
+	select {
+	case <-p.closed:
 		return false
+	default:
 	}
 	if n := len(p.free); n > 0 {
 		c.number, p.free = p.free[n-1], p.free[:n-1]
@@ -333,37 +336,7 @@ func (p *Publisher) take(number uint64) *Call {
 func (p *Publisher) release(c *Call) {
 	delete(p.waiting, c.number)
 	<-p.slots
-	p.end(c)
-}
-
-// end flushes the batch that was waiting for a call. The caller must hold p.mu.
-func (p *Publisher) end(c *Call) {
-	if b := c.batcher; b != nil && b.leave(c) {
+	if b := c.batcher; b != nil && b.leave(c) { // the next batch was waiting for the call
 		go p.flush(b)
-	}
-}
-
-// fail fails all calls in flight after the connection is lost, because no response will arrive.
-func (p *Publisher) fail(err error) {
-	if err == nil {
-		err = errors.New("the connection was closed")
-	}
-	p.failAll(make(map[uint64]*Call), fmt.Errorf("%w: %w", ErrUnavailable, err))
-}
-
-// failAll fails all calls in flight and replaces p.waiting with next. A closed publisher stays closed.
-func (p *Publisher) failAll(next map[uint64]*Call, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, c := range p.waiting {
-		<-p.slots
-		if c.batcher != nil {
-			c.batcher.leave(c)
-			c.batcher.queue = nil
-		}
-		c.done <- answer{err: err}
-	}
-	if p.waiting != nil {
-		p.waiting = next
 	}
 }

@@ -202,12 +202,12 @@ func (r *Retrier) retryable(ctx context.Context, err error) bool {
 
 // retryWrite is like retry, but counts the write toward MaxWaiting and MaxWaitingBytes.
 func (r *Retrier) retryWrite(ctx context.Context, begun time.Time, size int, cause error, try func(context.Context, error) error) (err error) {
-	if full := r.enter(size); full != nil {
+	if full := r.countWaiting(1, size); full != nil {
 		r.metrics.waited.WithLabelValues("refused").Inc()
 		return full
 	}
 	defer func() {
-		r.leave(size)
+		_ = r.countWaiting(-1, -size)
 		r.metrics.observe(err)
 	}()
 	return r.retry(ctx, begun, cause, try)
@@ -229,27 +229,17 @@ func (r *Retrier) retry(ctx context.Context, begun time.Time, cause error, try f
 	}
 }
 
-// enter counts a write that starts waiting. It fails if that would exceed the limits.
-func (r *Retrier) enter(size int) error {
+// countWaiting adds writes to those that wait, or subtracts them. It fails if that would exceed the limits.
+func (r *Retrier) countWaiting(writes, size int) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.count >= MaxWaiting || r.bytes+size > MaxWaitingBytes {
+	if r.count+writes > MaxWaiting || r.bytes+size > MaxWaitingBytes {
 		return fmt.Errorf("%w: %d writes (%d bytes) are already waiting for it", ErrUnavailable, r.count, r.bytes)
 	}
-	r.count++
-	r.bytes += size
+	r.count, r.bytes = r.count+writes, r.bytes+size
 	r.metrics.waiting.Set(float64(r.count))
 	r.metrics.bytes.Set(float64(r.bytes))
 	return nil
-}
-
-func (r *Retrier) leave(size int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.count--
-	r.bytes -= size
-	r.metrics.waiting.Set(float64(r.count))
-	r.metrics.bytes.Set(float64(r.bytes))
 }
 
 // enqueue waits in the queue until the event is sent, and returns the log's response. failed is true if the
@@ -311,23 +301,17 @@ func (r *Retrier) serve() {
 		switch {
 		case w == nil:
 			return
-		case !stalled:
-			r.pass(w)
+		case !stalled: // send it without waiting for the response
+			c, err := r.out.Start(w.ctx, w.msg)
+			w.next <- step{sent: c, err: err}
 			pause = minTryPause
 		case r.pause(context.Background(), pause) != nil:
-			r.leaveUnserved() // the waiters remove themselves
-			return
+			return // the retrier has stopped: the waiters remove themselves, and no more arrive
 		default:
 			r.try(w)
 			pause = min(2*pause, maxTryPause)
 		}
 	}
-}
-
-func (r *Retrier) leaveUnserved() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.served = false
 }
 
 // first returns the first waiter. It also dequeues the waiter, unless the last attempt failed.
@@ -345,12 +329,6 @@ func (r *Retrier) first() (w *waiter, stalled bool) {
 		r.queued.Store(int32(len(r.queue)))
 	}
 	return w, r.stalled
-}
-
-// pass sends a waiter's event without waiting for the response.
-func (r *Retrier) pass(w *waiter) {
-	c, err := r.out.Start(w.ctx, w.msg)
-	w.next <- step{sent: c, err: err}
 }
 
 // try sends the first event and waits for the response, to find out whether the log has recovered.
