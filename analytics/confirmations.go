@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
@@ -44,7 +43,14 @@ func newConfirmationRows() confirmationRows {
 // dropRepeats removes the rows that an earlier batch, or an earlier record of this batch, already has. All earlier
 // batches must be complete.
 func (c confirmationRows) dropRepeats(ctx context.Context, conn driver.Conn, of batch) error {
-	seen, err := c.stored(ctx, conn, of)
+	parameters := of.parameters()
+	parameters["first"], parameters["last"] = micros(slices.MinFunc(c.times.rows, time.Time.Compare)), micros(slices.MaxFunc(c.times.rows, time.Time.Compare))
+	seen := map[string]bool{}
+	var stored string
+	ctx, err := withColumn(with(ctx, parameters), "wanted_ids", ext.Column("id", "String"), c.ids.rows)
+	if err == nil {
+		err = eachRow(ctx, conn, queries.StoredConfirmations, []any{&stored}, func() { seen[stored] = true })
+	}
 	if err != nil {
 		return fmt.Errorf("look for repeated confirmations: %w", err)
 	}
@@ -59,20 +65,6 @@ func (c confirmationRows) dropRepeats(ctx context.Context, conn driver.Conn, of 
 	return nil
 }
 
-// stored returns the IDs that were stored before the batch.
-func (c confirmationRows) stored(ctx context.Context, conn driver.Conn, of batch) (map[string]bool, error) {
-	ctx, err := withColumn(ctx, "wanted_ids", ext.Column("id", "String"), c.ids.rows)
-	if err != nil {
-		return nil, err
-	}
-	parameters := of.parameters()
-	parameters["first"] = strconv.FormatInt(slices.MinFunc(c.times.rows, time.Time.Compare).UnixMicro(), 10)
-	parameters["last"] = strconv.FormatInt(slices.MaxFunc(c.times.rows, time.Time.Compare).UnixMicro(), 10)
-	ids := map[string]bool{}
-	var id string
-	return ids, eachRow(with(ctx, parameters), conn, queries.StoredConfirmations, []any{&id}, func() { ids[id] = true })
-}
-
 // adoptConfirmations copies the confirmations that the recorder of an earlier release has stored in the table audit.
 // Its query ID makes the next session wait for it; see awaitInserts.
 func (r *Recorder) adoptConfirmations(ctx context.Context, log logID) error {
@@ -81,8 +73,5 @@ func (r *Recorder) adoptConfirmations(ctx context.Context, log logID) error {
 	}
 	id := log.prefix() + "adopt"
 	ctx = with(insertContext(ctx, id, id+"-"+uniqueSuffix()), clickhouse.Parameters{"action": event.ActionConfirmation, "word": event.Erased})
-	if err := r.server.conn.Exec(ctx, queries.AdoptConfirmations); err != nil {
-		return fmt.Errorf("copy confirmations from the table audit: %w", err)
-	}
-	return nil
+	return wrap("copy confirmations from the table audit", r.server.conn.Exec(ctx, queries.AdoptConfirmations))
 }

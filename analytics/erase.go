@@ -39,7 +39,7 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	parameters := mutating(ctx, subjectParameters(who))
 	for _, statement := range erasures {
 		err := s.conn.Exec(parameters, expandNames(statement))
-		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see rowsOf
+		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see unlessNoTable
 		if err != nil && (!newTable || !isException(err, unknownTable)) {
 			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
 		}
@@ -63,7 +63,7 @@ func (s *Store) EraseAgency(ctx context.Context, agency string) error {
 	return nil
 }
 
-// mutating returns the context for an erasure's statements, which then wait for every replica.
+// mutating returns the context for statements that remove data, which then wait for every replica.
 func mutating(ctx context.Context, parameters clickhouse.Parameters) context.Context {
 	// A lagging replica could match a receipt to different deliveries, so ClickHouse rejects these mutations unless
 	// they are allowed explicitly. Replicas adopt the first one's result, and Identified reveals any rows that it missed.
@@ -88,9 +88,9 @@ func subjectParameters(who *event.DataSubject) clickhouse.Parameters {
 	hashes := func(texts []string) string {
 		all := make([]string, len(texts))
 		for i, text := range texts {
-			all[i] = fmt.Sprintf("'%X'", sha256.Sum256([]byte(salt+text)))
+			all[i] = fmt.Sprintf("%X", sha256.Sum256([]byte(salt+text)))
 		}
-		return "[" + strings.Join(all, ",") + "]"
+		return list(all)
 	}
 	return clickhouse.Parameters{
 		"salt": salt, "hash": hex.EncodeToString(sum[:]), "word": event.Erased, "names": hashes(who.Names()), "answers": hashes(who.Answers()),
@@ -109,15 +109,11 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 	return rows, err
 }
 
-// rowsOf calls found with each row of a query about a couple or a person. The query's table need not exist, because
-// it is created only when a node of this release runs the recorder.
+// rowsOf calls found with each row of a query about a couple or a person. Its table need not exist.
 func (s *Store) rowsOf(ctx context.Context, who *event.DataSubject, query string, found func(row string)) error {
 	var row string
 	err := eachRow(with(ctx, subjectParameters(who)), s.conn, expandNames(query), []any{&row}, func() { found(row) })
-	if err != nil && !isException(err, unknownTable) {
-		return fmt.Errorf("read the data subject's rows: %w", err)
-	}
-	return nil
+	return wrap("read the data subject's rows", unlessNoTable(err))
 }
 
 // DataOf calls found with each row that names a couple or a person, as a JSON object. Rows of each kind come
@@ -130,10 +126,8 @@ func (s *Store) DataOf(ctx context.Context, who *event.DataSubject, found func(k
 		return err
 	}
 	var kind, row string
-	if err := eachRow(with(ctx, subjectParameters(who)), s.conn, expandNames(queries.DataOf), []any{&kind, &row}, func() { found(kind, []byte(row)) }); err != nil {
-		return fmt.Errorf("read the data subject's rows: %w", err)
-	}
-	return nil
+	err := eachRow(with(ctx, subjectParameters(who)), s.conn, expandNames(queries.DataOf), []any{&kind, &row}, func() { found(kind, []byte(row)) })
+	return wrap("read the data subject's rows", err)
 }
 
 // CaughtUp waits until all records up to seq are in ClickHouse, or until ctx is done. If another recorder is

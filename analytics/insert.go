@@ -37,34 +37,37 @@ func uniqueSuffix() string { return rand.Text()[:12] }
 // sentRows is the number of rows in each chunk of an insert. The chunks share one buffer.
 const sentRows = 4096
 
+// insertRows runs an INSERT, whose rows fill appends. id and token are those of insertContext.
+func insertRows(ctx context.Context, conn driver.Conn, table, columns, id, token string, fill func(driver.Batch) error) error {
+	out, err := conn.PrepareBatch(insertContext(ctx, id, token), "INSERT INTO "+table+" ("+columns+")")
+	if err == nil {
+		defer out.Close() //nolint:errcheck // Send reports the error.
+		if err = fill(out); err == nil {
+			err = out.Send()
+		}
+	}
+	return wrap("insert into "+table, err)
+}
+
 // insert sends the block in a single INSERT, so that each partition gets either all of its rows or none.
 func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) error {
 	headers := make([]string, len(b.sent))
 	for i, c := range b.sent {
 		headers[i] = c.header()
 	}
-	out, err := conn.PrepareBatch(insertContext(ctx, id, token),
-		"INSERT INTO "+b.table+" ("+strings.Join(headers, ", ")+")")
-	if err != nil {
-		return fmt.Errorf("insert into %s: %w", b.table, err)
-	}
-	defer out.Close() //nolint:errcheck // Send reports the error.
-	for from := 0; from < b.len(); from += sentRows {
-		if from > 0 {
-			if err := out.Flush(); err != nil {
-				return fmt.Errorf("insert into %s: %w", b.table, err)
+	return insertRows(ctx, conn, b.table, strings.Join(headers, ", "), id, token, func(out driver.Batch) (err error) {
+		for from := 0; from < b.len() && err == nil; from += sentRows {
+			for i, c := range b.sent {
+				if err := c.send(out.Column(i), from, min(from+sentRows, b.len())); err != nil {
+					return fmt.Errorf("column %s: %w", c.header(), err)
+				}
+			}
+			if from+sentRows < b.len() {
+				err = out.Flush()
 			}
 		}
-		for i, c := range b.sent {
-			if err := c.send(out.Column(i), from, min(from+sentRows, b.len())); err != nil {
-				return fmt.Errorf("insert into %s: column %s: %w", b.table, c.header(), err)
-			}
-		}
-	}
-	if err := out.Send(); err != nil {
-		return fmt.Errorf("insert into %s: %w", b.table, err)
-	}
-	return nil
+		return err
+	})
 }
 
 // insertMissing inserts the rows of a batch that are not stored, whatever the outcome of earlier inserts, and returns

@@ -72,7 +72,7 @@ type ledger struct{ conn driver.Conn }
 // last returns the latest batch of the log with that epoch, and false when there is none.
 func (l ledger) last(ctx context.Context, epoch string) (batch, bool, error) {
 	all, err := l.read(with(ctx, clickhouse.Parameters{"epoch": epoch}), queries.LastBatch, epoch)
-	if len(all) == 0 {
+	if err != nil || len(all) == 0 {
 		return batch{}, false, err
 	}
 	return all[0], true, nil
@@ -87,10 +87,8 @@ func (l ledger) within(ctx context.Context, epoch string, first, last uint64) ([
 func (l ledger) read(ctx context.Context, query, epoch string) (all []batch, err error) {
 	b := batch{log: logID{epoch: epoch}}
 	dest := []any{&b.log.generation, &b.from, &b.to, &b.records, &b.digest, &b.recorder}
-	if err := eachRow(ctx, l.conn, query, dest, func() { all = append(all, b) }); err != nil {
-		return nil, fmt.Errorf("read recorder_batches: %w", err)
-	}
-	return all, nil
+	err = eachRow(ctx, l.conn, query, dest, func() { all = append(all, b) })
+	return all, wrap("read recorder_batches", err)
 }
 
 // committedBefore returns a sequence number up to which all records were committed before the given time, or 0.
@@ -99,10 +97,7 @@ func (l ledger) committedBefore(ctx context.Context, log logID, before time.Time
 	err := l.conn.QueryRow(with(ctx, clickhouse.Parameters{
 		"epoch": log.epoch, "generation": number(log.generation), "before": strconv.FormatInt(before.UnixMilli(), 10),
 	}), queries.Settled).Scan(&from)
-	if err != nil {
-		return 0, fmt.Errorf("read recorder_batches: %w", err)
-	}
-	return max(from, 1) - 1, nil
+	return max(from, 1) - 1, wrap("read recorder_batches", err)
 }
 
 // errSuperseded ends a session when another recorder's batch was stored at the same or a later position.
@@ -113,8 +108,11 @@ var errSuperseded = errors.New("another recorder has already written a batch at 
 func (l ledger) propose(ctx context.Context, b batch, at time.Time) error {
 	// The first token may exist without its row (see doc.go) and would then block the insert forever.
 	for _, token := range []string{b.log.place(b.from), b.log.place(b.from) + "-" + uniqueSuffix()} {
-		if err := l.insert(ctx, b, at, token); err != nil {
-			return fmt.Errorf("insert into recorder_batches: %w", err)
+		const columns = "log_epoch, generation, from_seq, to_seq, records, digest, recorder, rolled_up, failures, indexed, proposed_at"
+		if err := insertRows(ctx, l.conn, "recorder_batches", columns, token, token, func(out driver.Batch) error {
+			return out.Append(b.log.epoch, b.log.generation, b.from, b.to, b.records, b.digest, b.recorder, true, true, true, at)
+		}); err != nil {
+			return err
 		}
 		got, found, err := l.last(ctx, b.log.epoch)
 		if err != nil {
@@ -139,19 +137,6 @@ func (b batch) before(c batch) bool {
 func (b batch) same(c batch) bool {
 	b.recorder, c.recorder = "", ""
 	return b == c
-}
-
-func (l ledger) insert(ctx context.Context, b batch, at time.Time, token string) error {
-	out, err := l.conn.PrepareBatch(insertContext(ctx, token, token),
-		"INSERT INTO recorder_batches (log_epoch, generation, from_seq, to_seq, records, digest, recorder, rolled_up, failures, indexed, proposed_at)")
-	if err != nil {
-		return err
-	}
-	defer out.Close() //nolint:errcheck // Send reports the error.
-	if err := out.Append(b.log.epoch, b.log.generation, b.from, b.to, b.records, b.digest, b.recorder, true, true, true, at); err != nil {
-		return err
-	}
-	return out.Send()
 }
 
 func number[T uint16 | uint64](n T) string { return strconv.FormatUint(uint64(n), 10) }

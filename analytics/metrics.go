@@ -1,6 +1,7 @@
 package analytics
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -40,9 +41,7 @@ func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 			Buckets: prometheus.ExponentialBuckets(0.001, 2.5, 11), // 1 ms to 9.5 s
 		}, []string{"table"}),
 	}
-	if registerer == nil {
-		return m, nil
-	}
+	registerer = cmp.Or[prometheus.Registerer](registerer, prometheus.NewRegistry())
 	for _, c := range []prometheus.Collector{
 		m.records, m.errors, m.unreadable, m.repaired, m.lost, m.duplicates, m.lag, m.connected, m.batchRecords, m.insertSeconds,
 	} {

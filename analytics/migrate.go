@@ -32,17 +32,15 @@ func (s *Store) Migrate(ctx context.Context) error {
 	if err := s.createDatabase(ctx); err != nil {
 		return fmt.Errorf("database %s: %w", s.options.Auth.Database, err)
 	}
-	if version, err := s.Version(ctx); err != nil {
+	if _, err := s.supportedVersion(ctx); err != nil {
 		return err
-	} else if tooOld(version) {
-		return tooOldError(version)
 	}
-	pending, err := s.pending(ctx)
+	_, pending, err := s.pending(ctx)
 	if isException(err, unknownTable) { // avoid needless DDL, which waits for all servers of a cluster
 		if err := s.define(ctx, s.conn, versionsTable); err != nil {
 			return fmt.Errorf("create schema_versions: %w", err)
 		}
-		pending, err = s.pending(ctx)
+		_, pending, err = s.pending(ctx)
 	}
 	if err != nil || len(pending) == 0 {
 		return err
@@ -52,7 +50,7 @@ func (s *Store) Migrate(ctx context.Context) error {
 		return fmt.Errorf("lock the schema: %w", err)
 	}
 	defer unlock()
-	if pending, err = s.pending(ctx); err != nil { // another process may have migrated in the meantime
+	if _, pending, err = s.pending(ctx); err != nil { // another process may have migrated in the meantime
 		return err
 	}
 	for _, step := range pending {
@@ -81,25 +79,25 @@ func (s *Store) define(ctx context.Context, conn driver.Conn, statement string) 
 	return conn.Exec(ctx, statement)
 }
 
-// pending returns the files that were not applied yet, or ErrNewerSchema.
-func (s *Store) pending(ctx context.Context) ([]schema.Step, error) {
-	var at uint32
-	if err := s.conn.QueryRow(ctx, "SELECT max(version) FROM schema_versions").Scan(&at); err != nil {
-		return nil, fmt.Errorf("read the schema's version: %w", err)
-	}
+// pending returns the schema's version and the files that were not applied yet, or ErrNewerSchema.
+func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err error) {
 	steps, err := schema.Steps()
 	if err != nil {
-		return nil, err
+		return 0, nil, err
+	}
+	var at uint32
+	if err := s.conn.QueryRow(ctx, "SELECT max(version) FROM schema_versions").Scan(&at); err != nil {
+		return 0, steps, fmt.Errorf("read the schema's version: %w", err)
 	}
 	if int(at) > len(steps) {
-		return nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
+		return int(at), nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
 			ErrNewerSchema, s.options.Auth.Database, at, len(steps))
 	}
 	missing, err := s.lacksAdditions(ctx)
 	if missing {
 		steps = append(steps, schema.Additions())
 	}
-	return steps[at:], err
+	return int(at), steps[at:], err
 }
 
 // lacksAdditions reports whether the last view of schema/additions.sql is known to be missing.
@@ -159,7 +157,6 @@ func (s *Store) createDatabase(ctx context.Context) error {
 	}
 	options := *s.options
 	options.Auth.Database = "default"
-	options.MaxOpenConns, options.MaxIdleConns = 1, 1
 	conn, err := clickhouse.Open(&options)
 	if err != nil {
 		return err
@@ -193,43 +190,23 @@ func (s *Store) SchemaStatus(ctx context.Context) (SchemaStatus, error) {
 		return SchemaStatus{}, err
 	}
 	status := SchemaStatus{Database: s.options.Auth.Database, Latest: len(steps), Pending: []string{}, Tables: []TableStatus{}}
-	status.Server, err = s.Version(ctx)
-	switch {
+	switch status.Server, err = s.supportedVersion(ctx); {
 	case isException(err, unknownDatabase):
 	case err != nil:
 		return status, err
-	case tooOld(status.Server): // it cannot run the queries below
-		return status, tooOldError(status.Server)
 	default:
-		if err := s.tables(ctx, &status); err != nil {
+		if status.Version, steps, err = s.pending(ctx); err != nil && !isException(err, unknownTable) && !errors.Is(err, ErrNewerSchema) {
 			return status, err
 		}
+		var t TableStatus
+		if err := eachRow(ctx, s.conn, queries.Tables, []any{&t.Name, &t.Rows, &t.Bytes, &t.Parts}, func() { status.Tables = append(status.Tables, t) }); err != nil {
+			return status, fmt.Errorf("list tables: %w", err)
+		}
 	}
-	for _, step := range steps[min(status.Version, len(steps)):] {
+	for _, step := range steps {
 		status.Pending = append(status.Pending, step.Name)
 	}
-	if status.Version != status.Latest {
-		return status, nil
-	}
-	missing, err := s.lacksAdditions(ctx)
-	if missing {
-		status.Pending = append(status.Pending, schema.Additions().Name)
-	}
-	return status, err
-}
-
-func (s *Store) tables(ctx context.Context, status *SchemaStatus) error {
-	var version uint32
-	err := s.conn.QueryRow(ctx, "SELECT max(version) FROM schema_versions").Scan(&version)
-	if err != nil && !isException(err, unknownTable) {
-		return fmt.Errorf("read the schema's version: %w", err)
-	}
-	status.Version = int(version)
-	var t TableStatus
-	if err := eachRow(ctx, s.conn, queries.Tables, []any{&t.Name, &t.Rows, &t.Bytes, &t.Parts}, func() { status.Tables = append(status.Tables, t) }); err != nil {
-		return fmt.Errorf("list tables: %w", err)
-	}
-	return nil
+	return status, nil
 }
 
 // ClickHouse error codes (ErrorCodes.cpp).

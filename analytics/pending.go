@@ -37,8 +37,7 @@ func (s *Store) Pending(ctx context.Context, q SLOQuery) (map[string]PendingCoun
 	return counts, err
 }
 
-// eachPending calls found with the pending deliveries of each key, grouped by the step in which they become late. It
-// finds none until a node of this release has run the recorder, which creates the view.
+// eachPending calls found with the pending deliveries of each key, grouped by the step in which they become late.
 func (s *Store) eachPending(ctx context.Context, q SLOQuery, step time.Duration, found func(key string, at time.Time, n PendingCount)) error {
 	ctx = with(ctx, clickhouse.Parameters{
 		"by": string(q.By), "all": strconv.FormatBool(q.Among == nil), "among": list(q.Among),
@@ -49,10 +48,7 @@ func (s *Store) eachPending(ctx context.Context, q SLOQuery, step time.Duration,
 	var at uint32
 	var n PendingCount
 	err := eachRow(ctx, s.conn, queries.PendingCounts, []any{&key, &at, &n.Pending, &n.Late}, func() { found(key, time.Unix(int64(at), 0).UTC(), n) })
-	if err != nil && !isException(err, unknownTable) {
-		return fmt.Errorf("count pending deliveries: %w", err)
-	}
-	return nil
+	return wrap("count pending deliveries", unlessNoTable(err))
 }
 
 // late returns the late pending deliveries for a query; see SLOQuery.Late.
@@ -70,11 +66,8 @@ func (s *Store) late(ctx context.Context, q SLOQuery) (map[string]uint64, error)
 func (s *Store) eachLate(ctx context.Context, q SLOQuery, step time.Duration, found func(key string, at time.Time, late uint64)) error {
 	var overdue bool
 	err := s.conn.QueryRow(with(ctx, clickhouse.Parameters{"late": micros(q.Now.Add(-LatencyLimit))}), queries.PendingOverdue).Scan(&overdue)
-	if err != nil && !isException(err, unknownTable) {
-		return fmt.Errorf("look for late deliveries: %w", err)
-	}
 	if !overdue {
-		return nil
+		return wrap("look for late deliveries", unlessNoTable(err))
 	}
 	return s.eachPending(ctx, q, step, func(key string, at time.Time, n PendingCount) {
 		if n.Late > 0 {

@@ -209,7 +209,6 @@ func (r *Recorder) session(ctx context.Context) error {
 			batch = r.fill(entries)
 		}
 		if len(batch.entries) > 0 {
-			var err error
 			if next, err = r.record(ctx, batch); err != nil {
 				return err
 			}
@@ -269,10 +268,7 @@ const readLimit = 10_000
 
 func (r *Recorder) read(ctx context.Context, after uint64, limit int, wait time.Duration) ([]event.RecordEntry, error) {
 	entries, err := r.source.Records(ctx, after, min(limit, readLimit), wait)
-	if err != nil {
-		return nil, fmt.Errorf("read the record log after %d: %w", after, err)
-	}
-	return entries, nil
+	return entries, wrap("read the record log after "+number(after), err)
 }
 
 // record commits f as one batch. If f is full, record reads the next batch concurrently and returns it.
@@ -347,8 +343,7 @@ func (r *Recorder) fill(entries []event.RecordEntry) *preparedBatch {
 		if err != nil {
 			r.metrics.unreadable.Inc()
 			r.log.Error().Err(err).Uint64("seq", e.Seq).Msg("cannot decode a record; writing an audit entry instead")
-			f.rows.addUnreadable(r.at, e.Seq, r.cfg.Now(), err)
-			continue
+			record = &event.Record{Audit: &event.Audit{At: r.cfg.Now(), Actor: "system", Action: actionUnreadable, Outcome: "error", Detail: err.Error()}}
 		}
 		at = f.rows.add(r.at, at, record)
 		if d := record.Delivery; d != nil && r.cfg.Tracer != nil && tracing.Sampled(d.TraceParent) {

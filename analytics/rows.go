@@ -210,13 +210,6 @@ func recovers(d *event.DeliveryRecord) bool {
 // actionUnreadable is the audit action for a record that could not be decoded.
 const actionUnreadable = "recorder.unreadable"
 
-// addUnreadable adds an audit row in place of a record that could not be decoded.
-func (r *rows) addUnreadable(log logID, seq uint64, now time.Time, err error) {
-	r.add(log, place{seq: seq}, &event.Record{Audit: &event.Audit{
-		At: now, Actor: "system", Action: actionUnreadable, Outcome: "error", Detail: err.Error(),
-	}})
-}
-
 // The range that both DateTime and DateTime64 support in ClickHouse.
 var (
 	earliest = time.Unix(0, 0).UTC()

@@ -68,7 +68,11 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 	}
 	for at, n := range late {
-		out.addLate(at, n)
+		i, found := slices.BinarySearchFunc(out.Points, at, func(p SLOPoint, at time.Time) int { return p.At.Compare(at) })
+		if !found {
+			out.Points = slices.Insert(out.Points, i, SLOPoint{At: at})
+		}
+		out.Points[i].Waiting = n
 	}
 	return out, nil
 }
@@ -84,13 +88,4 @@ func (s *Store) addPoints(ctx context.Context, query string, out *SLOSeries) err
 	return eachRow(ctx, s.conn, query, []any{&at, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded}, func() {
 		out.Points = append(out.Points, SLOPoint{time.Unix(int64(at), 0).UTC(), t.withRecoveries()})
 	})
-}
-
-// addLate adds late pending deliveries to the step that starts at the given time.
-func (s *SLOSeries) addLate(at time.Time, late uint64) {
-	i, found := slices.BinarySearchFunc(s.Points, at, func(p SLOPoint, at time.Time) int { return p.At.Compare(at) })
-	if !found {
-		s.Points = slices.Insert(s.Points, i, SLOPoint{At: at})
-	}
-	s.Points[i].Waiting += late
 }

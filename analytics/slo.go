@@ -271,11 +271,9 @@ func (s *Store) burnt(ctx context.Context, q SLOQuery) (Burnt, error) {
 	var what string
 	var by BurntBy
 	var all uint64
-	if err := eachRow(ctx, s.conn, queries.Burnt, []any{&what, &by.Key, &by.Dead, &all}, func() {
+	err := eachRow(ctx, s.conn, queries.Burnt, []any{&what, &by.Key, &by.Dead, &all}, func() {
 		by.Share = float64(by.Dead) / float64(all)
 		*into[what] = append(*into[what], by)
-	}); err != nil {
-		return b, fmt.Errorf("find the causes of error budget use: %w", err)
-	}
-	return b, nil
+	})
+	return b, wrap("find the causes of error budget use", err)
 }

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -111,10 +110,8 @@ type Counts struct {
 // Counts counts the rows of each table.
 func (s *Store) Counts(ctx context.Context) (Counts, error) {
 	var c Counts
-	if err := s.conn.QueryRow(ctx, queries.Counts).Scan(&c.Attempts, &c.Deliveries, &c.Receipts, &c.Audit); err != nil {
-		return Counts{}, fmt.Errorf("count rows: %w", err)
-	}
-	return c, nil
+	err := s.conn.QueryRow(ctx, queries.Counts).Scan(&c.Attempts, &c.Deliveries, &c.Receipts, &c.Audit)
+	return c, wrap("count rows", err)
 }
 
 // with returns a context that carries a query's named parameters.
@@ -128,27 +125,24 @@ var oldestServer = []int{24, 8}
 // Version returns the server's version, such as "26.7.2.1".
 func (s *Store) Version(ctx context.Context) (string, error) {
 	var version string
-	if err := s.conn.QueryRow(ctx, "SELECT version()").Scan(&version); err != nil {
-		return "", fmt.Errorf("ClickHouse version: %w", err)
-	}
-	return version, nil
+	err := s.conn.QueryRow(ctx, "SELECT version()").Scan(&version)
+	return version, wrap("ClickHouse version", err)
 }
 
-func tooOldError(version string) error {
-	return fmt.Errorf("ClickHouse version %s is too old; use %d.%d or newer", version, oldestServer[0], oldestServer[1])
+// supportedVersion is like Version, but also fails if the server is too old.
+func (s *Store) supportedVersion(ctx context.Context) (string, error) {
+	version, err := s.Version(ctx)
+	if tooOld(version) {
+		err = fmt.Errorf("ClickHouse version %s is too old; use %d.%d or newer", version, oldestServer[0], oldestServer[1])
+	}
+	return version, err
 }
 
 // tooOld reports whether version is older than oldestServer. A version that cannot be parsed counts as new.
 func tooOld(version string) bool {
-	var numbers []int
-	for part := range strings.SplitSeq(version, ".") {
-		n, err := strconv.Atoi(part)
-		if err != nil {
-			return false
-		}
-		numbers = append(numbers, n)
-	}
-	return slices.Compare(numbers, oldestServer) < 0
+	var year, month int
+	_, err := fmt.Sscanf(version, "%d.%d", &year, &month)
+	return err == nil && slices.Compare([]int{year, month}, oldestServer) < 0
 }
 
 // oneServer returns a store that uses only the first responding server in the DSN. The recorder must read its own

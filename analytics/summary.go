@@ -2,7 +2,6 @@ package analytics
 
 import (
 	"context"
-	"fmt"
 	"strconv"
 	"time"
 
@@ -35,13 +34,11 @@ func (s *Store) Summary(ctx context.Context, since time.Time) (all []Integration
 	var i IntegrationSummary
 	var p50, p99 int64
 	dest := []any{&i.Integration, &i.Vendor, &i.Sent, &i.Delivered, &i.Dead, &i.Skipped, &i.Attempts, &i.Reached, &i.Read, &i.Failed, &p50, &p99}
-	if err := eachRow(with(ctx, clickhouse.Parameters{"since": micros(since)}), s.conn, queries.Summary, dest, func() {
+	err = eachRow(with(ctx, clickhouse.Parameters{"since": micros(since)}), s.conn, queries.Summary, dest, func() {
 		i.P50, i.P99 = event.Duration(p50)*event.Duration(time.Microsecond), event.Duration(p99)*event.Duration(time.Microsecond)
 		all = append(all, i)
-	}); err != nil {
-		return nil, fmt.Errorf("summary: %w", err)
-	}
-	return all, nil
+	})
+	return all, wrap("summary", err)
 }
 
 // micros formats a time as Unix microseconds for a query. Times before 1970, such as the zero time, become 0.
@@ -87,10 +84,8 @@ type ReceiptRow struct {
 func (s *Store) Receipts(ctx context.Context, deliveryID string) (all []ReceiptRow, err error) {
 	var r ReceiptRow
 	dest := []any{&r.DeliveryID, &r.Integration, &r.Vendor, (*string)(&r.Status), &r.At, &r.Reason, &r.Detail}
-	if err := eachRow(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), s.conn, queries.Receipts, dest, func() { all = append(all, r) }); err != nil {
-		return nil, fmt.Errorf("receipts of %s: %w", deliveryID, err)
-	}
-	return all, nil
+	err = eachRow(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), s.conn, queries.Receipts, dest, func() { all = append(all, r) })
+	return all, wrap("receipts of "+deliveryID, err)
 }
 
 // Attempts returns the calls for a delivery and all its replays, in order. The result is empty if none have
@@ -103,12 +98,10 @@ func (s *Store) Attempts(ctx context.Context, deliveryID string) (all []AttemptR
 		&a.DeliveryID, &replay, &number, &a.Node, &a.EventID, &a.TraceID, &a.EventType, &a.Channel, &a.Integration,
 		&a.Vendor, &a.StartedAt, &micros, &status, &a.Verdict, &a.Reason, &a.Detail, &a.Probe,
 	}
-	if err := eachRow(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), s.conn, queries.Attempts, dest, func() {
+	err = eachRow(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), s.conn, queries.Attempts, dest, func() {
 		a.Replay, a.Number, a.Status = int(replay), int(number), int(status)
 		a.Duration = event.Duration(micros) * event.Duration(time.Microsecond)
 		all = append(all, a)
-	}); err != nil {
-		return nil, fmt.Errorf("attempts of %s: %w", deliveryID, err)
-	}
-	return all, nil
+	})
+	return all, wrap("attempts of "+deliveryID, err)
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/ClickHouse/clickhouse-go/v2"
+	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 )
 
 // Wedding is the copy of a wedding. The views in schema/additions.sql describe its fields.
@@ -34,29 +34,22 @@ func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
 	if missing, err := s.lacksAdditions(ctx); missing || err != nil {
 		return err
 	}
-	out, err := s.conn.PrepareBatch(insertContext(ctx, "weddings", uniqueSuffix()),
-		"INSERT INTO wedding_copies (copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people)")
-	if err != nil {
-		return err
-	}
-	defer out.Close() //nolint:errcheck // Send reports the error.
+	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people"
 	now := time.Now()
-	if err := scan(ctx, func(w *Wedding) error {
-		people := make([][]any, len(w.Participants))
-		for i, p := range w.Participants {
-			people[i] = []any{p.ID, p.Supplier, p.Name, p.Role, p.State, p.Reason, p.Confirmed, p.AnsweredAt}
-		}
-		err := out.Append(now, w.Key, w.IDs, w.Agency, w.Couple, w.Venue, w.Guests, w.Status, w.Postponed, w.Start, instant(w.StartsAt), instant(w.OverAt), people)
-		if err == nil && out.Rows()%sentRows == 0 {
-			return out.Flush()
-		}
-		return err
+	if err := insertRows(ctx, s.conn, "wedding_copies", columns, "weddings", uniqueSuffix(), func(out driver.Batch) error {
+		return scan(ctx, func(w *Wedding) error {
+			people := make([][]any, len(w.Participants))
+			for i, p := range w.Participants {
+				people[i] = []any{p.ID, p.Supplier, p.Name, p.Role, p.State, p.Reason, p.Confirmed, p.AnsweredAt}
+			}
+			err := out.Append(now, w.Key, w.IDs, w.Agency, w.Couple, w.Venue, w.Guests, w.Status, w.Postponed, w.Start, instant(w.StartsAt), instant(w.OverAt), people)
+			if err == nil && out.Rows()%sentRows == 0 {
+				return out.Flush()
+			}
+			return err
+		})
 	}); err != nil {
 		return err
 	}
-	if err := out.Send(); err != nil {
-		return err
-	}
-	ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2}))
-	return s.conn.Exec(ctx, "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "+micros(now))
+	return s.conn.Exec(mutating(ctx, nil), "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "+micros(now))
 }

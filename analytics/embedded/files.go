@@ -68,9 +68,7 @@ var usersXML string
 // configure writes the engine's configuration for a password.
 func (f files) configure(memory int64, password string) error {
 	var path strings.Builder
-	if err := xml.EscapeText(&path, []byte(f.path(usersFile))); err != nil {
-		return err
-	}
+	_ = xml.EscapeText(&path, []byte(f.path(usersFile))) // a Builder never fails
 	config := fmt.Sprintf(configXML, path.String(), memory, gateHeader, passwords(password).gate())
 	users := fmt.Sprintf(usersXML, memory/4*3, memory/4, user, hashed(password), memory/2, hashed(passwords(password).analyst()))
 	if err := replaceFile(f.path(configFile), []byte(config)); err != nil {
@@ -146,10 +144,7 @@ type endpoint struct {
 }
 
 func (f files) writeEndpoint(e endpoint) error {
-	data, err := json.Marshal(e)
-	if err != nil {
-		return err
-	}
+	data, _ := json.Marshal(e) // numbers and strings always encode
 	return replaceFile(f.path(endpointFile), data)
 }
 

@@ -80,8 +80,7 @@ func (l launcher) launchOn(ctx context.Context, port, httpPort int) (*instance, 
 		err = in.conn.Exec(ctx, "CREATE DATABASE IF NOT EXISTS "+database)
 	}
 	if err != nil {
-		in.process.kill()
-		in.wait()
+		in.kill()
 		return nil, err
 	}
 	return in, nil
@@ -141,6 +140,12 @@ func (in *instance) endKeeper(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// kill kills the process and waits for it.
+func (in *instance) kill() {
+	in.process.kill()
+	in.wait()
 }
 
 // wait waits for the process to exit and releases its resources.

@@ -7,8 +7,6 @@ import (
 	"os"
 	"sync"
 	"time"
-
-	"github.com/rs/zerolog"
 )
 
 // ErrLocked is wrapped by the error of Start if another engine is using the directory.
@@ -18,11 +16,9 @@ var ErrLocked = errors.New("the directory is in use by another embedded ClickHou
 type Server struct {
 	launcher launcher
 	gate     *gate
-	dsn      string
 	version  string
-	log      zerolog.Logger
 
-	ctx    context.Context // cancelled by Stop
+	ctx    context.Context // cancelled by Stop, which holds mu meanwhile
 	cancel context.CancelFunc
 	done   chan struct{}
 	err    error // read after done is closed
@@ -30,7 +26,6 @@ type Server struct {
 	mu       sync.Mutex
 	current  *instance
 	restarts int
-	stopping bool
 }
 
 // Start starts an engine and returns when it accepts queries. It searches for the engine in this order:
@@ -87,14 +82,10 @@ func launch(ctx context.Context, e engine, f files, lock *os.File, cfg Config) (
 		g.close()
 		return nil, err
 	}
-	s := &Server{
-		launcher: l, gate: g, dsn: dsn(g.port(), user, password), version: in.version, log: cfg.Logger,
-		done: make(chan struct{}), current: in,
-	}
-	if err := f.writeEndpoint(endpoint{DSN: s.dsn, Analyst: s.AnalystDSN(), Port: g.port(), Version: in.version, PID: in.process.pid}); err != nil {
+	s := &Server{launcher: l, gate: g, version: in.version, done: make(chan struct{}), current: in}
+	if err := f.writeEndpoint(endpoint{DSN: s.DSN(), Analyst: s.AnalystDSN(), Port: g.port(), Version: in.version, PID: in.process.pid}); err != nil {
 		g.close()
-		in.process.kill()
-		in.wait()
+		in.kill()
 		return nil, err
 	}
 	g.engine.Store(in)
@@ -151,7 +142,7 @@ func (s *Server) supervise(in *instance) {
 		if time.Since(since) > stableAfter {
 			pause = firstPause
 		}
-		s.log.Warn().Err(in.process.err).Msg("embedded ClickHouse exited and is restarting; records wait in the log")
+		s.launcher.log.Warn().Err(in.process.err).Msg("embedded ClickHouse exited and is restarting; records wait in the log")
 		var err error
 		if in, err = s.relaunch(&pause); err != nil {
 			s.err = fmt.Errorf("embedded ClickHouse exited and cannot be restarted: %w", err)
@@ -188,23 +179,20 @@ func (s *Server) relaunch(pause *time.Duration) (*instance, error) {
 // adopt makes the instance the current one, or kills it if Stop was called in the meantime.
 func (s *Server) adopt(in *instance) bool {
 	s.mu.Lock()
-	stopping := s.stopping
-	if !stopping {
-		s.current = in
-		s.restarts++
-		s.gate.engine.Store(in)
+	defer s.mu.Unlock()
+	if s.ctx.Err() != nil {
+		in.kill()
+		return false
 	}
-	s.mu.Unlock()
-	if stopping {
-		in.process.kill()
-		in.wait()
-	}
-	return !stopping
+	s.current = in
+	s.restarts++
+	s.gate.engine.Store(in)
+	return true
 }
 
 // DSN returns the DSN for analytics.Open. It does not change while the server runs. A later server on the same
 // directory has the same DSN, unless another process has taken the port.
-func (s *Server) DSN() string { return s.dsn }
+func (s *Server) DSN() string { return dsn(s.gate.port(), user, s.launcher.password) }
 
 // AnalystDSN is like DSN, for a user that can only read. That user can also use ClickHouse's HTTP interface, on the
 // same port.
@@ -244,10 +232,9 @@ func (s *Server) Err() error {
 // Stop returns when the engine has exited, and may be called more than once.
 func (s *Server) Stop(ctx context.Context) error {
 	s.mu.Lock()
-	first, in := !s.stopping, s.current
-	s.stopping = true
-	s.mu.Unlock()
+	first, in := s.ctx.Err() == nil, s.current
 	s.cancel()
+	s.mu.Unlock()
 	if first {
 		s.gate.close()
 		in.shutdown(ctx)

@@ -109,9 +109,9 @@ func (b *Book) Bytes() int {
 	return b.bytes
 }
 
-// read returns immutable copies of the pages that the query covers, and the start of the Book's data. It
+// read returns a cursor on an immutable copy of each minute that the query covers, and the start of their data. It
 // blocks counting while it runs, so it copies only the part of the current minute that the query needs.
-func (b *Book) read(q Query) (pages []page, since time.Time) {
+func (b *Book) read(q Query) (all []cursor, since time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	first := b.now().Unix()/60 - int64(q.Last) + 1
@@ -119,12 +119,15 @@ func (b *Book) read(q Query) (pages []page, since time.Time) {
 		switch {
 		case p.minute < first:
 		case q.By == analytics.ByIntegration:
-			pages = append(pages, page{minute: p.minute, integrations: p.integrations.closed(q.Key)})
+			all = append(all, cursor{minute: p.minute, sheet: p.integrations.closed(q.Key)})
 		case q.By == analytics.ByVendor:
-			pages = append(pages, page{minute: p.minute, vendors: p.vendors.closed(q.Key)})
+			all = append(all, cursor{minute: p.minute, sheet: p.vendors.closed(q.Key)})
 		default:
-			pages = append(pages, page{minute: p.minute, vendors: p.vendors.closed("")})
+			all = append(all, cursor{minute: p.minute, sheet: p.vendors.closed("")})
 		}
 	}
-	return pages, b.since
+	if since = time.Unix(60*first, 0).UTC(); since.Before(b.since) {
+		since = b.since
+	}
+	return all, since
 }

@@ -21,8 +21,7 @@ func (r *Report) Pace(now time.Time) Pace {
 			m := &row.Minutes[i]
 			p.DeliveriesPerSecond = float64(m.Total) / p.Seconds
 			p.AttemptsPerSecond = float64(m.Attempts) / p.Seconds
-			success := m.Success()
-			p.Success = success.Rate
+			p.Success = m.Success().Rate
 		}
 	}
 	return p

@@ -121,28 +121,3 @@ func (s *sheet) figures(at int) Figures {
 	}
 	return Figures{Counts{ended, uint64(r.attempts), uint64(r.failed)}, s.bins[begin:r.end:r.end]}
 }
-
-// sheet returns a closed page's sheet for the dimension. The overall sheet is the sum of all vendors.
-func (p *page) sheet(by analytics.Dimension) sheet {
-	switch by {
-	case analytics.ByVendor:
-		return p.vendors
-	case analytics.ByIntegration:
-		return p.integrations
-	}
-	var sum row
-	var h histogram
-	for i := range p.vendors.rows {
-		r := &p.vendors.rows[i]
-		sum.delivered += r.delivered
-		sum.dead += r.dead
-		sum.inTime += r.inTime
-		sum.excluded += r.excluded
-		sum.attempts += r.attempts
-		sum.failed += r.failed
-		_ = h.add(p.vendors.figures(i).Latencies) // cannot fail: this node encoded them
-	}
-	s := sheet{rows: []row{sum}, bins: h.pack()}
-	s.rows[0].end = uint32(len(s.bins)) // #nosec G115 -- at most numBins bins
-	return s
-}

@@ -69,35 +69,49 @@ func (r *Row) Sum() Figures {
 
 // Report runs a query, which must be valid.
 func (b *Book) Report(q Query) Report {
-	pages, since := b.read(q)
+	all, since := b.read(q)
 	r := Report{Rows: []Row{}, Since: since}
-	if first := time.Unix(60*(b.now().Unix()/60-int64(q.Last)+1), 0).UTC(); since.Before(first) {
-		r.Since = first
-	}
-	all := make([]cursor, len(pages))
-	for i := range pages {
-		all[i] = cursor{minute: pages[i].minute, sheet: pages[i].sheet(q.By)}
-		if q.After != "" {
-			all[i].seek(q.After + "\x00")
+	if q.By == analytics.ByOverall {
+		if len(all) > 0 && q.Key == "" && q.After == "" {
+			r.Rows = []Row{newRow("", overall(all), q.Series)}
 		}
+		return r
 	}
-	for key, ok := least(all); ok; key, ok = least(all) {
-		if q.Key != "" && q.Key != key {
-			if q.Key < key {
-				break
-			}
-			for i := range all {
-				all[i].seek(q.Key)
-			}
-			continue
-		}
-		if q.MaxRows > 0 && len(r.Rows) == q.MaxRows {
-			r.More = true
+	from := q.Key
+	if q.After != "" {
+		from = max(from, q.After+"\x00")
+	}
+	for i := range all {
+		all[i].next, _ = slices.BinarySearchFunc(all[i].sheet.rows, from, func(r row, key string) int { return cmp.Compare(r.key, key) })
+	}
+	for key, ok := least(all); ok && (q.Key == "" || q.Key == key); key, ok = least(all) {
+		if r.More = q.MaxRows > 0 && len(r.Rows) == q.MaxRows; r.More {
 			break
 		}
-		r.Rows = append(r.Rows, Row{key, take(all, key, q.Series)})
+		r.Rows = append(r.Rows, newRow(key, take(all, key), q.Series))
 	}
 	return r
+}
+
+// newRow returns a row with each minute, or with their sum.
+func newRow(key string, each []Minute, series bool) Row {
+	r := Row{key, each}
+	if !series {
+		r.Minutes = []Minute{{Figures: r.Sum()}}
+	}
+	return r
+}
+
+// overall returns each minute's sum of all keys.
+func overall(all []cursor) (each []Minute) {
+	for _, c := range all {
+		keys := Row{Minutes: make([]Minute, len(c.sheet.rows))}
+		for i := range keys.Minutes {
+			keys.Minutes[i].Figures = c.sheet.figures(i)
+		}
+		each = append(each, Minute{c.minute, keys.Sum()})
+	}
+	return each
 }
 
 // cursor iterates over a closed sheet in key order.
@@ -105,11 +119,6 @@ type cursor struct {
 	minute int64
 	sheet  sheet
 	next   int
-}
-
-// seek moves to the first key that is greater than or equal to key.
-func (c *cursor) seek(key string) {
-	c.next, _ = slices.BinarySearchFunc(c.sheet.rows, key, func(r row, key string) int { return cmp.Compare(r.key, key) })
 }
 
 // least returns the smallest current key among the cursors.
@@ -125,20 +134,15 @@ func least(all []cursor) (key string, ok bool) {
 	return key, ok
 }
 
-// take reads a key's counts from all cursors, per minute or as one sum, and advances them.
-func take(all []cursor, key string, series bool) []Minute {
-	var each []Minute
+// take reads a key's counts from all cursors, and advances them.
+func take(all []cursor, key string) (each []Minute) {
 	for i := range all {
 		if c := &all[i]; c.next < len(c.sheet.rows) && c.sheet.rows[c.next].key == key {
 			each = append(each, Minute{c.minute, c.sheet.figures(c.next)})
 			c.next++
 		}
 	}
-	if series {
-		return each
-	}
-	r := Row{Minutes: each}
-	return []Minute{{Figures: r.Sum()}}
+	return each
 }
 
 // Add merges another node's report into r. On error, r is unchanged.

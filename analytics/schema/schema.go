@@ -5,9 +5,7 @@ package schema
 import (
 	"embed"
 	"fmt"
-	"io/fs"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -33,22 +31,14 @@ type Step struct {
 
 // Steps returns the files in order.
 func Steps() ([]Step, error) {
-	entries, err := fs.ReadDir(files, ".") // sorted by name
-	if err != nil {
-		return nil, err
-	}
-	steps := make([]Step, 0, len(entries))
+	var steps []Step
+	entries, err := files.ReadDir(".") // sorted by name
 	for i, entry := range entries {
-		number, _, _ := strings.Cut(entry.Name(), "_")
-		version, err := strconv.ParseUint(number, 10, 32)
-		if err != nil || version != uint64(i)+1 {
+		if !strings.HasPrefix(entry.Name(), fmt.Sprintf("%04d_", i+1)) {
 			return nil, fmt.Errorf("schema file %s: its number should be %d", entry.Name(), i+1)
 		}
-		text, err := fs.ReadFile(files, entry.Name())
-		if err != nil {
-			return nil, err
-		}
-		steps = append(steps, Step{Version: uint32(version), Name: entry.Name(), Statements: statements(string(text))})
+		text, _ := files.ReadFile(entry.Name()) // it is embedded
+		steps = append(steps, Step{Version: uint32(i + 1), Name: entry.Name(), Statements: statements(string(text))})
 	}
-	return steps, nil
+	return steps, err
 }
