@@ -50,7 +50,8 @@ func (v *visit) googleCard() (card googleCard, err error) {
 	if v.portal.cfg.Google.ID == "" || len(v.invited.Owner) == 0 || wedding.Owner(v.invited.Owner).Couple() != "" {
 		return card, nil
 	}
-	state := v.portal.stateCipher().Seal(nil, nil, []byte(v.now().Add(detachedFor).UTC().Format(time.RFC3339)+" "+sessionOf(v.Request)), nil)
+	plain := v.now().Add(detachedFor).UTC().Format(time.RFC3339) + " " + sessionOf(v.Request)
+	state := v.portal.stateCipher().Seal(nil, nil, []byte(plain), nil) //nolint:gosec // the cipher chooses a random nonce
 	card.link = v.consent(base64.RawURLEncoding.EncodeToString(state)).URL()
 	all, err := v.systems()
 	for i, in := range all {
