@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -14,15 +15,9 @@ type BreakerConfig struct {
 
 // WithDefaults returns the config with each zero field set to its default.
 func (c BreakerConfig) WithDefaults() BreakerConfig {
-	if c.Threshold == 0 {
-		c.Threshold = 5
-	}
-	if c.OpenFor == 0 {
-		c.OpenFor = 5 * time.Second
-	}
-	if c.MaxOpenFor == 0 {
-		c.MaxOpenFor = max(60*time.Second, c.OpenFor)
-	}
+	c.Threshold = cmp.Or(c.Threshold, 5)
+	c.OpenFor = cmp.Or(c.OpenFor, 5*time.Second)
+	c.MaxOpenFor = cmp.Or(c.MaxOpenFor, max(60*time.Second, c.OpenFor))
 	return c
 }
 
@@ -50,13 +45,8 @@ const (
 )
 
 func (s BreakerState) String() string {
-	switch s {
-	case Closed:
-		return "closed"
-	case Open:
-		return "open"
-	case HalfOpen:
-		return "half-open"
+	if s <= HalfOpen {
+		return [...]string{Closed: "closed", Open: "open", HalfOpen: "half-open"}[s]
 	}
 	return fmt.Sprintf("BreakerState(%d)", uint8(s))
 }

@@ -1,7 +1,7 @@
 package delivery
 
 import (
-	"container/list"
+	"cmp"
 	"sync"
 	"time"
 )
@@ -45,17 +45,18 @@ type Gate struct {
 	entries  map[string]*gateEntry
 	owners   map[string]*gateOwner
 	hosts    map[string]gateHost // those with calls in flight
-	turns    list.List           // of *gateOwner: the owners with a queue, in the order in which they are served
-	reserved gateList            // integrations with a reserved slot, oldest reservation first
+	turns    chain[*gateOwner]   // the owners with a queue, in the order in which they are served
+	reserved chain[*gateEntry]   // integrations with a reserved slot, oldest reservation first
+	wakes    []func()            // to call once mu is unlocked
 }
 
 // gateOwner is the gate's state for one owner.
 type gateOwner struct {
 	name    string // "" if it stands for one integration without an owner
 	entries int
-	held    int           // slots taken or reserved
-	waiting gateList      // the queue, longest waiting first
-	turn    *list.Element // its place in Gate.turns; nil if the queue is empty
+	held    int               // slots taken or reserved
+	waiting chain[*gateEntry] // the queue, longest waiting first
+	turn    link[*gateOwner]  // its place in Gate.turns, unless the queue is empty
 }
 
 // gateHost is the gate's state for one host.
@@ -69,16 +70,14 @@ const firstCallFactor = 4
 
 // gateEntry is the gate's state for one integration.
 type gateEntry struct {
-	id         string
-	owner      *gateOwner
-	host       string // "" if it is unknown
-	inFlight   int
-	limit      int // from the last TryAcquireFor; 0 means no limit
-	wake       func()
-	reservedAt time.Time
-	list       *gateList // the list that contains it, or nil
-	prev       *gateEntry
-	next       *gateEntry
+	id               string
+	owner            *gateOwner
+	host             string // "" if it is unknown
+	inFlight         int
+	limit            int // from the last TryAcquireFor; 0 means no limit
+	wake             func()
+	reservedAt       time.Time
+	link[*gateEntry] // its place in its owner's queue, or among the reservations
 }
 
 // NewGate returns a gate whose slots may all go to one owner.
@@ -111,11 +110,8 @@ func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
 // TryAcquireAt tries to take a slot for an owner's integration and reports whether it succeeded. The integration
 // must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
 func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
-	var wakes wakeList
-	defer wakes.run() // runs after the mutex is unlocked
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.expireReservations(&wakes)
+	g.lock()
+	defer g.unlock()
 	v := g.entry(owner, id)
 	if v.limit = limit; v.inFlight == 0 {
 		v.host = host
@@ -124,7 +120,7 @@ func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 		g.unlist(v)
 		g.disown(v)
 		g.adopt(v, owner)
-		g.reserve(&wakes)
+		g.reserve()
 	}
 	if v.list == &g.reserved {
 		g.unlist(v)
@@ -133,7 +129,7 @@ func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 		if v.list == nil {
 			g.enqueue(v)
 		}
-		g.reserve(&wakes) // any slot reserved for v is free again
+		g.reserve() // any slot reserved for v is free again
 		return false
 	}
 	g.unlist(v)
@@ -178,11 +174,8 @@ func (g *Gate) OwnerLimited(id string) bool {
 
 // Release returns a slot that the integration acquired. It does nothing if the integration has none.
 func (g *Gate) Release(id string) {
-	var wakes wakeList
-	defer wakes.run()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.expireReservations(&wakes)
+	g.lock()
+	defer g.unlock()
 	v := g.entries[id]
 	if v == nil || v.inFlight == 0 {
 		return
@@ -191,7 +184,7 @@ func (g *Gate) Release(id string) {
 	v.owner.held--
 	g.taken--
 	g.countAt(v.host, -1)
-	g.reserve(&wakes)
+	g.reserve()
 	g.forget(v)
 }
 
@@ -200,20 +193,17 @@ func (g *Gate) Release(id string) {
 // goroutine. wake must not block, and the caller must not hold a lock that wake takes. A second Wait replaces
 // the first.
 func (g *Gate) Wait(id string, wake func()) {
-	var wakes wakeList
-	defer wakes.run()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.expireReservations(&wakes)
+	g.lock()
+	defer g.unlock()
 	v := g.entry("", id)
 	if v.list == &g.reserved {
-		wakes.add(wake)
+		g.wakes = append(g.wakes, wake)
 		return
 	}
 	v.wake = wake
 	if v.list == nil {
 		g.enqueue(v)
-		g.reserve(&wakes)
+		g.reserve()
 	}
 }
 
@@ -221,18 +211,15 @@ func (g *Gate) Wait(id string, wake func()) {
 // acquired are not released. Call Leave when the integration stops or has nothing to send. It is safe to call at
 // any time.
 func (g *Gate) Leave(id string) {
-	var wakes wakeList
-	defer wakes.run()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.expireReservations(&wakes)
+	g.lock()
+	defer g.unlock()
 	v := g.entries[id]
 	if v == nil || v.list == nil {
 		return
 	}
 	g.unlist(v)
 	v.wake = nil
-	g.reserve(&wakes)
+	g.reserve()
 	g.forget(v)
 }
 
@@ -292,10 +279,10 @@ func (g *Gate) disown(v *gateEntry) {
 // enqueue adds an integration to its owner's queue.
 func (g *Gate) enqueue(v *gateEntry) {
 	o := v.owner
-	o.waiting.push(v)
+	o.waiting.push(&v.link, v)
 	g.queued++
-	if o.turn == nil {
-		o.turn = g.turns.PushBack(o)
+	if o.waiting.n == 1 {
+		g.turns.push(&o.turn, o)
 	}
 }
 
@@ -303,14 +290,13 @@ func (g *Gate) enqueue(v *gateEntry) {
 func (g *Gate) unlist(v *gateEntry) {
 	switch o := v.owner; v.list {
 	case &g.reserved:
-		g.reserved.remove(v)
+		g.reserved.remove(&v.link)
 		o.held--
 	case &o.waiting:
-		o.waiting.remove(v)
+		o.waiting.remove(&v.link)
 		g.queued--
 		if o.waiting.n == 0 {
-			g.turns.Remove(o.turn)
-			o.turn = nil
+			g.turns.remove(&o.turn)
 		}
 	}
 }
@@ -341,49 +327,58 @@ func (g *Gate) firstEligible(o *gateOwner) *gateEntry {
 	if o.held >= g.free() || !g.withinShare(o, 0) {
 		return nil
 	}
-	v := o.waiting.first
-	for v != nil && !g.mayTake(v) {
-		v = v.next
+	for l := o.waiting.first; l != nil; l = l.next {
+		if g.mayTake(l.value) {
+			return l.value
+		}
 	}
-	return v
+	return nil
 }
 
 // reserve reserves slots for eligible integrations and wakes them, one for each owner in turn. While a slot is
 // free, it skips only owners and integrations that hold a slot, and those whose host has no room.
-func (g *Gate) reserve(wakes *wakeList) {
-	for turn := g.turns.Front(); turn != nil && g.free() > 0; {
-		o, _ := turn.Value.(*gateOwner)
-		next := turn.Next()
+func (g *Gate) reserve() {
+	for turn := g.turns.first; turn != nil && g.free() > 0; {
+		o, next := turn.value, turn.next
 		if v := g.firstEligible(o); v != nil {
 			g.unlist(v)
-			g.reserved.push(v)
+			g.reserved.push(&v.link, v)
 			o.held++
 			v.reservedAt = time.Now()
-			wakes.add(v.wake)
+			g.wakes = append(g.wakes, v.wake)
 			v.wake = nil
-			if o.turn != nil {
-				g.turns.MoveToBack(turn)
-				if next == nil {
-					next = turn
-				}
+			if o.waiting.n > 0 {
+				g.turns.remove(turn)
+				g.turns.push(turn, o)
+				next = cmp.Or(next, turn)
 			}
 		}
 		turn = next
 	}
 }
 
-// expireReservations cancels the reservations that were not used in time.
-func (g *Gate) expireReservations(wakes *wakeList) {
-	if g.reserved.first == nil {
-		return
-	}
+// lock locks the gate, and cancels the reservations that were not used in time.
+func (g *Gate) lock() {
+	g.mu.Lock()
 	lapsed := false
-	for now := time.Now(); g.reserved.first != nil && now.Sub(g.reserved.first.reservedAt) > reservationTTL; lapsed = true {
-		v := g.reserved.first
+	for ; g.reserved.n > 0 && time.Since(g.reserved.first.value.reservedAt) > reservationTTL; lapsed = true {
+		v := g.reserved.first.value
 		g.unlist(v)
 		g.forget(v)
 	}
 	if lapsed {
-		g.reserve(wakes)
+		g.reserve()
+	}
+}
+
+// unlock unlocks the gate, and then wakes the integrations that have got a reservation.
+func (g *Gate) unlock() {
+	wakes := g.wakes
+	g.wakes = nil
+	g.mu.Unlock()
+	for _, wake := range wakes {
+		if wake != nil {
+			wake()
+		}
 	}
 }

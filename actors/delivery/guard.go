@@ -11,58 +11,51 @@ import (
 // blockedRanges lists the addresses that a vendor cannot have: IANA's special-purpose ranges (RFC 6890 and its
 // successors), IPv6 ranges that embed IPv4 addresses, and cloud metadata endpoints. The first matching range
 // gives the reason. The last three cover everything that is not global unicast.
-var blockedRanges = func() []blockedRange {
-	list := []struct{ prefix, why string }{
-		{"0.0.0.0/8", "this network"},
-		{"10.0.0.0/8", "private"},
-		{"100.100.100.200/32", "cloud metadata"}, // Alibaba Cloud
-		{"100.64.0.0/10", "shared by carriers"},
-		{"127.0.0.0/8", "loopback"},
-		{"168.63.129.16/32", "cloud metadata"},   // Azure's host
-		{"169.254.169.254/32", "cloud metadata"}, // AWS, Azure, Google Cloud and most others
-		{"169.254.170.2/32", "cloud metadata"},   // AWS ECS
-		{"169.254.0.0/16", "link-local"},
-		{"172.16.0.0/12", "private"},
-		{"192.0.0.192/32", "cloud metadata"}, // Oracle Cloud
-		{"192.0.0.0/24", "protocol assignments"},
-		{"192.0.2.0/24", "documentation"},
-		{"192.88.99.0/24", "6to4 relays"},
-		{"192.168.0.0/16", "private"},
-		{"198.18.0.0/15", "benchmarking"},
-		{"198.51.100.0/24", "documentation"},
-		{"203.0.113.0/24", "documentation"},
-		{"224.0.0.0/4", "multicast"},
-		{"255.255.255.255/32", "broadcast"},
-		{"240.0.0.0/4", "reserved"},
+var blockedRanges = []blockedRange{
+	blocked("0.0.0.0/8", "this network"),
+	blocked("10.0.0.0/8", "private"),
+	blocked("100.100.100.200/32", "cloud metadata"), // Alibaba Cloud
+	blocked("100.64.0.0/10", "shared by carriers"),
+	blocked("127.0.0.0/8", "loopback"),
+	blocked("168.63.129.16/32", "cloud metadata"),   // Azure's host
+	blocked("169.254.169.254/32", "cloud metadata"), // AWS, Azure, Google Cloud and most others
+	blocked("169.254.170.2/32", "cloud metadata"),   // AWS ECS
+	blocked("169.254.0.0/16", "link-local"),
+	blocked("172.16.0.0/12", "private"),
+	blocked("192.0.0.192/32", "cloud metadata"), // Oracle Cloud
+	blocked("192.0.0.0/24", "protocol assignments"),
+	blocked("192.0.2.0/24", "documentation"),
+	blocked("192.88.99.0/24", "6to4 relays"),
+	blocked("192.168.0.0/16", "private"),
+	blocked("198.18.0.0/15", "benchmarking"),
+	blocked("198.51.100.0/24", "documentation"),
+	blocked("203.0.113.0/24", "documentation"),
+	blocked("224.0.0.0/4", "multicast"),
+	blocked("255.255.255.255/32", "broadcast"),
+	blocked("240.0.0.0/4", "reserved"),
 
-		{"::/128", "unspecified"},
-		{"::1/128", "loopback"},
-		{"::/96", "embeds IPv4"},
-		{"64:ff9b::/96", "embeds IPv4"},
-		{"64:ff9b:1::/48", "embeds IPv4"},
-		{"2001::/32", "embeds IPv4"}, // Teredo
-		{"2001::/23", "protocol assignments"},
-		{"2001:db8::/32", "documentation"},
-		{"2002::/16", "embeds IPv4"}, // 6to4
-		{"3fff::/20", "documentation"},
-		{"fd00:ec2::254/128", "cloud metadata"},      // AWS
-		{"fd20:ce::254/128", "cloud metadata"},       // Google Cloud
-		{"fd00:42::42/128", "cloud metadata"},        // Scaleway
-		{"fd00:c1::a9fe:a9fe/128", "cloud metadata"}, // Oracle Cloud
-		{"fc00::/7", "private"},
-		{"fe80::/10", "link-local"},
-		{"fec0::/10", "site-local"},
-		{"ff00::/8", "multicast"},
-		{"::/3", "not global unicast"},
-		{"4000::/2", "not global unicast"},
-		{"8000::/1", "not global unicast"},
-	}
-	out := make([]blockedRange, len(list))
-	for i, r := range list {
-		out[i] = blockedRange{netip.MustParsePrefix(r.prefix), r.why}
-	}
-	return out
-}()
+	blocked("::/128", "unspecified"),
+	blocked("::1/128", "loopback"),
+	blocked("::/96", "embeds IPv4"),
+	blocked("64:ff9b::/96", "embeds IPv4"),
+	blocked("64:ff9b:1::/48", "embeds IPv4"),
+	blocked("2001::/32", "embeds IPv4"), // Teredo
+	blocked("2001::/23", "protocol assignments"),
+	blocked("2001:db8::/32", "documentation"),
+	blocked("2002::/16", "embeds IPv4"), // 6to4
+	blocked("3fff::/20", "documentation"),
+	blocked("fd00:ec2::254/128", "cloud metadata"),      // AWS
+	blocked("fd20:ce::254/128", "cloud metadata"),       // Google Cloud
+	blocked("fd00:42::42/128", "cloud metadata"),        // Scaleway
+	blocked("fd00:c1::a9fe:a9fe/128", "cloud metadata"), // Oracle Cloud
+	blocked("fc00::/7", "private"),
+	blocked("fe80::/10", "link-local"),
+	blocked("fec0::/10", "site-local"),
+	blocked("ff00::/8", "multicast"),
+	blocked("::/3", "not global unicast"),
+	blocked("4000::/2", "not global unicast"),
+	blocked("8000::/1", "not global unicast"),
+}
 
 type blockedRange struct {
 	prefix netip.Prefix
@@ -124,4 +117,8 @@ func (g *Guard) check(address string, ip netip.Addr) error {
 	}
 	r := blockedRanges[i]
 	return &BlockedError{Address: address, Range: fmt.Sprintf("%s (%s)", r.prefix, r.why)}
+}
+
+func blocked(prefix, why string) blockedRange {
+	return blockedRange{netip.MustParsePrefix(prefix), why}
 }

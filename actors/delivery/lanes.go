@@ -1,10 +1,14 @@
 package delivery
 
 import (
+	"cmp"
+	"container/heap"
 	"iter"
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Lanes is a set of FIFO queues, one per key. Each lane has at most one item in flight, and different lanes
@@ -18,7 +22,7 @@ import (
 type Lanes[T any] struct {
 	lanes       map[string]*lane[T]
 	peak        int // peak number of lanes since the map was allocated
-	ready       readyList[T]
+	ready       chain[*lane[T]]
 	paused      pausedLanes[T]
 	items       int
 	inFlight    int
@@ -36,8 +40,7 @@ type lane[T any] struct {
 	until time.Time
 	pause uint64
 	index int
-	// For a ready lane: its neighbors in the ready list.
-	prev, next *lane[T]
+	place link[*lane[T]] // in the list of ready lanes
 }
 
 type laneItem[T any] struct {
@@ -62,25 +65,22 @@ func (l *Lanes[T]) Push(key string, item T) {
 		return
 	}
 	ln := &lane[T]{key: key, head: one, tail: one, items: 1, index: -1}
-	if l.lanes == nil {
-		l.lanes = make(map[string]*lane[T])
-	}
-	l.lanes[key] = ln
+	collect.Put(&l.lanes, key, ln)
 	l.peak = max(l.peak, len(l.lanes))
-	l.ready.push(ln)
+	l.ready.push(&ln.place, ln)
 }
 
 // Next returns the head of the next ready lane and marks it as in flight. It returns false if no lane is ready.
 // The caller may modify the item through the pointer, which is valid until Done.
 func (l *Lanes[T]) Next(now time.Time) (key string, item *T, ok bool) {
 	for len(l.paused) > 0 && !l.paused[0].until.After(now) {
-		l.ready.push(l.resume(0))
+		l.requeue(l.resume(0))
 	}
-	ln := l.ready.first
-	if ln == nil {
+	if l.ready.first == nil {
 		return "", nil, false
 	}
-	l.ready.remove(ln)
+	ln := l.ready.first.value
+	l.ready.remove(&ln.place)
 	ln.inFlight = true
 	l.inFlight++
 	return ln.key, &ln.head.item, true
@@ -104,7 +104,7 @@ func (l *Lanes[T]) Done(key string) {
 // paused.
 func (l *Lanes[T]) requeue(ln *lane[T]) {
 	if ln.head != nil {
-		l.ready.push(ln)
+		l.ready.push(&ln.place, ln)
 		return
 	}
 	delete(l.lanes, ln.key)
@@ -129,21 +129,22 @@ func (l *Lanes[T]) Pause(key string, until time.Time) {
 		if until.IsZero() {
 			return // already ready; keep its position
 		}
-		l.ready.remove(ln)
+		l.ready.remove(&ln.place)
 	}
 	if until.IsZero() {
-		l.ready.push(ln)
+		l.ready.push(&ln.place, ln)
 		return
 	}
 	l.pauses++
 	ln.until, ln.pause = until, l.pauses
 	l.pausedItems += ln.items
-	l.paused.push(ln)
+	heap.Push(&l.paused, ln)
 }
 
 // resume ends the pause of the lane at heap index i.
 func (l *Lanes[T]) resume(i int) *lane[T] {
-	ln := l.paused.remove(i)
+	ln, _ := heap.Remove(&l.paused, i).(*lane[T])
+	ln.index = -1
 	l.pausedItems -= ln.items
 	return ln
 }
@@ -175,7 +176,7 @@ func (l *Lanes[T]) Overtake(key string, may func(head, item *T) bool) bool {
 // Release ends all pauses, earliest first. It takes O(n log n) time for n paused lanes.
 func (l *Lanes[T]) Release() {
 	for len(l.paused) > 0 {
-		l.ready.push(l.resume(0))
+		l.requeue(l.resume(0))
 	}
 }
 
@@ -265,7 +266,7 @@ func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 		if ln.index >= 0 {
 			l.resume(ln.index)
 		} else {
-			l.ready.remove(ln)
+			l.ready.remove(&ln.place)
 		}
 		ln.items -= len(out) - before
 		l.requeue(ln)
@@ -274,94 +275,32 @@ func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 	return out
 }
 
-// readyList is a doubly linked list of ready lanes.
-type readyList[T any] struct{ first, last *lane[T] }
-
-func (q *readyList[T]) push(ln *lane[T]) {
-	ln.prev, ln.next = q.last, nil
-	if q.last == nil {
-		q.first = ln
-	} else {
-		q.last.next = ln
-	}
-	q.last = ln
-}
-
-func (q *readyList[T]) remove(ln *lane[T]) {
-	if ln.prev == nil {
-		q.first = ln.next
-	} else {
-		ln.prev.next = ln.next
-	}
-	if ln.next == nil {
-		q.last = ln.prev
-	} else {
-		ln.next.prev = ln.prev
-	}
-	ln.prev, ln.next = nil, nil
-}
-
-// pausedLanes is a min-heap of paused lanes, ordered by the end of the pause and then by when it was set.
+// pausedLanes is a heap.Interface of paused lanes, ordered by the end of the pause and then by when it was set.
 type pausedLanes[T any] []*lane[T]
 
-func (h pausedLanes[T]) less(i, j int) bool {
-	if c := h[i].until.Compare(h[j].until); c != 0 {
-		return c < 0
-	}
-	return h[i].pause < h[j].pause
+func (h *pausedLanes[T]) Len() int { return len(*h) }
+
+func (h *pausedLanes[T]) Less(i, j int) bool {
+	a, b := (*h)[i], (*h)[j]
+	return cmp.Or(a.until.Compare(b.until), cmp.Compare(a.pause, b.pause)) < 0
 }
 
-func (h pausedLanes[T]) swap(i, j int) {
-	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i, j
+func (h *pausedLanes[T]) Swap(i, j int) {
+	all := *h
+	all[i], all[j] = all[j], all[i]
+	all[i].index, all[j].index = i, j
 }
 
-func (h *pausedLanes[T]) push(ln *lane[T]) {
-	ln.index = len(*h)
-	*h = append(*h, ln)
-	h.up(ln.index)
+func (h *pausedLanes[T]) Push(x any) {
+	ln, _ := x.(*lane[T])
+	ln.index, *h = len(*h), append(*h, ln)
 }
 
-func (h *pausedLanes[T]) remove(i int) *lane[T] {
+func (h *pausedLanes[T]) Pop() any {
 	last := len(*h) - 1
-	h.swap(i, last)
 	ln := (*h)[last]
-	(*h)[last] = nil
-	*h = (*h)[:last]
-	switch {
-	case last == 0:
+	if *h = slices.Delete(*h, last, last+1); last == 0 {
 		*h = nil
-	case i < last:
-		h.down(i)
-		h.up(i)
 	}
-	ln.index = -1
 	return ln
-}
-
-func (h pausedLanes[T]) up(i int) {
-	for i > 0 {
-		parent := (i - 1) / 2
-		if !h.less(i, parent) {
-			return
-		}
-		h.swap(i, parent)
-		i = parent
-	}
-}
-
-func (h pausedLanes[T]) down(i int) {
-	for {
-		least := i
-		for child := 2*i + 1; child <= 2*i+2 && child < len(h); child++ {
-			if h.less(child, least) {
-				least = child
-			}
-		}
-		if least == i {
-			return
-		}
-		h.swap(i, least)
-		i = least
-	}
 }

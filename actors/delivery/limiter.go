@@ -3,6 +3,8 @@ package delivery
 import (
 	"math"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // maxInterval prevents overflow at very low rates.
@@ -104,10 +106,7 @@ func (l *KeyedLimiter) TakeAll(key string, now time.Time, n int) (wait time.Dura
 	if wait = one.TakeAll(now, n); wait > 0 {
 		return wait
 	}
-	if l.recent == nil {
-		l.recent = make(map[string]time.Time)
-	}
-	l.recent[key] = one.due
+	collect.Put(&l.recent, key, one.due)
 	return 0
 }
 

@@ -77,8 +77,7 @@ func (s *Sender) sendMail(ctx context.Context, conn net.Conn, m *event.Mail, msg
 
 // mailAnswer converts an error to an Answer. An SMTP error reply becomes a status, and any other error becomes Err.
 func mailAnswer(ctx context.Context, err error) *event.Answer {
-	var reply *textproto.Error
-	if errors.As(err, &reply) {
+	if reply, ok := errors.AsType[*textproto.Error](err); ok {
 		return &event.Answer{Status: reply.Code, Body: []byte(reply.Msg)}
 	}
 	return &event.Answer{Err: withContextError(ctx, err)}
@@ -96,14 +95,11 @@ func (s *Sender) dialMail(ctx context.Context, m *event.Mail) (net.Conn, error) 
 
 // mailAddr returns the server's address. The default port is 587, or 465 for implicit TLS (RFC 8314 section 3).
 func mailAddr(m *event.Mail) string {
-	port := m.Port
-	switch {
-	case port == 0 && m.TLS == "implicit":
+	port := 587
+	if m.TLS == "implicit" {
 		port = 465
-	case port == 0:
-		port = 587
 	}
-	return net.JoinHostPort(m.Host, strconv.Itoa(port))
+	return net.JoinHostPort(m.Host, strconv.Itoa(cmp.Or(m.Port, port)))
 }
 
 func (s *Sender) tlsFor(host string) *tls.Config {
@@ -176,20 +172,15 @@ func chooseAuth(client *smtp.Client, m *event.Mail) (smtp.Auth, error) {
 	}
 	_, offered := client.Extension("AUTH")
 	user, password := m.Username, m.Password.Reveal()
-	for _, mechanism := range []struct {
-		name string
-		auth func() smtp.Auth
-	}{
-		{"SCRAM-SHA-256", func() smtp.Auth { return smtp.ScramSHA256Auth(user, password) }},
-		{"PLAIN", func() smtp.Auth { return smtp.PlainAuth("", user, password, m.Host, false) }},
-		{"LOGIN", func() smtp.Auth { return smtp.LoginAuth(user, password, m.Host, false) }},
-		{"CRAM-MD5", func() smtp.Auth { return smtp.CRAMMD5Auth(user, password) }},
-	} {
-		for name := range strings.FieldsSeq(offered) {
-			if strings.EqualFold(name, mechanism.name) {
-				return mechanism.auth(), nil
-			}
-		}
+	switch offers := strings.Fields(strings.ToUpper(offered)); {
+	case slices.Contains(offers, "SCRAM-SHA-256"):
+		return smtp.ScramSHA256Auth(user, password), nil
+	case slices.Contains(offers, "PLAIN"):
+		return smtp.PlainAuth("", user, password, m.Host, false), nil
+	case slices.Contains(offers, "LOGIN"):
+		return smtp.LoginAuth(user, password, m.Host, false), nil
+	case slices.Contains(offers, "CRAM-MD5"):
+		return smtp.CRAMMD5Auth(user, password), nil
 	}
 	return nil, &CallError{Field: "username", Reason: fmt.Sprintf(
 		"the server offers no supported authentication mechanism (it offers %q); remove the username if none is needed", offered)}

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"mime"
@@ -63,10 +64,7 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 		msg.AddAlternativeString(mail.TypeTextHTML, m.HTML)
 	}
 	if m.Calendar != "" {
-		method := m.CalMethod
-		if method == "" {
-			method = "REQUEST"
-		}
+		method := cmp.Or(m.CalMethod, "REQUEST")
 		// RFC 6047 section 2.4: the parameter must equal the object's METHOD, so a second object needs a part of its own.
 		invitation, otherDays := m.Calendar, ""
 		if at := strings.Index(invitation, "\r\nBEGIN:VCALENDAR\r\n"); at >= 0 {
@@ -114,20 +112,14 @@ func asciiURL(url string) string {
 
 // checkMail rejects values that would break the protocol or inject a header into the message.
 func checkMail(m *event.Mail) error {
-	switch m.TLS {
-	case "", "starttls", "implicit", "none":
-	default:
+	switch {
+	case !slices.Contains([]string{"", "starttls", "implicit", "none"}, m.TLS):
 		return &CallError{Field: "tls", Reason: fmt.Sprintf("must be starttls, implicit or none; got %q", m.TLS)}
-	}
-	switch m.CalMethod {
-	case "", "REQUEST", "CANCEL", "PUBLISH":
-	default:
+	case !slices.Contains([]string{"", "REQUEST", "CANCEL", "PUBLISH"}, m.CalMethod):
 		return &CallError{Field: "calendar method", Reason: fmt.Sprintf("must be REQUEST, CANCEL or PUBLISH; got %q", m.CalMethod)}
-	}
-	if m.Host == "" {
+	case m.Host == "":
 		return &CallError{Field: "host", Reason: "is required"}
-	}
-	if len(m.To) == 0 {
+	case len(m.To) == 0:
 		return &CallError{Field: "to", Reason: "at least one recipient is required"}
 	}
 	for name, value := range m.Header {

@@ -36,23 +36,17 @@ func (e *CallError) Error() string {
 // event.ReasonMisconfigured (for a *CallError), ReasonDNS, ReasonTLS or ReasonCanceled. Any other error gives
 // event.ReasonConnection, and nil gives "".
 func Reason(err error) string {
-	if err == nil {
-		return ""
-	}
-	var (
-		blocked *BlockedError
-		call    *CallError
-		dns     *net.DNSError
-		timeout net.Error
-	)
+	var timeout net.Error
 	switch {
-	case errors.As(err, &blocked):
+	case err == nil:
+		return ""
+	case wraps[*BlockedError](err):
 		return event.ReasonBlocked
-	case errors.As(err, &call):
+	case wraps[*CallError](err):
 		return event.ReasonMisconfigured
 	case errors.Is(err, context.Canceled):
 		return ReasonCanceled
-	case errors.As(err, &dns):
+	case wraps[*net.DNSError](err):
 		return ReasonDNS
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		return event.ReasonTimeout
@@ -93,16 +87,9 @@ func describeReason(reason string) string {
 var errNoTLS = errors.New("tls: the server does not offer STARTTLS; use implicit TLS, or none on a trusted network")
 
 func isTLS(err error) bool {
-	var (
-		verify *tls.CertificateVerificationError
-		record tls.RecordHeaderError
-		host   x509.HostnameError
-	)
-	switch {
-	case errors.As(err, &verify), errors.As(err, &record), errors.As(err, &host):
-		return true
-	}
-	// The remaining TLS errors of crypto/tls and net/http have no type, so they are recognized by their text.
-	text := err.Error()
-	return strings.Contains(text, "tls: ") || strings.Contains(text, "HTTP response to HTTPS client")
+	// Most TLS errors of crypto/tls and net/http have no type, so they are recognized by their text.
+	return wraps[*tls.CertificateVerificationError](err) || wraps[tls.RecordHeaderError](err) || wraps[x509.HostnameError](err) ||
+		strings.Contains(err.Error(), "tls: ") || strings.Contains(err.Error(), "HTTP response to HTTPS client")
 }
+
+func wraps[E error](err error) bool { return errors.As(err, new(E)) }

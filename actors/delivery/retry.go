@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -19,9 +20,7 @@ func (p RetryPolicy) WithDefaults() RetryPolicy {
 			time.Second, 2 * time.Second, 4 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute, 30 * time.Minute,
 		}, slices.Repeat([]time.Duration{time.Hour}, 13)...)
 	}
-	if p.Jitter == 0 {
-		p.Jitter = 0.2
-	}
+	p.Jitter = cmp.Or(p.Jitter, 0.2)
 	return p
 }
 

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -41,21 +42,11 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 	if c.Guard == nil {
 		c.Guard = NewGuard(nil)
 	}
-	if c.UserAgent == "" {
-		c.UserAgent = "wedsync"
-	}
-	if c.MaxIdlePerHost == 0 {
-		c.MaxIdlePerHost = 100
-	}
-	if c.IdleTimeout == 0 {
-		c.IdleTimeout = 90 * time.Second
-	}
-	if c.DialTimeout == 0 {
-		c.DialTimeout = 10 * time.Second
-	}
-	if c.CallTimeout == 0 {
-		c.CallTimeout = 30 * time.Second
-	}
+	c.UserAgent = cmp.Or(c.UserAgent, "wedsync")
+	c.MaxIdlePerHost = cmp.Or(c.MaxIdlePerHost, 100)
+	c.IdleTimeout = cmp.Or(c.IdleTimeout, 90*time.Second)
+	c.DialTimeout = cmp.Or(c.DialTimeout, 10*time.Second)
+	c.CallTimeout = cmp.Or(c.CallTimeout, 30*time.Second)
 	if c.Now == nil {
 		c.Now = time.Now
 	}

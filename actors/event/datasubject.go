@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
@@ -117,12 +118,7 @@ func (s *DataSubject) In(text string) bool {
 	if !strings.Contains(text, s.Name) {
 		return false // fast path for the common case
 	}
-	for _, found := range s.pattern.FindAllStringSubmatch(text, -1) {
-		if found[len(found)-1] == s.Name {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.pattern.FindAllStringSubmatch(text, -1), func(found []string) bool { return found[len(found)-1] == s.Name })
 }
 
 // InJSON reports whether a JSON value mentions the subject, in any string or in a field that holds a couple's ID.
@@ -145,11 +141,7 @@ func (s *DataSubject) inValue(field string, value any) bool {
 	case json.Number:
 		return s.Person != "" && s.In(v.String()) || s.isCouple(field, v.String())
 	case []any:
-		for _, item := range v {
-			if s.inValue(field, item) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(v, func(item any) bool { return s.inValue(field, item) })
 	case map[string]any:
 		for name, item := range v {
 			within := name

@@ -1,6 +1,7 @@
 package event
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -135,35 +136,18 @@ type Limits struct {
 // Or returns l with each zero field taken from other. As an exception, if l sets a rate, the matching burst is
 // not taken from other, because a burst chosen for a different rate could defeat the limit.
 func (l Limits) Or(other Limits) Limits {
-	or := func(a *Duration, b Duration) {
-		if *a == 0 {
-			*a = b
-		}
-	}
 	if l.PerSecond == 0 {
-		l.PerSecond = other.PerSecond
-		if l.Burst == 0 {
-			l.Burst = other.Burst
-		}
+		l.PerSecond, l.Burst = other.PerSecond, cmp.Or(l.Burst, other.Burst)
 	}
 	if l.PerRecipient == 0 {
-		l.PerRecipient = other.PerRecipient
-		if l.RecipientBurst == 0 {
-			l.RecipientBurst = other.RecipientBurst
-		}
+		l.PerRecipient, l.RecipientBurst = other.PerRecipient, cmp.Or(l.RecipientBurst, other.RecipientBurst)
 	}
-	if l.MaxInFlight == 0 {
-		l.MaxInFlight = other.MaxInFlight
-	}
-	if l.WebhooksPerHour == 0 {
-		l.WebhooksPerHour = other.WebhooksPerHour
-	}
-	if l.PerDay == 0 {
-		l.PerDay = other.PerDay
-	}
+	l.MaxInFlight = cmp.Or(l.MaxInFlight, other.MaxInFlight)
+	l.WebhooksPerHour = cmp.Or(l.WebhooksPerHour, other.WebhooksPerHour)
+	l.PerDay = cmp.Or(l.PerDay, other.PerDay)
 	l.Unpaced = l.Unpaced || other.Unpaced
-	or(&l.Timeout, other.Timeout)
-	or(&l.ParkLimit, other.ParkLimit)
+	l.Timeout = cmp.Or(l.Timeout, other.Timeout)
+	l.ParkLimit = cmp.Or(l.ParkLimit, other.ParkLimit)
 	return l
 }
 

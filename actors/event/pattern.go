@@ -2,6 +2,7 @@ package event
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -33,10 +34,9 @@ func ParsePattern(text string) (Pattern, error) {
 	seen := map[string]bool{}
 	rest := false
 	err := eachSegment(text, func(s string) string {
-		if rest {
-			return `"**" is allowed only at the end of a pattern`
-		}
 		switch {
+		case rest:
+			return `"**" is allowed only at the end of a pattern`
 		case s == "*":
 			p.segments = append(p.segments, segment{kind: anyOne})
 		case s == "**":
@@ -66,27 +66,14 @@ func ParsePattern(text string) (Pattern, error) {
 	return p, nil
 }
 
-func validName(s string) bool {
-	for i := range len(s) {
-		c := s[i]
-		if c != '_' && (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') {
-			return false
-		}
-	}
-	return s != "" && len(s) <= MaxSegmentBytes
-}
+func validName(s string) bool { return ValidSegment(s) && !strings.ContainsAny(s, "-.") }
 
 // String returns the pattern as it was parsed.
 func (p Pattern) String() string { return p.text }
 
 // IsChannel reports whether the pattern is a plain channel name, without wildcards or captures.
 func (p Pattern) IsChannel() bool {
-	for _, s := range p.segments {
-		if s.kind != literal {
-			return false
-		}
-	}
-	return len(p.segments) > 0
+	return len(p.segments) > 0 && !slices.ContainsFunc(p.segments, func(s segment) bool { return s.kind != literal })
 }
 
 // Match reports whether channel matches the pattern, and returns the captured variables or nil. The channel must
@@ -148,10 +135,8 @@ func ParseTemplate(text string) (Template, error) {
 	if err != nil {
 		return Template{}, err
 	}
-	for _, s := range p.segments {
-		if s.kind == anyOne || s.kind == anyRest {
-			return Template{}, &ChannelError{Name: text, Reason: "a template may contain {name}, but not * or **"}
-		}
+	if strings.Contains(text, "*") {
+		return Template{}, &ChannelError{Name: text, Reason: "a template may contain {name}, but not * or **"}
 	}
 	if err := CheckNotSystem(text); err != nil {
 		return Template{}, err

@@ -68,11 +68,8 @@ func (p *Profile) Wedding() Moment {
 }
 
 func validEmail(s string) bool {
-	if s == "" {
-		return true
-	}
 	_, err := address.ParseEmail(s)
-	return err == nil && !strings.ContainsAny(s, "<(:\" \t\r\n") && len(s) <= maxEmailBytes // vendors take no display name
+	return s == "" || err == nil && !strings.ContainsAny(s, "<(:\" \t\r\n") && len(s) <= maxEmailBytes // vendors take no display name
 }
 
 func validPhone(s string) bool {
@@ -80,11 +77,8 @@ func validPhone(s string) bool {
 }
 
 func validMoment(s string) bool {
-	if s == "" {
-		return true
-	}
 	_, err := ReadMoment(s)
-	return err == nil
+	return s == "" || err == nil
 }
 
 // ProfileOutcome is the status of one client in a sync.

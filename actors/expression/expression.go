@@ -110,11 +110,10 @@ func (e *Expression) run(values Values) (any, error) {
 
 // Fail converts err to an *Error. It uses the position in err if there is one, and the whole expression otherwise.
 func (e *Expression) Fail(err error) error {
-	var at *file.Error
-	if !errors.As(err, &at) {
-		return e.fail(file.Location{To: len(e.source)}, err.Error())
+	if at, ok := errors.AsType[*file.Error](err); ok {
+		return e.fail(at.Location, at.Message)
 	}
-	return e.fail(at.Location, at.Message)
+	return e.fail(file.Location{To: len(e.source)}, err.Error())
 }
 
 // fail returns an *Error for a location, which expr measures in characters.

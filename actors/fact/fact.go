@@ -9,9 +9,9 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -83,12 +83,7 @@ func (d *Declaration) PreviousField() string {
 
 // Words returns the fact's name as English words, such as "guest count".
 func (d *Declaration) Words() string {
-	var words strings.Builder
-	for _, r := range d.Name {
-		if unicode.IsUpper(r) {
-			words.WriteByte(' ')
-		}
-		words.WriteRune(unicode.ToLower(r))
-	}
-	return words.String()
+	return strings.ToLower(capital.ReplaceAllString(d.Name, " $0"))
 }
+
+var capital = regexp.MustCompile(`\p{Lu}`)

@@ -93,14 +93,9 @@ func (r *Router) Compare(ctx context.Context, m event.Mapping, events []*event.E
 		}
 		c.LastSeq = ev.Seq
 		before, after := r.fates(r.Registry.Resolve(ev), ev), r.fates(draft.Resolve(ev), ev)
-		all := slices.Collect(maps.Keys(before))
-		for to := range after {
-			if _, known := before[to]; !known {
-				all = append(all, to)
-			}
-		}
+		all := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 		slices.SortFunc(all, addressee.compare)
-		for _, to := range all {
+		for _, to := range slices.Compact(all) {
 			c.add(changes, ev, to, before[to], after[to])
 		}
 	}
@@ -140,10 +135,7 @@ func (r *Router) fates(matches []registry.Match, ev *event.Event) map[addressee]
 func (c *Comparison) add(changes map[string]*Changes, ev *event.Event, to addressee, before, after Fate) {
 	before.Outcome, after.Outcome = cmp.Or(before.Outcome, fateNone), cmp.Or(after.Outcome, fateNone)
 	d := Difference{Seq: ev.Seq, EventID: ev.ID, Channel: ev.Channel, Type: ev.Type, Integration: to.integration, Recipient: to.recipient, Before: before, After: after}
-	change := &Changes{Integration: to.integration}
-	if known := changes[to.integration]; known != nil {
-		change = known
-	}
+	change := cmp.Or(changes[to.integration], &Changes{Integration: to.integration})
 	sent, sends := before.Outcome == fateSent, after.Outcome == fateSent
 	switch {
 	case after.Outcome == fateDead && before.Outcome != fateDead:
@@ -184,13 +176,7 @@ func (d *Difference) patch(before, after []byte) {
 	if err != nil {
 		return // one of the bodies is not JSON
 	}
-	raw, err := json.Marshal(patch)
-	if err != nil {
-		return
+	if d.Patch, _ = json.Marshal(patch); len(d.Patch) > maxPatchBytes { // it was decoded from JSON
+		d.Patch, d.PatchBytes = nil, len(d.Patch)
 	}
-	if len(raw) > maxPatchBytes {
-		d.PatchBytes = len(raw)
-		return
-	}
-	d.Patch = raw
 }

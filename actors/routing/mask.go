@@ -3,6 +3,7 @@ package routing
 import (
 	"net"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -37,29 +38,21 @@ func (m *masker) url(s string) string {
 	return m.text(s)
 }
 
+// sensitiveHeader matches the names of the headers that carry a secret or a value derived from one.
+var sensitiveHeader = regexp.MustCompile(`(?i)authorization|signature|secret|token|api-?key|password|cookie|hmac`)
+
 // header masks secrets in headers, including credentials and signatures derived from them.
 func (m *masker) header(h http.Header) map[string][]string {
 	out := make(map[string][]string, len(h))
 	for name, values := range h {
 		for _, v := range values {
-			if v = m.text(v); isSensitiveHeader(name) {
+			if v = m.text(v); sensitiveHeader.MatchString(name) {
 				v = "[secret]"
 			}
 			out[name] = append(out[name], v)
 		}
 	}
 	return out
-}
-
-// isSensitiveHeader reports whether the named header carries a secret or a value derived from one.
-func isSensitiveHeader(name string) bool {
-	name = strings.ToLower(name)
-	for _, part := range []string{"authorization", "signature", "secret", "token", "api-key", "apikey", "password", "cookie", "hmac"} {
-		if strings.Contains(name, part) {
-			return true
-		}
-	}
-	return false
 }
 
 func (m *masker) mail(c *event.Mail) *PreviewMail {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -53,10 +54,11 @@ func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
 	}
 	p := Preview{Integration: id}
 	chosen, passed := r.Registry.Explain(ev)
-	match, found := matchOf(chosen, id)
-	if !found {
+	own := func(m registry.Match) bool { return m.Entry.Integration.ID == id }
+	match := collect.First(chosen, own)
+	if match.Entry == nil {
 		p.Reason, p.Detail = ReasonNoMapping, "no mapping routes events of this type on this channel to the integration"
-		if match, found = matchOf(passed, id); found {
+		if match = collect.First(passed, own); match.Entry != nil {
 			p.Mapping, p.Reason, p.Detail = match.Mapping, ReasonCondition, "the mapping's condition is false for this event"
 		}
 		return p, nil
@@ -64,15 +66,6 @@ func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
 	p.Mapping = match.Mapping
 	err := r.preview(&p, match, ev)
 	return p, err
-}
-
-func matchOf(matches []registry.Match, id string) (registry.Match, bool) {
-	for _, m := range matches {
-		if m.Entry.Integration.ID == id {
-			return m, true
-		}
-	}
-	return registry.Match{}, false
 }
 
 // preview fills in p for a match. A failure that would cause a dead letter is reported in p, not returned.

@@ -24,18 +24,15 @@ func Recovered(err *error) {
 
 // Reason returns the reason code to record for a delivery that failed with err.
 func Reason(err error) string {
-	var settings *adapter.SettingsError
-	var broke *panicError
-	var wrong *expression.Error
 	var refusal *origin.RefusalError
 	switch {
 	case errors.As(err, &refusal):
 		return refusal.Reason
-	case errors.As(err, &wrong):
+	case errors.As(err, new(*expression.Error)):
 		return event.ReasonExpression
-	case errors.As(err, &broke):
+	case errors.As(err, new(*panicError)):
 		return event.ReasonPanic
-	case errors.As(err, &settings):
+	case errors.As(err, new(*adapter.SettingsError)):
 		return event.ReasonMisconfigured
 	case errors.Is(err, adapter.ErrUnsupported):
 		return event.ReasonUnsupported

@@ -8,6 +8,7 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
+	"go.opentelemetry.io/otel/trace/noop"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -72,34 +73,25 @@ type Span struct {
 func (s Span) TraceParent() string { return s.traceparent }
 
 // Recording reports whether the span is being recorded.
-func (s Span) Recording() bool { return s.span != nil && s.span.IsRecording() }
+func (s Span) Recording() bool { return s.otel().IsRecording() }
 
 // Name renames the span.
-func (s Span) Name(name string) {
-	if s.span != nil {
-		s.span.SetName(name)
-	}
-}
+func (s Span) Name(name string) { s.otel().SetName(name) }
 
 // Set adds attributes to the span. Check Recording first if they are expensive to compute.
-func (s Span) Set(attrs ...attribute.KeyValue) {
-	if s.span != nil {
-		s.span.SetAttributes(attrs...)
-	}
-}
+func (s Span) Set(attrs ...attribute.KeyValue) { s.otel().SetAttributes(attrs...) }
 
 // Fail marks the span as failed, with a reason code from wedsync or the vendor.
-func (s Span) Fail(reason string) {
-	if s.span != nil {
-		s.span.SetStatus(codes.Error, reason)
-	}
-}
+func (s Span) Fail(reason string) { s.otel().SetStatus(codes.Error, reason) }
 
 // End ends the span.
-func (s Span) End() {
-	if s.span != nil {
-		s.span.End()
+func (s Span) End() { s.otel().End() }
+
+func (s Span) otel() trace.Span {
+	if s.span == nil {
+		return noop.Span{}
 	}
+	return s.span
 }
 
 // Sampled reports whether the traceparent has the sampled flag set.
