@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // An integration can share the account of another integration with the same vendor. For example, a supplier can
@@ -101,13 +102,11 @@ func (x *index) setAccount(s *slot, account string) {
 			delete(x.accountUsers, s.account)
 		}
 	}
-	if s.account = account; account == "" {
-		return
+	if s.account = account; account != "" {
+		users := x.accountUsers[account]
+		collect.Put(&users, s.id, struct{}{})
+		x.accountUsers[account] = users
 	}
-	if x.accountUsers[account] == nil {
-		x.accountUsers[account] = map[string]struct{}{}
-	}
-	x.accountUsers[account][s.id] = struct{}{}
 }
 
 // invalidateAccountUsers invalidates the cached entries of the integrations that share a changed account, and returns their IDs.

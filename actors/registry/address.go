@@ -28,7 +28,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 		return nil, err
 	}
 	var problems []adapter.Problem
-	if e.requireTLS {
+	if e.index.config.RequireTLS {
 		for _, to := range e.Plain() {
 			problems = append(problems, adapter.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
 		}

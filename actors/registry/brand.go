@@ -12,7 +12,7 @@ import (
 // only to build them: it is not cached, so it cannot keep a vendor's tokens.
 func (e *Entry) ConnectionFor(agency string) (adapter.Connection, error) {
 	conn, err := e.connect()
-	if agency == "" || err != nil || e.stored(agency) == nil {
+	if agency == "" || err != nil || e.index.stored(agency) == nil {
 		return conn, err
 	}
 	a, _ := adapter.Lookup(e.Integration.Vendor) // it has connected
@@ -22,7 +22,7 @@ func (e *Entry) ConnectionFor(agency string) (adapter.Connection, error) {
 	if !takes("planner") {
 		return conn, nil
 	}
-	in, s := e.complete(e.Integration), &e.stored(agency).merged
+	in, s := e.complete(e.Integration), &e.index.stored(agency).merged
 	var own, all map[string]any
 	_, _ = json.Unmarshal(e.Integration.Settings, &own), json.Unmarshal(in.Settings, &all) // it has connected
 	brand := map[string]string{"planner": s.Name, "logo_url": s.Logo, "color": s.Color}
@@ -39,9 +39,5 @@ func (e *Entry) ConnectionFor(agency string) (adapter.Connection, error) {
 		}
 	}
 	in.Settings, _ = json.Marshal(all) // it came from JSON
-	secrets, _ := e.secrets()          // it has connected
-	if conn, err = a.Connect(in, secrets); err == nil {
-		e.keys(conn)
-	}
-	return conn, err
+	return e.connectWith(in, nil)
 }

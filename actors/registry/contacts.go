@@ -97,16 +97,18 @@ func (r *Registry) PutContact(ctx context.Context, c *Contact) error {
 	if err != nil {
 		return err
 	}
-	if c.Revision == 0 {
-		err = r.CreateCharged(ctx, c.ChargedTo, key.key, data)
-	} else {
-		err = r.withinQuota(ctx, c.ChargedTo, func() usage { return usage{config: len(data) - jsonSize(r.Contact(id))} }, func() error {
-			_, err := r.put(ctx, key.key, data, c.Revision)
-			return err
-		})
+	growth := func() usage {
+		if c.Revision == 0 {
+			return usage{config: storedSize(data)}
+		}
+		return usage{config: len(data) - jsonSize(r.Contact(id))}
 	}
-	if errors.Is(err, journal.ErrConflict) || errors.Is(err, ErrConflict) {
-		return errors.Join(storeError(key.key, err), r.awaitConflictingWrite(ctx, key, c.Revision))
+	err = r.withinQuota(ctx, c.ChargedTo, growth, func() error {
+		_, err := r.swap(ctx, key, data, c.Revision)
+		return err
+	})
+	if errors.Is(err, ErrConflict) {
+		return errors.Join(err, r.awaitConflictingWrite(ctx, key, c.Revision))
 	}
 	return err
 }

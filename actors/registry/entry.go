@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Entry is a snapshot of an integration's configuration and secrets. It is shared and safe for concurrent use, so
@@ -24,15 +25,13 @@ type Entry struct {
 	SecretsRevision uint64 // revision of the secrets; 0 if there are none
 
 	connect func() (adapter.Connection, error)
-	keys    func(adapter.Connection) // gives a connection the keys that sign references
 	secrets func() (event.Secrets, error)
 
 	// For an integration that shares an account; see account.go.
 	complete   func(event.Integration) event.Integration // adds the account's settings
 	accountErr error                                     // set if the account is missing or cannot be shared
 
-	requireTLS bool // calls to the vendor must use TLS
-	stored     func(agency string) *Stored
+	index *index // only for its fields that never change
 }
 
 // Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
@@ -45,11 +44,11 @@ func (e *Entry) Connection() (adapter.Connection, error) { return e.connect() }
 func (e *Entry) Check(settings json.RawMessage, values map[string]event.Secret) error {
 	in := e.Copy()
 	in.Settings = settings
-	_, err := e.connectWith(in, values)
+	_, err := e.connectWith(e.complete(in), values)
 	return err
 }
 
-// connectWith connects a version of the integration, with values added to its current secrets.
+// connectWith connects a version of the integration that has its account's settings, with values added to its current secrets.
 func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret) (adapter.Connection, error) {
 	a, err := adapter.Lookup(in.Vendor)
 	if err != nil {
@@ -63,7 +62,14 @@ func (e *Entry) connectWith(in event.Integration, values map[string]event.Secret
 	for name, v := range values {
 		rotate(secrets, name, v)
 	}
-	return a.Connect(e.complete(in), secrets)
+	conn, err := a.Connect(in, secrets)
+	if r, ok := conn.(referrer); ok && err == nil {
+		r.UseReferenceKeys(e.index.config.Sealer.references)
+	}
+	if c, ok := conn.(adapter.Calendar); ok {
+		c.UseClient(e.index.config.Google)
+	}
+	return conn, err
 }
 
 // SecretNames returns the sorted names of the integration's own secrets.
@@ -115,29 +121,17 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 }
 
 // newEntry binds an integration to its adapter and its sealed secrets. The secrets are decrypted only when needed.
-func newEntry(in event.Integration, sealer *Sealer, google *adapter.OAuthClient, sealed []byte, secretsRevision uint64) *Entry {
-	open := func() (event.Secrets, error) { return sealer.Open(in.ID, sealed) }
+func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := &Entry{
-		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision,
-		secrets: open, complete: func(in event.Integration) event.Integration { return in },
-	}
-	e.keys = func(conn adapter.Connection) {
-		if r, ok := conn.(referrer); ok {
-			r.UseReferenceKeys(sealer.references)
-		}
+		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision, index: x,
+		secrets:  func() (event.Secrets, error) { return x.config.Sealer.Open(in.ID, sealed) },
+		complete: func(in event.Integration) event.Integration { return in },
 	}
 	e.connect = sync.OnceValues(func() (adapter.Connection, error) {
 		if e.accountErr != nil {
 			return nil, e.accountErr
 		}
-		conn, err := e.connectWith(in, nil)
-		if err == nil {
-			e.keys(conn)
-		}
-		if c, ok := conn.(adapter.Calendar); ok {
-			c.UseClient(*google)
-		}
-		return conn, err
+		return e.connectWith(e.complete(in), nil)
 	})
 	return e
 }
@@ -215,9 +209,6 @@ func VendorName(vendor string) string {
 
 // OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
 func OwnerWords(owner map[string]string) string {
-	all := make([]string, 0, len(owner))
-	for _, name := range slices.Sorted(maps.Keys(owner)) {
-		all = append(all, cmp.Or(strings.TrimSuffix(name, "Id"), name)+" "+owner[name])
-	}
-	return strings.Join(all, ", ")
+	words := func(name string) string { return cmp.Or(strings.TrimSuffix(name, "Id"), name) + " " + owner[name] }
+	return strings.Join(collect.Map(slices.Sorted(maps.Keys(owner)), words), ", ")
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // ExpressionError reports that a mapping's expression is invalid or failed for an event.
@@ -139,15 +140,12 @@ func (o *evaluation) evalCondition(ev *event.Event, f *expression.Facts, vars ma
 		captured[name] = value
 	}
 	values["vars"], o.values = captured, values
-	if o.expressions.when == nil {
-		return
+	if o.expressions.when != nil {
+		holds, err := o.expressions.when.Holds(values)
+		if o.conditionFalse = !holds && err == nil; err != nil {
+			o.err = o.expressions.fail("when", err)
+		}
 	}
-	holds, err := o.expressions.when.Holds(values)
-	if err != nil {
-		o.err = o.expressions.fail("when", err)
-		return
-	}
-	o.conditionFalse = !holds
 }
 
 // applyFields builds the event with the mapping's fields applied, unless it has been built already.
@@ -163,16 +161,13 @@ func (o *evaluation) applyFields(ev *event.Event) {
 	if o.err = json.Unmarshal(ev.Payload, &fields); o.err != nil {
 		return // unreachable: evalCondition has decoded the payload
 	}
-	if fields == nil {
-		fields = map[string]json.RawMessage{}
-	}
 	for i, e := range o.expressions.fields {
 		value, err := e.JSON(o.values)
 		if err != nil {
 			o.err = o.expressions.fail("fields."+o.expressions.names[i], err)
 			return
 		}
-		fields[o.expressions.names[i]] = value
+		collect.Put(&fields, o.expressions.names[i], value)
 	}
 	payload, err := json.Marshal(fields)
 	if err == nil && len(payload) > event.MaxPayloadBytes {

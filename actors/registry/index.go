@@ -16,11 +16,9 @@ import (
 // index is the in-memory view of the configuration. It has no lock of its own. Callers must hold Registry.mu: for
 // writing if they modify the index, and for reading otherwise.
 type index struct {
-	sealer     *Sealer
-	requireTLS bool              // calls to vendors must use TLS
-	names      map[string]string // interned vendor and category names; read-only
-	google     adapter.OAuthClient
-	stored     func(agency string) *Stored
+	config *Config
+	names  map[string]string // interned vendor and category names; read-only
+	stored func(agency string) *Stored
 
 	integrations   map[string]*slot
 	deleted        map[string]struct{} // IDs that were deleted and not stored again
@@ -55,7 +53,7 @@ type slot struct {
 	entry atomic.Pointer[weak.Pointer[Entry]]
 }
 
-func newIndex(sealer *Sealer) *index {
+func newIndex(config *Config) *index {
 	names := map[string]string{}
 	for _, v := range adapter.Vendors() {
 		names[v] = v
@@ -64,7 +62,7 @@ func newIndex(sealer *Sealer) *index {
 		names[string(c)] = string(c)
 	}
 	return &index{
-		sealer: sealer, names: names,
+		config: config, names: names,
 		integrations:   map[string]*slot{},
 		deleted:        map[string]struct{}{},
 		groups:         map[string][]*slot{},
@@ -111,8 +109,7 @@ func (x *index) open(s *slot) *Entry {
 
 // bind creates the Entry for an integration and links it to its shared account, if it has one.
 func (x *index) bind(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
-	e := newEntry(in, x.sealer, &x.google, sealed, secretsRevision)
-	e.requireTLS, e.stored = x.requireTLS, x.stored
+	e := x.newEntry(in, sealed, secretsRevision)
 	if in.Account != "" && in.Account != in.ID {
 		e.useAccount(x.entry(in.Account))
 	}

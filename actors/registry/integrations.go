@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Put creates or replaces an integration, and returns it as stored, with its category and new revision. If
@@ -170,26 +172,18 @@ func (r *Registry) ResumeBySystem(ctx context.Context, id string) error {
 // update, it applies edit again to the new version.
 func (r *Registry) change(ctx context.Context, id string, edit func(*event.Integration) bool) error {
 	key := recordKey{configBucket, integrationPrefix + id}
-	for {
-		if err := r.writable(key); err != nil {
-			return err
-		}
+	return r.retry(ctx, key, func() (uint64, error) {
 		e, ok := r.Lookup(id)
 		if !ok {
-			return fmt.Errorf("%s: %w", key.key, ErrNotFound)
+			return 0, fmt.Errorf("%s: %w", key.key, ErrNotFound)
 		}
 		in := e.Copy()
 		if !edit(&in) {
-			return nil
+			return 0, nil
 		}
 		_, err := r.write(ctx, in)
-		if !errors.Is(err, ErrConflict) {
-			return err
-		}
-		if err := r.awaitConflictingWrite(ctx, key, e.Revision); err != nil {
-			return err
-		}
-	}
+		return e.Revision, err
+	})
 }
 
 // Check validates an integration and its secrets without storing them. It returns the error that Put followed by
@@ -214,10 +208,7 @@ func (r *Registry) Check(in event.Integration, values map[string]event.Secret) e
 // CheckAmong returns the error that PutMapping would return for m if the given integrations were stored.
 func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration) error {
 	_, err := checkMapping(m, func(id string) string {
-		if i := slices.IndexFunc(integrations, func(in event.Integration) bool { return in.ID == id }); i >= 0 {
-			return integrations[i].Vendor
-		}
-		return r.vendorOf(id)
+		return cmp.Or(collect.First(integrations, func(in event.Integration) bool { return in.ID == id }).Vendor, r.vendorOf(id))
 	})
 	if err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 	tinkpb "github.com/tink-crypto/tink-go/v2/proto/tink_go_proto"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -102,23 +103,17 @@ func countSealed(all []journal.Value) []SealedBy {
 }
 
 // Without returns the names of the nodes that do not have the given key.
-func (m MasterKeys) Without(key uint32) (nodes []string) {
-	for _, n := range m.Nodes {
-		if !slices.Contains(n.Keys, key) {
-			nodes = append(nodes, n.Node)
-		}
-	}
-	return nodes
+func (m MasterKeys) Without(key uint32) []string {
+	return m.names(func(n KeyHolder) bool { return !slices.Contains(n.Keys, key) })
 }
 
 // NotSealing returns the names of the nodes whose primary key is not the given key.
-func (m MasterKeys) NotSealing(key uint32) (nodes []string) {
-	for _, n := range m.Nodes {
-		if n.Primary != key {
-			nodes = append(nodes, n.Node)
-		}
-	}
-	return nodes
+func (m MasterKeys) NotSealing(key uint32) []string {
+	return m.names(func(n KeyHolder) bool { return n.Primary != key })
+}
+
+func (m MasterKeys) names(wanted func(KeyHolder) bool) []string {
+	return collect.Map(collect.Filter(m.Nodes, wanted), func(n KeyHolder) string { return n.Node })
 }
 
 // SealedByOthers returns the number of integrations whose secrets are encrypted with a different key.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // An event can name an owner, such as a supplierId, in two places:
@@ -102,10 +103,7 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 		for _, c := range route.captures {
 			switch segment := segments[c.at]; {
 			case isCoupleVar(c.name):
-				if vars == nil {
-					vars = map[string]string{}
-				}
-				vars[c.name] = segment
+				collect.Put(&vars, c.name, segment)
 			case name != supplierVar && (c.name == supplierVar || (name == "" || c.name < name) && r.index.owns(c.name, segment)):
 				name, value = c.name, segment
 			}
@@ -165,15 +163,10 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 func (r *Registry) namedOwners(name string, segments []string) (values []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	take := func(segment string) {
-		if event.ValidSegment(segment) && !slices.Contains(values, segment) {
-			values = append(values, segment)
-		}
-	}
 	for _, route := range r.index.patterns.match(segments, everyType, nil) {
 		for _, c := range route.captures {
-			if c.name == name {
-				take(segments[c.at])
+			if c.name == name && event.ValidSegment(segments[c.at]) {
+				values = collect.AppendNew(values, segments[c.at])
 			}
 		}
 	}
@@ -181,12 +174,9 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 	if len(values) > 0 || !strings.EqualFold(strings.TrimSuffix(segments[0], "s"), kind) {
 		return values
 	}
-	for _, s := range segments[1:] {
-		if strings.ContainsAny(s, "0123456789") || r.index.owns(name, s) {
-			take(s)
-		}
-	}
-	return values
+	return collect.AppendNew(nil, collect.Filter(segments[1:], func(s string) bool {
+		return event.ValidSegment(s) && (strings.ContainsAny(s, "0123456789") || r.index.owns(name, s))
+	})...)
 }
 
 // owns reports whether any integration belongs to the given owner.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -101,10 +102,10 @@ type Registry struct {
 	mu          sync.RWMutex // guards the six fields below
 	index       *index
 	problems    map[recordKey]Problem
-	applied     map[string]uint64             // the last revision received from each bucket's watch
-	waiters     map[recordKey][]chan struct{} // closed when the key next changes; an empty key stands for the whole bucket
-	remapped    chan struct{}                 // closed when a mapping next changes; nil if nobody waits
-	subscribers []*func(id string)            // copied on write, so that it can be iterated without the lock
+	applied     map[string]uint64  // the last revision received from each bucket's watch
+	changed     chan struct{}      // closed and replaced by the next change
+	remapped    chan struct{}      // like changed, for the mappings and the settings
+	subscribers []*func(id string) // copied on write, so that it can be iterated without the lock
 
 	changing sync.Mutex // serializes applying changes and notifying subscribers
 }
@@ -123,12 +124,13 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	watching, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	r := &Registry{
 		config: config, log: config.Logger, quota: quota, cancel: cancel, open: watching,
-		index:    newIndex(config.Sealer),
+		index:    newIndex(&config),
 		problems: map[recordKey]Problem{},
 		applied:  map[string]uint64{},
-		waiters:  map[recordKey][]chan struct{}{},
+		changed:  make(chan struct{}),
+		remapped: make(chan struct{}),
 	}
-	r.index.requireTLS, r.index.google, r.index.stored = config.RequireTLS, config.Google, r.Stored
+	r.index.stored = r.Stored
 	r.setStored("", Stored{})
 	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
@@ -261,11 +263,8 @@ func (r *Registry) PausedBySystem() []string {
 	return r.idsOf(func(s *slot) bool { return s.pausedBySystem })
 }
 
-func (r *Registry) idsOf(wanted func(*slot) bool) (ids []string) {
-	for _, s := range r.stored(wanted) {
-		ids = append(ids, s.id)
-	}
-	return ids
+func (r *Registry) idsOf(wanted func(*slot) bool) []string {
+	return collect.Map(r.stored(wanted), func(s storedIntegration) string { return s.id })
 }
 
 // MappingNames reports whether a mapping's pattern contains a literal segment.

@@ -32,8 +32,7 @@ func newRules(m *event.Mapping) ([]*rules, error) {
 		}
 		quiet, err := delivery.NewQuiet(*t.QuietHours)
 		if err != nil {
-			var field *event.FieldError
-			errors.As(err, &field)
+			field, _ := errors.AsType[*event.FieldError](err)
 			return nil, fmt.Errorf("mapping %s: %w", m.ID, field.In(fmt.Sprintf("targets[%d].quietHours", i)))
 		}
 		if all[i] == nil {

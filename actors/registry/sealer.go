@@ -187,12 +187,9 @@ func (s *Sealer) Open(id string, sealed []byte) (event.Secrets, error) {
 		return nil, fmt.Errorf("integration %s: %w", id, err)
 	}
 	plain, err := s.aead.Decrypt(sealed[1:], associatedData(id))
-	if err != nil {
-		return nil, fmt.Errorf("integration %s: %w", id, ErrSeal)
-	}
 	defer clear(plain)
 	var secrets event.Secrets
-	if err := json.Unmarshal(plain, &secrets); err != nil {
+	if err != nil || json.Unmarshal(plain, &secrets) != nil {
 		return nil, fmt.Errorf("integration %s: %w", id, ErrSeal)
 	}
 	return secrets, nil

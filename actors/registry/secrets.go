@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // secretField is the prefix of adapter.Problem.Field for a secret.
@@ -30,10 +31,7 @@ type secretsSnapshot struct {
 func (r *Registry) secretsOf(id string) secretsSnapshot {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	s := r.index.integrations[id]
-	if s == nil {
-		return secretsSnapshot{}
-	}
+	s := cmp.Or(r.index.integrations[id], &slot{})
 	return secretsSnapshot{r.index.entry(id), s.sealed, s.secretsRevision}
 }
 
@@ -104,50 +102,25 @@ func rotate(secrets event.Secrets, name string, value event.Secret) {
 // concurrent update, it applies edit again to the new version.
 func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entry, event.Secrets) error) error {
 	key := recordKey{secretsBucket, integrationPrefix + id}
-	for {
-		if err := r.writable(key); err != nil {
-			return err
-		}
+	return r.retry(ctx, key, func() (uint64, error) {
 		was := r.secretsOf(id)
 		if was.entry == nil {
-			return fmt.Errorf("%s: %w", key.key, ErrNotFound)
+			return 0, fmt.Errorf("%s: %w", key.key, ErrNotFound)
 		}
-		sealed, grows, err := r.edit(ctx, was, id, edit)
+		sealed, growth, err := r.edit(ctx, was, id, edit)
 		if sealed == nil || err != nil {
+			return 0, err
+		}
+		return was.revision, r.withinQuota(ctx, was.entry.Integration.Tenant(), func() usage { return growth }, func() error {
+			_, err := r.swap(ctx, key, sealed, was.revision)
 			return err
-		}
-		var growth usage
-		if grows {
-			growth.secrets = storedSize(sealed) - storedSize(was.sealed)
-		}
-		err = r.withinQuota(ctx, was.entry.Integration.Tenant(), func() usage { return growth }, func() error {
-			return r.putSealed(ctx, key, sealed, was.revision)
 		})
-		if !errors.Is(err, ErrConflict) {
-			return err
-		}
-		if err := r.awaitConflictingWrite(ctx, key, was.revision); err != nil {
-			return err
-		}
-	}
+	})
 }
 
-// putSealed replaces the given revision of an integration's secrets, and waits until the change is visible.
-func (r *Registry) putSealed(ctx context.Context, key recordKey, sealed []byte, revision uint64) (err error) {
-	if revision == 0 {
-		revision, err = r.config.Store.Secrets.Create(ctx, key.key, sealed)
-	} else {
-		revision, err = r.config.Store.Secrets.Update(ctx, key.key, sealed, revision)
-	}
-	if err != nil {
-		return storeError(key.key, err)
-	}
-	return r.awaitAllNodes(ctx, key, revision)
-}
-
-// edit decrypts the secrets, applies edit and encrypts the result. sealed is nil if nothing changed. grows reports
-// whether the current values are larger than before.
-func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) (sealed []byte, grows bool, err error) {
+// edit decrypts the secrets, applies edit and encrypts the result. sealed is nil if nothing changed. growth is
+// zero unless the current values are larger than before.
+func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) (sealed []byte, growth usage, err error) {
 	before, err := r.config.Sealer.Open(id, was.sealed)
 	if errors.Is(err, ErrSeal) && !r.config.Sealer.Opens(sealedBy(was.sealed)) {
 		all, unknown := r.MasterKeys(ctx)
@@ -156,17 +129,19 @@ func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edi
 		}
 	}
 	if err != nil {
-		return nil, false, err
+		return nil, growth, err
 	}
 	after := cloneSecrets(before)
 	if err := edit(was.entry, after); err != nil {
-		return nil, false, &InvalidError{What: "integration", ID: id, Err: err}
+		return nil, growth, &InvalidError{What: "integration", ID: id, Err: err}
 	}
 	if maps.EqualFunc(before, after, func(a, b []event.Secret) bool { return slices.EqualFunc(a, b, event.Secret.Equal) }) {
-		return nil, false, nil
+		return nil, growth, nil
 	}
-	sealed, err = r.config.Sealer.Seal(id, after)
-	return sealed, currentSize(after) > currentSize(before), err
+	if sealed, err = r.config.Sealer.Seal(id, after); currentSize(after) > currentSize(before) {
+		growth.secrets = storedSize(sealed) - storedSize(was.sealed)
+	}
+	return sealed, growth, err
 }
 
 // cloneSecrets returns a map that may be changed. The lists of values are shared, because they are only ever replaced.
@@ -177,11 +152,7 @@ func cloneSecrets(secrets event.Secrets) event.Secrets {
 }
 
 func fieldNames(fields []adapter.Field) string {
-	var list []string
-	for _, f := range fields {
-		list = append(list, f.Name)
-	}
-	return cmp.Or(strings.Join(list, ", "), "none")
+	return cmp.Or(strings.Join(collect.Map(fields, func(f adapter.Field) string { return f.Name }), ", "), "none")
 }
 
 // retireEvery is the interval between checks for expired secrets.
@@ -214,18 +185,12 @@ func (r *Registry) RetireSecretsAt(ctx context.Context, id string, at time.Time)
 }
 
 // OldSecrets returns the names of the secrets whose previous value is still valid after a rotation.
-func (e *Entry) OldSecrets() (names []string) {
+func (e *Entry) OldSecrets() []string {
 	if e.Integration.Account != "" {
 		return nil
 	}
 	secrets, _ := e.secrets() // Connection reports secrets that cannot be decrypted
-	for name, values := range secrets {
-		if len(values) > 1 {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
+	return collect.Filter(slices.Sorted(maps.Keys(secrets)), func(name string) bool { return len(secrets[name]) > 1 })
 }
 
 // RetireDue retires the previous secrets that have expired. The registry calls it every minute.

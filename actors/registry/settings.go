@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net/url"
@@ -17,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wording"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const settingsKey = "settings"
@@ -166,27 +164,17 @@ func settingsKeyOf(agency string) recordKey {
 // calls edit again if another write comes first.
 func (r *Registry) Change(ctx context.Context, agency string, edit func(*Stored) error) error {
 	key := settingsKeyOf(agency)
-	for {
+	return r.retry(ctx, key, func() (uint64, error) {
 		old, s := cmp.Or(r.Stored(agency), &Stored{}), Stored{}
 		overlay(&s, old)
 		s.V = event.Version
-		if err := cmp.Or(r.writable(key), edit(&s)); err != nil {
-			return err
+		err := edit(&s)
+		if err == nil {
+			data, _ := json.Marshal(s) // text cannot fail
+			_, err = r.swap(ctx, key, data, old.revision)
 		}
-		data, _ := json.Marshal(s) // text cannot fail
-		var err error
-		if old.revision == 0 {
-			err = r.CreateCharged(ctx, "", key.key, data)
-		} else {
-			_, err = r.put(ctx, key.key, data, old.revision)
-		}
-		if !errors.Is(err, journal.ErrConflict) && !errors.Is(err, ErrConflict) {
-			return err
-		}
-		if err := r.awaitConflictingWrite(ctx, key, old.revision); err != nil {
-			return err
-		}
-	}
+		return old.revision, err
+	})
 }
 
 // DeleteAgency removes an agency's record. It returns ErrNotFound if there is none.

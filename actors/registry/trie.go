@@ -1,10 +1,12 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // route is a compiled mapping.
@@ -60,11 +62,8 @@ type routes map[string][]*route
 
 func (n *node) insert(r *route) {
 	n.at(r.segments, func(place *routes) {
-		if *place == nil {
-			*place = routes{}
-		}
 		for _, t := range r.types() {
-			(*place)[t] = append((*place)[t], r)
+			collect.Put(place, t, append((*place)[t], r))
 		}
 	})
 }
@@ -87,22 +86,14 @@ func (n *node) at(segments []string, change func(*routes)) {
 	case s == "**":
 		change(&n.rest)
 	case s == "*" || s[0] == '{':
-		if n.any == nil {
-			n.any = &node{}
-		}
+		n.any = cmp.Or(n.any, &node{})
 		n.any.at(segments[1:], change)
 		if n.any.empty() {
 			n.any = nil
 		}
 	default:
-		child := n.literal[s]
-		if child == nil {
-			child = &node{}
-			if n.literal == nil {
-				n.literal = map[string]*node{}
-			}
-			n.literal[s] = child
-		}
+		child := cmp.Or(n.literal[s], &node{})
+		collect.Put(&n.literal, s, child)
 		child.at(segments[1:], change)
 		if child.empty() {
 			delete(n.literal, s)

@@ -11,11 +11,8 @@ import (
 
 // Remapped returns a channel that is closed when a mapping or the settings next change.
 func (r *Registry) Remapped() <-chan struct{} {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.remapped == nil {
-		r.remapped = make(chan struct{})
-	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
 	return r.remapped
 }
 
@@ -38,18 +35,13 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 		affected = append([]string{id}, r.index.invalidateAccountUsers(id)...)
 	}
 	r.applied[bucket] = max(r.applied[bucket], c.Revision)
-	for _, key := range []recordKey{key, {bucket: bucket}} {
-		for _, waiting := range r.waiters[key] {
-			close(waiting)
-		}
-		delete(r.waiters, key)
-	}
-	if r.remapped != nil && (strings.HasPrefix(c.Key, mappingPrefix) || strings.HasPrefix(c.Key, settingsKey)) {
+	close(r.changed)
+	r.changed = make(chan struct{})
+	if strings.HasPrefix(c.Key, mappingPrefix) || strings.HasPrefix(c.Key, settingsKey) {
 		close(r.remapped)
-		r.remapped = nil
+		r.remapped = make(chan struct{})
 	}
 	r.mu.Unlock()
-
 	for _, id := range affected {
 		r.notify(id)
 	}

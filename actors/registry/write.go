@@ -3,25 +3,60 @@ package registry
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 )
 
-// put writes a record to the config bucket and waits until it takes effect.
+// put writes a record to the config bucket and waits until it takes effect. Revision 0 replaces any stored record.
 func (r *Registry) put(ctx context.Context, key string, data []byte, revision uint64) (uint64, error) {
 	if r.open.Err() != nil {
 		return 0, fmt.Errorf("%s: %w", key, ErrClosed)
 	}
-	var err error
 	if revision > 0 {
-		revision, err = r.config.Store.Config.Update(ctx, key, data, revision)
-	} else {
-		revision, err = r.config.Store.Config.Put(ctx, key, data)
+		return r.swap(ctx, recordKey{configBucket, key}, data, revision)
 	}
+	revision, err := r.config.Store.Config.Put(ctx, key, data)
 	if err != nil {
 		return 0, storeError(key, err)
 	}
 	return revision, r.awaitAllNodes(ctx, recordKey{configBucket, key}, revision)
+}
+
+// swap replaces the given revision of a record, or creates the record if that is 0, and waits until the change takes effect.
+func (r *Registry) swap(ctx context.Context, key recordKey, data []byte, revision uint64) (_ uint64, err error) {
+	if revision == 0 {
+		revision, err = r.bucket(key).Create(ctx, key.key, data)
+	} else {
+		revision, err = r.bucket(key).Update(ctx, key.key, data, revision)
+	}
+	if err != nil {
+		return 0, storeError(key.key, err)
+	}
+	return revision, r.awaitAllNodes(ctx, key, revision)
+}
+
+// retry calls write until it has no conflict. write returns the revision of the record that it has tried to replace.
+func (r *Registry) retry(ctx context.Context, key recordKey, write func() (was uint64, err error)) error {
+	for {
+		if err := r.writable(key); err != nil {
+			return err
+		}
+		was, err := write()
+		if !errors.Is(err, ErrConflict) {
+			return err
+		}
+		if err := r.awaitConflictingWrite(ctx, key, was); err != nil {
+			return err
+		}
+	}
+}
+
+func (r *Registry) bucket(key recordKey) Bucket {
+	if key.bucket == secretsBucket {
+		return r.config.Store.Secrets
+	}
+	return r.config.Store.Config
 }
 
 // awaitAllNodes waits until this node and all others have applied the given revision.
@@ -45,14 +80,10 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 	case was == 0:
 		return fmt.Errorf("%s: %w", key.key, ErrNotFound)
 	}
-	bucket := r.config.Store.Config
-	if key.bucket == secretsBucket {
-		bucket = r.config.Store.Secrets
-	}
-	if err := deleteRecord(ctx, bucket, key.key, tenant); err != nil {
+	if err := deleteRecord(ctx, r.bucket(key), key.key, tenant); err != nil {
 		return storeError(key.key, err)
 	}
-	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
+	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {
 		return notVisibleError(key.key, err)
 	}
 	r.awaitOtherNodes(ctx, key.bucket)
@@ -68,24 +99,18 @@ func (r *Registry) awaitOtherNodes(ctx context.Context, bucket string) {
 	r.readers.Await(ctx, bucket, revision)
 }
 
-// await waits until done returns true. It calls done with r.mu held, initially and after each change to key.
-func (r *Registry) await(ctx context.Context, key recordKey, done func() bool) error {
+// await waits until done returns true. It calls done with r.mu held, initially and after each change.
+func (r *Registry) await(ctx context.Context, done func() bool) error {
 	for {
-		r.mu.Lock()
-		if done() {
-			r.mu.Unlock()
+		r.mu.RLock()
+		over, changed := done(), r.changed
+		r.mu.RUnlock()
+		if over {
 			return nil
 		}
-		changed := make(chan struct{})
-		r.waiters[key] = append(r.waiters[key], changed)
-		r.mu.Unlock()
-
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			r.mu.Lock()
-			removeFrom(r.waiters, key, changed)
-			r.mu.Unlock()
 			return context.Cause(ctx)
 		case <-r.open.Done():
 			return ErrClosed
@@ -95,7 +120,7 @@ func (r *Registry) await(ctx context.Context, key recordKey, done func() bool) e
 
 // awaitRevision waits until this node has applied the given revision.
 func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision uint64) error {
-	if err := r.await(ctx, key, func() bool { return r.applied[key.bucket] >= revision }); err != nil {
+	if err := r.await(ctx, func() bool { return r.applied[key.bucket] >= revision }); err != nil {
 		return notVisibleError(key.key, err)
 	}
 	return nil
@@ -103,7 +128,7 @@ func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision ui
 
 // awaitConflictingWrite waits, after a conflict, until this node has applied the write that replaced revision was.
 func (r *Registry) awaitConflictingWrite(ctx context.Context, key recordKey, was uint64) error {
-	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
+	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {
 		return fmt.Errorf("%s: %w: waiting for the other write: %w", key.key, ErrConflict, err)
 	}
 	return nil
@@ -115,10 +140,7 @@ func (r *Registry) revision(key recordKey) uint64 {
 		return p.Revision
 	}
 	if id, ok := strings.CutPrefix(key.key, mappingPrefix); ok {
-		if route := r.index.mappings[id]; route != nil {
-			return route.mapping.Revision
-		}
-		return 0
+		return cmp.Or(r.index.mappings[id], &route{}).mapping.Revision
 	}
 	if name, agency, _ := strings.Cut(key.key, "."); name == settingsKey {
 		return cmp.Or(r.Stored(agency), &Stored{}).revision
@@ -126,11 +148,8 @@ func (r *Registry) revision(key recordKey) uint64 {
 	if id, ok := strings.CutPrefix(key.key, contactPrefix); ok && r.index.contacts[id] != nil {
 		return r.index.contacts[id].Revision
 	}
-	s := r.index.integrations[strings.TrimPrefix(key.key, integrationPrefix)]
-	switch {
-	case s == nil:
-		return 0
-	case key.bucket == secretsBucket:
+	s := cmp.Or(r.index.integrations[strings.TrimPrefix(key.key, integrationPrefix)], &slot{})
+	if key.bucket == secretsBucket {
 		return s.secretsRevision
 	}
 	return s.revision
