@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Announcement is an event that states some facts of a wedding.
@@ -74,7 +75,7 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 		}
 		for _, name := range append([]string{FactStart, FactStatus}, a.Facts...) {
 			if _, isNew := stated[name]; !isNew && (name != FactStatus || a.Type == adapter.TypeWeddingDateChanged) {
-				w.repeat(&all[i].Repeats, name)
+				collect.Put(&all[i].Repeats, name, w.claimOf(name).Stamp)
 			}
 		}
 	}
@@ -190,16 +191,9 @@ func announce(id string, values, before map[string]string, start string, moved b
 	for i, a := range all {
 		all[i].Payload, _ = event.Encode(payloads[string(a.Payload)]) // every value is valid JSON
 	}
-	slices.SortStableFunc(all, func(a, b Announcement) int { return last(a) - last(b) })
+	rank := map[string]int{adapter.TypeWeddingCancelled: 1} // it must follow the others
+	slices.SortStableFunc(all, func(a, b Announcement) int { return rank[a.Type] - rank[b.Type] })
 	return all
-}
-
-// last returns 1 for the announcement that must follow the others, and otherwise 0.
-func last(a Announcement) int {
-	if a.Type == adapter.TypeWeddingCancelled {
-		return 1
-	}
-	return 0
 }
 
 // typeFor returns the type of the event that announces one of the values.

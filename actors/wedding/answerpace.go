@@ -12,22 +12,22 @@ import (
 // announceAnswer notifies the planner of a person's new answer, now or later. A call that the planner has recorded is
 // not counted.
 func (w *Wedding) announceAnswer(key string, p *Person) {
-	at := p.Answer.At
-	if p.Unannounced = false; p.Answer.Via != ViaPhone {
-		p.Pace.Add(at, PaceBurst, Urgent(w.Summary(&Statement{}), at.Add(LongestPaceWait), at))
-		p.Unannounced = p.Pace.Until().After(at)
-	}
-	if !p.Unannounced {
+	if p.Unannounced = p.Answer.Via != ViaPhone && w.paced(p, p.Answer.At); !p.Unannounced {
 		w.notifyAnswer(key, p)
 	}
 }
 
 // announceRemark is like announceAnswer, for a person's latest remark.
 func (w *Wedding) announceRemark(p *Person, r *Remark) {
-	p.Pace.Add(r.At, PaceBurst, Urgent(w.Summary(&Statement{}), r.At.Add(LongestPaceWait), r.At))
-	if p.Unrelayed = p.Pace.Until().After(r.At); !p.Unrelayed {
+	if p.Unrelayed = w.paced(p, r.At); !p.Unrelayed {
 		w.notifyRemark(*r)
 	}
+}
+
+// paced counts a notice about a person, and reports whether it must wait.
+func (w *Wedding) paced(p *Person, at time.Time) bool {
+	p.Pace.Add(at, PaceBurst, Urgent(w.Summary(&Statement{}), at.Add(LongestPaceWait), at))
+	return p.Pace.Until().After(at)
 }
 
 func (w *Wedding) notifyRemark(r Remark) {

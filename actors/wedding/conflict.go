@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // The kinds of conflicts.
@@ -88,14 +90,15 @@ func (w *Wedding) conflict(name string) (Conflict, bool) {
 	if isPart(name) {
 		c.Value, c.OtherValue, c.other = partWords(name, c.Value), partWords(name, c.OtherValue), c.OtherValue
 	}
-	if c.At = current.Stamp.Time(); other.Stamp.After(current.Stamp) {
-		c.At = other.Stamp.Time()
-	}
+	c.At = laterTime(current, other)
 	if at := slices.IndexFunc(w.Participants, func(p *Participant) bool { return c.author != "" && p.PersonKey() == c.author }); at >= 0 {
 		c.Participant = w.Participants[at].ID
 	}
 	return c, true
 }
+
+// laterTime returns when the later of two claims was made.
+func laterTime(a, b Claim) time.Time { return time.UnixMicro(max(a.Stamp.At, b.Stamp.At)).UTC() }
 
 // overwritten returns the claim that changed a fact and the claim that it replaced, if their sources disagree. A claim
 // that repeats the value has not changed it.
@@ -145,12 +148,7 @@ const alertsPerHour = 3
 // Alert adds a notice for each new conflict in which a supplier has moved or cancelled the wedding, or a value has been
 // proposed. It returns when it must be called again, or zero.
 func (w *Wedding) Alert(now time.Time) (next time.Time) {
-	var unreported []string
-	for name, f := range w.Facts {
-		if f.Unreported {
-			unreported = append(unreported, name)
-		}
-	}
+	unreported := collect.Filter(slices.Collect(maps.Keys(w.Facts)), func(name string) bool { return w.Facts[name].Unreported })
 	slices.Sort(unreported)
 	for _, name := range unreported {
 		f := w.Facts[name]
@@ -170,16 +168,12 @@ func (w *Wedding) Alert(now time.Time) (next time.Time) {
 }
 
 // conflictKeys identifies the conflicts that statements may cause and the planner must hear of.
-func (w *Wedding) conflictKeys(statements []*Statement) map[string]string {
-	var keys map[string]string
+func (w *Wedding) conflictKeys(statements []*Statement) (keys map[string]string) {
 	for _, s := range statements {
 		for _, f := range slices.Concat(s.Facts, s.Proposed) {
 			if w.Private == nil && !s.Quiet && (s.disputes(f) || isDecisive(f.Name) && s.bySupplier()) {
-				if keys == nil {
-					keys = map[string]string{}
-				}
 				c, _ := w.conflict(f.Name)
-				keys[f.Name] = c.key()
+				collect.Put(&keys, f.Name, c.key())
 			}
 		}
 	}

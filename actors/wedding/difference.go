@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Policy says what the installation wants participants to be told.
@@ -158,12 +159,5 @@ func (w *Wedding) factNames() (names []string) {
 			names = append(names, d.Name)
 		}
 	}
-	declaredOnes := len(names)
-	for name := range w.Facts {
-		if name == FactStatus || isBooking(name) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names[declaredOnes:])
-	return names
+	return append(names, collect.Filter(w.heldFacts(), func(name string) bool { return name == FactStatus || isBooking(name) })...)
 }

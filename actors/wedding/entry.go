@@ -1,13 +1,15 @@
 package wedding
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Entry is a wedding's entry in the index, which every node keeps in memory. It is immutable.
@@ -57,24 +59,20 @@ func (w *Wedding) Entry() *Entry {
 	if w.Sheets != nil {
 		e.Days = slices.Clone(w.Sheets.Days)
 	}
-	for _, start := range w.formerStarts() {
-		e.Former = append(e.Former, start.Format(time.DateOnly))
-	}
+	e.Former = collect.Map(w.formerStarts(), func(start event.Moment) string { return start.Format(time.DateOnly) })
 	due := w.wakeAt()
 	if e.Planned, e.Early = w.Planned, len(w.Notices) > 0; e.Early {
-		by := w.Notices[0].At.Add(recordWithin)
-		due = earlier(cmp.Or(due, by), by)
+		due = earlier(due, w.Notices[0].At.Add(recordWithin))
 	}
 	if slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind != NoticeAsked }) {
 		e.Due, e.Early = 1, false
 	} else if !due.IsZero() {
 		e.Due = due.Add(time.Second - 1).Unix()
 	}
-	for _, p := range w.Active() {
-		e.Owners, e.Channels = append(e.Owners, p.Owner.String()), append(e.Channels, p.Channels...)
-	}
 	for _, p := range w.Participants {
-		if !p.Removed.IsZero() {
+		if p.Removed.IsZero() {
+			e.Owners, e.Channels = append(e.Owners, p.Owner.String()), append(e.Channels, p.Channels...)
+		} else {
 			e.Left = append(e.Left, p.Owner.String())
 		}
 	}

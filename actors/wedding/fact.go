@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Claim is one source's value for a fact.
@@ -53,14 +54,10 @@ func (f *Fact) Current() Claim {
 
 // previous returns the newest claim that differs from the current one, or the zero Claim.
 func (f *Fact) previous(name string) Claim {
-	if f != nil {
-		for _, c := range f.Claims {
-			if !Same(name, c.Value, f.Claims[0].Value) {
-				return c
-			}
-		}
+	if f == nil {
+		return Claim{}
 	}
-	return Claim{}
+	return collect.First(f.Claims, func(c Claim) bool { return !Same(name, c.Value, f.Claims[0].Value) })
 }
 
 // add adds a claim to a fact.
@@ -99,12 +96,9 @@ const maxBookings = 100
 
 // fact returns a fact, which it creates if necessary. It returns nil if there is no room for another booking.
 func (w *Wedding) fact(name string) *Fact {
-	if w.Facts[name] == nil && (!isBooking(name) || w.bookings() < maxBookings) {
-		if w.Facts == nil {
-			w.Facts = map[string]*Fact{}
-		}
+	if w.Facts[name] == nil && (!isBooking(name) || len(collect.Filter(w.heldFacts(), isBooking)) < maxBookings) {
 		w.makeRoomForPart()
-		w.Facts[name] = &Fact{}
+		collect.Put(&w.Facts, name, &Fact{})
 	}
 	return w.Facts[name]
 }
@@ -112,15 +106,6 @@ func (w *Wedding) fact(name string) *Fact {
 // heldFacts returns the sorted names of the facts that a recipient can hold.
 func (w *Wedding) heldFacts() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(w.Facts)), isPart)
-}
-
-func (w *Wedding) bookings() (n int) {
-	for name := range w.Facts {
-		if isBooking(name) {
-			n++
-		}
-	}
-	return n
 }
 
 // trim removes the claims of a decisive fact that matter least: the copies of one publish and, if there are too many,

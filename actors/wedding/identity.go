@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // A wedding is stored under a key that never changes, and callers name it by its ID or an alias. The two usually agree.
@@ -71,18 +72,9 @@ func (x identity) belongsTo(owner Owner) bool {
 func (x identity) names() (all []event.WeddingName) {
 	for _, id := range append([]string{x.id}, x.aliases...) {
 		id = event.ParseWeddingName(id).ID
-		for _, n := range []event.WeddingName{coupleName(id), weddingName(id)} {
-			if x.answers(n) && !slices.Contains(all, n) {
-				all = append(all, n)
-			}
-		}
+		all = collect.AppendNew(all, collect.Filter([]event.WeddingName{coupleName(id), weddingName(id)}, x.answers)...)
 	}
-	for _, id := range x.CoupleIDs {
-		if !slices.Contains(all, coupleName(id)) {
-			all = append(all, coupleName(id))
-		}
-	}
-	return all
+	return collect.AppendNew(all, collect.Map(x.CoupleIDs, coupleName)...)
 }
 
 // Names returns the IDs of the wedding and its couple. An ID that may be of either kind appears as both.
@@ -223,10 +215,7 @@ func (w *Wedding) isOtherCouple(name string) bool {
 }
 
 // namesOthers reports whether a statement calls the couple by an unrelated name.
-func (w *Wedding) namesOthers(s *Statement) bool {
-	at := slices.IndexFunc(s.Facts, func(f event.Fact) bool { return f.Name == FactCouple })
-	return at >= 0 && w.isOtherCouple(s.Facts[at].Value)
-}
+func (w *Wedding) namesOthers(s *Statement) bool { return w.isOtherCouple(s.coupleName()) }
 
 // unrelated reports whether two names of couples are known and have no word in common.
 func unrelated(a, b string) bool {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // A token lets one person answer without signing in. It consists of the key of the wedding's record, the version that the person was
@@ -94,13 +95,8 @@ func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
 
 // Former returns the person of a token that would be valid if they had not been removed from the wedding.
 func (w *Wedding) Former(token string) (key string, ok bool) {
-	var keys []string
-	for _, p := range w.Participants {
-		if w.ParticipantOf(p.Owner) == nil {
-			keys = append(keys, p.PersonKey())
-		}
-	}
-	key, _, err := w.verify(token, keys)
+	left := collect.Filter(w.Participants, func(p *Participant) bool { return w.ParticipantOf(p.Owner) == nil })
+	key, _, err := w.verify(token, collect.Map(left, (*Participant).PersonKey))
 	return key, err == nil
 }
 

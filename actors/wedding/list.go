@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Events and vendors know the schedule as a list of entries, such as {"time": "16:00", "title": "Ceremony"}.
@@ -210,14 +211,10 @@ func (w *Wedding) noteContradiction(p *plan) {
 }
 
 func contradiction(title, clock string, by Claim, otherClock string, other Claim) *Conflict {
-	c := &Conflict{
-		Fact: FactSchedule, Kind: Contradicts, At: by.Stamp.Time(),
+	return &Conflict{
+		Fact: FactSchedule, Kind: Contradicts, At: laterTime(by, other),
 		Value: title + ", " + clock, Source: by.Source, OtherValue: title + ", " + otherClock, OtherSource: other.Source,
 	}
-	if other.Stamp.After(by.Stamp) {
-		c.At = other.Stamp.Time()
-	}
-	return c
 }
 
 // List returns the schedule as a JSON list, or "" if there is none. A list that is still true is returned as it was published.
@@ -234,12 +231,10 @@ func (w *Wedding) List() string {
 func (w *Wedding) render(p *plan) string {
 	slots := p.slots
 	if l := p.list; l != nil && len(l.entries) == len(slots) && !slices.ContainsFunc(l.entries, func(e *entry) bool { return e.slot.entry != e || p.find(e.slot.id) != e.slot }) {
-		if slots = nil; len(l.entries) == 0 {
+		if len(l.entries) == 0 {
 			return l.Value
 		}
-		for _, e := range l.entries {
-			slots = append(slots, e.slot)
-		}
+		slots = collect.Map(l.entries, func(e *entry) *slot { return e.slot })
 	}
 	if len(slots) == 0 {
 		return ""

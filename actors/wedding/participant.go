@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Owner identifies a supplier or a couple by the variables that own their integrations and keys, such as supplierId=42.
@@ -103,32 +104,17 @@ func (w *Wedding) Active() []*Participant {
 
 // ParticipantOf returns the participant that an owner is, or nil.
 func (w *Wedding) ParticipantOf(owner Owner) *Participant {
-	for _, p := range w.Participants {
-		if p.Removed.IsZero() && p.Owner.Includes(owner) {
-			return p
-		}
-	}
-	return nil
+	return collect.First(w.Participants, func(p *Participant) bool { return p.Removed.IsZero() && p.Owner.Includes(owner) })
 }
 
 // ParticipantByID returns the participant with an ID, or nil.
 func (w *Wedding) ParticipantByID(id string) *Participant {
-	for _, p := range w.Active() {
-		if p.ID == id {
-			return p
-		}
-	}
-	return nil
+	return collect.First(w.Active(), func(p *Participant) bool { return p.ID == id })
 }
 
 // ParticipantOn returns the participant whom a channel reaches, or nil.
 func (w *Wedding) ParticipantOn(channel string) *Participant {
-	for _, p := range w.Active() {
-		if slices.Contains(p.ChannelsOrDefault(), channel) {
-			return p
-		}
-	}
-	return nil
+	return collect.First(w.Active(), func(p *Participant) bool { return slices.Contains(p.ChannelsOrDefault(), channel) })
 }
 
 // Admits reports whether an owner may see and change the wedding. A nil owner is the product itself.
@@ -193,9 +179,14 @@ func (w *Wedding) withChannel(channels []string, s *Statement) []string {
 }
 
 // entryOf returns a participant with exactly this owner. It returns a removed one only if there is no other.
-func (w *Wedding) entryOf(owner Owner) (found *Participant) {
+func (w *Wedding) entryOf(owner Owner) *Participant {
+	return w.known(func(p *Participant) bool { return maps.Equal(p.Owner, owner) })
+}
+
+// known returns the first wanted participant or, if all of them have been removed, the last.
+func (w *Wedding) known(wanted func(*Participant) bool) (found *Participant) {
 	for _, p := range w.Participants {
-		if maps.Equal(p.Owner, owner) && (found == nil || !found.Removed.IsZero()) {
+		if wanted(p) && (found == nil || !found.Removed.IsZero()) {
 			found = p
 		}
 	}
@@ -268,13 +259,11 @@ func (w *Wedding) RemoveParticipant(id string, now time.Time) bool {
 }
 
 func (w *Wedding) remove(id string, now time.Time) bool {
-	for _, p := range w.Active() {
-		if p.ID == id {
-			*p = Participant{ID: id, Owner: p.Owner, Notify: p.Notify, Removed: now.UTC()}
-			return true
-		}
+	p := w.ParticipantByID(id)
+	if p != nil {
+		*p = Participant{ID: id, Owner: p.Owner, Notify: p.Notify, Removed: now.UTC()}
 	}
-	return false
+	return p != nil
 }
 
 // absorbParticipant reports whether there was room for the participant.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Pending is an event whose delivery to a recipient has not finished.
@@ -76,12 +77,7 @@ func (r *Recipient) Expect(c event.Content) {
 }
 
 func (r *Recipient) entry(c event.Content) *Pending {
-	for _, p := range r.Pending {
-		if p.Correction == c.Correction && p.Stamp.Seq == newest(c).Seq {
-			return p
-		}
-	}
-	return nil
+	return collect.First(r.Pending, func(p *Pending) bool { return p.Correction == c.Correction && p.Stamp.Seq == newest(c).Seq })
 }
 
 // makeRoom forgets the oldest entry that is not open, if there are too many. It reports whether there is room.
@@ -197,10 +193,7 @@ func (r *Recipient) Delivered(c event.Content, now time.Time) {
 func (r *Recipient) Fail(c event.Content, outcome event.Outcome, reason string) {
 	for _, f := range c.Facts {
 		if old, ok := r.Failures[f.Name]; !isDetail(f.Name) && (!ok || !old.Stamp.After(f.Stamp)) {
-			if r.Failures == nil {
-				r.Failures = map[string]Failure{}
-			}
-			r.Failures[f.Name] = Failure{Held{Value: f.Value, Stamp: f.Stamp}, outcome, reason}
+			collect.Put(&r.Failures, f.Name, Failure{Held{Value: f.Value, Stamp: f.Stamp}, outcome, reason})
 		}
 	}
 	if state, _ := r.finish(c); state.Open {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // ErrOver means that a wedding has taken place, so it accepts no more answers.
@@ -69,16 +70,23 @@ func (w *Wedding) PersonKey(r *Recipient) string {
 }
 
 // personKeys returns the keys of all people who can answer.
-func (w *Wedding) personKeys() (keys []string) {
-	for _, p := range w.Active() {
-		keys = append(keys, p.PersonKey())
-	}
+func (w *Wedding) personKeys() []string {
+	keys := collect.Map(w.Active(), (*Participant).PersonKey)
 	for _, r := range w.Recipients {
 		if r.Personal && w.Admits(r.Owner) {
 			keys = append(keys, w.PersonKey(r))
 		}
 	}
 	return keys
+}
+
+// firstRoles returns one participant for each person who works on the wedding.
+func (w *Wedding) firstRoles() []*Participant {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(w.Active(), func(p *Participant) (again bool) {
+		again, seen[p.PersonKey()] = seen[p.PersonKey()], true
+		return again
+	})
 }
 
 // ParticipantsOf returns the roles of a person. There are none if the person is not a participant.
@@ -93,10 +101,7 @@ func (w *Wedding) recipientsOf(key string) []*Recipient {
 
 func (w *Wedding) person(key string) *Person {
 	if w.People[key] == nil {
-		if w.People == nil {
-			w.People = map[string]*Person{}
-		}
-		w.People[key] = &Person{}
+		collect.Put(&w.People, key, &Person{})
 	}
 	return w.People[key]
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -54,13 +55,8 @@ func (p *plan) put(s *slot) {
 }
 
 func (p *plan) remove(unwanted func(*slot) bool) {
-	p.slots = slices.DeleteFunc(p.slots, func(s *slot) bool {
-		if unwanted(s) {
-			delete(p.byID, s.id)
-			return true
-		}
-		return false
-	})
+	p.slots = slices.DeleteFunc(p.slots, unwanted)
+	maps.DeleteFunc(p.byID, func(_ string, s *slot) bool { return unwanted(s) })
 }
 
 // ceremony returns the item that a run sheet has unless it defines its own.
@@ -207,14 +203,12 @@ func (w *Wedding) parts() (names []string) {
 
 // startAt returns the start that the wedding had when a statement was made, or else the first that it has had since.
 func (w *Wedding) startAt(stamp event.Stamp) (start event.Moment) {
-	if f := w.Facts[w.startFact()]; f != nil {
-		for _, c := range f.Claims {
-			if c.Value == "" {
-				continue
-			}
-			if start = w.local(c.Value); !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) {
-				break
-			}
+	for _, c := range cmp.Or(w.Facts[w.startFact()], &Fact{}).Claims {
+		if c.Value == "" {
+			continue
+		}
+		if start = w.local(c.Value); !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) {
+			break
 		}
 	}
 	return start

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // The kinds of findings.
@@ -246,9 +247,7 @@ func spaced(code string) string { return strings.ReplaceAll(code, "_", " ") }
 func lacking(row *Row) string {
 	var names []string
 	for _, fact := range row.Missing {
-		if name := factName(fact); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = collect.AppendNew(names, factName(fact))
 	}
 	switch last := len(names) - 1; last {
 	case -1:
@@ -295,11 +294,7 @@ func (w *Wedding) factFindings() (all []Finding) {
 		}
 		all = append(all, f)
 	}
-	all = append(all, w.scheduleFindings()...)
-	for _, p := range w.problems() {
-		all = append(all, p.finding())
-	}
-	return all
+	return slices.Concat(all, w.scheduleFindings(), collect.Map(w.problems(), Problem.finding))
 }
 
 // authorOf returns the name of a conflict's participant, or else the source.
@@ -321,15 +316,13 @@ func NewPreflightBeside(days int, weddings, others []*Readiness) *Preflight {
 	p := &Preflight{Days: days, Dates: []PreflightDay{}, Weddings: append([]*Readiness{}, weddings...)}
 	slices.SortStableFunc(p.Weddings, func(a, b *Readiness) int { return strings.Compare(a.Day(), b.Day()) })
 	addDoubleBookings(p.Weddings, others)
-	for rest := p.Weddings; len(rest) > 0; {
-		day := PreflightDay{Date: rest[0].Day()}
-		for day.Weddings < len(rest) && rest[day.Weddings].Day() == day.Date {
-			day.Weddings++
+	for _, r := range p.Weddings {
+		if len(p.Dates) == 0 || p.Dates[len(p.Dates)-1].Date != r.Day() {
+			p.Dates = append(p.Dates, PreflightDay{Date: r.Day()})
 		}
-		for _, r := range rest[:day.Weddings] {
-			day.People, day.Confirmed, day.Problems = day.People+r.People, day.Confirmed+r.Confirmed, day.Problems+len(r.Problems)
-		}
-		p.Dates, p.Problems, rest = append(p.Dates, day), p.Problems+day.Problems, rest[day.Weddings:]
+		day := &p.Dates[len(p.Dates)-1]
+		day.Weddings, day.People, day.Confirmed = day.Weddings+1, day.People+r.People, day.Confirmed+r.Confirmed
+		day.Problems, p.Problems = day.Problems+len(r.Problems), p.Problems+len(r.Problems)
 	}
 	return p
 }

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // The kinds of problems.
@@ -42,10 +44,7 @@ var limits = map[string]int{
 
 func (w *Wedding) addProblem(name string, c Claim) {
 	if old, ok := w.Problems[name]; !ok || c.Stamp.After(old.Stamp) {
-		if w.Problems == nil {
-			w.Problems = map[string]Claim{}
-		}
-		w.Problems[name] = c
+		collect.Put(&w.Problems, name, c)
 	}
 }
 

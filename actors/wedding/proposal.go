@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Disputes reports whether the statement has a fact that its source does not own.
@@ -43,7 +44,7 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 		setCleared(payload, f.Field, false)
 		if current[name] != "" {
 			payload[f.Field] = f.Type.Encode(current[name])
-			w.repeat(&intent.Repeats, name)
+			collect.Put(&intent.Repeats, name, w.claimOf(name).Stamp)
 		}
 	}
 	ev.Undated = ev.Undated || isRefused(FactStart) && current[FactStart] == ""
@@ -103,12 +104,4 @@ func impliedBy(eventType string) []string {
 // hasRemarks reports whether the payload has anything besides facts and IDs.
 func (s *Statement) hasRemarks() bool {
 	return s.Keep || slices.ContainsFunc(s.others, func(name string) bool { return !strings.HasSuffix(name, "Id") })
-}
-
-// repeat notes that an event includes a fact only for context.
-func (w *Wedding) repeat(repeats *map[string]event.Stamp, name string) {
-	if *repeats == nil {
-		*repeats = map[string]event.Stamp{}
-	}
-	(*repeats)[name] = w.claimOf(name).Stamp
 }

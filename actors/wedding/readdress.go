@@ -8,14 +8,14 @@ import (
 // Readdress is like AskAgain, but the reminder goes to a given address. What was delivered to the wrong address no
 // longer counts. wrong may be zero, and it equals right if the contact is in the integration's settings.
 func (w *Wedding) Readdress(participant string, wrong, right Address, now time.Time) error {
-	at := slices.IndexFunc(w.Active(), func(p *Participant) bool { return p.ID == participant })
+	p := w.ParticipantByID(participant)
 	switch {
-	case at < 0:
+	case p == nil:
 		return ErrNotFound
 	case w.Over(now):
 		return ErrOver
 	}
-	key := w.Active()[at].PersonKey()
+	key := p.PersonKey()
 	if r := w.Peek(wrong); w.PersonKey(r) == key {
 		w.distrust(key, r)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Address identifies a recipient.
@@ -182,18 +183,13 @@ func (r *Recipient) hold(f event.Fact, unordered bool) {
 	if ok && unordered && got.Stamp.After(held.Stamp) {
 		got = held
 	}
-	if r.Holds == nil {
-		r.Holds = map[string]Held{}
-	}
 	if unsure := unordered && (owed || held.Unsure); isDetail(f.Name) || !unsure && Same(f.Name, got.Value, best.Value) {
-		r.Holds[f.Name] = best
+		collect.Put(&r.Holds, f.Name, best)
 		delete(r.Owed, f.Name)
 		return
 	}
-	if r.Owed == nil {
-		r.Owed = map[string]Held{}
-	}
-	r.Holds[f.Name], r.Owed[f.Name] = got, best
+	collect.Put(&r.Holds, f.Name, got)
+	collect.Put(&r.Owed, f.Name, best)
 	r.Setbacks++
 }
 

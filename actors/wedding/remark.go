@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Remark is something that a person has written, which the planner must read.
@@ -37,6 +39,8 @@ const (
 	maxRemarks       = 300 // more than the number of people, so each keeps at least one
 )
 
+func (r *Remark) isBy(p *Participant) bool { return p.PersonKey() == r.Person }
+
 // questions reports whether the remark may contradict a confirmation.
 func (r *Remark) questions() bool {
 	return r.Read.IsZero() && (r.Kind == RemarkReply || r.Kind == RemarkMaybe)
@@ -45,7 +49,7 @@ func (r *Remark) questions() bool {
 // AddRemark stores a remark and notifies the planner. It ignores a remark whose ID it has, and returns ErrNotFound if
 // the wedding has never known the person.
 func (w *Wedding) AddRemark(r Remark) error {
-	if !slices.Contains(w.personKeys(), r.Person) && w.participantWithKey(r.Person) == nil {
+	if !slices.Contains(w.personKeys(), r.Person) && w.known(r.isBy) == nil {
 		return ErrNotFound
 	}
 	if r.ID != "" && slices.ContainsFunc(w.Remarks, func(old *Remark) bool { return old.ID == r.ID && old.Person == r.Person }) {
@@ -60,16 +64,6 @@ func (w *Wedding) AddRemark(r Remark) error {
 	w.keepRemark(&r)
 	w.announceRemark(p, &r)
 	return nil
-}
-
-// participantWithKey returns a participant of a person, even a removed one, or nil.
-func (w *Wedding) participantWithKey(key string) (found *Participant) {
-	for _, p := range w.Participants {
-		if p.PersonKey() == key && (found == nil || !found.Removed.IsZero()) {
-			found = p
-		}
-	}
-	return found
 }
 
 // keepComment stores the comment of an answer, unless it repeats the person's last remark.
@@ -120,13 +114,8 @@ func (w *Wedding) mostRemarks() (most []*Remark) {
 	return most
 }
 
-func (w *Wedding) remarksOf(key string) (own []*Remark) {
-	for _, r := range w.Remarks {
-		if r.Person == key {
-			own = append(own, r)
-		}
-	}
-	return own
+func (w *Wedding) remarksOf(key string) []*Remark {
+	return collect.Filter(w.Remarks, func(r *Remark) bool { return r.Person == key })
 }
 
 // ReadRemarks marks the remarks up to a number as read: those of one person, or all if key is empty.
@@ -138,13 +127,8 @@ func (w *Wedding) ReadRemarks(key string, upTo uint64, now time.Time) {
 	}
 }
 
-func (w *Wedding) unread() (n int) {
-	for _, r := range w.Remarks {
-		if r.Read.IsZero() {
-			n++
-		}
-	}
-	return n
+func (w *Wedding) unread() int {
+	return len(collect.Filter(w.Remarks, func(r *Remark) bool { return r.Read.IsZero() }))
 }
 
 // addRemarks adds the remarks of a row's person.
@@ -171,7 +155,7 @@ func (w *Wedding) RemarkRows(rows []Row) (all []Row) {
 			continue
 		}
 		row := Row{ID: "former." + hash(r.Person), Kind: KindPerson, Name: cmp.Or(r.By, "A former recipient"), Person: r.Person}
-		if p := w.participantWithKey(r.Person); p != nil {
+		if p := w.known(r.isBy); p != nil {
 			row.ID, row.Name = p.ID, p.ID+" (removed)"
 		}
 		w.addRemarks(&row)

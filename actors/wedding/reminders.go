@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // ErrUnreachable means that a participant has no working address.
@@ -83,11 +84,9 @@ func (w *Wedding) chase(key string) *Chase {
 
 // Undelivered notes that a message did not reach a person at an address, so that the next one is tried immediately.
 func (w *Wedding) Undelivered(key string, a Address) {
-	if len(w.ParticipantsOf(key)) == 0 {
-		return
-	}
-	if c := w.chase(key); !slices.Contains(c.Failed, a) {
-		c.Failed = append(c.Failed, a)
+	if len(w.ParticipantsOf(key)) > 0 {
+		c := w.chase(key)
+		c.Failed = collect.AppendNew(c.Failed, a)
 	}
 }
 
@@ -107,24 +106,21 @@ func (w *Wedding) ReminderLost(to Address, reason string, now time.Time) {
 func (w *Wedding) Remind(dir Directory, policy Reminders, now time.Time) (next time.Time) {
 	w.announceDue(now)
 	if !policy.Enabled || w.Recovery.Gap != nil || w.Private != nil || w.Over(now) || w.Start().IsZero() && !w.deadline().After(now) {
-		for _, p := range w.People {
-			if p.Chase != nil {
-				p.Chase.Next = time.Time{}
-			}
-		}
+		w.suspendReminders()
 		return time.Time{}
 	}
-	seen := map[string]bool{}
-	for _, p := range w.Active() {
-		if seen[p.PersonKey()] {
-			continue
-		}
-		seen[p.PersonKey()] = true
-		if at := w.remind(w.personRow(dir, p), policy, now); !at.IsZero() && (next.IsZero() || at.Before(next)) {
-			next = at
-		}
+	for _, p := range w.firstRoles() {
+		next = earlier(next, w.remind(w.personRow(dir, p), policy, now))
 	}
 	return next
+}
+
+func (w *Wedding) suspendReminders() {
+	for _, p := range w.People {
+		if p.Chase != nil {
+			p.Chase.Next = time.Time{}
+		}
+	}
 }
 
 // deadline returns the start or, for a postponed wedding, the start that some may still expect.
@@ -149,13 +145,11 @@ func (w *Wedding) callDeadline(key string, policy Reminders, since time.Time) ti
 
 // personRow returns a participant's row, with the contact methods of all the person's roles.
 func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
-	roles, phone := w.ParticipantsOf(p.PersonKey()), p.Phone
+	roles, person := w.ParticipantsOf(p.PersonKey()), *p
 	for _, role := range roles {
-		phone = cmp.Or(phone, role.Phone)
+		person.Phone = cmp.Or(person.Phone, role.Phone)
 	}
 	methods := w.methodsOf(dir, roles)
-	person := *p
-	person.Phone = phone
 	row := w.participantRow(dir, Completed(dir, &person, methods), methods, w.roster())
 	return &row
 }
@@ -206,8 +200,9 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 	return c.Next
 }
 
+// earlier returns the earlier of two times. A zero time means never.
 func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a
@@ -236,18 +231,9 @@ func (w *Wedding) remindersLeft(c *Chase, usable []Method, policy Reminders) int
 	if len(usable) == 0 {
 		return 0
 	}
-	left, untried := policy.Count, 0
-	for _, a := range c.Used {
-		if hasMethod(usable, a) {
-			left--
-		}
-	}
-	for _, m := range usable {
-		if w.uses(m.Address, c) == 0 {
-			untried++
-		}
-	}
-	return max(left, untried)
+	arrived := collect.Filter(c.Used, func(a Address) bool { return hasMethod(usable, a) })
+	untried := collect.Filter(usable, func(m Method) bool { return w.uses(m.Address, c) == 0 })
+	return max(policy.Count-len(arrived), len(untried))
 }
 
 // wentAstray reports whether the last message to a person is known not to have arrived.
@@ -283,14 +269,10 @@ func usableMethods(all []Method, failed []Address) []Method {
 }
 
 // uses weighs the messages to an address: the change itself counts as one, and a reminder as two.
-func (w *Wedding) uses(a Address, c *Chase) (n int) {
+func (w *Wedding) uses(a Address, c *Chase) int {
+	n := 2 * len(collect.Filter(c.Used, func(used Address) bool { return used == a }))
 	if w.carries(a) {
 		n++
-	}
-	for _, used := range c.Used {
-		if used == a {
-			n += 2
-		}
 	}
 	return n
 }

@@ -7,23 +7,19 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Roster returns copies of the participants, for [Wedding.TellRemoved].
-func (w *Wedding) Roster() (all []Participant) {
-	for _, p := range w.Active() {
-		all = append(all, *p)
-	}
-	return all
+func (w *Wedding) Roster() []Participant {
+	return collect.Map(w.Active(), func(p *Participant) Participant { return *p })
 }
 
 // TellRemoved adds a notice for each address and system that knows about the wedding, of the people on an earlier roster
 // who have left. notify, unless it is nil, replaces their Participant.Notify.
 func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool, now time.Time) {
 	for _, p := range earlier {
-		if notify != nil {
-			p.Notify = notify
-		}
+		p.Notify = cmp.Or(notify, p.Notify)
 		tells := w.keeps(&p) && !w.Over(now) && w.Status() != Cancelled // a calendar loses its entry in any case
 		if w.ParticipantOf(p.Owner) != nil || !tells && !w.hasCalendar(&p) {
 			continue

@@ -1,11 +1,13 @@
 package wedding
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Unchecked reports whether a release without kinds of IDs may have merged other weddings into this one.
@@ -30,12 +32,9 @@ type Sighting struct {
 
 // Sighting returns what [Wedding.PlanRepair] needs to know of a statement.
 func (s *Statement) Sighting() Sighting {
-	seen := Sighting{Names: s.Named(), Seq: s.Stamp.Seq, Channel: s.Channel}
+	seen := Sighting{Names: s.Named(), Seq: s.Stamp.Seq, Channel: s.Channel, Couple: s.coupleName()}
 	if s.Author != nil {
 		seen.Names = seen.Names[:1]
-	}
-	if at := slices.IndexFunc(s.Facts, func(f event.Fact) bool { return f.Name == FactCouple }); at >= 0 {
-		seen.Couple = s.Facts[at].Value
 	}
 	return seen
 }
@@ -107,10 +106,8 @@ func (w *Wedding) PlanRepair(seen []Sighting, pairs Pairs) Repair {
 
 // foreignNames returns the first names of the events that are about other weddings.
 func (w *Wedding) foreignNames(own []event.WeddingName, seen []Sighting, pairs Pairs) map[event.WeddingName]bool {
-	couple := w.Facts[FactCouple].Current().Value
-	if at := slices.IndexFunc(seen, func(s Sighting) bool { return s.Couple != "" && slices.Contains(own, s.Names[0]) }); at >= 0 {
-		couple = seen[at].Couple
-	}
+	first := collect.First(seen, func(s Sighting) bool { return s.Couple != "" && slices.Contains(own, s.Names[0]) })
+	couple := cmp.Or(first.Couple, w.Facts[FactCouple].Current().Value)
 	foreign := map[event.WeddingName]bool{}
 	for _, s := range seen {
 		n := s.Names[0]
@@ -152,9 +149,7 @@ func (r *Repair) owns(id string) bool {
 // addOther notes an event that is about another wedding.
 func (r *Repair) addOther(w *Wedding, s Sighting, pairs Pairs) {
 	r.Events, r.Replay = append(r.Events, s.Seq), append(r.Replay, s.Seq)
-	if !slices.Contains(r.Channels, s.Channel) {
-		r.Channels = append(r.Channels, s.Channel)
-	}
+	r.Channels = collect.AppendNew(r.Channels, s.Channel)
 	names := s.Names
 	if pair := pairs[names[0]]; len(names) == 1 && pair != nil {
 		names = pair
@@ -207,10 +202,8 @@ const mixedDetail = "Before the upgrade, this wedding may have been merged with 
 
 // Statements returns the statements that flag the other weddings and give them their names. They must be applied after
 // all records have been repaired.
-func (r *Repair) Statements(now time.Time) (all []*Statement) {
-	for _, names := range r.Others {
-		all = append(all, mixedStatement(names, now))
-	}
+func (r *Repair) Statements(now time.Time) []*Statement {
+	all := collect.Map(r.Others, func(names []event.WeddingName) *Statement { return mixedStatement(names, now) })
 	if r.Neighbor != nil {
 		all = append(all, namingStatement(r.Neighbor, now))
 	}
@@ -218,11 +211,8 @@ func (r *Repair) Statements(now time.Time) (all []*Statement) {
 }
 
 func namingStatement(names []event.WeddingName, now time.Time) *Statement {
-	s := &Statement{Names: names, Stamp: stampAt(now), Source: "upgrade"}
-	for _, n := range names {
-		s.IDs = append(s.IDs, n.ID)
-	}
-	return s
+	ids := collect.Map(names, func(n event.WeddingName) string { return n.ID })
+	return &Statement{IDs: ids, Names: names, Stamp: stampAt(now), Source: "upgrade"}
 }
 
 func mixedStatement(names []event.WeddingName, now time.Time) *Statement {

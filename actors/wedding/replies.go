@@ -5,14 +5,13 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // noteSequence remembers the Sequence of the current version.
 func (w *Wedding) noteSequence() {
-	if w.Sequences == nil {
-		w.Sequences = map[uint64]int{}
-	}
-	w.Sequences[w.Version] = w.Sequence
+	collect.Put(&w.Sequences, w.Version, w.Sequence)
 	maps.DeleteFunc(w.Sequences, func(version uint64, _ int) bool { return version+historyKept <= w.Version })
 }
 

@@ -82,11 +82,7 @@ func (w *Wedding) awaitReview(gap Gap) {
 		}
 	}
 	w.Recovery.Gap = &gap
-	for _, p := range w.People {
-		if p.Chase != nil {
-			p.Chase.Next = time.Time{}
-		}
-	}
+	w.suspendReminders()
 }
 
 // OnOrAfter reports whether the wedding's date is unknown, or at most one day before the date of t in UTC. The day

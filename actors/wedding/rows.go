@@ -211,12 +211,10 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 	if r.To != "" {
 		row.ID += "." + hash(r.To)
 	}
+	var involved *Participant
 	if p != nil {
 		row.Participant, row.Role = p.ID, p.Role
-	}
-	var involved *Participant
-	if p != nil { // a booking is a matter for the person
-		involved = &Participant{Owner: p.Owner, Channels: p.Channels, Notify: p.Notify}
+		involved = &Participant{Owner: p.Owner, Channels: p.Channels, Notify: p.Notify} // a booking is a matter for the person
 	}
 	w.fill(&row, all.facts, []*Recipient{w.at(m)}, involved)
 	if m.Unreachable != "" {

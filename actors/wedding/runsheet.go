@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // RunSheet is a wedding's schedule as the API presents it.
@@ -65,9 +66,7 @@ func (w *Wedding) RunSheet(owner Owner) (sheet RunSheet) {
 			if len(owner) > 0 && owner.Couple() == "" && !slices.ContainsFunc(roles, func(p *Participant) bool { return p.ID == participant }) {
 				participant = Others
 			}
-			if !slices.Contains(item.Participants, participant) {
-				item.Participants = append(item.Participants, participant)
-			}
+			item.Participants = collect.AppendNew(item.Participants, participant)
 		}
 		sheet.Items = append(sheet.Items, item)
 	}

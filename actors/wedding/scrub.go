@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Mention is a part of a wedding's record that names a person or another couple.
@@ -75,9 +76,7 @@ func (s *scrubber) finds(as, text string) bool {
 	if !s.who.In(text) && (declared(as).Type != fact.List || !s.who.InJSON([]byte(text))) {
 		return false
 	}
-	if m := (Mention{s.wedding, as, text}); !slices.Contains(s.found, m) {
-		s.found = append(s.found, m)
-	}
+	s.found = collect.AppendNew(s.found, Mention{s.wedding, as, text})
 	return true
 }
 

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // A system holds the whole schedule, but a person holds and confirms only the items that concern her. Her value of FactSchedule
@@ -47,10 +49,7 @@ func (w *Wedding) sheetOf(key string) *Sheet {
 	if w.Sheets == nil {
 		return nil
 	}
-	if sheet := w.Sheets.People[key]; sheet != nil {
-		return sheet
-	}
-	return w.Sheets.People[""]
+	return cmp.Or(w.Sheets.People[key], w.Sheets.People[""])
 }
 
 func keyOf(roles []*Participant) string {
@@ -147,17 +146,11 @@ func (w *Wedding) noteSheets(version uint64, now time.Time) (changed bool) {
 		return false
 	}
 	w.fact(FactSchedule) // recipients hold the items under this name
-	p, old := w.plan(), w.Sheets
-	if old == nil {
-		old = &Sheets{}
-	}
+	p, old := w.plan(), cmp.Or(w.Sheets, &Sheets{})
 	s := &Sheets{At: old.At, Basis: basis, List: short(FactSchedule, w.List()), Itemized: p.itemized, People: map[string]*Sheet{}, Digests: map[string]string{}}
 	maps.Copy(s.Digests, old.Digests)
 	changed = s.List != old.List
-	keys, shared := []string{""}, p.digest((*slot).forEverybody)
-	for _, participant := range w.Active() {
-		keys = append(keys, participant.PersonKey())
-	}
+	keys, shared := append(collect.Map(w.Active(), (*Participant).PersonKey), ""), p.digest((*slot).forEverybody)
 	for _, key := range slices.Compact(slices.Sorted(slices.Values(keys))) {
 		roles, sheet := w.ParticipantsOf(key), &Sheet{}
 		value := SheetValue{s.valueFor(p, shared, roles), version}
@@ -206,9 +199,7 @@ func (s *Sheets) noteDays(p *plan, sheet *Sheet, roles []*Participant) {
 	days, ceremony := p.workDays(roles), p.find(Ceremony)
 	sheet.Apart = len(days) > 0 && ceremony != nil && !ceremony.concerns(roles)
 	for _, day := range days {
-		if !slices.Contains(sheet.Days, day.Day) {
-			sheet.Days = append(sheet.Days, day.Day)
-		}
+		sheet.Days = collect.AppendNew(sheet.Days, day.Day)
 		if date := p.date(day.Day); day.Day != 0 && !slices.Contains(s.Days, date) {
 			s.Days = append(s.Days, date)
 		}

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -13,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Statement is what one event says about a wedding.
@@ -61,6 +63,11 @@ func (s *Statement) Named() []event.WeddingName {
 
 // IsEmpty reports whether the statement says nothing about any fact.
 func (s *Statement) IsEmpty() bool { return len(s.Facts)+len(s.Proposed)+len(s.Problems) == 0 }
+
+// coupleName returns the couple's name if the statement has it, and otherwise "".
+func (s *Statement) coupleName() string {
+	return collect.First(s.Facts, func(f event.Fact) bool { return f.Name == FactCouple }).Value
+}
 
 func (s *Statement) repeats(fact string) bool { return slices.Contains(s.Repeated, fact) }
 
@@ -172,10 +179,7 @@ func (s *Statement) readStatus(eventType string, payload map[string]json.RawMess
 func (s *Statement) bookingFact(payload map[string]json.RawMessage) string {
 	id, _ := fact.Text.Read(payload["bookingId"])
 	delete(payload, "bookingId")
-	if id == "" {
-		id = s.booker().String()
-	}
-	return BookingPrefix + id
+	return BookingPrefix + cmp.Or(id, s.booker().String())
 }
 
 // booker returns the supplier whose booking the event is about, or nil if that is unknown.
@@ -197,10 +201,8 @@ func (s *Statement) readField(f *fact.Declaration, payload map[string]json.RawMe
 	}
 	value, err := f.Type.Read(raw)
 	if err != nil {
-		if s.Problems == nil {
-			s.Problems = map[string]string{}
-		}
-		s.Problems[f.Name], s.Keep = fmt.Sprintf("%s %.80s %v", f.Field, raw, err), true
+		collect.Put(&s.Problems, f.Name, fmt.Sprintf("%s %.80s %v", f.Field, raw, err))
+		s.Keep = true
 		return
 	}
 	if value != "" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Update is a message that no event was routed for. It closes the gap between a recipient and the wedding.
@@ -40,16 +41,12 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	if !w.updates() || w.Over(now) {
 		return time.Time{}
 	}
-	settled, delayed, seen := w.Changed.Add(settleFor), w.delayedAt(), map[string]bool{}
+	settled, delayed := w.Changed.Add(settleFor), w.delayedAt()
 	if !delayed.IsZero() {
 		settled = delayed.Add(delayWait)
 	}
-	for _, p := range w.Active() {
+	for _, p := range w.firstRoles() {
 		key := p.PersonKey()
-		if seen[key] {
-			continue
-		}
-		seen[key] = true
 		roles, how := w.ParticipantsOf(key), onlyImplied
 		waits := now.Before(settled) && p.Joined.Before(w.Changed)
 		switch {
@@ -338,9 +335,7 @@ func (w *Wedding) Redo(to Address, c event.Content, now time.Time) (Notice, bool
 	if len(r.Holds) == 0 {
 		u.Occasion = event.Introduction
 	}
-	for _, f := range c.Facts {
-		u.Facts = append(u.Facts, f.Name)
-	}
+	u.Facts = collect.Map(c.Facts, func(f event.Fact) string { return f.Name })
 	n := Notice{Kind: NoticeUpdate, To: to, At: now, Update: u}
 	if p != nil {
 		n.Person = p.PersonKey()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Errors that operations on a wedding return.
@@ -315,12 +316,9 @@ func stampAt(now time.Time) event.Stamp {
 }
 
 func addChannels(all []string, more ...string) []string {
-	for _, channel := range more {
-		if len(all) < maxWeddingChannels && !slices.Contains(all, channel) {
-			all = append(all, channel)
-		}
-	}
-	return all
+	room := max(len(all), maxWeddingChannels)
+	all = collect.AppendNew(all, more...)
+	return all[:min(len(all), room)]
 }
 
 // Summary returns the wedding's facts for a message about the event with the given statement.
