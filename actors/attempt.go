@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/tracing"
@@ -235,14 +236,12 @@ func (s *System) encodeLate(ctx context.Context, d *event.Delivery) (*event.Deli
 // foreignChannelOwner returns the owner of the channel that a call would publish on, if that is not the integration's owner.
 // The check is needed because the publisher of an event controls the values in the channel template.
 func (s *System) foreignChannelOwner(d *event.Delivery, call *event.Call) string {
-	if call.Event == nil {
-		return ""
+	if call.Event != nil {
+		if entry, ok := s.cfg.Registry.Lookup(d.Integration); ok {
+			return s.cfg.Registry.OtherChannel(call.Event.Channel, &entry.Integration, nil)
+		}
 	}
-	entry, ok := s.cfg.Registry.Lookup(d.Integration)
-	if !ok {
-		return ""
-	}
-	return s.cfg.Registry.OtherChannel(call.Event.Channel, &entry.Integration, nil)
+	return ""
 }
 
 // maxSkew is the clock difference from the vendor at which a rejection is blamed on this node's clock. Receivers
@@ -296,11 +295,9 @@ func (in *integration) blockedRecipients(d *event.Delivery) (who []string, all b
 	if len(recipients) < 2 {
 		return nil, false
 	}
-	for _, r := range recipients {
-		if in.inbox.HasLane((&event.Delivery{Channel: d.Channel, Recipient: r}).Lane()) {
-			who = append(who, r)
-		}
-	}
+	who = collect.Filter(recipients, func(r string) bool {
+		return in.inbox.HasLane((&event.Delivery{Channel: d.Channel, Recipient: r}).Lane())
+	})
 	return who, len(who) == len(recipients)
 }
 
@@ -309,12 +306,11 @@ func (s *System) enqueueUnreached(ctx context.Context, d *event.Delivery, left [
 	if len(left) == 0 {
 		return nil
 	}
-	own := make([]*event.Delivery, len(left))
-	for i, r := range left {
+	own := collect.Map(left, func(r string) *event.Delivery {
 		one := *d
 		one.ID, one.Recipient, one.Queued, one.Sequenced = event.AddressedID(d.ID, r), r, 0, false
-		own[i] = &one
-	}
+		return &one
+	})
 	return s.persist(ctx, "queuing a delivery to each recipient that was not reached", func(ctx context.Context) error {
 		return s.writer.Enqueue(ctx, own...)
 	})

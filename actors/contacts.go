@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/contacts"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -55,11 +56,7 @@ const adoptRetry = time.Minute
 // adoptContacts creates the contacts for the addresses that earlier releases have stored.
 func (s *System) adoptContacts(ctx context.Context) {
 	for {
-		adopted := 0
-		config, err := s.cfg.Journal.KV(ctx, "config")
-		if err == nil {
-			adopted, err = s.contacts.Adopt(ctx, config.Patient())
-		}
+		adopted, err := s.contacts.Adopt(ctx, s.common.ConfigBucket().Patient())
 		if adopted > 0 {
 			s.log.Info().Int("contacts", adopted).Msg("adopted contacts from an earlier release")
 		}
@@ -67,7 +64,7 @@ func (s *System) adoptContacts(ctx context.Context) {
 			return
 		}
 		s.log.Warn().Err(err).Msg("cannot adopt all contacts from an earlier release; they still get their messages; retrying")
-		if !pause(ctx, adoptRetry) {
+		if !deps.Pause(ctx, adoptRetry) {
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
@@ -221,9 +222,7 @@ func (s *System) awaitSlot(ctx context.Context, tenant, id string) (bool, error)
 	free := make(chan struct{}, 1)
 	for !s.gate.TryAcquireFor(tenant, id, 1) {
 		s.gate.Wait(id, func() { free <- struct{}{} })
-		select {
-		case <-free:
-		case <-ctx.Done():
+		if deps.Await(ctx, free) != nil {
 			limited := s.gate.OwnerLimited(id)
 			s.gate.Leave(id)
 			if !limited {

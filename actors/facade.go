@@ -8,11 +8,34 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
 	"github.com/wedsync/wedsync/actors/internal/resend"
+	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/subscription"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// The arguments and results of the methods in this file.
+type (
+	// Erase selects the data to erase, either a wedding's or a person's.
+	Erase = erasure.Erase
+	// Backfill selects past events to send to an integration again.
+	Backfill = resend.Backfill
+	// BackfillPart is the result of one part of a backfill run.
+	BackfillPart = resend.BackfillPart
+	// BackfillCount is the number of events sent for one channel and event type.
+	BackfillCount = resend.BackfillCount
+	// Progress is the current status of one delivery of an event.
+	Progress = status.Progress
+	// Handler receives an event and the variables that the pattern captured from its channel.
+	Handler = subscription.Handler
+)
+
+// Additional outcomes for a pending delivery and for one whose record has expired.
+const (
+	Waiting = status.Waiting
+	Unknown = status.Unknown
 )
 
 // Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
@@ -23,7 +46,7 @@ import (
 // Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
 // only if matching events are still being published. After an error or a crash, call it again.
 func (s *System) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
-	return s.eraser.Erase(ctx, erasure.Erase(what))
+	return s.eraser.Erase(ctx, what)
 }
 
 // SyncClientProfiles sends client profiles to an integration's vendor. It returns the status of the sync once the
@@ -96,12 +119,7 @@ func Supersedes(newer, older *event.DeadLetter) bool {
 //
 // Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
 func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
-	part, err := s.resend.Backfill(ctx, id, resend.Backfill(b))
-	counts := make([]BackfillCount, len(part.Events))
-	for i, count := range part.Events {
-		counts[i] = BackfillCount(count)
-	}
-	return BackfillPart{Events: counts, Sent: part.Sent, Superseded: part.Superseded, Dead: part.Dead, Next: part.Next}, err
+	return s.resend.Backfill(ctx, id, b)
 }
 
 // Deliver sends an event from the log to one integration, regardless of the mappings. It returns the delivery once
@@ -119,15 +137,7 @@ func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*even
 // It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
 // deliveries to finish.
 func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
-	found, err := s.status.Progress(ctx, events, wait, sees)
-	if found == nil {
-		return nil, err
-	}
-	all := make([]Progress, len(found))
-	for i, p := range found {
-		all[i] = Progress(p)
-	}
-	return all, err
+	return s.status.Progress(ctx, events, wait, sees)
 }
 
 // Live returns the sum of all nodes' statistics for the last hour, and the names of the nodes that did not respond.
@@ -172,5 +182,5 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 // The subscription ends when the system stops or stop is called. stop waits for a running handler, so the handler
 // must not call it.
 func (s *System) Subscribe(pattern string, handler Handler) (stop func(), err error) {
-	return s.subscriptions.Subscribe(pattern, subscription.Handler(handler))
+	return s.subscriptions.Subscribe(pattern, handler)
 }

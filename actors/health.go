@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
@@ -12,7 +11,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -142,18 +143,10 @@ func (in *integration) announce() {
 }
 
 func (s *System) publishHealth(ctx context.Context, h event.Health) error {
-	payload, err := json.Marshal(h)
-	if err != nil {
-		return err
-	}
 	id, err := uuid.NewV7()
-	if err != nil {
-		return err
+	if err == nil {
+		_, err = s.common.Publish(ctx, id.String(), event.HealthChannel+h.Integration, event.HealthChanged, h, h.Since)
 	}
-	_, err = s.cfg.Journal.Append(ctx, &event.Event{
-		V: event.Version, ID: id.String(), Channel: event.HealthChannel + h.Integration, Type: event.HealthChanged,
-		Payload: payload, OccurredAt: h.Since, AcceptedAt: h.Since, Source: event.SystemSource, CorrelationID: id.String(),
-	})
 	return err
 }
 
@@ -178,11 +171,8 @@ func (s *System) heldCounts(ctx context.Context, integration string) map[string]
 }
 
 // inbox returns the status of an integration's recent webhooks, or nil if there is none.
-func (s *System) inbox(ctx context.Context, integration string) (box *event.Inbox) {
-	bucket, err := s.cfg.Journal.KV(ctx, "seen")
-	if err == nil {
-		box, err = registry.Inboxes{Bucket: bucket}.Get(ctx, integration)
-	}
+func (s *System) inbox(ctx context.Context, integration string) *event.Inbox {
+	box, err := registry.Inboxes{Bucket: s.common.Seen()}.Get(ctx, integration)
 	if err != nil && ctx.Err() == nil {
 		s.log.Warn().Err(err).Msg("cannot read the status of recent webhooks; health reports omit it")
 	}
@@ -206,8 +196,8 @@ func (s *System) idleHealth(in *event.Integration) event.Health {
 }
 
 // pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
-func (in *integration) pendingStatus(deliveries []string) pendingStatus {
-	a := pendingStatus{Next: in.inbox.Throttled(), Waiting: in.pending(), Deliveries: map[string]time.Time{}}
+func (in *integration) pendingStatus(deliveries []string) status.Pending {
+	a := status.Pending{Next: in.inbox.Throttled(), Waiting: in.pending(), Deliveries: map[string]time.Time{}}
 	a.Waiting += uint64(max(in.inbox.Unrecorded(), 0)) // otherwise their records would seem to have expired
 	if state, why := in.stateNow(); state != event.Healthy && state != event.Idle {
 		a.Reason = why
@@ -235,33 +225,13 @@ const healthPrefix = "health."
 
 // storeHealth stores an integration's health in the log for its next actor.
 func (s *System) storeHealth(ctx context.Context, h *event.Health) error {
-	bucket, err := s.cfg.Journal.KV(ctx, "seen")
-	if err != nil {
-		return err
-	}
 	if h.State == event.Healthy {
-		return bucket.Delete(ctx, healthPrefix+h.Integration)
+		return s.common.Seen().Delete(ctx, healthPrefix+h.Integration)
 	}
-	data, err := json.Marshal(h)
-	if err == nil {
-		_, err = bucket.Put(ctx, healthPrefix+h.Integration, data)
-	}
-	return err
+	return deps.PutJSON(ctx, s.common.Seen(), healthPrefix+h.Integration, h)
 }
 
-// storedHealth returns the stored health of an integration, or nil if there is none or it cannot be decoded.
-func (s *System) storedHealth(ctx context.Context, id string) (*event.Health, error) {
-	bucket, err := s.cfg.Journal.KV(ctx, "seen")
-	if err != nil {
-		return nil, err
-	}
-	v, err := bucket.Get(ctx, healthPrefix+id)
-	if errors.Is(err, journal.ErrNotFound) {
-		return nil, nil
-	}
-	return readHealth(v.Data), err
-}
-
+// readHealth decodes a stored health. It returns nil if there is none or it cannot be decoded.
 func readHealth(data []byte) *event.Health {
 	h := new(event.Health)
 	if data == nil || json.Unmarshal(data, h) != nil {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -20,7 +20,6 @@ const faultGrace = 500 * time.Millisecond
 // in the log decide which it does own. Only owned shards have an actor.
 type host struct {
 	sys      *System
-	log      zerolog.Logger
 	shards   map[int]*ownership
 	busy     map[int]bool               // the shard is being claimed or released
 	claims   map[int]context.CancelFunc // cancels a claim in progress
@@ -32,9 +31,7 @@ type host struct {
 var _ actor.SupervisorStrategy = (*host)(nil)
 
 func newHost(sys *System) *host {
-	return &host{
-		sys: sys, log: sys.log, shards: map[int]*ownership{}, busy: map[int]bool{}, claims: map[int]context.CancelFunc{},
-	}
+	return &host{sys: sys, shards: map[int]*ownership{}, busy: map[int]bool{}, claims: map[int]context.CancelFunc{}}
 }
 
 // Receive implements actor.Actor.
@@ -72,7 +69,7 @@ func (h *host) reconcile(self *actor.PID) {
 		case mine && o == nil:
 			h.claim(self, shard)
 		case o != nil && o.over():
-			h.log.Warn().Int("shard", shard).Bool("lost", o.lease.Lost()).Msg("stopping the shard's actors; this node will claim the shard again if it is still assigned here")
+			h.sys.log.Warn().Int("shard", shard).Bool("lost", o.lease.Lost()).Msg("stopping the shard's actors; this node will claim the shard again if it is still assigned here")
 			h.end(self, o, time.Now().Add(faultGrace))
 		case o != nil && !mine && h.sys.cfg.Journal.Failed() != nil: // the log has failed, so no work can finish on this node
 			h.end(self, o, time.Now().Add(faultGrace))
@@ -112,9 +109,9 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 			queue.Close()
 		}
 		if wanted.Err() == nil {
-			h.log.Warn().Err(err).Int("shard", shard).Msg("shard takeover failed; retrying")
+			h.sys.log.Warn().Err(err).Int("shard", shard).Msg("shard takeover failed; retrying")
 		}
-		if !pause(wanted, takeOverPause) || lease.Wait(wanted) != nil {
+		if !deps.Pause(wanted, takeOverPause) || lease.Wait(wanted) != nil {
 			h.release(shard, lease)
 			return nil, err
 		}
@@ -145,7 +142,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	o.begin(c.Self(), pid)
 	h.sys.shards[m.shard].Store(pid)
 	c.Send(pid, reload{}) // an actor that has already started may have missed a change
-	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
+	h.sys.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
 	h.reconcile(c.Self())
 }
 
@@ -168,7 +165,7 @@ func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 
 func (h *host) release(shard int, lease *journal.Lease) {
 	if err := lease.Release(context.Background()); err != nil {
-		h.log.Warn().Err(err).Int("shard", shard).Msg("cannot release the shard's lease; it will be released when the log responds, or it will expire")
+		h.sys.log.Warn().Err(err).Int("shard", shard).Msg("cannot release the shard's lease; it will be released when the log responds, or it will expire")
 	}
 }
 

@@ -121,7 +121,8 @@ func (in *integration) sync(op core.Sync) {
 		var health *event.Health
 		result, err := in.store.Sync(ctx, op)
 		if first && err == nil {
-			health, _ = in.sys.storedHealth(ctx, in.id) // without it, the next call shows the vendor's health
+			stored, _ := in.sys.common.Seen().Get(ctx, healthPrefix+in.id) // without it, the next call shows the vendor's health
+			health = readHealth(stored.Data)
 			retries, err = in.store.Retries(ctx)
 		}
 		if err != nil {
@@ -160,4 +161,4 @@ func (in *integration) onceReady(do func()) {
 
 // wake notifies an integration's actor, on any node, that a client has added deliveries to the log, so that no later
 // event passes them. If the request fails, the actor is starting elsewhere and will look for them.
-func (s *System) wake(ctx context.Context, id string) { _ = s.command(ctx, id, queueAhead{}) }
+func (s *System) wake(ctx context.Context, id string) { _ = s.command(ctx, id, doQueueAhead) }

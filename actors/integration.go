@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -13,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/peers"
 )
 
 // integration is the actor of one integration. Its Inbox decides the order of its deliveries and when they are stored
@@ -106,42 +108,43 @@ func (in *integration) Receive(c actor.Context) {
 	case reload:
 		in.configure()
 		in.checkTurn()
-	default:
-		in.command(c, m)
+	case command:
+		in.command(m, c.Sender())
+	case survey:
+		in.replyHealth(m.to.add)
+	case askIdle:
+		if in.announce(); in.idle() {
+			c.Send(in.parent, idle{child: in.child, seen: in.child.seen})
+		}
 	}
 	in.proceed()
 }
 
-// command handles requests from admins and the shard.
-func (in *integration) command(c actor.Context, message any) {
-	sender := c.Sender()
+// command handles a request from an admin or a service.
+func (in *integration) command(m command, sender *actor.PID) {
 	respond := func(h event.Health) { in.sys.root.Send(sender, h) }
-	switch m := message.(type) {
-	case getHealth:
+	switch m.Do {
+	case doHealth:
 		in.replyHealth(respond)
 		if in.lastProbe == nil { // so that the next request gets a result
 			in.nextProbe = in.sys.cfg.Now()
 		}
-	case getPendingStatus:
+	case doPendingStatus:
 		in.onceReady(func() { in.sys.root.Send(sender, in.pendingStatus(m.Deliveries)) })
-	case survey:
-		in.replyHealth(m.to.add)
-	case resetBreaker:
+	case doResetBreaker:
 		in.onceReady(func() {
 			in.askAgain()
 			in.step(core.RetryNow{})
 			respond(in.health())
 		})
-	case queueAhead:
+	case doQueueAhead:
 		in.step(core.Look{})
 		respond(in.health())
-	case reinstate:
+	case doReinstate:
 		in.child.suspended.Store(nil)
 		respond(in.health())
-	case askIdle:
-		if in.announce(); in.idle() {
-			c.Send(in.parent, idle{child: in.child, seen: in.child.seen})
-		}
+	default:
+		in.sys.root.Send(sender, fmt.Errorf("%w: %q", peers.ErrUnsupported, m.Do))
 	}
 }
 
@@ -225,8 +228,7 @@ func (in *integration) setLimits(of *event.Integration) {
 	in.limiter = delivery.NewLimiter(limits.PerSecond, max(limits.Burst, 1))
 	in.recipients = nil
 	if limits.PerRecipient > 0 {
-		recipients := delivery.NewKeyedLimiter(time.Duration(limits.PerRecipient), limits.RecipientBurst)
-		in.recipients = &recipients
+		in.recipients = new(delivery.NewKeyedLimiter(time.Duration(limits.PerRecipient), limits.RecipientBurst))
 	}
 }
 
@@ -252,10 +254,8 @@ func (in *integration) resting() (state event.State, why string) {
 
 // over reports whether the integration is deleted or disabled, so that its pending deliveries must be skipped.
 func (in *integration) over() (reason string, over bool) {
-	if state, why := in.resting(); state == event.DisabledState {
-		return why, true
-	}
-	return "", false
+	state, why := in.resting()
+	return why, state == event.DisabledState
 }
 
 // idle reports whether the actor may be stopped. It may not while it has work, or while the vendor is failing.

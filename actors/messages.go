@@ -4,7 +4,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -54,18 +53,23 @@ type (
 	}
 )
 
-// Messages to an integration's actor.
-type (
-	getHealth    struct{}
-	resetBreaker struct{}
-	reinstate    struct{}
-	reload       struct{}
-	// queueAhead reports that a client of the actors has added deliveries to the log.
-	queueAhead struct{}
+// reload makes an integration's actor read its configuration again.
+type reload struct{}
 
-	// getPendingStatus asks when deliveries will next be attempted. The reply, pendingStatus, covers those in memory.
-	getPendingStatus struct{ Deliveries []string }
-	pendingStatus    = status.Pending
+// command is a request to an integration's actor, from any node. The reply is its event.Health, except for doPendingStatus.
+type command struct {
+	Integration string   `json:"integration"`
+	Do          string   `json:"do"`
+	Deliveries  []string `json:"deliveries,omitempty"` // delivery IDs, for doPendingStatus
+}
+
+// The values of command.Do.
+const (
+	doHealth        = "health"
+	doResetBreaker  = "reset-breaker"
+	doReinstate     = "reinstate"
+	doQueueAhead    = "queue-ahead" // a client of the actors has added deliveries to the log
+	doPendingStatus = "awaited"     // the reply is a status.Pending for the deliveries that are in memory
 )
 
 // Messages between the system, the host and the host's workers.

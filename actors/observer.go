@@ -2,12 +2,11 @@ package actors
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -40,18 +39,13 @@ const (
 func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) ActorList {
 	ctx, cancel := context.WithTimeout(ctx, actorsTimeout)
 	defer cancel()
-	lists := make([]ActorList, len(nodes))
-	var all sync.WaitGroup
-	for i, node := range nodes {
-		all.Go(func() {
-			list, err := s.actorsOf(ctx, node, q)
-			if err != nil {
-				list = ActorList{Missing: []MissingNode{{Node: node, Reason: missingReason(err)}}}
-			}
-			lists[i] = list
-		})
-	}
-	all.Wait()
+	var lists []ActorList
+	deps.AskEach(nodes, func(node string) (ActorList, error) { return s.actorsOf(ctx, node, q) }, func(node string, list ActorList, err error) {
+		if err != nil {
+			list = ActorList{Missing: []MissingNode{{Node: node, Reason: missingReason(err)}}}
+		}
+		lists = append(lists, list)
+	})
 	return obs.Merge(q, lists...)
 }
 
@@ -62,7 +56,7 @@ func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list 
 	if s.cfg.Peers == nil {
 		return list, peers.ErrUnreachable
 	}
-	return askPeer[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
+	return deps.Ask[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
 }
 
 // missingReason explains to an admin why a node did not list its actors.
@@ -76,15 +70,6 @@ func missingReason(err error) string {
 		return "it did not respond in time"
 	}
 	return err.Error()
-}
-
-// serveActors lists this node's actors for other nodes.
-func (s *System) serveActors(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q ActorQuery
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
-	return json.Marshal(s.observer.List(s.cfg.Node, q, s.cfg.Now()))
 }
 
 // observe publishes the integration's breaker and backoff to the observer.

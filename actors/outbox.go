@@ -2,10 +2,12 @@ package actors
 
 import (
 	"context"
-	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 )
 
 // step applies an input to the shard's Outbox and carries out the effects.
@@ -37,16 +39,14 @@ func (s *shard) step(input core.OutboxInput) {
 func (s *shard) checkOwner(link core.Link) {
 	to := s.sys.cfg.Journal.ShardOf(link.Integration)
 	waiting, checking := s.bounces[to]
-	if !slices.Contains(waiting, link) {
-		s.bounces[to] = append(waiting, link)
-	}
+	s.bounces[to] = collect.AppendNew(waiting, link)
 	if checking {
 		return
 	}
 	s.work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		pause(ctx, collectBounces)
+		deps.Pause(ctx, collectBounces)
 		old, err := s.sys.cfg.Journal.HasOldOwner(ctx, to)
 		return func() {
 			for _, link := range s.bounces[to] {
@@ -62,10 +62,7 @@ const collectBounces = 10 * time.Millisecond
 
 // standIn writes deliveries to the queue of an integration whose node runs an earlier release.
 func (s *shard) standIn(e core.StandIn) {
-	writes := make([]core.Write, len(e.Deliveries))
-	for i, d := range e.Deliveries {
-		writes[i] = core.Write{Delivery: d, LineUp: true}
-	}
+	writes := collect.Map(e.Deliveries, func(d *event.Delivery) core.Write { return core.Write{Delivery: d, LineUp: true} })
 	s.work(func(ctx context.Context) func() {
 		stored, err := s.sys.syncs.Open(e.Link.Integration, s.own.persist).Store(ctx, writes)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -114,9 +115,7 @@ func (o *ownership) watch() {
 		case o.lease.Valid() && o.lapsed.Swap(false):
 			o.sys.root.Send(o.pid, resume{})
 		}
-		select {
-		case <-changed:
-		case <-o.workers.ctx.Done():
+		if deps.Await(o.workers.ctx, changed) != nil {
 			return
 		}
 	}
@@ -136,7 +135,7 @@ func (o *ownership) feed(pull func() (message any, err error)) {
 			o.sys.root.Send(o.pid, message)
 		default:
 			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot read from the log; retrying")
-			pause(o.pull, time.Second)
+			deps.Pause(o.pull, time.Second)
 		}
 	}
 }
@@ -191,13 +190,11 @@ func (o *ownership) releaseHeld() {
 			remapped = o.sys.cfg.Registry.Remapped()
 		}
 		now := o.sys.cfg.Now()
-		if !pause(o.pull, releaseDelay) || o.lease.Wait(o.pull) != nil {
+		if !deps.Pause(o.pull, releaseDelay) || o.lease.Wait(o.pull) != nil {
 			return
 		}
 		// With an outdated time, a digest that was opened during the wait would seem to come from a wrong clock, and be closed.
-		if later := o.sys.cfg.Now().Add(-releaseDelay); later.After(now) {
-			now = later
-		}
+		now = later(now, o.sys.cfg.Now().Add(-releaseDelay))
 		while, end := o.lease.Context(o.pull)
 		joiner := reminders.Joiner{Joiner: admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer}, Dispatcher: o.sys.reminders}
 		next, err := release(while, now, joiner)
@@ -209,19 +206,9 @@ func (o *ownership) releaseHeld() {
 			due.Reset(next.Sub(o.sys.cfg.Now()))
 		case o.pull.Err() == nil:
 			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
-			pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
+			deps.Pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
 			due.Reset(0)
 		}
-	}
-}
-
-// pause waits for d. It returns false if ctx is done first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -264,7 +251,7 @@ func (o *ownership) await(ctx context.Context, done func() bool) bool {
 		if o.lease.Valid() {
 			valid = time.Now()
 		}
-		if o.over() || time.Since(valid) > leaseGrace || !pause(ctx, handoverPoll) {
+		if o.over() || time.Since(valid) > leaseGrace || !deps.Pause(ctx, handoverPoll) {
 			return false
 		}
 	}

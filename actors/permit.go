@@ -131,10 +131,6 @@ func (in *integration) returnPermit() {
 }
 
 // Spending returns the accounts that are near their daily ceiling, or have reached it.
-func (s *System) Spending(ctx context.Context) (all []alerts.Spending, err error) {
-	near, err := s.accounts.NearCeiling(ctx)
-	for _, u := range near {
-		all = append(all, alerts.Spending{Account: u.Account.ID, Limit: u.Account.Limits.PerDay, Sent: u.Sent, Refused: u.Refused})
-	}
-	return all, err
+func (s *System) Spending(ctx context.Context) ([]alerts.Spending, error) {
+	return s.accounts.NearCeiling(ctx)
 }

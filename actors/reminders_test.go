@@ -192,6 +192,21 @@ func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 	}
 }
 
+// The clock runs, so the time at which the quiet hours are checked is later than the time of the step.
+func TestReminderIsSentOutsideQuietHours(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{Enabled: true})
+	c.clock.set(t, "2027-06-05T09:00:00+02:00")
+	c.clock.run()
+	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})
+	c.change("c1", "15:00")
+	c.elapse("c1", 0)
+	c.florist("c1", reminded(1))
+	if text, _ := c.mailed(2); !strings.Contains(text, "Reminder") {
+		t.Errorf("the reminder is %s", text)
+	}
+}
+
 // A decline reaches the planner at night and with reminders off, and nobody else.
 func TestDeclineReachesOnlyThePlanner(t *testing.T) {
 	t.Parallel()

@@ -23,6 +23,7 @@ import (
 
 // services are the parts of a System that are not actors. None of them imports this package.
 type services struct {
+	common *deps.Common
 	// The actors call these.
 	erased    *erasure.List
 	shares    *quota.Shares
@@ -53,7 +54,7 @@ func (s *System) wireServices() {
 		Node: cfg.Node, Journal: cfg.Journal, Registry: cfg.Registry, Router: s.router, Now: cfg.Now, Log: s.log,
 		Peers: cfg.Peers, OtherNodes: s.otherNodes,
 	}
-	s.erased = new(erasure.List)
+	s.common, s.erased = common, new(erasure.List)
 	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
 	s.weddings = &weddings.Service{
@@ -80,9 +81,8 @@ func (s *System) wireServices() {
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased, Calendars: s.calendars.Erase}
 	s.reminders = reminders.New(reminders.Config{
 		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
-		Owns:   func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
-		Busy:   s.throttle.Busy,
-		Record: reminders.Recorder(s.weddings),
+		Owns: func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
+		Busy: s.throttle.Busy,
 	})
 	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
 	s.weddings.Correct = s.resend.Correct
@@ -96,7 +96,6 @@ func (s *System) wireServices() {
 
 // askPending asks an integration's actor when it will next attempt the deliveries.
 func (s *System) askPending(ctx context.Context, id string, deliveries []string) (status.Pending, bool) {
-	answer, err := s.ask(ctx, id, getPendingStatus{deliveries})
-	pending, ok := answer.(status.Pending)
-	return pending, ok && err == nil
+	pending, err := ask[status.Pending](ctx, s, command{Integration: id, Do: doPendingStatus, Deliveries: deliveries})
+	return pending, err == nil
 }

@@ -2,13 +2,14 @@ package actors
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -50,38 +51,31 @@ func (s *System) survey(ctx context.Context, r healthsRequest) *surveyResult {
 		owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(id))
 		byOwner[owner] = append(byOwner[owner], id)
 	}
-	var mu sync.Mutex
-	var all sync.WaitGroup
-	for _, node := range s.otherNodes() {
+	nodes := collect.Filter(s.otherNodes(), func(node string) bool { return r.IDs == nil || byOwner[node] != nil })
+	deps.AskEach(nodes, func(node string) ([]healthsResponse, error) {
 		own := r
-		if own.IDs = byOwner[node]; r.IDs != nil && own.IDs == nil {
-			continue
+		own.IDs = byOwner[node]
+		return s.healthsOf(ctx, node, own)
+	}, func(node string, pages []healthsResponse, err error) {
+		for _, page := range pages {
+			for _, h := range page.Healths {
+				found.live[h.Integration] = h
+			}
+			maps.Copy(found.held, page.Held)
+			found.lacksHeld = found.lacksHeld || r.Held && page.Held == nil
 		}
-		all.Go(func() {
-			pages, err := s.healthsOf(ctx, node, own)
-			mu.Lock()
-			defer mu.Unlock()
-			for _, page := range pages {
-				for _, h := range page.Healths {
-					found.live[h.Integration] = h
-				}
-				maps.Copy(found.held, page.Held)
-				found.lacksHeld = found.lacksHeld || r.Held && page.Held == nil
-			}
-			if err != nil {
-				found.silent[node], found.lacksHeld = true, r.Held
-				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not report the health of its integrations; their state is unknown")
-			}
-		})
-	}
-	all.Wait()
+		if err != nil {
+			found.silent[node], found.lacksHeld = true, r.Held
+			s.log.Warn().Err(err).Str("peer", node).Msg("a node did not report the health of its integrations; their state is unknown")
+		}
+	})
 	return found
 }
 
 // healthsOf fetches the reports of a node. On an error, it also returns the pages received so far.
 func (s *System) healthsOf(ctx context.Context, node string, r healthsRequest) (pages []healthsResponse, err error) {
 	for {
-		a, err := askPeer[healthsResponse](ctx, s.cfg.Peers, node, kindHealths, r)
+		a, err := deps.Ask[healthsResponse](ctx, s.cfg.Peers, node, kindHealths, r)
 		if err != nil {
 			return pages, err
 		}
@@ -96,11 +90,7 @@ func (s *System) healthsOf(ctx context.Context, node string, r healthsRequest) (
 }
 
 // serveHealths returns one page of this node's reports to another node.
-func (s *System) serveHealths(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	var r healthsRequest
-	if err := json.Unmarshal(body, &r); err != nil {
-		return nil, err
-	}
+func (s *System) serveHealths(ctx context.Context, r healthsRequest) (healthsResponse, error) {
 	live, held := s.reportsHere(ctx, r)
 	ids := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(held))
 	ids = slices.DeleteFunc(ids, func(id string) bool { return id <= r.After })
@@ -116,7 +106,7 @@ func (s *System) serveHealths(ctx context.Context, _ string, body []byte) ([]byt
 		}
 		a.Last = id
 	}
-	return json.Marshal(a)
+	return a, nil
 }
 
 // reportsHere returns the requested reports and counts of this node's shards.

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
@@ -147,9 +148,8 @@ func (s *System) Stop(ctx context.Context) error {
 	if err != nil {
 		err = fmt.Errorf("actors: shard handover timed out; the remaining work resumes when the leases expire: %w", err)
 	}
-	done, cancel := context.WithCancel(context.Background())
-	cancel()
-	s.workers.finish(done)
+	s.workers.cancel()
+	s.workers.finish(ctx)
 	_ = s.root.StopFuture(s.host).Wait()
 	s.actors.Shutdown()
 	s.goroutines.Stop()
@@ -182,23 +182,19 @@ func (s *System) InFlight() int { return s.gate.InUse() }
 
 // ResetBreaker closes the integration's circuit breaker, so that its pending deliveries are retried immediately.
 func (s *System) ResetBreaker(ctx context.Context, id string) error {
-	return s.command(ctx, id, resetBreaker{})
+	return s.command(ctx, id, doResetBreaker)
 }
 
 // Reinstate resumes a suspended integration.
 func (s *System) Reinstate(ctx context.Context, id string) error {
-	return s.command(ctx, id, reinstate{})
+	return s.command(ctx, id, doReinstate)
 }
 
 // Health returns the health of an integration, including its held deliveries and recent webhooks.
 func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
-	answer, err := s.ask(ctx, id, getHealth{})
+	h, err := ask[event.Health](ctx, s, command{Integration: id, Do: doHealth})
 	if err != nil {
 		return event.Health{}, err
-	}
-	h, ok := answer.(event.Health)
-	if !ok {
-		return event.Health{}, fmt.Errorf("actors: integration %s returned an unexpected %T", id, answer)
 	}
 	held := s.heldCounts(ctx, id)[id]
 	h.AddHeld(held.Count, held.Next)
@@ -207,49 +203,48 @@ func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	return s.withUnsent(ctx, []event.Health{h})[0], nil
 }
 
-func (s *System) command(ctx context.Context, id string, message any) error {
-	_, err := s.ask(ctx, id, message)
+func (s *System) command(ctx context.Context, id, do string) error {
+	_, err := ask[any](ctx, s, command{Integration: id, Do: do})
 	return err
 }
 
 // ask sends a command to an integration's actor on any node, and starts the actor if necessary. It waits for the
 // reply until ctx is done or askTimeout has passed, because a message to a stopping actor is lost. It retries while
 // the shard is moving to another node, so commands must be idempotent.
-func (s *System) ask(ctx context.Context, id string, message any) (any, error) {
-	if _, ok := s.cfg.Registry.Lookup(id); !ok {
-		return nil, fmt.Errorf("%w: %q", ErrUnknown, id)
+func ask[T any](ctx context.Context, s *System, m command) (answer T, err error) {
+	if _, ok := s.cfg.Registry.Lookup(m.Integration); !ok {
+		return answer, fmt.Errorf("%w: %q", ErrUnknown, m.Integration)
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	for {
-		answer, err := s.askHere(ctx, id, message)
-		if s.cfg.Peers == nil {
-			return answer, err
+		answer, err = askHere[T](ctx, s, m)
+		if errors.Is(err, ErrNotOwned) && s.cfg.Peers != nil {
+			answer, err = askRemote[T](ctx, s, m)
 		}
-		if errors.Is(err, ErrNotOwned) {
-			answer, err = s.askRemote(ctx, id, message)
-		}
-		if !errors.Is(err, ErrNotOwned) || !pause(ctx, movePause) {
+		if !errors.Is(err, ErrNotOwned) || s.cfg.Peers == nil || !deps.Pause(ctx, movePause) {
 			return answer, err
 		}
 	}
 }
 
 // askHere is like ask, but returns ErrNotOwned unless this node owns the integration's shard.
-func (s *System) askHere(ctx context.Context, id string, message any) (any, error) {
-	pid := s.shardOf(id)
+func askHere[T any](ctx context.Context, s *System, m command) (answer T, err error) {
+	pid := s.shardOf(m.Integration)
 	if pid == nil {
-		return nil, ErrNotOwned
+		return answer, ErrNotOwned
 	}
 	limit := askTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline))
 	}
-	answer, err := s.root.RequestFuture(pid, toIntegration{id, message}, limit).Result()
+	reply, err := s.root.RequestFuture(pid, toIntegration{m.Integration, m}, limit).Result()
 	if err != nil {
-		return nil, fmt.Errorf("actors: integration %s did not respond: %w", id, err)
+		return answer, fmt.Errorf("actors: integration %s did not respond: %w", m.Integration, err)
 	}
-	return answer, nil
+	answer, _ = reply.(T) // the reply has the type that belongs to the command, unless it is an error
+	err, _ = reply.(error)
+	return answer, err
 }
 
 func (s *System) shardOf(id string) *actor.PID {

@@ -10,6 +10,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -136,13 +138,10 @@ func (w *weddingActor) flush() {
 
 // process handles the requests whose senders are still waiting.
 func (w *weddingActor) process(requests []weddingRequest) {
-	requests = slices.DeleteFunc(requests, func(r weddingRequest) bool { return isClosed(r.cancelled) })
+	requests = slices.DeleteFunc(requests, func(r weddingRequest) bool { return deps.IsClosed(r.cancelled) })
 	w.busy = true
 	w.work(func(ctx context.Context) func() {
-		commands := make([]*weddings.Command, len(requests))
-		for i, r := range requests {
-			commands[i] = r.command
-		}
+		commands := collect.Map(requests, func(r weddingRequest) *weddings.Command { return r.command })
 		results, err := make([]weddings.Result, len(commands)), weddings.ErrNoActor
 		if w.own.mayAct() {
 			results, err = w.keeper.Process(ctx, commands)
@@ -159,15 +158,6 @@ func (w *weddingActor) process(requests []weddingRequest) {
 		}
 		return func() { w.busy = false }
 	})
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 // kindWedding is the kind of the request that carries a command to a wedding's actor on another node.

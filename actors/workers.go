@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -54,39 +56,32 @@ func (w *workers) finish(ctx context.Context) {
 // credit limits the number of items between the log and the actors that process them. Only one goroutine may take
 // credit, but any may give it back.
 type credit struct {
-	mu    sync.Mutex
-	free  int
+	free  atomic.Int64
 	given chan struct{} // signaled when credit is given back
 }
 
-func newCredit(n int) *credit { return &credit{free: n, given: make(chan struct{}, 1)} }
+func newCredit(n int) *credit {
+	c := &credit{given: make(chan struct{}, 1)}
+	c.free.Store(int64(n))
+	return c
+}
 
 // take waits for credit and takes up to limit. It returns 0 if ctx is done first.
 func (c *credit) take(ctx context.Context, limit int) int {
 	for {
-		c.mu.Lock()
-		n := max(min(c.free, limit), 0)
-		c.free -= n
-		c.mu.Unlock()
-		if n > 0 {
-			return n
+		if n := min(c.free.Load(), int64(limit)); n > 0 {
+			c.free.Add(-n)
+			return int(n)
 		}
-		select {
-		case <-c.given:
-		case <-ctx.Done():
+		if deps.Await(ctx, c.given) != nil {
 			return 0
 		}
 	}
 }
 
 func (c *credit) give(n int) {
-	c.mu.Lock()
-	c.free += n
-	c.mu.Unlock()
-	select {
-	case c.given <- struct{}{}:
-	default:
-	}
+	c.free.Add(int64(n))
+	deps.Signal(c.given)
 }
 
 // The delays between attempts to use the log, which double.
@@ -104,7 +99,7 @@ func (s *System) persist(ctx context.Context, what string, write func(context.Co
 		}
 		s.metrics.retries.Inc()
 		s.log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
-		if !pause(ctx, wait) {
+		if !deps.Pause(ctx, wait) {
 			return ctx.Err()
 		}
 	}

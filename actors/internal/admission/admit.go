@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -95,7 +96,7 @@ func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.De
 	if err != nil {
 		return nil, err
 	}
-	var parts []digestPart
+	var parts []Part
 	expired, refused := false, false
 	for _, seq := range slices.Compact(slices.Sorted(slices.Values(d.Digest))) {
 		if seq == d.EventSeq {
@@ -120,13 +121,9 @@ func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.De
 	case ev.ID == "":
 		return nil, &origin.RefusalError{Reason: event.ReasonEncode, Detail: "the event is no longer in the log, so the body cannot be built again"}
 	}
-	parts = append(parts, digestPart{c.Weddings.Describe(ctx, match, ev), match})
+	parts = append(parts, Part{c.Weddings.Describe(ctx, match, ev), match})
 	if d.Paced {
-		events := make([]*event.Event, len(parts))
-		for i, p := range parts {
-			events[i] = p.event
-		}
-		c.Weddings.Rebase(ctx, d, events)
+		c.Weddings.Rebase(ctx, d, collect.Map(parts, func(p Part) *event.Event { return p.Event }))
 	}
-	return encodeDigest(entry, parts)
+	return encodeSorted(entry, parts)
 }

@@ -56,15 +56,12 @@ func (j Joiner) Lifted(ctx context.Context, d *event.Delivery) bool {
 // separately.
 func (j Joiner) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	joined, err := j.join(ctx, ds)
-	if err != nil {
-		if ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
-			return nil, err
-		}
-		j.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
-			Msg("cannot combine updates into a digest; sending them separately")
-		return nil, nil
+	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+		return joined, err
 	}
-	return joined, nil
+	j.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
+		Msg("cannot combine updates into a digest; sending them separately")
+	return nil, nil
 }
 
 // join builds the digest. It replaces all of ds, but its body leaves out the events that are refused by now.
@@ -73,7 +70,7 @@ func (j Joiner) join(ctx context.Context, ds []*event.Delivery) (*event.Delivery
 	if !ok {
 		return nil, fmt.Errorf("%w: %q", routing.ErrUnknown, ds[0].Integration)
 	}
-	var parts []digestPart
+	var parts []Part
 	var admitted, refused []uint64
 	var contents []event.Content
 	joined := *ds[len(ds)-1]
@@ -99,7 +96,7 @@ func (j Joiner) join(ctx context.Context, ds []*event.Delivery) (*event.Delivery
 	joined.Body, joined.Unencoded = nil, len(parts) == 0 || joined.Paced
 	var err error
 	if len(parts) > 0 {
-		joined.Body, err = encodeDigest(entry, parts)
+		joined.Body, err = encodeSorted(entry, parts)
 	}
 	return &joined, err
 }
@@ -113,41 +110,38 @@ func commonAuthor(ds []*event.Delivery) string {
 	return ds[0].Author
 }
 
-// digestPart is an admitted event of a digest.
-type digestPart struct {
-	event *event.Event
-	match registry.Match
+// Part is an admitted event of a digest.
+type Part struct {
+	Event *event.Event
+	Match registry.Match
 }
 
 // readPart reads the event at seq and admits it to the recipient of d.
-func (c *Checker) readPart(ctx context.Context, entry *registry.Entry, d *event.Delivery, seq uint64) (digestPart, error) {
+func (c *Checker) readPart(ctx context.Context, entry *registry.Entry, d *event.Delivery, seq uint64) (Part, error) {
 	ev, err := c.Journal.EventAt(ctx, seq)
 	if err != nil {
-		return digestPart{}, err
+		return Part{}, err
 	}
 	match, err := c.AdmitTo(entry, d, ev)
 	if err != nil {
-		return digestPart{}, err
+		return Part{}, err
 	}
-	return digestPart{c.Weddings.Describe(ctx, match, ev), match}, nil
+	return Part{c.Weddings.Describe(ctx, match, ev), match}, nil
 }
 
-func encodeDigest(entry *registry.Entry, parts []digestPart) (json.RawMessage, error) {
+// encodeSorted is like EncodeDigest, but first sorts the events by their stamps.
+func encodeSorted(entry *registry.Entry, parts []Part) (json.RawMessage, error) {
+	slices.SortStableFunc(parts, func(a, b Part) int { return cmp.Compare(a.Event.Stamp().At, b.Event.Stamp().At) })
+	return EncodeDigest(entry, parts)
+}
+
+// EncodeDigest returns one body for one or more events, each as its match maps it.
+func EncodeDigest(entry *registry.Entry, parts []Part) (_ json.RawMessage, err error) {
 	if len(parts) == 1 {
-		return routing.Encode(parts[0].match, parts[0].event)
+		return routing.Encode(parts[0].Match, parts[0].Event)
 	}
-	slices.SortStableFunc(parts, func(a, b digestPart) int { return cmp.Compare(a.event.Stamp().At, b.event.Stamp().At) })
-	matches, events := make([]registry.Match, len(parts)), make([]*event.Event, len(parts))
-	for i, p := range parts {
-		matches[i], events[i] = p.match, p.event
-	}
-	return EncodeDigest(entry, matches, events)
-}
-
-// EncodeDigest returns one body for several events, each as its match maps it.
-func EncodeDigest(entry *registry.Entry, matches []registry.Match, events []*event.Event) (_ json.RawMessage, err error) {
 	defer routing.Recovered(&err)
-	conn, err := entry.ConnectionFor(events[len(events)-1].Agency())
+	conn, err := entry.ConnectionFor(parts[len(parts)-1].Event.Agency())
 	if err != nil {
 		return nil, err
 	}
@@ -155,9 +149,9 @@ func EncodeDigest(entry *registry.Entry, matches []registry.Match, events []*eve
 	if !ok {
 		return nil, errors.New("the vendor does not support digests")
 	}
-	mapped := make([]*event.Event, len(events))
-	for i, ev := range events {
-		if mapped[i], err = matches[i].Event(ev); err != nil {
+	mapped := make([]*event.Event, len(parts))
+	for i, p := range parts {
+		if mapped[i], err = p.Match.Event(p.Event); err != nil {
 			return nil, err
 		}
 	}

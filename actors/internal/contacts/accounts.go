@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Account is an integration through which contacts are reached.
@@ -36,12 +37,8 @@ func (s *Service) Accounts(ids ...string) (all []Account) {
 // chooseAccount returns the first of the editor's accounts that fits a new address.
 func (d *draft) chooseAccount(a ContactAddress, parsed address.Address) (Account, *event.FieldError) {
 	if a.Kind != "" && !adapter.ReachByKind(a.Kind).Personal() {
-		var kinds []string
-		for _, r := range adapter.Reaches() {
-			if r.Setting == settingTo {
-				kinds = append(kinds, r.Kind)
-			}
-		}
+		shareable := collect.Filter(adapter.Reaches(), func(r adapter.Reach) bool { return r.Setting == settingTo })
+		kinds := collect.Map(shareable, func(r adapter.Reach) string { return r.Kind })
 		return Account{}, &event.FieldError{Field: "kind", Reason: fmt.Sprintf("%.40q is not one of %s", a.Kind, strings.Join(kinds, ", "))}
 	}
 	if domain := parsed.Value[strings.LastIndex(parsed.Value, "@")+1:]; parsed.Kind == address.Email && !strings.Contains(domain, ".") {

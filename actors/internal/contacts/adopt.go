@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -112,9 +113,7 @@ func (d *draft) adopt(in *event.Integration, mappings []event.Mapping, first boo
 	}
 	link := d.link(in.ID)
 	for _, m := range mappings {
-		if !slices.Contains(link.Mappings, m.ID) {
-			link.Mappings = append(link.Mappings, m.ID)
-		}
+		link.Mappings = collect.AppendNew(link.Mappings, m.ID)
 	}
 	if link.Own || !isAddress(in) {
 		return

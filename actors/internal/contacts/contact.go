@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -58,10 +59,7 @@ func (a *ContactAddress) takes(kind adapter.AddressKind) bool {
 
 // First returns the contact's first address of a kind, or "".
 func (c *Contact) First(kind adapter.AddressKind) string {
-	if at := slices.IndexFunc(c.Addresses, func(a ContactAddress) bool { return a.takes(kind) }); at >= 0 {
-		return c.Addresses[at].Address
-	}
-	return ""
+	return collect.First(c.Addresses, func(a ContactAddress) bool { return a.takes(kind) }).Address
 }
 
 // Get returns the contact with the given ID, if it exists and the editor may see it.
@@ -155,10 +153,7 @@ func isAddress(in *event.Integration) bool { return in.Account != "" }
 
 // linkOf returns a copy of an integration's link, which is zero if it has none. record may be nil.
 func linkOf(record *registry.Contact, integration string) registry.ContactLink {
-	if record == nil || record.Position(integration) == len(record.Links) {
-		return registry.ContactLink{}
-	}
-	return record.Links[record.Position(integration)]
+	return collect.First(cmp.Or(record, &registry.Contact{}).Links, func(l registry.ContactLink) bool { return l.Integration == integration })
 }
 
 func (s *Service) describe(in *event.Integration, link registry.ContactLink) ContactAddress {

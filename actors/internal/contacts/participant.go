@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -92,10 +93,7 @@ func (d *draft) give(c *Contact, methods []wedding.Method, kind adapter.AddressK
 		return &event.FieldError{Reason: err.Error()}
 	}
 	repeated := address.Same(d.record.Given[string(kind)], parsed.Value) && c.First(kind) != ""
-	if d.record.Given == nil {
-		d.record.Given = map[string]string{}
-	}
-	d.record.Given[string(kind)] = parsed.Value
+	collect.Put(&d.record.Given, string(kind), parsed.Value)
 	if repeated || slices.ContainsFunc(c.Addresses, func(a ContactAddress) bool { return address.Same(a.Address, parsed.Value) }) ||
 		slices.ContainsFunc(methods, func(m wedding.Method) bool { return address.Same(m.Contact, parsed.Value) }) {
 		return nil
@@ -299,11 +297,7 @@ func (d *draft) replace(ctx context.Context, p *wedding.Participant, m wedding.M
 		return wedding.ErrUnreachable
 	}
 	in, name := e.Copy(), adapter.ReachByKind(m.Kind).Setting
-	listed := strings.Split(setting(&in, name), ",")
-	for i := range listed {
-		listed[i] = strings.TrimSpace(listed[i])
-	}
-	listed, inSettings := replaced(listed, m.Contact, to)
+	listed, inSettings := replaced(collect.Map(strings.Split(setting(&in, name), ","), strings.TrimSpace), m.Contact, to)
 	changed := inSettings && p.Owner.Includes(in.Owner)
 	if changed {
 		setSetting(&in, name, strings.Join(listed, ", "))
@@ -344,9 +338,7 @@ func replaced(list []string, old, to string) (result []string, found bool) {
 		if !found && (item == old || address.Same(item, old) || strings.HasSuffix(item, "<"+old+">")) {
 			item, found = to, true
 		}
-		if !slices.Contains(result, item) {
-			result = append(result, item)
-		}
+		result = collect.AppendNew(result, item)
 	}
 	return result, found
 }

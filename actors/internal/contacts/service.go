@@ -10,7 +10,10 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 )
@@ -20,14 +23,14 @@ import (
 type Service struct {
 	registry *registry.Registry
 	weddings *weddings.Client
-	locks    [64]chan struct{} // each serializes this node's changes to some owners
+	locks    [64]*semaphore.Weighted // each serializes this node's changes to some owners
 }
 
 // New returns a Service. If w is nil, no address is known to fail, and Join, Correct and Adopt must not be called.
 func New(r *registry.Registry, w *weddings.Client) *Service {
 	s := &Service{registry: r, weddings: w}
 	for i := range s.locks {
-		s.locks[i] = make(chan struct{}, 1)
+		s.locks[i] = semaphore.NewWeighted(1)
 	}
 	return s
 }
@@ -92,12 +95,10 @@ const maxTries = 5
 // update runs change on an owner's contact, and stores the record.
 func (s *Service) update(ctx context.Context, by Editor, owner map[string]string, change func(*draft) error) (err error) {
 	lock := s.locks[int(sha256.Sum256([]byte(event.TenantOf(owner)))[0])%len(s.locks)]
-	select {
-	case lock <- struct{}{}:
-		defer func() { <-lock }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := lock.Acquire(ctx, 1); err != nil {
+		return err
 	}
+	defer lock.Release(1)
 	for range maxTries {
 		d := s.load(by, owner)
 		if err = change(d); err == nil {
@@ -181,9 +182,8 @@ func (d *draft) putMapping(ctx context.Context, in *event.Integration, m event.M
 // addMapping stores a copy of m for a channel pattern, as one of the contact's own.
 func (d *draft) addMapping(ctx context.Context, in *event.Integration, m event.Mapping, pattern string) error {
 	m.ID, m.Pattern, m.Revision = mappingID(in.ID, pattern), pattern, 0
-	if l := d.link(in.ID); !slices.Contains(l.Mappings, m.ID) {
-		l.Mappings = append(l.Mappings, m.ID)
-	}
+	l := d.link(in.ID)
+	l.Mappings = collect.AppendNew(l.Mappings, m.ID)
 	if _, exists := d.registry.Mapping(m.ID); exists {
 		return nil
 	}

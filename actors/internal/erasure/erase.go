@@ -39,15 +39,19 @@ type erasure struct {
 // during one pass shows up in the work queue only in the next.
 const erasePasses = 5
 
-// Erase has the same fields as actors.Erase, which documents them.
+// Erase selects the data to erase, either a wedding's or a person's.
 type Erase struct {
-	Wedding       string
-	Person        string
-	Country       string
-	Records       bool
-	Only          bool
-	Found         func(kind string, data []byte)
-	Finish        func(context.Context) error
+	Wedding string
+	Person  string // an email address or a phone number
+	Country string // the ISO 3166 code for phone numbers without a country code
+	Records bool   // also erase the records in the log, for nodes without ClickHouse
+	Only    bool   // count the data without erasing it
+	// Found, if not nil, is called with each matching item. If Only is set, other people's data is left out. See journal.Selection.
+	Found func(kind string, data []byte)
+	// Finish, if not nil, is called when only the weddings' records are left to erase. It erases the data in other stores.
+	// If it fails, the records remain, so that the next attempt still finds a couple's other IDs.
+	Finish func(context.Context) error
+	// CountWeddings, if not nil, receives the numbers of removed and remaining weddings that mention the subject.
 	CountWeddings func(removed, left int)
 }
 

@@ -1,8 +1,8 @@
 package erasure
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 )
 
 // List holds the erasures that this node knows of. The zero value is empty. Its methods may be called concurrently.
@@ -23,15 +25,10 @@ type List struct {
 func (l *List) add(e erasure) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	all := []erasure{e}
-	if old := l.erased.Load(); old != nil {
-		for _, o := range *old {
-			if o.Wedding != e.Wedding || o.Kind != e.Kind || o.Person != e.Person { // a new erasure of the same subject replaces the old one
-				all = append(all, o)
-			}
-		}
-	}
-	l.erased.Store(&all)
+	others := collect.Filter(*cmp.Or(l.erased.Load(), new([]erasure)), func(o erasure) bool {
+		return o.Wedding != e.Wedding || o.Kind != e.Kind || o.Person != e.Person // a new erasure of the same subject replaces the old one
+	})
+	l.erased.Store(new(append(others, e)))
 }
 
 // Has reports whether a delivery belongs to a couple or person who was erased after its event was accepted.
@@ -73,15 +70,11 @@ type eraseRequest struct {
 
 // announce makes the other nodes skip the erased subject's deliveries that they have in memory.
 func (s *Service) announce(ctx context.Context, e erasure) error {
-	body, err := json.Marshal(e.eraseRequest)
-	if err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
 	defer cancel()
 	var errs []error
 	for _, node := range s.OtherNodes() {
-		if _, err := s.Peers.Ask(ctx, node, Kind, body); err != nil {
+		if _, err := deps.Ask[any](ctx, s.Peers, node, Kind, e.eraseRequest); err != nil {
 			errs = append(errs, fmt.Errorf("node %s may still send deliveries that it has in memory; repeat the erasure: %w", node, err))
 		}
 	}
@@ -89,11 +82,7 @@ func (s *Service) announce(ctx context.Context, e erasure) error {
 }
 
 // Serve handles another node's announcement of an erasure.
-func (s *Service) Serve(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var r eraseRequest
-	if err := json.Unmarshal(body, &r); err != nil {
-		return nil, err
-	}
+func (s *Service) Serve(_ context.Context, r eraseRequest) (any, error) {
 	who, err := event.NewDataSubject(r.Wedding, r.Kind, r.Person)
 	if err == nil {
 		s.Erased.add(s.erasureOf(r, who))

@@ -99,21 +99,29 @@ func FindEvent(ctx context.Context, log *journal.Journal, id, pattern string) ([
 
 // eventsBetween returns the events with the given ID whose sequence numbers are in [from, to).
 func eventsBetween(ctx context.Context, log *journal.Journal, id, pattern string, from, to uint64) (found []*event.Event, err error) {
-	for after := from - min(from, 1); after+1 < to; {
-		entries, err := log.HistoryFrom(ctx, pattern, after, page)
+	err = Each(ctx, log, pattern, from-min(from, 1), to, page, func(e journal.Entry) bool {
+		ev := new(event.Event)
+		if bytes.Contains(e.Data, []byte(id)) && event.Decode(e.Data, ev) == nil && ev.ID == id {
+			ev.Seq, found = e.Seq, append(found, ev)
+		}
+		return true
+	})
+	return found, err
+}
+
+// Each calls visit for the entries between two positions, exclusive, whose channels match pattern, until visit returns false.
+// It reads size entries at a time.
+func Each(ctx context.Context, log *journal.Journal, pattern string, after, before uint64, size int, visit func(journal.Entry) bool) error {
+	for after+1 < before {
+		entries, err := log.HistoryFrom(ctx, pattern, after, size)
 		if err != nil || len(entries) == 0 {
-			return found, err
+			return err
 		}
 		for _, e := range entries {
-			if after = e.Seq; e.Seq >= to {
-				break
-			}
-			ev := new(event.Event)
-			if bytes.Contains(e.Data, []byte(id)) && event.Decode(e.Data, ev) == nil && ev.ID == id {
-				ev.Seq = e.Seq
-				found = append(found, ev)
+			if after = e.Seq; after >= before || !visit(e) {
+				return nil
 			}
 		}
 	}
-	return found, nil
+	return nil
 }

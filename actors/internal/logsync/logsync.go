@@ -14,7 +14,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/tracing"
@@ -106,11 +108,7 @@ func skipsFacts(r core.Result) bool {
 }
 
 func recordsOf(results []core.Result) []*event.DeliveryRecord {
-	records := make([]*event.DeliveryRecord, len(results))
-	for i, r := range results {
-		records[i] = r.Record
-	}
-	return records
+	return collect.Map(results, func(r core.Result) *event.DeliveryRecord { return r.Record })
 }
 
 // record writes the records of finished deliveries, and then the outcomes of the client profiles among them.
@@ -118,18 +116,14 @@ func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) er
 	if err := l.Recorder.Record(ctx, recordsOf(results), urgent); err != nil {
 		return err
 	}
-	for _, r := range results {
-		if !skipsFacts(r) {
-			continue
-		}
+	for _, r := range collect.Filter(results, skipsFacts) {
 		if err := l.persist(ctx, "reporting a skipped delivery", func(ctx context.Context) error {
 			return l.Weddings.Failed(ctx, r.Delivery, event.Skipped, r.Record.Result.Reason)
 		}); err != nil {
 			return err
 		}
 	}
-	clients := slices.DeleteFunc(slices.Clone(results), func(r core.Result) bool { return !isProfile(r) })
-	return eachLane(clients, func(r core.Result) string { return r.Delivery.Lane() }, func(lane []core.Result) error {
+	return eachLane(collect.Filter(results, isProfile), func(r core.Result) string { return r.Delivery.Lane() }, func(lane []core.Result) error {
 		for _, r := range lane {
 			full, err := l.unlessFull(ctx, "saving the outcome of a profile", func(ctx context.Context) error {
 				return l.Profiles.Finish(ctx, r.Delivery, r.Record.Result, r.Profile)
@@ -173,11 +167,7 @@ const retriesPrefix = "retries."
 // Retries returns the integration's saved retry state.
 func (l *Log) Retries(ctx context.Context) (saved core.Retries, err error) {
 	err = l.persist(ctx, "reading the retry state", func(ctx context.Context) error {
-		bucket, err := l.Journal.KV(ctx, "seen")
-		if err != nil {
-			return err
-		}
-		v, err := bucket.Get(ctx, retriesPrefix+l.integration)
+		v, err := l.Seen().Get(ctx, retriesPrefix+l.integration)
 		if errors.Is(err, journal.ErrNotFound) {
 			return nil
 		}
@@ -189,18 +179,11 @@ func (l *Log) Retries(ctx context.Context) (saved core.Retries, err error) {
 	return saved, err
 }
 
-func (l *Log) saveRetries(ctx context.Context, r *core.Retries) error {
-	bucket, err := l.Journal.KV(ctx, "seen")
-	if err != nil {
-		return err
-	}
-	data, err := json.Marshal(r)
-	switch {
-	case err != nil:
-	case r.Throttled.IsZero() && len(r.Deliveries) == 0:
-		err = bucket.Delete(ctx, retriesPrefix+l.integration)
-	default:
-		_, err = bucket.Put(ctx, retriesPrefix+l.integration, data)
+func (l *Log) saveRetries(ctx context.Context, r *core.Retries) (err error) {
+	if r.Throttled.IsZero() && len(r.Deliveries) == 0 {
+		err = l.Seen().Delete(ctx, retriesPrefix+l.integration)
+	} else {
+		err = deps.PutJSON(ctx, l.Seen(), retriesPrefix+l.integration, r)
 	}
 	if err != nil && ctx.Err() == nil && !errors.Is(err, journal.ErrUnavailable) { // deliveries must go on
 		l.Log.Warn().Err(err).Str("integration", l.integration).Msg("cannot save the retry state; a restart would retry the pending deliveries early")

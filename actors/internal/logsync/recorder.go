@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 )
 
@@ -45,17 +46,9 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 		return ctx.Err()
 	}
 	if urgent {
-		select {
-		case r.hurry <- struct{}{}:
-		default:
-		}
+		deps.Signal(r.hurry)
 	}
-	select {
-	case <-stored:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return deps.Await(ctx, stored)
 }
 
 // Run writes records until ctx is done.
@@ -125,11 +118,4 @@ func (r *Recorder) write(ctx context.Context, batch []request) bool {
 	return true
 }
 
-func (r request) waiting() bool {
-	select {
-	case <-r.cancelled:
-		return false
-	default:
-		return true
-	}
-}
+func (r request) waiting() bool { return !deps.IsClosed(r.cancelled) }

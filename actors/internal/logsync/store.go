@@ -8,6 +8,7 @@ import (
 	"github.com/nats-io/nuid"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -67,13 +68,9 @@ func (l *Log) Store(ctx context.Context, writes []core.Write) ([]core.Placement,
 
 // pendingRecords returns a record for each delivery that was written. The records must be stored before the offers
 // are acknowledged, so that a takeover cannot lose them.
-func pendingRecords(writes []write) (records []*event.DeliveryRecord) {
-	for _, w := range writes {
-		if w.result.Done {
-			records = append(records, w.record)
-		}
-	}
-	return records
+func pendingRecords(writes []write) []*event.DeliveryRecord {
+	written := collect.Filter(writes, func(w write) bool { return w.result.Done })
+	return collect.Map(written, func(w write) *event.DeliveryRecord { return w.record })
 }
 
 // admit reserves room for a write. If the delivery must not be stored, admit marks the write as done, and returns the
@@ -126,10 +123,7 @@ func (l *Log) append(ctx context.Context, writes []write) (bool, error) {
 	if len(writes) == 0 {
 		return true, nil
 	}
-	ds := make([]*event.Delivery, len(writes))
-	for i, w := range writes {
-		ds[i] = w.Delivery
-	}
+	ds := collect.Map(writes, func(w write) *event.Delivery { return w.Delivery })
 	// The log must recognize a retry, but not a repeat: it could drop the end of a lane and keep its start. The member of
 	// a digest, which is always written alone, is the exception. A repeat would join a digest with another ID.
 	id := ""

@@ -3,7 +3,6 @@ package notices
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -41,19 +40,13 @@ type Service struct {
 
 // WatchFailures calls NotifyFailures periodically until ctx is done.
 func (s *Service) WatchFailures(ctx context.Context) {
-	for {
-		wait := failuresEvery
+	for wait := time.Duration(0); deps.Pause(ctx, wait); {
 		told, err := s.NotifyFailures(ctx)
-		if told {
+		if wait = failuresEvery; told {
 			wait = failuresPause
 		}
 		if err != nil && ctx.Err() == nil {
 			s.Log.Warn().Err(err).Msg("cannot publish notifications about new dead letters; retrying")
-		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-			return
 		}
 	}
 }
@@ -61,10 +54,7 @@ func (s *Service) WatchFailures(ctx context.Context) {
 // NotifyFailures checks once for new dead letters. If it repeats after a crash, it uses the same event IDs, unless
 // there are more dead letters by then.
 func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
-	config, err := s.Journal.KV(ctx, "config")
-	if err != nil {
-		return false, err
-	}
+	config := s.ConfigBucket()
 	at, err := config.Get(ctx, noticesKey)
 	if errors.Is(err, journal.ErrNotFound) { // first run: do not report existing dead letters
 		newest, err := s.Journal.NewestDead(ctx)
@@ -86,7 +76,7 @@ func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
 	}
 	for id, f := range failed {
 		notice := fmt.Sprintf("failed-%s-%d-%d", id, after, last)
-		if _, err := s.publishNotice(ctx, notice, event.HealthChannel+id, event.DeliveriesFailed, f); err != nil {
+		if _, err := s.Publish(ctx, notice, event.HealthChannel+id, event.DeliveriesFailed, f, s.Now()); err != nil {
 			return false, err
 		}
 	}
@@ -133,25 +123,10 @@ func (s *Service) NotifyErased(ctx context.Context, wedding string) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.publishNotice(ctx, id.String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding})
+	_, err = s.Publish(ctx, id.String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding}, s.Now())
 	if errors.Is(err, journal.ErrFull) { // a full log must not stop the rest of the erasure
 		s.Log.Error().Err(err).Msg("a wedding was erased, but the log has no room for the notification; repeat the erasure later to send it")
 		return nil
 	}
 	return err
-}
-
-// publishNotice appends a system event and returns it with its sequence number.
-func (s *Service) publishNotice(ctx context.Context, id, channel, kind string, about any) (*event.Event, error) {
-	payload, err := json.Marshal(about)
-	if err != nil {
-		return nil, err
-	}
-	now := s.Now().UTC()
-	ev := &event.Event{
-		V: event.Version, ID: id, Channel: channel, Type: kind, Payload: payload, OccurredAt: now, AcceptedAt: now, Source: event.SystemSource, CorrelationID: id,
-	}
-	at, err := s.Journal.Append(ctx, ev)
-	ev.Seq = at.Seq
-	return ev, err
 }

@@ -11,8 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wording"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -97,37 +98,28 @@ func hasRecovered(h *event.Health, now time.Time) bool {
 
 // WatchOutages calls NotifyOutages periodically until ctx is done.
 func (s *Service) WatchOutages(ctx context.Context) {
-	for {
+	for active := true; active; active = deps.Pause(ctx, outagesEvery) {
 		if err := s.NotifyOutages(ctx); err != nil && ctx.Err() == nil {
 			s.Log.Warn().Err(err).Msg("cannot notify all owners of their integrations' outages; retrying")
-		}
-		select {
-		case <-time.After(outagesEvery):
-		case <-ctx.Done():
-			return
 		}
 	}
 }
 
 // NotifyOutages checks all systems once. If it repeats after a crash, it uses the same event IDs.
 func (s *Service) NotifyOutages(ctx context.Context) error {
-	config, err := s.Journal.KV(ctx, "config")
-	if err != nil {
-		return err
-	}
-	known, err := outagesIn(ctx, config)
+	known, err := outagesIn(ctx, s.ConfigBucket())
 	if err != nil {
 		return err
 	}
 	var failed []error
 	for _, h := range s.HealthsOf(ctx, s.suspects(ctx, known)) {
 		if system, notifiers := s.watched(h.Integration); len(notifiers) > 0 {
-			failed = append(failed, s.followOutage(ctx, config, system, notifiers, known[h.Integration], &h))
+			failed = append(failed, s.followOutage(ctx, system, notifiers, known[h.Integration], &h))
 			delete(known, h.Integration)
 		}
 	}
 	for id := range known { // deleted or paused, or the owner can no longer be notified
-		failed = append(failed, config.Delete(ctx, outagePrefix+id))
+		failed = append(failed, s.ConfigBucket().Delete(ctx, outagePrefix+id))
 	}
 	return errors.Join(failed...)
 }
@@ -177,7 +169,7 @@ func (s *Service) watched(id string) (in *event.Integration, notifiers []string)
 }
 
 // followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
-func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, system *event.Integration, notifiers []string, before outage, h *event.Health) error {
+func (s *Service) followOutage(ctx context.Context, system *event.Integration, notifiers []string, before outage, h *event.Health) error {
 	after, tell := before.next(h, s.Now())
 	if after == before {
 		return nil
@@ -194,7 +186,7 @@ func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, syst
 		} else {
 			about.Since, began = before.Works, before.Since
 		}
-		ev, err := s.publishNotice(ctx, fmt.Sprintf("%s-%s-%d", tell, system.ID, began.UnixMilli()), event.HealthChannel+system.ID, tell, about)
+		ev, err := s.Publish(ctx, fmt.Sprintf("%s-%s-%d", tell, system.ID, began.UnixMilli()), event.HealthChannel+system.ID, tell, about, s.Now())
 		if err == nil {
 			err = s.notifyOwner(ctx, ev, notifiers)
 		}
@@ -203,13 +195,9 @@ func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, syst
 		}
 	}
 	if after == (outage{}) {
-		return config.Delete(ctx, outagePrefix+system.ID)
+		return s.ConfigBucket().Delete(ctx, outagePrefix+system.ID)
 	}
-	data, err := json.Marshal(after)
-	if err == nil {
-		_, err = config.Put(ctx, outagePrefix+system.ID, data)
-	}
-	return err
+	return deps.PutJSON(ctx, s.ConfigBucket(), outagePrefix+system.ID, after)
 }
 
 // notifyOwner delivers an event from the log through the given integrations, respecting their quiet hours.
@@ -236,18 +224,9 @@ func (s *Service) notifyOwner(ctx context.Context, ev *event.Event, ways []strin
 // applyQuietHours applies to d the quiet hours of the first mapping that sets any for its integration.
 func (s *Service) applyQuietHours(d *event.Delivery, now time.Time) {
 	for _, m := range s.Registry.Mappings() {
-		at := slices.IndexFunc(m.Targets, func(t event.Target) bool { return t.Integration == d.Integration && t.QuietHours != nil })
-		if at < 0 {
-			continue
+		if hours := collect.First(m.Targets, func(t event.Target) bool { return t.Integration == d.Integration && t.QuietHours != nil }).QuietHours; hours != nil {
+			d.Quiet, d.NotBefore = hours, deps.QuietUntil(hours, now)
+			return
 		}
-		hours := m.Targets[at].QuietHours
-		quiet, err := delivery.NewQuiet(*hours)
-		if err != nil {
-			continue // unreachable: the registry has validated them
-		}
-		if d.Quiet = hours; quiet.Until(now).After(now) {
-			d.NotBefore = quiet.Until(now)
-		}
-		return
 	}
 }

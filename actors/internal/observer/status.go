@@ -103,8 +103,5 @@ func compareKinds(a, b string) int {
 }
 
 func shardOf(s ActorStatus) int {
-	if s.Shard == nil {
-		return -1
-	}
-	return *s.Shard
+	return *cmp.Or(s.Shard, new(-1))
 }

@@ -126,8 +126,7 @@ func (t *Table) SetCalls(pid *actor.PID, calls Calls) {
 		return
 	}
 	if old := h.calls.Load(); old == nil || *old != calls {
-		changed := calls
-		h.calls.Store(&changed)
+		h.calls.Store(new(calls))
 	}
 }
 

@@ -7,14 +7,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -115,9 +116,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, id string
 			detail := fmt.Sprintf("the shared account %s has reached its rate limit; try again in %v", account.ID, wait.Round(time.Second))
 			return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonAccountRate, Detail: detail}, nil
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !deps.Pause(ctx, wait) {
 			return nil, ctx.Err()
 		}
 	}
@@ -161,13 +160,10 @@ func sampleOf(vendor adapter.Description, eventType string) (event.Event, error)
 	if vendor.Internal {
 		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", ErrUntestable, vendor.Vendor)
 	}
-	var types []string
-	for _, ev := range vendor.Samples {
-		if eventType == "" || ev.Type == eventType {
-			return ev, nil
-		}
-		types = append(types, ev.Type)
+	if at := slices.IndexFunc(vendor.Samples, func(ev event.Event) bool { return eventType == "" || ev.Type == eventType }); at >= 0 {
+		return vendor.Samples[at], nil
 	}
+	types := collect.Map(vendor.Samples, func(ev event.Event) string { return ev.Type })
 	return event.Event{}, fmt.Errorf("%w: %s has no sample of type %.80q; available types: %v", ErrUntestable, vendor.Vendor, eventType, types)
 }
 
@@ -186,7 +182,7 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		mu.Unlock()
 		in := &match.Entry.Integration
 		paused := in.Paused != nil || quota.AccountStopped(quota.AccountOf(s.Registry, in)) != nil
-		if done || skipped != "" || paused || isQuiet(match.Quiet(ev.Type), now) {
+		if done || skipped != "" || paused || !deps.QuietUntil(match.Quiet(ev.Type), now).IsZero() {
 			continue
 		}
 		all.Go(func() {
@@ -204,15 +200,6 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 	}
 	all.Wait()
 	return errors.Join(failed...)
-}
-
-// isQuiet reports whether now is within the quiet hours.
-func isQuiet(hours *event.QuietHours, now time.Time) bool {
-	if hours == nil {
-		return false
-	}
-	quiet, err := delivery.NewQuiet(*hours)
-	return err == nil && quiet.Until(now).After(now)
 }
 
 // sendNow sends one delivery. If the adapter returns a replacement body, it sends that in a second call.

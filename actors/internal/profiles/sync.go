@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -263,7 +261,7 @@ func (q *request) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 	}, in, in.Owner, q.now) // a replay compares this owner with the current one
 	d.Body = body
 	// Include the settings, because different settings may point to an account that does not have the profile.
-	d.Profile = hash(string(in.Settings)) + "." + hashOf(p)
+	d.Profile = deps.Digest(string(in.Settings), 16) + "." + hashOf(p)
 	return d, nil
 }
 
@@ -281,12 +279,7 @@ func (q *request) vendorHas(ctx context.Context, d *event.Delivery) (bool, error
 
 func hashOf(p *event.Profile) string {
 	text, _ := json.Marshal(p) // encoding a struct of strings cannot fail
-	return hash(string(text))
-}
-
-func hash(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:16])
+	return deps.Digest(string(text), 16)
 }
 
 // Finish stores the result of a profile delivery and which profile the vendor now has. It is safe to repeat: a

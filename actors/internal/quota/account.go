@@ -5,7 +5,6 @@ package quota
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"sync"
@@ -118,35 +117,18 @@ func updateCounter[T any](ctx context.Context, a *Accounts, key string, edit fun
 	}
 	limited, cancel := context.WithTimeout(ctx, counterTimeout)
 	defer cancel()
-	bucket, err := a.Journal.KV(limited, "seen")
-	for again := err == nil; again; again = errors.Is(err, journal.ErrConflict) {
-		err = swapCounter(limited, bucket, key, edit)
-	}
+	_, err := deps.Change(limited, a.Seen(), key, func(stored journal.Value) ([]byte, error) {
+		value := new(T)
+		if json.Unmarshal(stored.Data, value) != nil {
+			value = new(T)
+		}
+		if !edit(value) {
+			return nil, nil
+		}
+		return json.Marshal(value)
+	})
 	if err != nil && ctx.Err() == nil {
 		lock.failure.Store(&err)
-	}
-	return err
-}
-
-func swapCounter[T any](ctx context.Context, bucket *journal.Bucket, key string, edit func(*T) bool) error {
-	stored, err := bucket.Get(ctx, key)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
-		return err
-	}
-	value := new(T)
-	if json.Unmarshal(stored.Data, value) != nil {
-		value = new(T)
-	}
-	if !edit(value) {
-		return nil
-	}
-	data, err := json.Marshal(value)
-	switch {
-	case err != nil:
-	case stored.Revision == 0:
-		_, err = bucket.Create(ctx, key, data)
-	default:
-		_, err = bucket.Update(ctx, key, data, stored.Revision)
 	}
 	return err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/hex"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +12,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -59,15 +60,12 @@ func (b *budget) add(charge, author string) {
 	if author == "" {
 		return
 	}
-	if b.Authors == nil {
-		b.Authors = map[string]int{}
-	}
 	if b.Authors[author] == 0 && len(b.Authors) >= authorsKept {
 		least := slices.MinFunc(slices.Collect(maps.Keys(b.Authors)), func(x, y string) int { return b.Authors[x] - b.Authors[y] })
 		b.Authors[author] = b.Authors[least]
 		delete(b.Authors, least)
 	}
-	b.Authors[author]++
+	collect.Put(&b.Authors, author, b.Authors[author]+1)
 }
 
 // exceeds reports whether an author has gone beyond both the limit and what other authors cannot take away. That is the
@@ -112,12 +110,7 @@ func (t *tally) add(now time.Time, length time.Duration) int {
 // HasBudget reports whether an integration's messages count toward its owner's budget.
 func HasBudget(in *event.Integration) bool { return in.Account != "" && in.Tenant() != "" }
 
-func budgetKey(tenant string) string { return budgetPrefix + longHash(tenant) }
-
-func longHash(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:16])
-}
+func budgetKey(tenant string) string { return budgetPrefix + deps.Digest(tenant, 16) }
 
 // limitOf returns a tenant's budget.
 func (a *Accounts) limitOf(tenant string) int {

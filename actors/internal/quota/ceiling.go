@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
 // An account's ceiling, limits.perDay, bounds what it and all integrations that share it send in a UTC day.
@@ -72,19 +73,9 @@ func (a *Accounts) ChargeCeiling(ctx context.Context, account *event.Integration
 	return err
 }
 
-// Usage is what an account has used of its ceiling today.
-type Usage struct {
-	Account       *event.Integration
-	Sent, Refused int
-}
-
 // NearCeiling returns the accounts that have only the reserve of their ceiling left, or less.
-func (a *Accounts) NearCeiling(ctx context.Context) (all []Usage, err error) {
-	bucket, err := a.Journal.KV(ctx, "seen")
-	if err != nil {
-		return nil, err
-	}
-	counters, err := bucket.List(ctx, ceilingPrefix+"*")
+func (a *Accounts) NearCeiling(ctx context.Context) (all []alerts.Spending, err error) {
+	counters, err := a.Seen().List(ctx, ceilingPrefix+"*")
 	for _, stored := range counters {
 		var b budget
 		entry, ok := a.Registry.Lookup(strings.TrimPrefix(stored.Key, ceilingPrefix))
@@ -92,7 +83,7 @@ func (a *Accounts) NearCeiling(ctx context.Context) (all []Usage, err error) {
 			continue
 		}
 		if sent, limit := b.today(a.Now()), entry.Integration.Limits.PerDay; limit > 0 && inReserve(sent, limit) {
-			all = append(all, Usage{&entry.Integration, sent, b.Refused})
+			all = append(all, alerts.Spending{Account: entry.Integration.ID, Limit: limit, Sent: sent, Refused: b.Refused})
 		}
 	}
 	return all, err

@@ -30,10 +30,10 @@ func (s *Shares) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) er
 // above the limit keeps that much. If there is too little to evict, the dead letter is stored anyway, and the credit
 // stays negative until the next eviction.
 func (sh *share) reserveDead(ctx context.Context, size int64) (Reservation, error) {
-	if err := sh.takeTurn(ctx); err != nil {
+	if err := sh.turn.Acquire(ctx, 1); err != nil {
 		return Reservation{}, err
 	}
-	defer sh.endTurn()
+	defer sh.turn.Release(1)
 	if sh.raiseCredit(0) < size {
 		room, err := sh.room(ctx, size+sh.step())
 		if err != nil {

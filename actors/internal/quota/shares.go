@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
@@ -62,7 +63,7 @@ func newSharedPart(s *Shares, setting string, percent int, newUsage func() *jour
 type share struct {
 	part   *sharedPart
 	tenant string
-	turn   chan struct{} // a lock that yields to a context; its holder may measure and use usage
+	turn   *semaphore.Weighted // a lock that yields to a context; its holder may measure and use usage
 	usage  *journal.Usage
 
 	// part.mu guards the remaining fields. Sizes are in bytes.
@@ -103,7 +104,7 @@ func (p *sharedPart) assign(id, tenant string) *share {
 	}
 	sh := p.byTenant[tenant]
 	if sh == nil {
-		sh = &share{part: p, tenant: tenant, turn: make(chan struct{}, 1), usage: p.newUsage()}
+		sh = &share{part: p, tenant: tenant, turn: semaphore.NewWeighted(1), usage: p.newUsage()}
 		p.byTenant[tenant] = sh
 	}
 	sh.integrations, p.byIntegration[id] = append(sh.integrations, id), sh
@@ -127,18 +128,6 @@ func (sh *share) limit() int64 { return sh.usage.Capacity() / 100 * int64(sh.par
 
 // step returns the most credit that one measurement grants.
 func (sh *share) step() int64 { return sh.limit() / shareSteps }
-
-// takeTurn waits until no other goroutine measures the share. The caller must call endTurn unless there is an error.
-func (sh *share) takeTurn(ctx context.Context) error {
-	select {
-	case sh.turn <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (sh *share) endTurn() { <-sh.turn }
 
 // room measures how much of the share is neither used nor reserved, up to want bytes. The result is negative if the
 // owner is above the limit. The caller must have the turn.

@@ -23,7 +23,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const (
@@ -48,9 +47,6 @@ type Config struct {
 	Metrics  prometheus.Registerer
 	Owns     func(shard int) bool // reports whether this node owns a shard
 	Busy     func() bool          // reports whether events are waiting for the CPU
-	// Record, if it is set, is called for each notice after it has been sent, but not for a reminder that was left out.
-	// It may be called again for the same notice. After journal.ErrUnavailable it is; other errors are only logged.
-	Record func(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error
 }
 
 // Dispatcher sends the notices of weddings. Its methods may be called concurrently.
@@ -180,16 +176,4 @@ func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Not
 		}
 	}
 	return d.record(ctx, w, n)
-}
-
-func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
-	if d.Record == nil {
-		return nil
-	}
-	err := d.Record(ctx, w, n)
-	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
-		return err
-	}
-	d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(w.ID)).Msg("cannot record a question or an answer; the statistics leave it out")
-	return nil
 }

@@ -4,21 +4,17 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:12])
-}
+func digest(text string) string { return deps.Digest(text, 12) }
 
 // noticeID returns the ID of a notice's event. It includes the time, because the numbers start again if a wedding is
 // deleted and created again.
@@ -36,12 +32,9 @@ func channelOf(prefix string, w *wedding.Wedding) string {
 
 // newEvent returns a system event about a wedding.
 func (d *Dispatcher) newEvent(w *wedding.Wedding, id, prefix, eventType string, payload any) (*event.Event, error) {
-	body, err := event.Encode(payload)
-	now := d.Now().UTC()
-	return &event.Event{
-		V: event.Version, ID: id, Channel: channelOf(prefix, w), Type: eventType, Payload: body, OccurredAt: now, AcceptedAt: now,
-		Source: event.SystemSource, CorrelationID: id, WeddingID: wedding.PublicID(w.ID),
-	}, err
+	ev, err := deps.SystemEvent(id, channelOf(prefix, w), eventType, payload, d.Now())
+	ev.WeddingID = wedding.PublicID(w.ID)
+	return ev, err
 }
 
 // notifyPlanner publishes an answer, a remark, a request to call or a conflict.

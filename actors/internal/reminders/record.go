@@ -2,18 +2,23 @@ package reminders
 
 import (
 	"context"
+	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Recorder returns a Config.Record that writes each notice to the record log.
-func Recorder(s *weddings.Service) func(context.Context, *wedding.Wedding, wedding.Notice) error {
-	return func(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
-		c := confirmationOf(w, n, weddings.NewClient(s).Directory())
-		return s.Journal.Record(ctx, c.ID, c.Record(s.Node))
+// record writes a notice that has been sent to the record log. It may be repeated, and fails only if it must be.
+func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
+	c := confirmationOf(w, n, weddings.NewClient(d.Weddings).Directory())
+	err := d.Journal.Record(ctx, c.ID, c.Record(d.Node))
+	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+		return err
 	}
+	d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(w.ID)).Msg("cannot record a question or an answer; the statistics leave it out")
+	return nil
 }
 
 func confirmationOf(w *wedding.Wedding, n wedding.Notice, dir wedding.Directory) event.Confirmation {

@@ -155,9 +155,8 @@ func (q *queue) Swap(i, j int) {
 }
 
 func (q *queue) Push(x any) {
-	if t, ok := x.(*timer); ok {
-		t.position, *q = len(*q), append(*q, t)
-	}
+	t, _ := x.(*timer)
+	t.position, *q = len(*q), append(*q, t)
 }
 
 func (q *queue) Pop() any {

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -113,22 +114,15 @@ func (d *Dispatcher) batch(ctx context.Context, dl *event.Delivery, u *update, a
 
 // encodeAll returns the body of a delivery with one update for each of its weddings.
 func encodeAll(dl *event.Delivery, parts []*update) ([]byte, error) {
-	matches, events := make([]registry.Match, len(parts)), make([]*event.Event, len(parts))
-	for i, u := range parts {
+	return admission.EncodeDigest(parts[0].match.Entry, collect.Map(parts, func(u *update) admission.Part {
 		ev := *u.event
 		ev.ID, ev.Seq, ev.CorrelationID, ev.OccurredAt, ev.AcceptedAt = dl.EventID, dl.EventSeq, dl.CorrelationID, dl.AcceptedAt, dl.AcceptedAt
-		if ev.Channel == "" {
-			ev.Channel = dl.Channel
-		}
+		ev.Channel = cmp.Or(ev.Channel, dl.Channel)
 		if ev.Current != nil {
 			ev.Current.At = dl.Due()
 		}
-		matches[i], events[i] = u.match, &ev
-	}
-	if len(parts) == 1 {
-		return routing.Encode(matches[0], events[0])
-	}
-	return admission.EncodeDigest(matches[0].Entry, matches, events)
+		return admission.Part{Event: &ev, Match: u.match}
+	}))
 }
 
 // refresh returns one update in place of earlier ones about one wedding, and gives their contents its values. It fails like

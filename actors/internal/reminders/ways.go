@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -33,12 +34,7 @@ func (d *Dispatcher) upcoming(e *wedding.Entry) bool {
 // Every node does so, because it may be about to take over their shards.
 func (d *Dispatcher) followWays(ctx context.Context) {
 	edited := make(chan struct{}, 1)
-	defer d.Registry.Subscribe(func(string) {
-		select {
-		case edited <- struct{}{}:
-		default:
-		}
-	})()
+	defer d.Registry.Subscribe(func(string) { deps.Signal(edited) })()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Marks.Changed(), time.Now()
 		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return d.followsWays(e) || d.Weddings.Reminds(e.Agency) && !e.Planned }}) {
@@ -50,11 +46,8 @@ func (d *Dispatcher) followWays(ctx context.Context) {
 		case <-remapped:
 		case <-marked:
 		case <-ctx.Done():
-			return
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !deps.Pause(ctx, pause) {
 			return
 		}
 	}

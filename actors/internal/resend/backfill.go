@@ -14,31 +14,32 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Backfill has the same fields as actors.Backfill, which documents them.
+// Backfill selects past events to send to an integration again.
 type Backfill struct {
-	Run    string
-	Since  time.Time
-	Until  time.Time
-	After  uint64
-	DryRun bool
+	Run    string    // ID of the run; repeating a run produces the same delivery IDs
+	Since  time.Time // start of the range of acceptance times, inclusive
+	Until  time.Time // end of the range, exclusive
+	After  uint64    // continue after this event, given by Next of the previous part; 0 for the first part
+	DryRun bool      // count the events without sending them
 }
 
-// BackfillPart has the same fields as actors.BackfillPart, which documents them.
+// BackfillPart is the result of one part of a backfill run.
 type BackfillPart struct {
-	Events     []BackfillCount
-	Sent       int
-	Superseded int
-	Dead       int
-	Next       uint64
+	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
+	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
+	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has newer values of everything in them."`
+	Dead       int             `json:"dead" doc:"Number of events that could not be encoded for the vendor. They became dead letters."`
+	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
 }
 
-// BackfillCount has the same fields as actors.BackfillCount, which documents them.
+// BackfillCount is the number of events sent for one channel and event type.
 type BackfillCount struct {
-	Channel string
-	Type    string
-	Events  int
+	Channel string `json:"channel"`
+	Type    string `json:"type"`
+	Events  int    `json:"events"`
 }
 
 // Limits on one part of a run.
@@ -70,8 +71,7 @@ func (s *Service) Backfill(ctx context.Context, id string, b Backfill) (Backfill
 		s.Writer.Wake(ctx, id)
 	}
 	for of, n := range f.counts {
-		of.Events = n
-		part.Events = append(part.Events, of)
+		part.Events = append(part.Events, BackfillCount{of.Channel, of.Type, n})
 	}
 	slices.SortFunc(part.Events, func(a, b BackfillCount) int {
 		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Type, b.Type))
@@ -87,15 +87,15 @@ type backfill struct {
 	Backfill
 	service *Service
 	entry   *registry.Entry
-	first   uint64 // sequence number of the first event in the range
 	end     uint64 // sequence number of the first event after the range
 	counts  map[BackfillCount]int
 	part    *BackfillPart
 	batches []*submit.Batch
 }
 
-func (f *backfill) run(ctx context.Context) (err error) {
-	if f.first, err = logsearch.AcceptedAt(ctx, f.service.Journal, f.Since.Add(-logsearch.Skew)); err != nil {
+func (f *backfill) run(ctx context.Context) error {
+	first, err := logsearch.AcceptedAt(ctx, f.service.Journal, f.Since.Add(-logsearch.Skew))
+	if err != nil {
 		return err
 	}
 	if f.end, err = logsearch.AcceptedAt(ctx, f.service.Journal, f.Until); err != nil {
@@ -105,29 +105,18 @@ func (f *backfill) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	after := max(f.After, f.first-1)
-	for read := 0; after+1 < last; {
-		entries, err := f.service.Journal.HistoryFrom(ctx, "**", after, backfillPage)
-		if err != nil || len(entries) == 0 {
-			return err
+	read := 0
+	return logsearch.Each(ctx, f.service.Journal, "**", max(f.After, first-1), last, backfillPage, func(entry journal.Entry) bool {
+		ev := new(event.Event)
+		if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
+			ev.Seq = entry.Seq
+			f.resend(ctx, ev)
 		}
-		for _, entry := range entries {
-			if entry.Seq >= last {
-				return nil
-			}
-			ev := new(event.Event)
-			if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
-				ev.Seq = entry.Seq
-				f.resend(ctx, ev)
-			}
-			after = entry.Seq
-			if read++; read >= backfillReads || f.part.Sent+f.part.Dead >= backfillSends {
-				f.part.Next = after
-				return nil
-			}
+		if read++; read >= backfillReads || f.part.Sent+f.part.Dead >= backfillSends {
+			f.part.Next = entry.Seq
 		}
-	}
-	return nil
+		return f.part.Next == 0
+	})
 }
 
 // resend creates an event's deliveries to the integration.

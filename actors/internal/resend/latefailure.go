@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/reminders"
@@ -122,7 +123,7 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 	find := func(fits func(recipient string) bool) int {
 		return slices.IndexFunc(matches, func(m registry.Match) bool { return fits(m.Recipient) })
 	}
-	reported := func(recipient string) bool { return weddings.SameAddress(recipient, f.ref.Recipient) }
+	reported := func(recipient string) bool { return address.Same(recipient, f.ref.Recipient) }
 	id := event.DeliveryID(ev.Channel, ev.ID, f.entry.Integration.ID)
 	at := find(func(recipient string) bool { return event.AddressedID(id, recipient) == f.ref.DeliveryID })
 	// The ID of a correction, or of a copy for one default recipient, does not derive from a match.

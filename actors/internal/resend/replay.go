@@ -61,16 +61,14 @@ func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, erro
 		return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)
 	}
 	room, err := s.Writer.Shares.ReserveQueue(ctx, &d)
-	if err != nil {
-		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
-	}
 	defer room.Release(true)
-	if d.Profile != "" {
-		if err := s.Profiles.MarkPending(ctx, &d); err != nil {
-			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
-		}
+	if err == nil && d.Profile != "" {
+		err = s.Profiles.MarkPending(ctx, &d)
 	}
-	if err := s.Writer.Enqueue(ctx, &d); err != nil {
+	if err == nil {
+		err = s.Writer.Enqueue(ctx, &d)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 	}
 	s.Writer.Wake(ctx, d.Integration)

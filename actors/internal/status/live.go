@@ -3,9 +3,9 @@ package status
 import (
 	"context"
 	"encoding/json"
-	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -21,37 +21,23 @@ func (s *Service) Live(ctx context.Context, q live.Query) (sum live.Report, sile
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	sum = s.Book.Report(q)
-	var mu sync.Mutex
-	var all sync.WaitGroup
-	for _, node := range s.OtherNodes() {
-		all.Go(func() {
-			r, err := s.liveOf(ctx, node, q)
-			mu.Lock()
-			defer mu.Unlock()
-			if err == nil {
-				err = sum.Add(r)
-			}
-			if err != nil {
-				silent = append(silent, node)
-				s.Log.Warn().Err(err).Str("peer", node).Msg("a node did not report its live statistics; the totals omit them")
-			}
-		})
-	}
-	all.Wait()
+	ask := func(node string) (live.Report, error) { return s.liveOf(ctx, node, q) }
+	deps.AskEach(s.OtherNodes(), ask, func(node string, r live.Report, err error) {
+		if err == nil {
+			err = sum.Add(r)
+		}
+		if err != nil {
+			silent = append(silent, node)
+			s.Log.Warn().Err(err).Str("peer", node).Msg("a node did not report its live statistics; the totals omit them")
+		}
+	})
 	return sum, silent
 }
 
 // liveOf fetches another node's statistics.
 func (s *Service) liveOf(ctx context.Context, node string, q live.Query) (all live.Report, err error) {
 	for more := true; more; {
-		var r live.Report
-		body, err := json.Marshal(q)
-		if err == nil {
-			body, err = s.Peers.Ask(ctx, node, KindLive, body)
-		}
-		if err == nil {
-			err = json.Unmarshal(body, &r)
-		}
+		r, err := deps.Ask[live.Report](ctx, s.Peers, node, KindLive, q)
 		if err != nil {
 			return all, err
 		}
@@ -64,11 +50,7 @@ func (s *Service) liveOf(ctx context.Context, node string, q live.Query) (all li
 }
 
 // ServeLive serves another node's query, with as many rows as fit in one response.
-func (s *Service) ServeLive(_ context.Context, _ string, question []byte) ([]byte, error) {
-	var q live.Query
-	if err := json.Unmarshal(question, &q); err != nil {
-		return nil, err
-	}
+func (s *Service) ServeLive(_ context.Context, q live.Query) (json.RawMessage, error) {
 	if err := q.Validate(); err != nil {
 		return nil, err
 	}

@@ -32,22 +32,25 @@ type Pending struct {
 	Deliveries map[string]time.Time `json:"deliveries"`
 }
 
-// Progress has the same fields as actors.Progress, which documents them.
+// Progress is the current status of one delivery of an event.
 type Progress struct {
-	ID          string
-	EventID     string
-	Channel     string
-	Integration string
-	Vendor      string
-	Recipient   string
-	Outcome     event.Outcome
-	Reason      string
-	Detail      string
-	Attempts    int
-	LastError   *event.Attempt
-	NextAttempt time.Time
-	FinishedAt  time.Time
+	ID          string         `json:"id"`
+	EventID     string         `json:"eventId"`
+	Channel     string         `json:"channel"`
+	Integration string         `json:"integration"`
+	Vendor      string         `json:"vendor"`
+	Recipient   string         `json:"recipient,omitempty"` // the recipient that the mapping names
+	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
+	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
+	Detail      string         `json:"detail,omitempty" doc:"Why the delivery was dead-lettered without an attempt, such as a missing field. It requires the scope for reading dead letters."`
+	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
+	LastError   *event.Attempt `json:"lastError,omitempty" doc:"The last attempt that failed."`
+	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"Time of the next attempt, if known. No automatic retry happens before then."`
+	FinishedAt  time.Time      `json:"finishedAt,omitzero"`
 }
+
+// Ended reports whether the delivery has finished.
+func (p *Progress) Ended() bool { return p.Outcome != Waiting }
 
 // Additional outcomes for a pending delivery and for one whose record has expired.
 const (

@@ -13,7 +13,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Handler has the same parameters as actors.Handler, which documents them.
+// Handler receives an event and the variables that the pattern captured from its channel, or nil if there are none.
+// ctx is cancelled when the system or the subscription stops. The handler may keep the event.
 type Handler func(ctx context.Context, ev *event.Event, vars map[string]string)
 
 const (
@@ -74,12 +75,7 @@ type subscription struct {
 }
 
 // notice is the callback for live entries. It only triggers a read of the log, because live entries can be lost.
-func (s *subscription) notice(journal.Entry) {
-	select {
-	case s.news <- struct{}{}:
-	default:
-	}
-}
+func (s *subscription) notice(journal.Entry) { deps.Signal(s.news) }
 
 func (s *subscription) run(ctx context.Context) {
 	poll := time.NewTicker(subscriptionPoll)

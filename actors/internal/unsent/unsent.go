@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -66,13 +67,10 @@ func (t *Tracker) Update(ctx context.Context, log Log, now time.Time) error {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.failures == nil {
-		t.failures = map[string][]failure{}
-	}
 	for _, stored := range letters {
 		if l := stored.Letter; stored.Seq > t.read && isUnsent(l) { // a concurrent update may have read it
 			id := l.Delivery.Integration
-			t.failures[id] = append(t.failures[id], failure{l.DiedAt, l.Reason, withoutValues(l.Detail)})
+			collect.Put(&t.failures, id, append(t.failures[id], failure{l.DiedAt, l.Reason, withoutValues(l.Detail)}))
 		}
 		t.read = max(t.read, stored.Seq)
 	}

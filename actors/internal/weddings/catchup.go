@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -16,17 +18,16 @@ import (
 
 // missed adds events to the backlog, because their wedding could not be updated.
 func (s *Service) missed(ctx context.Context, cause progress.Cause, positions ...uint64) error {
-	var spans []progress.Span
-	for _, seq := range positions {
-		if seq > 0 { // the event is in the log
-			spans = append(spans, progress.Span{From: seq, To: seq, Cause: cause})
-		}
-	}
+	spans := spansOf(collect.Filter(positions, func(seq uint64) bool { return seq > 0 }), cause) // only events that are in the log
 	if err := s.Journal.Weddings().AddToBacklog(ctx, spans...); err != nil {
 		return fmt.Errorf("note an event that its wedding lacks: %w", err)
 	}
 	s.Unapplied.Add(float64(len(spans)))
 	return nil
+}
+
+func spansOf(positions []uint64, cause progress.Cause) []progress.Span {
+	return collect.Map(positions, func(seq uint64) progress.Span { return progress.Span{From: seq, To: seq, Cause: cause} })
 }
 
 // postpone leaves an event to the catch-up. Its deliveries get their contents, so that they report their outcome if the
@@ -133,7 +134,7 @@ func (s *Service) catchUp(ctx context.Context, backlog progress.Backlog) (applie
 				logged = time.Now()
 				s.Log.Info().Int("applied", c.applied).Uint64("left", left).Msg("updating weddings from the log")
 			}
-			rest(ctx, time.Since(began))
+			deps.Pause(ctx, time.Since(began))
 		}
 	}
 	return c.applied, ctx.Err()
@@ -150,17 +151,15 @@ func (c *catchUp) findUnfinished(ctx context.Context, backlog progress.Backlog) 
 			}
 		}
 	}
-	for after := uint64(0); ; {
+	for after, more := uint64(0), true; more; {
 		page, err := c.Journal.Waiting(ctx, after, replayPage)
 		if err != nil {
 			return err
 		}
+		more = len(page) > 0
 		for _, p := range page {
 			after = p.Seq
 			note(p.Delivery, "")
-		}
-		if len(page) == 0 {
-			break
 		}
 	}
 	for after := uint64(0); ; {

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -52,10 +53,7 @@ func (c *Client) Lookup(id string) *wedding.Entry { return c.s.Index.Lookup(id) 
 // followed. A call can be lost while the log is unavailable. changed must not block.
 func (c *Client) Watch(id string, changed func()) (stop func()) {
 	keys := keysOf(event.ParseWeddingName(id).ID)
-	var stops [len(keys)]func()
-	for i, key := range keys {
-		stops[i] = c.s.Journal.Weddings().Watch(key, changed)
-	}
+	stops := collect.Map(keys[:], func(key string) func() { return c.s.Journal.Weddings().Watch(key, changed) })
 	return func() {
 		for _, stop := range stops {
 			stop()

@@ -150,7 +150,7 @@ func (c *Client) Open(ctx context.Context, token string) (w *wedding.Wedding, pe
 	if id == "" {
 		return nil, "", 0, wedding.ErrNotFound
 	}
-	if w, err = c.s.resolve(ctx, id); w == nil {
+	if w, err = c.s.At(ctx, id); w == nil {
 		return nil, "", 0, cmp.Or(err, wedding.ErrNotFound)
 	}
 	person, version, err = w.Verify(token)

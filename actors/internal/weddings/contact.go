@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -40,9 +41,7 @@ func (d *directory) Complete(p *wedding.Participant, methods []wedding.Method) *
 		return slices.ContainsFunc(c.Replaced, func(old string) bool { return dials(phone, old) })
 	}
 	if len(c.Replaced) > 0 && (p.Phone == "" || replaced(p.Phone)) {
-		if at := slices.IndexFunc(methods, func(m wedding.Method) bool { return isPhone(m) && !replaced(m.Contact) }); at >= 0 {
-			complete.Phone = methods[at].Contact
-		}
+		complete.Phone = cmp.Or(collect.First(methods, func(m wedding.Method) bool { return isPhone(m) && !replaced(m.Contact) }).Contact, p.Phone)
 	}
 	return &complete
 }

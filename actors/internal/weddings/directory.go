@@ -7,11 +7,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -40,7 +39,7 @@ func (d *directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods
 	add := func(a wedding.Address, quiet *event.QuietHours) {
 		m, ok := d.DescribeFor(w.Agency, a)
 		if ok && !slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Address == a }) {
-			m.QuietUntil = quietUntil(quiet, d.Now())
+			m.QuietUntil = deps.QuietUntil(quiet, d.Now())
 			methods = append(methods, m)
 		}
 	}
@@ -57,15 +56,6 @@ func (d *directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods
 	}
 	slices.SortStableFunc(methods, func(a, b wedding.Method) int { return cmp.Compare(rank(a), rank(b)) })
 	return d.inContactOrder(p, methods)
-}
-
-func quietUntil(hours *event.QuietHours, now time.Time) time.Time {
-	if hours != nil {
-		if quiet, err := delivery.NewQuiet(*hours); err == nil {
-			return quiet.Until(now)
-		}
-	}
-	return time.Time{}
 }
 
 // matchesOn returns the matches for a wedding's changes on a channel, whatever the mappings' conditions say.
@@ -154,13 +144,14 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 
 // contactAt returns the address of one of an integration's recipients.
 func (s *Service) contactAt(in *event.Integration, a wedding.Address) string {
+	if a.To != "" {
+		return strings.TrimSpace(a.To)
+	}
 	var settings map[string]any
-	if account, ok := s.Registry.Lookup(in.Account); ok && a.To == "" {
+	if account, ok := s.Registry.Lookup(in.Account); ok {
 		_ = json.Unmarshal(account.Integration.Settings, &settings) // the integration's own settings override these
 	}
-	if a.To == "" {
-		_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
-	}
+	_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
 	own, _ := settings[adapter.ReachOf(in.Category).Setting].(string)
-	return strings.TrimSpace(cmp.Or(a.To, own))
+	return strings.TrimSpace(own)
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -45,7 +46,7 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 	named.Strict = w.Strict && !c.s.mayAssumeCouple(w)
 	named.ID, d.Channels = named.CoupleChannels(cmp.Or(e.Author.Couple(), e.ID))
 	for _, p := range w.Active() {
-		d.Channels = append(d.Channels, slices.DeleteFunc(slices.Clone(p.ChannelsOrDefault()), func(own string) bool { return slices.Contains(d.Channels, own) })...)
+		d.Channels = collect.AppendNew(d.Channels, p.ChannelsOrDefault()...)
 	}
 	if e.Changes, err = e.sanitizeItems(d.Channels); err != nil {
 		return d, err
@@ -138,11 +139,7 @@ func (c *Client) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 		var events []*event.Event
 		size := min(left, span.To-span.From+1)
 		events, _, err = c.s.Journal.EventsFrom(ctx, span.To-size+1, int(size))
-		for _, ev := range events {
-			if st := c.s.Statement(ev); st != nil && ev.Seq <= span.To && w.Takes(st) && w.Admits(st.Author) {
-				statements = append(statements, st)
-			}
-		}
+		statements = append(statements, collect.Filter(c.s.admitted(w, events), func(st *wedding.Statement) bool { return st.Stamp.Seq <= span.To && w.Takes(st) })...)
 		left -= size
 	}
 	if len(statements) > 0 {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -70,9 +71,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 		if len(w.Notices) == 0 {
 			return c.command(ctx, w.Key(), &Command{Delete: &Delete{}})
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if !deps.Pause(ctx, 50*time.Millisecond) {
 			return ctx.Err()
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -41,15 +42,12 @@ func (k *Keeper) erased(stamp event.Stamp, id, to string) bool {
 // IDs returns the IDs of the wedding that a caller means by id, beginning with id. A couple's ID that is also another
 // wedding's is in its explicit form. It reads all records, so that it also finds the IDs of a wedding whose linking or
 // erasure was interrupted.
-func (c *Client) IDs(ctx context.Context, id string) ([]string, error) { return c.s.IDs(ctx, id) }
-
-// IDs implements [Client.IDs].
-func (s *Service) IDs(ctx context.Context, id string) ([]string, error) {
-	ids, _, err := s.related(ctx, id)
+func (c *Client) IDs(ctx context.Context, id string) ([]string, error) {
+	ids, _, err := c.s.related(ctx, id)
 	return ids, err
 }
 
-// related returns the result of IDs, and the keys of the wedding's record and of those that point to it.
+// related returns the result of [Client.IDs], and the keys of the wedding's record and of those that point to it.
 func (s *Service) related(ctx context.Context, id string) (ids, keys []string, err error) {
 	var linked []*wedding.Wedding
 	named, n := keysOf(event.ParseWeddingName(id).ID), event.ParseWeddingName(id)
@@ -77,15 +75,15 @@ func (s *Service) related(ctx context.Context, id string) (ids, keys []string, e
 	for i := 0; i < len(keys); i++ { // the loop appends to keys
 		for _, w := range linked {
 			if slices.Contains(w.Keys(), keys[i]) || w.AliasOf == keys[i] {
-				keys = appendNew(keys, append(w.Keys(), cmp.Or(w.AliasOf, w.Key()))...)
+				keys = collect.AppendNew(keys, append(w.Keys(), cmp.Or(w.AliasOf, w.Key()))...)
 				if w.AliasOf == "" || at < 0 {
-					ids = appendNew(ids, append([]string{w.ID}, w.Aliases...)...)
+					ids = collect.AppendNew(ids, append([]string{w.ID}, w.Aliases...)...)
 				}
 			}
 		}
 	}
 	if at < 0 {
-		ids = appendNew(ids, keys...)
+		ids = collect.AppendNew(ids, keys...)
 	}
 	return ids, keys, err
 }
@@ -96,15 +94,6 @@ func ownForm(w *wedding.Wedding, n event.WeddingName) string {
 		return n.ID
 	}
 	return keysOf(n.ID)[2]
-}
-
-func appendNew(all []string, more ...string) []string {
-	for _, item := range more {
-		if !slices.Contains(all, item) {
-			all = append(all, item)
-		}
-	}
-	return all
 }
 
 // exported is a wedding in the export of a couple's data. It leaves out the suppliers' answers, which only planners may see.
@@ -124,11 +113,8 @@ type exportedChange struct {
 }
 
 func export(w *wedding.Wedding) *exported {
-	e := &exported{View: w.View(nil), StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
-	for _, c := range w.History {
-		e.History = append(e.History, exportedChange{c.FactChange, c.Source, c.Stamp.Time()})
-	}
-	return e
+	history := collect.Map(w.History, func(c wedding.Change) exportedChange { return exportedChange{c.FactChange, c.Source, c.Stamp.Time()} })
+	return &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
 }
 
 // Holdings are the records that have data about a couple or a person.
@@ -223,15 +209,9 @@ func (s *Service) Erase(ctx context.Context, h *Holdings) error {
 		}
 	}
 	// A private record does not lead to the other IDs, so it goes before the record that does.
-	var last []string
-	for _, id := range h.theirs {
-		if id == wedding.PublicID(id) && slices.Contains(h.intact, id) {
-			last = append(last, id)
-		} else if err := s.eraseRecord(ctx, h, id); err != nil {
-			return err
-		}
-	}
-	for _, id := range last {
+	isLast := func(id string) bool { return id == wedding.PublicID(id) && slices.Contains(h.intact, id) }
+	last := collect.Filter(h.theirs, isLast)
+	for _, id := range append(slices.DeleteFunc(slices.Clone(h.theirs), isLast), last...) {
 		if err := s.eraseRecord(ctx, h, id); err != nil {
 			return err
 		}

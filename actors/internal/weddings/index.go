@@ -3,18 +3,16 @@ package weddings
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // aliasEntry replaces the index entry of a wedding that has become an alias.
@@ -70,28 +68,17 @@ func NewIndex(common *deps.Common) *Index {
 
 // Follow loads the index and keeps it up to date, until ctx is done.
 func (x *Index) Follow(ctx context.Context) {
-	ready := sync.OnceFunc(func() { close(x.ready) })
-	for {
-		err := x.common.Journal.Weddings().FollowIndex(ctx, x.change, ready)
-		if ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
-			return
-		}
-		x.common.Log.Warn().Err(err).Msg("cannot read the index of weddings; retrying")
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
-	}
+	x.common.Follow(ctx, "the index of weddings", x.ready, func(ready func()) error {
+		return x.common.Journal.Weddings().FollowIndex(ctx, x.change, ready)
+	})
 }
 
 // Await returns when the index has every entry that was stored before the call.
 func (x *Index) Await(ctx context.Context) error {
-	select {
-	case <-x.ready:
-		return x.common.Journal.Weddings().AwaitIndex(ctx)
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := deps.Await(ctx, x.ready); err != nil {
+		return err
 	}
+	return x.common.Journal.Weddings().AwaitIndex(ctx)
 }
 
 func (x *Index) change(id string, data []byte) {
@@ -251,11 +238,7 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 	}
 	x.mu.RUnlock()
 	trim()
-	entries := make([]*wedding.Entry, len(found))
-	for i, e := range found {
-		entries[i] = e.Entry
-	}
-	return entries
+	return collect.Map(found, func(e indexed) *wedding.Entry { return e.Entry })
 }
 
 func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {

@@ -115,7 +115,7 @@ func possibleSenders(invitees []way, signal *adapter.Signal) (senders []way, exa
 func (s *Service) invitees(ctx context.Context, in *event.Integration, uid string) (w *wedding.Wedding, invitees []way, err error) {
 	for _, id := range adapter.InvitedTo(uid) {
 		for _, key := range wedding.InvitedKeys(id) {
-			if w, err = s.resolve(ctx, key); err != nil {
+			if w, err = s.At(ctx, key); err != nil {
 				return nil, nil, err
 			}
 			if w == nil {

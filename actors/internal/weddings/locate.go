@@ -37,7 +37,7 @@ func (s *Service) search(ctx context.Context, n event.WeddingName, wanted func(*
 		}
 		w := stored
 		if stored.AliasOf != "" {
-			if w, err = s.resolve(ctx, stored.AliasOf); err != nil {
+			if w, err = s.At(ctx, stored.AliasOf); err != nil {
 				return search{}, err
 			}
 		}
@@ -53,7 +53,7 @@ func (s *Service) search(ctx context.Context, n event.WeddingName, wanted func(*
 // find looks for the wedding that a caller means by an ID. A bare ID names a couple only if no wedding has it.
 func (s *Service) find(ctx context.Context, id string) (search, error) {
 	if id != wedding.PublicID(id) {
-		w, err := s.resolve(ctx, id)
+		w, err := s.At(ctx, id)
 		return search{found: w, free: id}, err
 	}
 	n := event.ParseWeddingName(id)
@@ -145,7 +145,7 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 // displace makes the wedding that has the bare form of a name give up that name. It must precede storing anything under
 // the explicit form, because a wedding that takes a statement does not look any further.
 func (k *Keeper) displace(ctx context.Context, n event.WeddingName) error {
-	other, err := k.resolve(ctx, n.ID)
+	other, err := k.At(ctx, n.ID)
 	switch {
 	case other == nil || err != nil || other.Key() == k.id:
 		return err

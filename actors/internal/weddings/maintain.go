@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
@@ -30,7 +31,7 @@ func (s *Service) Maintain(ctx context.Context) {
 	sweepAt := s.Now().Add(firstSweep)
 	var separateAt time.Time
 	var retry retryState
-	for rest(ctx, pollEvery) {
+	for deps.Pause(ctx, pollEvery) {
 		if !s.Leads() {
 			s.Backlog.Set(0)
 			continue
@@ -56,7 +57,7 @@ func (s *Service) Maintain(ctx context.Context) {
 // AwaitReplay returns once the weddings have the retained events of earlier releases, or ctx is done.
 func (c *Client) AwaitReplay(ctx context.Context) {
 	for {
-		if done, _ := c.s.Journal.Weddings().Upgraded(ctx); done || !rest(ctx, pollEvery) { // the next poll retries
+		if done, _ := c.s.Journal.Weddings().Upgraded(ctx); done || !deps.Pause(ctx, pollEvery) { // the next poll retries
 			return
 		}
 	}
@@ -124,13 +125,4 @@ func (s *Service) noteLost(ctx context.Context, r *retryState) (progress.Backlog
 		})
 	}
 	return backlog, err
-}
-
-// rest waits for a while, and reports whether ctx is still active.
-func rest(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

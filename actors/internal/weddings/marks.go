@@ -3,15 +3,12 @@ package weddings
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
@@ -70,39 +67,17 @@ func (c contact) keys(yield func(group, key string) bool) {
 	}
 }
 
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:12])
-}
+func digest(text string) string { return deps.Digest(text, 12) }
 
 // Follow loads the marks and keeps them up to date, until ctx is done.
 func (m *Marks) Follow(ctx context.Context) {
-	ready := sync.OnceFunc(func() { close(m.ready) })
-	for {
-		bucket, err := m.common.Journal.KV(ctx, "config")
-		if err == nil {
-			err = bucket.WatchKeys(ctx, marksPrefix+"*", m.apply, ready)
-		}
-		if ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
-			return
-		}
-		m.common.Log.Warn().Err(err).Msg("cannot read the unreachable addresses; retrying")
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
-	}
+	m.common.Follow(ctx, "the unreachable addresses", m.ready, func(ready func()) error {
+		return m.common.ConfigBucket().WatchKeys(ctx, marksPrefix+"*", m.apply, ready)
+	})
 }
 
 // Await returns when the marks have been loaded.
-func (m *Marks) Await(ctx context.Context) error {
-	select {
-	case <-m.ready:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
+func (m *Marks) Await(ctx context.Context) error { return deps.Await(ctx, m.ready) }
 
 // Changed returns a channel that is closed when a mark next changes.
 func (m *Marks) Changed() <-chan struct{} {
@@ -194,20 +169,25 @@ func (g markGroup) expendable() string {
 // refuses reports whether a reason means that the recipient wants no more messages.
 func refuses(reason string) bool { return reason != "" && reason != event.ReasonBounced }
 
-func (m *Marks) clear(ctx context.Context, c contact) (err error) {
+func (m *Marks) clear(ctx context.Context, c contact) error {
+	return m.clearUnless(ctx, c, func(string) bool { return false })
+}
+
+// clearUnless removes a contact's marks, except those with a reason for which keep returns true.
+func (m *Marks) clearUnless(ctx context.Context, c contact, keep func(reason string) bool) (err error) {
 	for name, key := range c.keys {
-		err = errors.Join(err, m.change(ctx, name, func(group markGroup) { delete(group, key) }))
+		err = errors.Join(err, m.change(ctx, name, func(group markGroup) {
+			if !keep(group[key].Reason) {
+				delete(group, key)
+			}
+		}))
 	}
 	return err
 }
 
 // Erase removes every mark of an address.
 func (m *Marks) Erase(ctx context.Context, text string) error {
-	bucket, err := m.common.Journal.KV(ctx, "config")
-	if err != nil {
-		return err
-	}
-	all, err := bucket.List(ctx, marksPrefix+"*")
+	all, err := m.common.ConfigBucket().List(ctx, marksPrefix+"*")
 	if err != nil {
 		return err
 	}
@@ -227,42 +207,19 @@ func (m *Marks) Erase(ctx context.Context, text string) error {
 	return nil
 }
 
-// change edits a stored group, and returns when this node's copy has the result.
+// change edits a stored group, and returns when this node's copy has the result. It also stores a group that edit has left
+// unchanged, because the read may have come from a lagging replica.
 func (m *Marks) change(ctx context.Context, name string, edit func(markGroup)) error {
-	bucket, err := m.common.Journal.KV(ctx, "config")
-	if err != nil {
-		return err
-	}
-	for {
-		revision, err := m.write(ctx, bucket.Patient(), name, edit)
-		switch {
-		case err == nil:
-			return m.awaitRevision(ctx, revision)
-		case !errors.Is(err, journal.ErrConflict):
-			return fmt.Errorf("store the unreachable addresses: %w", err)
+	revision, err := deps.Change(ctx, m.common.ConfigBucket().Patient(), name, func(stored journal.Value) ([]byte, error) {
+		group := m.decode(stored)
+		if edit(group); stored.Revision == 0 && len(group) == 0 {
+			return nil, nil
 		}
+		return event.Encode(group)
+	})
+	if err != nil {
+		return fmt.Errorf("store the unreachable addresses: %w", err)
 	}
-}
-
-// write also stores a group that edit has left unchanged, because the read may have come from a lagging replica.
-func (m *Marks) write(ctx context.Context, bucket *journal.Bucket, name string, edit func(markGroup)) (uint64, error) {
-	stored, err := bucket.Get(ctx, name)
-	if err != nil && !errors.Is(err, journal.ErrNotFound) {
-		return 0, err
-	}
-	group := m.decode(stored)
-	edit(group)
-	data, err := event.Encode(group)
-	switch {
-	case err != nil, stored.Revision == 0 && len(group) == 0:
-		return 0, err
-	case stored.Revision == 0:
-		return bucket.Create(ctx, name, data)
-	}
-	return bucket.Update(ctx, name, data, stored.Revision)
-}
-
-func (m *Marks) awaitRevision(ctx context.Context, revision uint64) error {
 	for {
 		m.mu.RLock()
 		done, changed := m.revision >= revision, m.changed
@@ -270,10 +227,8 @@ func (m *Marks) awaitRevision(ctx context.Context, revision uint64) error {
 		if done {
 			return nil
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := deps.Await(ctx, changed); err != nil {
+			return err
 		}
 	}
 }

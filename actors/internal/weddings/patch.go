@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -52,11 +54,8 @@ func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*
 		published[p] = &publication{events: events[:len(appended)]}
 	}
 	var result Result
-	var statements []*wedding.Statement
+	statements := k.admitted(k.w, published[p].events)
 	for _, ev := range published[p].events {
-		if st := k.Statement(ev); st != nil && k.w.Admits(st.Author) {
-			statements = append(statements, st)
-		}
 		if !isProposal(ev) {
 			result.Published = append(result.Published, Published{ID: ev.ID, Type: ev.Type, Channel: ev.Channel, Seq: ev.Seq})
 		}
@@ -68,6 +67,11 @@ func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*
 	result.View = k.w.View(p.Events[0].Author)
 	published[p].result = result
 	return result, nil
+}
+
+// admitted returns the statements of those events whose authors may change a wedding.
+func (s *Service) admitted(w *wedding.Wedding, events []*event.Event) []*wedding.Statement {
+	return slices.DeleteFunc(collect.Map(events, s.Statement), func(st *wedding.Statement) bool { return st == nil || !w.Admits(st.Author) })
 }
 
 // unsaved returns the results of commands whose changes could not be stored.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -41,24 +40,19 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 		return nil, err
 	}
 	dir, stalled, found := c.Directory(), c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
-	var taken atomic.Int64
 	g, ctx := errgroup.WithContext(ctx)
-	for range min(preflightReaders, len(entries)) {
+	g.SetLimit(preflightReaders)
+	for i, e := range entries {
 		g.Go(func() error {
-			for i := taken.Add(1) - 1; i < int64(len(entries)); i = taken.Add(1) - 1 {
-				w, _, err := c.s.read(ctx, entries[i].Key)
-				if err != nil {
-					return err
-				}
-				switch {
-				case w == nil || w.AliasOf != "":
-				case w.Upcoming(now, days):
-					found[i] = w.Readiness(dir, stalled)
-				default:
-					found[i] = w.MovedReadiness(dir, stalled, now, days)
-				}
+			w, _, err := c.s.read(ctx, e.Key)
+			switch {
+			case w == nil || w.AliasOf != "":
+			case w.Upcoming(now, days):
+				found[i] = w.Readiness(dir, stalled)
+			default:
+				found[i] = w.MovedReadiness(dir, stalled, now, days)
 			}
-			return nil
+			return err
 		})
 	}
 	if err := g.Wait(); err != nil {

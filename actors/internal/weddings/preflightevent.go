@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -20,15 +22,7 @@ const maxPreflightBytes = 128 << 10
 
 // PublishPreflight publishes a preflight as the event with the given ID.
 func (c *Client) PublishPreflight(ctx context.Context, id string, p *wedding.Preflight) error {
-	payload, err := event.Encode(p.Payload(maxPreflightBytes))
-	if err != nil {
-		return err
-	}
-	now := c.s.Now().UTC()
-	_, err = c.s.Journal.Append(ctx, &event.Event{
-		V: event.Version, ID: id, Channel: c.preflightChannel(), Type: event.WeddingPreflight, Payload: payload,
-		OccurredAt: now, AcceptedAt: now, Source: event.SystemSource, CorrelationID: id,
-	})
+	_, err := c.s.Publish(ctx, id, c.preflightChannel(), event.WeddingPreflight, p.Payload(maxPreflightBytes), c.s.Now())
 	return err
 }
 
@@ -54,7 +48,7 @@ type DailyPreflight struct {
 
 // Run calls Check every minute while this node leads, until ctx is done.
 func (d *DailyPreflight) Run(ctx context.Context) {
-	for rest(ctx, time.Minute) {
+	for deps.Pause(ctx, time.Minute) {
 		if !d.Leads() {
 			continue
 		}
@@ -68,9 +62,6 @@ func (d *DailyPreflight) Run(ctx context.Context) {
 // log keeps other nodes from publishing it again. Until that record is stored, the event's ID does.
 // Each agency has a preflight of its own.
 func (d *DailyPreflight) Check(ctx context.Context) (err error) {
-	if d.done == nil {
-		d.done = map[string]string{}
-	}
 	for _, agency := range append([]string{""}, d.Registry.Agencies()...) {
 		schedule := d.Schedule
 		if own := d.Registry.Stored(agency); agency != "" && own != nil {
@@ -80,7 +71,7 @@ func (d *DailyPreflight) Check(ctx context.Context) (err error) {
 			if failed := d.publish(ctx, agency, date); failed != nil {
 				err = errors.Join(err, failed)
 			} else {
-				d.done[agency] = date
+				collect.Put(&d.done, agency, date)
 			}
 		}
 	}
@@ -92,11 +83,7 @@ func (d *DailyPreflight) publish(ctx context.Context, agency, date string) error
 	if !c.PreflightRouted() {
 		return nil
 	}
-	seen, err := d.Journal.KV(ctx, "seen")
-	if err != nil {
-		return err
-	}
-	if _, err := seen.Get(ctx, id); !errors.Is(err, journal.ErrNotFound) {
+	if _, err := d.Seen().Get(ctx, id); !errors.Is(err, journal.ErrNotFound) {
 		return err
 	}
 	p, err := c.Preflight(ctx, d.Schedule.Days, d.Healths)
@@ -104,7 +91,7 @@ func (d *DailyPreflight) publish(ctx context.Context, agency, date string) error
 		err = c.PublishPreflight(ctx, id, p)
 	}
 	if err == nil {
-		_, err = seen.Put(ctx, id, []byte("0"))
+		_, err = d.Seen().Put(ctx, id, []byte("0"))
 	}
 	return err
 }

@@ -23,14 +23,8 @@ type Notification struct {
 // deliveries that the current mappings would send. It publishes and stores nothing.
 func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []Notification) {
 	now := c.s.Now()
-	var statements []*wedding.Statement
 	copies := (&Keeper{Service: c.s, w: w}).copies(&Patch{Events: events, Channels: channels})
-	for _, ev := range copies {
-		if st := c.s.Statement(ev); st != nil && w.Admits(st.Author) {
-			statements = append(statements, st)
-		}
-	}
-	w.Merge(now, statements...)
+	w.Merge(now, c.s.admitted(w, copies)...)
 	together := map[wedding.Address]*[]*event.Event{}
 	for _, ev := range copies {
 		for _, match := range c.s.Registry.Resolve(ev) {
@@ -93,7 +87,7 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 		return (shared(e.Day()) || slices.ContainsFunc(e.Days, shared)) && e.Key != own.Key && e.Private == "" && !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
 	}})
 	for _, e := range entries {
-		other, err := c.s.resolve(ctx, e.Key)
+		other, err := c.s.At(ctx, e.Key)
 		if err != nil {
 			return err
 		}

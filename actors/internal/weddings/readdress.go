@@ -66,11 +66,6 @@ func (c *Client) follow(ctx context.Context, except string, cmd *Readdress) erro
 	return all.Wait()
 }
 
-// At returns the record with a key, or the one that it has been merged into. It returns nil if there is none.
-func (s *Service) At(ctx context.Context, key string) (*wedding.Wedding, error) {
-	return s.resolve(ctx, key)
-}
-
 // Upcoming returns the weddings of a participant that are neither over nor cancelled, from this node's index.
 func (s *Service) Upcoming(owner wedding.Owner) []*wedding.Entry {
 	key, yesterday := owner.String(), s.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly)

@@ -20,7 +20,7 @@ func (s *Service) Rebase(ctx context.Context, d *event.Delivery, events []*event
 		if _, err := s.try(ctx, c.Wedding, &Command{Flush: true}); err != nil {
 			continue
 		}
-		w, err := s.resolve(ctx, c.Wedding)
+		w, err := s.At(ctx, c.Wedding)
 		if w == nil || err != nil {
 			continue
 		}

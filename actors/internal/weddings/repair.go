@@ -100,11 +100,7 @@ func (s *Service) repairRecord(ctx context.Context, key string, seen []wedding.S
 	r := w.PlanRepair(seen, pairs)
 	if r.Mixed {
 		s.Log.Warn().Str("wedding", w.ID).Int("events", len(r.Events)).Msg("an earlier release may have merged other weddings into this one; separating and flagging them")
-		spans := make([]progress.Span, len(r.Replay))
-		for i, seq := range r.Replay {
-			spans[i] = progress.Span{From: seq, To: seq, Cause: progress.Earlier}
-		}
-		if err := s.Journal.Weddings().AddToBacklog(ctx, spans...); err != nil {
+		if err := s.Journal.Weddings().AddToBacklog(ctx, spansOf(r.Replay, progress.Earlier)...); err != nil {
 			return nil, err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
@@ -129,13 +130,8 @@ func (s *Service) addresses(d *event.Delivery) []wedding.Address {
 		return one
 	}
 	if several, ok := conn.(adapter.Multicaster); ok {
-		var all []wedding.Address
-		for _, to := range several.Recipients() {
-			if !slices.Contains(d.Later, to) {
-				all = append(all, wedding.Address{Integration: d.Integration, To: to})
-			}
-		}
-		return all
+		now := collect.Filter(several.Recipients(), func(to string) bool { return !slices.Contains(d.Later, to) })
+		return collect.Map(now, func(to string) wedding.Address { return wedding.Address{Integration: d.Integration, To: to} })
 	}
 	if isInternal(d.Vendor) { // each target channel is a recipient
 		defer routing.Recovered(&err)

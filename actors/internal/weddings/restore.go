@@ -9,7 +9,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // reviewers is the number of weddings that ReviewAll changes at a time.
@@ -24,10 +26,7 @@ func (s *Service) loadGaps(ctx context.Context) (wedding.Gaps, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := make(wedding.Gaps, len(stored))
-	for i, gap := range stored {
-		all[i] = wedding.Gap(gap)
-	}
+	all := wedding.Gaps(collect.Map(stored, func(gap journal.Gap) wedding.Gap { return wedding.Gap(gap) }))
 	s.gaps.Store(&all)
 	return all, nil
 }

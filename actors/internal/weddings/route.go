@@ -227,9 +227,7 @@ func factsOnly(match registry.Match, ev *event.Event, st *wedding.Statement) boo
 // Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
 func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
 	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
-		if r.Delivery.Origin = ev.Origin; ev.Origin == nil {
-			r.Delivery.Origin = &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent}
-		}
+		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent})
 	}
 }
 
@@ -250,9 +248,7 @@ func (s *Service) due(r Routed, st *wedding.Statement) Due {
 
 func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
 	own := *ev
-	if due.Summary != nil {
-		summary = *due.Summary
-	}
+	summary = *cmp.Or(due.Summary, &summary)
 	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
 	summary.Changes, summary.Decline, summary.ToCouple = slices.Concat(summary.Changes, due.Restated), due.Decline, due.ToCouple
 	own.Current = &summary
@@ -272,7 +268,7 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 	at, err := s.place(ctx, st)
 	w := at.found
 	if err == nil && (w == nil || !w.Admits(st.Author)) {
-		w, _ = s.resolve(ctx, wedding.PrivateID(firstKey(st), st.Author))
+		w, _ = s.At(ctx, wedding.PrivateID(firstKey(st), st.Author))
 	}
 	reader := viewer(match, st)
 	if w == nil || !w.Admits(reader) {

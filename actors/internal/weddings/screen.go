@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -31,10 +32,7 @@ func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appen
 
 // AppendAll is like [journal.Journal.AppendAll]. It may change the events.
 func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
-	proposals := make([]*event.Event, len(events))
-	for i, ev := range events {
-		proposals[i] = l.screen(ctx, ev)
-	}
+	proposals := collect.Map(events, func(ev *event.Event) *event.Event { return l.screen(ctx, ev) })
 	appended, err := l.s.Journal.AppendAll(ctx, events)
 	for _, proposal := range proposals[:len(appended)] {
 		if proposal != nil {

@@ -198,7 +198,7 @@ func (s *sender) seats(ctx context.Context) (all []seat, complete bool, err erro
 }
 
 func (s *sender) seatsAt(ctx context.Context, e *wedding.Entry) ([]seat, error) {
-	w, err := s.resolve(ctx, e.Key)
+	w, err := s.At(ctx, e.Key)
 	if _, damaged := errors.AsType[*undecodableError](err); damaged { // it must not keep the reply from the other weddings
 		return nil, nil
 	}

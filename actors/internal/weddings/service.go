@@ -178,10 +178,7 @@ func (s *Service) try(ctx context.Context, id string, cmd *Command) (Result, err
 		case limited.Err() != nil:
 			s.bypassUntil.Store(time.Now().Add(patience).UnixNano())
 		case errors.Is(err, journal.ErrUnavailable):
-			select {
-			case <-time.After(100 * time.Millisecond):
-			case <-limited.Done():
-			}
+			deps.Pause(limited, 100*time.Millisecond)
 			continue
 		}
 		if now := time.Now().Unix(); s.loggedAt.Swap(now) != now { // one cause can affect every event
@@ -214,8 +211,8 @@ func (s *Service) read(ctx context.Context, id string) (*wedding.Wedding, journa
 	return w, stored, nil
 }
 
-// resolve is like read, but follows aliases.
-func (s *Service) resolve(ctx context.Context, id string) (*wedding.Wedding, error) {
+// At returns the record with a key, or the one that it has been merged into. It returns nil if there is none.
+func (s *Service) At(ctx context.Context, id string) (*wedding.Wedding, error) {
 	for range mostRedirects {
 		w, _, err := s.read(ctx, id)
 		if w == nil || w.AliasOf == "" {

@@ -51,24 +51,9 @@ func (s *Service) markSender(ctx context.Context, in *event.Integration, signal 
 			err = errors.Join(err, s.Marks.set(ctx, c, event.ReasonOptedOut))
 		case signal.Kind == adapter.SignalOptIn:
 			err = errors.Join(err, s.Marks.clear(ctx, c))
-		case written && !signal.Unverified && !signal.Automatic:
-			err = errors.Join(err, s.Marks.clearBounce(ctx, c))
+		case written && !signal.Unverified && !signal.Automatic && s.Marks.reason(c) == event.ReasonBounced:
+			err = errors.Join(err, s.Marks.clearUnless(ctx, c, refuses))
 		}
-	}
-	return err
-}
-
-// clearBounce is like clear, but leaves the recipient's own refusal.
-func (m *Marks) clearBounce(ctx context.Context, c contact) (err error) {
-	if m.reason(c) != event.ReasonBounced {
-		return nil
-	}
-	for name, key := range c.keys {
-		err = errors.Join(err, m.change(ctx, name, func(group markGroup) {
-			if !refuses(group[key].Reason) {
-				delete(group, key)
-			}
-		}))
 	}
 	return err
 }

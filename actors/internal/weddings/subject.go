@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -37,7 +38,7 @@ func (s *Service) Subject(ctx context.Context, id, person, country string) (*Sub
 		return who, s.addCouple(ctx, who, id)
 	}
 	spellings, err := address.Spellings(person, country)
-	spellings = appendNew(spellings, s.otherAddresses(spellings)...)
+	spellings = collect.AppendNew(spellings, s.otherAddresses(spellings)...)
 	who.All = make([]*event.DataSubject, len(spellings))
 	for i := 0; i < len(spellings) && err == nil; i++ {
 		who.All[i], err = event.Person(spellings[i])
@@ -87,14 +88,14 @@ func (s *Service) otherAddresses(spellings []string) (all []string) {
 }
 
 func (who *Subject) addMatch(w *wedding.Wedding, m wedding.Match, rows []wedding.Row) {
-	for _, id := range appendNew(w.Keys(), append([]string{w.ID}, w.Aliases...)...) {
+	for _, id := range collect.AppendNew(w.Keys(), append([]string{w.ID}, w.Aliases...)...) {
 		if !w.Named(id) {
 			continue // the key is another wedding's ID
 		}
-		who.matches[id], who.names[id] = append(who.matches[id], m), appendNew(who.names[id], m.IDs...)
+		who.matches[id], who.names[id] = append(who.matches[id], m), collect.AppendNew(who.names[id], m.IDs...)
 		for _, row := range rows {
 			if row.Person == m.Key {
-				who.names[id] = appendNew(who.names[id], row.Name)
+				who.names[id] = collect.AppendNew(who.names[id], row.Name)
 			}
 		}
 		for _, participant := range m.IDs {
@@ -171,7 +172,7 @@ func (who *Subject) InNotice(ev *event.Event) bool {
 	if event.Decode(ev.Payload, &n) != nil || who.matchOf(ev.WeddingID, &n) == nil {
 		return false
 	}
-	who.names[ev.WeddingID] = appendNew(who.names[ev.WeddingID], n.Name)
+	who.names[ev.WeddingID] = collect.AppendNew(who.names[ev.WeddingID], n.Name)
 	return true
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -76,15 +77,14 @@ func (k *Keeper) reconsider() {
 }
 
 // contactsOf returns a delivery's recipients. There are none if it goes to a system.
-func (s *Service) contactsOf(d *event.Delivery) (all []contact) {
+func (s *Service) contactsOf(d *event.Delivery) []contact {
 	entry, ok := s.Registry.Lookup(d.Integration)
 	if !ok || !IsPersonal(entry.Integration.Category) {
 		return nil
 	}
-	for _, a := range s.addresses(d) {
-		all = append(all, s.contactOf(&entry.Integration, s.contactAt(&entry.Integration, a)))
-	}
-	return all
+	return collect.Map(s.addresses(d), func(a wedding.Address) contact {
+		return s.contactOf(&entry.Integration, s.contactAt(&entry.Integration, a))
+	})
 }
 
 // Refusals returns the recipients of a delivery who want no more messages, the number of its other recipients, and the
@@ -127,10 +127,7 @@ func (s *Service) NoteVerdict(ctx context.Context, d *event.Delivery, v adapter.
 	return err
 }
 
-// SameAddress reports whether two texts are spellings of one address.
-func SameAddress(a, b string) bool { return address.Same(a, b) }
-
 // SendsTo reports whether an address is the one in an integration's settings.
-func (s *Service) SendsTo(in *event.Integration, address string) bool {
-	return SameAddress(s.contactAt(in, wedding.Address{}), address)
+func (s *Service) SendsTo(in *event.Integration, to string) bool {
+	return address.Same(s.contactAt(in, wedding.Address{}), to)
 }

@@ -28,8 +28,5 @@ func (c *Client) SetSubscribed(ctx context.Context, m wedding.Method, subscribed
 
 // Verified clears the mark of an address that has received a verification code through an integration's account.
 func (c *Client) Verified(ctx context.Context, integration, address string) error {
-	if entry, ok := c.s.Registry.Lookup(integration); ok {
-		return c.s.Marks.clear(ctx, c.s.contactOf(&entry.Integration, address))
-	}
-	return nil
+	return c.MarkVerified(ctx, integration, address)
 }

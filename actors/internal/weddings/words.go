@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -177,7 +178,7 @@ func (s *sender) quoted(ctx context.Context, signal *adapter.Signal) (q quotatio
 		if w != nil {
 			q.doubtful = q.doubtful || seq == slices.Max(ref.Events) && changedAfter(w, accepted)
 			q.add(s, w, func(_ *wedding.Row, m wedding.Method) bool {
-				return m.Integration == ref.Integration && (ref.Recipient == "" || SameAddress(m.Contact, ref.Recipient))
+				return m.Integration == ref.Integration && (ref.Recipient == "" || address.Same(m.Contact, ref.Recipient))
 			})
 		}
 	}
@@ -196,7 +197,7 @@ func (s *sender) quoted(ctx context.Context, signal *adapter.Signal) (q quotatio
 	}
 	for _, id := range adapter.InvitedTo(signal.UID) {
 		for _, key := range wedding.InvitedKeys(id) {
-			if w, err = s.resolve(ctx, key); err != nil {
+			if w, err = s.At(ctx, key); err != nil {
 				return q, err
 			}
 			if w != nil {
