@@ -155,9 +155,10 @@ func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config m
 			t.Fatalf("unexpected output from the browser driver: %s", lines.Text())
 		}
 		if one.Error != "" {
-			t.Errorf("%s: %s", one.Name, one.Error)
+			t.Errorf("%s: after %d ms:\n%s", one.Name, one.Took, one.Error)
+		} else {
+			t.Logf("%s: took %d ms", one.Name, one.Took)
 		}
-		t.Logf("%s: took %d ms", one.Name, one.Took)
 	}
 	if results == 0 {
 		t.Error("the browser driver ran no checks")

@@ -170,7 +170,7 @@ async function report(name, run, always = false) {
   try {
     await run();
   } catch (e) {
-    error = e.stack || String(e);
+    error = `${e.stack?.match(/^ +at .*\/admin\/.*\n/gm)?.join('') ?? ''}${e}`; // the reason comes last, so that the tail of a log has it
   }
   process.stdout.write(`${JSON.stringify({ name, error, took: Date.now() - began })}\n`);
   return error;
