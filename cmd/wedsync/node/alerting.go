@@ -68,14 +68,6 @@ func (n *Node) adminURL() string {
 	return publicURL(n.Registry.Settings().URL, n.addr.String(), "/admin")
 }
 
-// addAlerts runs the alerting. One leader evaluates alerts for the cluster, and every node checks whether it
-// can store events.
-func (n *Node) addAlerts() {
-	n.addLeaderTask(alertsLease, n.alerts.Run)
-	n.addLeaderTask(incidentsLease, n.watch.Lead)
-	n.addTask(n.watch.Run)
-}
-
 // notifyDirectly sends an alert to its recipients without going through the log.
 func (n *Node) notifyDirectly(ctx context.Context, a alerts.Notice, notified map[string]bool) error {
 	return n.System.TellNow(ctx, event.Event{

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,13 +36,12 @@ func (c ClusterConfig) roles() (all cluster.Roles) {
 }
 
 // openCluster joins the cluster's gossip, if clustering is enabled.
-func (n *Node) openCluster(ctx context.Context) error {
+func (n *Node) openCluster(ctx context.Context) (err error) {
 	c := n.cfg.Cluster
 	if !c.Enabled() {
 		n.members = cluster.NewSolo(n.cfg.Node.Name)
 		return nil
 	}
-	var err error
 	if n.ring, err = openKeyring(n.cfg); err != nil {
 		return err
 	}
@@ -59,8 +59,7 @@ func (n *Node) openCluster(ctx context.Context) error {
 }
 
 // openPeers sets up requests between nodes.
-func (n *Node) openPeers() error {
-	var err error
+func (n *Node) openPeers() (err error) {
 	n.peers, err = peers.New(peers.Config{
 		Node: n.cfg.Node.Name, Errors: actors.PeerErrors,
 		Resolve: func(name string) (string, bool) {
@@ -139,14 +138,12 @@ func openKeyring(cfg Config) (*cluster.Keyring, error) {
 		}
 		return file.Replace(path, []byte(text))
 	}
-	keys, err := cluster.ParseKeys(string(text))
-	if err == nil {
-		var ring *cluster.Keyring
-		if ring, err = cluster.NewKeyring(keep, keys...); err == nil {
-			return ring, nil
-		}
+	keys, invalid := cluster.ParseKeys(string(text))
+	ring, err := cluster.NewKeyring(keep, keys...)
+	if err = cmp.Or(invalid, err); err != nil {
+		return nil, fmt.Errorf("%s: %w; copy the file from another node, or delete it to use cluster.key", path, err)
 	}
-	return nil, fmt.Errorf("%s: %w; copy the file from another node, or delete it to use cluster.key", path, err)
+	return ring, nil
 }
 
 // logCluster returns the settings with which this node joins the replicated log.
@@ -175,14 +172,8 @@ func (n *Node) join(context.Context) error {
 	if n.gossip == nil {
 		return nil
 	}
-	host, _, err := net.SplitHostPort(n.gossip.Addr())
-	if err != nil {
-		return err
-	}
-	_, port, err := net.SplitHostPort(n.addr.String())
-	if err != nil {
-		return err
-	}
+	host, _, _ := net.SplitHostPort(n.gossip.Addr()) // both are the addresses of listeners
+	_, port, _ := net.SplitHostPort(n.addr.String())
 	e := cluster.Endpoints{HTTP: net.JoinHostPort(host, port), Peers: n.peers.Addr()}
 	if n.cfg.Cluster.roles().Has(cluster.Core) {
 		e.Log, _ = portAfter(n.gossip.Addr(), 1)
@@ -196,8 +187,8 @@ func (n *Node) join(context.Context) error {
 }
 
 // followLog announces by gossip when this node's log replica fails or recovers, so that other nodes can take
-// over its shards. It returns when end is closed.
-func (n *Node) followLog(end <-chan struct{}) {
+// over its shards. It returns when ctx is done.
+func (n *Node) followLog(ctx context.Context) error {
 	for {
 		changed := n.Journal.FailedChanged()
 		why := n.Journal.Failed()
@@ -211,8 +202,8 @@ func (n *Node) followLog(end <-chan struct{}) {
 		}
 		select {
 		case <-changed:
-		case <-end:
-			return
+		case <-ctx.Done():
+			return nil
 		}
 	}
 }
@@ -227,11 +218,9 @@ func (n *Node) drain() {
 // handOver drains the node and waits until it owns no shards.
 func (n *Node) handOver(ctx context.Context) error {
 	n.drain()
-	look := time.NewTicker(50 * time.Millisecond)
-	defer look.Stop()
 	for held, _ := n.System.Ready(); held > 0; held, _ = n.System.Ready() {
 		select {
-		case <-look.C:
+		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
 			return ctx.Err()
 		}

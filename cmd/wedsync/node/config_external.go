@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -52,31 +51,18 @@ func (c Config) withExternalRoles() Config {
 // validateExternal checks the settings of an external log.
 func (c LogConfig) validateExternal(v *validator) {
 	if c.URL == "" {
-		for _, s := range []struct {
-			key   string
-			value any
-			set   bool
-		}{
-			{"log.credentials", c.Credentials, c.Credentials != ""},
-			{"log.user", c.User, c.User != ""},
-			{"log.password", c.Password, c.Password != ""},
-			{"log.token", c.Token, c.Token != ""},
-			{"log.tls.ca", c.TLS.CA, c.TLS.CA != ""},
-			{"log.tls.cert", c.TLS.Cert, c.TLS.Cert != ""},
-			{"log.tls.key", event.SecretOf(c.TLS.Key), c.TLS.Key != ""},
+		for key, value := range map[string]any{
+			"log.credentials": c.Credentials, "log.user": c.User, "log.password": c.Password, "log.token": c.Token,
+			"log.tls.ca": c.TLS.CA, "log.tls.cert": c.TLS.Cert, "log.tls.key": Credential(c.TLS.Key),
 		} {
-			if s.set {
-				v.wrong(s.key, s.value, "applies only to an external log; set log.url, or remove the setting")
+			if value != "" && value != Credential("") {
+				v.wrong(key, value, "applies only to an external log; set log.url, or remove the setting")
 			}
 		}
 		return
 	}
 	if !validLogURLs(c.URL) {
-		shown := c.URL
-		if at := strings.LastIndexByte(shown, '@'); at >= 0 {
-			shown = "..." + shown[at:] // hides the passwords, even of URLs that cannot be parsed
-		}
-		v.wrong("log.url", shown, "must be a NATS URL such as nats://host:4222, or several separated by commas")
+		v.wrong("log.url", withoutLogin(c.URL), "must be a NATS URL such as nats://host:4222, or several separated by commas")
 	}
 	between(v, "log.replicas", c.Replicas, 0, 5)
 	c.validateLogin(v)
@@ -120,8 +106,7 @@ func validLogURLs(text string) bool {
 		if item = strings.TrimSpace(item); i > 0 && !strings.Contains(item, "://") {
 			item = "nats://" + item
 		}
-		u, err := url.Parse(item)
-		if err != nil || u.Host == "" || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme) {
+		if urlOf(item, "nats", "tls", "ws", "wss") == nil {
 			return false
 		}
 	}

@@ -76,6 +76,15 @@ func convert(t reflect.Type, value any) (any, error) {
 	return input.Scalar(text, t)
 }
 
+// tagValue parses a value in the tag of a setting.
+func tagValue(f reflect.StructField, text string) reflect.Value {
+	value, err := convert(f.Type, text)
+	if err != nil {
+		panic(fmt.Sprintf("node: %q in the tag of %s %v", text, f.Name, err))
+	}
+	return reflect.ValueOf(value)
+}
+
 // convertList parses a YAML list or a comma-separated string.
 func convertList(t reflect.Type, value any) (any, error) {
 	items, ok := value.([]any)

@@ -6,16 +6,20 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/placeholder"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -80,21 +84,24 @@ func (c Config) Validate() []*ValueError {
 	c.Portal.validate(v)
 	c.Contacts.validate(v)
 	c.Planner.validate(v, c.Contacts.Country)
-	c.Reminders.validate(v)
+	between(v, "reminders.maxWait", c.Reminders.MaxWait, c.Reminders.MinWait, 365*24*time.Hour)
 	c.WS.validate(v)
-	c.Log.validate(v)
+	c.Log.validateExternal(v)
 	c.Outbox.validate(v)
 	c.ClickHouse.validate(v)
 	c.Delivery.validate(v)
-	c.Owners.validate(v)
 	c.Weddings.validate(v)
 	c.Preflight.validate(v)
-	c.Alerts.validate(v)
 	c.Secrets.validate(v)
 	c.Tracing.validate(v)
 	v.oneOf("logging.level", c.Logging.Level, logLevels...)
 	v.oneOf("logging.format", c.Logging.Format, logFormats...)
-	between(v, "shutdown", c.Shutdown, time.Second, 10*time.Minute)
+	position := map[string]int{}
+	c.eachSetting(func(key string, f reflect.StructField, value reflect.Value) {
+		position[key] = len(position)
+		v.inRange(key, f, value)
+	})
+	slices.SortStableFunc(v.problems, func(a, b *ValueError) int { return position[a.Key] - position[b.Key] })
 	c.eachSetting(v.placeholder)
 	return v.problems
 }
@@ -103,7 +110,6 @@ func (c ClusterConfig) validate(v *validator, externalLog bool) {
 	for _, role := range c.Roles {
 		v.oneOf("cluster.roles", role, roleNames...)
 	}
-	between(v, "cluster.probeInterval", c.ProbeInterval, 50*time.Millisecond, 10*time.Second)
 	if !c.Enabled() {
 		if roles := c.roles(); roles.Has(cluster.Worker) && !roles.Has(cluster.Core) {
 			v.wrong("cluster.roles", c.Roles, "needs a cluster, because a worker stores nothing; set cluster.join")
@@ -147,13 +153,13 @@ func portAfter(addr string, n int) (string, error) {
 }
 
 func (c PortalConfig) validate(v *validator) {
-	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "") {
+	if u := urlOf(c.URL, "http", "https"); c.URL != "" && (u == nil || strings.Trim(u.Path, "/") != "") {
 		v.wrong("portal.url", c.URL, "must be a URL without a path, such as https://sync.example.com")
 	}
 	if (c.Google.ClientID == "") != (c.Google.ClientSecret.Reveal() == "") {
 		v.wrong("portal.google.clientId", c.Google.ClientID, "must be set together with portal.google.clientSecret")
 	}
-	if u, err := url.Parse(c.Google.URL); c.Google.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http") {
+	if c.Google.URL != "" && urlOf(c.Google.URL, "http", "https") == nil {
 		v.wrong("portal.google.url", c.Google.URL, "must be the URL of a test server, or empty for Google")
 	}
 	for _, frame := range c.Frames {
@@ -173,15 +179,7 @@ func (c PortalConfig) validate(v *validator) {
 	}
 }
 
-func (c RemindersConfig) validate(v *validator) {
-	between(v, "reminders.minWait", c.MinWait, time.Second, 30*24*time.Hour)
-	between(v, "reminders.maxWait", c.MaxWait, c.MinWait, 365*24*time.Hour)
-	between(v, "reminders.count", c.Count, 1, 10)
-	between(v, "reminders.perDay", c.PerDay, 1, 500)
-}
-
 func (c HTTPConfig) validate(v *validator) {
-	between(v, "http.publishRate", c.PublishRate, 1, 1_000_000)
 	_, port, err := net.SplitHostPort(c.Addr)
 	if n, portErr := strconv.Atoi(port); err != nil || portErr != nil || n < 0 || n > 65535 {
 		v.wrong("http.addr", c.Addr, "must be host:port, such as 127.0.0.1:8080 or [::1]:8080")
@@ -236,38 +234,10 @@ func (c WSConfig) validate(v *validator) {
 			v.wrong("ws.origins", o, `must be an origin such as https://app.example.com, or "*" for any`)
 		}
 	}
-	between(v, "ws.maxClients", c.MaxClients, 1, 1_000_000)
-	between(v, "ws.maxPerAddress", c.MaxPerAddress, 0, 1_000_000)
-	between(v, "ws.maxPerUser", c.MaxPerUser, 0, 1_000_000)
-	between(v, "ws.drainTime", c.DrainTime, time.Millisecond, 10*time.Minute)
-	for _, n := range c.TrustedProxies {
-		if _, err := netip.ParsePrefix(n); err != nil {
-			v.wrong("ws.trustedProxies", n, "must be a network in CIDR notation, such as 10.1.2.0/24")
-		}
-	}
-	between(v, "ws.maxSubscriptions", c.MaxSubscriptions, 1, 100_000)
-	between(v, "ws.maxMessage", c.MaxMessage, 1<<10, 16<<20)
-	between(v, "ws.clientBuffer", c.ClientBuffer, 64<<10, 256<<20)
-	between(v, "ws.pingInterval", c.PingInterval, 10*time.Second, 5*time.Minute)
+	v.networks("ws.trustedProxies", c.TrustedProxies, "10.1.2.0/24")
 	if c.PingInterval%time.Second != 0 {
 		v.wrong("ws.pingInterval", c.PingInterval, "must be a whole number of seconds")
 	}
-}
-
-func (c LogConfig) validate(v *validator) {
-	c.validateExternal(v)
-	if c.Shards != 0 {
-		between(v, "log.shards", c.Shards, 1, 256)
-	}
-	between(v, "log.eventAge", c.EventAge, 10*time.Minute, 365*24*time.Hour)
-	v.storeSize("log.maxStore", c.MaxStore)
-	v.storeSize("log.eventBytes", c.EventBytes)
-	v.storeSize("log.workBytes", c.WorkBytes)
-	v.storeSize("log.recordBytes", c.RecordBytes)
-	v.storeSize("log.deadBytes", c.DeadBytes)
-	v.storeSize("log.seenBytes", c.SeenBytes)
-	v.storeSize("log.answerBytes", c.AnswerBytes)
-	v.storeSize("log.weddingBytes", c.WeddingBytes)
 }
 
 // clusterName restricts the name of a ClickHouse cluster to characters that are safe in SQL without escaping.
@@ -291,58 +261,27 @@ func (c ClickHouseConfig) validate(v *validator) {
 
 // clickHouseAddress checks a DSN. others names the key's other values, for the error.
 func (v *validator) clickHouseAddress(key, dsn, others string) {
-	u, err := url.Parse(dsn)
-	if err != nil || u.Host == "" || !slices.Contains([]string{"clickhouse", "tcp", "http", "https"}, u.Scheme) {
-		shown := dsn
-		if err == nil {
+	if urlOf(dsn, "clickhouse", "tcp", "http", "https") == nil {
+		shown := withoutLogin(dsn)
+		if u, err := url.Parse(dsn); err == nil {
 			shown = u.Redacted()
-		} else if at := strings.LastIndexByte(shown, '@'); at >= 0 {
-			shown = "..." + shown[at:] // an unparsable DSN can still contain a password
 		}
 		v.wrong(key, shown, "must be "+others+"an address such as clickhouse://user:password@host:9000/database or https://user:password@host:8443/database")
 	}
 }
 
 func (c DeliveryConfig) validate(v *validator) {
-	between(v, "delivery.maxConcurrentWebhooks", c.MaxConcurrentWebhooks, 1, 100_000)
-	between(v, "delivery.timeout", c.Timeout, 100*time.Millisecond, 10*time.Minute)
 	if n := len(c.RetryWaits); n < 1 || n > 20 {
 		v.wrong("delivery.retryWaits", c.RetryWaits, "must have 1 to 20 items")
 	}
 	for _, w := range c.RetryWaits {
 		between(v, "delivery.retryWaits", w, time.Millisecond, time.Hour)
 	}
-	between(v, "delivery.breakerFailures", c.BreakerFailures, 1, 1000)
-	between(v, "delivery.breakerWait", c.BreakerWait, 10*time.Millisecond, time.Hour)
 	between(v, "delivery.breakerMaxWait", c.BreakerMaxWait, c.BreakerWait, 24*time.Hour)
-	between(v, "delivery.parkLimit", c.ParkLimit, time.Second, 30*24*time.Hour)
 	if c.Hostname != "" && !regexp.MustCompile(`^[A-Za-z0-9.-]{1,253}$`).MatchString(c.Hostname) {
 		v.wrong("delivery.hostname", c.Hostname, "must be a host name such as mail.example.com")
 	}
-	between(v, "delivery.webhooksPerHour", c.WebhooksPerHour, 1, 10_000_000)
-	between(v, "delivery.maxHops", c.MaxHops, 1, 100)
-	for _, n := range c.AllowPrivate {
-		if _, err := netip.ParsePrefix(n); err != nil {
-			v.wrong("delivery.allowPrivate", n, "must be a network in CIDR notation, such as 127.0.0.0/8 or 10.1.2.0/24")
-		}
-	}
-}
-
-func (c OwnersConfig) validate(v *validator) {
-	between(v, "owners.maxIntegrations", c.MaxIntegrations, 1, 1_000_000)
-	between(v, "owners.maxMappings", c.MaxMappings, 1, 1_000_000)
-	between(v, "owners.configPercent", c.ConfigPercent, 1, 100)
-	between(v, "owners.callPercent", c.CallPercent, 1, 100)
-	between(v, "owners.queuePercent", c.QueuePercent, 1, 100)
-	between(v, "owners.deadPercent", c.DeadPercent, 1, 100)
-	between(v, "owners.messagesPerDay", c.MessagesPerDay, 1, 1_000_000_000)
-}
-
-func (c AlertsConfig) validate(v *validator) {
-	between(v, "alerts.every", c.Every, 100*time.Millisecond, 5*time.Minute)
-	between(v, "alerts.tellAfter", c.TellAfter, 100*time.Millisecond, 24*time.Hour)
-	between(v, "alerts.resolveAfter", c.ResolveAfter, 100*time.Millisecond, 24*time.Hour)
-	between(v, "alerts.minFailures", c.MinFailures, 1, 1_000_000)
+	v.networks("delivery.allowPrivate", c.AllowPrivate, "127.0.0.0/8 or 10.1.2.0/24")
 }
 
 func (c SecretsConfig) validate(v *validator) {
@@ -358,11 +297,25 @@ func (c SecretsConfig) validate(v *validator) {
 }
 
 func (c TracingConfig) validate(v *validator) {
-	if c.Endpoint == tracingAuto || c.Endpoint == tracingOff {
-		return
-	}
-	if u, err := url.Parse(c.Endpoint); err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
+	if u := urlOf(c.Endpoint, "http", "https"); c.Endpoint != tracingAuto && c.Endpoint != tracingOff && (u == nil || u.User != nil) {
 		v.wrong("tracing.endpoint", "...", "must be auto, off or a URL such as http://127.0.0.1:4318; put credentials in OTEL_EXPORTER_OTLP_HEADERS")
+	}
+}
+
+func (c PreflightConfig) validate(v *validator) {
+	if (wedding.PreflightSchedule{At: c.At}).WithDefaults().Validate() != nil {
+		v.wrong("preflight.at", c.At, `is not a time of day; use a value such as "07:00"`)
+	}
+	if (wedding.PreflightSchedule{TimeZone: c.TimeZone}).WithDefaults().Validate() != nil {
+		v.wrong("preflight.timeZone", c.TimeZone, "is not a time zone; use a name such as Europe/Berlin")
+	}
+	between(v, "preflight.days", c.Days, 1, wedding.MaxPreflightDays)
+}
+
+func (c ContactsConfig) validate(v *validator) {
+	if _, err := address.ParseCountry(c.Country); c.Country != "" && err != nil {
+		_, reason, _ := strings.Cut(err.Error(), `" `)
+		v.wrong("contacts.country", c.Country, reason)
 	}
 }
 
@@ -382,16 +335,64 @@ func (v *validator) oneOf(key, value string, allowed ...string) {
 	}
 }
 
-// storeSize rejects sizes that are too small even for a demo. Zero means automatic and is allowed.
-func (v *validator) storeSize(key string, value Size) {
-	if value != 0 {
-		between(v, key, value, 16<<20, 1<<50)
+// between rejects a value outside the inclusive range from least to most.
+func between[T int | time.Duration](v *validator, key string, value, least, most T) {
+	if value < least || value > most {
+		v.wrong(key, value, fmt.Sprintf("must be between %v and %v", least, most))
 	}
 }
 
-// between rejects a value outside the inclusive range from least to most.
-func between[T int | Size | time.Duration](v *validator, key string, value, least, most T) {
-	if value < least || value > most {
-		v.wrong(key, value, fmt.Sprintf("must be between %v and %v", least, most))
+// inRange is like between, for the range in a setting's tag. It also accepts the default, which may stand for "automatic".
+func (v *validator) inRange(key string, f reflect.StructField, value reflect.Value) {
+	from, to, limited := strings.Cut(f.Tag.Get("range"), "..")
+	if usual := f.Tag.Get("default"); !limited || usual != "" && value.Equal(tagValue(f, usual)) {
+		return
+	}
+	if least, most := tagValue(f, from), tagValue(f, to); value.Int() < least.Int() || value.Int() > most.Int() {
+		v.wrong(key, value.Interface(), fmt.Sprintf("must be between %v and %v", least, most))
+	}
+}
+
+func (v *validator) networks(key string, all []string, example string) {
+	for _, n := range all {
+		if _, err := netip.ParsePrefix(n); err != nil {
+			v.wrong(key, n, "must be a network in CIDR notation, such as "+example)
+		}
+	}
+}
+
+// urlOf returns nil unless text is a URL with a host and one of the schemes.
+func urlOf(text string, schemes ...string) *url.URL {
+	if u, err := url.Parse(text); err == nil && u.Host != "" && slices.Contains(schemes, u.Scheme) {
+		return u
+	}
+	return nil
+}
+
+// withoutLogin hides the passwords in text, even if it cannot be parsed as a URL.
+func withoutLogin(text string) string {
+	if at := strings.LastIndexByte(text, '@'); at >= 0 {
+		return "..." + text[at:]
+	}
+	return text
+}
+
+// placeholder rejects a secret or a URL that contains a placeholder. That error replaces the key's other errors,
+// which would only distract from the cause.
+func (v *validator) placeholder(key string, f reflect.StructField, value reflect.Value) {
+	found := false
+	switch setting := value.Interface().(type) {
+	case event.Secret:
+		found = placeholder.In(setting.Reveal())
+	case Credential:
+		found = placeholder.In(string(setting))
+	case []event.Secret:
+		found = slices.ContainsFunc(setting, func(s event.Secret) bool { return placeholder.In(s.Reveal()) })
+	case string: // a URL can contain a password or a token
+		found = (strings.Contains(setting, "://") || f.Name == "URL" || strings.HasSuffix(f.Name, "DSN")) && placeholder.In(setting)
+	}
+	if found {
+		v.problems = slices.DeleteFunc(v.problems, func(e *ValueError) bool { return e.Key == key })
+		v.wrong(key, event.SecretOf(""), placeholder.Reason+"; put the real value in the environment variable "+envName(key))
 	}
 }

@@ -3,13 +3,17 @@ package node
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge"
 )
 
 const (
@@ -21,12 +25,10 @@ const (
 
 // watchHealth logs each change in a component's health, until ctx is done.
 func (n *Node) watchHealth(ctx context.Context) error {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
 	was := map[string]string{}
 	for {
 		select {
-		case <-tick.C:
+		case <-time.After(watchEvery):
 		case <-ctx.Done():
 			return nil
 		}
@@ -87,16 +89,105 @@ func (n *Node) filling(ctx context.Context) (all []alerts.Filling) {
 	fills, _ := n.Journal.Fills(ctx) // an unreachable log is reported as a separate incident
 	for _, f := range nearlyFullOf(fills, n.cfg.ClickHouse.DSN) {
 		all = append(all, alerts.Filling{
-			ID: "space:" + f.Part, What: "log storage for " + cmp.Or(partNames()[f.Part], f.Part), How: howFull(f), Refuses: f.Full && f.Part == "events",
+			ID: "space:" + f.Part, What: "log storage for " + cmp.Or(partNames[f.Part], f.Part), How: howFull(f), Refuses: f.Full && f.Part == "events",
 		})
 	}
 	return all
 }
 
-// partNames returns display names for the parts of the log.
-func partNames() map[string]string {
-	return map[string]string{
-		"work": "pending deliveries", "dead": "dead letters", "config": "the configuration", "seen": "webhook IDs", "answers": "idempotent responses",
-		"wedding-index": "the index of weddings",
+// partNames has display names for the parts of the log.
+var partNames = map[string]string{
+	"work": "pending deliveries", "dead": "dead letters", "config": "the configuration", "seen": "webhook IDs", "answers": "idempotent responses",
+	"wedding-index": "the index of weddings",
+}
+
+// checks returns the health checks that /readyz reports.
+func (n *Node) checks() []edge.Check {
+	checks := []edge.Check{
+		{Name: "log", Vital: true, State: func(ctx context.Context) string {
+			err := n.Journal.Refuses()
+			if err == nil {
+				_, _, err = n.Journal.Bounds(ctx)
+			}
+			if err != nil {
+				return err.Error()
+			}
+			return ""
+		}},
+		{Name: "shards", Vital: true, State: func(context.Context) string {
+			if held, wanted := n.System.Ready(); held != wanted {
+				return fmt.Sprintf("it owns %d of %d shards", held, wanted)
+			}
+			return ""
+		}},
+		{Name: "space", State: func(ctx context.Context) string {
+			fills, _ := n.Journal.Fills(ctx) // the "log" check reports an unreachable log
+			return spaceTrouble(fills, n.cfg.ClickHouse.DSN)
+		}},
+		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
+		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
 	}
+	if n.gossip != nil || n.cfg.Log.Replicas > 1 {
+		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
+	}
+	if n.cfg.Cluster.roles().Has(cluster.Worker) {
+		checks = append(checks, edge.Check{Name: "worker", State: n.workerTrouble})
+	}
+	return append(checks, n.outboxChecks()...)
+}
+
+// troublesKind is the peer request that asks a node for its unhealthy components.
+const troublesKind = "node.troubles"
+
+// troublesWait is how long other nodes have to respond. It is short, so that a hung node does not delay the API
+// request that needs the result.
+const troublesWait = 250 * time.Millisecond
+
+// answerTroubles starts to serve this node's health to other nodes.
+func (n *Node) answerTroubles() {
+	if n.peers != nil {
+		n.peers.Handle(troublesKind, func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+			return json.Marshal(troublesOf(n.server.Readiness(ctx)))
+		})
+	}
+}
+
+// troublesOf maps the name of each unhealthy component to its detail message.
+func troublesOf(r edge.Readiness) map[string]string {
+	all := map[string]string{}
+	for name, c := range r.Components {
+		if c.Status != "ok" {
+			all[name] = c.Detail
+		}
+	}
+	return all
+}
+
+// troubles returns the unhealthy components of each node. It omits nodes that do not respond or that run an
+// older release.
+func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
+	ctx, cancel := context.WithTimeout(ctx, troublesWait)
+	defer cancel()
+	all := map[string]map[string]string{}
+	var mu sync.Mutex
+	add := func(node string, troubles map[string]string) {
+		mu.Lock()
+		defer mu.Unlock()
+		all[node] = troubles
+	}
+	var asking sync.WaitGroup
+	asking.Go(func() { add(n.cfg.Node.Name, troublesOf(n.server.Readiness(ctx))) })
+	if n.peers != nil {
+		for _, name := range n.others().Others() {
+			asking.Go(func() {
+				body, err := n.peers.Ask(ctx, name, troublesKind, nil)
+				var troubles map[string]string
+				if err == nil && json.Unmarshal(body, &troubles) == nil {
+					add(name, troubles)
+				}
+			})
+		}
+	}
+	asking.Wait()
+	return all
 }

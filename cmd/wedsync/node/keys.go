@@ -57,14 +57,10 @@ func openKeys(cfg Config) (nodeKeys, error) {
 		k.token = []event.Secret{event.SecretOf(key), event.SecretOf(key + "\n")}
 	}
 	master := cfg.Secrets.MasterKey.Reveal()
-	if master == "" {
-		if cfg.Secrets.MasterKeyFile != "" {
-			master = get(cfg.Secrets.MasterKeyFile, func() ([]byte, error) {
-				return nil, fmt.Errorf("secrets.masterKeyFile: %s does not exist", cfg.Secrets.MasterKeyFile)
-			})
-		} else {
-			master = own(MasterKeyFile)
-		}
+	if path := cfg.Secrets.MasterKeyFile; master == "" && path != "" {
+		master = get(path, func() ([]byte, error) { return nil, fmt.Errorf("secrets.masterKeyFile: %s does not exist", path) })
+	} else if master == "" {
+		master = own(MasterKeyFile)
 	}
 	if err != nil {
 		return k, fmt.Errorf("keys: %w", err)
@@ -111,14 +107,11 @@ func (n *Node) refuseLostKey(ctx context.Context, offered string) error {
 // owner-only permissions.
 func keyFile(path string, generate func() ([]byte, error)) (string, error) {
 	text, err := ReadKey(path)
-	if err == nil {
-		if len(text) > 0 {
-			return string(text), nil
-		}
+	switch {
+	case err == nil && len(text) == 0:
 		return "", fmt.Errorf("%s is empty; restore it from a backup, or delete it to generate a new key", path)
-	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		return "", err
+	case !errors.Is(err, fs.ErrNotExist):
+		return string(text), err
 	}
 	key, err := generate()
 	if err != nil {

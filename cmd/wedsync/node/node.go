@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -126,23 +127,6 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := newNode(cfg)
-	if err := n.start(ctx); err != nil {
-		return nil, err
-	}
-	return n, nil
-}
-
-func newNode(cfg Config) *Node {
-	least := &level{}
-	least.set(cfg.Logging.Level)
-	return &Node{
-		cfg: cfg.withExternalRoles(), log: cfg.Logger.Hook(least).Sample(least), level: least,
-		Metrics: prometheus.NewRegistry(), stop: make(chan struct{}), done: make(chan struct{}),
-	}
-}
-
-// start opens all components and starts the run group.
-func (n *Node) start(ctx context.Context) error {
 	begun := time.Now()
 	n.deadline = sync.OnceValue(func() context.Context {
 		ctx, cancel := context.WithTimeout(context.Background(), n.cfg.Shutdown)
@@ -155,7 +139,7 @@ func (n *Node) start(ctx context.Context) error {
 	} {
 		if err := open(ctx); err != nil {
 			n.closeParts()
-			return err
+			return nil, err
 		}
 	}
 	n.addParts()
@@ -167,7 +151,16 @@ func (n *Node) start(ctx context.Context) error {
 	}()
 	n.log.Info().Str("addr", n.URL()).Str("data", n.cfg.Data).Str("version", ReadVersion().Version).
 		Dur("took", time.Since(begun)).Msg("serving")
-	return nil
+	return n, nil
+}
+
+func newNode(cfg Config) *Node {
+	least := &level{}
+	least.set(cfg.Logging.Level)
+	return &Node{
+		cfg: cfg.withExternalRoles(), log: cfg.Logger.Hook(least).Sample(least), level: least,
+		Metrics: prometheus.NewRegistry(), stop: make(chan struct{}), done: make(chan struct{}),
+	}
 }
 
 // URL returns the node's base URL, such as http://127.0.0.1:8080.
@@ -185,15 +178,13 @@ func (n *Node) Analytics() *analytics.Store { return n.records.Current() }
 // Ready blocks until /readyz would return 200 and ClickHouse, if there is one, has finished starting. It
 // returns an error if the node stops or ctx is done first.
 func (n *Node) Ready(ctx context.Context) error {
-	look := time.NewTicker(10 * time.Millisecond)
-	defer look.Stop()
 	for {
 		ready := n.server.Readiness(ctx)
 		if ready.Serves() && !n.records.Starts() {
 			return nil
 		}
 		select {
-		case <-look.C:
+		case <-time.After(10 * time.Millisecond):
 		case <-n.done:
 			return fmt.Errorf("the node has stopped: %w", n.err)
 		case <-ctx.Done():
@@ -238,19 +229,20 @@ func (n *Node) addParts() {
 		n.warn("http", n.server.Shutdown(ctx))
 	})
 	n.addOutbox()
-	n.addAlerts()
+	n.addLeaderTask(alertsLease, n.alerts.Run)
+	n.addLeaderTask(incidentsLease, n.watch.Lead)
+	n.addTask(n.watch.Run) // every node checks whether it can store events
 	n.addLeaderTask(noticesLease, n.System.TellFailures)
 	n.addLeaderTask(outagesLease, n.System.TellOutages)
 	n.addLeaderTask(calendarsLease, n.System.WatchCalendars)
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {
-		ended := make(chan struct{})
 		follow := n.followLog
 		if n.cfg.Cluster.roles().Has(cluster.Worker) && n.logConfig().Dir == "" {
 			follow = n.followLeases
 		}
-		n.group.Add(func() error { follow(ended); return nil }, func(error) { close(ended) })
+		n.addTask(follow)
 		n.group.Add(n.gossip.Wait, func(error) { n.gossip.Leave(n.deadline()) })
 	}
 }
@@ -291,6 +283,14 @@ func (n *Node) closeParts() {
 
 func (n *Node) onClose(f func(context.Context)) { n.closers = append(n.closers, f) }
 
+// opened registers how to close a component, unless opening it has failed with err. It returns err.
+func (n *Node) opened(err error, closer func(context.Context)) error {
+	if err == nil {
+		n.onClose(closer)
+	}
+	return err
+}
+
 func (n *Node) part(name string) zerolog.Logger { return n.log.With().Str("part", name).Logger() }
 
 // warn logs an error from closing a component.
@@ -298,4 +298,32 @@ func (n *Node) warn(part string, err error) {
 	if err != nil && !errors.Is(err, context.Canceled) {
 		n.log.Warn().Err(err).Str("part", part).Msg("failed to close component")
 	}
+}
+
+// linkPrefix returns the URL of the confirmation page without its token, for a node that listens at addr. It returns ""
+// if the port is not known yet.
+func linkPrefix(portalURL, addr string) string { return publicURL(portalURL, addr, "/c/") }
+
+// publicURL returns the URL of a path on a node that listens at addr, or "" if the port is not known yet.
+func publicURL(portalURL, addr, path string) string {
+	if portalURL != "" {
+		return strings.TrimRight(portalURL, "/") + path
+	}
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil || port == "0" {
+		return ""
+	}
+	if ip, _ := netip.ParseAddr(host); host == "" || ip.IsUnspecified() {
+		host = cmp.Or(fullHostname(), "localhost")
+	}
+	return "http://" + net.JoinHostPort(host, port) + path
+}
+
+// SignInURL returns a link that signs in to the pages as admin, once and within an hour.
+func (n *Node) SignInURL() string { return n.URL() + n.admin.SignInLink(n.keys.api.Reveal()) }
+
+// DataFiles returns the names of the files and folders that a node may create in its data folder.
+func DataFiles() []string {
+	const embeddedClickHouse = "clickhouse"
+	return []string{LogFolder, APIKeyFile, TokenKeyFile, MasterKeyFile, clusterKeysFile, notifiedFile, embeddedClickHouse}
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -89,8 +88,7 @@ func (n *Node) logConfig() journal.Config {
 // LogFolder is the subfolder of the data folder that stores the embedded log.
 const LogFolder = "log"
 
-func (n *Node) openJournal(ctx context.Context) error {
-	var err error
+func (n *Node) openJournal(ctx context.Context) (err error) {
 	if n.Journal, err = journal.Open(ctx, n.logConfig()); err != nil {
 		return fmt.Errorf("log: %w", err)
 	}
@@ -122,9 +120,7 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 
 // openIngress opens the components that accept events and vendor webhooks.
 func (n *Node) openIngress(ctx context.Context) (err error) {
-	if n.proxies, err = networks("ws.trustedProxies", n.cfg.WS.TrustedProxies); err != nil {
-		return err
-	}
+	n.proxies = networks(n.cfg.WS.TrustedProxies)
 	if n.types, err = eventtypes.Open(ctx, n.buckets.config, n.part("event types")); err != nil {
 		return err
 	}
@@ -144,11 +140,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
 		Signals: n.System, Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
 	})
-	if err != nil {
-		return err
-	}
-	n.onClose(func(context.Context) { n.webhooks.Close() })
-	return nil
+	return n.opened(err, func(context.Context) { n.webhooks.Close() })
 }
 
 func (n *Node) openAPIKeys(ctx context.Context) error {
@@ -159,11 +151,7 @@ func (n *Node) openAPIKeys(ctx context.Context) error {
 	n.apiKeys, err = access.Open(ctx, access.Config{
 		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
 	})
-	if err != nil {
-		return err
-	}
-	n.onClose(func(context.Context) { n.apiKeys.Close() })
-	return nil
+	return n.opened(err, func(context.Context) { n.apiKeys.Close() })
 }
 
 func (n *Node) openAPI(ctx context.Context) (err error) {
@@ -200,16 +188,11 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 }
 
 // openAdmin creates the admin page. It calls the API, so openAPI must run first.
-func (n *Node) openAdmin(context.Context) error {
-	var err error
+func (n *Node) openAdmin(context.Context) (err error) {
 	n.admin, err = admin.New(admin.Config{
 		API: n.api, Sessions: n.sessions, People: n.people, OIDC: n.cfg.API.OIDC, Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("admin"),
 	})
-	if err != nil {
-		return err
-	}
-	n.onClose(func(ctx context.Context) { n.warn("admin page", n.admin.Shutdown(ctx)) })
-	return nil
+	return n.opened(err, func(ctx context.Context) { n.warn("admin page", n.admin.Shutdown(ctx)) })
 }
 
 // fullHostname returns this machine's host name if it is fully qualified, and "" otherwise.
@@ -222,14 +205,10 @@ func fullHostname() string {
 }
 
 // openActors starts the actors. They begin to acquire shards immediately, before the node accepts events.
-func (n *Node) openActors(context.Context) error {
+func (n *Node) openActors(context.Context) (err error) {
 	d := n.cfg.Delivery
-	allow, err := networks("delivery.allowPrivate", d.AllowPrivate)
-	if err != nil {
-		return err
-	}
 	sender := delivery.NewSender(delivery.SenderConfig{
-		Guard: delivery.NewGuard(allow), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
+		Guard: delivery.NewGuard(networks(d.AllowPrivate)), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout,
 	})
 	n.sender = sender
@@ -243,16 +222,14 @@ func (n *Node) openActors(context.Context) error {
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
-		Notify: n.cfg.Weddings.Notify, FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: n.cfg.Preflight.schedule(),
+		Notify: n.cfg.Weddings.Notify, FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: wedding.PreflightSchedule(n.cfg.Preflight),
 		LinkPrefix: linkPrefix(n.cfg.Portal.URL, n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
 	}
-	n.checkReminders()
 	n.checkPlanner()
 	if n.peers != nil {
 		config.Peers = n.peers
 	}
-	n.System, err = actors.New(config)
-	if err != nil {
+	if n.System, err = actors.New(config); err != nil {
 		return err
 	}
 	n.System.Start()
@@ -281,23 +258,15 @@ func (n *Node) openClients(ctx context.Context) error {
 		Upgraded: func() bool { return len(n.members.View().PredatesWorkers()) == 0 },
 		LogAge:   n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"),
 	})
-	if err != nil {
-		return err
-	}
-	n.onClose(func(ctx context.Context) { n.warn("websocket clients", n.clients.Shutdown(ctx)) })
-	return nil
+	return n.opened(err, func(ctx context.Context) { n.warn("websocket clients", n.clients.Shutdown(ctx)) })
 }
 
-func networks(key string, texts []string) ([]netip.Prefix, error) {
-	all := make([]netip.Prefix, 0, len(texts))
+// networks parses a setting that Validate has accepted.
+func networks(texts []string) (all []netip.Prefix) {
 	for _, text := range texts {
-		prefix, err := netip.ParsePrefix(text)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", key, err)
-		}
-		all = append(all, prefix)
+		all = append(all, netip.MustParsePrefix(text))
 	}
-	return all, nil
+	return all
 }
 
 // openServer starts the HTTP server. All other components must be open.
@@ -326,38 +295,3 @@ func (n *Node) openServer(ctx context.Context) error {
 
 // otherConns is the number of connections allowed in addition to WebSocket clients.
 const otherConns = 2000
-
-// checks returns the health checks that /readyz reports.
-func (n *Node) checks() []edge.Check {
-	checks := []edge.Check{
-		{Name: "log", Vital: true, State: func(ctx context.Context) string {
-			err := n.Journal.Refuses()
-			if err == nil {
-				_, _, err = n.Journal.Bounds(ctx)
-			}
-			if err != nil {
-				return err.Error()
-			}
-			return ""
-		}},
-		{Name: "shards", Vital: true, State: func(context.Context) string {
-			if held, wanted := n.System.Ready(); held != wanted {
-				return fmt.Sprintf("it owns %d of %d shards", held, wanted)
-			}
-			return ""
-		}},
-		{Name: "space", State: func(ctx context.Context) string {
-			fills, _ := n.Journal.Fills(ctx) // the "log" check reports an unreachable log
-			return spaceTrouble(fills, n.cfg.ClickHouse.DSN)
-		}},
-		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
-		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
-	}
-	if n.gossip != nil || n.cfg.Log.Replicas > 1 {
-		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
-	}
-	if n.cfg.Cluster.roles().Has(cluster.Worker) {
-		checks = append(checks, edge.Check{Name: "worker", State: n.workerTrouble})
-	}
-	return append(checks, n.outboxChecks()...)
-}

@@ -49,13 +49,17 @@ func (c Config) plannerPhone() string {
 	return number
 }
 
-// checkPlanner warns if the planner would miss what she must see.
+// checkPlanner warns if the planner would miss what she must see, or if reminders would not do their job.
 func (n *Node) checkPlanner() {
+	s := n.Registry.Settings()
+	if s.Reminds() && s.URL == "" {
+		n.log.Warn().Msg("reminders are on, but portal.url is not set, so their links point to this node's own address")
+	}
 	for _, to := range n.Registry.PlannerUnreachable() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
 	}
-	if s := n.Registry.Settings(); !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" {
+	if !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" {
 		return
 	}
 	var missed []string

@@ -22,23 +22,13 @@ func (n *Node) Reload(cfg Config) {
 	n.level.set(cfg.Logging.Level)
 	n.watch.Change(cfg.Alerts.Every, cfg.Alerts.TellAfter, cfg.Alerts.ResolveAfter)
 	n.alerts.Change(cfg.Alerts.Every, cfg.Alerts.ResolveAfter, uint64(cfg.Alerts.MinFailures)) // #nosec G115 -- at least 1, by Validate
-	for _, key := range changedKeys(n.cfg, cfg) {
-		if key != "logging.level" && !strings.HasPrefix(key, "alerts.") {
+	before, after := n.cfg.byKey(), cfg.byKey()
+	for _, key := range slices.Sorted(maps.Keys(before)) {
+		if key != "logging.level" && !strings.HasPrefix(key, "alerts.") && !sameSetting(before[key].Interface(), after[key].Interface()) {
 			waiting = append(waiting, key)
 		}
 	}
 	n.log.Info().Strs("wait_for_restart", waiting).Msg("configuration reloaded")
-}
-
-// changedKeys returns the keys whose values differ between a and b.
-func changedKeys(a, b Config) (changed []string) {
-	before, after := a.byKey(), b.byKey()
-	for _, key := range slices.Sorted(maps.Keys(before)) {
-		if !sameSetting(before[key].Interface(), after[key].Interface()) {
-			changed = append(changed, key)
-		}
-	}
-	return changed
 }
 
 // sameSetting compares two values of a setting. A secret holds a function, so reflect.DeepEqual cannot compare it.

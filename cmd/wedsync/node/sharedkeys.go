@@ -34,19 +34,17 @@ func (n *Node) shareKeys(ctx context.Context) error {
 	}
 	for {
 		keys, err := n.readShared(ctx, bucket)
-		if err == nil || errors.Is(err, journal.ErrNotFound) {
-			if lost := n.refuseLostKey(ctx, keys[MasterKeyFile]); lost != nil {
-				return lost
-			}
+		if err != nil && !errors.Is(err, journal.ErrNotFound) {
+			return err
+		}
+		if lost := n.refuseLostKey(ctx, keys[MasterKeyFile]); lost != nil {
+			return lost
 		}
 		if err == nil {
 			return keys.keep(n.cfg.Data, func(name string) {
 				n.log.Warn().Str("file", filepath.Join(n.cfg.Data, name)).
 					Msg("this node's key differs from the cluster's; delete the file to adopt the cluster's key at the next start")
 			})
-		}
-		if !errors.Is(err, journal.ErrNotFound) {
-			return err
 		}
 		if keys, err = generateShared(n.cfg.Data); err != nil {
 			return err

@@ -39,10 +39,7 @@ const maxSpanValue = 512
 // openTracing starts tracing if it is configured. The collector does not have to be reachable.
 func (n *Node) openTracing(ctx context.Context) error {
 	endpoint := n.cfg.Tracing.Endpoint
-	if endpoint == tracingAuto && !otelConfigured(os.Getenv) {
-		endpoint = tracingOff
-	}
-	if endpoint == tracingOff {
+	if endpoint == tracingOff || endpoint == tracingAuto && !otelConfigured(os.Getenv) {
 		return nil
 	}
 	exporter, err := newSpanExporter(ctx, endpoint, os.Getenv)
@@ -56,15 +53,18 @@ func (n *Node) openTracing(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("tracing: OTEL_RESOURCE_ATTRIBUTES: %w", err)
 	}
-	spans := newSpanCounts(n.Metrics)
+	// A span that ended but was neither sent nor lost is still queued, or was dropped because the queue was full.
+	spans := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "wedsync_trace_spans_total", Help: "Sampled spans by state: ended on this node, sent to the collector, or lost because the export failed.",
+	}, []string{"state"})
+	n.Metrics.MustRegister(spans)
+	exporter = &spanExporter{SpanExporter: exporter, sent: spans.WithLabelValues("sent"), lost: spans.WithLabelValues("lost"), log: n.part("tracing")}
 	limits := sdktrace.NewSpanLimits()
 	if limits.AttributeValueLengthLimit < 0 {
 		limits.AttributeValueLengthLimit = maxSpanValue
 	}
 	provider := sdktrace.NewTracerProvider(sdktrace.WithResource(self), sdktrace.WithRawSpanLimits(limits),
-		sdktrace.WithSpanProcessor(countedSpans{
-			sdktrace.NewBatchSpanProcessor(&spanExporter{SpanExporter: exporter, counts: spans, log: n.part("tracing")}), spans,
-		}))
+		sdktrace.WithSpanProcessor(countedSpans{sdktrace.NewBatchSpanProcessor(exporter), spans.WithLabelValues("ended")}))
 	n.onClose(func(ctx context.Context) { n.warn("tracing", provider.Shutdown(ctx)) })
 	n.tracer = tracing.New(provider)
 	return nil
@@ -97,38 +97,24 @@ func newSpanExporter(ctx context.Context, endpoint string, getenv func(string) s
 	return nil, fmt.Errorf("OTEL_EXPORTER_OTLP_PROTOCOL %q is not supported; use %s or %s", protocol, otlpHTTP, otlpGRPC)
 }
 
-// spanCounts counts spans by state. A span that ended but was neither sent nor lost is still queued, or was
-// dropped because the queue was full.
-type spanCounts struct {
-	ended, sent, lost prometheus.Counter
-}
-
-func newSpanCounts(reg prometheus.Registerer) spanCounts {
-	spans := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "wedsync_trace_spans_total", Help: "Sampled spans by state: ended on this node, sent to the collector, or lost because the export failed.",
-	}, []string{"state"})
-	reg.MustRegister(spans)
-	return spanCounts{spans.WithLabelValues("ended"), spans.WithLabelValues("sent"), spans.WithLabelValues("lost")}
-}
-
 // countedSpans is a span processor that counts ended spans.
 type countedSpans struct {
 	sdktrace.SpanProcessor
-	counts spanCounts
+	ended prometheus.Counter
 }
 
 // OnEnd implements sdktrace.SpanProcessor.
 func (p countedSpans) OnEnd(s sdktrace.ReadOnlySpan) {
-	p.counts.ended.Inc()
+	p.ended.Inc()
 	p.SpanProcessor.OnEnd(s)
 }
 
 // spanExporter counts exported spans. It logs once when exports start to fail, and once when they recover.
 type spanExporter struct {
 	sdktrace.SpanExporter
-	counts spanCounts
-	log    zerolog.Logger
-	away   atomic.Bool
+	sent, lost prometheus.Counter
+	log        zerolog.Logger
+	away       atomic.Bool
 }
 
 // ExportSpans implements sdktrace.SpanExporter. It always returns nil, because it logs failures itself.
@@ -136,12 +122,12 @@ func (e *spanExporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnl
 	err := e.SpanExporter.ExportSpans(ctx, spans)
 	switch {
 	case err != nil:
-		e.counts.lost.Add(float64(len(spans)))
+		e.lost.Add(float64(len(spans)))
 		if !e.away.Swap(true) {
 			e.log.Warn().Err(err).Msg("cannot export traces; spans are dropped until the collector is available")
 		}
 	default:
-		e.counts.sent.Add(float64(len(spans)))
+		e.sent.Add(float64(len(spans)))
 		if e.away.Swap(false) {
 			e.log.Info().Msg("trace export recovered")
 		}

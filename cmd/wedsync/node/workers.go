@@ -23,15 +23,14 @@ func (n *Node) workerTrouble(context.Context) string {
 }
 
 // followLeases announces by gossip when this worker loses or regains access to the log. Otherwise a worker that still
-// gossips would stay assigned to shards that it cannot own. It returns when end is closed.
-func (n *Node) followLeases(end <-chan struct{}) {
-	look := time.NewTicker(leasePollInterval)
-	defer look.Stop()
+// gossips would stay assigned to shards that it cannot own. It returns when ctx is done.
+func (n *Node) followLeases(ctx context.Context) error {
+	look := time.Tick(leasePollInterval)
 	for polls := 0; ; {
 		select {
-		case <-look.C:
-		case <-end:
-			return
+		case <-look:
+		case <-ctx.Done():
+			return nil
 		}
 		if n.Journal.Leases().Valid() { // every node competes for the leaders' leases, so it always renews
 			if polls >= unreachablePolls {
