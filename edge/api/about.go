@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -39,13 +40,9 @@ func (a *API) masterKey(ctx context.Context, _ *struct{}) (*body[registry.Master
 }
 
 func (a *API) vendors(context.Context, *struct{}) (*body[page[adapter.Description]], error) {
-	out := page[adapter.Description]{Items: []adapter.Description{}}
-	for _, id := range adapter.Vendors() {
-		out.Items = append(out.Items, a.describe(id))
-	}
-	return &body[page[adapter.Description]]{out}, nil
+	return listed(lists.Map(adapter.Vendors(), a.describe), ""), nil
 }
 
 func problems(context.Context, *struct{}) (*body[page[problem.Kind]], error) {
-	return &body[page[problem.Kind]]{page[problem.Kind]{Items: problem.Kinds()}}, nil
+	return listed(problem.Kinds(), ""), nil
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -59,25 +60,26 @@ func (a *API) store() (Analytics, error) {
 	return nil, problem.New(problem.AnalyticsMissing, "this node has no ClickHouse; records stay in the log until it has one (see docs/install.md). Use GET /api/live for the last hour")
 }
 
+// analyticsFailed converts the error of a query, if there is one.
 func analyticsFailed(err error) error {
+	if err == nil {
+		return nil
+	}
 	return problem.New(problem.AnalyticsFailed, "ClickHouse did not respond; see the node's log for details").Because(err)
 }
 
 func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport], error) {
 	report, err := a.sloReport(ctx, in)
-	if err != nil {
-		return nil, err
-	}
-	slices.SortStableFunc(report.Body.Rows, func(a, b analytics.SLORow) int { return analytics.CompareStandings(&a.Standing, &b.Standing) })
-	return report, nil
+	slices.SortStableFunc(report.Rows, func(a, b analytics.SLORow) int { return analytics.CompareStandings(&a.Standing, &b.Standing) })
+	return &body[analytics.SLOReport]{report}, err
 }
 
 // sloReport returns the report from ClickHouse, or else from the nodes' counts.
-func (a *API) sloReport(ctx context.Context, in *sloInput) (*body[analytics.SLOReport], error) {
+func (a *API) sloReport(ctx context.Context, in *sloInput) (none analytics.SLOReport, err error) {
 	now := a.cfg.Now().UTC()
 	q, err := a.sloQuery(ctx, in.SLOSought, now)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	q.Compare = in.Compare
 	if q.Worst = max(in.Limit, 0); in.Limit == 0 && q.By == analytics.ByWedding {
@@ -88,9 +90,9 @@ func (a *API) sloReport(ctx context.Context, in *sloInput) (*body[analytics.SLOR
 		q.Late = a.cfg.Engine.Late(ctx, q.By)
 		maps.DeleteFunc(q.Late, func(key string, _ uint64) bool { return q.Among != nil && !slices.Contains(q.Among, key) })
 	}
-	fallBack := func(code, why string) (*body[analytics.SLOReport], error) {
+	fallBack := func(code, why string) (analytics.SLOReport, error) {
 		if !current || q.Compare {
-			return nil, problem.New(code, "%s. Earlier periods need ClickHouse; omit until and compare to see the last hour", why)
+			return none, problem.New(code, "%s. Earlier periods need ClickHouse; omit until and compare to see the last hour", why)
 		}
 		return a.sloLive(ctx, q, code, why)
 	}
@@ -108,20 +110,15 @@ func (a *API) sloReport(ctx context.Context, in *sloInput) (*body[analytics.SLOR
 	if a.analyticsDown.Swap(false) {
 		a.cfg.Logger.Info().Msg("SLO queries to ClickHouse have recovered")
 	}
-	return &body[analytics.SLOReport]{report}, nil
+	return report, nil
 }
 
 // sloQuery builds an SLO query that is limited to the integrations that the caller can access.
 func (a *API) sloQuery(ctx context.Context, in SLOSought, now time.Time) (q analytics.SLOQuery, err error) {
 	q = analytics.SLOQuery{By: analytics.Dimension(in.By), Now: now}
-	if q.By != analytics.ByIntegration {
-		if err := requireAllOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
-			return q, err
-		}
-	}
 	q.Among = a.accessibleIDs(callerOf(ctx))
 	since, until, err := period(in.Since, in.Until, now)
-	if err != nil {
+	if err := cmp.Or(mayGroupBy(ctx, q.By), err); err != nil {
 		return q, err
 	}
 	q = q.Between(since, until)
@@ -131,23 +128,25 @@ func (a *API) sloQuery(ctx context.Context, in SLOSought, now time.Time) (q anal
 	return q, nil
 }
 
+// mayGroupBy returns a problem if a restricted caller asks for a dimension that mixes owners.
+func mayGroupBy(ctx context.Context, by analytics.Dimension) error {
+	if by == analytics.ByIntegration {
+		return nil
+	}
+	return requireAllOwners(ctx, "by="+string(by)+" covers all owners (use by=integration)")
+}
+
 func (a *API) series(ctx context.Context, in *seriesInput) (*body[analytics.SLOSeries], error) {
 	s, err := a.store()
-	if err != nil {
-		return nil, err
-	}
-	q, err := a.sloQuery(ctx, in.SLOSought, a.cfg.Now().UTC())
-	if err != nil {
+	q, invalid := a.sloQuery(ctx, in.SLOSought, a.cfg.Now().UTC())
+	if err := cmp.Or(err, invalid); err != nil {
 		return nil, err
 	}
 	if q.By == analytics.ByIntegration && !a.reachable(callerOf(ctx), in.Key) {
 		return nil, noIntegration(in.Key)
 	}
 	series, err := s.Series(ctx, q, in.Key)
-	if err != nil {
-		return nil, analyticsFailed(err)
-	}
-	return &body[analytics.SLOSeries]{series}, nil
+	return &body[analytics.SLOSeries]{series}, analyticsFailed(err)
 }
 
 type summary struct {
@@ -157,22 +156,16 @@ type summary struct {
 
 func (a *API) summary(ctx context.Context, in *summaryInput) (*body[summary], error) {
 	s, err := a.store()
-	if err != nil {
-		return nil, err
-	}
-	since, err := parseTime("since", in.Since, a.cfg.Now(), 0)
-	if err != nil {
+	since, invalid := parseTime("since", in.Since, a.cfg.Now(), 0)
+	if err := cmp.Or(err, invalid); err != nil {
 		return nil, err
 	}
 	items, err := s.Summary(ctx, since)
-	if err != nil {
-		return nil, analyticsFailed(err)
-	}
 	c := callerOf(ctx)
 	items = slices.DeleteFunc(append([]analytics.IntegrationSummary{}, items...), func(s analytics.IntegrationSummary) bool {
 		return !a.reachable(c, s.Integration)
 	})
-	return &body[summary]{summary{since, items}}, nil
+	return &body[summary]{summary{since, items}}, analyticsFailed(err)
 }
 
 // period parses the start and the end of a period. A date at the end includes that day.

@@ -44,46 +44,26 @@ func New(cfg Config) (*API, error) {
 // Mount registers the API's routes on mux.
 func (a *API) Mount(mux *http.ServeMux) {
 	h := huma.NewAPI(config(a.cfg.Version), authMux{mux, a, map[string]*fork{}})
-	a.routeChannels(router{h, "channels"})
-	a.routeListeners(router{h, "channels"})
-	a.routeIntegrations(router{h, "integrations"})
-	a.routeControls(router{h, "integrations"})
-	a.routeMappings(router{h, "mappings"})
-	a.routePreviews(router{h, "integrations"})
-	a.routeCheck(router{h, "integrations"})
-	a.routeProfiles(router{h, "integrations"})
-	a.routeBackfill(router{h, "integrations"})
-	a.routeDead(router{h, "dead letters"})
-	a.routeDeliveries(router{h, "deliveries"})
-	a.routeProgress(router{h, "deliveries"})
-	a.routeEventTypes(router{h, "channels"})
-	a.routeWaiting(router{h, "deliveries"})
-	a.routeIncidents(router{h, "about"})
-	a.routeAnalytics(router{h, "analytics"})
-	a.routeLive(router{h, "analytics"})
-	a.routeAudit(router{h, "audit"})
-	a.routeKeys(router{h, "keys"})
-	a.routePeople(router{h, "keys"})
-	a.routePortal(router{h, "portal"})
-	a.routeWeddings(router{h, "weddings"})
-	a.routeFindWeddings(router{h, "weddings"})
-	a.routePatchWedding(router{h, "weddings"})
-	a.routeDuplicates(router{h, "weddings"})
-	a.routeImports(router{h, "weddings"})
-	a.routeSchedule(router{h, "weddings"})
-	a.routeParticipants(router{h, "weddings"})
-	a.routeContacts(router{h, "contacts"})
-	a.routeRecipients(router{h, "weddings"})
-	a.routePreflight(router{h, "weddings"})
-	a.routeReview(router{h, "weddings"})
-	a.routeExport(router{h, "weddings"})
-	a.routeAgencies(router{h, "agencies"})
-	a.routeMembers(router{h, "cluster"})
-	a.routeActors(router{h, "cluster"})
-	a.routeClusterKeys(router{h, "cluster"})
-	a.routeAbout(router{h, "about"})
-	a.routeSettings(router{h, "about"})
-	a.routeBackup(router{h, "about"})
+	under := func(tag string, routes ...func(router)) {
+		for _, route := range routes {
+			route(router{h, tag})
+		}
+	}
+	under("channels", a.routeChannels, a.routeListeners, a.routeEventTypes)
+	under("integrations", a.routeIntegrations, a.routeControls, a.routePreviews, a.routeCheck, a.routeProfiles, a.routeBackfill)
+	under("mappings", a.routeMappings)
+	under("dead letters", a.routeDead)
+	under("deliveries", a.routeDeliveries, a.routeProgress, a.routeWaiting)
+	under("analytics", a.routeAnalytics, a.routeLive)
+	under("audit", a.routeAudit)
+	under("keys", a.routeKeys, a.routePeople)
+	under("portal", a.routePortal)
+	under("weddings", a.routeWeddings, a.routeFindWeddings, a.routePatchWedding, a.routeConflicts, a.routeDuplicates, a.routeImports, a.routeExport)
+	under("weddings", a.routeSchedule, a.routeParticipants, a.routeRecipients, a.routeRemarks, a.routePreflight, a.routeReview)
+	under("contacts", a.routeContacts)
+	under("agencies", a.routeAgencies)
+	under("cluster", a.routeMembers, a.routeActors, a.routeClusterKeys)
+	under("about", a.routeAbout, a.routeIncidents, a.routeSettings, a.routeBackup)
 	mux.HandleFunc("POST /api/channels/{name}/publish", a.publish)
 	mux.HandleFunc("POST /api/events", a.publishEvents)
 	document(h.OpenAPI())
@@ -98,10 +78,22 @@ type tagged[T any] struct {
 	Body T
 }
 
+// changed is the response to a change of a wedding. Its status says whether the change is complete.
+type changed[T any] struct {
+	Status int
+	ETag   string `header:"ETag"`
+	Body   T
+}
+
 // page is one page of a list.
 type page[T any] struct {
 	Items []T    `json:"items" nullable:"false"`
 	Next  string `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
+}
+
+// listed returns the response with a page of items, which may be nil.
+func listed[T any](items []T, next string) *body[page[T]] {
+	return &body[page[T]]{page[T]{append([]T{}, items...), next}}
 }
 
 // pageInput selects one page of a list that has no filters.

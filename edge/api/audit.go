@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/wedsync/wedsync/analytics"
@@ -16,7 +17,8 @@ type Paging struct {
 	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
-type auditInput struct {
+// AuditFilter is the filter for [Local.FindAudit].
+type AuditFilter struct {
 	Actor   string `query:"actor" doc:"Who acted: admin:NAME, key:NAME, key:NAME/ID, person:NAME, webhook:INTEGRATION or system."`
 	Action  string `query:"action" doc:"An action such as integration.put, or a prefix such as integration for all actions on integrations."`
 	Target  string `query:"target" doc:"The id of the affected object."`
@@ -44,23 +46,22 @@ func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
 	return p, nil
 }
 
-func (a *API) findAudit(ctx context.Context, in *auditInput) (*body[page[analytics.AuditRow]], error) {
+func (a *API) findAudit(ctx context.Context, in *AuditFilter) (*body[page[analytics.AuditRow]], error) {
 	if callerOf(ctx).SomeChannels() { // audit records have an owner but no channel
 		return nil, requireAllOwners(ctx, "the audit log covers all channels")
 	}
 	s, err := a.store()
-	if err != nil {
+	span, invalid := a.pageOf(in.Paging)
+	if err := cmp.Or(err, invalid); err != nil {
 		return nil, err
 	}
-	q := analytics.AuditQuery{
-		Actor: in.Actor, Action: in.Action, Target: in.Target, Outcome: in.Outcome, Owner: callerOf(ctx).Owner(),
-	}
-	if q.Page, err = a.pageOf(in.Paging); err != nil {
-		return nil, err
-	}
-	rows, next, err := s.Audit(ctx, q)
-	if err != nil {
-		return nil, analyticsFailed(err)
-	}
-	return &body[page[analytics.AuditRow]]{page[analytics.AuditRow]{rows, next.String()}}, nil
+	rows, next, err := s.Audit(ctx, analytics.AuditQuery{
+		Actor: in.Actor, Action: in.Action, Target: in.Target, Outcome: in.Outcome, Owner: callerOf(ctx).Owner(), Page: span,
+	})
+	return listed(rows, next.String()), analyticsFailed(err)
+}
+
+// FindAudit returns a page of audit records and the cursor of the next page (find-audit).
+func (l Local) FindAudit(ctx context.Context, f AuditFilter) (_ []analytics.AuditRow, next string, err error) {
+	return paged(call(ctx, l, "find-audit", l.api.findAudit, &f))
 }

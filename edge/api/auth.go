@@ -2,17 +2,20 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/window"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -22,49 +25,10 @@ import (
 const securityScheme = "key"
 
 func needs(scopes ...access.Scope) []map[string][]string {
-	list := make([]string, len(scopes))
-	for i, s := range scopes {
-		list[i] = string(s)
-	}
-	return []map[string][]string{{securityScheme: list}}
+	return []map[string][]string{{securityScheme: lists.Map(scopes, func(s access.Scope) string { return string(s) })}}
 }
 
 func public() []map[string][]string { return []map[string][]string{} }
-
-// authMux adapts the mux for huma, and puts each operation behind its API key check.
-type authMux struct {
-	*http.ServeMux
-	api   *API
-	forks map[string]*fork // by method
-}
-
-// Handle registers an operation.
-func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
-	op.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
-	serve := func(w http.ResponseWriter, r *http.Request) {
-		if err := prepareBody(w, r, op); err != nil {
-			problem.Write(w, r, err)
-			return
-		}
-		h(humago.NewContext(op, r, w))
-	}
-	switch path := op.Path; {
-	case path == openAPIPath+"-3.0.json", path == openAPIPath+"-3.0.yaml": // serve only OpenAPI 3.1
-		return
-	case path == openAPIPath+".json", path == openAPIPath+".yaml":
-	case op.Security == nil:
-		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
-	case len(op.Security) > 0:
-		if strings.HasPrefix(path, "/api/weddings/{id}") {
-			serve = d.api.resolvingWedding(serve)
-		}
-		serve = d.api.guarded(op, serve)
-		d.api.operations[op.OperationID] = op
-	}
-	if !d.join(op, serve) {
-		d.HandleFunc(op.Method+" "+op.Path, serve)
-	}
-}
 
 // caller is the identity and address behind a request.
 type caller struct {
@@ -181,4 +145,48 @@ func (a *API) audit(ctx context.Context, owner map[string]string, action, target
 		rec.From = c.from.String()
 	}
 	a.cfg.Auditor.Audit(rec)
+}
+
+// Per-minute limits on audit records for rejected keys, so that an attacker cannot flood the audit log.
+const (
+	refusedPerSource = 10
+	refusedSources   = 1000
+)
+
+// wrongKeys counts rejected keys by address for the current minute. The zero value is ready to use.
+type wrongKeys struct {
+	mu    sync.Mutex
+	since time.Time
+	from  map[netip.Addr]int
+}
+
+// audited counts a rejected key and reports whether to write an audit record for it.
+func (w *wrongKeys) audited(from netip.Addr, now time.Time) bool {
+	from = window.Network(from)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if now.Sub(w.since) >= time.Minute {
+		w.since, w.from = now, map[netip.Addr]int{}
+	}
+	if _, known := w.from[from]; !known && len(w.from) == refusedSources {
+		return false
+	}
+	w.from[from]++
+	return w.from[from] <= refusedPerSource
+}
+
+// RefuseKey converts an authentication error for a key or session to a problem, and audits the attempt.
+func (a *API) RefuseKey(r *http.Request, key string, err error) *problem.Problem {
+	p := problem.New(problem.KeyInvalid, "this API key is not valid; it may have been revoked")
+	if errors.Is(err, access.ErrExpired) {
+		p = problem.New(problem.KeyExpired, "this API key has expired; create a new one or ask an admin for one")
+	}
+	if now, from := a.cfg.Now(), a.cfg.Source(r); a.wrongKeys.audited(from, now) {
+		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: truncate(r.Method+" "+r.URL.Path, 200)}
+		if from.IsValid() {
+			rec.From = from.String()
+		}
+		a.cfg.Auditor.Audit(rec)
+	}
+	return p
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -33,29 +35,16 @@ func (a *API) accessibleIDs(c caller) []string {
 	if !c.Limited() {
 		return nil
 	}
-	ids := []string{}
-	for _, in := range a.accessibleIntegrations(c) {
-		ids = append(ids, in.ID)
-	}
-	return ids
+	return lists.Map(a.accessibleIntegrations(c), func(in event.Integration) string { return in.ID })
 }
-
-// ownerIndex is implemented by Integrations that can list one owner's without reading the others.
-type ownerIndex interface {
-	OwnedBy(vars map[string]string) []event.Integration
-}
-
-var _ ownerIndex = (*registry.Registry)(nil)
 
 // accessibleIntegrations returns the integrations that the caller can access, sorted by id.
 func (a *API) accessibleIntegrations(c caller) []event.Integration {
-	var candidates []event.Integration
-	if index, ok := a.cfg.Integrations.(ownerIndex); ok {
-		candidates = index.OwnedBy(c.Owner())
-	} else {
-		candidates = a.cfg.Integrations.Integrations()
+	foreign := func(in event.Integration) bool { return !c.manages(&in) }
+	if a.registry != nil { // it need not read other owners' integrations
+		return slices.DeleteFunc(a.registry.OwnedBy(c.Owner()), foreign)
 	}
-	return slices.DeleteFunc(candidates, func(in event.Integration) bool { return !c.manages(&in) })
+	return slices.DeleteFunc(a.cfg.Integrations.Integrations(), foreign)
 }
 
 // ownerOf returns the owner of an integration, or nil if the caller cannot access it. This keeps other
@@ -106,31 +95,26 @@ func (a *API) ownerOfMapping(ctx context.Context, id string) map[string]string {
 	return owner
 }
 
-// onIntegration starts an audited action on an integration. Call the returned function at the end to record it.
-func (a *API) onIntegration(ctx context.Context, action, id string) func(detail string, err error) {
+// onIntegration starts an audited action on an integration. Defer the returned function to record it.
+func (a *API) onIntegration(ctx context.Context, action, id string) func(detail string, err *error) {
 	return a.startAudit(ctx, action, id, a.ownerOf)
 }
 
 // onMapping is like onIntegration, for a mapping.
-func (a *API) onMapping(ctx context.Context, action, id string) func(detail string, err error) {
+func (a *API) onMapping(ctx context.Context, action, id string) func(detail string, err *error) {
 	return a.startAudit(ctx, action, id, a.ownerOfMapping)
 }
 
 // startAudit looks up the target's owner before the action, because the action may delete or reassign it. For
 // a new target, the owner is looked up afterward.
-func (a *API) startAudit(ctx context.Context, action, target string, ownerOf func(context.Context, string) map[string]string) func(string, error) {
+func (a *API) startAudit(ctx context.Context, action, target string, ownerOf func(context.Context, string) map[string]string) func(string, *error) {
 	owner := ownerOf(ctx, target)
-	return func(detail string, err error) {
+	return func(detail string, err *error) {
 		if owner == nil {
 			owner = ownerOf(ctx, target)
 		}
-		a.audit(ctx, owner, action, target, detail, err)
+		a.audit(ctx, owner, action, target, detail, *err)
 	}
-}
-
-// reachesMapping reports whether the caller can access a mapping.
-func (a *API) reachesMapping(c caller, m *event.Mapping) bool {
-	return a.mappingProblem(c, m) == nil
 }
 
 // changeable returns an integration if the caller may change it, send through it or see its clients. A caller
@@ -250,6 +234,11 @@ func reachChannel(c *access.Caller, channel string) error {
 		return nil
 	}
 	return problem.New(problem.ChannelOutOfReach, "the API key has no access to the channel %.300q", channel)
+}
+
+// readableChannel returns an error unless channel is a valid name that the caller can access.
+func readableChannel(ctx context.Context, channel string) error {
+	return cmp.Or(event.CheckChannel(channel), reachChannel(callerOf(ctx).Caller, channel))
 }
 
 // hidesAnswers reports whether a channel is one of the planner's, and an unrestricted caller lacks the scope for it.

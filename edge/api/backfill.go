@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,14 +46,12 @@ func (a *API) backfill(ctx context.Context, in *backfillInput) (_ *body[backfill
 	out := backfilled{Run: in.Body.Run}
 	if !in.Body.DryRun {
 		done := a.onIntegration(ctx, "integration.backfill", in.ID)
-		defer func() { done(fmt.Sprintf("%.64s: %d deliveries", out.Run, out.Sent), err) }()
+		defer func() { done(fmt.Sprintf("%.64s: %d deliveries", out.Run, out.Sent), &err) }()
 	}
 	if _, err := a.changeable(ctx, in.ID); err != nil {
 		return nil, err
 	}
-	if out.Run == "" {
-		out.Run = "run_" + strings.ReplaceAll(uuid.NewString(), "-", "")
-	}
+	out.Run = cmp.Or(out.Run, "run_"+strings.ReplaceAll(uuid.NewString(), "-", ""))
 	if event.CheckID(out.Run) != nil {
 		return nil, problem.New(problem.FieldInvalid, "run: %v", event.CheckID(out.Run))
 	}

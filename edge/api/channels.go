@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"reflect"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -21,17 +22,18 @@ type historyInput struct {
 type history struct {
 	Epoch  string   `json:"epoch" doc:"Identifies the log. Sequence numbers are comparable only within one epoch."`
 	Offset uint64   `json:"offset" doc:"The log's current position, even if the channel has no events. A client that subscribes from this offset and epoch receives every later event."`
-	Events []logged `json:"events" nullable:"false" doc:"Oldest first."`
+	Events []Logged `json:"events" nullable:"false" doc:"Oldest first."`
 	Next   uint64   `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
 
-type logged struct {
+// Logged is a stored event with its sequence number.
+type Logged struct {
 	Seq   uint64          `json:"seq"`
 	Event json.RawMessage `json:"event"` // exactly as stored in the log
 }
 
 // TransformSchema gives the raw event field its schema in the OpenAPI document.
-func (logged) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
+func (Logged) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
 	s.Properties["event"] = r.Schema(reflect.TypeFor[event.Event](), true, "")
 	return s
 }
@@ -42,27 +44,20 @@ func (a *API) routeChannels(r router) {
 }
 
 func (a *API) history(ctx context.Context, in *historyInput) (*body[history], error) {
-	if err := event.CheckChannel(in.Name); err != nil {
-		return nil, err
-	}
-	if err := reachChannel(callerOf(ctx).Caller, in.Name); err != nil {
+	if err := readableChannel(ctx, in.Name); err != nil {
 		return nil, err
 	}
 	_, end, err := a.cfg.History.Bounds(ctx) // read first, so that no event falls between the newest one and the position
 	if err != nil {
 		return nil, err
 	}
-	read := a.lastOf
-	if in.After > 0 {
-		read = a.eventsAfter
-	}
-	entries, more, err := read(ctx, in)
+	entries, more, err := a.readChannel(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	out := history{Epoch: a.cfg.History.Epoch(), Offset: end, Events: make([]logged, len(entries))}
+	out := history{Epoch: a.cfg.History.Epoch(), Offset: end, Events: make([]Logged, len(entries))}
 	for i, e := range entries {
-		out.Events[i] = logged{e.Seq, e.Data}
+		out.Events[i] = Logged{e.Seq, e.Data}
 		out.Offset = max(out.Offset, e.Seq)
 	}
 	if more {
@@ -77,8 +72,12 @@ const maxHistoryBytes = 4 << 20
 // historyPage is the number of events per read.
 const historyPage = 32
 
-// eventsAfter reads the events after a sequence number. more reports whether further events may exist.
-func (a *API) eventsAfter(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
+// readChannel reads the events after a sequence number, or else the newest. more reports whether further events may exist.
+func (a *API) readChannel(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
+	if in.After == 0 {
+		entries, err = newest(in.Limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryLast(ctx, in.Name, limit) })
+		return entries, false, err
+	}
 	for after := in.After; len(entries) < in.Limit && bytesOf(entries) < maxHistoryBytes; after = entries[len(entries)-1].Seq {
 		limit := min(historyPage, in.Limit-len(entries))
 		page, err := a.cfg.History.History(ctx, in.Name, after, limit)
@@ -93,10 +92,10 @@ func (a *API) eventsAfter(ctx context.Context, in *historyInput) (entries []jour
 	return entries, true, nil
 }
 
-// lastOf reads a channel's newest events.
-func (a *API) lastOf(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
-	entries, err = newest(in.Limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryLast(ctx, in.Name, limit) })
-	return entries, false, err
+// recent returns those of the newest events on the channels of a pattern that the caller can read.
+func (a *API) recent(ctx context.Context, pattern string, limit int) ([]journal.Entry, error) {
+	entries, err := newest(limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, pattern, limit) })
+	return slices.DeleteFunc(entries, func(e journal.Entry) bool { return !callerOf(ctx).Reaches(e.Channel) }), err
 }
 
 // newest reads the newest events, up to limit and about maxHistoryBytes. It estimates how many fit from the

@@ -1,8 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -59,18 +62,11 @@ func (a *API) checkConfiguration(ctx context.Context, in *checkInput) (*body[che
 // checkIntegration returns the error that put-integration and set-secrets would return.
 func (a *API) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret) error {
 	c := callerOf(ctx)
-	if err := allow(c.Caller, access.IntegrationsWrite); err != nil {
-		return err
-	}
+	err := allow(c.Caller, access.IntegrationsWrite)
 	if len(secrets) > 0 {
-		if err := allow(c.Caller, access.SecretsWrite); err != nil {
-			return err
-		}
+		err = cmp.Or(err, allow(c.Caller, access.SecretsWrite))
 	}
-	if err := a.mayPut(c, in.ID, in.ID, "", new(uint64)); err != nil {
-		return err
-	}
-	if err := a.admit(c, &in); err != nil {
+	if err := cmp.Or(err, a.mayPut(c, in.ID, in.ID, "", new(uint64)), a.admit(c, &in)); err != nil {
 		return err
 	}
 	return a.cfg.Mappings.Check(in, secrets)
@@ -89,14 +85,40 @@ func (a *API) mayPut(c caller, id, body, ifMatch string, revision *uint64) error
 // checkMapping returns the error that put-mapping would return if the integrations in beside were stored.
 func (a *API) checkMapping(ctx context.Context, m event.Mapping, beside []event.Integration) error {
 	c := callerOf(ctx)
-	if err := allow(c.Caller, access.MappingsWrite); err != nil {
-		return err
-	}
-	if err := a.mayPutMapping(ctx, m.ID); err != nil {
-		return err
-	}
-	if err := a.admitMapping(c, &m); err != nil {
+	if err := cmp.Or(allow(c.Caller, access.MappingsWrite), a.mayPutMapping(ctx, m.ID), a.admitMapping(c, &m)); err != nil {
 		return err
 	}
 	return a.cfg.Mappings.CheckAmong(m, beside)
+}
+
+// Checked is the input of [Local.Check].
+type Checked struct {
+	ID       string // an existing integration, or "" for a new one
+	Vendor   string // used only for a new integration
+	Settings json.RawMessage
+	Secrets  map[string]event.Secret // override the stored secrets
+}
+
+// Check returns the missing or invalid settings and secrets, without storing anything. It requires the same
+// scopes as put-integration.
+func (l Local) Check(ctx context.Context, in Checked) ([]problem.Field, error) {
+	return run(ctx, l, "put-integration", func(ctx context.Context) ([]problem.Field, error) {
+		if in.ID != "" {
+			e, err := l.api.changeable(ctx, in.ID)
+			if err != nil {
+				return nil, err
+			}
+			return connectProblems(e.Check(in.Settings, in.Secrets)), nil
+		}
+		vendor, err := adapter.Lookup(in.Vendor)
+		if err != nil {
+			return nil, problem.New(problem.IntegrationInvalid, "%v", err)
+		}
+		secrets := event.Secrets{}
+		for name, v := range in.Secrets {
+			secrets[name] = []event.Secret{v}
+		}
+		_, err = vendor.Connect(event.Integration{Vendor: in.Vendor, Settings: in.Settings}, secrets)
+		return connectProblems(err), nil
+	})
 }

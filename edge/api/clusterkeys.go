@@ -46,9 +46,7 @@ func (a *API) addClusterKey(ctx context.Context, in *addClusterKeyInput) (_ *bod
 	k, err := cluster.ParseKey(in.Body.Key.Reveal())
 	defer func() { a.audit(ctx, nil, "cluster_key.add", k.ID(), "", err) }()
 	if err != nil {
-		p := problem.New(problem.FieldInvalid, "%v", err)
-		p.Errors = []problem.Field{{Field: "key", Reason: err.Error()}}
-		return nil, p
+		return nil, withFields(problem.New(problem.FieldInvalid, "%v", err), problem.Field{Field: "key", Reason: err.Error()})
 	}
 	return a.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Add(ctx, k) })
 }
@@ -76,5 +74,5 @@ func (a *API) onClusterKeys(do func(ClusterKeys) ([]cluster.NodeKeys, error)) (*
 	case errors.Is(err, cluster.ErrNoKey):
 		err = problem.New(problem.ClusterKeyUnknown, "%v", err)
 	}
-	return &body[page[cluster.NodeKeys]]{page[cluster.NodeKeys]{Items: nodes}}, err
+	return listed(nodes, ""), err
 }

@@ -28,9 +28,9 @@ func (a *API) routeConflicts(r router) {
 }
 
 // settleConflict returns the handler that settles a conflict of one kind in favor of its other value.
-func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*patchWeddingOutput, error) {
+func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*changed[PatchedWedding], error) {
 	verb := map[string]string{wedding.Overwritten: "undo", wedding.Disputed: "accept"}[kind]
-	return func(ctx context.Context, in *settleInput) (_ *patchWeddingOutput, err error) {
+	return func(ctx context.Context, in *settleInput) (_ *changed[PatchedWedding], err error) {
 		defer func() { a.audit(ctx, nil, "wedding.conflict."+verb, in.ID, fmt.Sprintf("%.128s", in.Fact), err) }()
 		if _, err := a.managedWedding(ctx, in.ID, "only the planner settles conflicts"); err != nil {
 			return nil, err

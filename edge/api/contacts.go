@@ -35,8 +35,6 @@ type contactInput struct {
 	ID string `path:"id" doc:"The contact."`
 }
 
-type createContactInput struct{ Body actors.Contact }
-
 type changeContactInput struct {
 	ID      string `path:"id" doc:"The contact."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to change."`
@@ -95,9 +93,7 @@ func (a *API) listContacts(ctx context.Context, in *listContactsInput) (*body[pa
 	if err := a.cfg.Contacts.CheckOwner(q.Owner); err != nil {
 		return nil, err
 	}
-	var out page[actors.Contact]
-	out.Items, out.Next = paginate(a.cfg.Contacts.List(a.editor(ctx, ""), q), "", in.Limit, func(c actors.Contact) string { return c.ID })
-	return &body[page[actors.Contact]]{out}, nil
+	return listed(paginate(a.cfg.Contacts.List(a.editor(ctx, ""), q), "", in.Limit, func(c actors.Contact) string { return c.ID })), nil
 }
 
 func (a *API) getContact(ctx context.Context, in *contactInput) (*tagged[actors.Contact], error) {
@@ -122,16 +118,16 @@ func contactResponse(id string, c actors.Contact, err error) (*tagged[actors.Con
 }
 
 // onContact is like onIntegration, for a contact.
-func (a *API) onContact(ctx context.Context, action, id string) func(detail string, err error) {
+func (a *API) onContact(ctx context.Context, action, id string) func(detail string, err *error) {
 	return a.startAudit(ctx, action, id, func(ctx context.Context, id string) map[string]string {
 		c, _ := a.cfg.Contacts.Get(a.editor(ctx, ""), id)
 		return auditedOwner(c.Owner, callerOf(ctx).Tenant())
 	})
 }
 
-func (a *API) createContact(ctx context.Context, in *createContactInput) (_ *tagged[actors.Contact], err error) {
+func (a *API) createContact(ctx context.Context, in *body[actors.Contact]) (_ *tagged[actors.Contact], err error) {
 	var c actors.Contact
-	defer func() { a.onContact(ctx, "contact.create", c.ID)("", err) }()
+	defer func() { a.onContact(ctx, "contact.create", c.ID)("", &err) }()
 	wanted := in.Body
 	if agency := callerOf(ctx).Agency(); agency != "" {
 		wanted.Owner = ownedBy(agency, wanted.Owner)
@@ -155,8 +151,7 @@ func (a *API) sanitizeNames(name, role *string) error {
 }
 
 func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tagged[actors.Contact], err error) {
-	done := a.onContact(ctx, "contact.change", in.ID)
-	defer func() { done("", err) }()
+	defer a.onContact(ctx, "contact.change", in.ID)("", &err)
 	var revision uint64
 	if err := checkPut(in.ID, "", in.IfMatch, &revision); err != nil {
 		return nil, err
@@ -183,8 +178,7 @@ func setIfGiven[T any](field, value *T) {
 }
 
 func (a *API) deleteContact(ctx context.Context, in *contactInput) (_ *struct{}, err error) {
-	done := a.onContact(ctx, "contact.delete", in.ID)
-	defer func() { done("", err) }()
+	defer a.onContact(ctx, "contact.delete", in.ID)("", &err)
 	_, err = contactResponse(in.ID, actors.Contact{}, a.cfg.Contacts.Remove(ctx, a.editor(ctx, "for a contact"), in.ID))
 	return nil, err
 }

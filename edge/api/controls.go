@@ -50,9 +50,13 @@ type Overlap struct {
 
 // replaceSecrets stores new values. It retires the previous ones now, or schedules that for the end of the overlap.
 func (a *API) replaceSecrets(ctx context.Context, id string, values map[string]event.Secret, o Overlap) error {
-	at, err := o.until(a.cfg.Now())
-	if err != nil {
-		return err
+	var at time.Time // zero schedules no end
+	if o.Overlap != "" && o.Overlap != "now" {
+		d, err := event.ParseSpan(o.Overlap)
+		if err != nil || d <= 0 {
+			return problem.New(problem.FieldInvalid, "overlap %.40q must be a duration such as 7d or 12h, or now", o.Overlap)
+		}
+		at = a.cfg.Now().Add(d).UTC().Truncate(time.Second)
 	}
 	if err := a.cfg.Controls.SetSecrets(ctx, id, values); err != nil {
 		return err
@@ -61,18 +65,6 @@ func (a *API) replaceSecrets(ctx context.Context, id string, values map[string]e
 		return a.cfg.Controls.RetireSecrets(ctx, id)
 	}
 	return a.cfg.Controls.RetireSecretsAt(ctx, id, at)
-}
-
-// until returns when the overlap ends, or the zero time if no end is scheduled.
-func (o Overlap) until(now time.Time) (time.Time, error) {
-	if o.Overlap == "" || o.Overlap == "now" {
-		return time.Time{}, nil
-	}
-	d, err := event.ParseSpan(o.Overlap)
-	if err != nil || d <= 0 {
-		return time.Time{}, problem.New(problem.FieldInvalid, "overlap %.40q must be a duration such as 7d or 12h, or now", o.Overlap)
-	}
-	return now.Add(d).UTC().Truncate(time.Second), nil
 }
 
 type madeSecret struct {
@@ -116,8 +108,7 @@ func (a *API) routeControls(r router) {
 
 // control runs do as an audited action on an integration that the caller may change, and responds with result.
 func control[O any](ctx context.Context, a *API, action, id string, do func(context.Context, string) error, result func(context.Context, *idInput) (*O, error)) (_ *O, err error) {
-	done := a.onIntegration(ctx, action, id)
-	defer func() { done("", err) }()
+	defer a.onIntegration(ctx, action, id)("", &err)
 	if _, err := a.changeable(ctx, id); err != nil {
 		return nil, err
 	}
@@ -149,7 +140,7 @@ func (a *API) reinstate(ctx context.Context, in *idInput) (*body[event.Health], 
 func (a *API) test(ctx context.Context, in *testInput) (_ *body[event.Attempt], err error) {
 	var result event.Attempt
 	done := a.onIntegration(ctx, "integration.test", in.ID)
-	defer func() { done(strings.TrimSpace(result.Verdict+" "+result.Reason), err) }()
+	defer func() { done(strings.TrimSpace(result.Verdict+" "+result.Reason), &err) }()
 	e, err := a.changeable(ctx, in.ID)
 	if err != nil {
 		return nil, err
@@ -166,8 +157,7 @@ func (a *API) test(ctx context.Context, in *testInput) (_ *body[event.Attempt], 
 
 func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integration], err error) {
 	names := slices.Sorted(maps.Keys(in.Body))
-	done := a.onIntegration(ctx, "integration.set_secrets", in.ID)
-	defer func() { done(truncate(strings.Join(names, " "), 500), err) }()
+	defer a.onIntegration(ctx, "integration.set_secrets", in.ID)(truncate(strings.Join(names, " "), 500), &err)
 	if _, err := a.changeable(ctx, in.ID); err != nil {
 		return nil, err
 	}
@@ -177,9 +167,7 @@ func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integ
 	if err := a.replaceSecrets(ctx, in.ID, in.Body, in.Overlap); err != nil {
 		if invalid, ok := errors.AsType[*registry.InvalidError](err); ok {
 			p := invalidProblem(invalid)
-			q := problem.New(problem.SecretsInvalid, "%s", p.Detail)
-			q.Errors = p.Errors
-			return nil, q
+			return nil, withFields(problem.New(problem.SecretsInvalid, "%s", p.Detail), p.Errors...)
 		}
 		return nil, notFoundAsProblem(err, in.ID)
 	}
@@ -187,8 +175,7 @@ func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integ
 }
 
 func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSecret], err error) {
-	done := a.onIntegration(ctx, "integration.rotate_secret", in.ID)
-	defer func() { done(truncate(in.Name, 100), err) }()
+	defer a.onIntegration(ctx, "integration.rotate_secret", in.ID)(truncate(in.Name, 100), &err)
 	e, err := a.changeable(ctx, in.ID)
 	if err != nil {
 		return nil, err
@@ -213,15 +200,53 @@ func (a *API) retireSecrets(ctx context.Context, in *idInput) (*tagged[integrati
 
 func truncate(s string, n int) string { return s[:min(len(s), n)] }
 
-func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], error) {
-	if _, err := a.entry(ctx, in.ID); err != nil {
-		return nil, err
-	}
-	h, err := a.cfg.Engine.Health(ctx, in.ID)
-	if err != nil {
-		return nil, err
-	}
-	one := []event.Health{h}
-	a.markUnmapped(one)
-	return &body[event.Health]{one[0]}, nil
+// Pause pauses an integration (pause-integration).
+func (l Local) Pause(ctx context.Context, id, reason string) error {
+	in := &pauseInput{ID: id}
+	in.Body.Reason = reason
+	return errOf(call(ctx, l, "pause-integration", l.api.pause, in))
+}
+
+// Resume resumes a paused integration (resume-integration).
+func (l Local) Resume(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "resume-integration", l.api.resume, &idInput{id}))
+}
+
+// ResetBreaker closes an integration's circuit breaker (reset-breaker).
+func (l Local) ResetBreaker(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "reset-breaker", l.api.resetBreaker, &idInput{id}))
+}
+
+// Reinstate reinstates a suspended integration (reinstate-integration).
+func (l Local) Reinstate(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "reinstate-integration", l.api.reinstate, &idInput{id}))
+}
+
+// Test sends the vendor's first sample event (test-integration).
+func (l Local) Test(ctx context.Context, id string) (event.Attempt, error) {
+	return l.TestType(ctx, id, "")
+}
+
+// SetSecrets sets an integration's secrets (set-secrets).
+func (l Local) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
+	return errOf(call(ctx, l, "set-secrets", l.api.setSecrets, &secretsInput{ID: id, Body: values}))
+}
+
+// RotateSecret generates a new secret (rotate-secret). The secret cannot be retrieved later.
+func (l Local) RotateSecret(ctx context.Context, id, name string) (event.Secret, error) {
+	made, err := bodyOf(call(ctx, l, "rotate-secret", l.api.rotateSecret, &rotateInput{ID: id, Name: name}))
+	return event.SecretOf(made.Secret), err
+}
+
+// RetireSecrets invalidates an integration's old secrets (retire-secrets).
+func (l Local) RetireSecrets(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "retire-secrets", l.api.retireSecrets, &idInput{id}))
+}
+
+// TestType sends the sample of an event type to the vendor (test-integration). An empty type selects the
+// vendor's first sample.
+func (l Local) TestType(ctx context.Context, id, eventType string) (event.Attempt, error) {
+	in := &testInput{ID: id}
+	in.Body.Type = eventType
+	return bodyOf(call(ctx, l, "test-integration", l.api.test, in))
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -18,8 +17,8 @@ type subjects []*event.DataSubject
 
 // subjectsOf returns the data subjects for a wedding id or a person's address.
 func (a *API) subjectsOf(ctx context.Context, wedding, person string) (subjects, error) {
-	if engine, ok := a.cfg.Engine.(interface{ Weddings() *actors.Weddings }); ok {
-		return engine.Weddings().Subjects(ctx, wedding, person, a.Settings().Country)
+	if weddings := a.EngineWeddings(); weddings != nil {
+		return weddings.Subjects(ctx, wedding, person, a.Settings().Country)
 	}
 	who, err := event.NewDataSubject(wedding, event.BareID, person)
 	if err != nil {
@@ -70,9 +69,6 @@ func (a *API) settingsOf(ctx context.Context, who subjects) []named {
 	return all
 }
 
-// inPortal counts the portal's data about a couple or a person.
-type inPortal struct{ Calendars, Portal int }
-
 // guestFinder searches portal sessions and links.
 type guestFinder interface {
 	FindGuests(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error)
@@ -80,9 +76,9 @@ type guestFinder interface {
 
 var _ guestFinder = (*access.Sessions)(nil)
 
-// searchPortal counts the subject's data in every store of the portal. It deletes the data if remove is true, and
+// searchPortal adds the subject's data in every store of the portal to the counts in n. It deletes the data if remove is true, and
 // otherwise passes it to found, which may be nil.
-func (a *API) searchPortal(ctx context.Context, who subjects, remove bool, found func(kind string, data []byte)) (n inPortal, err error) {
+func (a *API) searchPortal(ctx context.Context, who subjects, n *ofWedding, remove bool, found func(kind string, data []byte)) (err error) {
 	search := func(kind string, total *int, find func(context.Context, *event.DataSubject, bool, func([]byte)) (int, error)) {
 		findOne := func(ctx context.Context, one *event.DataSubject, item func(string, []byte)) error {
 			count, err := find(ctx, one, remove, func(data []byte) {
@@ -107,16 +103,7 @@ func (a *API) searchPortal(ctx context.Context, who subjects, remove bool, found
 	if store, ok := a.cfg.Portal.Calendars.(PortalStore); ok {
 		search("portal", &n.Portal, store.FindAccess)
 	}
-	return n, err
-}
-
-// finishPortalErasure removes what the portal stored while the events were being erased, and counts what remains.
-func (a *API) finishPortalErasure(ctx context.Context, who subjects, before inPortal) (removed, left inPortal, err error) {
-	late, err := a.searchPortal(ctx, who, true, nil)
-	if err == nil && late != (inPortal{}) {
-		left, err = a.searchPortal(ctx, who, false, nil)
-	}
-	return inPortal{before.Calendars + late.Calendars, before.Portal + late.Portal}, left, err
+	return err
 }
 
 // elsewhere is a place that an erasure cannot clean.

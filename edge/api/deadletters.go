@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -86,8 +85,8 @@ type replayManyInput struct {
 	}
 }
 
-// replayedOne is the result of replaying one dead letter, or its expected result in a dry run.
-type replayedOne struct {
+// ReplayedOne is the result of replaying one dead letter, or its expected result in a dry run.
+type ReplayedOne struct {
 	Seq         uint64 `json:"seq"`
 	Integration string `json:"integration"`
 	Delivery    string `json:"delivery"`
@@ -98,7 +97,7 @@ type replayedOne struct {
 
 type replayedMany struct {
 	DryRun     bool          `json:"dryRun"`
-	Items      []replayedOne `json:"items" nullable:"false" doc:"Oldest first."`
+	Items      []ReplayedOne `json:"items" nullable:"false" doc:"Oldest first."`
 	Superseded int           `json:"superseded,omitempty" doc:"How many items were superseded and not sent."`
 	Next       uint64        `json:"next,omitempty" doc:"Pass this as after to continue. Omitted when there are no more."`
 }
@@ -108,75 +107,57 @@ func noLetter(seq uint64) error {
 }
 
 func (a *API) listDead(ctx context.Context, in *deadListInput) (*body[buriedLetters], error) {
-	f, err := a.deadFilter(in.DeadFilter)
+	found, next, err := a.selectDead(ctx, in.DeadFilter, in.After, in.Limit)
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.selectDead(ctx, f, in.After, in.Limit)
-	if err != nil {
-		return nil, err
-	}
-	out := buriedLetters{Items: make([]buriedLetter, len(found))}
+	out := buriedLetters{Items: make([]buriedLetter, len(found)), Next: next}
 	for i, b := range found {
 		l := *b.Letter
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
 		a.maskTexts(l.Delivery.Integration, responseTexts(&l)...)
 		out.Items[i] = buriedLetter{b.Seq, l}
 	}
-	if len(found) == in.Limit {
-		out.Next = found[len(found)-1].Seq
-	}
 	return &body[buriedLetters]{out}, nil
 }
 
-// deadFilter is a parsed DeadFilter.
-type deadFilter struct {
-	DeadFilter
-	channel      event.Pattern
-	since, until time.Time
-}
-
-func (a *API) deadFilter(given DeadFilter) (f deadFilter, err error) {
-	f.DeadFilter = given
+// deadFilter validates a filter, and returns the function that applies it, apart from its integration.
+func (a *API) deadFilter(f DeadFilter) (func(*event.DeadLetter) bool, error) {
 	if f.Integration != "" && event.CheckID(f.Integration) != nil {
-		return f, problem.New(problem.FieldInvalid, "integration: %v", event.CheckID(f.Integration))
+		return nil, problem.New(problem.FieldInvalid, "integration: %v", event.CheckID(f.Integration))
 	}
-	if f.Channel != "" {
-		if f.channel, err = event.ParsePattern(f.Channel); err != nil {
-			return f, problem.New(problem.FieldInvalid, "channel: %v", err)
-		}
+	channels, err := event.ParsePattern(cmp.Or(f.Channel, "**"))
+	if err != nil {
+		return nil, problem.New(problem.FieldInvalid, "channel: %v", err)
 	}
-	f.since, f.until, err = period(f.Since, f.Until, a.cfg.Now())
-	return f, err
+	since, until, err := period(f.Since, f.Until, a.cfg.Now())
+	return func(l *event.DeadLetter) bool {
+		d := &l.Delivery
+		_, matches := channels.Match(d.Channel)
+		return (f.Channel == "" || matches) && (f.Vendor == "" || d.Vendor == f.Vendor) && (f.Type == "" || d.EventType == f.Type) &&
+			(f.Reason == "" || l.Reason == f.Reason) && !l.DiedAt.Before(since) && (until.IsZero() || l.DiedAt.Before(until))
+	}, err
 }
 
-func (f *deadFilter) takes(l *event.DeadLetter) bool {
-	d := &l.Delivery
-	if f.Channel != "" {
-		if _, ok := f.channel.Match(d.Channel); !ok {
-			return false
-		}
-	}
-	return (f.Vendor == "" || d.Vendor == f.Vendor) && (f.Type == "" || d.EventType == f.Type) && (f.Reason == "" || l.Reason == f.Reason) &&
-		!l.DiedAt.Before(f.since) && (f.until.IsZero() || l.DiedAt.Before(f.until))
-}
-
-// selectDead returns up to limit matching dead letters after a sequence number. Dead letters are large, so it
-// starts with a small batch and doubles the batch size while it needs more matches.
-func (a *API) selectDead(ctx context.Context, f deadFilter, after uint64, limit int) ([]journal.StoredDeadLetter, error) {
+// selectDead returns a page of matching dead letters, and the next page's value of after, or 0. Dead letters are large,
+// so it starts with a small batch and doubles the batch size while it needs more matches.
+func (a *API) selectDead(ctx context.Context, given DeadFilter, after uint64, limit int) (all []journal.StoredDeadLetter, next uint64, err error) {
 	const most = 1000
-	var all []journal.StoredDeadLetter
+	takes, err := a.deadFilter(given)
+	if err != nil {
+		return nil, 0, err
+	}
 	for look := limit; ; look = min(2*look, most) {
-		found, err := a.findDead(ctx, journal.DeadQuery{Integration: f.Integration, After: after, Limit: look})
+		found, err := a.findDead(ctx, journal.DeadQuery{Integration: given.Integration, After: after, Limit: look})
 		if err != nil || len(found) == 0 {
-			return all, err
+			return all, 0, err
 		}
 		for _, b := range found {
-			if after = b.Seq; f.takes(b.Letter) && a.seesLetter(callerOf(ctx), b.Letter) {
+			if after = b.Seq; takes(b.Letter) && a.seesLetter(callerOf(ctx), b.Letter) {
 				all = append(all, b)
 			}
 			if len(all) == limit {
-				return all, nil
+				return all, after, nil
 			}
 		}
 	}
@@ -330,22 +311,19 @@ func (a *API) replay(ctx context.Context, seq uint64) (replayed, error) {
 }
 
 func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[replayedMany], err error) {
-	out := replayedMany{DryRun: in.Body.DryRun, Items: []replayedOne{}}
+	out := replayedMany{DryRun: in.Body.DryRun, Items: []ReplayedOne{}}
 	if !out.DryRun {
 		defer func() { a.auditReplays(ctx, in, out.Items, err) }()
 	}
-	f, err := a.deadFilter(in.Body.DeadFilter)
+	found, next, err := a.selectDead(ctx, in.Body.DeadFilter, in.Body.After, in.Body.Limit)
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.selectDead(ctx, f, in.Body.After, in.Body.Limit)
-	if err != nil {
-		return nil, err
-	}
+	out.Next = next
 	late := superseded(found)
 	for i, b := range found {
 		l := b.Letter
-		out.Items = append(out.Items, replayedOne{Seq: b.Seq, Integration: l.Delivery.Integration, Delivery: l.Delivery.ID, Reason: l.Reason, Superseded: late[i]})
+		out.Items = append(out.Items, ReplayedOne{Seq: b.Seq, Integration: l.Delivery.Integration, Delivery: l.Delivery.ID, Reason: l.Reason, Superseded: late[i]})
 	}
 	for _, last := range []bool{false, true} { // replay the newest first, so that the engine sees the others as superseded
 		for i := range out.Items {
@@ -360,9 +338,6 @@ func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[repl
 		if out.Items[i].Superseded {
 			out.Superseded++
 		}
-	}
-	if len(found) == in.Body.Limit {
-		out.Next = found[len(found)-1].Seq
 	}
 	return &body[replayedMany]{out}, nil
 }
@@ -384,7 +359,7 @@ func superseded(letters []journal.StoredDeadLetter) []bool {
 
 // replayOne replays a dead letter and stores the result in one. It returns only errors that are not specific
 // to this dead letter.
-func (a *API) replayOne(ctx context.Context, one *replayedOne) error {
+func (a *API) replayOne(ctx context.Context, one *ReplayedOne) error {
 	done, err := a.replay(ctx, one.Seq)
 	switch one.Superseded = done.Superseded; {
 	case err == nil:
@@ -397,7 +372,7 @@ func (a *API) replayOne(ctx context.Context, one *replayedOne) error {
 }
 
 // auditReplays writes one audit record per integration, because each may have a different owner.
-func (a *API) auditReplays(ctx context.Context, in *replayManyInput, items []replayedOne, err error) {
+func (a *API) auditReplays(ctx context.Context, in *replayManyInput, items []ReplayedOne, err error) {
 	count := map[string]int{}
 	for _, item := range items {
 		count[item.Integration]++

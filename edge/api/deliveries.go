@@ -1,16 +1,21 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-type deliveriesInput struct {
+// Sought is the filter for [Local.FindDeliveries]. Empty fields match everything.
+type Sought struct {
 	Channel     string        `query:"channel" doc:"Filters by channel."`
 	Integration string        `query:"integration" doc:"Filters by integration."`
 	EventID     string        `query:"eventId" doc:"Filters by event id."`
@@ -46,22 +51,20 @@ func (a *API) routeDeliveries(r router) {
 		details(lagNote))
 }
 
-func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[page[analytics.DeliveryRow]], error) {
+func (a *API) findDeliveries(ctx context.Context, in *Sought) (*body[page[analytics.DeliveryRow]], error) {
 	s, err := a.store()
-	if err != nil {
+	span, invalid := a.pageOf(in.Paging)
+	if err := cmp.Or(err, invalid); err != nil {
 		return nil, err
 	}
 	q := analytics.DeliveryQuery{
 		Channel: in.Channel, Integration: in.Integration, EventID: in.EventID, WeddingID: in.WeddingID, Outcome: in.Outcome,
-		EventType: in.EventType, Vendor: in.Vendor, Category: in.Category, Reason: in.Reason,
+		EventType: in.EventType, Vendor: in.Vendor, Category: in.Category, Reason: in.Reason, Page: span,
 	}
 	c := callerOf(ctx)
 	q.Aliases = slices.DeleteFunc(a.weddingIDs(c.Caller, in.WeddingID), func(id string) bool { return id == in.WeddingID })
 	if !c.SomeChannels() {
 		q.Among = a.accessibleIDs(c)
-	}
-	if q.Page, err = a.pageOf(in.Paging); err != nil {
-		return nil, err
 	}
 	if in.SlowerThan != "" {
 		if q.SlowerThan, err = event.ParseSpan(in.SlowerThan); err != nil || q.SlowerThan <= 0 {
@@ -69,13 +72,10 @@ func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[pa
 		}
 	}
 	rows, next, err := s.Deliveries(ctx, q)
-	if err != nil {
-		return nil, analyticsFailed(err)
-	}
 	if c.SomeChannels() {
 		rows = slices.DeleteFunc(rows, func(r analytics.DeliveryRow) bool { return !c.Reaches(r.Channel) })
 	}
-	return &body[page[analytics.DeliveryRow]]{page[analytics.DeliveryRow]{rows, next.String()}}, nil
+	return listed(rows, next.String()), analyticsFailed(err)
 }
 
 func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced], error) {
@@ -115,4 +115,41 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 		a.maskTexts(integration, &out.Receipts[i].Detail)
 	}
 	return &body[traced]{out}, nil
+}
+
+const (
+	// deadDisorder is how far the times of dead letters may be out of their order in the log.
+	deadDisorder = 5 * time.Second
+	// deadSearched is the number of dead letters near a given time that failureDetail reads.
+	deadSearched = 1000
+)
+
+// failureDetail explains why a delivery was dead-lettered at the given time without an attempt. Only its dead letter
+// has that text, so the result is "" if the letter is gone, cannot be read, or is hidden from the caller.
+func (a *API) failureDetail(ctx context.Context, c caller, integration, id string, died time.Time) string {
+	if !c.Has(access.DeadRead) {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, logWait)
+	defer cancel()
+	read := func(after, limit int) []journal.StoredDeadLetter {
+		letters, _ := a.cfg.Dead.DeadLetters(ctx, journal.DeadQuery{Integration: integration, After: uint64(after), Limit: limit})
+		return letters
+	}
+	reached := func(after int) bool {
+		next := read(after, 1)
+		return len(next) == 0 || next[0].Letter.DiedAt.After(died.Add(-deadDisorder))
+	}
+	end := 0
+	for !reached(end) {
+		end = 16*end + 16
+	}
+	for _, stored := range read(sort.Search(end, reached), deadSearched) {
+		if stored.Letter.Delivery.ID == id {
+			detail := stored.Letter.Detail
+			a.maskTexts(integration, &detail)
+			return detail
+		}
+	}
+	return ""
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -32,13 +33,11 @@ func problemOf(err error) *problem.Problem {
 	case errors.As(err, &invalid):
 		return invalidProblem(invalid)
 	case errors.As(err, &settings):
-		p := problem.New(problem.IntegrationBroken, "some %s settings or secrets are missing or invalid", settings.Vendor)
-		p.Errors = fieldsOf(settings)
-		return p
+		return withFields(problem.New(problem.IntegrationBroken, "some %s settings or secrets are missing or invalid", settings.Vendor), fieldsOf(settings)...)
 	case errors.As(err, &field):
 		p := problem.New(problem.FieldInvalid, "%v", field)
 		if field.Field != "" {
-			p.Errors = []problem.Field{{Field: field.Field, Reason: field.Reason}}
+			p.Errors = []problem.Field{fieldOf(field)}
 		}
 		return p
 	case errors.As(err, &channel):
@@ -64,6 +63,16 @@ func problemOf(err error) *problem.Problem {
 	return problem.Of(err)
 }
 
+// withFields adds invalid fields to p, and returns it.
+func withFields(p *problem.Problem, fields ...problem.Field) *problem.Problem {
+	p.Errors = append(p.Errors, fields...)
+	return p
+}
+
+func fieldOf(e *event.FieldError) problem.Field {
+	return problem.Field{Field: e.Field, Reason: e.Reason}
+}
+
 // invalidProblem converts a validation error to a problem that lists the invalid fields.
 func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 	code := problem.IntegrationInvalid
@@ -78,7 +87,7 @@ func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 		}}
 	}
 	if field, ok := errors.AsType[*event.FieldError](invalid); ok {
-		p.Errors = []problem.Field{{Field: field.Field, Reason: field.Reason}}
+		p.Errors = []problem.Field{fieldOf(field)}
 	}
 	if settings, ok := errors.AsType[*adapter.SettingsError](invalid); ok {
 		p.Detail = "some " + settings.Vendor + " settings or secrets are missing or invalid"
@@ -109,19 +118,13 @@ func transform(ctx huma.Context, _ string, v any) (any, error) {
 }
 
 func refusal(m *huma.ErrorModel) *problem.Problem {
-	code := problem.FieldInvalid
-	switch m.Status {
-	case http.StatusRequestEntityTooLarge:
-		code = problem.BodyTooLarge
-	case http.StatusUnsupportedMediaType:
-		code = problem.UnsupportedMediaType
-	case http.StatusRequestTimeout:
-		code = problem.BodyUnreadable
-	case http.StatusBadRequest:
-		code = problem.JSONMalformed
-	case http.StatusInternalServerError:
-		code = problem.Internal
-	}
+	code := cmp.Or(map[int]string{
+		http.StatusRequestEntityTooLarge: problem.BodyTooLarge,
+		http.StatusUnsupportedMediaType:  problem.UnsupportedMediaType,
+		http.StatusRequestTimeout:        problem.BodyUnreadable,
+		http.StatusBadRequest:            problem.JSONMalformed,
+		http.StatusInternalServerError:   problem.Internal,
+	}[m.Status], problem.FieldInvalid)
 	p := problem.New(code, "%s", m.Detail)
 	p.Status = m.Status // huma has already set the response status
 	for _, e := range m.Errors {

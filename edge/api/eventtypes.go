@@ -1,11 +1,19 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"slices"
 
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -27,7 +35,7 @@ func (a *API) routeEventTypes(r router) {
 }
 
 func (a *API) listEventTypes(context.Context, *struct{}) (*body[page[eventtypes.Type]], error) {
-	return &body[page[eventtypes.Type]]{page[eventtypes.Type]{Items: a.cfg.EventTypes.All()}}, nil
+	return listed(a.cfg.EventTypes.All(), ""), nil
 }
 
 func (a *API) getEventType(_ context.Context, in *eventTypeInput) (*body[eventtypes.Type], error) {
@@ -59,4 +67,113 @@ func noType(err error) error {
 		return problem.New(problem.EventTypeUnknown, "%v", err)
 	}
 	return err
+}
+
+// KnownType is an event type to offer in a form.
+type KnownType struct {
+	EventType
+	Recent bool // the type occurs in recent events that the caller can read
+}
+
+// KnownTypes returns the types of recent events, followed by the rest of the catalog. Each group is sorted by
+// title. A caller without the scopes for recent-channels gets only the catalog.
+func (l Local) KnownTypes(ctx context.Context) []KnownType {
+	entries, _ := run(ctx, l, "recent-channels", func(ctx context.Context) ([]journal.Entry, error) { return l.api.recent(ctx, "**", foundAmong) })
+	recent := map[string]bool{}
+	for _, e := range entries {
+		var head struct{ Type string }
+		if json.Unmarshal(e.Data, &head) == nil && head.Type != "" {
+			recent[head.Type] = true
+		}
+	}
+	var all []KnownType
+	for _, t := range l.api.cfg.EventTypes.All() {
+		t.Title = cmp.Or(t.Title, eventtypes.TitleOf(t.Name))
+		all = append(all, KnownType{t, recent[t.Name]})
+		delete(recent, t.Name)
+	}
+	for name := range recent {
+		all = append(all, KnownType{EventType{Name: name, Title: eventtypes.TitleOf(name)}, true})
+	}
+	slices.SortFunc(all, func(a, b KnownType) int {
+		if a.Recent != b.Recent {
+			return map[bool]int{true: -1, false: 1}[a.Recent]
+		}
+		return cmp.Or(cmp.Compare(a.Title, b.Title), cmp.Compare(a.Name, b.Name))
+	})
+	return all
+}
+
+// EventType is an entry in the event type catalog.
+type EventType = eventtypes.Type
+
+// Samples returns the event types that test-integration can send to the vendor, including custom types.
+func (l Local) Samples(vendor string) (all []EventType) {
+	for _, sample := range l.api.describe(vendor).Samples {
+		t, err := l.api.cfg.EventTypes.Get(sample.Type)
+		if err != nil {
+			t.Name = sample.Type
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+// OwnTitle returns the title of a custom event type, or "" for a built-in or unknown type.
+func (l Local) OwnTitle(eventType string) string {
+	t, err := l.api.cfg.EventTypes.Get(eventType)
+	if err != nil || t.BuiltIn {
+		return ""
+	}
+	return t.Title
+}
+
+// OwnTypes returns the custom event types that have a title.
+func (l Local) OwnTypes() []EventType {
+	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t EventType) bool { return t.BuiltIn || t.Title == "" })
+}
+
+// describe returns a vendor's description, or the zero value for an unknown vendor. It adds a sample for each custom
+// event type that has an example and that the vendor supports.
+func (a *API) describe(vendor string) adapter.Description {
+	d := vendors.Describe(vendor)
+	if len(d.Samples) == 0 {
+		return d
+	}
+	d.Samples = slices.Clone(d.Samples) // do not modify the vendor's slice
+	like := d.Samples[0]
+	for _, t := range a.cfg.EventTypes.All() {
+		if t.BuiltIn || len(t.Example) == 0 || d.Sends != nil && !slices.Contains(d.Sends, t.Name) {
+			continue
+		}
+		like.Type, like.Payload = t.Name, t.Example
+		if i := sampleOf(d, t.Name); i >= 0 {
+			d.Samples[i] = like
+		} else {
+			d.Samples = append(d.Samples, like)
+		}
+	}
+	return d
+}
+
+func sampleOf(d adapter.Description, eventType string) int {
+	return slices.IndexFunc(d.Samples, func(ev event.Event) bool { return ev.Type == eventType })
+}
+
+// sendSample sends a sample event to the vendor.
+func (a *API) sendSample(ctx context.Context, e *registry.Entry, eventType string) (event.Attempt, error) {
+	if t, err := a.cfg.EventTypes.Get(eventType); err == nil && !t.BuiltIn {
+		if _, err := adapter.Lookup(e.Integration.Vendor); err != nil {
+			return event.Attempt{}, err
+		}
+		d := a.describe(e.Integration.Vendor)
+		if i := sampleOf(d, eventType); i >= 0 && !d.Internal {
+			ev := d.Samples[i]
+			if id := e.Integration.Owner["supplierId"]; id != "" {
+				ev.Channel = "supplier:dashboard:" + id
+			}
+			return a.cfg.Engine.Tell(ctx, e, ev)
+		}
+	}
+	return a.cfg.Engine.Test(ctx, e.Integration.ID, eventType)
 }

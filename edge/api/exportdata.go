@@ -72,7 +72,7 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 	if _, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Wedding: wedding, Person: person, Country: a.Settings().Country, Only: true, Records: s == nil, Found: add}); err != nil {
 		return nil, err
 	}
-	if _, err := a.searchPortal(ctx, who, false, add); err != nil {
+	if err := a.searchPortal(ctx, who, &ofWedding{}, false, add); err != nil {
 		return nil, err
 	}
 	if _, err := a.cfg.Contacts.Find(ctx, who, false, func(data []byte) { add("contacts", data) }); err != nil {

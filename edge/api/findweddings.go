@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -16,7 +17,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-type weddingsInput struct {
+// WeddingsSought is the filter for [Local.FindWeddings]. Empty fields match everything, and Limit defaults to 100.
+type WeddingsSought struct {
 	Name   string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
 	From   string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
 	To     string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
@@ -63,7 +65,7 @@ func (a *API) getWedding(ctx context.Context, in *weddingInput) (*tagged[*weddin
 	return &tagged[*wedding.View]{etag(w.Version), w.View(viewer)}, nil
 }
 
-func (a *API) findWeddings(ctx context.Context, in *weddingsInput) (*body[page[foundWedding]], error) {
+func (a *API) findWeddings(ctx context.Context, in *WeddingsSought) (*body[page[foundWedding]], error) {
 	q, err := in.query()
 	if err != nil {
 		return nil, err
@@ -73,22 +75,21 @@ func (a *API) findWeddings(ctx context.Context, in *weddingsInput) (*body[page[f
 	if err != nil {
 		return nil, err
 	}
-	var out page[foundWedding]
-	if len(entries) > in.Limit {
-		entries = entries[:in.Limit]
-		out.Next = cursorAfter(entries[in.Limit-1])
-	}
-	out.Items, err = a.describeWeddings(ctx, entries)
-	return &body[page[foundWedding]]{out}, err
+	entries, next := firstEntries(entries, in.Limit)
+	found, err := a.describeWeddings(ctx, entries)
+	return listed(found, next), err
 }
 
-// cursorAfter returns the cursor of the page that follows an entry.
-func cursorAfter(e *wedding.Entry) string {
-	return base64.RawURLEncoding.EncodeToString([]byte(e.Start + " " + e.ID))
+// firstEntries returns up to limit entries, and the cursor of the next page if there are more.
+func firstEntries(all []*wedding.Entry, limit int) (_ []*wedding.Entry, next string) {
+	if len(all) <= limit {
+		return all, ""
+	}
+	return all[:limit], base64.RawURLEncoding.EncodeToString([]byte(all[limit-1].Start + " " + all[limit-1].ID))
 }
 
 // query validates the input. The query asks for one more entry than fits on the page.
-func (in *weddingsInput) query() (wedding.Query, error) {
+func (in *WeddingsSought) query() (wedding.Query, error) {
 	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Agency: in.Agency, Limit: in.Limit + 1}
 	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
 		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
@@ -172,4 +173,55 @@ func (a *API) weddingIDs(c *access.Caller, id string) []string {
 		return idsOf(e)
 	}
 	return []string{id}
+}
+
+// Wedding is an item in a list of weddings.
+type Wedding = foundWedding
+
+// FindWeddings returns a page of weddings and the cursor of the next page (weddings-by-name).
+func (l Local) FindWeddings(ctx context.Context, what WeddingsSought) ([]Wedding, string, error) {
+	what.Limit = cmp.Or(max(what.Limit, 0), 100)
+	return paged(call(ctx, l, "weddings-by-name", l.api.findWeddings, &what))
+}
+
+// WeddingsByName returns up to 20 weddings with the words in the couple's name (weddings-by-name).
+func (l Local) WeddingsByName(ctx context.Context, name string) ([]Wedding, error) {
+	found, _, err := l.FindWeddings(ctx, WeddingsSought{Name: name, Limit: 20})
+	return found, err
+}
+
+// CoupleName returns the name of a wedding's couple from memory. It returns "" if the name is unknown or the caller
+// may not see it. The owner of the integration, if any, may have named a wedding that is otherwise unknown.
+func (l Local) CoupleName(weddingID, integration string) string {
+	if e := l.api.lookupWedding(l.who.Caller, weddingID, l.api.integrationOwner(integration)); e != nil && mayReadWeddings(l.who.Caller) {
+		return e.Couple
+	}
+	return ""
+}
+
+// WeddingID returns the id of the wedding that has the given id or alias, from memory. It returns id itself if the
+// caller can see no such wedding.
+func (l Local) WeddingID(id string) string { return l.api.weddingIDs(l.who.Caller, id)[0] }
+
+// RecentCouples returns the couples' names by wedding id. It requires the same scopes as weddings-by-name.
+//
+// Deprecated: It lists every wedding. Use [Local.CoupleName].
+func (l Local) RecentCouples(ctx context.Context) (map[string]string, error) {
+	return run(ctx, l, "weddings-by-name", func(ctx context.Context) (map[string]string, error) {
+		entries, err := l.api.findEntries(ctx, wedding.Query{}, true)
+		names := map[string]string{}
+		for _, e := range entries {
+			for _, id := range idsOf(e) {
+				if e.Couple != "" {
+					names[id] = e.Couple
+				}
+			}
+		}
+		return names, err
+	})
+}
+
+// Wedding returns a wedding's current facts (get-wedding).
+func (l Local) Wedding(ctx context.Context, id string) (*wedding.View, error) {
+	return taggedBody(call(ctx, l, "get-wedding", l.api.getWedding, &weddingInput{id}))
 }

@@ -19,15 +19,9 @@ const (
 func SettingTexts(settings json.RawMessage) map[string]string {
 	var values map[string]json.RawMessage
 	texts := map[string]string{}
-	if json.Unmarshal(settings, &values) != nil {
-		return texts
-	}
+	_ = json.Unmarshal(settings, &values) // anything but an object has no values
 	for name, raw := range values {
-		var text string
-		if json.Unmarshal(raw, &text) != nil {
-			text = string(raw) // an object or a number
-		}
-		texts[name] = text
+		texts[name] = plainValue(raw)
 	}
 	return texts
 }

@@ -83,7 +83,7 @@ func checksum(value string) string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// plainValue returns a JSON string or number as text.
+// plainValue returns a JSON string as text, and any other value as JSON.
 func plainValue(raw json.RawMessage) (text string) {
 	if json.Unmarshal(raw, &text) != nil {
 		return string(raw)
@@ -235,12 +235,11 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 			return other.SamePerson(&p) && (!listed[other.ID] || strings.EqualFold(other.Role, p.Role))
 		})
 		c, last := ImportChange{Field: "supplier", New: describeWedding(p.Name, p.Role, p.Email)}, r.imported[key]
-		if r.imported[key], listed[key], p.ID = sum, true, p.FreeID(present); at >= 0 {
-			p.ID, p.Phone, listed[present[at].ID] = present[at].ID, cmp.Or(p.Phone, present[at].Phone), true
-		}
+		r.imported[key], listed[key], p.ID = sum, true, p.FreeID(present)
 		was := Participant{}
 		if at >= 0 {
 			was = present[at]
+			p.ID, p.Phone, listed[was.ID] = was.ID, cmp.Or(p.Phone, was.Phone), true
 			c.Old = describeWedding(was.Name, was.Role, was.Email)
 		}
 		readdressed := at >= 0 && p.Email != "" && !address.Same(was.Email, p.Email)

@@ -1,8 +1,10 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,9 +14,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/edge/sheet"
 )
 
 // Import is a file of weddings, with what is needed to read it.
@@ -90,9 +95,9 @@ func (a *API) routeImports(r router) {
 
 // Import reads a file of weddings (import-weddings).
 func (l Local) Import(ctx context.Context, in Import) (*ImportReport, error) {
-	return bodyOf(call(ctx, l, "import-weddings", func(ctx context.Context, in *Import) (*body[*ImportReport], error) {
-		return l.api.importWeddings(ctx, &body[Import]{*in})
-	}, &in))
+	return bodyOf(run(ctx, l, "import-weddings", func(ctx context.Context) (*body[*ImportReport], error) {
+		return l.api.importWeddings(ctx, &body[Import]{in})
+	}))
 }
 
 // importer carries out one import.
@@ -236,4 +241,45 @@ func (im *importer) remember(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+type csvOutput struct {
+	ContentType string `header:"Content-Type"`
+	Body        []byte
+}
+
+// exportWeddings writes a row for each supplier of each wedding, with the titles that an import recognizes.
+func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, error) {
+	if err := requirePlanner(ctx, plannersOnly); err != nil {
+		return nil, err
+	}
+	entries, err := a.findEntries(ctx, wedding.Query{}, false)
+	var b bytes.Buffer
+	out := sheet.NewWriter(&b)
+	err = cmp.Or(err, out.Write("ID", "Couple", "Start", "End", "Time zone", "Venue", "Room", "Guests", "Capacity", "Status", "Role", "Supplier", "Supplier email", "Supplier phone"))
+	for _, e := range entries {
+		w, failed := a.cfg.Weddings.Get(ctx, e.ID)
+		if errors.Is(failed, wedding.ErrNotFound) {
+			continue
+		}
+		if failed != nil {
+			return nil, failed
+		}
+		v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *wedding.Participant) Participant { return a.participantView(ctx, w, p) })
+		if v.Postponed && v.Status != wedding.Cancelled {
+			v.Status = wedding.Postponed
+		}
+		for _, p := range append(suppliers, Participant{})[:max(1, len(suppliers))] {
+			err = cmp.Or(err, out.Write(v.ID, v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room, string(v.Facts[wedding.FactGuestCount].Value),
+				string(v.Facts[wedding.FactCapacity].Value), v.Status, p.Role, p.Name, p.Email, cmp.Or(p.Phone, p.Mobile)))
+		}
+	}
+	err = cmp.Or(err, out.Flush())
+	return &csvOutput{"text/csv; charset=utf-8", b.Bytes()}, err
+}
+
+// ExportWeddings returns all weddings as CSV (export-weddings).
+func (l Local) ExportWeddings(ctx context.Context) ([]byte, error) {
+	out, err := call(ctx, l, "export-weddings", l.api.exportWeddings, &struct{}{})
+	return out.Body, err
 }

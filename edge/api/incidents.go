@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
@@ -17,7 +16,7 @@ func (a *API) routeIncidents(r router) {
 }
 
 func (a *API) incidents(ctx context.Context, _ *struct{}) (*body[page[alerts.Incident]], error) {
-	return &body[page[alerts.Incident]]{page[alerts.Incident]{Items: a.cfg.Incidents.Visible(ctx, a.incidentViewer(callerOf(ctx)), a.cfg.Burning)}}, nil
+	return listed(a.cfg.Incidents.Visible(ctx, a.incidentViewer(callerOf(ctx)), a.cfg.Burning), ""), nil
 }
 
 // Incidents returns the active incidents of all owners, given the vendors whose error budgets are burning.
@@ -39,7 +38,7 @@ func (a *API) incidentViewer(c caller) incidents.Viewer {
 	v.System = c.Has(access.StatusRead)
 	if c.Limited() {
 		v.Integrations = a.accessibleIDs(c)
-		v.Manages = func(in *event.Integration) bool { return c.Manages(in.Owner, in.ChargedTo) }
+		v.Manages = c.manages
 	}
 	return v
 }

@@ -121,8 +121,6 @@ type putInput struct {
 	Body    integration
 }
 
-type createInput struct{ Body integration }
-
 type listInput struct {
 	After    string         `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
 	Limit    int            `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
@@ -196,18 +194,16 @@ func (a *API) getIntegration(ctx context.Context, in *idInput) (*tagged[integrat
 }
 
 func (a *API) putIntegration(ctx context.Context, in *putInput) (_ *tagged[integration], err error) {
-	done := a.onIntegration(ctx, "integration.put", in.ID)
-	defer func() { done("", err) }()
+	defer a.onIntegration(ctx, "integration.put", in.ID)("", &err)
 	if err := a.mayPut(callerOf(ctx), in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision); err != nil {
 		return nil, err
 	}
 	return a.storeIntegration(ctx, in.ID, &in.Body)
 }
 
-func (a *API) createIntegration(ctx context.Context, in *createInput) (_ *tagged[integration], err error) {
+func (a *API) createIntegration(ctx context.Context, in *body[integration]) (_ *tagged[integration], err error) {
 	id := idFor(ctx, integrationIDs)
-	done := a.onIntegration(ctx, "integration.put", id)
-	defer func() { done("", err) }()
+	defer a.onIntegration(ctx, "integration.put", id)("", &err)
 	if in.Body.ID != "" || in.Body.Revision != 0 {
 		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
 	}
@@ -262,7 +258,6 @@ func (a *API) admit(c caller, in *event.Integration) error {
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
 // revision, put retries on conflicts.
 func (a *API) put(ctx context.Context, in event.Integration) (event.Integration, error) {
-	a.chargeIntegration(callerOf(ctx), &in)
 	asked, pause := in.Revision, in.Paused
 	for {
 		e, exists := a.cfg.Integrations.Lookup(in.ID)
@@ -307,13 +302,8 @@ func checkPut(path, body, ifMatch string, revision *uint64) error {
 	return nil
 }
 
-func (a *API) deleteIntegration(ctx context.Context, in *idInput) (_ *struct{}, err error) {
-	done := a.onIntegration(ctx, "integration.delete", in.ID)
-	defer func() { done("", err) }()
-	if _, err := a.changeable(ctx, in.ID); err != nil {
-		return nil, err
-	}
-	return nil, notFoundAsProblem(a.cfg.Integrations.Delete(ctx, in.ID), in.ID)
+func (a *API) deleteIntegration(ctx context.Context, in *idInput) (*struct{}, error) {
+	return control(ctx, a, "integration.delete", in.ID, a.cfg.Integrations.Delete, func(context.Context, *idInput) (*struct{}, error) { return nil, nil })
 }
 
 // notFoundAsProblem converts the registry's ErrNotFound to a problem.
@@ -322,4 +312,35 @@ func notFoundAsProblem(err error, id string) error {
 		return noIntegration(id)
 	}
 	return err
+}
+
+// Integration is the API representation of an integration.
+type Integration = integration
+
+// Integrations returns up to limit integrations whose ids follow after (list-integrations).
+func (l Local) Integrations(ctx context.Context, after string, limit int) ([]Integration, error) {
+	return items(call(ctx, l, "list-integrations", l.api.listIntegrations, &listInput{After: after, Limit: limit}))
+}
+
+// Integration returns an integration (get-integration).
+func (l Local) Integration(ctx context.Context, id string) (Integration, error) {
+	return taggedBody(call(ctx, l, "get-integration", l.api.getIntegration, &idInput{id}))
+}
+
+// DefaultLimits returns the node's limits, which apply if neither an integration nor its vendor sets one.
+func (l Local) DefaultLimits() event.Limits { return l.api.cfg.Limits }
+
+// Put creates or replaces an integration (put-integration). If it has a revision, that must match the stored one.
+func (l Local) Put(ctx context.Context, in Integration) (Integration, error) {
+	return taggedBody(call(ctx, l, "put-integration", l.api.putIntegration, &putInput{ID: in.ID, Body: in}))
+}
+
+// Create creates an integration with a generated id (create-integration).
+func (l Local) Create(ctx context.Context, in Integration) (Integration, error) {
+	return taggedBody(call(ctx, l, "create-integration", l.api.createIntegration, &body[integration]{in}))
+}
+
+// DeleteIntegration deletes an integration and its secrets (delete-integration).
+func (l Local) DeleteIntegration(ctx context.Context, id string) error {
+	return errOf(call(ctx, l, "delete-integration", l.api.deleteIntegration, &idInput{id}))
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -85,7 +84,7 @@ func (a *API) findChannels(ctx context.Context, in *channelsInput) (*body[page[f
 	if _, err := event.ParsePattern(in.Pattern); err != nil {
 		return nil, problem.New(problem.FieldInvalid, "pattern: %v", err)
 	}
-	entries, err := newest(foundAmong, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, in.Pattern, limit) })
+	entries, err := a.recent(ctx, in.Pattern, foundAmong)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +97,7 @@ func (a *API) findChannels(ctx context.Context, in *channelsInput) (*body[page[f
 				Type       string
 				AcceptedAt time.Time
 			}
-			if !callerOf(ctx).Reaches(e.Channel) || json.Unmarshal(e.Data, &head) != nil {
+			if json.Unmarshal(e.Data, &head) != nil {
 				continue
 			}
 			i = len(out.Items)
@@ -124,10 +123,7 @@ func (a *API) presence(ctx context.Context, in *presenceInput) (*body[event.Pres
 
 // listenable checks that the caller can access the channel, and returns the node's clients.
 func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
-	if err := event.CheckChannel(channel); err != nil {
-		return nil, err
-	}
-	if err := reachChannel(callerOf(ctx).Caller, channel); err != nil {
+	if err := readableChannel(ctx, channel); err != nil {
 		return nil, err
 	}
 	if event.IsStateChannel(channel) && callerOf(ctx).Limited() { // a token would outlast the caller's access to the wedding
@@ -137,16 +133,6 @@ func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
 		return c, nil
 	}
 	return nil, problem.New(problem.EngineUnavailable, "this node does not serve WebSocket clients")
-}
-
-// listen creates a token that lets the caller subscribe to a channel over WebSocket.
-func (a *API) listen(ctx context.Context, in *presenceInput) (*event.Secret, error) {
-	clients, err := a.listenable(ctx, in.Name)
-	if err != nil {
-		return nil, err
-	}
-	token, err := clients.Token(callerOf(ctx).Pseudonym(), in.Name, ListenFor)
-	return &token, err
 }
 
 // Channel is a recently active channel.
@@ -166,5 +152,11 @@ func (l Local) Presence(ctx context.Context, channel string) (event.Presence, er
 // [ListenFor], and is empty if the WebSocket server needs no token. Listen requires the same scopes as the
 // history operation.
 func (l Local) Listen(ctx context.Context, channel string) (event.Secret, error) {
-	return valueOf(call(ctx, l, "history", l.api.listen, &presenceInput{channel}))
+	return run(ctx, l, "history", func(ctx context.Context) (event.Secret, error) {
+		clients, err := l.api.listenable(ctx, channel)
+		if err != nil {
+			return event.Secret{}, err
+		}
+		return clients.Token(l.who.Pseudonym(), channel, ListenFor)
+	})
 }

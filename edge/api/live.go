@@ -28,10 +28,11 @@ type liveReport struct {
 	Now    time.Time           `json:"now"`
 	Silent []string            `json:"silent" nullable:"false" doc:"Nodes that did not respond. Their counts are missing."`
 	Pace   *live.Pace          `json:"pace,omitempty" doc:"Throughput over the last one to two minutes. Only with by=overall."`
-	Rows   []liveRow           `json:"rows" nullable:"false"`
+	Rows   []LiveRow           `json:"rows" nullable:"false"`
 }
 
-type liveRow struct {
+// LiveRow is a row of a [Live] report.
+type LiveRow struct {
 	Key string `json:"key"`
 	liveCounts
 	Success analytics.SLI `json:"success"`
@@ -65,13 +66,11 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 	if q.By == analytics.ByIntegration && q.Series && q.Key == "" {
 		return nil, problem.New(problem.FieldInvalid, "minutes=true with by=integration requires key; set it to an integration id")
 	}
-	if q.By != analytics.ByIntegration {
-		if err := requireAllOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
-			return nil, err
-		}
+	if err := mayGroupBy(ctx, q.By); err != nil {
+		return nil, err
 	}
 	report, silent := a.cfg.Engine.Live(ctx, q)
-	out := liveReport{Source: "live", By: q.By, Since: report.Since, Now: a.cfg.Now().UTC(), Silent: append([]string{}, silent...), Rows: []liveRow{}}
+	out := liveReport{Source: "live", By: q.By, Since: report.Since, Now: a.cfg.Now().UTC(), Silent: append([]string{}, silent...), Rows: []LiveRow{}}
 	if q.By == analytics.ByOverall {
 		last, _ := a.cfg.Engine.Live(ctx, live.Query{By: q.By, Last: live.PaceMinutes})
 		out.Pace = new(last.Pace(out.Now))
@@ -94,9 +93,9 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 }
 
 // sloLive builds an SLO report from the nodes' live counts when ClickHouse is unavailable. The report includes why.
-func (a *API) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (*body[analytics.SLOReport], error) {
+func (a *API) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (analytics.SLOReport, error) {
 	if (live.Query{By: q.By, Last: 1}).Validate() != nil {
-		return nil, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
+		return analytics.SLOReport{}, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
 	}
 	c, silent := callerOf(ctx), map[string]bool{}
 	report := live.Objectives(q, func(q live.Query) live.Report {
@@ -110,13 +109,13 @@ func (a *API) sloLive(ctx context.Context, q analytics.SLOQuery, code, why strin
 		return counted
 	})
 	report.Why, report.Silent = why, slices.Sorted(maps.Keys(silent))
-	return &body[analytics.SLOReport]{report}, nil
+	return report, nil
 }
 
-func liveRowOf(r *live.Row, late uint64, minutes bool) liveRow {
+func liveRowOf(r *live.Row, late uint64, minutes bool) LiveRow {
 	sum := r.Sum()
 	sum.Waiting = late
-	out := liveRow{Key: r.Key, liveCounts: liveCountsOf(&sum), Success: sum.Success(), Latency: sum.Latency()}
+	out := LiveRow{Key: r.Key, liveCounts: liveCountsOf(&sum), Success: sum.Success(), Latency: sum.Latency()}
 	if minutes {
 		for i := range r.Minutes {
 			m := &r.Minutes[i]

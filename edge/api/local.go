@@ -27,14 +27,8 @@ type Local struct {
 	who caller
 }
 
-// Integration is the API representation of an integration.
-type Integration = integration
-
 // Live is the response of the live operation.
 type Live = liveReport
-
-// LiveRow is a row of a [Live] report.
-type LiveRow = liveRow
 
 // Delivered is a delivery with its outcomes, attempts and receipts.
 type Delivered = traced
@@ -53,8 +47,8 @@ func (l Local) Audit(ctx context.Context, action, target, detail string, err err
 	l.api.audit(context.WithValue(ctx, callerKey{}, l.who), nil, action, target, detail, err)
 }
 
-// call runs f as the named operation: it checks the caller's scopes, validates the body and applies the timeout.
-func call[I, O any](ctx context.Context, l Local, operation string, f func(context.Context, *I) (*O, error), in *I) (*O, error) {
+// run calls f as the named operation: it checks the caller's scopes and applies the timeout.
+func run[T any](ctx context.Context, l Local, operation string, f func(context.Context) (T, error)) (none T, err error) {
 	op := l.api.operations[operation]
 	if op == nil {
 		panic("api: there is no operation " + operation)
@@ -64,16 +58,24 @@ func call[I, O any](ctx context.Context, l Local, operation string, f func(conte
 	defer cancel()
 	if err := allowOperation(l.who.Caller, op); err != nil {
 		l.api.audit(ctx, nil, "access.refuse", operation, "", err)
-		return nil, err
+		return none, err
 	}
-	if err := checkBody(in); err != nil {
-		return nil, err
-	}
-	out, err := f(ctx, in)
+	out, err := f(ctx)
 	if err != nil {
-		return nil, problemOf(err)
+		return none, problemOf(err)
 	}
 	return out, nil
+}
+
+// call is like run, for an operation's handler. It also validates the body. The response is never nil.
+func call[I, O any](ctx context.Context, l Local, operation string, f func(context.Context, *I) (*O, error), in *I) (*O, error) {
+	out, err := run(ctx, l, operation, func(ctx context.Context) (*O, error) {
+		if err := checkBody(in); err != nil {
+			return nil, err
+		}
+		return f(ctx, in)
+	})
+	return cmp.Or(out, new(O)), err
 }
 
 // checkBody validates an input's Body field against its schema, as huma does for an HTTP request.
@@ -103,46 +105,18 @@ func checkBody(in any) error {
 }
 
 // bodyOf unwraps a response body.
-func bodyOf[T any](b *body[T], err error) (T, error) {
-	if err != nil {
-		var none T
-		return none, err
-	}
-	return b.Body, nil
-}
+func bodyOf[T any](b *body[T], err error) (T, error) { return cmp.Or(b, &body[T]{}).Body, err }
 
 func errOf[T any](_ *T, err error) error { return err }
 
-func items[T any](b *body[page[T]], err error) ([]T, error) {
-	p, err := bodyOf(b, err)
-	return p.Items, err
+func items[T any](b *body[page[T]], err error) ([]T, error) { return b.Body.Items, err }
+
+func paged[T any](b *body[page[T]], err error) ([]T, string, error) {
+	return b.Body.Items, b.Body.Next, err
 }
 
 func taggedBody[T any](out *tagged[T], err error) (T, error) {
-	if err != nil {
-		var none T
-		return none, err
-	}
-	return out.Body, nil
-}
-
-// valueOf dereferences the result of a function that has no HTTP endpoint.
-func valueOf[T any](out *T, err error) (T, error) {
-	if err != nil {
-		var none T
-		return none, err
-	}
-	return *out, nil
-}
-
-// Integrations returns up to limit integrations whose ids follow after (list-integrations).
-func (l Local) Integrations(ctx context.Context, after string, limit int) ([]Integration, error) {
-	return items(call(ctx, l, "list-integrations", l.api.listIntegrations, &listInput{After: after, Limit: limit}))
-}
-
-// Integration returns an integration (get-integration).
-func (l Local) Integration(ctx context.Context, id string) (Integration, error) {
-	return taggedBody(call(ctx, l, "get-integration", l.api.getIntegration, &idInput{id}))
+	return cmp.Or(out, &tagged[T]{}).Body, err
 }
 
 // Healths returns the health of all integrations (integrations-health).
@@ -154,9 +128,6 @@ func (l Local) Healths(ctx context.Context) ([]event.Health, error) {
 func (l Local) Health(ctx context.Context, id string) (event.Health, error) {
 	return bodyOf(call(ctx, l, "integration-health", l.api.health, &idInput{id}))
 }
-
-// DefaultLimits returns the node's limits, which apply if neither an integration nor its vendor sets one.
-func (l Local) DefaultLimits() event.Limits { return l.api.cfg.Limits }
 
 // SLO returns the SLO report (slo).
 func (l Local) SLO(ctx context.Context, by analytics.Dimension, since string, limit int) (analytics.SLOReport, error) {
@@ -183,22 +154,15 @@ func (l Local) Live(ctx context.Context, by analytics.Dimension, key string, las
 	return bodyOf(call(ctx, l, "live", l.api.live, &liveInput{string(by), key, last, minutes}))
 }
 
-// Sought is the filter for [Local.FindDeliveries]. Empty fields match everything.
-type Sought = deliveriesInput
-
 // FindDeliveries returns a page of finished deliveries and the cursor of the next page (find-deliveries).
 func (l Local) FindDeliveries(ctx context.Context, what Sought) ([]analytics.DeliveryRow, string, error) {
-	p, err := bodyOf(call(ctx, l, "find-deliveries", l.api.findDeliveries, &what))
-	return p.Items, p.Next, err
+	return paged(call(ctx, l, "find-deliveries", l.api.findDeliveries, &what))
 }
 
 // Delivery returns a delivery (get-delivery).
 func (l Local) Delivery(ctx context.Context, id string) (Delivered, error) {
 	return bodyOf(call(ctx, l, "get-delivery", l.api.getDelivery, &deliveryInput{id}))
 }
-
-// Logged is a stored event with its sequence number.
-type Logged = logged
 
 // History returns a channel's newest events (history).
 func (l Local) History(ctx context.Context, channel string, limit int) ([]Logged, error) {

@@ -2,18 +2,71 @@ package api
 
 import (
 	"context"
-
-	"github.com/wedsync/wedsync/analytics"
+	"strings"
 )
+
+// ReplayedSought selects the replays for [Local.ReplayEnd].
+type ReplayedSought struct {
+	Deliveries []string // delivery ids, in full or shortened by ShortID
+	After      uint64   // the highest sequence number among the replayed dead letters
+}
+
+// ShortID shortens a delivery id for use in forms. The result is still unique among thousands of ids.
+func ShortID(id string) string { return id[:min(len(id), 20)] }
+
+// ReplayEnd counts pending and failed replays. The remaining replays were delivered or skipped.
+type ReplayEnd struct {
+	Waiting int
+	Failed  map[string]int // replays that failed again, by reason
+}
+
+// ReplayEnd returns the status of replays. It requires the same scopes as list-dead-letters.
+func (l Local) ReplayEnd(ctx context.Context, what ReplayedSought) (ReplayEnd, error) {
+	return run(ctx, l, "list-dead-letters", func(ctx context.Context) (ReplayEnd, error) { return l.api.replayEnd(ctx, what) })
+}
+
+func (a *API) replayEnd(ctx context.Context, what ReplayedSought) (end ReplayEnd, err error) {
+	open := map[string]bool{}
+	for _, id := range what.Deliveries {
+		open[ShortID(id)] = true
+	}
+	// Read the queue first. A failed delivery becomes a dead letter before it leaves the queue, so none is missed.
+	waiting, all, err := a.cfg.Incidents.ReadPending(ctx, 0)
+	if err != nil {
+		return end, err
+	}
+	waits := map[string]bool{}
+	for _, d := range waiting {
+		waits[ShortID(d.ID)] = true
+	}
+	end.Failed = map[string]int{}
+	for after, more := what.After, true; more; {
+		letters, next, err := a.selectDead(ctx, DeadFilter{}, after, 1000)
+		if err != nil {
+			return end, err
+		}
+		for _, b := range letters {
+			id := ShortID(b.Letter.Delivery.ID)
+			if open[id] {
+				delete(open, id)
+				end.Failed[strings.ReplaceAll(b.Letter.Reason, "http_", "HTTP ")]++
+			}
+		}
+		after, more = next, next != 0
+	}
+	for id := range open {
+		if waits[id] || !all { // it may be in the part of the queue that was not read
+			end.Waiting++
+		}
+	}
+	return end, nil
+}
 
 // DeadLetter is the API representation of a dead letter.
 type DeadLetter = buriedLetter
 
 // Replayed is the result of [Local.ReplayMany].
 type Replayed = replayedMany
-
-// ReplayedOne is the result for one dead letter.
-type ReplayedOne = replayedOne
 
 // DeadLetters returns a page of dead letters (list-dead-letters). Pass next as after to get the next page. On
 // the last page, next is 0.
@@ -43,13 +96,4 @@ func (l Local) ReplayMany(ctx context.Context, f DeadFilter, after uint64, limit
 // Discard deletes a dead letter (discard-dead-letter).
 func (l Local) Discard(ctx context.Context, seq uint64) error {
 	return errOf(call(ctx, l, "discard-dead-letter", l.api.discardDead, &deadInput{seq}))
-}
-
-// AuditFilter is the filter for [Local.FindAudit].
-type AuditFilter = auditInput
-
-// FindAudit returns a page of audit records and the cursor of the next page (find-audit).
-func (l Local) FindAudit(ctx context.Context, f AuditFilter) (_ []analytics.AuditRow, next string, err error) {
-	p, err := bodyOf(call(ctx, l, "find-audit", l.api.findAudit, &f))
-	return p.Items, p.Next, err
 }

@@ -3,12 +3,10 @@ package api
 import (
 	"context"
 	"encoding/json"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -54,29 +52,25 @@ func (t *Told) claim(ctx context.Context) (actors.ContactClaim, map[string]strin
 // account belongs to the planner and access to it is not checked, so it must come from the caller's
 // invitation.
 func (l Local) SendCode(ctx context.Context, t Told, code, help string) (event.Attempt, error) {
-	return valueOf(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (result *event.Attempt, err error) {
+	return run(ctx, l, "create-integration", func(ctx context.Context) (none event.Attempt, err error) {
 		defer func() { l.api.audit(ctx, nil, "portal.code", t.Account, "", err) }()
 		claim, owner, err := t.claim(ctx)
 		if err != nil {
-			return nil, err
+			return none, err
 		}
 		draft, err := l.api.cfg.Contacts.Draft(l.api.editor(ctx, ""), owner, claim)
 		if err != nil {
-			return nil, err
+			return none, err
 		}
-		payload, err := json.Marshal(map[string]string{"code": code, "from": t.Sender, "notes": help})
-		if err != nil {
-			return nil, err
-		}
-		attempt, err := l.api.cfg.Engine.Tell(ctx, draft, event.Event{Type: adapter.TypeAddressCode, Payload: payload})
-		return &attempt, err
-	}, &t))
+		payload, _ := json.Marshal(map[string]string{"code": code, "from": t.Sender, "notes": help}) // strings cannot fail
+		return l.api.cfg.Engine.Tell(ctx, draft, event.Event{Type: adapter.TypeAddressCode, Payload: payload})
+	})
 }
 
 // StoreTold stores the caller's notification settings and returns the resulting integration. Call it after
 // the address is verified. It has the same requirements as [Local.SendCode].
 func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
-	return taggedBody(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (*tagged[integration], error) {
+	return taggedBody(run(ctx, l, "create-integration", func(ctx context.Context) (*tagged[integration], error) {
 		claim, owner, err := t.claim(ctx)
 		if err != nil {
 			return nil, err
@@ -86,14 +80,14 @@ func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
 			return nil, err
 		}
 		return l.api.getIntegration(ctx, &idInput{id})
-	}, &t))
+	}))
 }
 
 // Subscriptions returns the caller's addresses, with their preferences. It requires the same scopes as list-integrations.
 func (l Local) Subscriptions(ctx context.Context) ([]actors.ContactSubscription, error) {
-	return valueOf(call(ctx, l, "list-integrations", func(ctx context.Context, _ *struct{}) (*[]actors.ContactSubscription, error) {
-		return new(l.api.cfg.Contacts.Subscriptions(l.api.editor(ctx, ""), l.who.Owner())), nil
-	}, &struct{}{}))
+	return run(ctx, l, "list-integrations", func(ctx context.Context) ([]actors.ContactSubscription, error) {
+		return l.api.cfg.Contacts.Subscriptions(l.api.editor(ctx, ""), l.who.Owner()), nil
+	})
 }
 
 // Subscribe sends one of the caller's addresses or systems the events from exactly the given channel patterns. It
@@ -114,7 +108,7 @@ func (l Local) Unsubscribe(ctx context.Context, id string) error {
 
 // withMappings runs f if the caller may change an integration and its mappings.
 func (l Local) withMappings(ctx context.Context, id string, f func(context.Context, event.Integration) error) error {
-	return errOf(call(ctx, l, "create-mapping", func(ctx context.Context, _ *struct{}) (*struct{}, error) {
+	return errOf(run(ctx, l, "create-mapping", func(ctx context.Context) (*struct{}, error) {
 		if err := allowOperation(l.who.Caller, l.api.operations["put-integration"]); err != nil {
 			return nil, err
 		}
@@ -123,48 +117,11 @@ func (l Local) withMappings(ctx context.Context, id string, f func(context.Conte
 			return nil, err
 		}
 		return nil, f(ctx, e.Copy())
-	}, &struct{}{}))
+	}))
 }
 
 // Problem describes an invalid field.
 type Problem = problem.Field
-
-// EventType is an entry in the event type catalog.
-type EventType = eventtypes.Type
-
-// Samples returns the event types that test-integration can send to the vendor, including custom types.
-func (l Local) Samples(vendor string) (all []EventType) {
-	for _, sample := range l.api.describe(vendor).Samples {
-		t, err := l.api.cfg.EventTypes.Get(sample.Type)
-		if err != nil {
-			t.Name = sample.Type
-		}
-		all = append(all, t)
-	}
-	return all
-}
-
-// OwnTitle returns the title of a custom event type, or "" for a built-in or unknown type.
-func (l Local) OwnTitle(eventType string) string {
-	t, err := l.api.cfg.EventTypes.Get(eventType)
-	if err != nil || t.BuiltIn {
-		return ""
-	}
-	return t.Title
-}
-
-// OwnTypes returns the custom event types that have a title.
-func (l Local) OwnTypes() []EventType {
-	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t EventType) bool { return t.BuiltIn || t.Title == "" })
-}
-
-// TestType sends the sample of an event type to the vendor (test-integration). An empty type selects the
-// vendor's first sample.
-func (l Local) TestType(ctx context.Context, id, eventType string) (event.Attempt, error) {
-	in := &testInput{ID: id}
-	in.Body.Type = eventType
-	return bodyOf(call(ctx, l, "test-integration", l.api.test, in))
-}
 
 // PortalLink creates a portal link (create-portal-link) for an admin. It keeps the owner's current channels, and its
 // session cannot answer for the owner. base is the node's URL for browsers, and is used if portal.url is not set.

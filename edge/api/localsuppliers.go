@@ -28,12 +28,12 @@ const (
 
 // asPlanner runs f with the scopes and restrictions of get-preflight. It does nothing if the node keeps no weddings.
 func (l Local) asPlanner(ctx context.Context, f func(context.Context) error) error {
-	return errOf(call(ctx, l, "get-preflight", func(ctx context.Context, _ *struct{}) (*struct{}, error) {
+	return errOf(run(ctx, l, "get-preflight", func(ctx context.Context) (*struct{}, error) {
 		if err := requirePlanner(ctx, plannersOnly); err != nil || l.api.cfg.Weddings == nil {
 			return nil, err
 		}
 		return nil, f(ctx)
-	}, &struct{}{}))
+	}))
 }
 
 // Suppliers returns the participants of all weddings, by [wedding.Owner.String]. Their names come from their next

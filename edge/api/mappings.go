@@ -1,15 +1,20 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -31,10 +36,8 @@ type mapping struct {
 
 func (a *API) viewMapping(m event.Mapping) mapping {
 	out := mapping{V: m.V, ID: m.ID, Name: m.Name, Title: a.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Revision: m.Revision}
-	out.Problems, out.Contact = a.mappingWarnings(&m), a.cfg.Contacts.OfMapping(&m)
-	for _, wrong := range a.cfg.Mappings.Unreachable(&m) {
-		out.Problems = append(out.Problems, problem.Field{Field: wrong.Field, Reason: wrong.Reason})
-	}
+	out.Problems = append(a.mappingWarnings(&m), lists.Map(a.cfg.Mappings.Unreachable(&m), fieldOf)...)
+	out.Contact = a.cfg.Contacts.OfMapping(&m)
 	return out
 }
 
@@ -52,8 +55,6 @@ type putMappingInput struct {
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
 	Body    mapping
 }
-
-type createMappingInput struct{ Body mapping }
 
 // routeMappings serves mappings under two paths. The second, channel-config, is for users who think of a
 // mapping as a channel's notification settings.
@@ -82,21 +83,14 @@ func noMapping(id string) error {
 // mapping returns a mapping if it exists and the caller can access it.
 func (a *API) mapping(ctx context.Context, id string) (event.Mapping, error) {
 	m, found := a.findMapping(id)
-	if found && a.reachesMapping(callerOf(ctx), &m) {
+	if found && a.mappingProblem(callerOf(ctx), &m) == nil {
 		return m, nil
 	}
 	return event.Mapping{}, noMapping(id)
 }
 
-// mappingIndex is implemented by Mappings that can find one mapping without copying the others.
-type mappingIndex interface {
-	Mapping(id string) (event.Mapping, bool)
-}
-
-var _ mappingIndex = (*registry.Registry)(nil)
-
 func (a *API) findMapping(id string) (event.Mapping, bool) {
-	if index, ok := a.cfg.Mappings.(mappingIndex); ok {
+	if index, ok := a.cfg.Mappings.(*registry.Registry); ok { // it need not copy the other mappings
 		return index.Mapping(id)
 	}
 	for _, m := range a.cfg.Mappings.Mappings() {
@@ -109,13 +103,9 @@ func (a *API) findMapping(id string) (event.Mapping, bool) {
 
 func (a *API) listMappings(ctx context.Context, in *pageInput) (*body[page[mapping]], error) {
 	c := callerOf(ctx)
-	all := slices.DeleteFunc(a.cfg.Mappings.Mappings(), func(m event.Mapping) bool { return !a.reachesMapping(c, &m) })
+	all := slices.DeleteFunc(a.cfg.Mappings.Mappings(), func(m event.Mapping) bool { return a.mappingProblem(c, &m) != nil })
 	slice, next := paginate(all, in.After, in.Limit, func(m event.Mapping) string { return m.ID })
-	out := page[mapping]{Items: make([]mapping, len(slice)), Next: next}
-	for i, m := range slice {
-		out.Items[i] = a.viewMapping(m)
-	}
-	return &body[page[mapping]]{out}, nil
+	return listed(lists.Map(slice, a.viewMapping), next), nil
 }
 
 func (a *API) getMapping(ctx context.Context, in *mappingInput) (*tagged[mapping], error) {
@@ -127,12 +117,8 @@ func (a *API) getMapping(ctx context.Context, in *mappingInput) (*tagged[mapping
 }
 
 func (a *API) putMapping(ctx context.Context, in *putMappingInput) (_ *tagged[mapping], err error) {
-	done := a.onMapping(ctx, "mapping.put", in.ID)
-	defer func() { done("", err) }()
-	if err := checkPut(in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision); err != nil {
-		return nil, err
-	}
-	if err := a.mayPutMapping(ctx, in.ID); err != nil {
+	defer a.onMapping(ctx, "mapping.put", in.ID)("", &err)
+	if err := cmp.Or(checkPut(in.ID, in.Body.ID, in.IfMatch, &in.Body.Revision), a.mayPutMapping(ctx, in.ID)); err != nil {
 		return nil, err
 	}
 	return a.storeMapping(ctx, in.ID, &in.Body)
@@ -141,7 +127,7 @@ func (a *API) putMapping(ctx context.Context, in *putMappingInput) (_ *tagged[ma
 // mayPutMapping returns an error if the caller cannot store a mapping under the id.
 func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	m, there := a.findMapping(id)
-	if c := callerOf(ctx); there && !a.reachesMapping(c, &m) || !there && c.Bound() {
+	if c := callerOf(ctx); there && a.mappingProblem(c, &m) != nil || !there && c.Bound() {
 		return noMapping(id)
 	}
 	return nil
@@ -156,10 +142,9 @@ func (a *API) admitMapping(c caller, m *event.Mapping) error {
 	return a.checkTargetChannels(c, m)
 }
 
-func (a *API) createMapping(ctx context.Context, in *createMappingInput) (_ *tagged[mapping], err error) {
+func (a *API) createMapping(ctx context.Context, in *body[mapping]) (_ *tagged[mapping], err error) {
 	id := idFor(ctx, mappingIDs)
-	done := a.onMapping(ctx, "mapping.put", id)
-	defer func() { done("", err) }()
+	defer a.onMapping(ctx, "mapping.put", id)("", &err)
 	if in.Body.ID != "" || in.Body.Revision != 0 {
 		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
 	}
@@ -172,18 +157,16 @@ func (a *API) storeMapping(ctx context.Context, id string, b *mapping) (*tagged[
 		return nil, err
 	}
 	stored, err := a.cfg.Mappings.PutMapping(ctx, wanted)
-	if err != nil {
-		if b.Revision > 0 && errors.Is(err, registry.ErrConflict) {
-			return nil, problem.New(problem.PreconditionFailed, "the mapping %q is not at revision %d", id, b.Revision)
-		}
+	if b.Revision > 0 && errors.Is(err, registry.ErrConflict) {
+		return nil, problem.New(problem.PreconditionFailed, "the mapping %q is not at revision %d", id, b.Revision)
+	} else if err != nil {
 		return nil, err
 	}
 	return &tagged[mapping]{etag(stored.Revision), a.viewMapping(stored)}, nil
 }
 
 func (a *API) deleteMapping(ctx context.Context, in *mappingInput) (_ *struct{}, err error) {
-	done := a.onMapping(ctx, "mapping.delete", in.ID)
-	defer func() { done("", err) }()
+	defer a.onMapping(ctx, "mapping.delete", in.ID)("", &err)
 	if _, err := a.mapping(ctx, in.ID); err != nil {
 		return nil, err
 	}
@@ -198,7 +181,7 @@ type Mapping = mapping
 
 // CreateMapping creates a mapping with a generated id (create-mapping).
 func (l Local) CreateMapping(ctx context.Context, m Mapping) (Mapping, error) {
-	return taggedBody(call(ctx, l, "create-mapping", l.api.createMapping, &createMappingInput{m}))
+	return taggedBody(call(ctx, l, "create-mapping", l.api.createMapping, &body[mapping]{m}))
 }
 
 // Mappings returns up to limit mappings whose ids follow after (list-mappings).
@@ -219,4 +202,61 @@ func (l Local) PutMapping(ctx context.Context, m Mapping) (Mapping, error) {
 // DeleteMapping deletes a mapping (delete-mapping).
 func (l Local) DeleteMapping(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "delete-mapping", l.api.deleteMapping, &mappingInput{id}))
+}
+
+// mappingWarnings lists a mapping's targets that do not exist, and its event types that no target supports.
+// These are not errors, because the missing integration may be created later.
+func (a *API) mappingWarnings(m *event.Mapping) (all []problem.Field) {
+	var present []event.Target
+	for i, t := range m.Targets {
+		if _, there := a.cfg.Integrations.Lookup(t.Integration); t.Integration == "" || there {
+			present = append(present, t)
+		} else {
+			all = append(all, problem.Field{
+				Field: fmt.Sprintf("targets[%d].integration", i), Reason: fmt.Sprintf("there is no integration %s; nothing is sent to this target until it is created", t.Integration),
+			})
+		}
+	}
+	if len(present) == 0 {
+		return all
+	}
+	for i, name := range m.Types {
+		understood := false
+		var taken []string
+		for _, t := range present {
+			if t.Takes(name) {
+				takes, types := a.supports(&t, name)
+				understood, taken = understood || takes, append(taken, types...)
+			}
+		}
+		if !understood {
+			slices.Sort(taken)
+			all = append(all, problem.Field{
+				Field: fmt.Sprintf("types[%d]", i), Reason: fmt.Sprintf("no target supports %s, so those events are skipped; the supported types are %v", name, slices.Compact(taken)),
+			})
+		}
+	}
+	return all
+}
+
+// supports reports whether any integration that the target selects, now or later, supports the event type. It
+// also returns the types that they support.
+func (a *API) supports(t *event.Target, name string) (takes bool, types []string) {
+	of := func(vendor string) bool {
+		sends := vendors.Describe(vendor).Sends // nil for an unknown vendor, so there is no warning
+		types = append(types, sends...)
+		return sends == nil || slices.Contains(sends, name)
+	}
+	if t.Category == "" {
+		e, there := a.cfg.Integrations.Lookup(t.Integration)
+		return !there || of(e.Integration.Vendor), types
+	}
+	category := t.Category
+	if category.Custom() {
+		category = "" // only vendors without a category of their own can be in it
+	}
+	if slices.ContainsFunc(vendors.All(), func(d adapter.Description) bool { return d.Category == category && of(d.Vendor) }) {
+		return true, nil
+	}
+	return slices.ContainsFunc(a.targetIntegrations(*t), func(in event.Integration) bool { return of(in.Vendor) }), types
 }

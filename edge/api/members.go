@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -42,7 +43,8 @@ const (
 	logUnknown = "unknown" // the log did not respond
 )
 
-type member struct {
+// Member is the API representation of a node.
+type Member struct {
 	Name      string           `json:"name"`
 	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log, and owns shards while no worker is up. worker: owns shards. edge: serves clients."`
 	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond."`
@@ -76,7 +78,7 @@ func (a *API) routeMembers(r router) {
 			"The node keeps serving clients until it is stopped, and takes shards again after a restart."))
 }
 
-func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]], error) {
+func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[Member]], error) {
 	view := a.cfg.Members.View()
 	ctx, cancel := context.WithTimeout(ctx, logWait)
 	defer cancel()
@@ -90,7 +92,7 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 	case peers == nil:
 		log = logAlone
 	}
-	byName := map[string]*member{}
+	byName := map[string]*Member{}
 	for _, m := range view.Members() {
 		byName[m.Name] = memberOf(m)
 		if m.Roles.Has(cluster.Core) {
@@ -115,7 +117,7 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 	for _, p := range peers {
 		m := byName[p.Name]
 		if m == nil {
-			m = &member{Name: p.Name, Roles: []string{cluster.Core.String()}, State: stateMissing, Shards: []int{}}
+			m = &Member{Name: p.Name, Roles: []string{cluster.Core.String()}, State: stateMissing, Shards: []int{}}
 			byName[p.Name] = m
 		}
 		if !p.Online && m.State == cluster.Up.String() { // gossip has not noticed the failure yet
@@ -125,15 +127,11 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 			m.Log, m.Lag = logOf(p), p.Lag
 		}
 	}
-	out := page[member]{Items: []member{}}
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		out.Items = append(out.Items, *byName[name])
-	}
-	return &body[page[member]]{out}, nil
+	return listed(lists.Map(slices.Sorted(maps.Keys(byName)), func(name string) Member { return *byName[name] }), ""), nil
 }
 
-func memberOf(m cluster.Member) *member {
-	out := &member{
+func memberOf(m cluster.Member) *Member {
+	out := &Member{
 		Name: m.Name, Roles: []string{}, State: m.State.String(), Shards: []int{}, Log: logNone, Version: m.Version,
 		StartedAt: time.UnixMilli(int64(m.Incarnation)).UTC(), // #nosec G115 -- Incarnation is a Unix time in milliseconds
 	}
@@ -197,9 +195,6 @@ func (a *API) drain(ctx context.Context, _ *struct{}) (_ *struct{}, err error) {
 	}
 	return nil, err
 }
-
-// Member is the API representation of a node.
-type Member = member
 
 // Members returns the cluster's nodes (members).
 func (l Local) Members(ctx context.Context) ([]Member, error) {

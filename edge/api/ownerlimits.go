@@ -51,10 +51,10 @@ func (a *API) checkCeilings(c caller, in *event.Integration) error {
 		atMost("webhooksPerHour", wanted.WebhooksPerHour, max(usual.WebhooksPerHour, stored.WebhooksPerHour)),
 	}
 	if wanted.PerDay != 0 && wanted.PerDay != stored.PerDay { // reaching it alerts the admins
-		errs = append(errs, onlyForAdmins("perDay"))
+		errs = append(errs, refuseLimit("perDay", "cannot be set by an owner"))
 	}
 	if wanted.Unpaced && !stored.Unpaced {
-		errs = append(errs, onlyForAdmins("unpaced"))
+		errs = append(errs, refuseLimit("unpaced", "cannot be set by an owner"))
 	}
 	if usual.PerSecond > 0 { // otherwise the default is unlimited, and every rate is lower
 		errs = append(errs,
@@ -81,10 +81,7 @@ func beyondCeiling(field string, wanted any, side string, ceiling any) error {
 	return refuseLimit(field, fmt.Sprintf("is %v, but an owner may set at %s %v", wanted, side, ceiling))
 }
 
-func onlyForAdmins(field string) error { return refuseLimit(field, "cannot be set by an owner") }
-
 func refuseLimit(field, why string) error {
 	p := problem.New(problem.IntegrationInvalid, "limits.%s: %s; omit it, or ask an admin to set it", field, why)
-	p.Errors = []problem.Field{{Field: "limits." + field, Reason: p.Detail}}
-	return p
+	return withFields(p, problem.Field{Field: "limits." + field, Reason: p.Detail})
 }

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"github.com/wedsync/wedsync/actors"
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
@@ -80,13 +80,13 @@ func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[pag
 	if err != nil {
 		return nil, err
 	}
-	items := []Participant{}
+	var items []Participant
 	for _, p := range w.Active() {
 		if seesParticipant(callerOf(ctx).Caller, viewer, p) {
 			items = append(items, a.participantView(ctx, w, p))
 		}
 	}
-	return &body[page[Participant]]{page[Participant]{Items: items}}, nil
+	return listed(items, ""), nil
 }
 
 const decidesParticipants = "only the product decides who works on a wedding"
@@ -193,4 +193,29 @@ func (a *API) dismissConflict(ctx context.Context, in *conflictInput) (_ *struct
 		err = problem.New(problem.ConflictUnknown, "wedding %q has no conflict about %q", in.ID, in.Fact)
 	}
 	return &struct{}{}, err
+}
+
+// Participants returns the suppliers who work on a wedding (get-participants).
+func (l Local) Participants(ctx context.Context, id string) ([]Participant, error) {
+	return items(call(ctx, l, "get-participants", l.api.listParticipants, &weddingInput{id}))
+}
+
+// PutParticipant adds or updates the participant with p's id (put-participant).
+func (l Local) PutParticipant(ctx context.Context, id string, p Participant) (Participant, error) {
+	return bodyOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "", p}))
+}
+
+// IntroduceParticipant is like PutParticipant, but keeps the participant up to date even if p has no address.
+func (l Local) IntroduceParticipant(ctx context.Context, id string, p Participant) error {
+	return errOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "true", p}))
+}
+
+// DeleteParticipant removes a participant (delete-participant).
+func (l Local) DeleteParticipant(ctx context.Context, id, participant string) error {
+	return errOf(call(ctx, l, "delete-participant", l.api.deleteParticipant, &participantInput{id, participant, ""}))
+}
+
+// DismissConflict hides the conflict about a fact (dismiss-conflict).
+func (l Local) DismissConflict(ctx context.Context, id, fact string) error {
+	return errOf(call(ctx, l, "dismiss-conflict", l.api.dismissConflict, &conflictInput{id, fact}))
 }

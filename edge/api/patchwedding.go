@@ -30,12 +30,6 @@ type patchWeddingInput struct {
 	Body        WeddingChanges
 }
 
-type patchWeddingOutput struct {
-	Status int
-	ETag   string `header:"ETag"`
-	Body   PatchedWedding
-}
-
 // PatchedWedding is a wedding after a change, or as it would be after a dry run.
 type PatchedWedding struct {
 	wedding.View
@@ -55,10 +49,9 @@ func (a *API) routePatchWedding(r router) {
 		details("Publishes the usual events for the values that differ, on the channels of the couple and of each participant. "+
 			"It creates the wedding if there is none, unless the API key is bound to a supplier or a couple. If the wedding's version is not that of If-Match, the response is 412. "+
 			"It is 202 if the change is only proposed, or is still pending."))
-	a.routeConflicts(r)
 }
 
-func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *patchWeddingOutput, err error) {
+func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *changed[PatchedWedding], err error) {
 	changes, dryRun, err := in.Body.read(a.cfg.Publisher)
 	if in.DryRun = dryRun || in.DryRun; !in.DryRun {
 		defer func() {
@@ -78,13 +71,13 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *patch
 }
 
 // editWedding carries out the edit that fill describes for the current version of a wedding.
-func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error) (*patchWeddingOutput, error) {
+func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error) (*changed[PatchedWedding], error) {
 	for first := true; ; first = false { // it repeats only if another change has succeeded
 		p, err := a.planPatch(ctx, in, fill)
 		if err != nil {
 			return nil, err
 		}
-		out := &patchWeddingOutput{Status: http.StatusOK, ETag: etag(p.wedding.Version)}
+		out := &changed[PatchedWedding]{Status: http.StatusOK, ETag: etag(p.wedding.Version)}
 		switch {
 		case in.DryRun:
 			out.Body, err = a.previewPatch(ctx, p, in.Messages && p.who.Plans())
@@ -123,12 +116,18 @@ type patchPlan struct {
 }
 
 func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*wedding.Wedding, *actors.WeddingEdit) error) (*patchPlan, error) {
-	p := &patchPlan{who: callerOf(ctx).Caller}
-	exists, err := a.openPatch(ctx, p, in.ID)
+	who := callerOf(ctx).Caller
+	w, viewer, err := a.readWedding(ctx, in.ID)
+	exists := !errors.Is(err, wedding.ErrNotFound)
+	if !exists {
+		w, err = a.weddingOrNew(ctx, in.ID)
+	} else if err == nil && who.SomeChannels() && len(viewer) > 0 && viewer.Couple() == "" {
+		err = problem.New(problem.ChannelOutOfReach, "changing a wedding publishes on the couple's channel, and the API key has no access to that channel")
+	}
 	if err != nil {
 		return nil, err
 	}
-	p.stored = p.wedding.Version
+	p := &patchPlan{who: who, viewer: viewer, wedding: w, stored: w.Version}
 	edit := actors.WeddingEdit{ID: in.ID, Author: p.viewer, Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
 		return a.cfg.Publisher.Prepare(ingest.Draft{Channel: channel, Type: eventType, Payload: payload, Source: "api", TraceParent: in.TraceParent})
 	}}
@@ -148,19 +147,6 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 		ev.Intent.Person = p.who.PersonID()
 	}
 	return p, err
-}
-
-// openPatch sets the plan's wedding and viewer, if the caller may change or create the wedding.
-func (a *API) openPatch(ctx context.Context, p *patchPlan, id string) (exists bool, err error) {
-	p.wedding, p.viewer, err = a.readWedding(ctx, id)
-	if err == nil && p.who.SomeChannels() && len(p.viewer) > 0 && p.viewer.Couple() == "" {
-		return true, problem.New(problem.ChannelOutOfReach, "changing a wedding publishes on the couple's channel, and the API key has no access to that channel")
-	}
-	if !errors.Is(err, wedding.ErrNotFound) {
-		return true, err
-	}
-	p.wedding, err = a.weddingOrNew(ctx, id)
-	return false, err
 }
 
 // checkSameCouple returns a problem if a patch seems to be meant for a new wedding whose number is another couple's.
@@ -209,4 +195,28 @@ func distinct(all []string) (some []string) {
 func (p *patchPlan) shows(channel string) bool {
 	participant := p.wedding.ParticipantOn(channel)
 	return participant == nil || p.who.Reaches(channel) || seesParticipant(p.who, p.viewer, participant)
+}
+
+// WeddingPatch is the input of [Local.PatchWedding].
+type WeddingPatch struct {
+	Changes WeddingChanges
+	Version *uint64 // if set, the wedding must have this version
+	DryRun  bool
+	// Together sends each person one message. With DryRun, the result includes the messages.
+	Together bool
+}
+
+// PatchWedding changes a wedding's facts (patch-wedding).
+func (l Local) PatchWedding(ctx context.Context, id string, p WeddingPatch) (PatchedWedding, error) {
+	out, err := call(ctx, l, "patch-wedding", func(ctx context.Context, p *WeddingPatch) (*changed[PatchedWedding], error) {
+		in := &patchWeddingInput{ID: id, DryRun: p.DryRun, Together: p.Together, Messages: p.Together, Body: p.Changes}
+		if p.Version != nil {
+			in.IfMatch = etag(*p.Version)
+		}
+		if err := l.api.resolveWedding(ctx, &in.ID); err != nil {
+			return nil, err
+		}
+		return l.api.patchWedding(ctx, in)
+	}, &p)
+	return out.Body, err
 }

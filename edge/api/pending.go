@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-type waitingInput struct {
+// WaitingSought is the filter for [Local.FindWaiting]. Empty fields match everything.
+type WaitingSought struct {
 	Wedding     string `query:"wedding" doc:"Filters by any id of the wedding, or by part of the couple's name."`
 	Integration string `query:"integration" doc:"Filters by integration."`
 	Vendor      string `query:"vendor" doc:"Filters by vendor."`
@@ -45,7 +45,7 @@ func (a *API) routeWaiting(r router) {
 		details("Searches the 10,000 oldest pending deliveries, and omits those pending for less than a second. The data may be a few seconds old."))
 }
 
-func (a *API) findWaiting(ctx context.Context, in *waitingInput) (*body[page[waitingDelivery]], error) {
+func (a *API) findWaiting(ctx context.Context, in *WaitingSought) (*body[page[waitingDelivery]], error) {
 	span, err := a.pageOf(in.Paging)
 	if err != nil {
 		return nil, err
@@ -58,11 +58,15 @@ func (a *API) findWaiting(ctx context.Context, in *waitingInput) (*body[page[wai
 	ids := a.weddingIDs(c.Caller, in.Wedding)
 	viewer := weddingViewer(c.Caller)
 	for i := range all {
-		d := waitingOf(&all[i])
+		p := &all[i]
+		d := waitingDelivery{
+			ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
+			AcceptedAt: p.AcceptedAt, HeldUntil: p.HeldUntil, WeddingID: p.WeddingID, seq: p.Seq,
+		}
 		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
 			continue
 		}
-		if e := a.cfg.Incidents.WeddingOf(viewer, &all[i]); e != nil && mayReadWeddings(c.Caller) {
+		if e := a.cfg.Incidents.WeddingOf(viewer, p); e != nil && mayReadWeddings(c.Caller) {
 			d.Couple, d.WeddingDay = e.Couple, e.Start
 		}
 		if !in.selects(&d, ids) {
@@ -87,7 +91,7 @@ func (d *waitingDelivery) isAfter(c analytics.Cursor) bool {
 }
 
 // selects reports whether a delivery matches the filters. ids identify the wedding that the filter names.
-func (in *waitingInput) selects(d *waitingDelivery, ids []string) bool {
+func (in *WaitingSought) selects(d *waitingDelivery, ids []string) bool {
 	for _, f := range [][2]string{
 		{in.Integration, d.Integration}, {in.Vendor, d.Vendor}, {in.EventID, d.EventID}, {in.EventType, d.EventType}, {in.Channel, d.Channel},
 	} {
@@ -98,13 +102,6 @@ func (in *waitingInput) selects(d *waitingDelivery, ids []string) bool {
 	return in.Wedding == "" || slices.Contains(ids, d.WeddingID) || isNamed(d.Couple, in.Wedding)
 }
 
-func waitingOf(p *incidents.Pending) waitingDelivery {
-	return waitingDelivery{
-		ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
-		AcceptedAt: p.AcceptedAt, HeldUntil: p.HeldUntil, WeddingID: p.WeddingID, seq: p.Seq,
-	}
-}
-
 // integrationOwner returns the owner of an integration, or nil if there is none.
 func (a *API) integrationOwner(id string) wedding.Owner {
 	if e, ok := a.cfg.Integrations.Lookup(id); ok {
@@ -113,14 +110,10 @@ func (a *API) integrationOwner(id string) wedding.Owner {
 	return nil
 }
 
-// WaitingSought is the filter for [Local.FindWaiting]. Empty fields match everything.
-type WaitingSought = waitingInput
-
 // Waits is a pending delivery.
 type Waits = waitingDelivery
 
 // FindWaiting returns a page of pending deliveries and the cursor of the next page (find-waiting).
 func (l Local) FindWaiting(ctx context.Context, what WaitingSought) ([]Waits, string, error) {
-	p, err := bodyOf(call(ctx, l, "find-waiting", l.api.findWaiting, &what))
-	return p.Items, p.Next, err
+	return paged(call(ctx, l, "find-waiting", l.api.findWaiting, &what))
 }

@@ -52,10 +52,7 @@ func (a *API) routePreviews(r router) {
 
 func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[actors.Preview], error) {
 	e, err := a.entry(ctx, in.ID)
-	if err != nil {
-		return nil, err
-	}
-	if err := reachChannel(callerOf(ctx).Caller, in.Body.Channel); err != nil {
+	if err := cmp.Or(err, reachChannel(callerOf(ctx).Caller, in.Body.Channel)); err != nil {
 		return nil, err
 	}
 	ev, err := a.previewed(ctx, &in.Body)
@@ -118,7 +115,7 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 	if err := a.mappingProblem(who, &m); err != nil {
 		return nil, err
 	}
-	if stored, there := a.findMapping(asked); there && !a.reachesMapping(who, &stored) {
+	if stored, there := a.findMapping(asked); there && a.mappingProblem(who, &stored) != nil {
 		m.ID = newID(mappingIDs) // treat another owner's mapping as nonexistent, and leave it in effect
 	}
 	patterns := []string{m.Pattern}
@@ -150,11 +147,11 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 func (a *API) newestOf(ctx context.Context, patterns []string, limit int) ([]*event.Event, error) {
 	var entries []journal.Entry
 	for _, p := range patterns {
-		more, err := newest(limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, p, limit) })
+		more, err := a.recent(ctx, p, limit)
 		if err != nil {
 			return nil, err
 		}
-		entries = append(entries, slices.DeleteFunc(more, func(e journal.Entry) bool { return event.Hides(p, e.Channel) || !callerOf(ctx).Reaches(e.Channel) })...)
+		entries = append(entries, slices.DeleteFunc(more, func(e journal.Entry) bool { return event.Hides(p, e.Channel) })...)
 	}
 	slices.SortFunc(entries, func(a, b journal.Entry) int { return cmp.Compare(a.Seq, b.Seq) })
 	entries = slices.CompactFunc(entries, func(a, b journal.Entry) bool { return a.Seq == b.Seq })
@@ -174,4 +171,9 @@ func (l Local) CompareMapping(ctx context.Context, m Mapping, last int) (actors.
 	in := &previewMappingInput{}
 	in.Body.Mapping, in.Body.Last = m, last
 	return bodyOf(call(ctx, l, "preview-mapping", l.api.previewMapping, in))
+}
+
+// Preview returns the request that a stored event would produce (preview-integration).
+func (l Local) Preview(ctx context.Context, id, channel string, seq uint64) (actors.Preview, error) {
+	return bodyOf(call(ctx, l, "preview-integration", l.api.previewIntegration, &previewInput{id, previewedEvent{Channel: channel, Seq: seq}}))
 }

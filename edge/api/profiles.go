@@ -43,7 +43,7 @@ func (a *API) routeProfiles(r router) {
 func (a *API) syncProfiles(ctx context.Context, in *syncProfilesInput) (_ *body[event.ProfileSync], err error) {
 	out := event.ProfileSync{SyncID: in.Body.SyncID}
 	done := a.onIntegration(ctx, "integration.sync_profiles", in.ID)
-	defer func() { done(fmt.Sprintf("%.64s: %d profiles", out.SyncID, len(in.Body.Profiles)), err) }()
+	defer func() { done(fmt.Sprintf("%.64s: %d profiles", out.SyncID, len(in.Body.Profiles)), &err) }()
 	if _, err := a.changeable(ctx, in.ID); err != nil {
 		return nil, err
 	}

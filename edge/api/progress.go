@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -75,9 +76,7 @@ func (a *API) eventProgress(ctx context.Context, in *progressInput) (*body[event
 		return nil, err
 	}
 	out := eventProgress{ID: in.ID, Type: events[0].Type}
-	for _, ev := range events {
-		out.Channels = append(out.Channels, place{Channel: ev.Channel, Seq: ev.Seq})
-	}
+	out.Channels = lists.Map(events, func(ev *event.Event) place { return place{Channel: ev.Channel, Seq: ev.Seq} })
 	out.Settlement, err = a.follow(ctx, c, events, wait)
 	return &body[eventProgress]{out}, err
 }
@@ -88,7 +87,11 @@ func (a *API) progressOf(ctx context.Context, who *access.Caller, places []place
 	if wait == 0 {
 		return nil
 	}
-	events, err := a.eventsAt(ctx, places)
+	events := make([]*event.Event, len(places))
+	var err error
+	for i := 0; i < len(places) && err == nil; i++ {
+		events[i], err = a.cfg.History.EventAt(ctx, places[i].Seq)
+	}
 	var p Settlement
 	if err == nil {
 		p, err = a.follow(ctx, caller{Caller: who}, events, wait)
@@ -98,17 +101,6 @@ func (a *API) progressOf(ctx context.Context, who *access.Caller, places []place
 		return &Settlement{Deliveries: []actors.Progress{}}
 	}
 	return &p
-}
-
-func (a *API) eventsAt(ctx context.Context, places []place) ([]*event.Event, error) {
-	events := make([]*event.Event, len(places))
-	for i, at := range places {
-		var err error
-		if events[i], err = a.cfg.History.EventAt(ctx, at.Seq); err != nil {
-			return nil, err
-		}
-	}
-	return events, nil
 }
 
 // follow returns the status of the events' deliveries that the caller can see.

@@ -101,9 +101,16 @@ func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	if err != nil {
 		return ingest.Receipt{}, err
 	}
-	p, err := decodePublication(body, a.limits)
-	if err != nil {
+	body = bytes.TrimPrefix(body, []byte("\uFEFF"))
+	if err := ingest.CheckObject(body, a.limits); err != nil {
 		return ingest.Receipt{}, err
+	}
+	p := &Publication{}
+	if err := decodeStrictly(body, p, ""); err != nil {
+		return ingest.Receipt{}, err
+	}
+	if len(p.Payload) == 0 {
+		return ingest.Receipt{}, problem.New(problem.FieldInvalid, "payload is missing")
 	}
 	draft, err := p.draft(who, r)
 	if err != nil {
@@ -126,21 +133,6 @@ func (p *Publication) draft(who *access.Caller, r *http.Request) (ingest.Draft, 
 		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: senderOf(who), Author: authorOf(who),
 		CorrelationID: p.CorrelationID, TraceParent: r.Header.Get(problem.TraceHeader), WeddingID: p.WeddingID,
 	}, nil
-}
-
-func decodePublication(body []byte, limits ingest.Limits) (*Publication, error) {
-	body = bytes.TrimPrefix(body, []byte("\uFEFF"))
-	if err := ingest.CheckObject(body, limits); err != nil {
-		return nil, err
-	}
-	p := &Publication{}
-	if err := decodeStrictly(body, p, ""); err != nil {
-		return nil, err
-	}
-	if len(p.Payload) == 0 {
-		return nil, problem.New(problem.FieldInvalid, "payload is missing")
-	}
-	return p, nil
 }
 
 // decodeStrictly decodes a well-formed JSON object and rejects unknown fields. others lists the valid fields

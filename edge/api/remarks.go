@@ -65,7 +65,7 @@ func (a *API) listRemarks(ctx context.Context, in *weddingInput) (*body[page[Lis
 	}
 	slices.SortStableFunc(items, func(a, b ListedRemark) int { return cmp.Compare(b.Number, a.Number) })
 	items = slices.CompactFunc(items, func(a, b ListedRemark) bool { return a.Number == b.Number }) // a person can have several rows
-	return &body[page[ListedRemark]]{page[ListedRemark]{Items: items}}, err
+	return listed(items, ""), err
 }
 
 func (a *API) readRemarks(ctx context.Context, in *readRemarksInput) (_ *body[page[ListedRemark]], err error) {

@@ -53,15 +53,13 @@ func (a *API) listUnreviewed(ctx context.Context, in *pageInput) (*body[Unreview
 	if err := requirePlanner(ctx, reviewsForPlanners); err != nil || a.cfg.Weddings == nil {
 		return &body[Unreviewed]{out}, err
 	}
-	q, err := (&weddingsInput{After: in.After}).query()
+	q, err := (&WeddingsSought{After: in.After}).query()
 	if err != nil {
 		return nil, err
 	}
 	entries, gap, err := a.weddings(ctx).Unreviewed(ctx, q.After)
-	if out.Missing, out.Count = gap, len(entries); len(entries) > in.Limit {
-		entries = entries[:in.Limit]
-		out.Next = cursorAfter(entries[in.Limit-1])
-	}
+	out.Missing, out.Count = gap, len(entries)
+	entries, out.Next = firstEntries(entries, in.Limit)
 	for _, e := range entries {
 		out.Items = append(out.Items, UnreviewedWedding{ID: wedding.PublicID(e.ID), Couple: e.Couple, Start: e.Start})
 	}

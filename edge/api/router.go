@@ -1,11 +1,19 @@
 package api
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"io"
+	"net/http"
 	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // router registers operations under one OpenAPI tag.
@@ -53,3 +61,60 @@ func readOnly(op *huma.Operation)      { op.Metadata[changesNothing] = true }
 
 // validatesOwnBody turns off huma's validation of the body, which would ignore a null.
 func validatesOwnBody(op *huma.Operation) { op.SkipValidateBody = true }
+
+// authMux adapts the mux for huma, and puts each operation behind its API key check.
+type authMux struct {
+	*http.ServeMux
+	api   *API
+	forks map[string]*fork // by method
+}
+
+// Handle registers an operation.
+func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
+	op.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		if err := prepareBody(w, r, op); err != nil {
+			problem.Write(w, r, err)
+			return
+		}
+		h(humago.NewContext(op, r, w))
+	}
+	switch path := op.Path; {
+	case path == openAPIPath+"-3.0.json", path == openAPIPath+"-3.0.yaml": // serve only OpenAPI 3.1
+		return
+	case path == openAPIPath+".json", path == openAPIPath+".yaml":
+	case op.Security == nil:
+		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
+	case len(op.Security) > 0:
+		if strings.HasPrefix(path, "/api/weddings/{id}") {
+			serve = d.api.resolvingWedding(serve)
+		}
+		serve = d.api.guarded(op, serve)
+		d.api.operations[op.OperationID] = op
+	}
+	if !d.join(op, serve) {
+		d.HandleFunc(op.Method+" "+op.Path, serve)
+	}
+}
+
+// bodyTimeout is the time limit for receiving a request body.
+const bodyTimeout = 5 * time.Second
+
+// prepareBody reads an operation's body and strips any byte-order mark. It returns a problem if the body is
+// not UTF-8, because text in a legacy encoding would be stored with the wrong characters.
+func prepareBody(w http.ResponseWriter, r *http.Request, op *huma.Operation) error {
+	if op.RequestBody == nil || r.Body == nil {
+		return nil
+	}
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // on error, the server's timeout applies
+	raw, err := problem.ReadBody(w, r, op.MaxBodyBytes)
+	if err != nil {
+		return err
+	}
+	text, err := input.Body(raw)
+	if legacy, ok := errors.AsType[*input.Error](err); ok {
+		return problem.New(problem.UTF8Invalid, "%v", legacy)
+	}
+	r.Body = io.NopCloser(bytes.NewReader(text))
+	return nil
+}

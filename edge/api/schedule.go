@@ -65,12 +65,6 @@ type delayInput struct {
 	Body wedding.Delay
 }
 
-type scheduleOutput struct {
-	Status int
-	ETag   string `header:"ETag"`
-	Body   ChangedSchedule
-}
-
 func (a *API) routeSchedule(r router) {
 	const (
 		outcome = " Only the people whom the change concerns are notified. If-Match and the status 202 work as they do for a change of the wedding."
@@ -123,9 +117,9 @@ func unknownItem(id, item string) error {
 	return problem.New(problem.NotFound, "the schedule of wedding %q has no item %.80q; use an id from the schedule, or create the item with PUT", id, item)
 }
 
-func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*scheduleOutput, error) {
+func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*changed[ChangedSchedule], error) {
 	action := map[bool]string{false: "wedding.item.put", true: "wedding.item.patch"}[partial]
-	return func(ctx context.Context, in *writeItemInput) (*scheduleOutput, error) {
+	return func(ctx context.Context, in *writeItemInput) (*changed[ChangedSchedule], error) {
 		return a.editSchedule(ctx, in.ScheduleEdit, action, in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
 			if _, ok := w.Item(in.Item); partial && !ok {
 				return nil, unknownItem(in.ID, in.Item)
@@ -138,7 +132,7 @@ func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*s
 	}
 }
 
-func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*scheduleOutput, error) {
+func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*changed[ChangedSchedule], error) {
 	return a.editSchedule(ctx, in.ScheduleEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
 		if _, ok := w.Item(in.Item); !ok {
 			return nil, unknownItem(in.ID, in.Item)
@@ -147,7 +141,7 @@ func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*scheduleOut
 	})
 }
 
-func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*scheduleOutput, error) {
+func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*changed[ChangedSchedule], error) {
 	items, invalid := in.Body.read()
 	ids := strings.Join(slices.Sorted(maps.Keys(items)), ", ")
 	return a.editSchedule(ctx, in.ScheduleEdit, "wedding.schedule.patch", ids, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
@@ -158,7 +152,7 @@ func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*sched
 	})
 }
 
-func (a *API) putDelay(ctx context.Context, in *delayInput) (*scheduleOutput, error) {
+func (a *API) putDelay(ctx context.Context, in *delayInput) (*changed[ChangedSchedule], error) {
 	const action = "wedding.delay"
 	detail := fmt.Sprint(in.Body.Minutes, " minutes")
 	if c := callerOf(ctx); c.Bound() && !c.Plans() && wedding.Owner(c.Owner()).Couple() == "" {
@@ -171,14 +165,14 @@ func (a *API) putDelay(ctx context.Context, in *delayInput) (*scheduleOutput, er
 	})
 }
 
-func (a *API) deleteDelay(ctx context.Context, in *ScheduleEdit) (*scheduleOutput, error) {
+func (a *API) deleteDelay(ctx context.Context, in *ScheduleEdit) (*changed[ChangedSchedule], error) {
 	return a.putDelay(ctx, &delayInput{ScheduleEdit: *in})
 }
 
 // editSchedule makes and audits the changes that edit returns for the current version of a wedding, which must exist.
 func (a *API) editSchedule(ctx context.Context, in ScheduleEdit, action, detail string,
 	edit func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error),
-) (_ *scheduleOutput, err error) {
+) (_ *changed[ChangedSchedule], err error) {
 	if !in.DryRun {
 		defer func() { a.audit(ctx, nil, action, in.ID, fmt.Sprintf("%.256s", detail), err) }()
 	}
@@ -195,14 +189,11 @@ func (a *API) editSchedule(ctx context.Context, in ScheduleEdit, action, detail 
 	}
 	s := scheduleOf(out.Body.Version, out.Body.RunSheet)
 	out.Body.RunSheet = wedding.RunSheet{}
-	return &scheduleOutput{out.Status, out.ETag, ChangedSchedule{out.Body, s.Items, s.Delay, s.Warnings}}, nil
+	return &changed[ChangedSchedule]{out.Status, out.ETag, ChangedSchedule{out.Body, s.Items, s.Delay, s.Warnings}}, nil
 }
 
 // RunLate delays the rest of a wedding's day (put-delay). A delay of 0 minutes undoes the current one.
 func (l Local) RunLate(ctx context.Context, id string, d wedding.Delay, dryRun bool) (ChangedSchedule, error) {
 	out, err := call(ctx, l, "put-delay", l.api.putDelay, &delayInput{ScheduleEdit{ID: id, DryRun: dryRun}, d})
-	if err != nil {
-		return ChangedSchedule{}, err
-	}
-	return out.Body, nil
+	return out.Body, err
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // Generated ids mean nothing to people, so pages show a name or a description instead.
@@ -55,7 +56,7 @@ func (a *API) mappingTitle(m *event.Mapping) string {
 	if m.Name != "" {
 		return m.Name
 	}
-	var news, to []string
+	var news []string
 	for _, name := range m.Types {
 		kind := eventTypeNouns[name]
 		if kind == "" {
@@ -71,10 +72,7 @@ func (a *API) mappingTitle(m *event.Mapping) string {
 	default:
 		news = []string{"all events"}
 	}
-	for _, t := range m.Targets {
-		to = append(to, a.targetTitle(t))
-	}
-	text := inWords(news) + " to " + inWords(to)
+	text := inWords(news) + " to " + inWords(lists.Map(m.Targets, a.targetTitle))
 	if m.When != "" {
 		text += ", on a condition"
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -174,4 +175,12 @@ func sanitize[T any](p Publisher, object *T) error {
 	}
 	*object = *new(T)
 	return json.Unmarshal(ev.Payload, object)
+}
+
+// EngineWeddings returns the weddings of Config.Engine, or nil if it has none. They check no permissions.
+func (a *API) EngineWeddings() *actors.Weddings {
+	if engine, ok := a.cfg.Engine.(interface{ Weddings() *actors.Weddings }); ok {
+		return engine.Weddings()
+	}
+	return nil
 }

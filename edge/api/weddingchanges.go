@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -143,11 +144,6 @@ func clearable(name string) bool {
 }
 
 func changeNames() string {
-	var names []string
-	for _, f := range changeFields {
-		if f.name != dryRunField && f.name != undoField {
-			names = append(names, f.name)
-		}
-	}
-	return strings.Join(names, ", ")
+	names := lists.Map(changeFields, func(f changeField) string { return f.name })
+	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == dryRunField || name == undoField }), ", ")
 }

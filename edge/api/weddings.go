@@ -40,9 +40,6 @@ type ofWedding struct {
 	Rows      uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
 }
 
-// setPortal copies the counts. Embedding them would hide them from the OpenAPI document.
-func (w *ofWedding) setPortal(n inPortal) { w.Calendars, w.Portal = n.Calendars, n.Portal }
-
 type erasedWedding struct {
 	DryRun    bool        `json:"dryRun"`
 	Analytics bool        `json:"analytics" doc:"Whether ClickHouse is available. Without it, the wedding's records in the log are also removed."`
@@ -90,13 +87,16 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 				r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
 		}()
 	}
+	counted := &out.Removed
+	if what.Only {
+		counted = &out.Left
+	}
 	what.Records = a.cfg.Analytics() == nil
 	// The portal is searched first, because it needs the events to identify calendar entries from earlier releases.
-	before, err := a.searchPortal(ctx, who, !what.Only, nil)
-	if err != nil {
+	if err := a.searchPortal(ctx, who, counted, !what.Only, nil); err != nil {
 		return nil, err
 	}
-	finish := sync.OnceValue(func() error { return a.finishErasure(ctx, who, before, &out) })
+	finish := sync.OnceValue(func() error { return a.finishErasure(ctx, who, &out) })
 	what.Finish = func(context.Context) error { return finish() }
 	what.CountWeddings = func(removed, left int) { out.Removed.Weddings, out.Left.Weddings = removed, left }
 	if out.Removed.Erased, out.Left.Erased, err = a.cfg.Engine.Erase(ctx, what); err != nil {
@@ -104,10 +104,6 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 	}
 	if err := finish(); err != nil { // another engine may not call Finish
 		return nil, err
-	}
-	counted := &out.Removed
-	if what.Only {
-		counted = &out.Left
 	}
 	// Contacts go last, because their addresses identify the person in weddings.
 	if counted.Contacts, err = a.cfg.Contacts.Find(ctx, who, !what.Only, nil); err != nil {
@@ -124,13 +120,12 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 }
 
 // finishErasure erases or counts the data in the portal and in ClickHouse, after the events are erased.
-func (a *API) finishErasure(ctx context.Context, who subjects, before inPortal, out *erasedWedding) (err error) {
-	if out.DryRun {
-		out.Left.setPortal(before)
-	} else {
-		removed, left, err := a.finishPortalErasure(ctx, who, before)
-		out.Removed.setPortal(removed)
-		out.Left.setPortal(left)
+func (a *API) finishErasure(ctx context.Context, who subjects, out *erasedWedding) (err error) {
+	if before := out.Removed.Calendars + out.Removed.Portal; !out.DryRun {
+		// The portal may have stored more while the events were being erased.
+		if err = a.searchPortal(ctx, who, &out.Removed, true, nil); err == nil && out.Removed.Calendars+out.Removed.Portal != before {
+			err = a.searchPortal(ctx, who, &out.Left, false, nil)
+		}
 		if err != nil {
 			return err
 		}
