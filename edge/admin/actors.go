@@ -14,10 +14,6 @@ import (
 
 const actorsPath = "/admin/actors"
 
-func (a *Admin) routeActors(s *site) {
-	s.page(page{path: actorsPath, name: "Actors", icon: "actors", group: operationsGroup, scope: access.StatusRead, show: a.actors})
-}
-
 // actorsView is the view model of the actors page.
 type actorsView struct {
 	actors.ActorList

@@ -21,14 +21,15 @@ import (
 // what is being typed.
 func (a *Admin) routeAnswers(s *site) {
 	const row = weddingPath + "{id}/people/{row}"
-	s.part(row+"/confirm", func(v *visit) (templ.Component, error) { return v.phoneForm(api.PhoneAnswer{}, false) })
+	s.part(row+"/confirm", about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
+		return phoneDialog(v, x, x.person(x.row), api.PhoneAnswer{}, false), nil
+	}))
 	s.act(row+"/confirm", a.confirmByPhone)
 	s.act(row+"/ask", a.askAgain)
 	s.act(row+"/read", a.readRemarks)
 	s.act(row+"/withdraw", a.withdrawDecline)
-	s.part(row+"/address", a.addressForm)
+	s.part(row+"/address", about(pathWedding, a.addressForm))
 	s.act(row+"/address", a.correctAddress)
-	a.routeConflicts(s)
 	s.act(weddingPath+"{id}/late", a.runLate)
 }
 
@@ -67,28 +68,6 @@ func (p *person) askable() bool {
 	return p.resendable || p.kind == wedding.KindParticipant && !slices.Contains([]wedding.State{wedding.Unreachable, wedding.Declined, wedding.StateConfirmed}, p.state)
 }
 
-// findPerson returns the wedding and the row in the path.
-func (v *visit) findPerson() (*weddingView, *wedding.Row, error) {
-	x, err := v.findWedding()
-	if err != nil {
-		return nil, nil, err
-	}
-	at := slices.IndexFunc(x.rows, func(r wedding.Row) bool { return r.ID == v.PathValue("row") && r.Kind != wedding.KindSystem })
-	if at < 0 {
-		return nil, nil, plainProblem(problem.New(problem.ParticipantUnknown, "there is no such row"))
-	}
-	return x, &x.rows[at], nil
-}
-
-// phoneForm returns the dialog for an answer by phone. It shows the facts that the answer will be about.
-func (v *visit) phoneForm(draft api.PhoneAnswer, changed bool) (templ.Component, error) {
-	x, row, err := v.findPerson()
-	if err != nil {
-		return nil, err
-	}
-	return phoneDialog(v, x, x.person(row), draft, changed), nil
-}
-
 func (a *Admin) confirmByPhone(v *visit) (templ.Component, error) {
 	version, err := strconv.ParseUint(v.PostFormValue("version"), 10, 64)
 	if err != nil {
@@ -102,7 +81,11 @@ func (a *Admin) confirmByPhone(v *visit) (templ.Component, error) {
 	row, err := v.ConfirmByPhone(v.Context(), v.PathValue("id"), v.PathValue("row"), answer)
 	switch name := personName(row.Name, row.ID, row.Kind); {
 	case err != nil && problem.Of(err).Code == problem.PreconditionFailed:
-		return v.phoneForm(answer, true)
+		x, err := pathWedding(v)
+		if err != nil {
+			return nil, err
+		}
+		return phoneDialog(v, x, x.person(x.row), answer, true), nil
 	case err != nil:
 		return nil, plainProblem(err)
 	case answer.Declined:
@@ -115,7 +98,7 @@ func (a *Admin) confirmByPhone(v *visit) (templ.Component, error) {
 func (a *Admin) askAgain(v *visit) (templ.Component, error) {
 	row, err := v.AskAgain(v.Context(), v.PathValue("id"), v.PathValue("row"))
 	if err != nil {
-		if _, _, notPerson := v.findPerson(); notPerson != nil && problem.Of(err).Code == problem.ParticipantUnreachable {
+		if _, notPerson := pathWedding(v); notPerson != nil && problem.Of(err).Code == problem.ParticipantUnreachable {
 			return nil, problem.New(problem.ParticipantUnreachable, "this system cannot receive the details. Pass them on yourself, and tell your administrator.")
 		}
 		return nil, plainProblem(err)
@@ -129,13 +112,9 @@ func (a *Admin) askAgain(v *visit) (templ.Component, error) {
 // addressChoice is an address to replace, or a kind of address to add.
 type addressChoice struct{ value, label string }
 
-func (a *Admin) addressForm(v *visit) (templ.Component, error) {
-	x, row, err := v.findPerson()
-	if err != nil {
-		return nil, err
-	}
+func (a *Admin) addressForm(v *visit, x *weddingView) (templ.Component, error) {
 	var failing, others []addressChoice
-	for _, m := range row.Methods {
+	for _, m := range x.row.Methods {
 		choice := addressChoice{m.Kind + " " + m.Contact, "Replace " + m.Contact + " (" + methodWords(m.Kind) + ")"}
 		switch {
 		case m.Kind == wedding.KindSystem || m.Contact == "":
@@ -146,11 +125,11 @@ func (a *Admin) addressForm(v *visit) (templ.Component, error) {
 		}
 	}
 	for _, kind := range v.AddressKinds() {
-		if !slices.ContainsFunc(row.Methods, func(m wedding.Method) bool { return m.Kind == kind }) {
+		if !slices.ContainsFunc(x.row.Methods, func(m wedding.Method) bool { return m.Kind == kind }) {
 			others = append(others, addressChoice{kind, "Add: " + methodWords(kind)})
 		}
 	}
-	return addressDialog(x.person(row), append(failing, others...)), nil
+	return addressDialog(x.person(x.row), append(failing, others...)), nil
 }
 
 func (a *Admin) correctAddress(v *visit) (templ.Component, error) {

@@ -76,10 +76,7 @@ func loadAssets() assets {
 // zip compresses data with gzip. Writing to memory cannot fail.
 func zip(data []byte, level int) []byte {
 	var b bytes.Buffer
-	w, err := gzip.NewWriterLevel(&b, level)
-	if err != nil {
-		panic(err) // invalid compression level
-	}
+	w, _ := gzip.NewWriterLevel(&b, level) // the level is valid
 	_, _ = w.Write(data)
 	_ = w.Close()
 	return b.Bytes()

@@ -6,16 +6,11 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 const auditPath = "/admin/audit"
-
-func (a *Admin) routeAudit(s *site) {
-	s.page(page{path: auditPath, name: "Audit", icon: "audit", group: operationsGroup, scope: access.AuditRead, show: a.audit})
-}
 
 // auditShown is the number of records per page.
 const auditShown = 50

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -24,16 +25,10 @@ type badgeKind struct {
 func badges() map[string]*badgeKind {
 	return map[string]*badgeKind{
 		home: {"badge-fleet", " integration is not working", " integrations are not working", 0, func(v *visit) int {
-			if f := v.admin.fleets.peek(v); f != nil {
-				return f.failing
-			}
-			return 0
+			return cmp.Or(v.admin.fleets.peek(v), &fleet{}).failing
 		}},
 		deliveriesPath: {"badge-late", " delivery is late", " deliveries are late", lateCounted, func(v *visit) int {
-			if f := v.admin.fleets.peek(v); f != nil {
-				return int(min(f.allLate, lateCounted)) // #nosec G115 -- a thousand at most
-			}
-			return 0
+			return int(min(cmp.Or(v.admin.fleets.peek(v), &fleet{}).allLate, lateCounted)) // #nosec G115 -- a thousand at most
 		}},
 		deadPath: {"badge-dead", " delivery failed", " deliveries failed", deadCounted, func(v *visit) int { return v.admin.deadCounts.peek(v) }},
 		clusterPath: {"badge-cluster", " node is down", " nodes are down", 0, func(v *visit) (n int) {

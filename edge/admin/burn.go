@@ -44,7 +44,7 @@ func (o *objectives) keyName(by analytics.Dimension, key string) string {
 	case by == byReason:
 		return reasonText(key)
 	case by == analytics.ByVendor:
-		return cmp.Or(vendorNames()[key], key)
+		return vendorName(key)
 	case by == analytics.ByIntegration:
 		return nameOrID(o.names, key)
 	case by == analytics.ByWedding:

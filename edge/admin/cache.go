@@ -18,7 +18,7 @@ type cacheEntry[T any] struct {
 	value T
 	stale time.Time // when value expires
 	used  time.Time // guarded by cache.mu
-	last  *T        // the latest value, or nil; guarded by cache.mu
+	last  T         // a copy of value; guarded by cache.mu
 }
 
 const (
@@ -33,8 +33,7 @@ func (s *cache[T]) get(v *visit, every time.Duration, find func(*visit) (T, erro
 }
 
 // getKeyed is like get, for a cache with several values per set of rights.
-func (s *cache[T]) getKeyed(what string, v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
-	var none T
+func (s *cache[T]) getKeyed(what string, v *visit, every time.Duration, find func(*visit) (T, error)) (none T, err error) {
 	f := s.entry(v.Caller().Rights() + what)
 	select {
 	case f.turn <- struct{}{}:
@@ -54,20 +53,17 @@ func (s *cache[T]) getKeyed(what string, v *visit, every time.Duration, find fun
 	// Expire slightly early, so that a view that renders at the same interval gets a fresh value each time.
 	f.value, f.stale = value, now.Add(max(every*9/10, min(liveShare*now.Sub(begun), liveRest)))
 	s.mu.Lock()
-	f.last = &value
+	f.last = value
 	s.mu.Unlock()
 	return value, nil
 }
 
 // peek returns the latest value without querying, so that a page opens immediately even if a node is unresponsive.
-func (s *cache[T]) peek(v *visit) (value T) {
+func (s *cache[T]) peek(v *visit) T {
 	f := s.entry(v.Caller().Rights())
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f.last != nil {
-		value = *f.last
-	}
-	return value
+	return f.last
 }
 
 // entry returns the entry for a key, and creates it if necessary.

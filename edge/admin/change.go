@@ -19,24 +19,18 @@ import (
 
 // routeChanges adds the form of a wedding. Every change is first shown with its messages, and then saved.
 func (a *Admin) routeChanges(s *site) {
-	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: func(v *visit) (screen, error) {
-		x, err := v.findWedding()
-		if err != nil {
-			return screen{}, err
-		}
-		return screen{title: "Edit " + v.coupleTitle(x.Couple, x.ID), body: editBody(v, x, x.inputs())}, nil
-	}})
-	s.part(weddingPath+"{id}/items", a.newItems)
-	s.act(weddingPath+"{id}/preview", a.previewChange)
-	s.act(weddingPath+"{id}/save", a.saveChange)
+	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: about(pathWedding, a.editWedding)})
+	s.part(weddingPath+"{id}/items", about(pathWedding, a.newItems))
+	s.act(weddingPath+"{id}/preview", about(pathWedding, a.previewChange))
+	s.act(weddingPath+"{id}/save", about(pathWedding, a.saveChange))
+}
+
+func (*Admin) editWedding(v *visit, x *weddingView) (screen, error) {
+	return screen{title: "Edit " + v.coupleTitle(x.Couple, x.ID), body: editBody(v, x, x.inputs())}, nil
 }
 
 // newItems returns an empty row for the form, or the rows of another wedding's run sheet that this one lacks.
-func (*Admin) newItems(v *visit) (templ.Component, error) {
-	x, err := v.findWedding()
-	if err != nil {
-		return nil, err
-	}
+func (*Admin) newItems(v *visit, x *weddingView) (templ.Component, error) {
 	if v.query("other") == "" {
 		return itemRows(x, []wedding.ScheduledItem{{ID: newItem + newForm()[:8]}}), nil
 	}
@@ -85,11 +79,7 @@ type toldRow struct {
 	routing.Message
 }
 
-func (*Admin) previewChange(v *visit) (templ.Component, error) {
-	x, err := v.findWedding()
-	if err != nil {
-		return nil, err
-	}
+func (*Admin) previewChange(v *visit, x *weddingView) (templ.Component, error) {
 	e, err := x.readEdit(v.PostForm)
 	if err != nil {
 		return nil, err
@@ -202,15 +192,11 @@ func (c *change) addRecipients(after *api.PatchedWedding) {
 	}
 }
 
-func (*Admin) saveChange(v *visit) (templ.Component, error) {
+func (*Admin) saveChange(v *visit, x *weddingView) (templ.Component, error) {
 	var changes api.WeddingChanges
 	version, err := strconv.ParseUint(v.PostFormValue("version"), 10, 64)
 	if err = cmp.Or(err, json.Unmarshal([]byte(v.PostFormValue("changes")), &changes)); err != nil {
 		return nil, formProblem(err)
-	}
-	x, err := v.findWedding()
-	if err != nil {
-		return nil, err
 	}
 	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: changes, Version: &version, Together: true})
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {

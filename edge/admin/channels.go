@@ -14,7 +14,6 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
-	"github.com/wedsync/wedsync/edge/ws"
 )
 
 const (
@@ -143,6 +142,3 @@ func (a *Admin) sendToken(w http.ResponseWriter, v *visit) {
 	w.Header().Set("Cache-Control", "no-store")
 	_, _ = io.WriteString(w, token.Reveal())
 }
-
-// socketPath is the WebSocket endpoint of the live tail.
-const socketPath = ws.Path

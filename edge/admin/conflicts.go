@@ -38,13 +38,10 @@ func (a *Admin) dismissConflict(v *visit) (templ.Component, error) {
 }
 
 func settled(result string, err error) (templ.Component, error) {
-	switch {
-	case err == nil:
-		return done(result), nil
-	case problem.Of(err).Code == problem.PreconditionFailed:
+	if problem.Of(err).Code == problem.PreconditionFailed {
 		return nil, problem.New(problem.PreconditionFailed, "the value has changed in the meantime, so nothing was done. Please look at it again.")
 	}
-	return nil, plainProblem(err)
+	return done(result), plainProblem(err)
 }
 
 // decisions groups the conflicts by the button that settles them: values that were proposed together are accepted together.
@@ -196,15 +193,8 @@ func limitWords(subject string) string {
 
 // subjectLabel names the subject of a problem or a finding that is not a person or a system.
 func subjectLabel(kind, subject string) string {
-	switch kind {
-	case wedding.ProblemLimit:
-		return "Limit reached"
-	case wedding.ProblemMixed:
-		return "Possible mix-up"
-	case wedding.FindingNobody:
-		return "Suppliers"
-	}
-	return factLabel(subject)
+	labels := map[string]string{wedding.ProblemLimit: "Limit reached", wedding.ProblemMixed: "Possible mix-up", wedding.FindingNobody: "Suppliers"}
+	return cmp.Or(labels[kind], factLabel(subject))
 }
 
 // problemLabel is like subjectLabel, but names a booking after its supplier.

@@ -22,13 +22,13 @@ const connectPath = "/admin/connect"
 // channels to it. While it is paused, events are queued but not sent. Switching it on resumes it.
 func (a *Admin) routeConnect(s *site) {
 	s.page(page{path: connectPath, name: "Connect", icon: "connect", group: integrationsGroup, scope: access.IntegrationsWrite, show: a.chooseVendor})
-	s.page(page{path: connectPath + "/{id}", under: connectPath, scope: access.IntegrationsWrite, show: a.connecting})
-	s.act(connectPath+"/vendor/{vendor}/check", a.checkNew)
-	s.act(connectPath+"/vendor/{vendor}/create", a.create)
-	s.act(connectPath+"/vendor/{vendor}/secret/{name}", a.makeSecret)
+	s.page(page{path: connectPath + "/{id}", under: connectPath, scope: access.IntegrationsWrite, show: about(pathIntegration, a.connecting)})
+	s.act(connectPath+"/vendor/{vendor}/check", about(pathVendor, a.checkNew))
+	s.act(connectPath+"/vendor/{vendor}/create", about(pathVendor, a.create))
+	s.act(connectPath+"/vendor/{vendor}/secret/{name}", about(pathVendor, a.makeSecret))
 	s.act(connectPath+"/{id}/preview", a.previewMapping)
 	s.act(connectPath+"/{id}/map", a.mapChannels)
-	s.act(connectPath+"/{id}/switch-on", a.switchOn)
+	s.act(connectPath+"/{id}/switch-on", about(pathIntegration, a.switchOn))
 }
 
 // beingConnected is the pause reason of an integration whose setup is unfinished. It is stored and compared, so it
@@ -60,7 +60,7 @@ func (a *Admin) chooseVendor(v *visit) (screen, error) {
 		var begun []member
 		all, _ := v.Integrations(v.Context(), "", everything) // on error, omit the unfinished setups
 		for _, in := range all {
-			if m := (member{Integration: in, vendorName: vendorNames()[in.Vendor]}); m.begun() {
+			if m := (member{Integration: in}); m.begun() {
 				begun = append(begun, m)
 			}
 		}
@@ -79,30 +79,22 @@ func (a *Admin) chooseVendor(v *visit) (screen, error) {
 	return screen{title: "Connect " + d.Name, body: vendorForm(v, d)}, nil
 }
 
-func (a *Admin) checkNew(v *visit) (templ.Component, error) {
-	d, err := describe(v.PathValue("vendor"))
-	if err != nil {
-		return nil, err
-	}
+func pathVendor(v *visit) (adapter.Description, error) { return describe(v.PathValue("vendor")) }
+
+func (a *Admin) checkNew(v *visit, d adapter.Description) (templ.Component, error) {
 	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
 	return fieldErrors(d, wrong), err
 }
 
 // create validates the form and stores a paused integration.
-func (a *Admin) create(v *visit) (templ.Component, error) {
-	d, err := describe(v.PathValue("vendor"))
-	if err != nil {
-		return nil, err
-	}
+func (a *Admin) create(v *visit, d adapter.Description) (templ.Component, error) {
 	settings, secrets := api.SettingsOf(v.PostForm, d.Settings), api.SecretsOf(v.PostForm, d.Secrets)
 	wrong, err := v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
 	if err != nil {
 		return nil, err
 	}
 	if len(wrong) > 0 {
-		p := problem.New(problem.IntegrationInvalid, "some settings for %s are missing or invalid", d.Name)
-		p.Errors = wrong
-		return nil, p
+		return nil, wrongFields(problem.IntegrationInvalid, "some settings for "+d.Name+" are missing or invalid", wrong)
 	}
 	owner, err := readOwner(v.PostFormValue("owner"))
 	if err != nil {
@@ -129,11 +121,7 @@ func (a *Admin) create(v *visit) (templ.Component, error) {
 }
 
 // makeSecret fills a form field with a newly generated secret.
-func (a *Admin) makeSecret(v *visit) (templ.Component, error) {
-	d, err := describe(v.PathValue("vendor"))
-	if err != nil {
-		return nil, err
-	}
+func (a *Admin) makeSecret(v *visit, d adapter.Description) (templ.Component, error) {
 	at := slices.IndexFunc(d.Secrets, func(f adapter.Field) bool { return f.Name == v.PathValue("name") && f.Makeable })
 	if at < 0 {
 		return nil, problem.New(problem.SecretsInvalid, "this secret is issued by %s; copy it from there", d.Name)
@@ -161,16 +149,9 @@ func readOwner(text string) (map[string]string, error) {
 }
 
 // connecting shows the remaining setup steps of an integration.
-func (a *Admin) connecting(v *visit) (screen, error) {
-	in, d, err := v.described()
-	if err != nil {
-		return screen{}, err
-	}
-	mappings, err := v.mappingsTo(&in)
-	if err != nil {
-		return screen{}, err
-	}
-	return screen{title: "Connect " + d.Name, body: connectSteps(v, in, d, mappings)}, nil
+func (a *Admin) connecting(v *visit, x *integrationView) (screen, error) {
+	mappings, err := v.mappingsTo(&x.Integration)
+	return screen{title: "Connect " + x.vendor.Name, body: connectSteps(v, x.Integration, x.vendor, mappings)}, err
 }
 
 // ownPattern returns the conventional channel of a supplier, or "" if the owner is not a supplier.
@@ -229,15 +210,11 @@ func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
 }
 
 // switchOn saves the mapping form if it names channels, resumes the integration and redirects to its page.
-func (a *Admin) switchOn(v *visit) (templ.Component, error) {
-	id := v.PathValue("id")
-	if _, err := v.Integration(v.Context(), id); err != nil { // a mapping to a missing integration would be stored
-		return nil, err
-	}
+func (a *Admin) switchOn(v *visit, x *integrationView) (templ.Component, error) {
 	if m := mappingOf(v); m.Pattern != "" || len(m.Types) > 0 {
 		if _, err := storeMapping(v); err != nil {
 			return nil, err
 		}
 	}
-	return goTo(integrationURL(id)), v.Resume(v.Context(), id)
+	return goTo(integrationURL(x.ID)), v.Resume(v.Context(), x.ID)
 }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"net/url"
 	"strconv"
 	"strings"
@@ -9,9 +8,11 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -24,13 +25,18 @@ func deadURL(seq uint64, below string) string {
 
 func (a *Admin) routeDead(s *site) {
 	s.page(page{path: deadPath, name: "Failed deliveries", icon: "dead", group: integrationsGroup, scope: access.DeadRead, show: a.deadLetters})
-	s.page(page{path: deadPath + "/{seq}", under: deadPath, scope: access.DeadRead, show: a.deadLetter})
-	s.act(deadPath+"/{seq}/replay", a.replayOne)
-	s.act(deadPath+"/{seq}/discard", a.discardOne)
+	s.page(page{path: deadPath + "/{seq}", under: deadPath, scope: access.DeadRead, show: about(seqOf, a.deadLetter)})
+	s.act(deadPath+"/{seq}/replay", about(seqOf, func(v *visit, seq uint64) (templ.Component, error) {
+		one, err := v.Replay(v.Context(), seq)
+		return letterReplayed(v, one), err
+	}))
+	s.act(deadPath+"/{seq}/discard", about(seqOf, func(v *visit, seq uint64) (templ.Component, error) {
+		return letterDiscarded(), v.Discard(v.Context(), seq)
+	}))
 	s.act(deadPath+"/plan", a.planReplay)
 	s.act(deadPath+"/replay", a.replayStep)
 	s.act(deadPath+"/end", a.replayEnd)
-	s.act(deadPath+"/discard", a.discardChosen)
+	s.act(deadPath+"/discard", about(chosenSeqs, a.discardChosen))
 }
 
 // deadShown is the number of dead letters per page, and so the most that can be selected.
@@ -94,18 +100,14 @@ type letterView struct {
 	effect  replayEffect
 }
 
-func (a *Admin) deadLetter(v *visit) (screen, error) {
-	x := letterView{}
-	seq, err := seqOf(v)
-	if err == nil {
-		x.DeadLetter, err = v.DeadLetter(v.Context(), seq)
-	}
-	if err != nil {
+func (a *Admin) deadLetter(v *visit, seq uint64) (_ screen, err error) {
+	var x letterView
+	if x.DeadLetter, err = v.DeadLetter(v.Context(), seq); err != nil {
 		return screen{}, err
 	}
 	d := &x.Letter.Delivery
 	x.name, x.couple = nameOrID(v.titles(), d.Integration), v.couple(d.WeddingID, d.Integration)
-	x.vendor = cmp.Or(vendorNames()[d.Vendor], d.Vendor)
+	x.vendor = vendorName(d.Vendor)
 	x.preview = v.previewOf(d.Integration, d.Channel, x.Letter.EventSeq)
 	x.effect = v.replayEffectOf(d.Integration, 1)
 	return screen{title: d.EventType, body: deadLetterBody(v, &x)}, nil
@@ -113,14 +115,12 @@ func (a *Admin) deadLetter(v *visit) (screen, error) {
 
 // attempts converts the dead letter's attempts for attemptsTable.
 func (x *letterView) attempts() []analytics.AttemptRow {
-	var all []analytics.AttemptRow
-	for _, a := range x.Letter.Attempts {
-		all = append(all, analytics.AttemptRow{
+	return lists.Map(x.Letter.Attempts, func(a event.Attempt) analytics.AttemptRow {
+		return analytics.AttemptRow{
 			Number: a.Number, StartedAt: a.StartedAt, Duration: a.Duration,
 			Status: a.Status, Verdict: a.Verdict, Reason: a.Reason, Detail: a.Detail, Probe: a.Probe,
-		})
-	}
-	return all
+		}
+	})
 }
 
 // seqOf reads the dead letter's sequence number from the URL.
@@ -159,32 +159,9 @@ func (v *visit) previewOf(integration, channel string, seq uint64) previewView {
 	return previewView{Preview: &p}
 }
 
-// replayOne replays one dead letter.
-func (a *Admin) replayOne(v *visit) (templ.Component, error) {
-	seq, err := seqOf(v)
-	if err != nil {
-		return nil, err
-	}
-	one, err := v.Replay(v.Context(), seq)
-	return letterReplayed(v, one), err
-}
-
-// discardOne deletes one dead letter permanently.
-func (a *Admin) discardOne(v *visit) (templ.Component, error) {
-	seq, err := seqOf(v)
-	if err != nil {
-		return nil, err
-	}
-	return letterDiscarded(), v.Discard(v.Context(), seq)
-}
-
 // discardChosen deletes the selected dead letters. It skips those that are already gone and stops at any other
 // error.
-func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
-	seqs, err := chosenSeqs(v)
-	if err != nil {
-		return nil, err
-	}
+func (a *Admin) discardChosen(v *visit, seqs []uint64) (templ.Component, error) {
 	discarded := 0
 	for _, seq := range seqs {
 		if err := v.Discard(v.Context(), seq); err == nil {

@@ -11,13 +11,10 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 const deliveriesPath = "/admin/deliveries"
-
-func (a *Admin) routeDeliveries(s *site) {
-	s.page(page{path: deliveriesPath, name: "Deliveries", icon: "send", group: integrationsGroup, scope: access.DeliveriesRead, show: a.deliveries})
-}
 
 // waitingOutcome is the value of the outcome filter that selects pending deliveries.
 const waitingOutcome = "waiting"
@@ -73,10 +70,7 @@ func (s *selection) seldom() []filter {
 
 // moreFilters returns the label of the folded filters, with the values of those that are set.
 func (s *selection) moreFilters() string {
-	var set []string
-	for _, f := range s.seldom() {
-		set = append(set, *f.value)
-	}
+	set := lists.Map(s.seldom(), func(f filter) string { return *f.value })
 	return joinWords(": ", "More filters", joinWords(", ", set...))
 }
 
@@ -242,4 +236,43 @@ func (v *visit) finishedDeliveries(s api.Sought) ([]analytics.DeliveryRow, strin
 		return p, err
 	})
 	return p.rows, p.next, err
+}
+
+// A search for a couple shows one list, so that finished deliveries cannot hide what has not arrived.
+
+// merged reports whether the list has pending deliveries and unreachable people as well as finished deliveries.
+// Reason and latency apply only to finished deliveries.
+func (s *selection) merged() bool { return s.WeddingID != "" && s.Reason == "" && s.SlowerThan == "" }
+
+// findOutstanding loads the pending deliveries and the unreachable people that lead a couple's list.
+func (x *deliveriesView) findOutstanding(v *visit, pending []api.Waits) error {
+	x.waiting = pending
+	id := x.WeddingID
+	if len(x.weddings) == 1 {
+		id = x.weddings[0].ID
+	}
+	x.weddingPage = v.weddingLink(id)
+	if x.weddingPage == "" || x.Integration != "" || x.Vendor != "" { // an unreachable person may have neither
+		return nil
+	}
+	recipients, err := v.Recipients(v.Context(), id)
+	x.unreachable = slices.DeleteFunc(slices.Clone(recipients.Items), func(r wedding.Row) bool { return r.State != wedding.Unreachable })
+	x.coupleName = v.CoupleName(id, "")
+	return err
+}
+
+// pendingCount returns the number on the Pending tab.
+func (x *deliveriesView) pendingCount() string {
+	if x.inLineMore {
+		return count(x.inLine) + "+"
+	}
+	return count(x.inLine)
+}
+
+// allLabel returns the name of the tab without an outcome filter.
+func (x *deliveriesView) allLabel() string {
+	if x.merged() {
+		return "All"
+	}
+	return "Finished"
 }

@@ -4,14 +4,9 @@ import (
 	"net/url"
 
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
-
-func (a *Admin) routeDelivery(s *site) {
-	s.page(page{path: "/admin/delivery/{id}", under: deliveriesPath, scope: access.DeliveriesRead, show: a.delivery})
-}
 
 // deliveryURL returns the URL of a delivery's page.
 func deliveryURL(id string) string { return "/admin/delivery/" + url.PathEscape(id) }

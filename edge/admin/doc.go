@@ -8,9 +8,9 @@
 //
 // A page consists of name.go, with its routes, handlers and data, and the template name.templ.
 //
-//  1. In name.go, write func (a *Admin) routeName(s *site) and call it from Mount. Use s.page for the page itself,
-//     s.act for each action, and s.part for each fragment that the page loads with htmx. The incident banner and
-//     the navigation's badges are in banner.go.
+//  1. Register the page in Mount with s.page, or in a function routeName if it has more routes: s.act for each action,
+//     and s.part for each fragment that the page loads with htmx. Use about for a handler that first needs the
+//     object in the path. The incident banner and the navigation's badges are in banner.go.
 //  2. The handler receives a visit, which has the request and the API for the signed-in key. It returns a screen
 //     with a title, a body and live parts. A live part is a component whose root element has the part's ID. While
 //     the page is open, the handler runs again every second, and the parts that changed are sent to the browser.

@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -131,10 +133,7 @@ func downloadDead(v *visit, out *csvResponse) error {
 	return writeList(v, out, export.DeadLetters(), func(ctx context.Context, after string) ([]export.DeadLetter, string, error) {
 		seq, _ := strconv.ParseUint(after, 10, 64) // 0 for the first page
 		letters, next, err := v.DeadLetters(ctx, f, seq, export.PageSize)
-		items := make([]export.DeadLetter, len(letters))
-		for i := range letters {
-			items[i] = export.DeadLetter(letters[i])
-		}
+		items := lists.Map(letters, func(l api.DeadLetter) export.DeadLetter { return export.DeadLetter(l) })
 		if next == 0 {
 			return items, "", err
 		}

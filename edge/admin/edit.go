@@ -123,9 +123,7 @@ func (x *weddingView) readEdit(form url.Values) (*edit, error) {
 	e.readFacts()
 	e.readItems(slices.Sorted(maps.Keys(items)))
 	if len(e.wrong) > 0 {
-		p := problem.New(problem.FieldInvalid, "some details need another look")
-		p.Errors = e.wrong
-		return nil, p
+		return nil, wrongFields(problem.FieldInvalid, "some details need another look", e.wrong)
 	}
 	return e, nil
 }

@@ -18,19 +18,16 @@ func (a *Admin) routeEntries(s *site) {
 		return newWeddingDialog("w1"+strings.ToLower(newForm()[:10]), setup.TimeZone), err // the ID in a channel's name needs a digit
 	})
 	s.act(weddingsPath+"/new/{id}", forPlanners(a.addWedding))
-	s.part(weddingPath+"{id}/choose/{purpose}", a.chooseWedding)
+	s.part(weddingPath+"{id}/choose/{purpose}", about(pathWedding, a.chooseWedding))
 	s.act(weddingPath+"{id}/merge", func(v *visit) (templ.Component, error) {
 		return goTo(weddingURL(v.PathValue("id"))), v.MergeWedding(v.Context(), v.PathValue("id"), v.PostFormValue("other"))
 	})
 	s.part(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
-		x, err := v.findWedding()
+		x, err := pathWedding(v)
 		return deleteDialog(v, x), err
 	})
 	s.act(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
-		if err := v.DeleteWedding(v.Context(), v.PathValue("id")); err != nil {
-			return nil, plainProblem(err)
-		}
-		return goTo(weddingsPath), nil
+		return goTo(weddingsPath), plainProblem(v.DeleteWedding(v.Context(), v.PathValue("id")))
 	})
 }
 
@@ -50,11 +47,7 @@ func (*Admin) addWedding(v *visit) (templ.Component, error) {
 }
 
 // chooseWedding returns the dialog that finds another wedding, or only its list while the planner types.
-func (*Admin) chooseWedding(v *visit) (templ.Component, error) {
-	x, err := v.findWedding()
-	if err != nil {
-		return nil, err
-	}
+func (*Admin) chooseWedding(v *visit, x *weddingView) (templ.Component, error) {
 	merge, sought := v.PathValue("purpose") == "merge", api.WeddingsSought{Name: v.trimmed("q"), Limit: 8}
 	if day := x.inputs().Get(wedding.FactStart); sought.Name == "" && merge {
 		sought.From, sought.To = day, day

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
@@ -14,16 +15,12 @@ import (
 // member is an integration with its health.
 type member struct {
 	api.Integration
-	health     event.Health
-	vendorName string
+	health event.Health
 }
-
-// title returns the integration's display name.
-func (m *member) title() string { return m.Title() }
 
 // about returns the vendor and owner, unless the title already contains them.
 func (m *member) about() string {
-	all := slices.DeleteFunc([]string{m.vendorName, api.OwnerWords(m.Owner)}, func(word string) bool { return word == "" || strings.Contains(m.title(), word) })
+	all := slices.DeleteFunc([]string{vendorName(m.Vendor), api.OwnerWords(m.Owner)}, func(word string) bool { return word == "" || strings.Contains(m.Title(), word) })
 	return strings.Join(all, " · ")
 }
 
@@ -107,7 +104,7 @@ func (m *member) stuck() uint64 {
 // fleet is a snapshot of all integrations that a key may see, most urgent first.
 type fleet struct {
 	members  []member
-	vendors  []vendor // vendors in use, sorted by name
+	vendors  []string // vendors in use, sorted by name
 	failing  int
 	degraded int // working, but with recent errors
 	unused   int
@@ -117,17 +114,11 @@ type fleet struct {
 	allLate  uint64 // late deliveries of working and failing integrations
 }
 
-type vendor struct{ id, name string }
+func allVendors() []string { return byName(adapter.Vendors()) }
 
-func allVendors() []vendor { return byName(vendorNames()) }
-
-// byName sorts vendors, given their names by ID.
-func byName(names map[string]string) (all []vendor) {
-	for id, name := range names {
-		all = append(all, vendor{id, name})
-	}
-	slices.SortFunc(all, func(a, b vendor) int { return strings.Compare(a.name, b.name) })
-	return all
+// byName returns the IDs of vendors, sorted by name.
+func byName(ids []string) []string {
+	return slices.SortedFunc(slices.Values(ids), func(a, b string) int { return strings.Compare(vendorName(a), vendorName(b)) })
 }
 
 func findFleet(v *visit) (*fleet, error) {
@@ -140,19 +131,20 @@ func findFleet(v *visit) (*fleet, error) {
 		return nil, err
 	}
 	f := &fleet{members: make([]member, 0, len(integrations))}
-	names, used := vendorNames(), map[string]string{}
 	for _, in := range integrations {
 		at, ok := slices.BinarySearchFunc(healths, in.ID, func(h event.Health, id string) int { return strings.Compare(h.Integration, id) })
-		m := member{Integration: in, health: event.Health{State: event.Unknown}, vendorName: cmp.Or(names[in.Vendor], in.Vendor)}
+		m := member{Integration: in, health: event.Health{State: event.Unknown}}
 		if ok {
 			m.health = healths[at]
 		}
-		used[in.Vendor] = m.vendorName
+		if !slices.Contains(f.vendors, in.Vendor) {
+			f.vendors = append(f.vendors, in.Vendor)
+		}
 		f.add(&m)
 	}
-	f.vendors = byName(used)
+	f.vendors = byName(f.vendors)
 	slices.SortStableFunc(f.members, func(a, b member) int {
-		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(strings.ToLower(a.title()), strings.ToLower(b.title())))
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(strings.ToLower(a.Title()), strings.ToLower(b.Title())))
 	})
 	return f, nil
 }
@@ -182,13 +174,8 @@ func (f *fleet) add(m *member) {
 // everything is a page size large enough to list all objects.
 const everything = 1 << 30
 
-func vendorNames() map[string]string {
-	names := map[string]string{}
-	for _, d := range vendors.All() {
-		names[d.Vendor] = d.Name
-	}
-	return names
-}
+// vendorName returns a vendor's display name, or its ID if it is unknown.
+func vendorName(id string) string { return cmp.Or(vendors.Describe(id).Name, id) }
 
 // fleet returns the cached snapshot for the visitor. It is about a second old, or older if it is slow to compute.
 func (v *visit) fleet() (*fleet, error) { return v.admin.fleets.get(v, liveEvery, findFleet) }

@@ -25,8 +25,11 @@ func integrationURL(id string, below ...string) string {
 }
 
 func (a *Admin) routeIntegration(s *site) {
-	s.page(page{path: integrationPath, under: home, scope: access.IntegrationsRead, show: a.integration})
-	s.act(integrationPath+"/test", a.test)
+	s.page(page{path: integrationPath, under: home, scope: access.IntegrationsRead, show: about(pathIntegration, a.integration)})
+	s.act(integrationPath+"/test", func(v *visit) (templ.Component, error) {
+		attempt, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
+		return testResult(attempt), err
+	})
 	s.act(integrationPath+"/pause", func(v *visit) (templ.Component, error) {
 		return done("Paused. Deliveries stay pending until you resume the integration."), v.Pause(v.Context(), v.PathValue("id"), strings.TrimSpace(v.PostFormValue("reason")))
 	})
@@ -78,24 +81,19 @@ type integrationView struct {
 	now      time.Time
 }
 
-func (a *Admin) integration(v *visit) (screen, error) {
-	in, d, err := v.described()
-	if err != nil {
-		return screen{}, err
-	}
-	x := integrationView{member: member{Integration: in, vendorName: d.Name}, vendor: d, now: v.now(), tab: v.query("tab"), couple: v.couple}
-	if x.health, err = v.Health(v.Context(), in.ID); err != nil {
+func (a *Admin) integration(v *visit, x *integrationView) (_ screen, err error) {
+	if x.health, err = v.Health(v.Context(), x.ID); err != nil {
 		x.health = event.Health{State: event.Unknown, Reason: problem.Of(err).Detail}
 	}
-	s := screen{title: x.title(), charts: true, live: []part{{"health", healthPart(&x)}, {"actions", actionsPart(v, &x)}}}
+	s := screen{title: x.Title(), charts: true, live: []part{{"health", healthPart(x)}, {"actions", actionsPart(v, x)}}}
 	switch x.tab {
 	case eventsTab:
-		x.mappings, err = v.mappingsTo(&in)
+		x.mappings, err = v.mappingsTo(&x.Integration)
 	case settingsTab:
 	default:
 		s.live, err = x.activity(v, s.live)
 	}
-	s.body = integrationBody(v, &x)
+	s.body = integrationBody(v, x)
 	return s, err
 }
 
@@ -215,12 +213,6 @@ func (x *integrationView) limits(defaults event.Limits) []string {
 		all = append(all, count(l.MaxInFlight)+" concurrent requests")
 	}
 	return append(all, "Timeout: "+formatDuration(time.Duration(cmp.Or(l.Timeout, defaults.Timeout))))
-}
-
-// test sends the vendor the chosen sample, or its first one, and shows the response.
-func (a *Admin) test(v *visit) (templ.Component, error) {
-	attempt, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
-	return testResult(attempt), err
 }
 
 // shownDeliveries is the number of deliveries on an integration's page.

@@ -64,9 +64,9 @@ func integrationBody(v *visit, x *integrationView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var3 string
-		templ_7745c5c3_Var3, templ_7745c5c3_Err = templ.JoinStringErrs(x.vendorName)
+		templ_7745c5c3_Var3, templ_7745c5c3_Err = templ.JoinStringErrs(vendorName(x.Vendor))
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 20, Col: 69}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 20, Col: 77}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var3))
 		if templ_7745c5c3_Err != nil {
@@ -77,7 +77,7 @@ func integrationBody(v *visit, x *integrationView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var4 string
-		templ_7745c5c3_Var4, templ_7745c5c3_Err = templ.JoinStringErrs(x.title())
+		templ_7745c5c3_Var4, templ_7745c5c3_Err = templ.JoinStringErrs(x.Title())
 		if templ_7745c5c3_Err != nil {
 			return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 21, Col: 19}
 		}
@@ -178,7 +178,7 @@ func integrationBody(v *visit, x *integrationView) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = confirm("delete", "Delete "+x.title()+"?", x.deletion(v.members()), integrationURL(x.ID, "delete"), "#notices", "Delete", true).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = confirm("delete", "Delete "+x.Title()+"?", x.deletion(v.members()), integrationURL(x.ID, "delete"), "#notices", "Delete", true).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -382,9 +382,9 @@ func eventsPart(v *visit, x *integrationView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var15 string
-			templ_7745c5c3_Var15, templ_7745c5c3_Err = templ.JoinStringErrs(x.vendorName)
+			templ_7745c5c3_Var15, templ_7745c5c3_Err = templ.JoinStringErrs(vendorName(x.Vendor))
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 114, Col: 37}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 114, Col: 45}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var15))
 			if templ_7745c5c3_Err != nil {
@@ -607,7 +607,7 @@ func pauseDialog(x *integrationView) templ.Component {
 			}
 			return nil
 		})
-		templ_7745c5c3_Err = confirm("pause", "Pause "+x.title()+"?", "Nothing is sent until the integration is resumed. Deliveries stay pending, and fail if they exceed the integration's maximum wait.",
+		templ_7745c5c3_Err = confirm("pause", "Pause "+x.Title()+"?", "Nothing is sent until the integration is resumed. Deliveries stay pending, and fail if they exceed the integration's maximum wait.",
 			integrationURL(x.ID, "pause"), "#notices", "Pause", false).Render(templ.WithChildren(ctx, templ_7745c5c3_Var22), templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
@@ -1517,9 +1517,9 @@ func aboutPart(v *visit, x *integrationView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var61 string
-		templ_7745c5c3_Var61, templ_7745c5c3_Err = templ.JoinStringErrs(x.vendorName)
+		templ_7745c5c3_Var61, templ_7745c5c3_Err = templ.JoinStringErrs(vendorName(x.Vendor))
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 391, Col: 21}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `integration.templ`, Line: 391, Col: 29}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var61))
 		if templ_7745c5c3_Err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -32,12 +33,14 @@ func mappingURL(id, below string) string { return "/admin/mapping/" + url.PathEs
 func (a *Admin) routeMappings(s *site) {
 	s.page(page{path: mappingsPath, name: "Mappings", icon: "mapping", group: integrationsGroup, scope: access.MappingsRead, show: a.mappings})
 	s.page(page{path: newMapping, under: mappingsPath, scope: access.MappingsWrite, show: a.newMapping})
-	s.page(page{path: "/admin/mapping/{id}", under: mappingsPath, scope: access.MappingsRead, show: a.mapping})
+	s.page(page{path: "/admin/mapping/{id}", under: mappingsPath, scope: access.MappingsRead, show: about(pathMapping, (*visit).mappingScreen)})
 	s.part(mappingsPath+"/target", func(v *visit) (templ.Component, error) { return targetFields(event.Target{}, nil, true), nil })
 	s.part(mappingsPath+"/field", func(v *visit) (templ.Component, error) { return fieldFields("", "", true), nil })
 	s.act(mappingsPath+"/preview", a.compareMapping)
 	s.act(mappingsPath+"/save", a.saveMapping)
-	s.act("/admin/mapping/{id}/delete", a.deleteMapping)
+	s.act("/admin/mapping/{id}/delete", about(pathMapping, func(v *visit, m api.Mapping) (templ.Component, error) {
+		return mappingDeleted(m.Title), v.DeleteMapping(v.Context(), m.ID)
+	}))
 }
 
 // mappingList is the view model of the list of mappings.
@@ -48,8 +51,7 @@ type mappingList struct {
 	unfolded bool // the admin has asked to see them
 	mappings []api.Mapping
 	names    map[string]string // integration names by ID
-	page     int               // starts at 1
-	pages    int
+	pager
 }
 
 func (a *Admin) mappings(v *visit) (screen, error) {
@@ -70,9 +72,7 @@ func (a *Admin) mappings(v *visit) (screen, error) {
 		}
 		return !hasAll(strings.Join(texts, " "), words)
 	})
-	x.page, x.pages = v.pageOf(len(found), shownAtOnce)
-	from := (x.page - 1) * shownAtOnce
-	x.mappings = found[from:min(from+shownAtOnce, len(found))]
+	x.mappings, x.pager = shownOf(v, found)
 	return screen{title: "Mappings", body: mappingsBody(v, &x), live: []part{{"mappings", mappingsTable(&x)}}}, nil
 }
 
@@ -94,11 +94,7 @@ func targetName(t event.Target, names map[string]string) string {
 }
 
 func targetsText(targets []event.Target, names map[string]string) string {
-	all := make([]string, len(targets))
-	for i, t := range targets {
-		all[i] = targetName(t, names)
-	}
-	return strings.Join(all, ", ")
+	return strings.Join(lists.Map(targets, func(t event.Target) string { return targetName(t, names) }), ", ")
 }
 
 // mappingView is the view model of the mapping editor.
@@ -108,13 +104,7 @@ type mappingView struct {
 	told  []string          // the changes just saved; nil if the mapping was not just saved
 }
 
-func (a *Admin) mapping(v *visit) (screen, error) {
-	m, err := v.Mapping(v.Context(), v.PathValue("id"))
-	if err != nil {
-		return screen{}, err
-	}
-	return v.mappingScreen(m)
-}
+func pathMapping(v *visit) (api.Mapping, error) { return v.Mapping(v.Context(), v.PathValue("id")) }
 
 func (a *Admin) newMapping(v *visit) (screen, error) {
 	if token := v.query("form"); token != "" {
@@ -179,13 +169,6 @@ func needsPattern(m api.Mapping) error {
 	return nil
 }
 
-// wrongField returns a problem that is shown next to one form field.
-func wrongField(code, field, reason string) error {
-	p := problem.New(code, "%s", reason)
-	p.Errors = []problem.Field{{Field: field, Reason: reason}}
-	return p
-}
-
 // targetOf reads one target row.
 func targetOf(get func(string) string) (t event.Target, err error) {
 	if t.Integration = get("to"); get("kind") == "category" {
@@ -231,10 +214,7 @@ func (a *Admin) compareMapping(v *visit) (templ.Component, error) {
 // meantime, it shows the conflict instead.
 func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 	m, err := editedMapping(v)
-	if err == nil {
-		err = needsPattern(m)
-	}
-	if err != nil {
+	if err = cmp.Or(err, needsPattern(m)); err != nil {
 		return nil, err
 	}
 	var was api.Mapping
@@ -264,14 +244,6 @@ func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 	}
 	names := v.titles()
 	return mappingEditor(v, &mappingView{Mapping: stored, names: names, told: changesOf(&was, &stored, names)}), nil
-}
-
-func (a *Admin) deleteMapping(v *visit) (templ.Component, error) {
-	m, err := v.Mapping(v.Context(), v.PathValue("id"))
-	if err == nil {
-		err = v.DeleteMapping(v.Context(), m.ID)
-	}
-	return mappingDeleted(m.Title), err
 }
 
 // changesOf describes the differences between two mappings, one per line.

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -17,14 +18,13 @@ import (
 // titles returns the display names of integrations by ID. If two share a name, their IDs are appended.
 func (v *visit) titles() map[string]string {
 	names, times := map[string]string{}, map[string]int{}
-	members := v.members()
-	for i := range members {
-		times[strings.ToLower(members[i].title())]++
+	for _, m := range v.members() {
+		names[m.ID] = m.Title()
+		times[strings.ToLower(names[m.ID])]++
 	}
-	for i := range members {
-		m := &members[i]
-		if names[m.ID] = m.title(); times[strings.ToLower(m.title())] > 1 {
-			names[m.ID] += " (" + m.ID + ")"
+	for id, name := range names {
+		if times[strings.ToLower(name)] > 1 {
+			names[id] += " (" + id + ")"
 		}
 	}
 	return names
@@ -67,10 +67,8 @@ func suggestions(names map[string]string) []string {
 }
 
 // categories returns the categories to suggest in a field: the built-in ones, then the custom ones that are in use.
-func (v *visit) categories() (all []string) {
-	for _, c := range event.Categories() {
-		all = append(all, string(c))
-	}
+func (v *visit) categories() []string {
+	all := lists.Map(event.Categories(), func(c event.Category) string { return string(c) })
 	custom, members := map[string]string{}, v.members()
 	for i := range members {
 		if c := members[i].Category; c.Custom() {

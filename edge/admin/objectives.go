@@ -7,16 +7,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 const objectivesPath = "/admin/slo"
-
-func (a *Admin) routeObjectives(s *site) {
-	s.page(page{path: objectivesPath, name: "SLO", icon: "slo", group: operationsGroup, scope: access.DeliveriesRead, show: a.objectives})
-}
 
 // spans returns the selectable periods: the report's windows and the burn rate windows.
 func spans() []time.Duration {
@@ -92,10 +87,12 @@ func findObjectives(v *visit) (*objectives, error) {
 	switch p := problem.Of(err); {
 	case err == nil && o.report.Source == analytics.Live:
 		o.wrong, o.report.Rows = o.report.Why, nil
-		return o, o.findLive(v)
+		err = o.findLive(v)
+		return o, err
 	case p.Code == problem.AnalyticsMissing, p.Code == problem.AnalyticsFailed: // a dimension that only ClickHouse has
 		o.wrong = p.Detail
-		return o, o.findLive(v)
+		err = o.findLive(v)
+		return o, err
 	case p.Code == problem.FieldInvalid:
 		o.invalid = p.Detail
 		return o, nil

@@ -10,10 +10,6 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-func (a *Admin) routeOverview(s *site) {
-	s.page(page{path: home, name: "Overview", icon: "overview", group: integrationsGroup, scope: access.IntegrationsRead, show: a.overview})
-}
-
 // shownAtOnce is the number of integrations or mappings per page.
 const shownAtOnce = 50
 
@@ -24,10 +20,8 @@ type overview struct {
 	state   string // a group, an event.State, "failing", or ""
 	vendor  string
 	counts  map[string]int // search matches by state; the key "" has the total
-	found   int            // matches in the selected state
 	members []*member      // the rows of this page
-	page    int            // starts at 1
-	pages   int
+	pager
 }
 
 // failingState is the filter for all integrations that are not working, whatever their state.
@@ -71,15 +65,12 @@ func (o *overview) find(v *visit) {
 			found = append(found, m)
 		}
 	}
-	o.found = len(found)
-	o.page, o.pages = v.pageOf(len(found), shownAtOnce)
-	from := (o.page - 1) * shownAtOnce
-	o.members = found[from:min(from+shownAtOnce, len(found))]
+	o.members, o.pager = shownOf(v, found)
 }
 
 // selects reports whether an integration matches the search and the vendor filter.
 func (o *overview) selects(m *member, words []string) bool {
-	return (o.vendor == "" || m.Vendor == o.vendor) && (len(words) == 0 || hasAll(m.ID+" "+m.Name+" "+m.vendorName+" "+string(m.Category)+" "+ownerText(m.Owner)+" "+m.title(), words))
+	return (o.vendor == "" || m.Vendor == o.vendor) && (len(words) == 0 || hasAll(m.ID+" "+m.Name+" "+vendorName(m.Vendor)+" "+string(m.Category)+" "+ownerText(m.Owner)+" "+m.Title(), words))
 }
 
 // url returns the overview's URL for a state and page.

@@ -11,23 +11,15 @@ const portalPath = "/admin/portal"
 
 // routePortal adds the actions that open a supplier's portal and sign the supplier out.
 func (a *Admin) routePortal(s *site) {
-	s.act(portalPath+"/open", func(v *visit) (templ.Component, error) {
-		owner, err := portalOwner(v)
-		if err != nil {
-			return nil, err
-		}
+	s.act(portalPath+"/open", about(portalOwner, func(v *visit, owner map[string]string) (templ.Component, error) {
 		link, err := v.PortalLink(v.Context(), owner, originOf(v.Request))
 		return portalLink(api.OwnerWords(owner), link), err
-	})
-	s.act(portalPath+"/end", endSessions)
+	}))
+	s.act(portalPath+"/end", about(portalOwner, endSessions))
 }
 
 // endSessions signs an owner out of the portal. It revokes the calendar link only if the form asks for that.
-func endSessions(v *visit) (templ.Component, error) {
-	owner, err := portalOwner(v)
-	if err != nil {
-		return nil, err
-	}
+func endSessions(v *visit, owner map[string]string) (templ.Component, error) {
 	keepCalendar := v.PostFormValue("calendar") == ""
 	n, err := v.EndPortalSessions(v.Context(), owner, keepCalendar)
 	if err != nil {

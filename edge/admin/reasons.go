@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -44,15 +45,9 @@ func testTitle(a event.Attempt) string {
 	if notSent(a) != "" {
 		return "The sample was not sent"
 	}
-	switch a.Verdict {
-	case "delivered":
-		return "The vendor accepted the sample"
-	case "pause":
-		return "The vendor denied access"
-	case "dead":
-		return "The vendor rejected the sample"
-	}
-	return "The sample could not be delivered right now"
+	return cmp.Or(map[string]string{
+		"delivered": "The vendor accepted the sample", "pause": "The vendor denied access", "dead": "The vendor rejected the sample",
+	}[a.Verdict], "The sample could not be delivered right now")
 }
 
 // testWords explains a vendor's response to a sample, and what to do about it.

@@ -18,18 +18,13 @@ func (a *Admin) readRemarks(v *visit) (templ.Component, error) {
 	if err != nil {
 		return nil, formProblem(err)
 	}
-	if _, err := v.ReadRemarks(v.Context(), v.PathValue("id"), api.RemarksRead{UpTo: upTo, Row: v.PathValue("row")}); err != nil {
-		return nil, plainProblem(err)
-	}
-	return done("Marked as read."), nil
+	_, err = v.ReadRemarks(v.Context(), v.PathValue("id"), api.RemarksRead{UpTo: upTo, Row: v.PathValue("row")})
+	return done("Marked as read."), plainProblem(err)
 }
 
 func (a *Admin) withdrawDecline(v *visit) (templ.Component, error) {
 	row, err := v.WithdrawDecline(v.Context(), v.PathValue("id"), v.PathValue("row"))
-	if err != nil {
-		return nil, plainProblem(err)
-	}
-	return done("Noted: " + personName(row.Name, row.ID, row.Kind) + " can make it after all, and has yet to confirm the details."), nil
+	return done("Noted: " + personName(row.Name, row.ID, row.Kind) + " can make it after all, and has yet to confirm the details."), plainProblem(err)
 }
 
 // splitRemarks separates the unread remarks from the others. Both keep their order.

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/export"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -69,22 +70,12 @@ type plan struct {
 
 // planReplay shows the plan for replaying the selected dead letters, or all that match the filter.
 func (a *Admin) planReplay(v *visit) (templ.Component, error) {
-	counts := map[string]int{}
 	var p plan
-	var err error
+	counts, fill := map[string]int{}, p.countChosen
 	if v.PostForm.Has("all") {
-		var f api.DeadFilter
-		if f, err = v.deadFilterOf(v.PostForm); err != nil {
-			return nil, err
-		}
-		f.Since = absolute(f.Since, v.now())
-		f.Until = absolute(cmp.Or(f.Until, "0s"), v.now()) // otherwise deliveries that fail again would be replayed forever
-		p.fields = deadFields(&f)
-		err = p.countAll(v, f, counts)
-	} else {
-		err = p.countChosen(v, counts)
+		fill = p.countAll
 	}
-	if err != nil {
+	if err := fill(v, counts); err != nil {
 		return nil, err
 	}
 	for _, id := range slices.Sorted(maps.Keys(counts)) {
@@ -93,15 +84,14 @@ func (a *Admin) planReplay(v *visit) (templ.Component, error) {
 	return planCard(&p), nil
 }
 
-// absolute converts a relative time such as "1h" to a timestamp, so that every step uses the same range.
-func absolute(text string, now time.Time) string {
-	if ago, err := event.ParseSpan(text); err == nil {
-		return now.Add(-ago).UTC().Format(time.RFC3339Nano)
+func (p *plan) countAll(v *visit, counts map[string]int) error {
+	f, err := v.deadFilterOf(v.PostForm)
+	if err != nil {
+		return err
 	}
-	return text
-}
-
-func (p *plan) countAll(v *visit, f api.DeadFilter, counts map[string]int) error {
+	// Every step uses the same range. Without an end, deliveries that fail again would be replayed forever.
+	f.Since, f.Until = export.Pin(f.Since, v.now()), cmp.Or(export.Pin(f.Until, v.now()), v.now().UTC().Format(time.RFC3339Nano))
+	p.fields = deadFields(&f)
 	for after := uint64(0); ; {
 		found, err := v.ReplayMany(v.Context(), f, after, planPage, true)
 		if err != nil {

@@ -13,10 +13,8 @@ const reviewAllPath = weddingsPath + "/review"
 // routeReview adds the actions that mark weddings as reviewed after a restore.
 func (a *Admin) routeReview(s *site) {
 	s.act(weddingPath+"{id}/review", func(v *visit) (templ.Component, error) {
-		if _, err := v.ReviewWedding(v.Context(), v.PathValue("id")); err != nil {
-			return nil, plainProblem(err)
-		}
-		return done("Marked as reviewed. Reminders are no longer paused."), nil
+		_, err := v.ReviewWedding(v.Context(), v.PathValue("id"))
+		return done("Marked as reviewed. Reminders are no longer paused."), plainProblem(err)
 	})
 	s.part(reviewAllPath, func(v *visit) (templ.Component, error) {
 		all, err := v.Unreviewed(v.Context())
@@ -24,10 +22,7 @@ func (a *Admin) routeReview(s *site) {
 	})
 	s.act(reviewAllPath, func(v *visit) (templ.Component, error) {
 		r, err := v.ReviewWeddings(v.Context())
-		if err != nil {
-			return nil, err
-		}
-		return asNotice{done(count(r.Weddings) + plural(r.Weddings, " wedding", " weddings") + " marked as reviewed. Reminders are no longer paused.")}, nil
+		return asNotice{done(countOf(r.Weddings, "wedding", "weddings") + " marked as reviewed. Reminders are no longer paused.")}, err
 	})
 }
 

@@ -13,19 +13,13 @@ import (
 )
 
 func (a *Admin) routeSettings(s *site) {
-	s.act(integrationPath+"/check", a.checkSettings)
-	s.act(integrationPath+"/settings", a.saveSettings)
+	s.act(integrationPath+"/check", about(pathIntegration, a.checkSettings))
+	s.act(integrationPath+"/settings", about(pathIntegration, a.saveSettings))
 	s.act(integrationPath+"/secrets/{name}/rotate", a.rotateSecret)
 	s.act(integrationPath+"/secrets/retire", func(v *visit) (templ.Component, error) {
 		return done("Old secrets retired. They are no longer used to sign or verify."), v.RetireSecrets(v.Context(), v.PathValue("id"))
 	})
 }
-
-// Prefixes of form field names. They match the field names in validation problems.
-const (
-	settingField = api.SettingField
-	secretField  = api.SecretField
-)
 
 // describe returns a vendor's description, which lists its settings and secrets.
 func describe(vendor string) (adapter.Description, error) {
@@ -36,31 +30,27 @@ func describe(vendor string) (adapter.Description, error) {
 	return a.Describe(), nil
 }
 
-// described returns the integration that the URL names, and its vendor's description.
-func (v *visit) described() (in api.Integration, d adapter.Description, err error) {
-	if in, err = v.Integration(v.Context(), v.PathValue("id")); err == nil {
-		d, err = describe(in.Vendor)
-	}
-	return in, d, err
-}
-
-// checkSettings validates the form and shows each error next to its field.
-func (a *Admin) checkSettings(v *visit) (templ.Component, error) {
-	in, d, err := v.described()
+// pathIntegration returns the integration in the path, with its vendor's description.
+func pathIntegration(v *visit) (*integrationView, error) {
+	in, err := v.Integration(v.Context(), v.PathValue("id"))
 	if err != nil {
 		return nil, err
 	}
-	wrong, err := v.Check(v.Context(), api.Checked{ID: in.ID, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
+	d, err := describe(in.Vendor)
+	return &integrationView{member: member{Integration: in}, vendor: d, now: v.now(), tab: v.query("tab"), couple: v.couple}, err
+}
+
+// checkSettings validates the form and shows each error next to its field.
+func (a *Admin) checkSettings(v *visit, x *integrationView) (templ.Component, error) {
+	d := x.vendor
+	wrong, err := v.Check(v.Context(), api.Checked{ID: x.ID, Settings: api.SettingsOf(v.PostForm, d.Settings), Secrets: api.SecretsOf(v.PostForm, d.Secrets)})
 	return fieldErrors(d, wrong), err
 }
 
 // saveSettings stores the form. If another admin changed the integration in the meantime, it shows the conflict
 // instead.
-func (a *Admin) saveSettings(v *visit) (templ.Component, error) {
-	in, d, err := v.described()
-	if err != nil {
-		return nil, err
-	}
+func (a *Admin) saveSettings(v *visit, x *integrationView) (_ templ.Component, err error) {
+	in, d := x.Integration, x.vendor
 	in.Problems = nil
 	in.Name = strings.TrimSpace(v.PostFormValue("name"))
 	in.Settings = api.SettingsOf(v.PostForm, d.Settings)
@@ -112,7 +102,7 @@ func (a *Admin) rotateSecret(v *visit) (templ.Component, error) {
 // wrongText formats a validation error with the field's label.
 func wrongText(d adapter.Description, wrong problem.Field) string {
 	name := wrong.Field
-	for kind, fields := range map[string][]adapter.Field{settingField: d.Settings, secretField: d.Secrets} {
+	for kind, fields := range map[string][]adapter.Field{api.SettingField: d.Settings, api.SecretField: d.Secrets} {
 		for _, f := range fields {
 			if kind+f.Name == wrong.Field {
 				name = f.Label

@@ -82,10 +82,9 @@ func (v *visit) readSetup() (*setupView, error) {
 		}
 		a.failed = slices.Contains(setup.FailedTests, a.ID)
 		a.form, _ = describe(kind.vendor) // these vendors are built in
-		order := strings.Fields(kind.fields)
-		others := func(f adapter.Field) bool { return !slices.Contains(order, f.Name) }
+		a.order = strings.Fields(kind.fields)
+		others := func(f adapter.Field) bool { return !slices.Contains(a.order, f.Name) }
 		a.form.Settings, a.form.Secrets = slices.DeleteFunc(slices.Clone(a.form.Settings), others), slices.DeleteFunc(slices.Clone(a.form.Secrets), others)
-		a.order = order
 		x.accounts = append(x.accounts, a)
 	}
 	return x, err
@@ -147,9 +146,7 @@ func (v *visit) storeAccount(x *setupView, a *account, changed map[string]any, b
 	}
 	wrong, err := v.Check(v.Context(), checked)
 	if len(wrong) > 0 && changed != nil {
-		p := problem.New(problem.FieldInvalid, "some details of the account are missing or invalid")
-		p.Errors = wrong
-		return p
+		return wrongFields(problem.FieldInvalid, "some details of the account are missing or invalid", wrong)
 	}
 	store := v.Put
 	if a.ID == "" {
@@ -173,7 +170,7 @@ func (*Admin) saveAccount(v *visit) (templ.Component, error) {
 	}
 	a, changed := x.accounts[at], map[string]any{}
 	for _, f := range a.form.Settings {
-		changed[f.Name] = strings.TrimSpace(v.PostFormValue(settingField + f.Name))
+		changed[f.Name] = strings.TrimSpace(v.PostFormValue(api.SettingField + f.Name))
 	}
 	if err := v.storeAccount(x, a, changed, a.Revision == 0); err != nil {
 		return nil, err
@@ -184,7 +181,7 @@ func (*Admin) saveAccount(v *visit) (templ.Component, error) {
 	} else if !a.listed {
 		change["accounts"] = append(slices.Clone(x.Accounts), a.ID)
 	}
-	if to := v.PostFormValue(settingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
+	if to := v.PostFormValue(api.SettingField + "to"); at == 0 && x.PlannerEmail == "" && !strings.Contains(to, ",") {
 		change["plannerEmail"] = to
 	}
 	if err := v.ChangeSettings(v.Context(), change); err != nil {

@@ -755,17 +755,17 @@ func accountForm(x *setupView, a *account) templ.Component {
 			for _, name := range a.order {
 				for _, f := range a.form.Settings {
 					if f.Name == name && name == "tls" {
-						templ_7745c5c3_Err = choiceField(settingField+name, "Encryption", values[name], []pair{{"STARTTLS (usual for port 587)", ""}, {"TLS (usual for port 465)", "implicit"}, {"None (only for test servers)", "none"}}).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = choiceField(api.SettingField+name, "Encryption", values[name], []pair{{"STARTTLS (usual for port 587)", ""}, {"TLS (usual for port 465)", "implicit"}, {"None (only for test servers)", "none"}}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
 					} else if f.Name == name && name == "to" {
-						templ_7745c5c3_Err = textField(settingField+name, "Send the test to", values[name], templ.Attributes{"data-form": a.label, "required": true, "data-help": "Your own address or number."}).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = textField(api.SettingField+name, "Send the test to", values[name], templ.Attributes{"data-form": a.label, "required": true, "data-help": "Your own address or number."}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
 					} else if f.Name == name {
-						templ_7745c5c3_Err = textField(settingField+name, f.Label, values[name], templ.Attributes{"data-form": a.label, "placeholder": hintOf(f), "spellcheck": "false"}).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = textField(api.SettingField+name, f.Label, values[name], templ.Attributes{"data-form": a.label, "placeholder": hintOf(f), "spellcheck": "false"}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -773,7 +773,7 @@ func accountForm(x *setupView, a *account) templ.Component {
 				}
 				for _, f := range a.form.Secrets {
 					if f.Name == name {
-						templ_7745c5c3_Err = textField(secretField+name, f.Label, "", templ.Attributes{"type": "password", "autocomplete": "new-password", "placeholder": map[bool]string{true: "Stored"}[slices.Contains(a.Secrets, name)]}).Render(ctx, templ_7745c5c3_Buffer)
+						templ_7745c5c3_Err = textField(api.SecretField+name, f.Label, "", templ.Attributes{"type": "password", "autocomplete": "new-password", "placeholder": map[bool]string{true: "Stored"}[slices.Contains(a.Secrets, name)]}).Render(ctx, templ_7745c5c3_Buffer)
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}

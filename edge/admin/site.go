@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"crypto/rand"
 	"errors"
 	"io"
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -143,6 +145,17 @@ func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
 	})
 }
 
+// about returns a handler that first finds its subject in the request.
+func about[T, R any](find func(*visit) (T, error), do func(*visit, T) (R, error)) func(*visit) (R, error) {
+	return func(v *visit) (none R, err error) {
+		subject, err := find(v)
+		if err != nil {
+			return none, err
+		}
+		return do(v, subject)
+	}
+}
+
 // forPlanners refuses a visitor who is not a planner before it calls do.
 func forPlanners(do func(*visit) (templ.Component, error)) func(*visit) (templ.Component, error) {
 	return func(v *visit) (templ.Component, error) {
@@ -267,4 +280,36 @@ func (a *Admin) notFound(w http.ResponseWriter, v *visit) {
 func isAdminURL(to string) bool {
 	u, err := url.Parse(to)
 	return err == nil && !strings.Contains(to, `\`) && u.Scheme == "" && u.Host == "" && strings.HasPrefix(u.Path, "/admin/") && u.Path != "/admin/"
+}
+
+// newForm returns an idempotency token for a form that creates an object. The token is part of the page's URL, so
+// going back or clicking twice leads to the existing object instead of creating another.
+func newForm() string { return rand.Text() }
+
+// wrongField returns a problem that is shown next to one form field.
+func wrongField(code, field, reason string) error {
+	return wrongFields(code, reason, []problem.Field{{Field: field, Reason: reason}})
+}
+
+// wrongFields is like wrongField, for several fields.
+func wrongFields(code, detail string, wrong []problem.Field) error {
+	p := problem.New(code, "%s", detail)
+	p.Errors = wrong
+	return p
+}
+
+// pageOf returns the requested page of a list, starting at 1, and the number of pages.
+func (v *visit) pageOf(items, size int) (page, pages int) {
+	pages = max(1, (items+size-1)/size)
+	page, _ = strconv.Atoi(v.query("page"))
+	return min(max(page, 1), pages), pages
+}
+
+// pager is the place of a page in a list of the items found. Pages start at 1.
+type pager struct{ page, pages, found int }
+
+// shownOf returns the items on the requested page of a list.
+func shownOf[T any](v *visit, all []T) ([]T, pager) {
+	page, pages := v.pageOf(len(all), shownAtOnce)
+	return all[(page-1)*shownAtOnce : min(page*shownAtOnce, len(all))], pager{page, pages, len(all)}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -71,11 +72,10 @@ func worst(burn []analytics.Burn) (worst analytics.Burn) {
 }
 
 // worstOfEach returns the worst burn of each objective.
-func worstOfEach(burn []analytics.Burn) (all []analytics.Burn) {
-	for _, o := range []analytics.Objective{analytics.ForSuccess, analytics.ForLatency} {
-		all = append(all, worst(slices.DeleteFunc(slices.Clone(burn), func(b analytics.Burn) bool { return b.Objective != o })))
-	}
-	return all
+func worstOfEach(burn []analytics.Burn) []analytics.Burn {
+	return lists.Map([]analytics.Objective{analytics.ForSuccess, analytics.ForLatency}, func(o analytics.Objective) analytics.Burn {
+		return worst(slices.DeleteFunc(slices.Clone(burn), func(b analytics.Burn) bool { return b.Objective != o }))
+	})
 }
 
 // budgetText formats the remaining error budget, or the factor by which it is overspent.

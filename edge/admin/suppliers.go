@@ -27,11 +27,6 @@ func supplierURL(owner wedding.Owner) string {
 	return address(supplierPath, map[string]string{"owner": owner.String()})
 }
 
-func (a *Admin) routeSuppliers(s *site) {
-	s.page(page{path: suppliersPath, name: "Suppliers", icon: "people", scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.suppliers})
-	s.page(page{path: supplierPath, under: suppliersPath, scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.supplier})
-}
-
 // supplier is an owner who works on a wedding, or has a contact or an integration.
 type supplier struct {
 	api.Supplier
@@ -61,7 +56,7 @@ func (s *supplier) about() string {
 func (s *supplier) searchText() string {
 	all := []string{s.title(), s.about(), s.Owner.String(), s.Phone}
 	for _, m := range s.own {
-		all = append(all, m.title(), api.SettingTexts(m.Settings)["to"])
+		all = append(all, m.Title(), api.SettingTexts(m.Settings)["to"])
 	}
 	return strings.Join(all, " ")
 }
@@ -163,10 +158,9 @@ func (s *supplier) rulesIn(m *api.Mapping) []string {
 
 // supplierList is the view model of the Suppliers page.
 type supplierList struct {
-	search      string
-	found       int
-	suppliers   []*supplier
-	page, pages int
+	search    string
+	suppliers []*supplier
+	pager
 }
 
 func (x *supplierList) url(page int) string {
@@ -186,9 +180,7 @@ func (a *Admin) suppliers(v *visit) (screen, error) {
 		}
 	}
 	slices.SortFunc(x.suppliers, func(a, b *supplier) int { return strings.Compare(order[a], order[b]) })
-	x.found = len(x.suppliers)
-	x.page, x.pages = v.pageOf(x.found, shownAtOnce)
-	x.suppliers = x.suppliers[(x.page-1)*shownAtOnce : min(x.page*shownAtOnce, x.found)]
+	x.suppliers, x.pager = shownOf(v, x.suppliers)
 	for _, s := range x.suppliers {
 		if err := s.findContacts(v); err != nil {
 			return screen{}, err

@@ -16,48 +16,22 @@ import (
 func (a *Admin) routeTeam(s *site) {
 	const row = weddingPath + "{id}/people/{row}"
 	for _, path := range []string{weddingPath + "{id}/add", row + "/replace"} {
-		s.part(path, a.supplierForm)
-		s.act(path, a.addSupplier)
+		s.part(path, about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
+			known, err := v.Directory(v.Context())
+			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds()), err
+		}))
+		s.act(path, about(pathWedding, a.addSupplier))
 	}
-	s.part(row+"/remove", func(v *visit) (templ.Component, error) {
-		x, r, err := v.findPerson()
-		if err != nil {
-			return nil, err
-		}
-		return removeDialog(x, x.person(r), r), nil
-	})
-	s.act(row+"/remove", func(v *visit) (templ.Component, error) {
-		x, r, err := v.findPerson()
-		if err != nil {
-			return nil, err
-		}
-		return asNotice{done(x.person(r).name + " no longer works on this wedding.")}, v.DeleteParticipant(v.Context(), x.ID, r.ID)
-	})
+	s.part(row+"/remove", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) {
+		return removeDialog(x, x.person(x.row), x.row), nil
+	}))
+	s.act(row+"/remove", about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
+		return asNotice{done(x.person(x.row).name + " no longer works on this wedding.")}, v.DeleteParticipant(v.Context(), x.ID, x.row.ID)
+	}))
 }
 
-// findReplaced returns the wedding in the path, and the supplier to replace. Her row is empty if the path names none.
-func (v *visit) findReplaced() (*weddingView, *wedding.Row, error) {
-	if v.PathValue("row") != "" {
-		return v.findPerson()
-	}
-	x, err := v.findWedding()
-	return x, &wedding.Row{}, err
-}
-
-func (*Admin) supplierForm(v *visit) (templ.Component, error) {
-	_, old, err := v.findReplaced()
-	if err != nil {
-		return nil, err
-	}
-	known, err := v.Directory(v.Context())
-	return supplierDialog(v.URL.Path, old, known, v.AddressKinds()), err
-}
-
-func (*Admin) addSupplier(v *visit) (templ.Component, error) {
-	x, old, err := v.findReplaced()
-	if err != nil {
-		return nil, err
-	}
+// addSupplier adds a supplier, in place of the one in the path if there is one.
+func (*Admin) addSupplier(v *visit, x *weddingView) (templ.Component, error) {
 	text := func(name string) string { return strings.TrimSpace(v.PostFormValue(name)) }
 	p := api.Participant{Name: text("name"), Role: text("role"), Email: text("email"), Mobile: text("mobile"), Phone: text("mobile")}
 	if p.Name == "" {
@@ -69,11 +43,11 @@ func (*Admin) addSupplier(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	if p = v.Recognize(p, known); slices.ContainsFunc(present, func(other api.Participant) bool {
-		return other.SamePerson(&p) && (other.ID == old.ID || strings.EqualFold(other.Role, p.Role))
+		return other.SamePerson(&p) && (other.ID == x.row.ID || strings.EqualFold(other.Role, p.Role))
 	}) {
 		return nil, wrongField(problem.FieldInvalid, "name", p.Name+" already works on this wedding")
 	}
-	p.ID = cmp.Or(old.ID, p.FreeID(present)) // the items name her predecessor's ID
+	p.ID = cmp.Or(x.row.ID, p.FreeID(present)) // the items name her predecessor's ID
 	if err := v.IntroduceParticipant(v.Context(), x.ID, p); err != nil {
 		return nil, supplierProblem(err)
 	}

@@ -39,6 +39,7 @@ func weddingOfChannel(channel string) string {
 type weddingView struct {
 	*wedding.View
 	rows      []wedding.Row
+	row       *wedding.Row  // the row in the path; empty if it names none
 	former    []wedding.Row // see formerRows
 	history   []api.ChangedFact
 	ready     *wedding.Readiness
@@ -47,11 +48,7 @@ type weddingView struct {
 	technical bool              // IDs may be shown
 }
 
-func (a *Admin) wedding(v *visit) (screen, error) {
-	x, err := v.findWedding()
-	if err != nil {
-		return screen{}, err
-	}
+func (a *Admin) wedding(v *visit, x *weddingView) (_ screen, err error) {
 	if x.history, err = v.WeddingHistory(v.Context(), x.ID); err != nil {
 		return screen{}, plainProblem(err)
 	}
@@ -91,8 +88,19 @@ func (x *weddingView) nameSystems(v *visit) {
 	}
 }
 
-// findWedding reads the facts and the rows of the wedding in the path.
-func (v *visit) findWedding() (*weddingView, error) { return v.readWedding(v.PathValue("id")) }
+// pathWedding reads the wedding in the path, and finds the person in the path if there is one.
+func pathWedding(v *visit) (*weddingView, error) {
+	x, err := v.readWedding(v.PathValue("id"))
+	if err != nil || v.PathValue("row") == "" {
+		return x, err
+	}
+	at := slices.IndexFunc(x.rows, func(r wedding.Row) bool { return r.ID == v.PathValue("row") && r.Kind != wedding.KindSystem })
+	if at < 0 {
+		return nil, plainProblem(problem.New(problem.ParticipantUnknown, "there is no such row"))
+	}
+	x.row = &x.rows[at]
+	return x, nil
+}
 
 func (v *visit) readWedding(id string) (*weddingView, error) {
 	if err := v.requirePlanner(); err != nil {
@@ -107,7 +115,7 @@ func (v *visit) readWedding(id string) (*weddingView, error) {
 		return nil, plainProblem(err)
 	}
 	w.Problems = slices.DeleteFunc(w.Problems, func(p wedding.Problem) bool { return p.Fact == wedding.RestoreSource }) // see reviewNotice
-	x := &weddingView{View: w, rows: recipients.Items, technical: !v.plannerOnly()}
+	x := &weddingView{View: w, rows: recipients.Items, row: &wedding.Row{}, technical: !v.plannerOnly()}
 	if w.TimeZone != "" {
 		x.zone, _ = time.LoadLocation(w.TimeZone) // nil for an unknown zone
 	}

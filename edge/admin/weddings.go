@@ -21,8 +21,9 @@ const (
 
 func (a *Admin) routeWeddings(s *site) {
 	s.page(page{path: weddingsPath, name: "Weddings", icon: "calendar", scope: access.WeddingsRead, planners: true, show: a.weddings})
-	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, planners: true, show: a.wedding})
+	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, planners: true, show: about(pathWedding, a.wedding)})
 	a.routeAnswers(s)
+	a.routeConflicts(s)
 	a.routeReview(s)
 	a.routeChanges(s)
 	a.routeEntries(s)
@@ -89,9 +90,6 @@ func (a *Admin) weddings(v *visit) (screen, error) {
 	} else {
 		err = x.find(v, sought)
 	}
-	if err == nil && x.week() {
-		err = x.findUnread(v)
-	}
 	if err == nil && len(x.days) == 0 {
 		err = x.explainEmpty(v)
 	}
@@ -130,14 +128,7 @@ func (x *weddingList) findWeek(v *visit) error {
 	if page < pages {
 		x.next = url(page + 1)
 	}
-	return nil
-}
-
-// pageOf returns the requested page of a list, starting at 1, and the number of pages.
-func (v *visit) pageOf(items, size int) (page, pages int) {
-	pages = max(1, (items+size-1)/size)
-	page, _ = strconv.Atoi(v.query("page"))
-	return min(max(page, 1), pages), pages
+	return x.findUnread(v)
 }
 
 // find fills the list for a search or another range. It checks only the weddings on the page.
@@ -188,15 +179,11 @@ func (d *weddingDay) heading() string {
 	case d.partial:
 		return date.Format("Monday")
 	}
-	text := date.Format("Monday") + ": " + count(d.Weddings) + plural(d.Weddings, " wedding", " weddings")
+	text := date.Format("Monday") + ": " + countOf(d.Weddings, "wedding", "weddings")
 	if d.People > 0 {
-		text += ", " + confirmedWords(d.Confirmed, d.People)
+		text += ", " + count(d.Confirmed) + " of " + countOf(d.People, "person", "people") + " confirmed"
 	}
 	return text
-}
-
-func confirmedWords(confirmed, people int) string {
-	return count(confirmed) + " of " + count(people) + plural(people, " person", " people") + " confirmed"
 }
 
 // dateWords returns the day's date, and says if it is today or tomorrow where its first wedding takes place.

@@ -127,23 +127,19 @@ func rowWords(r *wedding.Row) string {
 
 // findingWords says why a person, a system or a fact needs attention.
 func findingWords(f *wedding.Finding) string {
+	words := map[string]string{
+		wedding.FindingConflict:     "The details do not agree.",
+		wedding.FindingUnreviewed:   "Recent changes and answers may be missing. Reminders are paused.",
+		wedding.FindingUnreadable:   "A new value could not be read.",
+		wedding.FindingMoved:        "Somebody may still expect the wedding on this day.",
+		wedding.FindingUnlikelyDate: "The date looks like a mistake.",
+		wedding.FindingLimit:        limitWords(f.Subject),
+		wedding.FindingNobody:       "Nobody has been added, so no supplier hears of changes.",
+		wedding.FindingMixed:        mixedWords,
+	}[f.Kind]
 	switch {
-	case f.Kind == wedding.FindingConflict:
-		return "The details do not agree."
-	case f.Kind == wedding.FindingUnreviewed:
-		return "Recent changes and answers may be missing. Reminders are paused."
-	case f.Kind == wedding.FindingUnreadable:
-		return "A new value could not be read."
-	case f.Kind == wedding.FindingMoved:
-		return "Somebody may still expect the wedding on this day."
-	case f.Kind == wedding.FindingUnlikelyDate:
-		return "The date looks like a mistake."
-	case f.Kind == wedding.FindingLimit:
-		return limitWords(f.Subject)
-	case f.Kind == wedding.FindingNobody:
-		return "Nobody has been added, so no supplier hears of changes."
-	case f.Kind == wedding.FindingMixed:
-		return mixedWords
+	case words != "":
+		return words
 	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied,
 		f.Kind == wedding.FindingSchedule: // already in plain words
 		return f.Detail
@@ -203,7 +199,7 @@ func telURL(phone string) string {
 	return "tel:" + digits
 }
 
-// plainProblem rewords the problems that a planner can run into.
+// plainProblem rewords the problems that a planner can run into. It returns other errors, and nil, unchanged.
 func plainProblem(err error) error {
 	p := problem.Of(err)
 	detail := map[string]string{
