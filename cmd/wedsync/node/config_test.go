@@ -31,6 +31,7 @@ func TestExampleDocumentsEveryKeyAtItsDefault(t *testing.T) {
 	defaults.WS.Origins, defaults.WS.TokenKeys, defaults.Delivery.AllowPrivate, defaults.WS.Visitors = []string{}, []event.Secret{}, []string{}, []string{}
 	defaults.Cluster.Join, defaults.WS.PublicKeys, defaults.WS.TrustedProxies = []string{}, []string{}, []string{}
 	defaults.Portal.Frames, defaults.Portal.Accounts = []string{}, []string{}
+	defaults.WS.ChannelTemplates = []string{}
 	if !reflect.DeepEqual(example, defaults) {
 		t.Errorf("the example is\n%+v\nthe defaults are\n%+v", example, defaults)
 	}
@@ -171,7 +172,7 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"unknown section": {
 			file: "kubernetes:\n  replicas: 3\n",
-			want: "FILE:1: unknown key kubernetes; valid keys are alerts, api, clickhouse, cluster, contacts, data, delivery, http, log, logging, node, owners, planner, portal, preflight, reminders, secrets, shutdown, tracing, weddings, ws",
+			want: "FILE:1: unknown key kubernetes; valid keys are alerts, api, clickhouse, cluster, contacts, data, delivery, http, log, logging, node, outbox, owners, planner, portal, preflight, reminders, secrets, shutdown, tracing, weddings, ws",
 		},
 		"unknown key without a value": {
 			file: "dada:\n",
