@@ -96,6 +96,9 @@ func (c *Caller) Owns(owner map[string]string) bool {
 	if c.SomeChannels() {
 		return len(owner) == 0
 	}
+	if chooser := event.AgencyOf(c.owner); chooser != "" && c.owner[event.AgencyVar] == "" && event.AgencyOf(owner) != chooser {
+		return false // so could an agency's own supplier or couple, whose keys the agency creates
+	}
 	for name, v := range c.owner {
 		if got, ok := owner[name]; !ok || got != v {
 			return false
