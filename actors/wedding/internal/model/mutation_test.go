@@ -61,7 +61,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "a removed supplier is not told", file: "removal.go", symptom: "not told of the removal",
-		old: "|| !w.keeps(&p) ||", bug: "|| true ||",
+		old: "tells := w.keeps(&p) &&", bug: "tells := false &&",
 	},
 	{
 		name: "an empty wedding passes", file: "preflight.go", symptom: "without participants",
