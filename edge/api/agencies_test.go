@@ -193,7 +193,7 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		{keys["alpha"], "PATCH", "/api/settings", `{"messagesPerDay":9999}`, "ask an admin"},
 		{keys["alpha"], "PATCH", "/api/settings", `{"accounts":["beta-crm"]}`, "create it first"},
 		{keys["alpha"], "PATCH", "/api/settings", `{"name":" "}`, "is required"},
-		{keys["alpha"], "PATCH", "/api/settings", `{"factOwners":{"strat":"api"}}`, "is not a fact"},
+		{keys["alpha"], "PATCH", "/api/settings", `{"factOwners":{"weather":"api"}}`, "is not a fact"},
 		{apiKey, "PATCH", "/api/settings", `{"color":"#112233"}`, "a setting of agencies"},
 		{apiKey, "PATCH", "/api/agencies/a.b", `{"name":"Dotted"}`, "1 to 36 characters"},
 		{apiKey, "PUT", "/api/weddings/8/agency", `{"agency":"gamma"}`, "there is no agency"},

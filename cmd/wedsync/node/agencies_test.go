@@ -24,7 +24,7 @@ func openAgencies(t *testing.T, change ...func(*node.Config)) (product, rose, li
 	t.Helper()
 	product = openStudio(t, change...)
 	open := func(id, settings string, days int) agency {
-		product.call("PATCH /api/agencies/"+id, settings)
+		product.call("PATCH /api/agencies/"+id, "%s", settings)
 		product.call("PUT /api/weddings/"+id[:1]+"1/agency", `{"agency":%q}`, id)
 		a := product.withKey("weddings:read weddings:write contacts:read contacts:write settings:write channels:read", `,"owner":{"agencyId":"`+id+`"}`)
 		a.call("PATCH /api/weddings/"+id[:1]+"1", `{"couple":"Couple of %s","start":%q}`, id, a.day(days))
