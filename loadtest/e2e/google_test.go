@@ -19,6 +19,7 @@ func TestGoogleConsentInTheBrowser(t *testing.T) {
 	t.Parallel()
 	for _, suite := range []string{"google", "googleInFrame"} {
 		t.Run(suite, func(t *testing.T) {
+			t.Parallel()
 			ctx := within(t, 6*time.Minute)
 			google, err := vendors.StartGoogle(ctx, vendors.Config{})
 			if err != nil {
