@@ -172,10 +172,14 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case cmd.DismissConflict != "":
 		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
 	}
+	return k.removeParticipant(cmd), nil
+}
+
+func (k *Keeper) removeParticipant(cmd *Command) Result {
 	roster := k.w.Roster()
 	removed := k.w.RemoveParticipant(cmd.RemoveParticipant, k.Now())
 	k.w.TellRemoved(k.directory(), roster, cmd.Notify, k.Now())
-	return Result{NotFound: !removed}, nil
+	return Result{NotFound: !removed}
 }
 
 // exists reports whether the record is stored or about to be.
