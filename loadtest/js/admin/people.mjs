@@ -163,7 +163,8 @@ export const people = {
       await signInByCode(t, page, 'mia');
       await page.getByRole('link', { name: 'All weddings, as viewer' }).waitFor();
       await t.shot('people-choice', {}, page);
-      await t.follow(page.getByRole('link', { name: 'Rose Weddings, as planner' }));
+      await page.getByRole('link', { name: 'Rose Weddings, as planner' }).click();
+      await page.waitForSelector('#nav'); // the link's page only forwards
       await t.check(page, { name: 'people-agency', path: '/admin/people', ready: '#staff' });
       await page.evaluate(() => { window.notReloaded = true; });
       await invite(t, 'noa', 'viewer', { owner: { agencyId: 'rose' } });
