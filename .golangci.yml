@@ -230,6 +230,7 @@ linters:
           allow:
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/internal/collect
+            - github.com/wedsync/wedsync/actors/wording
             - github.com/wedsync/wedsync/actors/fact
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/expression
