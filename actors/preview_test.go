@@ -109,6 +109,12 @@ func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 		}
 		return
 	}
+	if got.Vendor == "google-calendar" { // it previews all entries, and writes each with a request of its own
+		if !strings.Contains(p.Request.Body, "Old Mill") || !strings.Contains(string(got.Body), "Old Mill") {
+			t.Errorf("%s: previewed %s\nreceived %s", p.Integration, p.Request.Body, got.Body)
+		}
+		return
+	}
 	method := http.MethodPost
 	if got.Vendor == "tripleseat" {
 		method = http.MethodPut
