@@ -195,6 +195,9 @@ func (w *Wedding) finding(row *Row, stalled func(string) string) Finding {
 		if row.Reason == ReasonNoMapping {
 			return Finding{Kind: FindingUnreachable, Detail: "Has no contact method.", Remedy: remedy("Add an address", "")}
 		}
+		if row.Reason == event.ReasonRevoked {
+			return Finding{Kind: FindingUnreachable, Detail: "Is no longer connected.", Remedy: "Ask the supplier to connect it again in the portal."}
+		}
 		return Finding{Kind: FindingUnreachable, Detail: "The address does not work" + aside(spaced(row.Reason)), Remedy: remedy("Correct the address", "Ask them for another address.")}
 	case Failed:
 		return Finding{

@@ -77,6 +77,7 @@ type Method struct {
 
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
 	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not
+	Ended      bool      `json:"-"` // its owner must connect it again; deliveries wait meanwhile
 }
 
 // Directory knows the current integrations and mappings.
@@ -217,7 +218,9 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 		involved = &Participant{Owner: p.Owner, Channels: p.Channels, Notify: p.Notify} // a booking is a matter for the person
 	}
 	w.fill(&row, all.facts, []*Recipient{w.at(m)}, involved)
-	if m.Unreachable != "" {
+	if m.Ended {
+		row.State, row.Reason = Unreachable, event.ReasonRevoked
+	} else if m.Unreachable != "" {
 		row.State, row.Reason = Unreachable, m.Unreachable
 	}
 	if r.Personal {

@@ -107,6 +107,8 @@ func rowWords(r *wedding.Row) string {
 		return "Declined before the latest change."
 	case r.State == wedding.Unreachable && r.Reason == wedding.ReasonNoMapping:
 		return "There is no address to write to."
+	case r.State == wedding.Unreachable && r.Reason == event.ReasonRevoked:
+		return "Ask the supplier to connect it again in the portal."
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported && r.Kind == wedding.KindSystem:
 		return "This system cannot receive this kind of change. Pass it on yourself."
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:

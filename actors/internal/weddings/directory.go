@@ -129,7 +129,8 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 	if entry, ok := d.Registry.Lookup(a.Integration); ok {
 		in := &entry.Integration
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
-			m = wedding.Method{Address: a, Kind: kindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To, Calendar: in.Category == event.CalendarSync}
+			m = wedding.Method{Address: a, Kind: kindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
+			m.Calendar, m.Ended = in.Category == event.CalendarSync, in.Paused.NeedsConsent()
 		}
 		if m.Kind != "" && m.Kind != wedding.KindSystem {
 			m.Contact = d.contactAt(in, a)

@@ -256,13 +256,16 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p.wantText(p.calendarPage(), "Please connect it again")
 	p.wantText(p.page(p.browser.Get(p.URL()+"/portal")), "Please connect it again")
 	p.wantText(p.get("incidents").text, "Google Calendar has been rejecting requests")
+	p.wantCalendarRow("w1", wedding.Unreachable)
+	_, preflight := p.try("GET /api/preflight?days=60", "")
+	p.wantText(preflight, "Ask the supplier to connect it again")
 	p.run(p.System.TellOutages)
 	p.wantMail(1, "Google Calendar", "connect it again")
 
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
-	p.wantCalendarRow("w1", wedding.StatePending)
 	p.connect(piasAccount)
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
+	p.wantCalendarRow("w1", wedding.Delivered)
 	if after := p.integration(); after.ID != before.ID || len(p.google.Calendars(piasAccount)) != 1 {
 		t.Errorf("%s has replaced %s, and the account has %v", after.ID, before.ID, p.google.Calendars(piasAccount))
 	}
@@ -376,9 +379,9 @@ func TestOneGoogleCalendarHasTheWeddingsOfTwoAgencies(t *testing.T) {
 	google.Revoke()
 	lily.call("PATCH /api/weddings/l1", `{"place":"Tent"}`)
 	p.awaitPause(event.ReasonRevoked)
-	lily.wantCalendarRow("l1", wedding.StatePending)
+	lily.wantCalendarRow("l1", wedding.Unreachable)
 	_, preflight := lily.try("GET /api/preflight?days=60", "")
-	p.wantText(preflight, "because Google Calendar is paused")
+	p.wantText(preflight, "Is no longer connected")
 }
 
 func TestErasingAnAgencyDeletesItsSuppliersGoogleCalendars(t *testing.T) {
