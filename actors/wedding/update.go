@@ -38,7 +38,11 @@ func (w *Wedding) updates() bool { return w.policy != nil && w.Private == nil &&
 // BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns
 // when it must be called again, or zero.
 func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
-	if !w.updates() || w.Over(now) {
+	if !w.updates() {
+		return time.Time{}
+	}
+	if w.Over(now) {
+		w.correctCalendars(dir, now)
 		return time.Time{}
 	}
 	settled, delayed := w.Changed.Add(settleFor), w.delayedAt()
@@ -81,6 +85,22 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 		}
 	}
 	return next
+}
+
+// correctCalendars updates the calendars that have an entry for a past wedding. If the wedding was moved into the past, its
+// entry would otherwise stay on a future date.
+func (w *Wedding) correctCalendars(dir Directory, now time.Time) {
+	for _, p := range w.firstRoles() {
+		if !w.hasCalendar(p) {
+			continue
+		}
+		roles := w.ParticipantsOf(p.PersonKey())
+		for _, m := range w.methodsOf(dir, roles) {
+			if m.Calendar && w.Peek(m.Address).told() {
+				w.update(roles, m, anyNew, now)
+			}
+		}
+	}
 }
 
 // methodsOf returns the contact methods of all of a person's roles.
