@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -56,7 +57,9 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 		cfg.Token, _ = cfg.NewToken(ctx) // fails only for a blank key
 	}
 	conn, err := cfg.Dial(ctx)
-	if err != nil {
+	if err != nil && cfg.NewToken != nil && strings.Contains(err.Error(), "invalid token") {
+		return fmt.Errorf("cannot connect to %s: %w; if the node sets ws.issuer, ws.audience or ws.tokenKeys, pass --token", target.String(), err)
+	} else if err != nil {
 		return fmt.Errorf("cannot connect to %s: %w", target.String(), err)
 	}
 	defer func() { _ = conn.Close() }()
