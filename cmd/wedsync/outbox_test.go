@@ -90,6 +90,41 @@ func TestOutboxAsDocumented(t *testing.T) {
 	waitMetric(t, n.URL(), "wedsync_outbox_published_total 2")
 }
 
+func TestTheExampleTriggerFollowsAnUntidyWedding(t *testing.T) {
+	t.Parallel()
+	db := startOutbox(t)
+	db.exec(`ALTER TABLE weddings ALTER id TYPE bigint USING id::bigint`)
+	n := startOutboxNode(t, db.nodeDSN())
+	for _, step := range [][2]string{
+		{`INSERT INTO weddings VALUES (7, '2027-06-12T13:00:00Z', 'Europe/Berlin'), (8, NULL, 'UTC')`, "2027-06-12T15:00:00+02:00"},
+		{`UPDATE weddings SET time_zone = 'Europe/London'`, "Europe/London"},
+		{`UPDATE weddings SET ceremony_time = NULL`, `"postponed"`},
+		{`UPDATE weddings SET ceremony_time = '2027-09-04T13:00:00Z' WHERE id = 7`, "2027-09-04T14:00:00+01:00"},
+	} {
+		db.exec(step[0])
+		testkit.Eventually(t, step[1], func() (result, bool) {
+			got := wedsync(t, "weddings", "show", "7", "--json", "--addr", n.URL(), "--data", n.Config().Data)
+			return got, strings.Contains(got.out, step[1])
+		})
+	}
+	if got := numbersOn(t, n, "couple:updates:8"); len(got) > 0 {
+		t.Errorf("a wedding that never had a date has %d events", len(got))
+	}
+}
+
+func TestOutboxReportsWhatHidesItsRows(t *testing.T) {
+	t.Parallel()
+	db := startOutbox(t)
+	db.exec(`ALTER TABLE wedsync.outbox ENABLE ROW LEVEL SECURITY`)
+	db.exec(insertEvent, numberedEvent(1, "a:1"))
+	n := startOutboxNode(t, db.nodeDSN())
+	waitOutboxIncident(t, n, "DISABLE ROW LEVEL SECURITY")
+	db.exec(`REVOKE UPDATE ON wedsync.outbox FROM wedsync; ALTER TABLE wedsync.outbox DISABLE ROW LEVEL SECURITY`)
+	waitOutboxIncident(t, n, "lacks a grant")
+	db.exec(`GRANT UPDATE ON wedsync.outbox TO wedsync`)
+	db.waitDrained()
+}
+
 func TestOutboxPublishesLateCommits(t *testing.T) {
 	t.Parallel()
 	db := startOutbox(t)
@@ -126,7 +161,7 @@ func TestOutboxSetsInvalidRowsAside(t *testing.T) {
 	const start = `{"channels":["a:1"],"type":"note.added"`
 	invalid := [][2]string{
 		{`null`, "has 0 channels"},
-		{`[1]`, "must be an object"},
+		{`[1]`, "the event is a JSON array; the event must be an object"},
 		{`{"channels":"a:1"}`, "a list of channels"},
 		{start + `,"payload":{},"wedding_id":"c1"}`, `unknown field "wedding_id"`},
 		{start + `,"payload":{},"occurredAt":"today"}`, `"today"`},
@@ -208,6 +243,7 @@ func TestOutboxAndClaimSettingsAreChecked(t *testing.T) {
 	for _, c := range []struct{ key, value, want string }{
 		{"outbox.dsn", "postgres://app:hunter2/x@127.0.0.1/app", "percent-encode"},
 		{"outbox.dsn", "mysql://app:hunter2@127.0.0.1/app", "must be a URL such as postgres://"},
+		{"outbox.dsn", "postgres://app:hunter2@127.0.0.1/app?sslmode=verify-full&sslrootcert=missing.crt", "missing.crt"},
 		{"ws.channelsClaim", "user_metadata.channels", "users can edit"},
 		{"ws.channelTemplates", "couple:updates:{user_metadata.wedding}", "users can edit"},
 	} {

@@ -248,8 +248,11 @@ func (s state) lag() time.Duration {
 	return time.Since(s.oldest)
 }
 
-// undefinedTable is PostgreSQL's error code for a table that does not exist.
-const undefinedTable = "42P01"
+// PostgreSQL's error codes.
+const (
+	undefinedTable        = "42P01"
+	insufficientPrivilege = "42501"
+)
 
 // Trouble says why rows are delayed, or returns "". The text is public, so it names no host and no user.
 func (r *Reader) Trouble(context.Context) string {
@@ -257,6 +260,10 @@ func (r *Reader) Trouble(context.Context) string {
 	switch refusal, ok := errors.AsType[*pgconn.PgError](s.err); {
 	case ok && refusal.Code == undefinedTable:
 		return `the table wedsync.outbox does not exist; create it with the SQL from "wedsync outbox init"`
+	case ok && refusal.Code == insufficientPrivilege:
+		return "its role lacks a grant on wedsync.outbox; see docs/backend.md"
+	case errors.Is(s.err, errRowSecurity):
+		return s.err.Error()
 	case s.err != nil:
 		return "its rows cannot be read or published, and the node's log says why"
 	case s.lag() > maxLag:

@@ -31,6 +31,18 @@ type row struct {
 	Event    string // empty if Size exceeds maxRowBytes
 }
 
+// id is a string or a number, as the keys of a table are.
+type id string
+
+func (x *id) UnmarshalJSON(data []byte) error {
+	var number json.Number
+	if json.Unmarshal(data, &number) == nil {
+		*x = id(number)
+		return nil
+	}
+	return json.Unmarshal(data, (*string)(x))
+}
+
 // broadcast decodes the row's event. Package ingest validates the values.
 func (r row) broadcast() (ingest.Broadcast, error) {
 	if r.Size > maxRowBytes {
@@ -41,14 +53,19 @@ func (r row) broadcast() (ingest.Broadcast, error) {
 		Type          string          `json:"type"`
 		Payload       json.RawMessage `json:"payload"`
 		OccurredAt    time.Time       `json:"occurredAt"`
-		WeddingID     string          `json:"weddingId"`
+		WeddingID     id              `json:"weddingId"`
 		CorrelationID string          `json:"correlationId"`
 	}
 	d := json.NewDecoder(strings.NewReader(r.Event))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&e); err != nil {
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // its text names Go types
+			err = fmt.Errorf("%s is a JSON %s", cmp.Or(strings.TrimPrefix(wrong.Field, "."), "the event"), wrong.Value)
+		} else if wrong, ok := errors.AsType[*time.ParseError](err); ok {
+			err = fmt.Errorf("occurredAt is %q", wrong.Value)
+		}
 		return ingest.Broadcast{}, fmt.Errorf("%.300v; the event must be an object with a list of channels, a type and a payload, "+
-			"and may have the strings weddingId, correlationId and occurredAt (RFC 3339)", err)
+			"and may have a weddingId, a correlationId and an occurredAt such as 2027-06-12T16:00:00+02:00", err)
 	}
 	if n := len(e.Channels); n == 0 || n > maxChannels {
 		return ingest.Broadcast{}, fmt.Errorf("the event has %d channels; it must have 1 to %d", n, maxChannels)
@@ -59,6 +76,6 @@ func (r row) broadcast() (ingest.Broadcast, error) {
 	slices.Sort(e.Channels)
 	return ingest.Broadcast{Channels: slices.Compact(e.Channels), Draft: ingest.Draft{
 		ID: r.ID, Type: e.Type, Payload: e.Payload, OccurredAt: cmp.Or(e.OccurredAt, time.UnixMicro(r.Created)),
-		WeddingID: e.WeddingID, CorrelationID: e.CorrelationID, Source: "api", // the product itself
+		WeddingID: string(e.WeddingID), CorrelationID: e.CorrelationID, Source: "api", // the product itself
 	}}, nil
 }

@@ -25,12 +25,15 @@ REVOKE ALL ON wedsync.outbox FROM PUBLIC;
 CREATE OR REPLACE FUNCTION wedsync.ceremony_moved() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = '' AS $$
 BEGIN
-  IF NEW.ceremony_time IS DISTINCT FROM OLD.ceremony_time THEN
+  IF (NEW.ceremony_time, NEW.time_zone) IS DISTINCT FROM (OLD.ceremony_time, OLD.time_zone)
+     AND coalesce(NEW.ceremony_time, OLD.ceremony_time) IS NOT NULL THEN
     INSERT INTO wedsync.outbox (event) VALUES (jsonb_build_object(
       'channels', jsonb_build_array('couple:updates:' || NEW.id),
-      'type', 'timeline.updated',
-      'weddingId', NEW.id::text,
-      'payload', jsonb_build_object('ceremonyTime', NEW.ceremony_time, 'timeZone', NEW.time_zone)));
+      -- wedding.date_changed without a date postpones the wedding.
+      'type', CASE WHEN NEW.ceremony_time IS NULL THEN 'wedding.date_changed' ELSE 'timeline.updated' END,
+      'weddingId', NEW.id,
+      -- Add your other columns here and above, such as 'coupleName' and 'venue'.
+      'payload', jsonb_strip_nulls(jsonb_build_object('ceremonyTime', NEW.ceremony_time, 'timeZone', NEW.time_zone))));
   END IF;
   RETURN NULL;
 END $$;

@@ -4,6 +4,8 @@ import (
 	"context"
 	_ "embed"
 	"errors"
+	"fmt"
+	"io/fs"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -25,9 +27,11 @@ const (
 // quote dsn, which may contain a password.
 func ParseDSN(dsn string) (*pgx.ConnConfig, error) {
 	c, err := pgx.ParseConfig(dsn)
-	if err != nil {
+	if file, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, fmt.Errorf("names a file that cannot be read: %w", file)
+	} else if err != nil {
 		return nil, errors.New("must be a URL such as postgres://user:password@host:5432/database; " +
-			"percent-encode special characters in the password, and check the parameters and the files that they name")
+			"percent-encode special characters in the password, and check the parameters")
 	}
 	c.DefaultQueryExecMode = pgx.QueryExecModeExec // a prepared statement would belong to one session
 	c.RuntimeParams["client_encoding"] = "UTF8"
@@ -85,7 +89,7 @@ func (t *table) claim(ctx context.Context, seqs []int64, position uint64) error 
 		UPDATE wedsync.outbox SET log_position = least(log_position, $2)
 		WHERE seq = ANY($1) AND error IS NULL AND set_config('synchronous_commit', 'on', true) = 'on' RETURNING seq`, seqs, position)
 	if err == nil && len(claimed) < len(seqs) {
-		return errors.New("rows changed before they were claimed; if this persists, check for row-level security and for other readers of the table")
+		return errors.New("rows changed before they were claimed; if this persists, check for other readers of the table")
 	}
 	return err
 }
@@ -112,11 +116,17 @@ func (t *table) settle(ctx context.Context, r results) error {
 	return err
 }
 
-// countInvalid returns the number of rows that are set aside.
+var errRowSecurity = errors.New("row-level security can hide its rows; run ALTER TABLE wedsync.outbox DISABLE ROW LEVEL SECURITY")
+
+// countInvalid returns the number of rows that are set aside. It fails with errRowSecurity if the table may only look empty.
 func (t *table) countInvalid(ctx context.Context) (int64, error) {
-	counts, err := query(ctx, t, pgx.RowTo[int64], `SELECT count(*) FROM wedsync.outbox WHERE error IS NOT NULL`)
+	counts, err := query(ctx, t, pgx.RowTo[int64], `
+		SELECT CASE WHEN row_security_active('wedsync.outbox') THEN -1 ELSE count(*) END FROM wedsync.outbox WHERE error IS NOT NULL`)
 	if err != nil {
 		return 0, err
+	}
+	if counts[0] < 0 {
+		return 0, errRowSecurity
 	}
 	return counts[0], nil
 }
