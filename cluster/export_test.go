@@ -48,4 +48,4 @@ func Told(nodes ...*memberlist.Node) []Member {
 }
 
 // GossipLog returns what memberlist writes its log to.
-func GossipLog(log zerolog.Logger) io.Writer { return newGossipLog(log) }
+func GossipLog(log zerolog.Logger) io.Writer { return newGossipLog(log, nil) }

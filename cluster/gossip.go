@@ -125,7 +125,7 @@ func (g *Gossip) listen(ctx context.Context) (*memberlist.Memberlist, error) {
 	c.GossipNodes, c.RetransmitMult, c.TCPTimeout = gossipNodes, retransmitMult, streamTimeout
 	c.EnableCompression = false // the messages are short
 	c.Delegate, c.Events, c.Conflict, c.Merge = g.roster, g.roster, g.roster, g.roster
-	c.LogOutput = newGossipLog(g.log)
+	c.LogOutput = newGossipLog(g.log, g.over)
 	return memberlist.Create(c)
 }
 
