@@ -112,8 +112,12 @@ func (a agency) asSupplier(id string) agency {
 // emit publishes an event that occurred some time ago, and returns once it has been routed and delivered.
 func (a agency) emit(channel, eventType string, ago time.Duration, fields string, args ...any) reply {
 	a.t.Helper()
-	return a.call("POST /api/channels/"+channel+"/publish?wait=30s", `{"type":%q,"occurredAt":%q,"payload":{%s}}`,
+	r := a.call("POST /api/channels/"+channel+"/publish?wait=30s", `{"type":%q,"occurredAt":%q,"payload":{%s}}`,
 		eventType, time.Now().Add(-ago).Format(time.RFC3339Nano), fmt.Sprintf(fields, args...))
+	if a.key != agencyKey { // a key waits only for the deliveries that it can see
+		agency{a.office, agencyKey}.try("GET /api/events/"+r.ID+"?wait=30s&channel="+channel, "") // a proposal is not on the channel
+	}
+	return r
 }
 
 // emitAsClient publishes over WebSocket, with a token for one pattern.
