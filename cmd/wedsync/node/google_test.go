@@ -181,9 +181,10 @@ func TestAGoogleCalendarFollowsItsOwnersWeddings(t *testing.T) {
 	p.emit("couple:updates:w1", "timeline.updated", 0, `"coupleId":"w1","venue":"Barn"`) // it is not routed to her
 	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Barn")
 	p.wantCalendarRow("w1", wedding.Delivered)
-	for _, day := range []int{-20, 41} { // a mistake, and its correction
+	for _, days := range [][2]int{{-20, -19}, {41, 41}} { // a mistake and its correction; wantEntries rounds toward zero
+		day, shown := days[0], days[1]
 		p.emit("couple:updates:w1", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(day))
-		p.wantEntries(fmt.Sprintf("Noor & Sam, %d, 14:00-22:00, Barn", day))
+		p.wantEntries(fmt.Sprintf("Noor & Sam, %d, 14:00-22:00, Barn", shown))
 	}
 
 	p.call("PUT /api/weddings/others/participants/pia", `{}`)
