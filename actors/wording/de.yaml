@@ -222,6 +222,7 @@
 "You have unsubscribed": "Sie haben die E-Mails abbestellt"
 "Receive emails again": "E-Mails wieder erhalten"
 "You will receive our emails again.": "Sie erhalten unsere E-Mails wieder."
+"This applies only to %s. Other planners can still write to you.": "Das gilt nur für %s. Andere Hochzeitsplaner können Ihnen weiterhin schreiben."
 "We will send no more emails to %s about any wedding, not even if one is moved or cancelled.": "Wir senden zu keiner Hochzeit mehr E-Mails an %s, auch nicht bei einer Verschiebung oder Absage."
 "We do not send you any emails about this wedding.": "Zu dieser Hochzeit senden wir Ihnen keine E-Mails."
 

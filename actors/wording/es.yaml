@@ -224,6 +224,7 @@
 "You have unsubscribed": "Se ha dado de baja"
 "Receive emails again": "Volver a recibir los correos"
 "You will receive our emails again.": "Volverá a recibir nuestros correos."
+"This applies only to %s. Other planners can still write to you.": "Esto solo se aplica a %s. Otros organizadores aún pueden escribirle."
 "We will send no more emails to %s about any wedding, not even if one is moved or cancelled.": "No enviaremos más correos a %s sobre ninguna boda, ni siquiera si se aplaza o se cancela."
 "We do not send you any emails about this wedding.": "No le enviamos ningún correo sobre esta boda."
 

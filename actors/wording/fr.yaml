@@ -224,6 +224,7 @@
 "You have unsubscribed": "Désabonnement confirmé"
 "Receive emails again": "Recevoir à nouveau les e-mails"
 "You will receive our emails again.": "Vous recevrez à nouveau nos e-mails."
+"This applies only to %s. Other planners can still write to you.": "Cela ne concerne que %s. D’autres organisateurs peuvent encore vous écrire."
 "We will send no more emails to %s about any wedding, not even if one is moved or cancelled.": "Nous n’enverrons plus d’e-mails à %s, pour aucun mariage, même en cas de report ou d’annulation."
 "We do not send you any emails about this wedding.": "Nous ne vous envoyons aucun e-mail au sujet de ce mariage."
 

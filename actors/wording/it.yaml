@@ -224,6 +224,7 @@
 "You have unsubscribed": "Iscrizione annullata"
 "Receive emails again": "Ricevi di nuovo le e-mail"
 "You will receive our emails again.": "Riceverà di nuovo le nostre e-mail."
+"This applies only to %s. Other planners can still write to you.": "Questo vale solo per %s. Altri organizzatori possono ancora scriverle."
 "We will send no more emails to %s about any wedding, not even if one is moved or cancelled.": "Non invieremo più e-mail a %s per nessun matrimonio, nemmeno in caso di rinvio o annullamento."
 "We do not send you any emails about this wedding.": "Non le inviamo e-mail su questo matrimonio."
 
