@@ -137,6 +137,9 @@ func (w *Words) answeredVia(via, by string) string {
 		via = w.Say("in the calendar")
 	case "phone":
 		via = w.Say("by phone")
+		if _, actor, ok := strings.Cut(by, ":"); ok { // as in the audit log: person:NAME/ID <ADDRESS>
+			by, _, _ = strings.Cut(actor, "/")
+		}
 	default:
 		if reach := contract.ReachByKind(via); reach.Personal() {
 			via = w.Say("on %s", reach.Name)
