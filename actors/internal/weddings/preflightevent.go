@@ -64,8 +64,8 @@ func (d *DailyPreflight) Run(ctx context.Context) {
 func (d *DailyPreflight) Check(ctx context.Context) (err error) {
 	for _, agency := range append([]string{""}, d.Registry.Agencies()...) {
 		schedule := d.Schedule
-		if own := d.Registry.Stored(agency); agency != "" && own != nil {
-			schedule.At, schedule.TimeZone = cmp.Or(own.Settings.PreflightAt, schedule.At), cmp.Or(own.Settings.TimeZone, schedule.TimeZone)
+		if own := d.Registry.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
+			schedule.At, schedule.TimeZone = cmp.Or(own.Settings.PreflightAt, schedule.At), cmp.Or(d.Registry.SettingsOf(agency).TimeZone, schedule.TimeZone)
 		}
 		if date, due := schedule.Due(d.Now()); due && date != d.done[agency] {
 			if failed := d.publish(ctx, agency, date); failed != nil {
