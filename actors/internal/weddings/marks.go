@@ -173,6 +173,18 @@ func (m *Marks) clear(ctx context.Context, c contact) error {
 	return m.clearUnless(ctx, c, func(string) bool { return false })
 }
 
+// reenter clears the marks of an address that a planner has entered again. At an account that other agencies use too, an
+// agency cannot undo a refusal.
+func (m *Marks) reenter(ctx context.Context, agency string, c contact) error {
+	switch {
+	case agency == "":
+		return m.clear(ctx, c)
+	case c.owner == "" && refuses(m.reason(c)):
+		return &event.FieldError{Field: "address", Reason: "its holder has asked for no more messages, and only she can take that back; enter another one, or call"}
+	}
+	return errors.Join(m.clear(ctx, c), m.clear(ctx, c.at(agency)))
+}
+
 // clearUnless removes a contact's marks, except those with a reason for which keep returns true.
 func (m *Marks) clearUnless(ctx context.Context, c contact, keep func(reason string) bool) (err error) {
 	for name, key := range c.keys {

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -30,7 +31,7 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.P
 		if !ok || m.Integration != old.Integration || m.Contact != contact && !address.Same(m.Contact, contact) {
 			continue
 		}
-		if err := c.s.Marks.clear(ctx, c.s.contactOf(&entry.Integration, contact)); err != nil {
+		if err := c.s.Marks.reenter(ctx, event.AgencyOf(p.Owner), c.s.contactOf(&entry.Integration, contact)); err != nil {
 			return err
 		}
 		cmd := &Readdress{Participant: p.ID, Right: m.Address}
