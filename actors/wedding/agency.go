@@ -27,8 +27,28 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 			return &event.FieldError{Field: "agency", Reason: fmt.Sprintf("the participant %q is a contact of %s; remove her first", p.ID, own)}
 		}
 	}
+	if w.Agency != "" && w.Agency != agency {
+		w.forgetCorrespondence()
+	}
 	w.Agency = agency
 	return nil
+}
+
+// forgetCorrespondence removes what the planners and the suppliers have written to each other, and the planners' names. Answers
+// still count, and an unread remark still needs attention.
+func (w *Wedding) forgetCorrespondence() {
+	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *Remark) bool { return !r.Read.IsZero() || r.Kind == RemarkComment })
+	for _, r := range w.Remarks {
+		r.Text, r.By = "", ""
+	}
+	for _, p := range w.People {
+		if p.Answer != nil {
+			p.Answer.Comment, p.Answer.By = "", ""
+		}
+	}
+	for i := range w.History {
+		w.History[i].Person = ""
+	}
 }
 
 // HasHad reports whether exactly this owner is or was a participant.

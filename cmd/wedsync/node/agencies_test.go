@@ -128,6 +128,40 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 	product.wantWords("r1", wedding.Delivered, "That is tight")
 }
 
+func TestAnAgencyCannotUndoAStop(t *testing.T) {
+	t.Parallel()
+	product, rose, lily := openAgencies(t)
+	for id, a := range map[string]agency{"r1": rose, "l1": lily} {
+		a.call("PUT /api/weddings/"+id+"/participants/1", `{"name":"Ida","mobile":%q}`, rosaPhone)
+		product.awaitRowOf(id, wedding.Delivered)
+	}
+	product.text(rosaPhone, "STOP")
+	product.awaitRowOf("l1", wedding.Unreachable)
+	if status, body := rose.try("PUT /api/weddings/r1/recipients/1/address", `{"address":"`+rosaPhone+`"}`); status < 400 || status >= 500 || !strings.Contains(body, "asked for no more messages") {
+		t.Errorf("entering the number again: %d %s", status, body)
+	}
+	if row := product.onlyRow("l1"); row.State != wedding.Unreachable {
+		t.Errorf("lily's supplier is %s", row.State)
+	}
+}
+
+func TestAWeddingMovesWithoutItsCorrespondence(t *testing.T) {
+	t.Parallel()
+	product, rose, lily := openAgencies(t)
+	product.call("PUT /api/weddings/r1/participants/42", `{"name":"Kim","mobile":%q}`, rosaPhone)
+	w, _ := product.awaitRowOf("r1", wedding.Delivered)
+	if got := rose.call("PATCH /api/weddings/r1?dryRun=true", `{"start":%q}`, rose.day(31)); !strings.Contains(got.text, `"notified":[{"participant":"42"`) {
+		t.Errorf("the dry run is %s", got.text)
+	}
+	product.must(product.System.Weddings().Answer(t.Context(), "r1", "supplierId=42", w.Version, wedding.Answer{Via: wedding.ViaPhone, By: "person:Secret/1", Comment: "Secret commission"}))
+	product.text(rosaPhone, "Secret fee")
+	product.wantWords("r1", wedding.StateConfirmed, "Secret commission", "Secret fee")
+	product.call("PUT /api/weddings/r1/agency", `{"agency":"lily"}`)
+	if got := lily.get("weddings/r1/recipients").text; strings.Contains(got, "Secret") || !strings.Contains(got, `"confirmed"`) || !strings.Contains(got, `"needsAttention":true`) {
+		t.Errorf("lily sees %s", got)
+	}
+}
+
 func TestAnAgencyHasItsOwnBudgetAndRules(t *testing.T) {
 	t.Parallel()
 	product, rose, lily := openAgencies(t, withReminders)
