@@ -183,7 +183,7 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		{couple, "POST", "/api/keys", `{"name":"k","scopes":["weddings:read"],"owner":{"coupleId":"agency.alpha.8","supplierId":"kim"}}`, "no access to this owner"},
 		{couple, "POST", "/api/portal-links", `{"owner":{"coupleId":"agency.alpha.8","supplierId":"kim"}}`, "no access to this owner"},
 		{keys["alpha"], "PUT", "/api/weddings/8/participants/y", `{"channels":["couple:updates:beta-day"]}`, "cannot choose the channel"},
-		{keys["alpha"], "PUT", "/api/weddings/8/participants/kim", `{"email":"me@alpha.test"}`, "only she or an admin"},
+		{keys["alpha"], "PUT", "/api/weddings/alpha-day/participants/kim", `{"email":"me@alpha.test"}`, "only she or an admin"},
 		{keys["alpha"], "PUT", "/api/weddings/alpha-day/recipients/kim/address", `{"address":"me@alpha.test"}`, "only she or an admin"},
 		{keys["alpha"], "POST", "/api/keys", `{"name":"k","scopes":["weddings:read"],"owner":{"supplierId":"kim"}}`, "no access to this owner"},
 		{keys["alpha"], "POST", "/api/integrations", `{"vendor":"studiocloud","owner":{"supplierId":"kim"}}`, "must be the agency"},
@@ -194,6 +194,8 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		{keys["alpha"], "PATCH", "/api/settings", `{"accounts":["beta-crm"]}`, "create it first"},
 		{keys["alpha"], "PATCH", "/api/settings", `{"name":" "}`, "is required"},
 		{keys["alpha"], "PATCH", "/api/settings", `{"factOwners":{"weather":"api"}}`, "is not a fact"},
+		{apiKey, "PUT", "/api/weddings/alpha-day/participants/alpha", `{"name":"Nina"}`, "the agency's own supplier"},
+		{apiKey, "POST", "/api/people", `{"email":"x@alpha.test","name":"X","role":"viewer","owner":{"agency":"alpha"}}`, "an agency's is agencyId"},
 		{apiKey, "PATCH", "/api/settings", `{"color":"#112233"}`, "a setting of agencies"},
 		{apiKey, "PATCH", "/api/agencies/a.b", `{"name":"Dotted"}`, "1 to 36 characters"},
 		{apiKey, "PUT", "/api/weddings/8/agency", `{"agency":"gamma"}`, "there is no agency"},
@@ -204,6 +206,35 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		if a := n.do(t, c.method, c.path, c.body, as(c.key)...); a.status < 400 || !strings.Contains(a.body, c.says) {
 			t.Errorf("%s %s %s: %d %s", c.method, c.path, c.body, a.status, a.body)
 		}
+	}
+}
+
+// The product may give an agency a wedding or a supplier with a number that the agency has used already.
+func TestAnAgencysIDsOutlastTheProducts(t *testing.T) {
+	t.Parallel()
+	n, keys, _ := twoAgencies(t)
+	alpha := as(keys["alpha"])
+	n.patch(t, "42", `{"couple":"Her own","start":"2031-06-12"}`, alpha...)
+	wantSupplier := func(path, want string) {
+		t.Helper()
+		if p := into[api.Participant](t, n.do(t, "PUT", "/api/weddings/"+path, `{"name":"Flora"}`, alpha...)); p.Owner["supplierId"] != want {
+			t.Errorf("%s is %v, want %s", path, p.Owner, want)
+		}
+	}
+	wantSupplier("42/participants/7", "agency.alpha.7")
+	into[wedding.View](t, n.do(t, "PUT", "/api/weddings/42/agency", `{"agency":"alpha"}`))
+	n.patch(t, "42", `{"couple":"The product's","start":"2031-07-12"}`)
+	n.join(t, "42", "7", `{"name":"Sam"}`)
+	wantSupplier("agency.alpha.42/participants/7", "agency.alpha.7")
+	wantSupplier("agency.alpha.42/participants/kim", "agency.alpha.kim")
+	wantSupplier("couple:42/participants/7", "7")
+
+	if a := n.do(t, "PATCH", "/api/weddings/42", `{"guestCount":5}`, alpha...); a.status != 422 || !strings.Contains(a.body, "agency.alpha.42 for the agency's own, or couple:42") {
+		t.Errorf("the ambiguous ID gets %d %s", a.status, a.body)
+	}
+	file := n.do(t, "GET", "/api/weddings.csv", "", alpha...).body
+	if !strings.Contains(file, "\ncouple:42,The product's") || !strings.Contains(file, "\nagency.alpha.42,Her own") || !strings.Contains(file, "\nalpha-day,") {
+		t.Errorf("the export is %s", file)
 	}
 }
 

@@ -38,28 +38,56 @@ func (a *API) weddings(ctx context.Context) *actors.Weddings {
 	return a.cfg.Weddings.For(callerOf(ctx).Agency())
 }
 
+// A tie says what a short ID means if an agency has both a wedding of its own and one of the product's with that ID.
+type tie int
+
+const (
+	ambiguous   tie = iota // in a request
+	itsOwn                 // in its spreadsheet
+	theProducts            // on a page, which uses the long form for its own
+)
+
 // resolveWedding replaces an ID with the one that the caller means by it.
-func (a *API) resolveWedding(ctx context.Context, id *string) error {
-	agency := callerOf(ctx).Agency()
-	own := event.AgencyID(agency, event.ParseWeddingName(*id).ID)
+func (a *API) resolveWedding(ctx context.Context, id *string, ifBoth tie) error {
+	agency, name := callerOf(ctx).Agency(), event.ParseWeddingName(*id)
+	own := event.AgencyID(agency, name.ID)
 	if agency == "" || own == *id {
 		return nil
 	}
-	for _, candidate := range []string{own, *id} {
-		if _, _, err := a.readWedding(ctx, candidate); !errors.Is(err, wedding.ErrNotFound) {
-			*id = candidate
-			return err
-		}
+	given, _, err := a.readWedding(ctx, *id)
+	if errors.Is(err, wedding.ErrNotFound) {
+		*id = own
+		return nil
+	}
+	if err != nil || name.Kind != event.BareID || ifBoth == theProducts {
+		return err
+	}
+	switch _, _, err = a.readWedding(ctx, own); {
+	case errors.Is(err, wedding.ErrNotFound):
+		return nil
+	case err == nil && ifBoth == ambiguous:
+		return problem.New(problem.FieldInvalid, "two weddings have the id %q; use %s for the agency's own, or %s for the one that it was given", *id, own, explicitID(given))
 	}
 	*id = own
-	return nil
+	return err
+}
+
+// explicitID returns an ID of one of the product's weddings that no agency's own can have.
+func explicitID(w *wedding.Wedding) string { return w.Entry().Names()[0].String() }
+
+// exportedID returns the ID by which the caller's import finds a wedding.
+func (a *API) exportedID(ctx context.Context, w *wedding.Wedding) string {
+	if id := w.ID; a.resolveWedding(ctx, &id, itsOwn) == nil && id == w.ID {
+		return id
+	}
+	return explicitID(w)
 }
 
 // resolvingWedding calls h with the resolved ID of the wedding in the path.
 func (a *API) resolvingWedding(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		id := r.PathValue("id")
-		if err := a.resolveWedding(r.Context(), &id); err != nil {
+		if err := a.resolveWedding(r.Context(), &id, ambiguous); err != nil {
 			problem.Write(w, r, problemOf(err))
 			return
 		}
@@ -73,12 +101,21 @@ func mayCreateWedding(c *access.Caller, id string) bool {
 	return c.Author("", nil) == nil || c.Agency() != "" && event.AgencyOfID(id) == c.Agency()
 }
 
-// resolveOwner returns the supplier or couple whom the caller means. An agency means one of the product's suppliers only if she
-// works or has worked on one of its weddings.
-func (a *API) resolveOwner(ctx context.Context, owner wedding.Owner) (wedding.Owner, error) {
-	agency := callerOf(ctx).Agency()
-	if agency == "" || a.cfg.Weddings == nil {
+// resolveOwner returns the supplier whom the caller means by a participant. named reports whether the request has an owner.
+// An agency means one of the product's suppliers only if she is that participant already, or if it names her as the owner
+// and she works or has worked on one of its weddings.
+func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *wedding.Participant, named bool) (wedding.Owner, error) {
+	agency, owner, present := callerOf(ctx).Agency(), p.Owner, w.ParticipantByID(p.ID)
+	switch {
+	case agency == "" && !named && present != nil && event.AgencyOf(present.Owner) != "":
+		return nil, problem.New(problem.FieldInvalid, "the participant %q is the agency's own supplier %s; name the owner that you mean, "+
+			"with another participant id if you want to keep her", p.ID, present.Owner)
+	case agency == "":
 		return owner, nil
+	case !named && present != nil:
+		return present.Owner, nil
+	case !named:
+		return ownedBy(agency, owner), nil
 	}
 	known, err := a.weddings(ctx).Find(ctx, wedding.Query{Limit: 1, Match: func(e *wedding.Entry) bool { return e.HasHad(owner) }})
 	if len(known) > 0 || err != nil {

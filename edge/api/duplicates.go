@@ -29,7 +29,7 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if _, err := a.managedWedding(ctx, in.ID, decidesWeddings); err != nil {
 		return nil, err
 	}
-	if err := a.resolveWedding(ctx, &in.Body.Duplicate); err != nil {
+	if err := a.resolveWedding(ctx, &in.Body.Duplicate, ambiguous); err != nil {
 		return nil, err
 	}
 	duplicate, _, err := a.visibleWedding(ctx, in.Body.Duplicate)

@@ -94,7 +94,7 @@ func plainValue(raw json.RawMessage) (text string) {
 // compare finds out what importing a row would do.
 func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	r.Action = ImportNone
-	if err := im.resolveWedding(ctx, &r.ID); err != nil {
+	if err := im.resolveWedding(ctx, &r.ID, itsOwn); err != nil {
 		return err
 	}
 	w, viewer, err := im.readWedding(ctx, r.ID)

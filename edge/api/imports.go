@@ -269,8 +269,9 @@ func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, erro
 		if v.Postponed && v.Status != wedding.Cancelled {
 			v.Status = wedding.Postponed
 		}
+		id := a.exportedID(ctx, w)
 		for _, p := range append(suppliers, Participant{})[:max(1, len(suppliers))] {
-			err = cmp.Or(err, out.Write(v.ID, v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room, string(v.Facts[wedding.FactGuestCount].Value),
+			err = cmp.Or(err, out.Write(id, v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room, string(v.Facts[wedding.FactGuestCount].Value),
 				string(v.Facts[wedding.FactCapacity].Value), v.Status, p.Role, p.Name, p.Email, cmp.Or(p.Phone, p.Mobile)))
 		}
 	}

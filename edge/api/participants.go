@@ -104,8 +104,11 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 	}
 	p.Notify = choice(in.Notify)
 	w, err := a.weddingOrNew(ctx, in.ID)
+	if err == nil {
+		p.Owner, err = a.resolveOwner(ctx, w, &p, len(in.Body.Owner) > 0)
+	}
 	if err == nil && callerOf(ctx).Agency() != "" {
-		err = a.confine(ctx, w, &p)
+		err = a.confine(w, &p)
 	}
 	if err == nil {
 		err = a.cfg.Contacts.Join(ctx, a.editor(ctx, "given with a participant"), in.ID, p, in.Body.Email, in.Body.Mobile)
@@ -122,11 +125,8 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
 }
 
-// confine resolves the owner of a participant whom an agency adds, and refuses channels that she does not have already.
-func (a *API) confine(ctx context.Context, w *wedding.Wedding, p *wedding.Participant) (err error) {
-	if p.Owner, err = a.resolveOwner(ctx, p.Owner); err != nil {
-		return err
-	}
+// confine refuses the channels that a participant whom an agency adds does not have already.
+func (a *API) confine(w *wedding.Wedding, p *wedding.Participant) error {
 	has := cmp.Or(w.ParticipantOf(p.Owner), &wedding.Participant{Owner: p.Owner}).ChannelsOrDefault()
 	if at := slices.IndexFunc(p.Channels, func(channel string) bool { return !slices.Contains(has, channel) }); at >= 0 {
 		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("an agency cannot choose the channel %q; leave the channels out", p.Channels[at])}

@@ -52,7 +52,7 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 				out.Messages = append(out.Messages, PreviewedMessage{item, *m})
 			}
 		}
-		if messages || a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
+		if messages || participant != nil && p.who.Agency() != "" || a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
 			out.Notified = append(out.Notified, item)
 		}
 	}

@@ -213,7 +213,7 @@ func (l Local) PatchWedding(ctx context.Context, id string, p WeddingPatch) (Pat
 		if p.Version != nil {
 			in.IfMatch = etag(*p.Version)
 		}
-		if err := l.api.resolveWedding(ctx, &in.ID); err != nil {
+		if err := l.api.resolveWedding(ctx, &in.ID, theProducts); err != nil {
 			return nil, err
 		}
 		return l.api.patchWedding(ctx, in)

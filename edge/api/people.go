@@ -78,6 +78,11 @@ func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (_ *body[Invi
 // checkAgencyOf returns an error if a person would be bound to an agencyId without belonging to an agency. Only an
 // unrestricted caller learns which agencies exist.
 func (a *API) checkAgencyOf(by caller, owner map[string]string) error {
+	for name := range owner {
+		if name != event.AgencyVar && slices.Contains([]string{"agency", "agencyid", "agency_id"}, strings.ToLower(name)) {
+			return &event.FieldError{Field: "owner", Reason: fmt.Sprintf("has the variable %q; an agency's is agencyId", name)}
+		}
+	}
 	id := cmp.Or(by.Owner()[event.AgencyVar], owner[event.AgencyVar])
 	if id == "" {
 		return nil
