@@ -20,7 +20,7 @@ import (
 )
 
 // serviceWithOneWedding returns a service on a real log that has a wedding on 12 June 2027.
-func serviceWithOneWedding(t *testing.T, now *time.Time) *weddings.Service {
+func serviceWithOneWedding(t *testing.T, now *time.Time, agency string) *weddings.Service {
 	t.Helper()
 	ctx := t.Context()
 	log, err := journal.Open(ctx, journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()})
@@ -37,7 +37,7 @@ func serviceWithOneWedding(t *testing.T, now *time.Time) *weddings.Service {
 		t.Fatal(err)
 	}
 	t.Cleanup(reg.Close)
-	w := &wedding.Wedding{V: event.Version, ID: "c1", Facts: map[string]*wedding.Fact{wedding.FactStart: {Claims: []wedding.Claim{{Value: "2027-06-12T15:00:00+02:00"}}}}}
+	w := &wedding.Wedding{V: event.Version, ID: "c1", Agency: agency, Facts: map[string]*wedding.Fact{wedding.FactStart: {Claims: []wedding.Claim{{Value: "2027-06-12T15:00:00+02:00"}}}}}
 	record, err1 := event.Encode(w)
 	entry, err2 := event.Encode(w.Entry())
 	_, err = log.Weddings().Save(ctx, w.ID, record, 0)
@@ -55,7 +55,7 @@ func serviceWithOneWedding(t *testing.T, now *time.Time) *weddings.Service {
 func TestPreflightIsPublishedOnceADay(t *testing.T) {
 	t.Parallel()
 	var now time.Time
-	s := serviceWithOneWedding(t, &now)
+	s := serviceWithOneWedding(t, &now, "")
 	check := func(at string, want int) { // each call is another node's
 		t.Helper()
 		now, _ = time.Parse(time.RFC3339, at)
@@ -77,4 +77,26 @@ func TestPreflightIsPublishedOnceADay(t *testing.T) {
 	check("2027-06-09T21:59:00Z", 1)
 	check("2027-06-09T22:01:00Z", 1)
 	check("2027-06-10T15:00:00Z", 2) // after an outage
+}
+
+func TestAnAgencysPreflightUsesTheZoneThatItInherits(t *testing.T) {
+	t.Parallel()
+	var now time.Time
+	s, channel := serviceWithOneWedding(t, &now, "rose"), event.PlannerChannelOf("rose")+"preflight"
+	set := func(agency string, settings registry.Settings) error {
+		return s.Registry.Change(t.Context(), agency, func(stored *registry.Stored) error { stored.Settings = settings; return nil })
+	}
+	_, err1 := s.Registry.Put(t.Context(), event.Integration{ID: "office", Vendor: "slack", Settings: json.RawMessage(`{"channel":"#office"}`)})
+	_, err2 := s.Registry.PutMapping(t.Context(), event.Mapping{ID: "office", Pattern: channel, Targets: []event.Target{{Integration: "office"}}})
+	if err := errors.Join(err1, err2, set("", registry.Settings{TimeZone: "Europe/Berlin"}), set("rose", registry.Settings{Name: "Rose", PreflightAt: "09:00"})); err != nil {
+		t.Fatal(err)
+	}
+	for want, at := range []string{"2027-06-09T06:59:00Z", "2027-06-09T07:00:00Z"} {
+		now, _ = time.Parse(time.RFC3339, at)
+		err := (&weddings.DailyPreflight{Service: s, Schedule: wedding.PreflightSchedule{At: "6:00", TimeZone: "UTC", Days: 7}}).Check(t.Context())
+		all, unread := s.Journal.HistoryLast(t.Context(), channel, 10)
+		if err != nil || unread != nil || len(all) != want {
+			t.Fatalf("at %s: %d events, want %d: %v, %v", at, len(all), want, err, unread)
+		}
+	}
 }
