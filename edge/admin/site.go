@@ -53,7 +53,7 @@ const (
 func (p *page) refusal(v *visit) error {
 	switch {
 	case !v.may(p.scope) && (p.orScope == "" || !v.may(p.orScope)):
-		return problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
+		return problem.New(problem.ScopeMissing, "this page requires the scope %s; you have %s", p.scope, v.Caller().Scopes())
 	case p.planners:
 		return v.requirePlanner()
 	}
@@ -92,7 +92,7 @@ func (v *visit) allOwners() bool { return !v.Caller().Limited() }
 
 func (v *visit) requirePlanner() error {
 	if !v.Caller().Plans() {
-		return problem.New(problem.OwnerBound, "this page is for planners, but your API key is limited to one owner or to some channels")
+		return problem.New(problem.OwnerBound, "this page is for planners, but your access is limited to one owner or to some channels")
 	}
 	return nil
 }
