@@ -102,7 +102,7 @@ func (t *stream) write(frames [][]byte) error {
 			}
 		}
 		for _, p := range parts {
-			if _, err := t.w.Write(p); err != nil {
+			if _, err := t.w.Write(p); err != nil { // #nosec G705 -- the response is JSON or an event stream, never HTML
 				return err
 			}
 		}
