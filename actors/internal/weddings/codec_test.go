@@ -86,7 +86,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 func TestLargestWeddingFits(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC)
-	store, w := serviceWithOneWedding(t, &now).Journal.Weddings(), largestWedding(t, now)
+	store, w := serviceWithOneWedding(t, &now, "").Journal.Weddings(), largestWedding(t, now)
 	record, err1 := weddings.EncodeRecord(w)
 	entry, err2 := event.Encode(w.Entry())
 	_, err := store.Save(t.Context(), w.ID, record, 0)

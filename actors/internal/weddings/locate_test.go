@@ -24,7 +24,7 @@ var rounds = flag.Int("rounds", 150, "the number of seeds for TestRacingEventsKe
 func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	s, ctx := serviceWithOneWedding(t, &now), t.Context()
+	s, ctx := serviceWithOneWedding(t, &now, ""), t.Context()
 	s.Log, s.Marks = zerolog.New(t.Output()), weddings.NewMarks(s.Common)
 	s.Unapplied = prometheus.NewCounter(prometheus.CounterOpts{Name: "unapplied"})
 	s.Ask = func(context.Context, string, *weddings.Command) (weddings.Result, error) {
