@@ -15,6 +15,11 @@ func (e *Entry) ConnectionFor(agency string) (adapter.Connection, error) {
 	if agency == "" || err != nil || e.index.stored(agency) == nil {
 		return conn, err
 	}
+	if unbranded, ok := conn.(interface {
+		SignedBy(name string) adapter.Connection
+	}); ok {
+		return unbranded.SignedBy(e.index.stored(agency).merged.Name), nil
+	}
 	a, _ := adapter.Lookup(e.Integration.Vendor) // it has connected
 	takes := func(name string) bool {
 		return slices.ContainsFunc(a.Describe().Settings, func(f adapter.Field) bool { return f.Name == name })

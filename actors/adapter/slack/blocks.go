@@ -76,7 +76,7 @@ func (c *slackConn) message(ev *event.Event, n *notice.Notice) (json.RawMessage,
 	}
 	m.Blocks[0].BlockID = plain.Clip(ev.ID, slackMaxBlockID)
 	m.Blocks = append(m.Blocks, slackBlock{Type: "context", BlockID: event.DeliveryID(ev.Channel, ev.ID, c.id), Elements: []any{
-		mrkdwn(slackEscape(ev.Type+" · "+ev.OccurredAt.Format(time.RFC3339), slackMaxField)),
+		mrkdwn(slackEscape(plain.Join(" · ", c.agency, ev.Type, ev.OccurredAt.Format(time.RFC3339)), slackMaxField)),
 	}})
 	return payload.WriteJSON(m)
 }

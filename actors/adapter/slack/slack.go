@@ -107,6 +107,14 @@ type slackConn struct {
 	hook    event.Secret // "" in bot mode
 	token   event.Secret // "" in webhook mode
 	signing []event.Secret
+	agency  string // the name in each message's context line, if any
+}
+
+// SignedBy returns a connection whose messages name an agency, because the app has the installation's name.
+func (c *slackConn) SignedBy(name string) contract.Connection {
+	signed := *c
+	signed.agency = name
+	return &signed
 }
 
 // slackBot is a slackConn with a bot token, which can be tested without posting anything.

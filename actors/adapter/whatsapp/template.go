@@ -156,7 +156,7 @@ func (c *whatsAppConn) borrow(eventType string, n *notice.Notice, p payload.Obje
 		like = contract.TypeBookingCancelled
 	}
 	t := c.templateFor(like, n, p)
-	_, err := t.components(n, p)
+	_, err := t.components(n, p, "")
 	// A template that only lists facts would omit a reply, or read as if the recipient were still expected.
 	misleads := (n.Cancels || eventType == event.WeddingReplied) && like == contract.TypeTimelineUpdated &&
 		!slices.Concat(t.Header, t.Parameters).has(paramTitle, paramSummary)
@@ -170,7 +170,7 @@ func (c *whatsAppConn) codeTemplate(n *notice.Notice, p payload.Object) whatsApp
 	t, own := c.templates[contract.TypeAddressCode]
 	if !own {
 		general, ok := c.templates[anyTemplate]
-		if _, err := general.components(n, p); ok && err == nil {
+		if _, err := general.components(n, p, ""); ok && err == nil {
 			return general
 		}
 		t = whatsAppTemplate{Name: "address_code", Parameters: onlyCode}
@@ -186,12 +186,12 @@ func (c *whatsAppConn) template(eventType string, n *notice.Notice, p payload.Ob
 		p.SetText(payload.CeremonyTime, cmp.Or(p.Scalar(payload.WeddingDate), n.Words.Say("to be announced")))
 	}
 	t := c.templateFor(eventType, n, p)
-	components, err := t.components(n, p)
+	components, err := t.components(n, p, c.signature)
 	return &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{cmp.Or(t.Language, c.language)}, Components: components}, err
 }
 
 // components fills in the template's header, body and buttons.
-func (t *whatsAppTemplate) components(n *notice.Notice, p payload.Object) (all []whatsAppComponent, err error) {
+func (t *whatsAppTemplate) components(n *notice.Notice, p payload.Object, signature string) (all []whatsAppComponent, err error) {
 	for _, part := range []struct {
 		kind       string
 		parameters whatsAppParameters
@@ -200,7 +200,7 @@ func (t *whatsAppTemplate) components(n *notice.Notice, p payload.Object) (all [
 		if len(part.parameters) == 0 {
 			continue
 		}
-		filled, err := t.fill(part.parameters, part.most, n, p)
+		filled, err := t.fill(part.parameters, part.most, n, p, signature)
 		if err != nil {
 			return nil, err
 		}
@@ -233,7 +233,7 @@ func (t *whatsAppTemplate) components(n *notice.Notice, p payload.Object) (all [
 
 // fill returns the values of parameters, within most characters in all. A link is never cut, and the summary gets the
 // room that the others leave.
-func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *notice.Notice, p payload.Object) ([]whatsAppParameter, error) {
+func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *notice.Notice, p payload.Object, signature string) ([]whatsAppParameter, error) {
 	var mark string
 	if n.Test && parameters[0].value != paramTitle && (parameters[0].value != paramCouple || !n.Alert) {
 		mark = notice.TestMark
@@ -256,7 +256,11 @@ func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *noti
 	}
 	for i, given := range parameters {
 		if given.value == paramSummary {
-			all[i].Text = n.Summary(max(left/summaries, share), !t.hasLink())
+			room := max(left/summaries, share)
+			if 2*len(signature) > room { // as in a header
+				signature = ""
+			}
+			all[i].Text = signature + n.Summary(room-len(signature), !t.hasLink())
 		}
 	}
 	all[0].Text = mark + all[0].Text

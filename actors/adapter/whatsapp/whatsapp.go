@@ -156,6 +156,14 @@ type whatsAppConn struct {
 	token       event.Secret
 	appSecrets  []event.Secret
 	verifyToken []event.Secret
+	signature   string // begins each text and summary
+}
+
+// SignedBy returns a connection whose messages name an agency, because the account has the installation's name.
+func (c *whatsAppConn) SignedBy(name string) contract.Connection {
+	signed := *c
+	signed.signature = name + ": "
+	return &signed
 }
 
 // whatsAppContent is the stored form of a message. Call adds the recipient. If both fields are set, the text is
@@ -213,9 +221,9 @@ func (c *whatsAppConn) content(eventType string, n *notice.Notice, p payload.Obj
 	if !c.textMode || eventType == contract.TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return payload.WriteJSON(content)
 	}
-	text := n.Plain()
-	if utf8.RuneCountInString(text) > whatsAppMaxText && (n.Digest || len(n.More) > 0) {
-		text = n.Brief(whatsAppMaxText, whatsAppMaxText)
+	text := c.signature + n.Plain()
+	if room := whatsAppMaxText - len(c.signature); utf8.RuneCountInString(text) > whatsAppMaxText && (n.Digest || len(n.More) > 0) {
+		text = c.signature + n.Brief(room, room)
 	}
 	content.Text, content.Interactive = payload.MustJSON(whatsAppText{Body: plain.Shorten(text, whatsAppMaxText)}), c.withButtons(n, text)
 	return payload.WriteJSON(content)

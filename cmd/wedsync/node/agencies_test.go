@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -126,6 +127,23 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 	product.text(rosaPhone, "That is tight")
 	product.wantWords("l1", wedding.Delivered, "Which door?")
 	product.wantWords("r1", wedding.Delivered, "That is tight")
+}
+
+func TestWhatsAppAndSlackNameTheAgency(t *testing.T) {
+	t.Parallel()
+	product, _, _ := openAgencies(t)
+	for _, sim := range []vendors.Vendor{product.sims.WhatsApp, product.sims.Slack} {
+		product.account(sim.Name(), sim.Name(), "kim")
+		product.call("POST /api/mappings", `{"pattern":"supplier:dashboard:kim","targets":[{"integration":%q}]}`, sim.Name())
+	}
+	for i, c := range [][2]string{{"l1", "Lily Events"}, {"w1", ""}} {
+		product.call("PUT /api/weddings/"+c[0]+"/participants/kim?notify=true", `{}`)
+		for _, sim := range []vendors.Vendor{product.sims.WhatsApp, product.sims.Slack} {
+			if got := string(product.received(sim, i+1).Body); strings.Contains(got, "Lily Events") != (c[1] != "") {
+				t.Errorf("%s about %s: %s", sim.Name(), c[0], got)
+			}
+		}
+	}
 }
 
 func TestAnAgencyCannotUndoAStop(t *testing.T) {
