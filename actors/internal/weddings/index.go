@@ -32,6 +32,8 @@ type Index struct {
 	aliases map[string]string   // key, by each ID that differs from it
 	private map[string]int      // number of private records, by owner
 	planned map[string][]string // keys, by agency
+
+	dated map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
 }
 
 // indexed is an entry with the values that queries compare.
@@ -63,7 +65,10 @@ func (x indexed) compare(other indexed) int {
 
 // NewIndex returns an empty Index.
 func NewIndex(common *deps.Common) *Index {
-	return &Index{common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{}, planned: map[string][]string{}}
+	return &Index{
+		common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{},
+		planned: map[string][]string{}, dated: map[string]map[*wedding.Entry]struct{}{},
+	}
 }
 
 // Follow loads the index and keeps it up to date, until ctx is done.
@@ -107,6 +112,36 @@ func (x *Index) change(id string, data []byte) {
 	if e.Agency != "" {
 		x.planned[e.Agency] = append(x.planned[e.Agency], id)
 	}
+	for _, date := range datesOf(e) {
+		if x.dated[date] == nil {
+			x.dated[date] = map[*wedding.Entry]struct{}{}
+		}
+		x.dated[date][e] = struct{}{}
+	}
+}
+
+// datesOf returns the dates on which the suppliers of a wedding may work. A private record has none.
+func datesOf(e *wedding.Entry) []string {
+	if e.Day() == "" || e.Private != "" {
+		return nil
+	}
+	return append([]string{e.Day()}, e.Days...)
+}
+
+// sharingDates returns the other entries that have one of e's dates and for which match returns true, in the order of Find.
+func (x *Index) sharingDates(e *wedding.Entry, match func(*wedding.Entry) bool) []*wedding.Entry {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	var found []indexed
+	for _, date := range append([]string{e.Day()}, e.Days...) {
+		for other := range x.dated[date] {
+			if other.Key != e.Key && match(other) {
+				found = append(found, x.entries[x.at[other.Key]])
+			}
+		}
+	}
+	slices.SortFunc(found, indexed.compare)
+	return slices.Compact(collect.Map(found, func(e indexed) *wedding.Entry { return e.Entry }))
 }
 
 func (x *Index) remove(id string) {
@@ -125,6 +160,11 @@ func (x *Index) remove(id string) {
 	}
 	if old.Agency != "" {
 		x.planned[old.Agency] = slices.DeleteFunc(x.planned[old.Agency], func(key string) bool { return key == id })
+	}
+	for _, date := range datesOf(old.Entry) {
+		if delete(x.dated[date], old.Entry); len(x.dated[date]) == 0 {
+			delete(x.dated, date)
+		}
 	}
 	x.entries[at], x.at[x.entries[last].Key] = x.entries[last], at
 	x.entries = slices.Delete(x.entries, last, last+1)

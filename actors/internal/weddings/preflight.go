@@ -34,7 +34,7 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 		return slices.ContainsFunc(e.Former, func(day string) bool { return first <= day && day <= last }) && !listed[e.Key]
 	}})...)
 	own := len(entries)
-	entries = append(entries, c.sharingSuppliers(entries, first, last)...)
+	entries = append(entries, c.sharingSuppliers(entries)...)
 	unreviewed, _, err := c.Unreviewed(ctx, nil)
 	if err != nil {
 		return nil, err
@@ -64,21 +64,19 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 	return p, nil
 }
 
-// sharingSuppliers returns the weddings between two dates that are not the client's agency's, but have a participant of
-// one of the given ones.
-func (c *Client) sharingSuppliers(entries []*wedding.Entry, first, last string) []*wedding.Entry {
-	if c.agency == "" || len(entries) == 0 {
+// sharingSuppliers returns the weddings that are not the client's agency's, but share a date and a participant with one of the
+// given ones.
+func (c *Client) sharingSuppliers(entries []*wedding.Entry) (others []*wedding.Entry) {
+	if c.agency == "" {
 		return nil
 	}
-	working := map[string]bool{}
-	for _, e := range entries {
-		for _, owner := range e.Owners {
-			working[owner] = true
-		}
+	for _, own := range entries {
+		others = append(others, c.s.Index.sharingDates(own, func(e *wedding.Entry) bool {
+			return slices.ContainsFunc(e.Owners, func(owner string) bool { return slices.Contains(own.Owners, owner) }) &&
+				e.Agency != c.agency && !slices.Contains(others, e)
+		})...)
 	}
-	return c.s.Index.Find(wedding.Query{From: first, To: last, Match: func(e *wedding.Entry) bool {
-		return e.Agency != c.agency && slices.ContainsFunc(e.Owners, func(owner string) bool { return working[owner] })
-	}})
+	return others
 }
 
 // stalled returns a function that says why an integration does not send, or returns "".

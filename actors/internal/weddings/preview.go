@@ -82,10 +82,12 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 	if own.Day() == "" || own.Cancelled {
 		return nil
 	}
-	shared := func(date string) bool { return date == own.Day() || slices.Contains(own.Days, date) }
-	entries, err := c.Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
-		return (shared(e.Day()) || slices.ContainsFunc(e.Days, shared)) && e.Key != own.Key && e.Private == "" && !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
-	}})
+	if err := c.s.Index.Await(ctx); err != nil {
+		return err
+	}
+	entries := c.s.Index.sharingDates(own, func(e *wedding.Entry) bool {
+		return !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
+	})
 	for _, e := range entries {
 		other, err := c.s.At(ctx, e.Key)
 		if err != nil {
@@ -101,5 +103,5 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 			}
 		}
 	}
-	return err
+	return nil
 }
