@@ -77,6 +77,7 @@ async function book(t) {
     type: 'timeline.updated', payload: { coupleId: 'cpl_today', coupleName: 'Amélie & Jonas', venue: 'Old Mill, Mühlenweg 7, Starnberg', guestCount: 90, timeZone, ceremonyTime: at('16:00') },
   });
   for (const [id, name] of Object.entries(team)) await t.api('PUT', `${wedding}/participants/${id}`, { name, role: id, email: `${id}@suppliers.test` });
+  for (const id of Object.keys(team)) await mailWith(t, id, 'Jonas'); // a later introduction would look like the schedule's mail
   await t.api('PATCH', `${wedding}/schedule`, { items });
   const links = {};
   for (const id of Object.keys(team)) {
