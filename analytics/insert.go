@@ -37,7 +37,7 @@ func uniqueSuffix() string { return rand.Text()[:12] }
 // sentRows is the number of rows in each chunk of an insert. The chunks share one buffer.
 const sentRows = 4096
 
-// insertRows runs an INSERT, whose rows fill appends. id and token are those of insertContext.
+// insertRows runs an INSERT with the rows that fill appends. See insertContext for id and token.
 func insertRows(ctx context.Context, conn driver.Conn, table, columns, id, token string, fill func(driver.Batch) error) error {
 	out, err := conn.PrepareBatch(insertContext(ctx, id, token), "INSERT INTO "+table+" ("+columns+")")
 	if err == nil {

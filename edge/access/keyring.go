@@ -185,7 +185,7 @@ func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Sec
 	return r.add(ctx, by, k)
 }
 
-// inherited returns the caller's owner variables, overridden by those of owner.
+// inherited returns the caller's owner variables, with owner's values taking precedence.
 func inherited(by *Caller, owner map[string]string) map[string]string {
 	if !by.Bound() {
 		return owner

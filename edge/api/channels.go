@@ -92,7 +92,7 @@ func (a *API) readChannel(ctx context.Context, in *historyInput) (entries []jour
 	return entries, true, nil
 }
 
-// recent returns those of the newest events on the channels of a pattern that the caller can read.
+// recent returns the newest events that match a pattern, without those that the caller cannot read.
 func (a *API) recent(ctx context.Context, pattern string, limit int) ([]journal.Entry, error) {
 	entries, err := newest(limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, pattern, limit) })
 	return slices.DeleteFunc(entries, func(e journal.Entry) bool { return !callerOf(ctx).Reaches(e.Channel) }), err

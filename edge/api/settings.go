@@ -23,7 +23,7 @@ import (
 // TestFailedReason is the reason in the health of an integration whose last test failed, while it makes no calls.
 const TestFailedReason = "its last test failed"
 
-// Setup is the settings of the installation or an agency, and what is wrong with them.
+// Setup holds the settings of the installation or an agency, and their problems.
 type Setup struct {
 	registry.Settings
 	Locked        []string `json:"locked,omitempty" doc:"The settings that cannot be changed here, such as those from the node's configuration."`

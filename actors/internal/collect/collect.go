@@ -30,7 +30,7 @@ func Map[T, U any](all []T, convert func(T) U) []U {
 	return results
 }
 
-// AppendNew appends those of the items that the slice does not have yet.
+// AppendNew appends the items that are not in the slice yet.
 func AppendNew[T comparable](all []T, items ...T) []T {
 	for _, item := range items {
 		if !slices.Contains(all, item) {
