@@ -238,6 +238,7 @@ linters:
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/delivery
             - github.com/wedsync/wedsync/cluster/journal
+            - github.com/wedsync/wedsync/cluster/upgrade
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "registry must not import actors" }
         core:

@@ -22,6 +22,7 @@ type GossipConfig struct {
 	Roles     Roles
 	Endpoints Endpoints
 	Version   string // release of this node
+	Level     uint8  // see upgrade.Level
 	Empty     bool   // this node has no log data on disk
 	Keyring   *Keyring
 

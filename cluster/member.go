@@ -75,4 +75,5 @@ type Member struct {
 	Empty       bool   // has no log data on disk
 	Failed      bool   // its replica of the log has failed, or it is a worker that cannot reach the log; it gets no shards
 	Shards      int    // number of shards in the log; 0 while the node joins, and in releases that predate workers
+	Level       uint8  // see upgrade.Level
 }

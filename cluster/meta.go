@@ -22,6 +22,7 @@ type meta struct {
 	Peers      string `json:"p,omitempty"`
 	HTTP       string `json:"h,omitempty"`
 	Version    string `json:"v,omitempty"`
+	Level      uint8  `json:"u,omitempty"`
 }
 
 func (m meta) encode() ([]byte, error) {
@@ -48,7 +49,7 @@ func (m *meta) setEndpoints(e Endpoints) {
 func (m meta) member(name, addr string) Member {
 	return Member{
 		Name: name, Addr: addr, Roles: m.Roles, State: m.State, Incarnation: m.Started,
-		Endpoints: m.endpoints(), Version: m.Version, Empty: m.Empty, Failed: m.Failed, Shards: int(m.Shards),
+		Endpoints: m.endpoints(), Version: m.Version, Level: m.Level, Empty: m.Empty, Failed: m.Failed, Shards: int(m.Shards),
 	}
 }
 

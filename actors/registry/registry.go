@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // Bucket is a key-value bucket in the log, implemented by *journal.Bucket. Its methods are safe for concurrent use.
@@ -58,6 +59,8 @@ type Config struct {
 	Fixed      Settings // each field that is set takes precedence over the stored one
 	// Google is the client of the Google calendars that have none of their own.
 	Google adapter.OAuthClient
+	// Upgrade knows which releases the other nodes run. It is nil if there are none.
+	Upgrade *upgrade.Gate
 }
 
 // WithDefaults returns the config with each zero field set to its default.

@@ -126,6 +126,9 @@ const (
 	NodeAlone     = "node_alone"
 	NodesDiffer   = "nodes_differ"
 
+	// UpgradeUnfinished means that a node runs a release that would ignore or undo part of the request.
+	UpgradeUnfinished = "upgrade_unfinished"
+
 	// ClusterKeyUnknown means that no node has the cluster key.
 	ClusterKeyUnknown = "cluster_key_unknown"
 
@@ -288,6 +291,7 @@ var table = map[string]Kind{
 	NodeAlone:     {Status: 409, Title: "The node is not part of a cluster"},
 	NodesDiffer:   {Status: 409, Title: "The operation is not complete or not possible on every node"},
 
+	UpgradeUnfinished: {Status: 409, Title: "Finish the upgrade first"},
 	ClusterKeyUnknown: {Status: 404, Title: "Cluster key not found"},
 
 	IdempotencyReused: {Status: 422, Title: "The idempotency key was already used for a different request"},

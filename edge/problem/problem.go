@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
@@ -119,6 +120,9 @@ func Of(err error) *Problem {
 	}
 	if known, ok := errors.AsType[Problematic](err); ok {
 		return known.Problem()
+	}
+	if unfinished, ok := errors.AsType[*upgrade.UnfinishedError](err); ok {
+		return New(UpgradeUnfinished, "%v", unfinished).After(time.Minute)
 	}
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return New(BodyTooLarge, "the body is larger than %d bytes", large.Limit).Because(err)

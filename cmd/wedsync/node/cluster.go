@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 )
 
@@ -47,7 +48,7 @@ func (n *Node) openCluster(ctx context.Context) (err error) {
 	}
 	n.gossip, err = cluster.StartGossip(ctx, cluster.GossipConfig{
 		Name: n.cfg.Node.Name, Bind: c.Bind, Advertise: c.Advertise, Join: c.Join, Roles: c.roles(),
-		ProbeInterval: c.ProbeInterval, Version: ReadVersion().Version, Keyring: n.ring, Logger: n.part("gossip"),
+		ProbeInterval: c.ProbeInterval, Version: ReadVersion().Version, Level: uint8(upgrade.Current), Keyring: n.ring, Logger: n.part("gossip"),
 		Empty: c.roles().Has(cluster.Core) && journal.EmptyDir(filepath.Join(n.cfg.Data, LogFolder)),
 	})
 	if err != nil {
