@@ -29,6 +29,9 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	if err := r.checkNodesSupport(ctx, in.Category, "integration", in.ID); err != nil {
 		return event.Integration{}, err
 	}
+	if err := r.removeOrphanedSecrets(ctx, in.ID); err != nil { // a crash may have interrupted [Conditional.Delete]
+		return event.Integration{}, err
+	}
 	in.SecretsFor = r.enteredFor(&in)
 	if was, ok := r.Lookup(in.ID); ok && in.OldSecretsEnd.IsZero() {
 		in.OldSecretsEnd = was.Integration.OldSecretsEnd
@@ -130,13 +133,18 @@ func (r *Registry) Delete(ctx context.Context, id string) error {
 // Pause stops sending to an integration. Its deliveries stay pending. p.Reason and p.By are required, and p.At
 // defaults to the current time. An automatic pause does not replace an admin's pause.
 func (r *Registry) Pause(ctx context.Context, id string, p event.Pause) error {
+	return r.At(0).Pause(ctx, id, p)
+}
+
+// Pause is like [Registry.Pause].
+func (c Conditional) Pause(ctx context.Context, id string, p event.Pause) error {
 	if p.Reason == "" || p.By == "" {
 		return &InvalidError{What: "integration", ID: id, Err: errors.New("pause: a reason and the name of who paused it are required")}
 	}
 	if p.At.IsZero() {
-		p.At = r.config.Now()
+		p.At = c.r.config.Now()
 	}
-	return r.change(ctx, id, func(in *event.Integration) bool {
+	return c.change(ctx, id, func(in *event.Integration) bool {
 		if in.Paused.Wanted() && !p.Wanted() {
 			return false
 		}
@@ -146,11 +154,14 @@ func (r *Registry) Pause(ctx context.Context, id string, p event.Pause) error {
 }
 
 // Resume ends an integration's pause, if there is one.
-func (r *Registry) Resume(ctx context.Context, id string) error {
-	return r.change(ctx, id, func(in *event.Integration) bool {
+func (r *Registry) Resume(ctx context.Context, id string) error { return r.At(0).Resume(ctx, id) }
+
+// Resume is like [Registry.Resume].
+func (c Conditional) Resume(ctx context.Context, id string) error {
+	return c.change(ctx, id, func(in *event.Integration) bool {
 		paused := in.Paused != nil
 		if in.Paused.Wanted() {
-			in.Resumed = r.config.Now().UTC()
+			in.Resumed = c.r.config.Now().UTC()
 		}
 		in.Paused = nil
 		return paused
@@ -171,11 +182,18 @@ func (r *Registry) ResumeBySystem(ctx context.Context, id string) error {
 // change applies edit to an integration and stores the result, unless edit returns false. After a concurrent
 // update, it applies edit again to the new version.
 func (r *Registry) change(ctx context.Context, id string, edit func(*event.Integration) bool) error {
-	key := recordKey{configBucket, integrationPrefix + id}
+	return r.At(0).change(ctx, id, edit)
+}
+
+func (c Conditional) change(ctx context.Context, id string, edit func(*event.Integration) bool) error {
+	r, key := c.r, recordKey{configBucket, integrationPrefix + id}
 	return r.retry(ctx, key, func() (uint64, error) {
 		e, ok := r.Lookup(id)
 		if !ok {
 			return 0, fmt.Errorf("%s: %w", key.key, ErrNotFound)
+		}
+		if !c.matches(e.Revision) {
+			return 0, fmt.Errorf("%s: %w", key.key, ErrChanged)
 		}
 		in := e.Copy()
 		if !edit(&in) {

@@ -227,7 +227,15 @@ func (r *Registry) DeleteCharged(ctx context.Context, tenant, key string) error 
 // an owner could otherwise fill a bucket by creating and deleting records.
 func deleteRecord(ctx context.Context, b Bucket, key string, tenant tenantID) error {
 	if metered, ok := b.(meteredBucket); ok && tenant != 0 {
-		return metered.DeleteWithNote(ctx, key, binary.BigEndian.AppendUint64(nil, uint64(tenant)))
+		return metered.DeleteWithNote(ctx, key, tenant.note())
 	}
 	return b.Delete(ctx, key)
+}
+
+// note returns the data of a delete marker that is charged to the tenant.
+func (t tenantID) note() []byte {
+	if t == 0 {
+		return nil
+	}
+	return binary.BigEndian.AppendUint64(nil, uint64(t))
 }

@@ -71,6 +71,11 @@ func (r *Registry) awaitAllNodes(ctx context.Context, key recordKey, revision ui
 // remove deletes a record, even an unreadable one, and waits until the deletion takes effect. It returns
 // ErrNotFound if the record does not exist.
 func (r *Registry) remove(ctx context.Context, key recordKey) error {
+	return r.removeAt(ctx, key, 0)
+}
+
+// removeAt is like remove, but returns ErrConflict unless the record has the given revision. Revision 0 matches any.
+func (r *Registry) removeAt(ctx context.Context, key recordKey, revision uint64) error {
 	r.mu.RLock()
 	was, tenant := r.revision(key), r.index.tenantOf(key)
 	r.mu.RUnlock()
@@ -79,8 +84,10 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 		return fmt.Errorf("%s: %w", key.key, ErrClosed)
 	case was == 0:
 		return fmt.Errorf("%s: %w", key.key, ErrNotFound)
+	case revision != 0 && was != revision:
+		return fmt.Errorf("%s: %w", key.key, ErrConflict)
 	}
-	if err := deleteRecord(ctx, r.bucket(key), key.key, tenant); err != nil {
+	if err := deleteRevision(ctx, r.bucket(key), key.key, tenant, revision); err != nil {
 		return storeError(key.key, err)
 	}
 	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {

@@ -138,11 +138,21 @@ func (b *Bucket) Delete(ctx context.Context, key string) error {
 // DeleteWithNote is like Delete, but stores a short note in the delete marker. Watch reports the note as the data
 // of the deletion.
 func (b *Bucket) DeleteWithNote(ctx context.Context, key string, note []byte) error {
-	return b.delete(ctx, key, func(ctx context.Context) error {
+	return b.delete(ctx, key, b.marking(key, note))
+}
+
+// DeleteRevision is like DeleteWithNote, but fails with ErrConflict unless the key is at the given revision.
+func (b *Bucket) DeleteRevision(ctx context.Context, key string, note []byte, revision uint64) error {
+	return b.writeMarker(ctx, key, b.marking(key, note, jetstream.WithExpectLastSequencePerSubject(revision)))
+}
+
+// marking returns a function that publishes a delete marker with a note.
+func (b *Bucket) marking(key string, note []byte, options ...jetstream.PublishOpt) func(context.Context) error {
+	return func(ctx context.Context) error {
 		marker := &nats.Msg{Subject: subjectOf(b.kv.Bucket(), key), Header: nats.Header{"KV-Operation": {"DEL"}}, Data: note}
-		_, err := b.j.js.PublishMsg(ctx, marker)
+		_, err := b.j.js.PublishMsg(ctx, marker, options...)
 		return err
-	})
+	}
 }
 
 // delete calls mark, which writes the delete marker that watchers need. A missing key gets no marker if the marker
@@ -156,6 +166,10 @@ func (b *Bucket) delete(ctx context.Context, key string, mark func(context.Conte
 			return err
 		}
 	}
+	return b.writeMarker(ctx, key, mark)
+}
+
+func (b *Bucket) writeMarker(ctx context.Context, key string, mark func(context.Context) error) error {
 	err := b.force(ctx, int64(len(key)+entryOverhead), b.replacing(key, new(uint64), func(ctx context.Context) (uint64, error) {
 		return disksync.All, mark(ctx)
 	}))

@@ -1,0 +1,88 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// ErrChanged means that a record does not have the revision that the caller has asked for.
+var ErrChanged = errors.New("it has changed since that revision")
+
+// conditionalBucket is a Bucket that can delete with a compare-and-swap. With other buckets, only this node's view is compared.
+type conditionalBucket interface {
+	DeleteRevision(ctx context.Context, key string, note []byte, revision uint64) error
+}
+
+var _ conditionalBucket = (*journal.Bucket)(nil)
+
+// deleteRevision is like deleteRecord, but requires a revision unless that is 0.
+func deleteRevision(ctx context.Context, b Bucket, key string, tenant tenantID, revision uint64) error {
+	if conditional, ok := b.(conditionalBucket); ok && revision != 0 {
+		return conditional.DeleteRevision(ctx, key, tenant.note(), revision)
+	}
+	return deleteRecord(ctx, b, key, tenant)
+}
+
+// Conditional changes a record only if it has one revision. Its methods are like the Registry's, but return ErrChanged otherwise.
+type Conditional struct {
+	r        *Registry
+	revision uint64
+}
+
+// At returns the changes that require a revision. Revision 0 matches any.
+func (r *Registry) At(revision uint64) Conditional { return Conditional{r, revision} }
+
+// DeleteMapping is like [Registry.DeleteMapping].
+func (c Conditional) DeleteMapping(ctx context.Context, id string) error {
+	return c.remove(ctx, recordKey{configBucket, mappingPrefix + id})
+}
+
+// Delete is like [Registry.Delete], but removes the secrets last, so that an integration that stays keeps them.
+func (c Conditional) Delete(ctx context.Context, id string) error {
+	key, held := integrationPrefix+id, c.r.secretsOf(id)
+	if held.entry == nil {
+		return fmt.Errorf("%s: %w", key, ErrNotFound)
+	}
+	if !c.matches(held.entry.Revision) {
+		return fmt.Errorf("%s: %w", key, ErrChanged)
+	}
+	if err := c.r.disconnect(ctx, id); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteTimeout)
+	defer cancel()
+	if err := c.remove(ctx, recordKey{configBucket, key}); err != nil {
+		return err
+	}
+	return c.r.removeOrphanedSecrets(ctx, id)
+}
+
+// deleteTimeout limits the two writes that delete an integration. They continue if the caller disconnects.
+const deleteTimeout = 10 * time.Second
+
+func (c Conditional) remove(ctx context.Context, key recordKey) error {
+	err := c.r.removeAt(ctx, key, c.revision)
+	if errors.Is(err, ErrConflict) {
+		return fmt.Errorf("%s: %w", key.key, ErrChanged)
+	}
+	return err
+}
+
+// removeOrphanedSecrets removes the secrets of an integration that does not exist.
+func (r *Registry) removeOrphanedSecrets(ctx context.Context, id string) error {
+	key, held := integrationPrefix+id, r.secretsOf(id)
+	if held.revision == 0 || r.isStored(recordKey{configBucket, key}) {
+		return nil
+	}
+	err := r.removeAt(ctx, recordKey{secretsBucket, key}, held.revision)
+	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrConflict) { // another request has removed or replaced them
+		return nil
+	}
+	return err
+}
+
+func (c Conditional) matches(revision uint64) bool { return c.revision == 0 || c.revision == revision }
