@@ -6,7 +6,8 @@
 //     channels after that position, and leaves out those that have the event. This does not depend on how long the
 //     log remembers IDs.
 //  4. It publishes the rows in order.
-//  5. It deletes the published rows, and stores the reason in the invalid ones.
+//  5. It deletes the published rows, and stores the reason in the invalid ones. It identifies each row by its ID,
+//     because the table may have been reset or replaced since step 1.
 //
 // Each query is one statement without session state, so it works through a pooler in transaction mode, and a node that
 // hangs holds no locks. The caller elects one reader with a lease. If two readers overlap during a takeover, both

@@ -101,7 +101,7 @@ func (r *Reader) Run(ctx context.Context) error {
 			r.update(func(s *state) { s.invalid = invalid })
 		}
 		unsettled, err = r.publishNext(ctx, t)
-		return len(unsettled.published)+len(unsettled.invalid) > 0, err
+		return !unsettled.empty(), err
 	}
 	for pause := time.Duration(0); ; {
 		select {
@@ -133,9 +133,10 @@ func (r *Reader) publishNext(ctx context.Context, t *table) (done results, err e
 		return done, err
 	}
 	var age float64
-	seqs := make([]int64, len(rows))
-	for i, row := range rows {
-		age, seqs[i] = max(age, row.Age), row.Seq
+	var keys rowKeys
+	for _, row := range rows {
+		age = max(age, row.Age)
+		keys.add(row)
 	}
 	r.update(func(s *state) { s.oldest = time.Now().Add(-time.Duration(age * float64(time.Second))) })
 	if len(rows) == 0 {
@@ -145,7 +146,7 @@ func (r *Reader) publishNext(ctx context.Context, t *table) (done results, err e
 	if err != nil {
 		return done, err
 	}
-	if err := t.claim(ctx, seqs, position); err != nil {
+	if err := t.claim(ctx, keys, position); err != nil {
 		return done, err
 	}
 	return r.publish(ctx, rows)
@@ -153,37 +154,39 @@ func (r *Reader) publishNext(ctx context.Context, t *table) (done results, err e
 
 // publish publishes claimed rows on the channels that do not have them yet.
 func (r *Reader) publish(ctx context.Context, rows []row) (done results, err error) {
-	setAside := func(seq int64, reason error) {
-		r.cfg.Logger.Warn().Int64("row", seq).Msg("setting an invalid row of the outbox aside; its error column has the reason")
-		done.invalid, done.reasons = append(done.invalid, seq), append(done.reasons, strings.ToValidUTF8(reason.Error(), "?"))
+	setAside := func(invalid row, reason error) {
+		r.cfg.Logger.Warn().Int64("row", invalid.Seq).Msg("setting an invalid row of the outbox aside; its error column has the reason")
+		done.invalid.add(invalid)
+		done.reasons = append(done.reasons, strings.ToValidUTF8(reason.Error(), "?"))
 	}
 	stored, err := r.search(ctx, rows)
 	if err != nil {
 		return done, err
 	}
-	var seqs []int64
+	var sent []row
 	var broadcasts []ingest.Broadcast
 	for _, row := range rows {
 		b, err := row.broadcast()
 		b.Channels = slices.DeleteFunc(b.Channels, func(channel string) bool { return stored[placement{row.ID, channel}] })
 		switch {
 		case err != nil:
-			setAside(row.Seq, err)
+			setAside(row, err)
 		case len(b.Channels) == 0:
-			done.published = append(done.published, row.Seq)
+			done.published.add(row)
 		default:
-			seqs, broadcasts = append(seqs, row.Seq), append(broadcasts, b)
+			sent, broadcasts = append(sent, row), append(broadcasts, b)
 		}
 	}
 	passed := false // a later row is published
 	for i, o := range slices.Backward(r.cfg.Ingest.PublishAll(ctx, broadcasts)) {
 		switch {
 		case o.Refused == nil:
-			done.published, passed = append(done.published, seqs[i]), true
+			done.published.add(sent[i])
+			passed = true
 			r.published.Inc()
 		// Later events do not wait for one that fails unexpectedly, so an automatic retry could break the order.
 		case o.Refused.RetryAfter == 0 && (o.Refused.Status < http.StatusInternalServerError || passed):
-			setAside(seqs[i], o.Refused)
+			setAside(sent[i], o.Refused)
 		default:
 			err = fmt.Errorf("storing events: %w", o.Refused.Err)
 		}

@@ -82,13 +82,26 @@ func (t *table) pending(ctx context.Context) ([]row, error) {
 		WHERE bytes_before < $3 ORDER BY log_position, seq`, batchRows, maxRowBytes, batchBytes)
 }
 
+// rowKeys identifies rows. A number alone does not, because a failover or RESTART IDENTITY gives it to another row. The
+// numbers are still needed, because only they have an index.
+type rowKeys struct {
+	seqs []int64
+	ids  []string
+}
+
+func (k *rowKeys) add(r row) {
+	k.seqs = append(k.seqs, r.Seq)
+	k.ids = append(k.ids, r.ID)
+}
+
 // claim stores the log's position in the rows. It lowers a position that is ahead of the log, as after a power cut or in a
 // new log. The claim is durable even if the database's commits are asynchronous.
-func (t *table) claim(ctx context.Context, seqs []int64, position uint64) error {
+func (t *table) claim(ctx context.Context, rows rowKeys, position uint64) error {
 	claimed, err := query(ctx, t, pgx.RowTo[int64], `
 		UPDATE wedsync.outbox SET log_position = least(log_position, $2)
-		WHERE seq = ANY($1) AND error IS NULL AND set_config('synchronous_commit', 'on', true) = 'on' RETURNING seq`, seqs, position)
-	if err == nil && len(claimed) < len(seqs) {
+		WHERE seq = ANY($1) AND id::text = ($3::text[])[array_position($1, seq)]
+			AND error IS NULL AND set_config('synchronous_commit', 'on', true) = 'on' RETURNING seq`, rows.seqs, position, rows.ids)
+	if err == nil && len(claimed) < len(rows.seqs) {
 		return errors.New("rows changed before they were claimed; if this persists, check for other readers of the table")
 	}
 	return err
@@ -96,23 +109,26 @@ func (t *table) claim(ctx context.Context, seqs []int64, position uint64) error 
 
 // results are the finished rows of a batch.
 type results struct {
-	published []int64
-	invalid   []int64
+	published rowKeys
+	invalid   rowKeys
 	reasons   []string // one for each invalid row
 }
 
+func (r results) empty() bool { return len(r.published.seqs)+len(r.invalid.seqs) == 0 }
+
 // settle deletes the published rows and sets the invalid ones aside.
 func (t *table) settle(ctx context.Context, r results) error {
-	if len(r.published)+len(r.invalid) == 0 {
+	if r.empty() {
 		return nil
 	}
 	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(settleGrace, cancel) })()
 	_, err := query(late, t, pgx.RowTo[int64], `
-		WITH published AS (DELETE FROM wedsync.outbox WHERE seq = ANY($1))
-		UPDATE wedsync.outbox o SET error = i.reason FROM unnest($2::bigint[], $3::text[]) i(seq, reason) WHERE o.seq = i.seq`,
-		r.published, r.invalid, r.reasons)
+		WITH published AS (DELETE FROM wedsync.outbox WHERE seq = ANY($1) AND id::text = ($2::text[])[array_position($1, seq)])
+		UPDATE wedsync.outbox o SET error = i.reason FROM unnest($3::bigint[], $4::text[], $5::text[]) i(seq, id, reason)
+		WHERE o.seq = i.seq AND o.id::text = i.id`,
+		r.published.seqs, r.published.ids, r.invalid.seqs, r.invalid.ids, r.reasons)
 	return err
 }
 
