@@ -46,6 +46,8 @@ type Delivery struct {
 	Origin        *Origin           `json:"origin,omitempty"`    // for a delivery to another channel: the origin of the new event
 	Author        string            `json:"author,omitempty"`    // a hash of the supplier, couple or user who caused it; empty for the product
 	Paced         bool              `json:"paced,omitempty"`     // it is held for a digest because its author has sent too many in a row
+	News          *News             `json:"news,omitempty"`      // set if an update or a reminder counts toward the SLO
+	DigestID      string            `json:"-"`                   // ID of the delivery that has replaced it with a digest
 	Body          json.RawMessage   `json:"body"`                // as encoded by the adapter
 	Later         []string          `json:"-"`                   // recipients to leave out, because an earlier delivery on the channel is still pending for them
 }

@@ -1,6 +1,22 @@
 package event
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
+
+// News marks an update or a reminder as the first message that brings something to its recipient. Such a message counts
+// toward the SLO, as the delivery of a routed event does. It is immutable.
+type News struct {
+	Since  time.Time `json:"since"`            // when the oldest of its changes was accepted
+	Causes []Cause   `json:"causes,omitempty"` // empty if no event has caused it, as for a new participant
+}
+
+// Cause identifies an event that has changed a wedding.
+type Cause struct {
+	ID   string `json:"id"`
+	Type string `json:"type"`
+}
 
 // Exclusion is the reason why a finished delivery does not count toward the SLO. It is empty for a delivery that
 // counts. See docs/slo.md.
@@ -35,5 +51,7 @@ func (r *DeliveryRecord) Excluded() Exclusion {
 	return ""
 }
 
-// IsReminder reports whether the delivery reminds a person to answer.
-func (r *DeliveryRecord) IsReminder() bool { return strings.HasPrefix(r.Channel, RemindersChannel) }
+// IsReminder reports whether the delivery is a reminder or an update that only repeats an earlier message.
+func (r *DeliveryRecord) IsReminder() bool {
+	return r.News == nil && strings.HasPrefix(r.Channel, RemindersChannel)
+}

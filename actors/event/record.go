@@ -62,17 +62,23 @@ type DeliveryRecord struct {
 	Attempts    []Attempt `json:"attempts,omitempty"`   // attempts that no earlier record contains
 	Result      *Result   `json:"result,omitempty"`     // nil while the delivery is pending
 	Withdrawn   bool      `json:"withdrawn,omitempty"`  // an erasure removed the pending delivery, so it may never have a result
+	News        *News     `json:"news,omitempty"`
+	DigestID    string    `json:"digestId,omitempty"` // see Delivery.DigestID
 }
 
 // CountsFrom returns the time from which the delivery's latency is measured. That is when the event was accepted
 // or, if later, when quiet hours, a digest or an admin's pause stopped delaying it. Intentional delays are not
-// latency.
+// latency. For [News], the time that passed before the message was created is added.
 func (r *DeliveryRecord) CountsFrom() time.Time {
 	from := r.AcceptedAt
-	for _, held := range []time.Time{r.NotBefore, r.PausedUntil} {
-		if held.After(from) {
-			from = held
-		}
+	if r.NotBefore.After(from) {
+		from = r.NotBefore
+	}
+	if r.News != nil && r.News.Since.Before(r.AcceptedAt) {
+		from = from.Add(-r.AcceptedAt.Sub(r.News.Since))
+	}
+	if r.PausedUntil.After(from) {
+		from = r.PausedUntil
 	}
 	return from
 }
@@ -83,6 +89,7 @@ func RecordOf(d *Delivery) *DeliveryRecord {
 		ID: d.ID, Replay: d.Replay, EventID: d.EventID, EventType: d.EventType, Channel: d.Channel,
 		Integration: d.Integration, Vendor: d.Vendor, Category: d.Category, WeddingID: d.WeddingID, Agency: d.Agency,
 		TraceParent: d.TraceParent, AcceptedAt: d.AcceptedAt, RoutedAt: d.RoutedAt, NotBefore: d.NotBefore, Died: d.Died,
+		News: d.News,
 	}
 }
 

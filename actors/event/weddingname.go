@@ -121,6 +121,15 @@ type Intent struct {
 	Derived bool `json:"derived,omitempty"`
 	// Person is the ID of the signed-in person who made the edit, if any. Subscribers see it, so it is not her name.
 	Person string `json:"person,omitempty"`
+	// Relay is set if the event is an update that passes on the changes of other events.
+	Relay *Relay `json:"relay,omitempty"`
+}
+
+// Relay links events to the delivery of an update, so that their delivery status can include it.
+type Relay struct {
+	Causes      []Cause `json:"causes"`
+	Integration string  `json:"integration"`
+	Delivery    string  `json:"delivery"`
 }
 
 // OwnIntent returns the event's intent or, for a forwarded event, that of its original. It is zero if there is none.

@@ -36,6 +36,8 @@ const (
 	maxDelayMinutes = 6 * 60
 	// delayWait is how long the messages about a delay wait for another adjustment.
 	delayWait = 10 * time.Second
+	// longestDelayWait is how long they wait at most, if the adjustments go on.
+	longestDelayWait = 30 * time.Second
 )
 
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed
@@ -173,10 +175,7 @@ func (w *Wedding) tellDelay(roles []*Participant, methods []Method, now time.Tim
 		return slices.Index([]adapter.AddressKind{adapter.AddressEmail, adapter.AddressChannel, adapter.AddressPhone}, adapter.ReachByKind(m.Kind).Address)
 	}
 	for _, m := range slices.SortedStableFunc(slices.Values(usableMethods(methods, nil)), func(a, b Method) int { return cmp.Compare(speed(b), speed(a)) }) {
-		r := w.at(m)
-		if r.Owner == nil {
-			r.Owner, r.Personal = roles[0].Owner, true
-		}
+		r := w.recipientAt(roles, m)
 		if state, reason := w.factState([]*Recipient{r}, names[0]); state == NotNotified && reason == "" && w.passes(roles, m.Address, FactSchedule, "") {
 			stored := w.Recipient(m.Address)
 			if *stored = *r; slices.Contains(w.Recipients, stored) {

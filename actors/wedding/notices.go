@@ -3,6 +3,8 @@ package wedding
 import (
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // The kinds of notices.
@@ -32,6 +34,8 @@ type Notice struct {
 	Conflict *Conflict `json:"conflict,omitempty"`
 	Remark   *Remark   `json:"remark,omitempty"`
 	Update   *Update   `json:"update,omitempty"`
+
+	News *event.News `json:"news,omitempty"` // for an update or a reminder, unless it is a repeat
 }
 
 const maxNotices = 300

@@ -289,7 +289,7 @@ func (w *Wedding) send(key string, to Address, now time.Time) {
 	}
 	c := w.chase(key)
 	c.Used = append(c.Used, to)
-	w.notify(Notice{Kind: NoticeReminder, Person: key, To: to, At: now})
+	w.notify(Notice{Kind: NoticeReminder, Person: key, To: to, At: now, News: w.reminderNews(key, to, now)})
 }
 
 // call ends a person's reminders, and adds the notice that asks the planner to call.

@@ -43,7 +43,7 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 			r.Owner, r.Dismissed = p.Owner, true
 			*w.Recipient(m.Address) = *r
 			w.raiseSequence(now)
-			w.notify(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: &own})
+			w.notify(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: &own, News: &event.News{Since: now.UTC()}})
 			if person != nil && tells {
 				person.Outdated, person.Chase = true, nil
 			}

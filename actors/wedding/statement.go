@@ -22,6 +22,7 @@ type Statement struct {
 	IDs    []string            `json:"ids"`             // see event.Event.WeddingIDs
 	Names  []event.WeddingName `json:"names,omitempty"` // see Named
 	Stamp  event.Stamp         `json:"stamp"`
+	Event  event.Cause         `json:"event,omitzero"`
 	Source string              `json:"source"`
 	Author Owner               `json:"author,omitempty"` // nil for the product itself
 
@@ -82,6 +83,7 @@ const maxDetails = 8
 // the source that owns a fact; see [Owns].
 func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Stamp, s.Channel, s.Keep = ev.Stamp(), ev.Channel, !isUpdate(ev.Type)
+	s.Event = event.Cause{ID: ev.ID, Type: ev.Type}
 	intent, disputed := ev.OwnIntent(), s.Stamp
 	disputed.At, s.Approved, s.Person = dissent, intent.Approved, intent.Person
 	for _, name := range slices.Sorted(maps.Keys(intent.Proposes)) {
@@ -254,7 +256,7 @@ func (s *Statement) ForSibling(name event.WeddingName) *Statement {
 	if names := s.Named(); !cancels || len(names) > 1 || names[0].Kind != event.CoupleID || s.Author != nil && s.Author.Couple() != names[0].ID {
 		return nil
 	}
-	sibling := &Statement{IDs: []string{name.ID}, Names: []event.WeddingName{name}, Stamp: s.Stamp, Source: s.Source, Quiet: s.Quiet}
+	sibling := &Statement{IDs: []string{name.ID}, Names: []event.WeddingName{name}, Stamp: s.Stamp, Event: s.Event, Source: s.Source, Quiet: s.Quiet}
 	sibling.state(FactStatus, Cancelled)
 	return sibling
 }

@@ -20,9 +20,6 @@ type Update struct {
 	Unheard  bool           `json:"unheard,omitempty"` // for a removal: nothing but updates has been sent, and none has left yet
 }
 
-// settleFor is how long after a change its own events have to reach people, before anyone counts as left out.
-const settleFor = 2 * time.Second
-
 // scope says which differences an update may close.
 type scope int
 
@@ -38,53 +35,74 @@ func (w *Wedding) updates() bool { return w.policy != nil && w.Private == nil &&
 // BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns
 // when it must be called again, or zero.
 func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
-	if !w.updates() {
-		return time.Time{}
-	}
-	if w.Over(now) {
+	waiting := false
+	switch {
+	case !w.updates():
+	case w.Over(now):
 		w.correctCalendars(dir, now)
-		return time.Time{}
+	default:
+		for _, p := range w.firstRoles() {
+			waiting = w.updatePerson(dir, p, now) || waiting
+		}
 	}
-	settled, delayed := w.Changed.Add(settleFor), w.delayedAt()
-	if !delayed.IsZero() {
-		settled = delayed.Add(delayWait)
-	}
-	for _, p := range w.firstRoles() {
-		key := p.PersonKey()
-		roles, how := w.ParticipantsOf(key), onlyImplied
-		waits := now.Before(settled) && p.Joined.Before(w.Changed)
-		switch {
-		case waits && w.itemized(): // her items are implied, but may be about to be routed
-			next = settled
-			continue
-		case !w.keeps(roles...):
-		case waits:
-			next = settled
-		default:
-			how = anyNew
-		}
-		methods := w.methodsOf(dir, roles)
-		if w.keeps(roles...) {
-			w.distrustReplaced(dir, key, methods)
-		}
-		if !delayed.IsZero() && p.Joined.Before(delayed) {
-			w.tellDelay(roles, methods, now)
-		}
-		for _, m := range methods {
-			if len(w.Notices) >= maxNotices/2 { // the wedding is woken again once they are sent
-				return next
-			}
-			switch {
-			case m.Calendar && waits:
-				next = settled
-			case m.Calendar:
-				w.update(roles, m, anyNew, now)
-			case m.Unreachable == "":
-				w.update(roles, m, how, now)
-			}
-		}
+	switch {
+	case w.crowded(): // the wedding is woken again once the notices are sent
+	case waiting:
+		next = w.settle(now)
+	default:
+		w.Unsettled = nil
 	}
 	return next
+}
+
+// crowded reports whether further updates must wait until some notices have been sent.
+func (w *Wedding) crowded() bool { return len(w.Notices) >= maxNotices/2 }
+
+// updatePerson is BringUpToDate for one person. It reports whether she must be compared again once a change has settled.
+func (w *Wedding) updatePerson(dir Directory, p *Participant, now time.Time) (again bool) {
+	key := p.PersonKey()
+	roles := w.ParticipantsOf(key)
+	unsettled := now.Before(w.settledAt()) && p.Joined.Before(w.Changed)
+	waits := unsettled && !w.overdue(dir, roles, now)
+	if w.crowded() || waits && w.itemized() { // her items are implied, but may be about to be routed
+		return true
+	}
+	methods := w.methodsOf(dir, roles)
+	if w.keeps(roles...) {
+		w.distrustReplaced(dir, key, methods)
+	}
+	if p.Joined.Before(w.delayedAt()) {
+		w.tellDelay(roles, methods, now)
+	}
+	for _, m := range methods {
+		how := w.scopeOf(roles, m)
+		switch {
+		case w.crowded(), m.Unreachable != "":
+		case !waits:
+			w.update(roles, m, how, now)
+		case !m.Calendar:
+			w.update(roles, m, onlyImplied, now)
+		}
+		again = again || waits && how == anyNew
+	}
+	return again || waits && w.keeps(roles...)
+}
+
+// scopeOf returns the differences that are closed at one of a person's methods without the planner's request.
+func (w *Wedding) scopeOf(roles []*Participant, m Method) scope {
+	if m.Calendar || w.keeps(roles...) {
+		return anyNew
+	}
+	return onlyImplied
+}
+
+// recipientAt is like at, but the result has an owner even if nothing has been sent to the method.
+func (w *Wedding) recipientAt(roles []*Participant, m Method) *Recipient {
+	r := w.at(m)
+	if r.Owner == nil {
+		r.Owner, r.Personal = roles[0].Owner, m.Kind != KindSystem
+	}
+	return r
 }
 
 // correctCalendars updates the calendars that have an entry for a past wedding. If the wedding was moved into the past, its
@@ -184,10 +202,7 @@ func (r *Recipient) told() bool { return len(r.Holds)+len(r.Pending) > 0 }
 
 // update adds the notices that bring one method up to date, and reports whether there are any.
 func (w *Wedding) update(roles []*Participant, m Method, how scope, now time.Time) bool {
-	found := w.at(m)
-	if found.Owner == nil {
-		found.Owner, found.Personal = roles[0].Owner, m.Kind != KindSystem
-	}
+	found := w.recipientAt(roles, m)
 	returned := found.Dismissed && how != onlyImplied
 	names := w.differences(roles, found, how)
 	if len(names) == 0 {
@@ -229,8 +244,9 @@ func (w *Wedding) update(roles []*Participant, m Method, how scope, now time.Tim
 func (w *Wedding) expectUpdate(r *Recipient, key string, occasion event.Occasion, facts []string, now time.Time) {
 	c := w.contentOf(r, facts)
 	c.Correction = updateKey(w.Notified + 1)
+	u := &Update{Occasion: occasion, Facts: facts, Seq: newest(c).Seq}
+	w.notify(Notice{Kind: NoticeUpdate, Person: key, To: r.Address, At: now, Update: u, News: w.updateNews(r, u, now)})
 	r.Expect(c)
-	w.notify(Notice{Kind: NoticeUpdate, Person: key, To: r.Address, At: now, Update: &Update{Occasion: occasion, Facts: facts, Seq: newest(c).Seq}})
 }
 
 func updateKey(notice uint64) string { return NoticeUpdate + "-" + strconv.FormatUint(notice, 10) }

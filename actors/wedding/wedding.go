@@ -39,10 +39,11 @@ type Wedding struct {
 
 	Sequences map[uint64]int `json:"sequences,omitempty"` // the Sequence of each recent version
 
-	Facts     map[string]*Fact `json:"facts,omitempty"`
-	Problems  map[string]Claim `json:"problems,omitempty"`  // by Problem.Fact; Claim.Value describes the problem, unless it is dismissed
-	Plausible string           `json:"plausible,omitempty"` // an unlikely date that the planner has accepted
-	History   []Change         `json:"history,omitempty"`   // the latest changes, oldest first
+	Facts     map[string]*Fact   `json:"facts,omitempty"`
+	Problems  map[string]Claim   `json:"problems,omitempty"`  // by Problem.Fact; Claim.Value describes the problem, unless it is dismissed
+	Plausible string             `json:"plausible,omitempty"` // an unlikely date that the planner has accepted
+	History   []Change           `json:"history,omitempty"`   // the latest changes, oldest first
+	Unsettled []*unsettledChange `json:"unsettled,omitempty"` // oldest first
 
 	Sheets *Sheets `json:"sheets,omitempty"` // nil if it has never had a schedule
 
@@ -141,7 +142,7 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 		}
 		w.involve(s)
 	}
-	w.noteChanges(before, now)
+	w.noteChanges(before, now, statements...)
 	for _, s := range statements {
 		for i := range w.History {
 			if s.Person != "" && w.History[i].Stamp == s.Stamp {
@@ -223,8 +224,9 @@ func (w *Wedding) claimOf(name string) Claim {
 // invitations that were sent without a wedding's record, so that later ones replace them.
 var sequenceFrom = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// noteChanges raises the version and extends the history if any value differs from before.
-func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
+// noteChanges raises the version and extends the history if any value differs from before. causes are the statements
+// that have been merged since, if any.
+func (w *Wedding) noteChanges(before map[string]string, now time.Time, causes ...*Statement) {
 	after, version := w.values(), w.Version+1
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		if Same(name, before[name], after[name]) {
@@ -244,6 +246,7 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
 	}
 	if w.noteSheets(version, now) || w.Version == version {
 		w.Version = version
+		w.noteUnsettled(causes, now)
 		w.trimHistory()
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, sequenceAt(now))
 		w.noteSequence()

@@ -176,6 +176,9 @@ func (j Joiner) Joined(ctx context.Context, ds []*event.Delivery) error {
 		all.Go(func() error {
 			r := event.RecordOf(d)
 			r.Result = &event.Result{Outcome: event.Skipped, Reason: j.skipReason(ctx, d), FinishedAt: j.Now().UTC()}
+			if r.Result.Reason == event.ReasonDigested {
+				r.DigestID = d.DigestID
+			}
 			if err := j.Writer.Record(ctx, r); err != nil {
 				return fmt.Errorf("record the deliveries in a digest: %w", err)
 			}

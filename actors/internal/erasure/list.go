@@ -47,6 +47,9 @@ func (l *List) Anonymize(r *event.DeliveryRecord) {
 		return
 	}
 	r.WeddingID, r.Channel, r.EventID, r.TraceParent = event.Erased, event.Erased, event.Erased, ""
+	if r.News != nil {
+		r.News = &event.News{Since: r.News.Since}
+	}
 	for i := range r.Attempts {
 		r.Attempts[i].Detail = ""
 	}

@@ -113,11 +113,31 @@ func (d *Dispatcher) joinUpdates(ctx context.Context, groups [][]*event.Delivery
 		parts, contents = append(parts, u), append(contents, own...)
 	}
 	joined.Contents, joined.Digest = contents, seqs
+	joined.News = joinNews(&joined, slices.Concat(groups...))
 	var err error
 	if joined.Body, err = encodeAll(&joined, parts); err != nil {
 		return nil, d.unlessTransient(ctx, err)
 	}
 	return &joined, nil
+}
+
+// joinNews returns the news of a delivery that replaces some updates. It counts toward the SLO if any of them would have, with
+// the longest of their latencies. The others' causes stay in their own records.
+func joinNews(joined *event.Delivery, members []*event.Delivery) *event.News {
+	counts, waited := false, time.Duration(0)
+	for _, dl := range members {
+		if dl.News != nil {
+			counts, waited = true, max(waited, dl.AcceptedAt.Sub(dl.News.Since))
+		}
+	}
+	if !counts {
+		return nil
+	}
+	news := &event.News{Since: joined.AcceptedAt.Add(-waited)}
+	if joined.News != nil {
+		news.Causes = joined.News.Causes
+	}
+	return news
 }
 
 // unlessTransient returns err if another try may succeed. Otherwise the updates are sent as they were held.

@@ -23,16 +23,16 @@ func noticeID(w *wedding.Wedding, n wedding.Notice) string {
 }
 
 // channelOf returns a wedding's channel with the given prefix. An ID that is not a valid segment is replaced by its hash.
-func channelOf(prefix string, w *wedding.Wedding) string {
-	if !event.ValidSegment(w.ID) {
-		return prefix + digest(w.ID)
+func channelOf(prefix, id string) string {
+	if !event.ValidSegment(id) {
+		return prefix + digest(id)
 	}
-	return prefix + w.ID
+	return prefix + id
 }
 
 // newEvent returns a system event about a wedding.
 func (d *Dispatcher) newEvent(w *wedding.Wedding, id, prefix, eventType string, payload any) (*event.Event, error) {
-	ev, err := deps.SystemEvent(id, channelOf(prefix, w), eventType, payload, d.Now())
+	ev, err := deps.SystemEvent(id, channelOf(prefix, w.ID), eventType, payload, d.Now())
 	ev.WeddingID = wedding.PublicID(w.ID)
 	return ev, err
 }

@@ -62,13 +62,17 @@ func (d *Dispatcher) update(ctx context.Context, w *wedding.Wedding, n wedding.N
 	if err != nil {
 		return err
 	}
+	if n.News != nil && len(n.News.Causes) > 0 {
+		stored.Intent = &event.Intent{Relay: &event.Relay{Causes: n.News.Causes, Integration: n.To.Integration, Delivery: deliveryID(w, n)}}
+	}
 	at, err := d.Journal.Append(ctx, stored)
 	if err != nil {
 		return err
 	}
 	stored.Seq = at.Seq
 	dl := routing.NewDelivery(stored, &u.match.Entry.Integration, origin.UnmappedVars(), stored.AcceptedAt)
-	dl.Recipient, dl.ID, dl.Contents, dl.Agency = n.To.To, event.AddressedID(dl.ID, n.To.To), contents, w.Agency
+	dl.ID, dl.Recipient = deliveryID(w, n), n.To.To
+	dl.Contents, dl.Agency, dl.News = contents, w.Agency, n.News
 	d.hold(dl, &u)
 	d.batch(ctx, dl, &u, n.Update)
 	b := d.Writer.NewBatch(stored)
@@ -89,6 +93,11 @@ func (d *Dispatcher) update(ctx context.Context, w *wedding.Wedding, n wedding.N
 	return d.Weddings.Failed(ctx, dl, outcome, reason)
 }
 
+// deliveryID returns the ID of the delivery of a notice's update.
+func deliveryID(w *wedding.Wedding, n wedding.Notice) string {
+	return event.AddressedID(event.DeliveryID(channelOf(event.RemindersChannel, w.ID), noticeID(w, n), n.To.Integration), n.To.To)
+}
+
 // hold makes an update wait for the end of its recipient's quiet hours, unless the wedding is near.
 func (d *Dispatcher) hold(dl *event.Delivery, u *update) {
 	if dl.Quiet = u.match.Quiet(u.Type); dl.Quiet != nil {
@@ -96,6 +105,9 @@ func (d *Dispatcher) hold(dl *event.Delivery, u *update) {
 	}
 	if u.Summary == nil || u.Summary.Occasion == event.Delayed || wedding.Urgent(u.Summary, dl.Due(), d.Now()) {
 		dl.SendNow()
+	}
+	if dl.News != nil && !dl.NotBefore.IsZero() { // creating it sooner would not have sent it sooner
+		dl.News = &event.News{Since: dl.AcceptedAt, Causes: dl.News.Causes}
 	}
 }
 

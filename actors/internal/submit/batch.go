@@ -28,13 +28,13 @@ func (b *Batch) Fail(d *event.Delivery, err error, now time.Time) {
 
 // DeadLetter finishes a delivery as a dead letter, without an attempt.
 func (b *Batch) DeadLetter(d *event.Delivery, reason, detail string, now time.Time) {
-	if d.Replay == 0 {
+	b.End(d, event.Dead, reason, now)
+	if record := b.Records[len(b.Records)-1]; record.Excluded() == "" {
 		d.Died = now
 	}
 	b.Letters = append(b.Letters, &event.DeadLetter{
 		V: event.Version, Delivery: *d, Event: *b.Event, EventSeq: b.Event.Seq, Reason: reason, Detail: detail, DiedAt: now,
 	})
-	b.End(d, event.Dead, reason, now)
 }
 
 // End finishes a delivery without an attempt, and counts its outcome.

@@ -39,10 +39,13 @@ type Writer struct {
 // NewBatch returns an empty batch for an event.
 func (w *Writer) NewBatch(ev *event.Event) Batch { return Batch{Event: ev, writer: w} }
 
-// Commit stores a batch and then wakes the actors that have new deliveries.
+// Commit stores a batch, counts its finished deliveries, and wakes the actors that have new ones.
 func (w *Writer) Commit(ctx context.Context, b *Batch) error {
 	if err := w.Store(ctx, b); err != nil {
 		return err
+	}
+	for _, r := range b.Records {
+		w.Finished(r)
 	}
 	for _, d := range b.Deliveries {
 		w.Wake(ctx, d.Integration)

@@ -56,7 +56,8 @@ type Joiner interface {
 	// For a batch, Join is also called with one delivery. The result may cover only some, which its Digest lists, and Join is
 	// then called with the rest. A result without an ID is not sent: Join has finished the deliveries that it covers.
 	Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error)
-	// Joined records that a digest has replaced these deliveries. It may be called more than once for them.
+	// Joined records that a digest has replaced these deliveries, which have their DigestID set. It may be called more than
+	// once for them.
 	Joined(ctx context.Context, ds []*event.Delivery) error
 }
 
@@ -290,6 +291,7 @@ func (s *Shard) releaseDigests(ctx context.Context, digests []Entry, open string
 		for i, h := range members {
 			seqs[i] = h.Seq
 			if h.Delivery.EventSeq != digest.Delivery.EventSeq {
+				h.Delivery.DigestID = digest.Delivery.ID
 				joined = append(joined, h.Delivery)
 			}
 		}

@@ -1,0 +1,133 @@
+package wedding_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// keptStage returns a wedding whose florist and DJ are kept up to date, and have everything.
+func keptStage(t *testing.T, all items) *stage {
+	t.Helper()
+	s := sheetStage(t, saturday, all)
+	for _, p := range s.Participants {
+		p.Notify = new(true)
+	}
+	s.now = s.now.Add(time.Minute)
+	s.sendUpdates()
+	return s
+}
+
+// publish merges an event that is accepted after a pause, and is routed to nobody.
+func (s *stage) publish(pause time.Duration, id, eventType, payload string) event.Content {
+	s.seq++
+	s.now = s.now.Add(pause)
+	st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	st.Read(&event.Event{ID: id, Seq: s.seq, Channel: "planning", Type: eventType, Payload: []byte(payload), AcceptedAt: s.now}, nil)
+	s.Merge(s.now, st)
+	return st.Content("w")
+}
+
+// sendUpdates wakes the wedding, sends its updates, and returns them.
+func (s *stage) sendUpdates() []wedding.Notice {
+	all := s.updates(0)
+	for _, n := range all {
+		c := s.Message(n, s.now).Content
+		if slices.Contains(s.broken, n.To.Integration) {
+			s.fail(c, n.To.Integration, event.Dead, "smtp_554")
+		} else {
+			s.deliver(c, n.To.Integration)
+		}
+	}
+	s.Sent(s.Notified)
+	return all
+}
+
+// The DJ is routed each change a moment after the wedding has it, and must get no update. The florist is routed none.
+func TestAStreamOfChangesPutsOffNoUpdate(t *testing.T) {
+	t.Parallel()
+	for _, pause := range []time.Duration{5 * time.Millisecond, 300 * time.Millisecond, time.Second} {
+		for name, all := range map[string]items{"without items": nil, "with items": {"arch": {Title: "Arch", Time: "11:00"}}} {
+			t.Run(fmt.Sprint(pause, " ", name), func(t *testing.T) {
+				t.Parallel()
+				s := keptStage(t, all)
+				s.deliver(s.publish(0, "move", "timeline.updated", `{"venue":"Glasshouse"}`), "email2")
+				began, last := s.now, s.now
+				for i := 1; s.now.Sub(began) < 10*time.Second; i++ {
+					c := s.publish(pause, fmt.Sprint("seat", i), "guest_count.changed", fmt.Sprintf(`{"guestCount":%d}`, i))
+					for _, n := range s.sendUpdates() {
+						if n.Person != florist || s.now.Sub(last) < 2*time.Second {
+							t.Fatalf("%s gets a needless update after %v", n.Person, s.now.Sub(began))
+						}
+						if last.Equal(began) && (!n.News.Since.Equal(began) || n.News.Causes[0].ID != "move") {
+							t.Errorf("the first update has the news %+v, want the move at %v", n.News, began)
+						}
+						last = s.now
+					}
+					s.deliver(c, "email2")
+					if s.now.Sub(last) > 2*time.Second+2*pause {
+						t.Fatalf("after %v, the florist has had no update for %v", s.now.Sub(began), s.now.Sub(last))
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestEditsForOthersPutOffNoIntroduction(t *testing.T) {
+	t.Parallel()
+	s := keptStage(t, nil)
+	s.join("cake", "3", "email")
+	s.ParticipantByID("cake").Notify = new(true)
+	var sent []wedding.Notice
+	for minute := range 4 {
+		s.edit(items{"set": {Title: "Set", Time: fmt.Sprint("21:0", minute), Participants: only("dj")}})
+		sent = append(sent, s.sendUpdates()...)
+	}
+	if len(sent) != 1 || sent[0].Update.Occasion != event.Introduction || len(sent[0].News.Causes) > 0 {
+		t.Errorf("the updates are %+v, want one introduction without a cause", sent)
+	}
+}
+
+func TestEndlessAdjustmentsPutOffNoDelay(t *testing.T) {
+	t.Parallel()
+	s := lateStage(t, 16)
+	began := s.now
+	var sent []wedding.Notice
+	for minutes := 1; len(sent) == 0 && minutes < 60; minutes++ { // one each second
+		s.patch(s.RunLate(wedding.Delay{Minutes: minutes, From: "dance"}, s.now))
+		sent = s.sendUpdates()
+	}
+	if waited := s.now.Sub(began); len(sent) != 1 || waited != 31*time.Second || !sent[0].News.Since.Equal(s.now) {
+		t.Errorf("after %v, the updates are %+v; want one, 30 s after the first adjustment and without latency", waited, sent)
+	}
+}
+
+func TestOnlyTheFirstMessageIsNews(t *testing.T) {
+	t.Parallel()
+	s := keptStage(t, nil)
+	ask := func(id, integration string, news bool) {
+		t.Helper()
+		s.must(s.AskAgain(s, id, s.now))
+		if len(s.Notices) != 1 || s.Notices[0].To.Integration != integration || (s.Notices[0].News != nil) != news {
+			t.Errorf("asking %s again sends %+v; want one message by %s, with news: %v", id, s.Notices, integration, news)
+		}
+		s.Sent(s.Notified)
+	}
+	s.publish(0, "move", "timeline.updated", `{"venue":"Glasshouse"}`)
+	accepted := s.now
+	s.now, s.broken = s.now.Add(time.Hour), []string{"email1"} // the node has been down
+	if sent := s.sendUpdates(); len(sent) != 2 || !sent[0].News.Since.Equal(accepted) {
+		t.Fatalf("the updates are %+v, want two that count from %v", sent, accepted)
+	}
+	ask("dj", "email2", false)      // she has it
+	ask("florist", "email1", false) // its failure has been counted
+
+	s.ParticipantByID("dj").Notify = new(false)
+	s.publish(time.Minute, "back", "timeline.updated", `{"venue":"Stables"}`)
+	ask("dj", "email2", true) // nothing else has brought it
+}
