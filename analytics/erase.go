@@ -44,6 +44,9 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
 		}
 	}
+	if err := s.eraseCauses(ctx); err != nil {
+		return 0, 0, err
+	}
 	left, err = s.Identified(ctx, who)
 	return rows, left, err
 }
@@ -60,7 +63,15 @@ func (s *Store) EraseAgency(ctx context.Context, agency string) error {
 			return fmt.Errorf("erase the agency from ClickHouse: %w", err)
 		}
 	}
-	return nil
+	return s.eraseCauses(ctx)
+}
+
+// eraseCauses completes an erasure, unless the table has not been migrated to have causes.
+func (s *Store) eraseCauses(ctx context.Context) error {
+	if missing, err := s.lacksCauses(ctx); missing || err != nil {
+		return err
+	}
+	return wrap("erase from ClickHouse", s.conn.Exec(mutating(ctx, clickhouse.Parameters{"word": event.Erased}), queries.EraseCauses))
 }
 
 // mutating returns the context for statements that remove data, which then wait for every replica.

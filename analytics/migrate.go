@@ -93,17 +93,30 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 		return int(at), nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
 			ErrNewerSchema, s.options.Auth.Database, at, len(steps))
 	}
-	missing, err := s.lacksAdditions(ctx)
-	if missing {
+	additions, err1 := s.lacksAdditions(ctx)
+	if additions {
 		steps = append(steps, schema.Additions())
 	}
-	return int(at), steps[at:], err
+	causes, err2 := s.lacksCauses(ctx)
+	if causes {
+		steps = append(steps, schema.Causes())
+	}
+	return int(at), steps[at:], errors.Join(err1, err2)
 }
 
 // lacksAdditions reports whether the last view of schema/additions.sql is known to be missing.
 func (s *Store) lacksAdditions(ctx context.Context) (bool, error) {
+	return s.lacksView(ctx, "participants")
+}
+
+// lacksCauses is like lacksAdditions, for schema/causes.sql.
+func (s *Store) lacksCauses(ctx context.Context) (bool, error) {
+	return s.lacksView(ctx, "event_deliveries")
+}
+
+func (s *Store) lacksView(ctx context.Context, name string) (bool, error) {
 	var exists uint8
-	err := s.conn.QueryRow(ctx, "EXISTS participants").Scan(&exists)
+	err := s.conn.QueryRow(ctx, "EXISTS "+name).Scan(&exists)
 	return err == nil && exists == 0, err
 }
 

@@ -106,7 +106,7 @@ func newPendingRows() pendingRows {
 		label("excluded", func(o *origin) string { return string(exclusionWhilePending(o.Delivery)) }),
 		value("event_id", func(o *origin) string { return o.Delivery.EventID }),
 		value("channel", func(o *origin) string { return o.Delivery.Channel }),
-		value("wedding_id", wedding), label("agency", agency),
+		value("wedding_id", wedding), label("agency", agency), value("causes", causes),
 		label("event_type", eventType), label("integration", integration), label("vendor", vendor), label("category", category))}
 }
 

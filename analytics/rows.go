@@ -60,6 +60,8 @@ func newRows() *rows {
 			label("outcome", func(o *origin) string { return string(o.Delivery.Result.Outcome) }),
 			label("reason", func(o *origin) string { return o.Delivery.Result.Reason }),
 			label("excluded", func(o *origin) string { return string(o.Delivery.Excluded()) }),
+			value("causes", causes),
+			value("digest_id", func(o *origin) string { return o.Delivery.DigestID }),
 			value("died_at", func(o *origin) time.Time { return instant(o.Delivery.Died) }))...),
 		receipts: newBlock("receipts",
 			value("at", func(o *origin) time.Time { return instant(o.Receipt.At) }),
@@ -136,6 +138,18 @@ func node(o *origin) string        { return o.Node }
 
 func agency(o *origin) string {
 	return cmp.Or(o.Delivery.Agency, event.AgencyOfChannel(o.Delivery.Channel))
+}
+
+// causes returns the types of the events whose changes an update brings, by their IDs.
+func causes(o *origin) map[string]string {
+	if o.Delivery.News == nil {
+		return nil
+	}
+	types := map[string]string{}
+	for _, c := range o.Delivery.News.Causes {
+		types[c.ID] = c.Type
+	}
+	return types
 }
 
 func finishedAt(o *origin) time.Time {

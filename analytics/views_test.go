@@ -49,7 +49,7 @@ func TestEveryColumnHasAComment(t *testing.T) {
 	_, conn := newStore(t)
 	checkRows(t, conn, "SELECT table, name FROM system.columns WHERE database = currentDatabase() AND comment = ''", "")
 	checkRows(t, conn, "SELECT name FROM system.tables WHERE database = currentDatabase() AND engine = 'View' AND comment != ''",
-		"('delivery_states') ('hourly_figures') ('participants') ('pending_deliveries') ('questions') ('weddings')")
+		"('delivery_states') ('event_deliveries') ('hourly_figures') ('participants') ('pending_deliveries') ('questions') ('weddings')")
 }
 
 func TestReplaysChangeTheState(t *testing.T) {
@@ -95,6 +95,47 @@ func TestReplaysChangeTheState(t *testing.T) {
 			t.Errorf("%+v found %s, want %s", q, got, want)
 		}
 	}
+}
+
+// An event is listed with whatever carries it: its own delivery, an update, or a digest about several weddings.
+func TestEventsFollowTheirUpdatesAndDigests(t *testing.T) {
+	t.Parallel()
+	store, conn := newStore(t)
+	created := seasonEnd.Add(-2 * time.Hour)
+	update := func(id, wedding string, causes ...string) planned {
+		p := plan(id, wedding, "email", created)
+		p.Channel, p.EventType = event.RemindersChannel+wedding, event.WeddingUpdate
+		p.News = &event.News{Since: created.Add(-3 * time.Second)}
+		for _, cause := range causes {
+			p.News.Causes = append(p.News.Causes, event.Cause{ID: cause, Type: "timeline.updated"})
+		}
+		return p
+	}
+	member, routedMember, repeat := update("member", "c2", "moved"), plan("early", "c1", "slack", created), update("repeat", "c1")
+	member.DigestID, routedMember.DigestID, repeat.News = "batch", "digest", nil
+	log := newLog()
+	log.append(
+		update("quick", "c1", "venue", "guests").delivered(time.Second), update("slow", "c1", "venue").delivered(3*time.Second),
+		update("stuck", "c1", "venue").pending(), update("welcome", "c1").delivered(time.Second), repeat.dies(),
+		member.pending(), member.ends(event.Skipped, event.ReasonDigested, 0), update("batch", "c3", "off").dies(),
+		routedMember.ends(event.Skipped, event.ReasonDigested, 0), plan("digest", "c1", "slack", created).delivered(time.Second),
+	)
+	recordLog(t, store, log)
+	checkRows(t, conn, "SELECT wedding_id, event_id, delivery_id, state, late FROM event_deliveries",
+		"('c1','event-digest','digest','delivered',false) ('c1','event-early','digest','delivered',false) "+
+			"('c1','event-welcome','welcome','delivered',false) ('c1','guests','quick','delivered',false) "+
+			"('c1','venue','quick','delivered',false) ('c1','venue','slow','delivered',true) ('c1','venue','stuck','pending',true) "+
+			"('c2','moved','batch','dead',true) ('c3','off','batch','dead',true)")
+	checkRows(t, conn, "SELECT sum(finished), sum(dead), sum(in_time), sum(late_pending) FROM hourly_figures WHERE dimension = 'overall'", "(5,1,3,1)")
+
+	couple, err := event.Couple("c1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := store.Erase(t.Context(), couple); err != nil {
+		t.Fatal(err)
+	}
+	checkRows(t, conn, "SELECT DISTINCT event_id FROM event_deliveries", "('erased') ('moved') ('off')")
 }
 
 // fortnight returns the records behind TestTwelveQuestions. now is noon on a Wednesday.

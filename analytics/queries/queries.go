@@ -39,6 +39,7 @@ var (
 	Deliveries          = file("deliveries.sql")
 	EraseAttempts       = file("erase_attempts.sql")
 	EraseDeliveries     = file("erase_deliveries.sql")
+	EraseCauses         = file("erase_causes.sql")
 	EraseFailures       = file("erase_failures.sql")
 	EraseReceipts       = file("erase_receipts.sql")
 	EraseMinutes        = file("erase_minutes.sql")

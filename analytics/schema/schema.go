@@ -15,8 +15,14 @@ var files embed.FS
 //go:embed additions.sql
 var additions string
 
-// Additions returns the file that belongs to no schema version, so that earlier releases can still use the database.
+// Additions returns a file that belongs to no schema version, so that earlier releases can still use the database.
 func Additions() Step { return Step{Name: "additions.sql", Statements: statements(additions)} }
+
+//go:embed causes.sql
+var causes string
+
+// Causes is like Additions, for the file that is applied after it.
+func Causes() Step { return Step{Name: "causes.sql", Statements: statements(causes)} }
 
 func statements(file string) []string {
 	return slices.DeleteFunc(strings.Split(file, ";\n"), func(s string) bool { return strings.TrimSpace(s) == "" })
@@ -24,7 +30,7 @@ func statements(file string) []string {
 
 // Step is one migration file.
 type Step struct {
-	Version    uint32 // the file name's numeric prefix, starting at 1; 0 for Additions
+	Version    uint32 // the file name's numeric prefix, starting at 1; 0 for Additions and Causes
 	Name       string
 	Statements []string
 }

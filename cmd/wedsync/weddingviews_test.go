@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -62,14 +60,9 @@ func TestViewsOfWeddings(t *testing.T) {
 		t.Helper()
 		testkit.EventuallyEqual(t, query, want, func() string { return rows(query) })
 	}
-	page, err := os.ReadFile("../../docs/analytics.md")
-	must(nil, err)
-	question := func(number, columns string) string {
-		return "SELECT " + columns + " FROM (" + string(regexp.MustCompile("(?s)### " + number + "\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
-	}
 	agree := func(want string) {
 		t.Helper()
-		await(question("10", "name, state"), want)
+		await(analystsQuestion(t, "10", "name, state"), want)
 		p, err := o.Preflight(t.Context(), 7)
 		must(nil, err)
 		for _, f := range p.Weddings[0].Problems {
@@ -78,7 +71,7 @@ func TestViewsOfWeddings(t *testing.T) {
 			}
 		}
 		await("SELECT participants, confirmed FROM weddings", fmt.Sprintf("(%d,%d)", p.Weddings[0].People, p.Weddings[0].Confirmed))
-		await(question("2", "wedding_id, unconfirmed"), fmt.Sprintf("('wed_1',%d)", p.Weddings[0].People-p.Weddings[0].Confirmed))
+		await(analystsQuestion(t, "2", "wedding_id, unconfirmed"), fmt.Sprintf("('wed_1',%d)", p.Weddings[0].People-p.Weddings[0].Confirmed))
 	}
 
 	t.Log("A wedding that was stored without ClickHouse appears.")
@@ -100,7 +93,7 @@ func TestViewsOfWeddings(t *testing.T) {
 	await("SELECT count() FROM weddings", "(2)")
 	o.expect("", `publish couple:updates:cpl_1 timeline.updated {"weddingId":"wed_1","coupleId":"cpl_1","guestCount":80}`, exitOK)
 	await("SELECT arraySort(ids), venue, guests FROM weddings", "(['cpl_1','wed_1'],'Orangery',80)")
-	await(question("11", "*"), "('Orangery',1,80,0)")
+	await(analystsQuestion(t, "11", "*"), "('Orangery',1,80,0)")
 
 	t.Log("An erasure removes the wedding before it returns.")
 	o.expect("", "erase wed_1 --yes", exitOK)
