@@ -87,7 +87,7 @@ func (s *System) wireServices() {
 	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
 	s.weddings.Correct = s.resend.Correct
 	s.preflight = &weddings.DailyPreflight{Service: s.weddings, Schedule: cfg.Preflight.WithDefaults(), Healths: s.Healths}
-	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts}
+	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts, Relayed: s.reminders.Relayed}
 	s.oneoff = &oneoff.Sender{
 		Common: common, Accounts: s.accounts, Timeout: cfg.Timeout, Exchange: s.exchange, AwaitSlot: s.awaitSlot, ReleaseSlot: s.gate.Release,
 	}

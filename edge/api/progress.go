@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
@@ -26,8 +27,8 @@ const (
 
 // Settlement is the status of a published event's deliveries.
 type Settlement struct {
-	Settled    bool              `json:"settled" doc:"True if no delivery is pending."`
-	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, limited to those that the API key can access."`
+	Settled    bool              `json:"settled" doc:"True if no delivery is pending, and no update about the event's change is due."`
+	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, and for each update or digest that carries it. They are limited to those that the API key can access."`
 }
 
 // followed is the response to a publish request with the wait parameter.
@@ -103,9 +104,12 @@ func (a *API) progressOf(ctx context.Context, who *access.Caller, places []place
 	return &p
 }
 
-// follow returns the status of the events' deliveries that the caller can see.
+// follow returns the status of the events' deliveries that the caller can see. A key that is restricted to some channels also
+// waits for the updates that it cannot see, because they are on none of the product's channels.
 func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait time.Duration) (p Settlement, err error) {
-	all, err := a.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool { return a.sees(c, integration, channel) })
+	all, err := a.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool {
+		return a.sees(c, integration, channel) || c.SomeChannels() && strings.HasPrefix(channel, event.RemindersChannel)
+	})
 	if err != nil {
 		return p, err
 	}
@@ -126,6 +130,7 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 			d.LastError = &last
 		}
 	}
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d actors.Progress) bool { return !a.sees(c, d.Integration, d.Channel) })
 	return p, nil
 }
 

@@ -22,6 +22,8 @@ type Service struct {
 	// AskActor asks an integration's actor about pending deliveries. It returns false if the actor did not respond.
 	AskActor   func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
 	HeldCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
+	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
+	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
 }
 
 // Pending is an actor's report on when the deliveries in its memory will next be attempted.
@@ -34,7 +36,7 @@ type Pending struct {
 
 // Progress is the current status of one delivery of an event.
 type Progress struct {
-	ID          string         `json:"id"`
+	ID          string         `json:"id" doc:"Empty for an update that is due, but has not been created yet."`
 	EventID     string         `json:"eventId"`
 	Channel     string         `json:"channel"`
 	Integration string         `json:"integration"`
@@ -67,11 +69,15 @@ const (
 	routedWithin = 5 * time.Second
 )
 
-// Progress returns the status of the events' deliveries for which sees returns true. It waits up to wait for them to finish.
+// Progress returns the status of the events' deliveries for which sees returns true, including the updates and digests that
+// carry their changes. It waits up to wait for them to finish.
 func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
 	f := progressTracker{Service: s, sees: sees, events: map[eventKey]*event.Event{}, deliveries: map[string]*Progress{}, replays: map[string]int{}}
 	until := time.Now().Add(wait)
 	if err := f.begin(ctx, events); err != nil || len(f.events) == 0 {
+		return nil, err
+	}
+	if err := f.awaitUpdates(ctx, events, until); err != nil {
 		return nil, err
 	}
 	for over := false; !over; {
@@ -103,8 +109,9 @@ type progressTracker struct {
 	events     map[eventKey]*event.Event
 	deliveries map[string]*Progress // by delivery ID
 	replays    map[string]int       // the latest replay number, by delivery ID
+	due        []Progress           // the updates that have not been created yet
 	oldest     time.Time            // earliest acceptance time of the events
-	newest     time.Time            // latest acceptance time of the events
+	newest     time.Time            // latest acceptance time of the events, their updates and their digests
 	after      uint64               // position of the last record read
 	passed     bool                 // that record was written more than routedWithin after the events
 	reads      int
@@ -117,9 +124,7 @@ func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err
 		if f.oldest.IsZero() || ev.AcceptedAt.Before(f.oldest) {
 			f.oldest = ev.AcceptedAt
 		}
-		if ev.AcceptedAt.After(f.newest) {
-			f.newest = ev.AcceptedAt
-		}
+		f.noteAccepted(ev.AcceptedAt)
 		for _, match := range f.Registry.Resolve(ev) {
 			d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
 			d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
@@ -132,6 +137,12 @@ func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err
 		f.after, err = logsearch.RecordedBefore(ctx, f.Journal, f.oldest.Add(-logsearch.Skew))
 	}
 	return err
+}
+
+func (f *progressTracker) noteAccepted(at time.Time) {
+	if at.After(f.newest) {
+		f.newest = at
+	}
 }
 
 // progressFor returns the Progress for a record's delivery, creating it if necessary. It returns nil if sees rejects it.
@@ -176,7 +187,7 @@ func (f *progressTracker) read(ctx context.Context, wait time.Duration) (more bo
 }
 
 func (f *progressTracker) apply(r *event.DeliveryRecord) {
-	if f.events[eventKey{r.Channel, r.EventID}] == nil {
+	if f.events[eventKey{r.Channel, r.EventID}] == nil && f.deliveries[r.ID] == nil {
 		return
 	}
 	p := f.progressFor(r)
@@ -194,7 +205,22 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 	}
 	if r.Result != nil {
 		p.Outcome, p.Reason, p.FinishedAt = r.Result.Outcome, r.Result.Reason, r.Result.FinishedAt
+		f.followDigest(r, p.Recipient)
 	}
+}
+
+// followDigest registers the digest that has replaced a finished delivery, if there is one. The digest is listed under that
+// delivery's event. Its attempts follow in the record log.
+func (f *progressTracker) followDigest(member *event.DeliveryRecord, recipient string) {
+	if member.DigestID == "" {
+		return
+	}
+	digest := *member
+	digest.ID = member.DigestID
+	if p := f.progressFor(&digest); p != nil {
+		p.Recipient = recipient
+	}
+	f.noteAccepted(member.Result.FinishedAt)
 }
 
 // askActors asks the integrations' actors why each delivery is pending and when it will next be attempted.
@@ -232,6 +258,7 @@ func (f *progressTracker) all() []Progress {
 	for _, p := range f.deliveries {
 		all = append(all, *p)
 	}
+	all = f.withDue(all)
 	slices.SortFunc(all, func(a, b Progress) int {
 		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Integration, b.Integration), cmp.Compare(a.ID, b.ID))
 	})

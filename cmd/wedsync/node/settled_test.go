@@ -1,0 +1,97 @@
+package node_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// mailStatus returns whether an event is settled, followed by the outcomes of the mails that carry it.
+func (a agency) mailStatus(id, wait string) string {
+	a.t.Helper()
+	var s api.Settlement
+	a.must(json.Unmarshal([]byte(a.get("events/"+id+"?wait="+wait).text), &s))
+	var outcomes []string
+	for _, d := range s.Deliveries {
+		if d.Vendor == "email" && d.Reason != "digested" {
+			outcomes = append(outcomes, string(d.Outcome))
+		}
+	}
+	slices.Sort(outcomes)
+	return fmt.Sprint(s.Settled, outcomes)
+}
+
+func (a agency) wantMailStatus(id, wait, want string) {
+	a.t.Helper()
+	if got := a.mailStatus(id, wait); got != want {
+		a.t.Fatalf("the status of %s is %s, want %s", id, got, want)
+	}
+}
+
+func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	for _, name := range []string{"tuva", "odd"} {
+		a.call("PUT /api/weddings/w1/participants/"+name, `{"email":"%s@cakes.test"}`, name)
+		a.awaitRow(name, inState(wedding.Delivered))
+	}
+	restricted := a.withKey("deliveries:read", `,"channels":["couple:updates:*"]`)
+	publish := func(id string) {
+		a.call("POST /api/channels/couple:updates:w1/publish", `{"id":%q,"type":"guest_count.changed","payload":{"guestCount":12}}`, id)
+	}
+	a.sims.Email.Faults().Add(vendors.Fault{Status: 554, Contains: "odd@"})
+	release := a.sims.Email.Faults().Add(vendors.Fault{Hang: true, Contains: "tuva@"})
+	publish("fewer")
+	testkit.EventuallyEqual(t, "one refused update", "false [dead waiting]", func() string {
+		restricted.wantMailStatus("fewer", "0s", "false []") // at no step on the way is it settled
+		return a.mailStatus("fewer", "0s")
+	})
+	release()
+	a.wantMailStatus("fewer", "30s", "true [dead delivered]")
+	restricted.wantMailStatus("fewer", "0s", "true []")
+
+	publish("again") // it changes nothing
+	a.wantMailStatus("again", "30s", "true []")
+}
+
+func TestACancellationWaitsForAllOfTheCouplesWeddings(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	for i, id := range []string{"civil1", "party1"} {
+		a.emit("couple:updates:c7", "timeline.updated", 0, `"weddingId":%q,"coupleId":"c7","ceremonyTime":%q`, id, a.day(50+i))
+	}
+	a.call("PUT /api/weddings/civil1/participants/ann", `{"email":"ann@photo.test"}`)
+	a.call("PUT /api/weddings/party1/participants/bo", `{"email":"bo@band.test"}`)
+	a.awaitMail("ann@", "method=REQUEST")
+	a.awaitMail("bo@", "method=REQUEST")
+	a.call("POST /api/channels/couple:updates:c7/publish", `{"id":"off","type":"wedding.cancelled","payload":{"coupleId":"c7"}}`)
+	a.wantMailStatus("off", "30s", "true [delivered delivered]")
+	for _, to := range []string{"ann@", "bo@"} {
+		if all := a.mailsTo(to); !strings.Contains(all[len(all)-1], "method=CANCEL") {
+			t.Errorf("the event is settled, but %s has no cancellation", to)
+		}
+	}
+}
+
+func TestAnEventFollowsItsDigest(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
+	a.awaitRow("tuva", inState(wedding.Delivered))
+	a.sims.Email.Faults().Add(vendors.Fault{Status: 554})
+	var patched struct{ Events []struct{ ID string } }
+	a.must(json.Unmarshal([]byte(a.call("PATCH /api/weddings/w1?together=true", `{"place":"Barn","guestCount":20}`).text), &patched))
+	if len(slices.Compact(slices.Clone(patched.Events))) < 2 {
+		t.Fatalf("the change has the events %v, want several", patched.Events)
+	}
+	for _, ev := range patched.Events {
+		a.wantMailStatus(ev.ID, "30s", "true [dead]")
+	}
+}
