@@ -244,14 +244,19 @@ func (w *Wedding) adoptSheets() {
 		}
 	}
 	w.noteSheets(since, w.Facts[FactSchedule].Current().Stamp.Time())
+	w.renameSchedules(func(_, value string) bool { return value == whole })
+}
+
+// renameSchedules gives people their current value of the schedule in place of another that stands for the same items.
+func (w *Wedding) renameSchedules(sameItems func(person, value string) bool) {
 	for _, r := range w.Recipients {
-		if held, ok := r.Holds[FactSchedule]; ok && r.Personal && held.Value == whole {
+		if held, ok := r.Holds[FactSchedule]; ok && r.Personal && sameItems(w.PersonKey(r), held.Value) {
 			held.Value = w.scheduleFor(w.PersonKey(r))
 			r.Holds[FactSchedule] = held
 		}
 	}
 	for key, p := range w.People {
-		if value, ok := p.Values[FactSchedule]; ok && value == whole {
+		if value, ok := p.Values[FactSchedule]; ok && sameItems(key, value) {
 			p.Values[FactSchedule] = w.scheduleFor(key)
 		}
 	}

@@ -87,7 +87,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		if result, err = k.link(ctx, s); result.Redirect != "" || err != nil {
 			return result, err
 		}
-		k.merge(s)
+		k.merge(ctx, s)
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
 	whole := s.Content(k.id)
@@ -149,7 +149,8 @@ func declineOf(w *wedding.Wedding, due Due) event.Decline {
 }
 
 // merge adds statements to the wedding, and alerts the planner to the conflicts that they cause.
-func (k *Keeper) merge(statements ...*wedding.Statement) {
+func (k *Keeper) merge(ctx context.Context, statements ...*wedding.Statement) {
+	k.scopeOldList(ctx, statements...)
 	k.w.Merge(k.Now(), statements...)
 	k.alert()
 }

@@ -29,7 +29,8 @@ func (s *Service) orphaned(r *wedding.Recipient) bool {
 	return !exists && (s.Registry.Deleted(r.Integration) || s.Now().Sub(r.DeliveredAt) > unknownKeptFor)
 }
 
-// sweep deletes expired weddings, and whatever a deleted integration or an interrupted write has left behind.
+// sweep deletes expired weddings, and whatever a deleted integration or an interrupted write has left behind. It also
+// converts the comments and lists of 6fb8f1f3 in the weddings that have not changed since.
 func (s *Service) sweep(ctx context.Context) error {
 	if err := s.Index.Await(ctx); err != nil {
 		return err
@@ -76,7 +77,7 @@ func (s *Service) sweepRecord(ctx context.Context, id string, data []byte) (expi
 	case s.expired(w):
 		result, err := s.do(ctx, id, &Command{Delete: &Delete{IfExpired: true}})
 		return result.Err() == nil, err
-	case slices.ContainsFunc(w.Recipients, s.orphaned):
+	case slices.ContainsFunc(w.Recipients, s.orphaned), w.AdoptComments(), s.hasOldList(ctx, w):
 		_, err = s.do(ctx, id, &Command{Prune: true})
 	}
 	return false, err

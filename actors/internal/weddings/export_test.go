@@ -5,3 +5,6 @@ var (
 	EncodeRecord = encode
 	DecodeRecord = decode
 )
+
+// Sweep is the periodic pass over all records.
+var Sweep = (*Service).sweep

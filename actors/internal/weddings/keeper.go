@@ -26,6 +26,8 @@ type Keeper struct {
 	doubtful bool             // changes that were only in memory have been lost
 	dirty    bool             // w has changes that need not be stored yet
 	mustSave bool             // w has changes that must be stored before the results are returned
+
+	wholeList event.Stamp // of the schedule that scopeOldList has last found to have no scope
 }
 
 // NewKeeper returns a Keeper for a wedding. epoch belongs to the lease on the wedding's shard. It is 0 if the caller has
@@ -135,6 +137,7 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case cmd.Scrub != nil:
 		return Result{}, k.scrub(ctx, cmd.Scrub)
 	case cmd.Prune:
+		k.scopeOldList(ctx)
 		k.w.Recipients, k.mustSave = slices.DeleteFunc(k.w.Recipients, k.orphaned), true
 		return Result{}, nil
 	case cmd.Flush:
@@ -202,7 +205,7 @@ func (k *Keeper) load(ctx context.Context) error {
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
 		w.Doubt()
 	}
-	if !k.doubtful {
+	if !k.doubtful && !w.HasOldComments() { // the stored entry may not count them as unread
 		k.entry, err = event.Encode(w.Entry())
 	}
 	return err

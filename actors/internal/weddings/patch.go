@@ -63,7 +63,7 @@ func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*
 	if len(k.w.CoupleIDs) == 0 && event.CoupleOf(p.Channels[0]) == k.w.WeddingID && strings.HasPrefix(p.Channels[0], "couple:") {
 		k.w.Strict = false // vendors now know the couple by the wedding's ID
 	}
-	k.merge(statements...)
+	k.merge(ctx, statements...)
 	result.View = k.w.View(p.Events[0].Author)
 	published[p].result = result
 	return result, nil

@@ -82,7 +82,7 @@ type Command struct {
 	Scrub             *Scrub               `json:"scrub,omitempty"`
 	Yield             *event.WeddingName   `json:"yield,omitempty"` // see wedding.Wedding.Yield
 	Repair            *wedding.Repair      `json:"repair,omitempty"`
-	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations
+	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations, and converts old data
 	Flush             bool                 `json:"flush,omitempty"` // stores the changes that are only in memory
 }
 
@@ -206,6 +206,7 @@ func (s *Service) read(ctx context.Context, id string) (*wedding.Wedding, journa
 		return nil, stored, &undecodableError{id, err}
 	}
 	w.StoredAs(id)
+	w.AdoptComments()
 	w.Recover(gaps)
 	w.Obey(s)
 	return w, stored, nil
