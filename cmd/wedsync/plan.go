@@ -183,7 +183,7 @@ func fetchStored(ctx context.Context, node *client) (s nodeResources, err error)
 		return s, err
 	}
 	s.eventTypes, err = fetchByID(ctx, node, eventTypesPath, func(t eventtypes.Type) string { return t.Name })
-	if hasStatus(err, http.StatusNotFound) {
+	if awaitsUpgrade(err) || hasStatus(err, http.StatusNotFound) {
 		return s, nil // older nodes have no event types API
 	}
 	maps.DeleteFunc(s.eventTypes, func(_ string, t eventtypes.Type) bool { return t.BuiltIn })

@@ -28,7 +28,7 @@ func (s *manifest) refusals(ctx context.Context, node *client, plan []planStep) 
 	reported := map[string]bool{}
 	for part := range slices.Chunk(plan, checkBatchSize) {
 		answer, _, err := fetchJSON[struct{ Refused []refusal }](ctx, node, http.MethodPost, "/api/check", nil, s.checkRequest(part))
-		if hasStatus(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
+		if awaitsUpgrade(err) || hasStatus(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
 			return nil
 		}
 		if err != nil {

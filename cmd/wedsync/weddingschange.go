@@ -21,6 +21,9 @@ type weddingsClearCmd struct {
 }
 
 func (c weddingsClearCmd) Run(ctx context.Context, node *client, p printer) error {
+	if err := node.refuse6fb8f1f3(ctx); err != nil {
+		return err
+	}
 	if _, err := node.api.Wedding(ctx, c.ID); err != nil { // a mistyped ID must not create a wedding
 		return node.explain(err)
 	}
@@ -57,6 +60,9 @@ type weddingsAddCmd struct {
 }
 
 func (c weddingsAddCmd) Run(ctx context.Context, node *client, p printer) error {
+	if err := node.refuse6fb8f1f3(ctx); err != nil {
+		return err
+	}
 	all, err := node.api.Participants(ctx, c.ID)
 	if err != nil {
 		return node.explain(err)
@@ -76,6 +82,9 @@ func (c weddingsAddCmd) Run(ctx context.Context, node *client, p printer) error 
 type weddingsRemoveCmd struct{ participantFlags }
 
 func (c weddingsRemoveCmd) Run(ctx context.Context, node *client, p printer) error {
+	if err := node.refuse6fb8f1f3(ctx); err != nil {
+		return err
+	}
 	if err := node.api.RemoveParticipantWith(ctx, c.ID, c.Participant, api.ParticipantOptions{Notify: &c.Notify}); err != nil {
 		return node.explain(err)
 	}

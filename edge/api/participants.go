@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -109,6 +110,9 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 	}
 	if err == nil && callerOf(ctx).Agency() != "" {
 		err = a.confine(w, &p)
+	}
+	if err == nil && in.Body.Email+in.Body.Mobile != "" {
+		err = a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "adding a supplier with an address")
 	}
 	if err == nil {
 		err = a.cfg.Contacts.Join(ctx, a.editor(ctx, "given with a participant"), in.ID, p, in.Body.Email, in.Body.Mobile)

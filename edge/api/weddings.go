@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -86,6 +87,9 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 			a.audit(ctx, nil, action, target, fmt.Sprintf("%d events, %d deliveries, %d dead letters, %d of profiles, %d records, %d rows",
 				r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
 		}()
+		if err := a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "erasing data"); err != nil {
+			return nil, err
+		}
 	}
 	counted := &out.Removed
 	if what.Only {

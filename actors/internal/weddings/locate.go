@@ -70,11 +70,16 @@ func (s *Service) run(ctx context.Context, id string, cmd *Command) (Result, err
 	if err != nil {
 		return Result{}, err
 	}
+	key := at.free
 	if at.found != nil {
-		return s.do(ctx, at.found.Key(), cmd)
+		key = at.found.Key()
+	} else {
+		cmd.Name = at.name
 	}
-	cmd.Name = at.name
-	return s.do(ctx, at.free, cmd)
+	if err := s.checkUpgrade(ctx, cmd); err != nil {
+		return Result{}, err
+	}
+	return s.do(ctx, key, cmd)
 }
 
 // place looks for the shared record that a statement is about, whether or not its author may change that record.

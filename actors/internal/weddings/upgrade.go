@@ -1,0 +1,55 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
+
+// checkUpgrade returns an *upgrade.UnfinishedError if a node would carry out only part of a command. It does not matter which
+// node has the wedding now, because an older one can take it over, and then drops the fields that it does not know.
+func (s *Service) checkUpgrade(ctx context.Context, cmd *Command) error {
+	if feature := unknownTo6fb8f1f3(cmd); feature != "" {
+		return s.Registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, feature)
+	}
+	return nil
+}
+
+// unknownTo6fb8f1f3 names the part of a command that this release would ignore, or returns "".
+func unknownTo6fb8f1f3(cmd *Command) string {
+	creates := cmd.Patch != nil || cmd.SetParticipant != nil
+	switch {
+	case creates && cmd.Name.Kind != event.BareID:
+		return "creating a wedding with an id such as " + cmd.Name.String()
+	case cmd.SetParticipant != nil && cmd.SetParticipant.Notify != nil:
+		return "choosing whether a supplier is kept up to date"
+	case cmd.Notify != nil && *cmd.Notify:
+		return "notifying a supplier of her removal"
+	case cmd.Remark != nil:
+		return "storing a reply"
+	case cmd.Patch != nil:
+		for _, ev := range cmd.Patch.Events {
+			if feature := newInEvent(ev); feature != "" {
+				return feature
+			}
+		}
+	}
+	return ""
+}
+
+// newInEvent is like unknownTo6fb8f1f3, for one event of a patch.
+func newInEvent(ev *event.Event) string {
+	switch intent := ev.OwnIntent(); {
+	case len(intent.Items) > 0, intent.Derived:
+		return "changing the run sheet"
+	case len(intent.Proposes) > 0:
+		return "proposing a change"
+	case intent.Combine:
+		return "sending several changes in one message"
+	case wedding.Clears(ev):
+		return "clearing a detail or postponing a wedding"
+	}
+	return ""
+}

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// lacksEndpoint reports whether a node has refused a request because its release has no such endpoint. Every release words that
+// in the same way. A wrong --addr or an empty ID also leads to no endpoint, but not with such a path.
+func lacksEndpoint(p *api.Problem) bool {
+	return strings.HasPrefix(p.Detail, `no endpoint at "/api/`) && !strings.Contains(p.Detail, `/"`)
+}
+
+// earlierRelease returns the problem that an upgraded node would report in place of the client's node.
+func (c *client) earlierRelease() *problemError {
+	kind := problem.Lookup(problem.UpgradeUnfinished)
+	return &problemError{
+		Status: kind.Status, Code: problem.UpgradeUnfinished, Title: kind.Title,
+		Detail: fmt.Sprintf("finish the upgrade first: the node at %s runs an earlier release than this command", c.base),
+	}
+}
+
+// awaitsUpgrade reports whether err says that a node is too old for a request.
+func awaitsUpgrade(err error) bool {
+	p, ok := errors.AsType[*problemError](err)
+	return ok && p.Code == problem.UpgradeUnfinished
+}
+
+// refuse6fb8f1f3 returns an error if the node runs that release, which ignores the parameters that it does not know. Later
+// releases have the endpoint for imports, and respond to a GET with 405.
+func (c *client) refuse6fb8f1f3(ctx context.Context) error {
+	if _, err := c.call(ctx, http.MethodGet, "/api/imports", nil, nil); awaitsUpgrade(err) {
+		return err
+	}
+	return nil // the command's own request reports any other failure
+}
