@@ -182,7 +182,13 @@ func (k Key) clone() Key {
 func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	k = k.clone()
 	k.Owner, k.Email, k.Role = inherited(by, k.Owner), "", ""
-	return r.add(ctx, by, k)
+	if err := r.checkNew(by, &k); err != nil {
+		return Key{}, event.Secret{}, err
+	}
+	var text event.Secret
+	k.ID, text = newText()
+	k, err := r.add(ctx, by, k, text)
+	return k, text, err
 }
 
 // inherited returns the caller's owner variables, with owner's values taking precedence.
@@ -195,46 +201,79 @@ func inherited(by *Caller, owner map[string]string) map[string]string {
 	return all
 }
 
-// add checks and stores a key or a person.
-func (r *Keyring) add(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
-	now := r.cfg.Now().UTC().Truncate(time.Second)
-	if err := k.check(now); err != nil {
-		return Key{}, event.Secret{}, &InvalidError{err}
+// checkNew returns an error unless the caller may store a key or a person.
+func (r *Keyring) checkNew(by *Caller, k *Key) error {
+	if err := k.check(r.cfg.Now().Truncate(time.Second)); err != nil {
+		return &InvalidError{err}
 	}
-	if err := cmp.Or(k.within(by), k.outlasts(by)); err != nil {
-		return Key{}, event.Secret{}, err
-	}
-	var text event.Secret
-	k.ID, text = newText()
-	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.Pseudonym(), now, time.Time{}
+	return cmp.Or(k.within(by), k.outlasts(by))
+}
+
+// add stores a key or a person. It fails with journal.ErrConflict if the ID is taken.
+func (r *Keyring) add(ctx context.Context, by *Caller, k Key, text event.Secret) (Key, error) {
+	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.Pseudonym(), r.cfg.Now().UTC().Truncate(time.Second), time.Time{}
 	data, err := encode(k, text, by.Tenant())
 	if err == nil {
 		err = r.create(ctx, by.Tenant(), recordPrefix+k.ID, data)
 	}
 	if err != nil {
-		return Key{}, event.Secret{}, err
+		return Key{}, err
 	}
-	return k, text, r.enforce(ctx, func(uint64) bool { return r.all()[k.ID] != nil })
+	return k, r.enforce(ctx, func(uint64) bool { return r.all()[k.ID] != nil })
 }
 
-// Revoke deletes a key and returns it once all reachable nodes have applied the change. It fails with
-// [ErrUnknown] if the caller cannot see the key, and with an [*ExceedsError] if the key has more access than
+// revocable returns any other records of the same person, followed by the key with the ID.
+func (r *Keyring) revocable(by *Caller, id string) (all []Key, err error) {
+	named, err := r.Key(by, id)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range r.recordsOf(by, &named) {
+		if other.key.ID != id {
+			all = append(all, other.snapshot())
+		}
+	}
+	all = append(all, named)
+	for _, k := range all {
+		if err := k.within(by); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// Revoke deletes a key, or all records of a person, and returns it once all reachable nodes have applied the change. It
+// fails with [ErrUnknown] if the caller cannot see the key, and with an [*ExceedsError] if the key has more access than
 // the caller.
 func (r *Keyring) Revoke(ctx context.Context, by *Caller, id string) (Key, error) {
-	k, err := r.Key(by, id)
-	if err == nil {
-		err = k.within(by)
-	}
+	all, err := r.revocable(by, id)
 	if err != nil {
 		return Key{}, err
 	}
-	tenant := r.tenantOf(id)
-	if err := r.delete(ctx, tenant, recordPrefix+id); err != nil {
-		return Key{}, err
+	for _, k := range all {
+		if err := r.remove(ctx, k.ID); err != nil {
+			return Key{}, err
+		}
 	}
-	err = r.enforce(ctx, func(uint64) bool { return r.all()[id] == nil })
+	return all[len(all)-1], nil
+}
+
+// remove deletes one record, and waits until all reachable nodes have applied that.
+func (r *Keyring) remove(ctx context.Context, id string) error {
+	old := r.all()[id]
+	if old == nil {
+		return nil
+	}
+	tenant := old.caller.Tenant()
+	if err := r.delete(ctx, tenant, recordPrefix+id); err != nil {
+		return err
+	}
+	err := r.enforce(ctx, func(uint64) bool {
+		k := r.all()[id]
+		return k == nil || k.caller.proof != old.caller.proof // a concurrent invitation may use the ID again
+	})
 	_ = r.delete(ctx, tenant, recordPrefix+id+usedSuffix) // a leftover record is harmless
-	return k, err
+	return err
 }
 
 // Publishers returns the distinct owners who had a key that could publish on a channel at a given time. It does not

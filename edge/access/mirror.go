@@ -74,6 +74,13 @@ func (m *mirror[T]) Close() {
 // all returns the records by name. The caller must not modify the map.
 func (m *mirror[T]) all() map[string]T { return *m.records.Load() }
 
+// applied returns the revision of the newest change that the records include.
+func (m *mirror[T]) applied() uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.revision
+}
+
 // later queues a write to the log. It returns false if the queue is full.
 func (m *mirror[T]) later(write func(context.Context)) bool {
 	select {

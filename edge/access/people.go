@@ -4,13 +4,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -73,7 +70,7 @@ type People struct {
 	Codes    *journal.Bucket // the log's "answers" bucket
 }
 
-// where returns the people who match and have not expired.
+// where returns the people who match and have not expired, oldest first.
 func (p *People) where(matches func(*cachedKey) bool) (all []*cachedKey) {
 	keys := p.Sessions.cfg.Keys
 	for _, k := range keys.all() {
@@ -81,6 +78,7 @@ func (p *People) where(matches func(*cachedKey) bool) (all []*cachedKey) {
 			all = append(all, k)
 		}
 	}
+	slices.SortFunc(all, byAge)
 	return all
 }
 
@@ -98,41 +96,6 @@ func readEmail(text string) (string, error) {
 		return "", &event.FieldError{Field: "email", Reason: err.Error()}
 	}
 	return strings.ToLower(a.Value), nil
-}
-
-var personName = regexp.MustCompile(`^[^/\p{Cc}]{1,64}$`)
-
-// Invite stores the person with in's address, name, role and owner, under the rules of [Keyring.Create]. She expires
-// with the caller. If her owner already has a person with that address, Invite changes her and returns her former role.
-func (p *People) Invite(ctx context.Context, by *Caller, in Key) (k Key, former string, err error) {
-	k = Key{Name: strings.TrimSpace(in.Name), Role: in.Role, Owner: inherited(by, in.Owner), ExpiresAt: by.expires}
-	k.Scopes = scopesOf(k.Role, k.Owner)
-	if k.Email, err = readEmail(in.Email); err != nil {
-		return Key{}, "", err
-	} else if !personName.MatchString(k.Name) {
-		return Key{}, "", &event.FieldError{Field: "name", Reason: "must have 1 to 64 characters, without a slash or a line break"}
-	}
-	for _, old := range p.withEmail(k.Email) {
-		if maps.Equal(old.key.Owner, k.Owner) && by.Manages(k.Owner, old.caller.chargedTo) {
-			if err := cmp.Or(k.within(by), old.key.within(by)); err != nil {
-				return Key{}, "", err
-			}
-			k.ID, k.CreatedBy, k.CreatedAt = old.key.ID, old.key.CreatedBy, old.key.CreatedAt
-			return k, old.key.Role, p.update(ctx, old, k, old.subject)
-		}
-	}
-	k, _, err = p.Sessions.cfg.Keys.add(ctx, by, k)
-	return k, "", err
-}
-
-// update replaces a person's record and keeps her sessions. It fails if she was changed or removed in the meantime.
-func (p *People) update(ctx context.Context, old *cachedKey, k Key, subject string) error {
-	keys := p.Sessions.cfg.Keys
-	data, _ := json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(old.caller.hash[:]), old.caller.chargedTo, subject}) // cannot fail
-	if _, err := keys.cfg.Bucket.Update(ctx, recordPrefix+k.ID, data, old.revision); err != nil {
-		return err
-	}
-	return keys.enforce(ctx, func(uint64) bool { return keys.all()[k.ID] != old })
 }
 
 // Entrance is a single-use link to one person's pages. An address has one for each owner that has invited it.
@@ -207,29 +170,37 @@ type sentCode struct {
 	Tries   int       `json:"tries,omitempty"`
 }
 
-// changeCodes stores the result of edit, unless that fails. It repeats if another request has changed the codes.
-func (p *People) changeCodes(ctx context.Context, email string, edit func(all []sentCode, now time.Time) ([]sentCode, error)) error {
-	for key := "sign-in-code." + hashOf(email); ; {
-		value, err := p.Codes.Get(ctx, key)
+// modify stores a record as edit leaves it, unless edit fails. It repeats if another request has changed the record.
+func modify[T any](ctx context.Context, bucket *journal.Bucket, key string, edit func(*T) error) error {
+	for {
+		value, err := bucket.Get(ctx, key)
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {
 			return err
 		}
-		var all []sentCode
-		_ = json.Unmarshal(value.Data, &all) // a missing record has none
-		now := p.Sessions.cfg.Now().UTC()
-		if all, err = edit(slices.DeleteFunc(all, func(c sentCode) bool { return now.Sub(c.At) >= time.Hour }), now); err != nil {
+		var record T
+		_ = json.Unmarshal(value.Data, &record) // a missing record is the zero value
+		if err := edit(&record); err != nil {
 			return err
 		}
-		data, _ := json.Marshal(all) // cannot fail
+		data, _ := json.Marshal(record) // cannot fail
 		if value.Revision == 0 {
-			_, err = p.Codes.Create(ctx, key, data)
+			_, err = bucket.Create(ctx, key, data)
 		} else {
-			_, err = p.Codes.Update(ctx, key, data, value.Revision)
+			_, err = bucket.Update(ctx, key, data, value.Revision)
 		}
 		if !errors.Is(err, journal.ErrConflict) {
 			return err
 		}
 	}
+}
+
+// changeCodes is like modify, for an address's codes of the last hour.
+func (p *People) changeCodes(ctx context.Context, email string, edit func(all []sentCode, now time.Time) ([]sentCode, error)) error {
+	return modify(ctx, p.Codes, "sign-in-code."+hashOf(email), func(all *[]sentCode) (err error) {
+		now := p.Sessions.cfg.Now().UTC()
+		*all, err = edit(slices.DeleteFunc(*all, func(c sentCode) bool { return now.Sub(c.At) >= time.Hour }), now)
+		return err
+	})
 }
 
 // NewCode stores a code for an attempt, and returns it with the address to send it to. That is "" if nobody has the

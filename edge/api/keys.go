@@ -70,15 +70,13 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 }
 
 func (a *API) revokeKey(ctx context.Context, in *keyInput) (*struct{}, error) {
-	action := "key.revoke"
-	k, err := a.cfg.Keys.Revoke(ctx, callerOf(ctx).Caller, in.ID)
-	if err = noKey(err, in.ID); k.Email != "" {
-		action = "person.remove"
+	by := callerOf(ctx).Caller
+	if k, _ := a.cfg.Keys.Key(by, in.ID); k.Email != "" && a.cfg.People != nil {
+		return a.removePerson(ctx, in)
 	}
-	if k.Role == access.RoleAdmin {
-		err = errors.Join(err, a.disconnectAdmin(ctx, k.ID))
-	}
-	a.auditKey(ctx, action, in.ID, &k, err)
+	k, err := a.cfg.Keys.Revoke(ctx, by, in.ID)
+	err = noKey(err, in.ID)
+	a.auditKey(ctx, "key.revoke", in.ID, &k, err)
 	return nil, err
 }
 

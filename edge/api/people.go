@@ -46,7 +46,7 @@ func (a *API) routePeople(r router) {
 	handle(r, "invite-person", "POST /api/people", a.invitePerson, needs(access.PeopleWrite), "Invite a person, or change her name or role",
 		details("If the owner already has a person with the address, that person is changed and keeps her id. "+within))
 	handle(r, "remove-person", "DELETE /api/people/{id}", a.removePerson, needs(access.PeopleWrite),
-		"Remove a person, and end her sessions on all nodes", details(within))
+		"Remove a person, and end her sessions on all nodes", details("Her address is also removed from her owner's plannerEmail and replyTo. "+within))
 	handle(r, "create-sign-in-link", "POST /api/people/{id}/sign-in-link", a.createSignInLink, needs(access.PeopleWrite),
 		"Create a link that signs a person in", responds(http.StatusCreated), returnsSecret, details("The link works once, on any node, for ten minutes. "+within))
 }
@@ -63,7 +63,7 @@ func (a *API) invitePerson(ctx context.Context, in *body[Invitee]) (_ *body[Invi
 		out.Key, former, err = a.cfg.People.Invite(ctx, by.Caller, access.Key{Email: in.Body.Email, Name: in.Body.Name, Role: in.Body.Role, Owner: in.Body.Owner})
 	}
 	if err = noGuest(err); err == nil && former == access.RoleAdmin && out.Role != former {
-		err = a.disconnectAdmin(ctx, out.ID)
+		err = a.disconnectDemoted(ctx, out.ID)
 	}
 	a.auditKey(ctx, "person.invite", out.ID, &out.Key, err)
 	if err == nil && !in.Body.Quiet {
@@ -97,22 +97,6 @@ func (a *API) checkAgencyOf(by caller, owner map[string]string) error {
 func (a *API) AgencyName(owner map[string]string) string {
 	agency, _ := a.agency(owner[event.AgencyVar])
 	return agency.Name
-}
-
-func (a *API) removePerson(ctx context.Context, in *keyInput) (*struct{}, error) {
-	if k, _ := a.cfg.Keys.Key(callerOf(ctx).Caller, in.ID); k.Email == "" {
-		return nil, noPerson(in.ID)
-	}
-	return a.revokeKey(ctx, in)
-}
-
-// disconnectAdmin ends the WebSocket connections with which a person watches channels. Other roles have none.
-func (a *API) disconnectAdmin(ctx context.Context, id string) (err error) {
-	if c := a.cfg.Clients(); c != nil {
-		err = c.Revoke(ctx, access.PersonPrefix+id)
-		_, _ = c.Disconnect(ctx, access.PersonPrefix+id, false) // a node that misses this closes them within ListenFor
-	}
-	return err
 }
 
 func (a *API) createSignInLink(ctx context.Context, in *keyInput) (*body[signInLink], error) {
