@@ -110,17 +110,27 @@ func (p *People) admit(ctx context.Context, people []*cachedKey, subject string)
 		return nil, ErrUnknown
 	}
 	for _, k := range people {
+		if subject != "" && subject != k.subject {
+			if err := p.update(ctx, k, k.key, subject); err != nil {
+				return nil, err
+			}
+		}
+		if leadsTo(all, &k.key) {
+			continue
+		}
 		link := session{V: event.Version, Key: k.key.ID, Proof: k.caller.proof, Ends: p.Sessions.cfg.Now().Add(LinkAge).UTC(), Link: true}
 		token, err := p.Sessions.store(ctx, link)
-		if err == nil && subject != "" && subject != k.subject {
-			err = p.update(ctx, k, k.key, subject)
-		}
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, Entrance{k.snapshot(), token})
 	}
 	return all, nil
+}
+
+// leadsTo reports whether one of the entrances gives a person her role.
+func leadsTo(all []Entrance, person *Key) bool {
+	return slices.ContainsFunc(all, func(e Entrance) bool { return e.Person.isSamePerson(person) && e.Person.Role == person.Role })
 }
 
 // Link returns the entrance of a person who has no more access than the caller, and does not expire later. It fails
@@ -133,15 +143,6 @@ func (p *People) Link(ctx context.Context, by *Caller, id string) ([]Entrance, e
 		}
 	}
 	return p.admit(ctx, found, "")
-}
-
-// Identify returns the entrances of the address that a code has tied to an [Attempt.Subject], or [ErrUnknown].
-func (p *People) Identify(ctx context.Context, subject string) ([]Entrance, error) {
-	subject = hashOf(subject)
-	found := p.where(func(k *cachedKey) bool { return k.subject == subject })
-	return p.admit(ctx, p.where(func(k *cachedKey) bool {
-		return slices.ContainsFunc(found, func(own *cachedKey) bool { return own.key.Email == k.key.Email })
-	}), "")
 }
 
 // Limits on sign-in codes, across all nodes. They allow 25 guesses an hour at an address's codes of eight digits.
@@ -159,6 +160,8 @@ type Attempt struct {
 	Email   string
 	Browser string // a random secret in a cookie; other browsers can neither use the code nor spend its tries
 	Subject string // the issuer and subject that an OpenID provider has authenticated, if any
+	// UseHeldSubject makes the subject of [People.HoldSubject] the default.
+	UseHeldSubject bool
 }
 
 // sentCode is a code of the last hour. An address's codes are stored together, under its hash.
@@ -168,6 +171,12 @@ type sentCode struct {
 	Hash    string    `json:"hash"` // of the browser's secret and the code
 	At      time.Time `json:"at"`
 	Tries   int       `json:"tries,omitempty"`
+	For     []string  `json:"for,omitempty"` // the proofs of the people who had the address; empty in an earlier release's code
+}
+
+// excludes reports whether a person was invited after the code was sent.
+func (c *sentCode) excludes(k *cachedKey) bool {
+	return len(c.For) > 0 && !slices.Contains(c.For, k.caller.proof)
 }
 
 // modify stores a record as edit leaves it, unless edit fails. It repeats if another request has changed the record.
@@ -204,16 +213,20 @@ func (p *People) changeCodes(ctx context.Context, email string, edit func(all []
 }
 
 // NewCode stores a code for an attempt, and returns it with the address to send it to. That is "" if nobody has the
-// address, which is otherwise treated the same. NewCode fails with an [*event.FieldError] or [ErrTooManyCodes].
+// address, which is otherwise treated the same. NewCode fails with an [*event.FieldError] or [ErrTooManyCodes], and
+// with [ErrExpired] if it needs a held subject and there is none.
 func (p *People) NewCode(ctx context.Context, a Attempt) (code, to string, err error) {
 	email, err := readEmail(a.Email)
 	if err != nil {
 		return "", "", err
-	} else if len(p.withEmail(email)) > 0 {
-		to = email
 	}
-	if a.Subject != "" {
-		a.Subject = hashOf(a.Subject)
+	sent := sentCode{Browser: hashOf(a.Browser)}
+	if sent.Subject, err = p.subjectOf(ctx, a); err != nil {
+		return "", "", err
+	}
+	for _, k := range p.withEmail(email) {
+		to = email
+		sent.For = append(sent.For, k.caller.proof)
 	}
 	number, _ := rand.Int(rand.Reader, big.NewInt(1e8)) // never fails
 	code = fmt.Sprintf("%08d", number)
@@ -221,7 +234,8 @@ func (p *People) NewCode(ctx context.Context, a Attempt) (code, to string, err e
 		if len(all) >= codesPerHour {
 			return nil, ErrTooManyCodes
 		}
-		return append(all, sentCode{Browser: hashOf(a.Browser), Subject: a.Subject, Hash: hashOf(a.Browser + " " + code), At: now}), nil
+		sent.Hash, sent.At = hashOf(a.Browser+" "+code), now
+		return append(all, sent), nil
 	})
 }
 
@@ -236,7 +250,8 @@ func (p *People) CheckCode(ctx context.Context, a Attempt, code string) ([]Entra
 		for i := range all {
 			if c := &all[i]; c.Browser == hashOf(a.Browser) && c.Tries < codeTries && now.Sub(c.At) < CodeAge {
 				if c.Tries, err = c.Tries+1, nil; c.Hash == hashOf(a.Browser+" "+strings.Join(strings.Fields(code), "")) {
-					c.Tries, people, subject = codeTries, p.withEmail(email), c.Subject
+					c.Tries, subject = codeTries, c.Subject
+					people = slices.DeleteFunc(p.withEmail(email), c.excludes)
 				}
 			}
 		}

@@ -3,11 +3,11 @@ package admin
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -20,7 +20,7 @@ import (
 const (
 	oidcPath     = signInPath + "/oidc"
 	callbackPath = oidcPath + "/callback"
-	oidcCookie   = "wedsync_oidc" // the state, nonce, PKCE verifier and destination, so that any node can finish
+	invitedPath  = oidcPath + "/address"
 )
 
 // OIDCConfig lets people sign in with OpenID Connect, if Issuer is set.
@@ -33,7 +33,7 @@ type OIDCConfig struct {
 
 // relyingParty returns the client of the provider, and the context for their calls. It discovers the provider on first
 // use, so that a node starts without it.
-func (a *Admin) relyingParty(r *http.Request) (context.Context, *oauth2.Config, error) {
+func (a *Admin) relyingParty(r *http.Request, flow url.Values) (context.Context, *oauth2.Config, error) {
 	c, ctx := &a.cfg.OIDC, oidc.ClientContext(r.Context(), &http.Client{Timeout: 10 * time.Second})
 	if a.provider.Load() == nil {
 		p, err := oidc.NewProvider(ctx, c.Issuer)
@@ -43,44 +43,82 @@ func (a *Admin) relyingParty(r *http.Request) (context.Context, *oauth2.Config, 
 		a.provider.Store(p)
 	}
 	return ctx, &oauth2.Config{
-		ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), Endpoint: a.provider.Load().Endpoint(), RedirectURL: originOf(r) + callbackPath, Scopes: []string{"openid", "email"},
+		ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), Endpoint: a.provider.Load().Endpoint(), Scopes: []string{"openid", "email"},
+		RedirectURL: cmp.Or(flow.Get("redirect"), originOf(r)+callbackPath), // an earlier release stores none
 	}, nil
 }
 
 func (a *Admin) startOIDC(w http.ResponseWriter, r *http.Request) {
-	_, client, err := a.relyingParty(r)
+	flow := a.newFlow(r)
+	_, client, err := a.relyingParty(r, flow)
 	if err != nil {
 		a.refuseOIDC(w, r, http.StatusBadGateway, err)
 		return
 	}
-	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
-	remember(w, r, oidcCookie, http.SameSiteLaxMode, url.Values{"state": {state}, "nonce": {nonce}, "verifier": {verifier}, "to": {destination(r)}})
-	http.Redirect(w, r, client.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther) //nolint:gosec // the target is the configured provider
+	rememberFlow(w, r, flow)
+	provider := client.AuthCodeURL(flow.Get("state"), oidc.Nonce(flow.Get("nonce")), oauth2.S256ChallengeOption(flow.Get("verifier")))
+	http.Redirect(w, r, provider, http.StatusSeeOther) //nolint:gosec // the target is the configured provider
 }
 
-// finishOIDC never trusts the provider's address. The first time, a code proves it and ties the subject to it.
+// finishOIDC never trusts the provider's address. For each invitation, a code proves the address and ties the subject to it.
 func (a *Admin) finishOIDC(w http.ResponseWriter, r *http.Request) {
 	attempt, err := a.authenticate(r)
 	if err != nil {
 		a.refuseOIDC(w, r, http.StatusUnauthorized, err)
-	} else if all, err := a.cfg.People.Identify(r.Context(), attempt.Subject); !errors.Is(err, access.ErrUnknown) {
-		a.admit(w, r, all, err)
-	} else if attempt.Email == "" || a.cfg.API.MailAccount() == "" {
-		a.refuseOIDC(w, r, http.StatusUnauthorized, errors.New("a first sign-in needs a mail account, and an address from the provider"))
-	} else {
-		a.sendCode(w, r, attempt)
+		return
 	}
+	all, err := a.cfg.People.Identify(r.Context(), attempt.Subject)
+	if errors.Is(err, access.ErrUnknown) {
+		a.firstSignIn(w, r, attempt)
+		return
+	}
+	attempt.Email = a.cfg.People.Unconfirmed(all)
+	if attempt.Email != "" && a.holdSubject(r, &attempt) == nil { // otherwise her confirmed invitations still work
+		rememberAttempt(w, r, attempt)
+		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(a, all, r.FormValue("to"), true)))
+		return
+	}
+	a.admit(w, r, all, err)
+}
+
+// firstSignIn mails a code to the provider's address. If there is none, it asks for the invited one.
+func (a *Admin) firstSignIn(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+	if a.cfg.API.MailAccount() == "" {
+		a.refuseOIDC(w, r, http.StatusUnauthorized, errors.New("a first sign-in needs a mail account"))
+		return
+	}
+	if err := a.holdSubject(r, &attempt); err != nil {
+		a.refuseSignIn(w, r, err)
+		return
+	}
+	if strings.Contains(attempt.Email, "@") {
+		a.mailCode(w, r, attempt)
+		return
+	}
+	rememberAttempt(w, r, attempt)
+	a.proceed(w, r, address(invitedPath, map[string]string{"to": r.FormValue("to")}))
+}
+
+// holdSubject lets the browser request a code that ties the subject to an address of its choice.
+func (a *Admin) holdSubject(r *http.Request, attempt *access.Attempt) error {
+	if err := a.beginAttempt(r, attempt); err != nil {
+		return err
+	}
+	attempt.UseHeldSubject = true
+	return a.cfg.People.HoldSubject(r.Context(), *attempt)
 }
 
 // authenticate redeems the provider's response, and restores the request's destination.
 func (a *Admin) authenticate(r *http.Request) (none access.Attempt, err error) {
-	flow, _ := url.ParseQuery(cookie(r, oidcCookie))
-	if state := r.FormValue("state"); state == "" || state != flow.Get("state") {
+	flow := returningFlow(r)
+	if flow == nil {
 		return none, errors.New("it has expired, or was started in another browser")
-	} else if r.Form.Set("to", flow.Get("to")); r.Form.Has("error") {
+	}
+	r.Form.Set("to", flow.Get("to"))
+	if r.Form.Has("error") {
 		return none, fmt.Errorf("the provider responded with %.80q", r.FormValue("error"))
 	}
-	ctx, client, err := a.relyingParty(r)
+	ctx, client, err := a.relyingParty(r, flow)
 	if err != nil {
 		return none, err
 	}
@@ -93,18 +131,31 @@ func (a *Admin) authenticate(r *http.Request) (none access.Attempt, err error) {
 	if err != nil {
 		return none, err
 	}
-	var claims struct{ Email, HD string }
+	var claims struct{ Email, HD, AZP string }
 	switch err = id.Claims(&claims); {
+	case err != nil:
 	case id.Nonce != flow.Get("nonce") || id.Subject == "":
 		err = errors.New("the ID token has the wrong nonce, or no subject")
+	case claims.AZP != "" && claims.AZP != client.ClientID: // OpenID Connect Core, section 3.1.3.7
+		err = fmt.Errorf("the ID token was issued to the client %.80q, not to api.oidc.clientId", claims.AZP)
 	case claims.HD != cmp.Or(a.cfg.OIDC.Domain, claims.HD):
 		err = fmt.Errorf("the account belongs to the domain %.80q, not to api.oidc.domain", claims.HD)
 	case claims.Email == "":
-		if info, failed := a.provider.Load().UserInfo(ctx, oauth2.StaticTokenSource(token)); failed == nil { // a known subject needs no address
-			claims.Email = info.Email
-		}
+		claims.Email, err = a.emailOf(ctx, token, id.Subject)
 	}
 	return access.Attempt{Email: claims.Email, Subject: id.Issuer + " " + id.Subject}, err
+}
+
+// emailOf returns the address that the provider's UserInfo has for a subject, or "" if it is not available.
+func (a *Admin) emailOf(ctx context.Context, token *oauth2.Token, subject string) (string, error) {
+	info, _ := a.provider.Load().UserInfo(ctx, oauth2.StaticTokenSource(token)) // the visitor can enter her address
+	switch {
+	case info == nil:
+		return "", nil
+	case info.Subject != subject: // OpenID Connect Core, section 5.3.2
+		return "", errors.New("the provider's UserInfo has another subject than the ID token")
+	}
+	return info.Email, nil
 }
 
 func (a *Admin) refuseOIDC(w http.ResponseWriter, r *http.Request, status int, err error) {

@@ -469,7 +469,7 @@ func personActions(v *visit, p access.Key) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = confirm("remove-"+p.ID, "Remove "+p.Name+"?", "They are signed out everywhere immediately, and cannot sign in again.", peoplePath+"/"+p.ID+"/remove", "#notices", "Remove", true).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = confirm("remove-"+p.ID, "Remove "+p.Name+"?", "They are signed out everywhere immediately, and cannot sign in again. If Settings has their address, it is removed there too.", peoplePath+"/"+p.ID+"/remove", "#notices", "Remove", true).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

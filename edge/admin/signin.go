@@ -36,6 +36,12 @@ func (a *Admin) routeSignIn(handle func(string, http.HandlerFunc)) {
 	if a.cfg.OIDC.Issuer != "" {
 		handle("GET "+oidcPath, a.startOIDC)
 		handle("GET "+callbackPath, a.finishOIDC)
+		handle("GET "+invitedPath, func(w http.ResponseWriter, r *http.Request) {
+			a.send(w, r, http.StatusOK, document(a, r, "Confirm your address", false, invitedForm(attemptOf(r).Email, r.FormValue("to"))))
+		})
+		handle("POST "+invitedPath, func(w http.ResponseWriter, r *http.Request) {
+			a.sendCode(w, r, access.Attempt{Email: r.PostFormValue("email"), UseHeldSubject: true})
+		})
 	}
 }
 
@@ -46,20 +52,41 @@ func remember(w http.ResponseWriter, r *http.Request, name string, site http.Sam
 
 func attemptOf(r *http.Request) access.Attempt {
 	values, _ := url.ParseQuery(cookie(r, attemptCookie))
-	return access.Attempt{Browser: values.Get("browser"), Email: values.Get("email")}
+	return access.Attempt{Browser: values.Get("browser"), Email: values.Get("email"), UseHeldSubject: values.Has("oidc")}
 }
 
-// sendCode mails a code in the background, so that neither the response nor its timing shows whether the address is known.
-func (a *Admin) sendCode(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+func rememberAttempt(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+	values := url.Values{"browser": {attempt.Browser}, "email": {attempt.Email}}
+	if attempt.UseHeldSubject {
+		values.Set("oidc", "1")
+	}
+	remember(w, r, attemptCookie, http.SameSiteStrictMode, values)
+}
+
+// beginAttempt counts an attempt toward the hourly limits, and gives it the browser's secret.
+func (a *Admin) beginAttempt(r *http.Request, attempt *access.Attempt) error {
 	allowed, _ := a.codes.Allow(window.Network(a.cfg.API.SourceOf(r)), codesPerSource, a.cfg.Now())
 	if allowed {
 		allowed, _ = a.codes.Allow(netip.IPv4Unspecified(), codesPerNode, a.cfg.Now())
 	}
-	attempt.Browser = cmp.Or(attemptOf(r).Browser, rand.Text()) // an earlier code that arrives late stays valid
-	code, to, err := "", "", access.ErrTooManyCodes
-	if allowed {
-		code, to, err = a.cfg.People.NewCode(r.Context(), attempt)
+	if !allowed {
+		return access.ErrTooManyCodes
 	}
+	attempt.Browser = cmp.Or(attemptOf(r).Browser, rand.Text()) // an earlier code that arrives late stays valid
+	return nil
+}
+
+func (a *Admin) sendCode(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+	if err := a.beginAttempt(r, &attempt); err != nil {
+		a.refuseSignIn(w, r, err)
+		return
+	}
+	a.mailCode(w, r, attempt)
+}
+
+// mailCode mails a code in the background, so that neither the response nor its timing shows whether the address is known.
+func (a *Admin) mailCode(w http.ResponseWriter, r *http.Request, attempt access.Attempt) {
+	code, to, err := a.cfg.People.NewCode(r.Context(), attempt)
 	if err != nil {
 		a.refuseSignIn(w, r, err)
 		return
@@ -71,13 +98,13 @@ func (a *Admin) sendCode(w http.ResponseWriter, r *http.Request, attempt access.
 			}
 		})
 	}
-	remember(w, r, attemptCookie, http.SameSiteStrictMode, url.Values{"browser": {attempt.Browser}, "email": {attempt.Email}})
+	rememberAttempt(w, r, attempt)
 	a.proceed(w, r, address(codePath, map[string]string{"to": r.FormValue("to")}))
 }
 
 func (a *Admin) showCode(w http.ResponseWriter, r *http.Request, status int, wrong string) {
-	if email := attemptOf(r).Email; email != "" {
-		a.send(w, r, status, document(a, r, "Enter your code", false, codeForm(email, r.FormValue("to"), wrong)))
+	if attempt := attemptOf(r); attempt.Email != "" {
+		a.send(w, r, status, document(a, r, "Enter your code", false, codeForm(attempt, r.FormValue("to"), wrong)))
 		return
 	}
 	a.showSignIn(w, r, http.StatusUnauthorized, "Request a new code. A code works for 15 minutes, and only in the browser that requested it.")
@@ -101,7 +128,7 @@ func (a *Admin) admit(w http.ResponseWriter, r *http.Request, all []access.Entra
 	case len(all) == 1:
 		a.enterAs(w, r, all[0].Token.Reveal())
 	default:
-		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(a, all, r.FormValue("to"))))
+		a.send(w, r, http.StatusOK, document(a, r, "Sign in", false, entrances(a, all, r.FormValue("to"), false)))
 	}
 }
 
