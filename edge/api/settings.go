@@ -41,6 +41,22 @@ func (SettingsChange) Schema(r huma.Registry) *huma.Schema {
 
 func (c SettingsChange) names() string { return strings.Join(slices.Sorted(maps.Keys(c)), ", ") }
 
+// decoded returns the change with the names of the fields that it is decoded into, whatever their capitalization was.
+func (c SettingsChange) decoded() (SettingsChange, error) {
+	change := SettingsChange{}
+	for _, given := range slices.Sorted(maps.Keys(c)) {
+		name, _ := decodedField(reflect.TypeFor[registry.Settings](), given)
+		if name == "" {
+			return nil, &event.FieldError{Field: truncate(given, 60), Reason: "is not a setting; leave it out"}
+		}
+		if _, repeated := change[name]; repeated {
+			return nil, &event.FieldError{Field: name, Reason: repeatedReason}
+		}
+		change[name] = c[given]
+	}
+	return change, nil
+}
+
 func (a *API) routeSettings(r router) {
 	const whose = "An agency's API key has the agency's settings, whose defaults are the installation's."
 	handle(r, "get-settings", "GET /api/settings", a.getSettings, readsWeddings(),
@@ -128,7 +144,11 @@ func (a *API) patchSettings(ctx context.Context, in *body[SettingsChange]) (_ *b
 var agencySettings = []string{"color", "replyTo", "language", "factOwners", "preflightAt", "messagesPerDay"}
 
 // changeSettings changes the settings of the installation or of an agency, which it creates if necessary.
-func (a *API) changeSettings(ctx context.Context, agency string, change SettingsChange) error {
+func (a *API) changeSettings(ctx context.Context, agency string, given SettingsChange) error {
+	change, err := given.decoded()
+	if err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(change)) {
 		switch locked := slices.Contains(a.locked(callerOf(ctx), agency), name); {
 		case locked && agency != "":

@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"cmp"
-	"encoding/json"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
@@ -12,8 +11,11 @@ import (
 // the ID from the vendor or the payload first, then the integration's owner, then the channel. It returns "" if
 // the ID is to be taken from the payload.
 func weddingOf(in event.Integration, channel string, m *adapter.Message) string {
-	var ids struct{ WeddingID, CoupleID any }
-	_ = json.Unmarshal(m.Payload, &ids) // a payload that is not an object is rejected later
+	var ids struct {
+		WeddingID any `json:"weddingId"`
+		CoupleID  any `json:"coupleId"`
+	}
+	_ = event.Decode(m.Payload, &ids) // a payload that is not an object is rejected later
 	if m.WeddingID != "" || ids.WeddingID != nil || ids.CoupleID != nil {
 		return m.WeddingID
 	}
