@@ -138,6 +138,9 @@ func (a *API) admitMapping(c caller, m *event.Mapping) error {
 	if err := a.mappingProblem(c, m); err != nil {
 		return err
 	}
+	if hidesAnswers(c, m.Pattern) { // a mapping forwards the events, so it needs the scope that reads them
+		return allow(c.Caller, access.WeddingsRead)
+	}
 	a.chargeMapping(c, m)
 	return a.checkTargetChannels(c, m)
 }
