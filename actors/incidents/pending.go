@@ -99,7 +99,7 @@ func (x *Finder) WeddingOf(v Viewer, p *Pending) *wedding.Entry {
 	if id := p.WeddingID; id != "" && id == wedding.PublicID(id) {
 		ids = append(ids, id, wedding.PrivateID(id, v.Owner))
 		if e, ok := x.cfg.Integrations.Lookup(p.Integration); ok {
-			ids = append(ids, wedding.PrivateID(id, e.Integration.Owner))
+			ids = append(ids, wedding.PrivateID(id, e.Integration.Principal()))
 		}
 	}
 	if p.record != "" {

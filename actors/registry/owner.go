@@ -31,7 +31,7 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	of := ""
 	for name, own := range in.Owner {
 		told := payloadID(ev.Payload, name)
-		if told == "" && isCoupleVar(name) && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
+		if told == "" && event.IsCoupleVar(name) && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
 			if names := ev.WeddingNames(nil); told == own && len(names) > 0 && names[0].IsNumber() && names[0].ID == own &&
 				names[0].Kind != event.BareID && string(names[0].Kind)+"Id" != name && (len(names) == 1 || names[1].ID != own) {
@@ -102,14 +102,14 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 	for _, route := range r.index.patterns.match(segments, everyType, nil) {
 		for _, c := range route.captures {
 			switch segment := segments[c.at]; {
-			case isCoupleVar(c.name):
+			case event.IsCoupleVar(c.name):
 				collect.Put(&vars, c.name, segment)
 			case name != supplierVar && (c.name == supplierVar || (name == "" || c.name < name) && r.index.owns(c.name, segment)):
 				name, value = c.name, segment
 			}
 		}
 	}
-	if kind := strings.TrimSuffix(segments[0], "s") + "Id"; name == "" && !isCoupleVar(kind) {
+	if kind := strings.TrimSuffix(segments[0], "s") + "Id"; name == "" && !event.IsCoupleVar(kind) {
 		at := slices.IndexFunc(segments[1:], func(s string) bool {
 			return kind == supplierVar && strings.ContainsAny(s, "0123456789") || r.index.owns(kind, s)
 		})
@@ -124,8 +124,6 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 }
 
 const supplierVar = "supplierId"
-
-func isCoupleVar(name string) bool { return name == "coupleId" || name == "weddingId" }
 
 // Unreachable returns an error for each target of m that can never receive an event, because the mapping's
 // channels belong to a different owner, or because no integration has the target's custom category.

@@ -95,7 +95,7 @@ func (e *Entry) Admits(owner Owner) bool {
 	if len(owner) == 0 || owner.is(e.Agency) || e.Private == "" && e.identity().belongsTo(owner) {
 		return true
 	}
-	return slices.ContainsFunc(e.Owners, func(key string) bool {
+	participates := slices.ContainsFunc(e.Owners, func(key string) bool {
 		for pair := range strings.SplitSeq(key, ",") {
 			if name, value, _ := strings.Cut(pair, "="); owner[name] != value {
 				return false
@@ -103,6 +103,7 @@ func (e *Entry) Admits(owner Owner) bool {
 		}
 		return true
 	})
+	return participates && e.hasParties(owner)
 }
 
 // Query selects entries of the index. They are ordered by start, with unknown starts last, and then by ID.

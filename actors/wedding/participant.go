@@ -34,7 +34,7 @@ func (o Owner) String() string {
 // Couple returns the ID of the wedding if the owner is a couple, and otherwise "".
 func (o Owner) Couple() string {
 	for name := range o {
-		if name != "coupleId" && name != "weddingId" {
+		if !event.IsCoupleVar(name) {
 			return ""
 		}
 	}
@@ -117,7 +117,8 @@ func (w *Wedding) ParticipantOn(channel string) *Participant {
 	return collect.First(w.Active(), func(p *Participant) bool { return slices.Contains(p.ChannelsOrDefault(), channel) })
 }
 
-// Admits reports whether an owner may see and change the wedding. A nil owner is the product itself.
+// Admits reports whether an owner may see and change the wedding. A nil owner is the product itself. For a key, an
+// integration or a portal link, pass its [event.Principal].
 func (w *Wedding) Admits(owner Owner) bool {
 	switch {
 	case len(owner) == 0, w.PlannedBy(owner):
@@ -125,7 +126,7 @@ func (w *Wedding) Admits(owner Owner) bool {
 	case w.Private != nil:
 		return w.Private.Includes(owner)
 	}
-	return w.identity().belongsTo(owner) || w.ParticipantOf(owner) != nil
+	return w.identity().belongsTo(owner) || w.ParticipantOf(owner) != nil && w.hasParties(owner)
 }
 
 // Withdrawn reports whether an owner is a participant whose bookings are all cancelled.

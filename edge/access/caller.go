@@ -63,6 +63,9 @@ func (c *Caller) Bound() bool { return len(c.owner) > 0 }
 // Owner returns a copy of the owner variables that the caller is bound to.
 func (c *Caller) Owner() map[string]string { return maps.Clone(c.owner) }
 
+// Principal returns the owner as whom the caller sees and changes weddings; see [event.Principal].
+func (c *Caller) Principal() map[string]string { return event.Principal(c.Owner(), c.chargedTo) }
+
 // AsAgency returns the caller with the powers of an agency, if it is bound to one that exists and to nothing else.
 // Otherwise it returns c. The guest of a portal never has those powers.
 func (c *Caller) AsAgency(exists func(agency string) bool) *Caller {
@@ -90,21 +93,13 @@ func (c *Caller) reachesAsAgency(name string) bool {
 // caller can access every resource. A caller that is restricted only by channels can access resources that
 // have no owner. An agency can access its own and those of the owners whose IDs it has chosen.
 func (c *Caller) Owns(owner map[string]string) bool {
-	if c.agency != "" { // with another variable, it could pose as one of the product's suppliers
+	if c.agency != "" {
 		return event.AgencyOf(owner) == c.agency
 	}
 	if c.SomeChannels() {
 		return len(owner) == 0
 	}
-	if chooser := event.AgencyOf(c.owner); chooser != "" && c.owner[event.AgencyVar] == "" && event.AgencyOf(owner) != chooser {
-		return false // so could an agency's own supplier or couple, whose keys the agency creates
-	}
-	for name, v := range c.owner {
-		if got, ok := owner[name]; !ok || got != v {
-			return false
-		}
-	}
-	return true
+	return isPartOf(owner, c.owner)
 }
 
 // Limited reports whether the caller is bound to an owner or restricted to some channels.
@@ -160,7 +155,7 @@ func fill(pattern string, owner map[string]string) string {
 // returns nil if the caller is the product itself, which covers every couple's channel.
 func (c *Caller) Author(channel string, weddingIDs []string) map[string]string {
 	if c.Bound() {
-		return c.Owner()
+		return c.Principal()
 	}
 	if c.CoversName(event.WeddingName{}) {
 		return nil

@@ -42,6 +42,9 @@ func (i *Invitation) Caller() *Caller {
 	return c
 }
 
+// Principal is like [Caller.Principal], for the guest. The result must not be modified.
+func (i *Invitation) Principal() map[string]string { return event.Principal(i.Owner, i.chargedTo) }
+
 // Patterns returns the channel patterns with the owner's IDs filled in, sorted and without duplicates.
 func (i *Invitation) Patterns() []string {
 	all := make([]string, len(i.Channels))

@@ -282,8 +282,8 @@ func (r *Keyring) Publishers(channel string, at time.Time) (owners []map[string]
 	for _, k := range r.all() {
 		c := k.caller
 		if c.Bound() && c.Has(ChannelsPublish) && c.Reaches(channel) && k.key.CreatedAt.Before(at.Add(clockSkew)) &&
-			!slices.ContainsFunc(owners, func(o map[string]string) bool { return maps.Equal(o, c.owner) }) {
-			owners = append(owners, c.Owner())
+			!slices.ContainsFunc(owners, func(o map[string]string) bool { return maps.Equal(o, c.Principal()) }) {
+			owners = append(owners, c.Principal())
 		}
 	}
 	return owners

@@ -3,7 +3,6 @@ package access
 import (
 	"cmp"
 	"context"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -21,19 +20,27 @@ type Quota interface {
 func (c *Caller) Tenant() string { return cmp.Or(c.chargedTo, event.TenantOf(c.owner)) }
 
 // Manages is like Owns, for a resource that records which tenant stored it. An owner can add variables to her
-// resources, but that does not show them to the owner whom those variables name. The caller must therefore be the
-// tenant, a part of the tenant, or an owner that the tenant is a part of.
+// resources, but that does not show them to the owner whom those variables name. The caller's tenant must therefore be
+// the resource's, a part of it, or an owner that it is a part of.
 func (c *Caller) Manages(owner map[string]string, chargedTo string) bool {
 	if !c.Owns(owner) {
 		return false
 	}
-	shared := 0
-	for pair := range strings.SplitSeq(chargedTo, ",") {
-		if name, value, ok := strings.Cut(pair, "="); ok && c.owner[name] == value {
-			shared++
+	if chargedTo == "" || chargedTo == c.Tenant() || event.AgencyOf(owner) != "" {
+		return true
+	}
+	own, other := event.OwnerOfTenant(c.Tenant()), event.OwnerOfTenant(chargedTo)
+	return isPartOf(own, other) || isPartOf(other, own)
+}
+
+// isPartOf reports whether part has all the variables of whole.
+func isPartOf(part, whole map[string]string) bool {
+	for name, id := range whole {
+		if got, ok := part[name]; !ok || got != id {
+			return false
 		}
 	}
-	return chargedTo == "" || event.AgencyOf(owner) != "" || shared == len(c.owner) || shared == strings.Count(chargedTo, ",")+1
+	return true
 }
 
 // create stores a record, and charges it to the tenant, if there is one.

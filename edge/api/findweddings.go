@@ -118,7 +118,7 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 		return nil, nil
 	}
 	c := callerOf(ctx).Caller
-	q.Owner, q.AllPrivate = c.Owner(), private && !c.Bound()
+	q.Owner, q.AllPrivate = c.Principal(), private && !c.Bound()
 	q.Match = func(e *wedding.Entry) bool { return (private || e.Private == "") && (c.Bound() || seesWedding(c, e)) }
 	var found []*wedding.Entry
 	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries

@@ -45,7 +45,7 @@ func (a *API) incidentViewer(c caller) incidents.Viewer {
 
 // weddingViewer describes which weddings a caller may see.
 func weddingViewer(c *access.Caller) incidents.Viewer {
-	return incidents.Viewer{Owner: c.Owner(), Sees: func(e *wedding.Entry) bool { return seesWedding(c, e) }}
+	return incidents.Viewer{Owner: c.Principal(), Sees: func(e *wedding.Entry) bool { return seesWedding(c, e) }}
 }
 
 // newFinder returns an incident finder that uses the API's own dependencies.

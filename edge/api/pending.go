@@ -105,7 +105,7 @@ func (in *WaitingSought) selects(d *waitingDelivery, ids []string) bool {
 // integrationOwner returns the owner of an integration, or nil if there is none.
 func (a *API) integrationOwner(id string) wedding.Owner {
 	if e, ok := a.cfg.Integrations.Lookup(id); ok {
-		return e.Integration.Owner
+		return e.Integration.Principal()
 	}
 	return nil
 }

@@ -155,7 +155,7 @@ func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*chang
 func (a *API) putDelay(ctx context.Context, in *delayInput) (*changed[ChangedSchedule], error) {
 	const action = "wedding.delay"
 	detail := fmt.Sprint(in.Body.Minutes, " minutes")
-	if c := callerOf(ctx); c.Bound() && !c.Plans() && wedding.Owner(c.Owner()).Couple() == "" {
+	if c := callerOf(ctx); c.Bound() && !c.Plans() && wedding.Owner(c.Principal()).Couple() == "" {
 		err := problem.New(problem.OwnerBound, "a delay moves everybody's times, but the API key is bound to a supplier; change your own items instead")
 		a.audit(ctx, nil, action, in.ID, detail, err)
 		return nil, err

@@ -35,7 +35,7 @@ func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool
 		return nil, e.Agency == c.Agency()
 	}
 	if !c.SomeChannels() {
-		viewer = c.Owner()
+		viewer = c.Principal()
 		return viewer, e.Admits(viewer)
 	}
 	if c.CoversName(event.WeddingName{}) && e.Private == "" {
@@ -149,7 +149,7 @@ func (a *API) lookupWedding(c *access.Caller, id string, authors ...wedding.Owne
 	if e := a.cfg.Weddings.Lookup(id); seesWedding(c, e) {
 		return e
 	}
-	for _, author := range append([]wedding.Owner{c.Owner()}, authors...) {
+	for _, author := range append([]wedding.Owner{c.Principal()}, authors...) {
 		if e := a.cfg.Weddings.Lookup(wedding.PrivateID(id, author)); seesWedding(c, e) {
 			return e
 		}

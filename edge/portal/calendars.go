@@ -92,6 +92,8 @@ type calendar struct {
 	Secret   string        `json:"secret"` // part of the feed URL; stored in clear, like the weddings it protects
 	Name     string        `json:"name"`   // the name of the planner's product
 	Language string        `json:"language"`
+	// ChargedTo is the tenant whose link last opened the calendar, if she has added variables to the owner.
+	ChargedTo string `json:"chargedTo,omitempty"`
 	// Read has the owner's channel patterns as its keys. The values are the log positions of earlier releases.
 	Read map[string]uint64 `json:"read"`
 	// Served holds the last sequence number of each UID in the feed. It keeps both stable when a wedding gets another ID,
@@ -102,6 +104,22 @@ type calendar struct {
 	Traced bool                `json:"traced,omitempty"` // only earlier releases use it
 	// Imported is set once Old is in the weddings. Earlier releases drop it when they change the calendar.
 	Imported bool `json:"imported,omitempty"`
+}
+
+// principal returns the owner whose weddings the calendar shows.
+func (c *calendar) principal() wedding.Owner { return event.Principal(c.Owner, c.ChargedTo) }
+
+// chargeTo notes the tenant whose link has opened the calendar, and reports whether that changes it. Two tenants can arrive
+// at the same owner by adding each other's variables, so the URL that the other one knows is revoked.
+func (c *calendar) chargeTo(tenant string) bool {
+	if len(c.Owner) <= 1 || tenant == c.ChargedTo || tenant == event.TenantOf(c.Owner) {
+		return false
+	}
+	if c.ChargedTo != "" {
+		c.Secret = rand.Text()
+	}
+	c.ChargedTo = tenant
+	return true
 }
 
 // OpenCalendars starts a goroutine that imports the weddings that earlier releases stored in the calendars. It ends
@@ -145,6 +163,7 @@ func (c *Calendars) forOwner(ctx context.Context, i *access.Invitation, name, la
 		one.Name, one.Language = name, language
 		added := one.add(i.Patterns()) // followGrant replaces them if the owner has a grant
 		followed, err := c.followGrant(ctx, one)
+		changed = one.chargeTo(i.Caller().Tenant()) || changed
 		return changed || added || followed, err
 	})
 	if err == nil && one.needsImport() {
@@ -221,5 +240,11 @@ func (c *Calendars) followGrant(ctx context.Context, one *calendar) (changed boo
 		return false, nil
 	}
 	g, err := c.grantOf(ctx, ownerID(one.Owner))
-	return err == nil && g != nil && one.follow(g.Channels), err
+	if g == nil {
+		return false, err
+	}
+	if one.ChargedTo == "" { // earlier releases have it only in the grant
+		one.ChargedTo = g.ChargedTo
+	}
+	return one.follow(g.Channels), nil
 }

@@ -98,7 +98,7 @@ func (c *calendar) sheetOf(l *listing) *event.CallSheet {
 	if len(c.Owner) == 0 || l.record == nil {
 		return nil
 	}
-	if p := l.record.ParticipantOf(c.Owner); p != nil {
+	if p := l.record.ParticipantOf(c.principal()); p != nil {
 		if sheet := l.record.CallSheet(p.PersonKey()); sheet != nil && slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return !d.Off }) {
 			return sheet
 		}

@@ -42,8 +42,8 @@ func (v *visit) byWedding(list []update) (all []weddingUpdates) {
 		key := eventKey{u.wedding, u.event, u.accepted.UnixMicro()}
 		if entries[key] == nil {
 			entries[key] = &entry{kind: u.kind, at: u.accepted}
-			if l.record != nil && l.record.Admits(v.invited.Owner) {
-				entries[key].changed = v.describe(l.record).changes(changesAt(l.record, v.invited.Owner, key.accepted))
+			if l.record != nil && l.record.Admits(v.invited.Principal()) {
+				entries[key].changed = v.describe(l.record).changes(changesAt(l.record, v.invited.Principal(), key.accepted))
 			}
 			all[i].entries = append(all[i].entries, entries[key])
 		}

@@ -78,11 +78,11 @@ func (v *visit) listings(wanted func(*wedding.Entry) bool) ([]listing, error) {
 // question returns a wedding as the guest sees it.
 func (v *visit) question(l *listing) *question {
 	var person string
-	if all := personsOf(l.record, v.invited.Owner); len(all) > 0 {
+	if all := personsOf(l.record, v.invited.Principal()); len(all) > 0 {
 		person = all[0]
 	}
 	q := newQuestion(v.lang, l.record, person, v.now())
-	q.id, q.action, q.limited = hashOf(l.ids[0]), "/portal/weddings/"+url.PathEscape(l.ids[0])+"/answer", !l.record.Admits(v.invited.Owner)
+	q.id, q.action, q.limited = hashOf(l.ids[0]), "/portal/weddings/"+url.PathEscape(l.ids[0])+"/answer", !l.record.Admits(v.invited.Principal())
 	q.preview = v.invited.Preview
 	if l.Cancelled {
 		q.ended = cmp.Or(q.ended, q.say("This wedding has been cancelled."))
@@ -113,7 +113,7 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 	}
 	id := v.PathValue("id")
 	listed, err := v.listings(func(e *wedding.Entry) bool { return e.ID == id || slices.Contains(e.Aliases, id) })
-	if err == nil && (len(listed) == 0 || len(personsOf(listed[0].record, v.invited.Owner)) == 0) {
+	if err == nil && (len(listed) == 0 || len(personsOf(listed[0].record, v.invited.Principal())) == 0) {
 		err = problem.New(problem.NotFound, "there is no wedding %.80q", id)
 	}
 	if err != nil {
@@ -121,7 +121,7 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 	}
 	record := listed[0].record
 	given, refused := readReply(v.Request, "portal")
-	for _, person := range personsOf(record, v.invited.Owner) {
+	for _, person := range personsOf(record, v.invited.Principal()) {
 		if refused == nil {
 			refused = p.cfg.Calendars.weddings.Load().Answer(v.Context(), record.ID, person, given.version, given.Answer)
 		}

@@ -52,7 +52,7 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(*
 		return nil, errNoWeddings
 	}
 	granted := matcher(one.patterns())
-	entries, err := c.candidates(ctx, weddings, one.Owner, granted)
+	entries, err := c.candidates(ctx, weddings, one.principal(), granted)
 	if err != nil {
 		return nil, err
 	}
@@ -130,10 +130,10 @@ func idsOf(id string, aliases []string) []string {
 // shows reports whether a record belongs in the calendar.
 func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) bool {
 	if w.Private == nil {
-		return len(c.Owner) > 0 && w.Admits(c.Owner) || slices.ContainsFunc(w.Channels, granted)
+		return len(c.Owner) > 0 && w.Admits(c.principal()) || slices.ContainsFunc(w.Channels, granted)
 	}
 	_, kept := c.Old[wedding.PublicID(w.ID)] // an imported entry goes when its channel is withdrawn
-	return w.Admits(c.Owner) && (kept || !w.OnlyImported())
+	return w.Admits(c.principal()) && (kept || !w.OnlyImported())
 }
 
 // listingOf returns a record as the calendar shows it. The UID comes from the ID under which it was listed before.
@@ -145,7 +145,7 @@ func (c *calendar) listingOf(w *wedding.Wedding) listing {
 	}
 	l := listing{postponed: w.Postponed(), record: w, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{
 		Couple: w.Facts[wedding.FactCouple].Current().Value, Start: start.UTC(), AllDay: start.AllDay, Venue: w.Location(),
-		Cancelled: w.Status() == wedding.Cancelled || w.Withdrawn(c.Owner),
+		Cancelled: w.Status() == wedding.Cancelled || w.Withdrawn(c.principal()),
 	}}
 	if !end.AllDay && !start.AllDay {
 		l.End = end.UTC()
@@ -156,7 +156,7 @@ func (c *calendar) listingOf(w *wedding.Wedding) listing {
 		if sequence, served := c.Served[uid]; l.uid == "" && (served || !old.Start.IsZero()) {
 			l.uid, l.sequence = uid, max(l.sequence, sequence, old.Sequence)
 		}
-		l.Cancelled = l.Cancelled || old.Cancelled && !w.StatusStated(c.Owner)
+		l.Cancelled = l.Cancelled || old.Cancelled && !w.StatusStated(c.principal())
 	}
 	l.uid = cmp.Or(l.uid, hashOf(keys[0]))
 	return l

@@ -209,7 +209,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	receipt, err := h.cfg.Publisher.Publish(ctx, ingest.Draft{
 		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt,
 		Source: event.WebhookSource + in.ID, TraceParent: c.r.Header.Get(problem.TraceHeader), WeddingID: weddingOf(in, channel, m),
-		Author: owner(in.Owner),
+		Author: owner(in.Principal()),
 	})
 	if err != nil || window <= logDedupWindow {
 		return receipt, err

@@ -49,7 +49,7 @@ func (s *Service) Follow(ctx context.Context, conn adapter.Connection) adapter.C
 			}
 			return nil
 		})
-		return w, entry.Integration.Owner, err
+		return w, entry.Integration.Principal(), err
 	}}
 }
 

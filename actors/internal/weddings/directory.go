@@ -95,7 +95,7 @@ func (d *directory) Mapped(w *wedding.Wedding, integration string) bool {
 // personOf returns the owner whom a match reaches, or nil for the product's own people and systems. An integration
 // without an owner reaches the owner of the channel if the mapping is for that owner's channels alone.
 func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, ownChannel bool) wedding.Owner {
-	if owner := match.Entry.Integration.Owner; len(owner) > 0 {
+	if owner := match.Entry.Integration.Principal(); len(owner) > 0 {
 		return owner
 	}
 	for _, id := range channelOwner {

@@ -37,7 +37,7 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 				continue
 			}
 			for _, to := range c.s.addresses(d) {
-				n, joins := Notification{Address: to, Owner: match.Entry.Integration.Owner, Channel: ev.Channel, Type: ev.Type}, ev.OwnIntent().Together && !d.Critical
+				n, joins := Notification{Address: to, Owner: match.Entry.Integration.Principal(), Channel: ev.Channel, Type: ev.Type}, ev.OwnIntent().Together && !d.Critical
 				if earlier := together[to]; earlier != nil && joins {
 					*earlier = append(*earlier, personal)
 				} else if personal != nil {

@@ -43,7 +43,7 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 		return nil // an owner's mapping may have rewritten it
 	case fromWebhook && ev.Author == nil: // the edge sets no author if only a mapping finds the wedding
 		if entry, ok := s.Registry.Lookup(integration); ok {
-			st.Author = entry.Integration.Owner
+			st.Author = entry.Integration.Principal()
 		}
 	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
 		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
@@ -233,7 +233,7 @@ func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
 
 // viewer returns the owner who reads what a match sends, or nil if only the product's own people do.
 func viewer(match registry.Match, st *wedding.Statement) wedding.Owner {
-	if owner := match.Entry.Integration.Owner; len(owner) > 0 {
+	if owner := match.Entry.Integration.Principal(); len(owner) > 0 {
 		return owner
 	}
 	return st.ChannelOwner

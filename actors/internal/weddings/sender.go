@@ -132,7 +132,7 @@ func (s *sender) candidates(ctx context.Context) ([]*wedding.Entry, error) {
 	var unowned []*event.Integration
 	for _, in := range s.integrations() {
 		if len(in.Owner) > 0 {
-			owners = append(owners, in.Owner)
+			owners = append(owners, in.Principal())
 		} else {
 			unowned = append(unowned, in)
 		}
