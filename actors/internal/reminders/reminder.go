@@ -45,6 +45,7 @@ func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n wedding.N
 	ev.Seq, stored.Seq = at.Seq, at.Seq
 	dl := routing.NewDelivery(ev, &entry.Integration, origin.UnmappedVars(), ev.AcceptedAt)
 	dl.Recipient, dl.ID, dl.Critical = n.To.To, event.AddressedID(dl.ID, n.To.To), true
+	dl.News = n.News
 	b := d.Writer.NewBatch(&stored)
 	if err := fill(dl, entry, ev, content); err != nil {
 		b.Fail(dl, err, ev.AcceptedAt)
