@@ -22,7 +22,8 @@ type channel struct {
 // unrouted is an event in a channel's actor.
 type unrouted struct {
 	*journal.RoutedEvent
-	offered bool // the Outbox has its deliveries
+	offered  bool // the Outbox has its deliveries
+	assigned bool // this node knows the current agency of its wedding
 }
 
 // Receive implements actor.Actor.
@@ -52,6 +53,10 @@ func (ch *channel) Receive(c actor.Context) {
 
 // route starts routing the oldest event.
 func (ch *channel) route() {
+	if head := ch.child.events[0]; !head.assigned && ch.sys.cfg.Registry.DependsOnAssignment(head.Event) {
+		ch.persist(ch.sys.weddings.AwaitAssignments, func() { ch.child.events[0].assigned = true })
+		return
+	}
 	p := ch.sys.plan(ch.child.events[0].Event)
 	p.leaveOut(ch.child.events[0])
 	if p.statement == nil || !ch.sys.weddings.Needed(p.statement, p.routed) {

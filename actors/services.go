@@ -63,6 +63,7 @@ func (s *System) wireServices() {
 	}
 	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog
 	s.router.AgencyOf = s.weddings.Index.AgencyOf
+	cfg.Registry.UseWeddings(s.weddings.Index.AgencyOfNames)
 	s.weddings.Leads = func() bool { return s.shards[0].Load() != nil }
 	s.weddings.SetLinkPrefix(cfg.LinkPrefix)
 	s.contacts = contacts.New(cfg.Registry, s.Weddings())

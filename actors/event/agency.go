@@ -62,6 +62,15 @@ func AgencyOfChannel(name string) string {
 	return agencyAfter(PlannerChannel+"agency:", name, ":")
 }
 
+// SpansWeddings reports whether a pattern is one of those with which an agency maps all of its weddings.
+func SpansWeddings(pattern string) bool {
+	switch pattern {
+	case "*:updates:*", "couple:updates:*", "couple:updates:{coupleId}", "wedding:updates:*", "wedding:updates:{weddingId}":
+		return true
+	}
+	return false
+}
+
 // MayPlan reports whether an integration with the given owner may receive the events of one of the planner's channels.
 func MayPlan(owner map[string]string, channel string) bool {
 	agency := AgencyOfChannel(channel)

@@ -257,7 +257,7 @@ func (x *index) dropMapping(id string) bool {
 // resolve returns the candidate matches for an event, sorted by integration, recipient and mapping. open reports
 // whether expressions still have to be evaluated. If it is false, each integration and recipient appears once. A
 // non-nil trial replaces the stored mapping with the same ID.
-func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match, open bool) {
+func (x *index) resolve(channel, eventType string, about subject, trial *Trial) (found []Match, open bool) {
 	var segmentBuf [event.MaxChannelSegments]string
 	segments := split(channel, segmentBuf[:0])
 	if segments == nil {
@@ -273,7 +273,7 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 	}
 	found = make([]Match, 0, 4)
 	for _, r := range routes {
-		if !event.Hides(r.mapping.Pattern, channel) {
+		if r.takes(channel, about) {
 			found = x.appendMatches(r, segments, eventType, found)
 			open = open || r.expressions != nil
 		}

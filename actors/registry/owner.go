@@ -100,7 +100,7 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 	defer r.mu.RUnlock()
 	name, value := "", ""
 	for _, route := range r.index.patterns.match(segments, everyType, nil) {
-		for _, c := range route.captures {
+		for _, c := range route.definitions() {
 			switch segment := segments[c.at]; {
 			case event.IsCoupleVar(c.name):
 				collect.Put(&vars, c.name, segment)
@@ -162,7 +162,7 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for _, route := range r.index.patterns.match(segments, everyType, nil) {
-		for _, c := range route.captures {
+		for _, c := range route.definitions() {
 			if c.name == name && event.ValidSegment(segments[c.at]) {
 				values = collect.AppendNew(values, segments[c.at])
 			}

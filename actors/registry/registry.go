@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -102,6 +103,9 @@ type Registry struct {
 
 	settings sync.Map // a *Stored for each agency, and for the installation under ""
 
+	hasAgencies   atomic.Bool // set once there has been one
+	weddingAgency atomic.Pointer[func([]event.WeddingName) string]
+
 	mu          sync.RWMutex // guards the six fields below
 	index       *index
 	problems    map[recordKey]Problem
@@ -169,7 +173,7 @@ func (r *Registry) Close() {
 // A mapping that matches the event's channel and type selects the integrations that it names. In each category
 // that it names, it selects the integrations whose owner variables all equal the captured values. If several
 // mappings select the same integration and recipient, Resolve uses the first by ID whose condition is not false.
-// The addresses of the planner in [Settings] need no mapping.
+// The addresses of the planner in [Settings] need no mapping. An agency's integrations match only its own weddings.
 //
 // Disabled and misconfigured integrations are included, so that the caller can record them.
 func (r *Registry) Resolve(ev *event.Event) []Match {
@@ -182,9 +186,11 @@ func (r *Registry) Resolve(ev *event.Event) []Match {
 func (r *Registry) Explain(ev *event.Event) (chosen, passed []Match) { return r.explain(ev, nil) }
 
 func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Match) {
+	about := r.subjectOf(ev)
 	r.mu.RLock()
-	found, open := r.index.resolve(ev.Channel, ev.Type, trial)
+	found, open := r.index.resolve(ev.Channel, ev.Type, about, trial)
 	r.mu.RUnlock()
+	found = r.withinAgencies(about, found)
 	if open {
 		found, passed = choose(ev, found) // outside the lock, because expressions can be slow
 	}

@@ -202,6 +202,7 @@ func (r *Registry) setStored(agency string, s Stored) bool {
 	case s.revision == 0:
 		r.settings.Delete(agency)
 	default:
+		r.hasAgencies.Store(true)
 		defaults := *r.Settings()
 		defaults.PlannerEmail, defaults.PlannerMobile = "", "" // they are another planner's
 		overlay(&s.merged, &defaults, &s.Settings)

@@ -16,6 +16,7 @@ type route struct {
 	captures    []capture           // sorted by name
 	expressions *mappingExpressions // nil if the mapping has no expressions
 	rules       []*rules            // one for each target; nil for a target without rules
+	agency      string              // see spanningAgency
 }
 
 // capture is a variable in a pattern and the index of the segment that it captures.
@@ -24,9 +25,17 @@ type capture struct {
 	at   int
 }
 
+// definitions returns the captures that say what a channel's segments mean. An agency cannot define that for other weddings.
+func (r *route) definitions() []capture {
+	if r.agency != "" {
+		return nil
+	}
+	return r.captures
+}
+
 // newRoute compiles a validated mapping. Errors wrap an *ExpressionError or an *event.FieldError.
 func newRoute(m event.Mapping) (*route, error) {
-	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":")}
+	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":"), agency: spanningAgency(&m)}
 	for i, s := range r.segments {
 		if s[0] == '{' {
 			r.captures = append(r.captures, capture{name: s[1 : len(s)-1], at: i})

@@ -49,10 +49,15 @@ type PreviewMail struct {
 // Preview returns the delivery that the event would produce for an integration, including the request. It makes
 // no calls and stores nothing. It returns ErrUnknown if the integration does not exist.
 func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
-	if _, ok := r.Registry.Lookup(id); !ok {
+	entry, ok := r.Registry.Lookup(id)
+	if !ok {
 		return Preview{}, fmt.Errorf("%w: %q", ErrUnknown, id)
 	}
 	p := Preview{Integration: id}
+	if r.Registry.OtherAgency(ev, &entry.Integration) {
+		p.Reason, p.Detail = event.ReasonOther, "the event's wedding or channel does not belong to the integration's agency"
+		return p, nil
+	}
 	chosen, passed := r.Registry.Explain(ev)
 	own := func(m registry.Match) bool { return m.Entry.Integration.ID == id }
 	match := collect.First(chosen, own)

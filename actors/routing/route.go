@@ -97,7 +97,7 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 		return event.ReasonLoop
 	case len(ev.Via) > r.MaxHops:
 		return event.ReasonHops
-	case r.Registry.NotFor(ev, in, match.Vars) != "":
+	case r.Registry.NotFor(ev, in, match.Vars) != "", r.Registry.OtherAgency(ev, in):
 		return event.ReasonOther
 	}
 	return ""
@@ -106,8 +106,13 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 // Encode applies the mapping's fields to an event and encodes it for the vendor. If the adapter panics, Encode
 // returns an error.
 func Encode(match registry.Match, ev *event.Event) (body []byte, err error) {
+	return EncodeFor(ev.Agency(), match, ev)
+}
+
+// EncodeFor is like Encode, for a message in the name of the given agency.
+func EncodeFor(agency string, match registry.Match, ev *event.Event) (body []byte, err error) {
 	defer Recovered(&err)
-	conn, err := match.Entry.ConnectionFor(ev.Agency())
+	conn, err := match.Entry.ConnectionFor(agency)
 	if err != nil {
 		return nil, err
 	}

@@ -130,8 +130,12 @@ func (a *API) changeable(ctx context.Context, id string) (*registry.Entry, error
 // mappingProblem returns an error if the caller cannot access a mapping's pattern or targets. A caller that
 // is bound to an owner cannot target categories, because they include other owners' integrations.
 func (a *API) mappingProblem(c caller, m *event.Mapping) error {
-	if !c.Covers(m.Pattern, nil) {
-		return problem.New(problem.MappingInvalid, "pattern: the API key cannot access all channels that match %.300q", m.Pattern)
+	if !c.Covers(m.Pattern, nil) && !c.mapsOwnWeddings(m) {
+		advice := ""
+		if c.Agency() != "" {
+			advice = "; to map all of the agency's weddings, use *:updates:* with a key that has weddings:read"
+		}
+		return problem.New(problem.MappingInvalid, "pattern: the API key cannot access all channels that match %.300q%s", m.Pattern, advice)
 	}
 	for i, t := range m.Targets {
 		switch {
@@ -145,6 +149,12 @@ func (a *API) mappingProblem(c caller, m *event.Mapping) error {
 		}
 	}
 	return nil
+}
+
+// mapsOwnWeddings reports whether the caller is an agency that may have the mapping for all of its weddings. The registry
+// keeps the other weddings from it.
+func (c caller) mapsOwnWeddings(m *event.Mapping) bool {
+	return c.Agency() != "" && c.Has(access.WeddingsRead) && event.SpansWeddings(m.Pattern)
 }
 
 // mayChooseRecipients reports whether the caller may choose an integration's recipients.

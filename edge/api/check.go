@@ -85,7 +85,7 @@ func (a *API) mayPut(c caller, id, body, ifMatch string, revision *uint64) error
 // checkMapping returns the error that put-mapping would return if the integrations in beside were stored.
 func (a *API) checkMapping(ctx context.Context, m event.Mapping, beside []event.Integration) error {
 	c := callerOf(ctx)
-	if err := cmp.Or(allow(c.Caller, access.MappingsWrite), a.mayPutMapping(ctx, m.ID), a.admitMapping(c, &m)); err != nil {
+	if err := cmp.Or(allow(c.Caller, access.MappingsWrite), a.mayPutMapping(ctx, m.ID), a.admitMapping(ctx, &m)); err != nil {
 		return err
 	}
 	return a.cfg.Mappings.CheckAmong(m, beside)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
@@ -134,12 +135,18 @@ func (a *API) mayPutMapping(ctx context.Context, id string) error {
 }
 
 // admitMapping sets the tenant of a mapping, and returns an error if the caller may not use its pattern or targets.
-func (a *API) admitMapping(c caller, m *event.Mapping) error {
+func (a *API) admitMapping(ctx context.Context, m *event.Mapping) error {
+	c := callerOf(ctx)
 	if err := a.mappingProblem(c, m); err != nil {
 		return err
 	}
 	if hidesAnswers(c, m.Pattern) { // a mapping forwards the events, so it needs the scope that reads them
 		return allow(c.Caller, access.WeddingsRead)
+	}
+	if c.mapsOwnWeddings(m) { // an older node would send it every wedding
+		if err := a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "a mapping for all of an agency's weddings"); err != nil {
+			return err
+		}
 	}
 	a.chargeMapping(c, m)
 	return a.checkTargetChannels(c, m)
@@ -156,7 +163,7 @@ func (a *API) createMapping(ctx context.Context, in *body[mapping]) (_ *tagged[m
 
 func (a *API) storeMapping(ctx context.Context, id string, b *mapping) (*tagged[mapping], error) {
 	wanted := b.event(id)
-	if err := a.admitMapping(callerOf(ctx), &wanted); err != nil {
+	if err := a.admitMapping(ctx, &wanted); err != nil {
 		return nil, err
 	}
 	stored, err := a.cfg.Mappings.PutMapping(ctx, wanted)

@@ -93,7 +93,8 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	renamed := *ev // a receiver that deduplicates by event ID must not discard it
 	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_")
 	d.EventID = renamed.ID
-	if d.Body, err = routing.Encode(match, s.Weddings.Describe(ctx, match, &renamed)); err != nil {
+	d.Agency = s.Weddings.AgencyFor(c.Wedding, match, ev.Channel)
+	if d.Body, err = routing.EncodeFor(d.Agency, match, s.Weddings.Describe(ctx, match, &renamed)); err != nil {
 		return false, nil //nolint:nilerr // the vendor has no format for it
 	}
 	b := s.Writer.NewBatch(ev)

@@ -25,7 +25,11 @@ func (c *Client) For(agency string) *Client { return &Client{c.s, agency} }
 
 // Assign is like [wedding.Wedding.Assign]. It creates the wedding if necessary.
 func (c *Client) Assign(ctx context.Context, id, agency string) error {
-	return c.command(ctx, id, &Command{Assign: &agency})
+	if err := c.command(ctx, id, &Command{Assign: &agency}); err != nil {
+		return err
+	}
+	_ = c.s.Index.Await(ctx) // for the caller's next preview or backfill; the wedding is assigned in any case
+	return nil
 }
 
 // Get returns a copy of a wedding's record, or wedding.ErrNotFound. It starts no actor.

@@ -1,0 +1,155 @@
+package registry
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// An integration of an agency, or of one of its own contacts, receives no event about a wedding that is not the agency's.
+// Such an event does not even match, because the record of a skipped delivery would name the wedding.
+
+// UseWeddings sets the function that finds the agency of the wedding with the given [event.Event.WeddingNames]. Without one,
+// an agency has only the weddings whose IDs it has chosen. agencyOf must not block.
+func (r *Registry) UseWeddings(agencyOf func([]event.WeddingName) string) {
+	r.weddingAgency.Store(&agencyOf)
+}
+
+// AgencyOf returns the existing agency to which an integration belongs, or "".
+func (r *Registry) AgencyOf(in *event.Integration) (agency string) {
+	if !r.hasAgencies.Load() {
+		return ""
+	}
+	for name, id := range in.Principal() {
+		if name != event.AgencyVar {
+			id = event.AgencyOfID(id)
+		}
+		if id > agency && r.Stored(id) != nil { // the largest, so that the result does not depend on map order
+			agency = id
+		}
+	}
+	return agency
+}
+
+// subject says whose an event is.
+type subject struct {
+	channelAgency string
+	authorAgency  string
+	aboutWedding  bool
+	weddingAgency string
+}
+
+// subjectOf returns the zero subject if there are no agencies. The caller must not hold r.mu.
+func (r *Registry) subjectOf(ev *event.Event) subject {
+	if !r.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) { // see event.MayPlan
+		return subject{}
+	}
+	s := subject{channelAgency: event.AgencyOfChannel(ev.Channel), authorAgency: event.AgencyOf(ev.Author)}
+	names := r.weddingNames(ev)
+	if len(names) == 0 {
+		return s
+	}
+	s.aboutWedding, s.weddingAgency = true, event.AgencyOfID(names[0].ID)
+	if agencyOf := r.weddingAgency.Load(); agencyOf != nil {
+		s.weddingAgency = (*agencyOf)(names)
+	}
+	return s
+}
+
+// weddingNames returns the names of an event's wedding, including those that only the mappings or the channel reveal.
+func (r *Registry) weddingNames(ev *event.Event) []event.WeddingName {
+	_, vars := r.OwnerOf(ev.Channel)
+	if names := ev.WeddingNames(vars); len(names) > 0 {
+		return names
+	}
+	if name, ok := updatedWedding(ev.Channel); ok { // an ID without a digit
+		return []event.WeddingName{name}
+	}
+	return nil
+}
+
+// updatedWedding returns the name in a channel such as couple:updates:c1 or wedding:updates:7.
+func updatedWedding(channel string) (event.WeddingName, bool) {
+	kind, id, _ := strings.Cut(channel, ":updates:")
+	name := event.WeddingName{Kind: event.IDKind(kind), ID: id}
+	return name, (name.Kind == event.CoupleID || name.Kind == event.WeddingID) && event.ValidSegment(id)
+}
+
+// OtherAgency reports whether an integration belongs to an agency that must not receive the event.
+func (r *Registry) OtherAgency(ev *event.Event, in *event.Integration) bool {
+	agency := r.AgencyOf(in)
+	return agency != "" && !r.subjectOf(ev).reaches(agency, in)
+}
+
+// reaches reports whether an integration that belongs to an agency may receive the event.
+func (s subject) reaches(agency string, in *event.Integration) bool {
+	switch {
+	case s.channelAgency != "" && s.channelAgency != agency:
+		return false
+	case !s.aboutWedding, s.weddingAgency == agency:
+		return true
+	case s.channelAgency == "":
+		return false
+	}
+	// On its own channels, an agency gets what it has published, and a contact gets what is addressed to her, such as her
+	// removal from a wedding that has since moved.
+	return s.authorAgency == agency || in.Owner[event.AgencyVar] == ""
+}
+
+// withinAgencies removes the matches whose agencies must not receive the event.
+func (r *Registry) withinAgencies(s subject, found []Match) []Match {
+	if s == (subject{}) {
+		return found
+	}
+	return slices.DeleteFunc(found, func(m Match) bool {
+		agency := r.AgencyOf(&m.Entry.Integration)
+		return agency != "" && !s.reaches(agency, &m.Entry.Integration)
+	})
+}
+
+// spanningAgency returns the agency that has stored a mapping for all of its weddings, or "" for any other mapping.
+func spanningAgency(m *event.Mapping) string {
+	if !event.SpansWeddings(m.Pattern) {
+		return ""
+	}
+	return event.OwnerOfTenant(m.ChargedTo)[event.AgencyVar]
+}
+
+// takes reports whether a route applies to an event on a matching channel. An agency's mapping for all of its weddings
+// applies only to their own channels, whoever owns its targets by now.
+func (r *route) takes(channel string, s subject) bool {
+	if r.agency == "" {
+		return !event.Hides(r.mapping.Pattern, channel)
+	}
+	if r.agency != s.weddingAgency {
+		return false
+	}
+	_, own := updatedWedding(channel)
+	return own
+}
+
+// DependsOnAssignment reports whether the matches of an event may depend on which agency its wedding is assigned to.
+func (r *Registry) DependsOnAssignment(ev *event.Event) bool {
+	if !r.hasAgencies.Load() || event.IsPlannerChannel(ev.Channel) || !r.mapsToAgency(ev) {
+		return false
+	}
+	names := r.weddingNames(ev)
+	return len(names) > 0 && event.AgencyOfID(names[0].ID) == ""
+}
+
+// mapsToAgency reports whether a mapping leads from the event to an integration that gets only its agency's weddings.
+func (r *Registry) mapsToAgency(ev *event.Event) bool {
+	segments := strings.Split(ev.Channel, ":")
+	foreign := subject{channelAgency: event.AgencyOfChannel(ev.Channel), aboutWedding: true}
+	_, updatesWedding := updatedWedding(ev.Channel)
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.ContainsFunc(r.index.patterns.match(segments, ev.Type, nil), func(route *route) bool {
+		if route.agency != "" {
+			return updatesWedding
+		}
+		all := r.index.appendMatches(route, segments, ev.Type, nil)
+		return len(r.withinAgencies(foreign, all)) < len(all)
+	})
+}
