@@ -76,7 +76,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	m.owners = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "wedsync_owner_limits_total", Help: "Times that a limit per owner delayed or failed a delivery or removed a dead letter, by setting.",
 	}, []string{"setting"})
-	for _, setting := range []string{"owners.callPercent", "owners.queuePercent", "owners.deadPercent", "owners.messagesPerDay"} {
+	for _, setting := range []string{"owners.callPercent", "owners.queuePercent", "owners.deadPercent", "owners.messagesPerDay", "owners.ceilingPercent", "owners.weddingPercent"} {
 		m.owners.WithLabelValues(setting)
 	}
 	for _, kind := range obs.Kinds() {

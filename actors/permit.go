@@ -49,33 +49,30 @@ func (in *integration) requestPermit(t *core.Task) bool {
 	if reportsLateFailure(t) {
 		return false
 	}
-	charge := t.Retry.Made == 0 && quota.HasBudget(&in.entry.Integration)
-	account := in.limitedAccount()
-	var ceiling *event.Integration
+	d, sender, account := t.Delivery, &in.entry.Integration, in.limitedAccount()
+	payer, hasCeiling := "", false
 	if t.Retry.Made == 0 {
-		ceiling = quota.CeilingOf(in.sys.cfg.Registry, &in.entry.Integration)
+		payer = quota.PayerOf(in.sys.cfg.Registry, sender, d)
+		hasCeiling = quota.CeilingOf(in.sys.cfg.Registry, sender) != nil
 	}
-	if !charge && account == nil && ceiling == nil {
+	if payer == "" && account == nil && !hasCeiling {
 		return false
 	}
-	d, tenant, held := t.Delivery, in.tenant, in.permit.turn
-	if d.Agency != "" && in.account != nil { // the agency pays, unless it or the supplier has the account
-		tenant, charge = event.TenantOf(event.AgencyOwner(d.Agency)), charge && len(in.account.Owner) == 0
-	}
+	held := in.permit.turn
 	if held.at.Before(in.sys.cfg.Now()) { // saved-up turns would let the account's users send in a burst
 		held = turn{}
 	}
 	in.permit.asking = true
 	in.work(func(ctx context.Context) func() {
-		if charge {
-			err := in.sys.accounts.ChargeDelivery(ctx, tenant, d)
+		if payer != "" {
+			err := in.sys.accounts.ChargeDelivery(ctx, payer, d)
 			if refusal, ok := errors.AsType[*event.OwnerLimitError](err); ok {
 				return func() { in.refusePermit(t, event.ReasonBudget, refusal) }
 			}
 			in.warnUnchecked(ctx, err, "the owner's message budget")
 		}
-		if ceiling != nil {
-			err := in.sys.accounts.ChargeCeiling(ctx, ceiling, d)
+		if hasCeiling {
+			err := in.sys.accounts.ChargeCeiling(ctx, sender, d)
 			if refusal, ok := errors.AsType[*quota.CeilingError](err); ok {
 				return func() { in.refusePermit(t, event.ReasonCeiling, refusal) }
 			}

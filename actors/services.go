@@ -56,10 +56,11 @@ func (s *System) wireServices() {
 	}
 	s.common, s.erased = common, new(erasure.List)
 	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
-	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
+	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, CeilingPercent: cfg.Owners.CeilingPercent, Reached: m.owners}
 	s.weddings = &weddings.Service{
 		Common: common, Index: weddings.NewIndex(common), Marks: weddings.NewMarks(common), Ask: s.askWedding,
 		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, Notify: cfg.Notify,
+		SharePercent: cfg.Owners.WeddingPercent, Reached: m.owners,
 	}
 	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog
 	s.router.AgencyOf = s.weddings.Index.AgencyOf

@@ -17,6 +17,8 @@ type OwnerLimits struct {
 	QueuePercent    int // share of the work queue; default 5
 	DeadPercent     int // share of the space for dead letters; default 5
 	MessagesPerDay  int // messages through shared accounts per UTC day; default 500
+	CeilingPercent  int // an agency's share of a shared account's daily ceiling; default 50
+	WeddingPercent  int // an agency's share of the space for weddings; default 25
 }
 
 // WithDefaults returns the limits with each zero field set to its default.
@@ -28,6 +30,8 @@ func (l OwnerLimits) WithDefaults() OwnerLimits {
 	l.QueuePercent = cmp.Or(l.QueuePercent, 5)
 	l.DeadPercent = cmp.Or(l.DeadPercent, 5)
 	l.MessagesPerDay = cmp.Or(l.MessagesPerDay, 500)
+	l.CeilingPercent = cmp.Or(l.CeilingPercent, 50)
+	l.WeddingPercent = cmp.Or(l.WeddingPercent, 25)
 	return l
 }
 

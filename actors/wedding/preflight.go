@@ -200,6 +200,10 @@ func (w *Wedding) finding(row *Row, stalled func(string) string) Finding {
 		}
 		return Finding{Kind: FindingUnreachable, Detail: "The address does not work" + aside(spaced(row.Reason)), Remedy: remedy("Correct the address", "Ask them for another address.")}
 	case Failed:
+		if row.OverLimit() {
+			const later = "Ask again tomorrow or have an admin raise the limit"
+			return Finding{Kind: FindingFailing, Detail: "Was not sent " + lacking(row) + ", because the day's messages were used up.", Remedy: remedy(later, later+".")}
+		}
 		return Finding{
 			Kind: FindingFailing, Detail: "The delivery of " + lacking(row) + " failed" + aside(spaced(row.Reason)),
 			Remedy: remedy("Check the address and ask again", "Have an admin fix the integration and replay its dead letters."),
@@ -369,4 +373,9 @@ func (r *Readiness) doubleBooking(all []*Readiness, date string) Finding {
 		when = " on " + date + "."
 	}
 	return Finding{Kind: FindingDoubleBooked, Detail: detail + when, Remedy: "Ask whether they can do both, or find a replacement."}
+}
+
+// OverLimit reports whether the row's message failed because a daily budget or ceiling was used up.
+func (r *Row) OverLimit() bool {
+	return r.State == Failed && (r.Reason == event.ReasonBudget || r.Reason == event.ReasonCeiling)
 }

@@ -27,6 +27,9 @@ type weddingRecords = weddingstore.Store
 // Weddings returns the store of wedding records and their index.
 func (j *Journal) Weddings() *WeddingStore { return &j.weddings }
 
+// Capacity returns the size limit of all records together, in bytes.
+func (s *WeddingStore) Capacity() int64 { return (&Usage{j: s.j, stream: streamWeddings}).Capacity() }
+
 // Revision returns a hash that changes when a wedding is saved or removed, or the configuration changes.
 func (s *WeddingStore) Revision(ctx context.Context) (hash uint64, err error) {
 	for _, name := range []string{streamWeddings, streamIndex, streamOf(bucketConfig)} {

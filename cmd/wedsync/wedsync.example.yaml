@@ -278,7 +278,7 @@ delivery:
   # with "tls: none", stay pending until you change the address.
   requireTLS: false
 
-# Limits for each owner (a supplier or a couple), so that one owner cannot exhaust what all of them share.
+# Limits for each owner (a supplier, a couple or an agency), so that one owner cannot exhaust what all of them share.
 # Integrations without an owner are exempt. See docs/limits.md.
 owners:
   maxIntegrations: 100
@@ -294,6 +294,10 @@ owners:
   # Messages through your accounts per UTC day, including verification codes and tests. Cancellations and date
   # changes are always sent, and one author's messages cannot use up another's share. See docs/notifications.md.
   messagesPerDay: 500
+  # An agency's share of the limits.perDay of each of your accounts.
+  ceilingPercent: 50
+  # An agency's share of log.weddingBytes.
+  weddingPercent: 25
 
 weddings:
   # Send every participant whatever they lack, even if no event was published for them: an introduction when they

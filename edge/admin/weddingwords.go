@@ -113,6 +113,8 @@ func rowWords(r *wedding.Row) string {
 		return "This system cannot receive this kind of change. Pass it on yourself."
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:
 		return "Their system cannot receive this kind of change. Please call."
+	case r.OverLimit():
+		return "The day's messages were used up. Please call, ask again tomorrow, or have your administrator raise the limit."
 	case r.State == wedding.Failed && r.Kind == wedding.KindSystem:
 		return "Pass the change on yourself, and tell your administrator."
 	case r.State == wedding.Failed:

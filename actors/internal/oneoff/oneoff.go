@@ -80,7 +80,7 @@ func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, &ev); err != nil {
 		return event.Attempt{}, fmt.Errorf("%w: %s: %w", ErrUntestable, routing.Reason(err), err)
 	}
-	refusal, err := s.admitTest(ctx, in, d.ID)
+	refusal, err := s.admitTest(ctx, in, d)
 	if err != nil {
 		return event.Attempt{}, err
 	}
@@ -95,8 +95,8 @@ func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 }
 
 // admitTest applies the limits on a test. If it returns neither a refusal nor an error, the caller holds a call slot
-// under id. A test that is not admitted is not charged.
-func (s *Sender) admitTest(ctx context.Context, in *event.Integration, id string) (refusal *adapter.Verdict, err error) {
+// under the delivery's ID. A test that is not admitted is not charged.
+func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.Delivery) (refusal *adapter.Verdict, err error) {
 	account := quota.AccountOf(s.Registry, in)
 	if account != nil && in.Disabled {
 		return &adapter.Verdict{Kind: adapter.KindPause, Reason: event.ReasonDisabled, Detail: "a disabled integration cannot use a shared account; enable it first"}, nil
@@ -104,7 +104,8 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, id string
 	if stopped := quota.AccountStopped(account); stopped != nil {
 		return &adapter.Verdict{Kind: adapter.KindPause, Reason: reasonAccountStopped, Detail: stopped.Error()}, nil //nolint:nilerr // reported as a refusal
 	}
-	if account != nil && account.Limits.PerSecond > 0 {
+	limited := !isSignInCode(in, d)
+	if limited && account != nil && account.Limits.PerSecond > 0 {
 		if err := s.Accounts.ChargeTest(ctx, in, true); err != nil { // an owner without budget must not use up the account's rate
 			return nil, err
 		}
@@ -122,21 +123,25 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, id string
 	}
 	waiting, cancel := context.WithTimeout(ctx, maxTestWait)
 	defer cancel()
-	if ok, err := s.AwaitSlot(waiting, in.Tenant(), id); !ok {
+	if ok, err := s.AwaitSlot(waiting, in.Tenant(), d.ID); !ok {
 		return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonNoSlot, Detail: "the node has no free call slot; try again"}, err
 	}
-	if err = s.Accounts.ChargeTest(ctx, in, false); err == nil {
-		if ceiling := quota.CeilingOf(s.Registry, in); ceiling != nil {
-			err = s.Accounts.ChargeCeiling(ctx, ceiling, &event.Delivery{ID: id})
-		}
+	if err = s.Accounts.ChargeTest(ctx, in, false); err == nil && limited {
+		err = s.Accounts.ChargeCeiling(ctx, in, &event.Delivery{ID: d.ID})
 	}
 	if err != nil {
-		s.ReleaseSlot(id)
+		s.ReleaseSlot(d.ID)
 	}
 	if reached, ok := errors.AsType[*quota.CeilingError](err); ok {
 		return &adapter.Verdict{Kind: adapter.KindRetry, Reason: event.ReasonCeiling, Detail: reached.Error()}, nil
 	}
 	return nil, err
+}
+
+// isSignInCode reports whether a message is a code that no owner has asked for. Such codes have limits of their own. They are
+// outside the account's rate and ceiling, so that other messages cannot lock people out, and codes cannot displace messages.
+func isSignInCode(in *event.Integration, d *event.Delivery) bool {
+	return d.EventType == adapter.TypeAddressCode && in.Tenant() == ""
 }
 
 // addressToOwner replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.

@@ -24,6 +24,7 @@ import (
 type Accounts struct {
 	*deps.Common
 	MessagesPerDay int                    // each owner's budget
+	CeilingPercent int                    // each agency's share of a ceiling
 	Reached        *prometheus.CounterVec // counts the times that a limit was reached, by setting
 
 	counters counterLocks

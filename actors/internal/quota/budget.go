@@ -40,32 +40,40 @@ type budget struct {
 
 	Authors map[string]int `json:"authors,omitempty"` // today's messages by author; the rest are the product's
 	Refused int            `json:"refused,omitempty"` // today, by an account's ceiling
+
+	Agencies map[string]int `json:"agencies,omitempty"` // today's messages through an account, by the hash of the agency
 }
 
 // today starts a new day if necessary, and returns its number of messages.
 func (b *budget) today(now time.Time) int {
 	if b.Messages.advance(now, 24*time.Hour) {
-		b.Authors, b.Refused = nil, 0
+		b.Authors, b.Agencies, b.Refused = nil, nil, 0
 	}
 	return b.Messages.Count
 }
 
 func (b *budget) charged(charge string) bool { return slices.Contains(b.Charged, charge) }
 
-// add counts a delivery. If there are too many authors, a new one takes over the lowest count, so that changing
-// identities gains nothing.
+// add counts a delivery.
 func (b *budget) add(charge, author string) {
 	b.Messages.Count++
 	b.Charged = append(b.Charged[max(len(b.Charged)+1-chargesKept, 0):], charge)
-	if author == "" {
+	countFor(&b.Authors, author, authorsKept)
+}
+
+// countFor counts a message for a name, unless that is empty. If there are too many names, a new one takes over the lowest
+// count, so that changing identities gains nothing.
+func countFor(counts *map[string]int, name string, kept int) {
+	if name == "" {
 		return
 	}
-	if b.Authors[author] == 0 && len(b.Authors) >= authorsKept {
-		least := slices.MinFunc(slices.Collect(maps.Keys(b.Authors)), func(x, y string) int { return b.Authors[x] - b.Authors[y] })
-		b.Authors[author] = b.Authors[least]
-		delete(b.Authors, least)
+	all := *counts
+	if all[name] == 0 && len(all) >= kept {
+		least := slices.MinFunc(slices.Collect(maps.Keys(all)), func(x, y string) int { return all[x] - all[y] })
+		all[name] = all[least]
+		delete(all, least)
 	}
-	collect.Put(&b.Authors, author, b.Authors[author]+1)
+	collect.Put(counts, name, all[name]+1)
 }
 
 // exceeds reports whether an author has gone beyond both the limit and what other authors cannot take away. That is the
@@ -137,7 +145,7 @@ func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.D
 			return !spent
 		})
 	}
-	if err := count(isEssential(d.EventType)); err != nil || !spent {
+	if err := count(isEssential(d.EventType) || alertsPlanner(d)); err != nil || !spent {
 		return err
 	}
 	if a.hasEssential(ctx, d.Digest) {
@@ -163,6 +171,11 @@ func (a *Accounts) ChargeReminder(ctx context.Context, person, id string, limit 
 // isEssential reports whether events of a type are sent even if the budget is spent.
 func isEssential(eventType string) bool {
 	return eventType == adapter.TypeWeddingCancelled || eventType == adapter.TypeBookingCancelled || eventType == adapter.TypeWeddingDateChanged
+}
+
+// alertsPlanner reports whether a delivery is a notice for a planner, such as a decline. It is sent even if the budget is spent.
+func alertsPlanner(d *event.Delivery) bool {
+	return strings.HasPrefix(d.Channel, event.PlannerChannel) && d.EventType != event.WeddingPreflight
 }
 
 // hasEssential reports whether a digest may contain an essential event. An unreadable event counts as essential.

@@ -32,6 +32,7 @@ type Index struct {
 	aliases map[string]string   // key, by each ID that differs from it
 	private map[string]int      // number of private records, by owner
 	planned map[string][]string // keys, by agency
+	used    map[string]int64    // bytes, by agency; see payerOf
 
 	dated map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
 }
@@ -42,6 +43,7 @@ type indexed struct {
 	start int64
 	day   int // see dayNumber
 	name  string
+	bytes int64 // see storedEntry
 }
 
 func newIndexed(e *wedding.Entry) indexed {
@@ -67,7 +69,7 @@ func (x indexed) compare(other indexed) int {
 func NewIndex(common *deps.Common) *Index {
 	return &Index{
 		common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{},
-		planned: map[string][]string{}, dated: map[string]map[*wedding.Entry]struct{}{},
+		planned: map[string][]string{}, used: map[string]int64{}, dated: map[string]map[*wedding.Entry]struct{}{},
 	}
 }
 
@@ -87,10 +89,10 @@ func (x *Index) Await(ctx context.Context) error {
 }
 
 func (x *Index) change(id string, data []byte) {
-	var e *wedding.Entry
-	if data != nil && event.Decode(data, &e) != nil {
+	var stored *storedEntry
+	if data != nil && event.Decode(data, &stored) != nil {
 		x.common.Log.Warn().Str("wedding", id).Msg("cannot decode the wedding's index entry; lists leave it out until it changes")
-		e = nil
+		stored = nil
 	}
 	if x.Changed != nil {
 		defer x.Changed(id)
@@ -98,11 +100,15 @@ func (x *Index) change(id string, data []byte) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.remove(id)
-	if e == nil {
+	if stored == nil {
 		return
 	}
+	e := &stored.Entry
 	e.ID, e.Key, x.at[id] = cmp.Or(e.Renamed, id), id, len(x.entries)
-	x.entries = append(x.entries, newIndexed(e))
+	added := newIndexed(e)
+	added.bytes = stored.Bytes
+	x.entries = append(x.entries, added)
+	x.charge(added, 1)
 	for _, alias := range otherIDs(e) {
 		x.aliases[alias] = id
 	}
@@ -150,6 +156,7 @@ func (x *Index) remove(id string) {
 		return
 	}
 	old, last := x.entries[at], len(x.entries)-1
+	x.charge(old, -1)
 	for _, alias := range otherIDs(old.Entry) {
 		if x.aliases[alias] == id {
 			delete(x.aliases, alias)

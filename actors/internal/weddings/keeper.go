@@ -229,8 +229,8 @@ func (k *Keeper) save(ctx context.Context) error {
 	if k.exists() && k.w.AliasOf == "" {
 		k.w.Epoch = k.epoch
 		data, err1 := encode(k.w)
-		entry, err2 := event.Encode(k.w.Entry())
-		err := errors.Join(err1, err2)
+		entry, err2 := encodeEntry(k.w, data)
+		err := errors.Join(err1, err2, k.checkGrowth(data))
 		if err == nil && !bytes.Equal(entry, k.entry) {
 			err = k.Journal.Weddings().SaveEntry(ctx, k.id, entry)
 		}
@@ -252,7 +252,7 @@ func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) er
 	if !conflict && (k.stored == nil || !errors.Is(cause, journal.ErrFull) && !errors.Is(cause, journal.ErrTooLarge)) {
 		return nil
 	}
-	w, _, err := k.read(ctx, k.id)
+	w, record, err := k.read(ctx, k.id)
 	switch {
 	case w == nil || err != nil:
 		return err
@@ -261,7 +261,7 @@ func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) er
 	case conflict: // the next attempt writes the entry
 		return nil
 	}
-	stored, err := event.Encode(w.Entry())
+	stored, err := encodeEntry(w, record.Data)
 	if err != nil || bytes.Equal(stored, entry) {
 		return err
 	}

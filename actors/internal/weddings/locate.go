@@ -67,6 +67,9 @@ func (s *Service) find(ctx context.Context, id string) (search, error) {
 // run runs a command on the wedding that a caller means by an ID.
 func (s *Service) run(ctx context.Context, id string, cmd *Command) (Result, error) {
 	at, err := s.find(ctx, id)
+	if err == nil {
+		err = s.checkRoom(at, cmd)
+	}
 	if err != nil {
 		return Result{}, err
 	}

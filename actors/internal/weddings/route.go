@@ -175,6 +175,11 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		a.Dues = append(a.Dues, due)
 	}
 	result, err := s.try(ctx, firstKey(st), &Command{Apply: a})
+	if result.NotFound { // a stranger must not send in the name of the wedding's agency, or at its cost
+		for _, r := range routed {
+			r.Delivery.Agency = ev.Agency()
+		}
+	}
 	if err != nil || result.NotFound {
 		return result, err
 	}

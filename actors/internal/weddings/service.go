@@ -45,6 +45,9 @@ type Service struct {
 	Unapplied  prometheus.Counter // events added to the backlog
 	Backlog    prometheus.Gauge   // positions in the backlog
 
+	SharePercent int                    // an agency's share of the store; 0 for no limit
+	Reached      *prometheus.CounterVec // counts the times that a share was full, by setting
+
 	linkPrefix  atomic.Pointer[string]
 	gaps        atomic.Pointer[wedding.Gaps]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings

@@ -218,6 +218,8 @@ type OwnersConfig struct {
 	QueuePercent    int `koanf:"queuePercent" range:"1..100"`
 	DeadPercent     int `koanf:"deadPercent" range:"1..100"`
 	MessagesPerDay  int `koanf:"messagesPerDay" range:"1..1000000000"`
+	CeilingPercent  int `koanf:"ceilingPercent" range:"1..100"`
+	WeddingPercent  int `koanf:"weddingPercent" range:"1..100"`
 }
 
 // AlertsConfig sets the timing and threshold of alerts about error budgets, nodes and the log.

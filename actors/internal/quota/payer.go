@@ -1,0 +1,37 @@
+package quota
+
+import (
+	"cmp"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+)
+
+// agencyOf returns the agency that causes a message through an integration, or "".
+func agencyOf(reg *registry.Registry, in *event.Integration, d *event.Delivery) string {
+	return cmp.Or(d.Agency, reg.AgencyOf(in), reg.AgencyOfTenant(in.ChargedTo))
+}
+
+// PayerOf returns the tenant whose budget a delivery counts toward, or "" if there is none.
+func PayerOf(reg *registry.Registry, in *event.Integration, d *event.Delivery) string {
+	if !HasBudget(in) && !toAgencysPlanner(reg, d) {
+		return ""
+	}
+	agency := agencyOf(reg, in, d)
+	if agency == "" {
+		return in.Tenant()
+	}
+	if account := cmp.Or(AccountOf(reg, in), in); len(account.Owner) > 0 { // the agency or the supplier has the account
+		return ""
+	}
+	return event.TenantOf(event.AgencyOwner(agency))
+}
+
+// toAgencysPlanner reports whether a delivery goes to one of the planner's addresses in an agency's settings.
+func toAgencysPlanner(reg *registry.Registry, d *event.Delivery) bool {
+	if d.Agency == "" || d.Recipient == "" {
+		return false
+	}
+	settings := reg.SettingsOf(d.Agency)
+	return d.Recipient == settings.PlannerEmail || d.Recipient == settings.PlannerMobile
+}
