@@ -69,3 +69,26 @@ func (s *System) adoptContacts(ctx context.Context) {
 		}
 	}
 }
+
+// repairEvery is how often a node looks for changes of contacts that were interrupted.
+const repairEvery = time.Second
+
+// repairContacts reconciles each contact that has been pending since the previous look, until ctx is done.
+func (s *System) repairContacts(ctx context.Context) {
+	previous := s.cfg.Registry.PendingContacts()
+	for {
+		pending := s.cfg.Registry.PendingContacts()
+		for id, revision := range pending {
+			if previous[id] != revision {
+				continue // its request is probably still running
+			}
+			if err := s.cfg.Registry.ReconcileContact(ctx, id); err != nil && ctx.Err() == nil {
+				s.log.Warn().Err(err).Str("contact", id).Msg("cannot complete an interrupted change of a contact; retrying")
+			}
+		}
+		previous = pending
+		if !deps.Pause(ctx, repairEvery) {
+			return
+		}
+	}
+}

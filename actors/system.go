@@ -121,6 +121,7 @@ func (s *System) Start() {
 	s.workers.Go(s.weddings.Marks.Follow)
 	s.workers.Go(s.reminders.Run)
 	s.workers.Go(s.adoptContacts)
+	s.workers.Go(s.repairContacts)
 	h := newHost(s) // it keeps its leases across restarts
 	s.host = s.root.Spawn(s.props(obs.Host, 0, "", func() actor.Actor { return h }))
 	moved := s.cfg.Placement.Subscribe(func() { s.root.Send(s.host, reconcile{}) })

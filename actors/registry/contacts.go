@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/base32"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,8 +17,8 @@ const contactPrefix = "contact."
 
 // Contact is the stored record of a person or a business. Only actors.Contacts writes it.
 //
-// It holds no current address. Each address is the recipient in an integration's settings, where every release looks for
-// it. The links are here and not in the integrations and mappings, because earlier releases drop unknown fields.
+// Once it is reconciled, each address is only in an integration's settings, where every release looks for it.
+// The links are here and not in the integrations and mappings, because earlier releases drop unknown fields.
 type Contact struct {
 	V         int               `json:"v"`
 	Owner     map[string]string `json:"owner"`
@@ -34,6 +32,7 @@ type Contact struct {
 	Links     []ContactLink     `json:"links,omitempty"`    // in the order of reminders
 	Replaced  []string          `json:"replaced,omitempty"` // former phone numbers, oldest first
 	Given     map[string]string `json:"given,omitempty"`    // by kind of address, the last one that came with a participant
+	Pending   ContactWrites     `json:"pending,omitzero"`
 
 	Revision uint64 `json:"-"` // 0 if not stored yet
 }
@@ -52,6 +51,8 @@ func ContactID(owner map[string]string) string {
 	return "con_" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))
 }
 
+func contactKey(id string) recordKey { return recordKey{configBucket, contactPrefix + id} }
+
 // Position returns the index of an integration's link, or the number of links if it has none.
 func (c *Contact) Position(integration string) int {
 	if at := slices.IndexFunc(c.Links, func(l ContactLink) bool { return l.Integration == integration }); at >= 0 {
@@ -60,7 +61,7 @@ func (c *Contact) Position(integration string) int {
 	return len(c.Links)
 }
 
-// Clone returns a copy that the caller may modify.
+// Clone returns a copy that the caller may modify, except for the contents of Pending.
 func (c *Contact) Clone() *Contact {
 	copied := *c
 	copied.Owner, copied.Given = maps.Clone(c.Owner), maps.Clone(c.Given)
@@ -75,47 +76,31 @@ func (c *Contact) Clone() *Contact {
 func (r *Registry) Contact(id string) *Contact {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.index.contacts[id]
+	if c := r.index.contacts[id]; c != nil && !c.Pending.DeleteContact {
+		return c
+	}
+	return nil
 }
+
+// ContactEverStored reports whether a contact exists or was deleted.
+func (r *Registry) ContactEverStored(id string) bool { return r.lastWrite(contactKey(id)) != 0 }
 
 // Contacts returns all contacts, in no particular order. They are shared and must not be modified.
 func (r *Registry) Contacts() []*Contact {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return slices.Collect(maps.Values(r.index.contacts))
+	all := slices.Collect(maps.Values(r.index.contacts))
+	return slices.DeleteFunc(all, func(c *Contact) bool { return c.Pending.DeleteContact })
 }
 
-// PutContact stores a contact. It returns ErrConflict unless c.Revision is the stored revision, and by then this node
-// has the newer record. It applies the limits of c.ChargedTo like Put.
+// PutContact is like [Registry.CommitContact], but ignores c.Pending and does not modify c.
 func (r *Registry) PutContact(ctx context.Context, c *Contact) error {
-	id := ContactID(c.Owner)
-	key := recordKey{configBucket, contactPrefix + id}
-	if err := r.writable(key); err != nil {
-		return err
-	}
-	data, err := json.Marshal(c)
-	if err != nil {
-		return err
-	}
-	growth := func() usage {
-		if c.Revision == 0 {
-			return usage{config: storedSize(data)}
-		}
-		return usage{config: len(data) - jsonSize(r.Contact(id))}
-	}
-	err = r.withinQuota(ctx, c.ChargedTo, growth, func() error {
-		_, err := r.swap(ctx, key, data, c.Revision)
-		return err
-	})
-	if errors.Is(err, ErrConflict) {
-		return errors.Join(err, r.awaitConflictingWrite(ctx, key, c.Revision))
-	}
-	return err
+	return r.CommitContact(ctx, c.reconciled(), nil)
 }
 
 // DeleteContact removes a contact's record. It returns ErrNotFound if there is none.
 func (r *Registry) DeleteContact(ctx context.Context, id string) error {
-	return r.remove(ctx, recordKey{configBucket, contactPrefix + id})
+	return r.remove(ctx, contactKey(id))
 }
 
 // decodeContact decodes a change of a contact. It returns nil for a deletion.
@@ -137,6 +122,10 @@ func decodeContact(id string, change journal.Change) (*Contact, error) {
 func (x *index) setContact(id string, c *Contact) bool {
 	if x.contacts[id] = c; c == nil {
 		delete(x.contacts, id)
+	}
+	delete(x.pendingContacts, id)
+	if c != nil && !c.Pending.IsZero() {
+		x.pendingContacts[id] = c
 	}
 	return true
 }

@@ -20,19 +20,21 @@ type index struct {
 	names  map[string]string // interned vendor and category names; read-only
 	stored func(agency string) *Stored
 
-	integrations   map[string]*slot
-	deleted        map[string]struct{} // IDs that were deleted and not stored again
-	groups         map[string][]*slot  // by groupKey
-	groupsByVar    map[string][]string // the keys of the groups whose owner has a variable, by name=value
-	categories     map[string]int      // the number of groups in each category
-	owners         map[string]int      // the number of groups of each owner, by the part of groupKey after the category
-	mappings       map[string]*route
-	patterns       node
-	contacts       map[string]*Contact
-	secretExpiries map[string]time.Time           // when each integration's old secrets expire, if a time is set
-	accountUsers   map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
-	usage          map[tenantID]usage
-	charges        map[recordKey]charge // for the records that are not in a slot; see chargeOf
+	integrations    map[string]*slot
+	deleted         map[string]struct{} // IDs that were deleted and not stored again
+	groups          map[string][]*slot  // by groupKey
+	groupsByVar     map[string][]string // the keys of the groups whose owner has a variable, by name=value
+	categories      map[string]int      // the number of groups in each category
+	owners          map[string]int      // the number of groups of each owner, by the part of groupKey after the category
+	mappings        map[string]*route
+	patterns        node
+	contacts        map[string]*Contact
+	pendingContacts map[string]*Contact            // those that are not reconciled
+	deletions       map[string]uint64              // the revision of the last deletion of each key in the config bucket
+	secretExpiries  map[string]time.Time           // when each integration's old secrets expire, if a time is set
+	accountUsers    map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
+	usage           map[tenantID]usage
+	charges         map[recordKey]charge // for the records that are not in a slot; see chargeOf
 }
 
 // slot holds the data for one integration ID: its configuration, its secrets or both.
@@ -63,18 +65,20 @@ func newIndex(config *Config) *index {
 	}
 	return &index{
 		config: config, names: names,
-		integrations:   map[string]*slot{},
-		deleted:        map[string]struct{}{},
-		groups:         map[string][]*slot{},
-		groupsByVar:    map[string][]string{},
-		categories:     map[string]int{},
-		owners:         map[string]int{},
-		mappings:       map[string]*route{},
-		contacts:       map[string]*Contact{},
-		secretExpiries: map[string]time.Time{},
-		accountUsers:   map[string]map[string]struct{}{},
-		usage:          map[tenantID]usage{},
-		charges:        map[recordKey]charge{},
+		integrations:    map[string]*slot{},
+		deleted:         map[string]struct{}{},
+		groups:          map[string][]*slot{},
+		groupsByVar:     map[string][]string{},
+		categories:      map[string]int{},
+		owners:          map[string]int{},
+		mappings:        map[string]*route{},
+		contacts:        map[string]*Contact{},
+		pendingContacts: map[string]*Contact{},
+		deletions:       map[string]uint64{},
+		secretExpiries:  map[string]time.Time{},
+		accountUsers:    map[string]map[string]struct{}{},
+		usage:           map[tenantID]usage{},
+		charges:         map[recordKey]charge{},
 	}
 }
 

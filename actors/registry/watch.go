@@ -30,6 +30,7 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 	changed := err == nil && apply()
 	r.index.book(r.index.integrations[id].charge(), 1)
 	r.index.setCharge(key, charge)
+	r.index.noteDeletion(bucket, c)
 	var affected []string
 	if changed && id != "" {
 		affected = append([]string{id}, r.index.invalidateAccountUsers(id)...)

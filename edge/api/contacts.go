@@ -35,6 +35,11 @@ type contactInput struct {
 	ID string `path:"id" doc:"The contact."`
 }
 
+type deleteContactInput struct {
+	ID      string `path:"id" doc:"The contact."`
+	IfMatch string `header:"If-Match" doc:"The ETag of the version to delete."`
+}
+
 type changeContactInput struct {
 	ID      string `path:"id" doc:"The contact."`
 	IfMatch string `header:"If-Match" doc:"The ETag of the version to change."`
@@ -152,13 +157,9 @@ func (a *API) sanitizeNames(name, role *string) error {
 
 func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tagged[actors.Contact], err error) {
 	defer a.onContact(ctx, "contact.change", in.ID)("", &err)
-	var revision uint64
-	if err := checkPut(in.ID, "", in.IfMatch, &revision); err != nil {
-		return nil, err
-	}
 	c, err := a.cfg.Contacts.Change(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *actors.Contact) error {
-		if revision > 0 && revision != c.Revision {
-			return problem.New(problem.PreconditionFailed, "the contact %q is not at revision %d", in.ID, revision)
+		if err := checkContactVersion(c, in.IfMatch); err != nil {
+			return err
 		}
 		setIfGiven(&c.Name, in.Body.Name)
 		setIfGiven(&c.Role, in.Body.Role)
@@ -171,15 +172,30 @@ func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tag
 	return contactResponse(in.ID, c, err)
 }
 
+// checkContactVersion evaluates an If-Match header, which may be empty.
+func checkContactVersion(c *actors.Contact, ifMatch string) error {
+	revision := c.Revision
+	if err := checkPut(c.ID, "", ifMatch, &revision); err != nil {
+		return err
+	}
+	if revision != c.Revision {
+		return problem.New(problem.PreconditionFailed, "the contact %q is not at revision %d", c.ID, revision)
+	}
+	return nil
+}
+
 func setIfGiven[T any](field, value *T) {
 	if value != nil {
 		*field = *value
 	}
 }
 
-func (a *API) deleteContact(ctx context.Context, in *contactInput) (_ *struct{}, err error) {
+func (a *API) deleteContact(ctx context.Context, in *deleteContactInput) (_ *struct{}, err error) {
 	defer a.onContact(ctx, "contact.delete", in.ID)("", &err)
-	_, err = contactResponse(in.ID, actors.Contact{}, a.cfg.Contacts.Remove(ctx, a.editor(ctx, "for a contact"), in.ID))
+	err = a.cfg.Contacts.RemoveIf(ctx, a.editor(ctx, "for a contact"), in.ID, func(c *actors.Contact) error {
+		return checkContactVersion(c, in.IfMatch)
+	})
+	_, err = contactResponse(in.ID, actors.Contact{}, err)
 	return nil, err
 }
 

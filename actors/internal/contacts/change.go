@@ -45,7 +45,7 @@ func (s *Service) Create(ctx context.Context, by Editor, c Contact) (Contact, er
 		if d.stored != nil {
 			return ErrExists
 		}
-		return d.change(ctx, func(blank *Contact) error {
+		return d.change(func(blank *Contact) error {
 			*blank, blank.Addresses = c, append(slices.Clone(c.Addresses), missing(blank.Addresses, c.Addresses, by.Country)...)
 			return nil
 		})
@@ -63,17 +63,31 @@ func missing(all, listed []ContactAddress, country string) []ContactAddress {
 // Change calls edit with a copy of a contact, and stores the result. It returns ErrNotFound, or the error of edit, which
 // may be called more than once. The owner cannot change, and an address that is not managed cannot be removed.
 func (s *Service) Change(ctx context.Context, by Editor, id string, edit func(*Contact) error) (Contact, error) {
-	err := s.updateStored(ctx, by, id, func(d *draft) error { return d.change(ctx, edit) })
+	err := s.updateStored(ctx, by, id, func(d *draft) error { return d.change(edit) })
 	c, _ := s.Get(by, id)
 	return c, err
 }
 
 // Remove deletes a contact and its managed addresses, or returns ErrNotFound. The owner's systems stay connected.
 func (s *Service) Remove(ctx context.Context, by Editor, id string) error {
-	return s.updateStored(ctx, by, id, func(d *draft) error { return d.remove(ctx) })
+	return s.RemoveIf(ctx, by, id, func(*Contact) error { return nil })
+}
+
+// RemoveIf is like Remove, but deletes only a version of the contact that check accepts. It returns the error of check.
+func (s *Service) RemoveIf(ctx context.Context, by Editor, id string, check func(*Contact) error) error {
+	return s.updateStored(ctx, by, id, func(d *draft) error {
+		if err := check(new(d.contact())); err != nil {
+			return err
+		}
+		d.remove()
+		return nil
+	})
 }
 
 func (s *Service) updateStored(ctx context.Context, by Editor, id string, change func(*draft) error) error {
+	if err := s.registry.ReconcileContact(ctx, id); err != nil { // ErrNotFound must mean that the addresses are gone too
+		return err
+	}
 	record := s.registry.Contact(id)
 	if record == nil {
 		return ErrNotFound
@@ -86,31 +100,18 @@ func (s *Service) updateStored(ctx context.Context, by Editor, id string, change
 	})
 }
 
-func (d *draft) remove(ctx context.Context) error {
-	if err := d.removeAddresses(ctx, d.view(d.by, d.record).Addresses); err != nil {
-		return err
-	}
-	if err := d.dropOrphans(ctx); err != nil {
-		return err
-	}
-	id := registry.ContactID(d.record.Owner)
-	d.stored, d.record = nil, &registry.Contact{} // nothing is left to save
-	if err := d.registry.DeleteContact(ctx, id); !errors.Is(err, registry.ErrNotFound) {
-		return err
-	}
-	return nil
+func (d *draft) remove() {
+	d.removeAddresses(d.contact().Addresses)
+	d.record.Pending.DeleteContact = true
 }
 
 // removeAddresses deletes those of some addresses that are managed.
-func (d *draft) removeAddresses(ctx context.Context, all []ContactAddress) error {
+func (d *draft) removeAddresses(all []ContactAddress) {
 	for _, a := range all {
 		if in := d.integration(a.Integration); a.Managed && in != nil {
-			if err := d.deleteIntegration(ctx, in, d.mappingsOf(*d.link(in.ID))); err != nil {
-				return err
-			}
+			d.deleteIntegration(in, d.ownMappings(in.ID))
 		}
 	}
-	return nil
 }
 
 // CheckOwner returns an *event.FieldError unless each of an owner's variables can appear in a channel.
@@ -123,12 +124,13 @@ func (s *Service) CheckOwner(owner map[string]string) error {
 	return nil
 }
 
-func (d *draft) change(ctx context.Context, edit func(*Contact) error) error {
+func (d *draft) change(edit func(*Contact) error) error {
 	p, err := d.prepare(edit, nil)
 	if err != nil {
 		return err
 	}
-	return d.apply(ctx, p)
+	d.apply(p)
+	return nil
 }
 
 // plan is a validated change of a contact.
@@ -140,10 +142,10 @@ type plan struct {
 	channels      []string // for the added addresses
 }
 
-// prepare validates the result of edit, and changes only the draft. New addresses get the channels of the existing
-// ones and the given channels, or else the default channels.
+// prepare validates the result of edit. New addresses get the channels of the existing ones and the given
+// channels, or else the default channels.
 func (d *draft) prepare(edit func(*Contact) error, channels []string) (*plan, error) {
-	p := &plan{before: d.view(d.by, d.record), channels: channels}
+	p := &plan{before: d.contact(), channels: channels}
 	p.after, p.after.Addresses = p.before, slices.Clone(p.before.Addresses)
 	if err := edit(&p.after); err != nil {
 		return nil, err
@@ -167,7 +169,7 @@ func (d *draft) prepare(edit func(*Contact) error, channels []string) (*plan, er
 		return nil, &event.FieldError{Field: "addresses", Reason: fmt.Sprintf("has %d items; the maximum is %d", len(p.order), maxAddresses)}
 	}
 	for _, a := range p.before.Addresses {
-		for _, m := range d.mappingsOf(linkOf(r, a.Integration)) {
+		for _, m := range d.ownMappings(a.Integration) {
 			p.channels = append(p.channels, m.Pattern)
 		}
 		switch {
@@ -189,11 +191,6 @@ func (d *draft) prepare(edit func(*Contact) error, channels []string) (*plan, er
 	if len(p.added) > 0 && len(p.channels) == 0 {
 		return nil, &event.FieldError{Field: "owner", Reason: fmt.Sprintf(
 			"%s has no channel, so nothing would be sent; ask an admin to add a pattern with one of its variables to portal.channels", event.TenantOf(r.Owner))}
-	}
-	for _, in := range p.added {
-		if err := d.registry.Check(in, nil); err != nil {
-			return nil, err
-		}
 	}
 	return p, nil
 }
@@ -282,18 +279,14 @@ func defaultChannels(patterns []string, owner map[string]string) (all []string) 
 	return all
 }
 
-// apply carries out a plan. It adds addresses before it removes any, so that no event is missed.
-func (d *draft) apply(ctx context.Context, p *plan) error {
+// apply changes the draft's addresses to those of a plan.
+func (d *draft) apply(p *plan) {
 	for i := range p.added {
-		if err := d.add(ctx, p, &p.added[i]); err != nil {
-			return err
-		}
+		d.add(p, &p.added[i])
 	}
 	for _, a := range p.before.Addresses {
 		if a.Managed && slices.Contains(p.order, a.Integration) {
-			if err := d.adjust(ctx, p, d.integration(a.Integration)); err != nil {
-				return err
-			}
+			d.adjust(p, d.integration(a.Integration))
 		}
 	}
 	for _, a := range p.removed {
@@ -306,27 +299,22 @@ func (d *draft) apply(ctx context.Context, p *plan) error {
 	rank := func(l registry.ContactLink) uint { return uint(slices.Index(p.order, l.Integration)) } // systems go last
 	slices.SortStableFunc(d.record.Links, func(a, b registry.ContactLink) int { return cmp.Compare(rank(a), rank(b)) })
 	d.create = true
-	return d.removeAddresses(ctx, p.removed)
+	d.removeAddresses(p.removed)
 }
 
-// add stores a new address. If it replaces one of the same kind, it keeps the choices that the owner made for that one.
-func (d *draft) add(ctx context.Context, p *plan, in *event.Integration) error {
+// add adds a new address. If it replaces one of the same kind, it keeps the choices that the owner made for that one.
+func (d *draft) add(p *plan, in *event.Integration) {
 	w := p.after.preferences()
 	if at := slices.IndexFunc(p.removed, func(a ContactAddress) bool { return a.Account == in.Account }); at >= 0 {
-		if old := d.mappingsOf(*d.link(p.removed[at].Integration)); len(old) > 0 {
+		if old := d.ownMappings(p.removed[at].Integration); len(old) > 0 {
 			w = p.adjusted(preferencesOf(&old[0]))
 		}
 	}
-	err := d.putIntegration(ctx, in)
+	d.putIntegration(in)
 	d.link(in.ID).Own = true
-	for i := 0; i < len(p.channels) && err == nil; i++ {
-		m := event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: d.by.tenant()}
-		err = d.addMapping(ctx, in, m, p.channels[i])
+	for _, pattern := range p.channels {
+		d.addMapping(in, event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: d.by.tenant()}, pattern)
 	}
-	if _, full := errors.AsType[*event.OwnerLimitError](err); full { // the address would look complete, but miss events
-		return errors.Join(err, d.deleteIntegration(ctx, in, d.mappingsOf(*d.link(in.ID))))
-	}
-	return err
 }
 
 // adjusted applies a change of the contact's quiet hours or time zone to an address's preferences.
@@ -341,15 +329,13 @@ func (p *plan) adjusted(w Preferences) Preferences {
 }
 
 // adjust applies the changed fields of a contact to one of its addresses. The owner's other choices remain.
-func (d *draft) adjust(ctx context.Context, p *plan, in *event.Integration) error {
-	for _, m := range d.mappingsOf(*d.link(in.ID)) {
+func (d *draft) adjust(p *plan, in *event.Integration) {
+	for _, m := range d.ownMappings(in.ID) {
 		was := preferencesOf(&m)
 		if w := p.adjusted(was); w.Quiet != was.Quiet {
 			t := w.target(in.ID)
 			m.Targets[0].QuietHours, m.Targets[0].Critical = t.QuietHours, t.Critical
-			if err := d.putMapping(ctx, in, m); err != nil {
-				return err
-			}
+			d.putMapping(in, m)
 		}
 	}
 	changed := *in
@@ -359,10 +345,9 @@ func (d *draft) adjust(ctx context.Context, p *plan, in *event.Integration) erro
 	if p.after.TimeZone != p.before.TimeZone {
 		setSetting(&changed, settingZone, p.after.TimeZone)
 	}
-	if slices.Equal(changed.Settings, in.Settings) {
-		return nil
+	if !slices.Equal(changed.Settings, in.Settings) {
+		d.putIntegration(&changed)
 	}
-	return d.putIntegration(ctx, &changed)
 }
 
 // noteReplaced records that the planner must no longer call old, and may call current. Either may be empty.

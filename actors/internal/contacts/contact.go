@@ -77,6 +77,11 @@ func (s *Service) Of(by Editor, owner map[string]string) Contact {
 	return c
 }
 
+// EverStored reports whether an owner has a contact, or had one that was deleted.
+func (s *Service) EverStored(owner map[string]string) bool {
+	return s.registry.ContactEverStored(registry.ContactID(owner))
+}
+
 // Query selects contacts. Empty fields match everything.
 type Query struct {
 	Text  string            // words from the name, role, owner or addresses, or one address in any spelling
@@ -127,25 +132,20 @@ func (c *Contact) matches(words []string, sought string) bool {
 
 // view combines a record with its owner's integrations.
 func (s *Service) view(by Editor, record *registry.Contact) Contact {
+	return s.combine(by, record, s.integrationsOf(record))
+}
+
+func (s *Service) combine(by Editor, record *registry.Contact, integrations []event.Integration) Contact {
 	c := Contact{
 		ID: registry.ContactID(record.Owner), Owner: maps.Clone(record.Owner), Name: record.Name, Role: record.Role, Revision: record.Revision,
 		Language: record.Language, TimeZone: record.TimeZone, QuietHours: Hours{record.QuietFrom, record.QuietTo},
 	}
-	for _, in := range s.integrationsOf(record) {
+	for _, in := range integrations {
 		if isAddress(&in) && by.manages(in.Owner, in.ChargedTo) {
-			c.Addresses, c.Revision = append(c.Addresses, s.describe(&in, linkOf(record, in.ID))), max(c.Revision, in.Revision)
+			c.Addresses, c.Revision = append(c.Addresses, s.describe(record, &in)), max(c.Revision, in.Revision)
 		}
 	}
 	return c
-}
-
-// integrationsOf returns the integrations with exactly the contact's owner, in the contact's order.
-func (s *Service) integrationsOf(record *registry.Contact) []event.Integration {
-	all := slices.DeleteFunc(s.registry.OwnedBy(record.Owner), func(in event.Integration) bool { return !maps.Equal(in.Owner, record.Owner) })
-	slices.SortStableFunc(all, func(a, b event.Integration) int {
-		return cmp.Or(record.Position(a.ID)-record.Position(b.ID), adapter.ReachOf(a.Category).Rank-adapter.ReachOf(b.Category).Rank)
-	})
-	return all
 }
 
 // isAddress reports whether an integration is an address, rather than a system or an account.
@@ -156,7 +156,8 @@ func linkOf(record *registry.Contact, integration string) registry.ContactLink {
 	return collect.First(cmp.Or(record, &registry.Contact{}).Links, func(l registry.ContactLink) bool { return l.Integration == integration })
 }
 
-func (s *Service) describe(in *event.Integration, link registry.ContactLink) ContactAddress {
+func (s *Service) describe(record *registry.Contact, in *event.Integration) ContactAddress {
+	link := linkOf(record, in.ID)
 	a := ContactAddress{
 		Address: setting(in, settingTo), Kind: adapter.ReachOf(in.Category).Kind, Account: in.Account,
 		Integration: in.ID, Managed: link.Own, Verified: link.Verified, Unreachable: s.mark(in.ID),
@@ -168,7 +169,7 @@ func (s *Service) describe(in *event.Integration, link registry.ContactLink) Con
 		a.Unreachable = reasonDisabled
 	case !hasAccount:
 		a.Unreachable = reasonNoAccount
-	case link.Own && len(s.mappingsOf(link)) == 0 && len(s.registry.MappingsTo(in.ID)) == 0:
+	case link.Own && len(s.mappingsOf(record, in.ID)) == 0 && len(s.registry.MappingsTo(in.ID)) == 0:
 		a.Unreachable = wedding.ReasonNoMapping
 	}
 	return a
@@ -181,16 +182,6 @@ func (s *Service) mark(integration string) string {
 	}
 	m, _ := s.weddings.Directory().Describe(wedding.Address{Integration: integration})
 	return m.Unreachable
-}
-
-// mappingsOf returns the mappings of a link that still have its integration as their only target.
-func (s *Service) mappingsOf(link registry.ContactLink) (all []event.Mapping) {
-	for _, id := range link.Mappings {
-		if m, ok := s.registry.Mapping(id); ok && len(m.Targets) == 1 && m.Targets[0].Integration == link.Integration {
-			all = append(all, m)
-		}
-	}
-	return all
 }
 
 // OfIntegration returns the ID of the contact that an integration belongs to, or "".

@@ -9,8 +9,9 @@
 // Deliveries depend only on the integrations and mappings. The record says which of them the service has created.
 // The others belong to an admin, and change only if the owner chooses preferences or the planner corrects an address.
 //
-// A change writes the integrations and mappings first and the record last. Their IDs are derived from the owner, so a
-// repeated request recognizes and completes an interrupted one.
+// A change is prepared in a draft, and stored with one compare-and-swap of the record. The record then states what
+// the integrations and mappings must become, until [registry.Registry.ReconcileContact] has made them so. If the node
+// fails before that, the next change or any other node completes it.
 //
 // The package starts no goroutines.
 package contacts

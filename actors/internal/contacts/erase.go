@@ -19,6 +19,9 @@ func (s *Service) Find(ctx context.Context, who []*event.DataSubject, remove boo
 	mentions := func(text string) bool {
 		return slices.ContainsFunc(who, func(one *event.DataSubject) bool { return one.Person != "" && one.In(text) })
 	}
+	if err := s.Reconcile(ctx); err != nil {
+		return 0, err
+	}
 	for _, record := range s.registry.Contacts() {
 		c := s.view(Editor{}, record)
 		theirs, whole := c.dataOf(who, mentions)
@@ -35,15 +38,19 @@ func (s *Service) Find(ctx context.Context, who []*event.DataSubject, remove boo
 			continue
 		}
 		if err := s.update(ctx, Editor{}, record.Owner, func(d *draft) error {
+			current := d.contact()
+			theirs, whole := current.dataOf(who, mentions)
 			if whole {
-				return d.remove(ctx)
+				d.remove()
+				return nil
 			}
 			if len(theirs.Addresses) > 0 {
 				d.record.Name = ""
 			}
 			d.record.Replaced = slices.DeleteFunc(d.record.Replaced, mentions)
 			maps.DeleteFunc(d.record.Given, func(_, text string) bool { return mentions(text) })
-			return d.removeAddresses(ctx, theirs.Addresses)
+			d.removeAddresses(theirs.Addresses)
+			return nil
 		}); err != nil {
 			return count, err
 		}

@@ -52,8 +52,8 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 	if err != nil {
 		return err
 	}
-	methods := s.weddings.Directory().Methods(w, &joined)
-	return s.update(ctx, by, p.Owner, func(d *draft) error {
+	err = s.update(ctx, by, p.Owner, func(d *draft) error {
+		methods := s.weddings.Directory().Methods(w, &joined)
 		plan, err := d.prepare(func(c *Contact) error {
 			c.Name, c.Role = cmp.Or(c.Name, p.Name), cmp.Or(c.Role, p.Role)
 			if err := d.give(c, methods, adapter.AddressEmail, email); err != nil {
@@ -64,20 +64,18 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 			}
 			return nil
 		}, slices.Clone(channels))
-		if err == nil {
-			err = s.weddings.SetParticipant(ctx, id, p)
-		}
-		if err == nil {
-			err = d.apply(ctx, plan)
-		}
 		if err != nil {
 			return err
 		}
-		if err := d.extend(ctx, plan.order, channels); err != nil {
-			return err
-		}
-		return s.weddings.Reconsider(ctx, id) // only now can the participant be reached
+		d.apply(plan)
+		d.extend(plan, channels)
+		d.admit = func() error { return s.weddings.SetParticipant(ctx, id, p) }
+		return nil
 	})
+	if err != nil {
+		return err
+	}
+	return s.weddings.Reconsider(ctx, id) // only now can the participant be reached
 }
 
 // give adds an address that came with a participant to c. methods are the ways in which the participant is reached now.
@@ -116,41 +114,35 @@ func (d *draft) give(c *Contact, methods []wedding.Method, kind adapter.AddressK
 	return invalid
 }
 
-// extend maps some channels to those of the given integrations that are managed, with their current preferences.
-func (d *draft) extend(ctx context.Context, integrations, channels []string) error {
-	for _, id := range integrations {
-		if link := *d.link(id); link.Own {
-			c := d.view(d.by, d.record)
-			w := c.preferences()
-			model := event.Mapping{Targets: []event.Target{w.target(id)}}
-			if own := d.mappingsOf(link); len(own) > 0 {
-				model = own[0]
-			}
-			if err := d.addMissing(ctx, d.integration(id), model, channels); err != nil {
-				return err
-			}
+// extend maps some channels to the managed addresses of a plan, with their current preferences.
+func (d *draft) extend(p *plan, channels []string) {
+	w := p.after.preferences()
+	for _, id := range p.order {
+		if !d.link(id).Own {
+			continue
 		}
+		model := event.Mapping{Targets: []event.Target{w.target(id)}}
+		if own := d.ownMappings(id); len(own) > 0 {
+			model = own[0]
+		}
+		d.addMissing(d.integration(id), model, channels)
 	}
-	return nil
 }
 
-// addMissing stores a copy of model for each pattern that no mapping sends to an integration yet.
-func (d *draft) addMissing(ctx context.Context, in *event.Integration, model event.Mapping, patterns []string) error {
-	existing := d.mappingsOf(*d.link(in.ID))
+// addMissing adds a copy of model for each pattern that no mapping sends to an integration yet.
+func (d *draft) addMissing(in *event.Integration, model event.Mapping, patterns []string) {
+	existing := d.ownMappings(in.ID)
 	lacks := func(pattern string) bool {
 		return !slices.ContainsFunc(existing, func(m event.Mapping) bool { return m.Pattern == pattern })
 	}
 	if slices.ContainsFunc(patterns, lacks) { // only then is it worth searching all mappings
-		existing = d.registry.MappingsTo(in.ID)
+		existing = append(existing, d.registry.MappingsTo(in.ID)...)
 	}
 	for _, pattern := range patterns {
 		if lacks(pattern) {
-			if err := d.addMapping(ctx, in, model, pattern); err != nil {
-				return err
-			}
+			d.addMapping(in, model, pattern)
 		}
 	}
-	return nil
 }
 
 // ownChannels returns the channels that belong to a participant alone, and an error if there are none. The others do
@@ -209,9 +201,9 @@ func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p 
 		d.record.Name, d.record.Role = cmp.Or(d.record.Name, p.Name), cmp.Or(d.record.Role, p.Role)
 		switch d.noteReplaced(m.Contact, to); {
 		case m.Name == "":
-			m.Integration, err = d.addAt(ctx, p, m.Integration, to)
+			m.Integration, err = d.addAt(p, m.Integration, to)
 		case m.Contact != to:
-			err = d.replace(ctx, p, m, to)
+			err = d.replace(p, m, to)
 		}
 		return err
 	})
@@ -265,7 +257,7 @@ func (d *draft) chooseMethod(methods []wedding.Method, wanted Correction) (weddi
 }
 
 // addAt makes a participant reachable at an address through an account, and returns the address's integration.
-func (d *draft) addAt(ctx context.Context, p *wedding.Participant, account, to string) (string, error) {
+func (d *draft) addAt(p *wedding.Participant, account, to string) (string, error) {
 	channels, err := d.ownChannels(d.by, p)
 	if err != nil {
 		return "", err
@@ -280,18 +272,17 @@ func (d *draft) addAt(ctx context.Context, p *wedding.Participant, account, to s
 		}
 		return nil
 	}, slices.Clone(channels))
-	if err == nil {
-		err = d.apply(ctx, plan)
-	}
 	if err != nil {
 		return "", err
 	}
+	d.apply(plan)
 	id, w := plan.order[at], plan.after.preferences()
-	return id, d.addMissing(ctx, d.integration(id), event.Mapping{Targets: []event.Target{w.target(id)}}, channels)
+	d.addMissing(d.integration(id), event.Mapping{Targets: []event.Target{w.target(id)}}, channels)
+	return id, nil
 }
 
 // replace changes an address in the participant's own integration, and in the mappings for their own channels.
-func (d *draft) replace(ctx context.Context, p *wedding.Participant, m wedding.Method, to string) error {
+func (d *draft) replace(p *wedding.Participant, m wedding.Method, to string) error {
 	e, ok := d.registry.Lookup(m.Integration)
 	if !ok {
 		return wedding.ErrUnreachable
@@ -301,9 +292,7 @@ func (d *draft) replace(ctx context.Context, p *wedding.Participant, m wedding.M
 	changed := inSettings && p.Owner.Includes(in.Owner)
 	if changed {
 		setSetting(&in, name, strings.Join(listed, ", "))
-		if err := d.putIntegration(ctx, &in); err != nil {
-			return err
-		}
+		d.putIntegration(&in)
 		if linkOf(d.record, in.ID).Verified && !address.Same(m.Contact, to) {
 			d.link(in.ID).Verified = false
 		}
@@ -321,9 +310,7 @@ func (d *draft) replace(ctx context.Context, p *wedding.Participant, m wedding.M
 			}
 		}
 		if changed = changed || found; found {
-			if err := d.putMapping(ctx, &in, mapping); err != nil {
-				return err
-			}
+			d.putMapping(&in, mapping)
 		}
 	}
 	if !changed {

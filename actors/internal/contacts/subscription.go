@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -70,7 +72,7 @@ func (s *Service) Subscriptions(by Editor, owner map[string]string) (all []Subsc
 		if !isAddress(&in) || !by.manages(in.Owner, in.ChargedTo) {
 			continue
 		}
-		one := Subscription{ContactAddress: s.describe(&in, linkOf(record, in.ID)), Vendor: in.Vendor, Mark: s.mark(in.ID)}
+		one := Subscription{ContactAddress: s.describe(record, &in), Vendor: in.Vendor, Mark: s.mark(in.ID)}
 		for _, m := range s.editable(by, &in) {
 			one.Preferences = preferencesOf(&m)
 		}
@@ -104,24 +106,35 @@ func (s *Service) Draft(by Editor, owner map[string]string, c Claim) (*registry.
 // Verify stores an address whose owner has entered the code that was sent there, and makes it reachable again. It
 // returns the address's integration, which gets no events until [Service.Subscribe] is called.
 func (s *Service) Verify(ctx context.Context, by Editor, owner map[string]string, c Claim) (id string, err error) {
-	err = s.update(ctx, by, owner, func(d *draft) error {
-		in, err := d.claim(c)
-		if err != nil {
+	return s.verify(ctx, by, owner, c, func(*draft, *event.Integration) {})
+}
+
+// Confirm is [Service.Verify] and [Service.Subscribe] in one write.
+func (s *Service) Confirm(ctx context.Context, by Editor, owner map[string]string, c Claim, patterns []string, w Preferences) (id string, err error) {
+	return s.verify(ctx, by, owner, c, func(d *draft, in *event.Integration) { d.subscribe(in, patterns, w) })
+}
+
+func (s *Service) verify(ctx context.Context, by Editor, owner map[string]string, c Claim, then func(*draft, *event.Integration)) (string, error) {
+	var in event.Integration
+	err := s.update(ctx, by, owner, func(d *draft) (err error) {
+		if in, err = d.claim(c); err != nil {
 			return err
 		}
-		id = in.ID
-		link := d.link(id)
+		link := d.link(in.ID)
 		link.Own, link.Verified = link.Own || in.Revision == 0, true
 		d.noteReplaced("", setting(&in, settingTo))
-		if d.isFirst(id) {
-			d.record.Language, d.record.TimeZone = cmp.Or(strings.ReplaceAll(c.Language, "_", "-"), d.record.Language), cmp.Or(c.TimeZone, d.record.TimeZone)
+		if d.isFirst(in.ID) {
+			d.record.Language = cmp.Or(strings.ReplaceAll(c.Language, "_", "-"), d.record.Language)
+			d.record.TimeZone = cmp.Or(c.TimeZone, d.record.TimeZone)
 		}
-		if err := d.putIntegration(ctx, &in); err != nil || s.weddings == nil {
-			return err
-		}
-		return s.weddings.MarkVerified(ctx, id, setting(&in, settingTo))
+		d.putIntegration(&in)
+		then(d, &in)
+		return nil
 	})
-	return id, err
+	if err != nil || s.weddings == nil {
+		return in.ID, err
+	}
+	return in.ID, s.weddings.MarkVerified(ctx, in.ID, setting(&in, settingTo))
 }
 
 // isFirst reports whether an integration is the contact's first address, whose settings the contact adopts.
@@ -162,38 +175,40 @@ func (d *draft) claim(c Claim) (in event.Integration, err error) {
 // Subscribe sends an address or a system the events from exactly the given channel patterns, among those that the editor
 // can access. It updates existing mappings in place, so that no event is missed. Those of an admin remain the admin's.
 func (s *Service) Subscribe(ctx context.Context, by Editor, in event.Integration, patterns []string, w Preferences) error {
-	patterns = slices.DeleteFunc(slices.Clone(patterns), func(pattern string) bool { return !by.covers(pattern) })
 	return s.update(ctx, by, in.Owner, func(d *draft) error {
-		left := slices.Clone(patterns)
-		for _, m := range s.editable(by, &in) {
-			var err error
-			if at := slices.Index(left, m.Pattern); at < 0 {
-				err = s.deleteMappings(ctx, by, &in, m)
-			} else {
-				left = slices.Delete(left, at, at+1)
-				m.Types, m.Targets, m.ChargedTo, m.Revision = w.Types, []event.Target{w.target(in.ID)}, cmp.Or(m.ChargedTo, by.tenant()), 0
-				err = d.putMapping(ctx, &in, m)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		for _, pattern := range left {
-			if err := d.addMapping(ctx, &in, event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: by.tenant()}, pattern); err != nil {
-				return err
-			}
-		}
-		d.adopt(&in, s.registry.MappingsTo(in.ID), false) // an interrupted call may have stored some
-		if d.isFirst(in.ID) {
-			d.follow(w)
-		}
 		current := d.integration(in.ID)
-		if current == nil || !isAddress(current) || setting(current, settingZone) == w.Zone {
-			return nil
+		if current == nil {
+			return fmt.Errorf("integration %s: %w", in.ID, registry.ErrNotFound)
 		}
-		setSetting(current, settingZone, w.Zone)
-		return d.putIntegration(ctx, current)
+		d.subscribe(current, patterns, w)
+		return nil
 	})
+}
+
+func (d *draft) subscribe(in *event.Integration, patterns []string, w Preferences) {
+	left := collect.Filter(patterns, d.by.covers)
+	for _, m := range d.editable(d.by, in) {
+		at := slices.Index(left, m.Pattern)
+		if at < 0 {
+			d.deleteMappings(in, m)
+			continue
+		}
+		left = slices.Delete(left, at, at+1)
+		m.Types, m.Targets = w.Types, []event.Target{w.target(in.ID)}
+		m.ChargedTo = cmp.Or(m.ChargedTo, d.by.tenant())
+		d.putMapping(in, m)
+	}
+	for _, pattern := range left {
+		d.addMapping(in, event.Mapping{Types: w.Types, Targets: []event.Target{w.target(in.ID)}, ChargedTo: d.by.tenant()}, pattern)
+	}
+	d.adopt(in, d.record.Pending.Mappings, false) // an earlier release may have stored some
+	if d.isFirst(in.ID) {
+		d.follow(w)
+	}
+	if isAddress(in) && setting(in, settingZone) != w.Zone {
+		setSetting(in, settingZone, w.Zone)
+		d.putIntegration(in)
+	}
 }
 
 // follow gives the contact the time zone and the quiet hours of its first address.
@@ -204,7 +219,10 @@ func (d *draft) follow(w Preferences) {
 
 // Disconnect deletes an address or a system at its owner's request, with the mappings that have no other target.
 func (s *Service) Disconnect(ctx context.Context, by Editor, in event.Integration) error {
-	return s.update(ctx, by, in.Owner, func(d *draft) error { return d.deleteIntegration(ctx, &in, s.editable(by, &in)) })
+	return s.update(ctx, by, in.Owner, func(d *draft) error {
+		d.deleteIntegration(&in, s.editable(by, &in))
+		return nil
+	})
 }
 
 // Extend maps the patterns in current to each integration of an owner whose contact maps all patterns in old to it.
@@ -215,13 +233,14 @@ func (s *Service) Extend(ctx context.Context, by Editor, owner map[string]string
 			continue
 		}
 		err = errors.Join(err, s.update(ctx, by, in.Owner, func(d *draft) error {
-			own := d.mappingsOf(linkOf(d.record, in.ID))
+			own := d.ownMappings(in.ID)
 			if len(own) == 0 || slices.ContainsFunc(old, func(pattern string) bool {
 				return !slices.ContainsFunc(own, func(m event.Mapping) bool { return m.Pattern == pattern })
 			}) {
 				return nil
 			}
-			return d.addMissing(ctx, &in, own[0], current)
+			d.addMissing(&in, own[0], current)
+			return nil
 		}))
 	}
 	return err
@@ -230,6 +249,9 @@ func (s *Service) Extend(ctx context.Context, by Editor, owner map[string]string
 // Withdraw deletes the mappings, whoever created them, that send channels which the editor covers and keep does not to
 // the editor's integrations and to no others.
 func (s *Service) Withdraw(ctx context.Context, by Editor, keep Rights) error {
+	if err := s.Reconcile(ctx); err != nil {
+		return err
+	}
 	for _, m := range s.registry.Mappings() {
 		if !by.covers(m.Pattern) || keep.Covers(m.Pattern, nil) {
 			continue
@@ -242,10 +264,15 @@ func (s *Service) Withdraw(ctx context.Context, by Editor, keep Rights) error {
 			}
 			return t.Category != "" || exists && !by.manages(own.Owner, own.ChargedTo)
 		})
-		if own != nil && !shared {
-			if err := s.deleteMappings(ctx, by, own, m); err != nil {
-				return err
-			}
+		if own == nil || shared {
+			continue
+		}
+		err := s.update(ctx, by, own.Owner, func(d *draft) error {
+			d.deleteMappings(own, m)
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
 	return nil

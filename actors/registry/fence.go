@@ -1,0 +1,78 @@
+package registry
+
+import (
+	"context"
+	"errors"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// logBucket is a Bucket in the log, whose Update also accepts the revision of a deletion.
+type logBucket interface {
+	Bucket
+	Reserved() *journal.Bucket
+}
+
+var _ logBucket = (*journal.Bucket)(nil)
+
+// fencedWrite is a write to the config bucket that fails if its key has been written or deleted since it was read.
+// Bucket.Create is not enough for that, because it succeeds after another node has created and deleted the key.
+type fencedWrite struct {
+	key      recordKey
+	last     uint64 // the result of lastWrite
+	data     []byte // nil deletes the key
+	reserved bool   // see journal.Bucket.Reserved
+}
+
+// lastWrite returns the revision of a record or of its deletion, or 0 if the key was never used.
+func (r *Registry) lastWrite(key recordKey) uint64 {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.lastWriteLocked(key)
+}
+
+func (r *Registry) lastWriteLocked(key recordKey) uint64 {
+	return max(r.revision(key), r.index.deletions[key.key])
+}
+
+// noteDeletion keeps the revision of each delete marker in the config bucket.
+func (x *index) noteDeletion(bucket string, c journal.Change) {
+	if bucket == configBucket && c.Deleted {
+		x.deletions[c.Key] = c.Revision
+	}
+}
+
+// writeAfter makes a write, and waits until this node has applied it. If it returns ErrConflict, this node has applied
+// the other write.
+func (r *Registry) writeAfter(ctx context.Context, w fencedWrite) (uint64, error) {
+	revision, err := r.sendFenced(ctx, w)
+	if err != nil && !errors.Is(err, ErrConflict) {
+		return 0, err
+	}
+	if failed := r.await(ctx, func() bool { return r.lastWriteLocked(w.key) > w.last }); failed != nil {
+		return 0, notVisibleError(w.key.key, failed)
+	}
+	return revision, err
+}
+
+func (r *Registry) sendFenced(ctx context.Context, w fencedWrite) (uint64, error) {
+	if w.data == nil {
+		err := r.removeAt(ctx, w.key, w.last)
+		if errors.Is(err, ErrNotFound) {
+			err = ErrConflict
+		}
+		return 0, err
+	}
+	bucket, isLog := r.config.Store.Config.(logBucket)
+	if !isLog {
+		if !r.isStored(w.key) {
+			w.last = 0
+		}
+		return r.swap(ctx, w.key, w.data, w.last)
+	}
+	if w.reserved {
+		bucket = bucket.Reserved()
+	}
+	revision, err := bucket.Update(ctx, w.key.key, w.data, w.last)
+	return revision, storeError(w.key.key, err)
+}
