@@ -83,6 +83,21 @@ func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
 	}))
 }
 
+// ConfirmAddress is [Local.StoreTold] and [Local.Subscribe] in one write, and has the requirements of both. It returns
+// the id of the address's integration.
+func (l Local) ConfirmAddress(ctx context.Context, t Told, patterns []string, w actors.ContactPreferences) (string, error) {
+	return run(ctx, l, "create-integration", func(ctx context.Context) (string, error) {
+		if err := allowOperation(l.who.Caller, l.api.operations["create-mapping"]); err != nil {
+			return "", err
+		}
+		claim, owner, err := t.claim(ctx)
+		if err != nil {
+			return "", err
+		}
+		return l.api.cfg.Contacts.Confirm(ctx, l.api.editor(ctx, "notified through "+t.Account), owner, claim, patterns, w)
+	})
+}
+
 // Subscriptions returns the caller's addresses, with their preferences. It requires the same scopes as list-integrations.
 func (l Local) Subscriptions(ctx context.Context) ([]actors.ContactSubscription, error) {
 	return run(ctx, l, "list-integrations", func(ctx context.Context) ([]actors.ContactSubscription, error) {

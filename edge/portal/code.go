@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"math/big"
 	"net/http"
@@ -127,11 +128,11 @@ func (p *Portal) confirm(v *visit) (http.Handler, error) {
 		return p.repeatConfirmation(v, &one)
 	}
 	right := one.Code != "" && one.Tries < codeTries && subtle.ConstantTimeCompare([]byte(given), []byte(one.Code)) == 1
-	if one.Tries++; right {
-		one.Code, one.Spent = "", one.Code
+	if !right {
+		one.Tries++
 	}
 	if one.revision > 0 {
-		if err := p.savePending(v, &one); err != nil { // count the attempt first, to stop parallel guessing
+		if err := p.savePending(v, &one); err != nil { // of parallel guesses, right or wrong, only one passes
 			return nil, err
 		}
 	}
@@ -142,11 +143,27 @@ func (p *Portal) confirm(v *visit) (http.Handler, error) {
 		}
 		return p.showContactsWith(v, http.StatusUnprocessableEntity, form)
 	}
-	return redirect(notifyPath, "confirmed"), v.storeContact(&one)
+	if err := v.storeContact(&one); err != nil {
+		return nil, err
+	}
+	return redirect(notifyPath, "confirmed"), p.spendCode(v, given)
 }
 
-// repeatConfirmation responds to a code that was already accepted. Its contact may not have been stored, or may have
-// been removed since.
+// spendCode ends a code's validity. It is the last step, so that the guest can enter the code again after a failure.
+func (p *Portal) spendCode(v *visit, code string) error {
+	for {
+		one, err := p.pendingOf(v)
+		if err != nil || one.Code != code {
+			return err
+		}
+		one.Code, one.Spent = "", code
+		if err := p.savePending(v, &one); !errors.Is(err, journal.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// repeatConfirmation responds to a code that was already accepted. Its contact may have been removed since.
 func (p *Portal) repeatConfirmation(v *visit, one *pendingContact) (http.Handler, error) {
 	switch all, err := v.contacts(); {
 	case err != nil:
@@ -165,18 +182,12 @@ func (one *pendingContact) isFor(c contact) bool {
 
 // storeContact stores a verified address, or renews the same one.
 func (v *visit) storeContact(one *pendingContact) error {
-	before, err := v.contacts()
+	patterns := v.invited.Patterns()
+	id, err := v.ConfirmAddress(v.Context(), one.Told, patterns, one.Wish)
 	if err != nil {
 		return err
 	}
-	in, err := v.StoreTold(v.Context(), one.Told)
-	switch {
-	case err != nil:
-		return err
-	case slices.ContainsFunc(before, func(c contact) bool { return c.Integration == in.ID }):
-		return v.applyPreferences(in.ID, one.Wish)
-	}
-	return v.mapNewSystem(in.ID, one.Wish)
+	return v.followNewerLink(id, patterns, one.Wish)
 }
 
 // forgetCode lets the guest enter another address.

@@ -186,15 +186,20 @@ func (p *Portal) showContact(v *visit, one contact) (http.Handler, error) {
 
 // applyPreferences sends the guest's channels to an integration with the given preferences.
 func (v *visit) applyPreferences(integration string, w preferences) error {
-	guest, patterns := v.Local, v.invited.Patterns()
-	err := guest.Subscribe(v.Context(), integration, patterns, w)
-	if err == nil {
-		err = v.loadChannels()
+	patterns := v.invited.Patterns()
+	if err := v.Subscribe(v.Context(), integration, patterns, w); err != nil {
+		return err
 	}
-	if err == nil && !slices.Equal(patterns, v.invited.Patterns()) { // a newer link may have withdrawn some in the meantime
-		err = guest.Subscribe(v.Context(), integration, v.invited.Patterns(), w)
+	return v.followNewerLink(integration, patterns, w)
+}
+
+// followNewerLink subscribes again if a newer link has changed the guest's channels while the given ones were stored.
+func (v *visit) followNewerLink(integration string, patterns []string, w preferences) error {
+	guest := v.Local // it still has access to the withdrawn channels
+	if err := v.loadChannels(); err != nil || slices.Equal(patterns, v.invited.Patterns()) {
+		return err
 	}
-	return err
+	return guest.Subscribe(v.Context(), integration, v.invited.Patterns(), w)
 }
 
 // mapNewSystem is like applyPreferences for a new integration. If the guest is at a limit, it deletes the
