@@ -42,16 +42,33 @@ func (*Admin) addSupplier(v *visit, x *weddingView) (templ.Component, error) {
 	if err = cmp.Or(err, failed); err != nil {
 		return nil, err
 	}
-	if p = v.Recognize(p, known); slices.ContainsFunc(present, func(other api.Participant) bool {
+	p = v.Recognize(p, known)
+	at := slices.IndexFunc(present, func(other api.Participant) bool {
 		return other.SamePerson(&p) && (other.ID == x.row.ID || strings.EqualFold(other.Role, p.Role))
-	}) {
+	})
+	switch {
+	case at < 0:
+		p.ID = cmp.Or(x.row.ID, p.FreeID(present)) // the items name her predecessor's ID
+	case completes(&p, &present[at], x.row.ID):
+		p.ID, p.Phone = present[at].ID, cmp.Or(p.Phone, present[at].Phone)
+	default:
 		return nil, wrongField(problem.FieldInvalid, "name", p.Name+" already works on this wedding")
 	}
-	p.ID = cmp.Or(x.row.ID, p.FreeID(present)) // the items name her predecessor's ID
 	if err := v.IntroduceParticipant(v.Context(), x.ID, p); err != nil {
 		return nil, supplierProblem(err)
 	}
 	return asNotice{done(p.Name + " now works on this wedding.")}, nil
+}
+
+// completes reports whether the form has an address that a participant lacks, as after an interrupted attempt to add
+// her. replaced is the participant whom the form replaces, or empty.
+func completes(form, present *api.Participant, replaced string) bool {
+	if replaced != "" && replaced != present.ID {
+		return false
+	}
+	lacksEmail := form.Email != "" && present.Email == ""
+	lacksMobile := form.Mobile != "" && present.Mobile == ""
+	return lacksEmail || lacksMobile
 }
 
 // supplierProblem rewords a refusal that names a setting, and shows one about the number at the form's only input for it.

@@ -49,6 +49,7 @@ type ImportedRow struct {
 	joins     []Participant
 	leaves    []string
 	imported  map[string]string // the wedding's new checksums; nil if they stay
+	begun     map[string]string // its checksums while the suppliers in joins are added
 	mistake   string
 	doubts    []string
 	questions []ImportQuestion
@@ -120,7 +121,7 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 		r.Deliveries, r.Proposed, changed = r.Deliveries+len(out.Body.Notified), out.Body.Proposed, changed || out.Body.Version != r.version
 	}
 	maps.DeleteFunc(r.imported, func(name, _ string) bool { return slices.Contains(r.Proposed, name) }) // they have not been imported yet
-	if maps.Equal(r.imported, w.Imported) || !im.planner {
+	if maps.Equal(r.imported, w.Imported) && len(r.joins) == 0 || !im.planner {
 		r.imported = nil
 	}
 	if exists && changed {
@@ -207,6 +208,9 @@ func sameCell(value, cell string) bool {
 // supplierCell, followed by an owner, names a supplier's checksum.
 const supplierCell = "supplier "
 
+// joining takes the place of a supplier's checksum until both her participant and her contact are stored.
+const joining = "joining"
+
 // compareSuppliers finds the suppliers whose cells have changed since the last import.
 func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wedding.Wedding) {
 	if len(r.suppliers) == 0 {
@@ -216,6 +220,7 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		r.doubt("its suppliers are left out, because the API key does not have access to all owners")
 		return
 	}
+	r.begun = maps.Collect(maps.All(w.Imported))
 	local, listed := Local{im.API, callerOf(ctx)}, map[string]bool{}
 	var present, byName []Participant // in this wedding, a name is enough to recognize a supplier
 	for _, p := range w.Active() {
@@ -243,17 +248,21 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 			c.Old = describeWedding(was.Name, was.Role, was.Email)
 		}
 		readdressed := at >= 0 && p.Email != "" && !address.Same(was.Email, p.Email)
+		unfinished := last == joining || at >= 0 && local.lacksFirstContact(w, p)
+		sameDetails := was.Name == p.Name && (was.Phone == p.Phone || address.Same(was.Mobile, p.Phone))
+		upToDate := !readdressed && (last == "" || sameDetails)
 		switch {
-		case last == sum:
+		case last == sum && (s.Cancelled || !unfinished):
 		case s.Cancelled && at >= 0:
 			r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.Old})
 		case s.Cancelled:
 			r.doubt("%s is cancelled, and is not added", s.Name)
-		case at >= 0 && !readdressed && (last == "" || was.Name == p.Name && (was.Phone == p.Phone || address.Same(was.Mobile, p.Phone))):
+		case at >= 0 && upToDate && !unfinished:
 		case readdressed && was.Email != "" && !im.prefersFile(r, p.ID, "the address of "+p.Name+" for all weddings", c):
 			r.Kept = append(r.Kept, c)
 		default:
 			r.joins, r.Changes, present, listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(present, p), true
+			r.begun[key] = joining
 			im.countIntroduction(r, &p, s)
 		}
 	}
@@ -263,6 +272,16 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 			r.doubt("%s is no longer in the file, but stays until you remove or replace them on the wedding's page", p.Name)
 		}
 	}
+}
+
+// lacksFirstContact reports whether a participant was entered by name but never got a contact, although p has an
+// address. An interrupted import of an earlier release left her so, without a note.
+func (l Local) lacksFirstContact(w *wedding.Wedding, p Participant) bool {
+	if p.Email+p.Mobile == "" || l.api.cfg.Contacts.EverStored(p.Owner) {
+		return false
+	}
+	stored, entered := w.ParticipantOf(p.Owner), l.Recognize(p, nil)
+	return stored != nil && entered.SamePerson(&p) && len(l.api.cfg.Weddings.Directory().Methods(w, stored)) == 0
 }
 
 // countIntroduction counts the message to a supplier who joins, or says that she has no address.
@@ -293,6 +312,12 @@ func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 	}
 	for _, id := range r.leaves {
 		if _, err := im.deleteParticipant(ctx, &participantInput{r.ID, id, ""}); err != nil {
+			return err
+		}
+	}
+	if len(r.joins) > 0 {
+		err := im.cfg.Weddings.SetImported(ctx, r.ID, r.begun)
+		if err != nil && !errors.Is(err, wedding.ErrNotFound) { // its first supplier may create the wedding
 			return err
 		}
 	}
