@@ -98,7 +98,7 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 		steps = append(steps, schema.Additions())
 	}
 	causes, err2 := s.lacksCauses(ctx)
-	if causes {
+	if causes || additions {
 		steps = append(steps, schema.Causes())
 	}
 	return int(at), steps[at:], errors.Join(err1, err2)

@@ -166,6 +166,7 @@ func fortnight(now time.Time) []*event.Record {
 		change("c6", "whatsapp").delivered(2*time.Second), change("c6", "email").delivered(4*time.Second),
 		note("c6", "s1", "asked", 1, -day), note("c6", "s1", "confirmed", 1, -time.Hour),
 		note("c6", "s1", "asked", 2, 2*time.Second), note("c6", "s1", "confirmed", 2, 90*time.Minute),
+		note("c6", "s2", "asked", 1, -day), // her predecessor
 		note("c6", "s2", "asked", 2, 4*time.Second), note("c6", "s2", "confirmed", 2, 10*time.Minute),
 		change("c7", "whatsapp").delivered(time.Second), change("c7", "slack").pending(),
 		note("c7", "s1", "asked", 1, -day), note("c7", "s1", "confirmed", 1, -time.Hour),
@@ -190,9 +191,11 @@ func TestTwelveQuestions(t *testing.T) {
 		return analytics.Participant{ID: id, Supplier: "supplierId=" + id, Name: name, Role: "florist", State: state, Confirmed: answered != nil, AnsweredAt: answered}
 	}
 	monday := now.AddDate(0, 0, -2)
+	replacement := person("s2", "Ida", "confirmed", new(monday.Add(10*time.Minute)))
+	replacement.JoinedAt = monday.Add(-time.Hour)
 	copyWeddings(t, store,
 		wedding(new(int64(80)), []analytics.Participant{
-			person("s1", "Rosa", "confirmed", new(monday.Add(90*time.Minute))), person("s2", "Ida", "confirmed", new(monday.Add(10*time.Minute))),
+			person("s1", "Rosa", "confirmed", new(monday.Add(90*time.Minute))), replacement,
 		}, "w6", "c6"),
 		wedding(nil, []analytics.Participant{person("s1", "Rosa", "delivered", nil), person("s3", "Uwe", "unreachable", nil)}, "c7"))
 

@@ -23,26 +23,29 @@ type Participant struct {
 	ID, Supplier, Name, Role, State, Reason string
 	Confirmed                               bool
 	AnsweredAt                              *time.Time
+	JoinedAt                                time.Time // zero if it is unknown
 }
 
 // WeddingScan calls found with each stored wedding, and stops at its first error.
 type WeddingScan func(ctx context.Context, found func(*Wedding) error) error
 
 // CopyWeddings copies the weddings, and then deletes the earlier copies on every replica. No two calls on one database
-// may overlap. It does nothing while the table is missing, as it is while an earlier release records.
+// may overlap. It does nothing until the table is migrated, so while an earlier release records.
 func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
-	if missing, err := s.lacksAdditions(ctx); missing || err != nil {
+	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
 	}
-	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people"
+	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people, joined"
 	now := time.Now()
 	if err := insertRows(ctx, s.conn, "wedding_copies", columns, "weddings", uniqueSuffix(), func(out driver.Batch) error {
 		return scan(ctx, func(w *Wedding) error {
-			people := make([][]any, len(w.Participants))
+			people, joined := make([][]any, len(w.Participants)), map[string]time.Time{}
 			for i, p := range w.Participants {
 				people[i] = []any{p.ID, p.Supplier, p.Name, p.Role, p.State, p.Reason, p.Confirmed, p.AnsweredAt}
+				joined[p.ID] = instant(p.JoinedAt)
 			}
-			err := out.Append(now, w.Key, w.IDs, w.Agency, w.Couple, w.Venue, w.Guests, w.Status, w.Postponed, w.Start, instant(w.StartsAt), instant(w.OverAt), people)
+			err := out.Append(now, w.Key, w.IDs, w.Agency, w.Couple, w.Venue, w.Guests, w.Status, w.Postponed, w.Start,
+				instant(w.StartsAt), instant(w.OverAt), people, joined)
 			if err == nil && out.Rows()%sentRows == 0 {
 				return out.Flush()
 			}

@@ -1,5 +1,5 @@
--- Links from events to the updates and digests that carry them. Like additions.sql, this file has no number. Migrate applies
--- it last, if its view is missing.
+-- Links from events to the updates and digests that carry them, and from questions to the participants who were asked. Like
+-- additions.sql, this file has no number. Migrate applies it after that one, or if the last view is missing.
 
 ALTER TABLE deliveries
     ADD COLUMN IF NOT EXISTS causes Map(String, String) COMMENT 'For an update: the type of each event whose change it brings, by the id of the event',
@@ -7,6 +7,35 @@ ALTER TABLE deliveries
 
 ALTER TABLE pending_changes
     ADD COLUMN IF NOT EXISTS causes Map(String, String) COMMENT 'For an update: the type of each event whose change it brings, by the id of the event';
+
+ALTER TABLE wedding_copies
+    ADD COLUMN IF NOT EXISTS joined Map(String, DateTime64(6, 'UTC')) COMMENT 'The column joined_at of the view participants, by person';
+
+-- This view is that of additions.sql, with the column joined_at.
+DROP TABLE IF EXISTS participants;
+
+CREATE VIEW IF NOT EXISTS participants
+(
+    wedding_id  String COMMENT 'The id of the wedding',
+    ids         Array(String) COMMENT 'All ids of the wedding. Deliveries and questions can have any of them as their wedding_id',
+    agency      String COMMENT 'The agency that the wedding belongs to, or empty',
+    person      String COMMENT 'The id of the participant, as in the view questions',
+    supplier    String COMMENT 'Identifies the supplier across weddings, such as supplierId=42',
+    name        String COMMENT 'The name of the participant, or else their id',
+    role        String COMMENT 'The role of the participant, or empty',
+    state       String COMMENT 'unreachable, declined, failed, not_notified, pending, delivered or confirmed',
+    reason      String COMMENT 'Why the participant is unreachable, or why a delivery failed or was skipped',
+    confirmed   Bool COMMENT 'The preflight counts the participant as confirmed: that is their state, and no unread reply puts it in doubt',
+    answered_at Nullable(DateTime('UTC')) COMMENT 'When the participant answered about the current facts, if they have',
+    joined_at   DateTime64(6, 'UTC') COMMENT 'When the participant was added, or 0 if an event implied them. Earlier questions went to a predecessor'
+)
+AS SELECT
+    ids[1] AS wedding_id, ids, agency,
+    one.1 AS person, one.2 AS supplier, one.3 AS name, one.4 AS role, one.5 AS state, one.6 AS reason, one.7 AS confirmed, one.8 AS answered_at,
+    joined[one.1] AS joined_at
+FROM wedding_copies FINAL
+ARRAY JOIN people AS one
+COMMENT 'One row for each current participant of each stored wedding';
 
 CREATE VIEW IF NOT EXISTS event_deliveries
 (

@@ -32,6 +32,9 @@ func (c *Client) ForAnalytics(ctx context.Context, found func(*analytics.Wedding
 		}
 		for row, confirmed := range w.Attendees(dir) {
 			p := analytics.Participant{ID: row.ID, Supplier: row.Person, Name: row.Name, Role: row.Role, State: string(row.State), Reason: row.Reason, Confirmed: confirmed}
+			if role := w.ParticipantByID(row.Participant); role != nil {
+				p.JoinedAt = role.Joined
+			}
 			if row.Answer != nil {
 				p.AnsweredAt = &row.Answer.At
 			}
