@@ -37,7 +37,7 @@ TESTFLAGS ?=
 ARGS      ?=
 
 # The latest release. The exported Go API must stay compatible with it.
-RELEASED := 6fb8f1f3
+RELEASED := 84fabde1
 
 # The faults that "make verify" injects, in about two minutes.
 CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join,power cut

@@ -53,6 +53,14 @@ func TestCalendarsOutliveTheirEvents(t *testing.T) {
 // feedOf opens a portal link and returns the path of its calendar feed.
 func (s *fixture) feedOf(ctx context.Context, request string) string {
 	s.t.Helper()
+	return feedPath.FindString(s.fetch(ctx, s.enterPortal(ctx, request), http.MethodGet, "/portal/calendar", nil))
+}
+
+var feedPath = regexp.MustCompile(`/portal/calendars/[^"]+\.ics`)
+
+// enterPortal opens a portal link and returns the browser.
+func (s *fixture) enterPortal(ctx context.Context, request string) *http.Client {
+	s.t.Helper()
 	var link struct{ URL string }
 	if err := json.Unmarshal([]byte(s.call(ctx, http.MethodPost, "/api/portal-links", request)), &link); err != nil {
 		s.t.Fatal(err)
@@ -61,7 +69,7 @@ func (s *fixture) feedOf(ctx context.Context, request string) string {
 	jar, _ := cookiejar.New(nil) // never fails
 	browser := &http.Client{Jar: jar}
 	s.fetch(ctx, browser, http.MethodPost, "/portal/enter", url.Values{"link": {token}})
-	return regexp.MustCompile(`/portal/calendars/[^"]+\.ics`).FindString(s.fetch(ctx, browser, http.MethodGet, "/portal/calendar", nil))
+	return browser
 }
 
 // fetch requests a page of the portal, which must be served.

@@ -86,7 +86,7 @@ func TestMergedWeddingsAreSeparated(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
-	s.begin(latestRelease.program, "--clickhouse", "off")
+	s.begin(thirdRelease.program, "--clickhouse", "off")
 	s.ready(ctx)
 	setRoom := func(id int, room string) {
 		s.call(ctx, http.MethodPatch, fmt.Sprint("/api/weddings/", id), fmt.Sprintf(`{"room":%q}`, room))
@@ -169,7 +169,7 @@ func TestMergedWeddingsAreSeparated(t *testing.T) {
 	s.tellCouple(ctx, 32, `"room":"Loft"`)
 	s.stop(ctx)
 
-	s.begin(latestRelease.program, "--clickhouse", "off") // a rollback that changes nothing loses nothing
+	s.begin(thirdRelease.program, "--clickhouse", "off") // a rollback that changes nothing loses nothing
 	s.ready(ctx)
 	s.await(ctx, "/api/weddings/3", chain[0].name)
 	s.stop(ctx)
@@ -185,7 +185,7 @@ func TestMergedWeddingsWithoutEventsAreFlagged(t *testing.T) {
 	ctx := within(t, 5*time.Minute)
 	log := natstest.Serve(t)
 	s := &fixture{place: newPlace(t, "--clickhouse", "off", "--set", "log.url="+log.URL())}
-	s.begin(latestRelease.program)
+	s.begin(thirdRelease.program)
 	s.ready(ctx)
 	all := []booking{{11, 12, "Mats and Noemi", false}, {12, 13, "Oda and Piet", false}, {80, 90, "Rui and Saga", false}}
 	s.book(ctx, all...)

@@ -22,8 +22,9 @@ func (r *release) name() string { return r.commit[:7] }
 var (
 	firstRelease  = &release{commit: "c77197bcaf2ec403193110a5666e42d3284a7591"}
 	secondRelease = &release{commit: "5b36841a1f0b654a4623d6c91d06de806bf3b339"}
-	latestRelease = &release{commit: "6fb8f1f3af028820310f7850ca8c606353ba4418"} // the first with weddings and workers
-	releases      = []*release{firstRelease, secondRelease, latestRelease}
+	thirdRelease  = &release{commit: "6fb8f1f3af028820310f7850ca8c606353ba4418"} // the first with weddings and workers
+	latestRelease = &release{commit: "84fabde1cdee31c4c4a16f5efde2e76425eaf96e"} // the first with contacts, run sheets and agencies
+	releases      = []*release{firstRelease, secondRelease, thirdRelease, latestRelease}
 
 	// current is the program under test.
 	current string

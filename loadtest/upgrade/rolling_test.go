@@ -72,10 +72,10 @@ func testRollingUpgrade(t *testing.T, r *release) {
 	}
 	for i, node := range c.nodes {
 		begun := time.Now()
-		node.stop(ctx)
-		node.begin(current)
-		node.ready(ctx)
-		c.agreed(ctx)
+		c.upgrade(ctx, node)
+		if r == latestRelease && i == 0 {
+			node.send(ctx, slices.Concat(sinceThird, sinceFourth)...)
+		}
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
 		if old {
 			c.checkWorker(ctx, worker, i == nodes-1)
@@ -97,6 +97,15 @@ func testRollingUpgrade(t *testing.T, r *release) {
 	stop()
 	publishers.Wait()
 	c.check(ctx)
+}
+
+// upgrade restarts a node with the current program.
+func (c *cluster) upgrade(ctx context.Context, node *place) {
+	c.t.Helper()
+	node.stop(ctx)
+	node.begin(current)
+	node.ready(ctx)
+	c.agreed(ctx)
 }
 
 // startCluster starts three nodes of a release, each with a subscriber, and a vendor that receives every event.

@@ -70,9 +70,11 @@ func init() {
 `
 
 // TestReleasedSuites runs the releases' own tests against the current program: the end-to-end tests, the commands in
-// their documents, and the search for leaked secrets. It also runs the rolling upgrade from the second release.
+// their documents, and the search for leaked secrets. It also runs the rolling upgrades from the second and third releases.
 func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keeps the machine busy.
-	t.Run(secondRelease.name()+"/rolling upgrade", func(t *testing.T) { testRollingUpgrade(t, secondRelease) })
+	for _, r := range []*release{secondRelease, thirdRelease} {
+		t.Run(r.name()+"/rolling upgrade", func(t *testing.T) { testRollingUpgrade(t, r) })
+	}
 	path := os.Getenv("PATH")
 	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil { // the first release looks only for chromium
 		dir := t.TempDir()
@@ -104,7 +106,7 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
-	if r == latestRelease {
+	if r == thirdRelease || r == latestRelease {
 		return
 	}
 	if r == firstRelease {

@@ -17,14 +17,14 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// TestWeddingsOutliveTheUpgrade checks that the weddings, answers, links and timers of the latest release work in the
+// TestWeddingsOutliveTheUpgrade checks that the weddings, answers, links and timers of the third release work in the
 // current program.
 func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "reminders.enabled=true", "--set", "reminders.minWait=1s", "--set", "reminders.count=5")
-	s.begin(latestRelease.program)
+	s.begin(thirdRelease.program)
 	s.ready(ctx)
 
 	s.call(ctx, http.MethodPost, "/api/channels/couple:updates:ines/publish",
@@ -106,13 +106,14 @@ func (s *fixture) connectMailbox(ctx context.Context, p string) {
 
 var (
 	linkPath    = regexp.MustCompile(`/c/[\w-]+\.[\w-]+`)
+	softBreaks  = strings.NewReplacer("=\r\n", "", "=\n", "") // of quoted-printable text
 	formVersion = regexp.MustCompile(`name="version" value="(\d+)"`)
 )
 
 // linksTo returns the link in each mail to a participant.
 func (s *fixture) linksTo(participant string) (all []string) {
 	for _, r := range s.sims.Email.Received() {
-		link := linkPath.FindString(strings.NewReplacer("=\r\n", "", "=\n", "").Replace(string(r.Body)))
+		link := linkPath.FindString(softBreaks.Replace(string(r.Body)))
 		if r.Taken && link != "" && slices.Contains(r.Header["Delivered-To"], participant+"@suppliers.test") {
 			all = append(all, link)
 		}
