@@ -137,9 +137,7 @@ func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[
 	} else if ev.Copies > 1 || intent.Wedding != "" {
 		scope = nil
 	}
-	if id := scope[SupplierVar]; id != "" {
-		s.Scope = Owner{SupplierVar: id}.String()
-	}
+	s.Scope = scope.Scope()
 }
 
 // mayHaveFacts reports whether a payload may have a field that states a fact. It is much faster than decoding.
