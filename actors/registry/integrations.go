@@ -26,6 +26,9 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	if err := r.check(&in); err != nil {
 		return event.Integration{}, &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
+	if err := r.checkUpgrade(ctx, &in); err != nil {
+		return event.Integration{}, err
+	}
 	if err := r.checkNodesSupport(ctx, in.Category, "integration", in.ID); err != nil {
 		return event.Integration{}, err
 	}

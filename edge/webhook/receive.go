@@ -59,13 +59,18 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 		return nil, problem.New(problem.TooManyMessages, "the webhook contains %d messages, but the limit is %d; send it in parts", n, maxMessages)
 	}
 	h.recordIgnored(c, &got)
-	if err := h.handleSignals(ctx, in.ID, got.Signals); err != nil {
+	later, err := h.handleSignals(ctx, in.ID, got.Signals)
+	if err != nil {
 		return nil, err
 	}
 	if in.Channel == "" && slices.ContainsFunc(got.Signals, func(s adapter.Signal) bool { return s.Kind == adapter.SignalReply }) {
 		got.Messages = nil // the reply has reached its wedding, and an account needs no channel for that
 	}
-	return h.publish(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
+	response, err := h.publish(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
+	if err == nil && later != nil {
+		return nil, later
+	}
+	return response, err
 }
 
 // checkedBody returns the body that the receiver decodes, after converting a form and validating the JSON.

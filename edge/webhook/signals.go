@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -26,20 +27,26 @@ type Signals interface {
 const signalChannel = "wedsync:signals"
 
 // handleSignals handles each signal once, in order. After an error, the sender must resend the webhook.
-func (h *Handler) handleSignals(ctx context.Context, integration string, signals []adapter.Signal) error {
+//
+// If a signal must wait for an upgrade, later is the response that asks for that. The rest of the webhook still takes effect,
+// as it does on the older nodes, because some vendors never resend.
+func (h *Handler) handleSignals(ctx context.Context, integration string, signals []adapter.Signal) (later *problem.Problem, err error) {
 	if h.cfg.Signals == nil {
-		return nil
+		return nil, nil
 	}
 	ctx = journal.Patient(ctx)
 	for i := range signals {
-		if err := h.handleSignal(ctx, integration, &signals[i]); err != nil {
-			if _, ok := errors.AsType[*adapter.DecodeError](err); ok {
-				return decodeFailed(err)
-			}
-			return dedupFailed(err)
+		switch err := h.handleSignal(ctx, integration, &signals[i]); {
+		case errors.As(err, new(*upgrade.UnfinishedError)):
+			later = problem.Of(err)
+			later.Status = http.StatusServiceUnavailable // some vendors take any 4xx as final
+		case errors.As(err, new(*adapter.DecodeError)):
+			return nil, decodeFailed(err)
+		case err != nil:
+			return nil, dedupFailed(err)
 		}
 	}
-	return nil
+	return later, nil
 }
 
 func (h *Handler) handleSignal(ctx context.Context, integration string, s *adapter.Signal) error {
