@@ -18,15 +18,19 @@ import (
 
 	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
+
+// responses checks every API response against the OpenAPI document.
+var responses apitest.Checker
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		main()
 	}
 	embedded.MaybeRunChild()
-	code := m.Run()
+	code := responses.Main(m).Run()
 	err := sharedClickHouse.stop()
 	if code == 0 && err == nil {
 		// A clustered NATS server leaks these goroutines if it stops while it is still opening a stream's replica.

@@ -27,6 +27,7 @@ func (o *weddingOffice) send(key, method, path, body string) string {
 	o.t.Helper()
 	c := nodeproc.NewClient(o.node.URL(), cmp.Or(key, readKey(filepath.Join(o.node.Config().Data, node.APIKeyFile))))
 	defer c.Close()
+	responses.Watch(c.HTTP.Transport)
 	text, err := c.Send(o.t.Context(), method, path, []byte(nextYearIn(body)))
 	if err != nil {
 		return "refused: " + err.Error()

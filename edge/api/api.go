@@ -42,7 +42,9 @@ func New(cfg Config) (*API, error) {
 }
 
 // Mount registers the API's routes on mux.
-func (a *API) Mount(mux *http.ServeMux) {
+func (a *API) Mount(mux *http.ServeMux) { a.mount(mux) }
+
+func (a *API) mount(mux *http.ServeMux) *huma.OpenAPI {
 	h := huma.NewAPI(config(a.cfg.Version), authMux{mux, a, map[string]*fork{}})
 	under := func(tag string, routes ...func(router)) {
 		for _, route := range routes {
@@ -67,6 +69,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/channels/{name}/publish", a.publish)
 	mux.HandleFunc("POST /api/events", a.publishEvents)
 	document(h.OpenAPI())
+	return h.OpenAPI()
 }
 
 // body is a response with a body.

@@ -22,7 +22,7 @@ const backupProblem = "problem.json"
 
 func (a *API) routeBackup(r router) {
 	handle(r, "backup-log", "GET /api/log/backup", a.backupLog, needs(access.Admin),
-		"Download a backup of the log while the node is running", timeout(backupTimeout),
+		"Download a backup of the log while the node is running", timeout(backupTimeout), produces("multipart/mixed"),
 		details("Returns multipart/mixed with one part per file. The last part is manifest.json. If the backup fails, the last part is "+
 			backupProblem+`, which describes the error. "wedsync log backup" saves the parts to a directory. Secrets stay encrypted.`))
 }

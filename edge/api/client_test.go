@@ -48,7 +48,9 @@ func unsteady(t *testing.T, n *node, lost int32) *httptest.Server {
 
 func connected(t *testing.T, url string) *client.Client {
 	t.Helper()
-	c, err := client.New(client.Config{URL: url, Key: apiKey, HTTP: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}})
+	transport := &http.Transport{DisableKeepAlives: true}
+	responses.Watch(transport)
+	c, err := client.New(client.Config{URL: url, Key: apiKey, HTTP: &http.Client{Transport: transport}})
 	must(t, err)
 	return c
 }

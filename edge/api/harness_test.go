@@ -30,13 +30,17 @@ import (
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// responses checks every API response against the OpenAPI document.
+var responses apitest.Checker
+
 func TestMain(m *testing.M) {
 	// This net/http goroutine exits on its own, half a second after a body is rejected.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
+	goleak.VerifyTestMain(responses.Main(m), goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
 const apiKey = "k-0123456789-abcdefghij"
@@ -202,6 +206,7 @@ func (e *engine) Preview(*event.Event, string) (actors.Preview, error) {
 func (e *engine) Compare(_ context.Context, m event.Mapping, _ []*event.Event) (actors.Comparison, error) {
 	c := actors.Comparison{Differences: make([]actors.Difference, 1)}
 	c.Differences[0].Before.Mapping, c.Differences[0].After.Mapping = "everybodys", m.ID
+	c.Differences[0].Change, c.Differences[0].Before.Outcome, c.Differences[0].After.Outcome = "other", "sent", "sent"
 	return c, e.tell("compare", m.ID)
 }
 
@@ -215,7 +220,7 @@ func (e *engine) SyncClientProfiles(_ context.Context, id, syncID string, all []
 }
 
 func (e *engine) Backfill(_ context.Context, id string, b actors.Backfill) (actors.BackfillPart, error) {
-	return actors.BackfillPart{Events: []actors.BackfillCount{}, Sent: 1, Next: b.After + 1}, e.tell("backfill", id)
+	return actors.BackfillPart{Sent: 1, Next: b.After + 1}, e.tell("backfill", id)
 }
 
 func (e *engine) ClientProfileSync(_ context.Context, id, syncID string) (s event.ProfileSync, err error) {
@@ -286,7 +291,7 @@ func (s *numbers) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLORep
 	if q.Among != nil {
 		rows = slices.DeleteFunc(rows, func(r analytics.SLORow) bool { return !slices.Contains(q.Among, r.Key) })
 	}
-	return analytics.SLOReport{By: q.By, Since: q.Since, Now: q.Now, Rows: rows}, s.err
+	return analytics.SLOReport{Source: "recorded", By: q.By, Since: q.Since, Now: q.Now, Rows: rows}, s.err
 }
 
 func (s *numbers) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
@@ -391,6 +396,9 @@ func start(tb testing.TB, change func(*api.Config)) *node {
 	n.url = "http://" + addr.String()
 	tr := &http.Transport{MaxIdleConnsPerHost: 64}
 	tb.Cleanup(tr.CloseIdleConnections)
+	if _, measures := tb.(*testing.B); !measures {
+		responses.Watch(tr)
+	}
 	n.client = &http.Client{Transport: tr, Timeout: time.Minute}
 	return n
 }

@@ -90,7 +90,7 @@ func (a *API) routeImports(r router) {
 		"Create and update weddings from a spreadsheet or a calendar", maxBody(weddings.MaxBytes*4/3+1<<20), timeout(importTimeout),
 		details("It applies only the cells that have changed since the last import, so it can be repeated. It changes nothing while the report has mistakes or open questions."))
 	handle(r, "export-weddings", "GET /api/weddings.csv", a.exportWeddings, needs(access.WeddingsRead),
-		"Export all weddings and their suppliers as CSV", timeout(importTimeout), details("Importing the file changes nothing."+plannersOnlyDoc))
+		"Export all weddings and their suppliers as CSV", timeout(importTimeout), produces("text/csv"), details("Importing the file changes nothing."+plannersOnlyDoc))
 }
 
 // Import reads a file of weddings (import-weddings).

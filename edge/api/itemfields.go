@@ -22,6 +22,9 @@ type itemFields map[string]json.RawMessage
 func (itemFields) Schema(r huma.Registry) *huma.Schema {
 	s := huma.SchemaFromType(r, reflect.TypeFor[wedding.ScheduledItem]())
 	s.Required = nil
+	for _, field := range s.Properties {
+		field.Nullable = true // null clears the field
+	}
 	s.Properties["id"].Description = "It must be left out or match the item's id."
 	s.Properties["start"].Description = "Instead of time and day, a time with its UTC offset. It is ignored together with after, or with a new time."
 	s.Properties["end"].Description, s.Properties["late"].Description = "Ignored; use duration.", "Ignored."
@@ -34,8 +37,10 @@ type scheduleChanges map[string]json.RawMessage
 
 // Schema implements [huma.SchemaProvider].
 func (scheduleChanges) Schema(r huma.Registry) *huma.Schema {
+	item := itemFields{}.Schema(r)
+	item.Nullable = true
 	s := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Required: []string{"items"}, Properties: map[string]*huma.Schema{
-		"items": {Type: huma.TypeObject, AdditionalProperties: itemFields{}.Schema(r), Description: "Whole items, by id. null removes an item."},
+		"items": {Type: huma.TypeObject, AdditionalProperties: item, Description: "Whole items, by id. null removes an item."},
 	}}
 	s.PrecomputeMessages()
 	return s

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"reflect"
 	"strings"
@@ -12,10 +13,20 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-const openAPIPath = "/api/openapi"
+const (
+	openAPIPath  = "/api/openapi"
+	schemaPrefix = "#/components/schemas/"
+)
+
+// OpenAPI returns the document that a node serves at /api/openapi.json, with the version "dev".
+func OpenAPI() ([]byte, error) {
+	a := &API{operations: map[string]*huma.Operation{}}
+	a.cfg.People, a.cfg.Portal.Guests = &access.People{}, &access.Sessions{} // their operations are optional
+	return a.mount(http.NewServeMux()).MarshalJSON()
+}
 
 func config(version string) huma.Config {
-	format := huma.Format{Marshal: huma.DefaultJSONFormat.Marshal, Unmarshal: unmarshalBody}
+	format := huma.Format{Marshal: encodeResponse, Unmarshal: unmarshalBody}
 	return huma.Config{
 		OpenAPI: &huma.OpenAPI{
 			OpenAPI: "3.1.0",
@@ -25,7 +36,7 @@ func config(version string) huma.Config {
 					"Errors are RFC 9457 problems; their codes are listed at /api/problems.",
 			},
 			Components: &huma.Components{
-				Schemas: huma.NewMapRegistry("#/components/schemas/", schemaName),
+				Schemas: huma.NewMapRegistry(schemaPrefix, schemaName),
 				SecuritySchemes: map[string]*huma.SecurityScheme{
 					securityScheme: {Type: "http", Scheme: "bearer", Description: "An API key. Each operation lists the scopes that it requires. " +
 						`/api/scopes lists all scopes, and admin includes them all. A key that is bound to an owner sees only that owner's data. A key that is restricted to some channels and has no owner sees only data without an owner. Everything else is reported as "not found".`},
@@ -125,9 +136,10 @@ func document(doc *huma.OpenAPI) {
 		},
 	})
 	object := jsonBody(&huma.Schema{Type: huma.TypeObject})
+	expected := map[string]*huma.MediaType{"application/json": object["application/json"], "text/plain": {Schema: text}}
 	taken := map[string]*huma.Response{
 		"202":     {Description: "Accepted: {\"events\":[{\"id\",\"seq\"}]}", Content: object},
-		"200":     {Description: "A duplicate, or the response that the vendor expects", Content: object},
+		"200":     {Description: "A duplicate, or the response that the vendor expects", Content: expected},
 		"default": problemResponse(doc),
 	}
 	vendor := []*huma.Param{path("vendor", "Such as venuemaster; see /api/vendors."), path("integrationId", "The integration.")}
@@ -135,6 +147,10 @@ func document(doc *huma.OpenAPI) {
 		OperationID: "receive-webhook", Method: http.MethodPost, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
 		Summary: "Receive a signed webhook in the vendor's own format", Security: public(),
 		Parameters: vendor, RequestBody: &huma.RequestBody{Required: true, Content: object}, Responses: taken,
+	})
+	doc.AddOperation(&huma.Operation{
+		OperationID: "receive-raw-mail", Method: http.MethodPost, Path: "/api/webhooks/email/{integrationId}/mime", Tags: []string{"webhooks"},
+		Summary: "Receive a whole mail from a provider that requires this suffix", Security: public(), Parameters: vendor[1:], Responses: taken,
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "webhook-handshake", Method: http.MethodGet, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
@@ -156,6 +172,9 @@ func document(doc *huma.OpenAPI) {
 		RequestBody: &huma.RequestBody{Required: true, Content: jsonBody(schema(reflect.TypeFor[channelEvent](), "ChannelEvent"))},
 		Responses:   taken,
 	})
+	for name, s := range maps.Clone(schemas) {
+		documentEmbedded(doc.Components.Schemas, s, doc.Components.Schemas.TypeFromRef(schemaPrefix+name))
+	}
 }
 
 // channelEvent documents the body that package webhook reads.

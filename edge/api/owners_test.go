@@ -59,7 +59,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 	hook := crossing{public: true}
 	return map[string]crossing{
 		"problems": {public: true}, "vendors": {public: true}, "list-scopes": {public: true},
-		"receive-webhook": hook, "webhook-handshake": hook, "channel-event": hook, // authenticated by the integration's own secret
+		"receive-webhook": hook, "receive-raw-mail": hook, "webhook-handshake": hook, "channel-event": hook, // authenticated by the integration's own secret
 
 		"status":             {path: "/api/status", refused: problem.ScopeMissing},
 		"master-key":         {path: "/api/master-key", refused: problem.ScopeMissing},

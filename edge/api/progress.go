@@ -31,10 +31,10 @@ type Settlement struct {
 	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, and for each update or digest that carries it. They are limited to those that the API key can access."`
 }
 
-// followed is the response to a publish request with the wait parameter.
+// followed is the response to a publish request. It has a Settlement if the request has the wait parameter.
 type followed struct {
 	ingest.Receipt
-	Settlement
+	*Settlement
 }
 
 type progressInput struct {

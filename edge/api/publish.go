@@ -82,7 +82,7 @@ func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Reque
 	answer := appendReceipt(make([]byte, 0, 192), receipt)
 	if wait > 0 {
 		p := a.progressOf(r.Context(), who, []place{{Seq: receipt.Seq}}, wait)
-		if answer, err = json.Marshal(followed{receipt, *p}); err != nil {
+		if answer, err = json.Marshal(followed{receipt, p}); err != nil {
 			problem.Write(w, r, err)
 			return
 		}

@@ -46,6 +46,9 @@ func handle[I, O any](r router, id, route string, f func(context.Context, *I) (*
 		}
 		return out, nil
 	})
+	if out, ok := any(new(O)).(responseDocumenter); ok {
+		out.documentResponses(op.Responses)
+	}
 }
 
 // option sets an optional property of an operation.

@@ -51,7 +51,8 @@ func (WeddingChanges) Schema(huma.Registry) *huma.Schema {
 	s := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Properties: map[string]*huma.Schema{}}
 	for _, f := range changeFields {
 		s.Properties[f.name] = &huma.Schema{Type: f.kind, Description: f.doc}
-		if clearable(f.name) { // the type stays as it was released, for generated clients
+		if clearable(f.name) {
+			s.Properties[f.name].Nullable = true
 			s.Properties[f.name].Description += " null clears it."
 		}
 		if f.kind == huma.TypeArray {

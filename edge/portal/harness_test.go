@@ -28,6 +28,7 @@ import (
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/portal"
@@ -35,9 +36,12 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
+// responses checks every API response against the OpenAPI document.
+var responses apitest.Checker
+
 func TestMain(m *testing.M) {
 	// This net/http goroutine exits on its own, half a second after a request body was rejected.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
+	goleak.VerifyTestMain(responses.Main(m), goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
 const adminKey = "k-0123456789-abcdefghij"

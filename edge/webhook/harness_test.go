@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
@@ -27,9 +28,12 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
+// responses checks every API response against the OpenAPI document.
+var responses apitest.Checker
+
 func TestMain(m *testing.M) {
 	// This net/http goroutine exits half a second after a request body is rejected.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
+	goleak.VerifyTestMain(responses.Main(m), goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
 // node serves the webhook routes with a real log and a real registry.
@@ -154,6 +158,9 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	n.url = "http://" + addr.String()
 	tr := &http.Transport{MaxIdleConnsPerHost: 64}
 	tb.Cleanup(tr.CloseIdleConnections)
+	if _, measures := tb.(*testing.B); !measures {
+		responses.Watch(tr)
+	}
 	n.client = &http.Client{Transport: tr, Timeout: testkit.Timeout}
 	return n
 }

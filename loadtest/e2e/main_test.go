@@ -24,11 +24,15 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // scratch is the temporary directory for the binary and its coverage counters.
 var scratch string
+
+// responses checks every API response against the OpenAPI document.
+var responses apitest.Checker
 
 func TestMain(m *testing.M) {
 	embedded.MaybeRunChild() // the embedded ClickHouse runs as a child process of this test binary
@@ -43,7 +47,7 @@ func run(m *testing.M) int {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	scratch = dir
-	code := m.Run()
+	code := responses.Main(m).Run()
 	if err := goleak.Find(); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1

@@ -85,6 +85,7 @@ func (s *testNode) ready(ctx context.Context) {
 	if err == nil && s.api == nil {
 		if s.api, err = s.proc.Client(); err == nil {
 			s.api.HTTP.Timeout = testkit.Timeout
+			responses.Watch(s.api.HTTP.Transport)
 		}
 	}
 	if err != nil {

@@ -1,0 +1,68 @@
+package api
+
+import (
+	"io"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	jsonv1 "github.com/go-json-experiment/json/v1"
+)
+
+// responseOptions encode like encoding/json, except that HTML is not escaped, and an empty list or map is never null.
+var responseOptions = jsonv2.JoinOptions(
+	jsonv1.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsonv2.FormatNilSliceAsNull(false), jsonv2.FormatNilMapAsNull(false),
+)
+
+func encodeResponse(w io.Writer, v any) error {
+	text, err := jsonv2.Marshal(v, responseOptions)
+	if err == nil {
+		_, err = w.Write(append(text, '\n'))
+	}
+	return err
+}
+
+// produces documents that an operation's response is not JSON.
+func produces(mediaType string) option {
+	return func(op *huma.Operation) {
+		op.Responses["200"] = &huma.Response{Content: map[string]*huma.MediaType{mediaType: {Schema: &huma.Schema{Type: huma.TypeString}}}}
+	}
+}
+
+// responseDocumenter is a response with statuses that huma cannot derive from its type.
+type responseDocumenter interface {
+	documentResponses(byStatus map[string]*huma.Response)
+}
+
+func (*changed[T]) documentResponses(byStatus map[string]*huma.Response) {
+	accepted := *byStatus["200"]
+	accepted.Description = "The change is only proposed, or is still pending"
+	byStatus["202"] = &accepted
+}
+
+// documentEmbedded corrects a struct's schema where huma differs from the encoder. The fields of an embedded
+// pointer are optional, and those of an unexported embedded struct are included.
+func documentEmbedded(r huma.Registry, s *huma.Schema, t reflect.Type) {
+	for f := range t.Fields() {
+		inner, optional := f.Type, f.Type.Kind() == reflect.Pointer
+		if optional {
+			inner = inner.Elem()
+		}
+		if !f.Anonymous || f.Tag.Get("json") != "" || inner.Kind() != reflect.Struct {
+			continue
+		}
+		if !f.IsExported() {
+			missing := huma.SchemaFromType(r, inner)
+			maps.Copy(s.Properties, missing.Properties)
+			s.Required = append(s.Required, missing.Required...)
+		}
+		if optional {
+			fields := huma.SchemaFromType(r, inner).Properties
+			s.Required = slices.DeleteFunc(s.Required, func(name string) bool { return fields[name] != nil })
+		}
+		documentEmbedded(r, s, inner)
+	}
+}
