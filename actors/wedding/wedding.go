@@ -81,6 +81,7 @@ type Change struct {
 	Source  string      `json:"source"`
 	Stamp   event.Stamp `json:"stamp"`
 	Person  string      `json:"person,omitempty"` // see event.Intent
+	Of      int         `json:"of,omitempty"`     // the number of changes in its version; 0 if an earlier release has stored it
 }
 
 const (
@@ -247,19 +248,10 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time, causes ..
 	if w.noteSheets(version, now) || w.Version == version {
 		w.Version = version
 		w.noteUnsettled(causes, now)
+		w.countChanges(before)
 		w.trimHistory()
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, sequenceAt(now))
 		w.noteSequence()
-	}
-}
-
-// trimHistory keeps the latest changes of items and those of other facts separately, because answers depend on the others.
-func (w *Wedding) trimHistory() {
-	kept := map[bool]int{}
-	for i, c := range slices.Backward(w.History) {
-		if kept[isPart(c.Fact)]++; kept[isPart(c.Fact)] > historyKept {
-			w.History = slices.Delete(w.History, i, i+1)
-		}
 	}
 }
 

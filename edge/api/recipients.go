@@ -190,12 +190,16 @@ func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[
 		return nil, err
 	}
 	items := make([]ChangedFact, 0, len(w.History))
+	undoable := map[uint64]bool{}
 	for _, c := range slices.Backward(w.History) {
 		if c.Fact == wedding.FactSchedule { // only its hash is kept
 			c.Value, c.Previous = "", ""
 		}
-		_, err := w.Undo(c.Version)
-		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), err == nil, c.Person, a.PersonName(c.Person)})
+		if _, known := undoable[c.Version]; !known {
+			_, err := w.Undo(c.Version)
+			undoable[c.Version] = err == nil
+		}
+		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time(), undoable[c.Version], c.Person, a.PersonName(c.Person)})
 	}
 	return listed(items, ""), nil
 }
