@@ -62,6 +62,9 @@ type Wedding struct {
 	Remarked  uint64             `json:"remarked,omitempty"`  // the number of the last remark
 	Planned   bool               `json:"planned,omitempty"`   // reminders were on when Due was set
 
+	// ClosedUntil holds back patches while a deletion that requires the current version is in progress.
+	ClosedUntil time.Time `json:"closedUntil,omitzero"`
+
 	Recovery Recovery `json:"recovery,omitzero"`
 	// Imported has a checksum of each value that the last import of a spreadsheet has read.
 	Imported map[string]string `json:"imported,omitempty"`

@@ -35,7 +35,7 @@ func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*
 		if _, err := a.managedWedding(ctx, in.ID, "only the planner settles conflicts"); err != nil {
 			return nil, err
 		}
-		return a.editWedding(ctx, &patchWeddingInput{ID: in.ID}, func(w *wedding.Wedding, e *actors.WeddingEdit) error {
+		return a.editWedding(ctx, &patchWeddingInput{ID: in.ID, IfMatch: preconditionOf(ctx).header}, func(w *wedding.Wedding, e *actors.WeddingEdit) error {
 			all := w.Conflicts()
 			at := slices.IndexFunc(all, func(c wedding.Conflict) bool { return c.Fact == in.Fact && c.Kind == kind })
 			switch {

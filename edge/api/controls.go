@@ -120,13 +120,13 @@ func control[O any](ctx context.Context, a *API, action, id string, do func(cont
 
 func (a *API) pause(ctx context.Context, in *pauseInput) (*tagged[integration], error) {
 	pause := func(ctx context.Context, id string) error {
-		return a.cfg.Controls.Pause(ctx, id, event.Pause{Reason: in.Body.Reason, By: callerOf(ctx).Actor(), At: a.cfg.Now().UTC()})
+		return a.configWriter(ctx).Pause(ctx, id, event.Pause{Reason: in.Body.Reason, By: callerOf(ctx).Actor(), At: a.cfg.Now().UTC()})
 	}
 	return control(ctx, a, "integration.pause", in.ID, pause, a.getIntegration)
 }
 
 func (a *API) resume(ctx context.Context, in *idInput) (*tagged[integration], error) {
-	return control(ctx, a, "integration.resume", in.ID, a.cfg.Controls.Resume, a.getIntegration)
+	return control(ctx, a, "integration.resume", in.ID, a.configWriter(ctx).Resume, a.getIntegration)
 }
 
 func (a *API) resetBreaker(ctx context.Context, in *idInput) (*body[event.Health], error) {

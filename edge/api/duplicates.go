@@ -36,6 +36,9 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if err != nil {
 		return nil, err
 	}
+	if version := preconditionOf(ctx).revision; version != nil {
+		return &struct{}{}, a.cfg.Weddings.MergeVersion(ctx, in.ID, *version, duplicate)
+	}
 	return &struct{}{}, a.cfg.Weddings.Merge(ctx, in.ID, duplicate)
 }
 
@@ -44,6 +47,9 @@ func (a *API) deleteWedding(ctx context.Context, in *weddingInput) (_ *struct{},
 	w, err := a.managedWedding(ctx, in.ID, decidesWeddings)
 	if err != nil {
 		return nil, err
+	}
+	if version := preconditionOf(ctx).revision; version != nil {
+		return &struct{}{}, a.cfg.Weddings.DeleteVersion(ctx, w, *version)
 	}
 	return &struct{}{}, a.cfg.Weddings.Delete(ctx, w)
 }

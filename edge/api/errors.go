@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -49,6 +50,8 @@ func problemOf(err error) *problem.Problem {
 		return problem.New(problem.IntegrationUnknown, "there is no such integration").Because(err)
 	case errors.Is(err, actors.ErrNotOwned):
 		return problem.New(problem.EngineUnavailable, "no reachable node owns the integration right now; try again").After(time.Second).Because(err)
+	case errors.Is(err, registry.ErrChanged), errors.Is(err, wedding.ErrChanged):
+		return problem.New(problem.PreconditionFailed, "another request has just changed this resource; fetch it again and retry").Because(err)
 	case errors.Is(err, registry.ErrConflict), errors.Is(err, journal.ErrConflict):
 		return problem.New(problem.Conflict, "another request changed this resource; fetch it again and retry").Because(err)
 	case errors.Is(err, registry.ErrSeal):

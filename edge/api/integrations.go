@@ -273,8 +273,11 @@ func (a *API) put(ctx context.Context, in event.Integration) (event.Integration,
 			}
 		}
 		stored, err := a.cfg.Integrations.Put(ctx, in)
-		if err == nil || asked > 0 || !errors.Is(err, registry.ErrConflict) {
+		if !errors.Is(err, registry.ErrConflict) {
 			return stored, err
+		}
+		if asked > 0 {
+			return stored, registry.ErrChanged
 		}
 		if err := ctx.Err(); err != nil {
 			return stored, err
@@ -294,16 +297,16 @@ func checkPut(path, body, ifMatch string, revision *uint64) error {
 	if ifMatch == "" || ifMatch == "*" {
 		return nil
 	}
-	n, err := strconv.ParseUint(strings.Trim(strings.TrimPrefix(ifMatch, "W/"), `"`), 10, 64)
-	if err != nil || n == 0 {
+	wanted := revisionsIn(ifMatch)
+	if len(wanted) != 1 || wanted[0] == 0 {
 		return problem.New(problem.PreconditionFailed, "If-Match %.80q is not an ETag from this API", ifMatch)
 	}
-	*revision = n
+	*revision = wanted[0]
 	return nil
 }
 
 func (a *API) deleteIntegration(ctx context.Context, in *idInput) (*struct{}, error) {
-	return control(ctx, a, "integration.delete", in.ID, a.cfg.Integrations.Delete, func(context.Context, *idInput) (*struct{}, error) { return nil, nil })
+	return control(ctx, a, "integration.delete", in.ID, a.configWriter(ctx).Delete, func(context.Context, *idInput) (*struct{}, error) { return nil, nil })
 }
 
 // notFoundAsProblem converts the registry's ErrNotFound to a problem.

@@ -180,7 +180,7 @@ func (a *API) deleteMapping(ctx context.Context, in *mappingInput) (_ *struct{},
 	if _, err := a.mapping(ctx, in.ID); err != nil {
 		return nil, err
 	}
-	if err = a.cfg.Mappings.DeleteMapping(ctx, in.ID); errors.Is(err, registry.ErrNotFound) {
+	if err = a.configWriter(ctx).DeleteMapping(ctx, in.ID); errors.Is(err, registry.ErrNotFound) {
 		return nil, noMapping(in.ID)
 	}
 	return nil, err

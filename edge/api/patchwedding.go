@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors"
@@ -164,20 +163,16 @@ func checkVersion(ifMatch string, version uint64, exists bool) error {
 	if ifMatch == "" || ifMatch == "*" && exists {
 		return nil
 	}
-	var wanted uint64
-	var err error
-	for tag := range strings.SplitSeq(ifMatch, ",") {
-		if wanted, err = strconv.ParseUint(strings.Trim(strings.TrimPrefix(strings.TrimSpace(tag), "W/"), `"`), 10, 64); err == nil && wanted == version {
-			return nil
-		}
-	}
+	wanted := revisionsIn(ifMatch)
 	switch {
-	case err != nil && ifMatch != "*":
+	case slices.Contains(wanted, version):
+		return nil
+	case len(wanted) == 0 && ifMatch != "*":
 		return problem.New(problem.PreconditionFailed, `If-Match %.80q is not an ETag from this API; send the wedding's version in quotes, as in If-Match: "3"`, ifMatch)
 	case !exists:
 		return problem.New(problem.PreconditionFailed, "the wedding does not exist; leave out If-Match to create it")
 	}
-	return problem.New(problem.PreconditionFailed, "the wedding has version %d, not %d; fetch it again and retry", version, wanted)
+	return problem.New(problem.PreconditionFailed, "the wedding has version %d, not %d; fetch it again and retry", version, wanted[0])
 }
 
 // distinct returns the items without repeats, in their order.

@@ -89,6 +89,7 @@ func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
 	case op.Security == nil:
 		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
 	case len(op.Security) > 0:
+		serve = d.api.conditional(op, serve)
 		if strings.HasPrefix(path, "/api/weddings/{id}") {
 			serve = d.api.resolvingWedding(serve)
 		}

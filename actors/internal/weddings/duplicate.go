@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
@@ -71,7 +70,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 		if len(w.Notices) == 0 {
 			return c.command(ctx, w.Key(), &Command{Delete: &Delete{}})
 		}
-		if !deps.Pause(ctx, 50*time.Millisecond) {
+		if !deps.Pause(ctx, deletionPoll) {
 			return ctx.Err()
 		}
 	}

@@ -105,6 +105,8 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	switch {
 	case k.w.AliasOf != "":
 		return Result{Redirect: k.w.AliasOf}, nil
+	case k.outdates(cmd):
+		return Result{Changed: true}, k.verify(ctx)
 	case cmd.Apply != nil:
 		return k.apply(ctx, cmd.Apply)
 	case cmd.Patch != nil:
@@ -162,6 +164,9 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return Result{}, k.repair(ctx, cmd.Repair)
 	case cmd.Imported != nil:
 		k.w.Imported = cmd.Imported
+		return Result{}, nil
+	case cmd.Close:
+		k.w.ClosedUntil = k.Now().UTC().Add(closedFor)
 		return Result{}, nil
 	case cmd.Reconsider:
 		k.reconsider()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -32,8 +33,8 @@ type publication struct {
 func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*publication) (Result, error) {
 	p := cmd.Patch
 	if published[p] == nil {
-		if err := k.verify(ctx); err != nil || k.w.Version != p.Version {
-			return Result{Changed: true}, err
+		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || k.closed() {
+			return Result{Changed: true, Closed: k.closed()}, err
 		}
 	}
 	if err := k.create(ctx, cmd.Name); err != nil {
@@ -100,6 +101,9 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
 	result, err := c.s.run(ctx, id, &Command{Patch: &Patch{Version: version, Events: d.Events, Channels: d.Channels}})
+	if result.Closed && !deps.Pause(ctx, deletionPoll) { // the caller tries again
+		return Patched{}, ctx.Err()
+	}
 	return Patched{result.View, result.Published, result.Unsaved}, cmp.Or(err, result.Err())
 }
 

@@ -60,6 +60,8 @@ type Command struct {
 	Notify *bool             `json:"notify,omitempty"` // whether a participant who is removed is told
 	// Checkpoint marks a Report that was first sent with Defer. It may wait for other commands, to share their write.
 	Checkpoint bool `json:"checkpoint,omitempty"`
+	// IfVersion is the version that the wedding must have, if it is set.
+	IfVersion *uint64 `json:"ifVersion,omitempty"`
 
 	Apply             *Apply               `json:"apply,omitempty"`
 	Report            *wedding.Report      `json:"report,omitempty"`
@@ -79,6 +81,7 @@ type Command struct {
 	Wake              *Wake                `json:"wake,omitempty"`
 	Forget            *Forget              `json:"forget,omitempty"`
 	Reconsider        bool                 `json:"reconsider,omitempty"` // addresses have changed or become unreachable
+	Close             bool                 `json:"close,omitempty"`      // see wedding.Wedding.ClosedUntil
 	Delete            *Delete              `json:"delete,omitempty"`
 	Imported          map[string]string    `json:"imported,omitempty"` // see wedding.Wedding.Imported
 	Merge             string               `json:"merge,omitempty"`    // the key of a duplicate
@@ -98,6 +101,7 @@ type Result struct {
 	Over        bool              `json:"over,omitempty"`
 	Unreachable bool              `json:"unreachable,omitempty"`
 	Changed     bool              `json:"changed,omitempty"`
+	Closed      bool              `json:"closed,omitempty"` // with Changed, the wedding is being deleted
 	Invalid     *event.FieldError `json:"invalid,omitempty"`
 
 	ID          string                `json:"id,omitempty"`      // the key of the record

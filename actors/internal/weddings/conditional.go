@@ -1,0 +1,50 @@
+package weddings
+
+import (
+	"context"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
+
+const (
+	// closedFor is how long a deletion holds back changes. It outlasts the request, and ends in case that is interrupted.
+	closedFor = 30 * time.Second
+	// deletionPoll is the pause of a caller that waits for a deletion's progress.
+	deletionPoll = 50 * time.Millisecond
+)
+
+// DeleteVersion is like Delete, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
+// Telling the participants takes a moment, during which patches wait.
+func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
+	if err := c.commandAt(ctx, w.Key(), version, &Command{Close: true}); err != nil {
+		return err
+	}
+	return c.Delete(ctx, w)
+}
+
+// MergeVersion is like Merge, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
+func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, duplicate *wedding.Wedding) error {
+	return c.commandAt(ctx, id, version, &Command{Merge: duplicate.Key()})
+}
+
+func (c *Client) commandAt(ctx context.Context, id string, version uint64, cmd *Command) error {
+	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting or merging a wedding with If-Match"); err != nil {
+		return err
+	}
+	cmd.IfVersion = &version
+	return c.command(ctx, id, cmd)
+}
+
+// closed reports whether the wedding is being deleted.
+func (k *Keeper) closed() bool { return k.Now().Before(k.w.ClosedUntil) }
+
+// outdates reports whether the wedding fails a command's condition. A merge that has begun must be completed.
+func (k *Keeper) outdates(cmd *Command) bool {
+	if cmd.Merge != "" && k.closed() {
+		return true
+	}
+	resumes := cmd.Merge != "" && k.w.Merging
+	return cmd.IfVersion != nil && *cmd.IfVersion != k.w.Version && !resumes
+}
