@@ -36,6 +36,9 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if err != nil {
 		return nil, err
 	}
+	if duplicate, err = a.cfg.Weddings.Duplicate(ctx, in.Body.Duplicate, duplicate); err != nil {
+		return nil, err
+	}
 	if version := preconditionOf(ctx).revision; version != nil {
 		return &struct{}{}, a.cfg.Weddings.MergeVersion(ctx, in.ID, *version, duplicate)
 	}

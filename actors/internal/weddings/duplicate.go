@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
@@ -16,6 +17,24 @@ func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Weddin
 	return c.command(ctx, id, &Command{Merge: duplicate.Key()})
 }
 
+// Duplicate returns the record to merge for an ID that leads to w. That is w, unless an interrupted merge into w has
+// left the record with that ID behind.
+func (c *Client) Duplicate(ctx context.Context, id string, w *wedding.Wedding) (*wedding.Wedding, error) {
+	for _, key := range keysOf(event.ParseWeddingName(id).ID) {
+		stored, _, err := c.s.read(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		if stored == nil || stored.AliasOf != w.Key() {
+			continue
+		}
+		if !stored.Changed.IsZero() || !slices.Contains(w.Keys(), key) {
+			return stored, nil
+		}
+	}
+	return w, nil
+}
+
 // mergeDuplicate implements [Client.Merge]. Two records cannot absorb each other, because each is stored as merging
 // before it reads the other.
 func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error) {
@@ -23,9 +42,9 @@ func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error)
 	if err := k.save(ctx); err != nil {
 		return Result{}, err
 	}
-	other, _, err := k.read(ctx, key)
+	other, stored, err := k.read(ctx, key)
 	refuse := func(reason string) (Result, error) {
-		k.w.Merging = false
+		k.w.Merging, k.mustSave = false, true
 		return Result{Invalid: &event.FieldError{Field: "duplicate", Reason: fmt.Sprintf("%.80q %s", key, reason)}}, nil
 	}
 	switch {
@@ -33,6 +52,11 @@ func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error)
 		return Result{}, err
 	case other == nil, key == k.id:
 		return refuse("is not another wedding")
+	case other.AliasOf == k.id && slices.Contains(k.w.Keys(), key): // an earlier attempt has absorbed it
+		k.w.Merging, k.mustSave = false, true
+		k.reconsider()
+		_, err := k.savePointer(ctx, &wedding.Wedding{V: event.Version, ID: key, AliasOf: k.id}, stored.Revision)
+		return Result{}, err
 	case other.AliasOf == k.id: // an earlier attempt has stored the pointer
 	case other.AliasOf != "", other.Merging:
 		return refuse("is being merged with another wedding; try again")
