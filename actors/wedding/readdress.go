@@ -46,6 +46,12 @@ func (w *Wedding) Follow(owner Owner, wrong Address, right Method, now time.Time
 	w.update(w.ParticipantsOf(key), right, anyNew, now)
 }
 
+// SentElsewhere reports whether a method had another address when it last delivered the wedding.
+func (w *Wedding) SentElsewhere(m Method) bool {
+	last := w.Peek(m.Address).Contact
+	return last != "" && last != m.fingerprint()
+}
+
 // distrustReplaced calls distrust for each of a person's addresses whose place a new one has taken.
 func (w *Wedding) distrustReplaced(dir Directory, key string, methods []Method) {
 	for _, r := range w.recipientsOf(key) {

@@ -44,6 +44,14 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 	if err != nil {
 		return err
 	}
+	return s.joinAt(ctx, by, id, w, p, givenAddresses{email, mobile})
+}
+
+// givenAddresses are those that came with a participant.
+type givenAddresses struct{ email, mobile string }
+
+// joinAt stores a participant and then her contact. The contact is checked first, so if either is refused, neither is stored.
+func (s *Service) joinAt(ctx context.Context, by Editor, id string, w *wedding.Wedding, p wedding.Participant, given givenAddresses) error {
 	joined := p
 	if known := w.ParticipantOf(p.Owner); known != nil && len(p.Channels) == 0 {
 		joined.Channels = known.Channels
@@ -52,14 +60,15 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 	if err != nil {
 		return err
 	}
+	first, newcomer := p, w.ParticipantOf(p.Owner) == nil && w.ParticipantByID(p.ID) == nil
 	err = s.update(ctx, by, p.Owner, func(d *draft) error {
 		methods := s.weddings.Directory().Methods(w, &joined)
 		plan, err := d.prepare(func(c *Contact) error {
 			c.Name, c.Role = cmp.Or(c.Name, p.Name), cmp.Or(c.Role, p.Role)
-			if err := d.give(c, methods, adapter.AddressEmail, email); err != nil {
+			if err := d.give(c, methods, adapter.AddressEmail, given.email); err != nil {
 				return err.In("email")
 			}
-			if err := d.give(c, methods, adapter.AddressPhone, mobile); err != nil {
+			if err := d.give(c, methods, adapter.AddressPhone, given.mobile); err != nil {
 				return err.In("mobile")
 			}
 			return nil
@@ -69,11 +78,17 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 		}
 		d.apply(plan)
 		d.extend(plan, channels)
-		d.admit = func() error { return s.weddings.SetParticipant(ctx, id, p) }
+		if newcomer && len(plan.removed) > 0 { // her introduction must not go to the address that is being replaced
+			first.Notify = new(false)
+		}
+		d.admit = func() error { return s.weddings.SetParticipant(ctx, id, first) }
 		return nil
 	})
 	if err != nil {
 		return err
+	}
+	if *first.Notify != *p.Notify {
+		return s.weddings.SetParticipant(ctx, id, p)
 	}
 	return s.weddings.Reconsider(ctx, id) // only now can the participant be reached
 }
@@ -180,6 +195,15 @@ type Correction struct {
 	Previous    string // the address to replace
 }
 
+// isApplied reports whether some methods have the new address and no longer the previous one, as when a request is repeated.
+func (c *Correction) isApplied(methods []wedding.Method, country string) bool {
+	has := func(text string) bool {
+		parsed, _ := address.Parse(text, country) // it may be a Slack channel
+		return slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Contact == text || address.Same(m.Contact, parsed.Value) })
+	}
+	return has(c.Address) && !has(c.Previous)
+}
+
 // Correct changes or adds one of a participant's addresses, and sends the wedding's current facts there. It fails like
 // [weddings.Client.Readdress].
 //
@@ -216,6 +240,9 @@ func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p 
 // chooseMethod returns the method that a correction is for, and the address in the form to store. If there is no such
 // method, the result has only the integration of an account for a new one.
 func (d *draft) chooseMethod(methods []wedding.Method, wanted Correction) (wedding.Method, string, error) {
+	if wanted.isApplied(methods, d.by.Country) {
+		wanted.Previous = ""
+	}
 	var invalid *event.FieldError
 	forms := map[string]string{} // by integration
 	misfit := func(m wedding.Method) bool {

@@ -61,21 +61,26 @@ func dials(phone, number string) bool {
 
 // readdress runs a Readdress. A corrected mobile number also replaces whatever number the planner was to call.
 func (k *Keeper) readdress(cmd *Readdress) error {
+	wrong := cmd.Wrong
+	right, exists := k.directory().Describe(cmd.Right)
+	if exists && wrong == (wedding.Address{}) && k.w.SentElsewhere(right) { // an interrupted request has changed the address
+		wrong = cmd.Right
+	}
 	if p := k.w.ParticipantOf(cmd.Owner); len(cmd.Owner) > 0 && p != nil {
 		for _, m := range k.directory().Methods(k.w, p) {
 			if m.Address == cmd.Right {
-				k.w.Follow(cmd.Owner, cmd.Wrong, m, k.Now())
+				k.w.Follow(cmd.Owner, wrong, m, k.Now())
 			}
 		}
 		return nil
 	}
-	if err := k.w.Readdress(cmd.Participant, cmd.Wrong, cmd.Right, k.Now()); err != nil {
+	if err := k.w.Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
 		return err
 	}
-	if m, _ := k.directory().Describe(cmd.Right); cmd.Wrong != (wedding.Address{}) && isPhone(m) {
+	if wrong != (wedding.Address{}) && isPhone(right) {
 		for _, p := range k.w.Active() {
 			if p.ID == cmd.Participant && p.Phone != "" {
-				p.Phone = m.Contact
+				p.Phone = right.Contact
 			}
 		}
 	}

@@ -126,7 +126,7 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 	if ok {
 		return m, m.Kind != ""
 	}
-	if entry, ok := d.Registry.Lookup(a.Integration); ok {
+	if entry, ok := d.Registry.Lookup(a.Integration); ok && !d.Registry.Obsolete(a.Integration) {
 		in := &entry.Integration
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
 			m = wedding.Method{Address: a, Kind: kindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
