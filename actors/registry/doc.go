@@ -17,6 +17,9 @@
 // condition is false, the next matching mapping is tried. Its fields produce the delivered payload. Package
 // expression limits the cost of an evaluation.
 //
+// A contact's record commits the changes to its integrations and mappings (contactcommit.go), which are then derived
+// from it (contactreconcile.go).
+//
 // The index counts what each owner has stored (usage.go), and writes are refused at the owner's limits (quota.go).
 //
 // Secrets are sealed (encrypted) with the primary key of the master key. Each node reports the keys that it has
