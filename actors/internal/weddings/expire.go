@@ -77,8 +77,13 @@ func (s *Service) sweepRecord(ctx context.Context, id string, data []byte) (expi
 	case s.expired(w):
 		result, err := s.do(ctx, id, &Command{Delete: &Delete{IfExpired: true}})
 		return result.Err() == nil, err
-	case slices.ContainsFunc(w.Recipients, s.orphaned), w.AdoptComments(), s.hasOldList(ctx, w):
+	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, id, w):
 		_, err = s.do(ctx, id, &Command{Prune: true})
 	}
 	return false, err
+}
+
+// outdated reports whether an earlier release has stored a record or its entry in a form that saving it again corrects.
+func (s *Service) outdated(ctx context.Context, key string, w *wedding.Wedding) bool {
+	return w.AdoptComments() || s.hasOldList(ctx, w) || s.Index.lacksSize(key)
 }

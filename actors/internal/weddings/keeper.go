@@ -210,8 +210,8 @@ func (k *Keeper) load(ctx context.Context) error {
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
 		w.Doubt()
 	}
-	if !k.doubtful && !w.HasOldComments() { // the stored entry may not count them as unread
-		k.entry, err = event.Encode(w.Entry())
+	if !k.doubtful && !w.HasOldComments() && !k.Index.lacksSize(k.id) { // the entry of an earlier release must be replaced
+		k.entry, err = encodeEntry(w, stored.Data)
 	}
 	return err
 }
