@@ -123,6 +123,15 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 	return map[string]string{name: value}, vars
 }
 
+// CapturedByOwner reports whether a mapping that an owner has stored contributes to the result of OwnerOf.
+func (r *Registry) CapturedByOwner(channel string) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.ContainsFunc(r.index.patterns.match(strings.Split(channel, ":"), everyType, nil), func(route *route) bool {
+		return route.mapping.ChargedTo != "" && len(route.definitions()) > 0
+	})
+}
+
 const supplierVar = "supplierId"
 
 // Unreachable returns an error for each target of m that can never receive an event, because the mapping's

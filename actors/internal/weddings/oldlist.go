@@ -67,7 +67,7 @@ func (s *Service) authorOf(source string) wedding.Owner {
 	}
 	if id, ok := strings.CutPrefix(source, event.WebhookSource); ok {
 		if entry, exists := s.Registry.Lookup(id); exists {
-			return entry.Integration.Owner
+			return entry.Integration.Principal()
 		}
 	}
 	return nil

@@ -48,7 +48,11 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
 		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
 		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
-		if st.Author = channelAuthor(ev, owner, vars); ev.Source == "api" && ev.Author != nil {
+		st.Author = channelAuthor(ev, owner, vars)
+		if s.poses(ev, st.Author) {
+			st.Author = wedding.Owner{event.AuthorChannel: ev.Channel}
+		}
+		if ev.Source == "api" && ev.Author != nil {
 			st.Source += ":" + st.Author.String()
 		}
 	case ev.Source == "api":
@@ -89,6 +93,13 @@ func (s *Service) earlierAuthor(ev *event.Event) wedding.Owner {
 		return owners[0]
 	}
 	return wedding.Owner{event.AuthorChannel: ev.Channel}
+}
+
+// poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.
+func (s *Service) poses(ev *event.Event, author wedding.Owner) bool {
+	byOwnersKey := ev.Source == "api" && ev.Sender != ""
+	proven := ev.Sender == event.SenderOf(author) && author.Couple() == "" // a venue that adds a coupleId is the same sender as the couple
+	return byOwnersKey && !proven && s.Registry.CapturedByOwner(ev.Channel)
 }
 
 // channelAuthor returns the author of an event whose sender is known only to have access to its channel.

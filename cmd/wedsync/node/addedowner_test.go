@@ -145,3 +145,23 @@ func TestOwnersWhoAddEachOthersVariablesShareNothing(t *testing.T) {
 		t.Errorf("the band sees %s", got.text)
 	}
 }
+
+func TestAnOwnersMappingCannotMakeHerSomebodyElse(t *testing.T) {
+	t.Parallel()
+	product := openHalls(t)
+	for _, c := range []struct{ owner, pattern, channel, want string }{
+		{`"hall":"north"`, "halls:north:{coupleId}", "halls:north:h1", "Boathouse"},
+		{`"hall":"east","coupleId":"h1"`, "halls:east:{coupleId}", "halls:east:h1", "Boathouse"},
+		{`"hall":"south"`, "halls:south:{supplierId}:{coupleId}", "halls:south:band:h1", "Boathouse"},
+		{`"supplierId":"band"`, "supplier:band:{coupleId}", "supplier:band:h1", "Tent"},
+	} {
+		prefix, _, _ := strings.Cut(c.pattern, "{")
+		key := product.withKey("integrations:write mappings:write channels:publish deliveries:read", `,"channels":["`+prefix+`**"],"owner":{`+c.owner+`}`)
+		id := key.call("POST /api/integrations", `{"vendor":"webhook","category":"bookings","disabled":true,"settings":{"url":%q}}`, key.URL()).ID
+		key.call("POST /api/mappings", `{"pattern":%q,"targets":[{"integration":%q}]}`, c.pattern, id)
+		key.emit(c.channel, "timeline.updated", 0, `"venue":"Tent","ceremonyTime":%q`, key.day(20))
+		if got := product.get("weddings/h1").Place; got != c.want {
+			t.Errorf("after an event on %s, the wedding is at %s, want %s", c.channel, got, c.want)
+		}
+	}
+}
