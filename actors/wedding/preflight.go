@@ -45,6 +45,8 @@ type Finding struct {
 	Role    string `json:"role,omitempty"`
 	Phone   string `json:"phone,omitempty"`
 	State   State  `json:"state,omitempty" doc:"The state of that row."`
+
+	OverLimit bool `json:"overLimit,omitempty" doc:"The message failed because a daily budget or ceiling was used up."`
 }
 
 // Readiness says whether everybody is ready for one wedding.
@@ -202,7 +204,10 @@ func (w *Wedding) finding(row *Row, stalled func(string) string) Finding {
 	case Failed:
 		if row.OverLimit() {
 			const later = "Ask again tomorrow or have an admin raise the limit"
-			return Finding{Kind: FindingFailing, Detail: "Was not sent " + lacking(row) + ", because the day's messages were used up.", Remedy: remedy(later, later+".")}
+			return Finding{
+				Kind: FindingFailing, Detail: "Was not sent " + lacking(row) + ", because the day's messages were used up.",
+				Remedy: remedy(later, later+"."), OverLimit: true,
+			}
 		}
 		return Finding{
 			Kind: FindingFailing, Detail: "The delivery of " + lacking(row) + " failed" + aside(spaced(row.Reason)),

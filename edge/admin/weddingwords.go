@@ -100,6 +100,8 @@ func stateWords(kind string, s wedding.State) string {
 	}[s]
 }
 
+const overLimitWords = "Not sent, because the day's messages were used up. Please call, ask again tomorrow, or have your administrator raise the limit."
+
 // rowWords explains a row's state, or returns "".
 func rowWords(r *wedding.Row) string {
 	switch {
@@ -114,7 +116,7 @@ func rowWords(r *wedding.Row) string {
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:
 		return "Their system cannot receive this kind of change. Please call."
 	case r.OverLimit():
-		return "The day's messages were used up. Please call, ask again tomorrow, or have your administrator raise the limit."
+		return overLimitWords
 	case r.State == wedding.Failed && r.Kind == wedding.KindSystem:
 		return "Pass the change on yourself, and tell your administrator."
 	case r.State == wedding.Failed:
@@ -147,6 +149,8 @@ func findingWords(f *wedding.Finding) string {
 	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied,
 		f.Kind == wedding.FindingSchedule: // already in plain words
 		return f.Detail
+	case f.OverLimit:
+		return overLimitWords
 	case f.State == wedding.Failed:
 		return "The latest change did not arrive."
 	case f.Kind == wedding.FindingFailing:

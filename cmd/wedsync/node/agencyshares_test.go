@@ -41,9 +41,10 @@ func TestAnAgencyUsesOnlyItsShareOfACeiling(t *testing.T) {
 	rose.call("PATCH /api/weddings/r1", `{"start":%q}`, rose.day(3))
 	product.awaitRowOf("r1", wedding.Failed)
 	_, visit := product.colleague("pia", "planner", "rose")
-	_, page := visit("/admin/weddings/r1")
+	_, page := visit("/admin/wedding/r1")
+	_, list := visit("/admin/weddings")
 	_, preflight := rose.try("GET /api/preflight", "")
-	for _, text := range []string{page, preflight} {
+	for _, text := range []string{page, list, preflight} {
 		if !strings.Contains(text, "messages were used up") || strings.Contains(text, "Check the address") {
 			t.Errorf("rose reads %s", text)
 		}
