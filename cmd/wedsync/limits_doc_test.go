@@ -284,6 +284,6 @@ func isKnownError(name string, status int, code bounds) bool {
 	}
 	return slices.Contains([]string{
 		event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout,
-		event.ReasonQueueShare, event.ReasonBudget,
+		event.ReasonQueueShare, event.ReasonBudget, event.ReasonCeiling,
 	}, name)
 }
