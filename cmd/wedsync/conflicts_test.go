@@ -89,7 +89,7 @@ func TestWeddingsImportProposesWhatAnotherSourceOwns(t *testing.T) {
 
 	const changes = head + "w1,,,Boathouse\nw2,,,Castle,80\n"
 	o.expect(changes, imports+" --dry-run", exitOK, "2 propose w1", "3 update w2", "line 2: only proposed", "line 3: only proposed")
-	o.expect(head+"w1,,,Boathouse\n", imports, exitUsage, "--yes")
+	o.expect(head+"w1,,,Boathouse\n", imports, exitOK, "proposed values for 1 wedding")
 	o.expect(changes, imports+" --yes", exitOK, "0 created, 1 updated, 1 unchanged", "proposed values for 2 weddings")
 	o.expect("", "weddings show w1", exitOK, "place disputed - - Boathouse api")
 	o.expect("", "weddings accept w1 place", exitOK, "place is now Boathouse")

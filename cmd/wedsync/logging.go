@@ -22,9 +22,9 @@ func newLogger(w world, c node.LoggingConfig) zerolog.Logger {
 	return zerolog.New(out).With().Timestamp().Logger()
 }
 
-// terminal reports whether out is a terminal.
-func terminal(out io.Writer) bool {
-	f, ok := out.(*os.File)
+// terminal reports whether an input or output is a terminal.
+func terminal(stream any) bool {
+	f, ok := stream.(*os.File)
 	return ok && isatty.IsTerminal(f.Fd())
 }
 

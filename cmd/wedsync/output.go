@@ -125,6 +125,11 @@ func percent(share float64) string {
 // confirm asks a question, and returns an error unless the answer is yes.
 func (p printer) confirm(stdin io.Reader, question string) error {
 	p.say("%s [y/N]", question)
+	return readConfirmation(stdin)
+}
+
+// readConfirmation returns an error unless the next line says yes.
+func readConfirmation(stdin io.Reader) error {
 	answer, _ := bufio.NewReader(stdin).ReadString('\n')
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
 		return errors.New("nothing was changed")

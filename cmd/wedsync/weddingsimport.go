@@ -18,16 +18,19 @@ import (
 
 type weddingsImportCmd struct {
 	nodeFlags
-	File     string            `arg:"" help:"A CSV, Excel or iCalendar file; - reads standard input."`
-	TimeZone string            `help:"The time zone of times that have none in the file, such as Europe/Berlin. Default: the one in the settings." placeholder:"ZONE"`
-	Column   map[string]string `help:"Map a column to a field; repeatable. An empty field skips the column. The node remembers it for files with similar titles." placeholder:"TITLE=FIELD" mapsep:"none"`
-	IDFrom   string            `name:"id-from" help:"Derive each id from the row's email or name. Default for files without ids: recognize weddings by couple, date and place." placeholder:"FIELD"`
-	Dates    string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
-	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
-	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains weddings." placeholder:"NAME"`
-	Answer   map[string]string `help:"Answer a question that the command has printed; repeatable." placeholder:"ID=CHOICE" mapsep:"none"`
-	Yes      bool              `short:"y" help:"Skip the confirmation prompt."`
-	DryRun   bool              `help:"Check the file and show what would change, without changing anything."`
+	File      string            `arg:"" help:"A CSV, Excel or iCalendar file; - reads standard input."`
+	TimeZone  string            `help:"The time zone of times that have none in the file, such as Europe/Berlin. Default: the one in the settings." placeholder:"ZONE"`
+	Column    map[string]string `help:"Map a column to a field; repeatable. An empty field skips the column. The node remembers it for files with similar titles." placeholder:"TITLE=FIELD" mapsep:"none"`
+	IDFrom    string            `name:"id-from" help:"Derive each id from the row's email or name. Default for files without ids: recognize weddings by couple, date and place." placeholder:"FIELD"`
+	Dates     string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
+	Encoding  string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
+	Sheet     string            `help:"For Excel files: the sheet to read. Default: the sheet that contains weddings." placeholder:"NAME"`
+	Answer    map[string]string `help:"Answer a question that the command has printed; repeatable." placeholder:"ID=CHOICE" mapsep:"none"`
+	Basic     bool              `help:"Read a table with ids and one wedding in each row. Ignore suppliers, and interpret no layout or estimate."`
+	Overwrite bool              `help:"Apply every fact that differs from its wedding, even if the wedding's value is newer."`
+	Fresh     bool              `help:"Neither use nor remember choices of --column and --dates."`
+	Yes       bool              `short:"y" help:"Skip the confirmation prompt."`
+	DryRun    bool              `help:"Check the file and show what would change, without changing anything."`
 }
 
 func (weddingsImportCmd) Help() string {
@@ -39,6 +42,9 @@ All rows are checked first, and nothing is changed if one has a mistake or a que
 confirmation if the import would change existing weddings or notify anyone, or if it has left out or assumed anything.
 It is safe to repeat, because only the cells that have changed since the last import are applied.
 
+Without a terminal, a file that --basic --overwrite --fresh would import does not stop at a question or a supplier's
+mistake. The file's facts are then taken, or its suppliers are left out, and a note says so.
+
 A value for a fact that weddings.factOwners gives to another source is not imported, but proposed to the planner.
 
     wedsync weddings import season.xlsx --time-zone Europe/Berlin --dates dmy --dry-run`
@@ -46,6 +52,7 @@ A value for a fact that weddings.factOwners gives to another source is not impor
 
 const (
 	importPreview  = 10 // rows shown as text
+	nothingChanged = "\nnothing was changed"
 	importProgress = 5 * time.Second
 )
 
@@ -54,15 +61,45 @@ func (c weddingsImportCmd) Run(ctx context.Context, node *client, w world, p pri
 	if err != nil {
 		return err
 	}
+	r := importRun{c, node, w, p}
 	in := server.Import{
 		File: raw, Columns: c.Column, TimeZone: c.TimeZone, Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, IDFrom: c.IDFrom, Answers: c.Answer,
-		DryRun: true, Checked: c.DryRun || !c.Yes && !p.json && c.File != "-",
+		Basic: c.Basic, Overwrite: c.Overwrite, Fresh: c.Fresh, DryRun: true, Checked: c.DryRun || !c.Yes && r.canAsk(),
 	}
-	report, err := sendImport(ctx, node, p, in)
+	if !terminal(w.stdin) {
+		return r.unattended(ctx, in)
+	}
+	plan, err := r.check(ctx, in)
 	if err != nil {
 		return err
 	}
-	notes := w.stderr
+	return r.finish(ctx, plan)
+}
+
+// importRun is one run of the command.
+type importRun struct {
+	weddingsImportCmd
+	node *client
+	w    world
+	p    printer
+}
+
+// importPlan is a request with the report of its dry run.
+type importPlan struct {
+	*server.ImportReport
+	request   server.Import
+	confirmed bool
+}
+
+func (r importRun) check(ctx context.Context, in server.Import) (importPlan, error) {
+	report, err := sendImport(ctx, r.node, r.p, in)
+	return importPlan{ImportReport: report, request: in}, err
+}
+
+// finish shows a plan, has it confirmed if necessary, and carries it out.
+func (r importRun) finish(ctx context.Context, plan importPlan) (err error) {
+	p, in, report := r.p, plan.request, plan.ImportReport
+	notes := r.w.stderr
 	if !p.json {
 		if err := showImport(p, report); err != nil {
 			return err
@@ -73,14 +110,14 @@ func (c weddingsImportCmd) Run(ctx context.Context, node *client, w world, p pri
 	if err := importBlocker(report); err != nil {
 		return err
 	}
-	if c.DryRun {
+	if r.DryRun {
 		return p.result(report, "dry run: nothing was changed")
 	}
-	if err := c.confirm(w, p, report); err != nil {
+	if err := r.confirm(plan); err != nil {
 		return err
 	}
 	in.DryRun = false
-	if report, err = sendImport(ctx, node, p, in); err != nil {
+	if report, err = sendImport(ctx, r.node, p, in); err != nil {
 		return err
 	}
 	if err := importBlocker(report); err != nil { // a wedding has changed in the meantime
@@ -98,7 +135,7 @@ func sendImport(ctx context.Context, node *client, p printer, in server.Import) 
 		p.note(fmt.Sprintf("still %s the weddings after %s", map[bool]string{true: "checking", false: "importing"}[in.DryRun], waited))
 	})()
 	node.http.Timeout = 0 // the node has its own
-	report, _, err := fetchJSON[*server.ImportReport](ctx, node, http.MethodPost, "/api/imports", nil, in)
+	report, _, err := fetchWithRetry[*server.ImportReport](ctx, node, http.MethodPost, "/api/imports", in)
 	return report, err
 }
 
@@ -119,7 +156,7 @@ func importBlocker(report *server.ImportReport) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	return usageError{errors.New(strings.Join(convert(lines, plain), "\n") + "\nnothing was changed")}
+	return usageError{errors.New(strings.Join(convert(lines, plain), "\n") + nothingChanged)}
 }
 
 // importSummary describes a finished import.
@@ -134,14 +171,23 @@ func importSummary(report *server.ImportReport) string {
 	return text
 }
 
-func (c weddingsImportCmd) confirm(w world, p printer, report *server.ImportReport) error {
+func (r importRun) mustConfirm(plan importPlan) bool {
+	if r.Yes || r.DryRun || plan.confirmed {
+		return false
+	}
+	return plan.Updated+plan.Deliveries+plan.Proposals+len(plan.Doubts) > 0
+}
+
+func (r importRun) canAsk() bool { return !r.p.json && r.File != "-" }
+
+func (r importRun) confirm(plan importPlan) error {
 	switch {
-	case c.Yes || report.Updated+report.Deliveries+report.Proposals+len(report.Doubts) == 0:
+	case !r.mustConfirm(plan):
 		return nil
-	case p.json || c.File == "-":
+	case !r.canAsk():
 		return usageError{errors.New("cannot ask you to confirm the changes with --json or standard input; pass --yes or --dry-run")}
 	}
-	return p.confirm(w.stdin, "Import these changes?")
+	return r.p.confirm(r.w.stdin, "Import these changes?")
 }
 
 // showImport prints the field of each column, the first rows that differ from their wedding, and the totals.

@@ -102,7 +102,8 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	exists := err == nil
 	if errors.Is(err, wedding.ErrNotFound) {
 		w, err = wedding.New(r.ID), nil
-		if r.Action = ImportCreate; r.Start != "" && r.day() < im.cfg.Now().Format(time.DateOnly) {
+		r.Action = ImportCreate
+		if !im.Basic && r.Start != "" && r.day() < im.cfg.Now().Format(time.DateOnly) {
 			r.doubt("%s is in the past; check that the column has the wedding's date", r.day())
 		}
 	}
@@ -173,10 +174,12 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		}
 		r.imported[name] = checksum(c.New)
 		former := slices.ContainsFunc(w.History, func(h wedding.Change) bool { return h.Fact == name && h.Previous != "" && sameCell(h.Previous, c.New) })
-		apply := w.Version == 0 || !former && (last == checksum(c.Old) || last == "" && c.Old != wedding.Postponed)
+		untouched := last == checksum(c.Old) || last == "" && c.Old != wedding.Postponed
+		fileIsNewer := untouched && !former
+		apply := w.Version == 0 || im.Overwrite || fileIsNewer
+		respelled := name == wedding.FactCouple && c.Old != "" && slices.Equal(namesIn(c.Old), namesIn(c.New))
 		switch {
-		case w.Version > 0 && sameCell(c.Old, c.New), name == wedding.FactEnd && stale,
-			name == wedding.FactCouple && last == "" && c.Old != "" && slices.Equal(namesIn(c.Old), namesIn(c.New)):
+		case w.Version > 0 && sameCell(c.Old, c.New), name == wedding.FactEnd && stale, respelled && last == "" && !im.Overwrite:
 			delete(r.cells, name)
 			continue
 		case !apply && last != checksum(c.New):

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +17,6 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/sheet"
 )
 
@@ -34,6 +32,10 @@ type Import struct {
 	Answers  map[string]string `json:"answers,omitempty" doc:"The value of a choice, by the id of its question."`
 	DryRun   bool              `json:"dryRun,omitempty" doc:"Reports what would happen, without changing anything."`
 	Checked  bool              `json:"checked,omitempty" doc:"A person checks the notes, so a file that is not Unicode may be read as Windows-1252."`
+
+	Basic     bool `json:"basic,omitempty" doc:"Reads a table with ids and one wedding in each row. Suppliers are ignored, and no layout or estimate is interpreted."`
+	Overwrite bool `json:"overwrite,omitempty" doc:"Applies every fact that differs from its wedding, even if the wedding's value is newer."`
+	Fresh     bool `json:"fresh,omitempty" doc:"Neither uses nor remembers choices of columns and dates."`
 }
 
 // ImportReport is what an import has done, or would do.
@@ -104,17 +106,19 @@ func (l Local) Import(ctx context.Context, in Import) (*ImportReport, error) {
 type importer struct {
 	*API
 	Import
-	report  *ImportReport
-	planner bool // see access.Caller.Plans
-	agency  string
-	known   []Participant // the directory
+	report   *ImportReport
+	planner  bool // see access.Caller.Plans
+	agency   string
+	recalled bool            // all remembered choices are applied
+	choices  registry.Layout // the request's, and the remembered ones that are applied
+	known    []Participant   // the directory
 }
 
 func (a *API) importWeddings(ctx context.Context, in *body[Import]) (_ *body[*ImportReport], err error) {
 	if a.cfg.Weddings == nil {
 		return nil, a.checkNewWedding("")
 	}
-	report := &ImportReport{DryRun: true, Weddings: []*ImportedRow{}}
+	report := &ImportReport{}
 	im := &importer{API: a, Import: in.Body, report: report, planner: callerOf(ctx).Plans(), agency: callerOf(ctx).Agency()}
 	if err := im.plan(ctx); err != nil || im.DryRun || report.Blocked() {
 		return &body[*ImportReport]{report}, err
@@ -128,7 +132,10 @@ func (a *API) importWeddings(ctx context.Context, in *body[Import]) (_ *body[*Im
 		return nil, &p
 	}
 	report.DryRun = false
-	return &body[*ImportReport]{report}, im.remember(ctx)
+	if err := im.remember(ctx); err != nil { // the import itself is complete
+		report.Notes = append(report.Notes, "your choices could not be remembered: "+problemOf(err).Detail)
+	}
+	return &body[*ImportReport]{report}, nil
 }
 
 // eachRow calls do for several rows at a time until one fails.
@@ -146,9 +153,10 @@ func eachRow(ctx context.Context, rows []*ImportedRow, do func(context.Context, 
 	return g.Wait()
 }
 
-// plan fills in the report.
-func (im *importer) plan(ctx context.Context) (err error) {
-	t, report := im.read(), im.report
+// planTable fills in the report for the result of inspect.
+func (im *importer) planTable(ctx context.Context, t *weddings.Table, mistakes error) (err error) {
+	im.startReport(t, mistakes)
+	report := im.report
 	if len(report.Mistakes) > 0 {
 		return nil
 	}
@@ -185,21 +193,18 @@ func (im *importer) plan(ctx context.Context) (err error) {
 	return nil
 }
 
-// read parses the file, with the corrections that are remembered for its layout.
-func (im *importer) read() *weddings.Table {
+// inspect parses the file with some choices.
+func (im *importer) inspect(choices registry.Layout) (*weddings.Table, error) {
 	options := weddings.Options{
-		Dates: im.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: im.Columns, TimeZone: cmp.Or(im.TimeZone, im.SettingsOf(im.agency).TimeZone),
-		IDFrom: im.IDFrom, Preview: im.Checked, WithoutIDs: true,
+		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.SettingsOf(im.agency).TimeZone),
+		IDFrom: im.IDFrom, Preview: im.Checked, WithoutIDs: true, Basic: im.Basic,
 	}
-	t, err := weddings.Inspect(im.File, options)
-	if at := slices.IndexFunc(im.stored(im.agency).Layouts, func(l registry.Layout) bool { return fits(l, t.Columns) }); at >= 0 && im.planner {
-		layout := im.stored(im.agency).Layouts[at]
-		options.Columns = maps.Collect(maps.All(layout.Fields))
-		maps.Copy(options.Columns, im.Columns)
-		im.Columns, options.Dates = options.Columns, cmp.Or(im.Dates, layout.Dates)
-		t, err = weddings.Inspect(im.File, options)
-		t.Notes, im.Dates = append(t.Notes, "your choices from an earlier import of this layout are applied"), options.Dates
-	}
+	return weddings.Inspect(im.File, options)
+}
+
+// startReport replaces the report by one with the result of inspect.
+func (im *importer) startReport(t *weddings.Table, err error) {
+	*im.report = ImportReport{DryRun: true, Weddings: []*ImportedRow{}}
 	for _, c := range t.Columns {
 		if c.Title != "" {
 			im.report.Columns = append(im.report.Columns, ImportColumn(c))
@@ -211,36 +216,6 @@ func (im *importer) read() *weddings.Table {
 	if err != nil {
 		im.report.Mistakes = strings.Split(err.Error(), "\n")
 	}
-	return t
-}
-
-// fits reports whether a table has all of a layout's corrected titles, and most of the others.
-func fits(l registry.Layout, columns []weddings.Column) bool {
-	missing := slices.DeleteFunc(slices.Clone(l.Titles), func(title string) bool {
-		return slices.ContainsFunc(columns, func(c weddings.Column) bool { return c.Title == title })
-	})
-	return 4*len(missing) <= len(l.Titles) && 4*len(columns) <= 6*len(l.Titles) &&
-		!slices.ContainsFunc(missing, func(title string) bool { _, ok := l.Fields[title]; return ok })
-}
-
-// remember stores the planner's corrections, unless the titles are too long to be those of a real table.
-func (im *importer) remember(ctx context.Context) error {
-	layout, columns := registry.Layout{Fields: im.Columns, Dates: im.Dates}, []weddings.Column{}
-	for _, c := range im.report.Columns {
-		layout.Titles, columns = append(layout.Titles, c.Title), append(columns, weddings.Column(c))
-	}
-	if !im.planner || len(im.Columns) == 0 && im.Dates == "" || len(strings.Join(layout.Titles, "")) > 2000 {
-		return nil
-	}
-	err := im.changeStored(ctx, im.agency, func(s *registry.Stored) error {
-		s.Layouts = slices.Insert(slices.DeleteFunc(s.Layouts, func(l registry.Layout) bool { return fits(l, columns) }), 0, layout)
-		s.Layouts = s.Layouts[:min(len(s.Layouts), layoutsKept)]
-		return nil
-	})
-	if problem.Of(err).Code == problem.NotFound { // this node stores no settings
-		return nil
-	}
-	return err
 }
 
 type csvOutput struct {

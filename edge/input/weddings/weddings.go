@@ -29,6 +29,8 @@ type Options struct {
 	Preview  bool              // a person checks [Table.Notes] first, so a file that is not Unicode may be read as Windows-1252
 
 	WithoutIDs bool // the file may lack ids, and its rows then have none
+	// Basic reads a table with ids and one wedding in each row. It ignores suppliers, and interprets no layout or estimate.
+	Basic bool
 }
 
 // MaxBytes is the size of the largest file.
@@ -100,9 +102,7 @@ func Inspect(raw []byte, o Options) (t *Table, err error) {
 	if err != nil {
 		return t, err
 	}
-	own := schema
-	own.NoIDs = o.WithoutIDs
-	file, err := own.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
+	file, err := schemaFor(o).Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
 	if err != nil {
 		return t, err
 	}
@@ -110,7 +110,9 @@ func Inspect(raw []byte, o Options) (t *Table, err error) {
 		t.Columns = append(t.Columns, Column{c.Title, c.Field})
 	}
 	lines := map[string]int{} // of the weddings so far, by their cells
-	wrong := file.Each(func(r *table.Record) { t.add(&record{r, file, o.TimeZone, file.Has("id") || o.IDFrom != ""}, lines) })
+	wrong := file.Each(func(r *table.Record) {
+		t.add(&record{r, file, o.TimeZone, file.Has("id") || o.IDFrom != "", o.Basic}, lines)
+	})
 	t.Notes, t.Doubts, t.AssumedEncoding = file.Notes, append(t.Doubts, file.Doubts...), file.AssumedEncoding
 	if len(t.Rows)+len(wrong) == 0 && !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field != "" }) {
 		return t, errors.New("none of the titles is known; say which columns have the couple and the date")
@@ -130,7 +132,7 @@ func (t *Table) add(r *record, lines map[string]int) {
 	case r.isTotal():
 		r.table.Note("line %d is a row of totals, and is skipped", r.Line)
 		return
-	case r.IsHeading() && r.Name() != "" && !r.table.Has("id") && (r.table.Has("date") || r.table.Has("start")):
+	case r.isHeading():
 		r.table.Doubt(r.Line, "%.40q has no details, so it is read as a heading and skipped", r.Name())
 		return
 	case line == 0 || len(suppliers) == 0 && (!r.table.Has(supplierRole) || r.Name() == ""):
@@ -148,11 +150,21 @@ type record struct {
 	table       *table.Table
 	defaultZone string
 	hasID       bool
+	basic       bool // see Options.Basic
 }
 
 // isTotal reports whether the row sums up the others.
 func (r *record) isTotal() bool {
 	return slices.Contains(totals, table.Plain(cmp.Or(r.Text("id"), r.Name()))) && r.Text("date")+r.Text("start") == ""
+}
+
+// isHeading reports whether the row only names a group of the others, such as a month.
+func (r *record) isHeading() bool {
+	if r.basic || r.table.Has("id") {
+		return false
+	}
+	dated := r.table.Has("date") || r.table.Has("start")
+	return dated && r.IsHeading() && r.Name() != ""
 }
 
 func (r *record) read() Row {
@@ -162,7 +174,9 @@ func (r *record) read() Row {
 	} else if row.Facts.Couple == "" {
 		r.Check("couple", errors.New("is empty; enter the couple's names, or say which column has them"))
 	}
-	r.interpret()
+	if !r.basic {
+		r.interpret()
+	}
 	r.readTimes(&row.Facts)
 	if values := r.readDeclared(); len(values) > 0 {
 		declared, _ := json.Marshal(values) // text and numbers cannot fail

@@ -28,6 +28,8 @@ type Schema struct {
 
 	// Titles lists each field's titles, normalized by Plain and separated by spaces. A "|" precedes less specific titles.
 	Titles map[string]string
+	// Ignored lists titles that are not recognized after all, in the same form.
+	Ignored string
 
 	ID      string   // the field of the id
 	Name    string   // the field of the whole name, which needs no Titles
@@ -107,6 +109,9 @@ func (s Schema) Read(raw []byte, o Options) (*Table, error) {
 		return nil, err
 	}
 	t.schema, t.byTitle = s, index(s.Titles)
+	for title := range strings.FieldsSeq(s.Ignored) {
+		delete(t.byTitle, title)
+	}
 	read := t.readCSV
 	if IsExcel(raw) {
 		read = t.readExcel

@@ -1,0 +1,153 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/wedding"
+	server "github.com/wedsync/wedsync/edge/api"
+)
+
+// scriptAnswerWithin limits the wait for a script's "y", because its standard input may stay open without one.
+const scriptAnswerWithin = 5 * time.Second
+
+// unattended imports a file for a script. Earlier releases imported as --basic --overwrite --fresh does, and their
+// scripts cannot answer questions. If the usual import stops where theirs did not, it therefore takes the nearest that works.
+func (r importRun) unattended(ctx context.Context, in server.Import) error {
+	usual, err := r.check(ctx, in)
+	if err == nil && !usual.Blocked() && !r.mustConfirm(usual) {
+		err = r.finish(ctx, usual)
+		if err == nil {
+			return nil
+		}
+	}
+	if err != nil && !isImportRefusal(err) {
+		return err
+	}
+	alternatives := r.alternatives(ctx, in)
+	switch {
+	case err != nil:
+	case len(alternatives) == 0:
+		return r.finish(ctx, usual)
+	case usual.Blocked():
+		err = importBlocker(usual.ImportReport)
+	case usual.Updated+usual.Deliveries == 0, r.scriptAgrees(ctx):
+		usual.confirmed = true
+		if err = r.finish(ctx, usual); !isImportRefusal(err) {
+			return err
+		}
+	default:
+		err = errUnconfirmed
+	}
+	return r.fallBack(ctx, alternatives, err)
+}
+
+var errUnconfirmed = errors.New("it would change weddings or notify people, which requires --yes")
+
+// isImportRefusal reports whether the node has refused a part of a file, such as a supplier.
+func isImportRefusal(err error) bool {
+	return hasStatus(err, http.StatusForbidden, http.StatusPreconditionFailed, http.StatusUnprocessableEntity)
+}
+
+// importAlternative is another way to import a file.
+type importAlternative struct {
+	request server.Import
+	note    string
+}
+
+// alternatives returns the imports to try, nearest first. There are none if the file itself is at fault.
+func (r importRun) alternatives(ctx context.Context, in server.Import) []importAlternative {
+	basic, fresh, earliest := in, in, in
+	basic.Basic = true
+	fresh.Fresh = true
+	earliest.Basic, earliest.Overwrite, earliest.Fresh = true, true, true
+	works := func(in server.Import) bool {
+		plan, err := r.check(ctx, in)
+		return err == nil && r.needsNobody(plan)
+	}
+	switch {
+	case len(in.Answers) == 0 && works(earliest):
+		return []importAlternative{
+			{in, "the file's values are taken for the weddings, and suppliers keep their addresses"},
+			{basic, "the file is imported as with --basic, which leaves out suppliers"},
+			{earliest, "the file is imported as with --basic --overwrite --fresh, which leaves out suppliers"},
+		}
+	case works(fresh):
+		return []importAlternative{{fresh, "the file is imported as with --fresh, without your earlier choices"}}
+	}
+	return nil
+}
+
+// needsNobody reports whether an alternative can proceed unconfirmed. A proposal can, because the planner decides about it later.
+func (r importRun) needsNobody(plan importPlan) bool {
+	quiet := plan.Updated+plan.Deliveries+len(plan.Doubts) == 0
+	return !plan.Blocked() && (r.Yes || r.DryRun || quiet)
+}
+
+// fallBack carries out the first alternative that works. If none does, it returns the obstacle to the usual import.
+func (r importRun) fallBack(ctx context.Context, alternatives []importAlternative, obstacle error) error {
+	for _, a := range alternatives {
+		plan, err := r.checkAnswering(ctx, a.request)
+		if err == nil && r.needsNobody(plan) {
+			plan.confirmed = true
+			if err = r.finish(ctx, plan); err == nil {
+				reason := strings.TrimSuffix(obstacle.Error(), nothingChanged)
+				showNotes(r.w.stderr, []string{"the usual import has stopped: " + reason, "there is no terminal, so " + a.note})
+				return nil
+			}
+		}
+		if err != nil && !isImportRefusal(err) {
+			return err
+		}
+	}
+	return obstacle
+}
+
+// checkAnswering is like check, but answers the questions: the file decides about facts, and wedsync about suppliers.
+func (r importRun) checkAnswering(ctx context.Context, in server.Import) (importPlan, error) {
+	in.Answers = maps.Collect(maps.All(in.Answers))
+	for { // an answer about the start can raise a question about the end
+		plan, err := r.check(ctx, in)
+		if err != nil {
+			return plan, err
+		}
+		answered := len(in.Answers)
+		for _, q := range plan.Questions {
+			if q.Answer == "" {
+				in.Answers[q.ID] = scriptAnswer(q)
+			}
+		}
+		if len(in.Answers) == answered {
+			return plan, nil
+		}
+	}
+}
+
+func scriptAnswer(q server.ImportQuestion) string {
+	_, subject, _ := strings.Cut(q.ID, ".")
+	if _, declared := fact.Named(subject); declared || subject == wedding.FactStatus {
+		return "file"
+	}
+	return "wedsync"
+}
+
+// scriptAgrees reports whether standard input confirms the import in time.
+func (r importRun) scriptAgrees(ctx context.Context) bool {
+	if !r.canAsk() {
+		return false
+	}
+	answer := make(chan error, 1)
+	go func() { answer <- readConfirmation(r.w.stdin) }() // a read cannot be cancelled; it ends with the command
+	select {
+	case err := <-answer:
+		return err == nil
+	case <-time.After(scriptAnswerWithin):
+	case <-ctx.Done():
+	}
+	return false
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// importOf returns the command that imports a file with the given text.
+func importOf(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "season.csv")
+	if err := os.WriteFile(path, []byte(nextYearIn(text)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return "weddings import " + path
+}
+
+func TestScriptsOfEarlierReleasesStillImport(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	o.withMail()
+	const nobody = `"items":[]`
+	for id, c := range map[string]struct{ titles, cells, stdin, flags, participants string }{
+		"past1":     {"Date", "2019-05-04", "", "", nobody},
+		"name1":     {"Caterer", "Huber", "", " --json", "Huber"},
+		"unasked1":  {"Band,Band email", "Trio,trio@example.com", "", "", nobody},
+		"agreed1":   {"Band,Band email", "Trio,trio@example.com", "y\n", "", "trio@example.com"},
+		"yes1":      {"Band,Band email", "Trio,trio@example.com", "", " --yes", "trio@example.com"},
+		"basic1":    {"Band,Band email", "Trio,trio@example.com", "", " --yes --basic", nobody},
+		"typo1":     {"Band,Band email", "Trio,see contract", "", " --yes", nobody},
+		"refused1":  {"Band,Band phone", "Duo,000 000 0000", "", " --yes", nobody},
+		"side1":     {"Bride/Groom", "Bride", "", "", nobody},
+		"estimate1": {"Guests,Expected guests", "80,95", "", "", nobody},
+	} {
+		o.expect(c.stdin, importOf(t, "ID,Couple,"+c.titles+"\n"+id+",Ida and Bo,"+c.cells+"\n")+c.flags, exitOK)
+		o.has(o.send("", "GET", "/api/weddings/"+id, ""), `"couple":"Ida and Bo"`)
+		o.has(o.send("", "GET", "/api/weddings/"+id+"/participants", ""), c.participants)
+	}
+
+	// What every release has refused is still refused.
+	o.expect("", importOf(t, "ID,Guests\nw1,plenty\n")+" --yes", exitUsage, "plenty")
+	o.expect("", importOf(t, "ID,Guests\npast1,12\n"), 1, "nothing was changed")
+	o.expect("", importOf(t, "ID,Guests\nw1,~120\n"), 1, "nothing was changed")
+}
+
+func TestAScriptCanChangeAValueBack(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	const imports, file = "weddings import - --yes --time-zone UTC", "ID,Date,Start,End,Venue\nw1,YEAR-06-19,14:00,22:00,Barn\n"
+	o.expect(file, imports, exitOK)
+	o.expect(strings.Replace(file, "14:00,22:00", "15:00,21:00", 1), imports, exitOK)
+	o.has(o.send("", "PATCH", "/api/weddings/w1", `{"place":"Mill"}`))
+	o.expect(file, imports, exitOK, "1 updated", "the file's values are taken")
+	o.has(o.send("", "GET", "/api/weddings/w1", ""), `"start":"YEAR-06-19T14`, `"end":"YEAR-06-19T22`, `"place":"Mill"`)
+	o.expect(file, imports+" --overwrite", exitOK, "place: Mill -> Barn")
+}
+
+func TestARememberedChoiceNeverFailsAFile(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	const imports, head = "weddings import -", "Couple,Date,Size\n"
+	o.expect(head+"Ida & Bo,03/04/YEAR,40\n", imports+" --dates mdy --column Size=guestCount", exitOK, "YEAR-03-04 - - 40")
+	o.expect(head+"Kim & Lu,25/06/YEAR,50\n", imports, exitOK, "YEAR-06-25 - - 50", "do not fit")
+	o.expect(head+"Mo & Jo,05/06/YEAR,large\n", imports, exitOK, "YEAR-05-06", "do not fit")
+	o.expect(head+"Al & Cy,26/06/YEAR,small\n", imports, exitOK, "YEAR-06-26", "do not fit")
+	o.expect(head+"Ed & Fay,YEAR-09-04,80-100\n", imports, exitOK, "1 created")
+	o.expect(head+"Di & Em,07/08/YEAR,60\n", imports+" --fresh", exitUsage, "07/08")
+	o.expect(head+"Di & Em,07/08/YEAR,60\n", imports, exitOK, "YEAR-07-08 - - 60")
+}

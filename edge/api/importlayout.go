@@ -1,0 +1,87 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// remembers reports whether the import uses and stores choices for the file's layout.
+func (im *importer) remembers() bool { return im.planner && !im.Fresh }
+
+// plan fills in the report. It applies the choices that are remembered for the file's layout, unless they cause mistakes.
+func (im *importer) plan(ctx context.Context) error {
+	im.choices = registry.Layout{Fields: im.Columns, Dates: im.Dates}
+	t, mistakes := im.inspect(im.choices)
+	layouts := im.stored(im.agency).Layouts
+	at := slices.IndexFunc(layouts, func(l registry.Layout) bool { return fits(l, t.Columns) })
+	if at < 0 || !im.remembers() {
+		return im.planTable(ctx, t, mistakes)
+	}
+	err := im.planRecalling(ctx, layouts[at], "your choices from an earlier import of this layout are applied")
+	if err != nil || len(im.report.Mistakes) == 0 {
+		im.recalled = true
+		return err
+	}
+	withAll := *im.report
+	for _, fewer := range []struct {
+		kept    registry.Layout
+		dropped string
+	}{
+		{registry.Layout{Fields: layouts[at].Fields}, "the order of dates"},
+		{registry.Layout{Dates: layouts[at].Dates}, "the columns"},
+		{registry.Layout{}, "the columns and the order of dates"},
+	} {
+		note := "your earlier choices for " + fewer.dropped + " do not fit this file, and are not applied: " + withAll.Mistakes[0]
+		if err := im.planRecalling(ctx, fewer.kept, note); err != nil || len(im.report.Mistakes) == 0 {
+			return err
+		}
+	}
+	*im.report = withAll // the file itself is at fault
+	return nil
+}
+
+// planRecalling fills in the report with remembered choices, which the request's own override.
+func (im *importer) planRecalling(ctx context.Context, remembered registry.Layout, note string) error {
+	im.choices = registry.Layout{Fields: maps.Collect(maps.All(remembered.Fields)), Dates: cmp.Or(im.Dates, remembered.Dates)}
+	maps.Copy(im.choices.Fields, im.Columns)
+	t, mistakes := im.inspect(im.choices)
+	t.Notes = append(t.Notes, note)
+	return im.planTable(ctx, t, mistakes)
+}
+
+// fits reports whether a table has all of a layout's corrected titles, and most of the others.
+func fits(l registry.Layout, columns []weddings.Column) bool {
+	missing := slices.DeleteFunc(slices.Clone(l.Titles), func(title string) bool {
+		return slices.ContainsFunc(columns, func(c weddings.Column) bool { return c.Title == title })
+	})
+	return 4*len(missing) <= len(l.Titles) && 4*len(columns) <= 6*len(l.Titles) &&
+		!slices.ContainsFunc(missing, func(title string) bool { _, ok := l.Fields[title]; return ok })
+}
+
+// remember stores the planner's corrections, unless the titles are too long to be those of a real table.
+func (im *importer) remember(ctx context.Context) error {
+	layout, columns := im.choices, []weddings.Column{}
+	for _, c := range im.report.Columns {
+		layout.Titles, columns = append(layout.Titles, c.Title), append(columns, weddings.Column(c))
+	}
+	chosen := len(im.Columns) > 0 || im.Dates != "" || im.recalled
+	if !im.remembers() || !chosen || len(strings.Join(layout.Titles, "")) > 2000 {
+		return nil
+	}
+	err := im.changeStored(ctx, im.agency, func(s *registry.Stored) error {
+		s.Layouts = slices.Insert(slices.DeleteFunc(s.Layouts, func(l registry.Layout) bool { return fits(l, columns) }), 0, layout)
+		s.Layouts = s.Layouts[:min(len(s.Layouts), layoutsKept)]
+		return nil
+	})
+	if problem.Of(err).Code == problem.NotFound { // this node stores no settings
+		return nil
+	}
+	return err
+}
