@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
@@ -296,6 +297,24 @@ func (im *importer) countIntroduction(r *ImportedRow, p *Participant, s weddings
 	}
 }
 
+// alreadyApplied reports whether the wedding has got a row's cells since compare, from an interrupted or concurrent
+// import. It sets r.Pending if they are published but not saved.
+func (im *importer) alreadyApplied(ctx context.Context, r *ImportedRow) bool {
+	changes, _, err := r.cells.read(im.cfg.Publisher)
+	if err != nil {
+		return false
+	}
+	p, err := im.planPatch(ctx, &patchWeddingInput{ID: r.ID}, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
+		e.Changes, err = changes.resolve(w, e.Author)
+		return err
+	})
+	if err != nil || len(p.Events) > 0 {
+		return false
+	}
+	r.Pending = p.stored != p.wedding.Version
+	return true
+}
+
 // apply carries out what compare has found. It stores the checksums last, so that repeating it completes the work.
 func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 	for len(r.cells) > 0 {
@@ -303,6 +322,9 @@ func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 		out, err := im.patchWedding(ctx, in)
 		if err == nil {
 			r.Pending = out.Body.Pending
+			break
+		}
+		if problemOf(err).Code == problem.PreconditionFailed && im.alreadyApplied(ctx, r) {
 			break
 		}
 		if problemOf(err).Retry <= 0 || ctx.Err() != nil {

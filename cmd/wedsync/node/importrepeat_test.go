@@ -1,0 +1,31 @@
+package node_test
+
+import (
+	"encoding/base64"
+	"strings"
+	"testing"
+)
+
+func TestImportReachesASupplierWhoNeverHadAContact(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	visit := a.visitor()
+	visit("/admin/sign-in", "key", agencyKey)
+	visit("/admin/wedding/w1/add", "name", "Zoë Quill", "role", "Band") // an interrupted import of an earlier release left the same
+	a.call("PUT /api/weddings/w1/participants/31", `{"name":"Fern","role":"Florist","phone":"+43 1 5550000"}`)
+	file := "ID,Couple,Band,Band phone,Florist,Florist phone\nw1,Noor & Sam,Zoë Quill,+43 664 555 01 02,Fern,+43 1 5550000"
+	load := func(want string, contacts int) {
+		t.Helper()
+		report := a.call("POST /api/imports", `{"file":%q}`, base64.StdEncoding.EncodeToString([]byte(file))).text
+		if all := a.get("contacts"); !strings.Contains(report, want) || len(all.Items) != contacts {
+			t.Fatalf("want %s and %d contacts: %s %s", want, contacts, report, all.text)
+		}
+	}
+	load(`"updated":1`, 1) // the product's florist only has a number to call
+	if text := string(a.received(a.sims.Lookup("sms"), 1).Body); !strings.Contains(text, "436645550102") {
+		t.Errorf("the introduction: %s", text)
+	}
+	load(`"unchanged":1`, 1)
+	a.call("DELETE /api/contacts/"+a.get("contacts").Items[0].ID, "")
+	load(`"unchanged":1`, 0)
+}
