@@ -1,6 +1,10 @@
 package event
 
-import "strings"
+import (
+	"crypto/sha256"
+	"encoding/base32"
+	"strings"
+)
 
 // AgencyVar is the variable of an owner that is an agency.
 const AgencyVar = "agencyId"
@@ -9,13 +13,22 @@ const AgencyVar = "agencyId"
 func AgencyOwner(agency string) map[string]string { return map[string]string{AgencyVar: agency} }
 
 // AgencyID returns the full form of an ID that an agency has chosen for a wedding or a supplier, such as
-// agency.rose.42. It returns id itself if that is in the full form, or if agency is empty.
+// agency.rose.42. It returns id itself if that is in the full form, or if agency is empty. A valid ID that does not
+// fit into a channel's segment with the prefix is replaced by its hash.
 func AgencyID(agency, id string) string {
 	if agency == "" || AgencyOfID(id) == agency {
 		return id
 	}
-	return "agency." + agency + "." + id
+	prefix := "agency." + agency + "."
+	if len(prefix+id) <= MaxSegmentBytes || !ValidSegment(id) {
+		return prefix + id
+	}
+	sum := sha256.Sum256([]byte(id))
+	return prefix + "0" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:hashedIDChars]) // the digit marks it as an ID in a channel
 }
+
+// hashedIDChars fills a segment after the prefix of the longest agency ID. It holds 95 bits.
+const hashedIDChars = 19
 
 // AgencyOfID returns the agency that has chosen an ID, or "".
 func AgencyOfID(id string) string { return agencyAfter("agency.", id, ".") }
