@@ -134,7 +134,7 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 func (a *API) audit(ctx context.Context, owner map[string]string, action, target, detail string, err error) {
 	c := callerOf(ctx)
 	if len(owner) == 0 {
-		owner = c.Owner()
+		owner = auditedOwner(c.Owner(), c.Tenant())
 	}
 	if len(owner) == 0 && strings.HasPrefix(action, "wedding.") {
 		if e := a.lookupWedding(c.Caller, target); e != nil && e.Agency != "" {

@@ -117,7 +117,7 @@ func (a *API) routePortal(r router) {
 
 func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *body[portalLink], err error) {
 	owner := in.Body.Owner
-	defer func() { a.audit(ctx, owner, "portal.link", ownerText(owner), "", err) }()
+	defer func() { a.auditPortal(ctx, "portal.link", owner, "", err) }()
 	page := in.Body.PortalPage
 	if page.Accounts == nil {
 		page.Accounts = a.SettingsOf(event.AgencyOf(owner)).Accounts
@@ -199,7 +199,7 @@ func isColor(text string) bool {
 
 func (a *API) endPortalVisits(ctx context.Context, in *endPortalInput) (_ *body[endedPortal], err error) {
 	out, owner := endedPortal{}, in.Body.Owner
-	defer func() { a.audit(ctx, owner, "portal.end", ownerText(owner), fmt.Sprint(out.Ended, " visits"), err) }()
+	defer func() { a.auditPortal(ctx, "portal.end", owner, fmt.Sprint(out.Ended, " visits"), err) }()
 	if len(owner) == 0 {
 		return nil, problem.New(problem.FieldInvalid, "owner: required; for example, supplierId=42")
 	}
@@ -210,6 +210,15 @@ func (a *API) endPortalVisits(ctx context.Context, in *endPortalInput) (_ *body[
 		err = a.cfg.Portal.Calendars.End(ctx, owner)
 	}
 	return &body[endedPortal]{out}, err
+}
+
+// auditPortal records a request about an owner's portal. If the caller has no access to that owner, the record is the caller's.
+func (a *API) auditPortal(ctx context.Context, action string, owner map[string]string, detail string, err error) {
+	var audited map[string]string
+	if c := callerOf(ctx); c.Owns(owner) {
+		audited = auditedOwner(owner, c.Tenant())
+	}
+	a.audit(ctx, audited, action, ownerText(owner), detail, err)
 }
 
 // noGuest converts an error from Guests to a problem.
