@@ -38,7 +38,7 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	}
 	parameters := mutating(ctx, subjectParameters(who))
 	for _, statement := range erasures {
-		err := s.conn.Exec(parameters, expandNames(statement))
+		err := s.conn.Exec(parameters, subjectQuery(statement, who))
 		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see unlessNoTable
 		if err != nil && (!newTable || !isException(err, unknownTable)) {
 			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
@@ -52,12 +52,12 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 }
 
 // EraseAgency anonymizes the rows of an agency's deliveries as Erase does, removes the agency from them, and deletes the
-// pending ones. The caller first erases each of the agency's weddings.
+// pending ones. It also covers its audit records and its deleted weddings. The caller first erases each of its other weddings.
 func (s *Store) EraseAgency(ctx context.Context, agency string) error {
 	if missing, err := s.lacksAdditions(ctx); missing || err != nil || agency == "" {
 		return err
 	}
-	ctx = mutating(ctx, clickhouse.Parameters{"agency": param(agency), "word": event.Erased})
+	ctx = mutating(ctx, clickhouse.Parameters{"agency": param(agency), "ids": param(idsOfAgency(agency)), "word": event.Erased})
 	for statement := range strings.SplitSeq(queries.EraseAgency, ";\n") {
 		if err := s.conn.Exec(ctx, statement); err != nil {
 			return fmt.Errorf("erase the agency from ClickHouse: %w", err)
@@ -106,13 +106,14 @@ func subjectParameters(who *event.DataSubject) clickhouse.Parameters {
 	return clickhouse.Parameters{
 		"salt": salt, "hash": hex.EncodeToString(sum[:]), "word": event.Erased, "names": hashes(who.Names()), "answers": hashes(who.Answers()),
 		"pattern": who.Pattern, "ignored": who.Ignored, "fold": strconv.FormatBool(who.Fold),
+		"agency": param(who.Agency), "ids": param(idsOfAgency(who.Agency)),
 	}
 }
 
 // Identified counts the rows that name a couple or a person, or contain vendor messages about a couple's deliveries.
 func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64, error) {
 	var rows uint64
-	if err := s.conn.QueryRow(with(ctx, subjectParameters(who)), expandNames(queries.Identified)).Scan(&rows); err != nil {
+	if err := s.conn.QueryRow(with(ctx, subjectParameters(who)), subjectQuery(queries.Identified, who)).Scan(&rows); err != nil {
 		return 0, fmt.Errorf("count the data subject's rows: %w", err)
 	}
 	count := func(string) { rows++ }
@@ -123,7 +124,7 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 // rowsOf calls found with each row of a query about a couple or a person. Its table need not exist.
 func (s *Store) rowsOf(ctx context.Context, who *event.DataSubject, query string, found func(row string)) error {
 	var row string
-	err := eachRow(with(ctx, subjectParameters(who)), s.conn, expandNames(query), []any{&row}, func() { found(row) })
+	err := eachRow(with(ctx, subjectParameters(who)), s.conn, subjectQuery(query, who), []any{&row}, func() { found(row) })
 	return wrap("read the data subject's rows", unlessNoTable(err))
 }
 
@@ -137,7 +138,7 @@ func (s *Store) DataOf(ctx context.Context, who *event.DataSubject, found func(k
 		return err
 	}
 	var kind, row string
-	err := eachRow(with(ctx, subjectParameters(who)), s.conn, expandNames(queries.DataOf), []any{&kind, &row}, func() { found(kind, []byte(row)) })
+	err := eachRow(with(ctx, subjectParameters(who)), s.conn, subjectQuery(queries.DataOf, who), []any{&kind, &row}, func() { found(kind, []byte(row)) })
 	return wrap("read the data subject's rows", err)
 }
 

@@ -19,6 +19,8 @@ type DataSubject struct {
 	Person  string // the email address or phone number as given; empty for a couple
 	// Kind is set if the ID may be another couple's as an ID of the other kind. Wedding may then be in its explicit form.
 	Kind IDKind
+	// Agency, if set, limits a search to what that agency holds; see [DataSubject.Covers] and [AgencySubject].
+	Agency string
 
 	// These fields describe how to search a string, with RE2 patterns that ClickHouse can run too. Pattern finds
 	// candidates, using its capture group if it has one. Matches of Ignored are removed from each candidate, and
@@ -90,6 +92,9 @@ func NewDataSubject(wedding string, kind IDKind, person string) (*DataSubject, e
 
 // Is reports whether a name is the couple's.
 func (s *DataSubject) Is(n WeddingName) bool {
+	if s.IsAgency() {
+		return AgencyOfID(n.ID) == s.Agency
+	}
 	return s.Wedding != "" && n.ID == s.Name && (s.Kind == BareID || n.Kind == s.Kind || n.String() == s.Wedding)
 }
 
@@ -112,6 +117,9 @@ func (s *DataSubject) Names() []string {
 
 // In reports whether text, such as a channel name, mentions the subject.
 func (s *DataSubject) In(text string) bool {
+	if s.IsAgency() {
+		return AgencyIn(text) == s.Agency
+	}
 	if s.search != nil {
 		return s.search.In(text)
 	}
@@ -137,9 +145,9 @@ func (s *DataSubject) InJSON(data []byte) bool {
 func (s *DataSubject) inValue(field string, value any) bool {
 	switch v := value.(type) {
 	case string:
-		return s.In(v) || s.isCouple(field, v)
+		return s.In(v) || s.isOwnID(field, v)
 	case json.Number:
-		return s.Person != "" && s.In(v.String()) || s.isCouple(field, v.String())
+		return s.Person != "" && s.In(v.String()) || s.isOwnID(field, v.String())
 	case []any:
 		return slices.ContainsFunc(v, func(item any) bool { return s.inValue(field, item) })
 	case map[string]any:
@@ -159,14 +167,18 @@ func (s *DataSubject) inValue(field string, value any) bool {
 // InAudit reports whether an audit record mentions the subject.
 func (s *DataSubject) InAudit(a *Audit) bool {
 	for name, value := range a.Owner {
-		if s.isCouple(name, value) || s.In(value) {
+		if s.isOwnID(name, value) || s.In(value) {
 			return true
 		}
 	}
 	return s.In(a.Actor) || s.In(a.Target) || s.In(a.Detail) || a.Target == s.Wedding && s.Wedding != ""
 }
 
-func (s *DataSubject) isCouple(field, value string) bool {
+// isOwnID reports whether a field holds the ID of the couple or the agency.
+func (s *DataSubject) isOwnID(field, value string) bool {
+	if s.IsAgency() {
+		return field == AgencyVar && value == s.Agency
+	}
 	return s.Wedding != "" && coupleField.MatchString(field) && s.Is(named(kindOfChannel(field), value))
 }
 

@@ -15,6 +15,11 @@ func (o Owner) is(agency string) bool {
 // PlannedBy reports whether an owner is the wedding's agency, which sees and changes everything in it.
 func (w *Wedding) PlannedBy(owner Owner) bool { return owner.is(w.Agency) }
 
+// CreatedBy reports whether an agency has chosen all IDs of the wedding, so that the product has none for it.
+func (w *Wedding) CreatedBy(agency string) bool {
+	return !slices.ContainsFunc(w.identity().names(), func(n event.WeddingName) bool { return event.AgencyOfID(n.ID) != agency })
+}
+
 // Assign gives the wedding to an agency, or to none. It refuses if the former agency would still learn of its changes.
 func (w *Wedding) Assign(agency string) *event.FieldError {
 	for _, n := range w.identity().names() {

@@ -132,6 +132,10 @@ func (e eraseResult) print(p printer) error {
 		p.say("this node has no ClickHouse; if you reconnect one that it used before, run this command again")
 	}
 	for _, s := range e.Settings {
+		if s.Kind == "setting" {
+			p.say("the setting %s has this address; an erasure clears it, unless it is in the node's configuration", s.ID)
+			continue
+		}
 		p.say("%s %s still mentions this wedding or person; change it, or run: wedsync %s %s", s.Kind, s.ID, deleteCommands[s.Kind], s.ID)
 	}
 	if len(e.Elsewhere) > 0 {

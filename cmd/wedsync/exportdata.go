@@ -85,6 +85,7 @@ var dataKinds = []struct{ Kind, Title, About string }{
 	{"integrations", "Connections", "Connected systems whose settings mention you."},
 	{"mappings", "Rules", "Routing rules that mention you."},
 	{"keys", "Access keys", "Access keys that mention you."},
+	{"settings", "Settings", "Settings that send the planner's messages to your address."},
 }
 
 // dataPage renders the API's JSON response as an HTML page.

@@ -158,7 +158,7 @@ func (s *Sessions) FindGuests(ctx context.Context, who *event.DataSubject, remov
 	}
 	for _, value := range all {
 		var one session
-		if json.Unmarshal(value.Data, &one) != nil || one.Guest == nil {
+		if json.Unmarshal(value.Data, &one) != nil || one.Guest == nil || !who.Covers(one.Guest.Owner) {
 			continue
 		}
 		kind := "session"

@@ -140,7 +140,8 @@ func (p *People) change(ctx context.Context, by *Caller, records []*cachedKey, k
 // update replaces a person's record and keeps her sessions. It fails if she was changed or removed in the meantime.
 func (p *People) update(ctx context.Context, old *cachedKey, k Key, subject string) error {
 	keys := p.Sessions.cfg.Keys
-	data, _ := json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(old.caller.hash[:]), old.caller.chargedTo, subject}) // cannot fail
+	record := keyRecord{V: event.Version, Key: k, Hash: hex.EncodeToString(old.caller.hash[:]), ChargedTo: old.caller.chargedTo, Subject: subject}
+	data, _ := json.Marshal(record) // cannot fail
 	revision, err := keys.cfg.Bucket.Update(ctx, recordPrefix+k.ID, data, old.revision)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -48,6 +49,8 @@ type keyRecord struct {
 	Hash      string `json:"hash"`                // hex SHA-256 of the full key
 	ChargedTo string `json:"chargedTo,omitempty"` // the tenant of the bound key that created this key, if any
 	Subject   string `json:"subject,omitempty"`   // the hash of a person's Attempt.Subject, if she has one
+	// AgencyScopes are stored apart from Scopes, because an earlier release would apply them to all owners.
+	AgencyScopes []Scope `json:"agencyScopes,omitempty"`
 }
 
 // InvalidError reports that the settings for a new key or invitation are invalid.
@@ -114,7 +117,7 @@ func (k *Key) check(now time.Time) error {
 			return fmt.Errorf("owner: %s=%.80q is not a valid channel segment", name, v)
 		}
 	}
-	if err := checkScopes(k.Scopes, len(k.Owner) > 0, len(k.Channels) > 0); err != nil {
+	if err := checkScopes(k.Scopes, k.Owner, len(k.Channels) > 0); err != nil {
 		return err
 	}
 	if len(k.Channels) > maxChannels {
@@ -232,6 +235,7 @@ func decode(id string, data []byte) (*cachedKey, error) {
 	case err != nil || len(hash) != sha256.Size:
 		return nil, errors.New("the record's hash is not a valid SHA-256")
 	}
+	s.Scopes = append(s.Scopes, s.AgencyScopes...)
 	if s.Email != "" { // the stored scopes are for releases that do not know roles
 		s.Scopes = scopesOf(s.Role, s.Owner)
 	}
@@ -242,5 +246,12 @@ func decode(id string, data []byte) (*cachedKey, error) {
 }
 
 func encode(k Key, text event.Secret, chargedTo string) ([]byte, error) {
-	return json.Marshal(keyRecord{event.Version, k, hashOf(text.Reveal()), chargedTo, ""})
+	r := keyRecord{V: event.Version, Key: k.clone(), Hash: hashOf(text.Reveal()), ChargedTo: chargedTo, AgencyScopes: k.AgencyScopes()}
+	r.Scopes = slices.DeleteFunc(r.Scopes, func(s Scope) bool { return slices.Contains(r.AgencyScopes, s) })
+	return json.Marshal(r)
+}
+
+// AgencyScopes returns the scopes of an agency's key that no other owner's key can have.
+func (k *Key) AgencyScopes() []Scope {
+	return slices.DeleteFunc(slices.Clone(k.Scopes), func(s Scope) bool { return !isAgency(k.Owner) || !isAgencyScope(s) })
 }

@@ -30,7 +30,7 @@ func scopesOf(role string, owner map[string]string) (all []Scope) {
 	switch planner := []Scope{WeddingsRead, WeddingsWrite, PeopleWrite}; {
 	case role == RoleViewer:
 		return []Scope{WeddingsRead}
-	case role == RolePlanner && len(owner) == 1 && owner[event.AgencyVar] != "":
+	case role == RolePlanner && isAgency(owner):
 		return append(planner, ContactsRead, ContactsWrite, SettingsWrite, IntegrationsRead, IntegrationsWrite, SecretsWrite, AuditRead)
 	case role == RolePlanner:
 		return planner

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Scope is a permission that an API key can have.
@@ -43,7 +45,7 @@ const (
 type ScopeKind struct {
 	Scope   Scope
 	Allows  string
-	Unbound bool // the scope applies to all owners, so a key bound to one owner cannot have it
+	Unbound bool // the scope applies to all owners, so a key bound to one owner cannot have it; but see agencyScopes
 }
 
 // Scopes returns a description of every scope.
@@ -110,6 +112,18 @@ var everyScope = set(1)<<len(table) - 1
 // allChannelScopes are the scopes that give access to data on every channel.
 var allChannelScopes = setOf(Admin, WeddingsErase, WeddingsExport)
 
+// agencyScopes are the unbound scopes that an agency's key can have, because their operations keep to the agency's data.
+var agencyScopes = setOf(WeddingsErase, WeddingsExport)
+
+func isAgencyScope(s Scope) bool { return agencyScopes.has(s) }
+
+func isAgency(owner map[string]string) bool { return len(owner) == 1 && owner[event.AgencyVar] != "" }
+
+// suits reports whether a key with an owner, which may be empty, can have the scope.
+func (k ScopeKind) suits(owner map[string]string) bool {
+	return !k.Unbound || len(owner) == 0 || isAgency(owner) && isAgencyScope(k.Scope)
+}
+
 // forSomeChannels returns the scopes that remain for a caller that is restricted to some channels.
 func (s set) forSomeChannels() set {
 	if s.has(Admin) {
@@ -119,8 +133,8 @@ func (s set) forSomeChannels() set {
 }
 
 // checkScopes validates the scopes of a new key. Some scopes are not allowed if the key is bound to an owner
-// (bound) or restricted to some channels (some).
-func checkScopes(scopes []Scope, bound, some bool) error {
+// or restricted to some channels (some).
+func checkScopes(scopes []Scope, owner map[string]string, some bool) error {
 	if len(scopes) == 0 {
 		return fmt.Errorf("scopes: at least one is required; choose from %s", everyScope.names())
 	}
@@ -131,7 +145,7 @@ func checkScopes(scopes []Scope, bound, some bool) error {
 			return fmt.Errorf("scopes[%d]: unknown scope %.40q; choose from %s", i, s, everyScope.names())
 		case slices.Contains(scopes[:i], s):
 			return fmt.Errorf("scopes[%d]: %s is listed twice", i, s)
-		case bound && table[at].Unbound:
+		case !table[at].suits(owner):
 			return fmt.Errorf("scopes[%d]: a key that is bound to an owner cannot have %s, which applies to all owners", i, s)
 		case some && allChannelScopes&bit(s) != 0:
 			return fmt.Errorf("scopes[%d]: a key that is restricted to some channels cannot have %s, which applies to all channels", i, s)

@@ -1,10 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -26,6 +27,8 @@ type agencyData struct {
 	Integrations []integration    `json:"integrations,omitempty" doc:"Its own and those of its contacts, without secrets."`
 	Mappings     []mapping        `json:"mappings,omitempty"`
 	Keys         []access.Key     `json:"keys,omitempty" doc:"Its API keys and people."`
+
+	Data map[string][]json.RawMessage `json:"data,omitempty" doc:"Only in an export: everything that it holds in the log and the portal, by the kinds of a wedding's export. That includes answers, comments, and the events of deleted weddings."`
 }
 
 type eraseAgencyInput struct {
@@ -40,16 +43,19 @@ func (a *API) findAgencyData(ctx context.Context, id string) (out agencyData, er
 	if out.Agency, err = a.agency(id); err != nil {
 		return out, err
 	}
-	other := func(owner map[string]string) bool { return event.AgencyOf(owner) != id }
+	if err := a.cfg.Contacts.Reconcile(ctx); err != nil {
+		return out, err
+	}
+	other := func(owner map[string]string) bool { return !agencyHolds(id, owner, "") }
 	out.Contacts = slices.DeleteFunc(a.cfg.Contacts.List(actors.ContactEditor{}, actors.ContactQuery{}), func(c actors.Contact) bool { return other(c.Owner) })
 	out.Keys = slices.DeleteFunc(a.cfg.Keys.Keys(callerOf(ctx).Caller), func(k access.Key) bool { return other(k.Owner) })
-	for _, in := range a.registry.OwnedBy(event.AgencyOwner(id)) {
-		if e, ok := a.registry.Lookup(in.ID); ok && !other(in.Owner) {
+	for _, in := range a.cfg.Integrations.Integrations() {
+		if e, ok := a.registry.Lookup(in.ID); ok && agencyHolds(id, in.Owner, in.ChargedTo) {
 			out.Integrations = append(out.Integrations, a.view(e))
 		}
 	}
 	for _, m := range a.cfg.Mappings.Mappings() {
-		if event.AgencyOfChannel(m.Pattern) == id {
+		if event.AgencyIn(m.Pattern) == id || agencyHolds(id, nil, m.ChargedTo) || a.onlyTargets(id, &m) {
 			out.Mappings = append(out.Mappings, a.viewMapping(m))
 		}
 	}
@@ -60,12 +66,41 @@ func (a *API) findAgencyData(ctx context.Context, id string) (out agencyData, er
 	return out, err
 }
 
+// agencyHolds reports whether a resource belongs to an agency or to one of its own contacts, whose keys can add variables to an
+// owner. chargedTo is the tenant that has stored it, if that is known.
+func agencyHolds(agency string, owner map[string]string, chargedTo string) bool {
+	tenant := cmp.Or(chargedTo, event.TenantOf(owner))
+	return tenant == event.TenantOf(event.AgencyOwner(agency)) || event.AgencyIn(tenant) == agency
+}
+
+// onlyTargets reports whether a mapping leads to nothing but an agency's integrations.
+func (a *API) onlyTargets(agency string, m *event.Mapping) bool {
+	return len(m.Targets) > 0 && !slices.ContainsFunc(m.Targets, func(t event.Target) bool {
+		e, ok := a.cfg.Integrations.Lookup(t.Integration)
+		return !ok || !agencyHolds(agency, e.Integration.Owner, e.Integration.ChargedTo)
+	})
+}
+
+// searchAgency passes what an agency holds in the portal and the log to found. If found is nil, it erases that data.
+func (a *API) searchAgency(ctx context.Context, agency string, found func(kind string, data []byte)) error {
+	remove := found == nil
+	if err := a.searchPortal(ctx, subjects{event.AgencySubject(agency)}, &ofWedding{}, remove, found); err != nil {
+		return err
+	}
+	_, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Agency: agency, Only: !remove, Records: a.cfg.Analytics() == nil, Found: found})
+	return err
+}
+
 func (a *API) exportAgency(ctx context.Context, in *agencyInput) (*body[agencyData], error) {
 	out, err := a.findAgencyData(ctx, in.ID)
 	for i := 0; i < len(out.WeddingIDs) && err == nil; i++ {
 		var data dataOf
-		data, err = bodyOf(a.export(ctx, out.WeddingIDs[i], ""))
+		data, err = bodyOf(a.export(ctx, actors.Erase{Wedding: out.WeddingIDs[i]}))
 		out.Weddings = append(out.Weddings, data)
+	}
+	if err == nil {
+		out.Data = map[string][]json.RawMessage{}
+		err = a.searchAgency(ctx, in.ID, func(kind string, data []byte) { out.Data[kind] = append(out.Data[kind], data) })
 	}
 	a.audit(ctx, nil, "agency.export", truncate(in.ID, 80), "", err)
 	return &body[agencyData]{out}, err
@@ -77,49 +112,73 @@ func (a *API) eraseAgency(ctx context.Context, in *eraseAgencyInput) (_ *body[ag
 		return &body[agencyData]{out}, err
 	}
 	defer func() { a.audit(ctx, nil, "agency.erase", in.ID, fmt.Sprint(len(out.WeddingIDs), " weddings"), err) }()
-	for _, k := range out.Keys { // first, so that the agency adds nothing meanwhile
-		err = errors.Join(err, errOf(a.revokeKey(ctx, &keyInput{k.ID})))
+	// The keys go first, so that the agency adds nothing meanwhile. Its integrations identify its data, so they go after that.
+	// The log is searched again for what they have received in between.
+	for _, step := range []func(context.Context, agencyData) error{
+		a.revokeAgencyKeys, a.eraseAgencyWeddings, a.eraseAgencyLog, a.removeAgencyConfig, a.eraseAgencyLog, a.eraseAgencyRows,
+	} {
+		left, err := a.findAgencyData(ctx, in.ID)
+		if err != nil {
+			return nil, err
+		}
+		if err := step(ctx, left); err != nil {
+			return nil, err
+		}
 	}
-	if err == nil {
-		var left agencyData
-		left, err = a.findAgencyData(ctx, in.ID)
-		err = errors.Join(err, a.removeAgencyData(ctx, left))
-	}
-	if err == nil {
-		err = a.registry.DeleteAgency(ctx, in.ID)
-	}
-	return &body[agencyData]{out}, err
+	return &body[agencyData]{out}, a.registry.DeleteAgency(ctx, in.ID)
 }
 
-// removeAgencyData removes as much as it can, and returns the errors.
-func (a *API) removeAgencyData(ctx context.Context, data agencyData) (err error) {
+// revokeAgencyKeys writes no audit record for each key, because those would name the agency's people again.
+func (a *API) revokeAgencyKeys(ctx context.Context, data agencyData) (err error) {
+	for _, k := range data.Keys {
+		_, failed := a.cfg.Keys.Revoke(ctx, callerOf(ctx).Caller, k.ID)
+		if !errors.Is(failed, access.ErrUnknown) { // a person's records are revoked together
+			err = errors.Join(err, failed)
+		}
+	}
+	return errors.Join(err, a.disconnectAdmins(ctx, data.Keys))
+}
+
+func (a *API) eraseAgencyWeddings(ctx context.Context, data agencyData) (err error) {
+	for _, id := range data.WeddingIDs {
+		err = errors.Join(err, errOf(a.erase(ctx, actors.Erase{Wedding: id})))
+	}
+	return err
+}
+
+func (a *API) eraseAgencyLog(ctx context.Context, data agencyData) error {
+	return a.searchAgency(ctx, data.Agency.ID, nil)
+}
+
+// removeAgencyConfig removes as much as it can, and returns the errors.
+func (a *API) removeAgencyConfig(ctx context.Context, data agencyData) (err error) {
 	note := func(failed error) {
 		if !errors.Is(failed, registry.ErrNotFound) { // it was a contact's
 			err = errors.Join(err, failed)
 		}
 	}
-	for _, id := range data.WeddingIDs {
-		note(errOf(a.erase(ctx, actors.Erase{Wedding: id})))
-	}
 	for _, c := range data.Contacts {
 		note(a.cfg.Contacts.Remove(ctx, actors.ContactEditor{}, c.ID))
-		if portal := (&endPortalInput{}); a.cfg.Portal.Guests != nil {
-			portal.Body.Owner = maps.Clone(c.Owner)
-			note(errOf(a.endPortalVisits(ctx, portal)))
-		}
 	}
 	for _, m := range data.Mappings {
 		note(a.cfg.Mappings.DeleteMapping(ctx, m.ID))
 	}
+	if err != nil {
+		return err // the next attempt finds a mapping by its integrations
+	}
 	for _, in := range data.Integrations {
 		note(a.cfg.Integrations.Delete(ctx, in.ID))
 	}
-	if s, ok := a.cfg.Analytics().(interface {
-		EraseAgency(ctx context.Context, agency string) error
-	}); ok {
-		if failed := s.EraseAgency(ctx, data.Agency.ID); failed != nil {
-			note(analyticsFailed(failed))
-		}
-	}
 	return err
+}
+
+func (a *API) eraseAgencyRows(ctx context.Context, data agencyData) error {
+	s, ok := a.cfg.Analytics().(interface {
+		EraseAgency(ctx context.Context, agency string) error
+		RefreshWeddings(context.Context) error
+	})
+	if !ok {
+		return nil
+	}
+	return analyticsFailed(errors.Join(s.EraseAgency(ctx, data.Agency.ID), s.RefreshWeddings(ctx)))
 }

@@ -1,12 +1,14 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -16,14 +18,15 @@ import (
 type subjects []*event.DataSubject
 
 // subjectsOf returns the data subjects for a wedding id or a person's address.
-func (a *API) subjectsOf(ctx context.Context, wedding, person string) (subjects, error) {
+func (a *API) subjectsOf(ctx context.Context, what actors.Erase) (subjects, error) {
 	if weddings := a.EngineWeddings(); weddings != nil {
-		return weddings.Subjects(ctx, wedding, person, a.Settings().Country)
+		return weddings.For(what.Agency).Subjects(ctx, what.Wedding, what.Person, what.Country)
 	}
-	who, err := event.NewDataSubject(wedding, event.BareID, person)
+	who, err := event.NewDataSubject(what.Wedding, event.BareID, what.Person)
 	if err != nil {
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
+	who.Agency = what.Agency
 	return subjects{who}, nil
 }
 
@@ -43,13 +46,13 @@ func (all subjects) search(ctx context.Context, find func(context.Context, *even
 
 // named is a setting that mentions a couple or a person.
 type named struct {
-	Kind string `json:"kind" enum:"integration,mapping,key"`
+	Kind string `json:"kind" enum:"integration,mapping,key,setting"`
 	ID   string `json:"id"`
 
 	text []byte // the setting as JSON
 }
 
-// settingsOf returns the settings that mention the data subject.
+// settingsOf returns the settings that mention the data subject. A request by or for an agency finds only its own.
 func (a *API) settingsOf(ctx context.Context, who subjects) []named {
 	all := []named{}
 	add := func(kind, id string, setting any) {
@@ -57,16 +60,23 @@ func (a *API) settingsOf(ctx context.Context, who subjects) []named {
 			all = append(all, named{kind, id, text})
 		}
 	}
+	agency := cmp.Or(who[0].Agency, callerOf(ctx).Agency())
 	for _, in := range a.cfg.Integrations.Integrations() {
-		add("integration", in.ID, in)
+		if agency == "" || agencyHolds(agency, in.Owner, in.ChargedTo) {
+			add("integration", in.ID, in)
+		}
 	}
 	for _, m := range a.cfg.Mappings.Mappings() {
-		add("mapping", m.ID, m)
+		if agency == "" || a.onlyTargets(agency, &m) {
+			add("mapping", m.ID, m)
+		}
 	}
 	for _, k := range a.cfg.Keys.Keys(callerOf(ctx).Caller) {
-		add("key", k.ID, k)
+		if who[0].Covers(k.Owner) {
+			add("key", k.ID, k)
+		}
 	}
-	return all
+	return append(all, a.findAddresses(who)...)
 }
 
 // guestFinder searches portal sessions and links.
@@ -113,7 +123,7 @@ type elsewhere struct {
 }
 
 // outOfReach lists where personal data may remain after an erasure, and for how long.
-func outOfReach(now time.Time, analytics bool) []elsewhere {
+func outOfReach(who subjects, now time.Time, analytics bool) []elsewhere {
 	in := func(d time.Duration) string { return now.Add(d).UTC().Format(time.RFC3339) }
 	all := []elsewhere{
 		{"earlier backups of the log and of ClickHouse", "you delete them; erase again after you restore one"},
@@ -122,6 +132,9 @@ func outOfReach(now time.Time, analytics bool) []elsewhere {
 		{"stored responses to requests with an Idempotency-Key, which identify clients and events", in(answersFor)},
 		{"the names of actors in the nodes' memory, which contain channels and wedding ids", "they stop, by default a minute after their last work"},
 		{"data already sent to vendors", "the vendors erase it"},
+	}
+	if who[0].Limited() {
+		all = append(all, elsewhere{"what the product and other agencies hold, including replies from an address that they use too", "an admin erases it for the whole installation"})
 	}
 	if analytics {
 		all = append(all, elsewhere{"records in the log that were already copied to ClickHouse", in(10 * time.Minute)},

@@ -20,6 +20,7 @@ type exportInput struct {
 type exportPersonInput struct {
 	Body struct {
 		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An email address, or a phone number with its country code."`
+		Agency string `json:"agency,omitempty" doc:"Limits the request to what this agency holds. Default: the API key's agency, or else the whole installation."`
 	}
 }
 
@@ -27,7 +28,7 @@ type exportPersonInput struct {
 type dataOf struct {
 	Of        string                       `json:"of" doc:"The wedding id, or the person's email address or phone number."`
 	At        time.Time                    `json:"at"`
-	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: weddings, events, deliveries (pending), deadLetters, clients, contacts, calendars, portal (sessions, links, calendar URLs, channels and unverified addresses), records. From ClickHouse: calls, outcomes, receipts, confirmations, audit. Settings that mention the subject: integrations, mappings, keys."`
+	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: weddings, events, deliveries (pending), deadLetters, clients, contacts, calendars, portal (sessions, links, calendar URLs, channels and unverified addresses), records. From ClickHouse: calls, outcomes, receipts, confirmations, audit. Settings that mention the subject: integrations, mappings, keys, settings."`
 	Elsewhere []elsewhere                  `json:"elsewhere" doc:"Other places that may have data which this export does not include."`
 }
 
@@ -35,31 +36,38 @@ func (a *API) routeExport(r router) {
 	const once = " The export scans the whole log and never includes secrets."
 	handle(r, "export-wedding", "GET /api/weddings/{id}/data", a.exportWedding, needs(access.WeddingsExport),
 		"Export all stored data about a couple", timeout(eraseTimeout),
-		details("Returns, in full, all the data that an erasure would find."+once))
+		details("Returns, in full, all the data that an erasure would find. An agency gets the part that it holds."+once))
 	handle(r, "export-person", "POST /api/people/data", a.exportPerson, needs(access.WeddingsExport),
 		"Export all stored data about a person", timeout(eraseTimeout),
 		details("The email address or phone number is sent in the body, so that it does not appear in URLs."+once))
 }
 
 func (a *API) exportWedding(ctx context.Context, in *exportInput) (*body[dataOf], error) {
-	return a.export(ctx, in.ID, "")
+	if err := requirePlanner(ctx, coversAllOwners); err != nil {
+		return nil, err
+	}
+	return a.export(ctx, actors.Erase{Wedding: in.ID, Agency: callerOf(ctx).Agency()})
 }
 
 func (a *API) exportPerson(ctx context.Context, in *exportPersonInput) (*body[dataOf], error) {
-	return a.export(ctx, "", in.Body.Person)
+	what, err := a.personRequest(ctx, in.Body.Person, in.Body.Agency)
+	if err != nil {
+		return nil, err
+	}
+	return a.export(ctx, what)
 }
 
-func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataOf], err error) {
-	who, err := a.subjectsOf(ctx, wedding, person)
+func (a *API) export(ctx context.Context, what actors.Erase) (_ *body[dataOf], err error) {
+	who, err := a.subjectsOf(ctx, what)
 	if err != nil {
 		return nil, err
 	}
 	target := "a person"
-	if person == "" {
-		target = pseudonym(wedding)
+	if what.Person == "" {
+		target = pseudonym(what.Wedding)
 	}
-	defer func() { a.audit(ctx, nil, "data.export", target, "", err) }()
-	out := dataOf{Of: wedding + person, At: a.cfg.Now().UTC(), Data: map[string][]json.RawMessage{}}
+	defer func() { a.audit(ctx, ownerOrNone(what.Agency), "data.export", target, "", err) }()
+	out := dataOf{Of: what.Wedding + what.Person, At: a.cfg.Now().UTC(), Data: map[string][]json.RawMessage{}}
 	withheld := false
 	add := func(kind string, data []byte) {
 		if !callerOf(ctx).Has(access.WeddingsRead) && (kind == "confirmations" || isForPlanners(data)) {
@@ -69,7 +77,8 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 		out.Data[kind] = append(out.Data[kind], data)
 	}
 	s := a.cfg.Analytics()
-	if _, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Wedding: wedding, Person: person, Country: a.Settings().Country, Only: true, Records: s == nil, Found: add}); err != nil {
+	what.Only, what.Records, what.Found = true, s == nil, add
+	if _, _, err := a.cfg.Engine.Erase(ctx, what); err != nil {
 		return nil, err
 	}
 	if err := a.searchPortal(ctx, who, &ofWedding{}, false, add); err != nil {
@@ -86,7 +95,7 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 	for _, setting := range a.settingsOf(ctx, who) {
 		add(setting.Kind+"s", setting.text)
 	}
-	out.Elsewhere = outOfReach(out.At, s != nil)
+	out.Elsewhere = outOfReach(who, out.At, s != nil)
 	if withheld {
 		out.Elsewhere = append(out.Elsewhere, elsewhere{"answers and other events on the planner's channels", "you export with an API key that also has weddings:read"})
 	}

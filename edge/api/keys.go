@@ -24,7 +24,7 @@ type newKey struct {
 type scopeKind struct {
 	Scope   access.Scope `json:"scope"`
 	Allows  string       `json:"allows"`
-	Unbound bool         `json:"unbound,omitempty" doc:"True if the scope applies to all owners. A key that is bound to an owner cannot have it."`
+	Unbound bool         `json:"unbound,omitempty" doc:"True if the scope applies to all owners. A key that is bound to an owner cannot have it, except that an agency's can have weddings:erase and weddings:export."`
 }
 
 func (a *API) routeKeys(r router) {
@@ -62,6 +62,11 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 		}
 		a.audit(ctx, auditedOwner(made.Owner, callerOf(ctx).Tenant()), "key.create", made.ID, truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
 	}()
+	if len(in.Body.AgencyScopes()) > 0 {
+		if err := a.requireAgencyErasure(ctx); err != nil {
+			return nil, err
+		}
+	}
 	made, text, err := a.cfg.Keys.Create(ctx, callerOf(ctx).Caller, in.Body)
 	if invalid, ok := errors.AsType[*access.InvalidError](err); ok {
 		return nil, problem.New(problem.KeySpecInvalid, "%v", invalid)

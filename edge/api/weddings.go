@@ -27,6 +27,7 @@ type eraseInput struct {
 type erasePersonInput struct {
 	Body struct {
 		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An email address, or a phone number with its country code." example:"+33 6 12 34 56 78"`
+		Agency string `json:"agency,omitempty" doc:"Limits the request to what this agency holds. Default: the API key's agency, or else the whole installation."`
 		DryRun bool   `json:"dryRun,omitempty" doc:"Counts the data without erasing it."`
 	}
 }
@@ -46,7 +47,7 @@ type erasedWedding struct {
 	Analytics bool        `json:"analytics" doc:"Whether ClickHouse is available. Without it, the wedding's records in the log are also removed."`
 	Removed   ofWedding   `json:"removed"`
 	Left      ofWedding   `json:"left" doc:"The data found by a second search after the erasure. If any count is above zero, new data is still arriving; erase again."`
-	Settings  []named     `json:"settings" doc:"Settings that mention the wedding or person. They are kept until an admin changes or deletes them."`
+	Settings  []named     `json:"settings" doc:"Settings that mention the wedding or person. They are kept until an admin changes or deletes them, except the planner's stored addresses."`
 	Elsewhere []elsewhere `json:"elsewhere" doc:"Other places that may have data which an erasure cannot remove."`
 }
 
@@ -58,36 +59,54 @@ func (a *API) routeWeddings(r router) {
 	handle(r, "erase-wedding", "POST /api/weddings/{id}/erase", a.eraseWedding, needs(access.WeddingsErase),
 		"Erase a couple's personal data", timeout(eraseTimeout),
 		details("Overwrites and deletes the wedding, all events that mention the couple by any of its ids, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are "+
-			"anonymized. Without ClickHouse, the records in the log are deleted too."+looksAgain))
+			"anonymized. Without ClickHouse, the records in the log are deleted too. An agency can erase only the weddings that it has created."+looksAgain))
 	handle(r, "erase-person", "POST /api/people/erase", a.erasePerson, needs(access.WeddingsErase),
 		"Erase the data of one person, such as a supplier's contact", timeout(eraseTimeout),
 		details("Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from weddings, vendor responses and audit records. The participant whom it reaches loses their name, answers, comments and links."+looksAgain))
 }
 
 func (a *API) eraseWedding(ctx context.Context, in *eraseInput) (*body[erasedWedding], error) {
+	if err := requirePlanner(ctx, coversAllOwners); err != nil {
+		return nil, err
+	}
 	return a.erase(ctx, actors.Erase{Wedding: in.ID, Only: in.Body.DryRun})
 }
 
 func (a *API) erasePerson(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
-	return a.erase(ctx, actors.Erase{Person: in.Body.Person, Country: a.Settings().Country, Only: in.Body.DryRun})
+	what, err := a.personRequest(ctx, in.Body.Person, in.Body.Agency)
+	if err != nil {
+		return nil, err
+	}
+	what.Only = in.Body.DryRun
+	return a.erase(ctx, what)
+}
+
+func (a *API) auditErasure(ctx context.Context, what actors.Erase, r ofWedding, err error) {
+	action, target := "wedding.erase", pseudonym(what.Wedding)
+	if what.Person != "" {
+		action, target = "person.erase", "a person" // a hashed phone number could be found by brute force
+	}
+	a.audit(ctx, ownerOrNone(what.Agency), action, target, fmt.Sprintf("%d events, %d deliveries, %d dead letters, %d of profiles, %d records, %d rows",
+		r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
 }
 
 func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWedding], err error) {
-	who, err := a.subjectsOf(ctx, what.Wedding, what.Person)
+	who, err := a.subjectsOf(ctx, what)
 	if err != nil {
 		return nil, err
 	}
 	out := erasedWedding{DryRun: what.Only}
 	if !what.Only {
-		defer func() {
-			r, action, target := out.Removed, "wedding.erase", pseudonym(what.Wedding)
-			if what.Person != "" {
-				action, target = "person.erase", "a person" // a hashed phone number could be found by brute force
-			}
-			a.audit(ctx, nil, action, target, fmt.Sprintf("%d events, %d deliveries, %d dead letters, %d of profiles, %d records, %d rows",
-				r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
-		}()
+		defer func() { a.auditErasure(ctx, what, out.Removed, err) }()
 		if err := a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "erasing data"); err != nil {
+			return nil, err
+		}
+	}
+	if err := checkErasable(ctx, who); err != nil {
+		return nil, err
+	}
+	if !what.Only { // first, so that no further message is sent to her
+		if err := a.eraseAddresses(ctx, who); err != nil {
 			return nil, err
 		}
 	}
@@ -119,7 +138,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 			return nil, problem.New(problem.AnalyticsFailed, "the data was erased, but not from ClickHouse's copy of the weddings; run the erasure again").Because(err)
 		}
 	}
-	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(a.cfg.Now(), out.Analytics)
+	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(who, a.cfg.Now(), out.Analytics)
 	return &body[erasedWedding]{out}, nil
 }
 

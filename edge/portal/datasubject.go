@@ -56,6 +56,9 @@ func entryOf(id string, w oldEntry) map[string]any {
 // stores under another ID of a matching wedding. IDs are not followed into other calendars, because anyone who
 // can publish an event could then link a stranger's wedding to their own.
 func (s *search) weddingsIn(one *calendar) map[string]oldEntry {
+	if !s.who.Covers(one.Owner) {
+		return nil
+	}
 	theirs := map[string]oldEntry{}
 	for id, w := range one.Old {
 		if !slices.Contains(s.ids, id) && !s.in(entryOf(id, w)) && !slices.ContainsFunc(w.Channels, s.inChannel) {
@@ -161,7 +164,7 @@ func (c *Calendars) findOwners(ctx context.Context, s *search, kind, prefix stri
 			Channels []string          // of a grant
 			Read     map[string]uint64 // of a calendar
 		}
-		if err := json.Unmarshal(data, &one); err != nil {
+		if err := json.Unmarshal(data, &one); err != nil || !s.who.Covers(one.Owner) {
 			return err
 		}
 		theirs := slices.DeleteFunc(slices.AppendSeq(one.Channels, maps.Keys(one.Read)), func(p string) bool { return !s.inChannel(p) })
@@ -193,7 +196,7 @@ func (c *Calendars) findCodes(ctx context.Context, s *search) error {
 	}
 	return each(ctx, c.cfg.Codes, codePrefix, func(id string, data []byte) error {
 		var one pendingContact
-		if err := json.Unmarshal(data, &one); err != nil {
+		if err := json.Unmarshal(data, &one); err != nil || !s.who.Covers(one.Owner) {
 			return err
 		}
 		item := map[string]any{"kind": "code", "owner": one.Owner, "address": one.Told.Address, "preferences": one.Wish}

@@ -23,6 +23,9 @@ func (s *Service) Find(ctx context.Context, who []*event.DataSubject, remove boo
 		return 0, err
 	}
 	for _, record := range s.registry.Contacts() {
+		if !slices.ContainsFunc(who, func(one *event.DataSubject) bool { return one.Covers(record.Owner) }) {
+			continue
+		}
 		c := s.view(Editor{}, record)
 		theirs, whole := c.dataOf(who, mentions)
 		former := slices.DeleteFunc(slices.AppendSeq(slices.Clone(record.Replaced), maps.Values(record.Given)), func(text string) bool {

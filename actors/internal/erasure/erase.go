@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -30,6 +29,7 @@ type Service struct {
 type erasure struct {
 	eraseRequest
 	who      *event.DataSubject
+	custody  weddings.Custody
 	concerns func(*event.Event) bool
 	seqs     map[uint64]bool // sequence numbers of their events; a delivery of one of these is theirs, whatever its body
 	ids      map[string]bool // the same events, by eventKey
@@ -44,8 +44,10 @@ type Erase struct {
 	Wedding string
 	Person  string // an email address or a phone number
 	Country string // the ISO 3166 code for phone numbers without a country code
-	Records bool   // also erase the records in the log, for nodes without ClickHouse
-	Only    bool   // count the data without erasing it
+	// Agency limits the selection to what an agency holds. Without Wedding and Person, it selects all of that.
+	Agency  string
+	Records bool // also erase the records in the log, for nodes without ClickHouse
+	Only    bool // count the data without erasing it
 	// Found, if not nil, is called with each matching item. If Only is set, other people's data is left out. See journal.Selection.
 	Found func(kind string, data []byte)
 	// Finish, if not nil, is called when only the weddings' records are left to erase. It erases the data in other stores.
@@ -58,7 +60,7 @@ type Erase struct {
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.
 // The weddings' records go last, because they link a couple's IDs.
 func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
-	subject, err := s.Weddings.Subject(ctx, what.Wedding, what.Person, what.Country)
+	subject, err := s.Weddings.Subject(ctx, what.Agency, what.Wedding, what.Person, what.Country)
 	if err != nil {
 		return removed, left, err
 	}
@@ -72,10 +74,10 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 	} else {
 		removed, left, err = s.eraseLog(ctx, all, selection, what.Wedding)
 	}
-	if err == nil && !what.Only && what.Person != "" {
-		err = s.Weddings.Marks.Erase(ctx, all[0].Person)
+	if err == nil && !what.Only && all[0].who.Wedding == "" {
+		err = s.Weddings.Marks.Erase(ctx, all[0].who)
 	}
-	if err == nil && !what.Only && what.Person == "" {
+	if err == nil && !what.Only && all[0].who.Wedding != "" {
 		err = s.Calendars(ctx, subject.Keys)
 	}
 	if err == nil && what.Finish != nil {
@@ -94,13 +96,16 @@ type erasures []erasure
 func (s *Service) prepare(ctx context.Context, subject *weddings.Subject) (all erasures, err error) {
 	before := s.Now()
 	for _, who := range subject.All {
-		// "a person" is never a valid ID. Nodes of the first release would match "" to all events without a wedding.
-		r := eraseRequest{Wedding: cmp.Or(who.Wedding, "a person"), Kind: who.Kind, Keys: subject.Keys, Person: who.Person, Before: before}
+		r := eraseRequest{Wedding: cmp.Or(who.Wedding, noWedding), Kind: who.Kind, Keys: subject.Keys, Person: who.Person, Agency: who.Agency, Before: before}
 		all = append(all, s.erasureOf(r, who))
 	}
 	err = s.Journal.EachEvent(ctx, func(ev *event.Event) {
+		if ev.AcceptedAt.After(before) {
+			return
+		}
+		implied := subject.InNotice(ev) || subject.InReply(ev)
 		for i := range all {
-			if e := &all[i]; !ev.AcceptedAt.After(e.Before) && (e.concerns(ev) || e.inFailures(ev) || subject.InNotice(ev)) {
+			if e := &all[i]; implied || e.matchesEvent(ev) || e.inFailures(ev) {
 				e.Events = append(e.Events, ev.Seq)
 				e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
 			}
@@ -180,6 +185,7 @@ func (s *Service) eraseWeddings(ctx context.Context, subjects []*event.DataSubje
 
 func (s *Service) erasureOf(r eraseRequest, who *event.DataSubject) erasure {
 	e := erasure{eraseRequest: r, who: who, concerns: s.Registry.Concerns(who), seqs: map[uint64]bool{}, ids: map[string]bool{}}
+	e.custody = s.Weddings.CustodyOf(who.Agency)
 	for _, seq := range r.Events {
 		e.seqs[seq] = true
 	}
@@ -193,7 +199,7 @@ func (all erasures) selection(subject *weddings.Subject, records bool) journal.S
 	s := journal.Selection{
 		Event: func(ev *event.Event) bool {
 			return slices.ContainsFunc(all, func(e erasure) bool {
-				return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.concerns(ev) || subject.InNotice(ev))
+				return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.matchesEvent(ev) || subject.InNotice(ev))
 			})
 		},
 		Delivery: func(d *event.Delivery) bool {
@@ -213,25 +219,69 @@ func (all erasures) selection(subject *weddings.Subject, records bool) journal.S
 					theirs[d.ID] = true
 					return true
 				}
-				if c := r.Confirmation; c != nil && slices.Contains(e.who.Answers(), c.WeddingID+"/"+c.Participant+c.Pseudonym) {
-					return true
-				}
-				return r.Receipt != nil && (theirs[r.Receipt.DeliveryID] || e.who.In(r.Receipt.Detail)) || r.Audit != nil && e.who.InAudit(r.Audit)
+				return e.matchesConfirmation(r.Confirmation) || e.matchesReceipt(r.Receipt, theirs) || e.matchesAudit(r.Audit)
 			})
 		}
 	}
 	return s
 }
 
+func (e erasure) matchesEvent(ev *event.Event) bool {
+	if !e.who.IsAgency() {
+		return e.custody.HasEvent(ev) && e.concerns(ev)
+	}
+	// Reports of outages and failures quote owners and channels. The notices of erasures must still be delivered.
+	isReport := ev.Source == event.SystemSource && ev.WeddingID == "" && event.AgencyIn(ev.Channel) == ""
+	return ev.Channel != event.ErasedChannel && (e.custody.HasEvent(ev) || isReport && e.who.InJSON(ev.Payload))
+}
+
+func (e erasure) matchesConfirmation(c *event.Confirmation) bool {
+	if c == nil {
+		return false
+	}
+	return e.who.IsAgency() && e.who.In(c.WeddingID) || slices.Contains(e.who.Answers(), c.WeddingID+"/"+c.Participant+c.Pseudonym)
+}
+
+// matchesReceipt reports whether a receipt belongs to one of the deliveries, or mentions the subject.
+func (e erasure) matchesReceipt(r *event.Receipt, deliveries map[string]bool) bool {
+	if r == nil {
+		return false
+	}
+	return deliveries[r.DeliveryID] || e.custody.HasIntegration(r.Integration) && e.who.In(r.Detail)
+}
+
+func (e erasure) matchesAudit(a *event.Audit) bool {
+	return a != nil && e.custody.HasOwner(a.Owner) && e.who.InAudit(a)
+}
+
 func (e erasure) matchesRecord(r *event.DeliveryRecord) bool {
-	identity := &event.Delivery{Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt}
-	return e.matchesDelivery(identity) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
+	d := deliveryOf(r)
+	if e.matchesDelivery(d) {
+		return true
+	}
+	quotes := func(a event.Attempt) bool { return e.who.In(a.Detail) }
+	return !r.AcceptedAt.After(e.Before) && e.custody.HasDelivery(d) && slices.ContainsFunc(r.Attempts, quotes)
+}
+
+// deliveryOf returns the fields that identify a record's delivery.
+func deliveryOf(r *event.DeliveryRecord) *event.Delivery {
+	return &event.Delivery{
+		Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt,
+		Integration: r.Integration, Category: r.Category, Agency: r.Agency,
+	}
 }
 
 // matchesDelivery reports whether a delivery mentions the subject or carries one of their events, alone or in a digest.
 func (e erasure) matchesDelivery(d *event.Delivery) bool {
-	if d.AcceptedAt.After(e.Before) {
+	switch {
+	case d.AcceptedAt.After(e.Before):
 		return false
+	case e.seqs[d.EventSeq], e.ids[eventKey(d.Channel, d.EventID)], slices.ContainsFunc(d.Digest, func(seq uint64) bool { return e.seqs[seq] }):
+		return true
+	case !e.custody.HasDelivery(d):
+		return false
+	case e.who.IsAgency():
+		return d.Channel != event.CalendarsChannel // that delivery removes an erased wedding from a calendar
 	}
 	ev := &event.Event{Channel: d.Channel, WeddingID: d.WeddingID, Payload: d.Body}
 	if e.Kind != event.BareID && event.ParseWeddingName(d.WeddingID).ID == e.who.Name {
@@ -244,8 +294,7 @@ func (e erasure) matchesDelivery(d *event.Delivery) bool {
 			ev.WeddingID = ""
 		}
 	}
-	return e.seqs[d.EventSeq] || e.ids[eventKey(d.Channel, d.EventID)] || slices.ContainsFunc(d.Digest, func(seq uint64) bool { return e.seqs[seq] }) ||
-		e.who.In(d.Recipient) || e.concerns(ev)
+	return e.who.In(d.Recipient) || e.concerns(ev)
 }
 
 // inFailures reports whether an event lists one of the subject's dead letters. Its weddingId may be a couple's number.
@@ -254,55 +303,4 @@ func (e erasure) inFailures(ev *event.Event) bool {
 	return ev.Type == event.DeliveriesFailed && event.Decode(ev.Payload, &f) == nil && slices.ContainsFunc(f.Deliveries, func(d event.FailedDelivery) bool {
 		return e.matchesDelivery(&event.Delivery{Channel: d.Channel, EventID: d.EventID, WeddingID: d.WeddingID, AcceptedAt: ev.AcceptedAt})
 	})
-}
-
-// export passes the items of the log to found, which may be nil, without the parts that are other people's.
-func export(subject *weddings.Subject, found func(kind string, data []byte)) func(string, []byte) {
-	if found == nil {
-		return nil
-	}
-	return func(kind string, data []byte) {
-		switch kind {
-		case "events":
-			data = edited(data, subject.Redact)
-		case "deliveries":
-			data = edited(data, func(d *event.Delivery) { redact(subject, d) })
-		case "deadLetters":
-			data = edited(data, func(l *event.DeadLetter) {
-				if subject.Redact(&l.Event); len(l.Delivery.Digest) > 1 {
-					l.Event = event.Event{} // it may be about another wedding
-				}
-				if redact(subject, &l.Delivery) {
-					l.Attempts, l.Detail = nil, "" // the vendor may quote the request
-				}
-			})
-		case "records":
-			data = edited(data, func(r *event.Record) {
-				if r.Delivery != nil && event.IsPlannerChannel(r.Delivery.Channel) {
-					r.Delivery.Attempts = nil
-				}
-			})
-		}
-		found(kind, data)
-	}
-}
-
-// edited returns a stored item after a change. The log has already decoded the item once, so that cannot fail.
-func edited[T any](data []byte, edit func(*T)) []byte {
-	var item T
-	_ = event.Decode(data, &item)
-	edit(&item)
-	data, _ = event.Encode(&item)
-	return data
-}
-
-// redact removes a delivery's content unless it is the subject's alone, and reports whether it did. A digest can cover
-// several weddings, and a message to someone else has the link to that person's answer.
-func redact(subject *weddings.Subject, d *event.Delivery) bool {
-	toOthers := adapter.ReachOf(d.Category).Personal() && !slices.ContainsFunc(subject.All, func(who *event.DataSubject) bool { return who.In(d.Recipient) })
-	if !toOthers && len(d.Digest) <= 1 && !event.IsPlannerChannel(d.Channel) {
-		return false
-	}
-	d.Body, d.Contents = []byte("null"), nil
-	return true
 }

@@ -26,7 +26,7 @@ func (l *List) add(e erasure) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	others := collect.Filter(*cmp.Or(l.erased.Load(), new([]erasure)), func(o erasure) bool {
-		return o.Wedding != e.Wedding || o.Kind != e.Kind || o.Person != e.Person // a new erasure of the same subject replaces the old one
+		return o.identity() != e.identity() // a new erasure of the same subject replaces the old one
 	})
 	l.erased.Store(new(append(others, e)))
 }
@@ -67,8 +67,28 @@ type eraseRequest struct {
 	Kind    event.IDKind `json:"kind,omitempty"`
 	Keys    []string     `json:"keys,omitempty"` // of the couple's records
 	Person  string       `json:"person,omitempty"`
+	Agency  string       `json:"agency,omitempty"`
 	Before  time.Time    `json:"before"`
 	Events  []uint64     `json:"events,omitempty"` // sequence numbers of the subject's events
+}
+
+// noWedding is never a valid ID. Nodes of the first release would match "" to all events without a wedding.
+const noWedding = "a person"
+
+func (r eraseRequest) identity() [4]string {
+	return [4]string{r.Wedding, string(r.Kind), r.Person, r.Agency}
+}
+
+func (r eraseRequest) subject() (*event.DataSubject, error) {
+	if r.Wedding == noWedding && r.Person == "" && r.Agency != "" {
+		return event.AgencySubject(r.Agency), nil
+	}
+	who, err := event.NewDataSubject(r.Wedding, r.Kind, r.Person)
+	if err != nil {
+		return nil, err
+	}
+	who.Agency = r.Agency
+	return who, nil
 }
 
 // announce makes the other nodes skip the erased subject's deliveries that they have in memory.
@@ -86,7 +106,7 @@ func (s *Service) announce(ctx context.Context, e erasure) error {
 
 // Serve handles another node's announcement of an erasure.
 func (s *Service) Serve(_ context.Context, r eraseRequest) (any, error) {
-	who, err := event.NewDataSubject(r.Wedding, r.Kind, r.Person)
+	who, err := r.subject()
 	if err == nil {
 		s.Erased.add(s.erasureOf(r, who))
 	}

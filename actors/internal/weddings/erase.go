@@ -12,15 +12,23 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// Scrub removes the mentions of a person, or of another couple, from a wedding's record.
+// Scrub removes the mentions of a person, of another couple or of an agency from a wedding's record.
 type Scrub struct {
 	Wedding string       `json:"wedding,omitempty"`
 	Kind    event.IDKind `json:"kind,omitempty"`
 	Person  string       `json:"person,omitempty"`
+	Agency  string       `json:"-"` // set instead of the other fields, and only for a Keeper on this node
+}
+
+func (s *Scrub) subject() (*event.DataSubject, error) {
+	if s.Agency != "" {
+		return event.AgencySubject(s.Agency), nil
+	}
+	return event.NewDataSubject(s.Wedding, s.Kind, s.Person)
 }
 
 func (k *Keeper) scrub(ctx context.Context, s *Scrub) error {
-	who, err := event.NewDataSubject(s.Wedding, s.Kind, s.Person)
+	who, err := s.subject()
 	if err != nil {
 		return err
 	}
@@ -117,12 +125,30 @@ func export(w *wedding.Wedding) *exported {
 	return &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
 }
 
+// exportedToAgency is a wedding in the export of its agency, which has the suppliers' answers too.
+type exportedToAgency struct {
+	*exported
+	Answers map[string]*wedding.Answer `json:"answers,omitempty"` // by the key in Wedding.People
+	Remarks []*wedding.Remark          `json:"remarks,omitempty"`
+}
+
+func exportToAgency(w *wedding.Wedding) *exportedToAgency {
+	out := &exportedToAgency{exported: export(w), Remarks: w.Remarks}
+	for key, p := range w.People {
+		if p.Answer != nil {
+			collect.Put(&out.Answers, key, p.Answer)
+		}
+	}
+	return out
+}
+
 // Holdings are the records that have data about a couple or a person.
 type Holdings struct {
 	// Items holds the data as JSON, with one item for each record that is more than an alias.
 	Items [][]byte
 
 	dir      wedding.Directory
+	custody  Custody
 	subjects []*event.DataSubject
 	keys     []string // of the couple's shared records
 	theirs   []string // the records to erase; aliases come first, so that a wedding names them until it is gone
@@ -132,7 +158,7 @@ type Holdings struct {
 
 // Search finds the data about a person, or about a couple with one subject for each of its IDs.
 func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*Holdings, error) {
-	h, seen := &Holdings{dir: s.directory(), subjects: subjects}, map[string]bool{}
+	h, seen := &Holdings{dir: s.directory(), custody: s.CustodyOf(subjects[0].Agency), subjects: subjects}, map[string]bool{}
 	var err error
 	if who := subjects[0]; who.Wedding != "" {
 		if _, h.keys, err = s.related(ctx, event.WeddingName{Kind: who.Kind, ID: who.Name}.String()); err != nil {
@@ -141,7 +167,7 @@ func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*H
 	}
 	err = s.Journal.Weddings().Each(ctx, func(id string, data []byte) error {
 		candidate := func(who *event.DataSubject) bool {
-			return who.Person != "" || bytes.Contains(data, []byte(who.Name)) || bytes.ContainsRune(data, '\\') || isPacked(data) || h.isAbout(id, nil)
+			return who.Wedding == "" || bytes.Contains(data, []byte(who.Name)) || bytes.ContainsRune(data, '\\') || isPacked(data) || h.isAbout(id, nil)
 		}
 		if seen[id] || !slices.ContainsFunc(subjects, candidate) {
 			return nil
@@ -171,9 +197,14 @@ func (h *Holdings) isAbout(key string, w *wedding.Wedding) bool {
 // add notes what to do with a record, and returns its item for an export, or nil.
 func (h *Holdings) add(id string, data []byte, now time.Time) any {
 	w, err := decode(data)
-	damaged, about := err != nil, h.isAbout(id, w)
+	held, first := h.custody.hasRecord(id, w), h.subjects[0]
+	if first.Limited() && !held {
+		return nil
+	}
+	damaged, about := err != nil, h.isAbout(id, w) || first.IsAgency() && held
 	named := slices.ContainsFunc(h.subjects, func(who *event.DataSubject) bool {
-		return who.Person != "" && who.In(id) || w.Private.Mentions(who) || damaged && who.In(string(data))
+		inID := who.Person != "" && !who.Limited() && who.In(id) // an agency must not erase the product's wedding this way
+		return inID || w.Private.Mentions(who) || damaged && who.In(string(data))
 	})
 	switch {
 	case (about || named) && (damaged || w.AliasOf != ""):
@@ -181,6 +212,9 @@ func (h *Holdings) add(id string, data []byte, now time.Time) any {
 		return nil
 	case about || named:
 		h.theirs, h.intact = append(h.theirs, id), append(h.intact, id)
+		if first.IsAgency() {
+			return exportToAgency(w)
+		}
 		if about || w.Private != nil {
 			return export(w)
 		}
@@ -203,7 +237,7 @@ func (h *Holdings) add(id string, data []byte, now time.Time) any {
 func (s *Service) Erase(ctx context.Context, h *Holdings) error {
 	for _, id := range h.others {
 		for _, who := range h.subjects {
-			if _, err := s.do(ctx, id, &Command{Scrub: &Scrub{Wedding: who.Wedding, Kind: who.Kind, Person: who.Person}}); err != nil {
+			if err := s.scrubRecord(ctx, id, who); err != nil {
 				return err
 			}
 		}
@@ -224,6 +258,15 @@ func (s *Service) Erase(ctx context.Context, h *Holdings) error {
 		}
 	}
 	return s.Journal.Weddings().Scrub(ctx)
+}
+
+func (s *Service) scrubRecord(ctx context.Context, id string, who *event.DataSubject) error {
+	if who.IsAgency() { // the wedding's actor may run on a release that does not know this subject
+		_, err := s.NewKeeper(id, 0).ProcessOne(ctx, &Command{Scrub: &Scrub{Agency: who.Agency}})
+		return err
+	}
+	_, err := s.do(ctx, id, &Command{Scrub: &Scrub{Wedding: who.Wedding, Kind: who.Kind, Person: who.Person}})
+	return err
 }
 
 func (s *Service) eraseRecord(ctx context.Context, h *Holdings, id string) error {

@@ -197,17 +197,16 @@ func (m *Marks) clearUnless(ctx context.Context, c contact, keep func(reason str
 	return err
 }
 
-// Erase removes every mark of an address.
-func (m *Marks) Erase(ctx context.Context, text string) error {
+// Erase removes the marks of a person's address, or all of an agency's. An agency has its unsubscriptions, and the marks at its
+// own accounts.
+func (m *Marks) Erase(ctx context.Context, who *event.DataSubject) error {
 	all, err := m.common.ConfigBucket().List(ctx, marksPrefix+"*")
 	if err != nil {
 		return err
 	}
-	theirs := func(stored string) bool {
-		return slices.ContainsFunc(address.Keys(text), func(key string) bool { return strings.Contains(stored, digest(key)+"/") })
-	}
 	for _, stored := range all {
-		if !theirs(string(stored.Data)) {
+		theirs := func(key string) bool { return isMarkOf(who, stored.Key, key) }
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(m.decode(stored))), theirs) {
 			continue
 		}
 		if err := m.change(ctx, stored.Key, func(group markGroup) {
@@ -217,6 +216,15 @@ func (m *Marks) Erase(ctx context.Context, text string) error {
 		}
 	}
 	return nil
+}
+
+func isMarkOf(who *event.DataSubject, group, key string) bool {
+	hash, kind, _ := strings.Cut(key, "/")
+	_, agency, _ := strings.Cut(kind, "/")
+	if who.Agency != "" && agency != who.Agency && group != marksPrefix+digest(event.TenantOf(event.AgencyOwner(who.Agency))) {
+		return false
+	}
+	return who.IsAgency() || slices.ContainsFunc(address.Keys(who.Person), func(spelling string) bool { return digest(spelling) == hash })
 }
 
 // change edits a stored group, and returns when this node's copy has the result. It also stores a group that edit has left

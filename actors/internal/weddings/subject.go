@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,41 +15,61 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// Subject is a couple or a person, with what the weddings' records add to the ID or the address. It is not safe for
+// Subject is a couple, a person or an agency, with what the weddings' records add to the ID or the address. It is not safe for
 // concurrent use.
 type Subject struct {
-	All  []*event.DataSubject // one for each ID of a couple, or for each spelling of an address
-	Keys []string             // of a couple's records
+	All     []*event.DataSubject // one for each ID of a couple, or for each spelling of an address
+	Keys    []string             // of a couple's records
+	Custody Custody
 
-	matches map[string][]wedding.Match // a person's, by each ID of the wedding
-	names   map[string][]string        // by the same IDs, what the planner's events call the person
+	matches map[string][]wedding.Match  // a person's, by each ID of the wedding
+	names   map[string][]string         // by the same IDs, what the planner's events call the person
+	sole    map[correspondent]time.Time // see soleAddresses
 }
 
 // Subjects returns the data subjects for a wedding's ID or, if person is set, for an address. country applies to a
 // number without a country code. It reads all records, and returns an *event.FieldError for an invalid or ambiguous subject.
+// The subjects of an agency's Client are limited to that agency.
 func (c *Client) Subjects(ctx context.Context, id, person, country string) ([]*event.DataSubject, error) {
-	who, err := c.s.Subject(ctx, id, person, country)
+	who, err := c.s.Subject(ctx, c.agency, id, person, country)
 	return who.All, err
 }
 
-// Subject implements [Client.Subjects].
-func (s *Service) Subject(ctx context.Context, id, person, country string) (*Subject, error) {
-	who := &Subject{matches: map[string][]wedding.Match{}, names: map[string][]string{}}
-	if person == "" {
-		return who, s.addCouple(ctx, who, id)
+// Subject implements [Client.Subjects]. With only an agency, the subject is that agency.
+func (s *Service) Subject(ctx context.Context, agency, id, person, country string) (who *Subject, err error) {
+	who = &Subject{Custody: s.CustodyOf(agency), matches: map[string][]wedding.Match{}, names: map[string][]string{}}
+	switch {
+	case person != "":
+		err = s.addPerson(ctx, who, person, country)
+	case id == "" && agency != "":
+		who.All = []*event.DataSubject{event.AgencySubject(agency)}
+	default:
+		err = s.addCouple(ctx, who, id)
 	}
+	if err != nil || agency == "" {
+		return who, err
+	}
+	for _, one := range who.All {
+		one.Agency = agency
+	}
+	who.sole = s.soleAddresses(who)
+	return who, nil
+}
+
+// addPerson adds each spelling of an address, and the participants whom it reaches.
+func (s *Service) addPerson(ctx context.Context, who *Subject, person, country string) error {
 	spellings, err := address.Spellings(person, country)
-	spellings = collect.AppendNew(spellings, s.otherAddresses(spellings)...)
+	spellings = collect.AppendNew(spellings, s.otherAddresses(who.Custody, spellings)...)
 	who.All = make([]*event.DataSubject, len(spellings))
 	for i := 0; i < len(spellings) && err == nil; i++ {
 		who.All[i], err = event.Person(spellings[i])
 	}
 	if err != nil {
-		return who, &event.FieldError{Field: "person", Reason: err.Error()}
+		return &event.FieldError{Field: "person", Reason: err.Error()}
 	}
 	dir := s.directory()
-	return who, s.Journal.Weddings().Each(ctx, func(_ string, data []byte) error {
-		if w, err := decode(data); err == nil && w.Private == nil { // Search handles a damaged record
+	return s.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
+		if w, err := decode(data); err == nil && w.Private == nil && who.Custody.hasRecord(key, w) { // Search handles a damaged record
 			for _, one := range who.All {
 				for _, m := range w.Matches(dir, one) {
 					who.addMatch(w, m, w.Rows(dir))
@@ -61,12 +82,15 @@ func (s *Service) Subject(ctx context.Context, id, person, country string) (*Sub
 
 // otherAddresses returns the other present and former addresses of the contacts that are one person's alone. It leaves
 // out an address that another contact has too.
-func (s *Service) otherAddresses(spellings []string) (all []string) {
+func (s *Service) otherAddresses(custody Custody, spellings []string) (all []string) {
 	given := func(text string) bool {
 		return slices.ContainsFunc(spellings, func(one string) bool { return address.Same(one, text) })
 	}
 	shared := map[string]bool{}
 	for _, c := range s.Registry.Contacts() {
+		if !custody.HasOwner(c.Owner) {
+			continue
+		}
 		var own []string
 		for _, link := range c.Links {
 			if entry, ok := s.Registry.Lookup(link.Integration); ok {
@@ -164,6 +188,10 @@ func (who *Subject) InNotice(ev *event.Event) bool {
 	if !strings.HasPrefix(ev.Channel, event.PlannerChannel) {
 		return false
 	}
+	ofAllWeddings := ev.Type == event.WeddingPreflight && event.AgencyOfChannel(ev.Channel) == ""
+	if !ofAllWeddings && !who.Custody.HasEvent(ev) {
+		return false
+	}
 	if ev.Type == event.WeddingPreflight {
 		var p wedding.PreflightPayload
 		return event.Decode(ev.Payload, &p) == nil && slices.ContainsFunc(p.Problems, who.inLine)
@@ -192,6 +220,9 @@ func (who *Subject) in(text string) bool {
 
 // inLine reports whether a line of a preflight is about the subject. A conflict begins with its author's name.
 func (who *Subject) inLine(line wedding.PreflightLine) bool {
+	if !who.Custody.hasWedding(line.Wedding) {
+		return false
+	}
 	return slices.ContainsFunc(who.All, func(one *event.DataSubject) bool { return one.Is(event.ParseWeddingName(line.Wedding)) }) ||
 		who.in(line.Subject) || who.in(line.Remedy) ||
 		slices.ContainsFunc(who.names[line.Wedding], func(name string) bool {
@@ -201,6 +232,9 @@ func (who *Subject) inLine(line wedding.PreflightLine) bool {
 
 // InDigest reports whether a digest for the planner, whose events may have expired, has a person's name.
 func (who *Subject) InDigest(d *event.Delivery) bool {
+	if !who.Custody.HasDelivery(d) {
+		return false
+	}
 	return len(d.Digest) > 1 && strings.HasPrefix(d.Channel, event.PlannerChannel) && slices.ContainsFunc(who.names[d.WeddingID], func(name string) bool {
 		return name != "" && who.matchOf(d.WeddingID, &event.PlannerNotice{Participant: name}) == nil && bytes.Contains(d.Body, []byte(name))
 	})
@@ -209,7 +243,7 @@ func (who *Subject) InDigest(d *event.Delivery) bool {
 // Redact removes other people's comments and other weddings from an event for the planner, for an export.
 func (who *Subject) Redact(ev *event.Event) {
 	switch {
-	case !strings.HasPrefix(ev.Channel, event.PlannerChannel):
+	case !strings.HasPrefix(ev.Channel, event.PlannerChannel), who.All[0].IsAgency():
 	case ev.Type == event.WeddingPreflight:
 		var p wedding.PreflightPayload
 		_ = event.Decode(ev.Payload, &p) // what cannot be read is left out

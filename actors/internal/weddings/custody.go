@@ -1,0 +1,86 @@
+package weddings
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Custody says which stored data an agency holds, and may therefore have exported or erased. That is what is on its channels,
+// what is about the weddings that it has created, and what it has said or sent about those that it was given. Without an
+// agency, Custody has everything.
+type Custody struct {
+	s      *Service
+	agency string
+}
+
+// CustodyOf returns the custody of an agency, which may be empty.
+func (s *Service) CustodyOf(agency string) Custody { return Custody{s, agency} }
+
+// HasEvent reports whether the agency holds an event.
+func (c Custody) HasEvent(ev *event.Event) bool {
+	if c.agency == "" {
+		return true
+	}
+	weddingID, author := ev.Wedding(nil), event.AgencyOf(ev.Author)
+	if author == "" && ev.OwnIntent().Wedding != "" { // a planner's change has no author, and the agency sees it in the history
+		author = c.s.Index.AgencyOf(weddingID)
+	}
+	if id, ok := strings.CutPrefix(ev.Source, event.WebhookSource); ok && c.HasIntegration(id) {
+		author = c.agency
+	}
+	return c.holder(ev.Channel, weddingID, author) == c.agency
+}
+
+// HasDelivery reports whether the agency holds a delivery.
+func (c Custody) HasDelivery(d *event.Delivery) bool {
+	if c.HasIntegration(d.Integration) {
+		return true
+	}
+	sender := ""
+	if d.Integration == "" { // it stands for a change of the wedding's record
+		sender = c.s.Index.AgencyOf(d.WeddingID)
+	} else if adapter.ReachOf(d.Category).Personal() {
+		sender = d.Agency
+	}
+	return c.holder(d.Channel, d.WeddingID, sender) == c.agency
+}
+
+// HasIntegration reports whether an integration belongs to the agency or to one of its own contacts.
+func (c Custody) HasIntegration(id string) bool {
+	if c.agency == "" {
+		return true
+	}
+	e, ok := c.s.Registry.Lookup(id)
+	return ok && c.HasOwner(e.Integration.Owner)
+}
+
+// HasOwner reports whether an owner is the agency or one of its own contacts.
+func (c Custody) HasOwner(owner map[string]string) bool {
+	return c.agency == "" || event.AgencyOf(owner) == c.agency
+}
+
+// hasWedding reports whether the wedding with an ID is the agency's. A deleted one is if the agency created it.
+func (c Custody) hasWedding(id string) bool {
+	return c.agency == "" || c.s.Index.AgencyOf(id) == c.agency
+}
+
+// hasRecord is like hasWedding, for the record with a key.
+func (c Custody) hasRecord(key string, w *wedding.Wedding) bool {
+	return c.agency == "" || cmp.Or(event.AgencyOf(w.Private), w.Agency, event.AgencyIn(wedding.PublicID(key))) == c.agency
+}
+
+// holder returns the agency that holds a message from an agency, which may be empty, or "" if the product holds it.
+func (c Custody) holder(channel, weddingID, from string) string {
+	if agency := event.AgencyIn(channel); agency != "" || event.IsPlannerChannel(channel) {
+		return agency
+	}
+	agency := cmp.Or(event.AgencyIn(weddingID), from)
+	if e := c.s.Index.Lookup(weddingID); e != nil && e.Agency != agency {
+		return "" // a wedding that has moved keeps its history
+	}
+	return agency
+}

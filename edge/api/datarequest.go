@@ -1,0 +1,53 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// This file decides whose data a request to erase or export may cover.
+
+const coversAllOwners = "erasures and exports cover the installation or an agency"
+
+// personRequest returns the selection for a person's data: at the caller's agency, at the named one, or else everywhere.
+func (a *API) personRequest(ctx context.Context, person, agency string) (none actors.Erase, err error) {
+	if err := requirePlanner(ctx, coversAllOwners); err != nil {
+		return none, err
+	}
+	own := callerOf(ctx).Agency()
+	agency = cmp.Or(agency, own)
+	if own != "" && agency != own {
+		return none, problem.New(problem.OwnerBound, "agency: the API key is bound to the agency %s; leave it out", own)
+	}
+	if agency != "" {
+		if _, err := a.agency(agency); err != nil {
+			return none, err
+		}
+		if err := a.requireAgencyErasure(ctx); err != nil {
+			return none, err
+		}
+	}
+	return actors.Erase{Person: person, Agency: agency, Country: a.SettingsOf(agency).Country}, nil
+}
+
+// requireAgencyErasure returns an error while a node would apply an agency's erasure to all agencies.
+func (a *API) requireAgencyErasure(ctx context.Context) error {
+	return a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "erasing and exporting for one agency")
+}
+
+// checkErasable returns a problem if the caller is an agency, and a couple has an ID that it has not chosen. Whatever has one of
+// its own IDs is about its couple, so that erasure needs no further limit.
+func checkErasable(ctx context.Context, who subjects) error {
+	agency := callerOf(ctx).Agency()
+	foreign := func(one *event.DataSubject) bool { return one.Wedding != "" && event.AgencyOfID(one.Name) != agency }
+	if agency != "" && slices.ContainsFunc(who, foreign) {
+		return productsWedding(who[0].Wedding, "ask an admin to erase it")
+	}
+	return nil
+}
