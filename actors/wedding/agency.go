@@ -20,10 +20,11 @@ func (w *Wedding) CreatedBy(agency string) bool {
 	return !slices.ContainsFunc(w.identity().names(), func(n event.WeddingName) bool { return event.AgencyOfID(n.ID) != agency })
 }
 
-// Assign gives the wedding to an agency, or to none. It refuses if the former agency would still learn of its changes.
+// Assign gives the wedding to an agency, or to none. It refuses if the former agency would still learn of its changes. The
+// wedding loses the IDs of that agency's duplicates, and the caller must delete the records that point to it.
 func (w *Wedding) Assign(agency string) *event.FieldError {
-	for _, n := range w.identity().names() {
-		if chosen := event.AgencyOfID(n.ID); chosen != "" && chosen != agency {
+	for _, id := range []string{w.Key(), w.ID, w.WeddingID} {
+		if chosen := event.AgencyOfID(event.ParseWeddingName(id).ID); chosen != "" && chosen != agency {
 			return &event.FieldError{Field: "agency", Reason: fmt.Sprintf("%s has created the wedding, so it cannot move; export and import it instead", chosen)}
 		}
 	}
@@ -34,9 +35,24 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 	}
 	if w.Agency != "" && w.Agency != agency {
 		w.forgetCorrespondence()
+		w.releaseIDs(w.Agency)
 	}
 	w.Agency = agency
 	return nil
+}
+
+// releaseIDs removes the aliases that an agency has chosen, and its channels.
+func (w *Wedding) releaseIDs(agency string) {
+	chosen := func(name string) bool { return event.AgencyIn(name) == agency }
+	keys := slices.DeleteFunc(w.Keys(), chosen)
+	w.Aliases = slices.DeleteFunc(w.Aliases, chosen)
+	w.setKeys(keys)
+	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, chosen)
+	w.Channels = slices.DeleteFunc(w.Channels, chosen)
+	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *Recipient) bool { return chosen(r.Owner.Couple()) })
+	for _, p := range w.Active() {
+		p.Channels = slices.DeleteFunc(p.Channels, chosen)
+	}
 }
 
 // forgetCorrespondence removes what the planners and the suppliers have written to each other, and the planners' names. Answers

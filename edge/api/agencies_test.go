@@ -135,8 +135,8 @@ func TestAgenciesDoNotSeeEachOther(t *testing.T) {
 		}
 		path, _, body := c.asAgency()
 		a := n.do(t, o.method, path, body, as(keys["alpha"])...)
-		// An agency cannot make a key or a person of a supplier's.
-		forbidden := c.refused == problem.ScopeMissing || slices.Contains([]string{"assign-wedding", "create-key", "invite-person"}, o.id)
+		// An agency cannot make a key or a person of a supplier's, or remove a wedding that it was given.
+		forbidden := c.refused == problem.ScopeMissing || slices.Contains([]string{"assign-wedding", "create-key", "invite-person", "merge-wedding", "delete-wedding"}, o.id)
 		hidden := a.status == 404 && slices.Contains([]string{problem.WeddingUnknown, problem.IntegrationUnknown, problem.MappingUnknown, problem.ContactUnknown}, a.code(t))
 		if (a.status == 403) != forbidden || hidden || a.status >= 500 {
 			t.Errorf("%s: alpha is answered %d %s", o.id, a.status, a.body)

@@ -39,6 +39,9 @@ func (a *API) mergeWedding(ctx context.Context, in *mergeInput) (_ *struct{}, er
 	if duplicate, err = a.cfg.Weddings.Duplicate(ctx, in.Body.Duplicate, duplicate); err != nil {
 		return nil, err
 	}
+	if err := requireOwnWedding(ctx, duplicate, "open it and merge your own duplicate into it, or ask an admin"); err != nil {
+		return nil, err
+	}
 	if version := preconditionOf(ctx).revision; version != nil {
 		return &struct{}{}, a.cfg.Weddings.MergeVersion(ctx, in.ID, *version, duplicate)
 	}
@@ -49,6 +52,9 @@ func (a *API) deleteWedding(ctx context.Context, in *weddingInput) (_ *struct{},
 	defer func() { a.audit(ctx, nil, "wedding.delete", in.ID, "", err) }()
 	w, err := a.managedWedding(ctx, in.ID, decidesWeddings)
 	if err != nil {
+		return nil, err
+	}
+	if err := requireOwnWedding(ctx, w, "cancel it, or ask an admin to delete it"); err != nil {
 		return nil, err
 	}
 	if version := preconditionOf(ctx).revision; version != nil {

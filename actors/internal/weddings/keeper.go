@@ -121,11 +121,7 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		k.w.TellRemoved(k.directory(), roster, cmd.SetParticipant.Notify, k.Now())
 		return Result{}, k.create(ctx, cmd.Name)
 	case cmd.Assign != nil:
-		if invalid := k.w.Assign(*cmd.Assign); invalid != nil {
-			return Result{Invalid: invalid}, nil
-		}
-		k.replan()
-		return Result{}, k.create(ctx, cmd.Name)
+		return k.assign(ctx, cmd)
 	case !k.exists():
 		return Result{NotFound: true}, nil
 	case cmd.Report != nil && cmd.Checkpoint:

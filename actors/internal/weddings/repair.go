@@ -15,10 +15,19 @@ import (
 
 // repair runs a wedding.Repair. The pointers go first, because a repair that is interrupted is planned again.
 func (k *Keeper) repair(ctx context.Context, r *wedding.Repair) error {
+	if err := k.deletePointers(ctx, r.Aliases); err != nil {
+		return err
+	}
+	k.w.Repair(r, k.Now())
+	return nil
+}
+
+// deletePointers deletes the records with the given keys that point to this wedding.
+func (k *Keeper) deletePointers(ctx context.Context, keys []string) error {
 	if err := k.verify(ctx); err != nil {
 		return err
 	}
-	for _, alias := range r.Aliases {
+	for _, alias := range keys {
 		pointer, _, err := k.read(ctx, alias)
 		if err == nil && pointer != nil && pointer.AliasOf == k.id {
 			err = k.Journal.Weddings().Delete(ctx, alias)
@@ -27,7 +36,6 @@ func (k *Keeper) repair(ctx context.Context, r *wedding.Repair) error {
 			return err
 		}
 	}
-	k.w.Repair(r, k.Now())
 	return nil
 }
 
