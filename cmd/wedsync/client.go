@@ -144,7 +144,7 @@ func (c *client) open(ctx context.Context, method, path string, query url.Values
 // explain converts an error of the API client into a message for the command's user.
 func (c *client) explain(err error) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
-		if lacksEndpoint(p) {
+		if lacksEndpoint(p) || lacksImportOption(p) {
 			return c.earlierRelease()
 		}
 		return (*problemError)(p)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	api "github.com/wedsync/wedsync/edge/client"
@@ -15,6 +16,13 @@ import (
 // in the same way. A wrong --addr or an empty ID also leads to no endpoint, but not with such a path.
 func lacksEndpoint(p *api.Problem) bool {
 	return strings.HasPrefix(p.Detail, `no endpoint at "/api/`) && !strings.Contains(p.Detail, `/"`)
+}
+
+// lacksImportOption reports whether a node has refused an option of an import that 84fabde1 does not have.
+func lacksImportOption(p *api.Problem) bool {
+	return slices.ContainsFunc(p.Errors, func(f api.Field) bool {
+		return f.Reason == "unexpected property" && slices.Contains([]string{"body.basic", "body.overwrite", "body.fresh"}, f.Field)
+	})
 }
 
 // earlierRelease returns the problem that an upgraded node would report in place of the client's node.

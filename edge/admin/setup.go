@@ -172,6 +172,9 @@ func (*Admin) saveAccount(v *visit) (templ.Component, error) {
 	for _, f := range a.form.Settings {
 		changed[f.Name] = strings.TrimSpace(v.PostFormValue(api.SettingField + f.Name))
 	}
+	if err := v.CheckSettingsChange(v.Context()); err != nil {
+		return nil, err
+	}
 	if err := v.storeAccount(x, a, changed, a.Revision == 0); err != nil {
 		return nil, err
 	}

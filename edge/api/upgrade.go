@@ -37,3 +37,9 @@ func (a *API) checkUpgradeFor(ctx context.Context, operation string) error {
 	}
 	return nil
 }
+
+// CheckSettingsChange returns the problem that any change of the settings would get now (patch-settings). A page calls it
+// before it stores something that is useless without that change.
+func (l Local) CheckSettingsChange(ctx context.Context) error {
+	return errOf(run(ctx, l, "patch-settings", func(context.Context) (*struct{}, error) { return nil, nil }))
+}

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
-	"os"
+	"net/http/cookiejar"
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,6 +39,49 @@ func (p *place) wantUnfinished(ctx context.Context, all ...request) {
 			p.t.Errorf("%v: %s, %v; want upgrade_unfinished", r, body, err)
 		}
 	}
+}
+
+// weddings runs a subcommand of the current program against the node.
+func (p *place) weddings(args ...string) error {
+	_, err := command("", nil, current, slices.Concat([]string{"weddings"}, args, []string{"--addr", p.URL(), "--data", p.cfg.Dir})...)
+	return err
+}
+
+func (p *place) wantUnfinishedCommand(args ...string) {
+	p.t.Helper()
+	if err := p.weddings(args...); err == nil || !strings.Contains(err.Error(), "finish the upgrade first") {
+		p.t.Errorf("weddings %s: %v", args, err)
+	}
+}
+
+// wantUnfinishedPages submits forms that must be refused beside the third release.
+func (s *fixture) wantUnfinishedPages(ctx context.Context) {
+	s.t.Helper()
+	jar, _ := cookiejar.New(nil) // never fails
+	browser := &http.Client{Jar: jar}
+	s.fetch(ctx, browser, http.MethodPost, "/admin/sign-in", url.Values{"key": {s.api.Key}})
+	for path, form := range map[string]url.Values{
+		"/admin/wedding/fjord/add":   {"name": {"Tove"}, "role": {"cook"}},
+		"/admin/wedding/fjord/merge": {"other": {"twin"}},
+		"/admin/setup/account/email": {"settings.host": {"127.0.0.1"}, "settings.from": {"post@fjord.test"}, "settings.to": {"siv@fjord.test"}},
+	} {
+		resp, err := browser.PostForm(s.URL()+path, form)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		page, _ := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if resp.StatusCode != http.StatusConflict || !strings.Contains(string(page), "Finish the upgrade first") {
+			s.t.Errorf("%s: %d %s", path, resp.StatusCode, page)
+		}
+	}
+}
+
+func seasonFile(t *testing.T) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "season.csv")
+	writeFile(t, file, []byte("ID,Couple,Date\nskog,Eva & Ola,2091-08-04\n"))
+	return file
 }
 
 // The requests that each release has made possible. Each list builds on those before it.
@@ -88,22 +133,30 @@ func TestNewRequestsWaitForTheUpgrade(t *testing.T) {
 
 	upgraded.wantUnfinished(ctx, sinceFourth...)
 	upgraded.wantUnfinished(ctx, request{http.MethodPut, "/api/weddings/fjord/participants/cook", `{"email":"cook@fjord.test"}`})
-	file := filepath.Join(t.TempDir(), "season.csv")
-	if err := os.WriteFile(file, []byte("ID,Couple,Date\nskog,Eva & Ola,2091-08-04\n"), 0o600); err != nil {
-		t.Fatal(err)
+	for _, node := range []*place{upgraded.place, old} {
+		node.wantUnfinishedCommand("import", seasonFile(t), "--yes")
+		node.wantUnfinishedCommand("add", "fjord", "cook")
+		node.wantUnfinishedCommand("remove", "fjord", "ferry")
+		node.wantUnfinishedCommand("clear", "fjord", "guestCount")
 	}
-	for _, args := range [][]string{{"import", file, "--yes"}, {"add", "fjord", "cook"}, {"remove", "fjord", "ferry"}, {"clear", "fjord", "guestCount"}} {
-		for _, node := range []*place{upgraded.place, old} {
-			_, err := command("", nil, current, slices.Concat([]string{"weddings"}, args, []string{"--addr", node.URL(), "--data", node.cfg.Dir})...)
-			if err == nil || !strings.Contains(err.Error(), "finish the upgrade first") {
-				t.Errorf("weddings %s: %v", args, err)
-			}
-		}
-	}
+	upgraded.wantUnfinishedPages(ctx)
 	if after := stored(); after != before {
 		t.Errorf("refused requests have changed\n%s\nto\n%s", before, after)
 	}
 
 	c.upgrade(ctx, old)
 	upgraded.send(ctx, sinceFourth...)
+}
+
+// checkBesideLatest checks that what the latest release could do still works during its upgrade, and that the rest is refused.
+func (c *cluster) checkBesideLatest(ctx context.Context, upgraded, old *place) {
+	c.t.Helper()
+	upgraded.send(ctx, slices.Concat(sinceThird, sinceFourth)...)
+	for _, node := range []*place{upgraded, old} {
+		if err := errors.Join(node.weddings("import", seasonFile(c.t), "--yes"), node.weddings("add", "skog", "cook")); err != nil {
+			c.t.Error(err)
+		}
+	}
+	old.wantUnfinishedCommand("import", seasonFile(c.t), "--yes", "--overwrite")
+	upgraded.wantUnfinished(ctx, request{http.MethodPost, "/api/keys", `{"name":"vest","scopes":["weddings:erase"],"owner":{"agencyId":"vest"}}`})
 }

@@ -74,7 +74,7 @@ func testRollingUpgrade(t *testing.T, r *release) {
 		begun := time.Now()
 		c.upgrade(ctx, node)
 		if r == latestRelease && i == 0 {
-			node.send(ctx, slices.Concat(sinceThird, sinceFourth)...)
+			c.checkBesideLatest(ctx, node, c.nodes[1])
 		}
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
 		if old {
