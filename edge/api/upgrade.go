@@ -25,7 +25,6 @@ var newOperations = map[string]string{
 	"patch-settings":        "changing the settings",
 	"patch-agency":          "setting up an agency",
 	"assign-wedding":        "giving a wedding to an agency",
-	"erase-agency":          "erasing an agency",
 	"invite-person":         "inviting a person",
 	"create-sign-in-link":   "creating a sign-in link",
 }
