@@ -46,18 +46,31 @@ func (w *Wedding) Follow(owner Owner, wrong Address, right Method, now time.Time
 	w.update(w.ParticipantsOf(key), right, anyNew, now)
 }
 
-// SentElsewhere reports whether a method had another address when it last delivered the wedding.
-func (w *Wedding) SentElsewhere(m Method) bool {
-	last := w.Peek(m.Address).Contact
-	return last != "" && last != m.fingerprint()
+// FormerAddress returns an address to which an integration has delivered the wedding for a participant, and which is no
+// longer hers. The result is zero if there is none, or if p is nil.
+func (w *Wedding) FormerAddress(dir Directory, p *Participant, integration string) Address {
+	if p == nil {
+		return Address{}
+	}
+	methods := w.methodsOf(dir, w.ParticipantsOf(p.PersonKey()))
+	for _, r := range w.recipientsOf(p.PersonKey()) {
+		if r.Integration == integration && w.outOfUse(r, methods) {
+			return r.Address
+		}
+	}
+	return Address{}
+}
+
+// outOfUse reports whether a recipient has received the wedding at an address that none of some methods leads to.
+func (w *Wedding) outOfUse(r *Recipient, methods []Method) bool {
+	return len(r.Holds) > 0 && !slices.ContainsFunc(methods, func(m Method) bool { return m.Address == r.Address && len(w.at(m).Holds) > 0 })
 }
 
 // distrustReplaced calls distrust for each of a person's addresses whose place a new one has taken.
 func (w *Wedding) distrustReplaced(dir Directory, key string, methods []Method) {
 	for _, r := range w.recipientsOf(key) {
 		_, exists := dir.Describe(r.Address)
-		inUse := slices.ContainsFunc(methods, func(m Method) bool { return m.Address == r.Address && len(w.at(m).Holds) > 0 })
-		if len(r.Holds) > 0 && !inUse && slices.ContainsFunc(methods, func(m Method) bool {
+		if w.outOfUse(r, methods) && slices.ContainsFunc(methods, func(m Method) bool {
 			return m.Kind != KindSystem && len(w.at(m).Holds) == 0 && (m.Integration == r.Integration || !exists)
 		}) {
 			w.distrust(key, r)

@@ -61,28 +61,30 @@ func dials(phone, number string) bool {
 
 // readdress runs a Readdress. A corrected mobile number also replaces whatever number the planner was to call.
 func (k *Keeper) readdress(cmd *Readdress) error {
-	wrong := cmd.Wrong
-	right, exists := k.directory().Describe(cmd.Right)
-	if exists && wrong == (wedding.Address{}) && k.w.SentElsewhere(right) { // an interrupted request has changed the address
-		wrong = cmd.Right
-	}
 	if p := k.w.ParticipantOf(cmd.Owner); len(cmd.Owner) > 0 && p != nil {
 		for _, m := range k.directory().Methods(k.w, p) {
 			if m.Address == cmd.Right {
-				k.w.Follow(cmd.Owner, wrong, m, k.Now())
+				k.w.Follow(cmd.Owner, k.wrongAddress(cmd, p), m, k.Now())
 			}
 		}
 		return nil
 	}
+	wrong := k.wrongAddress(cmd, k.w.ParticipantByID(cmd.Participant))
 	if err := k.w.Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
 		return err
 	}
-	if wrong != (wedding.Address{}) && isPhone(right) {
+	if m, _ := k.directory().Describe(cmd.Right); wrong != (wedding.Address{}) && isPhone(m) {
 		for _, p := range k.w.Active() {
 			if p.ID == cmd.Participant && p.Phone != "" {
-				p.Phone = right.Contact
+				p.Phone = m.Contact
 			}
 		}
 	}
 	return nil
+}
+
+// wrongAddress returns the address that a correction replaces. The repeat of an interrupted request does not know it,
+// because the contact has already changed.
+func (k *Keeper) wrongAddress(cmd *Readdress, p *wedding.Participant) wedding.Address {
+	return cmp.Or(cmd.Wrong, k.w.FormerAddress(k.directory(), p, cmd.Right.Integration))
 }
