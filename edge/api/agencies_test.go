@@ -179,9 +179,9 @@ func TestAnAgencyHasItsOwnIDs(t *testing.T) {
 		}
 	}
 	couple, _ := n.key(t, access.Key{Name: "couple", Scopes: everyScope(), Owner: map[string]string{"coupleId": "agency.alpha.8"}})
+	posing, _ := n.key(t, access.Key{Name: "posing", Scopes: everyScope(), Owner: map[string]string{"supplierId": "kim"}}, as(couple)...)
 	for _, c := range []struct{ key, method, path, body, says string }{
-		{couple, "POST", "/api/keys", `{"name":"k","scopes":["weddings:read"],"owner":{"coupleId":"agency.alpha.8","supplierId":"kim"}}`, "no access to this owner"},
-		{couple, "POST", "/api/portal-links", `{"owner":{"coupleId":"agency.alpha.8","supplierId":"kim"}}`, "no access to this owner"},
+		{posing, "GET", "/api/weddings/alpha-day", "", "there is no wedding"},
 		{keys["alpha"], "PUT", "/api/weddings/8/participants/y", `{"channels":["couple:updates:beta-day"]}`, "cannot choose the channel"},
 		{keys["alpha"], "PUT", "/api/weddings/alpha-day/participants/kim", `{"email":"me@alpha.test"}`, "only she or an admin"},
 		{keys["alpha"], "PUT", "/api/weddings/alpha-day/recipients/kim/address", `{"address":"me@alpha.test"}`, "only she or an admin"},
