@@ -16,7 +16,7 @@ const (
 )
 
 // DeleteVersion is like Delete, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
-// Telling the participants takes a moment, during which patches wait.
+// Notifying the participants takes a moment, during which patches wait.
 func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
 	if err := c.commandAt(ctx, w.Key(), version, &Command{Close: true}); err != nil {
 		return err
