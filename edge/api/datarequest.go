@@ -20,6 +20,9 @@ func (a *API) personRequest(ctx context.Context, person, agency string) (none ac
 	if err := requirePlanner(ctx, coversAllOwners); err != nil {
 		return none, err
 	}
+	if person == "" { // the selection would be the whole agency
+		return none, &event.FieldError{Field: "person", Reason: "is required; enter an email address or a phone number"}
+	}
 	own := callerOf(ctx).Agency()
 	agency = cmp.Or(agency, own)
 	if own != "" && agency != own {

@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// Custody says which stored data an agency holds, and may therefore have exported or erased. That is what is on its channels,
-// what is about the weddings that it has created, and what it has said or sent about those that it was given. Without an
-// agency, Custody has everything.
+// Custody decides which stored data an agency holds, and may therefore export or erase: the events on its channels, all data
+// about the weddings that it has created, and the changes and messages of assigned weddings. Without an agency, Custody
+// includes everything.
 type Custody struct {
 	s      *Service
 	agency string

@@ -172,6 +172,7 @@ func TestErasingASupplierForOneAgency(t *testing.T) {
 
 	product.wantTexts("rose's export", rose.call("POST /api/people/data", ida).text, "Thorn Ida", "Thorn comment", "!Pond", "!lily", "!Linden")
 	rose.wantStatus(http.StatusForbidden, "leave it out", "POST /api/people/erase", idaAtLily)
+	rose.wantStatus(http.StatusUnprocessableEntity, "erson", "POST /api/people/erase", `{"person":"ida@flowers.test","Person":""}`)
 	product.wantStatus(http.StatusNotFound, "no agency", "POST /api/people/erase", `{"person":"ida@flowers.test","agency":"Lily"}`)
 	product.wantTexts("rose's erasure", rose.call("POST /api/people/erase", ida).text, `"settings":[]`)
 	product.wantTexts("the log", product.everythingStored(), "!Thorn", "Linden lead")
