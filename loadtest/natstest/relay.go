@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ type Relay struct {
 	mute               atomic.Bool
 	shut               atomic.Bool
 	block              atomic.Pointer[[]byte]
+	route              atomic.Pointer[func(string) string]
 	conns              sync.Map // the open connections, as keys
 	accepting, passing sync.WaitGroup
 
@@ -46,6 +48,10 @@ func (r *Relay) Mute(on bool) { r.mute.Store(on) }
 
 // Suppress drops the server's messages that contain text. An empty text turns this off.
 func (r *Relay) Suppress(text string) { r.block.Store(new([]byte(text))) }
+
+// Reroute gives each message that a client publishes the subject that route returns. It applies to later connections,
+// which must not use TLS. route may be called concurrently.
+func (r *Relay) Reroute(route func(subject string) string) { r.route.Store(&route) }
 
 // Hold pauses or resumes traffic from the clients (up) and from the server (down), as if one side had frozen.
 // Connections stay open, and paused data is delivered on resume.
@@ -89,7 +95,7 @@ func (r *Relay) accept() {
 			_ = client.Close()
 			continue
 		}
-		r.pass(server, client, &r.up, chunk, func([]byte) bool { return false })
+		r.pass(server, client, &r.up, r.clientReader(), func([]byte) bool { return false })
 		r.pass(client, server, &r.down, message, r.lost)
 	}
 }
@@ -117,6 +123,28 @@ func (r *Relay) pass(to, from net.Conn, held *bool, next func(*bufio.Reader) ([]
 	})
 }
 
+// clientReader returns the function that reads the next piece from a client.
+func (r *Relay) clientReader() func(*bufio.Reader) ([]byte, error) {
+	route := r.route.Load()
+	if route == nil {
+		return chunk
+	}
+	return func(in *bufio.Reader) ([]byte, error) {
+		piece, err := message(in)
+		if err != nil || !hasPayload(piece) {
+			return piece, err
+		}
+		fields := bytes.SplitN(piece, []byte(" "), 3)
+		fields[1] = []byte((*route)(string(fields[1])))
+		return bytes.Join(fields, []byte(" ")), nil
+	}
+}
+
+func hasPayload(line []byte) bool {
+	verb, _, _ := bytes.Cut(line, []byte(" "))
+	return slices.Contains([]string{"MSG", "HMSG", "PUB", "HPUB"}, string(verb))
+}
+
 // chunk reads whatever has arrived. The result is valid until the next read.
 func chunk(in *bufio.Reader) ([]byte, error) {
 	_, err := in.Peek(1)
@@ -125,11 +153,11 @@ func chunk(in *bufio.Reader) ([]byte, error) {
 	return piece, err
 }
 
-// message reads the server's next protocol message (NATS documentation, "NATS protocol"). A message is one line.
-// MSG and HMSG lines are followed by a payload, whose size is the line's last field, and a CRLF.
+// message reads the next protocol message (NATS documentation, "NATS protocol"). A message is one line.
+// Some lines are followed by a payload, whose size is the line's last field, and a CRLF.
 func message(in *bufio.Reader) ([]byte, error) {
 	line, err := in.ReadBytes('\n')
-	if err != nil || !bytes.HasPrefix(line, []byte("MSG ")) && !bytes.HasPrefix(line, []byte("HMSG ")) {
+	if err != nil || !hasPayload(line) {
 		return line, err
 	}
 	fields := bytes.Fields(line)
