@@ -97,3 +97,17 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	d.join(t, "c1", "3", `{"email":"neu@licht.example"}`)
 	d.wantAddresses("3", "email:neu@licht.example")
 }
+
+func TestCreatingAContactCompletesAnEarlierReleasesAttempt(t *testing.T) {
+	t.Parallel()
+	d := startDirectory(t)
+	_, err := d.registry.Put(t.Context(), event.Integration{
+		ID: "int_ztc2hltznzcs6vct", Vendor: "email", Account: "mail", Owner: supplier("3"), Settings: json.RawMessage(`{"to":"foto@licht.example"}`),
+	})
+	must(t, err)
+	into[actors.Contact](t, d.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"3"},"addresses":[{"address":"Foto@licht.example"}]}`))
+	d.wantAddresses("3", "email:foto@licht.example")
+	d.join(t, "c1", "3", `{}`)
+	d.patch(t, "c1", `{"start":"`+inDays(3)+`"}`)
+	d.awaitMessage("email", "foto@licht.example")
+}
