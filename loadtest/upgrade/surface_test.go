@@ -31,7 +31,7 @@ func TestReleasedNamesRemain(t *testing.T) {
 					t.Fatalf("found only %d names in %s", len(before), r.name())
 				}
 				for _, name := range slices.Sorted(maps.Keys(before)) {
-					if !now[name] {
+					if !now[name] && !misdocumented.MatchString(name) {
 						t.Errorf("%s has %s, and the current program does not", r.name(), name)
 					}
 				}
@@ -39,6 +39,9 @@ func TestReleasedNamesRemain(t *testing.T) {
 		})
 	}
 }
+
+// misdocumented matches the fields that releases describe as required, but send only if the publisher waits for the deliveries.
+var misdocumented = regexp.MustCompile(`^POST /api/(events|channels/\{\}/publish), response field (settled|deliveries) \(required\)$`)
 
 // TestReleasedConfigurationIsValid checks a file with every key that a release knows.
 func TestReleasedConfigurationIsValid(t *testing.T) {
@@ -183,6 +186,17 @@ type openAPISchema struct {
 	Each       json.RawMessage `json:"additionalProperties"`
 }
 
+// types returns a field's types one by one for a request, which may come to accept more, and as a whole for a response.
+func (s openAPISchema) types(inRequest bool) (all []json.RawMessage) {
+	if len(s.Type) == 0 { // it refers to a named schema
+		return nil
+	}
+	if inRequest && json.Unmarshal(s.Type, &all) == nil {
+		return all
+	}
+	return []json.RawMessage{s.Type}
+}
+
 // fields adds the path of each field of a body to all. within lists the enclosing schemas, which stops recursion.
 func (d *openAPI) fields(all map[string]bool, path string, s openAPISchema, within []string) {
 	if s.Ref != "" {
@@ -194,8 +208,8 @@ func (d *openAPI) fields(all map[string]bool, path string, s openAPISchema, with
 	for name, below := range s.Properties {
 		if name != "$schema" {
 			all[path+name] = true
-			if len(below.Type) > 0 { // otherwise it refers to a named schema
-				all[path+name+", of the type "+string(below.Type)] = true
+			for _, kind := range below.types(strings.Contains(path, requestField)) {
+				all[path+name+", of the type "+string(kind)] = true
 			}
 			switch required := slices.Contains(s.Required, name); {
 			case strings.Contains(path, requestField) && !required:

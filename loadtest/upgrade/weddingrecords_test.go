@@ -47,6 +47,8 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 
 	s.begin(current)
 	s.ready(ctx)
+	s.await(ctx, "/api/weddings/quinta/remarks", "Três andares", "on tour", "by phone")
+	s.call(ctx, http.MethodPost, "/api/weddings/quinta/remarks/read", `{"upTo":3}`) // rows with unread remarks come first
 	for path, shown := range before {
 		for _, difference := range missing(path, shown, s.responses(ctx, path)[path]) {
 			t.Error(difference)
