@@ -228,9 +228,9 @@ func TestAGoogleCalendarCountsTowardTheObjectives(t *testing.T) {
 	p.connect(piasAccount)
 	p.wantCalendarRow("w1", wedding.Delivered)
 	p.emit("supplier:dashboard:pia", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(41))
-	testkit.Eventually(t, "one counted delivery", func() (string, bool) {
+	testkit.Eventually(t, "the two events of the introduction and the change", func() (string, bool) {
 		text := p.get("live?by=vendor").text
-		return text, strings.Contains(text, `"key":"google-calendar","total":1,"delivered":1,`)
+		return text, strings.Contains(text, `"key":"google-calendar","total":3,"delivered":3,`)
 	})
 }
 
