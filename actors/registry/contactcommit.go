@@ -29,7 +29,7 @@ func (r *Registry) CommitContact(ctx context.Context, c *Contact, admit func() e
 		if err != nil {
 			return err
 		}
-		defer unlock()
+		defer unlock() //nolint:gocritic // every tenant stays locked until the contact is stored
 	}
 	key := contactKey(ContactID(c.Owner))
 	last := r.lastWrite(key)

@@ -24,7 +24,7 @@ func analystsQuestion(t *testing.T, number, columns string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return "SELECT " + columns + " FROM (" + string(regexp.MustCompile("(?s)### "+number+"\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
+	return "SELECT " + columns + " FROM (" + string(regexp.MustCompile("(?s)### " + number + "\\..*?```sql\n(.*?)```").FindSubmatch(page)[1]) + ")"
 }
 
 // New dates are published on the couples' channels, and the mail server refuses most of the updates. The events' status, the

@@ -53,7 +53,8 @@ func (p *People) invitee(by *Caller, in Key) (k Key, err error) {
 	if !personName.MatchString(k.Name) {
 		return Key{}, &event.FieldError{Field: "name", Reason: "must have 1 to 64 characters, without a slash or a line break"}
 	}
-	return k, p.Sessions.cfg.Keys.checkNew(by, &k)
+	err = p.Sessions.cfg.Keys.checkNew(by, &k)
+	return k, err
 }
 
 // formerRole returns the role of a person's records, or the one that is already known. Admin takes precedence.

@@ -114,12 +114,7 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case cmd.Import != nil:
 		return k.importEntry(ctx, cmd.Name, cmd.Import.Entry)
 	case cmd.SetParticipant != nil:
-		roster := k.w.Roster()
-		if invalid := k.w.SetParticipant(*cmd.SetParticipant, k.Now()); invalid != nil {
-			return Result{Invalid: invalid}, nil
-		}
-		k.w.TellRemoved(k.directory(), roster, cmd.SetParticipant.Notify, k.Now())
-		return Result{}, k.create(ctx, cmd.Name)
+		return k.setParticipant(ctx, cmd)
 	case cmd.Assign != nil:
 		return k.assign(ctx, cmd)
 	case !k.exists():
@@ -177,6 +172,15 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
 	}
 	return k.removeParticipant(cmd), nil
+}
+
+func (k *Keeper) setParticipant(ctx context.Context, cmd *Command) (Result, error) {
+	roster := k.w.Roster()
+	if invalid := k.w.SetParticipant(*cmd.SetParticipant, k.Now()); invalid != nil {
+		return Result{Invalid: invalid}, nil
+	}
+	k.w.TellRemoved(k.directory(), roster, cmd.SetParticipant.Notify, k.Now())
+	return Result{}, k.create(ctx, cmd.Name)
 }
 
 func (k *Keeper) removeParticipant(cmd *Command) Result {
