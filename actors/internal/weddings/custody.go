@@ -2,6 +2,8 @@ package weddings
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -71,6 +73,21 @@ func (c Custody) hasWedding(id string) bool {
 // hasRecord is like hasWedding, for the record with a key.
 func (c Custody) hasRecord(key string, w *wedding.Wedding) bool {
 	return c.agency == "" || cmp.Or(event.AgencyOf(w.Private), w.Agency, event.AgencyIn(wedding.PublicID(key))) == c.agency
+}
+
+// hideOthers removes the systems and the contacts of other agencies from a copy of a wedding, which may have moved.
+func (c Custody) hideOthers(w *wedding.Wedding) {
+	if c.agency == "" {
+		return
+	}
+	foreign := func(owner map[string]string) bool { return event.AgencyOf(owner) != "" && !c.HasOwner(owner) }
+	w.Participants = slices.DeleteFunc(w.Participants, func(p *wedding.Participant) bool { return foreign(p.Owner) })
+	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *wedding.Recipient) bool {
+		e, ok := c.s.Registry.Lookup(r.Integration)
+		return foreign(r.Owner) || ok && foreign(e.Integration.Owner)
+	})
+	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *wedding.Remark) bool { return foreign(event.OwnerOfTenant(r.Person)) })
+	maps.DeleteFunc(w.People, func(key string, _ *wedding.Person) bool { return foreign(event.OwnerOfTenant(key)) })
 }
 
 // holder returns the agency that holds a message from an agency, which may be empty, or "" if the product holds it.

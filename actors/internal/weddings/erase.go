@@ -212,6 +212,7 @@ func (h *Holdings) add(id string, data []byte, now time.Time) any {
 		return nil
 	case about || named:
 		h.theirs, h.intact = append(h.theirs, id), append(h.intact, id)
+		h.custody.hideOthers(w)
 		if first.IsAgency() {
 			return exportToAgency(w)
 		}

@@ -265,3 +265,19 @@ func TestAnAgencyCanUseUUIDs(t *testing.T) {
 	product.wantTexts("the first wedding", own.get("weddings/"+uuid+"1").text, "Couple 1")
 	own.wantStatus(http.StatusUnprocessableEntity, "1 to 64 characters", "PATCH /api/weddings/"+uuid+"%20", `{"couple":"Blank"}`)
 }
+
+func TestAnExportHidesTheFormerAgency(t *testing.T) {
+	t.Parallel()
+	product, rose, _ := openAgencies(t)
+	rose.call("PUT /api/weddings/r1/participants/1", `{"name":"Ida Thorn","email":"ida@flowers.test"}`)
+	product.awaitRowOf("r1", "delivered")
+	rose.call("DELETE /api/weddings/r1/participants/1?notify=false", "")
+	product.call("PUT /api/weddings/r1/agency", `{"agency":"lily"}`)
+	lily := product.withKey("weddings:read weddings:export", `,"owner":{"agencyId":"lily"}`)
+	if data := lily.get("weddings/r1/data").text; strings.Contains(data, "agency.rose") {
+		t.Errorf("lily's export names rose's supplier: %s", data)
+	}
+	if data := product.get("weddings/r1/data").text; !strings.Contains(data, "agency.rose") {
+		t.Errorf("the product's export lacks her: %s", data)
+	}
+}
