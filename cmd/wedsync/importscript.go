@@ -108,7 +108,7 @@ func (r importRun) fallBack(ctx context.Context, alternatives []importAlternativ
 	return obstacle
 }
 
-// checkAnswering is like check, but answers the questions: the file decides about facts, and wedsync about suppliers.
+// checkAnswering is like check, but answers the questions: the file decides about facts, and those about suppliers stay open.
 func (r importRun) checkAnswering(ctx context.Context, in server.Import) (importPlan, error) {
 	in.Answers = maps.Collect(maps.All(in.Answers))
 	for { // an answer about the start can raise a question about the end
@@ -133,7 +133,7 @@ func scriptAnswer(q server.ImportQuestion) string {
 	if _, declared := fact.Named(subject); declared || subject == wedding.FactStatus {
 		return "file"
 	}
-	return "wedsync"
+	return "later"
 }
 
 // scriptAgrees reports whether standard input confirms the import in time.

@@ -57,6 +57,23 @@ func TestAScriptCanChangeAValueBack(t *testing.T) {
 	o.expect(file, imports+" --overwrite", exitOK, "place: Mill -> Barn")
 }
 
+func TestAScriptLeavesANewAddressOpen(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	o.withMail()
+	const imports, file = "weddings import - --yes", "ID,Couple,Band,Band email\nw1,Ida and Bo,Trio,"
+	o.expect(file+"old@example.com", imports, exitOK)
+	for range 2 {
+		o.expect(file+"new@example.com", imports, exitOK, "suppliers keep their addresses")
+	}
+	all, err := o.Participants(t.Context(), "w1")
+	if err != nil || len(all) != 1 || all[0].Email != "old@example.com" {
+		t.Fatalf("the participants are %+v, %v; want one with the old address", all, err)
+	}
+	o.expect(file+"new@example.com", imports+" --answer 2."+all[0].ID+"=file", exitOK)
+	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), "new@example.com")
+}
+
 func TestARememberedChoiceNeverFailsAFile(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)

@@ -196,10 +196,15 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 	}
 }
 
+// answerLater keeps a supplier's address without settling the question, so the next import asks again.
+const answerLater = "later"
+
+func (r *ImportedRow) questionID(subject string) string { return fmt.Sprint(r.Line, ".", subject) }
+
 // prefersFile asks which of two values is right, and reports whether the planner has chosen the file's.
 func (im *importer) prefersFile(r *ImportedRow, id, subject string, c ImportChange) bool {
 	return im.ask(r, ImportQuestion{
-		ID: fmt.Sprint(r.Line, ".", id), Text: fmt.Sprintf("Line %d: the file and wedsync disagree about %s, and either may be newer. Which is right?", r.Line, subject),
+		ID: r.questionID(id), Text: fmt.Sprintf("Line %d: the file and wedsync disagree about %s, and either may be newer. Which is right?", r.Line, subject),
 		Choices: []ImportChoice{{"wedsync", "wedsync: " + cmp.Or(ImportedValue(c.Field, c.Old), "none")}, {"file", "The file: " + ImportedValue(c.Field, c.New)}},
 	}) == "file"
 }
@@ -262,6 +267,8 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		case s.Cancelled:
 			r.doubt("%s is cancelled, and is not added", s.Name)
 		case at >= 0 && upToDate && !unfinished:
+		case readdressed && im.Answers[r.questionID(p.ID)] == answerLater:
+			r.imported[key] = last
 		case readdressed && was.Email != "" && !im.prefersFile(r, p.ID, "the address of "+p.Name+" for all weddings", c):
 			r.Kept = append(r.Kept, c)
 		default:

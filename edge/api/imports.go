@@ -29,7 +29,7 @@ type Import struct {
 	Encoding string            `json:"encoding,omitempty" doc:"The code page of a CSV file that is not Unicode."`
 	Sheet    string            `json:"sheet,omitempty" doc:"The Excel sheet to read."`
 	IDFrom   string            `json:"idFrom,omitempty" doc:"email or name derives each id from that value. Without ids, a wedding is recognized by its couple, date and place."`
-	Answers  map[string]string `json:"answers,omitempty" doc:"The value of a choice, by the id of its question."`
+	Answers  map[string]string `json:"answers,omitempty" doc:"The value of a choice, by the id of its question. For a supplier's address, the value later leaves the question open."`
 	DryRun   bool              `json:"dryRun,omitempty" doc:"Reports what would happen, without changing anything."`
 	Checked  bool              `json:"checked,omitempty" doc:"A person checks the notes, so a file that is not Unicode may be read as Windows-1252."`
 
