@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -45,6 +46,7 @@ type Config struct {
 	Shutdown   time.Duration    `koanf:"shutdown" default:"20s" range:"1s..10m"` // time from SIGTERM until in-flight calls are requeued
 
 	Logger zerolog.Logger `koanf:"-"` // for embedding; filtered by Logging.Level; the zero value logs nothing
+	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
 }
 
 // ClusterConfig makes the node a member of a cluster.
