@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math/bits"
-	"sync"
 	"sync/atomic"
 
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 
 	"github.com/wedsync/wedsync/analytics/queries"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 const (
@@ -85,7 +85,7 @@ func (f *keyFilter) load(ctx context.Context, conn driver.Conn, stored uint64) e
 
 // renewFilter replaces the session's filter if it is missing or full, and loads the new one in the background.
 // All earlier batches must be complete. ctx must end with the session.
-func (r *Recorder) renewFilter(ctx context.Context, loaders *sync.WaitGroup) error {
+func (r *Recorder) renewFilter(ctx context.Context, loaders *job.Group) error {
 	if f := r.filter.Load(); f != nil && f.room > 0 {
 		return nil
 	}
@@ -96,12 +96,13 @@ func (r *Recorder) renewFilter(ctx context.Context, loaders *sync.WaitGroup) err
 	}
 	f := newKeyFilter(int(stored))
 	r.filter.Store(f)
-	loaders.Go(func() {
+	loaders.Go(func() error {
 		loading, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
 		defer cancel()
 		if err := f.load(loading, conn, stored); err != nil && ctx.Err() == nil {
 			r.log.Warn().Err(err).Msg("cannot read result_index; the recorder looks up every result, which is slower")
 		}
+		return nil
 	})
 	return nil
 }

@@ -6,16 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // RecorderConfig configures a Recorder.
@@ -180,13 +179,9 @@ func (r *Recorder) session(ctx context.Context) error {
 	}
 	defer release()
 	r.server = server
-	var loaders sync.WaitGroup
-	ctx, cancel := context.WithCancel(ctx)
-	defer func() {
-		cancel()
-		loaders.Wait()
-		r.filter.Store(nil) // another recorder may store results before the next session
-	}()
+	defer r.filter.Store(nil) // another recorder may store results before the next session
+	loaders, ctx := job.WithContext(ctx)
+	defer loaders.Stop()
 	if err := r.resume(ctx); err != nil {
 		return err
 	}
@@ -197,7 +192,7 @@ func (r *Recorder) session(ctx context.Context) error {
 	r.connected()
 	var next *preparedBatch // read ahead
 	for {
-		if err := r.renewFilter(ctx, &loaders); err != nil {
+		if err := r.renewFilter(ctx, loaders); err != nil {
 			return err
 		}
 		batch := next
@@ -275,7 +270,7 @@ func (r *Recorder) read(ctx context.Context, after uint64, limit int, wait time.
 func (r *Recorder) record(ctx context.Context, f *preparedBatch) (next *preparedBatch, err error) {
 	begun := r.cfg.Now()
 	b := newBatch(r.at, r.position+1, f.entries, r.cfg.Name)
-	all, working := errgroup.WithContext(ctx)
+	all, working := job.WithContext(ctx)
 	all.Go(func() error { return r.insert(working, f, b) })
 	if r.full(f.entries) {
 		all.Go(func() error {
@@ -309,7 +304,7 @@ func (r *Recorder) insert(ctx context.Context, f *preparedBatch, b batch) error 
 	if err := r.updatePending(ctx, f.rows, b); err != nil {
 		return err
 	}
-	all, inserting := errgroup.WithContext(ctx)
+	all, inserting := job.WithContext(ctx)
 	for _, block := range f.rows.filled() {
 		all.Go(func() error {
 			return r.timed(inserting, block.table, func(ctx context.Context) error {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics/queries"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // SLOSeries is a time series of one group's tallies.
@@ -59,7 +59,7 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	}
 	step, late := time.Duration(out.Step), map[time.Time]uint64{}
 	q.Among = []string{key}
-	all, asking := errgroup.WithContext(ctx)
+	all, asking := job.WithContext(ctx)
 	all.Go(func() error { return s.addPoints(asking, query, &out) })
 	all.Go(func() error {
 		return s.eachLate(asking, q, step, func(_ string, at time.Time, n uint64) { late[at] = n })

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics/queries"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // DefaultSLOPeriod is the period of an SLO report whose query has no Since.
@@ -169,7 +169,7 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	period := q.period()
 	report := SLOReport{Source: Recorded, By: q.By, Since: WindowStart(q.Now, period), Now: q.Now, Rows: []SLORow{}}
 	var g *groups
-	all, asking := errgroup.WithContext(ctx)
+	all, asking := job.WithContext(ctx)
 	all.Go(func() (err error) {
 		g, err = s.count(asking, q, append(burnWindows(), append(SLOWindows(), period)...))
 		return err

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/analytics/queries"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // minuteWindow is the longest window that is counted by the minute. Longer windows are counted by the hour.
@@ -83,7 +83,7 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 		windows = slices.DeleteFunc(slices.Clone(windows), func(w time.Duration) bool { return w == q.period() })
 	}
 	byHours, _ := slices.BinarySearch(windows, minuteWindow+1)
-	all, asking := errgroup.WithContext(ctx)
+	all, asking := job.WithContext(ctx)
 	if q.Worst <= 0 {
 		all.Go(func() (err error) {
 			g.late, err = s.late(asking, q)

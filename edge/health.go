@@ -7,10 +7,11 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // checkTime is the timeout for a component's health check.
@@ -58,11 +59,14 @@ func (s *Server) Readiness(ctx context.Context) Readiness {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
 	states := make([]string, len(s.cfg.Checks))
-	var wg sync.WaitGroup
+	var checks job.Group
 	for i, c := range s.cfg.Checks {
-		wg.Go(func() { states[i] = c.State(ctx) })
+		checks.Go(func() error {
+			states[i] = c.State(ctx)
+			return nil
+		})
 	}
-	wg.Wait()
+	_ = checks.Wait() // the goroutines return no errors
 	ready := Readiness{Status: "ready", Components: make(map[string]ComponentState, len(states))}
 	for i, c := range s.cfg.Checks {
 		state := ComponentState{Status: "ok", Detail: states[i]}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
@@ -31,10 +32,14 @@ const (
 func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	ctx, cancel := context.WithTimeout(ctx, logWait)
 	defer cancel()
-	asked := make(chan map[string]map[string]string, 1)
-	go func() { asked <- x.cfg.Troubles(ctx) }()
+	var troubles map[string]map[string]string
+	var asking job.Group
+	asking.Go(func() error {
+		troubles = x.cfg.Troubles(ctx)
+		return nil
+	})
 	nodes, err := x.cfg.Log.CoreNodes(ctx)
-	troubles := <-asked
+	_ = asking.Wait() // the goroutine returns no error
 	view := x.cfg.Members.View()
 	copies, whole, away := 0, 0, 0
 	for _, n := range nodes {
@@ -68,6 +73,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {
 			f.Filling = append(f.Filling, alerts.Filling{ID: "disk:" + name, What: "the disk of " + name, How: how})
+		}
+		if which := troubles[name][JobsComponent]; which != "" {
+			f.Jobs = append(f.Jobs, alerts.FailingJobs{Node: name, Which: which})
 		}
 		f.Outbox.Late = cmp.Or(f.Outbox.Late, troubles[name][OutboxComponent])
 		f.Outbox.Invalid = cmp.Or(f.Outbox.Invalid, troubles[name][OutboxRowsComponent])
@@ -104,6 +112,7 @@ const (
 
 	OutboxComponent     = "outbox"      // rows of the database's outbox are delayed
 	OutboxRowsComponent = "outbox-rows" // rows of the database's outbox are set aside
+	JobsComponent       = "jobs"        // background jobs panic repeatedly
 )
 
 // allRefuse returns the reason if every core node rejects events, and "" otherwise.

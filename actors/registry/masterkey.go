@@ -126,14 +126,16 @@ func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 	return integrations
 }
 
-// every calls do at each interval until ctx is done.
-func every(ctx context.Context, interval time.Duration, do func(context.Context)) {
-	for tick := time.Tick(interval); ; {
-		select {
-		case <-tick:
-			do(ctx)
-		case <-ctx.Done():
-			return
+// every returns a job that calls do at each interval.
+func every(interval time.Duration, do func(context.Context)) func(context.Context) {
+	return func(ctx context.Context) {
+		for tick := time.Tick(interval); ; {
+			select {
+			case <-tick:
+				do(ctx)
+			case <-ctx.Done():
+				return
+			}
 		}
 	}
 }

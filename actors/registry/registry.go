@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
@@ -51,6 +52,7 @@ type Config struct {
 	Node   string        // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
 	Nodes  journal.Nodes // the other nodes; nil if there are none
 	Logger zerolog.Logger
+	Jobs   *job.Supervisor  // optional; supervises the watches and the upkeep of secrets
 	Now    func() time.Time // default time.Now
 	// RequireTLS blocks calls to vendors without TLS, except on loopback.
 	RequireTLS bool
@@ -143,17 +145,18 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
 	})
 	for name, bucket := range map[string]Bucket{configBucket: config.Store.Config, secretsBucket: config.Store.Secrets} {
-		if err := journal.Follow(ctx, watching, &r.watches, func(ctx context.Context, ready func()) error {
+		watch := config.Jobs.Watch(name+"-watch", func(ctx context.Context, ready func()) error {
 			return bucket.Watch(ctx, func(c journal.Change) { r.applyChange(name, c) }, ready)
-		}); err != nil {
+		})
+		if err := journal.Follow(ctx, watching, &r.watches, watch); err != nil {
 			r.Close()
 			return nil, fmt.Errorf("load bucket %s: %w", name, err)
 		}
 	}
 	if config.Node != "" {
 		r.reportAndReseal(ctx)
-		r.watches.Go(func() { every(watching, keyReportInterval, r.reportAndReseal) })
-		r.watches.Go(func() { every(watching, retireEvery, r.RetireDue) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", every(keyReportInterval, r.reportAndReseal)) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", every(retireEvery, r.RetireDue)) })
 	}
 	return r, nil
 }

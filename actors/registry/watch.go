@@ -19,19 +19,24 @@ func (r *Registry) Remapped() <-chan struct{} {
 // applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
 func (r *Registry) applyChange(bucket string, c journal.Change) {
 	apply, id, err := r.decodeChange(bucket, c)
-	charge := chargeOf(bucket, c)
 	r.changing.Lock()
 	defer r.changing.Unlock()
+	for _, id := range r.updateIndex(bucket, c, apply, id, err) {
+		r.notify(id)
+	}
+}
 
-	key := recordKey{bucket, c.Key}
+// updateIndex applies the results of decodeChange, and returns the integrations that have changed.
+func (r *Registry) updateIndex(bucket string, c journal.Change, apply func() bool, id string, err error) (affected []string) {
+	key, charge := recordKey{bucket, c.Key}, chargeOf(bucket, c)
 	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.index.book(r.index.integrations[id].charge(), -1)
 	r.noteProblem(key, c.Revision, err)
 	changed := err == nil && apply()
 	r.index.book(r.index.integrations[id].charge(), 1)
 	r.index.setCharge(key, charge)
 	r.index.noteDeletion(bucket, c)
-	var affected []string
 	if changed && id != "" {
 		affected = append([]string{id}, r.index.invalidateAccountUsers(id)...)
 	}
@@ -42,10 +47,7 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 		close(r.remapped)
 		r.remapped = make(chan struct{})
 	}
-	r.mu.Unlock()
-	for _, id := range affected {
-		r.notify(id)
-	}
+	return affected
 }
 
 // Subscribe calls fn with an integration's ID whenever the integration or its secrets are changed or deleted. The

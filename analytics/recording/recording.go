@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Special values of Config.DSN.
@@ -43,6 +44,7 @@ type Config struct {
 	Metrics     prometheus.Registerer
 	Tracer      *tracing.Tracer
 	Logger      zerolog.Logger
+	Jobs        *job.Supervisor // optional; supervises the recorder and the copy of the weddings
 }
 
 // Recording copies records from the log to ClickHouse. Its methods are safe for concurrent use.
@@ -145,9 +147,9 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 		if r.cfg.Weddings != nil {
 			var copier sync.WaitGroup
 			defer copier.Wait() // Run returns only when ctx is done
-			copier.Go(func() { books.followWeddings(ctx) })
+			copier.Go(func() { r.cfg.Jobs.Loop(ctx, "analytics-weddings", books.followWeddings) })
 		}
-		return rec.Run(ctx)
+		return r.cfg.Jobs.Run(ctx, "analytics-recorder", rec.Run)
 	})
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("recorder: %w", err)

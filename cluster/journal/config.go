@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -78,6 +79,7 @@ type Config struct {
 	fsync func(*os.File) error // replaces (*os.File).Sync in tests
 
 	Logger  zerolog.Logger
+	Jobs    *job.Supervisor       // optional; supervises the removal of old events
 	Metrics prometheus.Registerer // nil disables metrics
 }
 

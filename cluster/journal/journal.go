@@ -136,7 +136,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	}
 	if err == nil {
 		if j.mode != modeCluster || j.server != nil { // an edge node removes events only when Append needs room
-			j.background.Go(j.enforceRetention)
+			j.background.Go(func() { j.cfg.Jobs.Loop(j.life, "retention", j.enforceRetention) })
 		}
 		err = j.measureCoreNodes()
 	}

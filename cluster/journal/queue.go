@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/nats-io/nats.go/jetstream"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
 )
@@ -157,7 +157,7 @@ func (q *Queue) Remove(ctx context.Context, below uint64, lanes [][]uint64) erro
 	} else if err := q.j.purgeWork(ctx, q.j.workSubjectOf(q.integration), below); err != nil {
 		return q.j.fail("removing finished deliveries of "+q.integration, err)
 	}
-	var all errgroup.Group
+	var all job.Group
 	all.SetLimit(removeAtOnce)
 	for _, lane := range lanes {
 		if slices.Max(lane) < below {

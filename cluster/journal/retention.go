@@ -69,13 +69,13 @@ func (r *retention) exclusive(ctx context.Context, do func() error) error {
 	return do()
 }
 
-// enforceRetention checks the event stream until the log is closed.
-func (j *Journal) enforceRetention() {
+// enforceRetention checks the event stream until ctx is done.
+func (j *Journal) enforceRetention(ctx context.Context) {
 	var expiredAt time.Time
-	for open, failed := true, false; open; open = signal.Sleep(j.closed, retentionEvery) {
+	for open, failed := true, false; open; open = signal.Sleep(ctx.Done(), retentionEvery) {
 		var err error
 		if !j.cfg.External.Shared || j.ownsAnyShard() { // leaves out the edge nodes
-			ctx, cancel := context.WithTimeout(j.life, retentionTimeout)
+			ctx, cancel := context.WithTimeout(ctx, retentionTimeout)
 			err = j.checkEvents(ctx)
 			if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
 				expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)

@@ -12,8 +12,8 @@ import (
 	"sync"
 
 	"github.com/nats-io/nats.go/jetstream"
-	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
@@ -237,7 +237,7 @@ func neededEvents(data []byte) []uint64 {
 
 // forEach calls do for each sequence, copyRequests at a time, and returns the first error.
 func forEach(ctx context.Context, seqs []uint64, do func(context.Context, uint64) error) error {
-	all, ctx := errgroup.WithContext(ctx)
+	all, ctx := job.WithContext(ctx)
 	all.SetLimit(copyRequests)
 	for _, seq := range seqs {
 		all.Go(func() error { return do(ctx, seq) })

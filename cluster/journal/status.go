@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Status is a snapshot of the log's state.
@@ -59,7 +59,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	if s.Retention, err = j.actualRetention(ctx, time.Now()); err != nil {
 		return Status{}, err
 	}
-	g, asking := errgroup.WithContext(ctx)
+	g, asking := job.WithContext(ctx)
 	g.SetLimit(statusAtOnce)
 	for i := range s.Shards {
 		g.Go(func() error {

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go/jetstream"
-	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -65,7 +65,7 @@ const usageRequests = 16
 // still be counted. The integrations must be distinct.
 func (u *Usage) Measure(ctx context.Context, integrations []string) (map[string]int64, error) {
 	indexes := map[string]*sizeIndex{}
-	all, ctx := errgroup.WithContext(ctx)
+	all, ctx := job.WithContext(ctx)
 	all.SetLimit(usageRequests)
 	for _, id := range integrations {
 		for _, filter := range u.filters(id) {
@@ -104,7 +104,7 @@ func (u *Usage) Evict(ctx context.Context, need, spare int64, record func(contex
 		return 0, 0, errors.New("journal: only dead letters can be evicted")
 	}
 	var removed, bytes atomic.Int64
-	all, ctx := errgroup.WithContext(ctx)
+	all, ctx := job.WithContext(ctx)
 	all.SetLimit(usageRequests)
 	for _, e := range u.oldest(need, spare) {
 		all.Go(func() error {

@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/internal/metric"
 )
@@ -65,6 +66,7 @@ type Config struct {
 	Bucket     Bucket
 	Configured []Configured
 	Logger     zerolog.Logger
+	Jobs       *job.Supervisor       // optional; supervises the watch and the background writes
 	Now        func() time.Time      // default time.Now
 	Metrics    prometheus.Registerer // optional
 	Nodes      journal.Nodes         // the other nodes; nil on a standalone node
@@ -97,7 +99,7 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 	if err := metric.Register(cfg.Metrics, r.droppedUses); err != nil {
 		return nil, fmt.Errorf("access: metrics: %w", err)
 	}
-	if err := r.open(ctx, cfg.Nodes, "access.keys", cfg.Logger); err != nil {
+	if err := r.open(ctx, cfg.Nodes, "keys", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load API keys: %w", err)
 	}
 	return r, nil

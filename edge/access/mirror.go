@@ -10,6 +10,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -39,26 +40,18 @@ type mirror[T any] struct {
 	changed  chan struct{} // closed at the next change
 }
 
-// open loads the records and follows them until Close. kind names them in requests between nodes.
-func (m *mirror[T]) open(ctx context.Context, nodes journal.Nodes, kind string, log zerolog.Logger) error {
+// open loads the records and follows them until Close. name identifies them in the list of jobs and in requests
+// between nodes.
+func (m *mirror[T]) open(ctx context.Context, nodes journal.Nodes, name string, jobs *job.Supervisor, log zerolog.Logger) error {
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // Close calls it
 	m.cancel, m.closed, m.changed, m.writes = cancel, life.Done(), make(chan struct{}), make(chan func(context.Context), maxWrites)
 	m.records.Store(&map[string]T{})
-	m.readers = journal.NewReaders(nodes, kind, log, func(ctx context.Context, _ string, revision uint64) error {
+	m.readers = journal.NewReaders(nodes, "access."+name, log, func(ctx context.Context, _ string, revision uint64) error {
 		_, err := m.await(ctx, func(at uint64) bool { return at >= revision })
 		return err
 	})
-	m.running.Go(func() {
-		for {
-			select {
-			case write := <-m.writes:
-				write(life)
-			case <-m.closed:
-				return
-			}
-		}
-	})
-	err := journal.Follow(ctx, life, &m.running, m.follow)
+	m.running.Go(func() { jobs.Loop(life, name+"-writer", m.writeQueued) })
+	err := journal.Follow(ctx, life, &m.running, jobs.Watch(name+"-watch", m.follow))
 	if err != nil {
 		m.Close()
 	}
@@ -88,6 +81,18 @@ func (m *mirror[T]) later(write func(context.Context)) bool {
 		return true
 	default:
 		return false
+	}
+}
+
+// writeQueued makes the writes that later has queued, until ctx is done.
+func (m *mirror[T]) writeQueued(ctx context.Context) {
+	for {
+		select {
+		case write := <-m.writes:
+			write(ctx)
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 

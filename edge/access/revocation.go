@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -22,6 +23,7 @@ const revokedPrefix = "revoked."
 type RevocationConfig struct {
 	Bucket Bucket // the log's bucket "config"; pass its Reserved view, so that Revoke works when it is full
 	Logger zerolog.Logger
+	Jobs   *job.Supervisor  // optional; supervises the watch and the background writes
 	Now    func() time.Time // default time.Now
 	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
 }
@@ -49,7 +51,7 @@ func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, e
 	}
 	r := &Revocations{cfg: cfg}
 	r.mirror = mirror[time.Time]{bucket: cfg.Bucket, prefix: revokedPrefix, decode: r.read}
-	if err := r.open(ctx, cfg.Nodes, "access.revocations", cfg.Logger); err != nil {
+	if err := r.open(ctx, cfg.Nodes, "revocations", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load revoked tokens: %w", err)
 	}
 	return r, nil

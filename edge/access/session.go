@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -34,6 +35,7 @@ type SessionConfig struct {
 	Bucket Bucket // the log's "answers" bucket, whose entries expire after a day
 	Keys   *Keyring
 	Logger zerolog.Logger
+	Jobs   *job.Supervisor  // optional; supervises the watch and the background writes
 	Now    func() time.Time // default time.Now
 	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
 	Idle   time.Duration    // idle timeout; 0 means that sessions always last for SessionAge
@@ -82,7 +84,7 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 		bucket: cfg.Bucket, prefix: sessionPrefix, decode: readSession,
 		expired: func(_ string, one session) bool { return !cfg.Now().Before(one.Ends) },
 	}}
-	if err := s.open(ctx, cfg.Nodes, "access.sessions", cfg.Logger); err != nil {
+	if err := s.open(ctx, cfg.Nodes, "sessions", cfg.Jobs, cfg.Logger); err != nil {
 		return nil, fmt.Errorf("load sessions: %w", err)
 	}
 	return s, nil

@@ -12,7 +12,10 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-const actorsPath = "/admin/actors"
+const (
+	actorsPath = "/admin/actors"
+	jobsURL    = actorsPath + "?kind=job"
+)
 
 // actorsView is the view model of the actors page.
 type actorsView struct {

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -83,7 +84,9 @@ func (v *visit) incidents() ([]alerts.Incident, error) {
 func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	fails := address(home, map[string]string{"state": failingState, "vendor": i.Vendor})
 	switch {
-	case i.Kind == alerts.LogDown || i.Kind == alerts.NodeDown || i.Kind == alerts.Full || i.Kind == alerts.Unapplied || i.Kind == alerts.Outbox:
+	case i.Kind == alerts.Jobs:
+		return jobsURL, "Show jobs"
+	case slices.Contains([]alerts.Kind{alerts.LogDown, alerts.NodeDown, alerts.Full, alerts.Unapplied, alerts.Outbox}, i.Kind):
 		return clusterPath, "Show nodes"
 	case i.Kind == alerts.Refused:
 		return fails, "Show affected integrations"

@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/internal/metric"
 )
 
@@ -31,6 +32,7 @@ type Config struct {
 	Queue   int      // maximum number of queued records; default 8192
 	Writers int      // number of writer goroutines; default 4
 	Logger  zerolog.Logger
+	Jobs    *job.Supervisor       // optional; supervises the writers
 	Now     func() time.Time      // default time.Now
 	Metrics prometheus.Registerer // optional
 }
@@ -76,7 +78,7 @@ func New(cfg Config) (*Log, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l.stop = cancel
 	for range cfg.Writers {
-		l.writers.Go(func() { l.write(ctx) })
+		l.writers.Go(func() { cfg.Jobs.Loop(ctx, "audit", l.write) })
 	}
 	return l, nil
 }
@@ -122,7 +124,7 @@ func (l *Log) lose(a event.Audit, err error) {
 // write moves records to the record log until the queue is closed and empty, or ctx is done.
 func (l *Log) write(ctx context.Context) {
 	for a := range l.queue {
-		if err := l.record(ctx, &a); err != nil {
+		if err := job.Try(ctx, func() error { return l.record(ctx, &a) }); err != nil {
 			l.lose(a, err)
 		}
 	}

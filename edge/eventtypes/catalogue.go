@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -54,12 +55,18 @@ func BuiltIn() *Catalogue {
 
 // Open loads the custom types and watches for changes until Close. ctx limits only the initial load.
 func Open(ctx context.Context, bucket Bucket, log zerolog.Logger) (*Catalogue, error) {
+	return OpenSupervised(ctx, bucket, nil, log)
+}
+
+// OpenSupervised is like Open, but restarts the watch after a panic.
+func OpenSupervised(ctx context.Context, bucket Bucket, jobs *job.Supervisor, log zerolog.Logger) (*Catalogue, error) {
 	c := BuiltIn()
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	c.bucket, c.log, c.cancel = bucket, log, cancel
-	if err := journal.Follow(ctx, life, &c.watch, func(ctx context.Context, ready func()) error {
+	watch := jobs.Watch("event-types-watch", func(ctx context.Context, ready func()) error {
 		return bucket.WatchKeys(ctx, prefix+">", c.applyChange, ready)
-	}); err != nil {
+	})
+	if err := journal.Follow(ctx, life, &c.watch, watch); err != nil {
 		c.Close()
 		return nil, fmt.Errorf("load event types: %w", err)
 	}

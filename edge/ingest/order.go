@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -68,7 +68,7 @@ func linkedGroups(copies []channelCopy) map[int][]channelCopy {
 // appendCopies appends the copies and fills in their outcomes. Groups that share no channel run concurrently.
 func (in *Ingest) appendCopies(ctx context.Context, copies []channelCopy) {
 	inFlight := semaphore.NewWeighted(parallelBytes)
-	var running errgroup.Group
+	var running job.Group
 	running.SetLimit(parallelAppends)
 	for _, group := range linkedGroups(copies) {
 		running.Go(func() error {

@@ -21,6 +21,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -41,6 +42,7 @@ type CalendarConfig struct {
 	History History
 	Owners  Owners // if nil, an erasure finds only the channels that contain the subject's ID
 	Logger  zerolog.Logger
+	Jobs    *job.Supervisor  // optional; supervises the import
 	Now     func() time.Time // default time.Now
 }
 

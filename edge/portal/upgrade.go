@@ -9,11 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -37,24 +36,27 @@ func (c *Calendars) use(weddings *actors.Weddings) {
 	if weddings == nil || !c.weddings.CompareAndSwap(nil, weddings) {
 		return
 	}
-	c.running.Go(func() {
-		if c.cfg.AwaitReplay != nil { // otherwise a stranger's entry would be the first trace of a wedding that has events
-			c.cfg.AwaitReplay(c.life)
-			c.replayed.Store(c.life.Err() == nil)
+	c.running.Go(func() { c.cfg.Jobs.Loop(c.life, "calendar-import", c.runImport) })
+}
+
+// runImport imports every calendar. It retries until it succeeds or ctx is done.
+func (c *Calendars) runImport(ctx context.Context) {
+	if c.cfg.AwaitReplay != nil { // otherwise a stranger's entry would be the first trace of a wedding that has events
+		c.cfg.AwaitReplay(ctx)
+		c.replayed.Store(ctx.Err() == nil)
+	}
+	for {
+		err := c.importAll(ctx)
+		if err == nil || ctx.Err() != nil {
+			return
 		}
-		for {
-			err := c.importAll(c.life)
-			if err == nil || c.life.Err() != nil {
-				return
-			}
-			c.cfg.Logger.Warn().Err(err).Msg("could not import the weddings of every stored calendar; retrying")
-			select {
-			case <-time.After(importRetry):
-			case <-c.life.Done():
-				return
-			}
+		c.cfg.Logger.Warn().Err(err).Msg("could not import the weddings of every stored calendar; retrying")
+		select {
+		case <-time.After(importRetry):
+		case <-ctx.Done():
+			return
 		}
-	})
+	}
 }
 
 // ReadAll imports the entries that nodes of earlier releases have stored since the last import.
@@ -119,7 +121,7 @@ func (c *Calendars) importCalendar(ctx context.Context, id string) error {
 		if _, err := c.followGrant(ctx, one); err != nil {
 			return false, err
 		}
-		group, ctx := errgroup.WithContext(ctx)
+		group, ctx := job.WithContext(ctx)
 		group.SetLimit(weddingsAtOnce)
 		for id, e := range one.Old {
 			if e.details == (details{}) { // it only records that IDs belong together

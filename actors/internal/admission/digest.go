@@ -8,14 +8,13 @@ import (
 	"fmt"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -171,7 +170,7 @@ func (j Joiner) skipReason(ctx context.Context, d *event.Delivery) string {
 
 // Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
 func (j Joiner) Joined(ctx context.Context, ds []*event.Delivery) error {
-	var all errgroup.Group // write concurrently, because each write waits for the log's replicas
+	var all job.Group // write concurrently, because each write waits for the log's replicas
 	for _, d := range ds {
 		all.Go(func() error {
 			r := event.RecordOf(d)

@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -16,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -114,11 +114,14 @@ func Ask[T any](ctx context.Context, peers Asker, node, kind string, request any
 // AskEach calls ask for all nodes concurrently, and then passes each result to use, in order.
 func AskEach[T any](nodes []string, ask func(node string) (T, error), use func(node string, response T, err error)) {
 	responses, errs := make([]T, len(nodes)), make([]error, len(nodes))
-	var all sync.WaitGroup
+	var all job.Group
 	for i, node := range nodes {
-		all.Go(func() { responses[i], errs[i] = ask(node) })
+		all.Go(func() error {
+			responses[i], errs[i] = ask(node)
+			return nil
+		})
 	}
-	all.Wait()
+	_ = all.Wait() // the errors are in errs
 	for i, node := range nodes {
 		use(node, responses[i], errs[i])
 	}
@@ -190,8 +193,13 @@ func QuietUntil(hours *event.QuietHours, now time.Time) time.Time {
 
 // Follow runs a watch until ctx is done or the log is closed, and starts it again after an error. It closes loaded when the
 // watch is first ready. what names the watched data in the log's warnings.
-func (c *Common) Follow(ctx context.Context, what string, loaded chan<- struct{}, watch func(ready func()) error) {
-	for ready := sync.OnceFunc(func() { close(loaded) }); ; Pause(ctx, time.Second) {
+func (c *Common) Follow(ctx context.Context, what string, loaded chan struct{}, watch func(ready func()) error) {
+	ready := func() {
+		if !IsClosed(loaded) { // the job may have been restarted
+			close(loaded)
+		}
+	}
+	for ; ; Pause(ctx, time.Second) {
 		err := watch(ready)
 		if ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
 			return

@@ -20,6 +20,7 @@ type Recorder struct {
 	failed   func(integration string, err error)
 	requests chan request
 	hurry    chan struct{} // signals an urgent request
+	batch    []request     // taken from requests, but not finished; only Run uses it
 }
 
 type request struct {
@@ -51,11 +52,17 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 	return deps.Await(ctx, stored)
 }
 
-// Run writes records until ctx is done.
+// Run writes records until ctx is done. After a panic, the next call writes the same batch again.
 func (r *Recorder) Run(ctx context.Context) {
 	for ctx.Err() == nil {
-		if batch := r.collect(ctx); r.write(ctx, batch) {
-			for _, req := range batch {
+		if len(r.batch) == 0 {
+			r.batch = r.collect(ctx)
+		}
+		stored := r.write(ctx, r.batch)
+		for len(r.batch) > 0 {
+			req := r.batch[0]
+			r.batch = r.batch[1:] // first, so that a panic in done does not repeat the call
+			if stored {
 				req.done()
 			}
 		}

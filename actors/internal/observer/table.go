@@ -45,11 +45,12 @@ type Table struct {
 	shards  sync.Map // *failures by shard number
 }
 
-// handle is the observable state of one actor. The first three fields are set before the handle enters the table.
+// handle is the observable state of one actor. The first four fields are set before the handle enters the table.
 type handle struct {
-	name     Name
-	mailbox  actor.Mailbox
-	failures *failures
+	name      Name
+	mailbox   actor.Mailbox
+	failures  *failures
+	restarted func()
 
 	spawned   time.Time
 	busySince atomic.Int64 // 1 + the nanoseconds from spawned to the start of the current message; 0 between messages
@@ -67,7 +68,7 @@ type failures struct {
 // Observe returns the option that adds an actor to the table for as long as it lives. Use the option to spawn one
 // actor only. restarted is called for each restart.
 func (t *Table) Observe(name Name, restarted func()) actor.PropsOption {
-	h := &handle{name: name, mailbox: actor.Unbounded()(), failures: &failures{}, spawned: time.Now()}
+	h := &handle{name: name, mailbox: actor.Unbounded()(), failures: &failures{}, restarted: restarted, spawned: time.Now()}
 	if name.Kind == Shard {
 		inherited, _ := t.shards.LoadOrStore(name.Shard, h.failures)
 		h.failures, _ = inherited.(*failures)
@@ -80,7 +81,6 @@ func (t *Table) Observe(name Name, restarted func()) actor.PropsOption {
 				return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
 					switch envelope.Message.(type) {
 					case *actor.Restarting:
-						restarted()
 						h.restart()
 					case *actor.Stopped:
 						t.handles.Delete(c.Self().GetId())
@@ -95,6 +95,7 @@ func (t *Table) Observe(name Name, restarted func()) actor.PropsOption {
 }
 
 func (h *handle) restart() {
+	h.restarted()
 	h.restartAt.Store(nil)
 	h.calls.Store(nil)
 	h.down.Store(false)
@@ -105,9 +106,23 @@ func (h *handle) restart() {
 func (h *handle) finishMessage() {
 	h.busySince.Store(0)
 	if reason := recover(); reason != nil {
-		h.failures.last.Store(&ActorPanic{Text: fmt.Sprintf("%.*s", maxPanicText, fmt.Sprint(reason)), At: time.Now().UTC()})
+		h.failures.last.Store(newPanic(reason, time.Now()))
 		h.down.Store(true)
 		panic(reason)
+	}
+}
+
+func newPanic(reason any, at time.Time) *ActorPanic {
+	return &ActorPanic{Text: fmt.Sprintf("%.*s", maxPanicText, fmt.Sprint(reason)), At: at.UTC()}
+}
+
+// Recovered counts a panic that an actor has recovered from without its supervisor as a restart. It does nothing if the
+// actor has stopped.
+func (t *Table) Recovered(pid *actor.PID, reason any) {
+	if h := t.handleOf(pid); h != nil {
+		h.restarted()
+		h.failures.last.Store(newPanic(reason, time.Now()))
+		h.failures.restarts.Add(1)
 	}
 }
 

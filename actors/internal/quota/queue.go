@@ -59,13 +59,7 @@ func (s *Shares) ReserveQueue(ctx context.Context, ds ...*event.Delivery) (Reser
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if sh.credit <= 0 && time.Since(sh.fullAt) >= fullShareRecheck {
-		p.mu.Unlock()
-		room, err := sh.room(ctx, sh.step())
-		if err == nil && room <= 0 {
-			s.Log.Warn().Str("owner", sh.tenant).Str("integration", ds[0].Integration).Str("setting", p.setting).
-				Msg("an owner's share of the work queue is full; its new deliveries are dead-lettered until the pending ones are sent")
-		}
-		p.mu.Lock()
+		room, err := s.measureQueue(ctx, sh, ds[0].Integration)
 		if err != nil {
 			return Reservation{}, err
 		}
@@ -84,6 +78,20 @@ func (s *Shares) ReserveQueue(ctx context.Context, ds ...*event.Delivery) (Reser
 		size += queuedSize(d)
 	}
 	return sh.reserve(size), nil
+}
+
+// measureQueue returns the room in a share of the work queue. The caller must hold the queue's lock, which is released
+// during the measurement.
+func (s *Shares) measureQueue(ctx context.Context, sh *share, integration string) (int64, error) {
+	p := s.queue
+	p.mu.Unlock()
+	defer p.mu.Lock() // also after a panic, because the caller's deferred Unlock would otherwise end the process
+	room, err := sh.room(ctx, sh.step())
+	if err == nil && room <= 0 {
+		s.Log.Warn().Str("owner", sh.tenant).Str("integration", integration).Str("setting", p.setting).
+			Msg("an owner's share of the work queue is full; its new deliveries are dead-lettered until the pending ones are sent")
+	}
+	return room, err
 }
 
 // Admit is like ReserveQueue for one new delivery, but always admits the notification of an outage, because the outage

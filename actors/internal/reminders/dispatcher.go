@@ -12,7 +12,6 @@ package reminders
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -21,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
-	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 const (
@@ -75,9 +74,12 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	if d.Weddings.Marks.Await(ctx) != nil { // no reminder may go to an address that has opted out
 		return
 	}
-	var visits sync.WaitGroup
-	defer visits.Wait()
-	visits.Go(func() { d.followWays(ctx) })
+	visits, ctx := job.WithContext(ctx)
+	defer visits.Stop()
+	visits.Go(func() error {
+		d.followWays(ctx)
+		return nil
+	})
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 	finished, running, plans, early := make(chan struct{}, concurrency), 0, 0, 0
@@ -104,9 +106,10 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			if e == nil {
 				break
 			}
-			visits.Go(func() {
+			visits.Go(func() error {
 				d.handle(ctx, e)
 				finished <- struct{}{}
+				return nil
 			})
 		}
 	}
@@ -116,10 +119,12 @@ func (d *Dispatcher) Run(ctx context.Context) {
 func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 	limited, cancel := context.WithTimeout(ctx, visitTimeout)
 	defer cancel()
-	err := d.visit(limited, e.Key)
-	if err == nil {
-		err = d.Weddings.Index.Await(limited)
-	}
+	err := job.Try(ctx, func() error { // a panic delays only this wedding
+		if err := d.visit(limited, e.Key); err != nil {
+			return err
+		}
+		return d.Weddings.Index.Await(limited)
+	})
 	if err != nil && ctx.Err() == nil {
 		d.metrics.errors.Inc()
 		d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
@@ -129,8 +134,7 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 }
 
 // visit wakes a wedding and sends its notices, until there are none.
-func (d *Dispatcher) visit(ctx context.Context, id string) (err error) {
-	defer routing.Recovered(&err)
+func (d *Dispatcher) visit(ctx context.Context, id string) error {
 	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{})
 	for w != nil && err == nil {
 		var done weddings.Wake

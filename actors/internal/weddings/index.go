@@ -3,6 +3,7 @@ package weddings
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -76,8 +77,25 @@ func NewIndex(common *deps.Common) *Index {
 // Follow loads the index and keeps it up to date, until ctx is done.
 func (x *Index) Follow(ctx context.Context) {
 	x.common.Follow(ctx, "the index of weddings", x.ready, func(ready func()) error {
-		return x.common.Journal.Weddings().FollowIndex(ctx, x.change, ready)
+		unlisted := x.keys() // a restarted watch does not report the entries that were removed before it began
+		change := func(id string, data []byte) {
+			delete(unlisted, id)
+			x.change(id, data)
+		}
+		return x.common.Journal.Weddings().FollowIndex(ctx, change, func() {
+			for id := range unlisted {
+				change(id, nil)
+			}
+			ready()
+		})
 	})
+}
+
+// keys returns a new map with the keys of all entries.
+func (x *Index) keys() map[string]int {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return maps.Clone(x.at)
 }
 
 // Await returns when the index has every entry that was stored before the call.
@@ -249,7 +267,15 @@ func (x *Index) Linked(s *wedding.Statement) bool {
 
 // Find returns the entries that match a query.
 func (x *Index) Find(q wedding.Query) []*wedding.Entry {
-	words, limit := strings.Fields(wedding.Fold(q.Name)), cmp.Or(q.Limit, math.MaxInt/4)
+	limit := cmp.Or(q.Limit, math.MaxInt/4)
+	found := x.search(q, limit)
+	slices.SortFunc(found, indexed.compare)
+	return collect.Map(found[:min(len(found), limit)], func(e indexed) *wedding.Entry { return e.Entry })
+}
+
+// search returns matches in any order. They include the first limit matches.
+func (x *Index) search(q wedding.Query, limit int) []indexed {
+	words := strings.Fields(wedding.Fold(q.Name))
 	first, last := dayNumber(q.From), math.MaxInt
 	if q.To != "" {
 		first, last = max(first, 1), dayNumber(q.To)
@@ -259,12 +285,8 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 	if q.After != nil {
 		after = newIndexed(q.After)
 	}
-	trim := func() {
-		if slices.SortFunc(found, indexed.compare); len(found) > limit {
-			found, cutoff = found[:limit], found[limit]
-		}
-	}
 	x.mu.RLock()
+	defer x.mu.RUnlock() // q.Match may panic
 	candidates := x.entries
 	if q.Agency != "" {
 		candidates = make([]indexed, len(x.planned[q.Agency]))
@@ -280,12 +302,11 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 			continue
 		}
 		if found = append(found, e); len(found) > 2*limit {
-			trim()
+			slices.SortFunc(found, indexed.compare)
+			found, cutoff = found[:limit], found[limit]
 		}
 	}
-	x.mu.RUnlock()
-	trim()
-	return collect.Map(found, func(e indexed) *wedding.Entry { return e.Entry })
+	return found
 }
 
 func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {

@@ -6,10 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // preflightReaders is the number of records that one preflight reads at a time.
@@ -40,7 +39,7 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 		return nil, err
 	}
 	dir, stalled, found := c.Directory(), c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
-	g, ctx := errgroup.WithContext(ctx)
+	g, ctx := job.WithContext(ctx)
 	g.SetLimit(preflightReaders)
 	for i, e := range entries {
 		g.Go(func() error {

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -109,17 +108,6 @@ func (f fileMemory) Remove() error {
 		return err
 	}
 	return nil
-}
-
-// addLeaderTask adds a task that runs only while this node owns the named lease.
-func (n *Node) addLeaderTask(name string, run func(context.Context) error) {
-	n.addTask(func(ctx context.Context) error {
-		if err := n.Journal.Leases().Lead(ctx, name, run); err != nil && ctx.Err() == nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		<-ctx.Done()
-		return nil
-	})
 }
 
 // alertLedger stores alert state under one key of a bucket in the log.

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -47,6 +48,8 @@ type Config struct {
 
 	Logger zerolog.Logger `koanf:"-"` // for embedding; filtered by Logging.Level; the zero value logs nothing
 	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
+
+	jobs job.Config `koanf:"-"` // set by tests that inject panics
 }
 
 // ClusterConfig makes the node a member of a cluster.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
 )
@@ -126,6 +127,7 @@ func (n *Node) checks() []edge.Check {
 		}},
 		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
 		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
+		n.jobsCheck(),
 	}
 	if n.gossip != nil || n.cfg.Log.Replicas > 1 {
 		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
@@ -175,19 +177,23 @@ func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
 		defer mu.Unlock()
 		all[node] = troubles
 	}
-	var asking sync.WaitGroup
-	asking.Go(func() { add(n.cfg.Node.Name, troublesOf(n.server.Readiness(ctx))) })
+	var asking job.Group
+	asking.Go(func() error {
+		add(n.cfg.Node.Name, troublesOf(n.server.Readiness(ctx)))
+		return nil
+	})
 	if n.peers != nil {
 		for _, name := range n.others().Others() {
-			asking.Go(func() {
+			asking.Go(func() error {
 				body, err := n.peers.Ask(ctx, name, troublesKind, nil)
 				var troubles map[string]string
 				if err == nil && json.Unmarshal(body, &troubles) == nil {
 					add(name, troubles)
 				}
+				return nil
 			})
 		}
 	}
-	asking.Wait()
+	_ = asking.Wait() // the goroutines return no errors
 	return all
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
@@ -63,7 +64,7 @@ import (
 // Start opens the components from the bottom up, and returns when the node is serving. All long-running tasks
 // belong to one run group. When a task stops or Close is called, the group shuts down in this order: clients,
 // HTTP, alerts, actors, recorder, ClickHouse engine, membership. The audit log, registry, journal and peers
-// close last.
+// close last. A job that panics does not stop the group; its supervisor restarts it.
 type Node struct {
 	// These components are exported for programs that embed a node.
 	Journal  *journal.Journal
@@ -75,6 +76,7 @@ type Node struct {
 	cfg   Config
 	log   zerolog.Logger
 	level *level
+	jobs  *job.Supervisor
 
 	ring      *cluster.Keyring // nil on a single node
 	gossip    *cluster.Gossip  // nil on a single node
@@ -209,7 +211,7 @@ func (n *Node) Close() error {
 // they were added, and each interrupt waits for its task to stop. A task must therefore come before its
 // dependencies.
 func (n *Node) addParts() {
-	n.addTask(n.watchHealth) // first, so that an orderly shutdown is not logged as unhealthy
+	n.addJob("health", n.watchHealth) // first, so that an orderly shutdown is not logged as unhealthy
 	n.group.Add(func() error { <-n.stop; return nil }, func(err error) {
 		n.log.Info().AnErr("because", err).Msg("stopping")
 		n.drain()
@@ -229,12 +231,12 @@ func (n *Node) addParts() {
 		n.warn("http", n.server.Shutdown(ctx))
 	})
 	n.addOutbox()
-	n.addLeaderTask(alertsLease, n.alerts.Run)
-	n.addLeaderTask(incidentsLease, n.watch.Lead)
-	n.addTask(n.watch.Run) // every node checks whether it can store events
-	n.addLeaderTask(noticesLease, n.System.TellFailures)
-	n.addLeaderTask(outagesLease, n.System.TellOutages)
-	n.addLeaderTask(calendarsLease, n.System.WatchCalendars)
+	n.addLeaderJob(alertsLease, n.alerts.Run)
+	n.addLeaderJob(incidentsLease, n.watch.Lead)
+	n.addJob("log-alerts", n.watch.Run) // every node checks whether it can store events
+	n.addLeaderJob(noticesLease, n.System.TellFailures)
+	n.addLeaderJob(outagesLease, n.System.TellOutages)
+	n.addLeaderJob(calendarsLease, n.System.WatchCalendars)
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {
@@ -242,7 +244,7 @@ func (n *Node) addParts() {
 		if n.cfg.Cluster.roles().Has(cluster.Worker) && n.logConfig().Dir == "" {
 			follow = n.followLeases
 		}
-		n.addTask(follow)
+		n.addJob("log-access", follow)
 		n.group.Add(n.gossip.Wait, func(error) { n.gossip.Leave(n.deadline()) })
 	}
 }

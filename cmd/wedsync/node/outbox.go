@@ -38,7 +38,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 // addOutbox runs the reader on one of the nodes that have the setting.
 func (n *Node) addOutbox() {
 	if n.cfg.Outbox.DSN != "" {
-		n.addLeaderTask(outboxLease, n.outbox.Run)
+		n.addLeaderJob(outboxLease, n.outbox.Run)
 	}
 }
 

@@ -28,7 +28,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// openSelf determines the node's name and registers the process metrics.
+// openSelf determines the node's name, registers the process metrics and creates the supervisor of jobs.
 func (n *Node) openSelf(context.Context) error {
 	if n.cfg.Node.Name == "" {
 		host, err := os.Hostname()
@@ -39,6 +39,7 @@ func (n *Node) openSelf(context.Context) error {
 	}
 	n.log = n.log.With().Str("node", n.cfg.Node.Name).Logger()
 	n.Metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), ReadVersion().metric())
+	n.jobs = n.newSupervisor()
 	return nil
 }
 
@@ -71,7 +72,7 @@ func (n *Node) logConfig() journal.Config {
 		EventAge: n.cfg.Log.EventAge, MaxStore: int64(n.cfg.Log.MaxStore), EventBytes: int64(n.cfg.Log.EventBytes),
 		WorkBytes: int64(n.cfg.Log.WorkBytes), RecordBytes: int64(n.cfg.Log.RecordBytes), DeadBytes: int64(n.cfg.Log.DeadBytes),
 		SeenBytes: int64(n.cfg.Log.SeenBytes), AnswerBytes: int64(n.cfg.Log.AnswerBytes), WeddingBytes: int64(n.cfg.Log.WeddingBytes),
-		Replicas: n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics,
+		Replicas: n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics, Jobs: n.jobs,
 	}
 	if n.ring != nil && c.URL == "" {
 		c.Cluster = n.logCluster()
@@ -110,7 +111,7 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
 		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
-		Upgrade: n.upgradeGate(),
+		Upgrade: n.upgradeGate(), Jobs: n.jobs,
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)
@@ -122,7 +123,7 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 // openIngress opens the components that accept events and vendor webhooks.
 func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.proxies = networks(n.cfg.WS.TrustedProxies)
-	if n.types, err = eventtypes.Open(ctx, n.buckets.config, n.part("event types")); err != nil {
+	if n.types, err = eventtypes.OpenSupervised(ctx, n.buckets.config, n.jobs, n.part("event types")); err != nil {
 		return err
 	}
 	n.onClose(func(context.Context) { n.types.Close() })
@@ -132,7 +133,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.audit, err = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Metrics: n.Metrics})
+	n.audit, err = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Metrics: n.Metrics, Jobs: n.jobs})
 	if err != nil {
 		return err
 	}
@@ -151,6 +152,7 @@ func (n *Node) openAPIKeys(ctx context.Context) error {
 	}
 	n.apiKeys, err = access.Open(ctx, access.Config{
 		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
+		Jobs: n.jobs,
 	})
 	return n.opened(err, func(context.Context) { n.apiKeys.Close() })
 }
@@ -244,7 +246,9 @@ func (n *Node) openClients(ctx context.Context) error {
 	if n.peers != nil {
 		others = n.others()
 	}
-	revocations, err := access.OpenRevocations(ctx, access.RevocationConfig{Bucket: n.buckets.config.Reserved(), Nodes: n.readers(), Logger: n.part("revocations")})
+	revocations, err := access.OpenRevocations(ctx, access.RevocationConfig{
+		Bucket: n.buckets.config.Reserved(), Nodes: n.readers(), Logger: n.part("revocations"), Jobs: n.jobs,
+	})
 	if err != nil {
 		return err
 	}

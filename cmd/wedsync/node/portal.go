@@ -11,7 +11,9 @@ import (
 
 // openGuests opens the session store, which holds admin sign-ins and portal visits, and the portal's calendars.
 func (n *Node) openGuests(ctx context.Context) (err error) {
-	n.sessions, err = access.OpenSessions(ctx, access.SessionConfig{Bucket: n.buckets.answers, Keys: n.apiKeys, Nodes: n.readers(), Logger: n.part("sessions"), Idle: n.cfg.API.SessionIdle})
+	n.sessions, err = access.OpenSessions(ctx, access.SessionConfig{
+		Bucket: n.buckets.answers, Keys: n.apiKeys, Nodes: n.readers(), Logger: n.part("sessions"), Idle: n.cfg.API.SessionIdle, Jobs: n.jobs,
+	})
 	if err != nil {
 		return err
 	}
@@ -19,7 +21,7 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 	n.people = &access.People{Sessions: n.sessions, Codes: n.buckets.answers}
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
 		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
-		Owners: n.Registry, Logger: n.part("calendars"),
+		Owners: n.Registry, Logger: n.part("calendars"), Jobs: n.jobs,
 	})
 	if err != nil {
 		return err

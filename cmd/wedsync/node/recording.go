@@ -18,6 +18,7 @@ func (n *Node) openRecording(context.Context) error {
 			return n.System.Weddings().ForAnalytics(ctx, found)
 		},
 		WeddingsRevision: n.Journal.Weddings().Revision,
+		Jobs:             n.jobs,
 	})
 	return nil
 }

@@ -26,7 +26,11 @@ func (n *Node) workerTrouble(context.Context) string {
 // gossips would stay assigned to shards that it cannot own. It returns when ctx is done.
 func (n *Node) followLeases(ctx context.Context) error {
 	look := time.Tick(leasePollInterval)
-	for polls := 0; ; {
+	polls := 0
+	if self, _ := n.members.View().Member(n.cfg.Node.Name); self.Failed { // announced before this job was restarted
+		polls = unreachablePolls
+	}
+	for {
 		select {
 		case <-look:
 		case <-ctx.Done():
