@@ -65,7 +65,7 @@ func (v *signedService) read(h http.Header, r *Receipt) {
 }
 
 func (v *signedService) take(req *http.Request, body []byte) reply {
-	if err := v.verify.Verify(body, req.Header); err != nil {
+	if err := v.checkSignature(body, req.Header); err != nil {
 		return signedError(http.StatusUnauthorized, "signature_invalid", err)
 	}
 	var b map[string]any
@@ -82,6 +82,18 @@ func (v *signedService) take(req *http.Request, body []byte) reply {
 		return v.clients.take(req.Header.Get("Webhook-Id"), b)
 	}
 	return reply{status: http.StatusNoContent, taken: true}
+}
+
+// signatureTolerance is the reference library's limit on the age of a signature.
+const signatureTolerance = 5 * time.Minute
+
+// checkSignature accepts a timestamp that is recent on the simulator's clock, or in real time, which is all that the library knows.
+func (v *signedService) checkSignature(body []byte, h http.Header) error {
+	seconds, err := strconv.ParseInt(h.Get(standardwebhooks.HeaderWebhookTimestamp), 10, 64)
+	if err == nil && v.cfg.Now().Sub(time.Unix(seconds, 0)).Abs() <= signatureTolerance {
+		return v.verify.VerifyIgnoringTimestamp(body, h)
+	}
+	return v.verify.Verify(body, h)
 }
 
 // checkMedia checks that the content type matches the body. CloudEvents have their own content type.
