@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -65,6 +66,7 @@ type Config struct {
 	// Began returns the start time of each incident, by ID, as given in its alert.
 	Began func(ctx context.Context) (map[string]time.Time, error)
 	Now   func() time.Time
+	Clock *clock.Clock // optional; with a manual clock, no result is cached
 }
 
 // logWait limits a request to the log, which does not respond while it has no leader.

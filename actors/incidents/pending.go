@@ -55,7 +55,7 @@ func (x *Finder) Pending(ctx context.Context) ([]Pending, error) {
 		return nil, err
 	}
 	now := time.Now()
-	w.found, w.stale = found, now.Add(max(waitingFor, waitingShare*now.Sub(begun)))
+	w.found, w.stale = found, now.Add(x.cfg.Clock.Slack(max(waitingFor, waitingShare*now.Sub(begun))))
 	return found, nil
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
@@ -53,7 +54,8 @@ type Config struct {
 	Nodes  journal.Nodes // the other nodes; nil if there are none
 	Logger zerolog.Logger
 	Jobs   *job.Supervisor  // optional; supervises the watches and the upkeep of secrets
-	Now    func() time.Time // default time.Now
+	Clock  *clock.Clock     // nil is the real time
+	Now    func() time.Time // default Clock.Now
 	// RequireTLS blocks calls to vendors without TLS, except on loopback.
 	RequireTLS bool
 	Owners     event.OwnerLimits     // see OwnerLimits for defaults
@@ -69,7 +71,7 @@ type Config struct {
 // WithDefaults returns the config with each zero field set to its default.
 func (c Config) WithDefaults() Config {
 	if c.Now == nil {
-		c.Now = time.Now
+		c.Now = c.Clock.Now
 	}
 	c.Owners = c.Owners.WithDefaults()
 	c.Fixed.PlannerEmail, c.Fixed.PlannerMobile = cmp.Or(c.Fixed.PlannerEmail, c.Planner.Email), cmp.Or(c.Fixed.PlannerMobile, c.Planner.Mobile)
@@ -156,7 +158,7 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	if config.Node != "" {
 		r.reportAndReseal(ctx)
 		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", every(keyReportInterval, r.reportAndReseal)) })
-		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", every(retireEvery, r.RetireDue)) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", r.retireSecrets(config.Clock)) })
 	}
 	return r, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // secretField is the prefix of adapter.Problem.Field for a secret.
@@ -157,6 +158,17 @@ func fieldNames(fields []adapter.Field) string {
 
 // retireEvery is the interval between checks for expired secrets.
 const retireEvery = time.Minute
+
+// retireSecrets returns a job that calls RetireDue periodically.
+func (r *Registry) retireSecrets(c *clock.Clock) func(context.Context) {
+	return func(ctx context.Context) {
+		loop := c.NewLoop("retiring secrets")
+		defer loop.End()
+		for loop.Poll(ctx, retireEvery) {
+			r.RetireDue(ctx)
+		}
+	}
+}
 
 // RetireSecrets completes a rotation by removing the previous values, so that they no longer sign or verify.
 func (r *Registry) RetireSecrets(ctx context.Context, id string) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // Source reports each vendor's current burn rates, for all window pairs that it has data for.
@@ -51,7 +52,8 @@ type Config struct {
 	ResolveAfter time.Duration // time without burning before an alert is resolved; default 2 min
 	MinFailures  uint64        // failures in the long window needed for an alert; default 5
 
-	Now     func() time.Time      // default time.Now
+	Clock   *clock.Clock          // nil is the real time
+	Now     func() time.Time      // default Clock.Now
 	Metrics prometheus.Registerer // optional
 	Logger  zerolog.Logger
 }
@@ -79,7 +81,7 @@ func New(cfg Config) (*Evaluator, error) {
 	cfg.ResolveAfter = cmp.Or(cfg.ResolveAfter, DefaultResolveAfter)
 	cfg.MinFailures = cmp.Or(cfg.MinFailures, DefaultMinFailures)
 	if cfg.Now == nil {
-		cfg.Now = time.Now
+		cfg.Now = cfg.Clock.Now
 	}
 	if cfg.Incidents == nil {
 		cfg.Incidents = func(context.Context, []Burning) []Incident { return nil }
@@ -120,7 +122,8 @@ func (e *Evaluator) Run(ctx context.Context) error {
 		}
 		return err
 	}
-	return repeat(ctx, evaluate, func() time.Duration { return e.config().Every }, &e.cfg.Logger, "cannot evaluate burn rate alerts; retrying")
+	loop := e.cfg.Clock.NewLoop("alerts")
+	return repeat(ctx, loop, evaluate, func() time.Duration { return e.config().Every }, &e.cfg.Logger, "cannot evaluate burn rate alerts; retrying")
 }
 
 // Evaluate checks the burn rates once and publishes any pending notices. If it fails, the next call retries

@@ -28,9 +28,9 @@ func dayText(m event.Moment, now time.Time) string {
 	return m.Format("on 2 January 2006")
 }
 
-// clock formats a time, and includes the date unless it is today. The adapters recognize this format, and
+// timeOfDay formats a time, and includes the date unless it is today. The adapters recognize this format, and
 // convert it to each recipient's time zone.
-func clock(t, now time.Time) string {
+func timeOfDay(t, now time.Time) string {
 	if t.Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
 		return t.Format("15:04 UTC")
 	}

@@ -99,7 +99,7 @@ const numbersKeep = time.Minute
 // numbers returns the failure counts, with the time of measurement if they are out of date.
 func (b *Burning) numbers(now time.Time) string {
 	if at := cmp.Or(b.At, b.Since); b.Lately != "" && now.Sub(at) > numbersKeep {
-		return b.Lately + " until " + clock(at.UTC(), now)
+		return b.Lately + " until " + timeOfDay(at.UTC(), now)
 	}
 	return b.Lately
 }
@@ -188,7 +188,7 @@ func Incidents(f Facts) []Incident {
 	}
 	for i := range all {
 		all[i].Since = all[i].Since.UTC()
-		all[i].Text = all[i].What + " since " + clock(all[i].Since, f.Now)
+		all[i].Text = all[i].What + " since " + timeOfDay(all[i].Since, f.Now)
 		if all[i].Effect != "" {
 			all[i].Text += ": " + all[i].Effect
 		}

@@ -68,7 +68,7 @@ func ended(a *alert, left *Incident, now time.Time, adminURL func() string) burn
 	if !a.Began.IsZero() && a.Began.Before(began) {
 		began = a.Began
 	}
-	e.Status = fmt.Sprintf("Deliveries to %s have been on time again since %s; the problem began at %s", cmp.Or(a.Name, a.Vendor), clock(a.CalmSince, now), clock(began, now))
+	e.Status = fmt.Sprintf("Deliveries to %s have been on time again since %s; the problem began at %s", cmp.Or(a.Name, a.Vendor), timeOfDay(a.CalmSince, now), timeOfDay(began, now))
 	if left != nil {
 		e.Status, e.Notes = "Most d"+strings.TrimPrefix(e.Status, "D"), left.Text+". "+e.Notes
 	}

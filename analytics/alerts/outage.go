@@ -138,13 +138,13 @@ func (o *outage) alert(vendor string) *alert {
 
 // allClear describes how the outage ended. If deliveries are missing, the vendor may still be down.
 func (o *outage) allClear(short Shortfall, now time.Time) string {
-	began := "; the problem began at " + clock(o.Since, now)
+	began := "; the problem began at " + timeOfDay(o.Since, now)
 	if short == (Shortfall{}) {
 		arrived := "all " + number(o.Waiting) + " pending events arrived"
 		if o.Waiting == 1 {
 			arrived = "the pending event arrived"
 		}
-		return o.Name + " has been back since " + clock(o.Back, now) + ": " + arrived + began
+		return o.Name + " has been back since " + timeOfDay(o.Back, now) + ": " + arrived + began
 	}
 	var parts []string
 	if short.Stopped > 0 {
@@ -153,7 +153,7 @@ func (o *outage) allClear(short Shortfall, now time.Time) string {
 	if short.Failed > 0 {
 		parts = append(parts, counted(short.Failed, "delivery", "deliveries")+" failed and can be replayed")
 	}
-	return "The " + o.Name + " incident ended at " + clock(o.Back, now) + ": " + strings.Join(parts, ", ") + began
+	return "The " + o.Name + " incident ended at " + timeOfDay(o.Back, now) + ": " + strings.Join(parts, ", ") + began
 }
 
 // noOutcomes is the default Outcomes, which knows of no failures.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // WatchConfig configures [NewWatch]. Fields without a default are required, except Logger.
@@ -31,7 +33,8 @@ type WatchConfig struct {
 	TellAfter    time.Duration // how long an incident lasts before an alert is sent; default 1 min
 	ResolveAfter time.Duration // how long an incident must be gone to be resolved; default 2 min
 
-	Now    func() time.Time // default time.Now
+	Clock  *clock.Clock     // nil is the real time
+	Now    func() time.Time // default Clock.Now
 	Logger zerolog.Logger
 }
 
@@ -63,7 +66,7 @@ func NewWatch(cfg WatchConfig) (*Watch, error) {
 	cfg.TellAfter = cmp.Or(cfg.TellAfter, DefaultTellAfter)
 	cfg.ResolveAfter = cmp.Or(cfg.ResolveAfter, DefaultResolveAfter)
 	if cfg.Now == nil {
-		cfg.Now = time.Now
+		cfg.Now = cfg.Clock.Now
 	}
 	told, err := loadOutageAlert(cfg.Memory)
 	if err != nil { // at worst, an alert is sent twice
@@ -88,18 +91,19 @@ func (w *Watch) config() WatchConfig {
 // Lead publishes alerts through the log until ctx is done. Only one node should run it at a time, but running
 // two is safe.
 func (w *Watch) Lead(ctx context.Context) error {
-	return repeat(ctx, w.Look, w.every, &w.cfg.Logger, "cannot evaluate or send node alerts; retrying")
+	return repeat(ctx, w.cfg.Clock.NewLoop("incidents"), w.Look, w.every, &w.cfg.Logger, "cannot evaluate or send node alerts; retrying")
 }
 
 // Run sends direct alerts about log outages until ctx is done. Every node runs it all the time.
 func (w *Watch) Run(ctx context.Context) error {
-	return repeat(ctx, w.LookAtLog, w.every, &w.cfg.Logger, "cannot send the log outage alert to every recipient; retrying")
+	return repeat(ctx, w.cfg.Clock.NewLoop("log-alerts"), w.LookAtLog, w.every, &w.cfg.Logger, "cannot send the log outage alert to every recipient; retrying")
 }
 
 func (w *Watch) every() time.Duration { return w.config().Every }
 
 // repeat calls look immediately and then periodically, until ctx is done. It logs only the first of consecutive failures.
-func repeat(ctx context.Context, look func(context.Context) error, every func() time.Duration, log *zerolog.Logger, says string) error {
+func repeat(ctx context.Context, loop *clock.Loop, look func(context.Context) error, every func() time.Duration, log *zerolog.Logger, says string) error {
+	defer loop.End()
 	for failing := false; ; {
 		err := look(ctx)
 		if ctx.Err() != nil {
@@ -109,9 +113,7 @@ func repeat(ctx context.Context, look func(context.Context) error, every func() 
 			log.Warn().Err(err).Msg(says)
 		}
 		failing = err != nil
-		select {
-		case <-time.After(every()):
-		case <-ctx.Done():
+		if !loop.Poll(ctx, every()) {
 			return nil
 		}
 	}

@@ -115,7 +115,7 @@ func startedNotice(i *Incident, since, now time.Time, notes string) Notice {
 
 func endedNotice(id string, o openIncident, now time.Time) Notice {
 	return incidentNotice(now, event.IncidentEnded, incidentPayload{
-		Status:   fmt.Sprintf("Resolved: %s from %s to %s", o.Was, clock(o.Since, now), clock(o.CalmSince, now)),
+		Status:   fmt.Sprintf("Resolved: %s from %s to %s", o.Was, timeOfDay(o.Since, now), timeOfDay(o.CalmSince, now)),
 		Incident: id, Kind: o.Kind, Since: o.Since, Until: o.CalmSince,
 		Notes: `Run "wedsync incidents" to check for other active incidents.`,
 	})

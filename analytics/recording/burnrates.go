@@ -36,7 +36,7 @@ func NewBurning(records *Recording, nodes Nodes) *Burning {
 
 // Burn implements alerts.Source.
 func (b *Burning) Burn(ctx context.Context) (rows []analytics.BurnRow, since time.Time, err error) {
-	now := time.Now().UTC()
+	now := b.records.cfg.Clock.Now().UTC()
 	numbers, _ := b.nodes.Live(ctx, live.Query{By: analytics.ByVendor, Last: 60, Series: true})
 	numbers.Late = b.nodes.Late(ctx, analytics.ByVendor)
 	if books := b.records.Books(); books != nil && b.records.Trouble() == "" {

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
@@ -41,6 +42,7 @@ type Config struct {
 	// Lead calls run while this node owns the named lease, so that only one node runs it at a time.
 	Lead        func(ctx context.Context, name string, run func(ctx context.Context) error) error
 	StopTimeout time.Duration // how long the embedded engine may take to stop
+	Clock       *clock.Clock  // ends the windows of the burn rates; nil is the real time
 	Metrics     prometheus.Registerer
 	Tracer      *tracing.Tracer
 	Logger      zerolog.Logger

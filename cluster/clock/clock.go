@@ -14,7 +14,7 @@ type Clock struct {
 	now      time.Time
 	polledAt time.Time // when the periodic checks last ran
 	timers   []*timer  // in the order in which they were set
-	jobs     []*Job
+	loops    []*Loop
 	checks   []*Check
 
 	working map[string]int // the work in progress, by description
@@ -22,7 +22,7 @@ type Clock struct {
 	idle    chan struct{}  // signaled when working becomes empty
 }
 
-// NewManual returns a clock that stands at start until it is advanced. Its timers and jobs run only during Settle and
+// NewManual returns a clock that stands at start until it is advanced. Its timers and loops run only during Settle and
 // Advance. Several nodes may share it, and it may outlive them.
 func NewManual(start time.Time) *Clock {
 	start = start.Round(0)

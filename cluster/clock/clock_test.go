@@ -28,14 +28,14 @@ func must(t *testing.T, err error) {
 // elapsed returns how far the clock has been advanced.
 func elapsed(c *clock.Clock) time.Duration { return c.Now().Sub(monday).Truncate(time.Second) }
 
-// run runs a job's loop until the test ends.
-func run(t *testing.T, job *clock.Job, loop func()) {
+// run runs a loop until the test ends.
+func run(t *testing.T, loop *clock.Loop, body func()) {
 	t.Helper()
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() {
-		defer job.End()
-		loop()
+		defer loop.End()
+		body()
 	})
 }
 
@@ -70,11 +70,11 @@ func TestAdvanceSkipsFruitlessPolls(t *testing.T) {
 	t.Parallel()
 	c := clock.NewManual(monday)
 	due := monday.Add(time.Minute)
-	job := c.NewJob("reminders")
-	job.Due = func() time.Time { return due }
+	loop := c.NewLoop("reminders")
+	loop.Due = func() time.Time { return due }
 	var polls []time.Duration
-	run(t, job, func() {
-		for job.Poll(t.Context(), time.Second) {
+	run(t, loop, func() {
+		for loop.Poll(t.Context(), time.Second) {
 			polls = append(polls, elapsed(c))
 			due = time.Time{}
 		}
@@ -90,10 +90,10 @@ func TestAdvanceSkipsFruitlessPolls(t *testing.T) {
 func TestSettleSeesWorkThatArrivesDuringACheck(t *testing.T) {
 	t.Parallel()
 	c := clock.NewManual(monday)
-	job, signal := c.NewJob("reader"), make(chan struct{}, 1)
+	loop, signal := c.NewLoop("reader"), make(chan struct{}, 1)
 	var handled atomic.Bool
-	run(t, job, func() {
-		_, active := job.Await(t.Context(), signal)
+	run(t, loop, func() {
+		_, active := loop.Await(t.Context(), signal)
 		handled.Store(active)
 	})
 	arrive := sync.OnceFunc(func() { signal <- struct{}{} })
@@ -103,7 +103,7 @@ func TestSettleSeesWorkThatArrivesDuringACheck(t *testing.T) {
 	})
 	must(t, c.Settle(t.Context()))
 	if !handled.Load() {
-		t.Error("settled before the job handled its signal")
+		t.Error("settled before the loop handled its signal")
 	}
 }
 
@@ -111,7 +111,7 @@ func TestSettleSaysWhatIsBusy(t *testing.T) {
 	t.Parallel()
 	for want, begin := range map[string]func(*clock.Clock) (end func()){
 		"still busy: a call": func(c *clock.Clock) func() { return c.Begin("a call") },
-		"still busy: sweep":  func(c *clock.Clock) func() { return c.NewJob("sweep").End },
+		"still busy: sweep":  func(c *clock.Clock) func() { return c.NewLoop("sweep").End },
 		`"sweep" is not running`: func(c *clock.Clock) func() {
 			return c.AddCheck(func(context.Context) error { return c.Running("sweep") })
 		},
@@ -134,13 +134,13 @@ func TestSignalsDoNotPutOffARealPoll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var c *clock.Clock
-		job, signal, start := c.NewJob("reader"), make(chan struct{}, 1), c.Now()
-		defer job.End()
+		loop, signal, start := c.NewLoop("reader"), make(chan struct{}, 1), c.Now()
+		defer loop.End()
 		c.At(monday.Add(time.Second), monday, func() { signal <- struct{}{} })
-		if received, _ := job.Wait(t.Context(), time.Minute, signal); received != signal {
+		if received, _ := loop.Wait(t.Context(), time.Minute, signal); received != signal {
 			t.Error("the signal did not end the wait")
 		}
-		if received, _ := job.Wait(t.Context(), time.Minute, signal); received != nil || time.Since(start) != time.Minute {
+		if received, _ := loop.Wait(t.Context(), time.Minute, signal); received != nil || time.Since(start) != time.Minute {
 			t.Errorf("the poll came after %v", time.Since(start))
 		}
 	})

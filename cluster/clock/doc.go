@@ -14,14 +14,14 @@
 // Code says why it waits, so that a manual clock can skip what does not matter:
 //
 //	Clock.At                 something is due at that time    Advance stops there
-//	Clock.Poll, Job.Wait     a periodic check                 runs at the end of Advance, and hourly if it stops anyway
+//	Clock.Poll, Loop.Wait     a periodic check                 runs at the end of Advance, and hourly if it stops anyway
 //	Clock.Linger             housekeeping that is put off     runs in real time, or as soon as Settle finds nothing else
 //	Clock.Slack              callers wait to share a write    takes no time
 //
 // # Work
 //
 // Settle never infers anything from silence. It relies on one rule: work is reported before the work that causes it ends.
-// [Clock.Track] reports a function that is about to run, and a [Job] is busy unless it waits. Work that is in transit, such
+// [Clock.Track] reports a function that is about to run, and a [Loop] is busy unless it waits. Work that is in transit, such
 // as an unread event in the log, is found by a [Check].
 //
 // The package starts no goroutines.

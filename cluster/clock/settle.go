@@ -65,8 +65,8 @@ func (c *Clock) nextStop(limit time.Time) time.Time {
 			limit = t.at
 		}
 	}
-	for _, j := range snapshot(c, &c.jobs) {
-		if at, due := j.dueBy(limit); due {
+	for _, l := range snapshot(c, &c.loops) {
+		if at, due := l.dueBy(limit); due {
 			limit = at
 		}
 	}
@@ -94,7 +94,7 @@ func (c *Clock) Settle(ctx context.Context) error {
 	return nil
 }
 
-var errMoreWork = errors.New("timers or jobs keep starting more work")
+var errMoreWork = errors.New("timers or loops keep starting more work")
 
 // step waits for the work in progress, and starts what comes next. It returns nil if nothing is left.
 func (c *Clock) step(ctx context.Context) error {
@@ -138,20 +138,20 @@ func (c *Clock) awaitIdle(ctx context.Context, timeout <-chan time.Time) {
 	}
 }
 
-// wakeSignaled wakes the jobs that have a signal, and reports whether there were any.
+// wakeSignaled wakes the loops that have a signal, and reports whether there were any.
 func (c *Clock) wakeSignaled() (woken bool) {
-	for _, j := range snapshot(c, &c.jobs) {
-		woken = j.wakeIfSignaled() || woken
+	for _, l := range snapshot(c, &c.loops) {
+		woken = l.wakeIfSignaled() || woken
 	}
 	return woken
 }
 
-// startDue fires the timers and wakes the jobs that are due, and reports whether there were any.
+// startDue fires the timers and wakes the loops that are due, and reports whether there were any.
 func (c *Clock) startDue() bool {
 	started := c.fireDue(exact)
-	for _, j := range snapshot(c, &c.jobs) {
-		if _, due := j.dueBy(c.peek()); due {
-			j.wake()
+	for _, l := range snapshot(c, &c.loops) {
+		if _, due := l.dueBy(c.peek()); due {
+			l.wake()
 			started = true
 		}
 	}

@@ -19,6 +19,19 @@ func (c *Clock) Begin(what string) (end func()) {
 	return sync.OnceFunc(func() { c.end(what) })
 }
 
+// BeginUntil is like Begin, for work that may be abandoned when ctx is done.
+func (c *Clock) BeginUntil(ctx context.Context, what string) (end func()) {
+	finish := c.Begin(what)
+	if c == nil {
+		return finish
+	}
+	stop := context.AfterFunc(ctx, finish)
+	return func() {
+		stop()
+		finish()
+	}
+}
+
 func (c *Clock) end(what string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

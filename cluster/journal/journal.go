@@ -69,6 +69,7 @@ type Journal struct {
 	keepers  keepers
 	keeper   retention
 	fills    fills
+	cursors  cursors
 	weddings WeddingStore
 	held     *held.Store
 	hub      live.Hub

@@ -7,12 +7,14 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/held"
 )
 
 // Shard hands out the work of one shard. NextEvents, NextQueued and Release may run concurrently with each other, but
@@ -28,6 +30,8 @@ type Shard struct {
 	*heldShard
 
 	nextQueued uint64 // where queued continues
+
+	eventsPassed, queuedPassed atomic.Uint64 // see Journal.CaughtUp
 
 	life context.Context         // done when the shard hands out no more work, at the latest when the log is closed
 	end  context.CancelCauseFunc // the first reason is kept
@@ -107,6 +111,10 @@ func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, 
 		s.events.tap, s.queued.tap = j.newEvents.open(n, s.routed.tip+1), j.newWork.open(n, s.nextQueued)
 	}
 	s.work = newWorkReader(s)
+	heldFilter, heldRead := held.Cursor(s.heldShard)
+	context.AfterFunc(s.life, j.cursors.open(streamEvents, s.events.filter, s.eventsPassed.Load))
+	context.AfterFunc(s.life, j.cursors.open(streamWork, s.queued.filter, s.queuedPassed.Load))
+	context.AfterFunc(s.life, j.cursors.open(streamWork, heldFilter, heldRead))
 	return s, nil
 }
 
@@ -177,6 +185,7 @@ func (e *RoutedEvent) Ended(delivery string) bool { return slices.Contains(e.set
 // ErrTaken.
 func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, error) {
 	for {
+		s.eventsPassed.Store(s.routed.from() - 1)
 		msgs, err := s.events.next(ctx, limit)
 		if err != nil {
 			return nil, err
@@ -219,6 +228,7 @@ type Queued struct {
 // NextQueued waits for entries that were added to the work queue since the takeover. It returns only the newest entry
 // of each integration, and the same errors as NextEvents. Use Integrations for the entries from before the takeover.
 func (s *Shard) NextQueued(ctx context.Context) (entries []Queued, err error) {
+	s.queuedPassed.Store(s.nextQueued - 1)
 	msgs, err := s.queued.next(ctx, feedRoom)
 	seen := map[string]bool{}
 	for _, m := range slices.Backward(msgs) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"hash/maphash"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -32,6 +33,9 @@ func (b *Bucket) Watch(ctx context.Context, change func(Change), ready func()) e
 // and a final ">" matches all remaining segments.
 func (b *Bucket) WatchKeys(ctx context.Context, filter string, change func(Change), ready func()) error {
 	f := &follower{j: b.j, bucket: b.kv.Bucket(), filter: filter, change: change, ready: ready, seed: maphash.MakeSeed(), reported: map[uint64]uint64{}}
+	if f.bucket != bucketShards { // leases are renewed all the time
+		defer b.j.cursors.open(streamOf(f.bucket), subjectOf(f.bucket, filter), f.passed.Load)()
+	}
 	for {
 		err := f.follow(ctx)
 		if end := cmp.Or(ctx.Err(), b.j.alive()); end != nil {
@@ -57,6 +61,7 @@ type follower struct {
 
 	complete bool              // ready was called
 	last     uint64            // all revisions up to this one have been reported
+	passed   atomic.Uint64     // a copy of last for Journal.CaughtUp, made when change has returned
 	listed   time.Time         // when all keys were last listed
 	missed   uint64            // an unreported revision at or below this one was missed earlier
 	seed     maphash.Seed      // for hashing keys
@@ -87,6 +92,7 @@ func (f *follower) follow(ctx context.Context) error {
 			return err
 		}
 		caughtUp = f.take(c.Consumer, m) || caughtUp
+		f.passed.Store(f.last)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/analytics/alerts"
+	nodeclock "github.com/wedsync/wedsync/cluster/clock" // clock is a component of the pages
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/window"
@@ -27,7 +28,8 @@ type Config struct {
 	Node     string         // name of this node
 	Version  string         // release version, shown in the navigation
 	Logger   zerolog.Logger
-	Now      func() time.Time // default time.Now
+	Clock    *nodeclock.Clock // nil is the real time
+	Now      func() time.Time // default Clock.Now
 }
 
 // Admin serves /admin. It is safe for concurrent use.
@@ -56,7 +58,7 @@ func New(cfg Config) (*Admin, error) {
 		return nil, errors.New("admin: Config.API and Sessions are required")
 	}
 	if cfg.Now == nil {
-		cfg.Now = time.Now
+		cfg.Now = cfg.Clock.Now
 	}
 	a := &Admin{cfg: cfg, assets: loadAssets(), live: newLive(cfg.Logger), same: http.NewCrossOriginProtection(), codes: window.New[netip.Addr](time.Hour)}
 	a.same.SetDenyHandler(http.HandlerFunc(a.refuseOrigin))

@@ -51,7 +51,8 @@ func (s *cache[T]) getKeyed(what string, v *visit, every time.Duration, find fun
 	}
 	now := time.Now()
 	// Expire slightly early, so that a view that renders at the same interval gets a fresh value each time.
-	f.value, f.stale = value, now.Add(max(every*9/10, min(liveShare*now.Sub(begun), liveRest)))
+	keep := max(every*9/10, min(liveShare*now.Sub(begun), liveRest))
+	f.value, f.stale = value, now.Add(v.admin.cfg.Clock.Slack(keep))
 	s.mu.Lock()
 	f.last = value
 	s.mu.Unlock()

@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/internal/metric"
 )
@@ -33,7 +34,8 @@ type Config struct {
 	Writers int      // number of writer goroutines; default 4
 	Logger  zerolog.Logger
 	Jobs    *job.Supervisor       // optional; supervises the writers
-	Now     func() time.Time      // default time.Now
+	Clock   *clock.Clock          // nil is the real time
+	Now     func() time.Time      // default Clock.Now
 	Metrics prometheus.Registerer // optional
 }
 
@@ -45,7 +47,7 @@ const retryAfter = 500 * time.Millisecond
 // Log writes audit records asynchronously. It is safe for concurrent use.
 type Log struct {
 	cfg     Config
-	queue   chan event.Audit
+	queue   chan queued
 	prefix  string // prefix of message ids
 	count   atomic.Uint64
 	stop    context.CancelFunc
@@ -56,6 +58,12 @@ type Log struct {
 
 	mu     sync.RWMutex
 	closed bool
+}
+
+// queued is a record that waits for a writer.
+type queued struct {
+	audit event.Audit
+	end   func() // see clock.Clock.Begin
 }
 
 // New returns a Log and starts its writers.
@@ -69,9 +77,9 @@ func New(cfg Config) (*Log, error) {
 		return nil, fmt.Errorf("audit: Queue is %d and Writers is %d; both must be positive", cfg.Queue, cfg.Writers)
 	}
 	if cfg.Now == nil {
-		cfg.Now = time.Now
+		cfg.Now = cfg.Clock.Now
 	}
-	l := &Log{cfg: cfg, queue: make(chan event.Audit, cfg.Queue), prefix: "aud_" + rand.Text() + ":"}
+	l := &Log{cfg: cfg, queue: make(chan queued, cfg.Queue), prefix: "aud_" + rand.Text() + ":"}
 	if err := l.register(cfg.Metrics); err != nil {
 		return nil, fmt.Errorf("audit: metrics: %w", err)
 	}
@@ -102,16 +110,18 @@ func (l *Log) Audit(a event.Audit) {
 		a.At = l.cfg.Now()
 	}
 	a.At = a.At.UTC()
+	end := l.cfg.Clock.Begin("writing an audit record")
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	if !l.closed {
 		select {
-		case l.queue <- a:
+		case l.queue <- queued{a, end}:
 			return
 		default:
 		}
 	}
 	l.lose(a, nil)
+	end()
 }
 
 // lose handles a record that cannot be written: it counts the loss and prints the record in the node's own log.
@@ -123,10 +133,11 @@ func (l *Log) lose(a event.Audit, err error) {
 
 // write moves records to the record log until the queue is closed and empty, or ctx is done.
 func (l *Log) write(ctx context.Context) {
-	for a := range l.queue {
-		if err := job.Try(ctx, func() error { return l.record(ctx, &a) }); err != nil {
-			l.lose(a, err)
+	for q := range l.queue {
+		if err := job.Try(ctx, func() error { return l.record(ctx, &q.audit) }); err != nil {
+			l.lose(q.audit, err)
 		}
+		q.end()
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/lxzan/gws"
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // client is one connection. Its commands run one at a time, while the reading goroutine waits. Only RPC calls
@@ -36,7 +38,7 @@ type client struct {
 
 	mu     sync.Mutex
 	subs   map[string]*subscription
-	expiry *time.Timer // nil: the token never expires
+	expiry clock.Timer // nil: the token never expires
 	gone   bool
 }
 
@@ -78,18 +80,19 @@ func (c *client) scheduleExpiry(who *identity) {
 	if who.expires.IsZero() || c.gone {
 		return
 	}
-	c.expiry = time.AfterFunc(c.server.untilExpiry(who.expires, c.wire.twoWay() && !who.asked), func() { c.out.close(CloseExpired) })
+	c.expiry = c.server.onExpiry(who.expires, c.wire.twoWay() && !who.asked, func() { c.out.close(CloseExpired) })
 }
 
-// untilExpiry returns the time until expires, plus the grace period if the client can refresh its token. The result
+// onExpiry calls f at expires, plus the grace period if the client can refresh its token. The wait
 // is capped, because some tokens expire in the year 9999 or later, which would overflow a Duration.
-func (s *Server) untilExpiry(expires time.Time, refreshes bool) time.Duration {
+func (s *Server) onExpiry(expires time.Time, refreshes bool, f func()) clock.Timer {
 	const longest = 365 * 24 * time.Hour
-	left := min(expires.Sub(s.cfg.Now()), longest)
+	now := s.cfg.Now()
+	left := min(expires.Sub(now), longest)
 	if refreshes {
 		left += s.cfg.ExpiryGrace
 	}
-	return left
+	return s.cfg.Clock.At(now.Add(left), now, f)
 }
 
 // lose cancels a subscription and sends the client the reason. Any goroutine may call it.

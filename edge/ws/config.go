@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -178,7 +179,8 @@ type Config struct {
 
 	Registerer prometheus.Registerer // if nil, metrics are not exported
 	Logger     zerolog.Logger
-	Now        func() time.Time // default time.Now; decides whether a token has expired
+	Clock      *clock.Clock     // nil is the real time
+	Now        func() time.Time // default Clock.Now; decides whether a token has expired
 }
 
 // WithDefaults returns the configuration with zero fields filled in.
@@ -203,7 +205,7 @@ func (c Config) WithDefaults() Config {
 		c.Registerer = prometheus.NewRegistry()
 	}
 	if c.Now == nil {
-		c.Now = time.Now
+		c.Now = c.Clock.Now
 	}
 	return c
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // pendingSubscription is a subscription that has been opened but is not live yet.
@@ -95,7 +96,7 @@ func (c *client) lease(ctx context.Context, s *subscription, token string) *prot
 type lease struct {
 	expires time.Time   // zero: lasts as long as the connection
 	asked   bool        // granted by the application, which is asked again on resubscribe
-	timer   *time.Timer // guarded by client.mu; nil: none
+	timer   clock.Timer // guarded by client.mu; nil: none
 }
 
 // extend arranges to cancel the subscription when its lease has expired.
@@ -109,7 +110,7 @@ func (c *client) extend(s *subscription) {
 	if s.lease.expires.IsZero() || c.subs[s.name] != s {
 		return
 	}
-	s.lease.timer = time.AfterFunc(c.server.untilExpiry(s.lease.expires, !s.lease.asked), func() { c.lose(s, UnsubscribeExpired, "subscription expired") })
+	s.lease.timer = c.server.onExpiry(s.lease.expires, !s.lease.asked, func() { c.lose(s, UnsubscribeExpired, "subscription expired") })
 }
 
 // stop stops the expiry timer. The caller must hold client.mu.

@@ -165,16 +165,13 @@ func (s *Service) remove(ctx context.Context, id string, keys []string) error {
 // Watch checks every calendar now and then once a day, until ctx is done. A check uses the refresh token, which keeps it alive.
 // It pauses a calendar that its owner must connect again, which notifies her and raises an incident.
 func (s *Service) Watch(ctx context.Context) {
-	for {
+	loop := s.Clock.NewLoop("calendars")
+	defer loop.End()
+	for active := true; active; active = loop.Poll(ctx, checkEvery) {
 		for _, id := range s.Registry.Calendars() {
 			if err := s.check(ctx, id); err != nil && ctx.Err() == nil {
 				s.Log.Warn().Err(err).Str("integration", id).Msg("cannot check the calendar; retrying tomorrow")
 			}
-		}
-		select {
-		case <-time.After(checkEvery):
-		case <-ctx.Done():
-			return
 		}
 	}
 }

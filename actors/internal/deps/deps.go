@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -30,11 +31,15 @@ type Common struct {
 	Journal    *journal.Journal
 	Registry   *registry.Registry
 	Router     *routing.Router
+	Clock      *clock.Clock // runs the timers and loops
 	Now        func() time.Time
 	Log        zerolog.Logger
 	Peers      Asker           // may be nil if OtherNodes returns no nodes
 	OtherNodes func() []string // returns the other nodes that have shards assigned
 }
+
+// LoopName returns the name under which the clock knows this node's instance of a loop that every node runs.
+func (c *Common) LoopName(loop string) string { return loop + " on " + c.Node }
 
 // Seen returns the bucket whose entries expire after eight days.
 func (c *Common) Seen() *journal.Bucket { return c.bucket("seen") }

@@ -92,12 +92,7 @@ func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) boo
 		slices.ContainsFunc(op.Results, isProfile) || slices.ContainsFunc(op.Results, skipsFacts) {
 		return false
 	}
-	select {
-	case l.Recorder.requests <- request{records: recordsOf(op.Results), cancelled: ctx.Done(), done: done}:
-		return true
-	default:
-		return false
-	}
+	return l.Recorder.start(ctx, recordsOf(op.Results), done)
 }
 
 func isProfile(r core.Result) bool { return r.Delivery.Profile != "" }

@@ -27,6 +27,7 @@ type request struct {
 	records   []*event.DeliveryRecord
 	cancelled <-chan struct{}
 	done      func() // called when the records are stored; must not block
+	end       func() // called after done; see clock.Clock.Begin
 }
 
 // NewRecorder returns a Recorder. It calls failed for the integrations whose records the log refused.
@@ -42,7 +43,7 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 	}
 	stored := make(chan struct{})
 	select {
-	case r.requests <- request{records, ctx.Done(), func() { close(stored) }}:
+	case r.requests <- request{records, ctx.Done(), func() { close(stored) }, func() {}}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -50,6 +51,18 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 		deps.Signal(r.hurry)
 	}
 	return deps.Await(ctx, stored)
+}
+
+// start is like Record, but calls done instead of waiting. It returns false if too many requests are waiting.
+func (r *Recorder) start(ctx context.Context, records []*event.DeliveryRecord, done func()) bool {
+	end := r.writer.Clock.BeginUntil(ctx, "recording deliveries")
+	select {
+	case r.requests <- request{records: records, cancelled: ctx.Done(), done: done, end: end}:
+		return true
+	default:
+		end()
+		return false
+	}
 }
 
 // Run writes records until ctx is done. After a panic, the next call writes the same batch again.
@@ -64,6 +77,7 @@ func (r *Recorder) Run(ctx context.Context) {
 			r.batch = r.batch[1:] // first, so that a panic in done does not repeat the call
 			if stored {
 				req.done()
+				req.end()
 			}
 		}
 	}
@@ -79,7 +93,7 @@ func (r *Recorder) collect(ctx context.Context) (batch []request) {
 	}
 	if len(r.requests) < submit.RecordBatch {
 		select { // not on r.requests, so that each request does not wake this goroutine
-		case <-time.After(linger):
+		case <-time.After(r.writer.Clock.Slack(linger)):
 		case <-r.hurry:
 		case <-ctx.Done():
 		}

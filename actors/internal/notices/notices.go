@@ -40,7 +40,10 @@ type Service struct {
 
 // WatchFailures calls NotifyFailures periodically until ctx is done.
 func (s *Service) WatchFailures(ctx context.Context) {
-	for wait := time.Duration(0); deps.Pause(ctx, wait); {
+	loop := s.Clock.NewLoop("notices")
+	defer loop.End()
+	var wait time.Duration
+	for active := true; active; active = loop.Poll(ctx, wait) {
 		told, err := s.NotifyFailures(ctx)
 		if wait = failuresEvery; told {
 			wait = failuresPause

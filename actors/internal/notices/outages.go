@@ -98,7 +98,9 @@ func hasRecovered(h *event.Health, now time.Time) bool {
 
 // WatchOutages calls NotifyOutages periodically until ctx is done.
 func (s *Service) WatchOutages(ctx context.Context) {
-	for active := true; active; active = deps.Pause(ctx, outagesEvery) {
+	loop := s.Clock.NewLoop("outages")
+	defer loop.End()
+	for active := true; active; active = loop.Poll(ctx, outagesEvery) {
 		if err := s.NotifyOutages(ctx); err != nil && ctx.Err() == nil {
 			s.Log.Warn().Err(err).Msg("cannot notify all owners of their integrations' outages; retrying")
 		}

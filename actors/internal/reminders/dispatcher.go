@@ -24,8 +24,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
+// Loop names the loop of [Dispatcher.Run].
+const Loop = "reminders"
+
 const (
-	// pollEvery is how often the earliest timers are compared with the clock. It is polled because it may be injected.
+	// pollEvery is how often the earliest timers are compared with the clock.
 	pollEvery = 100 * time.Millisecond
 	// plansPerPoll is the pace at which weddings get their first timer after reminders have been turned on, or compare
 	// their participants again after the ways to reach them have changed.
@@ -71,27 +74,30 @@ func (d *Dispatcher) needsPlan(e *wedding.Entry) bool {
 
 // Run visits the weddings that are due, until ctx is done.
 func (d *Dispatcher) Run(ctx context.Context) {
+	loop := d.Clock.NewLoop(d.LoopName(Loop))
+	defer loop.End()
+	loop.Due = func() time.Time { return d.schedule.next(d.Owns) }
 	if d.Weddings.Marks.Await(ctx) != nil { // no reminder may go to an address that has opted out
 		return
 	}
 	visits, ctx := job.WithContext(ctx)
 	defer visits.Stop()
+	ways := d.Clock.NewLoop(d.LoopName("following the ways to reach people"))
 	visits.Go(func() error {
-		d.followWays(ctx)
+		defer ways.End()
+		d.followWays(ctx, ways)
 		return nil
 	})
-	poll := time.NewTicker(pollEvery)
-	defer poll.Stop()
 	finished, running, plans, early := make(chan struct{}, concurrency), 0, 0, 0
 	for {
-		select {
-		case <-poll.C:
-			plans, early = plansPerPoll, earlyPerPoll
-			d.schedule.resume(time.Now())
-		case <-finished:
-			running--
-		case <-ctx.Done():
+		switch received, active := loop.Wait(ctx, pollEvery, finished); {
+		case !active:
 			return
+		case received == finished:
+			running--
+		default:
+			plans, early = plansPerPoll, earlyPerPoll
+			d.schedule.resume(d.Clock.Now())
 		}
 		for ; running < concurrency; running++ {
 			e := d.schedule.takeDue(d.Owns, d.Now())
@@ -106,7 +112,9 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			if e == nil {
 				break
 			}
+			end := d.Clock.Begin("sending a wedding's notices")
 			visits.Go(func() error {
+				defer end()
 				d.handle(ctx, e)
 				finished <- struct{}{}
 				return nil
@@ -130,7 +138,7 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 		d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
 	}
 	// An entry that has not changed has no record, and must not be visited in a tight loop.
-	d.schedule.release(e.Key, err != nil || d.Weddings.Index.At(e.Key) == e, time.Now())
+	d.schedule.release(e.Key, err != nil || d.Weddings.Index.At(e.Key) == e, d.Clock.Now())
 }
 
 // visit wakes a wedding and sends its notices, until there are none.

@@ -2,7 +2,9 @@ package reminders
 
 import (
 	"container/heap"
+	"maps"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -106,6 +108,26 @@ func (s *schedule) take(queues []queue, owns func(shard int) bool, until int64) 
 	delete(s.queued, first.entry.Key)
 	s.taken[first.entry.Key] = true
 	return first.entry
+}
+
+// next returns the earliest time at which a wedding can be taken or resumed, or the zero time if there is none.
+func (s *schedule) next(owns func(shard int) bool) time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	times := slices.Collect(maps.Values(s.resting))
+	for shard, due := range s.due {
+		switch {
+		case !owns(shard):
+		case len(s.early[shard])+len(s.unplanned[shard]) > 0:
+			return time.Unix(1, 0) // immediately, as in Entry.Due
+		case len(due) > 0:
+			times = append(times, time.Unix(due[0].at, 0))
+		}
+	}
+	if len(times) == 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc(times, time.Time.Compare)
 }
 
 // release returns a wedding after its visit. After a failure, it backs off until a later call of resume.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // After a change of the configuration, the index is searched once the change has had time to complete. That pause is at least
@@ -32,7 +33,7 @@ func (d *Dispatcher) upcoming(e *wedding.Entry) bool {
 
 // followWays schedules the weddings that a change of the integrations, the mappings or the marks concerns, until ctx is done.
 // Every node does so, because it may be about to take over their shards.
-func (d *Dispatcher) followWays(ctx context.Context) {
+func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 	edited := make(chan struct{}, 1)
 	defer d.Registry.Subscribe(func(string) { deps.Signal(edited) })()
 	for {
@@ -41,13 +42,8 @@ func (d *Dispatcher) followWays(ctx context.Context) {
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))
-		select {
-		case <-edited:
-		case <-remapped:
-		case <-marked:
-		case <-ctx.Done():
-		}
-		if !deps.Pause(ctx, pause) {
+		loop.Await(ctx, edited, remapped, marked)
+		if !deps.Pause(ctx, d.Clock.Slack(pause)) {
 			return
 		}
 	}

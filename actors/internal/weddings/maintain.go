@@ -9,6 +9,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
+// MaintenanceLoop names the loop of [Service.Maintain].
+const MaintenanceLoop = "maintenance"
+
 const (
 	pollEvery = time.Second
 	// A backlog that does not shrink is tried again after a pause that doubles up to longestPause. The pause is at least
@@ -28,10 +31,12 @@ const (
 // Maintain separates merged weddings, applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
 // for two nodes to do so while the lead changes.
 func (s *Service) Maintain(ctx context.Context) {
+	loop := s.Clock.NewLoop(s.LoopName(MaintenanceLoop))
+	defer loop.End()
 	sweepAt := s.Now().Add(firstSweep)
 	var separateAt time.Time
 	var retry retryState
-	for deps.Pause(ctx, pollEvery) {
+	for loop.Poll(ctx, pollEvery) {
 		if !s.Leads() {
 			s.Backlog.Set(0)
 			continue

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -46,9 +46,17 @@ type DailyPreflight struct {
 	done map[string]string // by agency, the last date that needs nothing more
 }
 
+// PreflightLoop names the loop of [DailyPreflight.Run].
+const PreflightLoop = "preflight"
+
 // Run calls Check every minute while this node leads, until ctx is done.
 func (d *DailyPreflight) Run(ctx context.Context) {
-	for deps.Pause(ctx, time.Minute) {
+	loop := d.Clock.NewLoop(d.LoopName(PreflightLoop))
+	defer loop.End()
+	polled := d.Now()
+	loop.Due = func() time.Time { return d.next(polled) }
+	for loop.Poll(ctx, time.Minute) {
+		polled = d.Now()
 		if !d.Leads() {
 			continue
 		}
@@ -62,12 +70,8 @@ func (d *DailyPreflight) Run(ctx context.Context) {
 // log keeps other nodes from publishing it again. Until that record is stored, the event's ID does.
 // Each agency has a preflight of its own.
 func (d *DailyPreflight) Check(ctx context.Context) (err error) {
-	for _, agency := range append([]string{""}, d.Registry.Agencies()...) {
-		schedule := d.Schedule
-		if own := d.Registry.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
-			schedule.At, schedule.TimeZone = cmp.Or(own.Settings.PreflightAt, schedule.At), cmp.Or(d.Registry.SettingsOf(agency).TimeZone, schedule.TimeZone)
-		}
-		if date, due := schedule.Due(d.Now()); due && date != d.done[agency] {
+	for _, agency := range d.agencies() {
+		if date, due := d.scheduleOf(agency).Due(d.Now()); due && date != d.done[agency] {
 			if failed := d.publish(ctx, agency, date); failed != nil {
 				err = errors.Join(err, failed)
 			} else {
@@ -76,6 +80,43 @@ func (d *DailyPreflight) Check(ctx context.Context) (err error) {
 		}
 	}
 	return err
+}
+
+// next returns when the first preflight after a given time is due, or the zero time if no mapping routes any.
+func (d *DailyPreflight) next(after time.Time) time.Time {
+	var times []time.Time
+	for _, agency := range d.agencies() {
+		if NewClient(d.Service).For(agency).PreflightRouted() {
+			times = append(times, nextPreflight(d.scheduleOf(agency), after))
+		}
+	}
+	if len(times) == 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc(times, time.Time.Compare)
+}
+
+// nextPreflight returns the first time after now at which a day's preflight becomes due.
+func nextPreflight(s wedding.PreflightSchedule, now time.Time) time.Time {
+	now = now.In(cmp.Or(fact.Location(s.TimeZone), time.Local))
+	at, _ := time.Parse("15:04", s.At) // it has been validated
+	for day := now.Day(); ; day++ {
+		if next := time.Date(now.Year(), now.Month(), day, at.Hour(), at.Minute(), 0, 0, now.Location()); next.After(now) {
+			return next
+		}
+	}
+}
+
+// agencies returns all agencies, after "" for the installation itself.
+func (d *DailyPreflight) agencies() []string { return append([]string{""}, d.Registry.Agencies()...) }
+
+func (d *DailyPreflight) scheduleOf(agency string) wedding.PreflightSchedule {
+	schedule := d.Schedule
+	if own := d.Registry.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
+		schedule.At = cmp.Or(own.Settings.PreflightAt, schedule.At)
+		schedule.TimeZone = cmp.Or(d.Registry.SettingsOf(agency).TimeZone, schedule.TimeZone)
+	}
+	return schedule
 }
 
 func (d *DailyPreflight) publish(ctx context.Context, agency, date string) error {

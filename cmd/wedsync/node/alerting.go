@@ -39,16 +39,18 @@ const notifiedFile = "told.json"
 
 // openAlerts creates the alerting for error budgets and for node and log incidents. addParts starts it.
 func (n *Node) openAlerts(_ context.Context) (err error) {
+	n.expectLeaders()
 	n.incidents = incidents.New(incidents.Config{
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
-		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan, Now: time.Now,
+		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
+		Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n.Ingest},
 		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
 		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
-		Metrics: n.Metrics, Logger: n.part("alerts"),
+		Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
 	if err != nil {
 		return err
@@ -57,9 +59,17 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Find:   n.incidents.System,
 		Ledger: alertLedger{n.buckets.config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.notifyDirectly, First: n.isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
-		AdminURL: n.adminURL, Logger: n.part("alerts"),
+		AdminURL: n.adminURL, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
 	return err
+}
+
+// expectLeaders keeps a manual clock from settling while a job has no leader. Each job's loop is named after its lease.
+func (n *Node) expectLeaders() {
+	stop := n.cfg.Clock.AddCheck(func(context.Context) error {
+		return n.cfg.Clock.Running(alertsLease, incidentsLease, noticesLease, outagesLease, calendarsLease)
+	})
+	n.onClose(func(context.Context) { stop() })
 }
 
 // adminURL returns the address of the admin page, for links in alerts.

@@ -111,7 +111,7 @@ func (n *Node) openRegistry(ctx context.Context) (err error) {
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: n.buckets.config, Secrets: n.buckets.secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
 		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics, Fixed: n.cfg.fixed(), Google: n.googleClient(),
-		Upgrade: n.upgradeGate(), Jobs: n.jobs,
+		Upgrade: n.upgradeGate(), Clock: n.cfg.Clock, Jobs: n.jobs,
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)
@@ -129,11 +129,12 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.onClose(func(context.Context) { n.types.Close() })
 	n.Ingest, err = ingest.New(ingest.Config{
 		Log: n.System.Weddings().ScreenedLog(), Metrics: n.Metrics, Tracer: n.tracer, PerSecond: n.cfg.HTTP.PublishRate, Check: n.types.Check,
+		Now: n.cfg.Clock.Now,
 	})
 	if err != nil {
 		return err
 	}
-	n.audit, err = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Metrics: n.Metrics, Jobs: n.jobs})
+	n.audit, err = audit.New(audit.Config{Log: n.Journal, Node: n.cfg.Node.Name, Logger: n.part("audit"), Clock: n.cfg.Clock, Metrics: n.Metrics, Jobs: n.jobs})
 	if err != nil {
 		return err
 	}
@@ -141,6 +142,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
 		Signals: n.System, Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
+		Now: n.cfg.Clock.Now,
 	})
 	return n.opened(err, func(context.Context) { n.webhooks.Close() })
 }
@@ -152,7 +154,7 @@ func (n *Node) openAPIKeys(ctx context.Context) error {
 	}
 	n.apiKeys, err = access.Open(ctx, access.Config{
 		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
-		Jobs: n.jobs,
+		Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
 	return n.opened(err, func(context.Context) { n.apiKeys.Close() })
 }
@@ -181,7 +183,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 		},
 		Weddings: n.System.Weddings(), Throttle: n.Ingest.Throttle,
 		Troubles: n.troubles, Incidents: n.incidents,
-		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"),
+		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"), Now: n.cfg.Clock.Now,
 	}
 	if n.rotation != nil {
 		c.ClusterKeys = n.rotation
@@ -194,6 +196,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 func (n *Node) openAdmin(context.Context) (err error) {
 	n.admin, err = admin.New(admin.Config{
 		API: n.api, Sessions: n.sessions, People: n.people, OIDC: n.cfg.API.OIDC, Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("admin"),
+		Clock: n.cfg.Clock,
 	})
 	return n.opened(err, func(ctx context.Context) { n.warn("admin page", n.admin.Shutdown(ctx)) })
 }
@@ -212,7 +215,7 @@ func (n *Node) openActors(context.Context) (err error) {
 	d := n.cfg.Delivery
 	sender := delivery.NewSender(delivery.SenderConfig{
 		Guard: delivery.NewGuard(networks(d.AllowPrivate)), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
-		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout,
+		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 	})
 	n.sender = sender
 	n.onClose(func(context.Context) { sender.Close() })
@@ -247,7 +250,7 @@ func (n *Node) openClients(ctx context.Context) error {
 		others = n.others()
 	}
 	revocations, err := access.OpenRevocations(ctx, access.RevocationConfig{
-		Bucket: n.buckets.config.Reserved(), Nodes: n.readers(), Logger: n.part("revocations"), Jobs: n.jobs,
+		Bucket: n.buckets.config.Reserved(), Nodes: n.readers(), Logger: n.part("revocations"), Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
 	if err != nil {
 		return err
@@ -261,7 +264,7 @@ func (n *Node) openClients(ctx context.Context) error {
 		MaxSubscriptions: c.MaxSubscriptions, MaxMessageBytes: int(c.MaxMessage), QueueBytes: int(c.ClientBuffer), Deflate: c.Deflate,
 		MaxPerAddress: c.MaxPerAddress, MaxPerUser: c.MaxPerUser, TrustedProxies: n.proxies, MaxTokenAge: c.MaxTokenAge, DrainTime: min(c.DrainTime, n.cfg.Shutdown/4),
 		Upgraded: func() bool { return len(n.members.View().PredatesWorkers()) == 0 },
-		LogAge:   n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"),
+		LogAge:   n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"), Clock: n.cfg.Clock,
 	})
 	return n.opened(err, func(ctx context.Context) { n.warn("websocket clients", n.clients.Shutdown(ctx)) })
 }

@@ -12,7 +12,8 @@ import (
 // openGuests opens the session store, which holds admin sign-ins and portal visits, and the portal's calendars.
 func (n *Node) openGuests(ctx context.Context) (err error) {
 	n.sessions, err = access.OpenSessions(ctx, access.SessionConfig{
-		Bucket: n.buckets.answers, Keys: n.apiKeys, Nodes: n.readers(), Logger: n.part("sessions"), Idle: n.cfg.API.SessionIdle, Jobs: n.jobs,
+		Bucket: n.buckets.answers, Keys: n.apiKeys, Nodes: n.readers(), Logger: n.part("sessions"), Idle: n.cfg.API.SessionIdle,
+		Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
 	if err != nil {
 		return err
@@ -21,7 +22,7 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 	n.people = &access.People{Sessions: n.sessions, Codes: n.buckets.answers}
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
 		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
-		Owners: n.Registry, Logger: n.part("calendars"), Jobs: n.jobs,
+		Owners: n.Registry, Logger: n.part("calendars"), Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
 	if err != nil {
 		return err
@@ -35,7 +36,7 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 func (n *Node) openPortal(_ context.Context) (err error) {
 	n.portal, err = portal.New(portal.Config{
 		API: n.api, Sessions: n.sessions, Calendars: n.calendars, Codes: n.buckets.answers, Frames: n.cfg.Portal.Frames, Logger: n.part("portal"),
-		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(), Google: n.googleClient(),
+		URL: n.cfg.Portal.URL, Live: n.clients, PlannerPhone: n.cfg.plannerPhone(), Google: n.googleClient(), Now: n.cfg.Clock.Now,
 	})
 	return err
 }

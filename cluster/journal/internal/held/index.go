@@ -23,7 +23,7 @@ const rereadHeldEvery = time.Hour
 type heldIndex struct {
 	outdated atomic.Bool // something other than a release has removed deliveries
 	builtAt  time.Time
-	read     uint64 // the last position that was read
+	read     atomic.Uint64 // the last position that was read
 	byName   map[string]*heldEntry
 	byDue    heldEntries
 
@@ -62,19 +62,27 @@ type heldGroup struct {
 	byDue heldEntries
 }
 
+func (s *Shard) filter() string { return fmt.Sprintf("wait.%d.>", s.number) }
+
+// Cursor returns the subjects of a shard's held deliveries, and a function that says up to which position its releases have
+// read them. Any goroutine may call that function.
+func Cursor(s *Shard) (filter string, position func() uint64) { return s.filter(), s.held.read.Load }
+
 // updateHeld reads the deliveries that were held since the last call, and returns the entries that it added.
 func (s *Shard) updateHeld(ctx context.Context) (added []*heldEntry, err error) {
 	x := &s.held
 	if x.outdated.Swap(false) || time.Since(x.builtAt) > rereadHeldEvery {
 		x.mu.Lock()
-		x.builtAt, x.read, x.byDue = time.Now(), 0, nil
+		x.builtAt, x.byDue = time.Now(), nil
+		x.read.Store(0)
 		x.byName, x.byIntegration = map[string]*heldEntry{}, map[string]*heldGroup{}
 		x.mu.Unlock()
 	}
 	for n := DigestSize; n == DigestSize && err == nil; {
 		n = 0
-		err = s.store.Client.ScanLeader(ctx, s.store.Stream, fmt.Sprintf("wait.%d.>", s.number), x.read, DigestSize, func(m *jetstream.RawStreamMsg) {
-			n, x.read = n+1, m.Sequence
+		err = s.store.Client.ScanLeader(ctx, s.store.Stream, s.filter(), x.read.Load(), DigestSize, func(m *jetstream.RawStreamMsg) {
+			n++
+			x.read.Store(m.Sequence)
 			if e := x.add(m, s.store.Decode); e != nil {
 				added = append(added, e)
 			}
