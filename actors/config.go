@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -33,6 +33,10 @@ type Placement interface {
 	// Subscribe arranges for changed to be called whenever the assignment may have changed. changed must not block.
 	Subscribe(changed func()) (stop func())
 }
+
+// RestartPolicy controls how an actor is restarted after a panic. The delay starts at Initial (default 100 ms) and
+// doubles up to Max (30 s). An integration is suspended after more than Budget (5) restarts within Window (1 min).
+type RestartPolicy = tree.RestartPolicy
 
 // Config configures a System. Node, Journal, Registry, Caller and Placement are required.
 type Config struct {
@@ -108,7 +112,9 @@ func (c Config) WithDefaults() Config {
 
 // Validate returns an error that names a field that is missing or out of range.
 func (c *Config) Validate() error {
-	if c.Node == "" || c.Journal == nil || c.Registry == nil || c.Caller == nil || c.Placement == nil {
+	placed := c.Node != "" && c.Placement != nil
+	connected := c.Journal != nil && c.Registry != nil && c.Caller != nil
+	if !placed || !connected {
 		return errors.New("actors: Node, Journal, Registry, Caller and Placement are required")
 	}
 	if c.MaxInFlight < 1 || c.Hold < 1 || c.MaxHops < 1 {
@@ -138,34 +144,4 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("actors: retry: %w", err)
 	}
 	return nil
-}
-
-// LogCaller handles calls that publish an event, by appending the event to the log. It passes all other calls to
-// Next. A System wraps its Caller in a LogCaller.
-type LogCaller struct {
-	Log  *journal.Journal
-	Next Caller
-}
-
-var _ Caller = LogCaller{}
-
-// Do reports the result of an append as an HTTP status: 201 if the event was appended, 200 if it was a duplicate,
-// 413 if it is too large, and 507 if the log is full. Answer.Err is set if the log did not respond. The event may
-// still have been stored, but a retry within ten minutes is deduplicated.
-func (c LogCaller) Do(ctx context.Context, call *event.Call) *event.Answer {
-	if call.Event == nil {
-		return c.Next.Do(ctx, call)
-	}
-	done, err := c.Log.Append(ctx, call.Event)
-	switch {
-	case err == nil && done.Duplicate:
-		return &event.Answer{Status: http.StatusOK}
-	case err == nil:
-		return &event.Answer{Status: http.StatusCreated}
-	case errors.Is(err, journal.ErrTooLarge):
-		return &event.Answer{Status: http.StatusRequestEntityTooLarge, Body: []byte(err.Error())}
-	case errors.Is(err, journal.ErrFull):
-		return &event.Answer{Status: http.StatusInsufficientStorage, Body: []byte(err.Error())}
-	}
-	return &event.Answer{Err: err}
 }

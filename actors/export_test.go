@@ -3,49 +3,29 @@ package actors
 import (
 	"context"
 	"runtime"
-	"testing"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
-	"github.com/wedsync/wedsync/actors/internal/pool"
+	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/actors/internal/tree/shard"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Internals that the external tests use.
-var (
-	NewCredit = newCredit
-	Timely    = retryOnClockSkew
-)
-
-// NewWorkers returns a worker group whose goroutines exit when the test ends.
-func NewWorkers(t *testing.T) *workers {
-	t.Helper()
-	g := pool.New()
-	t.Cleanup(g.Stop)
-	return newWorkers(g)
-}
-
-func (w *workers) Finish(ctx context.Context)                 { w.finish(ctx) }
-func (c *credit) Take(ctx context.Context, limit int) int     { return c.take(ctx, limit) }
-func (c *credit) Give(n int)                                  { c.give(n) }
-func (p RestartPolicy) Wait(n int, rnd float64) time.Duration { return p.wait(n, rnd) }
-
 // BreakIntegration makes the actor of an integration panic.
 func (s *System) BreakIntegration(id string) {
-	s.root.Send(s.held(s.cfg.Journal.ShardOf(id)), toIntegration{id, core.Finish{}})
+	s.runtime.Send(s.held(s.cfg.Journal.ShardOf(id)), integration.Envelope{ID: id, Message: core.Finish{}})
 }
 
 // BreakShard makes the shard's actor panic.
-func (s *System) BreakShard(shard int) {
-	s.root.Send(s.held(shard), eventsPulled{[]*journal.RoutedEvent{nil}})
+func (s *System) BreakShard(number int) {
+	s.runtime.Send(s.held(number), shard.EventsPulled{Events: []*journal.RoutedEvent{nil}})
 }
 
 // held waits until this node owns the shard.
-func (s *System) held(shard int) *actor.PID {
+func (s *System) held(number int) *actor.PID {
 	for {
-		if pid := s.shards[shard].Load(); pid != nil {
+		if pid := s.directory.Entry(number).Commands.Load(); pid != nil {
 			return pid
 		}
 		runtime.Gosched()
@@ -61,17 +41,14 @@ func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
 func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notices.NotifyOutages(ctx) }
 
 // Offered returns the number of deliveries that keep their events open.
-func (s *System) Offered() int64 { return s.countOffered() }
+func (s *System) Offered() int64 { return s.directory.Offered() }
 
 // Mailboxes returns the number of shards whose actors are running, including those that are being handed over.
 func (s *System) Mailboxes() (n int) {
-	for i := range s.mailboxes {
-		if s.mailboxes[i].Load() != nil {
+	for i := range s.directory.Shards() {
+		if s.directory.Entry(i).Mail.Load() != nil {
 			n++
 		}
 	}
 	return n
 }
-
-// NewRecheck returns the due method of a new recheck.
-func NewRecheck() func(version uint64) bool { return new(recheck).due }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
@@ -183,4 +184,16 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 // must not call it.
 func (s *System) Subscribe(pattern string, handler Handler) (stop func(), err error) {
 	return s.subscriptions.Subscribe(pattern, handler)
+}
+
+// WatchCalendars checks the connected calendars now and then daily, until ctx is done. Run it on only one node.
+func (s *System) WatchCalendars(ctx context.Context) error {
+	s.calendars.Watch(ctx)
+	return nil
+}
+
+// HandleSignal acts on a signal from an integration's verified webhook, and returns when the effect is durable. It may
+// be repeated. A forged or outdated answer has no effect and is not an error.
+func (s *System) HandleSignal(ctx context.Context, integration string, signal *adapter.Signal) error {
+	return s.signals.Handle(ctx, integration, signal)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/cluster/peers"
@@ -51,7 +50,7 @@ func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) Actor
 
 func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list ActorList, err error) {
 	if node == s.cfg.Node {
-		return s.observer.List(node, q, s.cfg.Now()), nil
+		return s.runtime.Observer.List(node, q, s.cfg.Now()), nil
 	}
 	if s.cfg.Peers == nil {
 		return list, peers.ErrUnreachable
@@ -70,32 +69,4 @@ func missingReason(err error) string {
 		return "it did not respond in time"
 	}
 	return err.Error()
-}
-
-// observe publishes the integration's breaker and backoff to the observer.
-func (in *integration) observe() {
-	state, _ := in.resting()
-	calls := obs.Calls{Breaker: in.breaker.State().String()}
-	switch {
-	case state == event.Suspended:
-		calls.Suspended = true
-	case state == "", in.asks(): // after a pause that the vendor caused, the integration keeps probing
-		calls.NextAttempt = in.backoffEnd()
-	default:
-		calls.Paused = true
-	}
-	in.sys.observer.SetCalls(in.self, calls)
-}
-
-// backoffEnd returns the time until which a failure keeps the integration from calling its vendor. The time is zero
-// or in the past if there is no backoff.
-func (in *integration) backoffEnd() time.Time {
-	end := later(in.breaker.NextProbe(), in.inbox.Throttled())
-	if in.breaker.Failures() > 0 {
-		now := in.sys.cfg.Now()
-		if retry, ok := in.inbox.Wake(now); ok && retry.After(now) && retry.After(end) {
-			end = retry
-		}
-	}
-	return end
 }

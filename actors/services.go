@@ -1,29 +1,36 @@
 package actors
 
 import (
-	"context"
-
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/calendars"
 	"github.com/wedsync/wedsync/actors/internal/contacts"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
+	"github.com/wedsync/wedsync/actors/internal/exchange"
+	"github.com/wedsync/wedsync/actors/internal/health"
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/notices"
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
+	"github.com/wedsync/wedsync/actors/internal/plan"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/resend"
+	"github.com/wedsync/wedsync/actors/internal/signals"
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/subscription"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/analytics/live"
 )
 
 // services are the parts of a System that are not actors. None of them imports this package.
 type services struct {
 	common *deps.Common
+	router *routing.Router
+	live   *live.Book
+
 	// The actors call these.
 	erased    *erasure.List
 	shares    *quota.Shares
@@ -34,9 +41,14 @@ type services struct {
 	calendars *calendars.Service
 	writer    *submit.Writer
 	syncs     *logsync.Services
+	planner   *plan.Planner
+	exchange  *exchange.Service
+	health    *health.Service
 
 	// These are clients of the actors. facade.go exports their methods.
 	contacts      *contacts.Service
+	contactUpkeep *contacts.Upkeep
+	signals       *signals.Service
 	eraser        *erasure.Service
 	profiles      *profiles.Syncer
 	notices       *notices.Service
@@ -47,57 +59,163 @@ type services struct {
 	subscriptions *subscription.Service
 }
 
-// wireServices creates the services. The workers and the metrics must already exist.
+// wireServices creates the services. The runtime and the metrics must already exist.
 func (s *System) wireServices() {
-	cfg, m := &s.cfg, s.metrics
-	common := &deps.Common{
-		Node: cfg.Node, Journal: cfg.Journal, Registry: cfg.Registry, Router: s.router, Now: cfg.Now, Log: s.log,
-		Peers: cfg.Peers, OtherNodes: s.otherNodes,
+	cfg := &s.cfg
+	s.router = &routing.Router{Registry: cfg.Registry, Now: cfg.Now, MaxHops: cfg.MaxHops}
+	s.common = &deps.Common{
+		Node:       cfg.Node,
+		Journal:    cfg.Journal,
+		Registry:   cfg.Registry,
+		Router:     s.router,
+		Now:        cfg.Now,
+		Log:        cfg.Logger,
+		Peers:      cfg.Peers,
+		OtherNodes: s.otherNodes,
 	}
-	s.common, s.erased = common, new(erasure.List)
-	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
-	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, CeilingPercent: cfg.Owners.CeilingPercent, Reached: m.owners}
-	s.weddings = &weddings.Service{
-		Common: common, Index: weddings.NewIndex(common), Marks: weddings.NewMarks(common), Ask: s.askWedding,
-		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, Notify: cfg.Notify,
-		SharePercent: cfg.Owners.WeddingPercent, Reached: m.owners,
-	}
-	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog
-	s.router.AgencyOf = s.weddings.Index.AgencyOf
-	cfg.Registry.UseWeddings(s.weddings.Index.AgencyOfNames)
-	s.weddings.Leads = func() bool { return s.shards[0].Load() != nil }
-	s.weddings.SetLinkPrefix(cfg.LinkPrefix)
-	s.contacts = contacts.New(cfg.Registry, s.Weddings())
-	s.admission = &admission.Checker{Common: common, Weddings: s.weddings}
-	s.writer = &submit.Writer{
-		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,
-		Outcomes: m.deliveries, CountLimit: m.countLimit, CountFinished: m.countFinished,
-	}
-	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased, Enqueue: s.writer.Enqueue}
-	s.syncs = &logsync.Services{
-		Writer: s.writer, Recorder: logsync.NewRecorder(s.writer, s.persist, s.noteFull), Profiles: s.profiles,
-		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,
-	}
-	s.notices = &notices.Service{Common: common, Writer: s.writer, NotableHealths: s.NotableHealths, HealthsOf: s.HealthsOf}
-	s.calendars = &calendars.Service{Service: s.weddings, Do: cfg.Caller.Do, Persist: s.persist, Deliver: s.Deliver}
-	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased, Calendars: s.calendars.Erase}
-	s.reminders = reminders.New(reminders.Config{
-		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
-		Owns: func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
-		Busy: s.throttle.Busy,
-	})
-	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
-	s.weddings.Correct = s.resend.Correct
-	s.preflight = &weddings.DailyPreflight{Service: s.weddings, Schedule: cfg.Preflight.WithDefaults(), Healths: s.Healths}
-	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts, Relayed: s.reminders.Relayed}
-	s.oneoff = &oneoff.Sender{
-		Common: common, Accounts: s.accounts, Timeout: cfg.Timeout, Exchange: s.exchange, AwaitSlot: s.awaitSlot, ReleaseSlot: s.gate.Release,
-	}
-	s.subscriptions = &subscription.Service{Common: common, Timeout: cfg.Timeout, Go: s.workers.Go}
+	s.live = live.NewBook(live.Config{Now: cfg.Now})
+	s.erased = new(erasure.List)
+	s.health = health.New(s.common, s.integrations, s.directory)
+	s.wireWeddings()
+	s.wireStorage()
+	s.wireDelivery()
+	s.wireClients()
 }
 
-// askPending asks an integration's actor when it will next attempt the deliveries.
-func (s *System) askPending(ctx context.Context, id string, deliveries []string) (status.Pending, bool) {
-	pending, err := ask[status.Pending](ctx, s, command{Integration: id, Do: doPendingStatus, Deliveries: deliveries})
-	return pending, err == nil
+// wireWeddings creates the services for weddings and their people.
+func (s *System) wireWeddings() {
+	cfg := &s.cfg
+	s.weddings = &weddings.Service{
+		Common:       s.common,
+		Index:        weddings.NewIndex(s.common),
+		Marks:        weddings.NewMarks(s.common),
+		Ask:          s.weddingActors.Ask,
+		Leads:        func() bool { return s.directory.Owns(0) },
+		Erased:       s.erased.Has,
+		Publishers:   cfg.Publishers,
+		FactOwners:   cfg.FactOwners,
+		Reminders:    cfg.Reminders,
+		Notify:       cfg.Notify,
+		SharePercent: cfg.Owners.WeddingPercent,
+		Reached:      s.metrics.Owners,
+		Unapplied:    s.metrics.Unapplied,
+		Backlog:      s.metrics.Backlog,
+	}
+	s.weddings.SetLinkPrefix(cfg.LinkPrefix)
+	s.router.AgencyOf = s.weddings.Index.AgencyOf
+	cfg.Registry.UseWeddings(s.weddings.Index.AgencyOfNames)
+	s.preflight = &weddings.DailyPreflight{Service: s.weddings, Schedule: cfg.Preflight.WithDefaults(), Healths: s.Healths}
+	s.calendars = &calendars.Service{Service: s.weddings, Do: cfg.Caller.Do, Persist: s.runtime.Persist, Deliver: s.Deliver}
+	s.contacts = contacts.New(cfg.Registry, s.Weddings())
+	s.contactUpkeep = &contacts.Upkeep{Common: s.common, Contacts: s.contacts}
+}
+
+// wireStorage creates the services that write deliveries and their results to the log.
+func (s *System) wireStorage() {
+	s.shares = quota.NewShares(s.workers.Context(), s.common, s.cfg.Owners, s.metrics.Owners)
+	s.writer = &submit.Writer{
+		Common:        s.common,
+		Shares:        s.shares,
+		Erased:        s.erased,
+		Weddings:      s.weddings,
+		Live:          s.live,
+		Wake:          s.integrations.Wake,
+		Outcomes:      s.metrics.Deliveries,
+		CountLimit:    s.metrics.CountLimit,
+		CountFinished: s.metrics.CountFinished,
+	}
+	s.profiles = &profiles.Syncer{Common: s.common, Shares: s.shares, Erased: s.erased, Enqueue: s.writer.Enqueue}
+	s.syncs = &logsync.Services{
+		Writer:    s.writer,
+		Recorder:  logsync.NewRecorder(s.writer, s.runtime.Persist, s.health.NoteFull),
+		Profiles:  s.profiles,
+		Parked:    s.metrics.Parked,
+		Retried:   s.metrics.Retries,
+		StableIDs: !s.cfg.Direct,
+	}
+}
+
+// wireDelivery creates the services that build and send deliveries.
+func (s *System) wireDelivery() {
+	cfg := &s.cfg
+	s.admission = &admission.Checker{Common: s.common, Weddings: s.weddings}
+	s.accounts = &quota.Accounts{
+		Common:         s.common,
+		MessagesPerDay: cfg.Owners.MessagesPerDay,
+		CeilingPercent: cfg.Owners.CeilingPercent,
+		Reached:        s.metrics.Owners,
+	}
+	s.reminders = reminders.New(reminders.Config{
+		Common:   s.common,
+		Weddings: s.weddings,
+		Writer:   s.writer,
+		Accounts: s.accounts,
+		Metrics:  cfg.Metrics,
+		Owns:     func(shard int) bool { return s.directory.Owns(shard) && !s.stopped.Load() },
+		Busy:     s.throttle.Busy,
+	})
+	s.resend = &resend.Service{
+		Common:    s.common,
+		Reminders: s.reminders,
+		Admission: s.admission,
+		Writer:    s.writer,
+		Profiles:  s.profiles,
+		Weddings:  s.weddings,
+		Corrected: s.metrics.Corrections,
+	}
+	s.weddings.Correct = s.resend.Correct
+	s.planner = &plan.Planner{
+		Common:      s.common,
+		Weddings:    s.weddings,
+		Writer:      s.writer,
+		Throttle:    s.throttle,
+		Pacer:       s.accounts,
+		Batcher:     s.reminders,
+		Tracer:      cfg.Tracer,
+		Paced:       s.metrics.Paced,
+		LateFailure: s.resend.HandleLateFailure,
+	}
+	s.exchange = &exchange.Service{
+		Common:    s.common,
+		Do:        cfg.Caller.Do,
+		Weddings:  s.weddings,
+		Calendars: s.calendars,
+		Admission: s.admission,
+		Writer:    s.writer,
+		Persist:   s.runtime.Persist,
+		Live:      s.live,
+		Metrics:   s.metrics,
+		Tracer:    cfg.Tracer,
+	}
+}
+
+// wireClients creates the services on which no actor depends.
+func (s *System) wireClients() {
+	cfg := &s.cfg
+	s.notices = &notices.Service{Common: s.common, Writer: s.writer, NotableHealths: s.NotableHealths, HealthsOf: s.HealthsOf}
+	s.eraser = &erasure.Service{
+		Common:    s.common,
+		Erased:    s.erased,
+		Weddings:  s.weddings,
+		Notify:    s.notices.NotifyErased,
+		Calendars: s.calendars.Erase,
+	}
+	s.status = &status.Service{
+		Common:     s.common,
+		Book:       s.live,
+		AskActor:   s.integrations.Pending,
+		HeldCounts: s.health.HeldCounts,
+		Relayed:    s.reminders.Relayed,
+	}
+	slots := &exchange.Slots{Gate: s.gate, CallPercent: cfg.Owners.CallPercent, Metrics: s.metrics}
+	s.oneoff = &oneoff.Sender{
+		Common:      s.common,
+		Accounts:    s.accounts,
+		Timeout:     cfg.Timeout,
+		Exchange:    s.exchange.Attempt,
+		AwaitSlot:   slots.Await,
+		ReleaseSlot: s.gate.Release,
+	}
+	s.signals = &signals.Service{Common: s.common, Weddings: s.weddings, Do: cfg.Caller.Do, Timeout: cfg.Timeout, Go: s.workers.Go}
+	s.subscriptions = &subscription.Service{Common: s.common, Timeout: cfg.Timeout, Go: s.workers.Go}
 }

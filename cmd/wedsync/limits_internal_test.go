@@ -5,22 +5,23 @@ import "strings"
 // internalLimits need no row in docs/limits.md. They only shorten text, cap a wait or size a buffer, or the page of
 // their feature describes them.
 var internalLimits = strings.Fields(`
-	access.maxWrites actors.maxDetail actors.maxPause actors.maxReleaseDelay actors.maxSkew address.maxDigits
-	address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords analytics.maxBatchWait
-	analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows api.maxHistoryBytes
-	batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause client.maxProblem client.maxWait
-	clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys contacts.maxReplaced contacts.maxTries
-	convert.MaxWebhookText convert.maxPeople delivery.maxDrain delivery.maxInterval delivery.maxParkPause
-	delivery.maxPostponeDelay delivery.maxRefusalDelay delivery.maxResponseBytes delivery.maxReusedMap
-	edge.Config.MaxConns email.maxSubject embedded.maxHelloText embedded.maxLine embedded.maxPause
-	embedded.maxRequestHead event.MaxRetryAfter event.maxRefusalText event.maxRefusals eventtypes.maxReasons
-	eventtypes.maxReferences expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth input.maxRepeated
-	journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency main.maxCounts main.maxRatio
-	node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue notice.maxSheetLine notices.maxFailures
-	oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause peers.MaxBody pool.maxIdleGoroutines protocol.MaxDetail
-	registry.maxSecretValues reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes stream.maxTryPause table.MaxBytes
-	table.MaxRows table.MaxUnpacked table.maxAttributes table.maxCellBytes table.maxCells table.maxColumns
-	table.maxDefinitions table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.maxTextBytes
-	table.maxStyledBytes table.maxXMLDepth weddings.MaxBytes webhook.maxSecretBytes weddings.maxUnpacked window.maxWindows ws.maxJoin
-	ws.maxReady
+	access.maxWrites address.maxDigits address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords
+	analytics.maxBatchWait analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows
+	api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
+	client.maxProblem client.maxWait clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys
+	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
+	delivery.maxInterval delivery.maxParkPause delivery.maxPostponeDelay delivery.maxRefusalDelay
+	delivery.maxResponseBytes delivery.maxReusedMap edge.Config.MaxConns email.maxSubject embedded.maxHelloText
+	embedded.maxLine embedded.maxPause embedded.maxRequestHead event.maxRefusals event.maxRefusalText
+	event.MaxRetryAfter eventtypes.maxReasons eventtypes.maxReferences exchange.MaxDetail exchange.maxSkew
+	expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth
+	input.maxRepeated journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency main.maxCounts
+	main.maxRatio node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue
+	notice.maxSheetLine notices.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause
+	peers.MaxBody persist.MaxPause pool.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
+	reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
+	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions
+	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows table.maxStyledBytes
+	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes weddings.maxUnpacked
+	window.maxWindows ws.maxJoin ws.maxReady
 `)

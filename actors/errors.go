@@ -1,0 +1,30 @@
+package actors
+
+import (
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/internal/oneoff"
+	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/actors/routing"
+)
+
+// Errors that a System returns.
+var (
+	// ErrNotOwned means that no reachable node currently owns the shard that the request needs.
+	ErrNotOwned = integration.ErrNotOwned
+	// ErrUnknown means that there is no such integration.
+	ErrUnknown = routing.ErrUnknown
+	// ErrPassedOver means that an event was sent explicitly to an integration that must not receive it.
+	ErrPassedOver = admission.ErrPassedOver
+	// ErrSuperseded means that replaying a dead letter would undo a newer update that the recipient already has.
+	ErrSuperseded = admission.ErrSuperseded
+	// ErrNoProfiles means that the integration's vendor does not support client profiles.
+	ErrNoProfiles = profiles.ErrNoProfiles
+	// ErrSyncReused means that the sync already contains a different profile for one of the clients.
+	ErrSyncReused = profiles.ErrSyncReused
+	// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
+	ErrUntestable = oneoff.ErrUntestable
+	// ErrTooFar means that the search for an event ran out of time before it reached the start of the log.
+	ErrTooFar = logsearch.ErrTooFar
+)

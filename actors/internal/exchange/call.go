@@ -1,0 +1,112 @@
+package exchange
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// call makes the call and lets the adapter classify the response. A panic dead-letters only this delivery.
+func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (status int, verdict adapter.Verdict) {
+	var err error
+	defer func() {
+		if err != nil {
+			verdict = adapter.Verdict{Kind: adapter.KindDead, Reason: routing.Reason(err), Detail: err.Error()}
+		}
+	}()
+	defer routing.Recovered(&err)
+	if d.Unencoded {
+		if d, err = s.encodeLate(ctx, d); err != nil {
+			return 0, verdict
+		}
+	}
+	now := s.Now()
+	call, err := s.buildCall(conn, d, now)
+	if err != nil {
+		return 0, verdict
+	}
+	if of := s.foreignChannelOwner(d, call); of != "" {
+		return 0, adapter.Verdict{Kind: adapter.KindDead, Reason: event.ReasonOther, Detail: call.Event.Channel + " belongs to " + of}
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	answer := adapter.Exchange(ctx, conn, call, now, s.Do)
+	s.storeRenewedSecrets(ctx, d.Integration, conn)
+	status, verdict = answer.Status, conn.Classify(d, answer)
+	if answer.Err != nil && verdict.Kind != adapter.KindDelivered {
+		verdict = noResponseVerdict(verdict, answer.Err)
+	}
+	return status, retryOnClockSkew(verdict, answer, now)
+}
+
+// buildCall returns the call for a delivery. A mail for an agency has its name as the sender, and its reply address.
+func (s *Service) buildCall(conn adapter.Connection, d *event.Delivery, now time.Time) (*event.Call, error) {
+	if d.Agency == "" || d.Category != event.EmailService {
+		return conn.Call(d, now)
+	}
+	if entry, ok := s.Registry.Lookup(d.Integration); ok {
+		if branded, err := entry.ConnectionFor(d.Agency); err == nil {
+			conn = branded
+		}
+	}
+	call, err := conn.Call(d, now)
+	if to := s.Registry.SettingsOf(d.Agency).ReplyTo; err == nil && call.Mail != nil && to != "" {
+		call.Mail.ReplyTo = to
+	}
+	return call, err
+}
+
+// encodeLate returns a copy of d with its body. It is for deliveries that are paced, or were routed while their
+// integration was misconfigured.
+func (s *Service) encodeLate(ctx context.Context, d *event.Delivery) (*event.Delivery, error) {
+	entry, ok := s.Registry.Lookup(d.Integration)
+	if !ok {
+		return d, fmt.Errorf("%w: %q", routing.ErrUnknown, d.Integration)
+	}
+	own := *d
+	var failure error
+	_ = s.Persist(ctx, "reading the events of a pending delivery", func(ctx context.Context) error {
+		var ev *event.Event
+		if ev, failure = s.Journal.EventAt(ctx, d.EventSeq); failure == nil {
+			own.Body, failure = s.Admission.Encode(ctx, entry, d, ev)
+		}
+		if errors.Is(failure, journal.ErrUnavailable) {
+			return failure
+		}
+		return nil
+	})
+	return &own, failure
+}
+
+// foreignChannelOwner returns the owner of the channel that a call would publish on, if that is not the integration's owner.
+// The check is needed because the publisher of an event controls the values in the channel template.
+func (s *Service) foreignChannelOwner(d *event.Delivery, call *event.Call) string {
+	if call.Event != nil {
+		if entry, ok := s.Registry.Lookup(d.Integration); ok {
+			return s.Registry.OtherChannel(call.Event.Channel, &entry.Integration, nil)
+		}
+	}
+	return ""
+}
+
+// storeRenewedSecrets stores secrets that the vendor has renewed. If that fails, the current secrets still work for a while.
+func (s *Service) storeRenewedSecrets(ctx context.Context, id string, conn adapter.Connection) {
+	renewer, ok := conn.(adapter.Renewer)
+	if !ok {
+		return
+	}
+	if renewed := renewer.Renewed(); len(renewed) > 0 {
+		if e, ok := s.Registry.Lookup(id); ok && e.Integration.Account != "" {
+			id = e.Integration.Account
+		}
+		if err := s.Registry.SetSecrets(ctx, id, renewed); err != nil {
+			s.Log.Warn().Err(err).Str("integration", id).Msg("cannot store a secret that the vendor renewed")
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package exchange
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// maxSkew is the clock difference from the vendor at which a rejection is blamed on this node's clock. Receivers
+// accept signatures up to 5 minutes old (Standard Webhooks 1.0), so this leaves room for a slow call.
+const maxSkew = 2 * time.Minute
+
+// retryOnClockSkew turns an authentication failure into a retry if this node's clock is wrong, because the integration's
+// configuration is then not at fault. It reads the vendor's clock from the Date header of the response.
+func retryOnClockSkew(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
+	if v.Kind != adapter.KindPause || a.Status != http.StatusUnauthorized && a.Status != http.StatusForbidden {
+		return v
+	}
+	theirs, err := http.ParseTime(a.Header.Get("Date"))
+	skew := now.Sub(theirs).Round(time.Second)
+	if err != nil || skew.Abs() < maxSkew {
+		return v
+	}
+	said := "ahead of"
+	if skew < 0 {
+		said = "behind"
+	}
+	return adapter.Verdict{
+		Kind: adapter.KindRetry, Fault: true, Reason: event.ReasonClock,
+		Detail: fmt.Sprintf("fix this node's clock: it is %v %s the vendor's clock; %s: %s", skew.Abs(), said, v.Reason, v.Detail),
+	}
+}
+
+// noResponseVerdict completes the verdict for a call that got no response. If the call was invalid or its address was
+// blocked, the verdict pauses the integration, whatever the adapter decided.
+func noResponseVerdict(v adapter.Verdict, err error) adapter.Verdict {
+	v.Reason, v.Detail = cmp.Or(v.Reason, delivery.Reason(err)), cmp.Or(v.Detail, err.Error())
+	if v.Reason == event.ReasonBlocked || v.Reason == event.ReasonMisconfigured {
+		return adapter.Verdict{Kind: adapter.KindPause, Reason: v.Reason, Detail: v.Detail}
+	}
+	return v
+}

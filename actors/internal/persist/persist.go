@@ -1,0 +1,41 @@
+// Package persist repeats requests to the log until they succeed.
+package persist
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// The delays between attempts to use the log, which double.
+const (
+	minPause = 50 * time.Millisecond
+	MaxPause = 2 * time.Second
+)
+
+// Func calls request until it succeeds, ctx is done or the lease is lost. request must be safe to repeat. what
+// describes it in warnings.
+type Func = func(ctx context.Context, what string, request func(context.Context) error) error
+
+// New returns a Func that logs and counts each retry.
+func New(log zerolog.Logger, retries prometheus.Counter) Func {
+	return func(ctx context.Context, what string, request func(context.Context) error) error {
+		for wait := minPause; ; wait = min(2*wait, MaxPause) {
+			err := request(ctx)
+			if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrLost) {
+				return err
+			}
+			retries.Inc()
+			log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
+			if !deps.Pause(ctx, wait) {
+				return ctx.Err()
+			}
+		}
+	}
+}

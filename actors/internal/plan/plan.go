@@ -1,0 +1,89 @@
+package plan
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Plan is the result of routing one event.
+type Plan struct {
+	submit.Batch
+	planner   *Planner
+	span      tracing.Span
+	statement *wedding.Statement // nil if the event is not about a wedding
+	routed    []weddings.Routed  // the deliveries that its wedding must know about
+	paceable  []paceable         // the messages to people that may have to wait
+	receipt   *event.Receipt     // set if the event reports the status of an earlier delivery
+	reference adapter.Reference  // identifies that delivery
+}
+
+// Empty reports whether there is nothing to store.
+func (p *Plan) Empty() bool { return p.Batch.Empty() && p.receipt == nil }
+
+// LeaveOut removes the deliveries for which done returns true.
+func (p *Plan) LeaveOut(done func(*event.Delivery) bool) {
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, done)
+	p.routed = slices.DeleteFunc(p.routed, func(r weddings.Routed) bool { return done(r.Delivery) })
+	p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return done(m.delivery) })
+}
+
+// NeedsMerge reports whether the event's wedding must learn of the event or its deliveries.
+func (p *Plan) NeedsMerge() bool {
+	return p.statement != nil && p.planner.Weddings.Needed(p.statement, p.routed)
+}
+
+// Merge adds the event and its deliveries to the wedding. It may be repeated.
+func (p *Plan) Merge(ctx context.Context) error {
+	if p.Event.Copies > 1 { // they wait for each other, to share a write
+		return p.mergeNow(ctx)
+	}
+	return p.planner.Throttle.Do(ctx, p.Event.Seq, p.mergeNow)
+}
+
+func (p *Plan) mergeNow(ctx context.Context) error {
+	return p.planner.Weddings.Route(ctx, p.Event, p.statement, p.routed)
+}
+
+// SkipUnaffected ends the deliveries that the wedding has found needless.
+func (p *Plan) SkipUnaffected() {
+	for _, r := range p.routed {
+		if r.Reason == event.ReasonUnaffected {
+			p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d *event.Delivery) bool { return d == r.Delivery })
+			p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return m.delivery == r.Delivery })
+			p.End(r.Delivery, event.Skipped, r.Reason, p.planner.Now().UTC())
+		}
+	}
+}
+
+// Commit stores the plan's dead letters, records and receipt. It may be repeated.
+func (p *Plan) Commit(ctx context.Context) error {
+	if err := p.planner.Writer.Store(ctx, &p.Batch); err != nil || p.receipt == nil {
+		return err
+	}
+	r := &event.Record{V: event.Version, Node: p.planner.Node, Receipt: p.receipt}
+	if err := p.planner.Journal.Record(ctx, "receipt:"+p.Event.DedupKey(), r); err != nil {
+		return fmt.Errorf("record a receipt: %w", err)
+	}
+	if p.receipt.Status == event.ReceiptFailed {
+		return p.planner.LateFailure(ctx, p.receipt, &p.reference)
+	}
+	return nil
+}
+
+// CountFinished counts the deliveries that ended without an attempt. Call it once, after Commit has succeeded.
+func (p *Plan) CountFinished() {
+	for _, r := range p.Records {
+		p.planner.Writer.Finished(r)
+	}
+}
+
+// Close ends the plan's trace span.
+func (p *Plan) Close() { p.span.End() }

@@ -1,0 +1,143 @@
+package channel
+
+import (
+	"context"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/plan"
+	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// New returns the factory for a node's channel actors.
+func New(planner *plan.Planner) tree.Factory {
+	return func(own *tree.Ownership, child *tree.Child) actor.Producer {
+		kept := new(backlog)
+		return func() actor.Actor {
+			return &channel{Incarnation: tree.NewIncarnation(own), backlog: kept, planner: planner, child: child}
+		}
+	}
+}
+
+type channel struct {
+	*tree.Incarnation
+	*backlog
+	planner *plan.Planner
+	child   *tree.Child
+	busy    bool // a worker is using the log for the oldest event
+}
+
+// backlog is the state that outlives the actor's restarts.
+type backlog struct {
+	events []unrouted // oldest first
+}
+
+// unrouted is an event in a channel's actor.
+type unrouted struct {
+	*journal.RoutedEvent
+	offered  bool // the Outbox has its deliveries
+	assigned bool // this node knows the current agency of its wedding
+}
+
+// handled reports whether a delivery was settled before a takeover, or offered before the actor restarted.
+func (u unrouted) handled(d *event.Delivery) bool { return u.offered || u.Ended(d.ID) }
+
+// Receive implements actor.Actor.
+func (ch *channel) Receive(c actor.Context) {
+	asked := false
+	switch m := c.Message().(type) {
+	case *actor.Started:
+		ch.Begin(c)
+	case Route:
+		ch.child.Seen++
+		ch.events = append(ch.events, unrouted{RoutedEvent: m.Event})
+	case tree.Callback:
+		ch.Run(m)
+	case tree.AskIdle:
+		asked = true
+	case tree.Resume, tree.Drain:
+	default:
+		return
+	}
+	for len(ch.events) > 0 && ch.mayRoute() {
+		ch.route()
+	}
+	idle := asked && len(ch.events) == 0
+	drained := ch.Own.Draining() && !ch.busy
+	if idle || drained {
+		c.Send(ch.Parent, ch.child.Idle())
+	}
+}
+
+// mayRoute reports whether the actor may start routing its oldest event.
+func (ch *channel) mayRoute() bool { return !ch.busy && !ch.Own.Draining() && ch.Own.MayAct() }
+
+// route starts routing the oldest event.
+func (ch *channel) route() {
+	head := ch.events[0]
+	if !head.assigned && ch.planner.NeedsAgency(head.Event) {
+		ch.persist(ch.planner.AwaitAgencies, func() { ch.events[0].assigned = true })
+		return
+	}
+	p := ch.planner.Plan(head.Event)
+	p.LeaveOut(head.handled)
+	if !p.NeedsMerge() {
+		ch.pace(p)
+		return
+	}
+	ch.persist(p.Merge, func() {
+		p.SkipUnaffected()
+		ch.pace(p)
+	})
+}
+
+// pace holds the messages of the oldest event if their author has sent too many, and then offers the deliveries.
+func (ch *channel) pace(p *plan.Plan) {
+	if !p.NeedsPacing() {
+		ch.offer(p)
+		return
+	}
+	ch.persist(p.Pace, func() { ch.offer(p) })
+}
+
+// offer gives the deliveries of the oldest event to the Outbox, and stores the rest of the plan.
+func (ch *channel) offer(p *plan.Plan) {
+	route := core.Route{Seq: p.Event.Seq, Deliveries: p.Deliveries}
+	p.Deliveries = nil
+	ch.events[0].offered = true
+	route.More = !p.Empty()
+	ch.Runtime.Send(ch.Parent, route)
+	if !route.More {
+		ch.next(p)
+		return
+	}
+	ch.persist(p.Commit, func() {
+		p.CountFinished()
+		ch.Runtime.Send(ch.Parent, core.Route{Seq: p.Event.Seq})
+		ch.next(p)
+	})
+}
+
+// persist runs a step in a worker until it succeeds, and then continues in the actor. If the shard is lost first, its
+// next owner routes the event.
+func (ch *channel) persist(step func(context.Context) error, then func()) {
+	ch.busy = true
+	ch.Work(func(ctx context.Context) func() {
+		if ch.Own.Persist(ctx, "routing an event", step) != nil {
+			return nil
+		}
+		return func() {
+			ch.busy = false
+			then()
+		}
+	})
+}
+
+func (ch *channel) next(p *plan.Plan) {
+	p.Close()
+	ch.events[0] = unrouted{}
+	ch.events = ch.events[1:]
+}

@@ -1,0 +1,98 @@
+package integration
+
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// A delivery that is still pending when quiet hours begin, for example because the vendor was down, keeps its
+// place in its lane. The lane is paused until the quiet hours end.
+
+// quietHours are parsed quiet hours, and the end of the last period in which they held a delivery.
+type quietHours struct {
+	delivery.Quiet
+	held time.Time
+}
+
+// hours returns the quiet hours of a delivery, or nil if it has none.
+func (in *integration) hours(d *event.Delivery) *quietHours {
+	if d.Quiet == nil {
+		return nil
+	}
+	q := in.quiets[*d.Quiet]
+	if q == nil {
+		read, err := delivery.NewQuiet(*d.Quiet)
+		if err != nil {
+			return nil // unreachable: the registry has validated them
+		}
+		q = &quietHours{Quiet: read}
+		in.quiets[*d.Quiet] = q
+	}
+	return q
+}
+
+// quietUntil returns the end of a delivery's current quiet hours, or the zero time if it is not in quiet hours.
+func (in *integration) quietUntil(d *event.Delivery, now time.Time) time.Time {
+	if q := in.hours(d); q != nil {
+		if until := q.Until(now); until.After(now) {
+			return until
+		}
+	}
+	return time.Time{}
+}
+
+// holdQuiet is like quietUntil, for the head of a lane. It remembers the delay, which does not count as latency.
+func (in *integration) holdQuiet(d *event.Delivery, now time.Time) time.Time {
+	until := in.quietUntil(d, now)
+	if !until.IsZero() {
+		in.hours(d).held = until
+	}
+	return until
+}
+
+// countQuiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
+func (in *integration) countQuiet(now time.Time) (n uint64, until time.Time) {
+	for t := range in.inbox.Tasks() {
+		if end := in.quietUntil(t.Delivery, now); !end.IsZero() && t.Delivery.NotBefore.Before(now) { // others count as held
+			n++
+			if until.IsZero() || end.Before(until) {
+				until = end
+			}
+		}
+	}
+	return n, until
+}
+
+// record returns a record for a delivery. Its latency excludes delays caused by quiet hours or an admin's pause.
+func (in *integration) record(d *event.Delivery) *event.DeliveryRecord {
+	r := event.RecordOf(d)
+	if q := in.hours(d); q != nil && d.Due().Before(q.held) {
+		r.NotBefore = q.held
+	}
+	if in.entry == nil {
+		return r
+	}
+	for _, of := range []*event.Integration{&in.entry.Integration, in.account} {
+		if of == nil {
+			continue
+		}
+		until := of.Resumed
+		if of.Paused.Wanted() {
+			until = in.cfg.Now().UTC()
+		}
+		if until.After(r.AcceptedAt) && until.After(r.PausedUntil) {
+			r.PausedUntil = until
+		}
+	}
+	return r
+}
+
+// waited returns how long a delivery has been due, excluding quiet hours.
+func (in *integration) waited(d *event.Delivery, now time.Time) time.Duration {
+	if q := in.hours(d); q != nil {
+		return q.Outside(d.Due(), now)
+	}
+	return now.Sub(d.Due())
+}

@@ -1,0 +1,100 @@
+package tree
+
+import (
+	"context"
+	"sync/atomic"
+)
+
+// Lease is a node's right to act for a shard. *journal.Lease implements it, and documents the methods.
+type Lease interface {
+	Valid() bool
+	Lost() bool
+	Wait(ctx context.Context) error
+	Context(ctx context.Context) (_ context.Context, end func())
+}
+
+// Ownership decides what the actors of a shard may do. It lasts from a takeover to the end of the handover:
+//
+//	owned ──Close──> closing ──Drain──> draining
+//
+// No new work starts while the lease is not valid, for example during a leader election in the log. The methods may
+// be called concurrently.
+type Ownership struct {
+	Shard   int
+	Epoch   uint64 // the lease's epoch
+	Lease   Lease
+	Workers *Workers     // the workers of all the shard's actors
+	Calls   atomic.Int64 // attempts in progress, for which a handover waits
+
+	runtime  *Runtime
+	closing  atomic.Bool
+	draining atomic.Bool
+	broken   atomic.Bool
+	lapsed   atomic.Bool // an actor is waiting for the lease to become valid again
+
+	untilDrain context.Context
+	cancel     context.CancelFunc
+}
+
+// NewOwnership returns the Ownership of a shard whose lease this node has claimed.
+func (r *Runtime) NewOwnership(shard int, epoch uint64, lease Lease) *Ownership {
+	o := &Ownership{Shard: shard, Epoch: epoch, Lease: lease, Workers: r.NewWorkers(), runtime: r}
+	o.untilDrain, o.cancel = context.WithCancel(context.Background())
+	return o
+}
+
+// MayCall reports whether an attempt may start: the lease is valid and the shard is not being handed over.
+func (o *Ownership) MayCall() bool { return !o.closing.Load() && o.MayAct() }
+
+// MayAct reports whether this node may act for the shard, which it still may during a handover. After it returns
+// false, the actors receive a Resume message when the lease is valid again.
+func (o *Ownership) MayAct() bool {
+	if o.broken.Load() {
+		return false
+	}
+	if o.Lease.Valid() {
+		return true
+	}
+	o.lapsed.Store(true)
+	return o.Lease.Valid() // the lease may have become valid before Resumed could see lapsed
+}
+
+// Resumed reports whether the lease is valid again after MayAct has returned false. It reports each lapse once.
+func (o *Ownership) Resumed() bool { return o.Lease.Valid() && o.lapsed.Swap(false) }
+
+// Break notes that an actor has lost its state in memory, so that the shard must be taken over again.
+func (o *Ownership) Break() { o.broken.Store(true) }
+
+// Over reports whether the shard is lost or must be taken over again.
+func (o *Ownership) Over() bool { return o.broken.Load() || o.Lease.Lost() }
+
+// Close begins the handover. No new attempt starts.
+func (o *Ownership) Close() { o.closing.Store(true) }
+
+// Closing reports whether Close has been called.
+func (o *Ownership) Closing() bool { return o.closing.Load() }
+
+// Drain notes that the last attempt has ended, so that the actors store their work and stop.
+func (o *Ownership) Drain() {
+	o.draining.Store(true)
+	o.cancel()
+}
+
+// Draining reports whether Drain has been called.
+func (o *Ownership) Draining() bool { return o.draining.Load() }
+
+// UntilDrain returns a context that Drain cancels. It is for work that must not delay a handover.
+func (o *Ownership) UntilDrain() context.Context { return o.untilDrain }
+
+// Persist is like Runtime.Persist, for requests that only the shard's owner may make. It makes them only while the
+// lease is valid.
+func (o *Ownership) Persist(ctx context.Context, what string, write func(context.Context) error) error {
+	return o.runtime.Persist(ctx, what, func(ctx context.Context) error {
+		if err := o.Lease.Wait(ctx); err != nil {
+			return err
+		}
+		ctx, end := o.Lease.Context(ctx)
+		defer end()
+		return write(ctx)
+	})
+}

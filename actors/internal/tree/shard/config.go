@@ -1,0 +1,32 @@
+package shard
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/actors/internal/logsync"
+	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Config has the dependencies of a node's shards. All fields are required.
+type Config struct {
+	Runtime   *tree.Runtime
+	Directory *tree.Directory
+	Journal   *journal.Journal
+	Queues    *logsync.Services      // stores deliveries for the nodes of an earlier release
+	Joiner    journal.Joiner         // combines held deliveries when they are released
+	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
+	Routed    prometheus.Counter
+	Now       func() time.Time
+
+	// PassivateAfter is the idle time after which a child is stopped.
+	PassivateAfter time.Duration
+
+	// The children.
+	Channel     tree.Factory
+	Integration integration.Factory
+	Wedding     tree.Factory
+}

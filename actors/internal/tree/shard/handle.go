@@ -1,0 +1,96 @@
+package shard
+
+import (
+	"context"
+	"sync"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Handle is a shard that this node owns, as the host sees it. It connects the shard's actor to the log. Call Start
+// after [Open], and finally RefuseCommands and HandOver.
+type Handle struct {
+	Number int
+	Lease  *journal.Lease // the host claims and releases it
+
+	cfg     *Config
+	own     *tree.Ownership
+	entry   *tree.Entry
+	queue   *journal.Shard
+	events  *credit
+	readers sync.WaitGroup
+	watcher sync.WaitGroup
+	pid     *actor.PID
+	onOver  func()
+}
+
+// Open opens the queues of a shard whose lease this node has claimed.
+func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*Handle, error) {
+	queue, err := cfg.Journal.Shard(ctx, number, lease)
+	if err != nil {
+		return nil, err
+	}
+	h := &Handle{
+		Number: number,
+		Lease:  lease,
+		cfg:    cfg,
+		own:    cfg.Runtime.NewOwnership(number, lease.Epoch, lease),
+		entry:  cfg.Directory.Entry(number),
+		queue:  queue,
+		events: newCredit(maxOpenEvents),
+	}
+	if err := queue.Listen(ctx, h.receive, h.bounce); err != nil {
+		h.own.Drain()
+		h.own.Workers.Cancel()
+		queue.Close()
+		return nil, err
+	}
+	return h, nil
+}
+
+// Start spawns the shard's actor as a child of the host, and starts the goroutines that feed it. onOver is called,
+// from any goroutine, when Over becomes true.
+func (h *Handle) Start(host actor.Context, onOver func()) {
+	h.onOver = onOver
+	props := h.cfg.Runtime.Props(tree.Shard, h.Number, "", func() actor.Actor { return newShard(h) })
+	h.pid = host.SpawnPrefix(props, "shard")
+	h.entry.Mail.Store(h.pid)
+	h.entry.Queue.Store(h.queue)
+	h.watcher.Go(h.watch)
+	h.readers.Go(h.releaseHeld)
+	h.readers.Go(func() { h.feed(h.pullEvents) })
+	h.readers.Go(func() { h.feed(h.pullQueued) })
+	h.entry.Commands.Store(h.pid)
+	host.Send(h.pid, integration.Reload{}) // an actor that has already started may have missed a change
+}
+
+// Over reports whether the shard is lost or must be taken over again.
+func (h *Handle) Over() bool { return h.own.Over() }
+
+// Break makes the host release the shard, and take it over again if it is still assigned to this node.
+func (h *Handle) Break() {
+	h.own.Break()
+	h.onOver()
+}
+
+// watch notifies the actors when the lease is valid again, and the host when the lease is lost.
+func (h *Handle) watch() {
+	for {
+		changed := h.Lease.Changed()
+		switch {
+		case h.Lease.Lost():
+			h.onOver()
+			return
+		case h.own.Resumed():
+			h.cfg.Runtime.Send(h.pid, tree.Resume{})
+		}
+		if deps.Await(h.own.Workers.Context(), changed) != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package shard
+
+import (
+	"sync/atomic"
+
+	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Besides the messages in this file, the actor receives:
+//
+//   - core.OutboxInput, such as core.Route from its channels and core.Reply from integrations on any node
+//   - core.Offer, integration.Envelope, integration.Survey and wedding.Request, which it passes on to their actors
+//   - tree.Resume and integration.Reload, which it passes on to all children
+//   - tree.Idle from its children, and tree.Callback from its workers and timers
+
+// ConfigChanged makes an integration's actor, if it is running, read its configuration again.
+type ConfigChanged struct{ Integration string }
+
+// Messages from the shard's Handle.
+type (
+	// EventsPulled carries the next events from the log.
+	EventsPulled struct{ Events []*journal.RoutedEvent }
+
+	// queuedPulled reports new entries in the work queue.
+	queuedPulled struct{ entries []journal.Queued }
+
+	// bounced reports that no node was listening for an offer on the link.
+	bounced struct{ link core.Link }
+
+	// drain ends the handover. The actor sets done when its children have stopped and its Outbox is empty.
+	drain struct{ done *atomic.Bool }
+)

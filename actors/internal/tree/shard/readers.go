@@ -1,0 +1,48 @@
+package shard
+
+import (
+	"errors"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+const (
+	// pullBatch is the number of events in one read from the log.
+	pullBatch = 128
+	// maxOpenEvents limits the events of a shard that are being routed or have unacknowledged deliveries.
+	maxOpenEvents = 2048
+)
+
+// feed sends what pull reads from the log to the shard's actor, until the shard is handed over.
+func (h *Handle) feed(pull func() (message any, err error)) {
+	for {
+		message, err := pull()
+		switch {
+		case h.own.Draining(), errors.Is(err, journal.ErrLost):
+			return
+		case errors.Is(err, journal.ErrTaken):
+			h.Break()
+			return
+		case err == nil:
+			h.cfg.Runtime.Send(h.pid, message)
+		default:
+			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot read from the log; retrying")
+			deps.Pause(h.own.UntilDrain(), time.Second)
+		}
+	}
+}
+
+// pullEvents reads as many events as the shard has credit for.
+func (h *Handle) pullEvents() (any, error) {
+	n := h.events.take(h.own.UntilDrain(), pullBatch)
+	events, err := h.queue.NextEvents(h.own.UntilDrain(), n)
+	h.events.give(n - len(events))
+	return EventsPulled{events}, err
+}
+
+func (h *Handle) pullQueued() (any, error) {
+	entries, err := h.queue.NextQueued(h.own.UntilDrain())
+	return queuedPulled{entries}, err
+}

@@ -1,0 +1,88 @@
+package wedding
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Kind is the kind of the request that carries a command to a wedding's actor on another node.
+const Kind = "actors.wedding"
+
+// remoteTimeout is how long another node has to reply.
+const remoteTimeout = 5 * time.Second
+
+// localTimeout is how long a wedding's actor on this node has to reply. It is generous, because a caller that gives up
+// competes with the actor for the record.
+const localTimeout = 20 * time.Second
+
+// Client sends commands to weddings' actors. Its methods may be called concurrently.
+type Client struct {
+	Runtime   *tree.Runtime
+	Directory *tree.Directory
+	Peers     deps.Asker // nil if there are no other nodes
+}
+
+type wireRequest struct {
+	ID      string            `json:"id"`
+	Command *weddings.Command `json:"command"`
+}
+
+// Ask sends a command to a wedding's actor on any node, and starts the actor if necessary.
+func (c *Client) Ask(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+	owner, elsewhere := c.Directory.Remote(id)
+	if c.Peers == nil || !elsewhere {
+		return c.askHere(ctx, id, cmd)
+	}
+	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	defer cancel()
+	var result weddings.Result
+	body, err := event.Encode(wireRequest{id, cmd})
+	if err == nil {
+		body, err = c.Peers.Ask(ctx, owner, Kind, body)
+	}
+	if err == nil {
+		err = event.Decode(body, &result)
+	}
+	if err != nil { // if the fault is in the log, this node finds the same error
+		return result, fmt.Errorf("%w: %w", weddings.ErrNoActor, err)
+	}
+	return result, nil
+}
+
+func (c *Client) askHere(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+	pid := c.Directory.Local(id)
+	if pid == nil {
+		return weddings.Result{}, weddings.ErrNoActor
+	}
+	ctx, cancel := context.WithTimeout(ctx, localTimeout)
+	defer cancel()
+	reply := make(chan Reply, 1)
+	c.Runtime.Send(pid, Request{ID: id, Command: cmd, Cancelled: ctx.Done(), Reply: reply})
+	select {
+	case r := <-reply:
+		return r.Result, r.Err
+	case <-ctx.Done(): // a message to a stopping actor is lost
+		return weddings.Result{}, errors.Join(weddings.ErrNoActor, journal.ErrUnavailable)
+	}
+}
+
+// Serve handles a request from the Client of another node.
+func (c *Client) Serve(ctx context.Context, _ string, body []byte) ([]byte, error) {
+	var r wireRequest
+	if err := event.Decode(body, &r); err != nil {
+		return nil, err
+	}
+	result, err := c.askHere(ctx, r.ID, r.Command)
+	if err != nil {
+		return nil, err
+	}
+	return event.Encode(result)
+}

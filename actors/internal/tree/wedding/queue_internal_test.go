@@ -1,0 +1,91 @@
+package wedding
+
+import (
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+type fixedRecord struct{ dirty, calling bool }
+
+func (r fixedRecord) Dirty() bool   { return r.dirty }
+func (r fixedRecord) Calling() bool { return r.calling }
+
+func copyOf(accepted int64, copies int) Request {
+	st := &wedding.Statement{Stamp: event.Stamp{Accepted: accepted}}
+	return Request{Command: &weddings.Command{Apply: &weddings.Apply{Statement: st, Copies: copies}}}
+}
+
+// timedQueue is a queue with a clock.
+type timedQueue struct {
+	queue
+	t   *testing.T
+	now time.Time
+}
+
+// expect checks the number of requests that are due, and how long the others wait.
+func (q *timedQueue) expect(record fixedRecord, due int, wait time.Duration) {
+	q.t.Helper()
+	requests, next := q.take(q.now, record, false)
+	if len(requests) != due || next.IsZero() != (wait == 0) || wait > 0 && next.Sub(q.now) != wait {
+		q.t.Fatalf("%d requests are due and the next at %v, want %d and the next in %v", len(requests), next, due, wait)
+	}
+}
+
+func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{t: t, now: time.Unix(1, 0)}
+	for range 49 {
+		q.add(copyOf(1, 50), q.now)
+		q.expect(fixedRecord{}, 0, copyWait)
+		q.now = q.now.Add(copyWait / 2)
+	}
+	q.add(Request{Command: &weddings.Command{Review: true}}, q.now)
+	q.expect(fixedRecord{}, 1, copyWait/2)
+	q.add(copyOf(1, 50), q.now)
+	q.expect(fixedRecord{}, 50, 0)
+
+	q.add(copyOf(2, 2), q.now) // the other channel lags
+	q.now = q.now.Add(copyWait)
+	q.expect(fixedRecord{}, 1, 0)
+	q.add(copyOf(2, 2), q.now)
+	q.expect(fixedRecord{}, 1, 0)
+}
+
+func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{t: t, now: time.Unix(1, 0)}
+	checkpoint, busy := Request{Command: &weddings.Command{Checkpoint: true}}, fixedRecord{true, true}
+	for i := range 50 { // one vendor hangs
+		q.add(checkpoint, q.now)
+		q.expect(busy, 0, checkpointWait-time.Duration(i)*checkpointWait/50)
+		q.now = q.now.Add(checkpointWait / 50)
+	}
+	q.expect(busy, 50, 0)
+
+	q.add(checkpoint, q.now)
+	q.expect(fixedRecord{dirty: true}, 0, quietWait)
+	q.expect(fixedRecord{calling: true}, 1, 0) // another command has saved the record
+
+	q.add(checkpoint, q.now)
+	q.add(copyOf(1, 2), q.now)
+	if requests, _ := q.take(q.now, busy, true); len(requests) != 2 {
+		t.Errorf("a handover gets %d of 2 requests", len(requests))
+	}
+}
+
+func TestCheckpointsWaitForTheNextEventWhileTheCPUIsFull(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{queue{busy: true}, t, time.Unix(1, 0)}
+	checkpoint := Request{Command: &weddings.Command{Checkpoint: true}}
+	q.add(checkpoint, q.now)
+	q.expect(fixedRecord{dirty: true}, 0, busyWait)
+	q.expect(fixedRecord{}, 1, 0) // an event has saved the record
+
+	q.add(checkpoint, q.now)
+	q.now = q.now.Add(busyWait)
+	q.expect(fixedRecord{dirty: true}, 1, 0)
+}

@@ -1,0 +1,97 @@
+package actors
+
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/persist"
+	"github.com/wedsync/wedsync/actors/internal/reminders"
+	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/tree/channel"
+	"github.com/wedsync/wedsync/actors/internal/tree/host"
+	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/actors/internal/tree/shard"
+	"github.com/wedsync/wedsync/actors/internal/tree/wedding"
+)
+
+// wireRuntime creates the runtime, and the clients through which the services reach the actors.
+func (s *System) wireRuntime() {
+	cfg := &s.cfg
+	s.runtime = tree.NewRuntime(tree.Config{
+		Log:       cfg.Logger,
+		Persist:   persist.New(cfg.Logger, s.metrics.Retries),
+		Restart:   cfg.Restart,
+		Restarted: s.metrics.CountRestart,
+	})
+	s.workers = s.runtime.NewWorkers()
+	s.integrations = &integration.Client{Runtime: s.runtime, Directory: s.directory, Registry: cfg.Registry, Peers: cfg.Peers}
+	s.weddingActors = &wedding.Client{Runtime: s.runtime, Directory: s.directory, Peers: cfg.Peers}
+}
+
+// spawnTree gives each kind of actor its dependencies, and starts the host.
+func (s *System) spawnTree() *actor.PID {
+	return host.Spawn(host.Config{
+		Runtime:   s.runtime,
+		Workers:   s.workers,
+		Directory: s.directory,
+		Journal:   s.cfg.Journal,
+		Shard:     s.shardConfig(),
+		Timeout:   s.cfg.Timeout,
+	})
+}
+
+func (s *System) shardConfig() shard.Config {
+	digests := admission.Joiner{Checker: s.admission, Writer: s.writer}
+	return shard.Config{
+		Runtime:        s.runtime,
+		Directory:      s.directory,
+		Journal:        s.cfg.Journal,
+		Queues:         s.syncs,
+		Joiner:         reminders.Joiner{Joiner: digests, Dispatcher: s.reminders},
+		Remapped:       s.cfg.Registry.Remapped,
+		Routed:         s.metrics.Routed,
+		Now:            s.cfg.Now,
+		PassivateAfter: s.cfg.PassivateAfter,
+
+		Channel:     channel.New(s.planner),
+		Integration: integration.New(s.integrationConfig()),
+		Wedding:     wedding.New(s.weddingConfig()),
+	}
+}
+
+func (s *System) integrationConfig() integration.Config {
+	cfg := &s.cfg
+	return integration.Config{
+		Settings: integration.Settings{
+			Direct:     cfg.Direct,
+			Hold:       cfg.Hold,
+			HoldBytes:  cfg.HoldBytes,
+			Timeout:    cfg.Timeout,
+			ParkLimit:  cfg.ParkLimit,
+			ProbeEvery: cfg.ProbeEvery,
+			Breaker:    cfg.Breaker,
+			Retry:      cfg.Retry,
+		},
+		Registry: cfg.Registry,
+		Queues:   s.syncs,
+		Gate:     s.gate,
+		Shares:   s.shares,
+		Accounts: s.accounts,
+		Vendors:  s.exchange,
+		Weddings: s.weddings,
+		Healths:  s.health.Store,
+		Erased:   s.erased.Has,
+		Busy:     s.throttle.Busy,
+		Now:      cfg.Now,
+		Metrics:  s.metrics,
+		Tracer:   cfg.Tracer,
+	}
+}
+
+func (s *System) weddingConfig() wedding.Config {
+	return wedding.Config{
+		NewKeeper: func(id string, epoch uint64) wedding.Keeper { return s.weddings.NewKeeper(id, epoch) },
+		Busy:      s.throttle.Busy,
+		Actors:    s.metrics.Weddings,
+	}
+}
