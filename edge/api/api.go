@@ -25,6 +25,7 @@ type API struct {
 	wrongKeys wrongKeys
 
 	analyticsDown atomic.Bool // the last SLO query to ClickHouse failed, and that was logged
+	profiling     atomic.Bool // a CPU profile or an execution trace is being recorded
 }
 
 // New returns the API. It fails if the configuration is invalid.
@@ -65,7 +66,7 @@ func (a *API) mount(mux *http.ServeMux) *huma.OpenAPI {
 	under("contacts", a.routeContacts)
 	under("agencies", a.routeAgencies)
 	under("cluster", a.routeMembers, a.routeActors, a.routeClusterKeys)
-	under("about", a.routeAbout, a.routeIncidents, a.routeSettings, a.routeBackup)
+	under("about", a.routeAbout, a.routeIncidents, a.routeSettings, a.routeBackup, a.routePprof)
 	mux.HandleFunc("POST /api/channels/{name}/publish", a.publish)
 	mux.HandleFunc("POST /api/events", a.publishEvents)
 	document(h.OpenAPI())

@@ -72,6 +72,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"remove-cluster-key": {path: "/api/cluster/keys/0123456789", refused: problem.ScopeMissing},
 		"disconnect-user":    {path: "/api/users/alpha/disconnect", refused: problem.ScopeMissing},
 		"drain":              {path: "/api/cluster/drain", refused: problem.ScopeMissing},
+		"go-profile":         {path: "/api/debug/pprof/heap", refused: problem.ScopeMissing},
 		"backup-log":         {path: "/api/log/backup", refused: problem.ScopeMissing},
 		"erase-wedding":      {path: "/api/weddings/c1/erase", body: `{}`, refused: problem.ScopeMissing},
 		"export-wedding":     {path: "/api/weddings/c1/data", refused: problem.ScopeMissing},

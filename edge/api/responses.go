@@ -26,9 +26,13 @@ func encodeResponse(w io.Writer, v any) error {
 }
 
 // produces documents that an operation's response is not JSON.
-func produces(mediaType string) option {
+func produces(mediaTypes ...string) option {
 	return func(op *huma.Operation) {
-		op.Responses["200"] = &huma.Response{Content: map[string]*huma.MediaType{mediaType: {Schema: &huma.Schema{Type: huma.TypeString}}}}
+		content := map[string]*huma.MediaType{}
+		for _, mediaType := range mediaTypes {
+			content[mediaType] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
+		}
+		op.Responses["200"] = &huma.Response{Content: content}
 	}
 }
 

@@ -124,6 +124,7 @@ const (
 	MemberAlive   = "member_alive"
 	NoSuccessor   = "no_successor"
 	NodeAlone     = "node_alone"
+	ProfilerBusy  = "profiler_busy"
 	NodesDiffer   = "nodes_differ"
 
 	// UpgradeUnfinished means that a node runs a release that would ignore or undo part of the request.
@@ -289,6 +290,7 @@ var table = map[string]Kind{
 	MemberAlive:   {Status: 409, Title: "The node is still running"},
 	NoSuccessor:   {Status: 409, Title: "No other node can take over the shards"},
 	NodeAlone:     {Status: 409, Title: "The node is not part of a cluster"},
+	ProfilerBusy:  {Status: 409, Title: "The node is already recording a profile"},
 	NodesDiffer:   {Status: 409, Title: "The operation is not complete or not possible on every node"},
 
 	UpgradeUnfinished: {Status: 409, Title: "Finish the upgrade first"},
