@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -14,8 +15,8 @@ type actorsCmd struct {
 	nodeFlags
 	Node   string `placeholder:"NAME" help:"Show only the actors of this node."`
 	Shard  string `placeholder:"N" help:"Show only the actors of this shard."`
-	Kind   string `enum:",host,shard,integration,channel" default:"" placeholder:"KIND" help:"Show only one kind: host, shard, integration or channel."`
-	ID     string `name:"id" placeholder:"TEXT" help:"Show only the channels and integrations whose ID contains this text."`
+	Kind   string `enum:",host,shard,integration,channel,job" default:"" placeholder:"KIND" help:"Show only one kind: host, shard, integration, channel or job."`
+	ID     string `name:"id" placeholder:"TEXT" help:"Show only the channels, integrations and jobs whose ID contains this text."`
 	Limit  int    `default:"50" help:"Maximum number of actors to list, up to 500."`
 	Totals bool   `help:"Show the totals by node and kind instead of single actors."`
 }
@@ -24,10 +25,13 @@ func (actorsCmd) Help() string {
 	return `Each node has a host actor, which supervises the node's shards. Each shard supervises an actor for every
 active channel and integration. Idle channels and integrations have no actor.
 
+Background jobs, such as the reminders, are supervised too. --kind job lists them all. Without --kind, the
+list starts with the jobs that have panicked.
+
 Actors are sorted by state, then by restarts and mailbox depth. The states, from worst to best, are:
 
     stuck       one message has been in progress for a second or more
-    restarting  the actor panicked and will be restarted
+    restarting  the actor or job panicked and will be restarted
     suspended   the integration panicked repeatedly and must be reinstated
     backoff     a call failed, and the integration waits before the next attempt
     paused      the integration is paused, disabled or misconfigured
@@ -42,6 +46,8 @@ Examples:
 
     wedsync actors --kind integration --node n2
 
+    wedsync actors --kind job
+
     wedsync actors --totals`
 }
 
@@ -49,7 +55,9 @@ func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 	query := queryOf(map[string]string{"limit": strconv.Itoa(c.Limit), "node": c.Node, "shard": c.Shard, "kind": c.Kind, "id": c.ID})
 	return render(ctx, node, p, http.MethodGet, "/api/actors", query, nil, func(found actors.ActorList) (err error) {
 		switch {
-		case found.Total == 0:
+		case found.Total == 0 && c.Kind == "job":
+			p.say("No jobs found.")
+		case found.Total == 0 && len(found.PanickedJobs) == 0:
 			p.say("No actors found. Idle channels and integrations have no actor, and neither do edge nodes.")
 		case c.Totals:
 			err = list(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t actors.ActorTotal) []string {
@@ -57,6 +65,9 @@ func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 			})
 		default:
 			err = printActors(p, &found)
+		}
+		if c.Kind == "" {
+			p.say("Use --kind job to list all background jobs.")
 		}
 		for _, m := range found.Missing {
 			p.say("The actors of node %s are not shown: %s.", plain(m.Node), plain(m.Reason))
@@ -67,7 +78,7 @@ func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 
 func printActors(p printer, found *actors.ActorList) error {
 	head := []string{"node", "shard", "kind", "id", "state", "mailbox", "breaker", "backoff", "restarts", "last panic"}
-	err := list(p, found.Items, head, func(a actors.ActorStatus) []string {
+	err := list(p, slices.Concat(found.PanickedJobs, found.Items), head, func(a actors.ActorStatus) []string {
 		state, backoff, lastPanic := a.State, "", ""
 		if state == "stuck" {
 			state += " for " + time.Duration(a.BusyFor).Round(time.Second).String()

@@ -15,6 +15,7 @@ func TestActors(t *testing.T) {
 			{"node":"n1","shard":0,"kind":"channel","id":"a:1","state":"stuck","mailbox":7,"busyFor":"12.3s","restarts":2,"lastPanic":{"text":"bad\u001b[2J\nvalue","at":"2027-06-12T12:00:00Z"}},
 			{"node":"n1","shard":3,"kind":"integration","id":"crm","state":"backoff","breaker":"open","nextAttempt":"2027-06-12T12:00:00Z"},
 			{"node":"n1","kind":"host","state":"running"}],
+			"panickedJobs":[{"node":"e1","kind":"job","id":"outbox","state":"restarting","restarts":4}],
 			"total":70,"totals":[{"node":"n1","kind":"channel","actors":68,"unhealthy":1,"mailbox":7,"restarts":2}],
 			"missing":[{"node":"n2","reason":"it is not reachable"}]}`},
 		"GET /api/actors?id=x&kind=channel&limit=5&node=n2&shard=0": {200, `{"items":[],"total":0,"totals":[],"missing":[{"node":"n2","reason":"it is not reachable"}]}`},
@@ -23,6 +24,7 @@ func TestActors(t *testing.T) {
 	for args, want := range map[string][]string{
 		"": {
 			"n1 0 channel a:1 stuck for 12s 7 - - 2 2027-06-", "bad [2J value", "n1 3 integration crm backoff 0 open until 2027-06-",
+			"last panic e1 - job outbox restarting 0 - - 4",
 			"n1 - host - running 0 - - 0 -", "the worst 3 of 70 actors", missing,
 		},
 		"--totals": {"node kind actors unhealthy mailbox restarts n1 channel 68 1 7 2", missing},

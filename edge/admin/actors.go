@@ -46,12 +46,15 @@ func (a *Admin) actors(v *visit) (screen, error) {
 	}}, nil
 }
 
-func actorKinds() []string { return []string{"host", "shard", "integration", "channel"} }
+func actorKinds() []string { return []string{"host", "shard", "integration", "channel", "job"} }
 
 // counted returns the number of actors with its noun, such as "3 matching actors".
 func (x *actorsView) counted() string {
 	if x.filter == (api.ActorFilter{}) {
 		return countOf(x.Total, "actor", "actors")
+	}
+	if x.filter.Kind == "job" {
+		return countOf(x.Total, "matching job", "matching jobs")
 	}
 	return countOf(x.Total, "matching actor", "matching actors")
 }
@@ -69,8 +72,11 @@ func actorName(s *actors.ActorStatus) string {
 
 // actorPlace describes an actor's kind and where it runs.
 func actorPlace(s *actors.ActorStatus) string {
-	if s.ID == "" || s.Shard == nil { // the title already names the kind
+	if s.ID == "" { // the title already names the kind
 		return "on " + s.Node
+	}
+	if s.Shard == nil {
+		return s.Kind + " on " + s.Node
 	}
 	return s.Kind + " on " + s.Node + ", shard " + strconv.Itoa(*s.Shard)
 }

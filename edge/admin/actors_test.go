@@ -29,7 +29,13 @@ func TestActorsPageShowsFailuresAsText(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2027, 6, 12, 16, 0, 0, 0, time.UTC)
 	n := start(t, func(c *api.Config) {
-		c.Actors = func(context.Context, []string, actors.ActorQuery) actors.ActorList {
+		c.Actors = func(_ context.Context, _ []string, q actors.ActorQuery) actors.ActorList {
+			if q.Kind == "job" {
+				return actors.ActorList{Items: []actors.ActorStatus{
+					{Node: "e1", Kind: "job", ID: "outbox", State: "restarting", LastPanic: &actors.ActorPanic{Text: "bad row", At: at}},
+					{Node: "e1", Kind: "job", ID: "keys-watch", State: "running"},
+				}}
+			}
 			return actors.ActorList{
 				Items: []actors.ActorStatus{
 					{Node: "n1", Shard: new(1), Kind: "channel", ID: "<i>a</i>", State: "stuck", Mailbox: 1234, BusyFor: event.Duration(12 * time.Second)},
@@ -44,5 +50,6 @@ func TestActorsPageShowsFailuresAsText(t *testing.T) {
 	})
 	page := n.signedIn(t, adminKey).get("/admin/actors")
 	page.shows(t, "70 actors, 3 unhealthy", "The worst 3 of 70", "are not shown: it is not reachable", "On one message for 12 s", "1,234", "Restarting", "Next attempt <time", "oops")
-	page.hides(t, "<script>oops", "<i>a")
+	page.shows(t, "1 background job has panicked", "job on e1", "bad row")
+	page.hides(t, "<script>oops", "<i>a", "keys-watch")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/edge/access"
@@ -15,10 +16,13 @@ import (
 type ActorFilter struct {
 	Node  string `query:"node" doc:"Filters by node."`
 	Shard string `query:"shard" doc:"Filters by shard number."`
-	Kind  string `query:"kind" enum:"host,shard,integration,channel" doc:"Filters by kind."`
-	ID    string `query:"id" maxLength:"256" doc:"Filters by a channel's name or an integration's id, or by any part of it."`
+	Kind  string `query:"kind" enum:"host,shard,integration,channel,job" doc:"Filters by kind. job lists the background jobs of all nodes, including edge nodes, instead of the actors."`
+	ID    string `query:"id" maxLength:"256" doc:"Filters by the name of a channel or job or an integration's id, or by any part of it."`
 	Limit int    `query:"limit" default:"50" minimum:"1" maximum:"500" doc:"The maximum number of actors to return."`
 }
+
+// jobKind is the kind that selects background jobs instead of actors.
+const jobKind = "job"
 
 func (a *API) routeActors(r router) {
 	handle(r, "actors", "GET /api/actors", a.listActors, needs(access.StatusRead),
@@ -49,9 +53,44 @@ func (a *API) listActors(ctx context.Context, in *ActorFilter) (*body[actors.Act
 		if _, member := a.cfg.Members.View().Member(in.Node); !member && !slices.Contains(nodes, in.Node) {
 			return nil, problem.New(problem.MemberUnknown, "there is no node %.100q; the nodes with actors are %s", in.Node, strings.Join(nodes, ", "))
 		}
-		nodes = slices.DeleteFunc(nodes, func(name string) bool { return name != in.Node })
 	}
-	return &body[actors.ActorList]{a.cfg.Actors(ctx, nodes, q)}, nil
+	actorNodes, jobNodes := in.selected(nodes), in.selected(a.withAllMembers(nodes))
+	switch q.Kind {
+	case "":
+		return &body[actors.ActorList]{a.actorsAndPanickedJobs(ctx, actorNodes, jobNodes, q)}, nil
+	case jobKind:
+		return &body[actors.ActorList]{a.cfg.Actors(ctx, jobNodes, q)}, nil
+	default:
+		return &body[actors.ActorList]{a.cfg.Actors(ctx, actorNodes, q)}, nil
+	}
+}
+
+// selected returns the nodes that the filter matches.
+func (f *ActorFilter) selected(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(name string) bool { return f.Node != "" && name != f.Node })
+}
+
+// actorsAndPanickedJobs asks for both lists concurrently, so that a node that hangs delays the result only once.
+func (a *API) actorsAndPanickedJobs(ctx context.Context, actorNodes, jobNodes []string, q actors.ActorQuery) actors.ActorList {
+	jobQuery := q
+	jobQuery.Kind = jobKind
+	var jobs actors.ActorList
+	var asking sync.WaitGroup
+	asking.Go(func() { jobs = a.cfg.Actors(ctx, jobNodes, jobQuery) })
+	list := a.cfg.Actors(ctx, actorNodes, q)
+	asking.Wait()
+	list.PanickedJobs = slices.DeleteFunc(jobs.Items, func(s actors.ActorStatus) bool { return s.LastPanic == nil })
+	return list
+}
+
+// withAllMembers adds the nodes that own no shards, but still run jobs. The result is sorted.
+func (a *API) withAllMembers(nodes []string) []string {
+	all := slices.Clone(nodes)
+	for _, m := range a.cfg.Members.View().Members() {
+		all = append(all, m.Name)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // actorNodes returns the sorted names of the nodes that can own shards. It includes nodes that have dropped out

@@ -33,6 +33,7 @@ func TestListActors(t *testing.T) {
 	for query, want := range map[string]string{
 		"":           `[lost n1 n2] {"limit":50}`,
 		"?node=lost": `[lost] {"limit":50}`,
+		"?kind=job":  `[e1 lost n1 n2] {"kind":"job","limit":50}`,
 		"?node=e1":   `[] {"limit":50}`,
 		"?node=n2&shard=0&kind=channel&id=a:b&limit=500": `[n2] {"shard":0,"kind":"channel","id":"a:b","limit":500}`,
 	} {

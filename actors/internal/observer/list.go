@@ -16,13 +16,15 @@ const (
 // ActorQuery selects actors. Zero fields match every actor.
 type ActorQuery struct {
 	Shard *int   `json:"shard,omitempty"`
-	Kind  string `json:"kind,omitempty"`  // host, shard, integration or channel
+	Kind  string `json:"kind,omitempty"`  // host, shard, integration, channel or job; only "job" matches jobs
 	ID    string `json:"id,omitempty"`    // matches the IDs that contain this text
 	Limit int    `json:"limit,omitempty"` // default 50, at most 500
 }
 
 func (q ActorQuery) matches(n Name) bool {
-	return (q.Kind == "" || q.Kind == n.Kind) && (q.Shard == nil || n.Kind != Host && *q.Shard == n.Shard) && strings.Contains(n.ID, q.ID)
+	ofKind := q.Kind == "" || q.Kind == n.Kind
+	onShard := q.Shard == nil || n.Kind != Host && *q.Shard == n.Shard
+	return ofKind && onShard && strings.Contains(n.ID, q.ID)
 }
 
 func (q ActorQuery) limit() int {
@@ -38,6 +40,8 @@ type ActorList struct {
 	Total   int           `json:"total" doc:"The number of matching actors, including those beyond the limit."`
 	Totals  []ActorTotal  `json:"totals" nullable:"false" doc:"Sums over all matching actors, by node and kind."`
 	Missing []MissingNode `json:"missing" nullable:"false" doc:"The nodes whose actors could not be listed."`
+
+	PanickedJobs []ActorStatus `json:"panickedJobs,omitempty" nullable:"false" doc:"If no kind is selected: the matching jobs that have panicked, worst first, up to the limit. The totals do not include them."`
 }
 
 // ActorTotal sums the actors of one kind on one node.

@@ -23,12 +23,12 @@ const (
 // workers, so a message normally takes microseconds.
 const stuckAfter = time.Second
 
-// ActorStatus describes one actor.
+// ActorStatus describes one actor or job.
 type ActorStatus struct {
 	Node        string         `json:"node"`
-	Shard       *int           `json:"shard,omitempty" doc:"Omitted for a host."`
-	Kind        string         `json:"kind" doc:"host, shard, integration or channel."`
-	ID          string         `json:"id,omitempty" doc:"The channel's name or the integration's id."`
+	Shard       *int           `json:"shard,omitempty" doc:"Omitted for a host, and for a job of the whole node."`
+	Kind        string         `json:"kind" doc:"host, shard, integration, channel, wedding or job."`
+	ID          string         `json:"id,omitempty" doc:"The name of the channel or job, or the id of the integration or wedding."`
 	State       string         `json:"state" doc:"From worst to best: stuck (one message has been in progress for a second or more), restarting (after a panic), suspended (after repeated panics), backoff (waiting before it calls the vendor again), paused or running."`
 	Mailbox     int            `json:"mailbox" doc:"The number of messages waiting, not counting the one in progress."`
 	BusyFor     event.Duration `json:"busyFor,omitzero" doc:"How long the current message has been in progress."`
@@ -90,6 +90,12 @@ func worstFirst(a, b ActorStatus) int {
 	if c := cmp.Or(cmp.Compare(rank(a.State), rank(b.State)), cmp.Compare(b.Restarts, a.Restarts), cmp.Compare(b.Mailbox, a.Mailbox)); c != 0 {
 		return c
 	}
+	if c := lastPanicAt(b).Compare(lastPanicAt(a)); c != 0 { // a job can survive a panic without a restart
+		return c
+	}
+	if (a.Shard == nil) != (b.Shard == nil) { // the jobs of all nodes come before the many jobs of their shards
+		return cmp.Compare(shardOf(a), shardOf(b))
+	}
 	return cmp.Or(compareKinds(a.Kind, b.Kind), strings.Compare(a.Node, b.Node), cmp.Compare(shardOf(a), shardOf(b)), strings.Compare(a.ID, b.ID))
 }
 
@@ -100,6 +106,13 @@ func rank(state string) int {
 
 func compareKinds(a, b string) int {
 	return cmp.Compare(slices.Index(Kinds(), a), slices.Index(Kinds(), b))
+}
+
+func lastPanicAt(s ActorStatus) time.Time {
+	if s.LastPanic == nil {
+		return time.Time{}
+	}
+	return s.LastPanic.At
 }
 
 func shardOf(s ActorStatus) int {
