@@ -2,18 +2,13 @@ package load
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/internal/localcluster"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
@@ -24,8 +19,7 @@ type Target struct {
 	// clickhouse is the DSN of the cluster's ClickHouse. If it is empty, only the API is queried.
 	clickhouse string
 	token      func(context.Context) (string, error) // returns a client token; nil if none is needed
-	database   *embedded.Server
-	dir        string
+	local      *localcluster.Cluster                 // nil for an external cluster
 }
 
 // node is one node of a Target.
@@ -33,10 +27,8 @@ type node struct {
 	name, url, host string
 	socket          string // the URL for WebSocket clients
 	api             *nodeproc.Client
-	proc            *nodeproc.Node // nil for an external node
-	cfg             nodeproc.Config
-	log             *os.File // the process's stderr
-	edge            bool     // the node only serves clients
+	proc            *localcluster.Node // nil for an external node
+	edge            bool               // the node only serves clients
 }
 
 // External describes a cluster that is already running.
@@ -77,85 +69,37 @@ func LocalNodes() []int { return []int{1, 3, 5} }
 
 // Start starts a ClickHouse server and nodes with the given settings. Call Close to stop them.
 func Start(ctx context.Context, l Local, settings map[string]string) (*Target, error) {
-	t := &Target{}
-	if err := must.Catch(func() { t.start(ctx, l, settings) }); err != nil {
+	local, err := localcluster.Start(ctx, localcluster.Config{Name: "wedsync-load", Cores: l.Nodes, Binary: l.Binary, Env: l.Env, Settings: settings})
+	if err != nil {
+		return nil, err
+	}
+	t := &Target{local: local, clickhouse: local.ClickHouse.DSN()}
+	err = must.Catch(func() {
+		for _, proc := range local.Nodes {
+			n := &node{name: proc.Name, url: proc.URL(), host: proc.Addr(), socket: proc.WebSocketURL(), proc: proc, edge: proc.Edge}
+			must.Do(n.await(ctx))
+			n.api = must.Get(proc.Client())
+			t.nodes = append(t.nodes, n)
+		}
+	})
+	if err != nil {
 		return nil, errors.Join(err, t.Close())
 	}
 	return t, nil
 }
 
-func (t *Target) start(ctx context.Context, l Local, settings map[string]string) {
-	t.dir = must.Get(os.MkdirTemp("", "wedsync-load-"))
-	t.database = must.Get(embedded.Start(ctx, embedded.Config{Dir: t.dir}))
-	t.clickhouse = t.database.DSN()
-	flags := []string{
-		"--insecure", "--clickhouse", t.clickhouse, "--log-level", "error",
-		"--set", "delivery.allowPrivate=127.0.0.0/8", "--set", "delivery.webhooksPerHour=1000000",
-	}
-	for key, value := range settings {
-		flags = append(flags, "--set", key+"="+value)
-	}
-	if l.Nodes == 1 {
-		t.launch(l, &node{name: "node-1"}, flags)
-	} else {
-		key, seeds := make([]byte, 32), make([]string, l.Nodes)
-		_, _ = rand.Read(key) // it does not fail
-		for i := range seeds {
-			seeds[i] = must.Get(nodeproc.FreeBind())
-		}
-		flags = append(flags, "--join", strings.Join(seeds, ","), "--cluster-key", base64.StdEncoding.EncodeToString(key))
-		for i, seed := range seeds {
-			t.launch(l, &node{name: fmt.Sprintf("node-%d", i+1)}, flags, "--bind", seed)
-		}
-		t.launch(l, &node{name: "edge-1", edge: true}, flags, "--bind", must.Get(nodeproc.FreeBind()), "--set", "cluster.roles=edge")
-	}
-	for _, n := range t.nodes {
-		must.Do(n.await(ctx))
-		n.api = must.Get(n.proc.Client())
-	}
-}
-
-// launch adds a node, and starts it without waiting for it.
-func (t *Target) launch(l Local, n *node, common []string, own ...string) {
-	t.nodes = append(t.nodes, n)
-	n.host, n.log = must.Get(nodeproc.FreeAddress()), must.Get(os.Create(filepath.Join(t.dir, n.name+".log")))
-	n.cfg = nodeproc.Config{
-		Binary: l.Binary, Dir: filepath.Join(t.dir, n.name), Addr: n.host, Flags: slices.Concat(common, own, []string{"--name", n.name}), Env: l.Env, Stderr: n.log,
-	}
-	n.proc = must.Get(nodeproc.Start(n.cfg))
-	n.url, n.socket = n.proc.URL(), n.proc.WebSocketURL()
-}
-
 // startWithin is how long a node may take to be ready.
 const startWithin = time.Minute
 
-func (n *node) await(ctx context.Context) error {
-	if err := must.Within(ctx, startWithin, n.proc.Ready); err != nil {
-		said, _ := os.ReadFile(n.log.Name())
-		return fmt.Errorf("%s: %w\n%s", n.name, err, said)
-	}
-	return nil
-}
+func (n *node) await(ctx context.Context) error { return must.Within(ctx, startWithin, n.proc.Ready) }
 
 // Close stops the processes that Start started, and removes their data.
 func (t *Target) Close() error {
-	var errs []error
-	for _, n := range slices.Backward(t.nodes) {
-		if n.proc != nil {
-			n.proc.Kill() // no graceful stop is needed: the data is deleted
-		}
-		if n.log != nil {
-			errs = append(errs, n.log.Close())
-		}
-		if n.api != nil {
-			n.api.Close()
-		}
+	for _, n := range t.nodes {
+		n.api.Close()
 	}
-	if t.database != nil {
-		errs = append(errs, must.Within(context.Background(), time.Minute, t.database.Stop))
+	if t.local == nil {
+		return nil
 	}
-	if t.dir != "" {
-		errs = append(errs, os.RemoveAll(t.dir))
-	}
-	return errors.Join(errs...)
+	return t.local.Close()
 }

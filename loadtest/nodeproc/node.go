@@ -25,6 +25,17 @@ type Config struct {
 	Flags  []string  // extra flags for "wedsync serve"; --addr and --data are set automatically
 	Env    []string  // NAME=value, added to this process's environment
 	Stderr io.Writer // default: discarded
+	// Isolated makes the node ignore wedsync.yaml and this process's WEDSYNC_ variables, which may describe a real installation.
+	Isolated bool
+}
+
+func (c Config) environment() []string {
+	env := os.Environ()
+	if c.Isolated {
+		env = slices.DeleteFunc(env, func(variable string) bool { return strings.HasPrefix(variable, "WEDSYNC_") })
+		env = append(env, "WEDSYNC_CONFIG="+os.DevNull)
+	}
+	return append(env, c.Env...)
 }
 
 // Node is a wedsync process.
@@ -44,7 +55,7 @@ func Start(cfg Config) (*Node, error) {
 	args := append([]string{"serve", "--addr", cfg.Addr, "--data", cfg.Dir}, cfg.Flags...)
 	command := slices.Concat(cfg.Prefix, []string{cfg.Binary}, args)
 	cmd := exec.Command(command[0], command[1:]...) //nolint:noctx // the caller stops it
-	cmd.Env, cmd.Stderr = append(os.Environ(), cfg.Env...), cfg.Stderr
+	cmd.Env, cmd.Stderr = cfg.environment(), cfg.Stderr
 	n := &Node{cfg: cfg}
 	if err := n.start(cmd); err != nil {
 		return nil, fmt.Errorf("starting a node: %w", err)
