@@ -63,7 +63,7 @@ help: ## Show this list
 	awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	echo
 	echo 'Settings: PKG=./some/package  RUN=TestName  TESTFLAGS=-count=5  FUZZTIME=20s  BENCH=regexp  COVERMIN=90'
-	echo '          ARGS="flags for run, demo, bench and chaos"'
+	echo '          ARGS="flags for run, demo, demo-cluster, bench and chaos"'
 
 # ---- dependencies -----------------------------------------------------------------------------
 
@@ -149,12 +149,15 @@ $(NSPAWN):
 
 # ---- build and run ----------------------------------------------------------------------------
 
-.PHONY: build demo run
+.PHONY: build demo demo-cluster run
 build: deps-go ## Build bin/wedsync
 	@CGO_ENABLED=0 go build -trimpath -o $(BIN) ./cmd/wedsync
 
 demo: build deps-clickhouse ## Run the four wedding scenes through a real node and count what arrived
 	@exec $(BIN) demo $(ARGS)
+
+demo-cluster: build deps-clickhouse ## Run four nodes and kill one during a change (ARGS=--serve keeps them up)
+	@exec $(BIN) demo --cluster $(ARGS)
 
 run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./data
 	@exec $(BIN) serve --sign-in $(ARGS)

@@ -19,10 +19,11 @@ import (
 )
 
 type demoCmd struct {
+	Cluster bool          `help:"Run three core nodes and an edge node, and kill a wedding's owner during a change."`
 	SDK     string        `name:"sdk" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
 	Keep    string        `help:"Keep the node's data in this folder instead of a temporary one." placeholder:"DIR"`
 	Timeout time.Duration `help:"Time limit for the demo." default:"2m"`
-	Serve   bool          `help:"Instead of playing the scenes, keep a node running with a sample season, and show its mail on an inbox page."`
+	Serve   bool          `help:"Instead of playing the scenes, keep a node running with a sample season, and show its mail on an inbox page. With --cluster, keep the cluster running after its scenes."`
 	Verbose bool          `help:"Show the node's log."`
 }
 
@@ -30,10 +31,16 @@ func (demoCmd) Help() string {
 	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs four wedding scenarios. It
 prints the deliveries of the first three as recorded in ClickHouse, and ends with a one-line JSON summary. The
 command fails if an expected delivery or answer is missing. Without ClickHouse, it uses the node's in-memory
-counters.`
+counters.
+
+With --cluster, it starts three core nodes, an edge node and ClickHouse instead. It kills the node that owns a
+wedding during a change, and shows the takeover, what arrived, and the SLO. It fails if a change is lost.`
 }
 
 func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
+	if c.Cluster {
+		return c.runCluster(ctx, w, p)
+	}
 	dir := c.Keep
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "wedsync-demo-"); err != nil {

@@ -5,4 +5,6 @@
 //
 // Run starts the clients' goroutines and at most one child process, for the SDK. It stops them before it
 // returns.
+//
+// RunCluster plays a second story, in the files named cluster*.go. It starts its own nodes, and kills one of them during a change.
 package demo

@@ -1,0 +1,137 @@
+package demo
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+	"github.com/wedsync/wedsync/loadtest/wsclient"
+)
+
+// The wedding of the cluster demo.
+const (
+	clusterWedding     = "c1"
+	clusterWeddingPath = "/api/weddings/" + clusterWedding
+	clusterChannel     = "couple:updates:" + clusterWedding
+)
+
+// clusterSuppliers are the systems of the wedding's suppliers. Each integration's ID is also its supplier's ID and role.
+var clusterSuppliers = []system{
+	{"studiocloud", "photographer", "The photographer's CRM"},
+	{"venuemaster", "venue", "The venue's system"},
+	{"email", "florist", "The florist's mailbox"},
+}
+
+// change is an event that sets the time of the ceremony.
+type change struct {
+	id       string
+	ceremony time.Time
+}
+
+func (c change) String() string { return timeOfDay(c.ceremony) }
+
+func timeOfDay(t time.Time) string { return t.UTC().Format("15:04") }
+
+// plan connects the suppliers and the client, and enters the wedding.
+func (s *clusterStage) plan() {
+	s.retry(s.bookSuppliers)
+	s.retry(s.watch)
+	s.story.step("Jonas watches %s over a WebSocket on %s", clusterChannel, s.edge().Name)
+	s.setCeremony(15)
+	s.follow()
+	s.awaitRecords()
+	s.showActors()
+}
+
+func (s *clusterStage) bookSuppliers() {
+	var ids []string
+	for _, to := range clusterSuppliers {
+		in, secrets := s.Vendors.Lookup(to.vendor).Integration(to.integration)
+		in.Owner = map[string]string{"supplierId": in.ID}
+		s.connect(in, secrets)
+		s.call(http.MethodPut, clusterWeddingPath+"/participants/"+in.ID, map[string]string{"role": in.ID}, nil)
+		ids = append(ids, in.ID)
+	}
+	s.route("timeline", "couple:updates:{coupleId}", "timeline.updated", ids...)
+}
+
+// watch connects a client that notes the events of the wedding's channel.
+func (s *clusterStage) watch() {
+	client := s.dial("")
+	err := client.Subscribe(s.Ctx, wsclient.Subscribe{Channel: clusterChannel, Publication: func(p wsclient.Publication) {
+		if e, err := p.Event(); err == nil {
+			s.events.add(*e)
+		}
+	}})
+	if err != nil {
+		_ = client.Close() // the next attempt has its own client
+		must.Do(err)
+	}
+}
+
+// setCeremony publishes a change, and waits until the client has seen it.
+func (s *clusterStage) setCeremony(hour int) change {
+	year := time.Now().Year() + 1 // nobody is notified about a wedding that is over
+	c := change{id: fmt.Sprint("ceremony-at-", hour), ceremony: time.Date(year, time.June, 19, hour, 0, 0, 0, time.UTC)}
+	body := map[string]any{"id": c.id, "type": "timeline.updated", "payload": map[string]any{
+		"coupleId": clusterWedding, "coupleName": "Amélie & Jonas", "venue": "Old Mill", "ceremonyTime": c.ceremony,
+	}}
+	s.story.act("Amélie sets the ceremony to %s", c)
+	s.retry(func() { s.call(http.MethodPost, "/api/channels/"+clusterChannel+"/publish", body, nil) })
+	s.changes = append(s.changes, c)
+	s.seen(c.id)
+	s.story.step("Jonas sees %s live", c)
+	return c
+}
+
+// follow waits until each supplier has received all changes so far in order, and reports each supplier as soon as it has.
+func (s *clusterStage) follow() {
+	var ids []string
+	for _, c := range s.changes {
+		ids = append(ids, c.id)
+	}
+	s.Parallel(len(clusterSuppliers), len(clusterSuppliers), func(i int) {
+		to := clusterSuppliers[i]
+		receipts := s.delivered(to, ids...)
+		s.story.step("%s has %s", to.name, s.ceremonyIn(receipts[len(ids)-1]))
+	})
+}
+
+// crash kills the wedding's owner while a change is on its way to the CRM, and immediately makes another change.
+func (s *clusterStage) crash() {
+	var calls watchList[string]
+	respond := s.Vendors.StudioCloud.Faults().Add(vendors.Fault{Hang: true, Match: func(r *vendors.Receipt) bool {
+		calls.add(r.EventID)
+		return true
+	}})
+	defer respond()
+	interrupted := s.setCeremony(16)
+	calls.await(s.Ctx, "the CRM is called", 1, func(id string) bool { return id == interrupted.id })
+	s.story.note("The photographer's CRM is slow, and has not accepted %s yet", interrupted)
+	s.killOwner()
+	respond()
+
+	s.Together(s.awaitTakeover, func() {
+		s.setCeremony(17)
+		s.follow()
+	})
+	s.showMembers(len(s.cluster.Nodes) - 1)
+}
+
+func (s *clusterStage) killOwner() {
+	owner := s.owner()
+	leader := s.leadsLog(owner.Name)
+	owner.Kill()
+	s.outcome.Killed = owner.Name
+	s.story.act("%s", s.story.paint(red, fmt.Sprintf("kill -9 %d: %s, which owned the wedding, is dead", owner.PID(), owner.Name)))
+	if leader {
+		s.story.note("It also led the log, so the other two must elect a leader first")
+	}
+}
+
+func (s *clusterStage) awaitTakeover() {
+	s.outcome.Successor = s.owner().Name
+	s.story.step("%s has taken over shard %d, and the wedding with it", s.outcome.Successor, s.shard)
+}
