@@ -63,7 +63,7 @@ func (k *Keeper) addName(ctx context.Context, s *wedding.Statement, n event.Wedd
 	case other.Adopts(s) && len(other.Aliases) == 0:
 		return k.absorb(ctx, other.Key(), n, nil)
 	case other.MayRelease(n):
-		if _, err := k.NewKeeper(other.Key(), 0).ProcessOne(ctx, &Command{Repair: &wedding.Repair{Aliases: []string{n.ID}}}); err != nil {
+		if _, err := k.NewKeeper(other.Key(), 0).ProcessOne(ctx, Request{Command: &Repair{Plan: wedding.Repair{Aliases: []string{n.ID}}}}); err != nil {
 			return Result{}, err
 		}
 		return k.addName(ctx, s, n)

@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -60,7 +61,14 @@ type DueResult struct {
 // maxPrivateWeddings limits the weddings about which an owner can keep private records.
 const maxPrivateWeddings = 1000
 
-func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
+func (a *Apply) validate() error {
+	if a.Statement == nil || len(a.Statement.IDs)+len(a.Statement.Names) == 0 {
+		return errors.New("it has no statement about a wedding")
+	}
+	return nil
+}
+
+func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	s := a.Statement
 	if slices.ContainsFunc(s.Named(), func(n event.WeddingName) bool { return k.erased(s.Stamp, n.String(), "") }) {
 		return Result{NotFound: true}, nil

@@ -3,13 +3,19 @@ package weddings
 import (
 	"context"
 	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
-// assign implements [Client.Assign]. The pointers of the former agency's IDs go first, so that repeating an interrupted
-// call finds them again.
-func (k *Keeper) assign(ctx context.Context, cmd *Command) (Result, error) {
+// Assign is the command of [Client.Assign].
+type Assign struct {
+	Agency string // empty for none
+}
+
+// run deletes the pointers of the former agency's IDs first, so that repeating an interrupted call finds them again.
+func (c *Assign) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
 	before := k.w.Keys()
-	if invalid := k.w.Assign(*cmd.Assign); invalid != nil {
+	if invalid := k.w.Assign(c.Agency); invalid != nil {
 		return Result{Invalid: invalid}, nil
 	}
 	released := slices.DeleteFunc(before, func(key string) bool { return slices.Contains(k.w.Keys(), key) })
@@ -19,5 +25,5 @@ func (k *Keeper) assign(ctx context.Context, cmd *Command) (Result, error) {
 		}
 	}
 	k.replan()
-	return Result{}, k.create(ctx, cmd.Name)
+	return Result{}, k.create(ctx, name)
 }

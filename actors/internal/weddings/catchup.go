@@ -222,7 +222,7 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 	if len(st.Facts) > 0 {
 		a.Dues = c.dues(ev, st)
 	}
-	result, err := c.do(ctx, firstKey(st), &Command{Apply: a})
+	result, err := c.do(ctx, firstKey(st), a)
 	if bad, ok := errors.AsType[*undecodableError](err); ok {
 		return false, errors.Join(err, c.rebuild(ctx, bad.id))
 	}

@@ -3,6 +3,7 @@ package weddings
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -25,7 +26,7 @@ func (c *Client) For(agency string) *Client { return &Client{c.s, agency} }
 
 // Assign is like [wedding.Wedding.Assign]. It creates the wedding if necessary.
 func (c *Client) Assign(ctx context.Context, id, agency string) error {
-	if err := c.command(ctx, id, &Command{Assign: &agency}); err != nil {
+	if err := c.command(ctx, id, &Assign{Agency: agency}); err != nil {
 		return err
 	}
 	_ = c.s.Index.Await(ctx) // for the caller's next preview or backfill; the wedding is assigned in any case
@@ -65,33 +66,45 @@ func (c *Client) Watch(id string, changed func()) (stop func()) {
 	}
 }
 
-// SetParticipant adds or updates a participant, and creates the wedding if necessary. It returns an *event.FieldError
-// if a limit is exceeded.
-func (c *Client) SetParticipant(ctx context.Context, id string, p wedding.Participant) error {
-	return c.command(ctx, id, &Command{SetParticipant: &p})
+// DismissConflict is the command of [Client.DismissConflict].
+type DismissConflict struct {
+	Fact string
 }
 
-// RemoveParticipant removes a participant. It returns wedding.ErrNotFound if there is none.
-func (c *Client) RemoveParticipant(ctx context.Context, id, participant string) error {
-	return c.Dismiss(ctx, id, participant, nil)
-}
+func (c *DismissConflict) validate() error { return requireID("fact", c.Fact) }
 
-// Dismiss is like RemoveParticipant. notify, unless it is nil, says whether the participant is told.
-func (c *Client) Dismiss(ctx context.Context, id, participant string, notify *bool) error {
-	return c.command(ctx, id, &Command{RemoveParticipant: participant, Notify: notify})
+func (c *DismissConflict) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return Result{NotFound: !k.w.DismissConflict(c.Fact)}, nil
 }
 
 // DismissConflict hides the conflict about a fact, or else the problem with that name. It returns wedding.ErrNotFound if there is none.
 func (c *Client) DismissConflict(ctx context.Context, id, fact string) error {
-	return c.command(ctx, id, &Command{DismissConflict: fact})
+	return c.command(ctx, id, &DismissConflict{Fact: fact})
+}
+
+// SetImported is the command of [Client.SetImported].
+type SetImported struct {
+	Checksums map[string]string
+}
+
+func (c *SetImported) validate() error {
+	if len(c.Checksums) == 0 {
+		return errors.New("it has no checksums")
+	}
+	return nil
+}
+
+func (c *SetImported) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.w.Imported = c.Checksums
+	return Result{}, nil
 }
 
 // SetImported stores the checksums of an import, of which there must be at least one; see [wedding.Wedding.Imported].
 func (c *Client) SetImported(ctx context.Context, id string, checksums map[string]string) error {
-	return c.command(ctx, id, &Command{Imported: checksums})
+	return c.command(ctx, id, &SetImported{Checksums: checksums})
 }
 
-func (c *Client) command(ctx context.Context, id string, cmd *Command) error {
+func (c *Client) command(ctx context.Context, id string, cmd Command) error {
 	result, err := c.s.run(ctx, id, cmd)
 	return cmp.Or(err, result.Err())
 }

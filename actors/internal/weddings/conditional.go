@@ -1,9 +1,11 @@
 package weddings
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
@@ -18,7 +20,7 @@ const (
 // DeleteVersion is like Delete, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
 // Notifying the participants takes a moment, during which patches wait.
 func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
-	if err := c.commandAt(ctx, w.Key(), version, &Command{Close: true}); err != nil {
+	if err := c.commandAt(ctx, w.Key(), version, &Close{}); err != nil {
 		return err
 	}
 	return c.Delete(ctx, w)
@@ -26,25 +28,34 @@ func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version 
 
 // MergeVersion is like Merge, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
 func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, duplicate *wedding.Wedding) error {
-	return c.commandAt(ctx, id, version, &Command{Merge: duplicate.Key()})
+	return c.commandAt(ctx, id, version, &Merge{Duplicate: duplicate.Key()})
 }
 
-func (c *Client) commandAt(ctx context.Context, id string, version uint64, cmd *Command) error {
+func (c *Client) commandAt(ctx context.Context, id string, version uint64, cmd Command) error {
 	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting or merging a wedding with If-Match"); err != nil {
 		return err
 	}
-	cmd.IfVersion = &version
-	return c.command(ctx, id, cmd)
+	result, err := c.s.request(ctx, id, Request{Command: cmd, IfVersion: &version})
+	return cmp.Or(err, result.Err())
+}
+
+// Close holds back changes while the wedding is being deleted; see wedding.Wedding.ClosedUntil.
+type Close struct{}
+
+func (*Close) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.w.ClosedUntil = k.Now().UTC().Add(closedFor)
+	return Result{}, nil
 }
 
 // closed reports whether the wedding is being deleted.
 func (k *Keeper) closed() bool { return k.Now().Before(k.w.ClosedUntil) }
 
-// outdates reports whether the wedding fails a command's condition. A merge that has begun must be completed.
-func (k *Keeper) outdates(cmd *Command) bool {
-	if cmd.Merge != "" && k.closed() {
+// outdates reports whether the wedding fails a request's condition. A merge that has begun must be completed.
+func (k *Keeper) outdates(r Request) bool {
+	_, merges := r.Command.(*Merge)
+	if merges && k.closed() {
 		return true
 	}
-	resumes := cmd.Merge != "" && k.w.Merging
-	return cmd.IfVersion != nil && *cmd.IfVersion != k.w.Version && !resumes
+	resumes := merges && k.w.Merging
+	return r.IfVersion != nil && *r.IfVersion != k.w.Version && !resumes
 }

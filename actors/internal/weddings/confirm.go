@@ -25,6 +25,10 @@ type Reply struct {
 	AskAt *wedding.Address `json:"askAt,omitempty"`
 }
 
+func (c *Reply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return refusal(k.answer(c)), k.verify(ctx)
+}
+
 // Wake makes a wedding take the steps that are due. The result has the record, with its unsent notices.
 type Wake struct {
 	Sent uint64 `json:"sent,omitempty"` // the notices up to this number have been sent
@@ -40,7 +44,7 @@ type Lost struct {
 	Reason string          `json:"reason"`
 }
 
-func (k *Keeper) wake(ctx context.Context, m *Wake) (Result, error) {
+func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	if err := k.verify(ctx); err != nil {
 		return Result{}, err
 	}
@@ -130,7 +134,7 @@ func (k *Keeper) replan() {
 
 // Wake sends a Wake command to the record with a key. It returns the record if that has unsent notices, and otherwise nil.
 func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
-	result, err := s.do(ctx, id, &Command{Wake: &m})
+	result, err := s.do(ctx, id, &m)
 	if result.Record != nil {
 		result.Record.Obey(s)
 	}
@@ -164,10 +168,21 @@ func (c *Client) Answer(ctx context.Context, id, person string, version uint64, 
 		return &event.FieldError{Field: "comment", Reason: fmt.Sprintf("has %d characters; the maximum is %d", n, wedding.MaxCommentChars)}
 	}
 	a.At = c.s.Now().UTC()
-	return c.command(ctx, id, &Command{Reply: &Reply{Person: person, Version: version, Answer: a}})
+	return c.command(ctx, id, &Reply{Person: person, Version: version, Answer: a})
+}
+
+// AskAgain is the command of [Client.AskAgain].
+type AskAgain struct {
+	Participant string
+}
+
+func (c *AskAgain) validate() error { return requireID("participant", c.Participant) }
+
+func (c *AskAgain) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return refusal(k.w.AskAgain(k.directory(), c.Participant, k.Now())), nil
 }
 
 // AskAgain sends a participant the current facts now. It fails like [wedding.Wedding.AskAgain].
 func (c *Client) AskAgain(ctx context.Context, id, participant string) error {
-	return c.command(ctx, id, &Command{AskAgain: participant})
+	return c.command(ctx, id, &AskAgain{Participant: participant})
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
@@ -15,7 +14,7 @@ import (
 // Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
 // lacks. It returns an *event.FieldError if the duplicate must stay separate.
 func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Wedding) error {
-	return c.command(ctx, id, &Command{Merge: duplicate.Key()})
+	return c.command(ctx, id, &Merge{Duplicate: duplicate.Key()})
 }
 
 // Duplicate returns the record to merge for an ID that leads to w. That is w, unless an interrupted merge into w has
@@ -36,9 +35,16 @@ func (c *Client) Duplicate(ctx context.Context, id string, w *wedding.Wedding) (
 	return w, nil
 }
 
-// mergeDuplicate implements [Client.Merge]. Two records cannot absorb each other, because each is stored as merging
+// Merge is the command of [Client.Merge]. Two records cannot absorb each other, because each is stored as merging
 // before it reads the other.
-func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error) {
+type Merge struct {
+	Duplicate string // the key of its record
+}
+
+func (c *Merge) validate() error { return requireID("duplicate", c.Duplicate) }
+
+func (c *Merge) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	key := c.Duplicate
 	k.w.Merging = true
 	if err := k.save(ctx); err != nil {
 		return Result{}, err
@@ -79,24 +85,4 @@ func (k *Keeper) mergeDuplicate(ctx context.Context, key string) (Result, error)
 		k.reconsider()
 	}
 	return Result{}, err
-}
-
-// Delete removes a wedding after its participants have been told that they no longer work on it. Its events stay in the log.
-func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
-	for _, p := range w.Active() {
-		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil {
-			return err
-		}
-	}
-	for {
-		if w, err = c.Get(ctx, w.Key()); err != nil {
-			return err
-		}
-		if len(w.Notices) == 0 {
-			return c.command(ctx, w.Key(), &Command{Delete: &Delete{}})
-		}
-		if !deps.Pause(ctx, deletionPoll) {
-			return ctx.Err()
-		}
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -27,15 +28,21 @@ func (s *Scrub) subject() (*event.DataSubject, error) {
 	return event.NewDataSubject(s.Wedding, s.Kind, s.Person)
 }
 
-func (k *Keeper) scrub(ctx context.Context, s *Scrub) error {
+func (s *Scrub) validate() error {
+	if cmp.Or(s.Wedding, s.Person, s.Agency) == "" {
+		return errors.New("it names no couple, person or agency")
+	}
+	return nil
+}
+
+func (s *Scrub) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	who, err := s.subject()
 	if err != nil {
-		return err
+		return Result{}, err
 	}
 	k.w.Forget(k.directory(), who)
 	k.w.Scrub(who, k.Now())
-	k.mustSave = true
-	return k.verify(ctx)
+	return Result{}, k.verify(ctx)
 }
 
 // erased reports whether the event with a stamp, or its delivery to an address, has been erased. A command that was
@@ -263,10 +270,10 @@ func (s *Service) Erase(ctx context.Context, h *Holdings) error {
 
 func (s *Service) scrubRecord(ctx context.Context, id string, who *event.DataSubject) error {
 	if who.IsAgency() { // the wedding's actor may run on a release that does not know this subject
-		_, err := s.NewKeeper(id, 0).ProcessOne(ctx, &Command{Scrub: &Scrub{Agency: who.Agency}})
+		_, err := s.NewKeeper(id, 0).ProcessOne(ctx, Request{Command: &Scrub{Agency: who.Agency}})
 		return err
 	}
-	_, err := s.do(ctx, id, &Command{Scrub: &Scrub{Wedding: who.Wedding, Kind: who.Kind, Person: who.Person}})
+	_, err := s.do(ctx, id, &Scrub{Wedding: who.Wedding, Kind: who.Kind, Person: who.Person})
 	return err
 }
 
@@ -274,6 +281,6 @@ func (s *Service) eraseRecord(ctx context.Context, h *Holdings, id string) error
 	if !slices.Contains(h.intact, id) {
 		return s.Journal.Weddings().Erase(ctx, id)
 	}
-	_, err := s.do(ctx, id, &Command{Delete: &Delete{Erase: true}})
+	_, err := s.do(ctx, id, &Delete{Erase: true})
 	return err
 }

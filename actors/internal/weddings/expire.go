@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -75,12 +76,21 @@ func (s *Service) sweepRecord(ctx context.Context, id string, data []byte) (expi
 			err = s.Journal.Weddings().SaveEntry(ctx, id, []byte(aliasEntry))
 		}
 	case s.expired(w):
-		result, err := s.do(ctx, id, &Command{Delete: &Delete{IfExpired: true}})
+		result, err := s.do(ctx, id, &Delete{IfExpired: true})
 		return result.Err() == nil, err
 	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, id, w):
-		_, err = s.do(ctx, id, &Command{Prune: true})
+		_, err = s.do(ctx, id, &Prune{})
 	}
 	return false, err
+}
+
+// Prune removes the recipients of deleted integrations, and converts the data of earlier releases.
+type Prune struct{}
+
+func (*Prune) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.scopeOldList(ctx)
+	k.w.Recipients = slices.DeleteFunc(k.w.Recipients, k.orphaned)
+	return Result{}, nil
 }
 
 // outdated reports whether an earlier release has stored a record or its entry in a form that saving it again corrects.

@@ -1,5 +1,11 @@
 package weddings
 
+import (
+	"maps"
+	"reflect"
+	"slices"
+)
+
 // The stored form of a record.
 var (
 	EncodeRecord = encode
@@ -8,3 +14,9 @@ var (
 
 // Sweep is the periodic pass over all records.
 var Sweep = (*Service).sweep
+
+// CommandTypes returns the types in the list of commands.
+func CommandTypes() []reflect.Type { return slices.Collect(maps.Keys(commands.byType)) }
+
+// Do runs a command on the record with a key.
+var Do = (*Service).do

@@ -21,7 +21,7 @@ func (c *Client) Import(ctx context.Context, id string, e *wedding.CalendarEntry
 	if !importable(id, e.Owner) {
 		return nil
 	}
-	result, err := c.s.run(ctx, id, &Command{Import: &Import{Entry: e}})
+	result, err := c.s.run(ctx, id, &Import{Entry: e})
 	if err != nil || !result.NotFound {
 		return err
 	}
@@ -33,7 +33,7 @@ func (c *Client) ImportPrivate(ctx context.Context, id string, e *wedding.Calend
 	if !importable(id, e.Owner) {
 		return nil
 	}
-	_, err := c.s.do(ctx, wedding.PrivateID(id, e.Owner), &Command{Import: &Import{Entry: e}})
+	_, err := c.s.do(ctx, wedding.PrivateID(id, e.Owner), &Import{Entry: e})
 	return err
 }
 
@@ -43,7 +43,7 @@ func (c *Client) EraseImported(ctx context.Context, id string, owner wedding.Own
 	if !importable(id, owner) {
 		return nil
 	}
-	cmd := &Command{Import: &Import{}}
+	cmd := &Import{}
 	_, err := c.s.run(ctx, id, cmd)
 	if err == nil {
 		_, err = c.s.do(ctx, wedding.PrivateID(id, owner), cmd)
@@ -55,8 +55,9 @@ func importable(id string, owner wedding.Owner) bool {
 	return id != "" && len(id) <= event.MaxIDBytes && id == wedding.PublicID(id) && len(owner) > 0
 }
 
-// importEntry runs an Import. The result is NotFound if the entry also needs a private record.
-func (k *Keeper) importEntry(ctx context.Context, name event.WeddingName, e *wedding.CalendarEntry) (Result, error) {
+// run reports NotFound if the entry also needs a private record.
+func (c *Import) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
+	e := c.Entry
 	if e == nil {
 		if !k.exists() {
 			return Result{}, nil

@@ -70,7 +70,7 @@ func (s *Service) answerInvitation(ctx context.Context, w *wedding.Wedding, m wa
 	if note := []rune(signal.Text); len(note) > wedding.MaxCommentChars {
 		reply.Answer.Comment = string(note[:wedding.MaxCommentChars-1]) + "…"
 	}
-	return NewClient(s).command(ctx, w.ID, &Command{Reply: reply})
+	return NewClient(s).command(ctx, w.ID, reply)
 }
 
 // describeCalendarReply returns a calendar reply in words, followed by its note.

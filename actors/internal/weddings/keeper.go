@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -27,7 +26,8 @@ type Keeper struct {
 	dirty    bool             // w has changes that need not be stored yet
 	mustSave bool             // w has changes that must be stored before the results are returned
 
-	wholeList event.Stamp // of the schedule that scopeOldList has last found to have no scope
+	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
+	wholeList event.Stamp             // of the schedule that scopeOldList has last found to have no scope
 }
 
 // NewKeeper returns a Keeper for a wedding. epoch belongs to the lease on the wedding's shard. It is 0 if the caller has
@@ -49,48 +49,63 @@ func (k *Keeper) Flush(ctx context.Context) error {
 	return err
 }
 
-// ProcessOne is like Process, for one command.
-func (k *Keeper) ProcessOne(ctx context.Context, cmd *Command) (Result, error) {
-	results, err := k.Process(ctx, []*Command{cmd})
+// Flush stores the changes that are only in memory.
+type Flush struct{}
+
+func (*Flush) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.mustSave = k.mustSave || k.dirty
+	return Result{}, nil
+}
+
+// ProcessOne is like Process, for one request.
+func (k *Keeper) ProcessOne(ctx context.Context, r Request) (Result, error) {
+	results, err := k.Process(ctx, []Request{r})
 	if err != nil && !results[0].Unsaved {
 		return Result{}, err
 	}
 	return results[0], nil
 }
 
-// Process applies commands in order, and stores their changes with one write. It returns a result for each command. An
+// Process runs requests in order, and stores their changes with one write. It returns a result for each request. An
 // error applies to all of them except those whose result is Unsaved.
-func (k *Keeper) Process(ctx context.Context, cmds []*Command) ([]Result, error) {
-	published := map[*Patch]*publication{}
-	for k.fresh = false; ; {
-		results, err := k.attempt(ctx, cmds, published)
-		if err != nil {
-			k.w, k.doubtful, k.mustSave = nil, true, k.dirty
-		} else if k.revision == 0 || k.w.AliasOf != "" { // other actors create and remove such records
-			k.w = nil
-		}
-		switch {
-		case err == nil:
+func (k *Keeper) Process(ctx context.Context, requests []Request) ([]Result, error) {
+	defer func() { k.published = nil }()
+	k.fresh = false
+	for {
+		results, err := k.attempt(ctx, requests)
+		if err == nil {
+			if k.revision == 0 || k.w.AliasOf != "" { // other actors create and remove such records
+				k.w = nil
+			}
 			return results, nil
-		case !errors.Is(err, journal.ErrConflict):
-			return unsaved(cmds, published), err
+		}
+		k.discard()
+		if !errors.Is(err, journal.ErrConflict) {
+			return k.unsaved(requests), err
 		}
 	}
 }
 
-func (k *Keeper) attempt(ctx context.Context, cmds []*Command, published map[*Patch]*publication) (_ []Result, err error) {
+// discard drops the record in memory after a failure, so that the next attempt starts from the stored one.
+func (k *Keeper) discard() {
+	k.w = nil
+	k.doubtful = true
+	k.mustSave = k.dirty
+}
+
+func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, err error) {
 	defer routing.Recovered(&err)
-	results := make([]Result, len(cmds))
+	results := make([]Result, len(requests))
 	if err := k.load(ctx); err != nil {
 		return nil, err
 	}
-	for i, cmd := range cmds {
+	for i, r := range requests {
 		version, participants := k.w.Version, len(k.w.Active())
-		if results[i], err = k.execute(ctx, cmd, published); err != nil {
+		if results[i], err = k.execute(ctx, r); err != nil {
 			return nil, err
 		}
-		routed := cmd.Apply != nil && len(cmd.Apply.Statement.Facts) > 0 && len(cmd.Apply.Dues) > 0 // it may add to a question
-		if k.w.Version != version || len(k.w.Active()) != participants || cmd.SetParticipant != nil || routed {
+		changed := k.w.Version != version || len(k.w.Active()) != participants
+		if changed || affectsQuestions(r.Command) {
 			k.replan()
 		}
 		results[i].ID = k.id
@@ -101,93 +116,33 @@ func (k *Keeper) attempt(ctx context.Context, cmds []*Command, published map[*Pa
 	return results, err
 }
 
-func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch]*publication) (Result, error) {
+// affectsQuestions reports whether a command can change what people are asked without changing a fact or their number.
+func affectsQuestions(cmd Command) bool {
+	switch c := cmd.(type) {
+	case *SetParticipant:
+		return true
+	case *Apply:
+		return len(c.Statement.Facts) > 0 && len(c.Dues) > 0
+	}
+	return false
+}
+
+func (k *Keeper) execute(ctx context.Context, r Request) (Result, error) {
+	declared, err := commands.of(r.Command)
 	switch {
+	case err != nil:
+		return Result{}, err
 	case k.w.AliasOf != "":
 		return Result{Redirect: k.w.AliasOf}, nil
-	case k.outdates(cmd):
+	case k.outdates(r):
 		return Result{Changed: true}, k.verify(ctx)
-	case cmd.Apply != nil:
-		return k.apply(ctx, cmd.Apply)
-	case cmd.Patch != nil:
-		return k.patch(ctx, cmd, published)
-	case cmd.Import != nil:
-		return k.importEntry(ctx, cmd.Name, cmd.Import.Entry)
-	case cmd.SetParticipant != nil:
-		return k.setParticipant(ctx, cmd)
-	case cmd.Assign != nil:
-		return k.assign(ctx, cmd)
-	case !k.exists():
+	case declared.access != creates && !k.exists():
 		return Result{NotFound: true}, nil
-	case cmd.Report != nil && cmd.Checkpoint:
-		return k.checkpoint(ctx, *cmd.Report)
-	case cmd.Report != nil:
-		return k.report(ctx, cmd.Report)
-	case cmd.Delete != nil:
-		return k.delete(ctx, cmd.Delete)
-	case cmd.Merge != "":
-		return k.mergeDuplicate(ctx, cmd.Merge)
-	case cmd.Scrub != nil:
-		return Result{}, k.scrub(ctx, cmd.Scrub)
-	case cmd.Prune:
-		k.scopeOldList(ctx)
-		k.w.Recipients, k.mustSave = slices.DeleteFunc(k.w.Recipients, k.orphaned), true
-		return Result{}, nil
-	case cmd.Flush:
-		k.mustSave = k.mustSave || k.dirty
-		return Result{}, nil
-	case cmd.Wake != nil:
-		return k.wake(ctx, cmd.Wake)
 	}
-	switch k.mustSave = true; {
-	case cmd.Reply != nil, cmd.Remark != nil, cmd.ReadRemarks != nil, cmd.WithdrawDecline != "":
-		return refusal(k.hear(cmd)), k.verify(ctx)
-	case cmd.Forget != nil:
-		k.w.Peek(cmd.Forget.To).Lost(event.Content{Events: cmd.Forget.Events})
-		return Result{}, k.verify(ctx)
-	case cmd.Yield != nil:
-		if n := *cmd.Yield; k.w.Knows(n) && k.w.Named(n.String()) { // it has taken the name since the search
-			return Result{Changed: true}, nil
-		}
-		k.w.Yield(*cmd.Yield)
-		return Result{}, nil
-	case cmd.Repair != nil:
-		return Result{}, k.repair(ctx, cmd.Repair)
-	case cmd.Imported != nil:
-		k.w.Imported = cmd.Imported
-		return Result{}, nil
-	case cmd.Close:
-		k.w.ClosedUntil = k.Now().UTC().Add(closedFor)
-		return Result{}, nil
-	case cmd.Reconsider:
-		k.reconsider()
-		return Result{}, nil
-	case cmd.Review:
-		return k.review(), k.verify(ctx)
-	case cmd.AskAgain != "":
-		return refusal(k.w.AskAgain(k.directory(), cmd.AskAgain, k.Now())), nil
-	case cmd.Readdress != nil:
-		return refusal(k.readdress(cmd.Readdress)), nil
-	case cmd.DismissConflict != "":
-		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
+	if declared.access == saves {
+		k.mustSave = true
 	}
-	return k.removeParticipant(cmd), nil
-}
-
-func (k *Keeper) setParticipant(ctx context.Context, cmd *Command) (Result, error) {
-	roster := k.w.Roster()
-	if invalid := k.w.SetParticipant(*cmd.SetParticipant, k.Now()); invalid != nil {
-		return Result{Invalid: invalid}, nil
-	}
-	k.w.TellRemoved(k.directory(), roster, cmd.SetParticipant.Notify, k.Now())
-	return Result{}, k.create(ctx, cmd.Name)
-}
-
-func (k *Keeper) removeParticipant(cmd *Command) Result {
-	roster := k.w.Roster()
-	removed := k.w.RemoveParticipant(cmd.RemoveParticipant, k.Now())
-	k.w.TellRemoved(k.directory(), roster, cmd.Notify, k.Now())
-	return Result{NotFound: !removed}
+	return r.Command.run(ctx, k, r.Name)
 }
 
 // exists reports whether the record is stored or about to be.
@@ -271,27 +226,4 @@ func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) er
 		return err
 	}
 	return k.Journal.Weddings().SaveEntry(ctx, k.id, stored)
-}
-
-// Delete removes a wedding's record and its aliases.
-type Delete struct {
-	Erase     bool `json:"erase,omitempty"`     // also remove the data from the disk
-	IfExpired bool `json:"ifExpired,omitempty"` // keep a record that has not expired
-}
-
-func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
-	if err := k.verify(ctx); err != nil || d.IfExpired && !k.expired(k.w) {
-		return Result{Changed: true}, err
-	}
-	remove := k.Journal.Weddings().Delete
-	if d.Erase {
-		remove = k.Journal.Weddings().Erase
-	}
-	for _, id := range append(k.w.Keys()[1:], k.id) {
-		if err := remove(ctx, id); err != nil {
-			return Result{}, err
-		}
-	}
-	k.w, k.revision, k.stored, k.entry = &wedding.Wedding{ID: k.id}, 0, nil, nil
-	return Result{}, nil
 }

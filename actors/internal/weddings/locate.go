@@ -65,10 +65,15 @@ func (s *Service) find(ctx context.Context, id string) (search, error) {
 }
 
 // run runs a command on the wedding that a caller means by an ID.
-func (s *Service) run(ctx context.Context, id string, cmd *Command) (Result, error) {
+func (s *Service) run(ctx context.Context, id string, cmd Command) (Result, error) {
+	return s.request(ctx, id, Request{Command: cmd})
+}
+
+// request is like run, for a command with options.
+func (s *Service) request(ctx context.Context, id string, r Request) (Result, error) {
 	at, err := s.find(ctx, id)
 	if err == nil {
-		err = s.checkRoom(at, cmd)
+		err = s.checkRoom(at, r.Command)
 	}
 	if err != nil {
 		return Result{}, err
@@ -77,12 +82,12 @@ func (s *Service) run(ctx context.Context, id string, cmd *Command) (Result, err
 	if at.found != nil {
 		key = at.found.Key()
 	} else {
-		cmd.Name = at.name
+		r.Name = at.name
 	}
-	if err := s.checkUpgrade(ctx, cmd); err != nil {
+	if err := s.checkUpgrade(ctx, r); err != nil {
 		return Result{}, err
 	}
-	return s.do(ctx, key, cmd)
+	return s.send(ctx, key, r)
 }
 
 // place looks for the shared record that a statement is about, whether or not its author may change that record.
@@ -158,10 +163,23 @@ func (k *Keeper) displace(ctx context.Context, n event.WeddingName) error {
 	case other == nil || err != nil || other.Key() == k.id:
 		return err
 	case slices.Contains(other.Keys(), n.ID):
-		result, err := k.NewKeeper(other.Key(), 0).ProcessOne(ctx, &Command{Yield: &n}) // its actor may be waiting for this one
+		result, err := k.NewKeeper(other.Key(), 0).ProcessOne(ctx, Request{Command: &Yield{Name: n}}) // its actor may be waiting for this one
 		if err != nil || !result.Changed && result.Redirect == "" {
 			return err
 		}
 	}
 	return fmt.Errorf("wedding %.80q is being merged: %w", n.ID, journal.ErrUnavailable)
+}
+
+// Yield makes a wedding give up a name; see [wedding.Wedding.Yield].
+type Yield struct {
+	Name event.WeddingName
+}
+
+func (c *Yield) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	if k.w.Knows(c.Name) && k.w.Named(c.Name.String()) { // it has taken the name since the search
+		return Result{Changed: true}, nil
+	}
+	k.w.Yield(c.Name)
+	return Result{}, nil
 }

@@ -27,7 +27,7 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 	s, ctx := serviceWithOneWedding(t, &now, ""), t.Context()
 	s.Log, s.Marks = zerolog.New(t.Output()), weddings.NewMarks(s.Common)
 	s.Unapplied = prometheus.NewCounter(prometheus.CounterOpts{Name: "unapplied"})
-	s.Ask = func(context.Context, string, *weddings.Command) (weddings.Result, error) {
+	s.Ask = func(context.Context, string, weddings.Request) (weddings.Result, error) {
 		return weddings.Result{}, weddings.ErrNoActor
 	}
 	s.Erased = func(*event.Delivery) bool { return false }

@@ -13,6 +13,11 @@ type Forget struct {
 	Events []uint64        `json:"events"` // the positions of the events that stated the values
 }
 
+func (c *Forget) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.w.Peek(c.To).Lost(event.Content{Events: c.Events})
+	return Result{}, k.verify(ctx)
+}
+
 // LoseDigest is like Resend with Lost, for one of the events in a digest. It adds the event to the contents of d.
 func (s *Service) LoseDigest(ctx context.Context, ev *event.Event, d *event.Delivery) {
 	st := s.Statement(ev)
@@ -21,7 +26,7 @@ func (s *Service) LoseDigest(ctx context.Context, ev *event.Event, d *event.Deli
 	}
 	key := s.likelyKey(st)
 	for i, to := range s.addresses(d) {
-		result, err := s.try(ctx, key, &Command{Forget: &Forget{To: to, Events: []uint64{ev.Seq}}})
+		result, err := s.try(ctx, key, &Forget{To: to, Events: []uint64{ev.Seq}})
 		if err == nil && !result.NotFound && i == 0 {
 			d.Contents = wedding.Join(d.Contents, []event.Content{st.Content(result.ID)}, true)
 		}

@@ -31,7 +31,7 @@ func newOldWedding(t *testing.T) *oldWedding {
 	o.must(err)
 	o.Marks = weddings.NewMarks(o.Common)
 	o.Erased = func(*event.Delivery) bool { return false }
-	o.Ask = func(context.Context, string, *weddings.Command) (weddings.Result, error) {
+	o.Ask = func(context.Context, string, weddings.Request) (weddings.Result, error) {
 		return weddings.Result{}, weddings.ErrNoActor
 	}
 	return o
@@ -135,7 +135,7 @@ func TestOldListIsReplacedOnlyByItsSuppliers(t *testing.T) {
 				}
 				o.store()
 				for _, to := range c.newer {
-					_, err := o.NewKeeper("k7", 0).ProcessOne(t.Context(), &weddings.Command{Apply: &weddings.Apply{Statement: o.publish("Prelude", to)[0]}})
+					_, err := o.NewKeeper("k7", 0).ProcessOne(t.Context(), weddings.Request{Command: &weddings.Apply{Statement: o.publish("Prelude", to)[0]}})
 					o.must(err)
 				}
 				o.wantTitles(c.want)

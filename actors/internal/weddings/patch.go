@@ -21,26 +21,35 @@ type Patch struct {
 	Channels []string       `json:"channels"` // each gets every event
 }
 
+func (p *Patch) validate() error {
+	if len(p.Events) == 0 || len(p.Channels) == 0 {
+		return errors.New("it needs an event and a channel")
+	}
+	if slices.Contains(p.Events, nil) {
+		return errors.New("one of its events is null")
+	}
+	return nil
+}
+
 // publication holds the events that a patch has appended, and its result.
 type publication struct {
 	events []*event.Event
 	result Result
 }
 
-// patch appends the events and merges them right away, so that the next patch sees the new version. Routing merges
+// run appends the events and merges them right away, so that the next patch sees the new version. Routing merges
 // them again, which also covers a crash or a full store. A patch that has appended an event has succeeded, and is in
-// published.
-func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*publication) (Result, error) {
-	p := cmd.Patch
-	if published[p] == nil {
+// k.published.
+func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
+	if k.published[p] == nil {
 		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || k.closed() {
 			return Result{Changed: true, Closed: k.closed()}, err
 		}
 	}
-	if err := k.create(ctx, cmd.Name); err != nil {
+	if err := k.create(ctx, name); err != nil {
 		return Result{}, err
 	}
-	if published[p] == nil {
+	if k.published[p] == nil {
 		events := k.copies(p)
 		appended, err := k.Journal.AppendAll(ctx, events)
 		if len(appended) == 0 {
@@ -52,11 +61,11 @@ func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*
 		for i, done := range appended {
 			events[i].Seq = done.Seq
 		}
-		published[p] = &publication{events: events[:len(appended)]}
+		collect.Put(&k.published, p, &publication{events: events[:len(appended)]})
 	}
 	var result Result
-	statements := k.admitted(k.w, published[p].events)
-	for _, ev := range published[p].events {
+	statements := k.admitted(k.w, k.published[p].events)
+	for _, ev := range k.published[p].events {
 		if !isProposal(ev) {
 			result.Published = append(result.Published, Published{ID: ev.ID, Type: ev.Type, Channel: ev.Channel, Seq: ev.Seq})
 		}
@@ -66,7 +75,7 @@ func (k *Keeper) patch(ctx context.Context, cmd *Command, published map[*Patch]*
 	}
 	k.merge(ctx, statements...)
 	result.View = k.w.View(p.Events[0].Author)
-	published[p].result = result
+	k.published[p].result = result
 	return result, nil
 }
 
@@ -76,10 +85,11 @@ func (s *Service) admitted(w *wedding.Wedding, events []*event.Event) []*wedding
 }
 
 // unsaved returns the results of commands whose changes could not be stored.
-func unsaved(cmds []*Command, published map[*Patch]*publication) []Result {
-	results := make([]Result, len(cmds))
-	for i, cmd := range cmds {
-		if p := published[cmd.Patch]; p != nil && p.result.View != nil {
+func (k *Keeper) unsaved(requests []Request) []Result {
+	results := make([]Result, len(requests))
+	for i, r := range requests {
+		patch, _ := r.Command.(*Patch)
+		if p := k.published[patch]; p != nil && p.result.View != nil {
 			results[i] = p.result
 			results[i].Unsaved = true
 		}
@@ -100,7 +110,7 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 	if len(d.Events) == 0 || len(d.Channels) == 0 {
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
-	result, err := c.s.run(ctx, id, &Command{Patch: &Patch{Version: version, Events: d.Events, Channels: d.Channels}})
+	result, err := c.s.run(ctx, id, &Patch{Version: version, Events: d.Events, Channels: d.Channels})
 	if result.Closed && !deps.Pause(ctx, deletionPoll) { // the caller tries again
 		return Patched{}, ctx.Err()
 	}

@@ -21,6 +21,10 @@ type Readdress struct {
 	Owner wedding.Owner `json:"owner,omitempty"`
 }
 
+func (c *Readdress) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return refusal(k.readdress(c)), nil
+}
+
 // Readdress marks a participant's new contact as reachable and sends the current facts of this and her other upcoming
 // weddings there. The registry must already have the contact.
 // old is the method that it replaces, or has only the integration. Readdress fails like
@@ -38,7 +42,7 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.P
 		if old.Contact != "" && old.Contact != m.Contact {
 			cmd.Wrong = old.Address
 		}
-		if err := c.command(ctx, w.ID, &Command{Readdress: cmd}); err != nil {
+		if err := c.command(ctx, w.ID, cmd); err != nil {
 			return err
 		}
 		return c.follow(ctx, w.Key(), &Readdress{Owner: p.Owner, Wrong: cmd.Wrong, Right: cmd.Right})
@@ -59,7 +63,7 @@ func (c *Client) follow(ctx context.Context, except string, cmd *Readdress) erro
 	for _, e := range c.s.Upcoming(cmd.Owner) {
 		if e.Key != except {
 			all.Go(func() error {
-				_, err := c.s.do(ctx, e.Key, &Command{Readdress: cmd})
+				_, err := c.s.do(ctx, e.Key, cmd)
 				return err
 			})
 		}

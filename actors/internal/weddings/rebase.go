@@ -17,7 +17,7 @@ func (s *Service) Rebase(ctx context.Context, d *event.Delivery, events []*event
 	first := slices.MinFunc(events, func(a, b *event.Event) int { return a.AcceptedAt.Compare(b.AcceptedAt) })
 	for _, c := range d.Contents {
 		// The result of the lane's previous delivery may still be waiting for a checkpoint.
-		if _, err := s.try(ctx, c.Wedding, &Command{Flush: true}); err != nil {
+		if _, err := s.try(ctx, c.Wedding, &Flush{}); err != nil {
 			continue
 		}
 		w, err := s.At(ctx, c.Wedding)

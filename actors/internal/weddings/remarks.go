@@ -3,6 +3,7 @@ package weddings
 import (
 	"context"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -12,40 +13,54 @@ type ReadRemarks struct {
 	UpTo   uint64 `json:"upTo"`
 }
 
+func (c *ReadRemarks) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.w.ReadRemarks(c.Person, c.UpTo, k.Now())
+	return Result{}, k.verify(ctx)
+}
+
+// AddRemark is the command of [Client.AddRemark].
+type AddRemark struct {
+	Remark wedding.Remark
+}
+
+func (c *AddRemark) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	err := k.w.AddRemark(c.Remark)
+	if c.Remark.Kind == wedding.RemarkMaybe {
+		k.replan()
+	}
+	return refusal(err), k.verify(ctx)
+}
+
+// WithdrawDecline is the command of [Client.WithdrawDecline].
+type WithdrawDecline struct {
+	Person string
+}
+
+func (c *WithdrawDecline) validate() error { return requireID("person", c.Person) }
+
+func (c *WithdrawDecline) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	withdrawn := k.w.WithdrawDecline(c.Person)
+	if withdrawn {
+		k.replan()
+	}
+	return Result{NotFound: !withdrawn}, k.verify(ctx)
+}
+
 // AddRemark stores what a person has written. It sets the time if that is missing or in the future, and fails like
 // [wedding.Wedding.AddRemark].
 func (c *Client) AddRemark(ctx context.Context, id string, r wedding.Remark) error {
 	if now := c.s.Now(); r.At.IsZero() || r.At.After(now) {
 		r.At = now
 	}
-	return c.command(ctx, id, &Command{Remark: &r})
+	return c.command(ctx, id, &AddRemark{Remark: r})
 }
 
 // ReadRemarks marks the remarks up to a number as read: those of one person, or all if person is empty.
 func (c *Client) ReadRemarks(ctx context.Context, id, person string, upTo uint64) error {
-	return c.command(ctx, id, &Command{ReadRemarks: &ReadRemarks{Person: person, UpTo: upTo}})
+	return c.command(ctx, id, &ReadRemarks{Person: person, UpTo: upTo})
 }
 
 // WithdrawDecline forgets a person's decline. It returns wedding.ErrNotFound if there is none.
 func (c *Client) WithdrawDecline(ctx context.Context, id, person string) error {
-	return c.command(ctx, id, &Command{WithdrawDecline: person})
-}
-
-// hear runs the commands about what people have said.
-func (k *Keeper) hear(cmd *Command) (err error) {
-	switch {
-	case cmd.Reply != nil:
-		return k.answer(cmd.Reply)
-	case cmd.Remark != nil:
-		if err = k.w.AddRemark(*cmd.Remark); cmd.Remark.Kind == wedding.RemarkMaybe {
-			k.replan()
-		}
-	case cmd.ReadRemarks != nil:
-		k.w.ReadRemarks(cmd.ReadRemarks.Person, cmd.ReadRemarks.UpTo, k.Now())
-	case k.w.WithdrawDecline(cmd.WithdrawDecline):
-		k.replan()
-	default:
-		err = wedding.ErrNotFound
-	}
-	return err
+	return c.command(ctx, id, &WithdrawDecline{Person: person})
 }

@@ -13,13 +13,18 @@ import (
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
-// repair runs a wedding.Repair. The pointers go first, because a repair that is interrupted is planned again.
-func (k *Keeper) repair(ctx context.Context, r *wedding.Repair) error {
-	if err := k.deletePointers(ctx, r.Aliases); err != nil {
-		return err
+// Repair removes what belongs to other weddings from a record.
+type Repair struct {
+	Plan wedding.Repair
+}
+
+func (c *Repair) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	// The pointers go first, because a repair that is interrupted is planned again.
+	if err := k.deletePointers(ctx, c.Plan.Aliases); err != nil {
+		return Result{}, err
 	}
-	k.w.Repair(r, k.Now())
-	return nil
+	k.w.Repair(&c.Plan, k.Now())
+	return Result{}, nil
 }
 
 // deletePointers deletes the records with the given keys that point to this wedding.
@@ -64,7 +69,7 @@ func (s *Service) separate(ctx context.Context) error {
 	}
 	slices.SortStableFunc(others, func(a, b *wedding.Statement) int { return len(b.Names) - len(a.Names) }) // a couple's ID leads to a wedding only after its pair
 	for _, st := range others {
-		_, failed := s.do(ctx, firstKey(st), &Command{Apply: &Apply{Statement: st}})
+		_, failed := s.do(ctx, firstKey(st), &Apply{Statement: st})
 		err = errors.Join(err, failed)
 	}
 	return err
@@ -113,7 +118,7 @@ func (s *Service) repairRecord(ctx context.Context, key string, seen []wedding.S
 		}
 	}
 	// The record is changed from here, because its actor may run on a node of that release.
-	if _, err := s.NewKeeper(key, 0).ProcessOne(ctx, &Command{Repair: &r}); err != nil {
+	if _, err := s.NewKeeper(key, 0).ProcessOne(ctx, Request{Command: &Repair{Plan: r}}); err != nil {
 		return nil, fmt.Errorf("wedding %.80q: %w", w.ID, err)
 	}
 	return r.Statements(s.Now()), nil

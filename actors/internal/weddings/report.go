@@ -14,6 +14,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
+// Report notes a step of a delivery at its recipients.
+type Report struct {
+	Report wedding.Report
+}
+
+func (c *Report) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return k.report(ctx, &c.Report)
+}
+
 func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) {
 	if c := m.Content; len(c.Facts) > 0 {
 		own, newest := *m, slices.MaxFunc(c.Facts, func(a, b event.Fact) int { return cmp.Compare(a.Stamp.Seq, b.Stamp.Seq) })
@@ -47,10 +56,17 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 	return result, nil
 }
 
-// checkpoint has a deferred report stored, and repeats it where it was lost.
-func (k *Keeper) checkpoint(ctx context.Context, m wedding.Report) (Result, error) {
-	if m.To = k.w.Unreported(&m); len(m.To) > 0 {
-		return k.report(ctx, &m)
+// Checkpoint stores a Report that was sent with Defer, and repeats it where it was lost. It may wait for other commands,
+// to share their write.
+type Checkpoint struct {
+	Report wedding.Report
+}
+
+func (c *Checkpoint) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	lost := c.Report
+	lost.To = k.w.Unreported(&c.Report)
+	if len(lost.To) > 0 {
+		return k.report(ctx, &lost)
 	}
 	k.mustSave = k.mustSave || k.dirty
 	return Result{}, nil
@@ -99,9 +115,8 @@ func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.O
 // report sends a report to each of a delivery's weddings, and returns the result of the last that is available.
 func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report, checkpoint bool) (last Result, err error) {
 	for _, c := range d.Contents {
-		own := m
-		own.Content = c
-		result, err := s.try(ctx, c.Wedding, &Command{Report: &own, Checkpoint: checkpoint})
+		m.Content = c
+		result, err := s.try(ctx, c.Wedding, reportCommand(m, checkpoint))
 		if err != nil {
 			if ctx.Err() == nil && (m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed) {
 				if err := s.missed(ctx, progress.Missed, c.Events...); err != nil {
@@ -116,6 +131,13 @@ func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Repor
 		}
 	}
 	return last, ctx.Err()
+}
+
+func reportCommand(m wedding.Report, checkpoint bool) Command {
+	if checkpoint {
+		return &Checkpoint{Report: m}
+	}
+	return &Report{Report: m}
 }
 
 // addresses returns the recipients of a delivery.

@@ -44,20 +44,22 @@ func (s *Service) restoredReminder(ctx context.Context, d *event.Delivery) (bool
 	return len(gaps) > 0 && d.AcceptedAt.Before(gaps[len(gaps)-1].To), err
 }
 
-// review runs a Review command.
-func (k *Keeper) review() Result {
+// Review is the command of [Client.Review].
+type Review struct{}
+
+func (*Review) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	k.entry = nil // the stored entry may predate the restore
 	reviewed := k.w.Review()
 	if reviewed {
 		k.replan()
 	}
-	return Result{Reviewed: reviewed}
+	return Result{Reviewed: reviewed}, k.verify(ctx)
 }
 
 // Review notes that a planner has checked a wedding after a restore, and resumes its reminders. It reports whether the
 // wedding was awaiting review, or returns wedding.ErrNotFound.
 func (c *Client) Review(ctx context.Context, id string) (bool, error) {
-	result, err := c.s.run(ctx, id, &Command{Review: true})
+	result, err := c.s.run(ctx, id, &Review{})
 	return result.Reviewed, cmp.Or(err, result.Err())
 }
 
@@ -91,7 +93,7 @@ func (c *Client) ReviewAll(ctx context.Context) (int, error) {
 	g.SetLimit(reviewers)
 	for key := range keys {
 		g.Go(func() error {
-			result, err := c.s.do(ctx, key, &Command{Review: true}) // the wedding may have been erased meanwhile
+			result, err := c.s.do(ctx, key, &Review{}) // the wedding may have been erased meanwhile
 			if result.Reviewed {
 				count.Add(1)
 			}

@@ -185,7 +185,7 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		due.FactsOnly = a.Resend != nil && factsOnly(r.Match, ev, st)
 		a.Dues = append(a.Dues, due)
 	}
-	result, err := s.try(ctx, firstKey(st), &Command{Apply: a})
+	result, err := s.try(ctx, firstKey(st), a)
 	if result.NotFound { // a stranger must not send in the name of the wedding's agency, or at its cost
 		for _, r := range routed {
 			r.Delivery.Agency = ev.Agency()

@@ -1,5 +1,7 @@
 // Package weddings applies commands to the stored records of weddings, and connects them to routing and delivery.
 //
+// Each [Command] is a type, and command.go lists them all.
+//
 // A [Keeper] holds one wedding's record for its actor. [Service] sends it commands for the other actors, and [Client]
 // does so for the API. Every write is a compare-and-swap, so if no node owns a wedding's shard, any node can run a
 // Keeper itself. The package's only goroutines are those that run [Index.Follow], [Marks.Follow] and [Service.Maintain].
@@ -32,8 +34,8 @@ type Service struct {
 	Notify     bool // see wedding.Policy
 	// Marks holds the addresses that are known to fail.
 	Marks *Marks
-	// Ask sends a command to a wedding's actor on any node. It returns ErrNoActor if it cannot.
-	Ask func(ctx context.Context, id string, cmd *Command) (Result, error)
+	// Ask sends a request to a wedding's actor on any node. It returns ErrNoActor if it cannot.
+	Ask func(ctx context.Context, id string, r Request) (Result, error)
 	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.
 	Correct func(ctx context.Context, cause, channel string, all []wedding.Correction) error
 	// Erased reports whether a delivery belongs to a couple or a person who was erased after its event was accepted.
@@ -54,106 +56,25 @@ type Service struct {
 	loggedAt    atomic.Int64 // when a failed update was last logged, in Unix seconds
 }
 
-// Command is a request to a wedding's actor. One field below the first group is set. Every command may be repeated.
-type Command struct {
-	Name   event.WeddingName `json:"name,omitzero"`    // for the wedding, if the command creates it
-	Notify *bool             `json:"notify,omitempty"` // whether a participant who is removed is told
-	// Checkpoint marks a Report that was first sent with Defer. It may wait for other commands, to share their write.
-	Checkpoint bool `json:"checkpoint,omitempty"`
-	// IfVersion is the version that the wedding must have, if it is set.
-	IfVersion *uint64 `json:"ifVersion,omitempty"`
-
-	Apply             *Apply               `json:"apply,omitempty"`
-	Report            *wedding.Report      `json:"report,omitempty"`
-	Patch             *Patch               `json:"patch,omitempty"`
-	SetParticipant    *wedding.Participant `json:"setParticipant,omitempty"`
-	Assign            *string              `json:"assign,omitempty"` // an agency, or "" for none
-	RemoveParticipant string               `json:"removeParticipant,omitempty"`
-	DismissConflict   string               `json:"dismissConflict,omitempty"`
-	Import            *Import              `json:"import,omitempty"`
-	Reply             *Reply               `json:"reply,omitempty"`
-	Remark            *wedding.Remark      `json:"remark,omitempty"`
-	ReadRemarks       *ReadRemarks         `json:"readRemarks,omitempty"`
-	WithdrawDecline   string               `json:"withdrawDecline,omitempty"`
-	AskAgain          string               `json:"askAgain,omitempty"`
-	Review            bool                 `json:"review,omitempty"`
-	Readdress         *Readdress           `json:"readdress,omitempty"`
-	Wake              *Wake                `json:"wake,omitempty"`
-	Forget            *Forget              `json:"forget,omitempty"`
-	Reconsider        bool                 `json:"reconsider,omitempty"` // addresses have changed or become unreachable
-	Close             bool                 `json:"close,omitempty"`      // see wedding.Wedding.ClosedUntil
-	Delete            *Delete              `json:"delete,omitempty"`
-	Imported          map[string]string    `json:"imported,omitempty"` // see wedding.Wedding.Imported
-	Merge             string               `json:"merge,omitempty"`    // the key of a duplicate
-	Scrub             *Scrub               `json:"scrub,omitempty"`
-	Yield             *event.WeddingName   `json:"yield,omitempty"` // see wedding.Wedding.Yield
-	Repair            *wedding.Repair      `json:"repair,omitempty"`
-	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations, and converts old data
-	Flush             bool                 `json:"flush,omitempty"` // stores the changes that are only in memory
-}
-
-// Result is the response to a Command.
-type Result struct {
-	// Redirect is the key of the record to which the command must be sent instead.
-	Redirect string `json:"redirect,omitempty"`
-	// The command had no effect if one of these is set.
-	NotFound    bool              `json:"notFound,omitempty"`
-	Over        bool              `json:"over,omitempty"`
-	Unreachable bool              `json:"unreachable,omitempty"`
-	Changed     bool              `json:"changed,omitempty"`
-	Closed      bool              `json:"closed,omitempty"` // with Changed, the wedding is being deleted
-	Invalid     *event.FieldError `json:"invalid,omitempty"`
-
-	ID          string                `json:"id,omitempty"`      // the key of the record
-	Renamed     string                `json:"renamed,omitempty"` // the wedding's ID, if the bare ID in the statement is another wedding's
-	Unsaved     bool                  `json:"unsaved,omitempty"` // a patch has published events, but the record lacks them for now
-	Summary     *event.WeddingSummary `json:"summary,omitempty"`
-	Dues        []DueResult           `json:"dues,omitempty"`
-	Superseded  bool                  `json:"superseded,omitempty"`
-	Deferred    bool                  `json:"deferred,omitempty"` // a report is only in memory
-	Reviewed    bool                  `json:"reviewed,omitempty"`
-	Corrections []wedding.Correction  `json:"corrections,omitempty"`
-	Record      *wedding.Wedding      `json:"record,omitempty"`
-	View        *wedding.View         `json:"view,omitempty"`
-	Published   []Published           `json:"published,omitempty"`
-}
-
-// Err returns why a command had no effect, or nil.
-func (r *Result) Err() error {
-	switch {
-	case r.NotFound:
-		return wedding.ErrNotFound
-	case r.Changed:
-		return wedding.ErrChanged
-	case r.Over:
-		return wedding.ErrOver
-	case r.Unreachable:
-		return wedding.ErrUnreachable
-	case r.Invalid != nil:
-		return r.Invalid
-	}
-	return nil
-}
-
-// refusal is the inverse of [Result.Err], for the errors of package wedding.
-func refusal(err error) Result {
-	return Result{
-		NotFound: errors.Is(err, wedding.ErrNotFound), Changed: errors.Is(err, wedding.ErrChanged),
-		Over: errors.Is(err, wedding.ErrOver), Unreachable: errors.Is(err, wedding.ErrUnreachable),
-	}
-}
-
 // mostRedirects is the longest chain of aliases, followed by a private record, that can arise.
 const mostRedirects = 8
 
 var errAliasLoop = errors.New("its aliases form a loop")
 
 // do runs a command on the record with the given key, or on the one that it points to.
-func (s *Service) do(ctx context.Context, id string, cmd *Command) (Result, error) {
+func (s *Service) do(ctx context.Context, id string, cmd Command) (Result, error) {
+	return s.send(ctx, id, Request{Command: cmd})
+}
+
+// send is like do, for a command with options.
+func (s *Service) send(ctx context.Context, id string, r Request) (Result, error) {
+	if err := r.validate(); err != nil {
+		return Result{}, err
+	}
 	for range mostRedirects {
-		result, err := s.Ask(ctx, id, cmd)
+		result, err := s.Ask(ctx, id, r)
 		if errors.Is(err, ErrNoActor) && ctx.Err() == nil {
-			result, err = s.NewKeeper(id, 0).ProcessOne(ctx, cmd)
+			result, err = s.NewKeeper(id, 0).ProcessOne(ctx, r)
 		}
 		if err != nil || result.Redirect == "" {
 			return result, err
@@ -171,7 +92,7 @@ var errBypassed = errors.New("the weddings' records were unavailable a moment ag
 
 // try is like do, for routing and delivery, which must go on if the wedding is unavailable. After a timeout, it fails
 // immediately for a while.
-func (s *Service) try(ctx context.Context, id string, cmd *Command) (Result, error) {
+func (s *Service) try(ctx context.Context, id string, cmd Command) (Result, error) {
 	if time.Now().UnixNano() < s.bypassUntil.Load() {
 		return Result{}, errBypassed
 	}

@@ -101,17 +101,28 @@ func (s *Service) checkShare(agency string, mayUseReserve bool) error {
 }
 
 // checkRoom refuses a caller's command before it has any effect, if the wedding's agency has no room for it.
-func (s *Service) checkRoom(at search, cmd *Command) error {
+func (s *Service) checkRoom(at search, cmd Command) error {
 	w := at.found
-	switch {
-	case cmd.Assign != nil && (w == nil || w.Agency != *cmd.Assign):
-		return s.checkShare(*cmd.Assign, false)
-	case cmd.Patch == nil && cmd.SetParticipant == nil:
-		return nil
-	case w == nil:
-		return s.checkShare(event.AgencyOfID(at.name.ID), false)
+	switch c := cmd.(type) {
+	case *Assign:
+		if w == nil || w.Agency != c.Agency {
+			return s.checkShare(c.Agency, false)
+		}
+	case *SetParticipant:
+		return s.checkShare(at.agency(), w != nil)
+	case *Patch:
+		mayUseReserve := w != nil && !slices.ContainsFunc(c.Events, addsItems(w))
+		return s.checkShare(at.agency(), mayUseReserve)
 	}
-	return s.checkShare(w.Agency, cmd.Patch == nil || !slices.ContainsFunc(cmd.Patch.Events, addsItems(w)))
+	return nil
+}
+
+// agency returns the agency of the wedding that was found, or else the agency that a new wedding would get.
+func (s search) agency() string {
+	if s.found != nil {
+		return s.found.Agency
+	}
+	return event.AgencyOfID(s.name.ID)
 }
 
 // addsItems returns a function that reports whether an event adds items to a wedding's run sheet.

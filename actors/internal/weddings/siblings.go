@@ -14,7 +14,7 @@ func (s *Service) cancelSiblings(ctx context.Context, st *wedding.Statement, key
 	siblings, err := s.siblings(ctx, st, key)
 	for _, e := range siblings {
 		if err == nil {
-			_, err = s.try(ctx, e.Key, &Command{Apply: &Apply{Statement: st.ForSibling(e.Names()[0])}})
+			_, err = s.try(ctx, e.Key, &Apply{Statement: st.ForSibling(e.Names()[0])})
 		}
 	}
 	return err

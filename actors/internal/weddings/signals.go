@@ -128,7 +128,7 @@ func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal
 	}
 	reply := s.reply(person, version, ways[at].Kind, signal)
 	reply.AskAt = &ways[at].Address
-	err = NewClient(s).command(ctx, w.ID, &Command{Reply: reply})
+	err = NewClient(s).command(ctx, w.ID, reply)
 	return err == nil, err
 }
 

@@ -60,8 +60,16 @@ func (c *Client) Reconsider(ctx context.Context, id string) error {
 	if id == "" {
 		return nil
 	}
-	_, err := c.s.run(ctx, id, &Command{Reconsider: true})
+	_, err := c.s.run(ctx, id, &Reconsider{})
 	return err
+}
+
+// Reconsider plans the reminders again, because addresses have changed or become unreachable.
+type Reconsider struct{}
+
+func (*Reconsider) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	k.reconsider()
+	return Result{}, nil
 }
 
 // reconsider moves on from the addresses that have become unreachable.

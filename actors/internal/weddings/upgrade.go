@@ -10,27 +10,34 @@ import (
 
 // checkUpgrade returns an *upgrade.UnfinishedError if a node would carry out only part of a command. It does not matter which
 // node has the wedding now, because an older one can take it over, and then drops the fields that it does not know.
-func (s *Service) checkUpgrade(ctx context.Context, cmd *Command) error {
-	if feature := unknownTo6fb8f1f3(cmd); feature != "" {
+func (s *Service) checkUpgrade(ctx context.Context, r Request) error {
+	if feature := unknownTo6fb8f1f3(r); feature != "" {
 		return s.Registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, feature)
 	}
 	return nil
 }
 
 // unknownTo6fb8f1f3 names the part of a command that this release would ignore, or returns "".
-func unknownTo6fb8f1f3(cmd *Command) string {
-	creates := cmd.Patch != nil || cmd.SetParticipant != nil
-	switch {
-	case creates && cmd.Name.Kind != event.BareID:
-		return "creating a wedding with an id such as " + cmd.Name.String()
-	case cmd.SetParticipant != nil && cmd.SetParticipant.Notify != nil:
-		return "choosing whether a supplier is kept up to date"
-	case cmd.Notify != nil && *cmd.Notify:
-		return "notifying a supplier of her removal"
-	case cmd.Remark != nil:
+func unknownTo6fb8f1f3(r Request) string {
+	switch r.Command.(type) {
+	case *Patch, *SetParticipant:
+		if r.Name.Kind != event.BareID {
+			return "creating a wedding with an id such as " + r.Name.String()
+		}
+	}
+	switch c := r.Command.(type) {
+	case *SetParticipant:
+		if c.Participant.Notify != nil {
+			return "choosing whether a supplier is kept up to date"
+		}
+	case *RemoveParticipant:
+		if c.Notify != nil && *c.Notify {
+			return "notifying a supplier of her removal"
+		}
+	case *AddRemark:
 		return "storing a reply"
-	case cmd.Patch != nil:
-		for _, ev := range cmd.Patch.Events {
+	case *Patch:
+		for _, ev := range c.Events {
 			if feature := newInEvent(ev); feature != "" {
 				return feature
 			}

@@ -124,7 +124,7 @@ func (s *Service) confirm(ctx context.Context, in *event.Integration, signal *ad
 	if row.State != wedding.Delivered && !askedAgain || tooEarly {
 		return false, nil
 	}
-	err := NewClient(s).command(ctx, at.w.ID, &Command{Reply: reply})
+	err := NewClient(s).command(ctx, at.w.ID, reply)
 	if errors.Is(err, wedding.ErrChanged) || errors.Is(err, wedding.ErrOver) {
 		return false, nil
 	}

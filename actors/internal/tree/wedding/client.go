@@ -30,21 +30,16 @@ type Client struct {
 	Peers     deps.Asker // nil if there are no other nodes
 }
 
-type wireRequest struct {
-	ID      string            `json:"id"`
-	Command *weddings.Command `json:"command"`
-}
-
 // Ask sends a command to a wedding's actor on any node, and starts the actor if necessary.
-func (c *Client) Ask(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+func (c *Client) Ask(ctx context.Context, id string, request weddings.Request) (weddings.Result, error) {
 	owner, elsewhere := c.Directory.Remote(id)
 	if c.Peers == nil || !elsewhere {
-		return c.askHere(ctx, id, cmd)
+		return c.askHere(ctx, id, request)
 	}
 	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
 	defer cancel()
 	var result weddings.Result
-	body, err := event.Encode(wireRequest{id, cmd})
+	body, err := weddings.EncodeRequest(id, request)
 	if err == nil {
 		body, err = c.Peers.Ask(ctx, owner, Kind, body)
 	}
@@ -57,7 +52,7 @@ func (c *Client) Ask(ctx context.Context, id string, cmd *weddings.Command) (wed
 	return result, nil
 }
 
-func (c *Client) askHere(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+func (c *Client) askHere(ctx context.Context, id string, request weddings.Request) (weddings.Result, error) {
 	pid := c.Directory.Local(id)
 	if pid == nil {
 		return weddings.Result{}, weddings.ErrNoActor
@@ -65,7 +60,7 @@ func (c *Client) askHere(ctx context.Context, id string, cmd *weddings.Command) 
 	ctx, cancel := context.WithTimeout(ctx, localTimeout)
 	defer cancel()
 	reply := make(chan Reply, 1)
-	c.Runtime.Send(pid, Request{ID: id, Command: cmd, Cancelled: ctx.Done(), Reply: reply})
+	c.Runtime.Send(pid, Request{Request: request, ID: id, Cancelled: ctx.Done(), Reply: reply})
 	select {
 	case r := <-reply:
 		return r.Result, r.Err
@@ -74,13 +69,13 @@ func (c *Client) askHere(ctx context.Context, id string, cmd *weddings.Command) 
 	}
 }
 
-// Serve handles a request from the Client of another node.
+// Serve handles a request from the Client of another node. An unknown or invalid command reaches no actor.
 func (c *Client) Serve(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	var r wireRequest
-	if err := event.Decode(body, &r); err != nil {
+	id, request, err := weddings.DecodeRequest(body)
+	if err != nil {
 		return nil, err
 	}
-	result, err := c.askHere(ctx, r.ID, r.Command)
+	result, err := c.askHere(ctx, id, request)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ type Config struct {
 
 // Keeper holds a wedding's record in memory. *weddings.Keeper implements it, and documents the methods.
 type Keeper interface {
-	Process(ctx context.Context, commands []*weddings.Command) ([]weddings.Result, error)
+	Process(ctx context.Context, requests []weddings.Request) ([]weddings.Result, error)
 	Flush(ctx context.Context) error
 	Dirty() bool
 	Calling() bool

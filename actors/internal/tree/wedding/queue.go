@@ -1,6 +1,10 @@
 package wedding
 
-import "time"
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+)
 
 // One change reaches a wedding once for each channel, and then once for each delivery. Each of these two waves shares a
 // write, however many participants the wedding has.
@@ -29,12 +33,14 @@ type queue struct {
 
 func (q *queue) add(r Request, now time.Time) {
 	q.last = now
-	switch a := r.Command.Apply; {
+	a, _ := r.Command.(*weddings.Apply)
+	_, isCheckpoint := r.Command.(*weddings.Checkpoint)
+	switch {
 	case a != nil && a.Copies > 1:
 		q.copies = append(q.copies, r)
 		q.lastCopy = now
 		q.count(a.Statement.Stamp.Accepted, a.Copies)
-	case r.Command.Checkpoint:
+	case isCheckpoint:
 		q.checkpoints = append(q.checkpoints, r)
 		if len(q.checkpoints) == 1 {
 			q.firstCheckpoint = now

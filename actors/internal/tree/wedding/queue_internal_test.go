@@ -14,9 +14,13 @@ type fixedRecord struct{ dirty, calling bool }
 func (r fixedRecord) Dirty() bool   { return r.dirty }
 func (r fixedRecord) Calling() bool { return r.calling }
 
+func requestFor(cmd weddings.Command) Request {
+	return Request{Request: weddings.Request{Command: cmd}}
+}
+
 func copyOf(accepted int64, copies int) Request {
 	st := &wedding.Statement{Stamp: event.Stamp{Accepted: accepted}}
-	return Request{Command: &weddings.Command{Apply: &weddings.Apply{Statement: st, Copies: copies}}}
+	return requestFor(&weddings.Apply{Statement: st, Copies: copies})
 }
 
 // timedQueue is a queue with a clock.
@@ -43,7 +47,7 @@ func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
 		q.expect(fixedRecord{}, 0, copyWait)
 		q.now = q.now.Add(copyWait / 2)
 	}
-	q.add(Request{Command: &weddings.Command{Review: true}}, q.now)
+	q.add(requestFor(&weddings.Review{}), q.now)
 	q.expect(fixedRecord{}, 1, copyWait/2)
 	q.add(copyOf(1, 50), q.now)
 	q.expect(fixedRecord{}, 50, 0)
@@ -58,7 +62,7 @@ func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
 func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
-	checkpoint, busy := Request{Command: &weddings.Command{Checkpoint: true}}, fixedRecord{true, true}
+	checkpoint, busy := requestFor(&weddings.Checkpoint{}), fixedRecord{true, true}
 	for i := range 50 { // one vendor hangs
 		q.add(checkpoint, q.now)
 		q.expect(busy, 0, checkpointWait-time.Duration(i)*checkpointWait/50)
@@ -80,7 +84,7 @@ func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 func TestCheckpointsWaitForTheNextEventWhileTheCPUIsFull(t *testing.T) {
 	t.Parallel()
 	q := timedQueue{queue{busy: true}, t, time.Unix(1, 0)}
-	checkpoint := Request{Command: &weddings.Command{Checkpoint: true}}
+	checkpoint := requestFor(&weddings.Checkpoint{})
 	q.add(checkpoint, q.now)
 	q.expect(fixedRecord{dirty: true}, 0, busyWait)
 	q.expect(fixedRecord{}, 1, 0) // an event has saved the record

@@ -111,7 +111,7 @@ func (w *weddingActor) process(requests []Request) {
 	requests = slices.DeleteFunc(requests, func(r Request) bool { return deps.IsClosed(r.Cancelled) })
 	w.busy = true
 	w.Work(func(ctx context.Context) func() {
-		commands := collect.Map(requests, func(r Request) *weddings.Command { return r.Command })
+		commands := collect.Map(requests, func(r Request) weddings.Request { return r.Request })
 		results := make([]weddings.Result, len(commands))
 		err := weddings.ErrNoActor
 		if w.Own.MayAct() {

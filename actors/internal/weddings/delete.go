@@ -1,0 +1,56 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Delete removes a wedding's record and its aliases.
+type Delete struct {
+	Erase     bool `json:"erase,omitempty"`     // also remove the data from the disk
+	IfExpired bool `json:"ifExpired,omitempty"` // keep a record that has not expired
+}
+
+func (d *Delete) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return k.delete(ctx, d)
+}
+
+func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
+	if err := k.verify(ctx); err != nil || d.IfExpired && !k.expired(k.w) {
+		return Result{Changed: true}, err
+	}
+	remove := k.Journal.Weddings().Delete
+	if d.Erase {
+		remove = k.Journal.Weddings().Erase
+	}
+	for _, id := range append(k.w.Keys()[1:], k.id) {
+		if err := remove(ctx, id); err != nil {
+			return Result{}, err
+		}
+	}
+	k.w, k.revision, k.stored, k.entry = &wedding.Wedding{ID: k.id}, 0, nil, nil
+	return Result{}, nil
+}
+
+// Delete removes a wedding after its participants have been told that they no longer work on it. Its events stay in the log.
+func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
+	for _, p := range w.Active() {
+		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil {
+			return err
+		}
+	}
+	for {
+		if w, err = c.Get(ctx, w.Key()); err != nil {
+			return err
+		}
+		if len(w.Notices) == 0 {
+			return c.command(ctx, w.Key(), &Delete{})
+		}
+		if !deps.Pause(ctx, deletionPoll) {
+			return ctx.Err()
+		}
+	}
+}
