@@ -48,9 +48,14 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 	place, hasPlace := values[FactPlace]
 	relocated := hasPlace && place != before[FactPlace]
 	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end, or drop a room, that is not stated
-		return !isPart(name) && Same(name, value, before[name]) && (name != FactEnd || start.Equal(w.Start().Time)) && (name != FactRoom || !relocated || value == "")
+		followsStart := name == FactEnd && !start.Equal(w.Start().Time)
+		followsPlace := name == FactRoom && relocated && value != ""
+		unchanged := !isPart(name) && Same(name, value, before[name])
+		return unchanged && !followsStart && !followsPlace
 	})
-	if _, given := changes[FactRoom]; relocated && !given && before[FactRoom] != "" && w.claimOf(FactRoom).Stamp.After(w.claimOf(FactPlace).Stamp) {
+	_, roomGiven := changes[FactRoom]
+	leavesRoom := relocated && !roomGiven && before[FactRoom] != ""
+	if leavesRoom && w.claimOf(FactRoom).Stamp.After(w.claimOf(FactPlace).Stamp) {
 		values[FactRoom] = "" // it is newer than the old place, so it would count as the new one's
 	}
 	if len(values) == 0 {
@@ -241,7 +246,8 @@ func setField(payload map[string]json.RawMessage, name, value, previous string) 
 	case name == FactPlace:
 		payload[f.Field] = f.Type.Encode(unknownPlace)
 	}
-	if setCleared(payload, f.Field, value == ""); previous != "" && name != FactSchedule {
+	setCleared(payload, f.Field, value == "")
+	if previous != "" && name != FactSchedule {
 		payload[f.PreviousField()] = f.Type.Encode(previous)
 	}
 }

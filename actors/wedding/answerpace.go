@@ -12,14 +12,16 @@ import (
 // announceAnswer notifies the planner of a person's new answer, now or later. A call that the planner has recorded is
 // not counted.
 func (w *Wedding) announceAnswer(key string, p *Person) {
-	if p.Unannounced = p.Answer.Via != ViaPhone && w.paced(p, p.Answer.At); !p.Unannounced {
+	p.Unannounced = p.Answer.Via != ViaPhone && w.paced(p, p.Answer.At)
+	if !p.Unannounced {
 		w.notifyAnswer(key, p)
 	}
 }
 
 // announceRemark is like announceAnswer, for a person's latest remark.
 func (w *Wedding) announceRemark(p *Person, r *Remark) {
-	if p.Unrelayed = w.paced(p, r.At); !p.Unrelayed {
+	p.Unrelayed = w.paced(p, r.At)
+	if !p.Unrelayed {
 		w.notifyRemark(*r)
 	}
 }
@@ -49,8 +51,10 @@ func (w *Wedding) announceDue(now time.Time) {
 		if own := w.remarksOf(key); p.Unrelayed && len(own) > 0 && own[len(own)-1].Read.IsZero() {
 			w.notifyRemark(*own[len(own)-1])
 		}
-		if p.Unrelayed = false; p.Unannounced {
-			if p.Unannounced = false; p.Answer.Declined || p.answered(w.askedOf(key)) {
+		p.Unrelayed = false
+		if p.Unannounced {
+			p.Unannounced = false
+			if p.Answer.Declined || p.answered(w.askedOf(key)) {
 				w.notifyAnswer(key, p)
 			}
 		}
@@ -61,7 +65,8 @@ func (w *Wedding) announceDue(now time.Time) {
 func (w *Wedding) wakeAt() time.Time {
 	at := w.Due
 	for _, p := range w.People {
-		if (p.Unannounced || p.Unrelayed) && (at.IsZero() || p.Pace.Until().Before(at)) {
+		held := p.Unannounced || p.Unrelayed
+		if held && (at.IsZero() || p.Pace.Until().Before(at)) {
 			at = p.Pace.Until()
 		}
 	}

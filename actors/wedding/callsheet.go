@@ -24,7 +24,8 @@ func (w *Wedding) callSheet(key, known string) *event.CallSheet {
 			continue
 		}
 		l := p.line(s)
-		if l.Own = s.names(roles); before != nil && !p.implied(s) {
+		l.Own = s.names(roles)
+		if before != nil && !p.implied(s) {
 			p.compare(&l, p.mark(s), before[s.markKey()])
 		}
 		delete(before, s.markKey())
@@ -104,7 +105,9 @@ func (p *plan) was(start string) string {
 // removedLines returns a line for each of some marks. An item whose title is no longer known gets none.
 func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.SheetLine) {
 	add := func(id, title string) {
-		if mark, ok := marks[hash(id)]; ok && (id != Ceremony || p.find(id) != nil && !p.find(id).forEverybody()) {
+		mark, ok := marks[hash(id)]
+		removable := id != Ceremony || p.find(id) != nil && !p.find(id).forEverybody()
+		if ok && removable {
 			start, _, _ := strings.Cut(mark, ":")
 			lines = append(lines, event.SheetLine{ID: id, Title: title, Start: p.was(start), Change: event.LineRemoved})
 			delete(marks, hash(id))
@@ -141,7 +144,7 @@ func (p *plan) workDays(roles []*Participant) (days []event.WorkDay) {
 			continue
 		}
 		day, previous := dayNumber(s.minutes), len(days)-1
-		if previous < 0 || days[previous].Day != day && (days[previous].Day != dayNumber(s.minutes-nightEnds) || s.at.Sub(last) > 6*time.Hour) {
+		if previous < 0 || !s.continuesDay(days[previous].Day, last) {
 			days, first = append(days, event.WorkDay{Day: day, Start: p.text(s.at), Place: s.Place}), s.at
 		}
 		if s.end().After(last) {
@@ -152,6 +155,14 @@ func (p *plan) workDays(roles []*Participant) (days []event.WorkDay) {
 		}
 	}
 	return days
+}
+
+// continuesDay reports whether an item is on a work day, or in the following night and soon after that day's last item.
+func (s *slot) continuesDay(day int, last time.Time) bool {
+	if day == dayNumber(s.minutes) {
+		return true
+	}
+	return day == dayNumber(s.minutes-nightEnds) && s.at.Sub(last) <= 6*time.Hour
 }
 
 // WorkDates returns the local dates on which a participant works at the wedding.

@@ -43,7 +43,8 @@ func setCleared(payload map[string]json.RawMessage, field string, cleared bool) 
 	if fields = slices.DeleteFunc(fields, func(f string) bool { return f == field }); cleared {
 		fields = append(fields, field)
 	}
-	if delete(payload, clearedField); len(fields) > 0 {
+	delete(payload, clearedField)
+	if len(fields) > 0 {
 		payload[clearedField], _ = event.Encode(fields) // strings cannot fail
 	}
 }
@@ -57,7 +58,8 @@ func isBlank(raw json.RawMessage) bool {
 func (s *Statement) readCleared(ev *event.Event, payload map[string]json.RawMessage) {
 	start, date := declared(FactStart).Field, declared(FactDate).Field
 	fields := clearedFields(payload)
-	undated := ev.Type == adapter.TypeWeddingDateChanged && !ev.Undated && isBlank(payload[start]) && isBlank(payload[date])
+	changesDate := ev.Type == adapter.TypeWeddingDateChanged && !ev.Undated
+	undated := changesDate && isBlank(payload[start]) && isBlank(payload[date])
 	if undated || slices.Contains(fields, start) {
 		fields = append(fields, start, date)
 	}
@@ -88,10 +90,21 @@ func (w *Wedding) postponedFrom() string {
 // cleared returns the facts that have had a value, and now have none.
 func (w *Wedding) cleared() (names []string) {
 	for _, d := range fact.All() {
-		if f := w.Facts[d.Name]; d.Label != nil && f.Current().Value == "" && f.previous(d.Name).Value != "" && (d.Name != FactStart || w.Postponed()) &&
-			(d.Name != FactSchedule || w.currentList().Value == "") {
+		if d.Label != nil && w.isCleared(d.Name) {
 			names = append(names, d.Name)
 		}
 	}
 	return names
+}
+
+func (w *Wedding) isCleared(name string) bool {
+	switch f := w.Facts[name]; {
+	case f.Current().Value != "" || f.previous(name).Value == "":
+		return false
+	case name == FactStart:
+		return w.Postponed()
+	case name == FactSchedule:
+		return w.currentList().Value == ""
+	}
+	return true
 }

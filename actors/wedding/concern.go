@@ -14,15 +14,21 @@ func (w *Wedding) Address(sum *event.WeddingSummary, r *Recipient, listed bool) 
 	if w.Facts[FactDelay] != nil { // another of her addresses may have had newer times
 		known = newestHeld(w.recipientsOf(key), FactSchedule).Value
 	}
-	if sum.Sheet = w.callSheet(key, known); sum.Sheet == nil {
+	sum.Sheet = w.callSheet(key, known)
+	if sum.Sheet == nil {
 		return
 	}
 	own := w.sheetOf(key)
 	sum.Changes = slices.DeleteFunc(slices.Clone(sum.Changes), func(c event.FactChange) bool {
-		return c.Fact == FactSchedule && own != nil || c.Fact == FactStart && own != nil && own.Apart && dateOf(c.Value) == dateOf(c.Previous)
+		if own == nil {
+			return false
+		}
+		irrelevantTime := c.Fact == FactStart && own.Apart && dateOf(c.Value) == dateOf(c.Previous)
+		return c.Fact == FactSchedule || irrelevantTime
 	})
 	sum.Outdated = slices.DeleteFunc(slices.Clone(sum.Outdated), func(field string) bool { return field == FactSchedule && listed })
-	if sum.Sheet.Listed = listed; listed && own != nil && known != own.Values[0].Value {
+	sum.Sheet.Listed = listed
+	if listed && own != nil && known != own.Values[0].Value {
 		sum.Changes = append(sum.Changes, event.FactChange{Fact: FactSchedule})
 	}
 }
@@ -37,7 +43,8 @@ func (w *Wedding) Tells(r *Recipient, s *Statement, c event.Content) (_ event.Co
 		return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == name && !s.disputes(f) })
 	}
 	lacks := !w.holdsSchedule(r) && r.Holds[FactSchedule].Value+w.scheduleFor(w.PersonKey(r)) != ""
-	if states(FactSchedule) || w.itemized() && states(FactStart) && !s.Keep && lacks {
+	movesItems := w.itemized() && states(FactStart) && !s.Keep
+	if states(FactSchedule) || movesItems && lacks {
 		return w.withSheet(r, c), true
 	}
 	return c, false
@@ -47,7 +54,10 @@ func (w *Wedding) Tells(r *Recipient, s *Statement, c event.Content) (_ event.Co
 // is also so for a delay, which she hears of once the planner has finished adjusting it.
 func (w *Wedding) Unaffected(r *Recipient, s *Statement) bool {
 	p := w.ParticipantOf(r.Owner)
-	if p == nil || !r.Personal || !w.itemized() || s.Keep || s.hasRemarks() || len(s.Facts) == 0 {
+	if p == nil || !r.Personal || !w.itemized() {
+		return false
+	}
+	if s.Keep || s.hasRemarks() || len(s.Facts) == 0 {
 		return false
 	}
 	if w.updates() && slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == FactDelay && !s.disputes(f) }) {
@@ -58,7 +68,10 @@ func (w *Wedding) Unaffected(r *Recipient, s *Statement) bool {
 		return false
 	}
 	return w.expects(r) && !slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
-		return !isPart(f.Name) && f.Name != FactSchedule && !s.repeats(f.Name) && (f.Name != FactStart || !w.holdsDate(r) || awaitsOtherStart(r))
+		if isPart(f.Name) || f.Name == FactSchedule || s.repeats(f.Name) {
+			return false
+		}
+		return f.Name != FactStart || !w.holdsDate(r) || awaitsOtherStart(r)
 	})
 }
 

@@ -69,11 +69,14 @@ func (w *Wedding) conflict(name string) (Conflict, bool) {
 	guests, room := count(current.Value), count(w.Facts[FactCapacity].Current().Value)
 	c := Conflict{Fact: name, Kind: Overwritten}
 	var other Claim
+	overCapacity := guests != nil && room != nil && *guests > *room
 	switch {
-	case name == FactGuestCount && guests != nil && room != nil && *guests > *room:
+	case name == FactGuestCount && overCapacity:
 		c.Kind, other = OverCapacity, w.Facts[FactCapacity].Current()
 	case f.Dissent != nil && f.Dissent.Stamp.After(current.Stamp) && !Same(name, f.Dissent.Value, current.Value):
-		c.Kind, c.author, other = Disputed, f.Dissent.Author, *f.Dissent
+		c.Kind = Disputed
+		c.author = f.Dissent.Author
+		other = *f.Dissent
 	default:
 		if name == FactSchedule {
 			if clash := w.plan().clash; clash != nil {
@@ -81,14 +84,21 @@ func (w *Wedding) conflict(name string) (Conflict, bool) {
 			}
 		}
 		var ok bool
-		if current, other, ok = w.overwritten(name); !ok || name == FactDelay || isPart(name) && w.Facts[FactSchedule].Current().Stamp.After(current.Stamp) {
+		current, other, ok = w.overwritten(name)
+		replacedByList := isPart(name) && w.Facts[FactSchedule].Current().Stamp.After(current.Stamp)
+		if !ok || name == FactDelay || replacedByList {
 			return Conflict{}, false
 		}
 		c.author = current.Author
 	}
-	c.Value, c.Source, c.OtherValue, c.OtherSource = current.Value, current.Source, other.Value, other.Source
+	c.Value = current.Value
+	c.Source = current.Source
+	c.OtherValue = other.Value
+	c.OtherSource = other.Source
 	if isPart(name) {
-		c.Value, c.OtherValue, c.other = partWords(name, c.Value), partWords(name, c.OtherValue), c.OtherValue
+		c.other = c.OtherValue
+		c.Value = partWords(name, c.Value)
+		c.OtherValue = partWords(name, c.OtherValue)
 	}
 	c.At = laterTime(current, other)
 	if at := slices.IndexFunc(w.Participants, func(p *Participant) bool { return c.author != "" && p.PersonKey() == c.author }); at >= 0 {
@@ -104,7 +114,8 @@ func laterTime(a, b Claim) time.Time { return time.UnixMicro(max(a.Stamp.At, b.S
 // that repeats the value has not changed it.
 func (w *Wedding) overwritten(name string) (change, replaced Claim, ok bool) {
 	run, earlier := w.run(name)
-	if len(run) == 0 || isDecisive(name) && name != FactStatus && name != w.startFact() {
+	unusedStart := isDecisive(name) && name != FactStatus && name != w.startFact()
+	if len(run) == 0 || unusedStart {
 		return Claim{}, Claim{}, false
 	}
 	change = run[len(run)-1]
@@ -116,7 +127,8 @@ func (w *Wedding) overwritten(name string) (change, replaced Claim, ok bool) {
 			return change, Claim{Value: Planned, Source: "api"}, change.Value == Cancelled
 		}
 	}
-	if len(earlier) == 0 || earlier[0].Source == ImportSource || change.Author != "" && slices.ContainsFunc(run, byPlanner) {
+	firstValue := len(earlier) == 0 || earlier[0].Source == ImportSource
+	if firstValue || change.Author != "" && slices.ContainsFunc(run, byPlanner) {
 		return Claim{}, Claim{}, false
 	}
 	return change, earlier[0], !slices.ContainsFunc(run, func(c Claim) bool { return c.Source == earlier[0].Source })
@@ -154,8 +166,9 @@ func (w *Wedding) Alert(now time.Time) (next time.Time) {
 		f := w.Facts[name]
 		c, ok := w.conflict(name)
 		f.Alerts = slices.DeleteFunc(f.Alerts, func(at time.Time) bool { return now.Sub(at) >= time.Hour })
+		alarming := c.Kind == Disputed || c.author != ""
 		switch {
-		case !ok || c.key() == f.Dismissed || c.Kind != Disputed && c.author == "":
+		case !ok || c.key() == f.Dismissed || !alarming:
 			f.Unreported = false
 		case len(f.Alerts) >= alertsPerHour:
 			next = earlier(cmp.Or(next, now.Add(time.Hour)), f.Alerts[0].Add(time.Hour))
@@ -171,7 +184,8 @@ func (w *Wedding) Alert(now time.Time) (next time.Time) {
 func (w *Wedding) conflictKeys(statements []*Statement) (keys map[string]string) {
 	for _, s := range statements {
 		for _, f := range slices.Concat(s.Facts, s.Proposed) {
-			if w.Private == nil && !s.Quiet && (s.disputes(f) || isDecisive(f.Name) && s.bySupplier()) {
+			alarming := s.disputes(f) || isDecisive(f.Name) && s.bySupplier()
+			if w.Private == nil && !s.Quiet && alarming {
 				c, _ := w.conflict(f.Name)
 				collect.Put(&keys, f.Name, c.key())
 			}
@@ -210,7 +224,8 @@ func (w *Wedding) OtherValues(c Conflict) Changes {
 	changes := Changes{}
 	set := func(fact, value string) {
 		f := declared(fact)
-		if changes[fact] = f.Type.Encode(value); value == "" {
+		changes[fact] = f.Type.Encode(value)
+		if value == "" {
 			changes[fact] = []byte("null")
 		}
 	}

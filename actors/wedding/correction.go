@@ -37,8 +37,9 @@ func (w *Wedding) Corrections(r *Recipient, facts []event.Fact) (all []Correctio
 		if name == FactSchedule && r.Personal && w.itemized() { // no event has her items; see Wedding.Lags
 			continue
 		}
-		if len(facts) > 0 && !slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name }) ||
-			slices.ContainsFunc(r.Pending, func(p *Pending) bool { return !p.Unexpected && !owed.After(p.Stamp) && slices.Contains(p.Facts, name) }) {
+		wanted := len(facts) == 0 || slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name })
+		brings := func(p *Pending) bool { return !p.Unexpected && !owed.After(p.Stamp) && slices.Contains(p.Facts, name) }
+		if !wanted || slices.ContainsFunc(r.Pending, brings) {
 			continue
 		}
 		at := slices.IndexFunc(all, func(c Correction) bool { return c.Stamp == owed })
@@ -106,7 +107,8 @@ func (c *Correction) Update(ev *event.Event, s *Statement) (event.Content, bool)
 func (c *Correction) Announcements() ([]Announcement, []event.Content) {
 	values, byName := map[string]string{}, map[string]event.Fact{}
 	for _, f := range c.Newest {
-		if byName[f.Name] = f; (f.Value != "" || f.Name != FactSchedule) && slices.Contains(c.Owed, f.Name) {
+		byName[f.Name] = f
+		if (f.Value != "" || f.Name != FactSchedule) && slices.Contains(c.Owed, f.Name) {
 			values[f.Name] = f.Value
 		}
 	}

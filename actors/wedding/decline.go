@@ -24,7 +24,9 @@ func (w *Wedding) Decline(key string) event.Decline {
 		return ""
 	}
 	then, known := p.Values[FactStart]
-	if start := w.Start(); known && !start.IsZero() && w.Status() != Cancelled && !dayOf(start).Equal(dayOf(w.local(cmp.Or(p.Declined, then)))) {
+	start := w.Start()
+	scheduled := !start.IsZero() && w.Status() != Cancelled
+	if known && scheduled && !dayOf(start).Equal(dayOf(w.local(cmp.Or(p.Declined, then)))) {
 		return event.DeclinedOtherDate
 	}
 	return event.DeclinedThisDate
@@ -35,7 +37,8 @@ func (w *Wedding) Decline(key string) event.Decline {
 func (w *Wedding) withdraws(key string, version uint64, a *Answer) bool {
 	p := w.People[key]
 	sameMessage := version < p.Version || p.Version == 0 && p.answered(w.askedOf(key)) // earlier releases kept no version
-	return a.Withdraws || a.Via == ViaPhone || a.Via == ViaCalendar || sameMessage || w.Decline(key) == event.DeclinedOtherDate
+	explicit := a.Withdraws || a.Via == ViaPhone || a.Via == ViaCalendar
+	return explicit || sameMessage || w.Decline(key) == event.DeclinedOtherDate
 }
 
 // WithdrawDecline forgets a person's decline, so that they are asked again. It reports whether there was one.
@@ -56,5 +59,9 @@ func (p *Person) object(at time.Time) {
 }
 
 func (p *Person) forgetAnswer() {
-	p.Answer, p.Values, p.Version, p.Outdated, p.Unannounced = nil, nil, 0, false, false
+	p.Answer = nil
+	p.Values = nil
+	p.Version = 0
+	p.Outdated = false
+	p.Unannounced = false
 }

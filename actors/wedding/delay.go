@@ -89,7 +89,8 @@ func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
 		return s.at, nil
 	}
 	from := now
-	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && !s.at.Before(now) }); at >= 0 && p.slots[at].at.Sub(now) > noticeBefore && now.Before(p.at(0)) {
+	next := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && !s.at.Before(now) })
+	if next >= 0 && p.slots[next].at.Sub(now) > noticeBefore && now.Before(p.at(0)) {
 		from = p.at(0) // no day is under way, so the wedding day is meant
 	}
 	return from, nil
@@ -98,7 +99,8 @@ func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
 // lateness returns the minutes by which each item is late after a delay. An item that has started keeps its time.
 func (p *plan) lateness(d Delay, begun time.Time) map[*slot]int {
 	from := begun
-	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.late != 0 && !s.at.Before(begun) }); at >= 0 && p.delay.Minutes != 0 && d.From == "" {
+	at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.late != 0 && !s.at.Before(begun) })
+	if at >= 0 && p.delay.Minutes != 0 && d.From == "" {
 		from = p.slots[at].at // an adjustment concerns the same items
 	}
 	first := p.minutesOf(from)
@@ -110,11 +112,14 @@ func (p *plan) lateness(d Delay, begun time.Time) map[*slot]int {
 	for _, s := range p.slots {
 		chain, _ := p.chain(s)
 		root := p.find(chain[len(chain)-1])
+		rootIsEarlier := root.at.Before(begun) || s.late != 0 && root.at.Before(from)
 		switch {
 		case !s.timed:
 		case s.at.Before(from) || !s.at.Before(until):
 			late[s] = s.late
-		case root.id == Ceremony && !d.KeepCeremony, root != s && (root.at.Before(begun) || s.late != 0 && root.at.Before(from)):
+		case root.id == Ceremony && !d.KeepCeremony:
+			late[s] = d.Minutes
+		case root != s && rootIsEarlier:
 			late[s] = d.Minutes
 		}
 	}
@@ -126,7 +131,9 @@ func (p *plan) misfits(s, fixed *slot) bool {
 	shift := time.Duration(s.late) * time.Minute
 	runsInto := !s.end().Add(-shift).After(fixed.at) && s.end().After(fixed.at)
 	passes := s.at.Add(-shift).Before(fixed.at) && !s.at.Before(fixed.at)
-	if s.late <= 0 || fixed.late != 0 || fixed.After != "" || !runsInto && !passes {
+	stays := fixed.late == 0 && fixed.After == ""
+	collides := runsInto || passes
+	if s.late <= 0 || !stays || !collides {
 		return false
 	}
 	return s.forEverybody() || fixed.forEverybody() || slices.ContainsFunc(s.Participants, func(id string) bool { return slices.Contains(fixed.Participants, id) })
@@ -147,7 +154,8 @@ func (w *Wedding) delayedAt() time.Time {
 // carried reports whether one of a person's addresses is enough for a fact, and one has it or will. That is so for the times once
 // the day has run late. Only the addresses of the given methods count, unless there are none.
 func (w *Wedding) carried(roles []*Participant, methods []Method, name string) bool {
-	if w.Facts[FactDelay] == nil || name != FactSchedule && name != FactStart || len(roles) == 0 {
+	isTime := name == FactSchedule || name == FactStart
+	if w.Facts[FactDelay] == nil || !isTime || len(roles) == 0 {
 		return false
 	}
 	all := slices.DeleteFunc(w.recipientsOf(roles[0].PersonKey()), func(r *Recipient) bool { return len(methods) > 0 && !hasMethod(methods, r.Address) })
@@ -178,7 +186,8 @@ func (w *Wedding) tellDelay(roles []*Participant, methods []Method, now time.Tim
 		r := w.recipientAt(roles, m)
 		if state, reason := w.factState([]*Recipient{r}, names[0]); state == NotNotified && reason == "" && w.passes(roles, m.Address, FactSchedule, "") {
 			stored := w.Recipient(m.Address)
-			if *stored = *r; slices.Contains(w.Recipients, stored) {
+			*stored = *r
+			if slices.Contains(w.Recipients, stored) {
 				stored.Contact = m.fingerprint()
 				w.expectUpdate(stored, key, event.Delayed, names, now)
 			}

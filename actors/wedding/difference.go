@@ -23,14 +23,21 @@ func (w *Wedding) Obey(p Policy) { w.policy = p }
 // keeps reports whether a person with the given roles is kept up to date.
 func (w *Wedding) keeps(roles ...*Participant) bool {
 	return w.policy != nil && w.Private == nil && slices.ContainsFunc(roles, func(p *Participant) bool {
-		return p.Notify == nil && w.policy.Notifies() || p.Notify != nil && *p.Notify
+		if p.Notify != nil {
+			return *p.Notify
+		}
+		return w.policy.Notifies()
 	})
 }
 
 // KeepsUpToDate reports whether [Wedding.BringUpToDate] must be called after each change.
 func (w *Wedding) KeepsUpToDate() bool {
 	status := w.Facts[FactStatus]
-	return w.keeps(w.Active()...) || w.itemized() || status != nil && status.Unrouted || slices.ContainsFunc(w.Active(), w.hasCalendar)
+	if w.keeps(w.Active()...) || w.itemized() {
+		return true
+	}
+	unroutedStatus := status != nil && status.Unrouted
+	return unroutedStatus || slices.ContainsFunc(w.Active(), w.hasCalendar)
 }
 
 // hasCalendar reports whether a participant may have a method that is a Calendar.
@@ -71,7 +78,10 @@ func (w *Wedding) current(name string) Held {
 // derives reports whether a recipient needs no message when a fact only follows another. A message to a person shows
 // the result, and the product's own systems know the rule.
 func (w *Wedding) derives(r *Recipient, name string) bool {
-	return w.cause(name) != "" && (r.Personal || w.policy == nil || w.ParticipantOf(r.Owner) == nil)
+	if w.cause(name) == "" {
+		return false
+	}
+	return r.Personal || w.policy == nil || w.ParticipantOf(r.Owner) == nil
 }
 
 // newestHeld returns the newest value of a fact that any of some recipients has.
@@ -124,7 +134,8 @@ func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name str
 	if name == FactSchedule && to == (Address{}) {
 		differs, owed = known != w.scheduleFor(keyOf(roles)), owed || w.itemized()
 	}
-	return owed && differs && w.concerns(roles, name, known) && w.passes(roles, to, name, known)
+	lacks := owed && differs
+	return lacks && w.concerns(roles, name, known) && w.passes(roles, to, name, known)
 }
 
 // passes reports whether the mappings let a fact through to an address that has the given value of it.
@@ -135,7 +146,10 @@ func (w *Wedding) passes(roles []*Participant, to Address, name, known string) b
 
 // announceCurrent returns the events that take a recipient from the values that it knows to the current ones.
 func (w *Wedding) announceCurrent(names []string, known map[string]string) []Announcement {
-	current, values, before, moved := w.values(), map[string]string{}, map[string]string{}, false
+	current := w.values()
+	values := map[string]string{}
+	before := map[string]string{}
+	moved := false
 	for _, name := range names {
 		old := known[name]
 		switch name {
@@ -144,10 +158,13 @@ func (w *Wedding) announceCurrent(names []string, known map[string]string) []Ann
 		case FactSchedule:
 			current[name] = w.List()
 		}
-		if values[name] = current[name]; !Same(name, old, current[name]) {
+		values[name] = current[name]
+		if !Same(name, old, current[name]) {
 			before[name] = old
 		}
-		moved = moved || name == FactStart && old != "" && !dayOf(w.local(old)).Equal(dayOf(w.Start()))
+		if name == FactStart && old != "" && !dayOf(w.local(old)).Equal(dayOf(w.Start())) {
+			moved = true
+		}
 	}
 	return announce(w.CoupleID(), values, before, current[FactStart], moved && w.Status() != Cancelled) // a new date would reinstate it
 }

@@ -41,7 +41,10 @@ func (w *Wedding) FixAt(item *Item, start string) error {
 	if !cal.at(minutes).Equal(m.Truncate(time.Minute)) {
 		return &event.FieldError{Field: "start", Reason: fmt.Sprintf("%s is in the hour that the clocks repeat; use after and offset instead", m.Text)}
 	}
-	item.Day, item.Time, item.After, item.Offset = dayNumber(minutes), clockText(minutes), "", 0
+	item.Day = dayNumber(minutes)
+	item.Time = clockText(minutes)
+	item.After = ""
+	item.Offset = 0
 	return nil
 }
 
@@ -61,7 +64,10 @@ func (w *Wedding) EditItems(edits map[string]*Item, author Owner) (Changes, erro
 		if invalid != nil {
 			return nil, &event.FieldError{Field: itemField(id, invalid.Field), Reason: invalid.Reason}
 		}
-		if text, _ := event.Encode(item); old == nil && item != nil || old != nil && (!old.isDefinedAs(text) || len(old.scopes) > 0) {
+		text, _ := event.Encode(item)
+		added := old == nil && item != nil
+		changed := old != nil && (!old.isDefinedAs(text) || len(old.scopes) > 0)
+		if added || changed {
 			changes[ItemPrefix+id] = text
 		}
 	}
@@ -78,7 +84,9 @@ func (w *Wedding) checkEdit(id string, item *Item, old *slot, author Owner) *eve
 		own := func(participants []string) bool {
 			return slices.ContainsFunc(w.Active(), func(p *Participant) bool { return p.Owner.Includes(author) && slices.Contains(participants, p.ID) })
 		}
-		if id == Ceremony || old != nil && !own(w.participantsOf(old)) || item != nil && !own(item.Participants) {
+		wasOwn := old == nil || own(w.participantsOf(old))
+		staysOwn := item == nil || own(item.Participants)
+		if id == Ceremony || !wasOwn || !staysOwn {
 			return &event.FieldError{Reason: "is not yours; you can change only the items that have you among their participants, and not the ceremony"}
 		}
 	}
@@ -100,10 +108,11 @@ func (w *Wedding) checkEdit(id string, item *Item, old *slot, author Owner) *eve
 func (w *Wedding) editCeremony(item Item, changes Changes) (*Item, *event.FieldError) {
 	clock, timed := readClock(item.Time)
 	cal := w.calendar(w.Start())
+	lacksDateOrZone := w.Start().IsZero() || w.Start().AllDay && fact.Location(w.value(FactTimeZone)) == nil
 	switch {
 	case item.Day != 0:
 		return nil, &event.FieldError{Field: "day", Reason: "cannot be set for the ceremony; change the wedding's start to move it to another day"}
-	case timed && (w.Start().IsZero() || w.Start().AllDay && fact.Location(w.value(FactTimeZone)) == nil):
+	case timed && lacksDateOrZone:
 		return nil, &event.FieldError{Field: "time", Reason: "needs the wedding's date and time zone; set its start, such as 2027-06-12T16:00:00+02:00"}
 	case timed && (w.Start().AllDay || clock != cal.minutesOf(w.Start().Time)):
 		changes[FactStart] = fact.Time.Encode(cal.at(clock).Format(time.RFC3339))

@@ -49,8 +49,12 @@ func (w *Wedding) Entry() *Entry {
 		ID: w.ID, Key: w.Key(), Kinds: w.Kinds, Aliases: slices.Clone(w.Aliases), Private: w.Private.String(), Couple: w.Facts[FactCouple].Current().Value,
 		Start: w.Start().Text, Cancelled: w.Status() == Cancelled, Channels: slices.Clone(w.Channels), Ways: w.Ways, Agency: w.Agency,
 	}
-	e.Settled, e.Postponed, e.Unread, e.Notifying = w.Recovery.settled(), w.Postponed(), w.unread(), w.Notifying
-	if e.CoupleIDs = slices.Clone(w.CoupleIDs); e.ID != e.Key {
+	e.Settled = w.Recovery.settled()
+	e.Postponed = w.Postponed()
+	e.Unread = w.unread()
+	e.Notifying = w.Notifying
+	e.CoupleIDs = slices.Clone(w.CoupleIDs)
+	if e.ID != e.Key {
 		e.Renamed = e.ID
 	}
 	if changed := w.Changed.Format(time.DateOnly); changed > e.Day() {
@@ -61,7 +65,8 @@ func (w *Wedding) Entry() *Entry {
 	}
 	e.Former = collect.Map(w.formerStarts(), func(start event.Moment) string { return start.Format(time.DateOnly) })
 	due := w.wakeAt()
-	if e.Planned, e.Early = w.Planned, len(w.Notices) > 0; e.Early {
+	e.Planned, e.Early = w.Planned, len(w.Notices) > 0
+	if e.Early {
 		due = earlier(due, w.Notices[0].At.Add(recordWithin))
 	}
 	if slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind != NoticeAsked }) {
@@ -92,7 +97,8 @@ func (e *Entry) Expired(now time.Time) bool {
 
 // Admits is like [Wedding.Admits].
 func (e *Entry) Admits(owner Owner) bool {
-	if len(owner) == 0 || owner.is(e.Agency) || e.Private == "" && e.identity().belongsTo(owner) {
+	isPlanner := len(owner) == 0 || owner.is(e.Agency)
+	if isPlanner || e.Private == "" && e.identity().belongsTo(owner) {
 		return true
 	}
 	participates := slices.ContainsFunc(e.Owners, func(key string) bool {

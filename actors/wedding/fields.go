@@ -76,7 +76,10 @@ func Owns(owners map[string]string, name, source string) bool {
 		name = FactSchedule
 	}
 	owner := owners[name]
-	return owner == "" || source == owner || owner != "api" && strings.HasPrefix(source, owner+":")
+	if owner == "" || source == owner {
+		return true
+	}
+	return owner != "api" && strings.HasPrefix(source, owner+":")
 }
 
 // CheckOwners returns an error if a key of owners is not a fact or a value is not a source; see [Owns].

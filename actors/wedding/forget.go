@@ -91,19 +91,24 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 				p.Phone = ""
 			}
 		}
-		if p := w.People[m.Key]; p != nil && p.Answer != nil && m.Gave(p.Answer.By) && s.noteAnswer(p.Answer) {
+		theirAnswer := func(a *Answer) bool { return a != nil && m.Gave(a.By) && s.noteAnswer(a) }
+		if p := w.People[m.Key]; p != nil && theirAnswer(p.Answer) {
 			*p = Person{Revoked: p.Revoked}
 		}
-		theirs := func(r *Remark) bool { return r != nil && r.Person == m.Key && m.Gave(r.By) && s.note("remark", r.Text) }
+		theirs := func(r *Remark) bool {
+			wrote := r != nil && r.Person == m.Key && m.Gave(r.By)
+			return wrote && s.note("remark", r.Text)
+		}
 		w.Remarks = slices.DeleteFunc(w.Remarks, theirs)
 		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
-			return theirs(n.Remark) || n.Person == m.Key && n.Answer != nil && m.Gave(n.Answer.By) && s.noteAnswer(n.Answer)
+			return theirs(n.Remark) || n.Person == m.Key && theirAnswer(n.Answer)
 		})
 		w.Recipients = slices.DeleteFunc(w.Recipients, func(r *Recipient) bool {
 			if w.PersonKey(r) != m.Key || !who.In(contactOf(dir, r)) {
 				return false
 			}
-			if revoked = append(revoked, MailboxTag(r.To)); !r.DeliveredAt.IsZero() && len(w.Secrets) > 0 {
+			revoked = append(revoked, MailboxTag(r.To))
+			if !r.DeliveredAt.IsZero() && len(w.Secrets) > 0 {
 				s.note("link", "last sent at "+r.DeliveredAt.UTC().Format(time.RFC3339))
 			}
 			return s.note("recipient", contactOf(dir, r))

@@ -21,7 +21,8 @@ func (w *Wedding) currentFor(r *Recipient, name string) Held {
 // events have caused them.
 func (w *Wedding) currentSheet(key string) Held {
 	h := w.current(FactSchedule)
-	if h.Value = w.scheduleFor(key); w.itemized() {
+	h.Value = w.scheduleFor(key)
+	if w.itemized() {
 		h.Stamp.At, h.Stamp.Accepted = w.Sheets.At, w.Sheets.At
 	}
 	return h
@@ -52,8 +53,11 @@ func (w *Wedding) newestPart() (newest Claim) {
 // isWholeList reports whether a value stands for the current schedule as a whole.
 func (w *Wedding) isWholeList(value string) bool {
 	newest := w.newestPart()
-	return value == w.current(FactSchedule).Value || strings.HasPrefix(newest.Value, "[") && value == hash(newest.Value) &&
-		(!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
+	if value == w.current(FactSchedule).Value {
+		return true
+	}
+	isNewestList := strings.HasPrefix(newest.Value, "[") && value == hash(newest.Value)
+	return isNewestList && (!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
 }
 
 // holdsSchedule is Holding for the schedule.
@@ -68,7 +72,8 @@ func (w *Wedding) holdsSchedule(r *Recipient) bool {
 // holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
 func (w *Wedding) holdsDate(r *Recipient) bool {
 	sheet := w.sheetOf(w.PersonKey(r))
-	return r.Personal && sheet != nil && sheet.Apart && w.knowsDate(r)
+	apart := sheet != nil && sheet.Apart
+	return r.Personal && apart && w.knowsDate(r)
 }
 
 // knowsDate reports whether a recipient holds a start on the wedding's date.
@@ -81,7 +86,10 @@ func (w *Wedding) knowsDate(r *Recipient) bool {
 // has had her part of it.
 func (w *Wedding) Personal(r *Recipient, c event.Content) event.Content {
 	at := slices.IndexFunc(c.Facts, func(f event.Fact) bool { return f.Name == FactSchedule })
-	if at < 0 || !r.Personal || w.Sheets == nil || c.Facts[at].Value == "" || isSheet(c.Facts[at].Value) || !w.isWholeList(c.Facts[at].Value) {
+	if at < 0 || !r.Personal || w.Sheets == nil {
+		return c
+	}
+	if value := c.Facts[at].Value; value == "" || isSheet(value) || !w.isWholeList(value) {
 		return c
 	}
 	return w.withSheet(r, c)

@@ -50,10 +50,14 @@ func (x identity) lists(id string) bool { return id == x.id || slices.Contains(x
 func (x identity) answers(n event.WeddingName) bool {
 	switch n.Kind {
 	case event.WeddingID:
-		return x.WeddingID == n.ID || x.lists(n.String()) ||
-			x.WeddingID == "" && x.lists(n.ID) && (!n.IsNumber() || !slices.Contains(x.CoupleIDs, n.ID))
+		if x.WeddingID == n.ID || x.lists(n.String()) {
+			return true
+		}
+		couplesNumber := n.IsNumber() && slices.Contains(x.CoupleIDs, n.ID)
+		return x.WeddingID == "" && x.lists(n.ID) && !couplesNumber
 	case event.CoupleID:
-		return x.lists(n.String()) || x.lists(n.ID) && (n.ID != x.WeddingID || !x.Strict)
+		onlyWeddingID := n.ID == x.WeddingID && x.Strict
+		return x.lists(n.String()) || x.lists(n.ID) && !onlyWeddingID
 	default:
 		return x.lists(n.ID)
 	}
@@ -65,7 +69,10 @@ func (x identity) belongsTo(owner Owner) bool {
 	if n.Kind == event.CoupleID {
 		return x.answers(n) || slices.Contains(x.CoupleIDs, n.ID)
 	}
-	return n.ID != "" && (x.answers(n) || !n.IsNumber() && x.lists(n.ID))
+	if n.ID == "" {
+		return false
+	}
+	return x.answers(n) || !n.IsNumber() && x.lists(n.ID)
 }
 
 // names returns the wedding's IDs with their kinds.
@@ -139,7 +146,8 @@ func (w *Wedding) StoredAs(key string) {
 
 // setKeys stores the keys if they differ from the IDs.
 func (w *Wedding) setKeys(keys []string) {
-	if w.Stored = nil; !slices.Equal(keys, w.Keys()) {
+	w.Stored = nil
+	if !slices.Equal(keys, w.Keys()) {
 		w.Stored = keys
 	}
 }
@@ -178,7 +186,8 @@ func (w *Wedding) Takes(s *Statement) bool {
 	x, names := w.identity(), s.Named()
 	switch n := names[0]; {
 	case n.Kind == event.BareID: // as the weddingId of an event, a number cannot name another wedding's couple
-		return x.answers(n) && (!n.IsNumber() || w.WeddingID == "" || w.WeddingID == n.ID)
+		otherNumber := n.IsNumber() && w.WeddingID != "" && w.WeddingID != n.ID
+		return x.answers(n) && !otherNumber
 	case len(names) == 1 || w.WeddingID != "":
 		return x.answers(n)
 	case !x.lists(n.ID):
@@ -188,7 +197,10 @@ func (w *Wedding) Takes(s *Statement) bool {
 	case slices.Contains(w.CoupleIDs, n.ID):
 		return false
 	default: // the ID has no kind yet
-		return x.answers(names[1]) || !n.IsNumber() || len(w.Aliases) == 0 && !w.namesOthers(s)
+		if x.answers(names[1]) || !n.IsNumber() {
+			return true
+		}
+		return len(w.Aliases) == 0 && !w.namesOthers(s)
 	}
 }
 
@@ -198,15 +210,20 @@ func (w *Wedding) Adopts(s *Statement) bool {
 	if !w.identity().answers(couple) || w.WeddingID != "" {
 		return false
 	}
-	return slices.Contains(w.CoupleIDs, couple.ID) && (w.Checked || len(w.Aliases) == 0) ||
-		len(w.Aliases) == 0 && (!couple.IsNumber() || !w.namesOthers(s))
+	known := slices.Contains(w.CoupleIDs, couple.ID)
+	if len(w.Aliases) > 0 {
+		return known && w.Checked
+	}
+	return known || !couple.IsNumber() || !w.namesOthers(s)
 }
 
 // IsMistaken reports whether a caller who gives a bare number and a couple's name seems to mean a new wedding, although
 // the number is that of this wedding's couple.
 func (w *Wedding) IsMistaken(id, couple string) bool {
 	n := event.ParseWeddingName(id)
-	return n.Kind == event.BareID && n.IsNumber() && w.WeddingID != "" && w.WeddingID != id && w.isOtherCouple(couple)
+	bareNumber := n.Kind == event.BareID && n.IsNumber()
+	hasOtherID := w.WeddingID != "" && w.WeddingID != id
+	return bareNumber && hasOtherID && w.isOtherCouple(couple)
 }
 
 // isOtherCouple reports whether a couple's name has no word in common with the name that the wedding has.
@@ -229,7 +246,10 @@ func unrelated(a, b string) bool {
 
 // Knows reports whether the wedding is known to have a name, which need not lead to it.
 func (k *Kinds) Knows(n event.WeddingName) bool {
-	return n.Kind == event.WeddingID && k.WeddingID == n.ID || n.Kind == event.CoupleID && slices.Contains(k.CoupleIDs, n.ID)
+	if n.Kind == event.WeddingID {
+		return k.WeddingID == n.ID
+	}
+	return n.Kind == event.CoupleID && slices.Contains(k.CoupleIDs, n.ID)
 }
 
 // Learn notes the kind of one of the wedding's IDs. leads says whether the name leads to this wedding: a couple's ID
@@ -253,7 +273,9 @@ func (w *Wedding) Yield(n event.WeddingName) {
 		return
 	}
 	if n.Kind == event.CoupleID {
-		w.WeddingID, w.Strict, w.Yielded = cmp.Or(w.WeddingID, n.ID), true, true
+		w.WeddingID = cmp.Or(w.WeddingID, n.ID)
+		w.Strict = true
+		w.Yielded = true
 		return
 	}
 	keys, ids := w.Keys(), append([]string{w.ID}, w.Aliases...)
@@ -275,7 +297,8 @@ func (w *Wedding) HasRoomForAlias() bool {
 func (w *Wedding) absorbIDs(other *Wedding) {
 	keys := append(w.Keys(), other.Key())
 	w.Checked = w.Checked || len(w.Aliases) == 0
-	if w.Aliases = append(w.Aliases, other.ID); other.ID == other.WeddingID && event.ParseWeddingName(w.ID).Kind == event.CoupleID {
+	w.Aliases = append(w.Aliases, other.ID)
+	if other.ID == other.WeddingID && event.ParseWeddingName(w.ID).Kind == event.CoupleID {
 		w.ID, w.Aliases[len(w.Aliases)-1] = other.ID, w.ID
 	}
 	w.setKeys(keys)
@@ -299,7 +322,8 @@ func (w *Wedding) CoupleChannels(preferred string) (coupleID string, channels []
 		if at < 0 {
 			continue
 		}
-		if channels = append(channels, channel); names[at].Kind == event.CoupleID && (coupleID == "" || strings.HasPrefix(channel, "couple:")) {
+		channels = append(channels, channel)
+		if names[at].Kind == event.CoupleID && (coupleID == "" || strings.HasPrefix(channel, "couple:")) {
 			coupleID = names[at].ID
 		}
 	}

@@ -68,7 +68,8 @@ func (w *Wedding) OnlyImported() bool {
 			return false
 		}
 	}
-	return len(w.Facts) > 0 && len(w.Aliases) == 0 && (w.Private != nil || len(w.Participants) == 0)
+	shared := w.Private == nil && len(w.Participants) > 0
+	return len(w.Facts) > 0 && len(w.Aliases) == 0 && !shared
 }
 
 // StatusStated reports whether an event has stated the wedding's status, or that of one of a participant's bookings.
@@ -76,7 +77,8 @@ func (w *Wedding) OnlyImported() bool {
 func (w *Wedding) StatusStated(owner Owner) bool {
 	p := w.ParticipantOf(owner)
 	for name, f := range w.Facts {
-		if f.Current().Value != "" && (name == FactStatus || isBooking(name) && (p == nil || slices.Contains(p.Bookings, name))) {
+		ownBooking := isBooking(name) && (p == nil || slices.Contains(p.Bookings, name))
+		if f.Current().Value != "" && (name == FactStatus || ownBooking) {
 			return true
 		}
 	}

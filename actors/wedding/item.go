@@ -61,7 +61,8 @@ func (w *Wedding) itemized() bool { return w.Sheets != nil && w.Sheets.Itemized 
 // isItemID reports whether text can be the ID of an item.
 func isItemID(text string) bool {
 	for at, r := range text {
-		if !unicode.IsLetter(r) && !unicode.IsNumber(r) && (at == 0 || !strings.ContainsRune("_.-", r)) {
+		alphanumeric := unicode.IsLetter(r) || unicode.IsNumber(r)
+		if !alphanumeric && (at == 0 || !strings.ContainsRune("_.-", r)) {
 			return false
 		}
 	}
@@ -101,7 +102,9 @@ func (item *Item) check(id string) *event.FieldError {
 	fail := func(field, format string, args ...any) *event.FieldError {
 		return &event.FieldError{Field: field, Reason: fmt.Sprintf(format, args...)}
 	}
-	item.Title, item.Place, item.Note = strings.TrimSpace(item.Title), strings.TrimSpace(item.Place), strings.TrimSpace(item.Note)
+	item.Title = strings.TrimSpace(item.Title)
+	item.Place = strings.TrimSpace(item.Place)
+	item.Note = strings.TrimSpace(item.Note)
 	item.Participants = slices.Compact(slices.Sorted(slices.Values(item.Participants)))
 	clock, timed := readClock(item.Time)
 	switch {

@@ -47,20 +47,25 @@ func (p *plan) readList(c Claim) *list {
 	l, evening := &list{Claim: c}, false
 	for _, raw := range all {
 		e := &entry{raw: raw}
-		if l.entries = append(l.entries, e); event.Decode(raw, &e.fields) != nil {
+		l.entries = append(l.entries, e)
+		if event.Decode(raw, &e.fields) != nil {
 			e.title, _ = fact.Text.Read(raw)
 			if first, rest, _ := strings.Cut(e.title, " "); strings.Contains(first, ":") && isClock(first) { // "16:00 Ceremony"
 				e.time, e.title = first, strings.TrimLeft(rest, " -–")
 			}
 		} else {
-			e.id, e.title, e.time = e.text("id"), cmp.Or(e.text("title"), e.text("name")), e.text("time")
+			e.id = e.text("id")
+			e.title = cmp.Or(e.text("title"), e.text("name"))
+			e.time = e.text("time")
 		}
 		if m, invalid := event.ReadMoment(e.time); invalid == nil && !m.AllDay && !p.start.IsZero() {
 			cal := p.calendar
 			if !cal.known { // its own offset is the best guess
 				cal.zone = m.Location()
 			}
-			e.timed, e.dated, e.minutes = true, true, cal.minutesOf(m.Time)
+			e.timed = true
+			e.dated = true
+			e.minutes = cal.minutesOf(m.Time)
 		} else if e.minutes, e.timed = readClock(e.time); e.timed {
 			if day, invalid := event.ReadMoment(e.text("date")); invalid == nil && !p.start.IsZero() {
 				e.minutes += int(dayOf(day).Sub(p.day).Minutes())
@@ -133,7 +138,10 @@ func (p *plan) merge(l *list) {
 
 // foreign reports whether an item belongs to others than the supplier whose list this is.
 func (l *list) foreign(s *slot) bool {
-	return l.scope != "" && s.id != Ceremony && !s.forEverybody() && !s.names(l.roles) && !slices.Contains(s.scopes, l.scope)
+	if l.scope == "" || s.id == Ceremony || s.forEverybody() {
+		return false
+	}
+	return !s.names(l.roles) && !slices.Contains(s.scopes, l.scope)
 }
 
 // match gives each entry an item: the one with its ID, or else one with its title, or else a new one. Two suppliers may each have a
@@ -143,7 +151,11 @@ func (p *plan) match(l *list) map[*slot]bool {
 	matched, byTitle, numbers := map[*slot]bool{}, map[string][]*slot{}, map[string]int{}
 	take := func(e *entry, candidates ...*slot) bool {
 		for _, s := range candidates {
-			if s != nil && !matched[s] && (!l.foreign(s) || s.timed == e.timed && s.minutes == e.minutes) {
+			if s == nil || matched[s] {
+				continue
+			}
+			sameTime := s.timed == e.timed && s.minutes == e.minutes
+			if !l.foreign(s) || sameTime {
 				e.slot, matched[s] = s, true
 				return true
 			}
@@ -164,7 +176,10 @@ func (p *plan) match(l *list) map[*slot]bool {
 	}
 	for _, e := range l.entries {
 		id := slug(e.title)
-		if e.slot != nil || id == Ceremony && take(e, p.find(id)) || take(e, byTitle[id]...) {
+		if e.slot != nil {
+			continue
+		}
+		if id == Ceremony && take(e, p.find(id)) || take(e, byTitle[id]...) {
 			continue
 		}
 		if isItemID(e.id) && (id != Ceremony || p.find(id) != nil) {
@@ -190,19 +205,33 @@ func (p *plan) retime(e *entry, l *list) {
 	if s.source.Source == "" {
 		s.source = source
 	}
-	if !e.timed || s.After == "" && s.Time == clockText(e.minutes) && s.Day == dayNumber(e.minutes) || s.After != "" && s.timed && s.minutes == e.minutes {
+	if !e.timed || s.isAt(e.minutes) {
 		return
 	}
-	if l.scope != "" && s.timed && s.id != Ceremony && len(s.scopes) == 0 && s.source.Source != l.Source {
+	sharedTime := s.timed && s.id != Ceremony && len(s.scopes) == 0
+	if l.scope != "" && sharedTime && s.source.Source != l.Source {
 		p.clash = contradiction(s.Title, clockText(e.minutes), source, clockText(s.minutes), s.source)
 	}
-	s.Time, s.Day, s.After, s.Offset, s.source = clockText(e.minutes), dayNumber(e.minutes), "", 0, source
+	s.Time = clockText(e.minutes)
+	s.Day = dayNumber(e.minutes)
+	s.After = ""
+	s.Offset = 0
+	s.source = source
+}
+
+// isAt reports whether an item is fixed at a time, or follows another item to it.
+func (s *slot) isAt(minutes int) bool {
+	if s.After == "" {
+		return s.Time == clockText(minutes) && s.Day == dayNumber(minutes)
+	}
+	return s.timed && s.minutes == minutes
 }
 
 // noteContradiction finds a list whose ceremony is not at the wedding's start. The start wins.
 func (w *Wedding) noteContradiction(p *plan) {
 	s := p.find(Ceremony)
-	if s == nil || s.entry == nil || !s.entry.timed || !p.hasTime() || clockText(s.entry.minutes) == clockText(s.minutes) {
+	listsTime := s != nil && s.entry != nil && s.entry.timed
+	if !listsTime || !p.hasTime() || clockText(s.entry.minutes) == clockText(s.minutes) {
 		return
 	}
 	if start := w.claimOf(FactStart); !p.itemized || !start.Stamp.After(p.list.Stamp) { // otherwise the planner has said what follows it
@@ -230,7 +259,8 @@ func (w *Wedding) List() string {
 
 func (w *Wedding) render(p *plan) string {
 	slots := p.slots
-	if l := p.list; l != nil && len(l.entries) == len(slots) && !slices.ContainsFunc(l.entries, func(e *entry) bool { return e.slot.entry != e || p.find(e.slot.id) != e.slot }) {
+	replaced := func(e *entry) bool { return e.slot.entry != e || p.find(e.slot.id) != e.slot }
+	if l := p.list; l != nil && len(l.entries) == len(slots) && !slices.ContainsFunc(l.entries, replaced) {
 		if len(l.entries) == 0 {
 			return l.Value
 		}
@@ -250,7 +280,8 @@ func (w *Wedding) render(p *plan) string {
 func (p *plan) renderEntry(s *slot, unmoved bool) json.RawMessage {
 	e, fields := s.entry, map[string]json.RawMessage{}
 	set := func(name, value string) {
-		if delete(fields, name); value != "" {
+		delete(fields, name)
+		if value != "" {
 			fields[name] = fact.Text.Encode(value)
 		}
 	}
@@ -258,21 +289,36 @@ func (p *plan) renderEntry(s *slot, unmoved bool) json.RawMessage {
 	case e == nil:
 		set("id", s.id)
 		set("place", s.Place)
-		if set("note", s.Note); s.Duration > 0 {
+		set("note", s.Note)
+		if s.Duration > 0 {
 			fields["duration"] = fact.Count.Encode(strconv.Itoa(s.Duration))
 		}
-	case !e.timed, !s.timed, unmoved && (s.id == Ceremony && !p.itemized || s.minutes == e.minutes), s.minutes == e.minutes && !e.dated && e.fields["date"] == nil:
+	case p.keepsEntry(s, unmoved):
 		return e.raw
 	default:
 		maps.Copy(fields, e.fields)
 	}
-	if set("title", s.Title); s.timed && e != nil && e.dated {
+	set("title", s.Title)
+	if s.timed && e != nil && e.dated {
 		set("time", p.text(s.at))
 	} else if s.timed {
-		if set("time", clockText(s.minutes)); !p.start.IsZero() && (dayNumber(s.minutes) != 0 || fields["date"] != nil) {
+		set("time", clockText(s.minutes))
+		if !p.start.IsZero() && (dayNumber(s.minutes) != 0 || fields["date"] != nil) {
 			set("date", p.date(dayNumber(s.minutes)))
 		}
 	}
 	text, _ := event.Encode(fields) // every value is valid JSON
 	return text
+}
+
+// keepsEntry reports whether an item's entry is still correct as it was published. unmoved is as for renderEntry.
+func (p *plan) keepsEntry(s *slot, unmoved bool) bool {
+	e := s.entry
+	if !e.timed || !s.timed {
+		return true
+	}
+	if s.minutes != e.minutes {
+		return unmoved && s.id == Ceremony && !p.itemized
+	}
+	return unmoved || !e.dated && e.fields["date"] == nil
 }

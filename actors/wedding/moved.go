@@ -49,7 +49,8 @@ func (w *Wedding) MovedReadiness(dir Directory, stalled func(string) string, now
 		return nil
 	}
 	r.Problems = slices.DeleteFunc(r.Problems, func(f Finding) bool {
-		return f.Row == "" && f.Kind != FindingUnlikelyDate && (f.Kind != FindingConflict || f.Subject != w.startFact())
+		aboutDate := f.Kind == FindingUnlikelyDate || f.Kind == FindingConflict && f.Subject == w.startFact()
+		return f.Row == "" && !aboutDate
 	})
 	if !slices.ContainsFunc(r.Problems, func(f Finding) bool { return f.Row == "" || unaware[f.Row] || f.Kind == FindingReplied }) {
 		return nil

@@ -42,7 +42,9 @@ const maxNotices = 300
 
 func (w *Wedding) notify(n Notice) {
 	w.Notified++
-	n.Number, n.Version, n.At = w.Notified, w.Version, n.At.UTC()
+	n.Number = w.Notified
+	n.Version = w.Version
+	n.At = n.At.UTC()
 	if len(w.Notices) >= maxNotices { // the oldest entry of the same person is out of date
 		at := max(slices.IndexFunc(w.Notices, func(old Notice) bool { return old.Person == n.Person && old.Update == nil }), 0)
 		w.Notices = slices.Delete(w.Notices, at, at+1)

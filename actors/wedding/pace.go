@@ -51,7 +51,8 @@ func (p *Pace) Add(now time.Time, burst int, urgent bool) (counted bool) {
 	if wait := p.Until().Sub(now); wait > 0 && wait <= longest+firstPaceWait { // the clocks of nodes differ
 		return false
 	}
-	if p.Due = 0; p.Level(now) >= burst {
+	p.Due = 0
+	if p.Level(now) >= burst {
 		p.Due = now.Add(min(firstPaceWait<<(p.Level(now)-burst), longest)).Unix()
 	}
 	p.Rested = min(max(p.Rested, now.Unix())+int64(LongestPaceWait/time.Second), now.Add(topPaceLevel*LongestPaceWait).Unix())

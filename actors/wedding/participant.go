@@ -149,7 +149,10 @@ func (w *Wedding) involve(s *Statement) {
 		w.Channels = w.withChannel(w.Channels, s)
 	}
 	for _, f := range s.Facts {
-		if p := w.ParticipantOf(s.booker()); p != nil && isBooking(f.Name) && w.Facts[f.Name] != nil && !slices.Contains(p.Bookings, f.Name) {
+		if !isBooking(f.Name) || w.Facts[f.Name] == nil {
+			continue
+		}
+		if p := w.ParticipantOf(s.booker()); p != nil && !slices.Contains(p.Bookings, f.Name) {
 			p.Bookings = append(p.Bookings, f.Name)
 		}
 	}
@@ -166,14 +169,16 @@ func (w *Wedding) imply(owner Owner, s *Statement) {
 			return
 		}
 	}
-	if p.Removed.IsZero() || s.Engages && s.Author == nil && s.Stamp.Time().After(p.Removed) {
+	reengages := s.Engages && s.Author == nil && s.Stamp.Time().After(p.Removed)
+	if p.Removed.IsZero() || reengages {
 		p.Removed, p.Channels = time.Time{}, w.withChannel(p.Channels, s)
 	}
 }
 
 // withChannel adds a statement's channel to a list, if there is room.
 func (w *Wedding) withChannel(channels []string, s *Statement) []string {
-	if channels = addChannels(channels, s.Channel); !slices.Contains(channels, s.Channel) {
+	channels = addChannels(channels, s.Channel)
+	if !slices.Contains(channels, s.Channel) {
 		w.NoteSurplus(limitChannels, s.Channel, s)
 	}
 	return channels
@@ -235,18 +240,26 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 	}
 	if other := own; other == nil || other.ID != p.ID && other.Explicit {
 		if own = (&Participant{Owner: p.Owner}); other != nil {
-			own.Channels, own.Bookings, own.Notify = slices.Clone(other.Channels), slices.Clone(other.Bookings), other.Notify
+			own.Channels = slices.Clone(other.Channels)
+			own.Bookings = slices.Clone(other.Bookings)
+			own.Notify = other.Notify
 		}
 		if !w.addParticipant(own) {
 			return &event.FieldError{Field: "participants", Reason: fmt.Sprintf("the wedding already has the maximum of %d; remove one first", maxParticipants)}
 		}
 	}
-	if own.ID = ""; !own.Removed.IsZero() {
+	own.ID = ""
+	if !own.Removed.IsZero() {
 		w.raiseSequence(now) // their invitation may have been withdrawn
 	}
 	own.Notify, own.Joined = cmp.Or(p.Notify, own.Notify), joined
 	w.remove(p.ID, now)
-	own.ID, own.Role, own.Name, own.Phone, own.Explicit, own.Removed = p.ID, p.Role, p.Name, p.Phone, true, time.Time{}
+	own.ID = p.ID
+	own.Role = p.Role
+	own.Name = p.Name
+	own.Phone = p.Phone
+	own.Explicit = true
+	own.Removed = time.Time{}
 	if len(p.Channels) > 0 {
 		own.Channels = p.Channels
 	}
@@ -276,7 +289,9 @@ func (w *Wedding) absorbParticipant(other *Participant) bool {
 		}
 		return w.addParticipant(other)
 	}
-	p.Role, p.Name, p.Channels = cmp.Or(p.Role, other.Role), cmp.Or(p.Name, other.Name), addChannels(p.Channels, other.Channels...)
+	p.Role = cmp.Or(p.Role, other.Role)
+	p.Name = cmp.Or(p.Name, other.Name)
+	p.Channels = addChannels(p.Channels, other.Channels...)
 	p.Notify = cmp.Or(p.Notify, other.Notify)
 	p.Bookings = slices.Compact(slices.Sorted(slices.Values(append(p.Bookings, other.Bookings...))))
 	return true

@@ -112,7 +112,10 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 	}
 	for _, p := range r.Pending {
 		if p.belongsTo(c) {
-			p.Open, p.Doubted, p.Raced, p.Lost = true, false, nil, false
+			p.Open = true
+			p.Doubted = false
+			p.Raced = nil
+			p.Lost = false
 		}
 	}
 	p := r.entry(c)
@@ -121,13 +124,19 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 			r.Pending = slices.Delete(r.Pending, 0, 1)
 		}
 		p = r.add(c)
-		p.Open, p.Unexpected, store = true, true, true
+		p.Open = true
+		p.Unexpected = true
+		store = true
 	}
 	for _, f := range c.Facts { // a digest has the facts of several events
 		if !slices.Contains(p.Facts, f.Name) {
-			p.Facts, p.Values, store = append(p.Facts, f.Name), append(p.Values, hash(f.Value)), true
+			p.Facts = append(p.Facts, f.Name)
+			p.Values = append(p.Values, hash(f.Value))
+			store = true
 		}
-		if held := r.Holds[f.Name]; held.Stamp.After(f.Stamp) && !Same(f.Name, held.Value, f.Value) && !isDetail(f.Name) && !c.Keep {
+		held := r.Holds[f.Name]
+		setsBack := held.Stamp.After(f.Stamp) && !Same(f.Name, held.Value, f.Value)
+		if setsBack && !isDetail(f.Name) && !c.Keep {
 			p.Raced, store = append(p.Raced, f.Name), true // the retry may be skipped after this attempt has set it back
 		}
 	}
@@ -148,7 +157,9 @@ func (r *Recipient) finish(c event.Content) (state Pending, found bool) {
 	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool {
 		own := p.belongsTo(c)
 		if own {
-			found, state.Open, state.Raced = true, state.Open || p.Open, append(state.Raced, p.Raced...)
+			found = true
+			state.Open = state.Open || p.Open
+			state.Raced = append(state.Raced, p.Raced...)
 			state.Lost = state.Lost || p.Lost
 		}
 		return own
@@ -232,7 +243,8 @@ func (r *Recipient) overtake(c event.Content) {
 // race notes that another delivery may have set a fact during p's attempt. Their order matters only if the values differ.
 func (p *Pending) race(f event.Fact) {
 	at := slices.Index(p.Facts, f.Name)
-	if p.Open && at >= 0 && p.Values[at] != hash(f.Value) && !slices.Contains(p.Raced, f.Name) {
+	sendsOtherValue := p.Open && at >= 0 && p.Values[at] != hash(f.Value)
+	if sendsOtherValue && !slices.Contains(p.Raced, f.Name) {
 		p.Raced = append(p.Raced, f.Name)
 	}
 }

@@ -83,10 +83,15 @@ func (w *Wedding) personKeys() []string {
 // firstRoles returns one participant for each person who works on the wedding.
 func (w *Wedding) firstRoles() []*Participant {
 	seen := map[string]bool{}
-	return slices.DeleteFunc(w.Active(), func(p *Participant) (again bool) {
-		again, seen[p.PersonKey()] = seen[p.PersonKey()], true
-		return again
-	})
+	active := w.Active()
+	first := make([]*Participant, 0, len(active))
+	for _, p := range active {
+		if key := p.PersonKey(); !seen[key] {
+			seen[key] = true
+			first = append(first, p)
+		}
+	}
+	return first
 }
 
 // ParticipantsOf returns the roles of a person. There are none if the person is not a participant.
@@ -110,7 +115,10 @@ func (w *Wedding) person(key string) *Person {
 func (w *Wedding) answerable() map[string]string {
 	values := w.values()
 	maps.DeleteFunc(values, func(name, value string) bool {
-		return value == "" && !w.stated(name) || !isBooking(name) && name != FactStatus && declared(name).Confirm == ""
+		if value == "" && !w.stated(name) {
+			return true
+		}
+		return !isBooking(name) && name != FactStatus && declared(name).Confirm == ""
 	})
 	return values
 }
@@ -163,7 +171,8 @@ func (p *Person) answered(asked map[string]string) bool {
 		if name == FactDate {
 			then = dateOf(p.Values[FactStart])
 		}
-		if !ok && p.Version == 0 && (name == FactSetupTime || name == FactTimeZone) { // earlier releases did not ask about these
+		unasked := p.Version == 0 && (name == FactSetupTime || name == FactTimeZone) // earlier releases did not ask about these
+		if !ok && unasked {
 			continue
 		}
 		if !Same(name, then, value) {
@@ -201,11 +210,13 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 		q.Answer = p.Answer
 	}
 	_, apart := asked[FactDate]
-	if delete(asked, FactDate); apart {
+	delete(asked, FactDate)
+	if apart {
 		asked[FactStart] = w.Start().Text
 	}
 	before := w.scheduleBefore(key, q.Answer != nil)
-	if q.Sheet = w.callSheet(key, before); q.Sheet != nil {
+	q.Sheet = w.callSheet(key, before)
+	if q.Sheet != nil {
 		_, q.Sheet.Listed = asked[FactSchedule]
 	}
 	for _, name := range slices.Sorted(maps.Keys(asked)) {
@@ -215,14 +226,18 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 			known = change.Previous != "" && (!p.Outdated || !Same(name, change.Previous, change.Value))
 		}
 		for _, c := range w.History {
-			if c.Fact == name && !known && (q.Answer != nil || w.isNews(key, c)) {
+			if c.Fact != name || known {
+				continue
+			}
+			if q.Answer != nil || w.isNews(key, c) {
 				change.Previous = c.Previous
 			}
 		}
 		if name == FactSchedule && w.Sheets != nil {
 			change.Previous = before
 		}
-		if change.Previous == "" || Same(name, change.Previous, change.Value) || apart && name == FactStart && dateOf(change.Previous) == dateOf(change.Value) {
+		irrelevantTime := apart && name == FactStart && dateOf(change.Previous) == dateOf(change.Value)
+		if change.Previous == "" || Same(name, change.Previous, change.Value) || irrelevantTime {
 			continue
 		}
 		if name == FactSchedule {
@@ -269,7 +284,11 @@ func (w *Wedding) Over(now time.Time) bool {
 // valueAt returns the value that a fact had at an earlier version. It reports false if that is no longer known.
 func (w *Wedding) valueAt(version uint64, name, current string) (string, bool) {
 	history := slices.DeleteFunc(slices.Clone(w.History), func(c Change) bool { return isPart(c.Fact) })
-	if version > w.Version || w.Recovery.skipped(version) || version < w.Version && (len(history) == 0 || len(history) >= historyKept && history[0].Version > version) {
+	if version > w.Version || w.Recovery.skipped(version) {
+		return "", false
+	}
+	forgotten := len(history) == 0 || len(history) >= historyKept && history[0].Version > version
+	if version < w.Version && forgotten {
 		return "", false
 	}
 	for _, c := range history {
@@ -308,19 +327,32 @@ func (w *Wedding) Answer(key string, version uint64, a Answer) error {
 		}
 		return nil
 	}
-	repeated := (p.answered(asked) || changed) && p.Answer != nil && p.Answer.Declined == a.Declined && p.Answer.Comment == a.Comment && p.Answer.By == a.By
+	repeated := (p.answered(asked) || changed) && a.repeats(p.Answer)
 	if repeated && version+1 < p.Version {
 		return nil
 	}
 	if a.Declined {
 		p.Declined = values[FactStart]
 	}
-	if p.Values, p.Version, p.Outdated, p.Question, p.Chase = values, version+1, false, "", nil; !repeated {
+	p.Values = values
+	p.Version = version + 1
+	p.Outdated = false
+	p.Question = ""
+	p.Chase = nil
+	if !repeated {
 		p.Answer = &a
 		w.keepComment(key, &a)
 		w.announceAnswer(key, p)
 	}
 	return nil
+}
+
+// repeats reports whether the same person has said the same in an earlier answer, which may be nil.
+func (a *Answer) repeats(earlier *Answer) bool {
+	if earlier == nil {
+		return false
+	}
+	return earlier.Declined == a.Declined && earlier.Comment == a.Comment && earlier.By == a.By
 }
 
 // valuesAt returns the answerable values of a version, as far as they are known. It reports whether any of the asked
@@ -341,7 +373,8 @@ func (w *Wedding) valuesAt(key string, version uint64, asked map[string]string) 
 		if date, needed := asked[FactDate]; needed && name == FactStart && dateOf(then) != date {
 			changed = true
 		}
-		if values[name] = then; !ok {
+		values[name] = then
+		if !ok {
 			delete(values, name)
 		}
 	}
@@ -352,7 +385,10 @@ func (w *Wedding) valuesAt(key string, version uint64, asked map[string]string) 
 // the wedding returns to the value that they confirmed.
 func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
 	key := w.PersonKey(r)
-	if key == "" || w.Private != nil || len(w.ParticipantsOf(key)) == 0 && w.People[key] == nil {
+	if key == "" || w.Private != nil {
+		return
+	}
+	if len(w.ParticipantsOf(key)) == 0 && w.People[key] == nil {
 		return
 	}
 	p := w.person(key)
@@ -362,9 +398,12 @@ func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
 		if f.Name == FactStart && asked[FactDate] != "" {
 			needed = dateOf(w.local(f.Value).Text) != dateOf(p.Values[FactStart])
 		}
+		value, ok := p.Values[f.Name]
+		if !ok || !needed || Same(f.Name, value, f.Value) {
+			continue
+		}
 		// The answer may be about a value that is newer than this message, or about an end that has followed the start.
-		if value, ok := p.Values[f.Name]; ok && needed && f.Name != FactEnd && !Same(f.Name, value, f.Value) &&
-			(f.Stamp.Accepted > p.Answer.At.UnixMicro() || w.Facts[f.Name].Current().Stamp.Accepted > p.Answer.At.UnixMicro()) {
+		if f.Name != FactEnd && max(f.Stamp.Accepted, w.Facts[f.Name].Current().Stamp.Accepted) > p.Answer.At.UnixMicro() {
 			p.Outdated = true
 		}
 	}

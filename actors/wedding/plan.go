@@ -128,7 +128,8 @@ func (w *Wedding) derivePlan() *plan {
 		c := w.Facts[name].Current()
 		id, isItem := strings.CutPrefix(name, ItemPrefix)
 		item, defined := readItem(c.Value)
-		switch p.itemized = p.itemized || isItem || name == FactDelay; {
+		p.itemized = p.itemized || isItem || name == FactDelay
+		switch {
 		case name == FactDelay:
 		case isItem && defined:
 			p.put(&slot{id: id, Item: item, source: Claim{Stamp: c.Stamp, Source: c.Source}})
@@ -152,7 +153,8 @@ func (w *Wedding) derivePlan() *plan {
 	for _, s := range p.slots {
 		s.assigned = p.itemized
 	}
-	if p.itemized && p.find(Ceremony) == nil && (len(p.slots) > 0 || p.delay.Minutes != 0) {
+	inUse := len(p.slots) > 0 || p.delay.Minutes != 0
+	if p.itemized && p.find(Ceremony) == nil && inUse {
 		p.put(p.ceremony())
 	}
 	p.place()
@@ -191,7 +193,8 @@ func (w *Wedding) parts() (names []string) {
 	whole := w.Facts[FactSchedule].Current().Stamp
 	for name, f := range w.Facts {
 		replaced := strings.HasPrefix(name, listPrefix) && whole.After(f.Current().Stamp)
-		if (name == FactSchedule || isPart(name)) && len(f.Claims) > 0 && !replaced {
+		inSchedule := name == FactSchedule || isPart(name)
+		if inSchedule && len(f.Claims) > 0 && !replaced {
 			names = append(names, name)
 		}
 	}
@@ -207,7 +210,8 @@ func (w *Wedding) startAt(stamp event.Stamp) (start event.Moment) {
 		if c.Value == "" {
 			continue
 		}
-		if start = w.local(c.Value); !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) {
+		start = w.local(c.Value)
+		if !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) {
 			break
 		}
 	}
@@ -224,7 +228,8 @@ func (p *plan) delayed() bool { return p.delay.Date == p.date(0) }
 // chain returns the IDs of an item and of those that it follows in turn. closed means that they lead back to it.
 func (p *plan) chain(s *slot) (ids []string, closed bool) {
 	for next := s; next != nil && len(ids) <= len(p.slots); next = p.find(next.After) {
-		if ids = append(ids, next.id); next == s && len(ids) > 1 {
+		ids = append(ids, next.id)
+		if next == s && len(ids) > 1 {
 			return ids, true
 		}
 	}
@@ -241,20 +246,27 @@ func (p *plan) place() {
 		if done[s] {
 			return
 		}
-		done[s], s.timed, s.late = true, false, 0
+		done[s] = true
+		s.timed = false
+		s.late = 0
 		clock, fixed := readClock(s.Time)
-		switch anchor := p.find(s.After); {
-		case s.id == Ceremony && p.hasTime(), s.After == Ceremony && anchor == nil && p.hasTime():
+		anchor := p.find(s.After)
+		followsStart := s.id == Ceremony || s.After == Ceremony && anchor == nil
+		switch {
+		case followsStart && p.hasTime():
 			s.timed, s.at = true, p.start.Time
 		case fixed:
 			s.timed, s.at = true, p.at(s.Day*minutesPerDay+clock)
 		case anchor != nil:
 			visit(anchor)
-			s.timed, s.at, s.late = anchor.timed, anchor.at, anchor.late
+			s.timed = anchor.timed
+			s.at = anchor.at
+			s.late = anchor.late
 		}
 		shift := s.Offset
 		if delayed && (s.After != "" || s.id == Ceremony) {
-			if s.late += p.delay.Shifts[s.id]; s.id != Ceremony { // the wedding's start includes its shift
+			s.late += p.delay.Shifts[s.id]
+			if s.id != Ceremony { // the wedding's start includes its shift
 				shift += p.delay.Shifts[s.id]
 			}
 		}
@@ -293,8 +305,10 @@ func (s *slot) forEverybody() bool { return len(s.Participants)+len(s.scopes) ==
 
 // concerns reports whether a person must know an item. Somebody without roles, such as the couple, must know all of them.
 func (s *slot) concerns(roles []*Participant) bool {
-	return len(roles) == 0 || s.forEverybody() || s.names(roles) ||
-		slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(s.scopes, p.PersonKey()) })
+	if len(roles) == 0 || s.forEverybody() || s.names(roles) {
+		return true
+	}
+	return slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(s.scopes, p.PersonKey()) })
 }
 
 // line returns an item as people see it.

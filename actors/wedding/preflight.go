@@ -123,7 +123,8 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 		Status: w.Status(), Postponed: w.Postponed(), Version: w.Version, Problems: w.Recovery.findings(), dates: map[string][]string{},
 	}
 	cancelled, rows := r.Status == Cancelled, w.Rows(dir)
-	if r.Problems = append(r.Problems, w.remarkFindings(rows)...); len(w.Active()) == 0 && !cancelled {
+	r.Problems = append(r.Problems, w.remarkFindings(rows)...)
+	if len(w.Active()) == 0 && !cancelled {
 		r.Problems = append(r.Problems, Finding{Kind: FindingNobody, Subject: "participants", Detail: "No supplier works on the wedding.", Remedy: "Add its suppliers."})
 	}
 	seen := make(map[string]bool, len(w.Participants))
@@ -137,7 +138,9 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 			r.count(row, cancelled || w.withdrawnParticipant(row.ID))
 			r.dates[row.Person] = w.WorkDates(w.ParticipantByID(row.ID))
 		}
-		if cancelled && (row.Answer != nil || row.Decline != nil || row.Kind != KindParticipant && !slices.Contains(row.Missing, FactStatus)) {
+		answered := row.Answer != nil || row.Decline != nil
+		informed := row.Kind != KindParticipant && !slices.Contains(row.Missing, FactStatus)
+		if cancelled && (answered || informed) {
 			continue
 		}
 		if f := w.finding(row, stalled); f.Kind != "" {
@@ -145,7 +148,8 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 		}
 	}
 	r.Problems = append(r.Problems, slices.DeleteFunc(w.factFindings(), func(f Finding) bool {
-		return cancelled && f.Kind != FindingMixed && (f.Kind != FindingConflict || f.Subject != FactStatus)
+		questionsStatus := f.Kind == FindingMixed || f.Kind == FindingConflict && f.Subject == FactStatus
+		return cancelled && !questionsStatus
 	})...)
 	if cancelled && len(r.Problems) == 0 {
 		return nil
@@ -163,7 +167,8 @@ func (r *Readiness) count(row *Row, released bool) {
 	if released && row.State == Declined && row.Answer != nil {
 		row.State = StateConfirmed
 	}
-	if r.People++; row.State == StateConfirmed && !slices.ContainsFunc(row.Remarks, func(r Remark) bool { return r.questions() }) {
+	r.People++
+	if row.State == StateConfirmed && !slices.ContainsFunc(row.Remarks, func(r Remark) bool { return r.questions() }) {
 		r.Confirmed++
 	}
 	if !released && row.State != Declined {
@@ -172,7 +177,12 @@ func (r *Readiness) count(row *Row, released bool) {
 }
 
 func (f Finding) about(row *Row) Finding {
-	f.Subject, f.Row, f.RowKind, f.Role, f.Phone, f.State = row.Name, row.ID, row.Kind, row.Role, row.Phone, row.State
+	f.Subject = row.Name
+	f.Row = row.ID
+	f.RowKind = row.Kind
+	f.Role = row.Role
+	f.Phone = row.Phone
+	f.State = row.State
 	return f
 }
 
@@ -333,7 +343,9 @@ func NewPreflightBeside(days int, weddings, others []*Readiness) *Preflight {
 			p.Dates = append(p.Dates, PreflightDay{Date: r.Day()})
 		}
 		day := &p.Dates[len(p.Dates)-1]
-		day.Weddings, day.People, day.Confirmed = day.Weddings+1, day.People+r.People, day.Confirmed+r.Confirmed
+		day.Weddings++
+		day.People += r.People
+		day.Confirmed += r.Confirmed
 		day.Problems, p.Problems = day.Problems+len(r.Problems), p.Problems+len(r.Problems)
 	}
 	return p

@@ -83,7 +83,8 @@ func (p *Preflight) Payload(size int) PreflightPayload {
 	size -= 100 // for the other fields
 	for i, line := range out.Problems {
 		text, _ := event.Encode(line) // strings cannot fail
-		if size -= len(text) + 1; size < 0 {
+		size -= len(text) + 1
+		if size < 0 {
 			out.Problems, out.Omitted = out.Problems[:i], len(out.Problems)-i
 			break
 		}

@@ -28,7 +28,8 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 		return nil
 	}
 	isRefused := func(name string) bool { _, ok := refused[name]; return ok }
-	if isUpdate(ev.Type) && len(allowed) == 0 && !s.hasRemarks() || s.Derived || slices.ContainsFunc(impliedBy(ev.Type), isRefused) {
+	nothingLeft := isUpdate(ev.Type) && len(allowed) == 0 && !s.hasRemarks()
+	if nothingLeft || s.Derived || slices.ContainsFunc(impliedBy(ev.Type), isRefused) {
 		maps.Copy(refused, allowed)
 		*ev = w.proposal(*ev, s, refused)
 		return nil
@@ -55,11 +56,14 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 // proposal returns a copy of an event that only proposes values.
 func (w *Wedding) proposal(ev event.Event, s *Statement, values map[string]string) event.Event {
 	intent := ev.OwnIntent()
-	if intent.Wedding, intent.Proposes = s.Named()[0].String(), values; w.V != 0 { // the new channel does not name it
+	intent.Wedding, intent.Proposes = s.Named()[0].String(), values
+	if w.V != 0 { // the new channel does not name it
 		intent.Wedding = w.Name().String()
 	}
 	intent.Items = nil
-	ev.Channel, ev.Author, ev.Intent = event.ProposalsChannel+hash(ev.Channel), maps.Collect(maps.All(s.Author)), &intent
+	ev.Channel = event.ProposalsChannel + hash(ev.Channel)
+	ev.Author = maps.Collect(maps.All(s.Author))
+	ev.Intent = &intent
 	return ev
 }
 
@@ -69,7 +73,9 @@ func (w *Wedding) sortChanges(s *Statement) (refused, allowed map[string]string)
 	refused, allowed = map[string]string{}, map[string]string{}
 	for _, f := range s.Facts {
 		switch sameDay := f.Name == FactDate && dayOf(moment(f.Value)).Equal(dayOf(w.Start())); {
-		case s.repeats(f.Name), sameDay, f.Name == FactDate && f.Value == "" && s.disputes(f), f.Name == FactSchedule && s.Derived:
+		case s.repeats(f.Name), sameDay:
+		case f.Name == FactDate && f.Value == "" && s.disputes(f):
+		case f.Name == FactSchedule && s.Derived:
 		case Same(f.Name, f.Value, current[f.Name]) && !isPart(f.Name):
 		case s.disputes(f):
 			refused[f.Name] = f.Value

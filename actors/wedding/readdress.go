@@ -35,7 +35,8 @@ func (w *Wedding) Follow(owner Owner, wrong Address, right Method, now time.Time
 	key := p.PersonKey()
 	// The wedding may have noticed the new address by itself.
 	if r := w.Peek(wrong); w.PersonKey(r) == key && (wrong != right.Address || r.Contact != right.fingerprint()) {
-		r.Holds, r.Owed, r.Failures, r.Contact, r.Updated = nil, nil, nil, "", ""
+		r.forgetValues()
+		r.Contact = ""
 	}
 	if r := w.Peek(right.Address); len(r.Failures) > 0 {
 		r.Failures, r.Updated = nil, ""
@@ -71,7 +72,8 @@ func (w *Wedding) distrustReplaced(dir Directory, key string, methods []Method) 
 	for _, r := range w.recipientsOf(key) {
 		_, exists := dir.Describe(r.Address)
 		if w.outOfUse(r, methods) && slices.ContainsFunc(methods, func(m Method) bool {
-			return m.Kind != KindSystem && len(w.at(m).Holds) == 0 && (m.Integration == r.Integration || !exists)
+			isNew := m.Kind != KindSystem && len(w.at(m).Holds) == 0
+			return isNew && (m.Integration == r.Integration || !exists)
 		}) {
 			w.distrust(key, r)
 		}
@@ -83,7 +85,10 @@ func (w *Wedding) distrustReplaced(dir Directory, key string, methods []Method) 
 func (w *Wedding) distrust(key string, r *Recipient) {
 	if p := w.person(key); len(r.Holds) > 0 {
 		p.Revoked = append(p.Revoked, MailboxTag(r.To))
-		p.Outdated = p.Outdated || p.Answer != nil && !p.Answer.Declined && p.Answer.Via != ViaPhone
+		if p.Answer != nil && !p.Answer.Declined && p.Answer.Via != ViaPhone {
+			p.Outdated = true
+		}
 	}
-	r.Holds, r.Owed, r.Failures, r.Contact, r.Updated = nil, nil, nil, "", ""
+	r.forgetValues()
+	r.Contact = ""
 }

@@ -96,8 +96,9 @@ func (r *Recipient) Superseded(c event.Content) bool {
 	for _, f := range c.Facts {
 		held, ok := r.Holds[f.Name]
 		_, owed := r.Owed[f.Name]
+		needsRepeat := f.Stamp.After(held.Stamp) && (owed || held.Unsure)
 		switch {
-		case ok && Same(f.Name, held.Value, f.Value) && (!f.Stamp.After(held.Stamp) || !owed && !held.Unsure):
+		case ok && Same(f.Name, held.Value, f.Value) && !needsRepeat:
 		case !ok || !held.Stamp.After(f.Stamp) || isDetail(f.Name):
 			return false
 		default:
@@ -116,13 +117,18 @@ func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
 	outdated := false
 	for _, f := range c.Facts {
 		later := func(s event.Stamp) bool {
-			return s.After(f.Stamp) && !samePublish(s, f.Stamp) && (s.Seq < f.Stamp.Seq || s.Seq >= resentUpTo)
+			resent := s.Seq >= f.Stamp.Seq && s.Seq < resentUpTo
+			return s.After(f.Stamp) && !samePublish(s, f.Stamp) && !resent
 		}
 		held, ok := r.Holds[f.Name]
 		newer, same := ok && later(held.Stamp), ok && Same(f.Name, held.Value, f.Value)
 		for _, p := range r.Pending {
-			if at := slices.Index(p.Facts, f.Name); at >= 0 && later(p.Stamp) && !slices.Contains(p.Repeats, f.Name) && (!newer || p.Stamp.After(held.Stamp)) {
-				newer, same, held.Stamp = true, p.Values[at] == hash(f.Value), p.Stamp
+			at := slices.Index(p.Facts, f.Name)
+			bringsLater := at >= 0 && later(p.Stamp) && !slices.Contains(p.Repeats, f.Name)
+			if bringsLater && (!newer || p.Stamp.After(held.Stamp)) {
+				newer = true
+				same = p.Values[at] == hash(f.Value)
+				held.Stamp = p.Stamp
 			}
 		}
 		if !same && (!newer || isDetail(f.Name)) {
@@ -183,7 +189,8 @@ func (r *Recipient) hold(f event.Fact, unordered bool) {
 	if ok && unordered && got.Stamp.After(held.Stamp) {
 		got = held
 	}
-	if unsure := unordered && (owed || held.Unsure); isDetail(f.Name) || !unsure && Same(f.Name, got.Value, best.Value) {
+	unsure := unordered && (owed || held.Unsure)
+	if isDetail(f.Name) || !unsure && Same(f.Name, got.Value, best.Value) {
 		collect.Put(&r.Holds, f.Name, best)
 		delete(r.Owed, f.Name)
 		return
@@ -233,28 +240,36 @@ func (w *Wedding) Holding(r *Recipient, fact string) bool {
 		return true
 	}
 	held, ok := r.Holds[fact]
-	if start, repeated := r.Holds[FactStart]; fact == FactDate && repeated && !held.Stamp.After(start.Stamp) && start.Stamp == w.Facts[fact].Current().Stamp {
+	start, hasStart := r.Holds[FactStart]
+	startGivesDate := fact == FactDate && hasStart && !held.Stamp.After(start.Stamp)
+	if startGivesDate && start.Stamp == w.Facts[fact].Current().Stamp {
 		return true // an event has repeated the date as its start
 	}
-	if stated := w.Facts[fact].Current(); ok && w.derives(r, fact) && (Same(fact, held.Value, stated.Value) || held.Stamp.After(stated.Stamp)) {
+	if !ok {
+		return false
+	}
+	if stated := w.Facts[fact].Current(); w.derives(r, fact) && (Same(fact, held.Value, stated.Value) || held.Stamp.After(stated.Stamp)) {
 		return !w.setBack(r, fact)
 	}
-	return ok && (Same(fact, held.Value, w.current(fact).Value) || r.Personal && w.onlyRestated(r, fact))
+	return Same(fact, held.Value, w.current(fact).Value) || r.Personal && w.onlyRestated(r, fact)
 }
 
 // onlyRestated reports whether a fact has followed its cause at a person, and later statements have not changed it.
 func (w *Wedding) onlyRestated(r *Recipient, fact string) bool {
 	cause := r.Holds[w.cause(fact)].Stamp
 	since := func(c Change) bool { return c.Stamp.Accepted > cause.Accepted }
-	return cause.After(r.Holds[fact].Stamp) && w.Facts[fact].Current().Stamp.Accepted > cause.Accepted && len(w.History) > 0 && !since(w.History[0]) &&
-		!slices.ContainsFunc(w.History, func(c Change) bool { return c.Fact == fact && since(c) })
+	restated := cause.After(r.Holds[fact].Stamp) && w.Facts[fact].Current().Stamp.Accepted > cause.Accepted
+	historyCovers := len(w.History) > 0 && !since(w.History[0])
+	changesIt := func(c Change) bool { return c.Fact == fact && since(c) }
+	return restated && historyCovers && !slices.ContainsFunc(w.History, changesIt)
 }
 
 // setBack reports whether a fact has followed its cause at a recipient, and a statement has since restored its value.
 func (w *Wedding) setBack(r *Recipient, fact string) bool {
 	stated, cause := w.Facts[fact].Current().Stamp, r.Holds[w.cause(fact)].Stamp
-	return cause.After(r.Holds[fact].Stamp) && stated.After(cause) && !samePublish(stated, cause) &&
-		slices.ContainsFunc(w.History, func(c Change) bool { return c.Fact == fact && c.Stamp.After(cause) && !c.Stamp.After(stated) })
+	restated := cause.After(r.Holds[fact].Stamp) && stated.After(cause) && !samePublish(stated, cause)
+	changesIt := func(c Change) bool { return c.Fact == fact && c.Stamp.After(cause) && !c.Stamp.After(stated) }
+	return restated && slices.ContainsFunc(w.History, changesIt)
 }
 
 // fingerprint identifies the person's address of a method, if its Address does not.
@@ -269,9 +284,17 @@ func (m *Method) fingerprint() string {
 func (w *Wedding) at(m Method) *Recipient {
 	r := *w.Peek(m.Address)
 	if r.Contact != "" && r.Contact != m.fingerprint() {
-		r.Holds, r.Owed, r.Failures, r.Updated = nil, nil, nil, ""
+		r.forgetValues()
 	}
 	return &r
+}
+
+// forgetValues forgets what was sent to a recipient, because it went to another address.
+func (r *Recipient) forgetValues() {
+	r.Holds = nil
+	r.Owed = nil
+	r.Failures = nil
+	r.Updated = ""
 }
 
 // Reached notes the address at which a delivery through a method has ended. Call it before [Wedding.Report].

@@ -57,7 +57,8 @@ func (w *Wedding) AddRemark(r Remark) error {
 	}
 	p := w.person(r.Person)
 	if r.Kind == RemarkMaybe {
-		if p.object(r.At); p.Answer != nil && !p.Answer.Declined && !p.Answer.At.Truncate(time.Second).After(r.At) {
+		p.object(r.At)
+		if p.Answer != nil && !p.Answer.Declined && !p.Answer.At.Truncate(time.Second).After(r.At) {
 			p.forgetAnswer()
 		}
 	}
@@ -69,7 +70,8 @@ func (w *Wedding) AddRemark(r Remark) error {
 // keepComment stores the comment of an answer, unless it repeats the person's last remark.
 func (w *Wedding) keepComment(key string, a *Answer) {
 	own := w.remarksOf(key)
-	if a.Comment == "" || len(own) > 0 && own[len(own)-1].Kind == RemarkComment && own[len(own)-1].Text == a.Comment {
+	repeated := len(own) > 0 && own[len(own)-1].Kind == RemarkComment && own[len(own)-1].Text == a.Comment
+	if a.Comment == "" || repeated {
 		return
 	}
 	r := &Remark{Person: key, Kind: RemarkComment, Text: a.Comment, Via: a.Via, By: a.By, At: a.At}
@@ -85,7 +87,9 @@ func (w *Wedding) keepRemark(r *Remark) {
 		r.Text = string(text[:MaxCommentChars-1]) + "…"
 	}
 	w.Remarked++
-	r.Number, r.At, w.Remarks = w.Remarked, r.At.UTC(), append(w.Remarks, r)
+	r.Number = w.Remarked
+	r.At = r.At.UTC()
+	w.Remarks = append(w.Remarks, r)
 	crowded := w.remarksOf(r.Person)
 	if len(crowded) <= maxPersonRemarks {
 		if len(w.Remarks) <= maxRemarks {
@@ -121,7 +125,8 @@ func (w *Wedding) remarksOf(key string) []*Remark {
 // ReadRemarks marks the remarks up to a number as read: those of one person, or all if key is empty.
 func (w *Wedding) ReadRemarks(key string, upTo uint64, now time.Time) {
 	for _, r := range w.Remarks {
-		if r.Number <= upTo && r.Read.IsZero() && (key == "" || r.Person == key) {
+		selected := key == "" || r.Person == key
+		if selected && r.Number <= upTo && r.Read.IsZero() {
 			r.Read = now.UTC()
 		}
 	}
@@ -136,7 +141,8 @@ func (w *Wedding) addRemarks(row *Row) {
 	for _, r := range w.remarksOf(row.Person) {
 		shown := *r
 		shown.Person = ""
-		if row.Remarks = append(row.Remarks, shown); r.Read.IsZero() {
+		row.Remarks = append(row.Remarks, shown)
+		if r.Read.IsZero() {
 			row.Unread, row.NeedsAttention = row.Unread+1, true
 		}
 	}
@@ -172,7 +178,8 @@ func (w *Wedding) remarkFindings(rows []Row) (all []Finding) {
 			continue
 		}
 		last := unread[len(unread)-1]
-		if d := row.Decline; len(unread) == 1 && d != nil && last.Kind == RemarkComment && last.Text == d.Comment && w.Status() != Cancelled {
+		explainsDecline := row.Decline != nil && last.Kind == RemarkComment && last.Text == row.Decline.Comment
+		if len(unread) == 1 && explainsDecline && w.Status() != Cancelled {
 			continue // the finding about the decline has it
 		}
 		what := map[string]string{

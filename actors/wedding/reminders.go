@@ -38,7 +38,8 @@ func (r Reminders) WithDefaults() Reminders {
 
 // Validate returns an error if a field is out of range.
 func (r Reminders) Validate() error {
-	if r.MinWait <= 0 || r.MaxWait < r.MinWait || r.Count < 1 || r.PerDay < 1 {
+	validWaits := r.MinWait > 0 && r.MaxWait >= r.MinWait
+	if !validWaits || r.Count < 1 || r.PerDay < 1 {
 		return fmt.Errorf("MinWait %v, Count %d and PerDay %d must be greater than zero, and MaxWait %v at least MinWait", r.MinWait, r.Count, r.PerDay, r.MaxWait)
 	}
 	return nil
@@ -105,7 +106,7 @@ func (w *Wedding) ReminderLost(to Address, reason string, now time.Time) {
 // That time is zero if nothing more will become due unless the wedding changes.
 func (w *Wedding) Remind(dir Directory, policy Reminders, now time.Time) (next time.Time) {
 	w.announceDue(now)
-	if !policy.Enabled || w.Recovery.Gap != nil || w.Private != nil || w.Over(now) || w.Start().IsZero() && !w.deadline().After(now) {
+	if !policy.Enabled || !w.mayRemind(now) {
 		w.suspendReminders()
 		return time.Time{}
 	}
@@ -113,6 +114,14 @@ func (w *Wedding) Remind(dir Directory, policy Reminders, now time.Time) (next t
 		next = earlier(next, w.remind(w.personRow(dir, p), policy, now))
 	}
 	return next
+}
+
+// mayRemind reports whether the wedding is in a state in which its people are reminded.
+func (w *Wedding) mayRemind(now time.Time) bool {
+	if w.Recovery.Gap != nil || w.Private != nil || w.Over(now) {
+		return false
+	}
+	return !w.Start().IsZero() || w.deadline().After(now)
 }
 
 func (w *Wedding) suspendReminders() {
@@ -187,7 +196,8 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		c.Next = after()
 		return c.Next
 	}
-	if !now.Before(callBy) || row.State == NotNotified && len(c.Used) == 0 || w.remindersLeft(c, usable, policy) == 0 {
+	neverAsked := row.State == NotNotified && len(c.Used) == 0
+	if !now.Before(callBy) || neverAsked || w.remindersLeft(c, usable, policy) == 0 {
 		w.call(row, now)
 		return time.Time{}
 	}
@@ -306,9 +316,13 @@ const farAhead = 14 * 24 * time.Hour
 // answered or the planner has been asked already. A scheduled reminder about a distant wedding waits a day instead, because
 // all of a supplier's imported weddings become due together.
 func (w *Wedding) GiveUp(dir Directory, key string, now time.Time) {
-	if p := w.People[key]; p != nil && p.Chase != nil && p.Chase.Scheduled && len(p.Chase.Used) > 0 && w.expectedStart(key, now).Sub(now) > farAhead {
+	p := w.People[key]
+	scheduled := p != nil && p.Chase != nil && p.Chase.Scheduled
+	if scheduled && len(p.Chase.Used) > 0 && w.expectedStart(key, now).Sub(now) > farAhead {
 		c := p.Chase
-		c.Used, c.Next, c.Scheduled = c.Used[:len(c.Used)-1], now.Add(24*time.Hour).UTC(), false
+		c.Used = c.Used[:len(c.Used)-1]
+		c.Next = now.Add(24 * time.Hour).UTC()
+		c.Scheduled = false
 		return
 	}
 	if roles := w.ParticipantsOf(key); len(roles) > 0 {
@@ -334,7 +348,9 @@ func (w *Wedding) AskAgain(dir Directory, id string, now time.Time) error {
 	if len(usable) == 0 {
 		sent := false
 		for _, m := range row.Methods {
-			sent = m.Kind == KindSystem && w.policy != nil && w.update(w.ParticipantsOf(row.Person), m, everything, now) || sent
+			if m.Kind == KindSystem && w.policy != nil && w.update(w.ParticipantsOf(row.Person), m, everything, now) {
+				sent = true
+			}
 		}
 		if !sent {
 			return ErrUnreachable
@@ -360,7 +376,11 @@ func (w *Wedding) restart(key string, to Address, now time.Time) {
 	}
 	*c = Chase{Since: c.Since, Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return a == to })}
 	m, roles := Method{Address: to}, w.ParticipantsOf(key)
-	if !w.introduce(key, []Method{m}, everything, now) && (!w.keeps(roles...) || w.Peek(to).told() || !w.update(roles, m, everything, now)) {
+	introduced := w.introduce(key, []Method{m}, everything, now)
+	if !introduced && w.keeps(roles...) && !w.Peek(to).told() {
+		introduced = w.update(roles, m, everything, now)
+	}
+	if !introduced {
 		w.send(key, to, now)
 	}
 }
@@ -368,14 +388,17 @@ func (w *Wedding) restart(key string, to Address, now time.Time) {
 // Awaits reports whether a reminder that was due at the given time is still worth sending.
 func (w *Wedding) Awaits(key string, due, now time.Time) bool {
 	q := w.Question(key, now)
-	return len(w.ParticipantsOf(key)) > 0 && !q.Over && (q.Answer == nil || q.Answer.At.Before(due))
+	answeredSince := q.Answer != nil && !q.Answer.At.Before(due)
+	return len(w.ParticipantsOf(key)) > 0 && !q.Over && !answeredSince
 }
 
 // Reminder returns the facts for a reminder to a person, and what that message says about the wedding.
 func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, event.Content) {
 	sum := w.summaryFor(key, now)
 	q := w.Question(key, now)
-	sum.Changes, sum.Sheet, sum.Token = q.Changes, q.Sheet, w.Token(key)
+	sum.Changes = q.Changes
+	sum.Sheet = q.Sheet
+	sum.Token = w.Token(key)
 	c := event.Content{Wedding: w.Key()}
 	// Every message names the couple, the local date and the room, so these arrive too.
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))))) {

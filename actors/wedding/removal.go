@@ -31,12 +31,17 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 		person := w.People[p.PersonKey()]
 		for _, m := range dir.Methods(w, &p) {
 			r := w.at(m)
-			if !tells && !m.Calendar || m.Unreachable != "" || !r.told() && (m.Kind == KindSystem || person == nil || person.Answer == nil) || !w.hearsRemoval(u, m) {
+			if !tells && !m.Calendar || m.Unreachable != "" {
+				continue
+			}
+			answered := m.Kind != KindSystem && person != nil && person.Answer != nil
+			knowsWedding := r.told() || answered
+			if !knowsWedding || !w.hearsRemoval(u, m) {
 				continue
 			}
 			own := *u
-			own.Unheard = len(r.Holds) == 0 && len(r.Pending) > 0 &&
-				!slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Open && !p.Doubted || !strings.HasPrefix(p.Correction, NoticeUpdate) })
+			mayArrive := func(p *Pending) bool { return p.Open && !p.Doubted || !strings.HasPrefix(p.Correction, NoticeUpdate) }
+			own.Unheard = len(r.Holds) == 0 && len(r.Pending) > 0 && !slices.ContainsFunc(r.Pending, mayArrive)
 			if m.Kind != KindSystem { // the invitation is withdrawn, whereas a system keeps its values
 				r = &Recipient{Address: m.Address, Personal: true, Finished: r.Finished, Setbacks: r.Setbacks}
 			}
@@ -75,7 +80,10 @@ func (w *Wedding) farewell(u *Update, r *Recipient, now time.Time) Message {
 	}
 	if r.Personal {
 		m.Summary, m.Payload = w.Summary(&Statement{}), w.details(nil, nil)
-		m.Summary.At, m.Summary.Occasion, m.Summary.Withdrawn, m.Summary.GuestCount = now, event.Removal, true, ""
+		m.Summary.At = now
+		m.Summary.Occasion = event.Removal
+		m.Summary.Withdrawn = true
+		m.Summary.GuestCount = ""
 		for _, day := range w.plan().workDays([]*Participant{u.Removed}) { // her calendar has an entry for each
 			m.Summary.Sheet = cmp.Or(m.Summary.Sheet, &event.CallSheet{Call: day.Start})
 			m.Summary.Sheet.Days = append(m.Summary.Sheet.Days, day)

@@ -17,7 +17,10 @@ func (e *Entry) Unchecked() bool { return e.identity().unchecked() }
 func (w *Wedding) Unchecked() bool { return w.identity().unchecked() }
 
 func (x identity) unchecked() bool {
-	return !x.Checked && len(x.aliases) > 0 && (len(x.aliases) > 1 || isNumber(x.id) || isNumber(x.aliases[0]))
+	if x.Checked || len(x.aliases) == 0 {
+		return false
+	}
+	return len(x.aliases) > 1 || isNumber(x.id) || isNumber(x.aliases[0])
 }
 
 func isNumber(id string) bool { return event.ParseWeddingName(id).IsNumber() }
@@ -99,8 +102,11 @@ func (w *Wedding) PlanRepair(seen []Sighting, pairs Pairs) Repair {
 	}
 	r.Channels = slices.DeleteFunc(r.Channels, func(channel string) bool { return slices.Contains(ownChannels, channel) })
 	left := slices.DeleteFunc(slices.Clone(w.Aliases), func(id string) bool { return slices.Contains(r.Aliases, id) || !isNumber(id) || r.owns(id) })
-	r.Mixed = r.Mixed || len(r.Events) > 0 || len(w.Aliases) > 1 && len(left) > 0 ||
-		slices.ContainsFunc(w.History, func(c Change) bool { return c.Fact == FactCouple && unrelated(c.Value, c.Previous) })
+	unexplainedAliases := len(w.Aliases) > 1 && len(left) > 0
+	replacesCouple := func(c Change) bool { return c.Fact == FactCouple && unrelated(c.Value, c.Previous) }
+	if len(r.Events) > 0 || unexplainedAliases || slices.ContainsFunc(w.History, replacesCouple) {
+		r.Mixed = true
+	}
 	return r
 }
 
@@ -114,7 +120,8 @@ func (w *Wedding) foreignNames(own []event.WeddingName, seen []Sighting, pairs P
 		if n.Kind == event.BareID && n.IsNumber() {
 			n.Kind = event.WeddingID
 		}
-		if len(own) > 0 && !slices.Contains(own, n) && (pairs[n] != nil || n.IsNumber() && unrelated(couple, s.Couple)) {
+		ofOtherCouple := pairs[n] != nil || n.IsNumber() && unrelated(couple, s.Couple)
+		if len(own) > 0 && !slices.Contains(own, n) && ofOtherCouple {
 			foreign[s.Names[0]] = true
 		}
 	}
@@ -129,10 +136,12 @@ func (w *Wedding) isMisnamed(s Sighting, own []event.WeddingName, pairs Pairs) b
 	case s.Names[0].ID != w.Key():
 		return false
 	case len(s.Names) == 2:
-		return !slices.Equal(pairs[s.Names[0]], s.Names) && !slices.Equal(pairs[s.Names[1]], s.Names) ||
-			len(own) > 0 && s.Names[0] == own[0] && !slices.Contains(own, s.Names[1])
+		unknownPair := !slices.Equal(pairs[s.Names[0]], s.Names) && !slices.Equal(pairs[s.Names[1]], s.Names)
+		otherCouple := len(own) > 0 && s.Names[0] == own[0] && !slices.Contains(own, s.Names[1])
+		return unknownPair || otherCouple
 	}
-	return s.Couple == "" && s.Names[0].Kind == event.CoupleID && len(own) > 1 && !slices.Contains(own, s.Names[0]) && !w.hasChannelOf(own[1].ID)
+	otherCouple := s.Names[0].Kind == event.CoupleID && len(own) > 1 && !slices.Contains(own, s.Names[0])
+	return s.Couple == "" && otherCouple && !w.hasChannelOf(own[1].ID)
 }
 
 // hasChannelOf reports whether the wedding's facts have been published on the channel of the couple with an ID.
@@ -175,7 +184,8 @@ func (w *Wedding) ownNames(seen []Sighting, pairs Pairs) []event.WeddingName {
 		ids := [2]string{s.Names[0].ID, s.Names[1].ID}
 		return ids == [2]string{key, first} || ids == [2]string{first, key}
 	})
-	if at < 0 && len(stated) > 0 && !isNumber(key) && !isNumber(first) {
+	numbered := isNumber(key) || isNumber(first)
+	if at < 0 && len(stated) > 0 && !numbered {
 		at = 0
 	}
 	var names []event.WeddingName
@@ -224,7 +234,8 @@ func mixedStatement(names []event.WeddingName, now time.Time) *Statement {
 // MayRelease reports whether a couple's ID is an alias only because an earlier release has merged weddings.
 func (w *Wedding) MayRelease(couple event.WeddingName) bool {
 	_, mixed := w.Problems[subjectIdentity]
-	return mixed && slices.Contains(w.Aliases, couple.ID) && !w.Knows(couple) && w.WeddingID != couple.ID
+	own := w.Knows(couple) || w.WeddingID == couple.ID
+	return mixed && slices.Contains(w.Aliases, couple.ID) && !own
 }
 
 // Repair carries out a repair. The record's own events must be applied again afterwards, because other weddings' claims

@@ -29,7 +29,8 @@ func (w *Wedding) VersionOf(sequence int) (uint64, bool) {
 // answered about those facts too, or the wedding awaits review.
 func (w *Wedding) AskAt(key string, to Address, now time.Time) {
 	asking := slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder && n.Person == key })
-	if !asking && w.Recovery.Gap == nil && len(w.ParticipantsOf(key)) > 0 && !w.People[key].answered(w.askedOf(key)) {
+	mayAsk := !asking && w.Recovery.Gap == nil && len(w.ParticipantsOf(key)) > 0
+	if mayAsk && !w.People[key].answered(w.askedOf(key)) {
 		w.notify(Notice{Kind: NoticeReminder, Person: key, To: to, At: now})
 	}
 }

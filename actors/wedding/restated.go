@@ -16,10 +16,11 @@ func (w *Wedding) Restated(s *Statement, to []Address) (changes []event.FactChan
 	r := w.Peek(to[0])
 	for _, f := range s.Facts {
 		held := r.Holds[f.Name].Value
+		firstValueIsNews := f.Name == FactStart || f.Name == FactGuestCount || isBooking(f.Name)
 		switch {
 		case f.Name == FactSchedule && w.Sheets != nil: // see Wedding.Address
 		case !Same(f.Name, f.Value, w.Facts[f.Name].Current().Value), Same(f.Name, held, short(f.Name, f.Value)):
-		case held == "" && f.Name != FactStart && f.Name != FactGuestCount && !isBooking(f.Name):
+		case held == "" && !firstValueIsNews:
 		case slices.ContainsFunc(w.History, func(c Change) bool { return c.Fact == f.Name && samePublish(c.Stamp, s.Stamp) }):
 		case f.Name == FactSchedule:
 			changes = append(changes, event.FactChange{Fact: f.Name})

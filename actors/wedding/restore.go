@@ -77,7 +77,8 @@ func (w *Wedding) awaitReview(gap Gap) {
 		return
 	}
 	if old := w.Recovery.Gap; old != nil {
-		if gap.From = earlier(gap.From, old.From); old.To.After(gap.To) {
+		gap.From = earlier(gap.From, old.From)
+		if old.To.After(gap.To) {
 			gap.To = old.To
 		}
 	}

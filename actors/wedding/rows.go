@@ -141,7 +141,8 @@ func (w *Wedding) Rows(dir Directory) []Row {
 	}
 	for _, r := range w.Recipients {
 		p := w.ParticipantOf(r.Owner)
-		if systems[r.Address] != nil || p != nil && r.Personal || !w.Admits(r.Owner) {
+		hasRow := systems[r.Address] != nil || p != nil && r.Personal
+		if hasRow || !w.Admits(r.Owner) {
 			continue
 		}
 		if m, ok := w.Describe(dir, r.Address); ok {
@@ -159,7 +160,8 @@ func (w *Wedding) Rows(dir Directory) []Row {
 // disconnected reports whether a row lacks values only because an admin has removed every mapping to its integration.
 func (w *Wedding) disconnected(dir Directory, row *Row) bool {
 	mappings, ok := dir.(interface{ Mapped(*Wedding, string) bool })
-	return ok && row.State == NotNotified && row.Unread == 0 && !mappings.Mapped(w, row.Integration)
+	onlyLacksValues := row.State == NotNotified && row.Unread == 0
+	return ok && onlyLacksValues && !mappings.Mapped(w, row.Integration)
 }
 
 func (w *Wedding) participantRow(dir Directory, p *Participant, methods []Method, all *roster) Row {
@@ -246,19 +248,27 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Par
 				newest = held
 			}
 		}
-		if newest.Value != "" && name != FactSchedule && (!isBooking(name) || slices.Contains(bookings, name)) {
+		othersBooking := isBooking(name) && !slices.Contains(bookings, name)
+		if newest.Value != "" && name != FactSchedule && !othersBooking {
 			row.Holds[name] = newest.Value
 		}
 		state, reason := w.factState(recipients, name)
-		if state == Delivered || state == NotNotified && !w.essential(name, newest.Value, recipients, bookings, p != nil) &&
-			(p == nil || reason != "" || !w.misses([]*Participant{p}, recipients, name)) {
+		if state == Delivered {
 			continue
 		}
-		if row.Missing = append(row.Missing, name); state.rank() < row.State.rank() {
+		if state == NotNotified && !w.essential(name, newest.Value, recipients, bookings, p != nil) {
+			missed := p != nil && reason == "" && w.misses([]*Participant{p}, recipients, name)
+			if !missed {
+				continue
+			}
+		}
+		row.Missing = append(row.Missing, name)
+		if state.rank() < row.State.rank() {
 			row.State, row.Reason = state, reason
 		}
 	}
-	if row.State == Delivered && !slices.ContainsFunc(recipients, func(r *Recipient) bool { return len(row.Holds) > 0 || w.Postponed() && len(r.Holds) > 0 }) {
+	informed := func(r *Recipient) bool { return len(row.Holds) > 0 || w.Postponed() && len(r.Holds) > 0 }
+	if row.State == Delivered && !slices.ContainsFunc(recipients, informed) {
 		row.State = NotNotified
 	}
 }
@@ -271,7 +281,7 @@ func (w *Wedding) essential(name, held string, recipients []*Recipient, bookings
 		return slices.Contains(bookings, name) && (current == Cancelled || held != "")
 	case !involved && held == "":
 		return false
-	case name == FactPlace && current != "" && len(recipients) > 0 && !slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal || !r.told() }):
+	case name == FactPlace && current != "" && areInformedSystems(recipients):
 		return true // a system knows only what it was sent
 	case name == FactPlace, name == FactEnd:
 		// Somebody who joined after the change has missed nothing, and a message to a person includes the place.
@@ -281,6 +291,11 @@ func (w *Wedding) essential(name, held string, recipients []*Recipient, bookings
 		return !joinedLater && w.Facts[name].previous(name).Value != ""
 	}
 	return name == w.startFact()
+}
+
+// areInformedSystems reports whether there are recipients, and each is a system that knows of the wedding.
+func areInformedSystems(recipients []*Recipient) bool {
+	return len(recipients) > 0 && !slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal || !r.told() })
 }
 
 // factState returns how far the current value of a fact has come with the best of some recipients.
@@ -297,14 +312,21 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 		isCurrent := func(value string) bool {
 			return Same(name, value, current.Value) || w.derives(r, name) && Same(name, value, claim.Value)
 		}
+		bringsValue := func(p *Pending) bool {
+			at := slices.Index(p.Facts, name)
+			if at < 0 {
+				return false
+			}
+			sameValue := p.Values[at] == hash(current.Value) || claim.Value != "" && p.Values[at] == hash(short(name, claim.Value))
+			return sameValue || samePublish(p.Stamp, claim.Stamp)
+		}
+		causesUpdate := func(p *Pending) bool {
+			return r.Holds[name].Value != "" && !w.derives(r, name) && slices.Contains(p.Facts, w.cause(name))
+		}
 		switch {
 		case w.Holding(r, name) && !r.Holds[name].Unsure:
 			return Delivered, ""
-		case owed && !failed, slices.ContainsFunc(r.Pending, func(p *Pending) bool {
-			at := slices.Index(p.Facts, name)
-			return at >= 0 && (p.Values[at] == hash(current.Value) || claim.Value != "" && p.Values[at] == hash(short(name, claim.Value)) || samePublish(p.Stamp, claim.Stamp)) ||
-				r.Holds[name].Value != "" && !w.derives(r, name) && slices.Contains(p.Facts, w.cause(name)) // an update will follow
-		}):
+		case owed && !failed, slices.ContainsFunc(r.Pending, bringsValue), slices.ContainsFunc(r.Pending, causesUpdate):
 			state, reason = StatePending, ""
 		case state != NotNotified || !failed || !isCurrent(failure.Value):
 		case failure.Outcome == event.Dead:
@@ -320,20 +342,27 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 func (w *Wedding) addAnswer(row *Row, asked map[string]string) {
 	p := w.People[row.Person]
 	w.addRemarks(row)
-	switch row.asked = asked; {
+	row.asked = asked
+	switch {
 	case p == nil:
 	case p.answered(asked):
-		row.State, row.Reason, row.Answer, row.Missing = StateConfirmed, "", p.Answer, nil
+		row.State = StateConfirmed
+		row.Reason = ""
+		row.Answer = p.Answer
+		row.Missing = nil
 	default:
 		question := questionID(asked)
 		if p.Question == question {
 			row.AskedAt = p.AskedAt
 		}
 		if c := p.Chase; c != nil && (c.Called == "" || c.Called == question) {
-			row.Reminders, row.NextReminder, row.CallNeeded = len(c.Used), c.Next, c.Called != ""
+			row.Reminders = len(c.Used)
+			row.NextReminder = c.Next
+			row.CallNeeded = c.Called != ""
 		}
 	}
-	if row.Decline = p.decline(); row.Decline != nil {
+	row.Decline = p.decline()
+	if row.Decline != nil {
 		row.State, row.Reason = Declined, ""
 	}
 }

@@ -70,7 +70,8 @@ func (w *Wedding) RunSheet(owner Owner) (sheet RunSheet) {
 		}
 		sheet.Items = append(sheet.Items, item)
 	}
-	if sheet.Warnings = w.warnings(p, roles); p.delayed() {
+	sheet.Warnings = w.warnings(p, roles)
+	if p.delayed() {
 		sheet.Delay = p.delay.Minutes
 	}
 	return sheet
@@ -108,10 +109,15 @@ func (w *Wedding) warnings(p *plan, roles []*Participant) (all []ScheduleWarning
 			if !s.timed || !other.timed || k == i {
 				continue
 			}
+			overlaps := k > i && other.at.Before(s.end())
 			if p.misfits(s, other) {
+				verb := "starts"
+				if s.Duration > 0 {
+					verb = "ends"
+				}
 				all = append(all, ScheduleWarning{Kind: WarningNoFit, Item: s.id, Other: other.id, Message: fmt.Sprintf("%s now %s at %s, after %s at %s.",
-					s.Title, map[bool]string{true: "ends", false: "starts"}[s.Duration > 0], clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
-			} else if k > i && other.at.Before(s.end()) && other.names(busy) && !p.misfits(other, s) {
+					s.Title, verb, clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})
+			} else if overlaps && other.names(busy) && !p.misfits(other, s) {
 				who := busy[slices.IndexFunc(busy, func(p *Participant) bool { return slices.Contains(other.Participants, p.ID) })]
 				all = append(all, ScheduleWarning{Kind: WarningOverlap, Item: s.id, Other: other.id, Participant: who.ID, Message: fmt.Sprintf("%s has %s until %s, but %s starts at %s.",
 					cmp.Or(who.Name, who.ID), s.Title, clockText(p.minutesOf(s.end())), other.Title, clockText(other.minutes))})

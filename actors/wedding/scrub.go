@@ -59,7 +59,10 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
 	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
 		s.answer(n.Answer)
-		return s.remark(n.Remark) || s.conflict(n.Conflict) || s.finds("recipient", n.To.To) || s.finds("participant", n.Phone) || s.who.In(n.Person[strings.Index(n.Person, "/")+1:])
+		if s.remark(n.Remark) || s.conflict(n.Conflict) {
+			return true
+		}
+		return s.finds("recipient", n.To.To) || s.finds("participant", n.Phone) || s.who.In(n.Person[strings.Index(n.Person, "/")+1:])
 	})
 	return s.found
 }
@@ -106,14 +109,16 @@ func (s *scrubber) claim(fact string, c *Claim) bool {
 	if s.finds("source", c.Author) {
 		c.Author = event.Erased
 	}
-	if !s.itemized || fact != FactSchedule && !isPart(fact) || !s.finds(fact, c.Value) {
+	hasItems := s.itemized && (fact == FactSchedule || isPart(fact))
+	if !hasItems || !s.finds(fact, c.Value) {
 		return s.clear(fact, &c.Value)
 	}
 	// Items follow each other, so only the fields that mention the subject are removed.
 	var value any
 	_ = event.Decode([]byte(c.Value), &value) // an unreadable value is removed
 	text, _ := event.Encode(s.fields(value))
-	if c.Value = string(text); value == nil || s.who.In(c.Value) || s.who.InJSON(text) {
+	c.Value = string(text)
+	if value == nil || s.who.In(c.Value) || s.who.InJSON(text) {
 		c.Value = ""
 	}
 	return true
@@ -140,7 +145,11 @@ func (s *scrubber) fields(value any) any {
 
 // conflict reports whether a conflict, which may be nil, mentions the subject.
 func (s *scrubber) conflict(c *Conflict) bool {
-	return c != nil && (s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.OtherValue) || s.finds("source", c.Source) || s.finds("source", c.OtherSource))
+	if c == nil {
+		return false
+	}
+	inValues := s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.OtherValue)
+	return inValues || s.finds("source", c.Source) || s.finds("source", c.OtherSource)
 }
 
 // participant reports whether the whole participant must be removed.

@@ -92,12 +92,17 @@ func (p *plan) digest(wanted func(*slot) bool) string {
 
 // isStart reports whether an item is the ceremony, and has no time but the wedding's start.
 func (p *plan) isStart(s *slot) bool {
-	return s.id == Ceremony && (p.hasTime() || p.postponed || !s.timed && s.entry == nil)
+	if s.id != Ceremony {
+		return false
+	}
+	untimed := !s.timed && s.entry == nil
+	return p.hasTime() || p.postponed || untimed
 }
 
 // implied reports whether the wedding's start says everything about an item.
 func (p *plan) implied(s *slot) bool {
-	return p.isStart(s) && s.forEverybody() && s.Duration == 0 && s.Place+s.Note == ""
+	plain := s.Duration == 0 && s.Place == "" && s.Note == ""
+	return p.isStart(s) && s.forEverybody() && plain
 }
 
 // markKey identifies an item in a digest.
@@ -111,7 +116,8 @@ func (p *plan) mark(s *slot) string {
 	case !s.timed:
 		rest = append(rest, p.line(s).Start)
 	default:
-		if start = strconv.Itoa(s.minutes); !p.at(s.minutes).Equal(s.at) { // the clocks show this time twice
+		start = strconv.Itoa(s.minutes)
+		if !p.at(s.minutes).Equal(s.at) { // the clocks show this time twice
 			rest = append(rest, "other")
 		}
 	}
@@ -204,8 +210,9 @@ func (s *Sheets) noteDays(p *plan, sheet *Sheet, roles []*Participant) {
 			s.Days = append(s.Days, date)
 		}
 	}
+	wholeRunSheet := len(roles) == 0 && p.itemized && p.known
 	for _, item := range p.slots {
-		if len(roles) == 0 && p.itemized && p.known && item.timed && item.end().After(s.Until) {
+		if wholeRunSheet && item.timed && item.end().After(s.Until) {
 			s.Until = item.end().UTC()
 		}
 	}

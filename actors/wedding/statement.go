@@ -82,15 +82,20 @@ const maxDetails = 8
 // Read returns the statement of an event. The caller sets its IDs, author and channel owner beforehand. owners may name
 // the source that owns a fact; see [Owns].
 func (s *Statement) Read(ev *event.Event, owners map[string]string) {
-	s.Stamp, s.Channel, s.Keep = ev.Stamp(), ev.Channel, !isUpdate(ev.Type)
+	s.Stamp = ev.Stamp()
+	s.Channel = ev.Channel
+	s.Keep = !isUpdate(ev.Type)
 	s.Event = event.Cause{ID: ev.ID, Type: ev.Type}
 	intent, disputed := ev.OwnIntent(), s.Stamp
-	disputed.At, s.Approved, s.Person = dissent, intent.Approved, intent.Person
+	disputed.At = dissent
+	s.Approved = intent.Approved
+	s.Person = intent.Person
 	for _, name := range slices.Sorted(maps.Keys(intent.Proposes)) {
 		s.Proposed = append(s.Proposed, event.Fact{Name: name, Value: intent.Proposes[name], Stamp: disputed})
 	}
 	var payload map[string]json.RawMessage
-	if strings.HasPrefix(ev.Channel, event.ProposalsChannel) || s.Keep && !mayHaveFacts(ev.Payload) || event.Decode(ev.Payload, &payload) != nil {
+	statesNothing := strings.HasPrefix(ev.Channel, event.ProposalsChannel) || s.Keep && !mayHaveFacts(ev.Payload)
+	if statesNothing || event.Decode(ev.Payload, &payload) != nil {
 		return
 	}
 	s.Supplier, _ = fact.Text.Read(payload["supplierId"])
@@ -114,7 +119,8 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 			s.Facts[i].Stamp = disputed
 		}
 	}
-	s.Engages = len(s.Facts) > 0 && isUpdate(ev.Type) && ev.Type != adapter.TypeWeddingCancelled && ev.Type != adapter.TypeBookingCancelled
+	cancels := ev.Type == adapter.TypeWeddingCancelled || ev.Type == adapter.TypeBookingCancelled
+	s.Engages = len(s.Facts) > 0 && isUpdate(ev.Type) && !cancels
 	if len(s.Facts) > 0 && !s.Keep {
 		s.readDetails(ev.Type, payload)
 	}
@@ -127,7 +133,8 @@ func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[
 		s.state(name, intent.Items[name])
 	}
 	field := declared(FactSchedule).Field
-	if s.Derived = intent.Derived; s.Derived && payload[field] != nil { // it may exceed the limit of a published list
+	s.Derived = intent.Derived
+	if s.Derived && payload[field] != nil { // it may exceed the limit of a published list
 		s.state(FactSchedule, string(payload[field]))
 		delete(payload, field)
 	}
@@ -251,7 +258,11 @@ func FactsOnly(c event.Content) event.Content {
 // none, names a wedding, or comes from a supplier.
 func (s *Statement) ForSibling(name event.WeddingName) *Statement {
 	cancels := slices.Contains(s.Facts, event.Fact{Name: FactStatus, Value: Cancelled, Stamp: s.Stamp})
-	if names := s.Named(); !cancels || len(names) > 1 || names[0].Kind != event.CoupleID || s.Author != nil && s.Author.Couple() != names[0].ID {
+	names := s.Named()
+	if !cancels || len(names) > 1 || names[0].Kind != event.CoupleID {
+		return nil
+	}
+	if s.Author != nil && s.Author.Couple() != names[0].ID {
 		return nil
 	}
 	sibling := &Statement{IDs: []string{name.ID}, Names: []event.WeddingName{name}, Stamp: s.Stamp, Event: s.Event, Source: s.Source, Quiet: s.Quiet}
@@ -272,7 +283,7 @@ func (s *Statement) Content(id string) event.Content {
 // Supersedes reports whether newer has later values of the facts in older and repeats its other fields, about the same wedding.
 func Supersedes(newer, older *event.Event) bool {
 	old, names := older.WeddingNames(nil), newer.WeddingNames(nil)
-	if len(old) == 0 || len(names) == 0 || old[0].ID != names[0].ID || old[0].IsNumber() && old[0].Kind != names[0].Kind && old[0].Kind != event.BareID && names[0].Kind != event.BareID {
+	if len(old) == 0 || len(names) == 0 || !sameWedding(old[0], names[0]) {
 		return false
 	}
 	var a, b Statement
@@ -281,6 +292,12 @@ func Supersedes(newer, older *event.Event) bool {
 	var r Recipient
 	r.receive(a.Content(""), false)
 	return r.Replaced(b.Content(""), 0)
+}
+
+// sameWedding reports whether two names mean one wedding. A wedding and another wedding's couple can have the same number.
+func sameWedding(a, b event.WeddingName) bool {
+	kindsDiffer := a.Kind != b.Kind && a.Kind != event.BareID && b.Kind != event.BareID
+	return a.ID == b.ID && (!a.IsNumber() || !kindsDiffer)
 }
 
 // short returns the form of a value that is stored for each recipient.

@@ -14,7 +14,10 @@ func (w *Wedding) Start() event.Moment { return w.local(w.Facts[w.startFact()].C
 // startFact returns the name of the fact that gives the start.
 func (w *Wedding) startFact() string {
 	start, date := w.Facts[FactStart].Current(), w.Facts[FactDate].Current()
-	if date.Value != "" && (start.Value == "" || moment(start.Value).AllDay && date.Stamp.After(start.Stamp)) {
+	if date.Value == "" {
+		return FactStart
+	}
+	if start.Value == "" || moment(start.Value).AllDay && date.Stamp.After(start.Stamp) {
 		return FactDate
 	}
 	return FactStart

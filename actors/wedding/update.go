@@ -142,9 +142,10 @@ func (w *Wedding) Lags(r *Recipient) bool {
 	if len(r.Failures) > 0 && r.Personal && !w.delayedAt().IsZero() { // another method may work
 		return true
 	}
+	drifted := func(name string) bool { return w.drifted(r, name) }
 	if w.keeps(p) {
 		how = anyNew
-	} else if !w.drifted(r, FactEnd) && !w.drifted(r, FactRoom) && !w.drifted(r, FactSchedule) && !w.drifted(r, FactStart) { // the usual case
+	} else if !slices.ContainsFunc([]string{FactEnd, FactRoom, FactSchedule, FactStart}, drifted) { // the usual case
 		return false
 	}
 	return len(w.differences([]*Participant{p}, r, how)) > 0
@@ -154,14 +155,21 @@ func (w *Wedding) Lags(r *Recipient) bool {
 // Anyone's schedule may have, once it has items. So may a person's start after a delay, whose event she is not sent.
 func (w *Wedding) drifted(r *Recipient, name string) bool {
 	if name == FactSchedule {
-		return w.itemized() && (r.Personal && r.told() || r.Holds[name].Value != "")
+		if !w.itemized() {
+			return false
+		}
+		return r.Personal && r.told() || r.Holds[name].Value != ""
 	}
 	if name == FactStart {
-		return r.Personal && r.told() && !r.Dismissed && w.Facts[FactDelay] != nil
+		informedPerson := r.Personal && r.told() && !r.Dismissed
+		return informedPerson && w.Facts[FactDelay] != nil
 	}
 	held, cause, stated := r.Holds[name], w.cause(name), w.Facts[name].Current()
-	return held.Value != "" && cause != "" && !w.derives(r, name) && (!stated.Stamp.After(held.Stamp) || Same(name, stated.Value, held.Value)) &&
-		!w.Holding(r, name) && w.Holding(r, cause)
+	if held.Value == "" || cause == "" || w.derives(r, name) {
+		return false
+	}
+	hasStatement := !stated.Stamp.After(held.Stamp) || Same(name, stated.Value, held.Value)
+	return hasStatement && !w.Holding(r, name) && w.Holding(r, cause)
 }
 
 // differences returns the facts that an update to a recipient must have.
@@ -170,22 +178,26 @@ func (w *Wedding) differences(roles []*Participant, r *Recipient, how scope) (na
 	if r.Dismissed && how == anyNew {
 		how = everything
 	}
+	mayShare := r.Personal && told && how != everything // another of the person's addresses may be enough
 	for _, name := range w.factNames() {
 		known := newestHeld([]*Recipient{r}, name).Value
 		if r.Dismissed && known == "" && w.Facts[name].Current().Value == "" { // they may remember a value that was cleared
 			known = w.Facts[name].previous(name).Value
 		}
-		if known == "" && name == FactStart && r.Personal && len(r.Holds) > 0 { // later messages have shown it
+		shownLater := name == FactStart && r.Personal && len(r.Holds) > 0 // later messages have shown it
+		if known == "" && shownLater {
 			known = r.Failures[name].Value
 		}
 		state, reason := w.factState([]*Recipient{r}, name)
 		_, owed := r.Owed[name]
-		lacking := state == NotNotified && reason == "" || owed && len(r.Pending) == 0 && state == StatePending
+		neverSent := state == NotNotified && reason == ""
+		uncorrected := owed && len(r.Pending) == 0 && state == StatePending
+		lacking := neverSent || uncorrected
 		switch {
 		case !w.concerns(roles, name, known), r.Personal && !w.concernsPerson(roles, name, known):
-		case r.Personal && told && how != everything && (r.Holds[FactStart].Value == "" || w.knowsDate(r)) && w.carried(roles, nil, name):
+		case mayShare && !w.hasOtherDate(r) && w.carried(roles, nil, name):
 		case !told && (name == FactStatus || isBooking(name)): // there is nothing to call off
-		case how == everything, lacking && (how == anyNew || w.drifted(r, name) || w.Facts[name].Unrouted):
+		case how == everything, lacking && w.inScope(how, r, name):
 			if w.passes(roles, r.Address, name, known) {
 				names = append(names, name)
 			}
@@ -195,6 +207,16 @@ func (w *Wedding) differences(roles []*Participant, r *Recipient, how scope) (na
 		return nil // it is too early to introduce the wedding
 	}
 	return names
+}
+
+// hasOtherDate reports whether a recipient has a start that is not on the wedding's date.
+func (w *Wedding) hasOtherDate(r *Recipient) bool {
+	return r.Holds[FactStart].Value != "" && !w.knowsDate(r)
+}
+
+// inScope reports whether an update includes a fact that its recipient lacks.
+func (w *Wedding) inScope(how scope, r *Recipient, name string) bool {
+	return how == anyNew || w.drifted(r, name) || w.Facts[name].Unrouted
 }
 
 // told reports whether anything has been sent to the recipient, or is about to be.
@@ -305,9 +327,12 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 		m.Roles = []*Participant{{}} // one of the product's own systems
 	}
 	all := w.announceCurrent(u.Facts, known)
-	if m.Announcement = all[len(all)-1]; r.Personal {
+	m.Announcement = all[len(all)-1]
+	if r.Personal {
 		m.Summary = w.summaryFor(n.Person, now)
-		m.Summary.Occasion, m.Summary.Changes, m.Payload = u.Occasion, w.changesFrom(known, u), w.details(u.Facts, known)
+		m.Summary.Occasion = u.Occasion
+		m.Summary.Changes = w.changesFrom(known, u)
+		m.Payload = w.details(u.Facts, known)
 		w.Address(m.Summary, r, slices.Contains(u.Facts, FactSchedule))
 	} else {
 		m.Content = w.contentOf(r, w.withContext(m.Announcement)) // a change since the notice may have split it
@@ -334,10 +359,12 @@ func (w *Wedding) changesFrom(known map[string]string, u *Update) (changes []eve
 		if name == FactDate {
 			change.Fact = FactStart
 		}
-		if change.Value = current[change.Fact]; u.Occasion == event.Introduction || Same(name, change.Previous, change.Value) {
+		change.Value = current[change.Fact]
+		if u.Occasion == event.Introduction || Same(name, change.Previous, change.Value) {
 			change.Previous = ""
 		}
-		if change.Fact == FactStart && u.Occasion == event.Difference && known[name] != "" && change.Previous == "" {
+		alreadyKnown := known[name] != "" && change.Previous == ""
+		if change.Fact == FactStart && u.Occasion == event.Difference && alreadyKnown {
 			continue // another message has brought it meanwhile, so the date is not new
 		}
 		if name == FactSchedule {
@@ -352,8 +379,12 @@ func (w *Wedding) changesFrom(known map[string]string, u *Update) (changes []eve
 func (w *Wedding) details(names []string, known map[string]string) json.RawMessage {
 	payload := newPayload(w.CoupleID(), "", "")
 	for name, value := range w.listed() {
-		if sent := slices.Contains(names, name); !isBooking(name) && (value != "" || sent) &&
-			(sent || name == FactStart || name == FactCouple || known[name] != "" && Same(name, known[name], short(name, value))) {
+		sent := slices.Contains(names, name)
+		if isBooking(name) || value == "" && !sent {
+			continue
+		}
+		required := sent || name == FactStart || name == FactCouple
+		if required || known[name] != "" && Same(name, known[name], short(name, value)) {
 			setField(payload, name, value, "")
 		}
 	}

@@ -76,7 +76,9 @@ func (w *Wedding) View(owner Owner) *View {
 	}
 	values := w.listed()
 	v := w.outline(values)
-	v.Facts, v.Cleared, v.RunSheet = map[string]FactView{}, w.cleared(), w.RunSheet(owner)
+	v.Facts = map[string]FactView{}
+	v.Cleared = w.cleared()
+	v.RunSheet = w.RunSheet(owner)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		switch c := w.claimOf(name); {
 		case c.Value == "" && name != FactSchedule || values[name] == "":
@@ -95,7 +97,9 @@ func (w *Wedding) View(owner Owner) *View {
 		}
 	}
 	if len(owner) == 0 {
-		v.Unread, v.Conflicts, v.Problems = w.unread(), w.Conflicts(), append(w.Recovery.problems(), w.problems()...)
+		v.Unread = w.unread()
+		v.Conflicts = w.Conflicts()
+		v.Problems = append(w.Recovery.problems(), w.problems()...)
 		v.Unreviewed = w.Recovery.Gap
 	}
 	return v

@@ -122,12 +122,14 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 		}
 		for _, f := range slices.Concat(s.Facts, s.Proposed) {
 			c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source}
-			if s.disputes(f) || isDecisive(f.Name) && s.bySupplier() && w.Private == nil {
+			supplierDecides := isDecisive(f.Name) && s.bySupplier() && w.Private == nil
+			if s.disputes(f) || supplierDecides {
 				c.Author = s.Author.String()
 			}
+			suppliersList := f.Name == FactSchedule && s.Scope != "" && w.Private == nil
 			switch {
 			case f.Name == FactSchedule && s.Derived:
-			case f.Name == FactSchedule && f.Stamp == s.Stamp && s.Scope != "" && w.Private == nil:
+			case suppliersList && f.Stamp == s.Stamp:
 				w.add(listPrefix+s.Scope, c)
 			case f.Stamp == s.Stamp:
 				w.add(f.Name, c)
@@ -181,7 +183,9 @@ func (w *Wedding) values() map[string]string {
 		values[name] = w.value(name)
 	}
 	delete(values, FactDate)
-	values[FactStart], values[FactEnd], values[FactStatus] = w.Start().Text, w.End().Text, w.Status()
+	values[FactStart] = w.Start().Text
+	values[FactEnd] = w.End().Text
+	values[FactStatus] = w.Status()
 	return values
 }
 

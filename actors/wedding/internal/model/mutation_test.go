@@ -25,7 +25,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "any yes withdraws a decline", file: "decline.go", symptom: "rule 3: the decline",
-		old: "return a.Withdraws ||", bug: "return true ||",
+		old: "explicit := a.Withdraws ||", bug: "explicit := true ||",
 	},
 	{
 		name: "a decline of an old message is ignored", file: "person.go", symptom: "rule 3: the decline",
@@ -57,7 +57,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "a system is left on the old end", file: "difference.go", symptom: "was never told the end",
-		old: "(r.Personal || w.policy == nil ||", bug: "(name == FactEnd || r.Personal || w.policy == nil ||",
+		old: "return r.Personal || w.policy == nil ||", bug: "return name == FactEnd || r.Personal || w.policy == nil ||",
 	},
 	{
 		name: "a removed supplier is not told", file: "removal.go", symptom: "not told of the removal",
@@ -81,7 +81,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "an edit swallows a delay", file: "update.go", symptom: "was never told the start",
-		old: "&& !r.Dismissed && w.Facts[FactDelay] != nil", bug: "&& false",
+		old: "informedPerson && w.Facts[FactDelay] != nil", bug: "informedPerson && false",
 	},
 }
 
