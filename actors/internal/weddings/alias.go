@@ -13,7 +13,11 @@ import (
 // taken the statement's wedding ID meanwhile.
 func (k *Keeper) link(ctx context.Context, s *wedding.Statement) (result Result, err error) {
 	names := s.Named()
-	if s.Author != nil || k.w.Unchecked() || len(names) == 1 && (names[0].Kind != event.WeddingID || !k.w.Named(names[0].String())) {
+	if s.Author != nil || k.w.Unchecked() {
+		return Result{}, nil
+	}
+	addsKind := len(names) == 1 && names[0].Kind == event.WeddingID && k.w.Named(names[0].String())
+	if len(names) == 1 && !addsKind {
 		return Result{}, nil
 	}
 	for _, n := range names {
@@ -21,8 +25,8 @@ func (k *Keeper) link(ctx context.Context, s *wedding.Statement) (result Result,
 		case k.w.Knows(n):
 		case k.w.Named(n.String()):
 			k.w.Learn(n, true)
-		case n.Kind == event.WeddingID && k.w.WeddingID == "" && k.w.Named(n.ID) && names[len(names)-1].ID == n.ID:
-			k.w.Learn(n, true) // the wedding has the same number as its couple, whose record this is
+		case k.sharesCouplesNumber(n, names[len(names)-1]):
+			k.w.Learn(n, true)
 		case !k.w.HasRoomForAlias():
 			k.w.NoteSurplus(wedding.LimitAliases, n.ID, s)
 		default:
@@ -32,6 +36,12 @@ func (k *Keeper) link(ctx context.Context, s *wedding.Statement) (result Result,
 		}
 	}
 	return result, nil
+}
+
+// sharesCouplesNumber reports whether a name gives the wedding the same number as its couple, whose record this is.
+func (k *Keeper) sharesCouplesNumber(n, couple event.WeddingName) bool {
+	firstWeddingID := n.Kind == event.WeddingID && k.w.WeddingID == ""
+	return firstWeddingID && k.w.Named(n.ID) && couple.ID == n.ID
 }
 
 // addName makes a name lead to this wedding, unless it is a couple's that leads to another wedding of theirs.
@@ -46,12 +56,17 @@ func (k *Keeper) addName(ctx context.Context, s *wedding.Statement, n event.Wedd
 		if n.Kind == event.WeddingID {
 			return w.Takes(s)
 		}
-		return w.Named(n.String()) && (w.Knows(n) || w.Adopts(s) || w.WeddingID != n.ID && len(w.Aliases) > 0 || w.AliasOf != "")
+		if !w.Named(n.String()) {
+			return false
+		}
+		linked := w.WeddingID != n.ID && len(w.Aliases) > 0 || w.AliasOf != ""
+		return w.Knows(n) || w.Adopts(s) || linked
 	})
+	isOwnID := n.ID == k.w.WeddingID && !k.w.Yielded
 	switch other := at.found; {
 	case err != nil:
 		return Result{}, err
-	case other == nil && slices.Contains(k.w.Keys(), n.ID) && n.ID == k.w.WeddingID && !k.w.Yielded:
+	case other == nil && isOwnID && slices.Contains(k.w.Keys(), n.ID):
 		k.w.Learn(n, true) // the wedding and its couple have the same ID
 		return Result{}, nil
 	case other == nil:
@@ -103,7 +118,7 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, tr
 	case other == nil:
 		other = &wedding.Wedding{V: event.Version, ID: key}
 		other.Claim(n)
-	case other.AliasOf != k.id && (other.AliasOf != "" || other.WeddingID != "" || len(other.Aliases) > 0 || n.Kind == event.WeddingID):
+	case other.AliasOf != k.id && (hasOtherIDs(other) || n.Kind == event.WeddingID):
 		return Result{}, journal.ErrConflict // it has changed since the search
 	}
 	other.AliasOf = k.id
@@ -125,6 +140,11 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, tr
 	}
 	_, err = k.savePointer(ctx, &wedding.Wedding{V: event.Version, ID: key, AliasOf: k.id}, revision)
 	return result, err
+}
+
+// hasOtherIDs reports whether a record points to another, or has IDs that must keep leading to it.
+func hasOtherIDs(w *wedding.Wedding) bool {
+	return w.AliasOf != "" || w.WeddingID != "" || len(w.Aliases) > 0
 }
 
 func (k *Keeper) savePointer(ctx context.Context, pointer *wedding.Wedding, revision uint64) (uint64, error) {

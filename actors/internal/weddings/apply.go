@@ -124,7 +124,8 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		}
 		result.Dues = append(result.Dues, found)
 	}
-	if k.mustSave = k.mustSave || !reads; k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
+	k.mustSave = k.mustSave || !reads
+	if k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
 		result.Renamed = k.w.ID
 	}
 	return result, nil
@@ -183,7 +184,10 @@ func (k *Keeper) worthCreating(s *wedding.Statement) bool {
 
 // links reports whether a statement implies a participant or an alias.
 func links(s *wedding.Statement) bool {
-	return s.ChannelOwner != nil && (s.Author == nil || s.Author.Couple() != "") || s.Author == nil && len(s.Named()) > 1
+	if s.Author == nil {
+		return s.ChannelOwner != nil || len(s.Named()) > 1
+	}
+	return s.ChannelOwner != nil && s.Author.Couple() != ""
 }
 
 // register notes a delivery at each of its recipients.
@@ -195,7 +199,9 @@ func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) 
 			if a.Resend.Lost {
 				r.Lost(c)
 			}
-			found.Superseded = found.Superseded && (r.Replaced(c, a.Resend.UpTo) || a.Resend.Lost && r.Repeated(c))
+			if found.Superseded {
+				found.Superseded = r.Replaced(c, a.Resend.UpTo) || a.Resend.Lost && r.Repeated(c)
+			}
 			found.Overtaken = found.Overtaken || r.Replaced(c, 0)
 		}
 		if found.Superseded || a.Resend.DryRun {

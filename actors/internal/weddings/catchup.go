@@ -59,10 +59,12 @@ func (s *Service) likelyKey(st *wedding.Statement) string {
 // replay notes a past delivery at a recipient, and returns the corrections that the recipient needs.
 func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []wedding.Correction) {
 	for _, to := range due.To {
-		if r := k.w.Peek(to); a.Replay == progress.Waiting && !r.Awaits(c) || due.Outcome != event.Delivered && r.Has(c) {
+		r := k.w.Peek(to)
+		finished := a.Replay == progress.Waiting && !r.Awaits(c)
+		if finished || due.Outcome != event.Delivered && r.Has(c) {
 			continue
 		}
-		r := k.w.Track(to, a.Statement)
+		r = k.w.Track(to, a.Statement)
 		r.Owner, r.Personal = due.Owner, due.Personal
 		switch c := k.w.Personal(r, c); {
 		case due.Outcome == "":
@@ -130,7 +132,8 @@ func (s *Service) catchUp(ctx context.Context, backlog progress.Backlog) (applie
 				return c.applied, err
 			}
 			left, span.From = left-(end-span.From+1), end+1
-			if s.Backlog.Set(float64(left)); time.Since(logged) > progressEvery {
+			s.Backlog.Set(float64(left))
+			if time.Since(logged) > progressEvery {
 				logged = time.Now()
 				s.Log.Info().Int("applied", c.applied).Uint64("left", left).Msg("updating weddings from the log")
 			}
@@ -286,7 +289,8 @@ func (e *undecodableError) Unwrap() error { return e.err }
 func (s *Service) rebuild(ctx context.Context, id string) error {
 	s.Log.Error().Str("wedding", wedding.PublicID(id)).Msg("the wedding's record is damaged; rebuilding it from the retained events")
 	first, last, err := s.Journal.Bounds(ctx)
-	if first = max(first, 1); err == nil && first <= last {
+	first = max(first, 1)
+	if err == nil && first <= last {
 		err = s.Journal.Weddings().AddToBacklog(ctx, progress.Span{From: first, To: last, Cause: progress.Earlier})
 	}
 	if err != nil {

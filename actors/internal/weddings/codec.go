@@ -37,7 +37,9 @@ func encode(w *wedding.Wedding) ([]byte, error) {
 		return nil, err
 	}
 	r := packedRecord{Wedding: *w, Packed: packer.EncodeAll(data, nil)}
-	r.Recipients, r.People, r.Notices = nil, nil, nil
+	r.Recipients = nil
+	r.People = nil
+	r.Notices = nil
 	return event.Encode(&r)
 }
 
@@ -58,7 +60,10 @@ func decode(data []byte) (*wedding.Wedding, error) {
 	if err != nil {
 		return &r.Wedding, fmt.Errorf("its compressed part: %w", err)
 	}
-	r.Recipients, r.People, r.Notices, r.Packed = rest.Recipients, rest.People, rest.Notices, nil
+	r.Recipients = rest.Recipients
+	r.People = rest.People
+	r.Notices = rest.Notices
+	r.Packed = nil
 	return &r.Wedding, nil
 }
 

@@ -64,7 +64,10 @@ func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 	again := k.w.BringUpToDate(dir, k.Now())
 	reminders := k.Reminders
 	reminders.Enabled = k.Reminds(k.w.Agency)
-	k.w.Due, k.w.Planned, k.w.Notifying, k.mustSave = k.w.Remind(dir, reminders, k.Now()), reminders.Enabled, k.Notify, true
+	k.w.Due = k.w.Remind(dir, reminders, k.Now())
+	k.w.Planned = reminders.Enabled
+	k.w.Notifying = k.Notify
+	k.mustSave = true
 	k.wakeBy(again)
 	k.alert()
 	if len(k.w.Notices) == 0 {
@@ -96,7 +99,10 @@ func (k *Keeper) token(due Due) string {
 }
 
 func tokenFor(w *wedding.Wedding, due Due, now time.Time) string {
-	if w.Private != nil || w.Over(now) || len(due.To) != 1 && w.ParticipantOf(due.Owner) == nil || len(due.To) == 0 {
+	if w.Private != nil || w.Over(now) || len(due.To) == 0 {
+		return ""
+	}
+	if len(due.To) > 1 && w.ParticipantOf(due.Owner) == nil {
 		return "" // with several addresses, the answer could not be attributed
 	}
 	key := w.PersonKey(&wedding.Recipient{Address: due.To[0], Owner: due.Owner, Personal: true})
@@ -127,7 +133,9 @@ func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
 // replan makes the wedding due, because its reminders or updates may have changed.
 func (k *Keeper) replan() {
-	if k.w.Planned, k.w.Notifying = k.Reminds(k.w.Agency), k.Notify; (k.w.Planned || k.w.KeepsUpToDate()) && len(k.w.Participants) > 0 && k.w.Private == nil {
+	k.w.Planned, k.w.Notifying = k.Reminds(k.w.Agency), k.Notify
+	sendsMessages := k.w.Planned || k.w.KeepsUpToDate()
+	if sendsMessages && len(k.w.Participants) > 0 && k.w.Private == nil {
 		k.w.Due = time.Unix(1, 0).UTC()
 	}
 }

@@ -31,7 +31,10 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 			return Result{}, err
 		}
 	}
-	k.w, k.revision, k.stored, k.entry = &wedding.Wedding{ID: k.id}, 0, nil, nil
+	k.w = &wedding.Wedding{ID: k.id}
+	k.revision = 0
+	k.stored = nil
+	k.entry = nil
 	return Result{}, nil
 }
 

@@ -63,7 +63,9 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 		if err != nil {
 			return d, err
 		}
-		ev.WeddingID, ev.Author, ev.Undated = w.ID, e.Author, a.Undated
+		ev.WeddingID = w.ID
+		ev.Author = e.Author
+		ev.Undated = a.Undated
 		ev.Intent = &event.Intent{Wedding: w.Name().String(), Repeats: a.Repeats, Approved: e.Approved, Combine: e.Combine, Items: a.Items, Derived: a.Derived}
 		if e.Together && !e.Combine && len(announcements) > 1 {
 			ev.Intent.Combine, ev.Intent.Together = true, true
@@ -133,7 +135,8 @@ func (c *Client) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 	left := uint64(replayPage)
 	var statements []*wedding.Statement
 	for _, span := range slices.Backward(backlog) {
-		if err != nil || left == 0 || span.Cause != progress.Missed && span.Cause != progress.Stuck {
+		unapplied := span.Cause == progress.Missed || span.Cause == progress.Stuck
+		if err != nil || left == 0 || !unapplied {
 			continue
 		}
 		var events []*event.Event

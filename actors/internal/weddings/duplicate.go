@@ -77,7 +77,8 @@ func (c *Merge) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	_, err = k.absorb(ctx, key, event.ParseWeddingName(key), func(other *wedding.Wedding) {
 		k.w.Merging = false
 		maps.DeleteFunc(other.Facts, func(name string, _ *wedding.Fact) bool {
-			return k.w.Facts[name] != nil || name == wedding.FactStatus || (name == wedding.FactDate || name == wedding.FactStart) && !k.w.Start().IsZero()
+			movesStart := (name == wedding.FactDate || name == wedding.FactStart) && !k.w.Start().IsZero()
+			return k.w.Facts[name] != nil || name == wedding.FactStatus || movesStart
 		})
 	})
 	if err == nil {

@@ -174,7 +174,7 @@ func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*H
 	}
 	err = s.Journal.Weddings().Each(ctx, func(id string, data []byte) error {
 		candidate := func(who *event.DataSubject) bool {
-			return who.Wedding == "" || bytes.Contains(data, []byte(who.Name)) || bytes.ContainsRune(data, '\\') || isPacked(data) || h.isAbout(id, nil)
+			return who.Wedding == "" || mayContain(data, who.Name) || h.isAbout(id, nil)
 		}
 		if seen[id] || !slices.ContainsFunc(subjects, candidate) {
 			return nil
@@ -188,6 +188,11 @@ func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*H
 		return err
 	})
 	return h, err
+}
+
+// mayContain reports whether a stored record may have a text, which can be escaped or compressed.
+func mayContain(record []byte, text string) bool {
+	return bytes.Contains(record, []byte(text)) || bytes.ContainsRune(record, '\\') || isPacked(record)
 }
 
 // isAbout reports whether the record with a key is the couple's, or a private record about them. w may be nil.
@@ -211,10 +216,12 @@ func (h *Holdings) add(id string, data []byte, now time.Time) any {
 	damaged, about := err != nil, h.isAbout(id, w) || first.IsAgency() && held
 	named := slices.ContainsFunc(h.subjects, func(who *event.DataSubject) bool {
 		inID := who.Person != "" && !who.Limited() && who.In(id) // an agency must not erase the product's wedding this way
-		return inID || w.Private.Mentions(who) || damaged && who.In(string(data))
+		inBytes := damaged && who.In(string(data))
+		return inID || w.Private.Mentions(who) || inBytes
 	})
+	nothingToExport := damaged || w.AliasOf != ""
 	switch {
-	case (about || named) && (damaged || w.AliasOf != ""):
+	case (about || named) && nothingToExport:
 		h.theirs = slices.Insert(h.theirs, 0, id)
 		return nil
 	case about || named:

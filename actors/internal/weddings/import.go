@@ -52,7 +52,8 @@ func (c *Client) EraseImported(ctx context.Context, id string, owner wedding.Own
 }
 
 func importable(id string, owner wedding.Owner) bool {
-	return id != "" && len(id) <= event.MaxIDBytes && id == wedding.PublicID(id) && len(owner) > 0
+	validID := id != "" && len(id) <= event.MaxIDBytes && id == wedding.PublicID(id)
+	return validID && len(owner) > 0
 }
 
 // run reports NotFound if the entry also needs a private record.

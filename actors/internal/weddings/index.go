@@ -122,7 +122,9 @@ func (x *Index) change(id string, data []byte) {
 		return
 	}
 	e := &stored.Entry
-	e.ID, e.Key, x.at[id] = cmp.Or(e.Renamed, id), id, len(x.entries)
+	e.ID = cmp.Or(e.Renamed, id)
+	e.Key = id
+	x.at[id] = len(x.entries)
 	added := newIndexed(e)
 	added.bytes = stored.Bytes
 	x.entries = append(x.entries, added)
@@ -180,14 +182,16 @@ func (x *Index) remove(id string) {
 			delete(x.aliases, alias)
 		}
 	}
-	if x.private[old.Private]--; x.private[old.Private] <= 0 {
+	x.private[old.Private]--
+	if x.private[old.Private] <= 0 {
 		delete(x.private, old.Private)
 	}
 	if old.Agency != "" {
 		x.planned[old.Agency] = slices.DeleteFunc(x.planned[old.Agency], func(key string) bool { return key == id })
 	}
 	for _, date := range datesOf(old.Entry) {
-		if delete(x.dated[date], old.Entry); len(x.dated[date]) == 0 {
+		delete(x.dated[date], old.Entry)
+		if len(x.dated[date]) == 0 {
 			delete(x.dated, date)
 		}
 	}
@@ -262,7 +266,11 @@ func (x *Index) Private(owner wedding.Owner) int {
 func (x *Index) Linked(s *wedding.Statement) bool {
 	names := s.Named()
 	e := x.Lookup(names[0].String())
-	return e != nil && (len(names) == 1 || e.Knows(names[0]) && e.Knows(names[1])) && (s.ChannelOwner == nil || slices.Contains(e.Channels, s.Channel))
+	if e == nil {
+		return false
+	}
+	knowsNames := len(names) == 1 || e.Knows(names[0]) && e.Knows(names[1])
+	return knowsNames && (s.ChannelOwner == nil || slices.Contains(e.Channels, s.Channel))
 }
 
 // Find returns the entries that match a query.
@@ -298,10 +306,13 @@ func (x *Index) search(q wedding.Query, limit int) []indexed {
 		if e.day < first || e.day > last {
 			continue
 		}
-		if after.Entry != nil && e.compare(after) <= 0 || cutoff.Entry != nil && e.compare(cutoff) >= 0 || !x.matches(e, &q, words) {
+		beforePage := after.Entry != nil && e.compare(after) <= 0
+		afterPage := cutoff.Entry != nil && e.compare(cutoff) >= 0
+		if beforePage || afterPage || !x.matches(e, &q, words) {
 			continue
 		}
-		if found = append(found, e); len(found) > 2*limit {
+		found = append(found, e)
+		if len(found) > 2*limit {
 			slices.SortFunc(found, indexed.compare)
 			found, cutoff = found[:limit], found[limit]
 		}

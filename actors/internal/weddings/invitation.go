@@ -20,7 +20,8 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 	if err != nil {
 		return false, err
 	}
-	if w != nil && signal.Text == "" && (w.Status() == wedding.Cancelled || w.Over(s.Now())) { // deleting an entry declines it
+	over := w != nil && (w.Status() == wedding.Cancelled || w.Over(s.Now()))
+	if over && signal.Text == "" { // deleting an entry declines it
 		return false, wedding.ErrOver
 	}
 	senders, exact := possibleSenders(invitees, signal)
@@ -32,7 +33,8 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 		}
 		return s.handleReply(ctx, in, &described) // the note may be about another wedding of the sender's
 	}
-	counts := !described.Unverified && w.Status() != wedding.Cancelled && (!signal.Declined || !w.Postponed())
+	declinesFormerDate := signal.Declined && w.Postponed()
+	counts := !described.Unverified && w.Status() != wedding.Cancelled && !declinesFormerDate
 	for _, m := range senders {
 		r := s.remark(in, &described, m.person)
 		r.Via = wedding.ViaCalendar

@@ -156,7 +156,11 @@ func (k *Keeper) load(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.w, k.revision, k.stored, k.entry, k.fresh = w, stored.Revision, stored.Data, nil, true
+	k.w = w
+	k.revision = stored.Revision
+	k.stored = stored.Data
+	k.entry = nil
+	k.fresh = true
 	if w == nil {
 		k.w = &wedding.Wedding{ID: k.id}
 		k.w.Obey(k.Service)
@@ -177,7 +181,8 @@ func (k *Keeper) verify(ctx context.Context) error {
 		return nil
 	}
 	stored, err := k.Journal.Weddings().Get(ctx, k.id)
-	if k.fresh = true; errors.Is(err, journal.ErrNotFound) || err == nil && stored.Revision != k.revision {
+	k.fresh = true
+	if errors.Is(err, journal.ErrNotFound) || err == nil && stored.Revision != k.revision {
 		return journal.ErrConflict
 	}
 	return err
@@ -202,14 +207,17 @@ func (k *Keeper) save(ctx context.Context) error {
 		}
 		k.stored, k.entry = data, entry
 	}
-	k.doubtful, k.dirty, k.mustSave = false, false, false
+	k.doubtful = false
+	k.dirty = false
+	k.mustSave = false
 	return nil
 }
 
 // restoreEntry takes back an index entry if the store has refused its record, so that lists do not show unsaved values.
 func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) error {
 	conflict := errors.Is(cause, journal.ErrConflict)
-	if !conflict && (k.stored == nil || !errors.Is(cause, journal.ErrFull) && !errors.Is(cause, journal.ErrTooLarge)) {
+	noRoom := errors.Is(cause, journal.ErrFull) || errors.Is(cause, journal.ErrTooLarge)
+	if !conflict && (k.stored == nil || !noRoom) {
 		return nil
 	}
 	w, record, err := k.read(ctx, k.id)

@@ -42,7 +42,9 @@ func (s *Service) search(ctx context.Context, n event.WeddingName, wanted func(*
 			}
 		}
 		// Until a wedding has absorbed a record, only the pointer has that record's name.
-		if w != nil && (wanted(w) || !slices.Contains(w.Keys(), key) && wanted(stored)) {
+		absorbing := w != nil && !slices.Contains(w.Keys(), key)
+		found := w != nil && wanted(w)
+		if found || absorbing && wanted(stored) {
 			return search{found: w}, nil
 		}
 		result.free = event.WeddingName{Kind: cmp.Or(n.Kind, event.WeddingID), ID: n.ID}.String()
@@ -58,7 +60,8 @@ func (s *Service) find(ctx context.Context, id string) (search, error) {
 	}
 	n := event.ParseWeddingName(id)
 	at, err := s.search(ctx, n, func(w *wedding.Wedding) bool { return w.Named(id) })
-	if at.found == nil && err == nil && n.Kind == event.BareID && at.free != id {
+	mayBeCouple := n.Kind == event.BareID && at.free != id
+	if at.found == nil && err == nil && mayBeCouple {
 		return s.search(ctx, n, func(w *wedding.Wedding) bool { return w.Named(keysOf(id)[2]) })
 	}
 	return at, err
@@ -99,7 +102,8 @@ func (s *Service) place(ctx context.Context, st *wedding.Statement) (search, err
 		return at, err
 	}
 	couple, err := s.search(ctx, names[1], func(w *wedding.Wedding) bool { return w.Named(names[1].String()) })
-	if couple.found != nil && couple.found.Adopts(st) || couple.found == nil && byCouple { // a couple cannot claim a wedding ID
+	adopted := couple.found != nil && couple.found.Adopts(st)
+	if adopted || couple.found == nil && byCouple { // a couple cannot claim a wedding ID
 		return couple, err
 	}
 	return at, err
@@ -108,8 +112,10 @@ func (s *Service) place(ctx context.Context, st *wedding.Statement) (search, err
 // locate returns the key of the record that a statement belongs to, and the name for that record if it is new.
 func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string, name event.WeddingName, err error) {
 	first := st.Named()[0]
-	switch private := k.id != wedding.PublicID(k.id); {
-	case private && k.exists() && first.Kind != event.BareID && first.IsNumber() && !k.w.Named(first.String()):
+	private := k.id != wedding.PublicID(k.id)
+	privateNumber := private && first.Kind != event.BareID && first.IsNumber()
+	switch {
+	case privateNumber && k.exists() && !k.w.Named(first.String()):
 		return wedding.PrivateID(first.String(), st.Author), first, nil
 	case private, k.exists() && k.w.Takes(st) && k.w.Admits(st.Author):
 		return k.id, first, nil
@@ -133,12 +139,16 @@ func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string,
 // mayCreate reports whether a statement's author may start the shared record with a name.
 func mayCreate(st *wedding.Statement, n event.WeddingName) bool {
 	own := st.Author.Name()
-	return st.Author == nil || own == n || own.ID == n.ID && !n.IsNumber() && len(st.Named()) == 1
+	if st.Author == nil || own == n {
+		return true
+	}
+	return own.ID == n.ID && !n.IsNumber() && len(st.Named()) == 1
 }
 
 // create makes the record exist, under the given name if it is new.
 func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
-	if k.mustSave = true; k.exists() {
+	k.mustSave = true
+	if k.exists() {
 		return nil
 	}
 	if explicit := event.ParseWeddingName(k.id); explicit.Kind != event.BareID && k.id == wedding.PublicID(k.id) {

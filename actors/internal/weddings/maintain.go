@@ -84,7 +84,8 @@ func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
 	}
 	s.Backlog.Set(float64(backlog.Size()))
 	began := time.Now()
-	if len(backlog) == 0 || began.Before(r.earliest) || began.Before(r.latest) && slices.Equal(backlog, r.left) {
+	tooSoon := began.Before(r.earliest) || began.Before(r.latest) && slices.Equal(backlog, r.left)
+	if len(backlog) == 0 || tooSoon {
 		return
 	}
 	applied, err := s.catchUp(ctx, backlog)
@@ -92,7 +93,8 @@ func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
 		return
 	}
 	r.left, _ = s.Journal.Weddings().Backlog(ctx) // after an error, the next poll finds a change
-	if r.pause = min(max(2*r.pause, pollEvery), longestPause); !slices.Equal(backlog, r.left) {
+	r.pause = min(max(2*r.pause, pollEvery), longestPause)
+	if !slices.Equal(backlog, r.left) {
 		r.pause = 0
 	}
 	r.earliest, r.latest = time.Now().Add(min(restFactor*time.Since(began), longestPause)), time.Now().Add(r.pause)
@@ -123,7 +125,8 @@ func (s *Service) noteLost(ctx context.Context, r *retryState) (progress.Backlog
 	}
 	if expired := s.Now().Sub(r.lostAt) > lostKeptFor; lost > before || lost > 0 && expired {
 		err = store.ChangeBacklog(ctx, func(b progress.Backlog) progress.Backlog {
-			if backlog = b.MarkLost(first); expired {
+			backlog = b.MarkLost(first)
+			if expired {
 				backlog = backlog.Remove(progress.Span{To: first, Cause: progress.Lost})
 			}
 			return backlog

@@ -90,7 +90,8 @@ func (m *Marks) apply(c journal.Change) {
 	group := m.decode(c.Value)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.groups[c.Key] = group; len(group) == 0 {
+	m.groups[c.Key] = group
+	if len(group) == 0 {
 		delete(m.groups, c.Key)
 	}
 	close(m.changed)
@@ -149,7 +150,8 @@ func (m *Marks) set(ctx context.Context, c contact, reason string) error {
 			if old := group[key].Reason; old == reason || refuses(old) && !refuses(reason) {
 				return
 			}
-			if delete(group, key); len(group) >= maxGroupMarks {
+			delete(group, key)
+			if len(group) >= maxGroupMarks {
 				delete(group, group.expendable())
 			}
 			group[key] = mark{Reason: reason, At: m.common.Now().Unix()}
@@ -160,9 +162,14 @@ func (m *Marks) set(ctx context.Context, c contact, reason string) error {
 
 // expendable returns the key of the oldest bounce or, if there is none, of the oldest mark.
 func (g markGroup) expendable() string {
-	rank := map[bool]int{true: 1}
+	rank := func(key string) int {
+		if refuses(g[key].Reason) {
+			return 1
+		}
+		return 0
+	}
 	return slices.MinFunc(slices.Sorted(maps.Keys(g)), func(a, b string) int {
-		return cmp.Or(rank[refuses(g[a].Reason)]-rank[refuses(g[b].Reason)], cmp.Compare(g[a].At, g[b].At))
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(g[a].At, g[b].At))
 	})
 }
 
@@ -232,7 +239,8 @@ func isMarkOf(who *event.DataSubject, group, key string) bool {
 func (m *Marks) change(ctx context.Context, name string, edit func(markGroup)) error {
 	revision, err := deps.Change(ctx, m.common.ConfigBucket().Patient(), name, func(stored journal.Value) ([]byte, error) {
 		group := m.decode(stored)
-		if edit(group); stored.Revision == 0 && len(group) == 0 {
+		edit(group)
+		if stored.Revision == 0 && len(group) == 0 {
 			return nil, nil
 		}
 		return event.Encode(group)

@@ -151,7 +151,9 @@ func (k *Keeper) copies(p *Patch) (events []*event.Event) {
 		}
 		for _, channel := range channels {
 			own := *ev
-			own.Channel, own.OccurredAt, own.AcceptedAt = channel, at, at
+			own.Channel = channel
+			own.OccurredAt = at
+			own.AcceptedAt = at
 			if len(channels) > 1 {
 				own.Copies = len(channels)
 			}

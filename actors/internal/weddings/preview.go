@@ -94,7 +94,8 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 			return err
 		}
 		for _, p := range participants {
-			if other == nil || other.ParticipantOf(p.Owner) == nil || other.Withdrawn(p.Owner) || w.Withdrawn(p.Owner) {
+			bookedThere := other != nil && other.ParticipantOf(p.Owner) != nil && !other.Withdrawn(p.Owner)
+			if !bookedThere || w.Withdrawn(p.Owner) {
 				continue
 			}
 			there := other.ParticipantOf(p.Owner)

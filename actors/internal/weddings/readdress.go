@@ -32,7 +32,8 @@ func (c *Readdress) run(_ context.Context, k *Keeper, _ event.WeddingName) (Resu
 func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.Participant, old wedding.Method, contact string) error {
 	for _, m := range c.Directory().Methods(w, p) {
 		entry, ok := c.s.Registry.Lookup(m.Integration)
-		if !ok || m.Integration != old.Integration || m.Contact != contact && !address.Same(m.Contact, contact) {
+		corrected := m.Contact == contact || address.Same(m.Contact, contact)
+		if !ok || m.Integration != old.Integration || !corrected {
 			continue
 		}
 		if err := c.s.Marks.reenter(ctx, event.AgencyOf(p.Owner), c.s.contactOf(&entry.Integration, contact)); err != nil {

@@ -62,7 +62,8 @@ func (s *Service) separate(ctx context.Context) error {
 		}
 		var more []*wedding.Statement
 		more, err = s.repairRecord(ctx, e.Key, seen[e.Key], pairs)
-		if others = append(others, more...); time.Since(logged) > progressEvery {
+		others = append(others, more...)
+		if time.Since(logged) > progressEvery {
 			logged = time.Now()
 			s.Log.Info().Int("left", len(unchecked)-i-1).Msg("checking the weddings of an earlier release")
 		}

@@ -30,13 +30,16 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		m = &own
 	}
 	ended := m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed
-	if ended && len(m.To) == 1 && m.To[0].To == "" && k.w.Peek(m.To[0]).Personal {
+	oneDestination := len(m.To) == 1 && m.To[0].To == ""
+	if ended && oneDestination && k.w.Peek(m.To[0]).Personal {
 		if method, ok := k.directory().Describe(m.To[0]); ok {
 			k.w.Reached(method)
 		}
 	}
 	effect := k.w.Report(m, k.Now())
-	k.dirty, k.mustSave = true, k.mustSave || effect.Store
+	k.dirty = true
+	k.mustSave = k.mustSave || effect.Store
+	finished := effect.Superseded || ended
 	for _, to := range m.To {
 		if r := k.w.Peek(to); m.Outcome == event.Skipped && !k.w.Admits(r.Owner) { // she needs the same update if she comes back
 			r.Updated = ""
@@ -45,7 +48,7 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		case r.Personal && k.Reminds(k.w.Agency) && m.Outcome == event.Dead:
 			k.w.Undelivered(k.w.PersonKey(r), to)
 			k.replan()
-		case (effect.Superseded || ended) && len(r.Pending) == 0 && k.w.Lags(r):
+		case finished && len(r.Pending) == 0 && k.w.Lags(r):
 			k.wakeBy(time.Unix(1, 0).UTC())
 		}
 	}

@@ -121,7 +121,8 @@ func (c *Client) toReview(ctx context.Context) (map[string]bool, error) {
 	}
 	return keys, c.s.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
 		if w, err := decode(data); err == nil && w.AliasOf == "" && cmp.Or(c.agency, w.Agency) == w.Agency { // the sweep rebuilds a damaged record
-			if w.Recover(gaps); w.Recovery.Gap != nil {
+			w.Recover(gaps)
+			if w.Recovery.Gap != nil {
 				keys[key] = true
 			}
 		}

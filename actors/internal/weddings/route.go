@@ -20,7 +20,9 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 		return nil
 	}
 	owner, vars := s.Registry.OwnerOf(ev.Channel)
-	if id, ok := strings.CutPrefix(ev.Channel, "couple:updates:"); ok && vars == nil && event.CoupleOf(ev.Channel) == "" && ev.Wedding(nil) == "" {
+	id, ofCouple := strings.CutPrefix(ev.Channel, "couple:updates:")
+	unknownCouple := ofCouple && vars == nil && event.CoupleOf(ev.Channel) == ""
+	if unknownCouple && ev.Wedding(nil) == "" {
 		if e := s.Index.Lookup(id); e != nil && slices.Contains(e.Channels, ev.Channel) { // an ID without a digit
 			vars = map[string]string{"coupleId": id}
 		}
@@ -126,8 +128,9 @@ type Routed struct {
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
 func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
-	return !st.IsEmpty() || links(st) && !s.Index.Linked(st) ||
-		slices.ContainsFunc(routed, func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) })
+	changesRecord := !st.IsEmpty() || links(st) && !s.Index.Linked(st)
+	toPerson := func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) }
+	return changesRecord || slices.ContainsFunc(routed, toPerson)
 }
 
 // IsPersonal reports whether the vendors of a category send messages to people.
@@ -197,18 +200,22 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 	contents := []event.Content{st.Content(result.ID)}
 	for i, r := range routed {
 		d := r.Delivery
-		if d.WeddingID = cmp.Or(result.Renamed, d.WeddingID); len(st.Facts) > 0 {
+		d.WeddingID = cmp.Or(result.Renamed, d.WeddingID)
+		if len(st.Facts) > 0 {
 			d.Contents = contents
 		}
 		if len(result.Summary.Outdated) > 0 && factsOnly(r.Match, ev, st) { // only then is the answer worth two encodings
 			d.Contents = []event.Content{wedding.FactsOnly(contents[0])}
 		}
 		due := result.Dues[i]
-		if d.Agency = ""; due.Admitted {
+		d.Agency = ""
+		if due.Admitted {
 			d.Agency = result.Summary.Agency
 		}
 		if due.Unaffected {
-			routed[i].Outcome, routed[i].Reason, d.Contents = event.Skipped, event.ReasonUnaffected, nil
+			routed[i].Outcome = event.Skipped
+			routed[i].Reason = event.ReasonUnaffected
+			d.Contents = nil
 			continue
 		}
 		if due.Content != nil {
@@ -217,7 +224,8 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(cmp.Or(due.Summary, result.Summary), d.Due(), s.Now()) {
 			d.SendNow()
 		}
-		if r.Outcome == "" && IsPersonal(d.Category) && due.Admitted && !d.Unencoded {
+		toPerson := r.Outcome == "" && IsPersonal(d.Category)
+		if toPerson && due.Admitted && !d.Unencoded {
 			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, due, d.Due())); err == nil {
 				d.Body = body
 			}
@@ -265,8 +273,13 @@ func (s *Service) due(r Routed, st *wedding.Statement) Due {
 func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
 	own := *ev
 	summary = *cmp.Or(due.Summary, &summary)
-	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
-	summary.Changes, summary.Decline, summary.ToCouple = slices.Concat(summary.Changes, due.Restated), due.Decline, due.ToCouple
+	summary.Withdrawn = due.Withdrawn
+	summary.Token = due.Token
+	summary.Link = s.Link(due.Token)
+	summary.At = at
+	summary.Changes = slices.Concat(summary.Changes, due.Restated)
+	summary.Decline = due.Decline
+	summary.ToCouple = due.ToCouple
 	own.Current = &summary
 	return &own
 }
@@ -294,7 +307,9 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 	in := &match.Entry.Integration
 	due := s.due(Routed{Match: match, Delivery: &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}}, st)
 	if len(st.Facts) > 0 {
-		found.Token, found.Restated, found.Decline = tokenFor(w, due, s.Now()), w.Restated(st, due.To), declineOf(w, due)
+		found.Token = tokenFor(w, due, s.Now())
+		found.Restated = w.Restated(st, due.To)
+		found.Decline = declineOf(w, due)
 	}
 	personalize(w, st, due, event.Content{}, &found)
 	return s.withSummary(ev, *w.Summary(st), found, s.Now())

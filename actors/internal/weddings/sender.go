@@ -156,8 +156,10 @@ func (s *sender) candidates(ctx context.Context) ([]*wedding.Entry, error) {
 		return slices.ContainsFunc(owners, func(o wedding.Owner) bool { return o.String() == owner }) || onDashboard(owner)
 	}
 	return NewClient(s.Service).Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
-		return slices.ContainsFunc(owners, e.Admits) || slices.ContainsFunc(e.Left, hasLeft) ||
-			len(patterns) > 0 && (slices.ContainsFunc(e.Channels, routed) || slices.ContainsFunc(e.Owners, onDashboard))
+		if slices.ContainsFunc(owners, e.Admits) || slices.ContainsFunc(e.Left, hasLeft) {
+			return true
+		}
+		return len(patterns) > 0 && (slices.ContainsFunc(e.Channels, routed) || slices.ContainsFunc(e.Owners, onDashboard))
 	}})
 }
 

@@ -51,12 +51,15 @@ func (s *Service) markSender(ctx context.Context, in *event.Integration, signal 
 			err = errors.Join(err, s.Marks.set(ctx, c, event.ReasonOptedOut))
 		case signal.Kind == adapter.SignalOptIn:
 			err = errors.Join(err, s.Marks.clear(ctx, c))
-		case written && !signal.Unverified && !signal.Automatic && s.Marks.reason(c) == event.ReasonBounced:
+		case written && byPerson(signal) && s.Marks.reason(c) == event.ReasonBounced:
 			err = errors.Join(err, s.Marks.clearUnless(ctx, c, refuses))
 		}
 	}
 	return err
 }
+
+// byPerson reports whether the owner of a signal's address has sent it personally.
+func byPerson(signal *adapter.Signal) bool { return !signal.Unverified && !signal.Automatic }
 
 // Vouches reports whether the webhooks of an integration may speak about what another one has sent. An owner's own
 // account speaks only for that owner's accounts.
@@ -156,7 +159,9 @@ func oneLine(name string) string {
 
 // answer records a Reply.
 func (k *Keeper) answer(r *Reply) error {
-	if p := k.w.People[r.Person]; r.Delayed && p != nil && p.Answer != nil && p.Answer.At.Truncate(time.Second).After(r.Answer.At) {
+	p := k.w.People[r.Person]
+	overtaken := p != nil && p.Answer != nil && p.Answer.At.Truncate(time.Second).After(r.Answer.At)
+	if r.Delayed && overtaken {
 		return wedding.ErrChanged
 	}
 	err := k.w.Answer(r.Person, r.Version, r.Answer)

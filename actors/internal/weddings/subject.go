@@ -171,7 +171,10 @@ func (s *Service) ownKind(ctx context.Context, n event.WeddingName, keys []strin
 			return "", err
 		}
 		if w := at.found; w != nil && slices.Contains(keys, w.Key()) {
-			kind, own, distinct = k, own+1, distinct || n.IsNumber() && w.WeddingID != "" && len(w.CoupleIDs) > 0
+			hasBothKinds := w.WeddingID != "" && len(w.CoupleIDs) > 0
+			kind = k
+			own++
+			distinct = distinct || n.IsNumber() && hasBothKinds
 		} else if w != nil {
 			distinct = true
 		}
@@ -207,7 +210,8 @@ func (who *Subject) InNotice(ev *event.Event) bool {
 // matchOf returns the subject's match that a notice is about, or nil.
 func (who *Subject) matchOf(id string, n *event.PlannerNotice) *wedding.Match {
 	for _, m := range who.matches[id] {
-		if n.Participant != "" && slices.Contains(m.IDs, n.Participant) || n.Name == m.Key || who.in(n.Name) {
+		sameParticipant := n.Participant != "" && slices.Contains(m.IDs, n.Participant)
+		if sameParticipant || n.Name == m.Key || who.in(n.Name) {
 			return &m
 		}
 	}
@@ -223,11 +227,13 @@ func (who *Subject) inLine(line wedding.PreflightLine) bool {
 	if !who.Custody.hasWedding(line.Wedding) {
 		return false
 	}
-	return slices.ContainsFunc(who.All, func(one *event.DataSubject) bool { return one.Is(event.ParseWeddingName(line.Wedding)) }) ||
-		who.in(line.Subject) || who.in(line.Remedy) ||
-		slices.ContainsFunc(who.names[line.Wedding], func(name string) bool {
-			return line.Subject == name || line.Kind == wedding.FindingConflict && strings.HasPrefix(line.Detail, name+" ")
-		})
+	isCouple := slices.ContainsFunc(who.All, func(one *event.DataSubject) bool { return one.Is(event.ParseWeddingName(line.Wedding)) })
+	if isCouple || who.in(line.Subject) || who.in(line.Remedy) {
+		return true
+	}
+	return slices.ContainsFunc(who.names[line.Wedding], func(name string) bool {
+		return line.Subject == name || line.Kind == wedding.FindingConflict && strings.HasPrefix(line.Detail, name+" ")
+	})
 }
 
 // InDigest reports whether a digest for the planner, whose events may have expired, has a person's name.

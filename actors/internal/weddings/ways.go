@@ -49,7 +49,8 @@ func (d *directory) writeFilters(text *strings.Builder, channels []string, integ
 
 // noteWays records the ways with which a wedding is about to compare its participants.
 func (k *Keeper) noteWays(dir *directory) {
-	if k.w.Ways = ""; k.w.KeepsUpToDate() {
+	k.w.Ways = ""
+	if k.w.KeepsUpToDate() {
 		k.w.Ways = dir.ways(k.w.Entry())
 	}
 }

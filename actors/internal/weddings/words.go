@@ -22,14 +22,17 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 	if err != nil {
 		return false, err
 	}
-	yes := signal.Kind == adapter.SignalReply && !signal.Unverified && !signal.Automatic && !quoted.doubtful && isPlainYes(signal.Text)
+	trusted := signal.Kind == adapter.SignalReply && byPerson(signal) && !quoted.doubtful
+	yes := trusted && isPlainYes(signal.Text)
 	seats := quoted.seats
 	if yes || len(seats) == 0 {
 		all, complete, err := from.seats(ctx)
 		if err != nil {
 			return false, err
 		}
-		if only := onlyQuestion(all, s.Now()); yes && complete && only != nil && quoted.allows(only) {
+		only := onlyQuestion(all, s.Now())
+		unambiguous := complete && only != nil
+		if yes && unambiguous && quoted.allows(only) {
 			if answered, err := s.confirm(ctx, in, signal, only); answered || err != nil {
 				return answered, err
 			}
@@ -63,7 +66,9 @@ func (s *sender) ofLastAgency(seats []seat) []seat {
 	var last time.Time
 	for i, at := range seats {
 		for _, m := range at.row.Methods {
-			if written := at.w.Peek(m.Address).DeliveredAt; s.uses(m) && written.After(last) || i == 0 && last.IsZero() {
+			written := at.w.Peek(m.Address).DeliveredAt
+			latest := s.uses(m) && written.After(last)
+			if latest || i == 0 && last.IsZero() {
 				agency, last = at.w.Agency, written
 			}
 		}
@@ -103,7 +108,8 @@ func isPlainYes(text string) bool {
 // wedding has not been asked. A removal counts as a question, because "ok" may be the answer to that.
 func onlyQuestion(all []seat, now time.Time) *seat {
 	open := slices.DeleteFunc(slices.Clone(all), func(at seat) bool {
-		told := len(at.row.Holds) > 0 || at.row.State == wedding.StatePending || at.row.State == wedding.Delivered || !at.left.IsZero()
+		sent := at.row.State == wedding.StatePending || at.row.State == wedding.Delivered
+		told := len(at.row.Holds) > 0 || sent || !at.left.IsZero()
 		return !told || at.row.Answer != nil || at.w.Over(now)
 	})
 	if len(open) != 1 {
