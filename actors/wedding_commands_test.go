@@ -1,8 +1,15 @@
 package actors_test
 
 import (
+	"bytes"
 	"errors"
+	"runtime/debug"
+	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
+
+	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -39,4 +46,48 @@ func TestWeddingRefusesBadCommandsOfOtherNodes(t *testing.T) {
 	if restarts := n.restartsByKind()["wedding"]; restarts != 0 {
 		t.Errorf("%v restarts", restarts)
 	}
+}
+
+// stackLog is a log that keeps its last entry with a stack trace.
+type stackLog struct{ atomic.Value }
+
+func (l *stackLog) Write(entry []byte) (int, error) {
+	if bytes.Contains(entry, []byte(`"stack":`)) {
+		l.Store(string(entry))
+	}
+	return len(entry), nil
+}
+
+func TestPanicInAWeddingsRulesIsARestartAndDelaysNoDelivery(t *testing.T) {
+	t.Parallel()
+	const frame = "weddings.(*Apply).run"
+	var armed atomic.Bool
+	var log stackLog
+	n := start(t, func(c *actors.Config) {
+		c.Restart = actors.RestartPolicy{Initial: time.Hour, Max: time.Hour}
+		c.Logger = zerolog.New(&log)
+		c.Now = func() time.Time {
+			if armed.Load() && bytes.Contains(debug.Stack(), []byte(frame)) {
+				armed.Store(false)
+				panic("a defect in the rules")
+			}
+			return time.Now()
+		}
+	})
+	d := n.desk("couple:**")
+	n.announce(news{payload: atBarn})
+	n.results(1)
+	armed.Store(true)
+	n.announce(news{payload: atMill})
+	d.await("Barn Mill")
+	n.awaitActor("the restart", actors.ActorQuery{Kind: "wedding", ID: "lena4"}, func(a actors.ActorStatus) bool {
+		return a.State == "running" && a.Restarts == 1 && a.LastPanic.Text == "a defect in the rules"
+	})
+	if restarts := n.restartsByKind()["wedding"]; restarts != 1 {
+		t.Errorf("the metric has %v restarts, want 1", restarts)
+	}
+	if entry, _ := log.Load().(string); !strings.Contains(entry, frame) {
+		t.Errorf("the log lacks the panic's stack trace: %s", entry)
+	}
+	n.converged("lena4", "Mill")
 }

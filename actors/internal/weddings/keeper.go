@@ -6,7 +6,6 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -67,7 +66,7 @@ func (k *Keeper) ProcessOne(ctx context.Context, r Request) (Result, error) {
 }
 
 // Process runs requests in order, and stores their changes with one write. It returns a result for each request. An
-// error applies to all of them except those whose result is Unsaved.
+// error applies to all of them except those whose result is Unsaved. A panic is returned as a *PanicError.
 func (k *Keeper) Process(ctx context.Context, requests []Request) ([]Result, error) {
 	defer func() { k.published = nil }()
 	k.fresh = false
@@ -94,7 +93,7 @@ func (k *Keeper) discard() {
 }
 
 func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, err error) {
-	defer routing.Recovered(&err)
+	defer k.recovered(&err)
 	results := make([]Result, len(requests))
 	if err := k.load(ctx); err != nil {
 		return nil, err

@@ -6,4 +6,8 @@
 //
 // If the actor panics, it loses its unsaved changes, and the requests in its queue time out. It reads the record again
 // and assumes, as after a takeover, that every pending delivery may have been in flight.
+//
+// A panic in the wedding's rules also loses the unsaved changes, and counts as a restart. It has no backoff and keeps the
+// queue, because deliveries wait for the wedding. The commands of that write fail immediately, so their events are
+// delivered as they are, and are applied later from the backlog.
 package wedding

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -94,6 +95,7 @@ func (w *weddingActor) flush() {
 			ctx, end := w.Own.Lease.Context(ctx)
 			defer end()
 			err = w.keeper.Flush(ctx)
+			w.reportPanic(err)
 		}
 		return func() {
 			w.busy = false
@@ -116,6 +118,7 @@ func (w *weddingActor) process(requests []Request) {
 		err := weddings.ErrNoActor
 		if w.Own.MayAct() {
 			results, err = w.keeper.Process(ctx, commands)
+			w.reportPanic(err)
 		}
 		if ctx.Err() != nil && err != nil {
 			err = weddings.ErrNoActor
@@ -129,4 +132,11 @@ func (w *weddingActor) process(requests []Request) {
 		}
 		return func() { w.busy = false }
 	})
+}
+
+// reportPanic counts a panic in the keeper as a restart of the actor. A worker may call it.
+func (w *weddingActor) reportPanic(err error) {
+	if panicked, ok := errors.AsType[*weddings.PanicError](err); ok {
+		w.Runtime.Observer.Recovered(w.Self, panicked.Reason)
+	}
 }
