@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 
@@ -62,11 +61,18 @@ func (a *API) checkConfiguration(ctx context.Context, in *checkInput) (*body[che
 // checkIntegration returns the error that put-integration and set-secrets would return.
 func (a *API) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret) error {
 	c := callerOf(ctx)
-	err := allow(c.Caller, access.IntegrationsWrite)
-	if len(secrets) > 0 {
-		err = cmp.Or(err, allow(c.Caller, access.SecretsWrite))
+	if err := allow(c.Caller, access.IntegrationsWrite); err != nil {
+		return err
 	}
-	if err := cmp.Or(err, a.mayPut(c, in.ID, in.ID, "", new(uint64)), a.admit(c, &in)); err != nil {
+	if len(secrets) > 0 {
+		if err := allow(c.Caller, access.SecretsWrite); err != nil {
+			return err
+		}
+	}
+	if err := a.mayPut(c, in.ID, in.ID, "", new(uint64)); err != nil {
+		return err
+	}
+	if err := a.admit(c, &in); err != nil {
 		return err
 	}
 	return a.cfg.Mappings.Check(in, secrets)
@@ -85,7 +91,13 @@ func (a *API) mayPut(c caller, id, body, ifMatch string, revision *uint64) error
 // checkMapping returns the error that put-mapping would return if the integrations in beside were stored.
 func (a *API) checkMapping(ctx context.Context, m event.Mapping, beside []event.Integration) error {
 	c := callerOf(ctx)
-	if err := cmp.Or(allow(c.Caller, access.MappingsWrite), a.mayPutMapping(ctx, m.ID), a.admitMapping(ctx, &m)); err != nil {
+	if err := allow(c.Caller, access.MappingsWrite); err != nil {
+		return err
+	}
+	if err := a.mayPutMapping(ctx, m.ID); err != nil {
+		return err
+	}
+	if err := a.admitMapping(ctx, &m); err != nil {
 		return err
 	}
 	return a.cfg.Mappings.CheckAmong(m, beside)

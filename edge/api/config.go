@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
-	"reflect"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -214,9 +213,10 @@ var (
 	_ Keys         = (*access.Keyring)(nil)
 )
 
-// Config configures [New]. The dependencies with the tag required must be set.
+// Config configures [New]. Keys, Publisher, History, Members, Dead, Integrations, Controls, Mappings, Engine, Auditor,
+// Answers and Drain are required.
 type Config struct {
-	Keys Keys `required:"true"`
+	Keys Keys
 	// Insecure disables authentication, so that every caller can do everything. Use it only for development.
 	Insecure bool
 	// RequireOwner rejects an integration that has no owner and does not set everybody.
@@ -225,16 +225,16 @@ type Config struct {
 	// are 30 s, 48 h and 1000.
 	Limits event.Limits
 
-	Publisher    Publisher    `required:"true"`
-	History      History      `required:"true"`
-	Members      Members      `required:"true"`
-	Dead         Dead         `required:"true"`
-	Integrations Integrations `required:"true"`
-	Controls     Controls     `required:"true"`
-	Mappings     Mappings     `required:"true"`
-	Engine       Engine       `required:"true"`
-	Auditor      Auditor      `required:"true"`
-	Answers      Answers      `required:"true"` // stores responses to requests with an idempotency key
+	Publisher    Publisher
+	History      History
+	Members      Members
+	Dead         Dead
+	Integrations Integrations
+	Controls     Controls
+	Mappings     Mappings
+	Engine       Engine
+	Auditor      Auditor
+	Answers      Answers // stores responses to requests with an idempotency key
 	// Weddings reads and changes weddings. The default is [actors.System.Weddings] if Engine has that method,
 	// and otherwise there are none.
 	Weddings *actors.Weddings
@@ -247,7 +247,7 @@ type Config struct {
 	// [ingest.Ingest.Throttle] if Publisher has that method, and otherwise there is no limit.
 	Throttle func(sender string, events int) error
 	// Drain hands this node's shards over to other nodes until it restarts. It returns when they can take over.
-	Drain func(ctx context.Context) error `required:"true"`
+	Drain func(ctx context.Context) error
 	// Actors lists the actors of the named nodes, as [actors.System.Actors] does. Optional: by default, the list is
 	// empty.
 	Actors func(ctx context.Context, nodes []string, q actors.ActorQuery) actors.ActorList
@@ -298,41 +298,75 @@ func (c Config) WithDefaults() Config {
 	if c.Contacts == nil {
 		c.Contacts = c.defaultContacts()
 	}
-	if limited, ok := c.Publisher.(interface{ Throttle(string, int) error }); ok {
-		setDefault(&c.Throttle, limited.Throttle)
+	if limited, ok := c.Publisher.(interface{ Throttle(string, int) error }); ok && c.Throttle == nil {
+		c.Throttle = limited.Throttle
 	}
-	setDefault(&c.Throttle, func(string, int) error { return nil })
-	setDefault(&c.Actors, func(context.Context, []string, actors.ActorQuery) actors.ActorList {
-		return actors.ActorList{Items: []actors.ActorStatus{}, Totals: []actors.ActorTotal{}, Missing: []actors.MissingNode{}}
-	})
-	setDefault(&c.Analytics, func() Analytics { return nil })
-	setDefault(&c.AnalyticsStarts, func() bool { return false })
+	if c.Throttle == nil {
+		c.Throttle = func(string, int) error { return nil }
+	}
+	if c.Actors == nil {
+		c.Actors = func(context.Context, []string, actors.ActorQuery) actors.ActorList {
+			return actors.ActorList{Items: []actors.ActorStatus{}, Totals: []actors.ActorTotal{}, Missing: []actors.MissingNode{}}
+		}
+	}
+	if c.Analytics == nil {
+		c.Analytics = func() Analytics { return nil }
+	}
+	if c.AnalyticsStarts == nil {
+		c.AnalyticsStarts = func() bool { return false }
+	}
 	if c.EventTypes == nil {
 		c.EventTypes = eventtypes.BuiltIn()
 	}
-	setDefault(&c.Burning, func(context.Context) ([]alerts.Burning, error) { return nil, nil })
-	setDefault(&c.Troubles, func(context.Context) map[string]map[string]string { return nil })
-	setDefault(&c.Filling, func(context.Context) []alerts.Filling { return nil })
-	setDefault(&c.Began, func(context.Context) (map[string]time.Time, error) { return nil, nil })
-	setDefault(&c.Clients, func() Clients { return nil })
-	setDefault(&c.Portal.Channels, DefaultPortalChannels())
-	setDefault(&c.Now, time.Now)
-	setDefault(&c.Source, access.Source(nil))
-	return c
-}
-
-// setDefault sets a field that is nil. Unlike cmp.Or, it accepts functions and slices.
-func setDefault[T any](field *T, value T) {
-	if reflect.ValueOf(*field).IsNil() {
-		*field = value
+	if c.Burning == nil {
+		c.Burning = func(context.Context) ([]alerts.Burning, error) { return nil, nil }
 	}
+	if c.Troubles == nil {
+		c.Troubles = func(context.Context) map[string]map[string]string { return nil }
+	}
+	if c.Filling == nil {
+		c.Filling = func(context.Context) []alerts.Filling { return nil }
+	}
+	if c.Began == nil {
+		c.Began = func(context.Context) (map[string]time.Time, error) { return nil, nil }
+	}
+	if c.Clients == nil {
+		c.Clients = func() Clients { return nil }
+	}
+	if c.Portal.Channels == nil {
+		c.Portal.Channels = DefaultPortalChannels()
+	}
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	if c.Source == nil {
+		c.Source = access.Source(nil)
+	}
+	return c
 }
 
 // Validate returns an error that names the first missing field.
 func (c Config) Validate() error {
-	for f, value := range reflect.ValueOf(c).Fields() {
-		if f.Tag.Get("required") != "" && value.IsNil() {
-			return fmt.Errorf("api: Config.%s is missing", f.Name)
+	required := []struct {
+		name    string
+		missing bool
+	}{
+		{"Keys", c.Keys == nil},
+		{"Publisher", c.Publisher == nil},
+		{"History", c.History == nil},
+		{"Members", c.Members == nil},
+		{"Dead", c.Dead == nil},
+		{"Integrations", c.Integrations == nil},
+		{"Controls", c.Controls == nil},
+		{"Mappings", c.Mappings == nil},
+		{"Engine", c.Engine == nil},
+		{"Auditor", c.Auditor == nil},
+		{"Answers", c.Answers == nil},
+		{"Drain", c.Drain == nil},
+	}
+	for _, field := range required {
+		if field.missing {
+			return fmt.Errorf("api: Config.%s is missing", field.name)
 		}
 	}
 	if c.Contacts == nil && c.defaultContacts() == nil {

@@ -230,15 +230,22 @@ const drainTick = 20 * time.Millisecond
 // drain disconnects clients gradually over Config.DrainTime, so that they do not all reconnect to the other
 // nodes at the same moment.
 func (s *Server) drain(ctx context.Context, all []*client) {
-	beats, beat, tick := int(max(s.cfg.DrainTime/drainTick, 1)), 0, time.Tick(drainTick)
-	for i, c := range all {
-		for ; beat < ((i+1)*beats-1)/len(all); beat++ {
+	ticker := time.NewTicker(drainTick)
+	defer ticker.Stop()
+	groups := int(max(s.cfg.DrainTime/drainTick, 1))
+	closed := 0
+	for group := 1; closed < len(all); group++ {
+		if group > 1 {
 			select {
-			case <-tick:
+			case <-ticker.C:
 			case <-ctx.Done(): // there is no time left
 			}
 		}
-		c.out.close(CloseShutdown)
+		end := len(all) * group / groups
+		for _, c := range all[closed:end] {
+			c.out.close(CloseShutdown)
+		}
+		closed = end
 	}
 }
 
