@@ -53,7 +53,8 @@ func (s *Store) eachPending(ctx context.Context, q SLOQuery, step time.Duration,
 
 // late returns the late pending deliveries for a query; see SLOQuery.Late.
 func (s *Store) late(ctx context.Context, q SLOQuery) (map[string]uint64, error) {
-	if len(q.Late) > 0 || q.Late != nil && q.By != ByWedding && q.By != ByEventType {
+	supported := q.By != ByWedding && q.By != ByEventType
+	if len(q.Late) > 0 || q.Late != nil && supported {
 		return q.Late, nil
 	}
 	late := map[string]uint64{}

@@ -59,7 +59,8 @@ func spread(workers []candidate, shards int) []string {
 	share, spare := shards/len(workers), shards%len(workers)
 	for _, p := range pairs {
 		has := load[p.worker]
-		if owners[p.shard] != "" || has > share || has == share && spare == 0 {
+		full := has > share || has == share && spare == 0
+		if owners[p.shard] != "" || full {
 			continue
 		}
 		if has == share {

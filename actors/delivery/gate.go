@@ -319,7 +319,8 @@ func (g *Gate) hostHasRoom(v *gateEntry) bool {
 }
 
 func (g *Gate) mayTake(v *gateEntry) bool {
-	return v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight) && (v.limit <= 0 || v.inFlight < v.limit)
+	slotAvailable := v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight)
+	return slotAvailable && (v.limit <= 0 || v.inFlight < v.limit)
 }
 
 // firstEligible returns the first integration in an owner's queue that may take a slot, or nil.

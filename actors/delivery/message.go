@@ -101,7 +101,8 @@ func literal(subject string) string {
 func asciiURL(url string) string {
 	var b strings.Builder
 	for _, c := range []byte(url) {
-		if c <= ' ' || c >= 0x7f || c == '<' || c == '>' {
+		unprintable := c <= ' ' || c >= 0x7f
+		if unprintable || c == '<' || c == '>' {
 			fmt.Fprintf(&b, "%%%02X", c)
 		} else {
 			b.WriteByte(c)
@@ -128,7 +129,8 @@ func checkMail(m *event.Mail) error {
 		}
 	}
 	for field, id := range map[string]string{"message id": m.MessageID, "references": m.References} {
-		if strings.ContainsFunc(id, func(r rune) bool { return r <= ' ' || r >= 0x7f || r == '<' || r == '>' }) {
+		unprintable := func(r rune) bool { return r <= ' ' || r >= 0x7f }
+		if strings.ContainsFunc(id, unprintable) || strings.ContainsAny(id, "<>") {
 			return &CallError{Field: field, Reason: fmt.Sprintf("%q contains a character that is not allowed in a message ID", id)}
 		}
 	}

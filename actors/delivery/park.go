@@ -47,7 +47,10 @@ func (p *Park) Storing() bool { return p.storing }
 func (p *Park) Reading() bool { return p.reading }
 
 // Idle reports whether nothing is parked and no read or write is in progress.
-func (p *Park) Idle() bool { return p.known && !p.nonEmpty && !p.storing && !p.reading }
+func (p *Park) Idle() bool {
+	busy := p.storing || p.reading
+	return p.known && !p.nonEmpty && !busy
+}
 
 // Count returns the known number of parked deliveries.
 func (p *Park) Count() uint64 { return p.count }

@@ -88,8 +88,8 @@ var errNoTLS = errors.New("tls: the server does not offer STARTTLS; use implicit
 
 func isTLS(err error) bool {
 	// Most TLS errors of crypto/tls and net/http have no type, so they are recognized by their text.
-	return wraps[*tls.CertificateVerificationError](err) || wraps[tls.RecordHeaderError](err) || wraps[x509.HostnameError](err) ||
-		strings.Contains(err.Error(), "tls: ") || strings.Contains(err.Error(), "HTTP response to HTTPS client")
+	typed := wraps[*tls.CertificateVerificationError](err) || wraps[tls.RecordHeaderError](err) || wraps[x509.HostnameError](err)
+	return typed || strings.Contains(err.Error(), "tls: ") || strings.Contains(err.Error(), "HTTP response to HTTPS client")
 }
 
 func wraps[E error](err error) bool { return errors.As(err, new(E)) }

@@ -87,7 +87,8 @@ func SpansWeddings(pattern string) bool {
 // MayPlan reports whether an integration with the given owner may receive the events of one of the planner's channels.
 func MayPlan(owner map[string]string, channel string) bool {
 	agency := AgencyOfChannel(channel)
-	return len(owner) == 0 || agency != "" && len(owner) == 1 && owner[AgencyVar] == agency
+	isItsAgency := agency != "" && len(owner) == 1 && owner[AgencyVar] == agency
+	return len(owner) == 0 || isItsAgency
 }
 
 // Agency returns the agency in whose name a message about the event is sent, or "".

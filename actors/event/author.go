@@ -66,7 +66,8 @@ func (p Pattern) OwnedBy(name WeddingName) bool {
 		return false
 	}
 	if slices.ContainsFunc(rest, func(s segment) bool { return s.kind == literal && s.text == name.ID }) {
-		return first.kind != literal || name.Kind == BareID || first.text == string(name.Kind) || !name.IsNumber()
+		kindFits := first.kind != literal || name.Kind == BareID || first.text == string(name.Kind)
+		return kindFits || !name.IsNumber()
 	}
 	return (first.kind == anyRest || slices.ContainsFunc(rest, func(s segment) bool { return s.kind != literal })) &&
 		!slices.ContainsFunc(rest, func(s segment) bool { return s.kind == literal && s.text != "updates" })

@@ -59,7 +59,13 @@ func firstDisallowed(s string, allowed func(byte) bool) string {
 }
 
 func segmentByte(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.'
+	switch {
+	case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z':
+		return true
+	case c >= '0' && c <= '9':
+		return true
+	}
+	return c == '_' || c == '-' || c == '.'
 }
 
 // eachSegment checks the length of name, then calls check for each segment and stops at the first problem.

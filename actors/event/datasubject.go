@@ -95,7 +95,10 @@ func (s *DataSubject) Is(n WeddingName) bool {
 	if s.IsAgency() {
 		return AgencyOfID(n.ID) == s.Agency
 	}
-	return s.Wedding != "" && n.ID == s.Name && (s.Kind == BareID || n.Kind == s.Kind || n.String() == s.Wedding)
+	if s.Wedding == "" || n.ID != s.Name {
+		return false
+	}
+	return s.Kind == BareID || n.Kind == s.Kind || n.String() == s.Wedding
 }
 
 // Person returns the data subject for an address, in any of its spellings. A number must include its country code.
@@ -171,7 +174,9 @@ func (s *DataSubject) InAudit(a *Audit) bool {
 			return true
 		}
 	}
-	return s.In(a.Actor) || s.In(a.Target) || s.In(a.Detail) || a.Target == s.Wedding && s.Wedding != ""
+	mentioned := s.In(a.Actor) || s.In(a.Target) || s.In(a.Detail)
+	targeted := a.Target == s.Wedding && s.Wedding != ""
+	return mentioned || targeted
 }
 
 // isOwnID reports whether a field holds the ID of the couple or the agency.

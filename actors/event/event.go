@@ -98,7 +98,10 @@ func CheckType(t string) error {
 	for i := range len(t) {
 		c := t[i]
 		letter := c >= 'a' && c <= 'z'
-		if !letter && (i == 0 || (c < '0' || c > '9') && c != '.' && c != '_' && c != '-') {
+		digit := c >= '0' && c <= '9'
+		separator := c == '.' || c == '_' || c == '-'
+		allowedLater := i > 0 && (digit || separator)
+		if !letter && !allowedLater {
 			return fmt.Errorf("event type %q: must start with a letter and contain only a-z 0-9 . _ and -, as in timeline.updated", t)
 		}
 	}

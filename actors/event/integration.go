@@ -49,7 +49,8 @@ func (c Category) Custom() bool { return c != "" && !slices.Contains(Categories(
 // Check returns an error unless c is a valid name. Names have one spelling, so that Florist and florist cannot become
 // two categories.
 func (c Category) Check() error {
-	if c == "" || len(c) > MaxCategoryBytes || c[0] < 'a' || c[0] > 'z' || strings.Trim(string(c), "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
+	beginsWithLetter := c != "" && c[0] >= 'a' && c[0] <= 'z'
+	if !beginsWithLetter || len(c) > MaxCategoryBytes || strings.Trim(string(c), "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
 		return fmt.Errorf("%.80q is not a valid category; use up to %d characters from a-z 0-9 and -, beginning with a letter, such as florist or %s",
 			c, MaxCategoryBytes, PhotographyCRM)
 	}
@@ -111,7 +112,8 @@ const (
 
 // NeedsConsent reports whether the pause is automatic, and has one of the reasons that only the owner can fix. p may be nil.
 func (p *Pause) NeedsConsent() bool {
-	return p != nil && !p.Wanted() && (strings.HasPrefix(p.Reason, ReasonRevoked) || strings.HasPrefix(p.Reason, ReasonCalendarDeleted))
+	automatic := p != nil && !p.Wanted()
+	return automatic && (strings.HasPrefix(p.Reason, ReasonRevoked) || strings.HasPrefix(p.Reason, ReasonCalendarDeleted))
 }
 
 // NeedsConsent is like [Pause.NeedsConsent].
@@ -182,7 +184,8 @@ func ParseSpan(text string) (time.Duration, error) {
 	if err == nil && rest != "" {
 		more, err = time.ParseDuration(rest)
 	}
-	if err != nil || strings.Trim(days, "0123456789.") != "" || strings.ContainsAny(rest, "+-") || hours > (math.MaxInt64-more)/24 {
+	malformed := err != nil || strings.Trim(days, "0123456789.") != "" || strings.ContainsAny(rest, "+-")
+	if malformed || hours > (math.MaxInt64-more)/24 {
 		return 0, fmt.Errorf("invalid duration %.40q", text)
 	}
 	return 24*hours + more, nil

@@ -69,7 +69,8 @@ func (p *Profile) Wedding() Moment {
 
 func validEmail(s string) bool {
 	_, err := address.ParseEmail(s)
-	return s == "" || err == nil && !strings.ContainsAny(s, "<(:\" \t\r\n") && len(s) <= maxEmailBytes // vendors take no display name
+	bareAddress := err == nil && !strings.ContainsAny(s, "<(:\" \t\r\n") && len(s) <= maxEmailBytes
+	return s == "" || bareAddress // vendors take no display name
 }
 
 func validPhone(s string) bool {

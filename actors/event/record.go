@@ -110,7 +110,9 @@ func (r *DeliveryRecord) MessageID() string {
 
 // Empty reports whether the record has no content.
 func (r *Record) Empty() bool {
-	return r.Delivery == nil && len(r.Deliveries) == 0 && r.Receipt == nil && r.Audit == nil && r.Health == nil && r.Confirmation == nil
+	noDeliveries := r.Delivery == nil && len(r.Deliveries) == 0 && r.Receipt == nil
+	nothingElse := r.Audit == nil && r.Health == nil && r.Confirmation == nil
+	return noDeliveries && nothingElse
 }
 
 // ReceiptStatus is the status that a vendor reports for a message after accepting it.

@@ -98,8 +98,10 @@ const SystemSource = "system"
 
 // CheckNotSystem returns a *ChannelError if name is a system channel.
 func CheckNotSystem(name string) error {
-	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel || name == CalendarsChannel ||
-		IsStateChannel(name) || IsPlannerChannel(name) {
+	status := strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel)
+	notices := name == IncidentsChannel || name == ErasedChannel || name == CalendarsChannel
+	weddings := IsStateChannel(name) || IsPlannerChannel(name)
+	if status || notices || weddings {
 		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
 	}
 	return nil

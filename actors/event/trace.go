@@ -14,11 +14,16 @@ const (
 // malformed or its version is not 00.
 func TraceID(traceparent string) string {
 	t := traceparent
-	if len(t) != traceParentBytes || !strings.HasPrefix(t, "00-") || t[traceEnd] != '-' || t[spanEnd] != '-' {
+	otherFormat := len(t) != traceParentBytes || !strings.HasPrefix(t, "00-")
+	if otherFormat || t[traceEnd] != '-' || t[spanEnd] != '-' {
 		return ""
 	}
 	for i := traceStart; i < len(t); i++ {
-		if c := t[i]; i != traceEnd && i != spanEnd && (c < '0' || c > '9') && (c < 'a' || c > 'f') {
+		c := t[i]
+		inField := i != traceEnd && i != spanEnd
+		notDigit := c < '0' || c > '9'
+		notLetter := c < 'a' || c > 'f'
+		if inField && notDigit && notLetter {
 			return ""
 		}
 	}

@@ -50,7 +50,8 @@ func (ev *Event) WeddingIDs(vars map[string]string) []string {
 // idOf reads an ID that is a JSON string or number. It returns "" for any other value and for an oversized ID.
 func idOf(raw json.RawMessage) string {
 	var id string
-	if len(raw) > 0 && Decode(raw, &id) != nil && (raw[0] == '-' || raw[0] >= '0' && raw[0] <= '9') {
+	numeric := len(raw) > 0 && strings.IndexByte("-0123456789", raw[0]) >= 0
+	if len(raw) > 0 && Decode(raw, &id) != nil && numeric {
 		id = string(raw)
 	}
 	if len(id) > MaxIDBytes {

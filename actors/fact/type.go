@@ -96,7 +96,9 @@ func readCount(raw json.RawMessage) (string, error) {
 	text, _ := readText(raw)
 	n, err := strconv.ParseFloat(text, 64)
 	thousands := strings.HasSuffix(string(raw), `.000"`) // a person who types 1.000 does not mean 1
-	if err != nil || thousands || n != math.Trunc(n) || n < 0 || n > maxCount {
+	notWhole := err != nil || thousands || n != math.Trunc(n)
+	outOfRange := n < 0 || n > maxCount
+	if notWhole || outOfRange {
 		return "", fmt.Errorf("must be a whole number from 0 to %d, without separators", maxCount)
 	}
 	return strconv.Itoa(int(n)), nil
@@ -119,7 +121,10 @@ var locations sync.Map
 // Location returns a time zone, or nil if there is none with that name.
 func Location(name string) *time.Location {
 	cached, _ := locations.Load(name)
-	if loc, ok := cached.(*time.Location); ok || name == "" || name == "Local" || strings.Contains(name, "//") || strings.Contains(name, ".") {
+	loc, ok := cached.(*time.Location)
+	unnamed := name == "" || name == "Local"
+	oddPath := strings.Contains(name, "//") || strings.Contains(name, ".")
+	if ok || unnamed || oddPath {
 		return loc
 	}
 	loc, err := time.LoadLocation(name)

@@ -135,7 +135,8 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 			Refused: in.Paused != nil && in.Paused.By == event.PausedBySystem, Health: h,
 		}
 		f.Integrations = append(f.Integrations, s)
-		waits = waits || s.Refused || h.State == event.Open || h.Late > 0
+		stuck := s.Refused || h.State == event.Open || h.Late > 0
+		waits = waits || stuck
 	}
 	if v.Manages == nil && answers {
 		f.Burning, _ = burning(ctx) // best effort: the other facts are still valid

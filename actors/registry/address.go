@@ -92,7 +92,9 @@ func addresses(in *event.Integration) (all []string) {
 		}
 		text = cmp.Or(strings.TrimSpace(text), f.Default)
 		setting[f.Name] = text
-		if u, err := url.Parse(text); err == nil && u.Host != "" && !f.Uncalled && (u.Scheme == "https" || u.Scheme == "http") {
+		u, err := url.Parse(text)
+		called := err == nil && u.Host != "" && !f.Uncalled
+		if called && (u.Scheme == "https" || u.Scheme == "http") {
 			all = append(all, u.Scheme+"://"+strings.ToLower(u.Host))
 		}
 	}

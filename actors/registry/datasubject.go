@@ -33,7 +33,10 @@ func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 			return true
 		}
 		texts := slices.AppendSeq([]string{ev.Channel, ev.Source, ev.ID, ev.CorrelationID}, maps.Values(ev.OwnIntent().Proposes))
-		return who.In(strings.Join(texts, "\n")) ||
-			(!others || who.Person != "") && (who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload))
+		if who.In(strings.Join(texts, "\n")) {
+			return true
+		}
+		unambiguous := !others || who.Person != ""
+		return unambiguous && (who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload))
 	}
 }

@@ -33,12 +33,13 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 		told := payloadID(ev.Payload, name)
 		if told == "" && event.IsCoupleVar(name) && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
-			if names := ev.WeddingNames(nil); told == own && len(names) > 0 && names[0].IsNumber() && names[0].ID == own &&
-				names[0].Kind != event.BareID && string(names[0].Kind)+"Id" != name && (len(names) == 1 || names[1].ID != own) {
+			if names := ev.WeddingNames(nil); told == own && isOtherKind(names, name, own) {
 				told = names[0].String() // the same number, but of the other kind
 			}
 		}
-		if other := name + " " + told; told != "" && told != own && (of == "" || other < of) {
+		other := name + " " + told
+		differs := told != "" && told != own
+		if differs && (of == "" || other < of) {
 			of = other
 		}
 	}
@@ -88,6 +89,18 @@ func ownerAtTemplatePosition(own, channel, name string) []string {
 	return nil
 }
 
+// isOtherKind reports whether a wedding's first name has the number id, but not as the kind of ID that variable holds.
+func isOtherKind(names []event.WeddingName, variable, id string) bool {
+	if len(names) == 0 {
+		return false
+	}
+	first := names[0]
+	sameNumber := first.IsNumber() && first.ID == id
+	otherKind := first.Kind != event.BareID && string(first.Kind)+"Id" != variable
+	bothKinds := len(names) > 1 && names[1].ID == id
+	return sameNumber && otherKind && !bothKinds
+}
+
 // OwnerOf returns the supplier whose channel this is, or nil. A supplier is a supplierId, or any other variable that
 // owns an integration and does not name a couple. vars holds the weddingId and the coupleId that the mappings capture.
 func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
@@ -101,10 +114,12 @@ func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
 	name, value := "", ""
 	for _, route := range r.index.patterns.match(segments, everyType, nil) {
 		for _, c := range route.definitions() {
+			sortsFirst := name == "" || c.name < name
 			switch segment := segments[c.at]; {
 			case event.IsCoupleVar(c.name):
 				collect.Put(&vars, c.name, segment)
-			case name != supplierVar && (c.name == supplierVar || (name == "" || c.name < name) && r.index.owns(c.name, segment)):
+			case name == supplierVar: // it takes precedence
+			case c.name == supplierVar, sortsFirst && r.index.owns(c.name, segment):
 				name, value = c.name, segment
 			}
 		}

@@ -52,7 +52,8 @@ func (r *Registry) plannerAccount(a *plannerAddress, channel string) *Entry {
 	for _, kind := range a.kinds {
 		for _, id := range r.SettingsOf(event.AgencyOfChannel(channel)).Accounts {
 			e, ok := r.Lookup(id)
-			if ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled && event.MayPlan(e.Integration.Owner, channel) {
+			usable := ok && adapter.ReachOf(e.Integration.Category).Kind == kind && !e.Integration.Disabled
+			if usable && event.MayPlan(e.Integration.Owner, channel) {
 				return e
 			}
 		}

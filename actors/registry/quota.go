@@ -141,7 +141,8 @@ func (r *Registry) exceeded(tenant string, growth usage) *event.OwnerLimitError 
 	used := r.index.usage[idOfTenant(tenant)]
 	r.mu.RUnlock()
 	over := func(used, growth, limit int) bool {
-		return tenant != "" && growth > 0 && limit > 0 && used+growth > limit
+		limited := tenant != "" && limit > 0
+		return limited && growth > 0 && used+growth > limit
 	}
 	limit, e := r.quota.limit, &event.OwnerLimitError{Tenant: tenant, Setting: settingBytes, Limit: r.config.Owners.ConfigPercent}
 	if r.AgencyOfTenant(tenant) != "" {

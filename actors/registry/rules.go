@@ -58,7 +58,8 @@ func (m Match) Quiet(eventType string) *event.QuietHours {
 
 // Immediate reports whether the target asks for neither a digest nor quiet hours for events of this type.
 func (m Match) Immediate(eventType string) bool {
-	return m.rules == nil || m.Critical(eventType) || m.rules.window == 0 && m.rules.hours == nil
+	exempt := m.rules == nil || m.Critical(eventType)
+	return exempt || m.rules.window == 0 && m.rules.hours == nil
 }
 
 // When describes how the target's rules delay events of this type. It returns "" if they are sent immediately.

@@ -115,7 +115,11 @@ func (s *Settings) Check() error {
 // webURL returns nil unless text is an http or https URL of a reasonable length.
 func webURL(text string) *url.URL {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || len(text) > 1000 {
+	notHTTP := err != nil || u.Scheme != "http" && u.Scheme != "https"
+	if notHTTP || u.Hostname() == "" {
+		return nil
+	}
+	if u.User != nil || len(text) > 1000 {
 		return nil
 	}
 	return u

@@ -111,7 +111,8 @@ func (n *node) at(segments []string, change func(*routes)) {
 }
 
 func (n *node) empty() bool {
-	return len(n.literal) == 0 && n.any == nil && len(n.end) == 0 && len(n.rest) == 0
+	noChildren := len(n.literal) == 0 && n.any == nil
+	return noChildren && len(n.end) == 0 && len(n.rest) == 0
 }
 
 // everyType makes match return the routes of all event types. It is not a valid event type itself.

@@ -46,7 +46,9 @@ func textsIn(body string) string {
 		if err != nil {
 			return strings.Join(texts, "\n")
 		}
-		if text, ok := token.(string); ok && text != "text" && (previous == "text" || previous == "body") && !slices.Contains(texts, text) {
+		text, ok := token.(string)
+		isContent := text != "text" && (previous == "text" || previous == "body")
+		if ok && isContent && !slices.Contains(texts, text) {
 			texts = append(texts, text)
 		}
 		previous = token

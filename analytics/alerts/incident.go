@@ -228,8 +228,10 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	var down, refused, late []Subject
 	works, lates := false, uint64(0)
 	for _, s := range all {
-		switch h := &s.Health; {
-		case h.State == event.Paused && !s.Refused, s.stuck() && s.waiting() == 0 && !h.NeedsConsent(): // paused on purpose, or no delivery is affected
+		h := &s.Health
+		harmless := s.stuck() && s.waiting() == 0 && !h.NeedsConsent()
+		switch {
+		case h.State == event.Paused && !s.Refused, harmless: // paused on purpose, or no delivery is affected
 		case s.stuck() && !s.Refused:
 			down = append(down, s)
 		case s.Refused:
@@ -244,6 +246,8 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	i := Incident{ID: "vendor:" + vendor, Vendor: vendor, vendorName: all[0].VendorName}
 	burns := slices.IndexFunc(f.Burning, func(b Burning) bool { return b.Vendor == vendor })
 	name := all[0].VendorName
+	// A delay is over when nothing is pending.
+	stillBurning := func(b *Burning) bool { return !b.Late || len(late) > 0 || b.describe }
 	switch {
 	case len(down) > 0:
 		whom, several := affectedName(name, down, len(all), works || len(late) > 0)
@@ -260,7 +264,7 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 		}
 		i.Cause = cause(refused)
 		f.addImpact(&i, refused)
-	case burns >= 0 && (!f.Burning[burns].Late || len(late) > 0 || f.Burning[burns].describe): // a delay is over when nothing is pending
+	case burns >= 0 && stillBurning(&f.Burning[burns]):
 		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have been failing", f.Burning[burns].Since
 		if f.Burning[burns].Late {
 			i.Kind, i.What = Late, "Deliveries to "+name+" have been late"
@@ -303,7 +307,8 @@ func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 		}
 		for _, at := range []time.Time{h.Since, h.WaitingSince} {
 			// If deliveries are only late, use WaitingSince. Since would be when the integration became healthy.
-			if !at.IsZero() && (s.stuck() || at.Equal(h.WaitingSince)) && (i.Since.IsZero() || at.Before(i.Since)) {
+			relevant := !at.IsZero() && (s.stuck() || at.Equal(h.WaitingSince))
+			if relevant && (i.Since.IsZero() || at.Before(i.Since)) {
 				i.Since = at
 			}
 		}

@@ -209,7 +209,8 @@ func (s *state) explains(vendor string, b analytics.Burn, i *Incident, now time.
 		return true
 	}
 	a := s.Alerts[s.keyOf(vendor, b.Objective)]
-	return a != nil && a.Backlog && (i == nil || i.Waiting == 0) && window > time.Minute
+	nothingPending := i == nil || i.Waiting == 0
+	return a != nil && a.Backlog && nothingPending && window > time.Minute
 }
 
 // silence is how long a vendor must have had no deliveries before its alerts are resolved. It is long because
@@ -278,7 +279,8 @@ func (s *state) calm(key string, burns []analytics.Burn, since, now time.Time, l
 	if now.Before(known) {
 		return
 	}
-	if left != nil && (left.Kind == Failing || left.Kind == Late) && left.Waiting == 0 {
+	aboutDeliveries := left != nil && (left.Kind == Failing || left.Kind == Late)
+	if aboutDeliveries && left.Waiting == 0 {
 		left = nil // it only describes this alert
 	}
 	if a.CalmSince.IsZero() || a.CalmSince.Before(known) {

@@ -24,8 +24,11 @@ func (b *Books) followWeddings(ctx context.Context) {
 		}
 		rest = copyEvery
 		revision, err := b.of.cfg.WeddingsRevision(ctx)
-		if err != nil || !b.recorder.Status().Connected || time.Since(copiedAt) < copyMaxAge && (revision == copied || b.of.cfg.Busy()) {
+		if err != nil || !b.recorder.Status().Connected {
 			continue // the recorder reports outages
+		}
+		if time.Since(copiedAt) < copyMaxAge && (revision == copied || b.of.cfg.Busy()) {
+			continue
 		}
 		began := time.Now()
 		if err := b.RefreshWeddings(ctx); err == nil {

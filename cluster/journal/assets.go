@@ -151,7 +151,8 @@ func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConf
 		}
 	}
 	republish := j.wantedRePublish(c.RePublish, now)
-	if c.MaxAge == 0 && (c.AllowAtomicPublish || j.Alone()) && republish == c.RePublish {
+	appendsReady := c.AllowAtomicPublish || j.Alone()
+	if c.MaxAge == 0 && appendsReady && republish == c.RePublish {
 		return nil
 	}
 	c.MaxAge, c.AllowAtomicPublish, c.RePublish = 0, !j.Alone(), republish

@@ -91,7 +91,8 @@ func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 		err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { return j.useAssets(ctx, s) })
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
-		if isTransient(err) && !awaited && (leads || time.Since(began) > cmp.Or(j.cfg.createFallback, createFallback)) {
+		mayCreate := leads || time.Since(began) > cmp.Or(j.cfg.createFallback, createFallback)
+		if isTransient(err) && !awaited && mayCreate {
 			err = stream.Bounded(ctx, createFallback, func(ctx context.Context) error { return j.ensureAssets(ctx, s) })
 		}
 		return err
@@ -174,8 +175,14 @@ func (j *Journal) resize(ctx context.Context, s jetstream.Stream) (jetstream.Str
 
 // isTransient reports whether err will go away once the other nodes are running or have finished their setup.
 func isTransient(err error) bool {
-	var api *jetstream.APIError
-	return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrConflict) || errors.Is(err, ErrNotFound) || errors.Is(err, ErrRestoring) || errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) ||
-		errors.Is(err, jetstream.ErrBucketExists) || errors.Is(err, jetstream.ErrBucketNotFound) ||
-		errors.Is(err, jetstream.ErrStreamNotFound) || errors.As(err, &api) && api.ErrorCode == codeNoPeers
+	for _, transient := range []error{
+		ErrUnavailable, ErrConflict, ErrNotFound, ErrRestoring,
+		jetstream.ErrStreamNameAlreadyInUse, jetstream.ErrStreamNotFound, jetstream.ErrBucketExists, jetstream.ErrBucketNotFound,
+	} {
+		if errors.Is(err, transient) {
+			return true
+		}
+	}
+	api, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && api.ErrorCode == codeNoPeers
 }

@@ -75,7 +75,8 @@ func (j *Journal) sharesExternal() bool {
 func (j *Journal) persist(ctx context.Context, step func() error) error {
 	return retry(ctx, j.log, "waiting for the NATS servers before opening the log", step, func(err error) bool {
 		_, final := errors.AsType[finalError](err)
-		return !final && (j.sharesExternal() || j.servers.clustered) && isTransient(err)
+		mayRecover := !final && (j.sharesExternal() || j.servers.clustered)
+		return mayRecover && isTransient(err)
 	})
 }
 

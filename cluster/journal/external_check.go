@@ -83,8 +83,9 @@ func (c *externalCheck) run(ctx context.Context, size sizes) error {
 		return nil
 	}
 	grows, err := c.checkAccount(ctx, size)
+	unexplained := err != nil && len(c.problems) == 0 && stream.KindOf(err) != nil
 	switch {
-	case err != nil && len(c.problems) == 0 && stream.KindOf(err) != nil && len(servers) > 0:
+	case unexplained && len(servers) > 0:
 		// JetStream responds only if a majority of the servers is running.
 		return fmt.Errorf("%w (%d NATS servers responded)", err, len(servers))
 	case err != nil && len(c.problems) == 0:

@@ -114,7 +114,8 @@ func (j *Journal) raiseMarkerReplicas(ctx context.Context) error {
 // limit beforehand.
 func (j *Journal) placementError(err error) error {
 	api, ok := errors.AsType[*jetstream.APIError](err)
-	if !ok || j.mode != modeExternal || api.ErrorCode != codeNoPeers || !strings.Contains(api.Description, "insufficient storage") {
+	unrelated := !ok || j.mode != modeExternal || api.ErrorCode != codeNoPeers
+	if unrelated || !strings.Contains(api.Description, "insufficient storage") {
 		return err
 	}
 	return &StoreError{j.path, finalError{fmt.Errorf("%w: %w", ErrFull, api)}, "raise max_file_store on the NATS servers, or lower log.maxStore"}

@@ -36,14 +36,17 @@ type marker struct {
 
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
-	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 || m.Format == format && !m.hasValidShards() {
+	err := json.Unmarshal(data, &m)
+	unreadable := err != nil || m.Format < 1
+	if unreadable || m.Format == format && !m.hasValidShards() {
 		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "keep this directory, and restore a backup into a new one"}
 	}
 	return m, nil
 }
 
 func (m marker) hasValidShards() bool {
-	return m.Shards >= 1 && m.Shards <= MaxShards || m.Shards == 0 && m.Mode == modeCluster
+	inRange := m.Shards >= 1 && m.Shards <= MaxShards
+	return inRange || m.Shards == 0 && m.Mode == modeCluster
 }
 
 // check returns an error if the store cannot be opened with the wanted settings.

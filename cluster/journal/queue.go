@@ -73,7 +73,9 @@ func nextBatch(ds []*event.Delivery) []*event.Delivery {
 	ids, size := map[string]bool{}, 0
 	for i, d := range ds {
 		id := workID(d)
-		if size += len(d.Body); i > 0 && (ids[id] || size > parkBytes/4 || i == parkPage) {
+		size += len(d.Body)
+		filled := size > parkBytes/4 || i == parkPage
+		if i > 0 && (ids[id] || filled) {
 			return ds[:i]
 		}
 		ids[id] = true

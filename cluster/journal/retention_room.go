@@ -43,7 +43,9 @@ func (j *Journal) withRoom(ctx context.Context, size int, write func() error) er
 		}
 		full := time.Now()
 		blocked := j.makeRoom(ctx, size, leaderFill, full)
-		if blocked != nil && !isBrief(j.fail("", blocked)) || tries > 0 && full.Sub(begun) > j.cfg.Patience {
+		lasting := blocked != nil && !isBrief(j.fail("", blocked))
+		timedOut := tries > 0 && full.Sub(begun) > j.cfg.Patience
+		if lasting || timedOut {
 			return withCause(err, blocked)
 		}
 		if blocked != nil || tries > 0 {

@@ -158,7 +158,9 @@ func (f *feed) next(ctx context.Context, limit int) ([]tap.Message, error) {
 				return msgs, nil
 			}
 			pause = time.Until(f.Deadline)
-			if f.Over = f.Over || f.full || pause <= 0 || f.Stale(); f.Over {
+			exhausted := f.full || pause <= 0
+			f.Over = f.Over || exhausted || f.Stale()
+			if f.Over {
 				break
 			}
 		}
@@ -181,7 +183,8 @@ func (f *feed) next(ctx context.Context, limit int) ([]tap.Message, error) {
 
 // takeQueued appends the messages that have already arrived to msgs, until it has limit of them.
 func (f *feed) takeQueued(msgs []tap.Message, limit int) []tap.Message {
-	for len(f.msgs) > 0 && len(msgs) < limit && !f.Over && f.s.alive() == nil {
+	open := func() bool { return !f.Over && f.s.alive() == nil }
+	for len(f.msgs) > 0 && len(msgs) < limit && open() {
 		msgs = f.take(msgs, <-f.msgs)
 	}
 	return msgs

@@ -51,7 +51,8 @@ var shares = map[string]share{
 // size is automatic. An edge node has no store, so its MaxStore has no effect.
 func (c Config) bytesOf(name string) int64 {
 	s := configuredSizes(c)
-	if edge := c.Cluster != nil && c.Dir == ""; c.MaxStore > 0 && !edge && shares[name].grows {
+	edge := c.Cluster != nil && c.Dir == ""
+	if c.MaxStore > 0 && !edge && shares[name].grows {
 		s, _ = chooseSizes(c, "", 0) // Open has already reported any error
 	}
 	return s[name]

@@ -141,7 +141,8 @@ func (l *Leases) releaseOrphans(ctx context.Context) {
 	l.mu.Lock()
 	left := map[string]claim{}
 	for name, c := range l.view.claims {
-		if c.Holder == l.node && c.Session == l.session && l.owned[name] == nil && l.claiming[name] == 0 {
+		ours := c.Holder == l.node && c.Session == l.session
+		if ours && l.owned[name] == nil && l.claiming[name] == 0 {
 			left[name] = c
 		}
 	}

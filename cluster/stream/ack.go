@@ -51,7 +51,12 @@ func parsePlainAck(data []byte) (Ack, bool) {
 		return Ack{}, false
 	}
 	name, rest, ok := bytes.Cut(rest, ackSeq)
-	if !ok || bytes.ContainsAny(name, `"\`) || len(rest) < 2 || len(rest) > 20 || rest[0] == '0' || rest[len(rest)-1] != '}' {
+	badName := !ok || bytes.ContainsAny(name, `"\`)
+	badLength := len(rest) < 2 || len(rest) > 20
+	if badName || badLength {
+		return Ack{}, false
+	}
+	if rest[0] == '0' || rest[len(rest)-1] != '}' {
 		return Ack{}, false
 	}
 	seq, err := strconv.ParseUint(string(rest[:len(rest)-1]), 10, 64)

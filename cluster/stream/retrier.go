@@ -197,7 +197,11 @@ func (r *Retrier) Moved() {
 
 // retryable reports whether err means that the log is temporarily unavailable.
 func (r *Retrier) retryable(ctx context.Context, err error) bool {
-	return err != nil && ctx.Err() == nil && (errors.Is(err, ErrUnavailable) || errors.Is(KindOf(err), ErrUnavailable)) && !r.lost()
+	if err == nil || ctx.Err() != nil {
+		return false
+	}
+	unavailable := errors.Is(err, ErrUnavailable) || errors.Is(KindOf(err), ErrUnavailable)
+	return unavailable && !r.lost()
 }
 
 // retryWrite is like retry, but counts the write toward MaxWaiting and MaxWaitingBytes.

@@ -31,8 +31,10 @@ func (c clickHouse) readingDSN() string { return cmp.Or(c.analyst, c.writer) }
 // withClickHouse calls do with the configured ClickHouse. It starts the embedded engine for the call, unless share is
 // set and a node runs that engine.
 func withClickHouse(ctx context.Context, cfg node.Config, share bool, do func(clickHouse) error) (err error) {
-	switch ch := cfg.ClickHouse; {
-	case ch.DSN != node.ClickHouseAuto && ch.DSN != node.ClickHouseEmbedded && ch.DSN != node.ClickHouseOff, share && ch.AnalystDSN != "":
+	ch := cfg.ClickHouse
+	external := ch.DSN != node.ClickHouseAuto && ch.DSN != node.ClickHouseEmbedded && ch.DSN != node.ClickHouseOff
+	switch {
+	case external, share && ch.AnalystDSN != "":
 		return do(clickHouse{writer: ch.DSN, analyst: ch.AnalystDSN, cluster: ch.Cluster})
 	case ch.DSN == node.ClickHouseOff:
 		return usageError{fmt.Errorf("clickhouse.dsn is %s; set it to a ClickHouse address or to embedded", node.ClickHouseOff)}

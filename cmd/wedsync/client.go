@@ -65,7 +65,8 @@ func (f nodeFlags) baseURL() (*url.URL, error) {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	malformed := err != nil || u.Host == ""
+	if malformed || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, usageError{fmt.Errorf("--addr %q is not a valid node address; use a URL such as http://127.0.0.1:8080", f.Addr)}
 	}
 	return u, nil

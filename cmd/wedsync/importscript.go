@@ -86,7 +86,8 @@ func (r importRun) alternatives(ctx context.Context, in server.Import) []importA
 // needsNobody reports whether an alternative can proceed unconfirmed. A proposal can, because the planner decides about it later.
 func (r importRun) needsNobody(plan importPlan) bool {
 	quiet := plan.Updated+plan.Deliveries+len(plan.Doubts) == 0
-	return !plan.Blocked() && (r.Yes || r.DryRun || quiet)
+	agreed := r.Yes || r.DryRun || quiet
+	return !plan.Blocked() && agreed
 }
 
 // fallBack carries out the first alternative that works. If none does, it returns the obstacle to the usual import.

@@ -57,7 +57,8 @@ func mappingNames(ctx context.Context, node *client) func(id string) string {
 		return all
 	})
 	return func(id string) string {
-		if id == "" || stored()[id].Title == "" || stored()[id].Name == "" && !strings.HasPrefix(id, "map_") {
+		untitled := id == "" || stored()[id].Title == ""
+		if untitled || stored()[id].Name == "" && !strings.HasPrefix(id, "map_") {
 			return id
 		}
 		return id + " (" + stored()[id].Title + ")"

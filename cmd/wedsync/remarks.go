@@ -23,7 +23,9 @@ func (c weddingsReadCmd) Run(ctx context.Context, node *client, p printer) error
 	}
 	marked, which := []api.Remark{}, api.RemarkSelection{Row: c.Recipient}
 	for _, r := range all {
-		if r.Read.IsZero() && (c.Recipient == "" || r.Row == c.Recipient) && (c.UpTo == 0 || r.Number <= c.UpTo) {
+		inRow := c.Recipient == "" || r.Row == c.Recipient
+		inRange := c.UpTo == 0 || r.Number <= c.UpTo
+		if r.Read.IsZero() && inRow && inRange {
 			marked, which.UpTo = append(marked, r), max(which.UpTo, r.Number)
 		}
 	}

@@ -70,7 +70,8 @@ func (c *Caller) Principal() map[string]string { return event.Principal(c.Owner(
 // Otherwise it returns c. The guest of a portal never has those powers.
 func (c *Caller) AsAgency(exists func(agency string) bool) *Caller {
 	id := c.owner[event.AgencyVar]
-	if id == "" || len(c.owner) > 1 || c.proof == "" || !exists(id) {
+	notAgency := id == "" || len(c.owner) > 1
+	if notAgency || c.proof == "" || !exists(id) {
 		return c
 	}
 	own := *c
@@ -86,7 +87,8 @@ func (c *Caller) Plans() bool { return !c.Limited() || c.agency != "" }
 
 // reachesAsAgency reports whether a channel or a pattern belongs to the caller's agency.
 func (c *Caller) reachesAsAgency(name string) bool {
-	return c.agency != "" && event.AgencyOfChannel(name) == c.agency && (c.Has(WeddingsRead) || !event.IsPlannerChannel(name))
+	ownChannel := c.agency != "" && event.AgencyOfChannel(name) == c.agency
+	return ownChannel && (c.Has(WeddingsRead) || !event.IsPlannerChannel(name))
 }
 
 // Owns reports whether the caller can access a resource with the given owner variables. An unrestricted

@@ -95,7 +95,8 @@ func KeyID(text string) string {
 }
 
 func checkName(name string) error {
-	if name == "" || len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' }) {
+	badLength := name == "" || len(name) > maxName
+	if badLength || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return fmt.Errorf("name %.70q: must have 1 to %d printable characters without spaces", name, maxName)
 	}
 	return nil

@@ -283,7 +283,8 @@ func (r *Keyring) remove(ctx context.Context, id string) error {
 func (r *Keyring) Publishers(channel string, at time.Time) (owners []map[string]string) {
 	for _, k := range r.all() {
 		c := k.caller
-		if c.Bound() && c.Has(ChannelsPublish) && c.Reaches(channel) && k.key.CreatedAt.Before(at.Add(clockSkew)) &&
+		publishes := c.Bound() && c.Has(ChannelsPublish) && c.Reaches(channel)
+		if publishes && k.key.CreatedAt.Before(at.Add(clockSkew)) &&
 			!slices.ContainsFunc(owners, func(o map[string]string) bool { return maps.Equal(o, c.Principal()) }) {
 			owners = append(owners, c.Principal())
 		}

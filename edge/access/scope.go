@@ -121,7 +121,8 @@ func isAgency(owner map[string]string) bool { return len(owner) == 1 && owner[ev
 
 // suits reports whether a key with an owner, which may be empty, can have the scope.
 func (k ScopeKind) suits(owner map[string]string) bool {
-	return !k.Unbound || len(owner) == 0 || isAgency(owner) && isAgencyScope(k.Scope)
+	forAgency := isAgency(owner) && isAgencyScope(k.Scope)
+	return !k.Unbound || len(owner) == 0 || forAgency
 }
 
 // forSomeChannels returns the scopes that remain for a caller that is restricted to some channels.

@@ -69,7 +69,9 @@ const guestVersion = 2
 func readSession(_ string, v journal.Value, _ session) (session, bool) {
 	s := session{revision: v.Revision}
 	err := json.Unmarshal(v.Data, &s)
-	return s, err == nil && (s.V == event.Version && s.Guest == nil || s.V == guestVersion && s.Guest != nil)
+	ofKey := s.V == event.Version && s.Guest == nil
+	ofGuest := s.V == guestVersion && s.Guest != nil
+	return s, err == nil && (ofKey || ofGuest)
 }
 
 // OpenSessions loads the sessions and watches for changes until Close. ctx limits only the initial load.

@@ -71,7 +71,8 @@ func (r *Keyring) recordUse(ctx context.Context, k *cachedKey) {
 func applyUse(all map[string]*cachedKey, name string, data []byte) bool {
 	id, isUse := strings.CutSuffix(name, usedSuffix)
 	var u usedRecord
-	if isUse && all[id] != nil && json.Unmarshal(data, &u) == nil && u.V == event.Version {
+	knownKey := isUse && all[id] != nil
+	if knownKey && json.Unmarshal(data, &u) == nil && u.V == event.Version {
 		all[id].used.raise(u.At)
 	}
 	return isUse

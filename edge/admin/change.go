@@ -47,7 +47,8 @@ func (*Admin) newItems(v *visit, x *weddingView) (templ.Component, error) {
 		items[i].Participants, items[i].Note = nil, "" // a note is about the other couple
 		for _, r := range x.suppliers() {
 			if slices.ContainsFunc(other.suppliers(), func(theirs wedding.Row) bool {
-				return slices.Contains(item.Participants, theirs.ID) && (theirs.Person == r.Person || r.Role != "" && strings.EqualFold(theirs.Role, r.Role))
+				sameRole := r.Role != "" && strings.EqualFold(theirs.Role, r.Role)
+				return slices.Contains(item.Participants, theirs.ID) && (theirs.Person == r.Person || sameRole)
 			}) {
 				items[i].Participants = append(items[i].Participants, r.ID)
 			}
@@ -125,7 +126,8 @@ func (x *weddingView) lines() []pair {
 	all := append([]pair{{"Couple", x.Couple}}, x.details()...)
 	all = append(all, pair{"Wedding", x.inputs().Get(wedding.FactStatus)})
 	for _, item := range x.RunSheet.Items {
-		if item.ID != wedding.Ceremony || item.Duration > 0 || len(item.Participants) > 0 || item.Note+item.Place != "" {
+		hasDetails := item.Duration > 0 || len(item.Participants) > 0 || item.Note+item.Place != ""
+		if item.ID != wedding.Ceremony || hasDetails {
 			all = append(all, pair{item.Title + "\x00" + item.ID, joinWords(" · ", x.hours(&item), x.aboutItem(&item), item.Note)})
 		}
 	}

@@ -130,10 +130,11 @@ func removeURL(name string) string { return clusterPath + "/nodes/" + url.PathEs
 
 // nodeTone returns the state whose icon and color represent a node.
 func nodeTone(n *api.Member) string {
+	logTroubled := n.Log == "behind" || n.Log == "offline" || n.Log == "unknown"
 	switch {
 	case n.State == nodeMissing || n.State == nodeFailed:
 		return "open"
-	case n.State != nodeUp || len(n.Troubles) > 0 || n.Log == "behind" || n.Log == "offline" || n.Log == "unknown":
+	case n.State != nodeUp || len(n.Troubles) > 0 || logTroubled:
 		return "degraded"
 	}
 	return "healthy"

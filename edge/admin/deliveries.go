@@ -208,7 +208,8 @@ func (x *deliveriesView) findPending(v *visit, s api.WaitingSought) ([]api.Waits
 // findFinished loads the selected finished deliveries.
 func (x *deliveriesView) findFinished(v *visit, s api.Sought) (err error) {
 	x.rows, x.next, err = v.finishedDeliveries(s)
-	if len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) && !v.may(access.WeddingsRead) {
+	forbidden := !v.may(access.ChannelsRead) && !v.may(access.WeddingsRead)
+	if len(x.rows) > 0 || s.WeddingID == "" || forbidden {
 		return err
 	}
 	// No wedding has that ID, so treat it as a couple's name.

@@ -32,7 +32,8 @@ func itemInput(id, field string) string { return "items." + id + "." + field }
 // editedFacts returns the facts that have one input each.
 func editedFacts() []*fact.Declaration {
 	return slices.DeleteFunc(slices.Clone(fact.All()), func(d *fact.Declaration) bool {
-		return d.Help == "" || d.Type == fact.List || d.Name == wedding.FactStart || d.Name == wedding.FactCouple
+		hasOwnField := d.Name == wedding.FactStart || d.Name == wedding.FactCouple
+		return d.Help == "" || d.Type == fact.List || hasOwnField
 	})
 }
 
@@ -167,8 +168,10 @@ func (e *edit) readFacts() {
 		e.set(wedding.FactStart, e.moment(clockInput))
 	}
 	for _, d := range editedFacts() {
+		followsStart := moved && d.Name != wedding.FactEnd && e.text(wedding.FactStart) != ""
+		affected := e.edited[d.Name] || e.edited[wedding.FactTimeZone] || followsStart
 		switch text := e.text(d.Name); {
-		case d.Type == fact.Time && text != "" && (e.edited[d.Name] || e.edited[wedding.FactTimeZone] || moved && d.Name != wedding.FactEnd && e.text(wedding.FactStart) != ""):
+		case d.Type == fact.Time && text != "" && affected:
 			e.set(d.Name, e.moment(d.Name))
 		case !e.edited[d.Name]:
 		case d.Type == fact.Count && text != "":

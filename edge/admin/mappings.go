@@ -190,7 +190,7 @@ func targetOf(get func(string) string) (t event.Target, err error) {
 
 // listOf splits text at commas and white space.
 func listOf(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' || r == '\r' || r == '\t' })
+	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", \n\r\t", r) })
 }
 
 // compareMapping shows how the edited mapping would change recent deliveries, or why it is invalid.

@@ -70,7 +70,8 @@ func (o *overview) find(v *visit) {
 
 // selects reports whether an integration matches the search and the vendor filter.
 func (o *overview) selects(m *member, words []string) bool {
-	return (o.vendor == "" || m.Vendor == o.vendor) && (len(words) == 0 || hasAll(m.ID+" "+m.Name+" "+vendorName(m.Vendor)+" "+string(m.Category)+" "+ownerText(m.Owner)+" "+m.Title(), words))
+	vendorMatches := o.vendor == "" || m.Vendor == o.vendor
+	return vendorMatches && (len(words) == 0 || hasAll(m.ID+" "+m.Name+" "+vendorName(m.Vendor)+" "+string(m.Category)+" "+ownerText(m.Owner)+" "+m.Title(), words))
 }
 
 // url returns the overview's URL for a state and page.

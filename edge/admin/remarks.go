@@ -55,14 +55,16 @@ func inRemarks(r *wedding.Row, a *wedding.Answer) bool {
 // onlyComments reports whether a row's only unread remark is the comment of its answer, next to which it is shown.
 func onlyComments(r *wedding.Row) bool {
 	a := cmp.Or(r.Decline, r.Answer)
-	return a != nil && a.Comment != "" && r.Unread == 1 && inRemarks(r, a)
+	commented := a != nil && a.Comment != ""
+	return commented && r.Unread == 1 && inRemarks(r, a)
 }
 
 // listedRemarks returns a row's remarks without a read comment that is shown with the row's answer.
 func listedRemarks(r *wedding.Row) []wedding.Remark {
 	a := cmp.Or(r.Decline, r.Answer)
 	return slices.DeleteFunc(slices.Clone(r.Remarks), func(m wedding.Remark) bool {
-		return a != nil && !m.Read.IsZero() && m.Kind == wedding.RemarkComment && m.Text == a.Comment
+		readComment := !m.Read.IsZero() && m.Kind == wedding.RemarkComment
+		return a != nil && readComment && m.Text == a.Comment
 	})
 }
 

@@ -44,8 +44,12 @@ func (x *weddingView) underWay(now time.Time) bool {
 		m := momentOf(start)
 		return !m.AllDay && m.After(now) && m.Sub(now) < 36*time.Hour
 	}
-	return x.Status != wedding.Cancelled && (x.RunSheet.Delay > 0 && !x.over() || soon(x.Start) ||
-		slices.ContainsFunc(x.RunSheet.Items, func(item wedding.ScheduledItem) bool { return soon(item.Start) }))
+	if x.Status == wedding.Cancelled {
+		return false
+	}
+	delayed := x.RunSheet.Delay > 0 && !x.over()
+	itemSoon := func(item wedding.ScheduledItem) bool { return soon(item.Start) }
+	return delayed || soon(x.Start) || slices.ContainsFunc(x.RunSheet.Items, itemSoon)
 }
 
 // hours returns when an item takes place.

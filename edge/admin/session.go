@@ -140,10 +140,15 @@ func (a *Admin) SignInLink(key string) string {
 }
 
 func (a *Admin) enter(w http.ResponseWriter, r *http.Request) {
-	if link := a.link.Load(); r.Method == http.MethodGet && r.FormValue("person") != "" { // a HEAD must not spend a link
+	isGet := r.Method == http.MethodGet // a HEAD must not spend a link
+	link := a.link.Load()
+	spend := func() bool {
+		matches := subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1
+		return matches && a.cfg.Now().Before(link.until) && a.link.CompareAndSwap(link, nil)
+	}
+	if isGet && r.FormValue("person") != "" {
 		a.enterAs(w, r, r.FormValue("person"))
-	} else if link != nil && r.Method == http.MethodGet && subtle.ConstantTimeCompare([]byte(r.FormValue("link")), []byte(link.token)) == 1 &&
-		a.cfg.Now().Before(link.until) && a.link.CompareAndSwap(link, nil) {
+	} else if isGet && link != nil && spend() {
 		a.signIn(w, r, link.key)
 	} else if _, err := a.cfg.Sessions.Find(cookie(r, sessionCookie)); err == nil {
 		redirectBack(w, r)

@@ -120,7 +120,10 @@ func (*Admin) saveSetup(v *visit) (templ.Component, error) {
 	}
 	x, err := v.readSetup()
 	for _, a := range x.accounts {
-		if a.listed && err == nil && !x.agency && v.PostForm.Has("name") {
+		if err != nil || x.agency {
+			break
+		}
+		if a.listed && v.PostForm.Has("name") {
 			err = v.storeAccount(x, a, nil, true)
 		}
 	}

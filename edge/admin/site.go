@@ -279,7 +279,11 @@ func (a *Admin) notFound(w http.ResponseWriter, v *visit) {
 // them as slashes, so "/admin/../\evil.example" would lead to another site.
 func isAdminURL(to string) bool {
 	u, err := url.Parse(to)
-	return err == nil && !strings.Contains(to, `\`) && u.Scheme == "" && u.Host == "" && strings.HasPrefix(u.Path, "/admin/") && u.Path != "/admin/"
+	if err != nil || strings.Contains(to, `\`) {
+		return false
+	}
+	relative := u.Scheme == "" && u.Host == ""
+	return relative && strings.HasPrefix(u.Path, "/admin/") && u.Path != "/admin/"
 }
 
 // newForm returns an idempotency token for a form that creates an object. The token is part of the page's URL, so

@@ -64,7 +64,9 @@ const budgetEvery = 10 * time.Second
 // worst returns the burn with the highest long-window rate, preferring those that are burning.
 func worst(burn []analytics.Burn) (worst analytics.Burn) {
 	for i, one := range burn {
-		if i == 0 || one.Burning && !worst.Burning || one.Burning == worst.Burning && one.Long.Rate > worst.Long.Rate {
+		firstBurning := one.Burning && !worst.Burning
+		faster := one.Burning == worst.Burning && one.Long.Rate > worst.Long.Rate
+		if i == 0 || firstBurning || faster {
 			worst = one
 		}
 	}

@@ -149,7 +149,8 @@ func resendable(r *wedding.Row) bool {
 	if r.Kind == wedding.KindSystem {
 		return len(r.Missing) > 0 && r.Reason != event.ReasonUnsupported
 	}
-	return r.Kind == wedding.KindParticipant && r.Decline != nil && r.Answer == nil && slices.ContainsFunc(r.Methods, func(m wedding.Method) bool { return m.Unreachable == "" })
+	declined := r.Kind == wedding.KindParticipant && r.Decline != nil && r.Answer == nil
+	return declined && slices.ContainsFunc(r.Methods, func(m wedding.Method) bool { return m.Unreachable == "" })
 }
 
 // about returns a row's role. For a system, it also names the participant who uses it.
@@ -285,7 +286,9 @@ func (x *weddingView) held(r *wedding.Row) (all []heldValue) {
 		if value == "" && x.cleared(fact) != "" && !slices.Contains(r.Missing, fact) {
 			h.value = h.now
 		}
-		if h.outdated = slices.Contains(r.Missing, fact) || value != "" && now != "" && !wedding.Same(fact, value, now); h.outdated || value != "" || h.value != "" {
+		differs := value != "" && now != "" && !wedding.Same(fact, value, now)
+		h.outdated = slices.Contains(r.Missing, fact) || differs
+		if h.outdated || value != "" || h.value != "" {
 			all = append(all, h)
 		}
 	}
@@ -377,7 +380,9 @@ func (x *weddingView) value(name, value, other string) string {
 // revisions groups the history by the event that caused the changes. The most important fact comes first.
 func (x *weddingView) revisions() (all [][]api.ChangedFact) {
 	for _, c := range x.history {
-		if last := len(all) - 1; last >= 0 && all[last][0].Source == c.Source && (all[last][0].Version == c.Version || all[last][0].At.Equal(c.At)) {
+		last := len(all) - 1
+		sameSource := last >= 0 && all[last][0].Source == c.Source
+		if sameSource && (all[last][0].Version == c.Version || all[last][0].At.Equal(c.At)) {
 			all[last] = append(all[last], c)
 		} else {
 			all = append(all, []api.ChangedFact{c})

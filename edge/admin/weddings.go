@@ -144,7 +144,9 @@ func (x *weddingList) find(v *visit, sought api.WeddingsSought) error {
 	undated := slices.DeleteFunc(slices.Clone(all), func(r *wedding.Readiness) bool { return r.Start != "" })
 	p := wedding.NewPreflight(0, slices.DeleteFunc(all, func(r *wedding.Readiness) bool { return r.Start == "" }))
 	for i, date := range p.Dates {
-		partial := x.search != "" || i == 0 && sought.After != "" || i == len(p.Dates)-1 && next != ""
+		beganEarlier := i == 0 && sought.After != ""
+		continues := i == len(p.Dates)-1 && next != ""
+		partial := x.search != "" || beganEarlier || continues
 		x.days = append(x.days, weddingDay{PreflightDay: date, partial: partial, weddings: p.Weddings[:date.Weddings]})
 		p.Weddings = p.Weddings[date.Weddings:]
 	}
@@ -225,9 +227,10 @@ func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
 		if f.Kind == wedding.FindingConflict {
 			c.why = cmp.Or(authored[f.Subject], c.why)
 		}
+		fundamental := f.Kind == wedding.FindingMixed || f.Subject == wedding.FactStatus || isStart(f.Subject)
 		if f.RowKind == wedding.KindParticipant {
 			c.rank = 1
-		} else if f.Row == "" && (f.Kind == wedding.FindingMixed || f.Subject == wedding.FactStatus || isStart(f.Subject)) {
+		} else if f.Row == "" && fundamental {
 			c.rank = 0
 		}
 		if f.Kind == wedding.FindingReplied || f.Kind == wedding.FindingDeclined {

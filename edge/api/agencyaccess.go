@@ -106,8 +106,9 @@ func mayCreateWedding(c *access.Caller, id string) bool {
 // and she works or has worked on one of its weddings.
 func (a *API) resolveOwner(ctx context.Context, w *wedding.Wedding, p *wedding.Participant, named bool) (wedding.Owner, error) {
 	agency, owner, present := callerOf(ctx).Agency(), p.Owner, w.ParticipantByID(p.ID)
+	agencysOwn := present != nil && event.AgencyOf(present.Owner) != ""
 	switch {
-	case agency == "" && !named && present != nil && event.AgencyOf(present.Owner) != "":
+	case agency == "" && !named && agencysOwn:
 		return nil, problem.New(problem.FieldInvalid, "the participant %q is the agency's own supplier %s; name the owner that you mean, "+
 			"with another participant id if you want to keep her", p.ID, present.Owner)
 	case agency == "":

@@ -102,7 +102,9 @@ func (a *API) recent(ctx context.Context, pattern string, limit int) ([]journal.
 // size of the newest page.
 func newest(limit int, last func(limit int) ([]journal.Entry, error)) ([]journal.Entry, error) {
 	entries, err := last(min(historyPage, limit))
-	if size := bytesOf(entries); err == nil && limit > historyPage && len(entries) == historyPage && size < maxHistoryBytes {
+	size := bytesOf(entries)
+	mayHaveMore := limit > historyPage && len(entries) == historyPage && size < maxHistoryBytes
+	if err == nil && mayHaveMore {
 		entries, err = last(min(limit, historyPage*maxHistoryBytes/size))
 	}
 	for size := bytesOf(entries); size > maxHistoryBytes && len(entries) > historyPage; entries = entries[1:] {

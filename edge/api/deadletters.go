@@ -134,8 +134,11 @@ func (a *API) deadFilter(f DeadFilter) (func(*event.DeadLetter) bool, error) {
 	return func(l *event.DeadLetter) bool {
 		d := &l.Delivery
 		_, matches := channels.Match(d.Channel)
-		return (f.Channel == "" || matches) && (f.Vendor == "" || d.Vendor == f.Vendor) && (f.Type == "" || d.EventType == f.Type) &&
-			(f.Reason == "" || l.Reason == f.Reason) && !l.DiedAt.Before(since) && (until.IsZero() || l.DiedAt.Before(until))
+		unsetOrEqual := func(filter, value string) bool { return filter == "" || value == filter }
+		fieldsMatch := unsetOrEqual(f.Vendor, d.Vendor) && unsetOrEqual(f.Type, d.EventType) && unsetOrEqual(f.Reason, l.Reason)
+		onChannel := f.Channel == "" || matches
+		inPeriod := !l.DiedAt.Before(since) && (until.IsZero() || l.DiedAt.Before(until))
+		return onChannel && fieldsMatch && inPeriod
 	}, err
 }
 
@@ -211,7 +214,8 @@ func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	}
 	owners, checks := a.cfg.Integrations.(ownerChecker)
 	e, ok := a.cfg.Integrations.Lookup(d.Integration)
-	return !c.Bound() || !checks || !ok || owners.NotFor(&l.Event, &e.Integration, d.Vars) == ""
+	unchecked := !c.Bound() || !checks || !ok
+	return unchecked || owners.NotFor(&l.Event, &e.Integration, d.Vars) == ""
 }
 
 func (a *API) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {

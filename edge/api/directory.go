@@ -47,7 +47,10 @@ func (l Local) Directory(ctx context.Context) (all []Participant, err error) {
 func (l Local) Recognize(p Participant, known []Participant) Participant {
 	mobile, _ := address.ParsePhone(p.Mobile, l.settings().Country) // put-participant reports a mistake
 	at := slices.IndexFunc(known, func(k Participant) bool {
-		return p.Email != "" && address.Same(k.Email, p.Email) || p.Email == "" && mobile.Value != "" && address.Same(k.Mobile, mobile.Value)
+		if p.Email != "" {
+			return address.Same(k.Email, p.Email)
+		}
+		return mobile.Value != "" && address.Same(k.Mobile, mobile.Value)
 	})
 	if at < 0 {
 		at = slices.IndexFunc(known, func(k Participant) bool {

@@ -143,7 +143,8 @@ func (a *API) describe(vendor string) adapter.Description {
 	d.Samples = slices.Clone(d.Samples) // do not modify the vendor's slice
 	like := d.Samples[0]
 	for _, t := range a.cfg.EventTypes.All() {
-		if t.BuiltIn || len(t.Example) == 0 || d.Sends != nil && !slices.Contains(d.Sends, t.Name) {
+		unsupported := d.Sends != nil && !slices.Contains(d.Sends, t.Name)
+		if t.BuiltIn || len(t.Example) == 0 || unsupported {
 			continue
 		}
 		like.Type, like.Payload = t.Name, t.Example

@@ -104,7 +104,9 @@ func (in *WeddingsSought) query() (wedding.Query, error) {
 	}
 	text, err := base64.RawURLEncoding.DecodeString(in.After)
 	start, id, ok := strings.Cut(string(text), " ")
-	if _, invalid := event.ReadMoment(start); err != nil || !ok || start != "" && invalid != nil {
+	_, invalid := event.ReadMoment(start)
+	badStart := start != "" && invalid != nil
+	if err != nil || !ok || badStart {
 		return q, problem.New(problem.FieldInvalid, "after %.60q is not a cursor; use the value of next from the previous page", in.After)
 	}
 	q.After = &wedding.Entry{ID: id, Start: start}
@@ -119,7 +121,10 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 	}
 	c := callerOf(ctx).Caller
 	q.Owner, q.AllPrivate = c.Principal(), private && !c.Bound()
-	q.Match = func(e *wedding.Entry) bool { return (private || e.Private == "") && (c.Bound() || seesWedding(c, e)) }
+	q.Match = func(e *wedding.Entry) bool {
+		listed := private || e.Private == ""
+		return listed && (c.Bound() || seesWedding(c, e))
+	}
 	var found []*wedding.Entry
 	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries
 		some, err := a.weddings(ctx).Find(ctx, q)

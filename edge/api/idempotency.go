@@ -103,7 +103,8 @@ func (a *API) once(w http.ResponseWriter, r *http.Request, t attempt, h http.Han
 }
 
 func (a *API) onceOnly(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc) error {
-	if t.key == "" || len(t.key) > maxIdempotency || strings.ContainsFunc(t.key, func(c rune) bool { return c < ' ' || c > '~' }) {
+	badLength := t.key == "" || len(t.key) > maxIdempotency
+	if badLength || strings.ContainsFunc(t.key, func(c rune) bool { return c < ' ' || c > '~' }) {
 		return problem.New(problem.FieldInvalid, "%s must have 1 to %d printable characters, such as a UUID", idempotencyHeader, maxIdempotency)
 	}
 	body, err := problem.ReadBody(w, r, maxOnceBody)

@@ -57,7 +57,8 @@ func (im *importer) recognize(ctx context.Context) error {
 		q := ImportQuestion{ID: fmt.Sprint(r.Line, ".wedding"), Text: fmt.Sprintf("Line %d has %s. Is that one of your weddings?", r.Line, describeWedding(r.Couple, r.Start, r.Place))}
 		couple := strings.Join(namesIn(r.Couple), " ")
 		for i, e := range slices.Concat(byCouple[couple], byDay[r.day()]) {
-			if claimed[e.ID] || i >= len(byCouple[couple]) && (r.day() == "" || slices.Contains(byCouple[couple], e)) {
+			needlessByDay := i >= len(byCouple[couple]) && (r.day() == "" || slices.Contains(byCouple[couple], e))
+			if claimed[e.ID] || needlessByDay {
 				continue
 			}
 			w, _, failed := im.readWedding(ctx, e.ID)

@@ -179,8 +179,10 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		fileIsNewer := untouched && !former
 		apply := w.Version == 0 || im.Overwrite || fileIsNewer
 		respelled := name == wedding.FactCouple && c.Old != "" && slices.Equal(namesIn(c.Old), namesIn(c.New))
+		unchanged := w.Version > 0 && sameCell(c.Old, c.New)
+		onlyRespelled := respelled && last == "" && !im.Overwrite
 		switch {
-		case w.Version > 0 && sameCell(c.Old, c.New), name == wedding.FactEnd && stale, respelled && last == "" && !im.Overwrite:
+		case unchanged, name == wedding.FactEnd && stale, onlyRespelled:
 			delete(r.cells, name)
 			continue
 		case !apply && last != checksum(c.New):

@@ -158,7 +158,9 @@ func noIntegration(id string) error {
 
 func (a *API) listIntegrations(ctx context.Context, in *listInput) (*body[page[integration]], error) {
 	all := slices.DeleteFunc(a.accessibleIntegrations(callerOf(ctx)), func(x event.Integration) bool {
-		return in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
+		otherVendor := in.Vendor != "" && x.Vendor != in.Vendor
+		otherCategory := in.Category != "" && x.Category != in.Category
+		return otherVendor || otherCategory
 	})
 	slice, next := paginate(all, in.After, in.Limit, func(x event.Integration) string { return x.ID })
 	out := page[integration]{Items: make([]integration, 0, len(slice)), Next: next}

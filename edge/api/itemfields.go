@@ -80,7 +80,8 @@ func itemChanges(w *wedding.Wedding, author wedding.Owner, given map[string]item
 		old, exists := seen[id]
 		old.ID = id
 		item, err := given[id].read(w, old, partial)
-		if err == nil && exists && id != wedding.Ceremony && reflect.DeepEqual(item, old.Item) { // a published entry may lack a time
+		existingItem := exists && id != wedding.Ceremony
+		if err == nil && existingItem && reflect.DeepEqual(item, old.Item) { // a published entry may lack a time
 			delete(edits, id)
 			continue
 		}
@@ -115,18 +116,24 @@ func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial 
 		}
 	}
 	fixed, follows := f["time"] != nil && item.Time != "", f["after"] != nil && item.After != ""
-	switch atStart := item; {
+	atStart := item
+	keepsTime := fixed && item.Time == old.Time
+	noOffset := f["offset"] == nil || item.Offset == 0
+	noDay := f["day"] == nil || item.Day == 0
+	onlyStart := !fixed && !follows && start != ""
+	startApplies := start != old.Start || old.Time != "" || old.After != ""
+	switch {
 	case id != "" && id != old.ID:
 		return item, &event.FieldError{Field: "id", Reason: fmt.Sprintf("%.80q does not match the item's id; leave it out", id)}
 	case f["end"] != nil && f["duration"] == nil && start == "":
 		return item, &event.FieldError{Field: "end", Reason: "cannot be set; give the duration in minutes"}
-	case fixed && item.Time == old.Time && w.FixAt(&atStart, start) == nil && atStart.Time != old.Time: // only start was edited
+	case keepsTime && w.FixAt(&atStart, start) == nil && atStart.Time != old.Time: // only start was edited
 		return atStart, nil
-	case fixed && !follows && (f["offset"] == nil || item.Offset == 0):
+	case fixed && !follows && noOffset:
 		item.After, item.Offset = "", 0
-	case follows && !fixed && (f["day"] == nil || item.Day == 0):
+	case follows && !fixed && noDay:
 		item.Time, item.Day = "", 0
-	case !fixed && !follows && start != "" && (start != old.Start || old.Time != "" || old.After != ""):
+	case onlyStart && startApplies:
 		err = w.FixAt(&item, start)
 	}
 	return item, err

@@ -128,7 +128,10 @@ func (a *API) putMapping(ctx context.Context, in *putMappingInput) (_ *tagged[ma
 // mayPutMapping returns an error if the caller cannot store a mapping under the id.
 func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	m, there := a.findMapping(id)
-	if c := callerOf(ctx); there && a.mappingProblem(c, &m) != nil || !there && c.Bound() {
+	c := callerOf(ctx)
+	hidden := there && a.mappingProblem(c, &m) != nil
+	mayNotCreate := !there && c.Bound()
+	if hidden || mayNotCreate {
 		return noMapping(id)
 	}
 	return nil

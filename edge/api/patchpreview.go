@@ -52,7 +52,8 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 				out.Messages = append(out.Messages, PreviewedMessage{item, *m})
 			}
 		}
-		if messages || participant != nil && p.who.Agency() != "" || a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
+		listsAll := messages || participant != nil && p.who.Agency() != ""
+		if listsAll || a.sees(callerOf(ctx), n.Integration, n.Channel) && p.shows(n.Channel) {
 			out.Notified = append(out.Notified, item)
 		}
 	}
@@ -74,8 +75,11 @@ func spared(w *wedding.Wedding, p *wedding.Participant, version uint64, day stri
 	}
 	sheet := w.Sheets.People[p.PersonKey()]
 	return sheet != nil && sheet.Values[0].Since <= version && !slices.ContainsFunc(w.History, func(c wedding.Change) bool {
-		return c.Version > version && c.Fact != wedding.FactDelay && !strings.HasPrefix(c.Fact, wedding.ItemPrefix) &&
-			(c.Fact != wedding.FactStart || !sheet.Apart || w.Entry().Day() != day)
+		newFact := c.Version > version && c.Fact != wedding.FactDelay && !strings.HasPrefix(c.Fact, wedding.ItemPrefix)
+		if !newFact {
+			return false
+		}
+		return c.Fact != wedding.FactStart || !sheet.Apart || w.Entry().Day() != day
 	})
 }
 

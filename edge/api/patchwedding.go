@@ -118,9 +118,10 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	who := callerOf(ctx).Caller
 	w, viewer, err := a.readWedding(ctx, in.ID)
 	exists := !errors.Is(err, wedding.ErrNotFound)
+	otherOwner := len(viewer) > 0 && viewer.Couple() == "" // neither the product nor the couple
 	if !exists {
 		w, err = a.weddingOrNew(ctx, in.ID)
-	} else if err == nil && who.SomeChannels() && len(viewer) > 0 && viewer.Couple() == "" {
+	} else if err == nil && who.SomeChannels() && otherOwner {
 		err = problem.New(problem.ChannelOutOfReach, "changing a wedding publishes on the couple's channel, and the API key has no access to that channel")
 	}
 	if err != nil {
@@ -136,10 +137,12 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	if err := cmp.Or(checkVersion(in.IfMatch, p.wedding.Version, exists), fill(p.wedding, &edit)); err != nil {
 		return nil, err
 	}
-	switch p.WeddingDraft, err = a.cfg.Weddings.Draft(p.wedding, edit); {
+	p.WeddingDraft, err = a.cfg.Weddings.Draft(p.wedding, edit)
+	createsNothing := func() bool { return len(p.Events) == 0 && p.wedding.Version == 0 && !exists }
+	switch {
 	case errors.Is(err, actors.ErrNoChannel):
 		return nil, problem.New(problem.FieldInvalid, "the wedding has no channel to publish on, because its id %.140q cannot be part of a channel's name; add a participant first", in.ID)
-	case err == nil && len(p.Events) == 0 && p.wedding.Version == 0 && !exists:
+	case err == nil && createsNothing():
 		return nil, problem.New(problem.FieldInvalid, "there is no wedding %q yet; to create it, also give a fact such as couple or start", in.ID)
 	}
 	for _, ev := range p.Events {

@@ -63,7 +63,11 @@ func (a *API) findWaiting(ctx context.Context, in *WaitingSought) (*body[page[wa
 			ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
 			AcceptedAt: p.AcceptedAt, HeldUntil: p.HeldUntil, WeddingID: p.WeddingID, seq: p.Seq,
 		}
-		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
+		tooNew := !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until)
+		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) {
+			continue
+		}
+		if d.AcceptedAt.Before(span.Since) || tooNew {
 			continue
 		}
 		if e := a.cfg.Incidents.WeddingOf(viewer, p); e != nil && mayReadWeddings(c.Caller) {

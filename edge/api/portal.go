@@ -186,7 +186,8 @@ func (p *PortalPage) check() error {
 		return nil
 	}
 	u, err := url.Parse(p.Logo)
-	safe := err == nil && (u.Scheme == "https" || u.Scheme == "http" && access.Loopback(u.Host))
+	local := err == nil && u.Scheme == "http" && access.Loopback(u.Host)
+	safe := local || err == nil && u.Scheme == "https"
 	if !safe || u.Host == "" || u.User != nil {
 		return problem.New(problem.FieldInvalid, "logo %.200q must be a URL that begins with https://", p.Logo)
 	}

@@ -89,7 +89,9 @@ func (a *API) previewed(ctx context.Context, b *previewedEvent) (*event.Event, e
 			Source: cmp.Or(b.Source, "api"), WeddingID: b.WeddingID, Author: authorOf(callerOf(ctx).Caller),
 		})
 	}
-	if b.Type != "" || b.Payload != nil || b.ID != "" || !b.OccurredAt.IsZero() || b.WeddingID != "" || b.Source != "" {
+	hasContent := b.Type != "" || b.Payload != nil || b.ID != ""
+	hasContext := !b.OccurredAt.IsZero() || b.WeddingID != "" || b.Source != ""
+	if hasContent || hasContext {
 		return nil, problem.New(problem.FieldInvalid, "with seq, channel is the only other field allowed; the rest comes from the stored event")
 	}
 	if err := event.CheckChannel(b.Channel); err != nil {

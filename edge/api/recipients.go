@@ -90,7 +90,8 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	for _, row := range a.cfg.Weddings.Rows(w) {
 		if restricted != nil {
 			p := w.ParticipantByID(row.Participant)
-			if p == nil || !p.Owner.Includes(viewer) || row.Integration != "" && !a.reachable(c, row.Integration) {
+			foreign := p == nil || !p.Owner.Includes(viewer)
+			if foreign || row.Integration != "" && !a.reachable(c, row.Integration) {
 				continue
 			}
 			row = wedding.Row{

@@ -26,7 +26,8 @@ type fork struct {
 func (d authMux) join(op *huma.Operation, serve http.HandlerFunc) bool {
 	last, other := strings.CutPrefix(op.Path, ofIntegration)
 	config := op.Path == channelConfig+"/{id}"
-	if !config && (!other || strings.Contains(last, "/")) || op.Method == http.MethodPost { // channel-config/{id} has no POST and no subpaths
+	otherPath := !config && (!other || strings.Contains(last, "/"))
+	if otherPath || op.Method == http.MethodPost { // channel-config/{id} has no POST and no subpaths
 		return false
 	}
 	f := d.forks[op.Method]

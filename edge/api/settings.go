@@ -190,7 +190,8 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 func (a *API) checkNewAccounts(agency string, ids []string) error {
 	for _, id := range ids {
 		e, ok := a.cfg.Integrations.Lookup(id)
-		usable := ok && len(a.cfg.Contacts.Accounts(id)) > 0 && (agency == "" || maps.Equal(e.Integration.Owner, event.AgencyOwner(agency)))
+		isAccount := ok && len(a.cfg.Contacts.Accounts(id)) > 0
+		usable := isAccount && (agency == "" || maps.Equal(e.Integration.Owner, event.AgencyOwner(agency)))
 		if !usable && !slices.Contains(a.Settings().Accounts, id) && !slices.Contains(a.SettingsOf(agency).Accounts, id) {
 			return &event.FieldError{Field: "accounts", Reason: fmt.Sprintf("%.80q is not an enabled email, SMS or WhatsApp integration; create it first", id)}
 		}

@@ -86,8 +86,9 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 func (c WeddingChanges) resolve(w *wedding.Wedding, author wedding.Owner) (changes wedding.Changes, err error) {
 	changes = wedding.Changes{}
 	var version uint64
+	misused := len(author) > 0 || len(c) > 1
 	switch {
-	case c[undoField] != nil && (len(author) > 0 || json.Unmarshal(c[undoField], &version) != nil || len(c) > 1):
+	case c[undoField] != nil && (misused || json.Unmarshal(c[undoField], &version) != nil):
 		err = &event.FieldError{Field: undoField, Reason: "must be a version, the only field of the body, and sent with an API key that is not bound to an owner"}
 	case c[undoField] != nil:
 		return w.Undo(version)

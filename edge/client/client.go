@@ -48,7 +48,8 @@ type Client struct {
 // New returns a Client. It returns an error if cfg.URL is not an http or https URL, or if cfg.Key is malformed.
 func New(cfg Config) (*Client, error) {
 	u, err := url.Parse(cfg.URL)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	malformed := err != nil || u.Host == ""
+	if malformed || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, fmt.Errorf("client: invalid Config.URL %q: use an http or https URL, such as https://wedsync.example.com", cfg.URL)
 	}
 	key := strings.TrimSpace(cfg.Key)

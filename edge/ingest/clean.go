@@ -71,7 +71,10 @@ func decodeReferences(s string) string {
 // referenceEnd returns the furthest position at which the reference that begins at s[i] can end.
 func referenceEnd(s string, i int) int {
 	end := i + 1
-	for end < len(s) && (s[end] == '#' && end == i+1 || asciiAlnum(s[end])) {
+	if end < len(s) && s[end] == '#' {
+		end++
+	}
+	for end < len(s) && asciiAlnum(s[end]) {
 		end++
 	}
 	if end < len(s) && s[end] == ';' {
@@ -81,13 +84,17 @@ func referenceEnd(s string, i int) int {
 }
 
 func asciiAlnum(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
+	lower := c >= 'a' && c <= 'z'
+	upper := c >= 'A' && c <= 'Z'
+	digit := c >= '0' && c <= '9'
+	return lower || upper || digit
 }
 
 // closed reports whether ref is numeric or was decoded up to its semicolon. "&notit;" is not closed, because
 // it decodes to "¬it;".
 func closed(ref, plain string) bool {
-	return ref[1] == '#' || strings.HasSuffix(ref, ";") && (!strings.HasSuffix(plain, ";") || ref == "&semi;")
+	terminated := strings.HasSuffix(ref, ";") && (!strings.HasSuffix(plain, ";") || ref == "&semi;")
+	return ref[1] == '#' || terminated
 }
 
 // hides reports whether the decoded text plain, followed by rest, contains something that clean must handle:

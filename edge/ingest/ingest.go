@@ -143,8 +143,10 @@ type accepted struct {
 func (a *accepted) on(channel string) *event.Event {
 	ev := a.event
 	ev.Channel = channel
-	if ev.Source == "api" && (a.statesWedding || ev.WeddingID != "" || event.CoupleOf(channel) != "") {
-		ev.Author = map[string]string{} // the product itself, unless the sender speaks for an owner
+	if ev.Source == "api" {
+		if a.statesWedding || ev.WeddingID != "" || event.CoupleOf(channel) != "" {
+			ev.Author = map[string]string{} // the product itself, unless the sender speaks for an owner
+		}
 	}
 	if a.author == nil {
 		return &ev
@@ -259,7 +261,7 @@ func checkTime(at, now time.Time) *Reject {
 
 func validID(id string) bool {
 	for i := range len(id) {
-		if c := id[i]; !asciiAlnum(c) && c != '.' && c != '_' && c != ':' && c != '-' {
+		if c := id[i]; !asciiAlnum(c) && strings.IndexByte("._:-", c) < 0 {
 			return false
 		}
 	}
@@ -269,7 +271,10 @@ func validID(id string) bool {
 // plainID reports whether an externally chosen id is short and printable enough to store with an event.
 func plainID(id string) bool {
 	for i := range len(id) {
-		if c := id[i]; c <= ' ' || c >= 0x7f || c == '<' || c == '>' || c == '&' {
+		c := id[i]
+		unprintable := c <= ' ' || c >= 0x7f
+		markup := c == '<' || c == '>' || c == '&'
+		if unprintable || markup {
 			return false
 		}
 	}

@@ -181,8 +181,9 @@ func lowerASCII(s string) string {
 // you" and "<!here>", which a browser also parses as comments.
 func readComment(token string) treatment {
 	lower := strings.ToLower(token)
-	meant := strings.HasPrefix(lower, "<!--") || strings.HasPrefix(lower, "<!doctype") || strings.HasPrefix(lower, "<![") ||
-		strings.HasPrefix(lower, "<?") && len(lower) > 3 && lower[2] >= 'a' && lower[2] <= 'z'
+	declaration := strings.HasPrefix(lower, "<!--") || strings.HasPrefix(lower, "<!doctype") || strings.HasPrefix(lower, "<![")
+	named := len(lower) > 3 && lower[2] >= 'a' && lower[2] <= 'z'
+	meant := declaration || strings.HasPrefix(lower, "<?") && named
 	switch {
 	case meant && strings.HasSuffix(token, ">"):
 		return asMarkup

@@ -122,7 +122,8 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 		if c.at == 0 {
 			needed *= len(c.outcome.Receipts)
 		}
-		if i > 0 && (size+needed > maxAppendBytes || c.at == 0 && i >= appendEvents) {
+		full := size+needed > maxAppendBytes || c.at == 0 && i >= appendEvents
+		if i > 0 && full {
 			break
 		}
 		events, size = append(events, c.ev), size+len(c.ev.Payload)

@@ -3,6 +3,7 @@ package ingest
 import (
 	"bytes"
 	"encoding/hex"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -57,7 +58,7 @@ func (s *scanner) tooLong(raw []byte, key bool) *Reject {
 // plainByte marks the bytes that need no special handling inside a string.
 var plainByte = func() (t [utf8.RuneSelf]bool) {
 	for c := ' '; c < 0x7f; c++ {
-		t[c] = c != '"' && c != '\\' && c != '<' && c != '&'
+		t[c] = !strings.ContainsRune(`"\<&`, c)
 	}
 	return t
 }()

@@ -86,7 +86,8 @@ func Nodes(raw []byte) ([]*yaml.Node, error) {
 // which would hide the mistake behind an error about an unknown key.
 func rejoinNumbers(n *yaml.Node) {
 	numeric := func(n *yaml.Node) bool {
-		return n.Kind == yaml.ScalarNode && n.Style == 0 && n.Value != "" && '0' <= n.Value[0] && n.Value[0] <= '9'
+		plainScalar := n.Kind == yaml.ScalarNode && n.Style == 0 && n.Value != ""
+		return plainScalar && '0' <= n.Value[0] && n.Value[0] <= '9'
 	}
 	for _, inner := range n.Content {
 		rejoinNumbers(inner)

@@ -210,7 +210,8 @@ func (c *Calendars) End(ctx context.Context, owner map[string]string) error {
 	ended := (&access.Invitation{Owner: owner}).Caller()
 	return each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
 		var one struct{ Owner map[string]string }
-		if id == ownerID(owner) || len(owner) > 0 && json.Unmarshal(data, &one) == nil && ended.Owns(one.Owner) {
+		belowOwner := func() bool { return len(owner) > 0 && json.Unmarshal(data, &one) == nil && ended.Owns(one.Owner) }
+		if id == ownerID(owner) || belowOwner() {
 			return c.cfg.Bucket.Delete(ctx, calendarPrefix+id)
 		}
 		return nil

@@ -152,7 +152,8 @@ func (d describer) changes(changes []event.FactChange) (all []line) {
 	}
 	for _, name := range order {
 		for _, c := range changes {
-			if c.Fact != name && (name != wedding.BookingPrefix || !strings.HasPrefix(c.Fact, name)) || implied(c, changes) {
+			otherFact := c.Fact != name && (name != wedding.BookingPrefix || !strings.HasPrefix(c.Fact, name))
+			if otherFact || implied(c, changes) {
 				continue
 			}
 			l := d.change(name, c, moved, former)
@@ -234,7 +235,8 @@ func (d describer) change(name string, c event.FactChange, moved bool, former *t
 		}
 		return line{d.say("Date"), d.dateAndClock(value), d.dateAndClock(was)}
 	case wedding.FactEnd:
-		if !value.AllDay && !was.AllDay && (moved || value.Sub(was.Time).Abs() < 24*time.Hour) {
+		timed := !value.AllDay && !was.AllDay
+		if timed && (moved || value.Sub(was.Time).Abs() < 24*time.Hour) {
 			return line{d.label(wedding.FactEnd), d.clock(value), d.clock(was)}
 		}
 		return line{d.label(wedding.FactEnd), d.during(value), d.during(was)}

@@ -46,9 +46,11 @@ func (v *visit) next() (*next, error) {
 	}
 	n := &next{}
 	for i := range listed {
-		switch q := v.question(&listed[i]); {
+		q := v.question(&listed[i])
+		routine := !q.open() || len(q.changed) == 0 && q.ended == ""
+		switch {
 		case q.over:
-		case len(n.weddings) >= nextShown && (!q.open() || len(q.changed) == 0 && q.ended == ""):
+		case len(n.weddings) >= nextShown && routine:
 			n.more = true
 		default:
 			if n.weddings = append(n.weddings, q); q.open() {

@@ -82,7 +82,10 @@ func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *ques
 }
 
 // open reports whether the person has yet to answer.
-func (q *question) open() bool { return q.asks && q.answer == nil && (q.decline == nil || q.newDate) }
+func (q *question) open() bool {
+	declined := q.decline != nil && !q.newDate
+	return q.asks && q.answer == nil && !declined
+}
 
 // request returns what an open question asks for.
 func (q *question) request() string {

@@ -46,12 +46,13 @@ func (q *question) setSheet(asked wedding.Question) {
 	marks := q.answer == nil && q.asks
 	start := changeOf(asked.Changes, wedding.FactStart)
 	for _, l := range q.sheet.Lines {
+		unmarkedCeremony := l.ID == wedding.Ceremony && l.Change == ""
 		switch {
 		case l.Change == event.LineRemoved && !marks:
 			continue
 		case !marks:
 			l.Change, l.Was = "", ""
-		case l.ID == wedding.Ceremony && l.Change == "" && start != nil && q.movedWithinDay(start):
+		case unmarkedCeremony && start != nil && q.movedWithinDay(start):
 			l.Change, l.Was = event.LineMoved, start.Previous // its time is the wedding's start, and not a part of the item
 		}
 		q.lines = append(q.lines, q.row(l))
@@ -60,7 +61,8 @@ func (q *question) setSheet(asked wedding.Question) {
 
 func (d describer) movedWithinDay(c *event.FactChange) bool {
 	value, was := d.read(c.Value), d.read(c.Previous)
-	return !value.AllDay && !was.AllDay && !was.IsZero() && sameDay(value.Time, was.Time)
+	timed := !value.AllDay && !was.AllDay && !was.IsZero()
+	return timed && sameDay(value.Time, was.Time)
 }
 
 func (d describer) row(l event.SheetLine) row {
@@ -121,7 +123,9 @@ func (q *question) marked() bool {
 func (q *question) otherChanges() []line {
 	ceremony := slices.ContainsFunc(q.lines, func(r row) bool { return r.ID == wedding.Ceremony && r.Change == event.LineMoved })
 	return slices.DeleteFunc(slices.Clone(q.changed), func(c line) bool {
-		return c.label == q.label(wedding.FactSchedule) && q.marked() || c.label == q.label(wedding.FactStart) && ceremony
+		inSheet := c.label == q.label(wedding.FactSchedule) && q.marked()
+		inCeremony := c.label == q.label(wedding.FactStart) && ceremony
+		return inSheet || inCeremony
 	})
 }
 
@@ -184,8 +188,10 @@ func (q *question) calls() (all []call) {
 
 // late says by how much the day runs late, or returns "".
 func (q *question) late() string {
+	onTime := q.sheet == nil || q.sheet.Late == 0
+	hidden := q.over || q.limited || q.ended != ""
 	switch {
-	case q.sheet == nil || q.sheet.Late == 0 || q.over || q.limited || q.ended != "":
+	case onTime || hidden:
 		return ""
 	case q.sheet.Late == 1:
 		return q.say("Running 1 minute late")

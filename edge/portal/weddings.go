@@ -88,7 +88,8 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(*
 // records come last. Unlike Query.Owner, it includes the weddings that admit the owner.
 func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, owner wedding.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
 	all, err := weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
-		return len(owner) > 0 && e.Admits(owner) || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
+		admitted := len(owner) > 0 && e.Admits(owner)
+		return admitted || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
 	}})
 	now := c.cfg.Now()
 	all = slices.DeleteFunc(all, func(e *wedding.Entry) bool { return e.Expired(now) })

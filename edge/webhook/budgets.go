@@ -117,7 +117,8 @@ func (b *budgets) merge(data []byte) {
 	}
 	now := b.now()
 	for _, c := range m.Counts {
-		if event.CheckID(c.ID) == nil && c.Limit > 0 && c.N > 0 && c.Age >= 0 {
+		plausible := c.Limit > 0 && c.N > 0 && c.Age >= 0
+		if event.CheckID(c.ID) == nil && plausible {
 			b.Add(c.ID, c.Limit, c.N, time.Duration(min(c.Age, int(2*time.Hour/time.Second)))*time.Second, now)
 		}
 	}

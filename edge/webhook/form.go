@@ -18,7 +18,10 @@ const formType = "application/x-www-form-urlencoded"
 // send, fromForm returns that object. Bodies that are not forms are returned unchanged.
 func fromForm(contentType string, body []byte) ([]byte, error) {
 	start := strings.TrimSpace(string(body[:min(len(body), 16)]))
-	if media, _, _ := mime.ParseMediaType(contentType); media != formType || strings.HasPrefix(start, "{") || strings.HasPrefix(start, "[") && json.Valid(body) {
+	if media, _, _ := mime.ParseMediaType(contentType); media != formType {
+		return body, nil
+	}
+	if strings.HasPrefix(start, "{") || strings.HasPrefix(start, "[") && json.Valid(body) {
 		return body, nil // some clients send JSON with the form content type
 	}
 	form, err := url.ParseQuery(string(body))

@@ -28,7 +28,8 @@ func rawMail(next http.HandlerFunc) http.HandlerFunc {
 func (h *Handler) mayBeLargeMail(r *http.Request) bool {
 	_, _, password := r.BasicAuth()
 	large := r.ContentLength < 0 || r.ContentLength > int64(h.cfg.MaxBytes)
-	return large && password && r.PathValue("vendor") == "email" && r.Header.Get("Content-Encoding") == ""
+	plainMail := r.PathValue("vendor") == "email" && r.Header.Get("Content-Encoding") == ""
+	return large && password && plainMail
 }
 
 // receiveMail is like receive, but checks the password first, and returns the start and the end of a body that is too large.

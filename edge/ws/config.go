@@ -253,7 +253,9 @@ func (c Config) Validate() error {
 		return err
 	}
 	for i, o := range c.AllowedOrigins {
-		if u, err := url.Parse(o); o != "*" && (err != nil || u.Scheme == "" || u.Host == "" || u.Scheme+"://"+u.Host != o) {
+		u, err := url.Parse(o)
+		malformed := err != nil || u.Scheme == "" || u.Host == ""
+		if o != "*" && (malformed || u.Scheme+"://"+u.Host != o) {
 			return fmt.Errorf(`ws: AllowedOrigins[%d] is %q; use an origin such as "https://app.example.com", or "*" for all`, i, o)
 		}
 	}
@@ -265,7 +267,8 @@ func (c Config) hasKeys() bool { return len(c.TokenKeys) > 0 || len(c.PublicKeys
 // GoodRPC reports whether address is empty or a valid http or https URL for the application.
 func GoodRPC(address string) bool {
 	u, err := url.Parse(address)
-	return address == "" || err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
+	web := err == nil && (u.Scheme == "https" || u.Scheme == "http")
+	return address == "" || web && u.Host != ""
 }
 
 // GoodJWKS reports whether address is empty or a safe URL to fetch keys from: https, or http on loopback.
@@ -274,7 +277,10 @@ func GoodJWKS(address string) bool {
 		return true
 	}
 	u, err := url.Parse(address)
-	return err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http" && loopback(u.Hostname()))
+	if err != nil || u.Host == "" {
+		return false
+	}
+	return u.Scheme == "https" || u.Scheme == "http" && loopback(u.Hostname())
 }
 
 func (c Config) validateLimits() error {

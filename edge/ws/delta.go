@@ -29,7 +29,8 @@ func (f *frames) since(w wire, last uint64) []byte {
 	}
 	c, p := f.changes, f.push.Pub
 	frame, data, delta := &c.whole[w], p.Data, false
-	if last != 0 && c.before != nil && c.before.Offset == last && c.differ(p.Data) {
+	hasPrevious := last != 0 && c.before != nil && c.before.Offset == last
+	if hasPrevious && c.differ(p.Data) {
 		frame, data, delta = &c.short[w], c.patch, true
 	}
 	if *frame == nil {

@@ -112,7 +112,9 @@ func (h *hub) first(ctx context.Context, channel string, after uint64, limit int
 func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamPosition, limit int) ([]journal.Entry, error) {
 	if before == nil {
 		entries, err := h.journal.HistoryLast(ctx, channel, min(limit, minPageSize))
-		if fits := h.cfg.MaxRecoverBytes * minPageSize / max(bytesOf(entries), 1); err == nil && limit > minPageSize && len(entries) == minPageSize && fits > minPageSize {
+		fits := h.cfg.MaxRecoverBytes * minPageSize / max(bytesOf(entries), 1)
+		mayHaveMore := limit > minPageSize && len(entries) == minPageSize && fits > minPageSize
+		if err == nil && mayHaveMore {
 			entries, err = h.journal.HistoryLast(ctx, channel, min(limit, fits))
 		}
 		return entries, err

@@ -111,7 +111,8 @@ func (j *jwks) look(id string) (key any, flight <-chan struct{}) {
 	if now.Sub(j.fetched) < jwksOldest {
 		key = j.keys[id]
 	}
-	if (key == nil || now.After(j.fresh)) && j.flight == nil && now.Sub(j.tried) >= jwksAgain {
+	outdated := key == nil || now.After(j.fresh)
+	if outdated && j.flight == nil && now.Sub(j.tried) >= jwksAgain {
 		j.tried, j.flight = now, make(chan struct{})
 		j.fetches.Go(j.fetch)
 	}

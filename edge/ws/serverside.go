@@ -44,7 +44,8 @@ func (c *client) openServerSide(ctx context.Context, name string, req *protocol.
 		req.Data = protocol.Raw(claim.Data)
 	}
 	o, refused := c.admit(ctx, &subscription{client: c, name: name, info: c.infoWith(claim.Info), serverSide: true}, req)
-	if refused == nil && fromClaim && c.wire.twoWay() && !o.result.Recovered {
+	admittedByClaim := refused == nil && fromClaim
+	if admittedByClaim && c.wire.twoWay() && !o.result.Recovered {
 		o.latest, o.result.Publications = o.result.Publications, nil // SDKs ignore them unless they are recovered
 	}
 	return o, refused

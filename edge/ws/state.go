@@ -151,8 +151,10 @@ func (c *client) stateHistory(ctx context.Context, kind *stateKind, id string, r
 		return nil, replyError(ErrInternal, "the event log is unavailable")
 	}
 	res := &protocol.HistoryResult{Epoch: stateEpoch, Offset: p.GetOffset()}
-	if p != nil && req.Limit != 0 && (req.Since == nil || !req.Reverse && req.Since.Offset != p.Offset) {
-		res.Publications = []*protocol.Publication{p}
+	if p != nil && req.Limit != 0 {
+		if unseen := req.Since == nil || !req.Reverse && req.Since.Offset != p.Offset; unseen {
+			res.Publications = []*protocol.Publication{p}
+		}
 	}
 	return res, nil
 }

@@ -149,7 +149,8 @@ func (f *stateFeed) work() {
 		if w != nil && f.watch(w.Key()) { // the ID is an alias, and the record may have changed before it was watched
 			f.refresh()
 		}
-		if err == nil && (w == nil || w.Named(f.id) || w.Named(event.WeddingName{Kind: event.CoupleID, ID: f.id}.String())) { // otherwise the record has yet to absorb the alias's facts
+		current := w == nil || w.Named(f.id) || w.Named(event.WeddingName{Kind: event.CoupleID, ID: f.id}.String())
+		if err == nil && current { // otherwise the record has yet to absorb the alias's facts
 			err = f.fanOut(w)
 		}
 		if err != nil && f.hub.ctx.Err() == nil {

@@ -126,7 +126,8 @@ func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest
 	c.mu.Lock()
 	s := c.subs[req.Channel]
 	c.mu.Unlock()
-	if s == nil || s.lease == nil || s.lease.asked || req.Type != 0 {
+	noToken := s == nil || s.lease == nil || s.lease.asked
+	if noToken || req.Type != 0 {
 		return nil, replyError(ErrBadRequest, "there is no subscription with a token to refresh")
 	}
 	renewed := subscription{name: s.name}

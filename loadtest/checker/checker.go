@@ -156,7 +156,9 @@ type Report struct {
 // Clean reports whether the history has no violations: Lost, Reordered, Wrong, Outdated and NotAllowed are all zero.
 // A pending delivery is not a violation.
 func (r *Report) Clean() bool {
-	return r.Lost == 0 && r.Reordered == 0 && r.Wrong == 0 && r.Outdated == 0 && r.NotAllowed == 0
+	allInOrder := r.Lost == 0 && r.Reordered == 0
+	allCorrect := r.Wrong == 0 && r.Outdated == 0 && r.NotAllowed == 0
+	return allInOrder && allCorrect
 }
 
 // maxFindings limits the descriptions of each kind, so that one kind cannot crowd out the others.

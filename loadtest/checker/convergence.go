@@ -104,7 +104,8 @@ func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 				break
 			}
 			g := c.first[place{integration, other.op.Channel, other.op.ID}]
-			if g != nil && inTime(g.At) && slices.ContainsFunc(c.values[s], func(v *Value) bool { return v.Value == other.value && inTime(v.At) }) {
+			arrived := g != nil && inTime(g.At)
+			if arrived && slices.ContainsFunc(c.values[s], func(v *Value) bool { return v.Value == other.value && inTime(v.At) }) {
 				covered, setsBack = covered || other.op.States.Type == op.States.Type, setsBack || other.value != own
 			}
 			if covered && setsBack {
@@ -174,7 +175,8 @@ func (c *check) unmet(s subject, values []*Value) *claim {
 func (c *check) heldUpByPause(s subject, v *Value) bool {
 	return slices.ContainsFunc(c.h.Faults, func(w Window) bool {
 		from, to := c.resumed(w)
-		return w.Frozen && !v.At.Before(from) && !v.At.After(to) && slices.ContainsFunc(c.claims[s], func(old claim) bool {
+		afterFreeze := w.Frozen && !v.At.Before(from) && !v.At.After(to)
+		return afterFreeze && slices.ContainsFunc(c.claims[s], func(old claim) bool {
 			return old.value == v.Value && old.op.Start.Before(w.From.Add(c.h.Back))
 		})
 	})

@@ -97,14 +97,16 @@ func (c *check) mayBeStale(r *Read) bool {
 				until = w.To.Add(c.h.Grace)
 			}
 		}
-		return !w.InOrder && len(w.Nodes) > 0 && r.Start.Before(until) && r.End.After(from)
+		overlaps := r.Start.Before(until) && r.End.After(from)
+		return !w.InOrder && len(w.Nodes) > 0 && overlaps
 	})
 }
 
 // stale reports whether a read that ends at last missed an event that was accepted before the read began.
 func (c *check) stale(r *Read, last uint64) bool {
 	return slices.ContainsFunc(c.h.Ops, func(op Op) bool {
-		return op.Channel == r.Channel && op.Outcome == Accepted && op.End.Before(r.Start) && c.seqs[at(op.Channel, op.ID)] > last
+		acceptedBefore := op.Channel == r.Channel && op.Outcome == Accepted && op.End.Before(r.Start)
+		return acceptedBefore && c.seqs[at(op.Channel, op.ID)] > last
 	})
 }
 

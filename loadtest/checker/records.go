@@ -38,7 +38,8 @@ func (c *check) rows() {
 	had := map[string]bool{}
 	for _, row := range c.h.Rows {
 		had[row.DeliveryID] = true
-		if row.Deliveries != 1 || row.Doubled > 0 || row.Attempts == 0 && called[row.DeliveryID] {
+		lacksAttempts := row.Attempts == 0 && called[row.DeliveryID]
+		if row.Deliveries != 1 || row.Doubled > 0 || lacksAttempts {
 			c.r.find(&c.r.Wrong, "ClickHouse has delivery %s %d times, with %d attempts and %d duplicate attempt rows", row.DeliveryID, row.Deliveries, row.Attempts, row.Doubled)
 		}
 	}

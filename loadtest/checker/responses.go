@@ -24,7 +24,8 @@ func (c *check) responses() {
 			c.r.Unanswered++
 			how = "not answered"
 		}
-		if op.Outcome == Refused || !c.excused(&op) && (!c.h.Lenient || took < c.h.Patience) {
+		strict := !c.h.Lenient || took < c.h.Patience
+		if op.Outcome == Refused || !c.excused(&op) && strict {
 			c.r.find(&c.r.NotAllowed, "event %s of %s, published via %s at %s, was %s after %v, and no fault excuses that",
 				op.ID, op.Channel, op.Node, clock(op.Start), how, took)
 		}
@@ -39,7 +40,9 @@ func (c *check) excused(op *Op) bool {
 		if op.Outcome == Unsent {
 			end = end.Add(c.h.Back)
 		}
-		return op.Start.Before(end) && op.End.After(w.From) && slices.Contains(w.Nodes, op.Node) && !w.Serving &&
-			(!w.InOrder || op.Outcome == Unanswered && op.End.Sub(op.Start) <= c.h.Patience)
+		overlaps := op.Start.Before(end) && op.End.After(w.From)
+		affected := slices.Contains(w.Nodes, op.Node) && !w.Serving
+		excusable := !w.InOrder || op.Outcome == Unanswered && op.End.Sub(op.Start) <= c.h.Patience
+		return overlaps && affected && excusable
 	})
 }

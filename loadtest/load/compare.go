@@ -68,7 +68,8 @@ func (c *comparison) share(what string, a, b, points float64) {
 
 // cost adds a figure that is worse if it rises by more than both tolerance and noise. a is 0 if the first run lacks it.
 func (c *comparison) cost(what, unit string, a, b, noise float64) {
-	c.add(what, unit, a, b, a > 0 && (b < 0 || b > a*tolerance && b-a > noise)) // a negative time means never
+	worse := b < 0 || b > a*tolerance && b-a > noise
+	c.add(what, unit, a, b, a > 0 && worse) // a negative time means never
 }
 
 func (c *comparison) latency(what string, a, b Quantiles) {

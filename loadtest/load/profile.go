@@ -178,7 +178,11 @@ const (
 )
 
 func (p *Profile) validate() error {
-	switch c := p.Population; {
+	c := p.Population
+	badCouples := c.Couples < 1 || c.Couples > maxPeople
+	badSuppliers := c.Suppliers < 1 || c.Suppliers > maxPeople
+	badClients := c.Clients < 0 || c.Clients > maxPeople
+	switch {
 	case p.Ends <= p.Begins:
 		return fmt.Errorf("ends is %s; it must be after begins, %s", p.Ends, p.Begins)
 	case p.Lasts <= 0 || p.Lasts > maxLasts:
@@ -187,7 +191,7 @@ func (p *Profile) validate() error {
 		return fmt.Errorf("settle is %v; it must be more than 0", p.Settle)
 	case p.Rate < 0 || p.Rate*p.Lasts.Seconds() > maxArrival:
 		return fmt.Errorf("rate is %v; it must be at least 0, and produce at most %d events", p.Rate, maxArrival)
-	case c.Couples < 1 || c.Couples > maxPeople || c.Suppliers < 1 || c.Suppliers > maxPeople || c.Clients < 0 || c.Clients > maxPeople:
+	case badCouples || badSuppliers || badClients:
 		return fmt.Errorf("population: %d couples, %d suppliers, %d clients; there must be couples and suppliers, and at most %d of each", c.Couples, c.Suppliers, c.Clients, maxPeople)
 	case c.Integrations[0] < 0 || c.Integrations[1] < c.Integrations[0] || c.Integrations[1] > len(supplierVendors()):
 		return fmt.Errorf("population: integrations is %v; use [minimum, maximum], with a maximum of at most %d", c.Integrations, len(supplierVendors()))
@@ -235,6 +239,7 @@ func (p *Profile) validateVendors() error {
 			return fmt.Errorf("vendors: %s: latency has p50 %v and p99 %v; p50 must be between 0 and p99", name, v.Latency.P50, v.Latency.P99)
 		}
 		for i, f := range v.Faults {
+			responds := !f.Hang && !f.Reset && !f.LoseAnswer
 			switch {
 			case p.outside(f.From) || p.outside(f.To) || f.To <= f.From:
 				return fmt.Errorf("vendors: %s: faults[%d]: from %s to %s; both must lie between begins and ends, in that order", name, i, f.From, f.To)
@@ -242,7 +247,7 @@ func (p *Profile) validateVendors() error {
 				return fmt.Errorf("vendors: %s: faults[%d]: share is %v; it must be between 0 and 1", name, i, f.Share)
 			case !vendors.CanAnswer(f.Status):
 				return fmt.Errorf("vendors: %s: faults[%d]: status is %d; it must be between 200 and 599", name, i, f.Status)
-			case f.Status == 0 && !f.Hang && !f.Reset && !f.LoseAnswer && f.Slower <= 0:
+			case f.Status == 0 && responds && f.Slower <= 0:
 				return fmt.Errorf("vendors: %s: faults[%d]: the fault has no effect; set status, hang, reset, loseAnswer or slower", name, i)
 			}
 		}

@@ -44,7 +44,8 @@ func Reach(e External) (*Target, error) {
 	t := &Target{clickhouse: e.ClickHouse, token: e.Token}
 	for _, address := range e.Addresses {
 		u, err := url.Parse(address)
-		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		malformed := err != nil || u.Host == ""
+		if malformed || u.Scheme != "http" && u.Scheme != "https" {
 			return nil, fmt.Errorf("invalid node address %q; use a URL such as http://127.0.0.1:8080", address)
 		}
 		host := u.Host

@@ -172,5 +172,6 @@ func message(in *bufio.Reader) ([]byte, error) {
 
 func (r *Relay) lost(piece []byte) bool {
 	text := r.block.Load()
-	return r.mute.Load() || text != nil && len(*text) > 0 && bytes.Contains(piece, *text)
+	blocked := text != nil && len(*text) > 0 && bytes.Contains(piece, *text)
+	return r.mute.Load() || blocked
 }

@@ -39,15 +39,16 @@ type Fault struct {
 func CanAnswer(status int) bool { return status == 0 || status >= 200 && status <= 599 }
 
 func (f *Fault) failsRequest() bool {
-	return f.Hang || f.Reset || f.LoseAnswer || f.Status != 0 || f.Code != ""
+	noResponse := f.Hang || f.Reset || f.LoseAnswer
+	return noResponse || f.Status != 0 || f.Code != ""
 }
 
 func (f *Fault) matches(r *Receipt, stage string) bool {
 	if f.Stage != stage && (f.Stage != "" || stage != stageData) {
 		return false
 	}
-	if f.Contains != "" && !strings.Contains(r.ID, f.Contains) && !strings.Contains(r.EventID, f.Contains) &&
-		!strings.Contains(string(r.Body), f.Contains) {
+	notInIDs := f.Contains != "" && !strings.Contains(r.ID, f.Contains) && !strings.Contains(r.EventID, f.Contains)
+	if notInIDs && !strings.Contains(string(r.Body), f.Contains) {
 		return false
 	}
 	return f.Match == nil || f.Match(r)
@@ -143,7 +144,8 @@ func (f *Faults) pick(r *Receipt, stage string, probe bool) (delay time.Duration
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, a := range slices.Clone(f.active) {
-		if a.spent() || end != nil && a.failsRequest() || !a.matches(r, stage) {
+		secondFailure := end != nil && a.failsRequest()
+		if a.spent() || secondFailure || !a.matches(r, stage) {
 			continue
 		}
 		delay += time.Duration(a.Latency)

@@ -186,10 +186,11 @@ func (v *Google) token(req *http.Request) reply {
 	granted, sum := map[string]any{"token_type": "Bearer", "expires_in": 3599}, sha256.Sum256([]byte(form("code_verifier")))
 	g, code := v.valid("1//", form("refresh_token")), v.valid("4/", form("code"))
 	delete(v.grants, form("code"))
+	badGrant := form("grant_type") != "authorization_code" || code == nil
 	switch {
 	case form("grant_type") == "refresh_token" && g != nil:
 		g.until = v.cfg.Now().Add(googleIdle)
-	case form("grant_type") != "authorization_code" || code == nil || code.request.Get("redirect_uri") != form("redirect_uri") ||
+	case badGrant || code.request.Get("redirect_uri") != form("redirect_uri") ||
 		code.request.Get("code_challenge") != base64.RawURLEncoding.EncodeToString(sum[:]):
 		return errorReply(http.StatusBadRequest, "invalid_grant")
 	default:
@@ -263,7 +264,8 @@ func (v *Google) list(req *http.Request, _ []byte, _ string) reply {
 	from, _ := strconv.Atoi(req.FormValue("pageToken"))
 	page := map[string]any{}
 	for i, e := range v.entries {
-		if i < from || e.Calendar != req.PathValue("calendar") || e.Status == "cancelled" || e.ExtendedProperties.Private[name] != value {
+		unlisted := e.Calendar != req.PathValue("calendar") || e.Status == "cancelled"
+		if i < from || unlisted || e.ExtendedProperties.Private[name] != value {
 			continue
 		}
 		if page["items"] != nil {

@@ -65,7 +65,9 @@ func (b *slackBlock) valid() bool {
 	case "header":
 		return b.Text != nil && b.Text.Type == "plain_text" && b.Text.within(150)
 	case "section":
-		if b.Text != nil && !b.Text.within(3000) || b.Text == nil && len(b.Fields) == 0 || len(b.Fields) > 10 {
+		tooLong := b.Text != nil && !b.Text.within(3000)
+		empty := b.Text == nil && len(b.Fields) == 0
+		if tooLong || empty || len(b.Fields) > 10 {
 			return false
 		}
 		return !slices.ContainsFunc(b.Fields, func(t slackText) bool { return !t.within(2000) })
@@ -73,7 +75,8 @@ func (b *slackBlock) valid() bool {
 		return validElements(b.Elements, 10, func(t *slackText) bool { return t.within(3000) })
 	case "actions":
 		return validElements(b.Elements, 25, func(e *slackButton) bool {
-			return e.Type == "button" && e.Text.Type == "plain_text" && e.Text.within(75) && len(e.Value) <= 2000 && len(e.URL) <= 3000
+			labeled := e.Type == "button" && e.Text.Type == "plain_text" && e.Text.within(75)
+			return labeled && len(e.Value) <= 2000 && len(e.URL) <= 3000
 		})
 	case "divider":
 		return true
@@ -93,5 +96,6 @@ func validElements[T any](elements []json.RawMessage, most int, valid func(*T) b
 
 func (t *slackText) within(limit int) bool {
 	n := utf8.RuneCountInString(t.Text)
-	return (t.Type == "plain_text" || t.Type == "mrkdwn") && n > 0 && n <= limit
+	knownType := t.Type == "plain_text" || t.Type == "mrkdwn"
+	return knownType && n > 0 && n <= limit
 }

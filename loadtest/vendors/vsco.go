@@ -248,7 +248,9 @@ func checkVSCOPhone(value any) error {
 	phone, _ := value.(map[string]any)
 	e164, _ := phone["e164"].(string)
 	formatted, _ := phone["formatted"].(string)
-	if len(phone) != 1 || e164+formatted == "" || len(e164+formatted) > 24 || e164 != "" && !strings.HasPrefix(e164, "+") {
+	badLength := e164+formatted == "" || len(e164+formatted) > 24
+	lacksPlus := e164 != "" && !strings.HasPrefix(e164, "+")
+	if len(phone) != 1 || badLength || lacksPlus {
 		return errors.New("must have e164, or formatted, of at most 24 characters")
 	}
 	return nil

@@ -177,6 +177,8 @@ var phoneNumber = regexp.MustCompile(`^\+?[1-9][0-9]{6,14}$`)
 
 // check returns Meta's error code for an invalid message, or 0.
 func (m *whatsAppMessage) check() (code int, details string) {
+	strayTemplate := m.Type == "text" && m.Template != nil
+	strayText := m.Type == "template" && m.Text != nil
 	switch {
 	case m.Product != "whatsapp":
 		return 100, "messaging_product must be whatsapp"
@@ -190,7 +192,7 @@ func (m *whatsAppMessage) check() (code int, details string) {
 		return 131009, "to is not a phone number"
 	case len(m.Callback) > 512:
 		return 100, "biz_opaque_callback_data has more than 512 characters"
-	case m.Type == "text" && m.Template != nil || m.Type == "template" && m.Text != nil:
+	case strayTemplate || strayText:
 		return 100, "there is content of another type"
 	case m.Type == "text" && m.Text != nil:
 		return m.checkText()
@@ -213,11 +215,17 @@ func (m *whatsAppMessage) checkText() (int, string) {
 
 func (m *whatsAppMessage) checkInteractive() (int, string) {
 	i := m.Interactive
-	if n := utf8.RuneCountInString(i.Body.Text); i.Type != "button" || n == 0 || n > 1024 || len(i.Action.Buttons) == 0 || len(i.Action.Buttons) > 3 {
+	n := utf8.RuneCountInString(i.Body.Text)
+	badBody := n == 0 || n > 1024
+	badButtons := len(i.Action.Buttons) == 0 || len(i.Action.Buttons) > 3
+	if i.Type != "button" || badBody || badButtons {
 		return 131009, "an interactive message needs the type button, a body of 1 to 1024 characters and 1 to 3 buttons"
 	}
 	for _, b := range i.Action.Buttons {
-		if n := utf8.RuneCountInString(b.Reply.Title); b.Type != "reply" || n == 0 || n > 20 || b.Reply.ID == "" || len(b.Reply.ID) > 256 {
+		n := utf8.RuneCountInString(b.Reply.Title)
+		badTitle := n == 0 || n > 20
+		badID := b.Reply.ID == "" || len(b.Reply.ID) > 256
+		if b.Type != "reply" || badTitle || badID {
 			return 131009, "a button needs the type reply, a title of 1 to 20 characters and an id of 1 to 256"
 		}
 	}

@@ -49,8 +49,9 @@ func (c Config) WithDefaults() Config {
 // Validate returns an error that names the first invalid field.
 func (c Config) Validate() error {
 	u, err := url.Parse(c.URL)
+	malformed := err != nil || u.Host == ""
 	switch {
-	case err != nil || u.Host == "" || (u.Scheme != "ws" && u.Scheme != "wss"):
+	case malformed || (u.Scheme != "ws" && u.Scheme != "wss"):
 		return fmt.Errorf("wsclient: URL is %q; use a ws or wss URL, such as ws://127.0.0.1:8080/connection/websocket", c.URL)
 	case c.PingSlack < 0 || c.MaxReadBytes < 0:
 		return fmt.Errorf("wsclient: PingSlack is %v and MaxReadBytes is %d; neither may be negative", c.PingSlack, c.MaxReadBytes)

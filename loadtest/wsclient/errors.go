@@ -32,5 +32,7 @@ func (e *CloseError) Error() string { return fmt.Sprintf("closed with %d: %s", e
 
 // Terminal reports whether the code forbids reconnecting (client.proto, message Disconnect).
 func (e *CloseError) Terminal() bool {
-	return e.Code == 1009 || e.Code >= 3500 && e.Code < 4000 || e.Code >= 4500 && e.Code < 5000
+	builtIn := e.Code >= 3500 && e.Code < 4000
+	custom := e.Code >= 4500 && e.Code < 5000
+	return e.Code == 1009 || builtIn || custom
 }

@@ -84,6 +84,8 @@ func affectsCalendar(ev *event.Event, p payload.Object) bool {
 		}
 	}
 	return slices.ContainsFunc(w.Changes, func(c event.FactChange) bool {
-		return c.Fact == "end" || c.Fact == "place" || c.Fact == "room" || c.Previous != "" && (c.Fact == "start" || c.Fact == "date" || c.Fact == "couple")
+		shown := c.Fact == "end" || c.Fact == "place" || c.Fact == "room"
+		identifies := c.Fact == "start" || c.Fact == "date" || c.Fact == "couple"
+		return shown || c.Previous != "" && identifies
 	})
 }

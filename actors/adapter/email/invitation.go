@@ -57,7 +57,8 @@ func invite(ev *event.Event, n *notice.Notice, p payload.Object) (*invitation, e
 	case w == nil || !affectsCalendar(ev, p):
 		return nil, nil
 	}
-	i, err := newInvitation(ev, n, forCalendar(p, w), w.Cancelled || w.Withdrawn || n.Cancels || isPostponed(w))
+	calledOff := w.Cancelled || w.Withdrawn || n.Cancels
+	i, err := newInvitation(ev, n, forCalendar(p, w), calledOff || isPostponed(w))
 	if err != nil && !required { // the mail is useful without it
 		return nil, nil
 	}

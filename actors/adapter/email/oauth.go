@@ -41,7 +41,8 @@ func mailTokens(f *settings.Form, provider string) *oauth.Tokens {
 		f.Problem("secrets.client_secret", "is required to sign in to "+provider)
 	}
 	anyDirectory := slices.Contains([]string{"organizations", "common", "consumers"}, strings.ToLower(tenant))
-	if provider == signInMicrosoft && anyDirectory && f.Given("client_secret") && !f.Given("refresh_token") {
+	lacksTenant := provider == signInMicrosoft && anyDirectory
+	if lacksTenant && f.Given("client_secret") && !f.Given("refresh_token") {
 		f.Problem("settings.tenant", "is required without a refresh_token; enter the ID or domain of the mailbox's directory")
 	}
 	if !f.Given("refresh_token") && provider == signInGoogle {

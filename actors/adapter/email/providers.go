@@ -76,12 +76,14 @@ func (in *mailReception) sendGrid(body []byte) error {
 			continue // other senders' arguments may have the same names
 		}
 		r := mailReport{reference: e.Wedsync, recipient: e.Email, detail: e.Reason}
+		bounced := e.Event == "bounce" && cmp.Or(e.Type, "bounce") == "bounce"
+		badAddress := e.Reason == "Bounced Address" || e.Reason == "Invalid"
 		switch {
 		case e.Event == "delivered":
 			r.outcome = outcomeDelivered
 		case e.Event == "spamreport":
 			r.outcome = event.ReasonComplained
-		case e.Event == "bounce" && cmp.Or(e.Type, "bounce") == "bounce", e.Event == "dropped" && (e.Reason == "Bounced Address" || e.Reason == "Invalid"):
+		case bounced, e.Event == "dropped" && badAddress:
 			r.outcome = hardBounce(r.detail)
 		case e.Event == "bounce", e.Event == "dropped":
 			r.outcome = reasonRejected

@@ -47,7 +47,8 @@ func (m *inboundMail) words() string {
 	text, subject := ownWords(m.body()), m.subject()
 	// An image within a text is usually the logo of a signature.
 	if slices.ContainsFunc(m.parts, func(p mailPart) bool {
-		return !p.isBody() && !strings.HasSuffix(p.media, "-signature") && (p.attached || text == "" || !strings.HasPrefix(p.media, "image/"))
+		mayBeLogo := !p.attached && text != "" && strings.HasPrefix(p.media, "image/")
+		return !p.isBody() && !strings.HasSuffix(p.media, "-signature") && !mayBeLogo
 	}) {
 		text = plain.Join("\n", text, "[attachment]")
 	}

@@ -86,8 +86,8 @@ func (m *inboundMail) quoting() string {
 func (in *mailReception) notice(m *inboundMail) bool {
 	status := m.first("message/delivery-status", "message/global-delivery-status")
 	from, subject := m.header.Get("From"), m.subject()
-	certain := status != nil || daemonSender.MatchString(from) || m.header.Get("X-Failed-Recipients") != "" ||
-		strings.Contains(strings.ToLower(m.header.Get("Content-Type")), "delivery-status")
+	fromServer := status != nil || daemonSender.MatchString(from) || m.header.Get("X-Failed-Recipients") != ""
+	certain := fromServer || strings.Contains(strings.ToLower(m.header.Get("Content-Type")), "delivery-status")
 	// Out-of-office replies are automatic too, and a postmaster may be a person.
 	system := systemSender.MatchString(from)
 	automatic := system || m.header.Get("Return-Path") == "<>" || strings.HasPrefix(strings.ToLower(m.header.Get("Auto-Submitted")), "auto-")
@@ -191,7 +191,8 @@ func readWords(m *inboundMail, subject, words string) (failed, known bool) {
 	if !failed && arrivedWords.MatchString(flat) {
 		return false, true
 	}
-	failed = failed || failedWords.MatchString(flat) || refusalLine.MatchString(words) || protocol.DeadAddress(flat)
+	saysFailed := failed || failedWords.MatchString(flat)
+	failed = saysFailed || refusalLine.MatchString(words) || protocol.DeadAddress(flat)
 	return failed, failed
 }
 

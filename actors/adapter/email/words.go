@@ -56,7 +56,9 @@ func ownWords(text string) string {
 			signature = false
 		case raw[i] == "-- ": // RFC 3676, section 4.3
 			signature = true
-		case signature && !postscript.MatchString(line), product.MatchString(line) && advertisement.MatchString(line), strings.Trim(line, "_") == "" && line != "":
+		case signature && !postscript.MatchString(line):
+		case product.MatchString(line) && advertisement.MatchString(line):
+		case line != "" && strings.Trim(line, "_") == "": // a horizontal rule
 		case line != "" || len(kept) > 0 && kept[len(kept)-1] != "":
 			kept, signature = append(kept, line), false
 		}
@@ -98,5 +100,7 @@ func introduction(lines []string) int {
 func isQuoted(lines []string, i int) bool {
 	marked := func(i int) bool { return i >= 0 && i < len(lines) && strings.HasPrefix(lines[i], ">") }
 	rest, ok := strings.CutPrefix(lines[i], ">")
-	return ok && (rest == "" || !unicode.IsDigit(rune(rest[0])) || marked(i-1) || marked(i+1))
+	inQuote := marked(i-1) || marked(i+1)
+	notAmount := rest == "" || !unicode.IsDigit(rune(rest[0]))
+	return ok && (notAmount || inQuote)
 }

@@ -113,6 +113,8 @@ func htmlAsText(source string) string {
 // cites reports whether a blockquote is a quotation. Gmail also uses the element to indent the person's own text.
 func cites(t html.Token) bool {
 	return slices.ContainsFunc(t.Attr, func(a html.Attribute) bool {
-		return a.Key == "type" && a.Val == "cite" || a.Key == "class" && strings.Contains(a.Val, "quote")
+		citation := a.Key == "type" && a.Val == "cite"
+		quoteClass := a.Key == "class" && strings.Contains(a.Val, "quote")
+		return citation || quoteClass
 	})
 }

@@ -71,7 +71,8 @@ func (r *rsvp) complete(s *contract.Signal, m *inboundMail) {
 
 	// Google puts the note in a parameter. Most calendars write the mail's text themselves, but Outlook leaves it to the person.
 	s.Text = ownWords(cmp.Or(r.property(ics.ComponentPropertyComment), strings.Join(attendee.ICalParameters["X-RESPONSE-COMMENT"], ",")))
-	if s.Text == "" && (strings.Contains(r.product, "Microsoft") || status != "ACCEPTED" && !strings.Contains(r.product, "Google")) {
+	mayHaveOwnText := strings.Contains(r.product, "Microsoft") || status != "ACCEPTED" && !strings.Contains(r.product, "Google")
+	if s.Text == "" && mayHaveOwnText {
 		s.Text = ownWords(m.body())
 	}
 	uid := s.UID

@@ -135,7 +135,7 @@ func (e *slackEnvelope) messages() (contract.Reception, error) {
 	err := json.Unmarshal(e.Event, &ev) // it reads the type even if other fields have another shape
 	m, fields := contract.Message{OccurredAt: protocol.UnixTime(e.EventTime)}, map[string]any{"vendor": "slack", "team": e.TeamID}
 	switch {
-	case ev.Type != "" && ev.Type != "message" && ev.Type != "app_mention" && ev.Type != "reaction_added":
+	case !slices.Contains([]string{"", "message", "app_mention", "reaction_added"}, ev.Type):
 		return slackIgnored(ev.Type), nil
 	case err != nil || ev.Type == "":
 		return contract.Reception{}, &contract.DecodeError{Field: "event", Reason: "is not an event as Slack documents it"}

@@ -37,7 +37,8 @@ func (e *slackEnvelope) replies(ev *slackEvent, m *contract.Message) []contract.
 	}
 	_, post := ev.subject()
 	inThread := post.ThreadTS != "" && post.ThreadTS != post.TS && e.ours(post.ParentUser)
-	if m.Type == contract.TypeMessageDeleted || !inThread && ev.Type != "app_mention" && ev.ChannelType != "im" {
+	forOthers := !inThread && ev.Type != "app_mention" && ev.ChannelType != "im"
+	if m.Type == contract.TypeMessageDeleted || forOthers {
 		return nil
 	}
 	text := slackPlain(post.Text)

@@ -193,7 +193,8 @@ func (c *slackConn) Classify(d *event.Delivery, a *event.Answer) contract.Verdic
 		words = "needs the scope " + answer.Needed + "; " + words
 	}
 	v := slackVerdict(answer.Error)
-	if v.Kind == contract.KindPause && d != nil && d.Recipient != "" && isChannelError(answer.Error) {
+	mappedChannel := d != nil && d.Recipient != ""
+	if v.Kind == contract.KindPause && mappedChannel && isChannelError(answer.Error) {
 		v.Kind = contract.KindDead // only the mapping's channel is affected, so other deliveries continue
 	}
 	v.RetryAfter, v.Detail = protocol.RetryAfter(a), protocol.Detail(words, c.token.Reveal())

@@ -120,7 +120,8 @@ func checkSender(s string) error {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	const allowed = letters + "0123456789 +-_&"
 	isCode := len(s) >= 3 && len(s) <= 8 && strings.Trim(s, "0123456789") == ""
-	if protocol.PhoneNumber(s) != "" || isCode || len(s) <= 11 && strings.Trim(s, allowed) == "" && strings.ContainsAny(s, letters) {
+	isName := len(s) <= 11 && strings.Trim(s, allowed) == "" && strings.ContainsAny(s, letters)
+	if protocol.PhoneNumber(s) != "" || isCode || isName {
 		return nil
 	}
 	return fmt.Errorf("%.80q is not a number such as +15557122661, a short code, or a name of up to 11 letters and digits", s)
@@ -199,8 +200,9 @@ func (c *smsConn) Classify(_ *event.Delivery, a *event.Answer) contract.Verdict 
 		Message  string            `json:"message"`
 	}
 	err := json.Unmarshal(a.Body, &answer)
+	recognized := err == nil && (answer.SID != "" || answer.Messages != nil)
 	switch {
-	case v.Kind == contract.KindDelivered && err == nil && (answer.SID != "" || answer.Messages != nil):
+	case v.Kind == contract.KindDelivered && recognized:
 		v.Detail = protocol.Detail(answer.SID)
 	case v.Kind == contract.KindDelivered:
 		v = contract.Verdict{Kind: contract.KindRetry, Reason: "unexpected_answer", Detail: c.redact(string(a.Body)), Fault: true}

@@ -56,7 +56,8 @@ func (c *smsConn) text(n *notice.Notice, sender string) (json.RawMessage, error)
 		footer = "\n- " + sender
 	}
 	canReply := !strings.ContainsFunc(c.from, unicode.IsLetter) // a sender name receives nothing
-	if canReply && (c.stopHint == stopAlways || c.stopHint == stopFirst && n.First) {
+	hintDue := c.stopHint == stopAlways || c.stopHint == stopFirst && n.First
+	if canReply && hintDue {
 		footer += "\n" + n.Words.Say("Reply STOP to opt out.")
 	}
 	size := utf8.RuneCountInString(footer) + len("..") // a heading that was cut ends with three dots

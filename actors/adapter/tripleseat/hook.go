@@ -153,7 +153,8 @@ func tripleseatRules(trigger string) (kind string, rules []convert.Rule) {
 // readDigits accepts a Tripleseat ID: a number or a string of digits.
 func readDigits(raw json.RawMessage) (string, string) {
 	s, ok := payload.Scalar(raw)
-	if !ok || s == "" || len(s) > 18 || strings.Trim(s, "0123456789") != "" {
+	badLength := s == "" || len(s) > 18
+	if !ok || badLength || strings.Trim(s, "0123456789") != "" {
 		return "", "must be a numeric ID"
 	}
 	return s, ""

@@ -117,7 +117,8 @@ func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	default:
 		return nil, contract.ErrUnsupported
 	}
-	if err == nil && (ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails && p.Has(payload.GuestCount)) {
+	statesGuests := ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails && p.Has(payload.GuestCount)
+	if err == nil && statesGuests {
 		b.Event.GuestCount = new(int)
 		*b.Event.GuestCount, err = p.NeedInt(payload.GuestCount)
 	}

@@ -46,7 +46,7 @@ func readCredentials(f *settings.Form) credentials {
 		switch {
 		case !headerName.MatchString(name):
 			f.Problem("settings.headers", plain.Clip(name, 64)+" is not a valid header name")
-		case own == "Host" || own == "Content-Length" || own == "Transfer-Encoding" || own == "Connection" || strings.HasPrefix(own, "Webhook-"):
+		case slices.Contains([]string{"Host", "Content-Length", "Transfer-Encoding", "Connection"}, own), strings.HasPrefix(own, "Webhook-"):
 			f.Problem("settings.headers", own+" is set by wedsync itself")
 		case own == "Authorization" && (f.Given("bearer_token") || f.Given("basic_auth")):
 			f.Problem("settings.headers", "Authorization is already set from the secret bearer_token or basic_auth")

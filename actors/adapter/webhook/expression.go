@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
@@ -39,7 +40,7 @@ func encodeBy(body *expression.Expression) encoder {
 		}
 		values["id"] = ev.ID
 		raw, err := body.JSON(values)
-		if err == nil && raw[0] != '{' && raw[0] != '[' && raw[0] != '"' {
+		if err == nil && !strings.ContainsRune(`{["`, rune(raw[0])) {
 			err = body.Fail(errors.New("the result is " + plain.Clip(string(raw), 40) + ", but a body must be an object, an array or a string"))
 		}
 		if err != nil {

@@ -177,7 +177,8 @@ type whatsAppMessagePayload struct {
 
 // unread returns the object that a message has under the name of its kind, unless p already has its content.
 func (p *whatsAppMessagePayload) unread(message json.RawMessage) json.RawMessage {
-	if slices.Contains([]string{"text", "reaction", "location", "contacts"}, p.Kind) || p.Attachments != nil || p.ButtonID != "" || p.Answers != nil {
+	understood := p.Attachments != nil || p.ButtonID != "" || p.Answers != nil
+	if slices.Contains([]string{"text", "reaction", "location", "contacts"}, p.Kind) || understood {
 		return nil
 	}
 	var fields payload.Object

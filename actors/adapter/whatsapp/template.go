@@ -103,7 +103,8 @@ func (t *whatsAppTemplate) check(eventType string) string {
 		}
 	}
 	for _, b := range t.Buttons {
-		if b != "" && b != paramConfirm && b != paramDecline && checkParameter(b) != "" {
+		isParameter := b != "" && b != paramConfirm && b != paramDecline
+		if isParameter && checkParameter(b) != "" {
 			return checkParameter(b)
 		}
 	}
@@ -158,7 +159,8 @@ func (c *whatsAppConn) borrow(eventType string, n *notice.Notice, p payload.Obje
 	t := c.templateFor(like, n, p)
 	_, err := t.components(n, p, "")
 	// A template that only lists facts would omit a reply, or read as if the recipient were still expected.
-	misleads := (n.Cancels || eventType == event.WeddingReplied) && like == contract.TypeTimelineUpdated &&
+	beyondFacts := n.Cancels || eventType == event.WeddingReplied
+	misleads := beyondFacts && like == contract.TypeTimelineUpdated &&
 		!slices.Concat(t.Header, t.Parameters).has(paramTitle, paramSummary)
 	return t, err == nil && !misleads
 }
@@ -235,8 +237,10 @@ func (t *whatsAppTemplate) components(n *notice.Notice, p payload.Object, signat
 // room that the others leave.
 func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *notice.Notice, p payload.Object, signature string) ([]whatsAppParameter, error) {
 	var mark string
-	if n.Test && parameters[0].value != paramTitle && (parameters[0].value != paramCouple || !n.Alert) {
-		mark = notice.TestMark
+	if n.Test && parameters[0].value != paramTitle {
+		if alreadyMarked := parameters[0].value == paramCouple && n.Alert; !alreadyMarked {
+			mark = notice.TestMark
+		}
 	}
 	all, left, summaries := make([]whatsAppParameter, len(parameters)), most-len(mark), 0
 	share := left / len(parameters)

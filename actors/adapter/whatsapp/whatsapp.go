@@ -236,7 +236,8 @@ func (c *whatsAppConn) withButtons(n *notice.Notice, text string) json.RawMessag
 	for _, r := range n.Replies(whatsAppMaxReplyID) {
 		buttons = append(buttons, map[string]any{"type": "reply", "reply": map[string]string{"id": r.Payload, "title": r.Label}})
 	}
-	if len(buttons) == 0 || n.AsksSeveral() || len(c.appSecrets) == 0 || utf8.RuneCountInString(text) > whatsAppMaxButtonText {
+	unanswerable := len(buttons) == 0 || n.AsksSeveral() || len(c.appSecrets) == 0
+	if unanswerable || utf8.RuneCountInString(text) > whatsAppMaxButtonText {
 		return nil
 	}
 	return payload.MustJSON(map[string]any{"type": "button", "body": map[string]string{"text": text}, "action": map[string]any{"buttons": buttons}})
@@ -358,7 +359,8 @@ func (c *whatsAppConn) classifyCode(d *event.Delivery, code int, words string, b
 	v.Detail = protocol.Detail(words, c.token.Reveal())
 	if v.Kind == contract.KindInstead { // the 24-hour window has closed, so the template replaces the text
 		var content whatsAppContent
-		if d != nil && json.Unmarshal(d.Body, &content) == nil && content.Text != nil && content.Template != nil {
+		decoded := d != nil && json.Unmarshal(d.Body, &content) == nil
+		if decoded && content.Text != nil && content.Template != nil {
 			v.Instead = payload.MustJSON(whatsAppContent{Template: content.Template})
 		} else {
 			v.Kind = contract.KindDead

@@ -115,8 +115,9 @@ func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.De
 		}
 	}
 	encoded := len(d.Body) > 0 && string(d.Body) != "null"
+	eventGone := expired || ev.ID == ""
 	switch {
-	case encoded && !refused && (expired || ev.ID == ""):
+	case encoded && !refused && eventGone:
 		return d.Body, nil
 	case ev.ID == "":
 		return nil, &origin.RefusalError{Reason: event.ReasonEncode, Detail: "the event is no longer in the log, so the body cannot be built again"}

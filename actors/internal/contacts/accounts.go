@@ -46,7 +46,9 @@ func (d *draft) chooseAccount(a ContactAddress, parsed address.Address) (Account
 	}
 	reason := ""
 	for _, account := range d.Accounts(d.by.Accounts...) {
-		if a.Kind != "" && account.Kind != a.Kind || a.Account != "" && account.ID != a.Account {
+		otherKind := a.Kind != "" && account.Kind != a.Kind
+		otherAccount := a.Account != "" && account.ID != a.Account
+		if otherKind || otherAccount {
 			continue
 		}
 		_, err := readAddress(account.Vendor, a.Address, d.by.Country)

@@ -35,7 +35,10 @@ func (s *Service) Adopt(ctx context.Context, config *journal.Bucket) (adopted in
 	var failed error
 	for id := range mappings {
 		e, ok := s.registry.Lookup(id)
-		if !ok || !generated(&e.Integration) || !first && !isAddress(&e.Integration) {
+		if !ok || !generated(&e.Integration) {
+			continue
+		}
+		if !first && !isAddress(&e.Integration) {
 			continue
 		}
 		if latest == nil {
@@ -82,7 +85,10 @@ func (s *Service) latestWeddings(ctx context.Context) (map[string]string, error)
 
 // generated reports whether an earlier release's portal or "Correct address" may have created an integration.
 func generated(in *event.Integration) bool {
-	return strings.HasPrefix(in.ID, integrationIDs) && len(in.Owner) > 0 && (in.Name == "" || !isAddress(in))
+	if !strings.HasPrefix(in.ID, integrationIDs) || len(in.Owner) == 0 {
+		return false
+	}
+	return in.Name == "" || !isAddress(in)
 }
 
 // adopt links an integration and those of its mappings that no admin has written.
@@ -97,12 +103,13 @@ func (d *draft) adopt(in *event.Integration, mappings []event.Mapping, first boo
 	}
 	mappings = slices.DeleteFunc(slices.Clone(mappings), func(m event.Mapping) bool {
 		t := &m.Targets[0]
-		return m.ID != mappingID(in.ID, m.Pattern) &&
-			(!strings.HasPrefix(m.ID, mappingIDs) || m.Name != "" || m.When != "" || len(m.Fields)+len(t.Recipients)+len(t.Types) > 0)
+		edited := m.Name != "" || m.When != "" || len(m.Fields)+len(t.Recipients)+len(t.Types) > 0
+		return m.ID != mappingID(in.ID, m.Pattern) && (!strings.HasPrefix(m.ID, mappingIDs) || edited)
 	})
 	uncertain := func(m event.Mapping) bool { return m.ChargedTo == "" && m.ID != mappingID(in.ID, m.Pattern) }
 	certain := slices.DeleteFunc(slices.Clone(mappings), uncertain)
-	if !first || in.Name != "" || len(certain) > 0 || len(linkOf(d.record, in.ID).Mappings) > 0 {
+	hasMappings := len(certain) > 0 || len(linkOf(d.record, in.ID).Mappings) > 0
+	if !first || in.Name != "" || hasMappings {
 		mappings = certain
 	} else if isAddress(in) {
 		mappings = slices.DeleteFunc(mappings, func(m event.Mapping) bool { return len(m.Types) == 0 }) // the portal required a choice

@@ -114,7 +114,8 @@ func (d *draft) give(c *Contact, methods []wedding.Method, kind adapter.AddressK
 	old := ""
 	for i, a := range c.Addresses {
 		// One number can serve several methods.
-		if a.takes(kind) && a.Managed && !a.Verified && (old == "" || address.Same(a.Address, old)) {
+		replaceable := a.takes(kind) && a.Managed && !a.Verified
+		if replaceable && (old == "" || address.Same(a.Address, old)) {
 			old, c.Addresses[i] = a.Address, ContactAddress{Address: text, Kind: a.Kind}
 			if _, err := d.chooseAccount(c.Addresses[i], parsed); err != nil {
 				return err
@@ -247,9 +248,12 @@ func (d *draft) chooseMethod(methods []wedding.Method, wanted Correction) (weddi
 	forms := map[string]string{} // by integration
 	misfit := func(m wedding.Method) bool {
 		e, ok := d.registry.Lookup(m.Integration)
-		if !ok || m.Kind == wedding.KindSystem || cmp.Or(wanted.Kind, m.Kind) != m.Kind ||
-			wanted.Previous != "" && m.Contact != wanted.Previous && !address.Same(m.Contact, wanted.Previous) ||
-			wanted.Integration != "" && m.Integration != wanted.Integration && e.Integration.Account != wanted.Integration {
+		if !ok || m.Kind == wedding.KindSystem || cmp.Or(wanted.Kind, m.Kind) != m.Kind {
+			return true
+		}
+		otherAddress := wanted.Previous != "" && m.Contact != wanted.Previous && !address.Same(m.Contact, wanted.Previous)
+		otherIntegration := wanted.Integration != "" && m.Integration != wanted.Integration && e.Integration.Account != wanted.Integration
+		if otherAddress || otherIntegration {
 			return true
 		}
 		to, err := readAddress(e.Integration.Vendor, wanted.Address, d.by.Country)
@@ -349,7 +353,8 @@ func (d *draft) replace(p *wedding.Participant, m wedding.Method, to string) err
 // replaced returns a list with another address instead of an old one, and reports whether it had the old one.
 func replaced(list []string, old, to string) (result []string, found bool) {
 	for _, item := range list {
-		if !found && (item == old || address.Same(item, old) || strings.HasSuffix(item, "<"+old+">")) {
+		isOld := item == old || address.Same(item, old) || strings.HasSuffix(item, "<"+old+">")
+		if !found && isOld {
 			item, found = to, true
 		}
 		result = collect.AppendNew(result, item)

@@ -152,7 +152,11 @@ func (d *draft) claim(c Claim) (in event.Integration, err error) {
 	to, invalid := readAddress(accounts[0].Vendor, c.Address, d.by.Country)
 	for _, old := range d.registry.OwnedBy(d.record.Owner) {
 		stored := setting(&old, settingTo)
-		if old.Account == c.Account && d.by.manages(old.Owner, old.ChargedTo) && (old.ID == c.Integration || c.Integration == "" && address.Same(stored, to)) {
+		managed := old.Account == c.Account && d.by.manages(old.Owner, old.ChargedTo)
+		if !managed {
+			continue
+		}
+		if old.ID == c.Integration || c.Integration == "" && address.Same(stored, to) {
 			if in = old; stored == c.Address { // an admin may have entered several addresses
 				to, invalid = stored, nil
 			}

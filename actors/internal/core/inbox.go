@@ -96,13 +96,14 @@ func (in *Inbox) Ready() bool { return in.looks.done > 0 }
 
 // Drained reports whether the log has all that a successor needs, as far as it has room.
 func (in *Inbox) Drained() bool {
-	return in.syncing == nil && len(in.finished)+len(in.removable) == 0 && !in.retriesUnsaved &&
-		(len(in.received)+len(in.deferred)+len(in.volatile) == 0 || in.sweeps.full)
+	resultsSaved := in.syncing == nil && len(in.finished)+len(in.removable) == 0 && !in.retriesUnsaved
+	return resultsSaved && (len(in.received)+len(in.deferred)+len(in.volatile) == 0 || in.sweeps.full)
 }
 
 // Idle reports whether the integration has no pending deliveries, except held ones.
 func (in *Inbox) Idle() bool {
-	return in.Drained() && in.Len() == 0 && !in.queue.backlog && !in.mustRead()
+	queueRead := !in.queue.backlog && !in.mustRead()
+	return in.Drained() && in.Len() == 0 && queueRead
 }
 
 // Len returns the number of deliveries that Tasks yields.

@@ -102,12 +102,17 @@ func (in *Inbox) admit() {
 // mustLineUp reports whether a task is not due yet, or may have to wait for held deliveries of its lane.
 func (in *Inbox) mustLineUp(t *Task) bool {
 	d := t.Delivery
-	return !d.NotBefore.IsZero() || !d.Critical && len(in.held) > 0 && in.held[in.cfg.HoldKey(d)]
+	if !d.NotBefore.IsZero() {
+		return true
+	}
+	return !d.Critical && len(in.held) > 0 && in.held[in.cfg.HoldKey(d)]
 }
 
 func (in *Inbox) hasRoom() bool {
-	return in.when.Accept && !in.when.Closing && !in.crowded() &&
-		(in.load() < in.cfg.Hold || in.when.Spare && in.bytes < in.cfg.HoldBytes)
+	if !in.when.Accept || in.when.Closing || in.crowded() {
+		return false
+	}
+	return in.load() < in.cfg.Hold || in.when.Spare && in.bytes < in.cfg.HoldBytes
 }
 
 func (in *Inbox) reserve(t *Task) (ok bool) {

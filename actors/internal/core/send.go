@@ -62,8 +62,9 @@ func (in *Inbox) enter(t *Task) {
 func (in *Inbox) hurry(lane string) {
 	var head *Task
 	for t := range in.lanes.Lane(lane) {
+		nothingToHurry := t.state != Waiting || !t.AwaitsResend() || !t.Retry.At.After(in.now)
 		switch {
-		case head == nil && (t.state != Waiting || !t.AwaitsResend() || !t.Retry.At.After(in.now)):
+		case head == nil && nothingToHurry:
 			return
 		case head == nil:
 			head = t
@@ -78,7 +79,10 @@ func (in *Inbox) hurry(lane string) {
 // Outdated reports whether a task awaits its resend, and a later task in its lane has newer statements of all its facts.
 func (in *Inbox) Outdated(t *Task) bool {
 	old := t.Delivery.Contents
-	if !t.AwaitsResend() || len(old) != 1 || old[0].Keep || len(old[0].Facts) == 0 {
+	if !t.AwaitsResend() || len(old) != 1 {
+		return false
+	}
+	if old[0].Keep || len(old[0].Facts) == 0 {
 		return false
 	}
 	for other := range in.lanes.Lane(t.lane) {

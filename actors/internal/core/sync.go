@@ -150,7 +150,9 @@ func (Sweep) apply(in *Inbox) {
 
 // room returns the number of queue entries that the lanes can take. It is 0 until a read is worthwhile.
 func (in *Inbox) room() int {
-	if load := in.load(); in.when.Load && !in.when.Closing && !in.crowded() && load <= in.cfg.Hold/2 {
+	load := in.load()
+	mayLoad := in.when.Load && !in.when.Closing && !in.crowded()
+	if mayLoad && load <= in.cfg.Hold/2 {
 		return in.cfg.Hold - load
 	}
 	return 0
@@ -165,11 +167,14 @@ func (in *Inbox) startSync() {
 	if in.syncing != nil || !in.when.Lease {
 		return
 	}
-	store := !in.sweeps.full && (len(in.deferred) > 0 || len(in.volatile) > 0 && in.mustSpill(in.volatile[0]))
+	mustSpill := len(in.volatile) > 0 && in.mustSpill(in.volatile[0])
+	store := !in.sweeps.full && (len(in.deferred) > 0 || mustSpill)
 	remove := len(in.removable) > 0 && (in.sweeps.remove || in.when.Closing)
 	read := in.mustRead() || in.queue.backlog && in.room() > 0
-	save := in.retriesUnsaved && in.Ready() && (!in.sweeps.saved || in.when.Closing)
-	if !store && !remove && !read && !in.releasable && !save {
+	saveDue := !in.sweeps.saved || in.when.Closing
+	save := in.retriesUnsaved && in.Ready() && saveDue
+	write := store || remove || save
+	if !write && !read && !in.releasable {
 		return
 	}
 	s := &syncState{look: in.looks.wanted, noticed: in.queue.noticed}

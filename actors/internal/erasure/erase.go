@@ -163,7 +163,10 @@ func (s *Service) erasePass(ctx context.Context, selection journal.Selection) (j
 func (s *Service) eraseWeddings(ctx context.Context, subjects []*event.DataSubject, what Erase) error {
 	found, err := s.Weddings.Search(ctx, subjects)
 	removed := 0
-	for pass := 0; err == nil && !what.Only && pass < erasePasses && (pass == 0 || len(found.Items) > 0); pass++ {
+	for pass := 0; err == nil && !what.Only && pass < erasePasses; pass++ {
+		if pass > 0 && len(found.Items) == 0 {
+			break
+		}
 		if err = s.Weddings.Erase(ctx, found); err == nil {
 			removed += len(found.Items)
 			found, err = s.Weddings.Search(ctx, subjects)
@@ -199,7 +202,10 @@ func (all erasures) selection(subject *weddings.Subject, records bool) journal.S
 	s := journal.Selection{
 		Event: func(ev *event.Event) bool {
 			return slices.ContainsFunc(all, func(e erasure) bool {
-				return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.matchesEvent(ev) || subject.InNotice(ev))
+				if ev.AcceptedAt.After(e.Before) {
+					return false
+				}
+				return e.seqs[ev.Seq] || e.matchesEvent(ev) || subject.InNotice(ev)
 			})
 		},
 		Delivery: func(d *event.Delivery) bool {
@@ -232,7 +238,10 @@ func (e erasure) matchesEvent(ev *event.Event) bool {
 	}
 	// Reports of outages and failures quote owners and channels. The notices of erasures must still be delivered.
 	isReport := ev.Source == event.SystemSource && ev.WeddingID == "" && event.AgencyIn(ev.Channel) == ""
-	return ev.Channel != event.ErasedChannel && (e.custody.HasEvent(ev) || isReport && e.who.InJSON(ev.Payload))
+	if ev.Channel == event.ErasedChannel {
+		return false
+	}
+	return e.custody.HasEvent(ev) || isReport && e.who.InJSON(ev.Payload)
 }
 
 func (e erasure) matchesConfirmation(c *event.Confirmation) bool {

@@ -88,8 +88,12 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 // StartRecording carries out the most common core.Sync, which only records deliveries, without blocking a goroutine.
 // It calls done when they are recorded. If it returns false, it has done nothing, and the caller must use Sync.
 func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) bool {
-	if len(op.Results) == 0 || len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil || op.Look || op.Read ||
-		slices.ContainsFunc(op.Results, isProfile) || slices.ContainsFunc(op.Results, skipsFacts) {
+	writes := len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil
+	reads := op.Look || op.Read
+	if len(op.Results) == 0 || writes || reads {
+		return false
+	}
+	if slices.ContainsFunc(op.Results, isProfile) || slices.ContainsFunc(op.Results, skipsFacts) {
 		return false
 	}
 	return l.Recorder.start(ctx, recordsOf(op.Results), done)

@@ -91,7 +91,9 @@ func hasRecovered(h *event.Health, now time.Time) bool {
 	case event.Idle:
 		return true
 	case event.Healthy, event.Degraded:
-		return (h.State == event.Healthy || partlySucceeded(h)) && (h.WaitingSince.IsZero() || now.Sub(h.WaitingSince) < outagesEvery)
+		works := h.State == event.Healthy || partlySucceeded(h)
+		caughtUp := h.WaitingSince.IsZero() || now.Sub(h.WaitingSince) < outagesEvery
+		return works && caughtUp
 	}
 	return false
 }
@@ -159,7 +161,8 @@ func (s *Service) watched(id string) (in *event.Integration, notifiers []string)
 		return nil, nil
 	}
 	in = &entry.Integration
-	if len(in.Owner) == 0 || in.Account != "" || in.Disabled || in.Paused.Wanted() {
+	turnedOff := in.Disabled || in.Paused.Wanted()
+	if len(in.Owner) == 0 || in.Account != "" || turnedOff {
 		return nil, nil
 	}
 	for _, other := range s.Registry.OwnedBy(in.Owner) {

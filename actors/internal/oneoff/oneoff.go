@@ -187,7 +187,8 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		mu.Unlock()
 		in := &match.Entry.Integration
 		paused := in.Paused != nil || quota.AccountStopped(quota.AccountOf(s.Registry, in)) != nil
-		if done || skipped != "" || paused || !deps.QuietUntil(match.Quiet(ev.Type), now).IsZero() {
+		notToSend := done || skipped != "" || paused
+		if notToSend || !deps.QuietUntil(match.Quiet(ev.Type), now).IsZero() {
 			continue
 		}
 		all.Go(func() {

@@ -26,7 +26,8 @@ const maxBatchEvents = 34
 // Batch holds a delivery for its recipient's batch, after any quiet hours that it waits for. It leaves the delivery as it is if the
 // wedding is near, or the log fails. first is as for [quota.Accounts.Batch].
 func (d *Dispatcher) Batch(ctx context.Context, entry *registry.Entry, dl *event.Delivery, about *event.WeddingSummary, first time.Duration) {
-	if dl.Critical || about == nil || entry.Integration.Limits.Unpaced || adapter.ReachOf(dl.Category).Weddings < 2 {
+	immediate := dl.Critical || about == nil || entry.Integration.Limits.Unpaced
+	if immediate || adapter.ReachOf(dl.Category).Weddings < 2 {
 		return
 	}
 	due, err := d.Accounts.Batch(ctx, dl, first)

@@ -58,7 +58,8 @@ func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n wedding.N
 // reaches reports whether an integration may still carry the reminders of a person with the given roles.
 func reaches(entry *registry.Entry, roles []*wedding.Participant) bool {
 	in := &entry.Integration
-	return len(roles) > 0 && !in.Disabled && (len(in.Owner) == 0 || roles[0].Owner.Includes(in.Principal()))
+	active := len(roles) > 0 && !in.Disabled
+	return active && (len(in.Owner) == 0 || roles[0].Owner.Includes(in.Principal()))
 }
 
 // reminder returns the event of a reminder to a participant, with the wedding's current facts.

@@ -97,7 +97,10 @@ func (s *schedule) take(queues []queue, owns func(shard int) bool, until int64) 
 	defer s.mu.Unlock()
 	var first *timer
 	for shard, q := range queues {
-		if len(q) > 0 && q[0].at <= until && (first == nil || q[0].at < first.at) && owns(shard) {
+		if len(q) == 0 || q[0].at > until {
+			continue
+		}
+		if (first == nil || q[0].at < first.at) && owns(shard) {
 			first = q[0]
 		}
 	}

@@ -33,7 +33,9 @@ func (d *Dispatcher) prepare(w *wedding.Wedding, n wedding.Notice) (u update) {
 			break
 		}
 	}
-	if entry, ok := d.Registry.Lookup(n.To.Integration); u.event == nil && u.Summary != nil && len(u.Roles) > 0 && ok && reaches(entry, u.Roles) {
+	entry, ok := d.Registry.Lookup(n.To.Integration)
+	unmapped := u.event == nil && u.Summary != nil && len(u.Roles) > 0
+	if unmapped && ok && reaches(entry, u.Roles) {
 		// Each of its facts has passed, although no mapping takes them as one event.
 		u.match, u.event = registry.Match{Entry: entry}, &event.Event{V: event.Version, Payload: u.Payload, WeddingID: wedding.PublicID(w.ID)}
 	}
@@ -114,7 +116,8 @@ func (d *Dispatcher) hold(dl *event.Delivery, u *update) {
 // batch holds an update to a person for her updates about other weddings. A removal needs a message of its own, to withdraw
 // the invitation. It joins the batch only to cancel an introduction that may still be there.
 func (d *Dispatcher) batch(ctx context.Context, dl *event.Delivery, u *update, about *wedding.Update) {
-	if u.Summary == nil || about.Occasion == event.Delayed || about.Removed != nil && !about.Unheard {
+	announcesRemoval := about.Removed != nil && !about.Unheard
+	if u.Summary == nil || about.Occasion == event.Delayed || announcesRemoval {
 		return
 	}
 	first := quota.ShortBatchWait

@@ -19,7 +19,8 @@ const (
 
 // rerouted reports whether the ways to reach an upcoming wedding's participants have changed since it last compared them.
 func (d *Dispatcher) rerouted(e *wedding.Entry) bool {
-	return d.followsWays(e) && (e.Day() == "" || d.upcoming(e)) && e.Ways != d.Weddings.Ways(e)
+	followed := d.followsWays(e) && (e.Day() == "" || d.upcoming(e))
+	return followed && e.Ways != d.Weddings.Ways(e)
 }
 
 // followsWays reports whether a wedding keeps anybody up to date, or must begin to because a participant has connected a calendar.

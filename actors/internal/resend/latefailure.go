@@ -127,7 +127,8 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 	id := event.DeliveryID(ev.Channel, ev.ID, f.entry.Integration.ID)
 	at := find(func(recipient string) bool { return event.AddressedID(id, recipient) == f.ref.DeliveryID })
 	// The ID of a correction, or of a copy for one default recipient, does not derive from a match.
-	if at < 0 && (f.addressed || !f.listed && f.ref.Replay > 0) {
+	mayBeCorrection := !f.listed && f.ref.Replay > 0
+	if at < 0 && (f.addressed || mayBeCorrection) {
 		at = find(reported)
 	}
 	var defaults []string
@@ -136,7 +137,10 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 		defaults = several.Recipients()
 	}
 	listed := slices.IndexFunc(defaults, reported)
-	if at < 0 && (listed >= 0 || defaults == nil && f.ref.Replay > 0 && s.Weddings.SendsTo(&f.entry.Integration, f.ref.Recipient)) {
+	mayBeDefault := func() bool {
+		return defaults == nil && f.ref.Replay > 0 && s.Weddings.SendsTo(&f.entry.Integration, f.ref.Recipient)
+	}
+	if at < 0 && (listed >= 0 || mayBeDefault()) {
 		at = find(func(recipient string) bool { return recipient == "" })
 	}
 	if at < 0 || f.listed && listed < 0 {

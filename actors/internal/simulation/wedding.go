@@ -84,7 +84,8 @@ func (r *route) address() wedding.Address {
 // sender loads and stores the record itself.
 func (w *world) command(k *keeper, change func(*wedding.Wedding) (store bool)) {
 	o := k.shard.holder
-	if o != nil && (!o.valid || o.closing || !o.process.alive()) {
+	owned := o != nil && o.valid && !o.closing
+	if !owned || !o.process.alive() {
 		o = nil
 	}
 	if o == nil || o != k.owner || w.chance(w.Forget) {

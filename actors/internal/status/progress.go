@@ -89,7 +89,9 @@ func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time
 		if err != nil {
 			return nil, err
 		}
-		over = f.allFinished() && (!more || f.passed) || !more && !time.Now().Before(until)
+		complete := f.allFinished() && (!more || f.passed)
+		timedOut := !more && !time.Now().Before(until)
+		over = complete || timedOut
 	}
 	if !f.allFinished() {
 		f.askActors(ctx)

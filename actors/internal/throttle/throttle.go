@@ -110,7 +110,8 @@ func (t *Throttle) admit() {
 	if len(t.waiting) > 0 && !t.full() {
 		room = batchSize
 	}
-	for ; len(t.waiting) > 0 && (room > 0 || t.running < t.limit || time.Since(t.started) >= longestPause); room-- {
+	mayStart := func() bool { return room > 0 || t.running < t.limit || time.Since(t.started) >= longestPause }
+	for ; len(t.waiting) > 0 && mayStart(); room-- {
 		if time.Since(t.waiting[0].since) >= longWait {
 			t.busyUntil.Store(time.Now().Add(busyFor).UnixNano())
 		}

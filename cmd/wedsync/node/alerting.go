@@ -88,7 +88,8 @@ func (n *Node) notifyDirectly(ctx context.Context, a alerts.Notice, notified map
 func (n *Node) isFirst() bool {
 	first := cluster.Member{Name: n.cfg.Node.Name}
 	for _, m := range n.members.View().Members() { // by name
-		if m.State == cluster.Up && (first.State != cluster.Up || m.Roles.Has(cluster.Core) && !first.Roles.Has(cluster.Core)) {
+		preferred := first.State != cluster.Up || m.Roles.Has(cluster.Core) && !first.Roles.Has(cluster.Core)
+		if m.State == cluster.Up && preferred {
 			first = m
 		}
 	}

@@ -47,7 +47,8 @@ func parseSize(text string) (Size, error) {
 		}
 		whole, err := strconv.ParseInt(m[1], 10, 64)
 		hundredths, _ := strconv.ParseInt((m[2] + "00")[:2], 10, 64) // sizeForm has checked the digits
-		if err == nil && whole <= (1<<62)/u.bytes && (u.bytes > 1 || hundredths == 0) {
+		wholeBytes := u.bytes > 1 || hundredths == 0
+		if err == nil && whole <= (1<<62)/u.bytes && wholeBytes {
 			return Size(whole*u.bytes + hundredths*u.bytes/100), nil
 		}
 	}

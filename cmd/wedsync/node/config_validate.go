@@ -77,7 +77,9 @@ func (c Config) Validate() []*ValueError {
 	}
 	if o := c.API.OIDC; o.Issuer+o.ClientID != "" {
 		u, err := url.Parse(o.Issuer)
-		if err != nil || o.ClientID == "" || u.Scheme != "https" && (u.Scheme != "http" || !access.Loopback(u.Host)) {
+		secure := err == nil && u.Scheme == "https"
+		local := err == nil && u.Scheme == "http" && access.Loopback(u.Host)
+		if o.ClientID == "" || !secure && !local {
 			v.wrong("api.oidc.issuer", o.Issuer, "must be an https URL such as https://accounts.google.com, and be set together with api.oidc.clientId")
 		}
 	}
@@ -163,7 +165,9 @@ func (c PortalConfig) validate(v *validator) {
 		v.wrong("portal.google.url", c.Google.URL, "must be the URL of a test server, or empty for Google")
 	}
 	for _, frame := range c.Frames {
-		if u, err := url.Parse(frame); err != nil || u.Host == "" || u.Scheme+"://"+u.Host != frame || strings.ContainsAny(frame, " ;,") {
+		u, err := url.Parse(frame)
+		notOrigin := err != nil || u.Host == "" || u.Scheme+"://"+u.Host != frame
+		if notOrigin || strings.ContainsAny(frame, " ;,") {
 			v.wrong("portal.frames", frame, "must be an origin such as https://app.example.com")
 		}
 	}
@@ -181,7 +185,9 @@ func (c PortalConfig) validate(v *validator) {
 
 func (c HTTPConfig) validate(v *validator) {
 	_, port, err := net.SplitHostPort(c.Addr)
-	if n, portErr := strconv.Atoi(port); err != nil || portErr != nil || n < 0 || n > 65535 {
+	n, portErr := strconv.Atoi(port)
+	badPort := portErr != nil || n < 0 || n > 65535
+	if err != nil || badPort {
 		v.wrong("http.addr", c.Addr, "must be host:port, such as 127.0.0.1:8080 or [::1]:8080")
 		return
 	}
@@ -230,7 +236,8 @@ func (c WSConfig) validate(v *validator) {
 	}
 	for _, o := range c.Origins {
 		u, err := url.Parse(o)
-		if o != "*" && (err != nil || u.Scheme == "" || u.Host == "" || strings.TrimSuffix(u.Path, "/") != "") {
+		malformed := err != nil || u.Scheme == "" || u.Host == ""
+		if o != "*" && (malformed || strings.TrimSuffix(u.Path, "/") != "") {
 			v.wrong("ws.origins", o, `must be an origin such as https://app.example.com, or "*" for any`)
 		}
 	}
@@ -297,7 +304,9 @@ func (c SecretsConfig) validate(v *validator) {
 }
 
 func (c TracingConfig) validate(v *validator) {
-	if u := urlOf(c.Endpoint, "http", "https"); c.Endpoint != tracingAuto && c.Endpoint != tracingOff && (u == nil || u.User != nil) {
+	u := urlOf(c.Endpoint, "http", "https")
+	custom := c.Endpoint != tracingAuto && c.Endpoint != tracingOff
+	if custom && (u == nil || u.User != nil) {
 		v.wrong("tracing.endpoint", "...", "must be auto, off or a URL such as http://127.0.0.1:4318; put credentials in OTEL_EXPORTER_OTLP_HEADERS")
 	}
 }
@@ -389,7 +398,8 @@ func (v *validator) placeholder(key string, f reflect.StructField, value reflect
 	case []event.Secret:
 		found = slices.ContainsFunc(setting, func(s event.Secret) bool { return placeholder.In(s.Reveal()) })
 	case string: // a URL can contain a password or a token
-		found = (strings.Contains(setting, "://") || f.Name == "URL" || strings.HasSuffix(f.Name, "DSN")) && placeholder.In(setting)
+		isURL := strings.Contains(setting, "://") || f.Name == "URL" || strings.HasSuffix(f.Name, "DSN")
+		found = isURL && placeholder.In(setting)
 	}
 	if found {
 		v.problems = slices.DeleteFunc(v.problems, func(e *ValueError) bool { return e.Key == key })

@@ -55,7 +55,8 @@ func (n *Node) watchHealth(ctx context.Context) error {
 // full: the events while they make room, and the records if ClickHouse is turned off.
 func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
 	return slices.DeleteFunc(slices.Clone(fills), func(f journal.Fill) bool {
-		return f.Ratio < nearlyFull || f.MakesRoom || f.Part == "records" && clickhouse == ClickHouseOff
+		unused := f.Part == "records" && clickhouse == ClickHouseOff
+		return f.Ratio < nearlyFull || f.MakesRoom || unused
 	})
 }
 

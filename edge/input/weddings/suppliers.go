@@ -60,11 +60,14 @@ func findSuppliers(t *table.Table) {
 		c := &t.Columns[i]
 		of, field := detailOf(c.Title)
 		named := slices.IndexFunc(t.Columns, func(other table.Column) bool {
-			return table.Plain(other.Title) == of && (other.Field == supplierName || other.Field == "" && !other.Chosen && field == supplierEmail)
+			mayBeName := other.Field == "" && !other.Chosen && field == supplierEmail
+			return table.Plain(other.Title) == of && (other.Field == supplierName || mayBeName)
 		})
-		switch known := slices.Contains(strings.Fields(roles+" "+anySupplier), of); {
+		known := slices.Contains(strings.Fields(roles+" "+anySupplier), of)
+		unassigned := of != "" && c.Field == ""
+		switch {
 		case c.Chosen || field == "":
-		case of != "" && c.Field == "" && (known || named >= 0):
+		case unassigned && (known || named >= 0):
 			if c.Field = field; named >= 0 {
 				t.Columns[named].Field = supplierName
 			}

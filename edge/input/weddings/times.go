@@ -50,7 +50,9 @@ func readClock(text string) (when, bool) {
 		hour = hour%12 + map[string]int{"p": 12}[half]
 	}
 	clock := time.Duration(hour*3600+minute*60+second) * time.Second
-	return when{clock: clock, hasClock: true, mayBePM: m[4] == "" && m[1][0] != '0' && hour < 12}, minute < 60 && second < 60 && clock <= 24*time.Hour
+	mayBePM := m[4] == "" && m[1][0] != '0' && hour < 12
+	valid := minute < 60 && second < 60 && clock <= 24*time.Hour
+	return when{clock: clock, hasClock: true, mayBePM: mayBePM}, valid
 }
 
 func (r *record) readWhen(field string) (w when, err error) {
@@ -107,7 +109,8 @@ func (r *record) readTimes(f *Facts) {
 	if r.Check("timeZone", zoneErr); !r.Check("end", endErr) || zoneErr != nil || !ok {
 		return
 	}
-	if zone != nil && (r.Text("timeZone") != "" || start.hasClock && start.offset == nil) {
+	localTime := start.hasClock && start.offset == nil
+	if zone != nil && (r.Text("timeZone") != "" || localTime) {
 		f.TimeZone = zone.String()
 	}
 	if zone == nil && end.offset == nil {
@@ -122,7 +125,9 @@ func (r *record) readTimes(f *Facts) {
 	if end, err = end.after(start); err == nil {
 		f.End, to, err = end.in(zone)
 	}
-	if err == nil && (start.hasClock && end.hasClock && !to.After(from) || end.day != "" && end.day < start.day) {
+	earlierTime := start.hasClock && end.hasClock && !to.After(from)
+	earlierDay := end.day != "" && end.day < start.day
+	if err == nil && (earlierTime || earlierDay) {
 		err = fmt.Errorf("is not after the start, %s; use the 24-hour clock, or add the day on which the wedding ends", f.Start)
 	}
 	if err != nil {
@@ -147,7 +152,8 @@ func (r *record) readStart() (start when, field string, ok bool) {
 	if !start.hasClock && date.hasClock {
 		start, field = date, "date"
 	}
-	if start.day != "" && start.clock == 0 && (start.offset == nil || field == "date") { // how programs export a date
+	midnight := start.day != "" && start.clock == 0
+	if midnight && (start.offset == nil || field == "date") { // how programs export a date
 		start = when{}
 	}
 	if start.day = day; start.mayBePM && start.clock < dawn {

@@ -128,6 +128,7 @@ func (t *Table) add(r *record, lines map[string]int) {
 	if strings.TrimSpace(key) == "" && len(t.Rows) > 0 {
 		line = t.Rows[len(t.Rows)-1].Line
 	}
+	addsNoSupplier := len(suppliers) == 0 && (!r.table.Has(supplierRole) || r.Name() == "")
 	switch {
 	case r.isTotal():
 		r.table.Note("line %d is a row of totals, and is skipped", r.Line)
@@ -135,7 +136,7 @@ func (t *Table) add(r *record, lines map[string]int) {
 	case r.isHeading():
 		r.table.Doubt(r.Line, "%.40q has no details, so it is read as a heading and skipped", r.Name())
 		return
-	case line == 0 || len(suppliers) == 0 && (!r.table.Has(supplierRole) || r.Name() == ""):
+	case line == 0 || addsNoSupplier:
 		line, lines[key] = r.Line, r.Line
 		t.Rows = append(t.Rows, r.read())
 	}

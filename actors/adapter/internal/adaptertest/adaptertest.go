@@ -41,7 +41,10 @@ func MailOf(t *testing.T, conn contract.Connection, ev *event.Event) *event.Mail
 	check(t, err)
 	again, err := conn.Call(d, time.Unix(1_000_000, 0))
 	check(t, err)
-	if a, b := call.Mail, again.Mail; a.MessageID != b.MessageID || !a.Date.Equal(b.Date) || a.Calendar != b.Calendar || a.Text != b.Text {
+	a, b := call.Mail, again.Mail
+	otherHeader := a.MessageID != b.MessageID || !a.Date.Equal(b.Date)
+	otherBody := a.Calendar != b.Calendar || a.Text != b.Text
+	if otherHeader || otherBody {
 		t.Errorf("a retry sends another mail: %+v and %+v", a, b)
 	}
 	return call.Mail

@@ -35,7 +35,9 @@ func summaryValue(w *event.WeddingSummary, field string) (string, bool) {
 func sameValue(a, b string) bool {
 	x, errA := event.ReadMoment(a)
 	y, errB := event.ReadMoment(b)
-	return a == b || errA == nil && errB == nil && x.Equal(y.Time) && x.AllDay == y.AllDay
+	moments := errA == nil && errB == nil
+	sameMoment := x.Equal(y.Time) && x.AllDay == y.AllDay
+	return a == b || moments && sameMoment
 }
 
 // isUpdate reports whether the purpose of an event type is to state a wedding's facts.
@@ -105,7 +107,8 @@ func (s *news) addChange(c event.FactChange) {
 			return
 		}
 	}
-	if field == payload.Schedule || (c.Value != "" || s.isOpen(field)) && !sameValue(c.Value, c.Previous) {
+	stated := c.Value != "" || s.isOpen(field)
+	if field == payload.Schedule || stated && !sameValue(c.Value, c.Previous) {
 		s.changes[field] = c
 	}
 }
@@ -138,7 +141,8 @@ func (s *news) leads(p payload.Object) bool {
 
 // hasNews reports whether there is anything new to say.
 func (s *news) hasNews() bool {
-	return len(s.changes) > 0 || s.booking != "" || s.restored || s.postpones || s.ends()
+	newStatus := s.restored || s.postpones || s.ends()
+	return len(s.changes) > 0 || s.booking != "" || newStatus
 }
 
 // rewritten reports whether a mapping has replaced a fact in the payload, which then takes precedence.
@@ -150,7 +154,8 @@ func (s *news) rewritten(p payload.Object) bool {
 		}
 		own = plain.Shorten(strings.TrimSpace(own), 200)
 		value, _ := summaryValue(s.WeddingSummary, field)
-		if value != "" && p.States(field, s.WeddingSummary) && !sameValue(own, value) && !strings.HasPrefix(value, own+", ") {
+		stated := value != "" && p.States(field, s.WeddingSummary)
+		if stated && !sameValue(own, value) && !strings.HasPrefix(value, own+", ") {
 			return true
 		}
 	}
@@ -180,7 +185,8 @@ func (s *news) update(p payload.Object, open string) (shown payload.Object) {
 	}
 	shown = payload.Object{}
 	for name, value := range p {
-		if !hide[name] && (s.Occasion != event.Removal || name == payload.CoupleName || name == payload.CoupleID) {
+		identifiesCouple := name == payload.CoupleName || name == payload.CoupleID
+		if !hide[name] && (s.Occasion != event.Removal || identifiesCouple) {
 			shown[name] = value
 		}
 	}

@@ -35,8 +35,9 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Notice, payload.Object, e
 	var parts, others []*Notice
 	for i, ev := range events {
 		_, netted := changed[each[i].Wedding]
+		nettable := netted && ev.Current != nil
 		switch {
-		case netted && ev.Current != nil && (each[i].Leads || isUpdate(ev.Type) && !each[i].rewritten):
+		case nettable && (each[i].Leads || isUpdate(ev.Type) && !each[i].rewritten):
 			changed[ev.Current.ID] = append(changed[ev.Current.ID], ev)
 		case each[i].Cancels:
 			parts = append(parts, each[i])
@@ -94,7 +95,9 @@ func netEvent(events []*event.Event) *event.Event {
 			outdated[name] = slices.Contains(ev.Current.Outdated, name)
 		}
 		maps.Copy(all, p)
-		if sheet := ev.Current.Sheet; sheet != nil && sheet.Listed && w.Sheet != nil && !w.Sheet.Listed {
+		sheet := ev.Current.Sheet
+		listsAll := sheet != nil && sheet.Listed
+		if listsAll && w.Sheet != nil && !w.Sheet.Listed {
 			latest := *w.Sheet // it is compared with what she last received, so it has every change
 			latest.Listed, w.Sheet = true, &latest
 		}

@@ -45,12 +45,13 @@ func (n *Notice) lead(s *news, ev *event.Event, p payload.Object) {
 	if !t.told[payload.Venue] && s.Occasion != event.Removal && s.Occasion != event.Delayed {
 		n.Place, t.told[payload.Venue] = plain.Shorten(plain.OneLine(s.Place), 120), true
 	}
+	altered := s.replaces() || s.ends()
 	switch {
 	case s.eventType == event.WeddingReminder:
 		n.Title = l.Say("Reminder") + ". " + n.Title
 	case s.Occasion == event.Introduction && !s.ends():
 		n.Title = l.title(event.WeddingUpdate) + ". " + n.Title
-	case s.From != "" && (s.replaces() || s.ends()) && !s.late:
+	case s.From != "" && altered && !s.late:
 		n.From = l.Say("Changed by %s", plain.Shorten(plain.OneLine(s.From), 120))
 	}
 	switch {
@@ -173,7 +174,9 @@ func (t *story) worthLeading(field string, replaces bool) bool {
 	case t.changes[field].Previous != "", field == payload.CeremonyTime:
 		return true
 	case changed && start.Previous == "":
-		return field == payload.GuestCount && t.eventType == contract.TypeGuestCountChanged || field == payload.Capacity && t.eventType == contract.TypeCapacityChanged
+		newGuestCount := field == payload.GuestCount && t.eventType == contract.TypeGuestCountChanged
+		newCapacity := field == payload.Capacity && t.eventType == contract.TypeCapacityChanged
+		return newGuestCount || newCapacity
 	}
 	return !replaces || field == payload.Schedule
 }
@@ -197,7 +200,9 @@ func (t *story) newDate() string {
 	c, changed := t.changes[payload.CeremonyTime]
 	value, before := t.readChange(c)
 	announced := t.eventType == contract.TypeWeddingDateChanged || t.Occasion == event.Difference
-	if !changed || before.IsZero() && !announced || sameDay(value.Time, before.Time) && !value.AllDay {
+	firstDate := before.IsZero() && !announced
+	onlyTime := sameDay(value.Time, before.Time) && !value.AllDay
+	if !changed || firstDate || onlyTime {
 		return ""
 	}
 	t.told[payload.CeremonyTime] = true
@@ -280,7 +285,8 @@ func (t *story) values(field string, c event.FactChange) (value, before string) 
 	if t.isOpen(field) && !was.IsZero() {
 		return t.Value(c.Value), t.beside(was, t.start)
 	}
-	if m.IsZero() || field != payload.CeremonyTime && field != payload.EndTime && field != payload.SetupTime && !hasDate(c.Value) {
+	otherField := field != payload.CeremonyTime && field != payload.EndTime && field != payload.SetupTime
+	if m.IsZero() || otherField && !hasDate(c.Value) {
 		return t.Value(c.Value), t.Value(c.Previous)
 	}
 	if value = t.beside(m, t.start); field == payload.CeremonyTime {
@@ -295,11 +301,12 @@ func (t *story) values(field string, c event.FactChange) (value, before string) 
 // line returns the line for a fact. The start and the place always have one, so that every message is complete.
 func (t *story) line(field string, p payload.Object) Line {
 	c, changed := t.changes[field]
+	essential := field == payload.CeremonyTime || field == payload.Venue
 	switch {
 	case field == payload.Schedule, field == payload.TimeZone && !changed, t.Occasion == event.Removal && field != payload.CeremonyTime,
 		field == payload.Room && c.Previous == "" && strings.Contains(t.Place, cmp.Or(c.Value, p.Scalar(field))):
 		return Line{}
-	case t.isOpen(field) && (changed || field == payload.CeremonyTime || field == payload.Venue):
+	case t.isOpen(field) && (changed || essential):
 		c.Value = t.Say("to be announced")
 	case field == payload.CeremonyTime:
 		c.Value = cmp.Or(t.Start, p.Scalar(field))

@@ -143,7 +143,9 @@ func (n *Notice) describeWedding(ev *event.Event, p payload.Object) payload.Obje
 	}
 	leads := s.leads(p)
 	n.rewritten, n.Unchanged = s.rewritten(p), ev.Type == TypeDigest && !s.hasNews()
-	n.Cancels = ev.Type == contract.TypeWeddingCancelled && w.Cancelled || ev.Type == contract.TypeBookingCancelled && w.Withdrawn
+	weddingOff := ev.Type == contract.TypeWeddingCancelled && w.Cancelled
+	bookingOff := ev.Type == contract.TypeBookingCancelled && w.Withdrawn
+	n.Cancels = weddingOff || bookingOff
 	n.Cancelled, n.Withdrawn = w.Cancelled && w.Occasion != event.Removal, w.Withdrawn
 	if n.rewritten { // the wedding's previous values do not go with the payload's
 		clear(s.changes)

@@ -12,7 +12,8 @@ import (
 // of several weddings. Otherwise it returns nil.
 func Batch(events []*event.Event) (groups [][]*event.Event) {
 	for _, ev := range events {
-		if ev.Current == nil || ev.Type != event.WeddingUpdate && (ev.Intent == nil || !ev.Intent.Combine) {
+		standalone := ev.Type != event.WeddingUpdate && (ev.Intent == nil || !ev.Intent.Combine)
+		if ev.Current == nil || standalone {
 			return nil
 		}
 		at := slices.IndexFunc(groups, func(group []*event.Event) bool { return group[0].Current.ID == ev.Current.ID })

@@ -47,7 +47,9 @@ func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineCh
 			continue
 		}
 		when, text := l.when(line.Start, start), l.titleOf(line)
-		if m := l.read(line.Start); m.Hour() < 6 && m.After(start.Time) && m.Sub(start.Time) < 24*time.Hour && !start.AllDay { // the same night
+		m := l.read(line.Start)
+		withinDay := m.After(start.Time) && m.Sub(start.Time) < 24*time.Hour && !start.AllDay
+		if m.Hour() < 6 && withinDay { // the same night
 			when = l.clock(m)
 		}
 		if at := slices.IndexFunc(ev.Current.Changes, isStart); at >= 0 && line.ID == protocol.Ceremony && line.Change == "" {
@@ -165,10 +167,14 @@ func (t *story) subject(line event.SheetLine) string {
 	first, size := utf8.DecodeRuneInString(title)
 	word, _, _ := strings.Cut(title, " ")
 	named := slices.Contains(strings.Fields(t.Couple), word)
-	if english && size > 0 && !named && !strings.ContainsAny(word, "'’") && !strings.ContainsFunc(title[size:], unicode.IsUpper) {
+	commonWord := size > 0 && !named && !strings.ContainsAny(word, "'’")
+	if english && commonWord && !strings.ContainsFunc(title[size:], unicode.IsUpper) {
 		title = string(unicode.ToLower(first)) + title[size:]
 	}
-	if !line.Own || line.ID == protocol.Ceremony || english && (named || determiner.MatchString(title)) {
+	if !line.Own || line.ID == protocol.Ceremony {
+		return title
+	}
+	if english && (named || determiner.MatchString(title)) {
 		return title
 	}
 	return t.Say("your %s", title)

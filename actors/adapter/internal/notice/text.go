@@ -219,8 +219,9 @@ func (n *Notice) fit(all []piece, separator string, most, limit int) string {
 			p.text = abridge(p.text, proseLength)
 		}
 		grown := size + len(separator) + utf8.RuneCountInString(p.text)
+		wanted := !full || p.rank == rankEssential || p.rank == rankExtra
 		switch {
-		case grown <= room && (!full || p.rank == rankEssential || p.rank == rankExtra):
+		case grown <= room && wanted:
 			chosen[i], size = p.text, grown
 		case i == 0:
 			chosen[i], size = plain.Shorten(p.text, room), room

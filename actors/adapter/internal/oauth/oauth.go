@@ -136,7 +136,8 @@ func (t *Tokens) fetch(ctx context.Context, now time.Time, do contract.Doer) (*t
 		Refresh string `json:"refresh_token"`
 		Seconds int64  `json:"expires_in"`
 	}
-	if answer.Status != http.StatusOK || json.Unmarshal(answer.Body, &granted) != nil || granted.Token == "" || settings.CheckToken(granted.Token) != "" {
+	unreadable := answer.Status != http.StatusOK || json.Unmarshal(answer.Body, &granted) != nil
+	if unreadable || granted.Token == "" || settings.CheckToken(granted.Token) != "" {
 		answer.Err = fmt.Errorf("%w: the response has no access_token", ErrNoToken)
 		return nil, &answer
 	}

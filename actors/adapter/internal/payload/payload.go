@@ -129,7 +129,8 @@ func WholeNumber(raw json.RawMessage) (int, bool) {
 	text, _ := Scalar(raw)
 	whole, fraction, found := strings.Cut(strings.TrimSpace(text), ".")
 	n, err := strconv.ParseInt(whole, 10, 32)
-	return int(n), err == nil && n >= 0 && (!found || fraction == "0" || fraction == "00")
+	integral := !found || fraction == "0" || fraction == "00"
+	return int(n), err == nil && n >= 0 && integral
 }
 
 // Scalar converts a JSON string, number or boolean to a Go string.
@@ -165,7 +166,8 @@ func (t *LooseText) UnmarshalJSON(raw []byte) error {
 // package wrote both.
 func JoinObjects(a, b json.RawMessage) (json.RawMessage, error) {
 	a, b = bytes.TrimSpace(a), bytes.TrimSpace(b)
-	if len(a) < 2 || len(b) < 2 || a[0] != '{' || b[0] != '{' {
+	tooShort := len(a) < 2 || len(b) < 2
+	if tooShort || a[0] != '{' || b[0] != '{' {
 		return nil, errors.New("the stored body is not a JSON object; it was not written by this adapter")
 	}
 	if len(a) == 2 || len(b) == 2 {

@@ -19,7 +19,8 @@ func CalendarDays(sheet *event.CallSheet) (main *event.WorkDay, others []event.W
 	}
 	attends := slices.ContainsFunc(sheet.Lines, func(l event.SheetLine) bool { return l.ID == Ceremony && l.Change != event.LineRemoved })
 	for _, day := range sheet.Days {
-		if !day.Off && (day.Day == 0 || main == nil && !attends) {
+		standsIn := main == nil && !attends
+		if !day.Off && (day.Day == 0 || standsIn) {
 			main = &day
 		}
 	}

@@ -30,12 +30,18 @@ var (
 
 // DeadAddress reports whether the text of a refusal says that the address does not exist or is closed.
 func DeadAddress(text string) bool {
-	return !BusyMailbox.MatchString(text) && (badMailbox.MatchString(text) || unknownMailbox.MatchString(text) && !otherCause.MatchString(text))
+	if BusyMailbox.MatchString(text) {
+		return false
+	}
+	return badMailbox.MatchString(text) || unknownMailbox.MatchString(text) && !otherCause.MatchString(text)
 }
 
 // HardBounce reports whether a mail server's refusal says that the address does not exist or is closed.
 func HardBounce(v contract.Verdict) bool {
-	return v.Kind == contract.KindDead && (v.Reason == event.ReasonBounced || strings.HasPrefix(v.Reason, "smtp_5") && DeadAddress(v.Detail))
+	if v.Kind != contract.KindDead {
+		return false
+	}
+	return v.Reason == event.ReasonBounced || strings.HasPrefix(v.Reason, "smtp_5") && DeadAddress(v.Detail)
 }
 
 // InvitedTo returns the ID of the wedding in an invitation's UID, for each way to read the UID.

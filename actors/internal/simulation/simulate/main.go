@@ -107,7 +107,8 @@ func (c *campaign) run(workers int) int {
 func (c *campaign) work() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for len(c.findings) == 0 && c.started < c.seeds && (c.limit == 0 || c.started == 0 || time.Since(c.began) < c.limit) {
+	timeLeft := func() bool { return c.limit == 0 || c.started == 0 || time.Since(c.began) < c.limit }
+	for len(c.findings) == 0 && c.started < c.seeds && timeLeft() {
 		seed := c.from + c.started
 		c.started++
 		c.mu.Unlock()

@@ -168,7 +168,8 @@ func (a *Admin) takeLead(ctx context.Context) bool {
 	here := a.Server.JetStreamIsStreamLeader(Account, a.Client.Main)
 	leaders := a.Leaders()
 	for _, l := range a.raftGroups() {
-		if !here || l.leader == "" || l.leader == a.Node || !a.Server.JetStreamIsStreamCurrent(Account, l.stream) {
+		nothingToTake := !here || l.leader == "" || l.leader == a.Node
+		if nothingToTake || !a.Server.JetStreamIsStreamCurrent(Account, l.stream) {
 			continue
 		}
 		if last, ok := a.asked[l.stepDown]; !ok || time.Since(last) > leadEvery {

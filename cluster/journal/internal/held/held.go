@@ -187,13 +187,15 @@ func (h Snapshot) Behind(d *event.Delivery, now time.Time) time.Time {
 	own, others := kindToken(d), time.Time{}
 	lane := h.lanes[h.store.lanePrefix(d)]
 	for kind, due := range lane {
-		if kind != own && (own == kindEach || kind == kindEach) && due.After(others) {
+		ordered := kind != own && (own == kindEach || kind == kindEach)
+		if ordered && due.After(others) {
 			others = due
 		}
 	}
 	open := lane[own]
 	// An overdue entry also joins an overdue digest. Otherwise a backlog would turn every entry into a digest of its own.
-	if own != kindEach && open.After(others) && (open.After(now) || !d.NotBefore.After(now)) {
+	lastDigest := own != kindEach && open.After(others)
+	if lastDigest && (open.After(now) || !d.NotBefore.After(now)) {
 		return open
 	}
 	until := d.NotBefore

@@ -143,7 +143,8 @@ func (s heldSubject) over(first *event.Delivery, now time.Time) bool {
 		return true // a crash interrupted its release
 	}
 	_, open := s.other(kindOpen, kindOpen)
-	return open && first != nil && first.Window > 0 && s.due.Sub(now) > time.Duration(first.Window)+clocksDiffer
+	hasWindow := first != nil && first.Window > 0
+	return open && hasWindow && s.due.Sub(now) > time.Duration(first.Window)+clocksDiffer
 }
 
 // release releases the deliveries that are held under one subject. Unless early is zero, they become due at that time,

@@ -44,7 +44,8 @@ func (r rival) active() bool { return time.Since(r.heardAt) < silence }
 
 // outranks reports whether the rival keeps broadcasting if it overlaps with the given node.
 func (r rival) outranks(rank Rank, id string) bool {
-	return r.active() && (r.rank < rank || r.rank == rank && r.id < id)
+	precedes := r.rank < rank || r.rank == rank && r.id < id
+	return r.active() && precedes
 }
 
 // hearBeat handles a beat from any node.

@@ -27,7 +27,8 @@ func (p Problem) String() string { return p.What + "; " + p.Remedy }
 func TooOld(version string) bool {
 	var major, minor int
 	n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor)
-	return n == 2 && (major < oldestMajor || major == oldestMajor && minor < oldestMinor)
+	older := major < oldestMajor || major == oldestMajor && minor < oldestMinor
+	return n == 2 && older
 }
 
 // Versions checks the version of each server.

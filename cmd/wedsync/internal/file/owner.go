@@ -39,7 +39,9 @@ func (f Folder) CheckLinks() error {
 			return err
 		}
 		_, err = root.Stat(name)
-		if filepath.IsAbs(target) || !filepath.IsLocal(filepath.Join(filepath.Dir(name), target)) || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		escapes := filepath.IsAbs(target) || !filepath.IsLocal(filepath.Join(filepath.Dir(name), target))
+		unresolvable := err != nil && !errors.Is(err, fs.ErrNotExist)
+		if escapes || unresolvable {
 			return fmt.Errorf("%s is a symbolic link that leads out of the folder; remove it, or run this command as the folder's owner instead of root", filepath.Join(f.Path, name))
 		}
 		return nil
@@ -121,7 +123,8 @@ func statOf(info fs.FileInfo) *syscall.Stat_t {
 // the group's permission to read, because a service may read its key through its group.
 func keepOwner(f *os.File, path string) error {
 	old, err := os.Lstat(path)
-	if err != nil || os.Geteuid() != 0 || !old.Mode().IsRegular() || ownerOf(old) == (owner{}) {
+	replaces := err == nil && old.Mode().IsRegular()
+	if !replaces || os.Geteuid() != 0 || ownerOf(old) == (owner{}) {
 		return nil // there is nothing to replace
 	}
 	if err := f.Chown(ownerOf(old).uid, ownerOf(old).gid); err != nil {

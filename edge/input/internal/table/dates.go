@@ -119,7 +119,8 @@ func storedDate(text string, serial float64) (string, error) {
 		return strings.HasPrefix(strings.Join(groups, ""), strconv.FormatFloat(n, 'f', 0, 64))
 	}
 	at, err := excelize.ExcelDateToTime(serial, false)
-	if err != nil || checkYear(text, at.Year()) != nil || shows(serial) || shows(math.Floor(serial)) {
+	implausible := err != nil || checkYear(text, at.Year()) != nil
+	if implausible || shows(serial) || shows(math.Floor(serial)) {
 		return "", notDate(text)
 	}
 	if at.Day() == 1 && !slices.ContainsFunc(groups, func(g string) bool { return number(g) == 1 || len(g) > 4 }) {

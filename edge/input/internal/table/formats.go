@@ -127,7 +127,9 @@ func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
 			return nil, fmt.Errorf("sheet %s: %w", sheet, err)
 		}
 		upright, _ := t.upright(all)
-		if at, _ := t.findHeader(upright); at >= 0 || o.Sheet != "" || t.schema.Untidy && f.SheetCount == 1 {
+		at, _ := t.findHeader(upright)
+		onlySheet := t.schema.Untidy && f.SheetCount == 1
+		if at >= 0 || o.Sheet != "" || onlySheet {
 			rows, found = all, append(found, sheet)
 		}
 	}

@@ -70,7 +70,8 @@ func (t *Table) pairHalves() {
 			missing = p.last
 		}
 		for i, c := range t.Columns {
-			if c.Field == p.whole && c.rank != explicit && (p != t.client() || slices.Contains(strings.Fields(bareNames), Plain(c.Title))) {
+			guessedWhole := c.Field == p.whole && c.rank != explicit
+			if guessedWhole && (p != t.client() || slices.Contains(strings.Fields(bareNames), Plain(c.Title))) {
 				t.Columns[i].Field, t.paired = missing, true
 			}
 		}

@@ -19,7 +19,8 @@ var (
 func readings(m []string) map[string]string {
 	first, separator, second, third := m[1], m[2], m[3], m[4]
 	orders := map[string][3]string{"dmy": {third, second, first}, "mdy": {third, first, second}}
-	if separator != "." && number(first) > 12 && len(second) == 2 && len(third) == 2 { // 27-06-12
+	twoDigitsEach := len(second) == 2 && len(third) == 2
+	if separator != "." && number(first) > 12 && twoDigitsEach { // 27-06-12
 		orders["ymd"] = [3]string{first, second, third}
 	}
 	all := map[string]string{}

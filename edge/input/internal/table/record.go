@@ -70,7 +70,8 @@ func (t *Table) checkWidth(row Row, padded bool) error {
 	}
 	// If the last value is empty, only the extra separator shows the shift, or the space in "Old Mill, Kent".
 	spaced := func(c Cell) bool { return strings.HasPrefix(c.Text, " ") && c.Words() != "" }
-	if wider && (!padded || slices.ContainsFunc(row.Cells, spaced) && !slices.ContainsFunc(t.header.Cells, spaced)) {
+	shifted := slices.ContainsFunc(row.Cells, spaced) && !slices.ContainsFunc(t.header.Cells, spaced)
+	if wider && (!padded || shifted) {
 		return fmt.Errorf("the row has more cells than the header (%d instead of %d); remove the extra separator, or %s", row.width, t.header.width, quote)
 	}
 	return nil
@@ -93,7 +94,8 @@ func (t *Table) isEmpty(field string, c Cell) bool {
 		return true
 	}
 	_, partOfName := t.nameParts[field]
-	return !partOfName && field != t.schema.Name && field != t.schema.ID && !strings.Contains(text, "@") && slices.Contains(undecided, Plain(text))
+	describes := !partOfName && field != t.schema.Name && field != t.schema.ID
+	return describes && !strings.Contains(text, "@") && slices.Contains(undecided, Plain(text))
 }
 
 // Cell returns the field's cell, or the zero Cell if it has no value.
