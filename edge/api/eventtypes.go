@@ -7,13 +7,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
-	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -131,50 +127,4 @@ func (l Local) OwnTitle(eventType string) string {
 // OwnTypes returns the custom event types that have a title.
 func (l Local) OwnTypes() []EventType {
 	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t EventType) bool { return t.BuiltIn || t.Title == "" })
-}
-
-// describe returns a vendor's description, or the zero value for an unknown vendor. It adds a sample for each custom
-// event type that has an example and that the vendor supports.
-func (a *API) describe(vendor string) adapter.Description {
-	d := vendors.Describe(vendor)
-	if len(d.Samples) == 0 {
-		return d
-	}
-	d.Samples = slices.Clone(d.Samples) // do not modify the vendor's slice
-	like := d.Samples[0]
-	for _, t := range a.cfg.EventTypes.All() {
-		unsupported := d.Sends != nil && !slices.Contains(d.Sends, t.Name)
-		if t.BuiltIn || len(t.Example) == 0 || unsupported {
-			continue
-		}
-		like.Type, like.Payload = t.Name, t.Example
-		if i := sampleOf(d, t.Name); i >= 0 {
-			d.Samples[i] = like
-		} else {
-			d.Samples = append(d.Samples, like)
-		}
-	}
-	return d
-}
-
-func sampleOf(d adapter.Description, eventType string) int {
-	return slices.IndexFunc(d.Samples, func(ev event.Event) bool { return ev.Type == eventType })
-}
-
-// sendSample sends a sample event to the vendor.
-func (a *API) sendSample(ctx context.Context, e *registry.Entry, eventType string) (event.Attempt, error) {
-	if t, err := a.cfg.EventTypes.Get(eventType); err == nil && !t.BuiltIn {
-		if _, err := adapter.Lookup(e.Integration.Vendor); err != nil {
-			return event.Attempt{}, err
-		}
-		d := a.describe(e.Integration.Vendor)
-		if i := sampleOf(d, eventType); i >= 0 && !d.Internal {
-			ev := d.Samples[i]
-			if id := e.Integration.Owner["supplierId"]; id != "" {
-				ev.Channel = "supplier:dashboard:" + id
-			}
-			return a.cfg.Engine.Tell(ctx, e, ev)
-		}
-	}
-	return a.cfg.Engine.Test(ctx, e.Integration.ID, eventType)
 }

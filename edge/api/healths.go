@@ -3,12 +3,9 @@ package api
 import (
 	"context"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/internal/vendors"
 )
 
 // healthSelector is implemented by an Engine that can report on some integrations without asking about all of them.
@@ -55,91 +52,4 @@ func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], err
 	one := []event.Health{h}
 	a.markUnmapped(one)
 	return &body[event.Health]{one[0]}, nil
-}
-
-// UnmappedReason is the reason in the health of a working integration that no mapping sends events to.
-const UnmappedReason = "no mapping sends events to it"
-
-// Feeds reports whether a mapping can send events to an integration.
-func (l Local) Feeds(m *Mapping, in *Integration) bool {
-	mapping, integration := m.event(m.ID), in.event(in.ID)
-	return l.api.feeds(&mapping, &integration)
-}
-
-// feeds reports whether a mapping can send events to an integration. It assumes that the mapping's condition can be true.
-func (a *API) feeds(m *event.Mapping, in *event.Integration) bool {
-	return slices.ContainsFunc(m.Targets, func(t event.Target) bool {
-		switch {
-		case t.Integration == in.ID:
-			return len(a.cfg.Mappings.Unreachable(&event.Mapping{Pattern: m.Pattern, Targets: []event.Target{t}})) == 0 && sharesType(m, &t, in.Vendor)
-		case t.Category != "" && t.Category == in.Category:
-			return capturesOwner(m.Pattern, in.Owner) && sharesType(m, &t, in.Vendor)
-		}
-		return false
-	})
-}
-
-// capturesOwner reports whether a pattern has a variable for each of the owner's, as a category target requires.
-func capturesOwner(pattern string, owner map[string]string) bool {
-	for name := range owner {
-		if !strings.Contains(pattern, "{"+name+"}") {
-			return false
-		}
-	}
-	return true
-}
-
-// sharesType reports whether a vendor supports one of the event types of a mapping's target.
-func sharesType(m *event.Mapping, t *event.Target, vendor string) bool {
-	if len(m.Types)+len(t.Types) == 0 {
-		return true
-	}
-	sends := vendors.Describe(vendor).Sends // nil for an unknown vendor, which the integration's problems report
-	return sends == nil || slices.ContainsFunc(sends, func(name string) bool {
-		return t.Takes(name) && (len(m.Types) == 0 || slices.Contains(m.Types, name))
-	})
-}
-
-// markUnmapped sets UnmappedReason for the working integrations that no mapping feeds. An account needs no mapping,
-// because other integrations send through it. It sets TestFailedReason for the others, as far as that applies.
-func (a *API) markUnmapped(all []event.Health) {
-	type target struct {
-		integration string
-		category    event.Category
-	}
-	mappings, byTarget := a.cfg.Mappings.Mappings(), map[target][]*event.Mapping{}
-	for i := range mappings {
-		for _, t := range mappings[i].Targets {
-			key := target{t.Integration, t.Category}
-			byTarget[key] = append(byTarget[key], &mappings[i])
-		}
-	}
-	accounts := sync.OnceValue(a.accounts)
-	for i := range all {
-		h := &all[i]
-		e, ok := a.cfg.Integrations.Lookup(h.Integration)
-		if !ok || h.State != event.Healthy && h.State != event.Idle {
-			continue
-		}
-		in := &e.Integration
-		feeds := func(m *event.Mapping) bool { return a.feeds(m, in) }
-		if !slices.ContainsFunc(byTarget[target{integration: in.ID}], feeds) && !slices.ContainsFunc(byTarget[target{category: in.Category}], feeds) &&
-			(!a.cfg.Contacts.Shareable(in) || !accounts()[in.ID]) {
-			h.Reason = UnmappedReason
-		} else if h.Attempts == 0 && slices.Contains(a.stored(event.AgencyOf(in.Owner)).FailedTests, in.ID) {
-			h.Reason = TestFailedReason
-		}
-	}
-}
-
-// accounts returns the ids of the integrations that others send through, or that the portal offers for that.
-func (a *API) accounts() map[string]bool {
-	ids := map[string]bool{}
-	for _, id := range a.Settings().Accounts {
-		ids[id] = true
-	}
-	for _, in := range a.cfg.Integrations.Integrations() {
-		ids[in.Account] = true
-	}
-	return ids
 }

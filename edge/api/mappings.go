@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
-	"github.com/wedsync/wedsync/edge/internal/vendors"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -215,61 +212,4 @@ func (l Local) PutMapping(ctx context.Context, m Mapping) (Mapping, error) {
 // DeleteMapping deletes a mapping (delete-mapping).
 func (l Local) DeleteMapping(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "delete-mapping", l.api.deleteMapping, &mappingInput{id}))
-}
-
-// mappingWarnings lists a mapping's targets that do not exist, and its event types that no target supports.
-// These are not errors, because the missing integration may be created later.
-func (a *API) mappingWarnings(m *event.Mapping) (all []problem.Field) {
-	var present []event.Target
-	for i, t := range m.Targets {
-		if _, there := a.cfg.Integrations.Lookup(t.Integration); t.Integration == "" || there {
-			present = append(present, t)
-		} else {
-			all = append(all, problem.Field{
-				Field: fmt.Sprintf("targets[%d].integration", i), Reason: fmt.Sprintf("there is no integration %s; nothing is sent to this target until it is created", t.Integration),
-			})
-		}
-	}
-	if len(present) == 0 {
-		return all
-	}
-	for i, name := range m.Types {
-		understood := false
-		var taken []string
-		for _, t := range present {
-			if t.Takes(name) {
-				takes, types := a.supports(&t, name)
-				understood, taken = understood || takes, append(taken, types...)
-			}
-		}
-		if !understood {
-			slices.Sort(taken)
-			all = append(all, problem.Field{
-				Field: fmt.Sprintf("types[%d]", i), Reason: fmt.Sprintf("no target supports %s, so those events are skipped; the supported types are %v", name, slices.Compact(taken)),
-			})
-		}
-	}
-	return all
-}
-
-// supports reports whether any integration that the target selects, now or later, supports the event type. It
-// also returns the types that they support.
-func (a *API) supports(t *event.Target, name string) (takes bool, types []string) {
-	of := func(vendor string) bool {
-		sends := vendors.Describe(vendor).Sends // nil for an unknown vendor, so there is no warning
-		types = append(types, sends...)
-		return sends == nil || slices.Contains(sends, name)
-	}
-	if t.Category == "" {
-		e, there := a.cfg.Integrations.Lookup(t.Integration)
-		return !there || of(e.Integration.Vendor), types
-	}
-	category := t.Category
-	if category.Custom() {
-		category = "" // only vendors without a category of their own can be in it
-	}
-	if slices.ContainsFunc(vendors.All(), func(d adapter.Description) bool { return d.Category == category && of(d.Vendor) }) {
-		return true, nil
-	}
-	return slices.ContainsFunc(a.targetIntegrations(*t), func(in event.Integration) bool { return of(in.Vendor) }), types
 }

@@ -7,10 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -223,44 +221,4 @@ func (l Local) AskAgain(ctx context.Context, id, row string) (wedding.Row, error
 // WeddingHistory returns the latest changes of a wedding's facts, newest first (get-wedding-history).
 func (l Local) WeddingHistory(ctx context.Context, id string) ([]ChangedFact, error) {
 	return items(call(ctx, l, "get-wedding-history", l.api.weddingHistory, &weddingInput{id}))
-}
-
-// NewAddress is a participant's correct address. Its optional fields select the contact method that it is for.
-type NewAddress struct {
-	Address     string `json:"address" minLength:"1" maxLength:"254" doc:"An email address, a phone number, or a Slack channel."`
-	Kind        string `json:"kind,omitempty" maxLength:"32" doc:"The kind of the method, such as email or sms."`
-	Integration string `json:"integration,omitempty" maxLength:"128" doc:"The integration of one of the row's methods, or an account in portal.accounts."`
-	Previous    string `json:"previous,omitempty" maxLength:"254" doc:"The contact to replace. It is needed only if several match and not exactly one of them is unreachable."`
-}
-
-type addressInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Row  string `path:"row" doc:"The participant's id."`
-	Body NewAddress
-}
-
-func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[wedding.Row], err error) {
-	defer func() { a.audit(ctx, nil, "wedding.address", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
-	w, row, err := a.personRow(ctx, in.ID, in.Row, true)
-	if err != nil {
-		return nil, err
-	}
-	if row.Kind == wedding.KindSystem {
-		return nil, problem.New(problem.FieldInvalid, "row %q is a system, whose address is in its integration; use a participant's id", in.Row)
-	}
-	if w.Over(a.cfg.Now()) {
-		return a.afterAction(ctx, in.ID, in.Row, wedding.ErrOver)
-	}
-	err = a.cfg.Contacts.Correct(ctx, a.editor(ctx, "the planner set the address"), w, w.ParticipantByID(row.ID), actors.ContactCorrection(in.Body))
-	return a.afterAction(ctx, in.ID, in.Row, err)
-}
-
-// CorrectAddress changes or adds a participant's address, asks again, and returns the row (put-recipient-address).
-func (l Local) CorrectAddress(ctx context.Context, id, row string, address NewAddress) (wedding.Row, error) {
-	return bodyOf(call(ctx, l, "put-recipient-address", l.api.putAddress, &addressInput{id, row, address}))
-}
-
-// AddressKinds returns the kinds of contact methods that [Local.CorrectAddress] can add. It checks no scopes.
-func (l Local) AddressKinds() []string {
-	return distinct(lists.Map(l.Accounts(l.settings().Accounts...), func(a actors.ContactAccount) string { return a.Kind }))
 }
