@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -50,7 +51,8 @@ type Config struct {
 	Logger  zerolog.Logger
 	Metrics prometheus.Registerer // if nil, metrics are not exported
 	Tracer  *tracing.Tracer       // if nil, nothing is traced
-	Now     func() time.Time      // default time.Now
+	Clock   *clock.Clock          // nil is the real time
+	Now     func() time.Time      // default Clock.Now
 
 	// Direct lets deliveries that can be sent immediately bypass the work queue, which saves a write for each. If it
 	// is set, an event can reach an integration twice when both a mapping and Deliver send it there. If it is not, the
@@ -90,7 +92,7 @@ func (c Config) WithDefaults() Config {
 		c.Metrics = prometheus.NewRegistry()
 	}
 	if c.Now == nil {
-		c.Now = time.Now
+		c.Now = c.Clock.Now
 	}
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, 100)
 	if c.Hold == 0 {

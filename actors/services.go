@@ -68,6 +68,7 @@ func (s *System) wireServices() {
 		Journal:    cfg.Journal,
 		Registry:   cfg.Registry,
 		Router:     s.router,
+		Clock:      cfg.Clock,
 		Now:        cfg.Now,
 		Log:        cfg.Logger,
 		Peers:      cfg.Peers,
@@ -216,6 +217,6 @@ func (s *System) wireClients() {
 		AwaitSlot:   slots.Await,
 		ReleaseSlot: s.gate.Release,
 	}
-	s.signals = &signals.Service{Common: s.common, Weddings: s.weddings, Do: cfg.Caller.Do, Timeout: cfg.Timeout, Go: s.workers.Go}
+	s.signals = &signals.Service{Common: s.common, Weddings: s.weddings, Do: cfg.Caller.Do, Timeout: cfg.Timeout, Go: s.workers.Do}
 	s.subscriptions = &subscription.Service{Common: s.common, Timeout: cfg.Timeout, Go: s.workers.Go}
 }

@@ -79,7 +79,9 @@ func (s *System) Start() {
 			s.runtime.Send(pid, shard.ConfigChanged{Integration: id})
 		}
 	})
+	stopCheck := s.cfg.Clock.AddCheck(s.checkSettled)
 	s.unwatch = func() {
+		stopCheck()
 		moved()
 		edited()
 	}

@@ -18,6 +18,7 @@ import (
 func (s *System) wireRuntime() {
 	cfg := &s.cfg
 	s.runtime = tree.NewRuntime(tree.Config{
+		Clock:     cfg.Clock,
 		Log:       cfg.Logger,
 		Persist:   persist.New(cfg.Logger, s.metrics.Retries),
 		Restart:   cfg.Restart,

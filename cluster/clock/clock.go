@@ -41,6 +41,9 @@ func (c *Clock) Now() time.Time {
 	return c.now
 }
 
+// Manual reports whether a test controls the clock.
+func (c *Clock) Manual() bool { return c != nil }
+
 // Slack returns how much real time to spend on a wait that only saves resources: d, or none with a manual clock.
 func (c *Clock) Slack(d time.Duration) time.Duration {
 	if c == nil {

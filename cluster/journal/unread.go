@@ -18,9 +18,9 @@ func (j *Journal) CaughtUp(ctx context.Context) error {
 	ends := map[string]uint64{}
 	for _, c := range j.cursors.all() {
 		if _, known := ends[c.stream]; !known {
-			_, last, err := j.bounds(ctx, c.stream)
+			last, err := j.jet.Newest(ctx, c.stream, ">")
 			if err != nil {
-				return err
+				return j.fail("finding the end of "+c.stream, err)
 			}
 			ends[c.stream] = last
 		}

@@ -105,7 +105,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 				plans--
 				e = d.schedule.takeUnplanned(d.Owns)
 			}
-			if e == nil && early > 0 && !d.Busy() {
+			if e == nil && early > 0 && d.hasSpareCPU() {
 				early--
 				e = d.schedule.takeEarly(d.Owns)
 			}
@@ -122,6 +122,9 @@ func (d *Dispatcher) Run(ctx context.Context) {
 		}
 	}
 }
+
+// hasSpareCPU reports whether weddings may be visited early. With a manual clock, the machine's load must make no difference.
+func (d *Dispatcher) hasSpareCPU() bool { return d.Clock.Manual() || !d.Busy() }
 
 // handle visits a wedding that was taken from the schedule, and returns it there.
 func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {

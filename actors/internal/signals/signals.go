@@ -19,8 +19,8 @@ type Service struct {
 	*deps.Common
 	Weddings *weddings.Service
 	Do       func(context.Context, *event.Call) *event.Answer
-	Timeout  time.Duration                         // limits each call
-	Go       func(work func(context.Context)) bool // starts a goroutine that ends with the node
+	Timeout  time.Duration                                      // limits each call
+	Go       func(what string, work func(context.Context)) bool // starts a goroutine that ends with the node
 }
 
 // Handle acts on a signal from an integration's verified webhook, and returns when the effect is durable. It may
@@ -35,7 +35,7 @@ func (s *Service) Handle(ctx context.Context, integration string, signal *adapte
 	}
 	answered, err := s.Weddings.HandleSignal(ctx, &entry.Integration, signal)
 	if answered && signal.Call != nil {
-		s.Go(func(ctx context.Context) {
+		s.Go("acknowledging an answer", func(ctx context.Context) {
 			if err := s.callBack(ctx, signal.Call); err != nil {
 				s.Log.Info().Err(err).Str("integration", integration).Msg("recorded an answer, but cannot tell the person so")
 			}

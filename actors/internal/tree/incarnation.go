@@ -2,7 +2,6 @@ package tree
 
 import (
 	"context"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -15,8 +14,7 @@ type Incarnation struct {
 	Self    *actor.PID
 	Parent  *actor.PID
 
-	timer *time.Timer
-	alarm time.Time // when timer fires; zero if it is not running
+	technical, due, periodic alarm // see timers.go
 }
 
 // NewIncarnation returns the Incarnation for a new or restarted actor of a shard.
@@ -42,36 +40,9 @@ func (a *Incarnation) Run(m Callback) bool {
 
 // Work runs do in a worker. If do returns a function, the actor runs it. Work returns false if the shard has stopped.
 func (a *Incarnation) Work(do func(ctx context.Context) (then func())) bool {
-	return a.Own.Workers.Go(func(ctx context.Context) {
+	return a.Own.Workers.Do(a.Own.worker, func(ctx context.Context) {
 		if then := do(ctx); then != nil {
 			a.Call(then)
 		}
 	})
-}
-
-// After runs a function in the actor after a delay. The caller may stop or reset the timer.
-func (a *Incarnation) After(delay time.Duration, run func()) *time.Timer {
-	return time.AfterFunc(delay, func() { a.Call(run) })
-}
-
-// SetAlarm runs ring in the actor at the given time, unless an earlier alarm is set.
-func (a *Incarnation) SetAlarm(at, now time.Time, ring func()) {
-	if !a.alarm.IsZero() && !at.Before(a.alarm) {
-		return
-	}
-	a.StopAlarm()
-	a.alarm = at
-	a.timer = a.After(at.Sub(now), func() {
-		if a.alarm.Equal(at) {
-			a.alarm = time.Time{}
-			ring()
-		}
-	})
-}
-
-// StopAlarm stops the timer of the alarm. Call it when the actor stops or restarts.
-func (a *Incarnation) StopAlarm() {
-	if a.timer != nil {
-		a.timer.Stop()
-	}
 }

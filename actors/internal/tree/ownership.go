@@ -2,6 +2,7 @@ package tree
 
 import (
 	"context"
+	"strconv"
 	"sync/atomic"
 )
 
@@ -27,6 +28,7 @@ type Ownership struct {
 	Calls   atomic.Int64 // attempts in progress, for which a handover waits
 
 	runtime  *Runtime
+	worker   string // describes a worker to the clock
 	closing  atomic.Bool
 	draining atomic.Bool
 	broken   atomic.Bool
@@ -39,6 +41,7 @@ type Ownership struct {
 // NewOwnership returns the Ownership of a shard whose lease this node has claimed.
 func (r *Runtime) NewOwnership(shard int, epoch uint64, lease Lease) *Ownership {
 	o := &Ownership{Shard: shard, Epoch: epoch, Lease: lease, Workers: r.NewWorkers(), runtime: r}
+	o.worker = "a worker of shard " + strconv.Itoa(shard)
 	o.untilDrain, o.cancel = context.WithCancel(context.Background())
 	return o
 }
@@ -61,6 +64,9 @@ func (o *Ownership) MayAct() bool {
 
 // Resumed reports whether the lease is valid again after MayAct has returned false. It reports each lapse once.
 func (o *Ownership) Resumed() bool { return o.Lease.Valid() && o.lapsed.Swap(false) }
+
+// Stalled reports whether the actors may not act, or have not been resumed yet.
+func (o *Ownership) Stalled() bool { return o.Over() || !o.Lease.Valid() || o.lapsed.Load() }
 
 // Break notes that an actor has lost its state in memory, so that the shard must be taken over again.
 func (o *Ownership) Break() { o.broken.Store(true) }

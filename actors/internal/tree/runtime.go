@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -10,10 +11,12 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/actors/internal/persist"
 	"github.com/wedsync/wedsync/actors/internal/pool"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
-// Config configures a Runtime. All fields are required.
+// Config configures a Runtime. All fields except Clock are required.
 type Config struct {
+	Clock     *clock.Clock
 	Log       zerolog.Logger
 	Persist   persist.Func
 	Restart   RestartPolicy
@@ -22,6 +25,7 @@ type Config struct {
 
 // Runtime runs the actors and workers of one node. Its methods may be called concurrently.
 type Runtime struct {
+	Clock    *clock.Clock // runs the timers; a manual clock also knows of all mail and workers
 	Log      zerolog.Logger
 	Persist  persist.Func // repeats a worker's request to the log
 	Observer observer.Table
@@ -41,6 +45,7 @@ func NewRuntime(cfg Config) *Runtime {
 		actor.WithDeadLetterThrottleInterval(time.Millisecond),
 	)
 	return &Runtime{
+		Clock:      cfg.Clock,
 		Log:        cfg.Log,
 		Persist:    cfg.Persist,
 		policy:     cfg.Restart,
@@ -56,12 +61,27 @@ func (r *Runtime) Props(spec Spec, shard int, id string, produce actor.Producer)
 	if spec.inline {
 		dispatcher = actor.NewSynchronizedDispatcher(pool.Throughput)
 	}
+	if r.Clock.Manual() {
+		dispatcher = trackedDispatcher{dispatcher, r.Clock, fmt.Sprintf("the %s actor %q of shard %d", spec.kind, id, shard)}
+	}
 	name := observer.Name{Kind: spec.kind, Shard: shard, ID: id}
 	return actor.PropsFromProducer(produce,
 		r.Observer.Observe(name, func() { r.restarted(spec.kind) }),
 		actor.WithReceiverMiddleware(logPanics(r.Log)),
 		actor.WithDispatcher(dispatcher),
 	)
+}
+
+// trackedDispatcher reports an actor to the clock as busy, from the arrival of a message until its mailbox is empty.
+type trackedDispatcher struct {
+	actor.Dispatcher
+	clock *clock.Clock
+	name  string
+}
+
+// Schedule implements actor.Dispatcher.
+func (d trackedDispatcher) Schedule(process func()) {
+	d.Dispatcher.Schedule(d.clock.Track(d.name, process))
 }
 
 // Spawn starts an actor that has no parent.

@@ -57,7 +57,7 @@ func (r *Runtime) Restart(child *Child, f Failure) time.Time {
 	}
 	at := time.Now().Add(wait)
 	r.Observer.SetRestart(f.PID, at)
-	time.AfterFunc(wait, func() { f.Supervisor.RestartChildren(f.PID) })
+	time.AfterFunc(wait, r.Clock.Track("restarting an actor", func() { f.Supervisor.RestartChildren(f.PID) }))
 	return at
 }
 

@@ -20,7 +20,7 @@ const takeOverPause = 100 * time.Millisecond
 func (h *host) claim(self *actor.PID, number int) {
 	wanted, giveUp := context.WithCancel(context.Background())
 	h.claims[number] = giveUp
-	h.busy[number] = h.cfg.Workers.Go(func(ctx context.Context) {
+	h.busy[number] = h.cfg.Workers.Do("taking over a shard", func(ctx context.Context) {
 		defer context.AfterFunc(ctx, giveUp)()
 		owned, err := h.takeOver(wanted, number)
 		h.cfg.Runtime.Send(self, claimed{number: number, handle: owned, err: err})
@@ -74,7 +74,7 @@ func (h *host) end(self *actor.PID, owned *shard.Handle, deadline time.Time) {
 	if deadline.IsZero() {
 		deadline = time.Now().Add(h.cfg.Timeout)
 	}
-	h.busy[owned.Number] = h.cfg.Workers.Go(func(ctx context.Context) {
+	h.busy[owned.Number] = h.cfg.Workers.Do("handing over a shard", func(ctx context.Context) {
 		stopping, cancel := context.WithDeadline(ctx, deadline)
 		owned.HandOver(stopping)
 		cancel()

@@ -89,11 +89,10 @@ func (in *integration) step(input core.InboxInput) {
 			if in.cfg.Busy() { // spilling every delivery would make the node slower still
 				wait *= busySweeps
 			}
-			if in.sweep == nil {
-				in.sweep = in.After(wait, func() { in.step(core.Sweep{}) })
-			} else {
-				in.sweep.Reset(wait)
+			if in.sweep != nil {
+				in.sweep.Stop()
 			}
+			in.sweep = in.Linger(wait, func() { in.step(core.Sweep{}) })
 		case core.CancelSweep:
 			in.sweep.Stop()
 		}

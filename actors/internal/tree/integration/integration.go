@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // Factory is like tree.Factory. The actor calls reply to send a reply to the shard that made an offer.
@@ -60,7 +61,7 @@ type integration struct {
 
 	inbox      *core.Inbox
 	store      *logsync.Log
-	sweep      *time.Timer // nil until the first core.ScheduleSweep
+	sweep      clock.Timer // nil until the first core.ScheduleSweep
 	bytes      int         // the Inbox's share of nodeState.inMemory
 	exclusive  exclusiveWorkers
 	whenReady  []func() // requests that wait until the previous actor's state has been restored
@@ -175,7 +176,7 @@ func (in *integration) proceed() {
 	in.step(in.conditions()) // the Inbox reacts to what dispatch took from its lanes
 	in.probe()
 	if _, over := in.over(); in.inbox.Len() > 0 && in.Own.MayCall() && !over {
-		in.wakeAt(in.nextExpiry)
+		in.PollAt(in.nextExpiry, in.cfg.Now())
 	}
 	in.announce()
 	in.observe()
@@ -199,4 +200,4 @@ func (in *integration) idle() bool {
 }
 
 // wakeAt makes the actor proceed at the given time at the latest.
-func (in *integration) wakeAt(at time.Time) { in.SetAlarm(at, in.cfg.Now(), func() {}) }
+func (in *integration) wakeAt(at time.Time) { in.WakeAt(at, in.cfg.Now()) }

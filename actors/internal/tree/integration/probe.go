@@ -35,7 +35,7 @@ func (in *integration) probe() {
 		in.nextProbe = now.Add(slotPause)
 	}
 	if !in.probing {
-		in.wakeAt(in.nextProbe)
+		in.PollAt(in.nextProbe, now)
 	}
 }
 

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"context"
+	"fmt"
 	"sync"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -61,8 +62,10 @@ func (h *Handle) Start(host actor.Context, onOver func()) {
 	h.pid = host.SpawnPrefix(props, "shard")
 	h.entry.Mail.Store(h.pid)
 	h.entry.Queue.Store(h.queue)
+	context.AfterFunc(h.own.UntilDrain(), h.cfg.Runtime.Clock.AddCheck(h.checkSettled))
+	releasing := h.cfg.Runtime.Clock.NewLoop(ReleaseLoop(h.Number))
 	h.watcher.Go(h.watch)
-	h.readers.Go(h.releaseHeld)
+	h.readers.Go(func() { h.releaseHeld(releasing) })
 	h.readers.Go(func() { h.feed(h.pullEvents) })
 	h.readers.Go(func() { h.feed(h.pullQueued) })
 	h.entry.Commands.Store(h.pid)
@@ -82,15 +85,35 @@ func (h *Handle) Break() {
 func (h *Handle) watch() {
 	for {
 		changed := h.Lease.Changed()
-		switch {
-		case h.Lease.Lost():
+		if h.Lease.Lost() {
 			h.onOver()
 			return
-		case h.own.Resumed():
-			h.cfg.Runtime.Send(h.pid, tree.Resume{})
 		}
+		h.resume()
 		if deps.Await(h.own.Workers.Context(), changed) != nil {
 			return
 		}
 	}
+}
+
+// resume notifies the actors if they are waiting for a lease that is valid again.
+func (h *Handle) resume() {
+	defer h.cfg.Runtime.Clock.Begin("resuming a shard")()
+	if h.own.Resumed() {
+		h.cfg.Runtime.Send(h.pid, tree.Resume{})
+	}
+}
+
+// checkSettled is a clock.Check for the work that waits for the lease or for another node.
+func (h *Handle) checkSettled(context.Context) error {
+	if h.own.Resumed() { // watch has not noticed yet
+		h.cfg.Runtime.Send(h.pid, tree.Resume{})
+	}
+	if h.own.Stalled() {
+		return fmt.Errorf("shard %d has no valid lease", h.Number)
+	}
+	if offered := h.entry.Offered.Load(); offered > 0 {
+		return fmt.Errorf("shard %d has %d unacknowledged deliveries", h.Number, offered)
+	}
+	return nil
 }

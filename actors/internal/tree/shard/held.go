@@ -1,9 +1,11 @@
 package shard
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // Delays between checks for held deliveries. releaseRetry applies after an error. maxReleaseDelay is the maximum, in
@@ -17,36 +19,41 @@ const (
 // its last members would be routed again and join a second digest.
 const releaseDelay = 250 * time.Millisecond
 
+// ReleaseLoop names the loop that releases a shard's held deliveries. It runs on the shard's owner.
+func ReleaseLoop(shard int) string {
+	return "releasing the held deliveries of shard " + strconv.Itoa(shard)
+}
+
 // releaseHeld moves held deliveries to the work queue when they are due, or when their mapping no longer holds them.
-func (h *Handle) releaseHeld() {
+func (h *Handle) releaseHeld(loop *clock.Loop) {
+	defer loop.End()
 	ctx := h.own.UntilDrain()
-	due := time.NewTimer(0)
-	defer due.Stop()
-	periodic := time.NewTicker(maxReleaseDelay)
-	defer periodic.Stop()
+	clk := h.cfg.Runtime.Clock
+	due := make(chan struct{}, 1)
+	signalDue := func() { deps.Signal(due) }
+	timer := clk.Linger(0, signalDue)
+	defer func() { timer.Stop() }()
 	var remapped <-chan struct{} // nil while nothing is held
 	var idle recheck
 	for {
 		release := h.queue.ReleaseDue
-		select {
-		case <-due.C:
-		case <-h.queue.Earlier():
-		case <-remapped:
-			release = h.queue.Release
-			remapped = nil
-		case <-periodic.C:
+		switch received, active := loop.Wait(ctx, maxReleaseDelay, due, h.queue.Earlier(), remapped); {
+		case !active:
+			return
+		case received == nil: // the periodic check
 			if remapped == nil && !idle.due(h.queue.WorkVersion()) {
 				continue
 			}
 			release = h.queue.Release
-		case <-ctx.Done():
-			return
+		case received == remapped:
+			release = h.queue.Release
+			remapped = nil
 		}
 		if remapped == nil {
 			remapped = h.cfg.Remapped()
 		}
 		now := h.cfg.Now()
-		if !deps.Pause(ctx, releaseDelay) || h.Lease.Wait(ctx) != nil {
+		if !deps.Pause(ctx, clk.Slack(releaseDelay)) || h.Lease.Wait(ctx) != nil {
 			return
 		}
 		// With an outdated time, a digest that was opened during the wait would seem to come from a wrong clock, and be closed.
@@ -60,11 +67,12 @@ func (h *Handle) releaseHeld() {
 		case err == nil && next.IsZero():
 			remapped = nil
 		case err == nil:
-			due.Reset(next.Sub(h.cfg.Now()))
+			timer.Stop()
+			timer = clk.At(next, h.cfg.Now(), signalDue)
 		case ctx.Err() == nil:
 			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot release all held deliveries that are due; retrying")
 			deps.Pause(ctx, releaseRetry) // back off even if another delivery becomes due sooner
-			due.Reset(0)
+			signalDue()
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/actors/internal/tree/wedding"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -29,7 +30,7 @@ type shard struct {
 	weddings     map[string]*child
 	byPID        map[string]*child
 	newest       []*child // the weddings that were started last, oldest first
-	ticker       *time.Timer
+	ticker       clock.Timer
 	listing      bool // a worker is listing the integrations that have pending deliveries
 	relist       recheck
 
@@ -182,7 +183,7 @@ func (s *shard) tick() {
 		}
 	}
 	s.findPending()
-	s.ticker = s.After(s.cfg.PassivateAfter/2, s.tick)
+	s.ticker = s.Poll(s.cfg.PassivateAfter/2, s.tick)
 }
 
 // findPending starts the actors of the integrations that have deliveries in their queues. It is repeated because a

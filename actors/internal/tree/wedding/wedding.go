@@ -71,7 +71,8 @@ func (w *weddingActor) proceed() {
 	now := time.Now()
 	leaving := w.asked || w.Own.Draining()
 	w.queue.busy = w.cfg.Busy()
-	switch requests, next := w.queue.take(now, w.keeper, leaving); {
+	hurry := leaving || w.Runtime.Clock.Manual() // Settle waits for the senders of the requests
+	switch requests, next := w.queue.take(now, w.keeper, hurry); {
 	case len(requests) > 0:
 		w.process(requests)
 	case !next.IsZero():
