@@ -38,7 +38,8 @@ func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.De
 	defer cancel()
 	answer := adapter.Exchange(ctx, conn, call, now, s.Do)
 	s.storeRenewedSecrets(ctx, d.Integration, conn)
-	status, verdict = answer.Status, conn.Classify(d, answer)
+	status = answer.Status
+	verdict = conn.Classify(d, answer)
 	if answer.Err != nil && verdict.Kind != adapter.KindDelivered {
 		verdict = noResponseVerdict(verdict, answer.Err)
 	}

@@ -17,7 +17,8 @@ func (s *Service) Probe(ctx context.Context, id string, prober adapter.Prober, c
 	var err error
 	defer func() {
 		if err != nil {
-			outcome.OK, outcome.Reason = false, routing.Reason(err)+": "+err.Error()
+			outcome.OK = false
+			outcome.Reason = routing.Reason(err) + ": " + err.Error()
 		}
 		outcome.Reason = outcome.Reason[:min(len(outcome.Reason), MaxDetail)]
 		outcome.Duration = event.Duration(time.Since(begun))

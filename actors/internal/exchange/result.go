@@ -12,10 +12,10 @@ import (
 
 // Result is the result of one attempt.
 type Result struct {
-	event.Attempt
-	Judgment adapter.Verdict       // the whole verdict, of which Attempt has a summary
-	Heard    bool                  // the result says something about the vendor's health
-	Record   *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
+	Attempt event.Attempt
+	Verdict adapter.Verdict
+	Heard   bool                  // the result says something about the vendor's health
+	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
 	// Checkpoint, unless it is nil, returns when the delivery's wedding has stored the success.
 	Checkpoint func(context.Context) error
 }
@@ -23,15 +23,15 @@ type Result struct {
 // Store reports an attempt to the delivery's wedding, and records it if it failed. After a successful one, it
 // completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error {
-	delivered := a.Judgment.Kind == adapter.KindDelivered
+	delivered := a.Verdict.Kind == adapter.KindDelivered
 	s.Live.Attempted(d.Vendor, d.Integration, delivered)
 	a.Record.Attempts = []event.Attempt{a.Attempt}
 	// Without a response from the vendor itself, the attempt may have arrived.
-	answered := a.Status != 0 && a.Status != http.StatusBadGateway && a.Status != http.StatusGatewayTimeout
+	answered := a.Attempt.Status != 0 && a.Attempt.Status != http.StatusBadGateway && a.Attempt.Status != http.StatusGatewayTimeout
 	if len(d.Contents) > 0 && (delivered || answered) {
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			if delivered {
-				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Judgment.Left)
+				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left)
 				return err
 			}
 			return s.Weddings.Refused(ctx, d)
@@ -39,8 +39,8 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 			return err
 		}
 	}
-	if a.Judgment.Kind == adapter.KindDead && a.Status != 0 {
-		note := func(ctx context.Context) error { return s.Weddings.NoteVerdict(ctx, d, a.Judgment) }
+	if a.Verdict.Kind == adapter.KindDead && a.Attempt.Status != 0 {
+		note := func(ctx context.Context) error { return s.Weddings.NoteVerdict(ctx, d, a.Verdict) }
 		if err := s.Persist(ctx, "marking an address as unreachable", note); err != nil {
 			return err
 		}
@@ -48,8 +48,8 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	if !delivered {
 		return s.Persist(ctx, "recording an attempt", func(ctx context.Context) error { return s.Writer.Record(ctx, a.Record) })
 	}
-	a.Record.Result = &event.Result{Outcome: event.Delivered, FinishedAt: a.StartedAt.Add(time.Duration(a.Duration)), Attempts: a.Number}
-	return s.enqueueUnreached(ctx, d, a.Judgment.Left)
+	a.Record.Result = &event.Result{Outcome: event.Delivered, FinishedAt: a.Attempt.StartedAt.Add(time.Duration(a.Attempt.Duration)), Attempts: a.Attempt.Number}
+	return s.enqueueUnreached(ctx, d, a.Verdict.Left)
 }
 
 // enqueueUnreached enqueues a separate delivery for each recipient that d did not reach.

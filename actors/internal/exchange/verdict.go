@@ -39,7 +39,8 @@ func retryOnClockSkew(v adapter.Verdict, a *event.Answer, now time.Time) adapter
 // noResponseVerdict completes the verdict for a call that got no response. If the call was invalid or its address was
 // blocked, the verdict pauses the integration, whatever the adapter decided.
 func noResponseVerdict(v adapter.Verdict, err error) adapter.Verdict {
-	v.Reason, v.Detail = cmp.Or(v.Reason, delivery.Reason(err)), cmp.Or(v.Detail, err.Error())
+	v.Reason = cmp.Or(v.Reason, delivery.Reason(err))
+	v.Detail = cmp.Or(v.Detail, err.Error())
 	if v.Reason == event.ReasonBlocked || v.Reason == event.ReasonMisconfigured {
 		return adapter.Verdict{Kind: adapter.KindPause, Reason: v.Reason, Detail: v.Detail}
 	}

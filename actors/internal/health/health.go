@@ -86,7 +86,9 @@ func (s *Service) idleHealth(in *event.Integration) event.Health {
 	case in.Disabled:
 		h.State, h.Reason = event.DisabledState, event.ReasonDisabled
 	case in.Paused != nil:
-		h.State, h.Reason, h.Since = event.Paused, in.Paused.Reason, in.Paused.At
+		h.State = event.Paused
+		h.Reason = in.Paused.Reason
+		h.Since = in.Paused.At
 	default:
 		if err := quota.AccountStopped(quota.AccountOf(s.Registry, in)); err != nil {
 			h.State, h.Reason = event.Paused, err.Error()

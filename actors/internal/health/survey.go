@@ -119,7 +119,8 @@ func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsRe
 
 // reportsHere returns the requested reports and counts of this node's shards.
 func (s *Service) reportsHere(ctx context.Context, r healthsRequest) (live map[string]event.Health, held map[string]journal.HeldCount) {
-	live, held = s.actors.Survey(ctx, r.IDs), map[string]journal.HeldCount{}
+	live = s.actors.Survey(ctx, r.IDs)
+	held = map[string]journal.HeldCount{}
 	if r.Held {
 		held = s.shards.Held(r.IDs)
 	}

@@ -68,8 +68,14 @@ func New(cfg Config) *Dispatcher {
 
 // needsPlan reports whether an upcoming wedding was last changed while reminders or updates were off, or is rerouted.
 func (d *Dispatcher) needsPlan(e *wedding.Entry) bool {
-	return (d.Weddings.Reminds(e.Agency) && !e.Planned || d.Weddings.Notify && !e.Notifying) && e.Private == "" && len(e.Owners) > 0 &&
-		d.upcoming(e) || d.rerouted(e)
+	lacksReminders := d.Weddings.Reminds(e.Agency) && !e.Planned
+	lacksUpdates := d.Weddings.Notify && !e.Notifying
+	unplanned := lacksReminders || lacksUpdates
+	hasParticipants := e.Private == "" && len(e.Owners) > 0
+	if unplanned && hasParticipants && d.upcoming(e) {
+		return true
+	}
+	return d.rerouted(e)
 }
 
 // Run visits the weddings that are due, until ctx is done.

@@ -36,16 +36,17 @@ func (in *integration) startAttempt(c call) {
 		defer span.End()
 		a.Record.TraceParent = span.TraceParent()
 		if lateFailure {
-			a.Attempt, a.Judgment = in.lateFailureVerdict(conn, d)
+			a.Attempt, a.Verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			a.Attempt, a.Judgment, a.Heard = in.cfg.Vendors.Deliver(ctx, conn, exchange.WithTraceParent(span, d), timeout)
-			in.cfg.Gate.Heard(in.id, a.Status != 0)
+			a.Attempt, a.Verdict, a.Heard = in.cfg.Vendors.Deliver(ctx, conn, exchange.WithTraceParent(span, d), timeout)
+			in.cfg.Gate.Heard(in.id, a.Attempt.Status != 0)
 		}
 		in.cfg.Gate.Release(in.id)
 		if span.Recording() {
-			exchange.TraceAttempt(span, d, number, a.Judgment)
+			exchange.TraceAttempt(span, d, number, a.Verdict)
 		}
-		a.Number, a.Probe = number, c.probe
+		a.Attempt.Number = number
+		a.Attempt.Probe = c.probe
 		if ctx.Err() != nil || in.cfg.Vendors.Store(ctx, d, &a) != nil {
 			return nil // the actor is stopping, and the delivery stays in the log
 		}

@@ -129,7 +129,8 @@ func (in *integration) setAside(t *core.Task, now time.Time) bool {
 func (in *integration) startable(now time.Time) bool {
 	at, ok := in.inbox.Wake(now)
 	if in.permit.task != nil {
-		at, ok = later(in.permit.turn.at, in.inbox.Throttled()), true
+		at = later(in.permit.turn.at, in.inbox.Throttled())
+		ok = true
 	}
 	if in.breaker.State() == delivery.Open {
 		at = later(at, in.breaker.NextProbe())

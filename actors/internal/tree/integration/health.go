@@ -116,7 +116,8 @@ func (in *integration) announce() {
 		return
 	}
 	before := in.state
-	in.state, in.since = state, in.cfg.Now()
+	in.state = state
+	in.since = in.cfg.Now()
 	h := in.health()
 	byAdmin := state == event.Paused && in.paused.Wanted()
 	in.announcing = in.Work(func(ctx context.Context) func() {

@@ -114,7 +114,8 @@ func (in *integration) checkTurn() {
 		return
 	}
 	if account := in.limitedAccount(); account == nil || account.Revision != in.permit.turn.revision {
-		in.permit.turn, in.permit.slow = turn{}, false
+		in.permit.turn = turn{}
+		in.permit.slow = false
 		in.returnPermit()
 	}
 }

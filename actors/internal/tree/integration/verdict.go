@@ -20,29 +20,30 @@ const attemptsKept = 20
 func (in *integration) attempted(t *core.Task, a *exchange.Result) {
 	in.inFlight--
 	now := in.cfg.Now()
-	d, v := t.Delivery, a.Judgment
+	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
 	in.rate.Add(now, v.Kind == adapter.KindDelivered)
 	if v.Kind != adapter.KindDelivered {
 		t.Attempts = append(t.Attempts[max(len(t.Attempts)+1-attemptsKept, 0):], a.Attempt)
-		in.lastError, in.lastErrorAt = v.Reason, a.StartedAt
+		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
 		in.log.Debug().Str("event_id", d.EventID).Str("channel", d.Channel).Str("vendor", d.Vendor).
-			Int("attempt", a.Number).Str("verdict", v.Kind.String()).Str("reason", v.Reason).
+			Int("attempt", a.Attempt.Number).Str("verdict", v.Kind.String()).Str("reason", v.Reason).
 			EmbedObject(tracing.Log(d.TraceParent)).Msg("attempt failed")
 	}
 	if v.Throttled {
 		in.step(core.Throttle{Until: now.Add(v.RetryAfter)})
 	}
 	if v.Kind == adapter.KindPause && t.Refused && in.breaker.State() == delivery.Closed {
-		v.Kind, v.Fault = adapter.KindRetry, true // other deliveries have succeeded since, so this one is at fault
+		v.Kind = adapter.KindRetry
+		v.Fault = true // other deliveries have succeeded since, so this one is at fault
 	}
 	switch {
 	case v.Kind == adapter.KindPause:
 		t.Refused = true
-		in.breaker.Refuse(now, a.Probe, v.RetryAfter)
+		in.breaker.Refuse(now, a.Attempt.Probe, v.RetryAfter)
 	case a.Heard:
-		in.updateBreaker(now, v.Fault, a.Probe)
-	case a.Probe:
+		in.updateBreaker(now, v.Fault, a.Attempt.Probe)
+	case a.Attempt.Probe:
 		in.breaker.Cancel() // the probe was inconclusive, so another is needed
 	}
 
@@ -139,8 +140,10 @@ func (in *integration) replaceBody(t *core.Task, v adapter.Verdict) {
 		return
 	}
 	other := *t.Delivery
-	other.Body, other.Unencoded = v.Instead, false
-	t.Delivery, t.Replaced = &other, true
+	other.Body = v.Instead
+	other.Unencoded = false
+	t.Delivery = &other
+	t.Replaced = true
 	in.step(core.Postpone{Task: t})
 }
 
