@@ -15,8 +15,8 @@ type actorsCmd struct {
 	nodeFlags
 	Node   string `placeholder:"NAME" help:"Show only the actors of this node."`
 	Shard  string `placeholder:"N" help:"Show only the actors of this shard."`
-	Kind   string `enum:",host,shard,integration,channel,job" default:"" placeholder:"KIND" help:"Show only one kind: host, shard, integration, channel or job."`
-	ID     string `name:"id" placeholder:"TEXT" help:"Show only the channels, integrations and jobs whose ID contains this text."`
+	Kind   string `enum:",host,shard,integration,channel,wedding,job" default:"" placeholder:"KIND" help:"Show only one kind: host, shard, integration, channel, wedding or job."`
+	ID     string `name:"id" placeholder:"TEXT" help:"Show only the actors and jobs whose ID contains this text."`
 	Limit  int    `default:"50" help:"Maximum number of actors to list, up to 500."`
 	Totals bool   `help:"Show the totals by node and kind instead of single actors."`
 }

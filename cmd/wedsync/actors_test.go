@@ -41,7 +41,7 @@ func TestActors(t *testing.T) {
 	if got := wedsync(t, "actors", "--json", "--addr", node.URL); json.Unmarshal([]byte(got.out), &list) != nil || len(list.Items) != 3 || len(list.Missing) != 1 {
 		t.Errorf("--json: %+v", got)
 	}
-	if got := wedsync(t, "actors", "--kind", "wedding", "--addr", node.URL); got.code != exitUsage || !strings.Contains(got.errors, "integration") {
+	if got := wedsync(t, "actors", "--kind", "cake", "--addr", node.URL); got.code != exitUsage || !strings.Contains(got.errors, "integration") {
 		t.Errorf("an unknown kind: %+v", got)
 	}
 }

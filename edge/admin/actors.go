@@ -46,7 +46,9 @@ func (a *Admin) actors(v *visit) (screen, error) {
 	}}, nil
 }
 
-func actorKinds() []string { return []string{"host", "shard", "integration", "channel", "job"} }
+func actorKinds() []string {
+	return []string{"host", "shard", "integration", "channel", "wedding", "job"}
+}
 
 // counted returns the number of actors with its noun, such as "3 matching actors".
 func (x *actorsView) counted() string {

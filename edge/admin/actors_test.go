@@ -19,7 +19,7 @@ func TestActorsPageFiltersAndUpdates(t *testing.T) {
 	b.get("/admin/actors?id=dashboard").shows(t, "No actors found")
 	b.get("/admin/actors?shard=x").shows(t, "There is no shard")
 	b.get("/admin/actors?node=n9").shows(t, "the nodes with actors are n1")
-	b.get("/admin/actors?kind=wedding").shows(t, "no such kind")
+	b.get("/admin/actors?kind=cake").shows(t, "no such kind")
 
 	n.publish(t, "supplier:dashboard:42", `{}`)
 	b.listen(timeout(t), "/admin/actors/live?id=dashboard").next("actors", "supplier:dashboard:42")

@@ -16,7 +16,7 @@ import (
 type ActorFilter struct {
 	Node  string `query:"node" doc:"Filters by node."`
 	Shard string `query:"shard" doc:"Filters by shard number."`
-	Kind  string `query:"kind" enum:"host,shard,integration,channel,job" doc:"Filters by kind. job lists the background jobs of all nodes, including edge nodes, instead of the actors."`
+	Kind  string `query:"kind" enum:"host,shard,integration,channel,wedding,job" doc:"Filters by kind. job lists the background jobs of all nodes, including edge nodes, instead of the actors."`
 	ID    string `query:"id" maxLength:"256" doc:"Filters by the name of a channel or job or an integration's id, or by any part of it."`
 	Limit int    `query:"limit" default:"50" minimum:"1" maximum:"500" doc:"The maximum number of actors to return."`
 }

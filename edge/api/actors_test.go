@@ -43,7 +43,7 @@ func TestListActors(t *testing.T) {
 	}
 	for query, want := range map[string]string{
 		"node=n9": "the nodes with actors are lost, n1, n2", "shard=8": "from 0 to 7", "shard=-1": "from 0 to 7", "shard=x": "from 0 to 7",
-		"kind=wedding": "host, shard, integration, channel", "limit=501": "500", "limit=0": "limit",
+		"kind=cake": "host, shard, integration, channel", "limit=501": "500", "limit=0": "limit",
 	} {
 		if got := n.do(t, "GET", "/api/actors?"+query, ""); got.status/100 != 4 || !strings.Contains(got.body, want) {
 			t.Errorf("%s: %d %s, want an error with %q", query, got.status, got.body, want)

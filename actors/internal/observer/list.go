@@ -16,7 +16,7 @@ const (
 // ActorQuery selects actors. Zero fields match every actor.
 type ActorQuery struct {
 	Shard *int   `json:"shard,omitempty"`
-	Kind  string `json:"kind,omitempty"`  // host, shard, integration, channel or job; only "job" matches jobs
+	Kind  string `json:"kind,omitempty"`  // host, shard, integration, channel, wedding or job; only "job" matches jobs
 	ID    string `json:"id,omitempty"`    // matches the IDs that contain this text
 	Limit int    `json:"limit,omitempty"` // default 50, at most 500
 }
