@@ -12,11 +12,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -35,9 +35,9 @@ type Placement interface {
 	Subscribe(changed func()) (stop func())
 }
 
-// RestartPolicy controls how an actor is restarted after a panic. The delay starts at Initial (default 100 ms) and
+// RestartPolicy controls how an actor or job is restarted after a panic. The delay starts at Initial (default 100 ms) and
 // doubles up to Max (30 s). An integration is suspended after more than Budget (5) restarts within Window (1 min).
-type RestartPolicy = tree.RestartPolicy
+type RestartPolicy = job.RestartPolicy
 
 // Config configures a System. Node, Journal, Registry, Caller and Placement are required.
 type Config struct {
@@ -84,6 +84,9 @@ type Config struct {
 	Retry          delivery.RetryPolicy   // see RetryPolicy for defaults
 	Owners         event.OwnerLimits      // see OwnerLimits for defaults
 	Restart        RestartPolicy          // see RestartPolicy for defaults
+
+	// Jobs supervises the background jobs, and [System.Actors] lists all of its jobs. By default, the System has its own.
+	Jobs *job.Supervisor
 }
 
 // WithDefaults returns the config with each zero field set to its default.

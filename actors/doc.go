@@ -14,7 +14,7 @@
 // diagram of a delivery. A shard's actor runs an Outbox and an integration's actor runs an Inbox. They share no state
 // and exchange only messages, within a node or between nodes. The actors own the mailboxes, the timers and the I/O.
 //
-// A System runs one goroutine for each background service that [System.Start] lists, and four for each shard. The
+// A System runs the background jobs in jobs.go, and four for each shard, under the supervisor in Config.Jobs. The
 // number of workers is bounded by the deliveries in memory. These goroutines and those of the actor system all exit
 // before [System.Stop] returns.
 package actors

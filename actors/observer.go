@@ -34,7 +34,8 @@ const (
 )
 
 // Actors lists the actors of the named nodes that match q, worst first. It does not wait for any actor. A node that
-// does not respond within two seconds is reported in the list's Missing field.
+// does not respond within two seconds is reported in the list's Missing field. If q.Kind is "job", Actors lists the
+// background jobs instead.
 func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) ActorList {
 	ctx, cancel := context.WithTimeout(ctx, actorsTimeout)
 	defer cancel()
@@ -50,6 +51,9 @@ func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) Actor
 
 func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list ActorList, err error) {
 	if node == s.cfg.Node {
+		if q.Kind == obs.Job {
+			return obs.ListJobs(node, q, s.cfg.Jobs.List()), nil
+		}
 		return s.runtime.Observer.List(node, q, s.cfg.Now()), nil
 	}
 	if s.cfg.Peers == nil {

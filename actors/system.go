@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/actors/internal/tree/shard"
 	"github.com/wedsync/wedsync/actors/internal/tree/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // System is the supervision tree of one node. Its methods may be called concurrently.
@@ -45,6 +46,9 @@ func New(cfg Config) (*System, error) {
 		return nil, err
 	}
 	cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
+	if cfg.Jobs == nil {
+		cfg.Jobs = job.NewSupervisor(job.Config{Restart: cfg.Restart, Logger: cfg.Logger, Metrics: cfg.Metrics})
+	}
 	s := &System{
 		cfg:       cfg,
 		directory: tree.NewDirectory(cfg.Node, cfg.Journal, cfg.Placement),
@@ -64,14 +68,7 @@ func (s *System) Start() {
 	if s.cfg.Peers != nil {
 		s.serve(s.cfg.Peers)
 	}
-	s.workers.Go(s.syncs.Recorder.Run)
-	s.workers.Go(s.weddings.Index.Follow)
-	s.workers.Go(s.weddings.Maintain)
-	s.workers.Go(s.preflight.Run)
-	s.workers.Go(s.weddings.Marks.Follow)
-	s.workers.Go(s.reminders.Run)
-	s.workers.Go(s.contactUpkeep.Adopt)
-	s.workers.Go(s.contactUpkeep.Repair)
+	s.startJobs()
 	s.host = s.spawnTree()
 	moved := s.cfg.Placement.Subscribe(func() { s.runtime.Send(s.host, host.Reconcile{}) })
 	edited := s.cfg.Registry.Subscribe(func(id string) {

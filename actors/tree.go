@@ -44,6 +44,7 @@ func (s *System) spawnTree() *actor.PID {
 func (s *System) shardConfig() shard.Config {
 	digests := admission.Joiner{Checker: s.admission, Writer: s.writer}
 	return shard.Config{
+		Jobs:           s.cfg.Jobs,
 		Runtime:        s.runtime,
 		Directory:      s.directory,
 		Journal:        s.cfg.Journal,

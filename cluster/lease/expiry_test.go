@@ -250,6 +250,23 @@ func TestLeasesExpireWhileTheMachineIsSuspended(t *testing.T) {
 }
 
 // One node runs the function at a time. Another takes over if that node is cut off or its function returns.
+func TestLeadReleasesTheLeaseAfterAPanic(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, store *fakeStore) {
+		t.Helper()
+		a, b := store.node(t, "a"), store.node(t, "b")
+		func() {
+			defer func() { _ = recover() }()
+			_ = a.Lead(t.Context(), "copy", func(context.Context) error { panic("a defect") })
+		}()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if _, err := b.Claim(ctx, "copy"); err != nil {
+			t.Fatal(err)
+		}
+	})
+}
+
 func TestLead(t *testing.T) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, store *fakeStore) {

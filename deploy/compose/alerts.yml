@@ -47,6 +47,11 @@ groups:
         for: 5m
         annotations:
           summary: "The log removes events after less than an hour to make room, so clients and calendars may miss some. Raise log.maxStore."
+      - alert: JobPanics
+        expr: increase(wedsync_job_panics_total[30m]) >= 3
+        for: 1m
+        annotations:
+          summary: "The job {{ $labels.name }} panics repeatedly on {{ $labels.instance }}. The node's log has the stack traces."
       - alert: OutboxLags
         expr: max(wedsync_outbox_lag_seconds) > 30
         for: 1m

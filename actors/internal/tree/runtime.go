@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/persist"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Config configures a Runtime. All fields except Clock are required.
@@ -19,7 +20,7 @@ type Config struct {
 	Clock     *clock.Clock
 	Log       zerolog.Logger
 	Persist   persist.Func
-	Restart   RestartPolicy
+	Restart   job.RestartPolicy
 	Restarted func(kind string) // counts a restart
 }
 
@@ -30,7 +31,7 @@ type Runtime struct {
 	Persist  persist.Func // repeats a worker's request to the log
 	Observer observer.Table
 
-	policy     RestartPolicy
+	policy     job.RestartPolicy
 	restarted  func(kind string)
 	system     *actor.ActorSystem
 	goroutines *pool.Pool

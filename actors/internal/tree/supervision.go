@@ -2,6 +2,7 @@ package tree
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"runtime/debug"
 	"time"
 
@@ -18,7 +19,7 @@ type Spec struct {
 	suspends bool   // it is suspended when it exceeds RestartPolicy.Budget
 }
 
-// The kinds of actors. A parent restarts only the child that has panicked, after the delay of the [RestartPolicy] and
+// The kinds of actors. A parent restarts only the child that has panicked, after the delay of the [job.RestartPolicy] and
 // as often as necessary. The child keeps its mailbox, but loses the message that caused the panic.
 var (
 	// Host has no parent, so protoactor restarts it immediately, up to ten times in ten seconds. It then takes all its
@@ -51,7 +52,7 @@ type Failure struct {
 // Restart restarts a child that has panicked, and returns when that will happen. Until then, the child's mailbox
 // queues new messages.
 func (r *Runtime) Restart(child *Child, f Failure) time.Time {
-	wait, spent := r.policy.failed(f.History)
+	wait, spent := r.countFailure(f.History)
 	if spent && child.Spec.suspends {
 		r.suspend(child, f.Reason)
 	}
@@ -59,6 +60,17 @@ func (r *Runtime) Restart(child *Child, f Failure) time.Time {
 	r.Observer.SetRestart(f.PID, at)
 	time.AfterFunc(wait, r.Clock.Track("restarting an actor", func() { f.Supervisor.RestartChildren(f.PID) }))
 	return at
+}
+
+// countFailure returns the delay before the restart and whether the restart budget is exhausted. It replaces
+// protoactor's strategies, whose backoff is linear and unbounded.
+func (r *Runtime) countFailure(history *actor.RestartStatistics) (wait time.Duration, spent bool) {
+	if history.NumberOfFailures(r.policy.Window) == 0 {
+		history.Reset()
+	}
+	history.Fail()
+	n := history.FailureCount()
+	return r.policy.Delay(n, rand.Float64()), n > r.policy.Budget
 }
 
 func (r *Runtime) suspend(child *Child, reason any) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/treetest"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // newPuppet is the factory for an actor that runs each function that it receives.
@@ -61,7 +62,7 @@ func TestRestartKeepsTheMailboxAndDropsOldCallbacks(t *testing.T) {
 
 func TestOnlyIntegrationsAreSuspended(t *testing.T) {
 	t.Parallel()
-	budget := tree.RestartPolicy{}.WithDefaults().Budget
+	budget := job.RestartPolicy{}.WithDefaults().Budget
 	for _, spec := range []tree.Spec{tree.Channel, tree.Integration, tree.Wedding} {
 		synctest.Test(t, func(t *testing.T) {
 			shard := treetest.Start(t, spec, newPuppet)

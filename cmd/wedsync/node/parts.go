@@ -222,7 +222,7 @@ func (n *Node) openActors(context.Context) (err error) {
 	config := actors.Config{
 		Direct: true,
 		Node:   n.cfg.Node.Name, Journal: n.Journal, Registry: n.Registry, Caller: sender, Placement: n.members,
-		Logger: n.part("actors"), Clock: n.cfg.Clock, Metrics: n.Metrics, Tracer: n.tracer,
+		Logger: n.part("actors"), Jobs: n.jobs, Clock: n.cfg.Clock, Metrics: n.Metrics, Tracer: n.tracer,
 		MaxInFlight: d.MaxConcurrentWebhooks, MaxHops: d.MaxHops, Timeout: d.Timeout, ParkLimit: d.ParkLimit,
 		Breaker: delivery.BreakerConfig{Threshold: d.BreakerFailures, OpenFor: d.BreakerWait, MaxOpenFor: d.BreakerMaxWait},
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},

@@ -8,11 +8,13 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Config has the dependencies of a node's shards. All fields are required.
 type Config struct {
+	Jobs      *job.Supervisor
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
 	Journal   *journal.Journal

@@ -54,7 +54,7 @@ func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*
 	return h, nil
 }
 
-// Start spawns the shard's actor as a child of the host, and starts the goroutines that feed it. onOver is called,
+// Start spawns the shard's actor as a child of the host, and starts the jobs that feed it. onOver is called,
 // from any goroutine, when Over becomes true.
 func (h *Handle) Start(host actor.Context, onOver func()) {
 	h.onOver = onOver
@@ -63,11 +63,7 @@ func (h *Handle) Start(host actor.Context, onOver func()) {
 	h.entry.Mail.Store(h.pid)
 	h.entry.Queue.Store(h.queue)
 	context.AfterFunc(h.own.UntilDrain(), h.cfg.Runtime.Clock.AddCheck(h.checkSettled))
-	releasing := h.cfg.Runtime.Clock.NewLoop(ReleaseLoop(h.Number))
-	h.watcher.Go(h.watch)
-	h.readers.Go(func() { h.releaseHeld(releasing) })
-	h.readers.Go(func() { h.feed(h.pullEvents) })
-	h.readers.Go(func() { h.feed(h.pullQueued) })
+	h.startJobs()
 	h.entry.Commands.Store(h.pid)
 	host.Send(h.pid, integration.Reload{}) // an actor that has already started may have missed a change
 }
@@ -82,7 +78,7 @@ func (h *Handle) Break() {
 }
 
 // watch notifies the actors when the lease is valid again, and the host when the lease is lost.
-func (h *Handle) watch() {
+func (h *Handle) watch(ctx context.Context) {
 	for {
 		changed := h.Lease.Changed()
 		if h.Lease.Lost() {
@@ -90,7 +86,7 @@ func (h *Handle) watch() {
 			return
 		}
 		h.resume()
-		if deps.Await(h.own.Workers.Context(), changed) != nil {
+		if deps.Await(ctx, changed) != nil {
 			return
 		}
 	}

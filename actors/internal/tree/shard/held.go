@@ -1,11 +1,11 @@
 package shard
 
 import (
+	"context"
 	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/deps"
-	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // Delays between checks for held deliveries. releaseRetry applies after an error. maxReleaseDelay is the maximum, in
@@ -25,10 +25,10 @@ func ReleaseLoop(shard int) string {
 }
 
 // releaseHeld moves held deliveries to the work queue when they are due, or when their mapping no longer holds them.
-func (h *Handle) releaseHeld(loop *clock.Loop) {
-	defer loop.End()
-	ctx := h.own.UntilDrain()
+func (h *Handle) releaseHeld(ctx context.Context) {
 	clk := h.cfg.Runtime.Clock
+	loop := clk.NewLoop(ReleaseLoop(h.Number))
+	defer loop.End()
 	due := make(chan struct{}, 1)
 	signalDue := func() { deps.Signal(due) }
 	timer := clk.Linger(0, signalDue)

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -16,11 +17,11 @@ const (
 )
 
 // feed sends what pull reads from the log to the shard's actor, until the shard is handed over.
-func (h *Handle) feed(pull func() (message any, err error)) {
+func (h *Handle) feed(ctx context.Context, pull func(context.Context) (message any, err error)) {
 	for {
-		message, err := pull()
+		message, err := pull(ctx)
 		switch {
-		case h.own.Draining(), errors.Is(err, journal.ErrLost):
+		case ctx.Err() != nil, errors.Is(err, journal.ErrLost):
 			return
 		case errors.Is(err, journal.ErrTaken):
 			h.Break()
@@ -29,20 +30,20 @@ func (h *Handle) feed(pull func() (message any, err error)) {
 			h.cfg.Runtime.Send(h.pid, message)
 		default:
 			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot read from the log; retrying")
-			deps.Pause(h.own.UntilDrain(), time.Second)
+			deps.Pause(ctx, time.Second)
 		}
 	}
 }
 
 // pullEvents reads as many events as the shard has credit for.
-func (h *Handle) pullEvents() (any, error) {
-	n := h.events.take(h.own.UntilDrain(), pullBatch)
-	events, err := h.queue.NextEvents(h.own.UntilDrain(), n)
+func (h *Handle) pullEvents(ctx context.Context) (any, error) {
+	n := h.events.take(ctx, pullBatch)
+	events, err := h.queue.NextEvents(ctx, n)
 	h.events.give(n - len(events))
 	return EventsPulled{events}, err
 }
 
-func (h *Handle) pullQueued() (any, error) {
-	entries, err := h.queue.NextQueued(h.own.UntilDrain())
+func (h *Handle) pullQueued(ctx context.Context) (any, error) {
+	entries, err := h.queue.NextQueued(ctx)
 	return queuedPulled{entries}, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -57,7 +58,7 @@ type Shard struct {
 func Start(t *testing.T, spec tree.Spec, factory tree.Factory) *Shard {
 	t.Helper()
 	s := &Shard{Child: tree.Child{Spec: spec, ID: "test"}}
-	s.runtime = tree.NewRuntime(tree.Config{Restart: tree.RestartPolicy{}.WithDefaults(), Restarted: func(string) {}})
+	s.runtime = tree.NewRuntime(tree.Config{Restart: job.RestartPolicy{}.WithDefaults(), Restarted: func(string) {}})
 	s.Own = s.runtime.NewOwnership(0, 1, &s.Lease)
 	s.props = s.runtime.Props(spec, 0, s.Child.ID, factory(s.Own, &s.Child))
 	self := s.runtime.Spawn(s.runtime.Props(tree.Shard, 0, "", func() actor.Actor { return s }))

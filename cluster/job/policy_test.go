@@ -1,13 +1,15 @@
-package tree
+package job_test
 
 import (
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 func TestRestartWaitsGrowAreCappedAndSpread(t *testing.T) {
 	t.Parallel()
-	p := RestartPolicy{Initial: 100 * time.Millisecond, Max: time.Second}.WithDefaults()
+	p := job.RestartPolicy{Initial: 100 * time.Millisecond, Max: time.Second}.WithDefaults()
 	for _, c := range []struct {
 		n    int
 		rnd  float64
@@ -20,7 +22,7 @@ func TestRestartWaitsGrowAreCappedAndSpread(t *testing.T) {
 		{5, 0, 500 * time.Millisecond},
 		{1000, 0.999999999, time.Second},
 	} {
-		if got := p.wait(c.n, c.rnd).Round(time.Millisecond); got != c.want {
+		if got := p.Delay(c.n, c.rnd).Round(time.Millisecond); got != c.want {
 			t.Errorf("restart %d with %v: wait %v, want %v", c.n, c.rnd, got, c.want)
 		}
 	}

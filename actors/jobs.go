@@ -1,0 +1,18 @@
+package actors
+
+import "context"
+
+// startJobs starts the background jobs that do not belong to a shard. They run until the System stops.
+func (s *System) startJobs() {
+	start := func(name string, run func(context.Context)) {
+		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Loop(ctx, name, run) })
+	}
+	start("delivery-records", s.syncs.Recorder.Run)
+	start("wedding-index", s.weddings.Index.Follow)
+	start("unreachable-addresses", s.weddings.Marks.Follow)
+	start("maintenance", s.weddings.Maintain)
+	start("preflight", s.preflight.Run)
+	start("reminders", s.reminders.Run)
+	start("contact-adoption", s.contactUpkeep.Adopt)
+	start("contact-repair", s.contactUpkeep.Repair)
+}

@@ -1,0 +1,32 @@
+package actors_test
+
+import (
+	"bytes"
+	"runtime/debug"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+)
+
+func TestRecorderFinishesItsBatchAfterAPanic(t *testing.T) {
+	t.Parallel()
+	var panicked atomic.Bool
+	n := start(t, brittle, func(c *actors.Config) {
+		c.Now = func() time.Time {
+			if !panicked.Load() && bytes.Contains(debug.Stack(), []byte("logsync.(*Recorder).write")) {
+				panicked.Store(true)
+				panic("a defect in the recorder")
+			}
+			return time.Now()
+		}
+	})
+	n.connect("studio", newSink(t))
+	n.publish("studio", "a", 0, 1)
+	n.awaitActor("the restart", actors.ActorQuery{Kind: "job", ID: "delivery-records"}, func(j actors.ActorStatus) bool {
+		return j.Restarts == 1
+	})
+	n.publish("studio", "b", 0, 1) // the integration records nothing more until its first batch is finished
+	n.results(2)
+}
