@@ -48,6 +48,7 @@ func (a agency) mailsTo(address string) (all []string) {
 // awaitMail returns the first mail to an address that has a text.
 func (a agency) awaitMail(address, text string) string {
 	a.t.Helper()
+	a.flush()
 	return testkit.Eventually(a.t, "a mail to "+address+" with "+text, func() (string, bool) {
 		all := a.mailsTo(address)
 		if at := slices.IndexFunc(all, func(m string) bool { return strings.Contains(m, text) }); at >= 0 {
@@ -59,6 +60,7 @@ func (a agency) awaitMail(address, text string) string {
 
 func (a agency) awaitRowOf(id string, state wedding.State) (*wedding.Wedding, wedding.Row) {
 	a.t.Helper()
+	a.flush()
 	row := testkit.Eventually(a.t, fmt.Sprint(state, " in ", id), func() (wedding.Row, bool) { row := a.onlyRow(id); return row, row.State == state })
 	w, err := a.System.Weddings().Get(a.t.Context(), id)
 	a.must(err)
@@ -67,7 +69,7 @@ func (a agency) awaitRowOf(id string, state wedding.State) (*wedding.Wedding, we
 
 func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 	t.Parallel()
-	product, rose, lily := openAgencies(t)
+	product, rose, lily := openAgencies(t, withManualClock)
 	product.call("PUT /api/weddings/r1/participants/42", `{"name":"Kim","email":"kim@cakes.test"}`)
 	product.call("PUT /api/weddings/l1/participants/42", `{"email":"kim@cakes.test"}`)
 	for couple, texts := range map[string][]string{

@@ -38,7 +38,7 @@ func openAgency(t *testing.T, change ...func(*node.Config)) agency {
 	n := nodetest.Start(t, append(change, func(c *node.Config) {
 		c.API.Key, c.WS.TokenKeys = event.SecretOf(agencyKey), []event.Secret{event.SecretOf(agencyKey)}
 	})...)
-	a := agency{&office{Node: n, t: t, start: time.Now().UTC().Truncate(24 * time.Hour)}, agencyKey}
+	a := agency{&office{Node: n, t: t, start: n.Config().Clock.Now().UTC().Truncate(24 * time.Hour)}, agencyKey}
 	a.ledger("archive", "**").setOpen() // a publish waits for routing only if the event has a delivery
 	return a
 }
@@ -112,8 +112,13 @@ func (a agency) asSupplier(id string) agency {
 // emit publishes an event that occurred some time ago, and returns once it has been routed and delivered.
 func (a agency) emit(channel, eventType string, ago time.Duration, fields string, args ...any) reply {
 	a.t.Helper()
-	r := a.call("POST /api/channels/"+channel+"/publish?wait=30s", `{"type":%q,"occurredAt":%q,"payload":{%s}}`,
-		eventType, time.Now().Add(-ago).Format(time.RFC3339Nano), fmt.Sprintf(fields, args...))
+	publish := "POST /api/channels/" + channel + "/publish"
+	body := fmt.Sprintf(`{"type":%q,"occurredAt":%q,"payload":{%s}}`, eventType, a.now().Add(-ago).Format(time.RFC3339Nano), fmt.Sprintf(fields, args...))
+	if a.Config().Clock != nil {
+		defer a.flush()
+		return a.call(publish, "%s", body)
+	}
+	r := a.call(publish+"?wait=30s", "%s", body)
 	if a.key != agencyKey { // a key waits only for the deliveries that it can see
 		agency{a.office, agencyKey}.try("GET /api/events/"+r.ID+"?wait=30s&channel="+channel, "") // a proposal is not on the channel
 	}

@@ -123,7 +123,7 @@ func TestAMovedWeddingLeavesTheFormerAgencysIntegrations(t *testing.T) {
 func TestACorrectionIsSentInTheAgencysName(t *testing.T) {
 	t.Parallel()
 	const address, fields = "kim@cakes.test", `"coupleId":"r1","ceremonyTime":%q,"venue":%q,"notes":%q`
-	product, _, _ := openAgencies(t)
+	product, _, _ := openAgencies(t, withManualClock)
 	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":%q}`, address)
 	product.awaitRowOf("r1", wedding.Delivered)
 	product.emit("supplier:dashboard:31", "timeline.updated", 0, fields, product.day(30), "Quarry", "")

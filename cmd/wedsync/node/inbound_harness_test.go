@@ -37,7 +37,8 @@ func openOffice(t *testing.T, change ...func(*node.Config)) *office {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sims.Close() })
-	o := &office{Node: nodetest.Start(t, change...), t: t, sims: sims, start: time.Now().UTC().AddDate(0, 2, 0).Truncate(24 * time.Hour)}
+	o := &office{Node: nodetest.Start(t, change...), t: t, sims: sims}
+	o.start = o.now().UTC().AddDate(0, 2, 0).Truncate(24 * time.Hour)
 	for _, vendor := range []string{"email", "sms", "whatsapp", "slack"} {
 		o.account(vendor, vendor, "")
 	}
@@ -134,6 +135,7 @@ func (o *office) row(id string) wedding.Row {
 
 func (o *office) awaitRow(id string, want func(wedding.Row) bool) wedding.Row {
 	o.t.Helper()
+	o.flush()
 	return testkit.Eventually(o.t, "the expected row of "+id, func() (wedding.Row, bool) {
 		row := o.row(id)
 		return row, want(row)
@@ -156,6 +158,7 @@ func (o *office) wantState(id string, want wedding.State) wedding.Row {
 // received waits for a vendor's nth message, counting from 1.
 func (o *office) received(v vendors.Vendor, n int) vendors.Receipt {
 	o.t.Helper()
+	o.flush()
 	return testkit.Eventually(o.t, fmt.Sprint("message ", n, " at ", v.Name()), func() (vendors.Receipt, bool) {
 		if all := v.Received(); len(all) >= n {
 			return all[n-1], true

@@ -69,14 +69,12 @@ func TestBounceOfOneRecipientAndOfAReminder(t *testing.T) {
 
 func TestBounceOfADigest(t *testing.T) {
 	t.Parallel()
-	o := openOffice(t)
+	o := openOffice(t, withManualClock)
 	o.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}, Digest: &event.Digest{Window: event.Duration(time.Second)}})
 	o.move("rosa", 15)
 	o.publish("rosa", "guest_count.changed", `"guestCount":80`)
 	o.awaitRow("rosa", func(r wedding.Row) bool { return r.State == wedding.Delivered && r.Holds[wedding.FactGuestCount] != "" })
-	for _, mail := range o.sims.Email.Received() { // two, if the machine has stalled
-		o.post(o.sims.Email, "email", vendors.MailReport("ses", mail, rosaMail, vendors.MailBounced))
-	}
+	o.post(o.sims.Email, "email", vendors.MailReport("ses", o.received(o.sims.Email, 1), rosaMail, vendors.MailBounced))
 	o.awaitRow("rosa", func(r wedding.Row) bool { return r.State == wedding.Unreachable && len(r.Holds) == 0 })
 }
 

@@ -72,12 +72,13 @@ func (a agency) findings() string {
 
 func (a agency) wantFindings(want string) {
 	a.t.Helper()
+	a.flush()
 	testkit.Eventually(a.t, "the findings "+want, func() (string, bool) { got := a.findings(); return got, got == want })
 }
 
 func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	a.wantFindings("0/0 no_participants")
 	a.call("PUT /api/weddings/w1/participants/17", `{"name":"Tuva","email":"tuva@cakes.test"}`)
 	a.wantMail(1, "Boathouse", "64", "method=REQUEST", "!Reminder", "!(was")
@@ -105,7 +106,7 @@ func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 
 func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	for supplier, types := range map[string][]string{"silent": nil, "picky": {"timeline.updated"}} {
 		_, err := a.Registry.PutMapping(t.Context(), event.Mapping{
 			ID: supplier, Pattern: "supplier:dashboard:" + supplier, Types: types, Targets: []event.Target{{Integration: "email", Recipients: []string{supplier + "@band.test"}}},
@@ -127,7 +128,7 @@ func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
 
 func TestAPostponementAndALostVenueAreAnnounced(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	a.answer("17", wedding.Answer{Via: "link"})
@@ -151,7 +152,7 @@ func TestAPostponementAndALostVenueAreAnnounced(t *testing.T) {
 
 func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	crm := a.ledger("crm", "supplier:dashboard:23")
 	crm.setOpen()
 	last := func(field string) (value any) {
@@ -166,6 +167,7 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 	}
 	await := func(field, prefix string) {
 		t.Helper()
+		a.flush()
 		testkit.Eventually(t, field+" "+prefix, func() (any, bool) { return last(field), strings.HasPrefix(fmt.Sprint(last(field)), prefix) })
 		a.awaitRow("crm", inState(wedding.Delivered))
 	}
@@ -182,7 +184,7 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 
 func TestADeclineAndItsCommentLast(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	a.answer("17", wedding.Answer{Declined: true, Comment: "My oven is broken", Via: "link"})
@@ -211,7 +213,7 @@ func TestADeclineAndItsCommentLast(t *testing.T) {
 
 func TestACouplesCancellationCoversAllTheirWeddings(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	for i, id := range []string{"civil-5", "party-5", "other-6"} {
 		a.emit("couple:updates:p"+id[len(id)-1:], "timeline.updated", 0, `"weddingId":%q,"coupleId":"p%s","ceremonyTime":%q`, id, id[len(id)-1:], a.day(20+i))
 	}
@@ -227,7 +229,7 @@ func TestACouplesCancellationCoversAllTheirWeddings(t *testing.T) {
 
 func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuve@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	stranger := a.wedding().TokenAt("supplierId=17", "tuve@cakes.test")
@@ -242,7 +244,7 @@ func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 
 func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, withManualClock)
 	a.call("PUT /api/weddings/w1/participants/17", `{}`)
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(55))
 	a.answer("17", wedding.Answer{Via: wedding.ViaPhone})
@@ -255,7 +257,7 @@ func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 
 func TestErasureCoversAContactsOtherAddresses(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, func(c *node.Config) { c.Contacts.Country = "DE" })
+	a := openStudio(t, withManualClock, func(c *node.Config) { c.Contacts.Country = "DE" })
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test","mobile":"0160 5550001"}`)
 	a.call("PUT /api/weddings/w1/participants/17", `{"mobile":"0160 5550002"}`)
 	a.call("PUT /api/weddings/w1/participants/18", `{"email":"ole@band.test","mobile":"0160 5550001"}`)
