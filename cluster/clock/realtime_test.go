@@ -1,0 +1,75 @@
+package clock_test
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var realTime = regexp.MustCompile(`\btime\.(Now|Since|Until|After|AfterFunc|NewTimer|NewTicker|Tick)\(`)
+
+// technical lists the files and folders of the domain that may use the real time.
+var technical = []string{
+	// Timeouts of connections and requests.
+	"actors/delivery/mailer.go",
+	"actors/internal/status/",
+	"actors/internal/tree/integration/client.go",
+	"actors/internal/tree/integration/survey.go",
+	"edge/api/auth.go",
+	"edge/api/body.go",
+	// Measurements.
+	"actors/internal/exchange/",
+	"actors/internal/observer/",
+	"actors/internal/simulation/simulate/",
+	// Handovers, restarts and lost messages.
+	"actors/internal/subscription/",
+	"actors/internal/tree/host/",
+	"actors/internal/tree/shard/handover.go",
+	"actors/internal/tree/shard/outbox.go",
+	"actors/internal/tree/supervision.go",
+	"actors/internal/tree/timers.go",
+	"actors/registry/masterkey.go",
+	"actors/system.go",
+	// Retries while the log is unavailable or full.
+	"actors/internal/deps/",
+	"actors/internal/quota/queue.go",
+	"actors/internal/weddings/assignment.go",
+	"actors/internal/weddings/service.go",
+	"edge/api/importrow.go",
+	"edge/portal/upgrade.go",
+	// Sharing the CPU, call slots and writes.
+	"actors/delivery/gate.go",
+	"actors/incidents/pending.go",
+	"actors/internal/logsync/recorder.go",
+	"actors/internal/reminders/ways.go",
+	"actors/internal/throttle/",
+	"actors/internal/tree/wedding/wedding.go",
+	"actors/internal/weddings/catchup.go",
+	"actors/internal/weddings/maintain.go",
+	"actors/internal/weddings/repair.go",
+}
+
+func mustUseTheClock(path string) bool {
+	isSource := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
+	return isSource && !slices.ContainsFunc(technical, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
+}
+
+func TestTheDomainUsesTheClock(t *testing.T) {
+	t.Parallel()
+	repository := os.DirFS("../..")
+	for _, folder := range []string{"actors", "analytics/alerts", "analytics/live", "edge/access", "edge/api", "edge/portal"} {
+		must(t, fs.WalkDir(repository, folder, func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !mustUseTheClock(path) {
+				return err
+			}
+			source, err := fs.ReadFile(repository, path)
+			if call := realTime.Find(source); call != nil {
+				t.Errorf("%s calls %s); use the node's clock (docs/clock.md), or list the file as technical", path, call)
+			}
+			return err
+		}))
+	}
+}
