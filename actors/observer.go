@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	obs "github.com/wedsync/wedsync/actors/internal/observer"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -40,7 +40,7 @@ func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) Actor
 	ctx, cancel := context.WithTimeout(ctx, actorsTimeout)
 	defer cancel()
 	var lists []ActorList
-	deps.AskEach(nodes, func(node string) (ActorList, error) { return s.actorsOf(ctx, node, q) }, func(node string, list ActorList, err error) {
+	remote.AskEach(nodes, func(node string) (ActorList, error) { return s.actorsOf(ctx, node, q) }, func(node string, list ActorList, err error) {
 		if err != nil {
 			list = ActorList{Missing: []MissingNode{{Node: node, Reason: missingReason(err)}}}
 		}
@@ -59,7 +59,7 @@ func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list 
 	if s.cfg.Peers == nil {
 		return list, peers.ErrUnreachable
 	}
-	return deps.Ask[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
+	return remote.Ask[ActorList](ctx, s.cfg.Peers, node, kindActors, q)
 }
 
 // missingReason explains to an admin why a node did not list its actors.

@@ -3,9 +3,9 @@ package actors
 import (
 	"context"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/health"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/actors/internal/tree/wedding"
@@ -30,9 +30,9 @@ func (s *System) serve(p Peers) {
 	p.Handle(integration.Kind, s.integrations.Handler())
 	p.Handle(wedding.Kind, s.weddingActors.Serve)
 	p.Handle(health.Kind, s.health.Handler())
-	p.Handle(erasure.Kind, deps.Serve(s.eraser.Serve))
-	p.Handle(status.KindLive, deps.Serve(s.status.ServeLive))
-	p.Handle(kindActors, deps.Serve(func(ctx context.Context, q ActorQuery) (ActorList, error) { return s.actorsOf(ctx, s.cfg.Node, q) }))
+	p.Handle(erasure.Kind, remote.Serve(s.eraser.Serve))
+	p.Handle(status.KindLive, remote.Serve(s.status.ServeLive))
+	p.Handle(kindActors, remote.Serve(func(ctx context.Context, q ActorQuery) (ActorList, error) { return s.actorsOf(ctx, s.cfg.Node, q) }))
 }
 
 // otherNodes returns the other nodes that currently have shards assigned.

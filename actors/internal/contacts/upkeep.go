@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -29,7 +30,7 @@ func (u *Upkeep) Adopt(ctx context.Context) {
 			return
 		}
 		u.Log.Warn().Err(err).Msg("cannot adopt all contacts from an earlier release; they still get their messages; retrying")
-		if !deps.Pause(ctx, adoptRetry) {
+		if !waits.Pause(ctx, adoptRetry) {
 			return
 		}
 	}
@@ -52,7 +53,7 @@ func (u *Upkeep) Repair(ctx context.Context) {
 			}
 		}
 		previous = pending
-		if !deps.Pause(ctx, repairEvery) {
+		if !waits.Pause(ctx, repairEvery) {
 			return
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 )
 
 // List holds the erasures that this node knows of. The zero value is empty. Its methods may be called concurrently.
@@ -97,7 +97,7 @@ func (s *Service) announce(ctx context.Context, e erasure) error {
 	defer cancel()
 	var errs []error
 	for _, node := range s.OtherNodes() {
-		if _, err := deps.Ask[any](ctx, s.Peers, node, Kind, e.eraseRequest); err != nil {
+		if _, err := remote.Ask[any](ctx, s.Peers, node, Kind, e.eraseRequest); err != nil {
 			errs = append(errs, fmt.Errorf("node %s may still send deliveries that it has in memory; repeat the erasure: %w", node, err))
 		}
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/metrics"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // CallSetting is the setting that limits an owner's share of the call slots.
@@ -25,7 +25,7 @@ func (s *Slots) Await(ctx context.Context, tenant, id string) (bool, error) {
 	free := make(chan struct{}, 1)
 	for !s.Gate.TryAcquireFor(tenant, id, 1) {
 		s.Gate.Wait(id, func() { free <- struct{}{} })
-		if deps.Await(ctx, free) != nil {
+		if waits.Await(ctx, free) != nil {
 			limited := s.Gate.OwnerLimited(id)
 			s.Gate.Leave(id)
 			if !limited {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/kv"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -50,7 +51,7 @@ func (s *Store) storeHealth(ctx context.Context, h *event.Health) error {
 	if h.State == event.Healthy {
 		return s.Seen().Delete(ctx, healthPrefix+h.Integration)
 	}
-	return deps.PutJSON(ctx, s.Seen(), healthPrefix+h.Integration, h)
+	return kv.PutJSON(ctx, s.Seen(), healthPrefix+h.Integration, h)
 }
 
 // readHealth decodes a stored health. It returns nil if there is none or it cannot be decoded.

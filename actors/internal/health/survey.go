@@ -8,7 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -55,7 +55,7 @@ func (s *Service) survey(ctx context.Context, r healthsRequest) *surveyResult {
 		byOwner[owner] = append(byOwner[owner], id)
 	}
 	nodes := collect.Filter(s.OtherNodes(), func(node string) bool { return r.IDs == nil || byOwner[node] != nil })
-	deps.AskEach(nodes, func(node string) ([]healthsResponse, error) {
+	remote.AskEach(nodes, func(node string) ([]healthsResponse, error) {
 		own := r
 		own.IDs = byOwner[node]
 		return s.healthsOf(ctx, node, own)
@@ -79,7 +79,7 @@ func (s *Service) survey(ctx context.Context, r healthsRequest) *surveyResult {
 // healthsOf fetches the reports of a node. On an error, it also returns the pages received so far.
 func (s *Service) healthsOf(ctx context.Context, node string, r healthsRequest) (pages []healthsResponse, err error) {
 	for {
-		a, err := deps.Ask[healthsResponse](ctx, s.Peers, node, Kind, r)
+		a, err := remote.Ask[healthsResponse](ctx, s.Peers, node, Kind, r)
 		if err != nil {
 			return pages, err
 		}
@@ -95,7 +95,7 @@ func (s *Service) healthsOf(ctx context.Context, node string, r healthsRequest) 
 }
 
 // Handler returns the handler for the requests from other nodes.
-func (s *Service) Handler() peers.Handler { return deps.Serve(s.serveHealths) }
+func (s *Service) Handler() peers.Handler { return remote.Serve(s.serveHealths) }
 
 // serveHealths returns one page of this node's reports to another node.
 func (s *Service) serveHealths(ctx context.Context, r healthsRequest) (healthsResponse, error) {

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/kv"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/tracing"
@@ -182,7 +182,7 @@ func (l *Log) saveRetries(ctx context.Context, r *core.Retries) (err error) {
 	if r.Throttled.IsZero() && len(r.Deliveries) == 0 {
 		err = l.Seen().Delete(ctx, retriesPrefix+l.integration)
 	} else {
-		err = deps.PutJSON(ctx, l.Seen(), retriesPrefix+l.integration, r)
+		err = kv.PutJSON(ctx, l.Seen(), retriesPrefix+l.integration, r)
 	}
 	if err != nil && ctx.Err() == nil && !errors.Is(err, journal.ErrUnavailable) { // deliveries must go on
 		l.Log.Warn().Err(err).Str("integration", l.integration).Msg("cannot save the retry state; a restart would retry the pending deliveries early")

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // linger is how long the Recorder collects records before it writes them.
@@ -48,9 +48,9 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 		return ctx.Err()
 	}
 	if urgent {
-		deps.Signal(r.hurry)
+		waits.Signal(r.hurry)
 	}
-	return deps.Await(ctx, stored)
+	return waits.Await(ctx, stored)
 }
 
 // start is like Record, but calls done instead of waiting. It returns false if too many requests are waiting.
@@ -139,4 +139,4 @@ func (r *Recorder) write(ctx context.Context, batch []request) bool {
 	return true
 }
 
-func (r request) waiting() bool { return !deps.IsClosed(r.cancelled) }
+func (r request) waiting() bool { return !waits.IsClosed(r.cancelled) }

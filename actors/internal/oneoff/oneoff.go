@@ -17,7 +17,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/quiethours"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
@@ -117,7 +119,7 @@ func (s *Sender) admitTest(ctx context.Context, in *event.Integration, d *event.
 			detail := fmt.Sprintf("the shared account %s has reached its rate limit; try again in %v", account.ID, wait.Round(time.Second))
 			return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonAccountRate, Detail: detail}, nil
 		}
-		if !deps.Pause(ctx, wait) {
+		if !waits.Pause(ctx, wait) {
 			return nil, ctx.Err()
 		}
 	}
@@ -188,7 +190,7 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		in := &match.Entry.Integration
 		paused := in.Paused != nil || quota.AccountStopped(quota.AccountOf(s.Registry, in)) != nil
 		notToSend := done || skipped != "" || paused
-		if notToSend || !deps.QuietUntil(match.Quiet(ev.Type), now).IsZero() {
+		if notToSend || !quiethours.Until(match.Quiet(ev.Type), now).IsZero() {
 			continue
 		}
 		all.Go(func() {

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -33,7 +33,7 @@ func New(log zerolog.Logger, retries prometheus.Counter) Func {
 			}
 			retries.Inc()
 			log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
-			if !deps.Pause(ctx, wait) {
+			if !waits.Pause(ctx, wait) {
 				return ctx.Err()
 			}
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -261,7 +262,7 @@ func (q *request) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 	}, in, in.Owner, q.now) // a replay compares this owner with the current one
 	d.Body = body
 	// Include the settings, because different settings may point to an account that does not have the profile.
-	d.Profile = deps.Digest(string(in.Settings), 16) + "." + hashOf(p)
+	d.Profile = shorthash.Of(string(in.Settings), 16) + "." + hashOf(p)
 	return d, nil
 }
 
@@ -279,7 +280,7 @@ func (q *request) vendorHas(ctx context.Context, d *event.Delivery) (bool, error
 
 func hashOf(p *event.Profile) string {
 	text, _ := json.Marshal(p) // encoding a struct of strings cannot fail
-	return deps.Digest(string(text), 16)
+	return shorthash.Of(string(text), 16)
 }
 
 // Finish stores the result of a profile delivery and which profile the vendor now has. It is safe to repeat: a

@@ -15,6 +15,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/kv"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -118,7 +119,7 @@ func updateCounter[T any](ctx context.Context, a *Accounts, key string, edit fun
 	}
 	limited, cancel := context.WithTimeout(ctx, counterTimeout)
 	defer cancel()
-	_, err := deps.Change(limited, a.Seen(), key, func(stored journal.Value) ([]byte, error) {
+	_, err := kv.Change(limited, a.Seen(), key, func(stored journal.Value) ([]byte, error) {
 		value := new(T)
 		if json.Unmarshal(stored.Data, value) != nil {
 			value = new(T)

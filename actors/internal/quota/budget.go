@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -118,7 +118,7 @@ func (t *tally) add(now time.Time, length time.Duration) int {
 // HasBudget reports whether an integration's messages count toward its owner's budget.
 func HasBudget(in *event.Integration) bool { return in.Account != "" && in.Tenant() != "" }
 
-func budgetKey(tenant string) string { return budgetPrefix + deps.Digest(tenant, 16) }
+func budgetKey(tenant string) string { return budgetPrefix + shorthash.Of(tenant, 16) }
 
 // limitOf returns a tenant's budget.
 func (a *Accounts) limitOf(tenant string) int {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -61,7 +61,7 @@ func (all paces) add(name string, seq uint64, now time.Time, urgent bool) (until
 // Pace returns until when a delivery with an author must wait, or the zero time. It may be repeated. urgent means that
 // the wedding is near.
 func (a *Accounts) Pace(ctx context.Context, d *event.Delivery, urgent bool) (until time.Time, err error) {
-	key := pacePrefix + deps.Digest(d.Author+"\x00"+d.Integration+"\x00"+d.Recipient, 16)
+	key := pacePrefix + shorthash.Of(d.Author+"\x00"+d.Integration+"\x00"+d.Recipient, 16)
 	err = updateCounter(ctx, a, key, func(all *paces) (changed bool) {
 		if *all == nil {
 			*all = paces{}
@@ -120,7 +120,7 @@ func (b *batch) add(wedding string, first time.Duration, now time.Time) (changed
 // Batch returns when the batch that a delivery joins is due. first is the wait if the delivery begins a series. Deliveries
 // whose first is LongBatchWait have a series of their own. Batch may be repeated.
 func (a *Accounts) Batch(ctx context.Context, d *event.Delivery, first time.Duration) (due time.Time, err error) {
-	key := batchPrefix + deps.Digest(d.Integration+"\x00"+d.Recipient+"\x00"+max(first, ShortBatchWait).String(), 16)
+	key := batchPrefix + shorthash.Of(d.Integration+"\x00"+d.Recipient+"\x00"+max(first, ShortBatchWait).String(), 16)
 	err = updateCounter(ctx, a, key, func(b *batch) bool {
 		changed := b.add(shortHash(d.WeddingID), first, a.Now())
 		due = b.Due

@@ -10,11 +10,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-func digest(text string) string { return deps.Digest(text, 12) }
+func digest(text string) string { return shorthash.Of(text, 12) }
 
 // noticeID returns the ID of a notice's event. It includes the time, because the numbers start again if a wedding is
 // deleted and created again.

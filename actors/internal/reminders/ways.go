@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/clock"
 )
@@ -36,7 +36,7 @@ func (d *Dispatcher) upcoming(e *wedding.Entry) bool {
 // Every node does so, because it may be about to take over their shards.
 func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 	edited := make(chan struct{}, 1)
-	defer d.Registry.Subscribe(func(string) { deps.Signal(edited) })()
+	defer d.Registry.Subscribe(func(string) { waits.Signal(edited) })()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Marks.Changed(), time.Now()
 		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: func(e *wedding.Entry) bool { return d.followsWays(e) || d.Weddings.Reminds(e.Agency) && !e.Planned }}) {
@@ -44,7 +44,7 @@ func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))
 		loop.Await(ctx, edited, remapped, marked)
-		if !deps.Pause(ctx, d.Clock.Slack(pause)) {
+		if !waits.Pause(ctx, d.Clock.Slack(pause)) {
 			return
 		}
 	}

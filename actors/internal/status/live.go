@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -22,7 +22,7 @@ func (s *Service) Live(ctx context.Context, q live.Query) (sum live.Report, sile
 	defer cancel()
 	sum = s.Book.Report(q)
 	ask := func(node string) (live.Report, error) { return s.liveOf(ctx, node, q) }
-	deps.AskEach(s.OtherNodes(), ask, func(node string, r live.Report, err error) {
+	remote.AskEach(s.OtherNodes(), ask, func(node string, r live.Report, err error) {
 		if err == nil {
 			err = sum.Add(r)
 		}
@@ -37,7 +37,7 @@ func (s *Service) Live(ctx context.Context, q live.Query) (sum live.Report, sile
 // liveOf fetches another node's statistics.
 func (s *Service) liveOf(ctx context.Context, node string, q live.Query) (all live.Report, err error) {
 	for more := true; more; {
-		r, err := deps.Ask[live.Report](ctx, s.Peers, node, KindLive, q)
+		r, err := remote.Ask[live.Report](ctx, s.Peers, node, KindLive, q)
 		if err != nil {
 			return all, err
 		}

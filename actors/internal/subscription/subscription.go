@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -75,7 +76,7 @@ type subscription struct {
 }
 
 // notice is the callback for live entries. It only triggers a read of the log, because live entries can be lost.
-func (s *subscription) notice(journal.Entry) { deps.Signal(s.news) }
+func (s *subscription) notice(journal.Entry) { waits.Signal(s.news) }
 
 func (s *subscription) run(ctx context.Context) {
 	poll := time.NewTicker(subscriptionPoll)

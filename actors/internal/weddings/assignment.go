@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -32,7 +32,7 @@ func (s *Service) AwaitAssignments(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for s.Index.Await(limited) != nil && ctx.Err() == nil {
-		if !deps.Pause(limited, 100*time.Millisecond) && ctx.Err() == nil {
+		if !waits.Pause(limited, 100*time.Millisecond) && ctx.Err() == nil {
 			s.bypassUntil.Store(time.Now().Add(patience).UnixNano())
 			s.Log.Error().Msg("cannot read the index of weddings; routing events by their weddings' last known agencies")
 			break

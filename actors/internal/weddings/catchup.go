@@ -9,7 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -137,7 +137,7 @@ func (s *Service) catchUp(ctx context.Context, backlog progress.Backlog) (applie
 				logged = time.Now()
 				s.Log.Info().Int("applied", c.applied).Uint64("left", left).Msg("updating weddings from the log")
 			}
-			deps.Pause(ctx, time.Since(began))
+			waits.Pause(ctx, time.Since(began))
 		}
 	}
 	return c.applied, ctx.Err()

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -52,7 +52,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 		if len(w.Notices) == 0 {
 			return c.command(ctx, w.Key(), &Delete{})
 		}
-		if !deps.Pause(ctx, deletionPoll) {
+		if !waits.Pause(ctx, deletionPoll) {
 			return ctx.Err()
 		}
 	}

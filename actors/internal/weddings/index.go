@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -100,7 +101,7 @@ func (x *Index) keys() map[string]int {
 
 // Await returns when the index has every entry that was stored before the call.
 func (x *Index) Await(ctx context.Context) error {
-	if err := deps.Await(ctx, x.ready); err != nil {
+	if err := waits.Await(ctx, x.ready); err != nil {
 		return err
 	}
 	return x.common.Journal.Weddings().AwaitIndex(ctx)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
 
@@ -62,7 +62,7 @@ func (s *Service) Maintain(ctx context.Context) {
 // AwaitReplay returns once the weddings have the retained events of earlier releases, or ctx is done.
 func (c *Client) AwaitReplay(ctx context.Context) {
 	for {
-		if done, _ := c.s.Journal.Weddings().Upgraded(ctx); done || !deps.Pause(ctx, pollEvery) { // the next poll retries
+		if done, _ := c.s.Journal.Weddings().Upgraded(ctx); done || !waits.Pause(ctx, pollEvery) { // the next poll retries
 			return
 		}
 	}

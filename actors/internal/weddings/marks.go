@@ -13,6 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/kv"
+	"github.com/wedsync/wedsync/actors/internal/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -67,7 +70,7 @@ func (c contact) keys(yield func(group, key string) bool) {
 	}
 }
 
-func digest(text string) string { return deps.Digest(text, 12) }
+func digest(text string) string { return shorthash.Of(text, 12) }
 
 // Follow loads the marks and keeps them up to date, until ctx is done.
 func (m *Marks) Follow(ctx context.Context) {
@@ -77,7 +80,7 @@ func (m *Marks) Follow(ctx context.Context) {
 }
 
 // Await returns when the marks have been loaded.
-func (m *Marks) Await(ctx context.Context) error { return deps.Await(ctx, m.ready) }
+func (m *Marks) Await(ctx context.Context) error { return waits.Await(ctx, m.ready) }
 
 // Changed returns a channel that is closed when a mark next changes.
 func (m *Marks) Changed() <-chan struct{} {
@@ -237,7 +240,7 @@ func isMarkOf(who *event.DataSubject, group, key string) bool {
 // change edits a stored group, and returns when this node's copy has the result. It also stores a group that edit has left
 // unchanged, because the read may have come from a lagging replica.
 func (m *Marks) change(ctx context.Context, name string, edit func(markGroup)) error {
-	revision, err := deps.Change(ctx, m.common.ConfigBucket().Patient(), name, func(stored journal.Value) ([]byte, error) {
+	revision, err := kv.Change(ctx, m.common.ConfigBucket().Patient(), name, func(stored journal.Value) ([]byte, error) {
 		group := m.decode(stored)
 		edit(group)
 		if stored.Revision == 0 && len(group) == 0 {
@@ -255,7 +258,7 @@ func (m *Marks) change(ctx context.Context, name string, edit func(markGroup)) e
 		if done {
 			return nil
 		}
-		if err := deps.Await(ctx, changed); err != nil {
+		if err := waits.Await(ctx, changed); err != nil {
 			return err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -111,7 +111,7 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
 	result, err := c.s.run(ctx, id, &Patch{Version: version, Events: d.Events, Channels: d.Channels})
-	if result.Closed && !deps.Pause(ctx, deletionPoll) { // the caller tries again
+	if result.Closed && !waits.Pause(ctx, deletionPoll) { // the caller tries again
 		return Patched{}, ctx.Err()
 	}
 	return Patched{result.View, result.Published, result.Unsaved}, cmp.Or(err, result.Err())

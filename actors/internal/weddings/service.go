@@ -18,6 +18,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -106,7 +107,7 @@ func (s *Service) try(ctx context.Context, id string, cmd Command) (Result, erro
 		case limited.Err() != nil:
 			s.bypassUntil.Store(time.Now().Add(patience).UnixNano())
 		case errors.Is(err, journal.ErrUnavailable):
-			deps.Pause(limited, 100*time.Millisecond)
+			waits.Pause(limited, 100*time.Millisecond)
 			continue
 		}
 		if now := time.Now().Unix(); s.loggedAt.Swap(now) != now { // one cause can affect every event

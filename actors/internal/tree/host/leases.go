@@ -7,8 +7,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/tree/shard"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -41,7 +41,7 @@ func (h *host) takeOver(wanted context.Context, number int) (*shard.Handle, erro
 		if wanted.Err() == nil {
 			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", number).Msg("shard takeover failed; retrying")
 		}
-		if !deps.Pause(wanted, takeOverPause) || lease.Wait(wanted) != nil {
+		if !waits.Pause(wanted, takeOverPause) || lease.Wait(wanted) != nil {
 			h.release(number, lease)
 			return nil, err
 		}

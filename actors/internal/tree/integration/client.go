@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/peers"
@@ -30,7 +31,7 @@ type Client struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
 	Registry  *registry.Registry
-	Peers     deps.Asker // nil if there are no other nodes
+	Peers     remote.Asker // nil if there are no other nodes
 }
 
 // Do sends a command and waits until it has been carried out.
@@ -56,7 +57,7 @@ func (c *Client) Wake(ctx context.Context, id string) { _ = c.Do(ctx, id, ReadQu
 
 // Handler returns the handler for the requests from the Clients of other nodes.
 func (c *Client) Handler() peers.Handler {
-	return deps.Serve(func(ctx context.Context, w wireCommand) (any, error) {
+	return remote.Serve(func(ctx context.Context, w wireCommand) (any, error) {
 		m, err := w.command()
 		if err != nil {
 			return nil, err
@@ -79,7 +80,7 @@ func ask[T any](ctx context.Context, c *Client, id string, m Command) (answer T,
 		if errors.Is(err, ErrNotOwned) && c.Peers != nil {
 			answer, err = askRemote[T](ctx, c, id, m)
 		}
-		if !errors.Is(err, ErrNotOwned) || c.Peers == nil || !deps.Pause(ctx, movePause) {
+		if !errors.Is(err, ErrNotOwned) || c.Peers == nil || !waits.Pause(ctx, movePause) {
 			return answer, err
 		}
 	}
@@ -111,7 +112,7 @@ func askRemote[T any](ctx context.Context, c *Client, id string, m Command) (ans
 	}
 	request := m.wire()
 	request.Integration = id
-	answer, err = deps.Ask[T](ctx, c.Peers, owner, Kind, request)
+	answer, err = remote.Ask[T](ctx, c.Peers, owner, Kind, request)
 	if errors.Is(err, peers.ErrUnreachable) || errors.Is(err, peers.ErrBusy) || errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("%w: %w", ErrNotOwned, err) // a retry may reach that node or its successor
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // credit limits the number of items between the log and the actors that process them. Only one goroutine may take
@@ -27,7 +27,7 @@ func (c *credit) take(ctx context.Context, limit int) int {
 			c.free.Add(-n)
 			return int(n)
 		}
-		if deps.Await(ctx, c.given) != nil {
+		if waits.Await(ctx, c.given) != nil {
 			return 0
 		}
 	}
@@ -35,5 +35,5 @@ func (c *credit) take(ctx context.Context, limit int) int {
 
 func (c *credit) give(n int) {
 	c.free.Add(int64(n))
-	deps.Signal(c.given)
+	waits.Signal(c.given)
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -86,7 +86,7 @@ func (h *Handle) watch(ctx context.Context) {
 			return
 		}
 		h.resume()
-		if deps.Await(ctx, changed) != nil {
+		if waits.Await(ctx, changed) != nil {
 			return
 		}
 	}

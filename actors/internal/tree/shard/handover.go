@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // RefuseCommands makes the Directory report that this node no longer owns the shard. Offers and replies still arrive.
@@ -51,7 +51,7 @@ func (h *Handle) await(ctx context.Context, done func() bool) bool {
 		if h.Lease.Valid() {
 			valid = time.Now()
 		}
-		if h.Over() || time.Since(valid) > leaseGrace || !deps.Pause(ctx, handoverPoll) {
+		if h.Over() || time.Since(valid) > leaseGrace || !waits.Pause(ctx, handoverPoll) {
 			return false
 		}
 	}

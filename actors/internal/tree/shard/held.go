@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // Delays between checks for held deliveries. releaseRetry applies after an error. maxReleaseDelay is the maximum, in
@@ -30,7 +30,7 @@ func (h *Handle) releaseHeld(ctx context.Context) {
 	loop := clk.NewLoop(ReleaseLoop(h.Number))
 	defer loop.End()
 	due := make(chan struct{}, 1)
-	signalDue := func() { deps.Signal(due) }
+	signalDue := func() { waits.Signal(due) }
 	timer := clk.Linger(0, signalDue)
 	defer func() { timer.Stop() }()
 	var remapped <-chan struct{} // nil while nothing is held
@@ -53,7 +53,7 @@ func (h *Handle) releaseHeld(ctx context.Context) {
 			remapped = h.cfg.Remapped()
 		}
 		now := h.cfg.Now()
-		if !deps.Pause(ctx, clk.Slack(releaseDelay)) || h.Lease.Wait(ctx) != nil {
+		if !waits.Pause(ctx, clk.Slack(releaseDelay)) || h.Lease.Wait(ctx) != nil {
 			return
 		}
 		// With an outdated time, a digest that was opened during the wait would seem to come from a wrong clock, and be closed.
@@ -71,7 +71,7 @@ func (h *Handle) releaseHeld(ctx context.Context) {
 			timer = clk.At(next, h.cfg.Now(), signalDue)
 		case ctx.Err() == nil:
 			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot release all held deliveries that are due; retrying")
-			deps.Pause(ctx, releaseRetry) // back off even if another delivery becomes due sooner
+			waits.Pause(ctx, releaseRetry) // back off even if another delivery becomes due sooner
 			signalDue()
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
 // step applies an input to the shard's Outbox and carries out the effects.
@@ -46,7 +46,7 @@ func (s *shard) checkOwner(link core.Link) {
 	s.Work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		deps.Pause(ctx, collectBounces)
+		waits.Pause(ctx, collectBounces)
 		old, err := s.cfg.Journal.HasOldOwner(ctx, to)
 		return func() {
 			for _, link := range s.bounces[to] {

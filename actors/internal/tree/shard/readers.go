@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -30,7 +30,7 @@ func (h *Handle) feed(ctx context.Context, pull func(context.Context) (message a
 			h.cfg.Runtime.Send(h.pid, message)
 		default:
 			h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot read from the log; retrying")
-			deps.Pause(ctx, time.Second)
+			waits.Pause(ctx, time.Second)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -27,7 +27,7 @@ const localTimeout = 20 * time.Second
 type Client struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
-	Peers     deps.Asker // nil if there are no other nodes
+	Peers     remote.Asker // nil if there are no other nodes
 }
 
 // Ask sends a command to a wedding's actor on any node, and starts the actor if necessary.

@@ -9,8 +9,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/tree"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
@@ -111,7 +111,7 @@ func (w *weddingActor) flush() {
 
 // process handles the requests whose senders are still waiting.
 func (w *weddingActor) process(requests []Request) {
-	requests = slices.DeleteFunc(requests, func(r Request) bool { return deps.IsClosed(r.Cancelled) })
+	requests = slices.DeleteFunc(requests, func(r Request) bool { return waits.IsClosed(r.Cancelled) })
 	w.busy = true
 	w.Work(func(ctx context.Context) func() {
 		commands := collect.Map(requests, func(r Request) weddings.Request { return r.Request })
