@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // wavering returns a node on which the florist has answered 12 times, and the planner has five notices.
@@ -24,25 +23,21 @@ func wavering(t *testing.T) (c *chasing, token string) {
 	return c, token
 }
 
-// notices waits until the planner has exactly count notices, and returns the last.
+// notices checks that the planner has exactly count notices, and returns the last.
 func (c *chasing) notices(count int) event.PlannerNotice {
 	c.t.Helper()
-	testkit.EventuallyEqual(c.t, "the planner's notices", count, func() int { return len(c.history(event.PlannerChannel + "c1")) })
-	_, last := c.told("c1")
+	all, last := c.told("c1")
+	if len(all) != count {
+		c.t.Fatalf("the planner has the notices %v, want %d", all, count)
+	}
 	return last
-}
-
-// settled advances the clock, and waits until the wedding has nothing left to announce.
-func (c *chasing) settled() {
-	c.clock.at.Add(int64(time.Minute))
-	c.record("c1", func(w *wedding.Wedding) bool { return w.Entry().Due == 0 })
 }
 
 func TestManyAnswersReachThePlannerAsTheLastOne(t *testing.T) {
 	t.Parallel()
 	c, _ := wavering(t)
 	c.restart(c.configure)
-	c.settled()
+	c.advance(time.Minute)
 	if last := c.notices(6); last.State != "declined" || last.Comment != "thought 11" {
 		t.Errorf("the last notice: %+v", last)
 	}
@@ -53,7 +48,7 @@ func TestThePlannersCallIsNotPaced(t *testing.T) {
 	c, token := wavering(t)
 	c.answer(token, wedding.Answer{Comment: "she comes", Via: "phone"})
 	c.notices(6)
-	c.settled()
+	c.advance(time.Minute)
 	if last := c.notices(6); last.Via != "phone" {
 		t.Errorf("the last notice: %+v", last)
 	}
@@ -65,6 +60,6 @@ func TestAWaitingConfirmationDoesNotVouchForNewValues(t *testing.T) {
 	c.answer(token, wedding.Answer{Via: "link"})
 	c.change("c1", "17:00")
 	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
-	c.settled()
+	c.advance(time.Minute)
 	c.notices(wedding.PaceBurst)
 }

@@ -17,12 +17,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // nodes is a cluster of systems that share a log. Each connects through its own relay, and the test sets the placement.
 type nodes struct {
+	clock     *clock.Clock // nil is the real time
 	t         *testing.T
 	server    *natstest.Server
 	placement *owner
@@ -39,14 +41,14 @@ func newNodes(t *testing.T) *nodes {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &nodes{t, natstest.Serve(t), newOwner(""), keyset, map[string]*natstest.Relay{}, 0, nil}
+	return &nodes{t: t, server: natstest.Serve(t), placement: newOwner(""), keyset: keyset, ways: map[string]*natstest.Relay{}}
 }
 
 func (c *nodes) join(name string, options ...func(*actors.Config)) *node {
 	c.t.Helper()
 	way := natstest.Between(c.t, strings.TrimPrefix(c.server.URL(), "nats://"))
 	c.ways[name] = way
-	n := &node{t: c.t, name: name, url: way.URL(), keyset: c.keyset, placement: c.placement, now: time.Now, leaseTTL: c.leaseTTL, cluster: c}
+	n := &node{t: c.t, name: name, url: way.URL(), keyset: c.keyset, placement: c.placement, now: time.Now, clock: c.clock, leaseTTL: c.leaseTTL, cluster: c}
 	n.boot(options...)
 	c.joined = append(c.joined, n)
 	c.t.Cleanup(func() {

@@ -23,6 +23,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -109,7 +110,8 @@ type node struct {
 	weddingBytes int64         // size of the wedding store; 0 for the default
 	leaseTTL     time.Duration // 0 for the default
 	now          func() time.Time
-	cluster      *nodes // nil for a single node
+	clock        *clock.Clock // if it is set, it replaces now
+	cluster      *nodes       // nil for a single node
 }
 
 // fast shortens retry and circuit breaker delays to milliseconds.
@@ -144,6 +146,9 @@ func startAs(tb testing.TB, n node, options ...func(*actors.Config)) *node {
 
 func (n *node) boot(options ...func(*actors.Config)) {
 	n.t.Helper()
+	if n.clock != nil {
+		n.now = n.clock.Now
+	}
 	ctx := n.t.Context()
 	log := zerolog.New(zerolog.NewTestWriter(n.t)).Level(zerolog.WarnLevel)
 	if os.Getenv("WEDSYNC_TEST_DEBUG") != "" {
@@ -175,7 +180,7 @@ func (n *node) boot(options ...func(*actors.Config)) {
 		n.t.Fatal(err)
 	}
 	n.sender = delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
-	cfg := actors.Config{Direct: true, Node: n.name, Journal: n.journal, Registry: n.registry, Caller: n.sender, Placement: n.placement, Now: n.now, Logger: log}
+	cfg := actors.Config{Direct: true, Node: n.name, Journal: n.journal, Registry: n.registry, Caller: n.sender, Placement: n.placement, Clock: n.clock, Now: n.now, Logger: log}
 	n.metrics = prometheus.NewRegistry()
 	cfg.Metrics = n.metrics
 	fast(&cfg)

@@ -116,12 +116,13 @@ func TestOversizedDigestIsSplit(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
 	const count = journal.MaxJoined + 2
-	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
+	n := startAt(t, "2027-06-13T12:00:00+02:00")
+	sim := n.textCouple(event.Target{Digest: every(time.Second)})
 	for i := range count {
 		n.tell("a", i)
 	}
 	n.stored(t, count)
-	clock.set(t, "2027-06-13T12:00:01+02:00")
+	n.advance(time.Second)
 	var heads []string
 	for _, one := range told(t, sim, 2) {
 		heads = append(heads, one[:len(couple+" 256 updates")])

@@ -10,23 +10,18 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // flooded is a node on which Lena gets texts about her wedding on 18 September, where the caterer and the band work.
 type flooded struct {
 	*node
 	t       *testing.T
-	clock   *wall
 	account *smsAccount
-	nudges  int
 }
 
 func newFlooded(t *testing.T, now string, rules event.Target, options ...func(*actors.Config)) *flooded {
 	t.Helper()
-	f := &flooded{t: t, clock: &wall{}}
-	f.clock.set(t, now)
-	f.node = startAs(t, node{now: f.clock.now}, options...)
+	f := &flooded{t: t, node: startAt(t, now, options...)}
 	f.account = newSMSAccount(t, f.node)
 	f.account.put(f.hers(false))
 	rules.Integration = "hers"
@@ -60,7 +55,6 @@ func startsAt(hour int) string {
 
 // say publishes a timeline update by a supplier, or by the product.
 func (f *flooded) say(supplier, payload string) {
-	f.clock.at.Add(int64(time.Millisecond))
 	f.announce(news{payload: aboutLena + payload, supplier: supplier})
 }
 
@@ -70,29 +64,24 @@ func (f *flooded) burst() {
 		f.say("caterer", startsAt(13+i))
 	}
 	f.sent(6)
-	f.record("lena4", func(w *wedding.Wedding) bool { return len(w.Recipients[0].Pending) == 0 })
 }
 
-// sent waits for exactly count texts, and returns the last.
+// sent checks that exactly count texts were sent, and returns the last.
 func (f *flooded) sent(count int64) string {
 	f.t.Helper()
-	f.account.awaitSent(count)
+	f.settle()
+	if got := f.account.sent.Load(); got != count {
+		f.t.Fatalf("%d texts were sent, want %d", got, count)
+	}
 	return *f.account.last.Load()
 }
 
 func (f *flooded) held(count uint64) {
 	f.t.Helper()
-	testkit.EventuallyEqual(f.t, "the number of held deliveries", count, func() uint64 {
-		all, _ := f.journal.HeldFor(f.t.Context(), "hers")
-		return all["hers"].Count
-	})
-}
-
-// pass advances the clock. The change of mappings makes the shards look at it.
-func (f *flooded) pass(d time.Duration) {
-	f.clock.at.Add(int64(d))
-	f.nudges++
-	f.mapTo(fmt.Sprint("nudge", f.nudges), "nudge:1", event.Target{Integration: "texts"})
+	f.settle()
+	if all, err := f.journal.HeldFor(f.t.Context(), "hers"); all["hers"].Count != count {
+		f.t.Fatalf("%d deliveries are held, want %d: %v", all["hers"].Count, count, err)
+	}
 }
 
 // row waits for the state of Lena's row.
@@ -120,7 +109,7 @@ func TestFloodLeavesTheBudgetToOthers(t *testing.T) {
 	f.burst()
 	f.say("caterer", startsAt(9))
 	f.held(1)
-	f.pass(time.Minute)
+	f.advance(time.Minute)
 	if l := f.letters(1)[0].Letter; l.Reason != event.ReasonBudget {
 		t.Errorf("the dead letter: %+v", l)
 	}
@@ -160,7 +149,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 	f.restart()
 	f.say("caterer", startsAt(11))
 	f.held(31)
-	f.pass(time.Minute)
+	f.advance(time.Minute)
 	f.shows(f.sent(9), "now 11:00 (was 17:00)", "Orangery")
 	f.row(wedding.Delivered)
 	f.emptied()
@@ -196,14 +185,13 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 			f := newFlooded(t, inMay, event.Target{})
 			f.burst()
 			for _, e := range c.steps {
-				f.clock.at.Add(int64(time.Millisecond))
 				e.payload = aboutLena + e.payload
 				f.announce(e)
 			}
 			f.held(c.held)
 			f.sent(c.sent)
 			f.stored(t, c.held)
-			f.pass(time.Minute)
+			f.advance(time.Minute)
 			f.emptied()
 			if c.want != "" {
 				c.sent++
@@ -220,9 +208,9 @@ func TestFloodInQuietHoursBecomesOneMoreMessage(t *testing.T) {
 	for i := range 12 {
 		f.say("caterer", startsAt(7+i))
 		f.held(uint64(i + 2))
-		f.clock.at.Add(int64(20 * time.Second))
+		f.advance(20 * time.Second)
 	}
-	f.pass(9 * time.Hour)
+	f.advance(9 * time.Hour)
 	f.emptied()
 	f.shows(f.sent(7), "now 18:00 (was 11:00)")
 }
@@ -235,7 +223,7 @@ func TestFloodOnTheWeddingDayWaitsAMinuteAtMost(t *testing.T) {
 		f.say("caterer", startsAt(9))
 		f.say("caterer", startsAt(10+i))
 		f.held(2)
-		f.pass(time.Minute)
+		f.advance(time.Minute)
 		f.shows(f.sent(int64(7+i)), fmt.Sprintf("now %d:00", 10+i))
 		f.emptied()
 	}
@@ -283,7 +271,7 @@ func TestASuppliersEventsArePacedWithoutAWedding(t *testing.T) {
 			}
 			f.sent(6)
 			f.stored(t, 15)
-			f.pass(time.Minute)
+			f.advance(time.Minute)
 			f.shows(f.sent(7), "15 updates")
 		})
 	}
@@ -337,7 +325,7 @@ func TestAccountCeiling(t *testing.T) {
 	}
 	f.shows(f.sent(13), "Orangery")
 	ceiling(10)
-	f.pass(24 * time.Hour)
+	f.advance(24 * time.Hour)
 	spending("[]")
 	wantTestReason(t, f.node, "hers", "")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -25,7 +26,6 @@ const (
 // chasing is a node with a clock that the test sets, a florist who gets mail, and a planner who gets mail.
 type chasing struct {
 	*node
-	clock   *wall
 	mail    *vendors.Email
 	planner *vendors.Email
 	policy  wedding.Reminders
@@ -33,15 +33,19 @@ type chasing struct {
 
 func newChasing(t *testing.T, policy wedding.Reminders) *chasing {
 	t.Helper()
-	c := &chasing{clock: &wall{}, policy: policy}
-	c.clock.set(t, "2027-06-05T23:00:00+02:00")
-	c.node = startAs(t, node{now: c.clock.now}, c.configure)
+	return newChasingAt(t, "2027-06-05T23:00:00+02:00", policy)
+}
+
+func newChasingAt(t *testing.T, at string, policy wedding.Reminders) *chasing {
+	t.Helper()
+	c := &chasing{policy: policy}
+	c.node = startAt(t, at, c.configure)
 	c.connectPeople()
 	return c
 }
 
 func (c *chasing) configure(cfg *actors.Config) {
-	cfg.Now, cfg.Reminders, cfg.LinkPrefix = c.clock.now, c.policy, "https://sync.test/c/"
+	cfg.Reminders, cfg.LinkPrefix = c.policy, "https://sync.test/c/"
 }
 
 func (c *chasing) connectPeople() {
@@ -90,8 +94,8 @@ func (c *chasing) addWhatsApp() *vendors.WhatsApp {
 // change tells the florist that a wedding starts at a time on 12 June.
 func (c *chasing) change(id, at string) {
 	c.t.Helper()
-	c.clock.at.Add(int64(time.Second))
-	now := c.clock.now().UTC()
+	c.advance(time.Second)
+	now := c.now().UTC()
 	_, err := c.journal.Append(c.t.Context(), &event.Event{
 		V: 1, ID: fmt.Sprint("e", now.Unix()), Channel: "supplier:dashboard:1", Type: "timeline.updated", OccurredAt: now, AcceptedAt: now, Source: "api",
 		Payload: json.RawMessage(fmt.Sprintf(`{"coupleId":%q,"coupleName":"Anna & Jonas","ceremonyTime":"2027-06-12T%s:00+02:00"}`, id, at)),
@@ -102,6 +106,7 @@ func (c *chasing) change(id, at string) {
 // florist waits until the florist's row satisfies want, and the wedding has sent its notices.
 func (c *chasing) florist(id string, want func(wedding.Row) bool) wedding.Row {
 	c.t.Helper()
+	c.settle()
 	return testkit.Eventually(c.t, "the florist's row of "+id, func() (wedding.Row, bool) {
 		w, err := c.Weddings().Get(c.t.Context(), id)
 		if err != nil {
@@ -125,12 +130,13 @@ func reminded(count int) func(wedding.Row) bool {
 // elapse sets the clock to the step that follows the given number of reminders.
 func (c *chasing) elapse(id string, reminders int) {
 	c.t.Helper()
-	c.clock.at.Store(c.florist(id, reminded(reminders)).NextReminder.Add(time.Second).UnixNano())
+	c.advanceTo(c.florist(id, reminded(reminders)).NextReminder.Add(time.Second))
 }
 
 // told waits for an event on a wedding's planner channel, and returns all of them.
 func (c *chasing) told(id string) (types []string, last event.PlannerNotice) {
 	c.t.Helper()
+	c.settle()
 	for _, ev := range testkit.Eventually(c.t, "an event for the planner", func() ([]event.Event, bool) {
 		all := c.history(event.PlannerChannel + id)
 		return all, len(all) > 0
@@ -141,11 +147,14 @@ func (c *chasing) told(id string) (types []string, last event.PlannerNotice) {
 	return types, last
 }
 
-// mailed waits for the florist's nth mail, and returns its text and its token.
+// mailed returns the text and the token of the florist's nth mail.
 func (c *chasing) mailed(n int) (text, token string) {
 	c.t.Helper()
-	c.check(c.mail.Wait(c.t.Context(), n))
+	c.settle()
 	taken := slices.DeleteFunc(c.mail.Received(), func(r vendors.Receipt) bool { return !r.Taken })
+	if len(taken) < n {
+		c.t.Fatalf("the florist has %d mails, want at least %d", len(taken), n)
+	}
 	text = strings.NewReplacer("=\r\n", "", "=\n", "").Replace(string(taken[n-1].Body))
 	if m := regexp.MustCompile(`https://sync\.test/c/([\w.-]+)`).FindStringSubmatch(text); m != nil {
 		token = m[1]
@@ -155,7 +164,7 @@ func (c *chasing) mailed(n int) (text, token string) {
 
 func (c *chasing) answer(token string, a wedding.Answer) {
 	c.t.Helper()
-	c.clock.at.Add(int64(time.Second))
+	c.advance(time.Second)
 	w, person, version, err := c.Weddings().Open(c.t.Context(), token)
 	c.check(err)
 	c.check(c.Weddings().Answer(c.t.Context(), w.ID, person, version, a))
@@ -175,7 +184,7 @@ func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 	due := c.florist("c1", reminded(1)).NextReminder
 	c.emptied()
 	c.shut()
-	c.clock.at.Store(due.Add(time.Minute).UnixNano())
+	c.advanceTo(due.Add(time.Minute))
 	c.boot(c.configure)
 	c.mailed(3)
 	c.elapse("c1", 2)
@@ -192,12 +201,10 @@ func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 	}
 }
 
-// The clock runs, so the time at which the quiet hours are checked is later than the time of the step.
+// The time at which the quiet hours are checked is later than the time of the step.
 func TestReminderIsSentOutsideQuietHours(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{Enabled: true})
-	c.clock.set(t, "2027-06-05T09:00:00+02:00")
-	c.clock.run()
+	c := newChasingAt(t, "2027-06-05T09:00:00+02:00", wedding.Reminders{Enabled: true})
 	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})
 	c.change("c1", "15:00")
 	c.elapse("c1", 0)
@@ -237,6 +244,7 @@ func TestFailuresLeadToTheNextMethodImmediately(t *testing.T) {
 	wa := c.addWhatsApp()
 	c.mail.Faults().Add(vendors.Fault{Status: 550, Stage: "rcpt"})
 	c.change("c1", "15:00")
+	c.settle()
 	c.check(wa.Wait(t.Context(), 1))
 	c.florist("c1", reminded(1))
 	var sent struct {
@@ -268,7 +276,7 @@ func TestReminderBudgetSpansWeddings(t *testing.T) {
 		t.Errorf("the planner got %v", types)
 	}
 	c.florist("c2", func(r wedding.Row) bool { return r.CallNeeded })
-	c.clock.at.Add(int64(24 * time.Hour))
+	c.advance(24 * time.Hour)
 	c.check(c.Weddings().AskAgain(t.Context(), "c2", "1"))
 	c.mailed(4)
 }
@@ -282,6 +290,7 @@ func TestReplayedReminderHasCurrentFacts(t *testing.T) {
 	for i := range 2 {
 		c.florist("c1", func(wedding.Row) bool { return true })
 		c.check(c.Weddings().AskAgain(t.Context(), "c1", "1"))
+		c.settle()
 		c.letters(i + 1)
 	}
 	c.emptied()
@@ -320,6 +329,7 @@ func TestDueEntryWithoutWorkIsRepaired(t *testing.T) {
 	c.change("c1", "15:00")
 	c.florist("c1", func(r wedding.Row) bool { return r.State == wedding.Delivered })
 	c.check(c.journal.Weddings().SaveEntry(t.Context(), "c1", []byte(`{"due":1}`)))
+	c.settle()
 	testkit.Eventually(t, "the entry to be written again", func() (any, bool) {
 		all, err := c.Weddings().Find(t.Context(), wedding.Query{})
 		return all, err == nil && len(all) == 1 && all[0].Due == 0 && all[0].Couple != ""
@@ -361,8 +371,8 @@ func TestClusterRemindersSurviveATakeover(t *testing.T) {
 	t.Parallel()
 	nodes := newNodes(t)
 	nodes.owners("n1")
-	c := &chasing{clock: &wall{}, policy: wedding.Reminders{Enabled: true}}
-	c.clock.set(t, "2027-06-05T12:00:00+02:00")
+	c := &chasing{policy: wedding.Reminders{Enabled: true}}
+	nodes.clock = clock.NewManual(instant(t, "2027-06-05T12:00:00+02:00"))
 	c.node = nodes.join("n1", c.configure)
 	c.connectPeople()
 	next := nodes.join("n2", c.configure)
@@ -370,10 +380,12 @@ func TestClusterRemindersSurviveATakeover(t *testing.T) {
 	c.change("c1", "15:00")
 	due := c.florist("c1", reminded(0)).NextReminder
 	c.emptied()
-	nodes.stop("n1")
+	goOn := nodes.stop("n1")
 	nodes.owners("n2")
 	c.node = next
-	c.clock.at.Store(due.Add(time.Minute).UnixNano())
+	c.awaitShards()
+	goOn() // a frozen node does not settle
+	c.advanceTo(due.Add(time.Minute))
 	c.elapse("c1", 1)
 	c.elapse("c1", 2)
 	if types, _ := c.told("c1"); len(types) != 1 || len(c.history(event.RemindersChannel+"c1")) != 2 {

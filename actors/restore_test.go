@@ -17,7 +17,7 @@ import (
 // a real restore reads the real clock.
 func (c *chasing) restore() {
 	c.t.Helper()
-	now := c.clock.now()
+	now := c.now()
 	data, err := json.Marshal([]journal.Gap{{From: now, To: now.Add(time.Hour)}})
 	c.check(err)
 	config, err := c.journal.KV(c.t.Context(), "config")
@@ -25,7 +25,7 @@ func (c *chasing) restore() {
 	_, err = config.Put(c.t.Context(), "restores", data)
 	c.check(err)
 	c.shut()
-	c.clock.at.Add(int64(time.Hour))
+	c.advance(time.Hour)
 	c.boot(c.configure)
 }
 
@@ -48,7 +48,7 @@ func TestRemindersResumeAfterAReview(t *testing.T) {
 	}
 	c.emptied()
 	c.restore()
-	c.clock.at.Add(int64(24 * time.Hour)) // both reminders are overdue
+	c.advance(24 * time.Hour) // both reminders are overdue
 	c.change("k3", "11:00")
 	c.florist("k3", reminded(0))
 	testkit.Eventually(t, "both timers to be handled", func() (any, bool) {

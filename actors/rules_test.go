@@ -121,7 +121,8 @@ func TestReplayGoesToItsRecipient(t *testing.T) {
 	}
 }
 
-// wall is a fake clock. It stays at the time that it was set to, until run is called.
+// wall is a value for Config.Now. It stays at the time that it was set to, until run is called. Unlike a manual clock, it jumps
+// without firing timers, so new events can race with overdue deliveries.
 type wall struct {
 	at    atomic.Int64
 	since atomic.Pointer[time.Time] // when it began to run
@@ -149,12 +150,18 @@ func (w *wall) now() time.Time {
 	return at
 }
 
-// ruled starts a node with a frozen clock, and routes the couple's events to WhatsApp with the given rules.
+// ruled starts a node with a wall clock, and calls textCouple.
 func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.Integration)) (*node, *wall, *vendors.WhatsApp) {
 	t.Helper()
 	clock := &wall{}
 	clock.set(t, at)
 	n := startAs(t, node{now: clock.now})
+	return n, clock, n.textCouple(rules, change...)
+}
+
+// textCouple routes the couple's events to WhatsApp with the given rules.
+func (n *node) textCouple(rules event.Target, change ...func(*event.Integration)) *vendors.WhatsApp {
+	n.t.Helper()
 	sim := n.whatsapp(func(in *event.Integration, s map[string]any) {
 		texts(in, s)
 		for _, c := range change {
@@ -163,7 +170,7 @@ func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.In
 	})
 	rules.Recipients = []string{couple}
 	n.rules("wa", rules)
-	return n, clock, sim
+	return sim
 }
 
 // every returns a digest with the given window.
@@ -212,7 +219,8 @@ func TestQuietHoursHoldAndKeepOrder(t *testing.T) {
 // A delivery held overnight does not expire, because the park limit counts from the morning.
 func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 	t.Parallel()
-	n, clock, sim := ruled(t, "2027-06-13T06:59:58+02:00", event.Target{QuietHours: night}, func(in *event.Integration) {
+	n := startAt(t, "2027-06-13T06:59:58+02:00")
+	sim := n.textCouple(event.Target{QuietHours: night}, func(in *event.Integration) {
 		in.Limits.ParkLimit = event.Duration(time.Second)
 	})
 	n.tell("a", 0)
@@ -221,7 +229,7 @@ func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 		t.Errorf("previewed as %+v, %v", p, err)
 	}
 	n.stored(t, 1)
-	clock.set(t, "2027-06-13T07:00:00.5+02:00")
+	n.advanceTo(instant(t, "2027-06-13T07:00:00.5+02:00"))
 	if got := told(t, sim, 1); len(got) != 1 {
 		t.Errorf("told %q", got)
 	}
@@ -231,7 +239,8 @@ func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 // a new digest. Each event has one result.
 func TestDigest(t *testing.T) {
 	t.Parallel()
-	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(2 * time.Second), Critical: []string{"c"}})
+	n := startAt(t, "2027-06-13T12:00:00+02:00")
+	sim := n.textCouple(event.Target{Digest: every(2 * time.Second), Critical: []string{"c"}})
 	n.tell("a", 0)
 	n.tell("b", 1)
 	n.tell("c", 2)
@@ -241,7 +250,7 @@ func TestDigest(t *testing.T) {
 	}
 	n.restart()
 	n.stored(t, 3)
-	clock.set(t, "2027-06-13T12:00:02+02:00")
+	n.advance(2 * time.Second)
 	want := couple + " 3 updates: c1\nA: Room: 0\nB: Room: 1\nA: Room: 3"
 	if got := told(t, sim, 2); got[1] != want {
 		t.Errorf("after the window told %q, want %q", got[1:], want)
@@ -249,7 +258,7 @@ func TestDigest(t *testing.T) {
 	n.emptied() // otherwise the queue entry of the digest could be mistaken for the next held delivery
 	n.tell("b", 4)
 	n.stored(t, 1)
-	clock.set(t, "2027-06-13T12:00:04+02:00")
+	n.advance(2 * time.Second)
 	if got := told(t, sim, 3); got[2] != couple+" B: c1\nRoom: 4" {
 		t.Errorf("one by itself is told as %q", got[2:])
 	}
@@ -265,12 +274,13 @@ func TestDigest(t *testing.T) {
 // A rejected digest becomes one dead letter and is replayed unchanged.
 func TestDigestIsReplayedWhole(t *testing.T) {
 	t.Parallel()
-	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
+	n := startAt(t, "2027-06-13T12:00:00+02:00")
+	sim := n.textCouple(event.Target{Digest: every(time.Second)})
 	sim.Faults().Add(vendors.Fault{Code: "131026", Times: 1})
 	n.tell("a", 0)
 	n.tell("a", 1)
 	n.stored(t, 2)
-	clock.set(t, "2027-06-13T12:00:01+02:00")
+	n.advance(time.Second)
 	if _, err := n.Replay(t.Context(), n.letters(1)[0].Seq); err != nil {
 		t.Fatal(err)
 	}
@@ -283,7 +293,8 @@ func TestDigestIsReplayedWhole(t *testing.T) {
 // Events that cannot be combined are sent separately, so none is lost.
 func TestFailedDigestIsSentSeparately(t *testing.T) {
 	t.Parallel()
-	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
+	n := startAt(t, "2027-06-13T12:00:00+02:00")
+	sim := n.textCouple(event.Target{Digest: every(time.Second)})
 	n.tell("a", 0)
 	n.tell("a", 1)
 	n.stored(t, 2)
@@ -295,7 +306,7 @@ func TestFailedDigestIsSentSeparately(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	clock.set(t, "2027-06-13T12:00:01+02:00")
+	n.advance(time.Second)
 	if got, want := told(t, sim, 2), []string{couple + " A: c1\nRoom: 0", couple + " A: c1\nRoom: 1"}; !slices.Equal(got, want) {
 		t.Errorf("told %q, want %q", got, want)
 	}

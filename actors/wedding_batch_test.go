@@ -15,7 +15,6 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -33,7 +32,7 @@ func (c *chasing) edit(n int, place string) string {
 		ID: id, Combine: true,
 		Changes: wedding.Changes{wedding.FactCouple: text("Pair " + id), wedding.FactStart: text(start.Format(time.RFC3339)), wedding.FactPlace: text(place)},
 		Prepare: func(channel, eventType string, payload json.RawMessage) (*event.Event, error) {
-			now := time.Unix(0, c.clock.at.Add(int64(time.Microsecond))).UTC()
+			now := c.now().UTC()
 			return &event.Event{V: 1, ID: fmt.Sprint("e", now.UnixNano()), Channel: channel, Type: eventType, Payload: payload, OccurredAt: now, AcceptedAt: now, Source: "api"}, nil
 		},
 	})
@@ -58,23 +57,22 @@ func (c *chasing) bookQuietly(n int, target event.Target) []string {
 	c.t.Helper()
 	c.route("mail", "supplier:elsewhere", event.Target{})
 	ids := c.book(n, true)
-	for _, id := range ids {
-		c.record(id, func(w *wedding.Wedding) bool { return w.Ways != "" })
-	}
+	c.settle()
 	c.route("mail", "supplier:dashboard:{supplierId}", target)
 	return ids
 }
 
-// release waits until some deliveries are held for the florist, and restarts the node after a while.
+// release checks that some deliveries are held for the florist, and restarts the node after a while.
 func (c *chasing) release(held uint64, after time.Duration) {
 	c.t.Helper()
-	testkit.EventuallyEqual(c.t, "the held deliveries", held, func() uint64 {
-		counts, _ := c.journal.HeldFor(c.t.Context(), "mail")
-		return counts["mail"].Count
-	})
+	c.settle()
+	if all, err := c.journal.HeldFor(c.t.Context(), "mail"); all["mail"].Count != held {
+		c.t.Fatalf("%d deliveries are held, want %d: %v", all["mail"].Count, held, err)
+	}
 	c.shut()
-	c.clock.at.Add(int64(after))
+	c.advance(after)
 	c.boot(c.configure)
+	c.settle()
 }
 
 // covers checks that the nth mail has a link of its own for each of the weddings and no other, and that they count as delivered.
@@ -103,6 +101,7 @@ func (c *chasing) allIn(state wedding.State, ids []string) {
 
 func (c *chasing) wantMails(n int) {
 	c.t.Helper()
+	c.settle()
 	c.emptied()
 	if got := c.mail.Counts().Taken; got != n {
 		c.t.Errorf("the florist has %d mails, want %d", got, n)
@@ -114,7 +113,6 @@ func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 	c := newChasing(t, wedding.Reminders{})
 	ids := c.bookQuietly(27, event.Target{})
 	c.release(27, 2*time.Second)
-	c.check(c.mail.Wait(t.Context(), 2))
 	first, second := 1, 2 // they are in different lanes
 	if text, _ := c.mailed(1); !strings.Contains(text, "Pair s0") {
 		first, second = 2, 1
@@ -156,8 +154,7 @@ func TestBatchWaitsForTheMorningAndLeavesOutWhatIsNoLongerNeeded(t *testing.T) {
 
 func TestBatchDoesNotHoldANearWedding(t *testing.T) {
 	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
-	c.clock.set(t, "2027-07-01T05:00:00+02:00")
+	c := newChasingAt(t, "2027-07-01T05:00:00+02:00", wedding.Reminders{})
 	ids := c.bookQuietly(3, event.Target{QuietHours: night})
 	c.covers(1, ids[:1])
 	c.release(2, 3*time.Hour)
