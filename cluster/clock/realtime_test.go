@@ -31,11 +31,12 @@ var technical = []string{
 	"actors/internal/tree/shard/outbox.go",
 	"actors/internal/tree/supervision.go",
 	"actors/internal/tree/timers.go",
+	"actors/internal/tree/treetest/",
 	"actors/registry/masterkey.go",
 	"actors/system.go",
 	// Retries while the log is unavailable or full.
-	"actors/internal/deps/",
 	"actors/internal/quota/queue.go",
+	"actors/internal/waits/",
 	"actors/internal/weddings/assignment.go",
 	"actors/internal/weddings/service.go",
 	"edge/api/importrow.go",
