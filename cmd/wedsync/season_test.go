@@ -15,7 +15,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	nodeclock "github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -254,15 +256,25 @@ func TestDemoServesASeasonAndItsMail(t *testing.T) {
 
 func TestTheCoupleIsNotOfferedToDecline(t *testing.T) {
 	t.Parallel()
-	o := newWeddingOffice(t)
+	manual := nodeclock.NewManual(time.Now())
+	o := newWeddingOffice(t, func(c *node.Config) { c.Clock = manual })
 	mails := o.withMail()
+	onlyMail := func() string {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
+		defer cancel()
+		if err := manual.Advance(ctx, time.Minute); err != nil || len(mails) != 1 {
+			t.Fatalf("%d mails have arrived, want 1: %v", len(mails), err)
+		}
+		return <-mails
+	}
 	o.has(o.send("", "POST", "/api/contacts", `{"owner":{"coupleId":"w1"},"addresses":[{"address":"ida@example.com"}]}`))
 	o.has(o.send("", "PATCH", "/api/weddings/w1", `{"couple":"Ida & Bo","start":"YEAR-06-15T15:00:00Z"}`))
-	if mail := <-mails; !strings.Contains(mail, "/c/") || strings.Contains(mail, "make it") {
+	if mail := onlyMail(); !strings.Contains(mail, "/c/") || strings.Contains(mail, "make it") {
 		t.Errorf("the couple's mail: %s", mail)
 	}
 	o.has(o.send("", "PUT", "/api/weddings/w1/participants/rosa", `{"email":"rosa@example.com"}`))
-	if mail := <-mails; !strings.Contains(mail, "make it") {
+	if mail := onlyMail(); !strings.Contains(mail, "make it") {
 		t.Errorf("the florist's mail: %s", mail)
 	}
 }
