@@ -9,12 +9,15 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/golang-jwt/jwt/v5"
+	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -123,6 +126,28 @@ func TestOutboxReportsWhatHidesItsRows(t *testing.T) {
 	waitOutboxIncident(t, n, "lacks a grant")
 	db.exec(`GRANT UPDATE ON wedsync.outbox TO wedsync`)
 	db.waitDrained()
+}
+
+func TestOutboxIsPublishedAfterAPanic(t *testing.T) {
+	t.Parallel()
+	db := startOutbox(t)
+	db.exec(insertEvent, numberedEvent(1, "a:1"))
+	var panicked atomic.Bool
+	n := nodetest.Start(t, func(c *node.Config) {
+		c.Outbox.DSN, c.Logging.Level = node.Credential(db.nodeDSN()), "info"
+		c.Logger = c.Logger.Hook(zerolog.HookFunc(func(_ *zerolog.Event, _ zerolog.Level, message string) {
+			if message == "reading the outbox" && !panicked.Swap(true) {
+				panic("a defect in the reader")
+			}
+		}))
+	})
+	db.waitDrained()
+	if got := fmt.Sprint(numbersOn(t, n, "a:1")); got != "[1]" {
+		t.Errorf("the channel has %s", got)
+	}
+	if got := wedsync(t, "actors", "--addr", n.URL(), "--data", n.Config().Data); !strings.Contains(got.out, "a defect in the reader") {
+		t.Errorf("the list of actors lacks the panic: %+v", got)
+	}
 }
 
 func TestOutboxPublishesLateCommits(t *testing.T) {

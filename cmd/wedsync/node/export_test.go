@@ -1,5 +1,9 @@
 package node
 
+import (
+	"github.com/wedsync/wedsync/cluster/job"
+)
+
 // Unexported names that the external tests use.
 var (
 	ConfigKeys      = configKeys
@@ -25,3 +29,6 @@ const (
 
 // Keep exposes keep to the external tests.
 func (k sharedKeys) Keep(dir string, differs func(string)) error { return k.keep(dir, differs) }
+
+// SetJobs configures the supervisor of jobs.
+func (c *Config) SetJobs(jobs job.Config) { c.jobs = jobs }

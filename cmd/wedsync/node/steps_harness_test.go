@@ -95,7 +95,7 @@ type twoNodes struct {
 	fuse  *fuse
 }
 
-func startTwoNodes(t *testing.T) *twoNodes {
+func startTwoNodes(t *testing.T, change ...func(*node.Config)) *twoNodes {
 	t.Helper()
 	testkit.Integration(t)
 	c, o := &twoNodes{fuse: &fuse{trials: map[string]int{}}}, &office{t: t}
@@ -124,6 +124,9 @@ func startTwoNodes(t *testing.T) *twoNodes {
 			cfg.Log.URL, cfg.Log.Replicas, cfg.Log.Shards = relay.URL(), 1, 2
 			cfg.API.Key, cfg.Portal.Accounts = event.SecretOf(agencyKey), []string{"email", "sms"}
 			cfg.Owners.MaxIntegrations = 3
+			for _, f := range change {
+				f(cfg)
+			}
 		})
 	}
 	o.Node, o.sims = c.nodes[0], c.sims
