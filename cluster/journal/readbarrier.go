@@ -4,10 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Nodes gives access to the other nodes of a cluster. Its methods must be safe for concurrent use.
@@ -62,13 +63,14 @@ func (r *Readers) Await(ctx context.Context, bucket string, revision uint64) {
 	body, _ := json.Marshal(readRequest{bucket, revision}) // cannot fail
 	ctx, cancel := context.WithTimeout(ctx, readLimit)
 	defer cancel()
-	var asked sync.WaitGroup
+	var asked job.Group
 	for _, node := range r.nodes.Others() {
-		asked.Go(func() {
+		asked.Go(func() error {
 			if _, err := r.nodes.Ask(ctx, node, r.kind, body); err != nil {
 				r.log.Warn().Err(err).Str("peer", node).Msg("a node did not confirm a change; it will apply the change when it receives it from the log")
 			}
+			return nil
 		})
 	}
-	asked.Wait()
+	_ = asked.Wait() // the goroutines return no errors
 }

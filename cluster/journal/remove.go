@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -24,11 +24,14 @@ func (j *Journal) removeWork(ctx context.Context, seqs []uint64) (left []uint64,
 	for len(seqs) > 0 {
 		some := seqs[:min(len(seqs), removeAtOnce)]
 		errs := make([]error, len(some))
-		var asked sync.WaitGroup
+		var asked job.Group
 		for i, seq := range some {
-			asked.Go(func() { errs[i] = j.remove(ctx, streamWork, seq) })
+			asked.Go(func() error {
+				errs[i] = j.remove(ctx, streamWork, seq)
+				return nil
+			})
 		}
-		asked.Wait()
+		_ = asked.Wait() // the errors are in errs
 		for i, e := range errs {
 			if e != nil {
 				left, err = append(left, some[i]), e

@@ -22,6 +22,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
@@ -180,7 +181,8 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 	now := s.Now().UTC()
 	ev.V, ev.AcceptedAt = event.Version, now
 	var mu sync.Mutex
-	var all sync.WaitGroup
+	all, ctx := job.WithContext(ctx)
+	defer all.Stop() // after a panic, no goroutine may keep writing to told
 	var failed []error
 	for _, match := range s.Registry.Resolve(&ev) {
 		d, skipped, err := s.Router.Route(match, &ev, now)
@@ -193,7 +195,7 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		if notToSend || !quiethours.Until(match.Quiet(ev.Type), now).IsZero() {
 			continue
 		}
-		all.Go(func() {
+		all.Go(func() error {
 			if err == nil {
 				err = s.sendNow(ctx, match, d)
 			}
@@ -201,12 +203,13 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 			defer mu.Unlock()
 			if err != nil {
 				failed = append(failed, fmt.Errorf("%s: %w", d.Integration, err))
-				return
+				return nil
 			}
 			told[d.ID] = true
+			return nil
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // the errors are in failed
 	return errors.Join(failed...)
 }
 
