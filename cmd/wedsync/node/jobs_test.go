@@ -27,7 +27,7 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	faults := &jobFaults{atStart: true}
 	a := openStudio(t, withManualClock, withReminders, faults.install, func(c *node.Config) {
 		c.Log.Shards, c.ClickHouse.DSN, c.Planner.Email = 1, node.ClickHouseEmbedded, plannerMail
-		c.Preflight = node.PreflightConfig{At: "08:00", TimeZone: "UTC", Days: 7}
+		c.Preflight = node.PreflightConfig{At: "08:00", TimeZone: "UTC", Days: 36} // from day 4
 	})
 	night := &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "UTC"}
 	a.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}, QuietHours: night})
@@ -70,9 +70,16 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	a.awaitResponse("/api/audit", "key.create")
 	a.awaitResponse("/api/deliveries?integration=crm", `"delivered"`)
 
-	t.Log("the preflight, and the wedding's expiry")
-	a.advanceTo(monday.Add(33 * day))
-	a.wantMailAt(monday.Add(33*day+8*time.Hour), plannerMail, "Noor")
+	t.Log("the preflight")
+	a.wantMailAt(monday.Add(4*day+8*time.Hour), plannerMail, "Noor")
+}
+
+func TestWeddingsExpireAfterAPanicInMaintenance(t *testing.T) {
+	t.Parallel()
+	var faults jobFaults
+	a := openAgency(t, withManualClock, faults.install)
+	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(40))
+	a.breakJob(&faults, "test", "maintenance")
 	a.advanceTo(monday.Add(42*day + wedding.KeptFor))
 	a.wantRefusal(http.StatusNotFound, "no wedding", "GET /api/weddings/w1", "")
 }
