@@ -1,0 +1,153 @@
+package season_test
+
+import (
+	"maps"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+)
+
+// These patterns are all that the oracle knows about the wording of messages.
+var (
+	allTitles = append([]string{rehearsalTitle, duplicateTitle}, titles...)
+	anyTitle  = `(` + strings.Join(allTitles, "|") + `)`
+
+	formerValue  = regexp.MustCompile(` \(was [^)]*\)`)
+	linkPath     = regexp.MustCompile(`(?m)(/c/[\w.~-]+)$`)
+	saysOff      = regexp.MustCompile(`(?i)wedding cancelled|no longer needed|booking is cancelled`)
+	saysNoDate   = regexp.MustCompile(`(?i)wedding postponed|(date|ceremony:) to be announced`)
+	saysDate     = regexp.MustCompile(`(?i)(?:ceremony|new date): ` + dayPhrase + `, (\d\d:\d\d)`)
+	saysDay      = regexp.MustCompile(`(?i)` + dayPhrase + `: `)
+	saysTime     = regexp.MustCompile(`(?i)ceremony (?:now|at|is now) (\d\d:\d\d)`)
+	saysGuests   = regexp.MustCompile(`(?m)^Guests: (\d+)|(\d+) guests`)
+	saysNoPlace  = regexp.MustCompile(`(?i)venue:? to be announced`)
+	saysPlace    = regexp.MustCompile(`(?m)^Venue: (.+)`)
+	saysItem     = regexp.MustCompile(`(?i)` + anyTitle + ` (?:at|is now|are now|(?:on|moved to) [^,]+,) (\d\d:\d\d)`)
+	saysItemGone = regexp.MustCompile(`(?i)` + anyTitle + ` removed`)
+	scheduleLine = regexp.MustCompile(`(\d\d:\d\d)(?:–\d\d:\d\d)?  ` + anyTitle + `( \(removed\))?`)
+)
+
+const dayPhrase = `(today|tomorrow|\w+day \d+ \w+(?: \d{4})?)`
+
+// A belief is what a supplier concludes from her messages. A later statement replaces an earlier one.
+type belief struct {
+	facts    facts
+	statedAt map[string]time.Time
+	link     string    // the path of her newest link
+	textedAt time.Time // when a text last referred her to her page
+}
+
+func believe(inbox []message) belief {
+	b := belief{facts: facts{factStatus: statusOff}, statedAt: map[string]time.Time{}}
+	for _, m := range inbox {
+		for name, value := range m.statements() {
+			b.facts[name] = value
+			b.statedAt[name] = m.at
+		}
+		if link := linkPath.FindString(m.text); link != "" {
+			b.link = link
+			if m.isText() {
+				b.textedAt = m.at
+			}
+		}
+	}
+	return b
+}
+
+func (m message) isIntroduction() bool { return strings.HasPrefix(m.text, "Wedding details.") }
+
+func (m message) isCancellation() bool { return strings.Contains(m.headline(), "cancelled") }
+
+func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder") }
+
+// statements returns the values that the message states.
+func (m message) statements() facts {
+	m.text = formerValue.ReplaceAllString(m.text, "")
+	stated := m.statedStart()
+	switch {
+	case saysOff.MatchString(m.headline()):
+		stated[factStatus] = statusOff
+	case saysNoDate.MatchString(m.text):
+		stated[factStatus] = statusPostponed
+	case len(stated) > 0:
+		stated[factStatus] = statusOn
+	}
+	if place, ok := m.statedPlace(); ok {
+		stated[factPlace] = place
+	}
+	if match := saysGuests.FindStringSubmatch(m.text); match != nil {
+		stated[factGuests] = match[1] + match[2]
+	}
+	maps.Copy(stated, m.statedItems())
+	return stated
+}
+
+func (m message) statedStart() facts {
+	if all := saysDate.FindAllStringSubmatch(m.text, -1); all != nil {
+		last := all[len(all)-1]
+		return facts{factDate: m.dateOf(last[1]), factTime: last[2]}
+	}
+	stated := facts{}
+	if match := saysTime.FindStringSubmatch(m.headline()); match != nil {
+		stated[factTime] = match[1]
+		if match := saysDay.FindStringSubmatch(m.headline()); match != nil {
+			stated[factDate] = m.dateOf(match[1])
+		}
+	}
+	return stated
+}
+
+// dateOf reads a day as she does when the message arrives.
+func (m message) dateOf(phrase string) string {
+	switch strings.ToLower(phrase) {
+	case "today":
+		return m.at.Format(time.DateOnly)
+	case "tomorrow":
+		return m.at.AddDate(0, 0, 1).Format(time.DateOnly)
+	}
+	if date, err := time.Parse("Monday 2 January 2006", phrase); err == nil {
+		return date.Format(time.DateOnly)
+	}
+	return must.Get(time.Parse("Monday 2 January", phrase)).AddDate(m.at.Year(), 0, 0).Format(time.DateOnly)
+}
+
+func (m message) statedPlace() (string, bool) {
+	if saysNoPlace.MatchString(m.text) {
+		return "", true
+	}
+	if match := saysPlace.FindStringSubmatch(m.text); match != nil {
+		return match[1], true
+	}
+	for _, place := range places {
+		if strings.Contains(m.headline(), place) {
+			return place, true
+		}
+	}
+	return "", false
+}
+
+// statedItems returns the items' times. A schedule is complete, and so is a mailed introduction, so they also say which items
+// she does not have.
+func (m message) statedItems() facts {
+	stated := facts{}
+	_, schedule, listed := strings.Cut(m.text, "\nSchedule\n")
+	if listed || m.isIntroduction() && !m.isText() {
+		for _, title := range allTitles {
+			stated[itemFact(title)] = ""
+		}
+		for _, match := range scheduleLine.FindAllStringSubmatch(schedule, -1) {
+			if removed := match[3] != ""; !removed {
+				stated[itemFact(match[2])] = match[1]
+			}
+		}
+	}
+	for _, match := range saysItem.FindAllStringSubmatch(m.headline(), -1) {
+		stated[itemFact(match[1])] = match[2]
+	}
+	for _, match := range saysItemGone.FindAllStringSubmatch(m.headline(), -1) {
+		stated[itemFact(match[1])] = ""
+	}
+	return stated
+}

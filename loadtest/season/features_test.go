@@ -1,0 +1,83 @@
+package season_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A feature turns on some operations, a part of the setup, or both.
+type feature string
+
+const (
+	edits      feature = "edits"      // the time, the date, the place, the guests and the couple's name; always on
+	items      feature = "items"      // a run sheet
+	rehearsals feature = "rehearsals" // an item on the day before
+	ceremony   feature = "ceremony"   // the ceremony names its participants
+	clearing   feature = "clearing"   // the place is cleared
+	zones      feature = "zones"      // the time zone changes
+	events     feature = "events"     // the product publishes changes on one channel
+	disorder   feature = "disorder"   // an older event arrives after a newer one
+	utc        feature = "utc"        // events have their times in UTC
+	delays     feature = "delays"     // the day runs late
+	undo       feature = "undo"
+	postponing feature = "postponing"
+	cancelling feature = "cancelling"
+	merging    feature = "merging"    // a duplicate is merged
+	duplicates feature = "duplicates" // a duplicate is deleted or cancelled
+	replacing  feature = "replacing"  // suppliers join, leave and return
+	addresses  feature = "addresses"  // the planner corrects an address
+	answers    feature = "answers"    // suppliers confirm, decline and comment through their links
+	sms        feature = "sms"        // some suppliers have a mobile, and some have nothing else
+	replies    feature = "replies"    // suppliers reply to texts; needs sms
+	quiet      feature = "quiet"      // some suppliers have quiet hours, and the planner works at night
+	pacing     feature = "pacing"     // a supplier makes many changes in a row
+	digests    feature = "digests"    // some suppliers get an hourly digest
+	reminders  feature = "reminders"
+	agencies   feature = "agencies"
+	several    feature = "several"  // a second wedding has the same suppliers
+	outages    feature = "outages"  // vendors fail until the end of the round
+	refusals   feature = "refusals" // a mailbox is full until the end of the round
+	restarts   feature = "restarts"
+	morning    feature = "morning" // the last round is on the morning of the wedding
+	slo        feature = "slo"     // ClickHouse records the deliveries, and the SLO's counts are checked
+)
+
+var allFeatures = featureSet{
+	edits, items, rehearsals, ceremony, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
+	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
+	several, outages, refusals, restarts, morning, slo,
+}
+
+type featureSet []feature
+
+// parseFeatures reads a list such as "items,quiet" or "all,-slo".
+func parseFeatures(list string) (featureSet, error) {
+	var set featureSet
+	for word := range strings.SplitSeq(list, ",") {
+		name, without := strings.CutPrefix(word, "-")
+		switch {
+		case word == "all":
+			set = slices.Clone(allFeatures)
+		case !allFeatures.has(feature(name)):
+			return nil, fmt.Errorf("%q is not a feature; use all, or some of %s", name, allFeatures)
+		case without:
+			set = slices.DeleteFunc(set, func(f feature) bool { return f == feature(name) })
+		default:
+			set = append(set, feature(name))
+		}
+	}
+	return set, nil
+}
+
+func (s featureSet) has(f feature) bool { return f == edits || slices.Contains(s, f) }
+
+func (s featureSet) hasAny(some ...feature) bool { return slices.ContainsFunc(some, s.has) }
+
+func (s featureSet) String() string {
+	names := make([]string, len(s))
+	for i, f := range s {
+		names[i] = string(f)
+	}
+	return strings.Join(names, ",")
+}

@@ -1,0 +1,99 @@
+package season_test
+
+import "slices"
+
+// An operation is something that happens in one step.
+type operation struct {
+	feature  feature
+	weight   int
+	possible func(*turn) bool // nil means always
+	play     func(*turn)
+}
+
+var operations = []operation{
+	{edits, 2, (*turn).isOn, (*turn).moveCeremony},
+	{edits, 1, (*turn).isOn, (*turn).setDate},
+	{edits, 6, (*turn).isOff, (*turn).setDate},
+	{edits, 2, nil, (*turn).setPlace},
+	{edits, 1, nil, (*turn).setGuests},
+	{edits, 1, nil, (*turn).respellCouple},
+	{clearing, 1, nil, (*turn).clearPlace},
+	{zones, 2, nil, (*turn).setZone},
+	{undo, 3, (*turn).hasHistory, (*turn).undo},
+	{postponing, 2, (*turn).isOn, (*turn).postpone},
+	{cancelling, 2, nil, (*turn).cancel},
+	{pacing, 3, (*turn).isOn, (*turn).changeOften},
+
+	{items, 3, nil, (*turn).setItem},
+	{items, 1, nil, (*turn).setThreeItems},
+	{items, 1, (*turn).hasItems, (*turn).dropItem},
+	{rehearsals, 2, nil, (*turn).setRehearsal},
+	{ceremony, 2, (*turn).isOn, (*turn).staffCeremony},
+	{delays, 4, (*turn).isOn, (*turn).runLate},
+
+	{events, 2, (*turn).isOn, (*turn).publishTimeline},
+	{events, 1, nil, (*turn).publishGuestsTwice},
+	{disorder, 3, (*turn).isOn, (*turn).publishOutOfOrder},
+
+	{replacing, 1, nil, (*turn).addSupplier},
+	{replacing, 1, nil, (*turn).replaceSupplier},
+	{replacing, 2, (*turn).hasColleague, (*turn).removeSupplier},
+	{replacing, 2, (*turn).hasFormerTeam, (*turn).rehireSupplier},
+	{addresses, 2, (*turn).hasEmail, (*turn).correctAddress},
+
+	{merging, 2, (*turn).isOn, (*turn).mergeDuplicate},
+	{duplicates, 1, (*turn).isOn, (*turn).deleteDuplicate},
+	{duplicates, 1, (*turn).isOn, (*turn).cancelDuplicate},
+
+	{answers, 3, nil, (*turn).confirmAll},
+	{answers, 1, nil, (*turn).confirm},
+	{answers, 1, (*turn).isOn, (*turn).decline},
+	{replies, 4, (*turn).hasTexts, (*turn).replyOK},
+	{replies, 1, (*turn).hasTexts, (*turn).replyInWords},
+
+	{outages, 2, nil, (*turn).breakVendor},
+	{outages, 1, (*turn).hasEmail, (*turn).loseResponse},
+	{refusals, 3, (*turn).hasEmail, (*turn).fillMailbox},
+	{restarts, 2, nil, (*turn).restart},
+}
+
+// A turn is one step's view of the world: a wedding, and one of its suppliers.
+type turn struct {
+	*world
+	dice
+	wedding *wedding
+	her     *booking
+}
+
+func (w *world) newTurn(d dice, wed *wedding) *turn {
+	return &turn{world: w, dice: d, wedding: wed, her: pick(d, wed.team()...)}
+}
+
+// choose draws operations until one is possible. A step thus usually keeps its operation when earlier steps are omitted.
+func (t *turn) choose() operation {
+	var lots []operation
+	for _, op := range operations {
+		if t.features.has(op.feature) {
+			lots = append(lots, slices.Repeat([]operation{op}, op.weight)...)
+		}
+	}
+	for {
+		if op := pick(t.dice, lots...); op.possible == nil || op.possible(t) {
+			return op
+		}
+	}
+}
+
+func (t *turn) isOn() bool          { return t.wedding.view.status() == statusOn }
+func (t *turn) isOff() bool         { return !t.isOn() }
+func (t *turn) hasHistory() bool    { return t.wedding.view.Version > t.wedding.created }
+func (t *turn) hasItems() bool      { return len(t.wedding.view.items()) > 0 }
+func (t *turn) hasColleague() bool  { return len(t.wedding.team()) > 1 }
+func (t *turn) hasFormerTeam() bool { return len(t.wedding.formerTeam()) > 0 }
+func (t *turn) hasEmail() bool      { return t.her.email != "" }
+func (t *turn) hasTexts() bool {
+	return slices.ContainsFunc(t.inbox(t.her.supplier, t.wedding), message.isText)
+}
+
+// tell adds a line about the wedding to the story.
+func (t *turn) tell(format string, args ...any) { t.world.tell(t.wedding.id+": "+format, args...) }

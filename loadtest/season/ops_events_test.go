@@ -1,0 +1,58 @@
+package season_test
+
+import (
+	"strconv"
+	"time"
+)
+
+// publish sends an event as the planning product does.
+func (t *turn) publish(channel string, ev object) {
+	t.call("POST /api/channels/"+channel+"/publish", ev).ok()
+}
+
+// someChannel returns the couple's channel or the supplier's. Either way, the others depend on updates.
+func (t *turn) someChannel() string {
+	return pick(t.dice, "couple:updates:"+t.wedding.id, t.her.channel())
+}
+
+func (t *turn) timeline(start time.Time, place string) object {
+	if t.features.has(utc) {
+		start = start.UTC()
+	}
+	return object{"coupleId": t.wedding.id, "ceremonyTime": start, "venue": place, "room": nil}
+}
+
+func (t *turn) publishTimeline() {
+	channel, start, place := t.someChannel(), t.someTime(), pick(t.dice, places...)
+	t.tell("an event on %s says %s at %s", channel, start.Format(timeOfDay), place)
+	t.publish(channel, object{"type": "timeline.updated", "payload": t.timeline(start, place)})
+	t.expect(facts{factStart: instant(start), factPlace: place})
+}
+
+func (t *turn) publishGuestsTwice() {
+	channel, guests := t.someChannel(), t.between(60, 99)
+	t.tell("an event on %s says %d guests, and is repeated", channel, guests)
+	ev := object{"id": t.unique("event"), "type": "guest_count.changed", "payload": object{"coupleId": t.wedding.id, "guestCount": guests}}
+	t.publish(channel, ev)
+	t.publish(channel, ev)
+	t.expect(facts{factGuests: strconv.Itoa(guests)})
+}
+
+// publishOutOfOrder follows an event with an older one. If that has a note, it must be delivered despite its outdated values.
+func (t *turn) publishOutOfOrder() {
+	t.publishTimeline()
+	t.observe()
+	t.advance(pick(t.dice, time.Second, time.Minute))
+
+	start, place := t.someTime(), pick(t.dice, places...)
+	payload := t.timeline(start, place)
+	kind := "an older event"
+	if !t.oneIn(3) {
+		note := t.unique("Park at gate ")
+		payload["notes"] = note
+		t.her.notes = append(t.her.notes, note)
+		kind += " with a note"
+	}
+	t.tell("%s tells %s %s at %s", kind, t.her.name, start.Format(timeOfDay), place)
+	t.publish(t.her.channel(), object{"type": "timeline.updated", "payload": payload, "occurredAt": t.now().Add(-30 * time.Minute)})
+}

@@ -1,0 +1,122 @@
+package season_test
+
+import (
+	"fmt"
+	"maps"
+	"strconv"
+	"time"
+)
+
+// create enters the turn's wedding under a new ID.
+func (t *turn) create(start time.Time, place string) {
+	wed := t.wedding
+	wed.id = t.unique(wed.surname)
+	wed.entered = facts{}
+	t.tell("entered for %s at %s", start.Format(dateAndTime), place)
+	if wed.agency != "" {
+		t.call("PUT "+wed.path()+"/agency", object{"agency": wed.agencyID()}).ok()
+	}
+	t.patch(object{"couple": t.someSpelling(), "start": start, "timeZone": berlin.String(), "place": place, "guestCount": 80})
+	t.settle()
+	wed.created = decode[view](t.call("GET "+wed.path(), nil)).Version
+}
+
+// patch changes the wedding as the planner's page does.
+func (t *turn) patch(change object) { t.call("PATCH "+t.wedding.path()+"?together=true", change).ok() }
+
+// expect notes values that the wedding must have from now on.
+func (t *turn) expect(values facts) { maps.Copy(t.wedding.entered, values) }
+
+// someDate returns a start that is later than the last rest.
+func (t *turn) someDate() time.Time {
+	return at(t.now().AddDate(0, 0, t.between(26, 45)), t.between(13, 16), 0)
+}
+
+// someTime returns another start on the wedding day.
+func (t *turn) someTime() time.Time {
+	return at(t.wedding.view.Start, t.between(12, 17), pick(t.dice, 0, 15, 30))
+}
+
+func (t *turn) someSpelling() string { return fmt.Sprintf(pick(t.dice, couples...), t.wedding.surname) }
+
+func (t *turn) moveCeremony() {
+	start := t.someTime()
+	t.tell("the ceremony moves to %s", start.Format(timeOfDay))
+	t.patch(object{"start": pick(t.dice, start, start.UTC())})
+	t.expect(facts{factStart: instant(start)})
+}
+
+func (t *turn) setDate() { t.moveTo(t.someDate()) }
+
+func (t *turn) moveTo(start time.Time) {
+	t.tell("the new date is %s", start.Format(dateAndTime))
+	t.patch(object{"start": start, "status": "planned"})
+	t.expect(facts{factStart: instant(start), factStatus: statusOn})
+}
+
+func (t *turn) setPlace() {
+	place := pick(t.dice, places...)
+	t.tell("the place becomes %s", place)
+	t.patch(object{"place": place + pick(t.dice, "", " ")})
+	t.expect(facts{factPlace: place})
+}
+
+func (t *turn) clearPlace() {
+	t.tell("the place is cleared")
+	t.patch(object{"place": nil})
+	t.expect(facts{factPlace: ""})
+}
+
+func (t *turn) setGuests() {
+	guests := t.between(78, 84)
+	t.tell("there are %d guests", guests)
+	t.patch(object{"guestCount": guests})
+	t.expect(facts{factGuests: strconv.Itoa(guests)})
+}
+
+func (t *turn) respellCouple() {
+	name := t.someSpelling()
+	t.tell("the couple is spelled %s", name)
+	t.patch(object{"couple": name})
+}
+
+func (t *turn) setZone() {
+	zone := pick(t.dice, "Europe/Berlin", "Europe/Lisbon", "Europe/Athens")
+	t.tell("the time zone becomes %s", zone)
+	t.patch(object{"timeZone": zone})
+}
+
+func (t *turn) undo() {
+	if t.call("PATCH "+t.wedding.path()+"?together=true", object{"undo": t.wedding.view.Version}).accepted() {
+		t.tell("the last change is undone")
+		clear(t.wedding.entered)
+	}
+}
+
+func (t *turn) postpone() {
+	t.tell("postponed")
+	t.patch(object{"status": "postponed"})
+	t.expect(facts{factStatus: statusPostponed, factStart: ""})
+}
+
+func (t *turn) cancel() {
+	t.tell("cancelled")
+	t.patch(object{"status": "cancelled"})
+	t.expect(facts{factStatus: statusOff})
+}
+
+// changeOften makes enough changes with a supplier's key for the last ones to be paced.
+func (t *turn) changeOften() {
+	const changes = 7
+	key := decode[struct{ Key string }](t.call("POST /api/keys", object{
+		"name": t.unique("key"), "owner": t.her.owner(), "scopes": []string{"weddings:read", "weddings:write"},
+	})).Key
+	start := t.someTime()
+	for range changes {
+		t.advance(time.Second)
+		start = start.Add(5 * time.Minute)
+		t.callAs(key, "PATCH "+t.wedding.path(), object{"start": start}).ok()
+	}
+	t.tell("%s has moved the ceremony %d times, finally to %s", t.her.name, changes, start.Format(timeOfDay))
+	t.expect(facts{factStart: instant(start)})
+}
