@@ -63,7 +63,7 @@ help: ## Show this list
 	awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	echo
 	echo 'Settings: PKG=./some/package  RUN=TestName  TESTFLAGS=-count=5  FUZZTIME=20s  BENCH=regexp  COVERMIN=90'
-	echo '          ARGS="flags for run, demo, demo-cluster, bench and chaos"'
+	echo '          ARGS="flags for run, demo, demo-cluster, bench, chaos and season"'
 
 # ---- dependencies -----------------------------------------------------------------------------
 
@@ -164,7 +164,7 @@ run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./da
 
 # ---- tests ------------------------------------------------------------------------------------
 
-.PHONY: check test verify release-check race race-all slow-test upgrade released-test cover bench bench-edge chaos simulate simulate-people simulate-bugs microbench fuzz
+.PHONY: check test verify release-check race race-all slow-test upgrade released-test cover bench bench-edge chaos season simulate simulate-people simulate-bugs microbench fuzz
 
 # Tests with these prefixes run in "make verify" instead of "make test". See loadtest/testkit.
 SLOW_TESTS := ^Test(Cluster|Crash|Long)
@@ -173,7 +173,8 @@ SLOW_TESTS := ^Test(Cluster|Crash|Long)
 LONGEST := analytics cmd/wedsync loadtest/e2e cluster/journal actors edge/ws
 
 # The packages that "make verify" tests with the race detector.
-CONCURRENT := ./actors ./actors/delivery ./actors/internal/observer ./actors/registry ./analytics/alerts ./analytics/live ./analytics/recording ./cluster/... \
+CONCURRENT := ./actors ./actors/delivery ./actors/internal/exchange ./actors/internal/observer ./actors/internal/tree/... ./actors/registry \
+	./analytics/alerts ./analytics/live ./analytics/recording ./cluster/... \
 	./edge ./edge/access ./edge/api ./edge/audit ./edge/ingest ./edge/portal ./edge/webhook ./edge/ws
 
 # packages returns PKG if it is set, and otherwise $(1). all lists every package except the upgrade tests.
@@ -298,6 +299,9 @@ bench-edge: build ## Measure fan-out to between 1,000 and 10,000 WebSocket clien
 
 chaos: build deps-net deps-clickhouse ## Inject faults into a three-node cluster and check the deliveries (ARGS='-faults "kill leader"'; see docs/chaos.md)
 	@exec go run ./loadtest/chaos -binary $(BIN) $(ARGS)
+
+season: deps-go deps-clickhouse ## Play random weeks of planning against a real node (ARGS='-features quiet -from 17 -seeds 1' replays one)
+	@go test -count=1 -timeout=0 -v -run '^TestSeason$$' ./loadtest/season -seeds 20 $(ARGS)
 
 simulate: deps-go ## Run the deterministic simulation (ARGS='-for 10m', or '-seed 17' to replay a seed; see docs/simulation.md)
 	@exec go run ./actors/internal/simulation/simulate $(ARGS)
