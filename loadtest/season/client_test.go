@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -16,15 +17,34 @@ import (
 type object = map[string]any
 
 type response struct {
-	request string
-	status  int
-	cookies []*http.Cookie
-	body    string
+	request  string
+	status   int
+	cookies  []*http.Cookie
+	body     string
+	repeated bool // an earlier try may have succeeded
+}
+
+// persist repeats a request after a 503, as clients must. An overloaded machine can stall the log beyond its timeouts.
+func (s *stage) persist(try func() response) (r response) {
+	const maxTries = 10
+	tries := 0
+	s.await("a response other than 503", func() bool {
+		r = try()
+		tries++
+		return r.status != http.StatusServiceUnavailable || tries == maxTries
+	})
+	r.repeated = tries > 1
+	return r
+}
+
+// alreadyDone reports whether a repeat seems to be refused because of its first try. If that is wrong, a check fails later.
+func (r response) alreadyDone() bool {
+	return r.repeated && slices.Contains([]int{http.StatusNotFound, http.StatusConflict, http.StatusUnprocessableEntity}, r.status)
 }
 
 // ok fails unless the request has succeeded.
 func (r response) ok() response {
-	if r.status >= http.StatusBadRequest {
+	if r.status >= http.StatusBadRequest && !r.alreadyDone() {
 		must.Failf("%s: %d %s", r.request, r.status, r.body)
 	}
 	return r
@@ -32,7 +52,7 @@ func (r response) ok() response {
 
 // accepted is like ok, but returns false if the wedding's state does not allow the request.
 func (r response) accepted() bool {
-	if r.status == http.StatusUnprocessableEntity {
+	if r.status == http.StatusUnprocessableEntity && !r.alreadyDone() {
 		return false
 	}
 	r.ok()
@@ -79,6 +99,10 @@ func (s *stage) browse(request string, form url.Values, cookies ...*http.Cookie)
 }
 
 func (s *stage) send(request, body string, header http.Header) response {
+	return s.persist(func() response { return s.sendOnce(request, body, header) })
+}
+
+func (s *stage) sendOnce(request, body string, header http.Header) response {
 	method, path, _ := strings.Cut(request, " ")
 	req := must.Get(http.NewRequestWithContext(s.ctx, method, s.nextURL()+path, strings.NewReader(body)))
 	req.Header = header

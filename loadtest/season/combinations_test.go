@@ -22,7 +22,7 @@ var combinations = []combination{
 	{"items,refusals", 1, ""},
 	{"items,events,sms,several,slo", 1, ""},
 
-	{"quiet", 1, "a held message with the old date follows the new date (seed 44)"},
+	{"quiet", 1, "a held message with the old date follows the new date (seed 47)"},
 	{"items,quiet,cancelling", 1, "a held change follows the cancellation (seed 2)"},
 	{"items,digests,replacing", 1, "a digest follows her removal (seed 4)"},
 	{"items,pacing,replacing", 1, "a paced change follows her removal (seed 7)"},

@@ -101,7 +101,9 @@ func (t *turn) replyInWords() {
 
 func (t *turn) text(words string) {
 	t.tell("%s texts %q", t.her.name, words)
-	reply := vendors.Webhook{Type: "message", Data: object{"From": t.her.mobile, "Body": words}}
-	sent := must.Get(t.texts.Send(t.ctx, t.nextURL()+"/api/webhooks/sms/"+smsAccount, reply))[0]
-	response{request: "her text", status: sent.Status, body: string(sent.Body)}.ok()
+	reply := vendors.Webhook{ID: t.unique("SM"), Type: "message", Data: object{"From": t.her.mobile, "Body": words}}
+	t.persist(func() response {
+		sent := must.Get(t.texts.Send(t.ctx, t.nextURL()+"/api/webhooks/sms/"+smsAccount, reply))[0]
+		return response{request: "her text", status: sent.Status, body: string(sent.Body)}
+	}).ok()
 }

@@ -5,8 +5,11 @@ import (
 	"time"
 )
 
-// publish sends an event as the planning product does.
+// publish sends an event as the planning product does. It gives the event an ID, so that it can be repeated.
 func (t *turn) publish(channel string, ev object) {
+	if ev["id"] == nil {
+		ev["id"] = t.unique("event")
+	}
 	t.call("POST /api/channels/"+channel+"/publish", ev).ok()
 }
 
@@ -32,7 +35,7 @@ func (t *turn) publishTimeline() {
 func (t *turn) publishGuestsTwice() {
 	channel, guests := t.someChannel(), t.between(60, 99)
 	t.tell("an event on %s says %d guests, and is repeated", channel, guests)
-	ev := object{"id": t.unique("event"), "type": "guest_count.changed", "payload": object{"coupleId": t.wedding.id, "guestCount": guests}}
+	ev := object{"type": "guest_count.changed", "payload": object{"coupleId": t.wedding.id, "guestCount": guests}}
 	t.publish(channel, ev)
 	t.publish(channel, ev)
 	t.expect(facts{factGuests: strconv.Itoa(guests)})
