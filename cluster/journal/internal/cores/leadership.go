@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -59,6 +60,7 @@ func (a *Admin) GiveLead(ctx context.Context, preferred string) {
 type raftGroup struct {
 	stream, leader, stepDown string
 	replicas                 []*server.PeerInfo
+	elected                  *time.Time // nil unless this node is the leader
 }
 
 // raftGroups returns the streams that this node has a replica of.
@@ -69,7 +71,10 @@ func (a *Admin) raftGroups() (all []raftGroup) {
 	}
 	for _, s := range here.Streams {
 		if s.Cluster != nil && s.Cluster.RaftGroup != "" {
-			all = append(all, raftGroup{s.Name, s.Cluster.Leader, "$JS.API.STREAM.LEADER.STEPDOWN." + s.Name, s.Cluster.Replicas})
+			all = append(all, raftGroup{
+				stream: s.Name, leader: s.Cluster.Leader, stepDown: "$JS.API.STREAM.LEADER.STEPDOWN." + s.Name,
+				replicas: s.Cluster.Replicas, elected: s.Cluster.LeaderSince,
+			})
 		}
 	}
 	return all
@@ -135,10 +140,11 @@ func (a *Admin) awaitOneLeader(ctx context.Context) {
 	}
 }
 
-// keepOneLeader calls takeLead after each election, until ctx is done. Elections take seconds. If one node
-// leads all streams, only the failure of that node causes an election.
+// keepOneLeader calls releaseIDs and takeLead after each election, until ctx is done. Elections take seconds. If one
+// node leads all streams, only the failure of that node causes an election.
 func (a *Admin) keepOneLeader(ctx context.Context) {
 	elected := a.Client.Elected.Wait()
+	terms := map[string]time.Time{}
 	look := time.NewTimer(0)
 	defer look.Stop()
 	for {
@@ -152,12 +158,30 @@ func (a *Admin) keepOneLeader(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+		a.releaseIDs(terms)
 		if !a.Server.JetStreamIsStreamLeader(Account, a.Client.Main) {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, leadTimeout)
 		a.takeLead(ctx)
 		cancel()
+	}
+}
+
+// releaseIDs calls natsserver.ReleaseIDs once for each term in which this node leads a stream. terms holds, by stream,
+// the start of the last term for which it did so.
+func (a *Admin) releaseIDs(terms map[string]time.Time) {
+	for _, g := range a.raftGroups() {
+		if g.elected == nil || g.elected.Equal(terms[g.stream]) {
+			continue
+		}
+		terms[g.stream] = *g.elected
+		switch released, err := natsserver.ReleaseIDs(a.Server, g.stream, *g.elected); {
+		case err != nil:
+			a.Logger.Warn().Err(err).Msg("writes that the election interrupted may be refused for ten minutes")
+		case released > 0:
+			a.Logger.Info().Str("stream", g.stream).Int("writes", released).Msg("released the IDs of writes that an election interrupted")
+		}
 	}
 }
 

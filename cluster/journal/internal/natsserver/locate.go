@@ -27,9 +27,6 @@ func Locator(srv *server.Server, stream string) (s *Subjects, err error) {
 	if !store.IsValid() {
 		return nil, nil
 	}
-	expose := func(v reflect.Value) reflect.Value {
-		return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()) // #nosec G103 -- its own type
-	}
 	s = &Subjects{mu: fieldOf[sync.RWMutex](store, "mu"), store: expose(store).Interface().(server.StreamStore)} //nolint:errcheck // The function recovers from a panic.
 	locked(store, func(v reflect.Value) { s.find = expose(v.FieldByName("psim")).Elem().MethodByName("Find") })
 	fieldOf[uint32](reflect.New(s.find.Type().Out(0).Elem()).Elem(), "lblk") // these calls panic if Block would

@@ -3,7 +3,6 @@ package natsserver
 import (
 	"fmt"
 	"reflect"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -40,34 +39,4 @@ func TuneForRandomAccess(srv *server.Server, stream string) (err error) {
 		}
 	})
 	return nil
-}
-
-// storeOf returns a pointer to the file store of a stream of the global account, or the zero Value if there is none.
-func storeOf(srv *server.Server, stream string) (store reflect.Value) {
-	var account, set reflect.Value
-	locked(reflect.ValueOf(srv.GlobalAccount()), func(v reflect.Value) { account = v.FieldByName("js").Elem() })
-	locked(account, func(v reflect.Value) { set = v.FieldByName("streams").MapIndex(reflect.ValueOf(stream)) })
-	locked(set, func(v reflect.Value) { store = v.FieldByName("store").Elem() })
-	return store
-}
-
-// locked calls do with a struct, or the struct that v points to, and holds the struct's mutex meanwhile. It does
-// nothing if there is no struct.
-func locked(v reflect.Value, do func(reflect.Value)) {
-	if v = reflect.Indirect(v); !v.IsValid() {
-		return
-	}
-	mu := fieldOf[sync.RWMutex](v, "mu")
-	mu.Lock()
-	defer mu.Unlock()
-	do(v)
-}
-
-// fieldOf returns a pointer to an unexported field. It panics if the field is missing or has another type.
-func fieldOf[T any](v reflect.Value, name string) *T {
-	field := v.FieldByName(name)
-	if field.Type() != reflect.TypeFor[T]() {
-		panic("the field " + name + " has another type")
-	}
-	return (*T)(field.Addr().UnsafePointer()) // #nosec G103 -- the type was checked
 }
