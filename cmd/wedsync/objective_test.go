@@ -32,6 +32,10 @@ func analystsQuestion(t *testing.T, number, columns string) string {
 func TestClusterCountsUpdatesEverywhere(t *testing.T) {
 	t.Parallel()
 	dsn := newDatabase(t)
+	// Only the elected recorder migrates, so a healthy node does not prove that the tables exist.
+	if got := wedsync(t, "analytics", "migrate", "--clickhouse="+dsn); got.code != exitOK {
+		t.Fatalf("migrating: %+v", got)
+	}
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -57,7 +61,6 @@ func TestClusterCountsUpdatesEverywhere(t *testing.T) {
 		must(nil, err)
 		return c.api
 	}
-	waitComponent(t, d.node.URL(), "clickhouse", "")
 	rows := rowsIn(t, dsn)
 	await := func(query, want string) {
 		t.Helper()
