@@ -90,8 +90,9 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 	defer stop()
 	addr, ended := serving(ctx, t, "--data", data, "--clickhouse=embedded", "--name=demo")
 	waitComponent(t, addr, "clickhouse", "")
-	// The last scene adds four systems, four mails, of which one bounces, and the reply to the planner. Its reminders do not count.
-	total := result.Deliveries + 9
+	// The last scene adds four systems, four mails, of which one bounces, the SMS that replaces it, and the reply to the planner.
+	// The DJ's reminder repeats what he has, so it does not count.
+	total := result.Deliveries + 10
 	testkit.Eventually(t, "the SLO to count the demo's deliveries", func() (string, bool) {
 		var report analytics.SLOReport
 		out := wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
