@@ -67,7 +67,7 @@ linters:
             - { pkg: github.com/pkg/errors, desc: "use errors and fmt.Errorf with %w" }
             - { pkg: github.com/asynkron/protoactor-go/cluster, desc: "not used: it keeps two copies of an actor alive after a false death" }
         one-logger:
-          files: ["!${config-path}/actors/*.go", "!${config-path}/actors/internal/observer/*_test.go"] # protoactor asks for a slog.Logger
+          files: ["!${config-path}/actors/internal/tree/runtime.go", "!${config-path}/actors/internal/observer/*_test.go"] # protoactor asks for a slog.Logger
           list-mode: lax
           deny:
             - { pkg: log/slog, desc: "use the injected zerolog.Logger" }
@@ -148,8 +148,10 @@ linters:
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/tracing
             - github.com/wedsync/wedsync/analytics
+            - github.com/wedsync/wedsync/cluster/clock
+            - github.com/wedsync/wedsync/cluster/job
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "analytics imports event and tracing only; it takes records through an interface" }
+            - { pkg: github.com/wedsync/wedsync, desc: "analytics imports event, tracing, clock and job only; it takes records through an interface" }
         cluster:
           files: ["${config-path}/cluster/*.go", "!$test"]
           list-mode: lax
@@ -160,19 +162,25 @@ linters:
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
+            - github.com/wedsync/wedsync/cluster/job
             - github.com/wedsync/wedsync/cluster/lease
             - github.com/wedsync/wedsync/cluster/stream
             - github.com/wedsync/wedsync/cluster/progress
             - github.com/wedsync/wedsync/cluster/internal
             - github.com/wedsync/wedsync/cluster/journal/internal
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only lease, stream, progress and event" }
+            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only job, lease, stream, progress and event" }
         lease:
           files: ["${config-path}/cluster/lease/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/cluster/stream, github.com/wedsync/wedsync/cluster/internal]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "lease must not import journal" }
+        clock-and-job:
+          files: ["${config-path}/cluster/clock/*.go", "${config-path}/cluster/job/*.go", "!$test"]
+          list-mode: lax
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "every layer imports clock and job" }
         stream:
           files: ["${config-path}/cluster/stream/*.go", "!$test"]
           list-mode: lax
@@ -223,7 +231,7 @@ linters:
           files: ["${config-path}/actors/internal/weddings/*.go", "${config-path}/actors/internal/reminders/*.go", "!$test"]
           list-mode: lax
           deny:
-            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in package actors" }
+            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in actors/internal/tree/wedding" }
         registry:
           files: ["${config-path}/actors/registry/*.go", "!$test"]
           list-mode: lax
@@ -237,6 +245,8 @@ linters:
             - github.com/wedsync/wedsync/actors/internal/origin
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/delivery
+            - github.com/wedsync/wedsync/cluster/clock
+            - github.com/wedsync/wedsync/cluster/job
             - github.com/wedsync/wedsync/cluster/journal
             - github.com/wedsync/wedsync/cluster/upgrade
           deny:
