@@ -26,6 +26,8 @@ const (
 	nodes    = 3
 	channels = 6 // each has a publisher, and the publishers start at different nodes
 	pace     = 50 * time.Millisecond
+	// The publishers pause while this many events have not reached the vendor, so that a busy machine can catch up in time.
+	maxBacklog = 300
 )
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
@@ -252,11 +254,35 @@ func (c *cluster) publish(ctx context.Context, channel int) {
 		}
 		op.End, op.Seq = time.Now(), at.Seq
 		c.arrived(func(h *checker.History) { h.Ops = append(h.Ops, op) })
+		c.pause(ctx, tick.C)
+	}
+}
+
+// pause waits for the next tick at which the backlog allows another event.
+func (c *cluster) pause(ctx context.Context, ticks <-chan time.Time) {
+	for {
 		select {
-		case <-tick.C:
+		case <-ticks:
+			if c.backlog() < maxBacklog {
+				return
+			}
 		case <-ctx.Done():
+			return
 		}
 	}
+}
+
+// backlog estimates how many accepted events have not reached the vendor.
+func (c *cluster) backlog() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	accepted := 0
+	for _, op := range c.history.Ops {
+		if op.Seq != 0 {
+			accepted++
+		}
+	}
+	return accepted - len(c.history.Receipts)
 }
 
 // wait waits until the history satisfies wanted.
