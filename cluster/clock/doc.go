@@ -14,7 +14,7 @@
 // Code says why it waits, so that a manual clock can skip what does not matter:
 //
 //	Clock.At                 something is due at that time    Advance stops there
-//	Clock.Poll, Loop.Wait     a periodic check                 runs at the end of Advance, and hourly if it stops anyway
+//	Clock.Poll, Loop.Wait    a periodic check                 runs at the end of Advance, and hourly if it stops anyway
 //	Clock.Linger             housekeeping that is put off     runs in real time, or as soon as Settle finds nothing else
 //	Clock.Slack              callers wait to share a write    takes no time
 //
