@@ -81,6 +81,9 @@ Try this in another terminal:
     wedsync slo --by vendor
     wedsync analytics query 'SELECT integration, state, seconds FROM delivery_states ORDER BY due_at'
 
+The kill command ends the wedding's owner again, and this time it stays down.
+With so few deliveries, a single late one uses up the error budget many times over.
+
 Press Ctrl-C to stop the cluster and remove its data.
 `, cluster.OwnerPID, cluster.Channel, cluster.Wedding, cluster.Ceremony.Add(time.Hour).Format(time.RFC3339))
 	<-ctx.Done()
