@@ -23,9 +23,9 @@ type actorsCmd struct {
 
 func (actorsCmd) Help() string {
 	return `Each node has a host actor, which supervises the node's shards. Each shard supervises an actor for every
-active channel and integration. Idle channels and integrations have no actor.
+active channel, wedding and integration. Idle channels, weddings and integrations have no actor.
 
-Background jobs, such as the reminders, are supervised too. --kind job lists them all. Without --kind, the
+Background jobs, such as the reminders, are supervised too. --kind job lists them. Without --kind, the
 list starts with the jobs that have panicked.
 
 Actors are sorted by state, then by restarts and mailbox depth. The states, from worst to best, are:
@@ -58,7 +58,7 @@ func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 		case found.Total == 0 && c.Kind == "job":
 			p.say("No jobs found.")
 		case found.Total == 0 && len(found.PanickedJobs) == 0:
-			p.say("No actors found. Idle channels and integrations have no actor, and neither do edge nodes.")
+			p.say("No actors found. Idle channels, weddings and integrations have no actor, and neither do edge nodes.")
 		case c.Totals:
 			err = list(p, found.Totals, []string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, func(t actors.ActorTotal) []string {
 				return []string{t.Node, t.Kind, strconv.Itoa(t.Actors), strconv.Itoa(t.Unhealthy), strconv.Itoa(t.Mailbox), count(t.Restarts)}
@@ -67,7 +67,7 @@ func (c actorsCmd) Run(ctx context.Context, node *client, p printer) error {
 			err = printActors(p, &found)
 		}
 		if c.Kind == "" {
-			p.say("Use --kind job to list all background jobs.")
+			p.say("Use --kind job to list the background jobs.")
 		}
 		for _, m := range found.Missing {
 			p.say("The actors of node %s are not shown: %s.", plain(m.Node), plain(m.Reason))

@@ -28,7 +28,7 @@ func (a *API) routeActors(r router) {
 	handle(r, "actors", "GET /api/actors", a.listActors, needs(access.StatusRead),
 		"List the actors of all nodes, worst first",
 		details("Actors are sorted by state, then by restarts and mailbox depth. The list includes actors that are stuck or waiting for a restart. "+
-			"Idle channels and integrations have no actor. The API key must have access to all owners and channels."))
+			"Idle channels, weddings and integrations have no actor. The API key must have access to all owners and channels."))
 }
 
 // Actors returns the actors of all nodes, worst first (actors).
