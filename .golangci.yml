@@ -179,6 +179,7 @@ linters:
         clock-and-job:
           files: ["${config-path}/cluster/clock/*.go", "${config-path}/cluster/job/*.go", "!$test"]
           list-mode: lax
+          allow: [github.com/wedsync/wedsync/cluster/internal/signal]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "every layer imports clock and job" }
         stream:

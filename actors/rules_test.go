@@ -156,7 +156,8 @@ func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.In
 	clock := &wall{}
 	clock.set(t, at)
 	n := startAs(t, node{now: clock.now})
-	return n, clock, n.textCouple(rules, change...)
+	sim := n.textCouple(rules, change...)
+	return n, clock, sim
 }
 
 // textCouple routes the couple's events to WhatsApp with the given rules.

@@ -106,29 +106,6 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 			Help: "Log operations by actors that failed and were retried.",
 		}),
 	}
-	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_calls_in_flight",
-		Help: "Calls to vendors in flight.",
-	},
-		func() float64 { return float64(gate.InUse()) })
-	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_integrations_queued",
-		Help: "Integrations that have a delivery ready and are waiting for a free call slot.",
-	},
-		func() float64 { return float64(gate.Waiting()) })
-	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_deliveries_direct",
-		Help: "Deliveries in progress that bypass the work queue.",
-	},
-		func() float64 { return float64(shards.Offered()) })
-	owned := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_shards_held",
-		Help: "Shards that this node owns.",
-	},
-		func() float64 {
-			n, _ := shards.Count()
-			return float64(n)
-		})
 	limits := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "wedsync_delivery_limits_total",
 		Help: "Deliveries that ended and calls that were aborted because they reached a limit, by reason.",
@@ -156,9 +133,34 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 	}
 	reg.MustRegister(
 		m.Routed, m.Restarts, m.Deliveries, m.Attempts, m.Seconds, m.ends, m.latency, m.Parked, m.Corrections, m.Paced,
-		m.Weddings, m.Unapplied, m.Backlog, m.Breakers, m.Retries, inFlight, queued, direct, owned, limits, m.Owners,
+		m.Weddings, m.Unapplied, m.Backlog, m.Breakers, m.Retries, limits, m.Owners,
 	)
+	registerGauges(reg, gate, shards)
 	return m
+}
+
+// registerGauges registers the metrics that are read on each scrape.
+func registerGauges(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) {
+	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "wedsync_calls_in_flight",
+		Help: "Calls to vendors in flight.",
+	}, func() float64 { return float64(gate.InUse()) })
+	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "wedsync_integrations_queued",
+		Help: "Integrations that have a delivery ready and are waiting for a free call slot.",
+	}, func() float64 { return float64(gate.Waiting()) })
+	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "wedsync_deliveries_direct",
+		Help: "Deliveries in progress that bypass the work queue.",
+	}, func() float64 { return float64(shards.Offered()) })
+	owned := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "wedsync_shards_held",
+		Help: "Shards that this node owns.",
+	}, func() float64 {
+		n, _ := shards.Count()
+		return float64(n)
+	})
+	reg.MustRegister(inFlight, queued, direct, owned)
 }
 
 // Values of the "end" label, which classifies finished deliveries for the SLO.
