@@ -39,7 +39,14 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 		}
 		retried = strings.Contains(got.errors, retriedNotice)
 	}
-	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || uint64(seen.Left.Rows) < total-otherMails {
+	least := int(total - otherMails)
+	if !seen.Removed.none() || seen.Left.Events == 0 || seen.Left.Rows < least {
+		t.Errorf("the dry run removed %+v and found %+v", seen.Removed, seen.Left)
+	}
+	// Since the dry run, a merge may have removed the pending rows of finished deliveries.
+	want := seen.Left
+	want.Rows = max(least, min(want.Rows, erased.Removed.Rows))
+	if erased.Removed != want && !retried || !erased.Left.none() {
 		t.Errorf("there was %+v, erased was %+v, left is %+v", seen.Left, erased.Removed, erased.Left)
 	}
 	if got := wedsync(t, "erase", couple, "-y", "--addr", addr, "--data", data); got.code != exitOK || !strings.Contains(got.out, "removed") {
