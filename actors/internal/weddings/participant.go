@@ -47,7 +47,7 @@ func (c *Client) RemoveParticipant(ctx context.Context, id, participant string) 
 	return c.Dismiss(ctx, id, participant, nil)
 }
 
-// Dismiss is like RemoveParticipant. notify, unless it is nil, says whether the participant is told.
+// Dismiss is like RemoveParticipant. If notify is not nil, it decides whether the participant is notified.
 func (c *Client) Dismiss(ctx context.Context, id, participant string, notify *bool) error {
 	return c.command(ctx, id, &RemoveParticipant{ID: participant, Notify: notify})
 }
