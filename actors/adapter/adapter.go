@@ -37,6 +37,10 @@ func NewSecret() event.Secret { return protocol.NewSecret() }
 // are left out, because both identify a person.
 func ReceiptOf(ev *event.Event) (event.Receipt, Reference, bool) { return protocol.ReceiptOf(ev) }
 
+// Unsaid returns what a person's address has had only behind a link once a message has arrived there. body is the result of
+// Encode or EncodeDigest, or a Verdict's Instead. wedding is the ID in an [event.WeddingSummary], whose Unsaid the result replaces.
+func Unsaid(body []byte, wedding string) []string { return protocol.ReadUnsaid(body)[wedding] }
+
 // HardBounce reports whether a mail server's refusal says that the address does not exist or is closed.
 func HardBounce(v Verdict) bool { return protocol.HardBounce(v) }
 

@@ -141,6 +141,8 @@ type Content struct {
 	Keep    bool     `json:"keep,omitempty"` // the delivery is never superseded
 	// Correction is the delivery's ID if it is a correction, which can be in flight together with its event.
 	Correction string `json:"correction,omitempty"`
+	// Unsaid is like WeddingSummary.Unsaid, once this delivery has arrived.
+	Unsaid []string `json:"unsaid,omitempty"`
 }
 
 // WeddingSummary holds a wedding's current facts, for messages to people. Unknown facts are empty.
@@ -171,6 +173,13 @@ type WeddingSummary struct {
 	Occasion  Occasion     `json:"occasion,omitempty"`  // for a WeddingUpdate
 	Decline   Decline      `json:"decline,omitempty"`
 	Sheet     *CallSheet   `json:"sheet,omitempty"` // nil if the wedding has no schedule
+	// Net is set if Changes and Sheet lead from what the recipient was last told to the current facts. The message then follows
+	// the summary, whatever the type of its event.
+	Net bool `json:"net,omitempty"`
+	// Confirmed is set if the recipient's confirmation still holds, so that the message asks for none.
+	Confirmed bool `json:"confirmed,omitempty"`
+	// Unsaid names the facts, and the items as "item:ID", that earlier messages to the address had only behind their link.
+	Unsaid []string `json:"unsaid,omitempty"`
 	// Token lets the recipient confirm the facts, and Link is the page for that. Both are empty if the recipient is not
 	// asked to.
 	Token string `json:"token,omitempty"`
@@ -186,6 +195,8 @@ const (
 	Difference   Occasion = "difference"   // the address has other values than the wedding
 	Delayed      Occasion = "delayed"      // the day runs late, and the planner has finished adjusting it
 	Removal      Occasion = "removal"      // the recipient no longer works on the wedding
+	CalendarOnly Occasion = "calendar"     // another method has told the change, but the calendar entry at this address is outdated
+	Incomplete   Occasion = "incomplete"   // the recipient has said yes to messages that did not have all the details
 )
 
 // Decline says whether a person has said that they cannot make it. The zero value means that they have not.
