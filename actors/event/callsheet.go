@@ -8,6 +8,8 @@ type CallSheet struct {
 	Call string `json:"call,omitempty"`
 	// Days are the person's own hours. There are none if no item names the person.
 	Days []WorkDay `json:"days,omitempty"`
+	// Split is set if the person's only day may have had a calendar entry of its own, beside the main one.
+	Split bool `json:"split,omitempty"`
 	// Listed is set if the message tells the lines, so that the person counts as knowing them.
 	Listed bool `json:"listed,omitempty"`
 	// Late is the number of minutes by which the day runs late.

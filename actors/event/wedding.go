@@ -180,6 +180,10 @@ type WeddingSummary struct {
 	Confirmed bool `json:"confirmed,omitempty"`
 	// Unsaid names the facts, and the items as "item:ID", that earlier messages to the address had only behind their link.
 	Unsaid []string `json:"unsaid,omitempty"`
+	// Invite is set if the recipient's calendar is outdated, so that a mail needs an invitation whatever else it says.
+	Invite bool `json:"invite,omitempty"`
+	// Duplicates are the entries of the wedding's former duplicates, which that invitation withdraws.
+	Duplicates []CalendarEntry `json:"duplicates,omitempty"`
 	// Token lets the recipient confirm the facts, and Link is the page for that. Both are empty if the recipient is not
 	// asked to.
 	Token string `json:"token,omitempty"`

@@ -37,16 +37,8 @@ func (w *Wedding) callSheet(key, known string) *event.CallSheet {
 		sheet.Call = p.text(earlier(p.slots[at].at, cmp.Or(p.ceremonyTime(), p.slots[at].at)))
 	}
 	sheet.Lines = append(sheet.Lines, w.removedLines(p, before)...)
-	if own := w.sheetOf(key); own != nil && (p.known || w.Postponed()) { // a postponement withdraws her calendar entries
-		for _, day := range own.Days {
-			if !slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return d.Day == day }) {
-				off := event.WorkDay{Day: day, Off: true}
-				if p.known {
-					off.Start = p.date(day)
-				}
-				sheet.Days = append(sheet.Days, off)
-			}
-		}
+	if own := w.sheetOf(key); own != nil {
+		sheet.Days, sheet.Split = p.withDaysOff(sheet.Days, own.Days), own.Split
 	}
 	if p.delayed() {
 		sheet.Late = p.delay.Minutes

@@ -3,7 +3,6 @@ package wedding
 import (
 	"bytes"
 	"cmp"
-	"hash/maphash"
 	"maps"
 	"slices"
 	"strings"
@@ -84,42 +83,6 @@ func (s *slot) isDefinedAs(encoded []byte) bool {
 	}
 	own, _ := event.Encode(item)
 	return bytes.Equal(own, encoded)
-}
-
-// memo holds the last plan, because the rows and reminders of a wedding need it several times for each person.
-type memo struct {
-	key  uint64 // see planKey
-	plan *plan
-	list string // empty until it is needed
-}
-
-var planSeed = maphash.MakeSeed()
-
-// planKey returns a hash of the facts and the participants.
-func (w *Wedding) planKey() (key uint64) {
-	type named struct {
-		name string
-		Claim
-	}
-	for name, f := range w.Facts {
-		for _, c := range f.Claims {
-			key += maphash.Comparable(planSeed, named{name, c})
-		}
-	}
-	for _, p := range w.Participants {
-		if p.Removed.IsZero() {
-			key += maphash.Comparable(planSeed, [2]string{p.ID, p.PersonKey()})
-		}
-	}
-	return key
-}
-
-// plan returns the run sheet. The caller must not change it.
-func (w *Wedding) plan() *plan {
-	if key := w.planKey(); w.memo.plan == nil || w.memo.key != key {
-		w.memo = memo{key: key, plan: w.derivePlan()}
-	}
-	return w.memo.plan
 }
 
 func (w *Wedding) derivePlan() *plan {

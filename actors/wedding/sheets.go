@@ -25,6 +25,7 @@ type Sheets struct {
 	Digests  map[string]string `json:"digests,omitempty"` // by hash, the items behind the values that are in use; see digest
 	Days     []string          `json:"days,omitempty"`    // the dates of participants' items, other than the wedding's
 	Until    time.Time         `json:"until,omitzero"`    // the end of the last item
+	Former   map[string][]int  `json:"former,omitempty"`  // by key, Sheet.Days of those who have been removed
 }
 
 // Sheet is one person's part of Sheets.
@@ -32,6 +33,7 @@ type Sheet struct {
 	Values []SheetValue `json:"values"`          // the latest, newest first
 	Apart  bool         `json:"apart,omitempty"` // she has items, but not the ceremony, so only its date concerns her
 	Days   []int        `json:"days,omitempty"`  // the days on which she has ever had an item; see event.WorkDay
+	Split  bool         `json:"split,omitempty"` // see event.CallSheet
 }
 
 // SheetValue is a person's value of the schedule, from a version of the wedding on.
@@ -167,6 +169,7 @@ func (w *Wedding) noteSheets(version uint64, now time.Time) (changed bool) {
 			sheet.Values = []SheetValue{{}}
 		default: // she has just joined
 			sheet.Values = []SheetValue{{value.Value, w.Version}}
+			sheet.Days = old.Former[key]
 		}
 		if sheet.Values[0].Value != value.Value {
 			changed, sheet.Values = true, append([]SheetValue{value}, sheet.Values[:min(len(sheet.Values), sheetValuesKept-1)]...)
@@ -174,10 +177,12 @@ func (w *Wedding) noteSheets(version uint64, now time.Time) (changed bool) {
 		s.People[key] = sheet
 		s.noteDays(p, sheet, roles)
 	}
+	s.keepFormerDays(old, w.Participants)
 	if changed {
 		s.At = max(s.At+1, now.UnixMicro())
 	}
 	w.Sheets = s
+	w.memo.shared = nil // it depends on whether there is a schedule
 	w.dropDigests()
 	return changed
 }
@@ -203,6 +208,8 @@ func (w *Wedding) basis(parts []string) string {
 
 func (s *Sheets) noteDays(p *plan, sheet *Sheet, roles []*Participant) {
 	days, ceremony := p.workDays(roles), p.find(Ceremony)
+	hadOtherDay := slices.ContainsFunc(sheet.Days, func(day int) bool { return day != 0 })
+	sheet.Split = sheet.Split || hadOtherDay && !sheet.Apart
 	sheet.Apart = len(days) > 0 && ceremony != nil && !ceremony.concerns(roles)
 	for _, day := range days {
 		sheet.Days = collect.AppendNew(sheet.Days, day.Day)

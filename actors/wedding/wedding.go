@@ -46,6 +46,8 @@ type Wedding struct {
 	Unsettled []*unsettledChange `json:"unsettled,omitempty"` // oldest first
 
 	Sheets *Sheets `json:"sheets,omitempty"` // nil if it has never had a schedule
+	// Duplicates has the calendar entries of absorbed records, by the hash of the key of the person who may have them.
+	Duplicates map[string][]event.CalendarEntry `json:"duplicates,omitempty"`
 
 	Channels     []string       `json:"channels,omitempty"` // the channels of its facts that belong to no supplier
 	Participants []*Participant `json:"participants,omitempty"`
@@ -267,6 +269,7 @@ func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 	w.absorbIDs(other)
 	w.Agency = cmp.Or(w.Agency, other.Agency)
 	other.adoptSheets()
+	w.absorbEntries(other)
 	before := w.beginChange()
 	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
 		for _, c := range other.Facts[name].Claims {
@@ -325,12 +328,7 @@ func addChannels(all []string, more ...string) []string {
 
 // Summary returns the wedding's facts for a message about the event with the given statement.
 func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
-	sum := &event.WeddingSummary{
-		ID: calendarID(PublicID(w.Key())), Version: w.Version, Sequence: w.Sequence, Couple: w.Facts[FactCouple].Current().Value,
-		Start: w.Start().Text, End: w.End().Text, TimeZone: w.Facts[FactTimeZone].Current().Value, Place: w.Location(),
-		GuestCount: w.Facts[FactGuestCount].Current().Value, Cancelled: w.Status() == Cancelled,
-		Agency: w.Agency, PostponedFrom: w.postponedFrom(), Cleared: w.cleared(),
-	}
+	sum := w.summaryOf(w.sharedFacts())
 	if p := w.ParticipantOf(s.Author); p != nil {
 		sum.From = p.Name
 	} else if s.Author.Couple() != "" {

@@ -1,0 +1,100 @@
+package wedding
+
+import (
+	"hash/maphash"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// memo holds what all recipients of a wedding share, so that it is derived once for each version. Each part is derived when it
+// is first needed, and must not be changed.
+type memo struct {
+	key    uint64 // see memoKey
+	plan   *plan
+	list   string
+	shared *sharedFacts
+}
+
+// sharedFacts is the part of a Brief that is the same for everybody.
+type sharedFacts struct {
+	held       map[string]Held   // see Brief.Facts; it has all bookings, and no schedule
+	answerable map[string]string // see Wedding.answerable
+	summary    event.WeddingSummary
+}
+
+var memoSeed = maphash.MakeSeed()
+
+// memoKey returns a hash of the facts and the participants. The version is not enough, because a change needs the new plan
+// to find out whether the version rises.
+func (w *Wedding) memoKey() (key uint64) {
+	type named struct {
+		name string
+		Claim
+	}
+	for name, f := range w.Facts {
+		for _, c := range f.Claims {
+			key += maphash.Comparable(memoSeed, named{name, c})
+		}
+	}
+	for _, p := range w.Participants {
+		if p.Removed.IsZero() {
+			key += maphash.Comparable(memoSeed, [2]string{p.ID, p.PersonKey()})
+		}
+	}
+	return key
+}
+
+// refreshMemo empties the memo if the wedding has changed.
+func (w *Wedding) refreshMemo() {
+	if key := w.memoKey(); w.memo.key != key {
+		w.memo = memo{key: key}
+	}
+}
+
+// plan returns the run sheet.
+func (w *Wedding) plan() *plan {
+	w.refreshMemo()
+	if w.memo.plan == nil {
+		w.memo.plan = w.derivePlan()
+	}
+	return w.memo.plan
+}
+
+// sharedFacts returns the current values.
+func (w *Wedding) sharedFacts() *sharedFacts {
+	w.refreshMemo()
+	if w.memo.shared == nil {
+		w.memo.shared = w.deriveSharedFacts()
+	}
+	return w.memo.shared
+}
+
+func (w *Wedding) deriveSharedFacts() *sharedFacts {
+	s := &sharedFacts{held: map[string]Held{}, answerable: w.answerable()}
+	for _, name := range w.heldFacts() {
+		unusedStart := isStart(name) && name != w.startFact()
+		if name != FactSchedule && w.stated(name) && !unusedStart {
+			s.held[name] = w.current(name)
+		}
+	}
+	s.summary = event.WeddingSummary{
+		Couple: w.value(FactCouple), Start: w.Start().Text, End: w.End().Text, TimeZone: w.value(FactTimeZone), Place: w.Location(),
+		GuestCount: w.value(FactGuestCount), Cancelled: w.Status() == Cancelled, PostponedFrom: w.postponedFrom(), Cleared: w.cleared(),
+	}
+	return s
+}
+
+// isStart reports whether a fact can give the wedding's start.
+func isStart(name string) bool { return name == FactStart || name == FactDate }
+
+// summaryOf returns a summary that has nothing about an event or a recipient yet.
+func (w *Wedding) summaryOf(s *sharedFacts) *event.WeddingSummary {
+	sum := s.summary
+	sum.ID = w.calendarID()
+	sum.Version = w.Version
+	sum.Sequence = w.Sequence
+	sum.Agency = w.Agency
+	sum.Cleared = slices.Clone(sum.Cleared)
+	return &sum
+}
