@@ -123,6 +123,13 @@ type Intent struct {
 	Person string `json:"person,omitempty"`
 	// Relay is set if the event is an update that passes on the changes of other events.
 	Relay *Relay `json:"relay,omitempty"`
+	// Confirm is set if the change names who must confirm it. It is minor for everybody else.
+	Confirm *Audience `json:"confirm,omitempty"`
+}
+
+// Audience is some of a wedding's people, or none of them.
+type Audience struct {
+	People []string `json:"people,omitempty"` // hashes, because subscribers see them
 }
 
 // Relay links events to the delivery of an update, so that their delivery status can include it.

@@ -24,6 +24,9 @@ type Person struct {
 	Declined string            `json:"declined,omitempty"` // the start that the person last declined
 	Objected time.Time         `json:"objected,omitzero"`  // when the person last declined or answered "maybe"
 
+	Spared map[string]*spared `json:"spared,omitempty"` // by fact, the latest changes if they were minor for the person
+	Named  []string           `json:"named,omitempty"`  // facts that the person must confirm only because a change has said so
+
 	Question string    `json:"question,omitempty"` // identifies the values that the person was last asked about
 	AskedAt  time.Time `json:"askedAt,omitzero"`   // when the first message about them arrived
 	Chase    *Chase    `json:"chase,omitempty"`
@@ -123,6 +126,19 @@ func (w *Wedding) answerable() map[string]string {
 	return values
 }
 
+// withNamed adds a person's Named facts to the result of answerable.
+func (w *Wedding) withNamed(current map[string]string, key string) map[string]string {
+	p := w.People[key]
+	if p == nil || len(p.Named) == 0 {
+		return current
+	}
+	current = maps.Clone(current)
+	for _, name := range p.Named {
+		current[name] = w.value(name)
+	}
+	return current
+}
+
 // stated reports whether anyone has stated a fact, although it may have no value now.
 func (w *Wedding) stated(name string) bool {
 	return w.Facts[name].Current() != Claim{} || name == FactSchedule && w.newestPart() != Claim{}
@@ -133,7 +149,11 @@ func (w *Wedding) stated(name string) bool {
 // Somebody whom the ceremony does not concern is asked about FactDate in place of the start.
 func (w *Wedding) asked(current map[string]string, roles []*Participant, recipients []*Recipient) map[string]string {
 	asked := make(map[string]string, len(current))
-	for name, value := range current {
+	key := keyOf(roles)
+	if key == "" && len(recipients) > 0 {
+		key = w.PersonKey(recipients[0])
+	}
+	for name, value := range w.withNamed(current, key) {
 		switch {
 		case name == FactStatus, declared(name).Confirm == fact.Always, name == FactSchedule && w.itemized() && len(roles) > 0:
 		case isBooking(name):
@@ -167,19 +187,26 @@ func (p *Person) answered(asked map[string]string) bool {
 		return false
 	}
 	for name, value := range asked {
-		then, ok := p.Values[name]
-		if name == FactDate {
-			then = dateOf(p.Values[FactStart])
-		}
-		unasked := p.Version == 0 && (name == FactSetupTime || name == FactTimeZone) // earlier releases did not ask about these
-		if !ok && unasked {
-			continue
-		}
-		if !Same(name, then, value) {
+		if !p.accepts(name, value) {
 			return false
 		}
 	}
 	return true
+}
+
+// accepts reports whether the person's answer is about a value, or only minor changes have led to it since.
+func (p *Person) accepts(name, value string) bool {
+	then, ok := p.Values[name]
+	switch {
+	case name == FactDate:
+		then = dateOf(p.Values[FactStart])
+	case ok:
+	case slices.Contains(p.Named, name):
+		return false
+	case p.Version == 0 && (name == FactSetupTime || name == FactTimeZone): // earlier releases did not ask about these
+		return true
+	}
+	return Same(name, then, value) || p.Spared[name].covers(name, then, value)
 }
 
 // questionID identifies a set of values.
@@ -358,7 +385,7 @@ func (a *Answer) repeats(earlier *Answer) bool {
 // valuesAt returns the answerable values of a version, as far as they are known. It reports whether any of the asked
 // ones has changed since.
 func (w *Wedding) valuesAt(key string, version uint64, asked map[string]string) (values map[string]string, changed bool) {
-	values = w.answerable()
+	values = w.withNamed(w.answerable(), key)
 	for name, value := range values {
 		if name == FactSchedule {
 			value = w.scheduleFor(key)
@@ -367,7 +394,11 @@ func (w *Wedding) valuesAt(key string, version uint64, asked map[string]string) 
 		if sheet := w.sheetOf(key); name == FactSchedule && sheet != nil && ok {
 			then, ok = sheet.scheduleAt(version)
 		}
-		if _, needed := asked[name]; needed && (!ok || !Same(name, then, value)) {
+		if w.minorSince(key, name, version) && (!ok || !w.minor(key, name, then)) { // the value of that version is forgotten
+			then, ok = value, true
+		}
+		equivalent := ok && (Same(name, then, value) || w.minor(key, name, then))
+		if _, needed := asked[name]; needed && !equivalent {
 			changed = true
 		}
 		if date, needed := asked[FactDate]; needed && name == FactStart && dateOf(then) != date {
@@ -400,6 +431,9 @@ func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
 		}
 		value, ok := p.Values[f.Name]
 		if !ok || !needed || Same(f.Name, value, f.Value) {
+			continue
+		}
+		if w.minor(key, f.Name, value) && w.minor(key, f.Name, f.Value) {
 			continue
 		}
 		// The answer may be about a value that is newer than this message, or about an end that has followed the start.

@@ -74,6 +74,7 @@ type Method struct {
 	Name        string `json:"name" doc:"The name of the integration or its vendor."`
 	Contact     string `json:"contact,omitempty" doc:"The email address, phone number or Slack channel."`
 	Unreachable string `json:"unreachable,omitempty" doc:"Why the address is known to fail, such as a bounce or STOP."`
+	Preferred   bool   `json:"preferred,omitempty" doc:"The person's other methods are used only if this one fails, or a change is urgent."`
 
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
 	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not
@@ -209,11 +210,16 @@ func isPhone(contact string) bool {
 	return err == nil
 }
 
-func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *roster) Row {
-	row := Row{ID: r.Integration, Kind: KindSystem, Name: m.Name, Integration: r.Integration, Methods: []Method{m}, Person: w.PersonKey(r)}
-	if r.To != "" {
-		row.ID += "." + hash(r.To)
+// rowID returns the ID of the row of a recipient that is not a participant.
+func (r *Recipient) rowID() string {
+	if r.To == "" {
+		return r.Integration
 	}
+	return r.Integration + "." + hash(r.To)
+}
+
+func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *roster) Row {
+	row := Row{ID: r.rowID(), Kind: KindSystem, Name: m.Name, Integration: r.Integration, Methods: []Method{m}, Person: w.PersonKey(r)}
 	var involved *Participant
 	if p != nil {
 		row.Participant, row.Role = p.ID, p.Role
@@ -237,6 +243,7 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 // bookings. p is nil for somebody who needs only the essential facts that they have had before, and a cancellation.
 func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Participant) {
 	row.State, row.Holds = Delivered, map[string]string{}
+	personal := slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal })
 	var bookings []string
 	if p != nil {
 		bookings = p.Bookings
@@ -253,7 +260,7 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Par
 			row.Holds[name] = newest.Value
 		}
 		state, reason := w.factState(recipients, name)
-		if state == Delivered {
+		if state == Delivered || personal && w.minor(row.Person, name, newest.Value) {
 			continue
 		}
 		if state == NotNotified && !w.essential(name, newest.Value, recipients, bookings, p != nil) {
