@@ -117,6 +117,7 @@ func PublicID(id string) string {
 // see [Wedding.Admits].
 func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 	before, conflicts := w.beginChange(), w.conflictKeys(statements)
+	weighed := w.weigh(statements)
 	for _, s := range statements {
 		if w.PlannedBy(s.Author) { // the agency has the product's authority
 			own := *s
@@ -151,6 +152,7 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 		w.involve(s)
 	}
 	w.noteChanges(before, now, statements...)
+	weighed()
 	for _, s := range statements {
 		for i := range w.History {
 			if s.Person != "" && w.History[i].Stamp == s.Stamp {
