@@ -81,7 +81,9 @@ func (c *check) sightings() {
 
 // missing reports stored events that did not reach every destination.
 func (c *check) missing() {
-	c.r.Superseded, c.r.Pending = len(c.superseded), len(c.pending)
+	c.r.Superseded = len(c.superseded)
+	c.r.Combined = len(c.combined)
+	c.r.Pending = len(c.pending)
 	lost := func(who, verb string, op *Op) {
 		c.r.find(&c.r.Lost, "%s never %s event %s of %s, sequence %d, published at %s", who, verb, op.ID, op.Channel, c.seqs[at(op.Channel, op.ID)], clock(op.End))
 	}

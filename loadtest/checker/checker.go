@@ -108,6 +108,7 @@ type History struct {
 	Rows      []Row               // nil if ClickHouse was not queried
 	Routes    map[string][]string // integrations by channel; no other integration may receive a listed channel's events
 	Watchers  map[string][]string // subscribers by channel
+	People    map[string]bool     // the integrations that reach people, who get one message for several changes
 	Dead      []Receipt           // dead-lettered deliveries, which need not arrive or be repeated
 	// Backlog is how many deliveries the nodes still had pending at the end, by integration. See [Pending].
 	Backlog  map[string]int
@@ -144,6 +145,7 @@ type Report struct {
 
 	Outdated   int `json:"outdated"`   // integrations that end on a stale value, once per wedding
 	Superseded int `json:"superseded"` // deliveries that were rightly skipped for newer values
+	Combined   int `json:"combined"`   // deliveries to people whose changes arrived in another message
 	Corrected  int `json:"corrected"`  // values that a correction sent again
 
 	AcceptGap   time.Duration `json:"acceptGap"`   // longest time without an accepted publish
@@ -200,6 +202,7 @@ type check struct {
 	claims     map[subject][]claim
 	values     map[subject][]*Value
 	superseded map[place]bool // deliveries that never arrived, and need not
+	combined   map[place]bool // deliveries that another message has replaced
 	pending    map[place]bool // deliveries that have not arrived yet
 }
 
@@ -243,7 +246,8 @@ func begin(h *History) *check {
 		h: h.withDefaults(), r: &Report{}, ops: make(map[place]*Op, n), seqs: make(map[place]uint64, n), due: make(map[place]bool, n),
 		calls: make([]*Receipt, len(h.Receipts)), dead: map[place]bool{}, overtaken: map[place]bool{},
 		accepted: make(map[place]time.Time, n), first: make(map[place]*Receipt, len(h.Receipts)),
-		claims: map[subject][]claim{}, values: map[subject][]*Value{}, superseded: map[place]bool{}, pending: map[place]bool{},
+		claims: map[subject][]claim{}, values: map[subject][]*Value{},
+		superseded: map[place]bool{}, combined: map[place]bool{}, pending: map[place]bool{},
 	}
 	for i := range h.Receipts {
 		c.calls[i] = &h.Receipts[i]
@@ -277,13 +281,15 @@ func begin(h *History) *check {
 		}
 	}
 	c.collectFacts()
+	c.collectCombined()
 	c.collectPending()
 	return c
 }
 
-// absent reports whether a delivery has not arrived, although it was neither dead-lettered nor superseded.
+// absent reports whether a delivery has not arrived, although it was neither dead-lettered nor skipped.
 func (c *check) absent(d delivery) bool {
-	return c.first[d.place] == nil && !c.dead[d.place] && !c.superseded[d.place]
+	skipped := c.superseded[d.place] || c.combined[d.place]
+	return c.first[d.place] == nil && !c.dead[d.place] && !skipped
 }
 
 // list returns a set of deliveries in the order of their publishes. It empties the set.

@@ -60,7 +60,7 @@ func (c *check) collectFacts() {
 		}
 	}
 	for _, d := range stated {
-		if c.absent(d) && c.replaced(d.where, d.op, c.passed(lanes[place{d.where, d.channel, ""}], d.op)) {
+		if c.absent(d) && !c.h.People[d.where] && c.replaced(d.where, d.op, c.passed(lanes[place{d.where, d.channel, ""}], d.op)) {
 			c.superseded[d.place] = true
 		}
 	}
@@ -119,6 +119,12 @@ func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 	return setsBack
 }
 
+// optional reports whether a delivery that has arrived may be skipped when its lane is repeated.
+func (c *check) optional(g *Receipt) bool {
+	op := c.ops[at(g.Channel, g.EventID)]
+	return c.isNetted(g.Integration, op) || c.replaced(g.Integration, op, time.Time{})
+}
+
 // Superseded returns the deliveries that never arrived, and need not, because newer values had reached their
 // integrations. The results have no DeliveryID and no time.
 func Superseded(h *History) []Receipt {
@@ -126,10 +132,13 @@ func Superseded(h *History) []Receipt {
 	return c.list(c.superseded)
 }
 
-// converged reports each integration that ends on a stale value, once per wedding.
+// converged reports each system that ends on a stale value, once per wedding.
 func (c *check) converged() {
 	stale := map[subject]string{}
 	for s := range c.claims {
+		if c.h.People[s.integration] {
+			continue
+		}
 		if text, key := c.staleness(s), (subject{s.integration, s.wedding, ""}); text > stale[key] {
 			stale[key] = text
 		}

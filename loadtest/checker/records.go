@@ -1,7 +1,5 @@
 package checker
 
-import "time"
-
 // logs checks the log's final contents.
 func (c *check) logs() {
 	if c.h.Logs == nil {
@@ -33,7 +31,7 @@ func (c *check) rows() {
 	called := map[string]bool{} // deliveries merged into a digest have no attempts of their own
 	for _, g := range c.h.Receipts {
 		// If a node dies before it records a call, the next owner may skip the delivery as superseded.
-		called[g.DeliveryID] = !c.replaced(g.Integration, c.ops[at(g.Channel, g.EventID)], time.Time{})
+		called[g.DeliveryID] = !c.optional(&g)
 	}
 	had := map[string]bool{}
 	for _, row := range c.h.Rows {

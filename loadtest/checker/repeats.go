@@ -115,7 +115,7 @@ func (c *check) lanes() map[place]lane {
 		here := place{g.Integration, g.Channel, g.EventID}
 		if seq, known := c.seqs[at(g.Channel, g.EventID)]; known && !c.overtaken[here] {
 			key := place{g.Integration, g.Channel, ""}
-			optional := c.dead[here] || c.replaced(g.Integration, c.ops[at(g.Channel, g.EventID)], time.Time{})
+			optional := c.dead[here] || c.optional(g)
 			lanes[key] = append(lanes[key], arrival{seq, optional, g.DeliveryID, g.At})
 		}
 	}

@@ -46,23 +46,23 @@ func (a *arrival) occurredAt(begun time.Time) time.Time {
 	return begun.Add(a.at - a.late)
 }
 
-// statement returns what an arrival says about its wedding, or nil if the convergence rule does not apply to it.
+// statement returns what an arrival says about its wedding, or nil if it states no facts.
 func (t *ledger) statement(a *arrival) *checker.Statement {
-	fact := kinds[a.kind].fact
-	if fact == "" {
+	s := &checker.Statement{Wedding: t.plan.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(t.begun)}
+	switch k := kinds[a.kind]; {
+	case k.fact != "":
+		s.Facts = map[string]string{k.fact: a.value}
+	case k.way != byWebhook: // the webhook states the capacity, which the convergence rule does not follow
 		return nil
 	}
-	return &checker.Statement{
-		Wedding: t.plan.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(t.begun),
-		Facts: map[string]string{fact: a.value},
-	}
+	return s
 }
 
-// noteValues records the facts in an accepted call. A message to a person is prose, so it is taken to state the facts
+// noteValues records the facts in an accepted call. If they cannot be read, the call is taken to state the facts
 // of its event. The caller must hold t.mu.
 func (t *ledger) noteValues(d *delivery, r vendors.Receipt) {
 	s := t.statement(d.of.arrival)
-	if s == nil {
+	if s == nil || len(s.Facts) == 0 {
 		return
 	}
 	wedding, facts := t.factsOf(r)

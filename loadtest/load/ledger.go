@@ -2,9 +2,11 @@ package load
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/loadtest/checker"
@@ -63,7 +65,7 @@ type delivery struct {
 	arrived time.Time // when its vendor first accepted it
 	died    time.Time // when it was dead-lettered
 	why     string    // the reason for its dead letter
-	// These are set when the run is over. The checker has found that it was superseded, or that the nodes still have it.
+	// These are set when the run is over. The checker has found that it needed no call, or that the nodes still have it.
 	skipped, pending bool
 }
 
@@ -71,7 +73,7 @@ func (d *delivery) delivered() bool { return !d.arrived.IsZero() }
 func (d *delivery) dead() bool      { return !d.died.IsZero() }
 func (d *delivery) finished() bool  { return d.delivered() || d.dead() }
 
-// needed reports whether the delivery's event was accepted, and has not been superseded for its integration.
+// needed reports whether the delivery's event was accepted, and no other call has replaced it.
 func (d *delivery) needed() bool { return d.of.accepted && !d.skipped }
 
 // due reports whether the objectives count the delivery. It can arrive although its publisher saw no success.
@@ -223,6 +225,10 @@ func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	h := &checker.History{Ops: t.ops, Values: t.values, Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
+	h.People = map[string]bool{}
+	for _, in := range t.plan.people.integrations {
+		h.People[in.id] = adapter.ReachOf(in.category).Personal()
+	}
 	for _, c := range t.calls {
 		if c.taken {
 			h.Receipts = append(h.Receipts, c.receipt(c.at))
@@ -236,9 +242,9 @@ func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 	return h
 }
 
-// classify marks the deliveries that the checker accepts as superseded or pending. The run must be over.
+// classify marks the deliveries that the checker accepts as superseded, combined or pending. The run must be over.
 func (t *ledger) classify(h *checker.History) {
-	for _, d := range checker.Superseded(h) {
+	for _, d := range slices.Concat(checker.Superseded(h), checker.Combined(h)) {
 		t.byDelivery[event.DeliveryID(d.Channel, d.EventID, d.Integration)].skipped = true
 	}
 	for _, d := range checker.Pending(h) {

@@ -88,6 +88,9 @@ func (rep *Report) How() string {
 	if p := rep.Publishes; p.Superseded+p.Corrected > 0 {
 		said = append(said, fmt.Sprintf("%d outdated deliveries were skipped, and %d values were corrected.", p.Superseded, p.Corrected))
 	}
+	if n := rep.Publishes.Combined; n > 0 {
+		said = append(said, fmt.Sprintf("%d changes reached people together with others.", n))
+	}
 	for _, death := range rep.Deaths {
 		back := fmt.Sprintf("all reconnected within %.1f s", death.Back)
 		if death.Back < 0 {
