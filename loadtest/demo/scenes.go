@@ -127,8 +127,15 @@ func (s *stage) reach(systems []system, events ...string) {
 func (s *stage) outage() {
 	s.story.begin("Studio Cloud goes down: its next 5 calls fail with 503. The date changes three more times")
 	s.Vendors.StudioCloud.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Times: 5})
-	events := []string{s.move(2), s.move(3), s.move(4)}
-	s.reach([]system{phone, slack, guests}, events...)
+	var events []string
+	for n := 2; n <= 4; n++ {
+		id := s.move(n)
+		events = append(events, id)
+		for _, person := range []system{phone, slack, guests} {
+			s.delivered(person, id) // otherwise the next change could join this message
+		}
+	}
+	s.story.step("WhatsApp, Slack and Email received all %d meanwhile", len(events))
 	opened := s.healths.await(s.Ctx, "the breaker opens", 1, func(h event.Health) bool { return h.Integration == studio && h.State == event.Open })[0]
 	s.story.note("Studio Cloud's circuit breaker is open (%s); pending deliveries: %d", opened.Reason, opened.Waiting+int(opened.Parked))
 	s.reach([]system{crm.as("A probe succeeds and the circuit breaker closes: Studio Cloud")}, events...)
