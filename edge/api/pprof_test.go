@@ -19,6 +19,9 @@ func TestGoProfiles(t *testing.T) {
 			t.Errorf("%s: %d %.100q", name, got.status, got.body)
 		}
 	}
+	if audited := n.audited(); len(audited) != 3 || audited[0].Action != "node.profile" {
+		t.Errorf("three profiles are audited as %+v", audited)
+	}
 	for _, name := range []string{"cmdline", "profile?seconds=301", "profile?seconds=0", "heap?seconds=1&debug=1"} {
 		if got := n.do(t, "GET", pprofPath+name, ""); got.code(t) != problem.FieldInvalid {
 			t.Errorf("%s: %d %.200q", name, got.status, got.body)
