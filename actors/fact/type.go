@@ -121,11 +121,13 @@ var locations sync.Map
 // Location returns a time zone, or nil if there is none with that name.
 func Location(name string) *time.Location {
 	cached, _ := locations.Load(name)
-	loc, ok := cached.(*time.Location)
+	if loc, ok := cached.(*time.Location); ok {
+		return loc
+	}
 	unnamed := name == "" || name == "Local"
 	oddPath := strings.Contains(name, "//") || strings.Contains(name, ".")
-	if ok || unnamed || oddPath {
-		return loc
+	if unnamed || oddPath {
+		return nil
 	}
 	loc, err := time.LoadLocation(name)
 	if err == nil {

@@ -68,10 +68,13 @@ func (t *Table) checkWidth(row Row, padded bool) error {
 			return fmt.Errorf("the row has more cells than the header, and %.40q is in a column without a title; add a title, or %s", extra, quote)
 		}
 	}
+	if !wider {
+		return nil
+	}
 	// If the last value is empty, only the extra separator shows the shift, or the space in "Old Mill, Kent".
 	spaced := func(c Cell) bool { return strings.HasPrefix(c.Text, " ") && c.Words() != "" }
 	shifted := slices.ContainsFunc(row.Cells, spaced) && !slices.ContainsFunc(t.header.Cells, spaced)
-	if wider && (!padded || shifted) {
+	if !padded || shifted {
 		return fmt.Errorf("the row has more cells than the header (%d instead of %d); remove the extra separator, or %s", row.width, t.header.width, quote)
 	}
 	return nil
