@@ -36,8 +36,10 @@ type Brief struct {
 
 // Brief returns the brief of the person with a key; see [Participant.PersonKey]. Somebody who has never been a participant, such as
 // the couple, needs to know the whole day.
-func (w *Wedding) Brief(key string) *Brief {
-	b := &Brief{w: w, shared: w.sharedFacts(), key: key, roles: w.ParticipantsOf(key)}
+func (w *Wedding) Brief(key string) *Brief { return w.briefFrom(w.sharedFacts(), key) }
+
+func (w *Wedding) briefFrom(shared *sharedFacts, key string) *Brief {
+	b := &Brief{w: w, shared: shared, key: key, roles: w.ParticipantsOf(key)}
 	if len(b.roles) == 0 {
 		b.roles = slices.DeleteFunc(slices.Clone(w.Participants), func(p *Participant) bool { return p.PersonKey() != key })
 	}
@@ -114,8 +116,14 @@ func (b *Brief) Sheet(known string) *event.CallSheet {
 // Summary returns the brief in the form that adapters read. known is as for Sheet. The caller adds what belongs to one message,
 // such as the changes and the link.
 func (b *Brief) Summary(known string) *event.WeddingSummary {
-	sum := b.w.summaryOf(b.shared)
+	sum := b.Overview()
 	sum.Sheet = b.Sheet(known)
+	return sum
+}
+
+// Overview is like Summary, but has no items.
+func (b *Brief) Overview() *event.WeddingSummary {
+	sum := b.w.summaryOf(b.shared)
 	if b.Need == NeedRemoved {
 		sum.Occasion = event.Removal
 		sum.Withdrawn = true

@@ -23,7 +23,7 @@ func (w *Wedding) callSheet(key, known string) *event.CallSheet {
 		if !s.concerns(roles) {
 			continue
 		}
-		l := p.line(s)
+		l := s.line
 		l.Own = s.names(roles)
 		if before != nil && !p.implied(s) {
 			p.compare(&l, p.mark(s), before[s.markKey()])
@@ -194,4 +194,4 @@ func (w *Wedding) callTime(key string, after time.Time) (call time.Time) {
 }
 
 // CallSheet returns a person's items, without changes, or nil if the wedding has no schedule.
-func (w *Wedding) CallSheet(key string) *event.CallSheet { return w.callSheet(key, "") }
+func (w *Wedding) CallSheet(key string) *event.CallSheet { return w.Brief(key).Sheet("") }

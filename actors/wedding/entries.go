@@ -21,10 +21,23 @@ func (b *Brief) Calendar() []event.CalendarEntry {
 	return append(b.Summary("").Calendar(), b.duplicates()...)
 }
 
+// Listing returns the summary for a calendar that is rewritten as a whole, such as a feed. It has her items only if she has hours
+// of her own.
+func (b *Brief) Listing() *event.WeddingSummary {
+	sum := b.Overview()
+	if len(b.roles) == 0 {
+		return sum
+	}
+	if sheet := b.Sheet(""); sheet.HasHours() {
+		sum.Sheet = sheet
+	}
+	return sum
+}
+
 // CalendarValue identifies what her calendar must show: the times and places of her entries, and when her own items and the ceremony
 // begin. A calendar that was last sent another value is outdated. The value is empty if the wedding has never had a date.
 func (b *Brief) CalendarValue() string {
-	sum := b.Summary("")
+	sum := b.Listing()
 	if sum.Start+sum.PostponedFrom == "" {
 		return ""
 	}
@@ -49,7 +62,7 @@ func (b *Brief) entriesValue(sum *event.WeddingSummary) string {
 			text = fmt.Appendln(text, e.Day, moment(e.Start).AllDay, moment(e.Start).Unix(), moment(e.End).Unix(), e.Place)
 		}
 	}
-	if sum.Sheet.HasHours() {
+	if sum.Sheet != nil {
 		for _, l := range sum.Sheet.Lines {
 			if l.Own || l.ID == Ceremony {
 				text = fmt.Appendln(text, l.Start)

@@ -145,40 +145,39 @@ func (w *Wedding) stated(name string) bool {
 }
 
 // asked returns the values that a person must confirm: when, where and whether the wedding takes place, the person's
-// own bookings and items, and the other facts that the person was told or should have been. current is the result of answerable.
+// own bookings and items, and the other facts that her recipients were told or should have been.
 // Somebody whom the ceremony does not concern is asked about FactDate in place of the start.
-func (w *Wedding) asked(current map[string]string, roles []*Participant, recipients []*Recipient) map[string]string {
-	asked := make(map[string]string, len(current))
-	key := keyOf(roles)
-	if key == "" && len(recipients) > 0 {
-		key = w.PersonKey(recipients[0])
-	}
-	for name, value := range w.withNamed(current, key) {
+func (b *Brief) asked(recipients []*Recipient) map[string]string {
+	asked := make(map[string]string, len(b.shared.answerable))
+	for name, value := range b.w.withNamed(b.shared.answerable, b.key) {
 		switch {
-		case name == FactStatus, declared(name).Confirm == fact.Always, name == FactSchedule && w.itemized() && len(roles) > 0:
-		case isBooking(name):
-			if !slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(p.Bookings, name) }) {
-				continue
-			}
+		case !b.asks(name, recipients):
+		case name == FactSchedule:
+			asked[name] = b.Facts[name].Value
+		case name == FactStart && b.Apart && value != "":
+			asked[FactDate] = dateOf(value)
 		default:
-			if state, _ := w.factState(recipients, name); state == NotNotified && !w.misses(roles, recipients, name) {
-				continue
-			}
+			asked[name] = value
 		}
-		asked[name] = value
-	}
-	if _, ok := asked[FactSchedule]; ok {
-		asked[FactSchedule] = w.scheduleFor(keyOf(roles))
-	}
-	if sheet := w.sheetOf(keyOf(roles)); sheet != nil && sheet.Apart && asked[FactStart] != "" {
-		asked[FactDate] = dateOf(asked[FactStart])
-		delete(asked, FactStart)
 	}
 	return asked
 }
 
+func (b *Brief) asks(name string, recipients []*Recipient) bool {
+	switch {
+	case name == FactStatus, declared(name).Confirm == fact.Always:
+		return true
+	case name == FactSchedule && b.w.itemized() && len(b.roles) > 0:
+		return true
+	case isBooking(name):
+		return b.hasBooking(name)
+	}
+	state, _ := b.w.factState(recipients, name)
+	return state != NotNotified || b.w.misses(b.roles, recipients, name)
+}
+
 func (w *Wedding) askedOf(key string) map[string]string {
-	return w.asked(w.answerable(), w.ParticipantsOf(key), w.recipientsOf(key))
+	return w.Brief(key).asked(w.recipientsOf(key))
 }
 
 // answered reports whether the person's answer is about the given values. p may be nil.
@@ -231,7 +230,8 @@ type Question struct {
 
 // Question returns what a person is asked to confirm.
 func (w *Wedding) Question(key string, now time.Time) Question {
-	asked, p := w.askedOf(key), w.People[key]
+	brief, p := w.Brief(key), w.People[key]
+	asked := brief.asked(w.recipientsOf(key))
 	q := Question{Over: w.Over(now), Decline: p.decline(), NewDate: w.Decline(key) == event.DeclinedOtherDate}
 	if p.answered(asked) {
 		q.Answer = p.Answer
@@ -242,7 +242,7 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 		asked[FactStart] = w.Start().Text
 	}
 	before := w.scheduleBefore(key, q.Answer != nil)
-	q.Sheet = w.callSheet(key, before)
+	q.Sheet = brief.Sheet(before)
 	if q.Sheet != nil {
 		_, q.Sheet.Listed = asked[FactSchedule]
 	}

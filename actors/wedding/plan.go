@@ -41,6 +41,8 @@ type slot struct {
 	at      time.Time
 	minutes int // see calendar
 	late    int // the minutes by which the delay has moved it
+
+	line event.SheetLine // set once the plan is complete
 }
 
 func (p *plan) find(id string) *slot { return p.byID[id] }
@@ -122,6 +124,9 @@ func (w *Wedding) derivePlan() *plan {
 	}
 	p.place()
 	p.sort()
+	for _, s := range p.slots {
+		s.line = p.line(s)
+	}
 	w.noteContradiction(p)
 	return p
 }

@@ -104,21 +104,13 @@ const ReasonNoMapping = "no_mapping"
 
 // roster holds what all rows of a wedding need, so that it is computed once.
 type roster struct {
-	current    map[string]string         // see answerable
-	facts      []string                  // the sorted names
-	roles      map[string][]*Participant // by person
-	recipients map[string][]*Recipient   // by person
+	shared     *sharedFacts
+	facts      []string                // the sorted names
+	recipients map[string][]*Recipient // by person
 }
 
 func (w *Wedding) roster() *roster {
-	all := &roster{
-		current: w.answerable(), facts: w.heldFacts(),
-		roles: make(map[string][]*Participant, len(w.Participants)), recipients: make(map[string][]*Recipient, len(w.Recipients)),
-	}
-	for _, p := range w.Active() {
-		key := p.PersonKey()
-		all.roles[key] = append(all.roles[key], p)
-	}
+	all := &roster{shared: w.sharedFacts(), facts: w.heldFacts(), recipients: make(map[string][]*Recipient, len(w.Recipients))}
 	for _, r := range w.Recipients {
 		key := w.PersonKey(r)
 		all.recipients[key] = append(all.recipients[key], r)
@@ -188,7 +180,7 @@ func (w *Wedding) participantRow(dir Directory, p *Participant, methods []Method
 			row.Phone = m.Contact
 		}
 	}
-	w.addAnswer(&row, w.asked(all.current, all.roles[key], all.recipients[key]))
+	w.addAnswer(&row, w.briefFrom(all.shared, key).asked(all.recipients[key]))
 	return row
 }
 
@@ -233,7 +225,7 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 	}
 	if r.Personal {
 		row.Kind, row.Name = KindPerson, cmp.Or(m.Contact, m.Name)
-		w.addAnswer(&row, w.asked(all.current, nil, []*Recipient{r}))
+		w.addAnswer(&row, w.briefFrom(all.shared, row.Person).asked([]*Recipient{r}))
 	}
 	return row
 }

@@ -59,8 +59,7 @@ func (w *Wedding) RunSheet(owner Owner) (sheet RunSheet) {
 	}
 	p := w.plan()
 	for _, s := range p.slots {
-		l := p.line(s)
-		item := ScheduledItem{ID: s.id, Item: p.definition(s), Start: l.Start, End: l.End, Late: s.late}
+		item := ScheduledItem{ID: s.id, Item: p.definition(s), Start: s.line.Start, End: s.line.End, Late: s.late}
 		item.Participants = nil
 		for _, participant := range w.participantsOf(s) {
 			if len(owner) > 0 && owner.Couple() == "" && !slices.ContainsFunc(roles, func(p *Participant) bool { return p.ID == participant }) {
@@ -166,7 +165,7 @@ func (w *Wedding) rolesIn(participants []*Participant, s *slot) (roles []*Partic
 func (w *Wedding) WholeDay(key string) (lines []event.SheetLine) {
 	p, roles := w.plan(), w.ParticipantsOf(key)
 	for _, s := range p.slots {
-		l := p.line(s)
+		l := s.line
 		l.Own = s.names(roles)
 		lines = append(lines, l)
 	}

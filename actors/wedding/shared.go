@@ -10,7 +10,7 @@ import (
 // memo holds what all recipients of a wedding share, so that it is derived once for each version. Each part is derived when it
 // is first needed, and must not be changed.
 type memo struct {
-	key    uint64 // see memoKey
+	key    memoKey
 	plan   *plan
 	list   string
 	shared *sharedFacts
@@ -25,31 +25,48 @@ type sharedFacts struct {
 
 var memoSeed = maphash.MakeSeed()
 
-// memoKey returns a hash of the facts and the participants. The version is not enough, because a change needs the new plan
+// memoKey has hashes of what a memo was derived from. The version is not enough, because a change needs the new plan
 // to find out whether the version rises.
-func (w *Wedding) memoKey() (key uint64) {
-	type named struct {
+type memoKey struct {
+	content   uint64 // the claims and the participants; it is the same for each copy of an event
+	positions uint64 // of the claims in the log
+}
+
+func (w *Wedding) memoKey() (key memoKey) {
+	type ranked struct {
 		name string
+		rank int
 		Claim
 	}
 	for name, f := range w.Facts {
-		for _, c := range f.Claims {
-			key += maphash.Comparable(memoSeed, named{name, c})
+		var previous Claim
+		for rank, c := range f.Claims {
+			key.positions += maphash.Comparable(memoSeed, c.Stamp.Seq)
+			c.Stamp.Seq = 0
+			if c != previous {
+				key.content += maphash.Comparable(memoSeed, ranked{name, rank, c})
+			}
+			previous = c
 		}
 	}
 	for _, p := range w.Participants {
 		if p.Removed.IsZero() {
-			key += maphash.Comparable(memoSeed, [2]string{p.ID, p.PersonKey()})
+			key.content += maphash.Comparable(memoSeed, [2]string{p.ID, p.PersonKey()})
 		}
 	}
 	return key
 }
 
-// refreshMemo empties the memo if the wedding has changed.
+// refreshMemo drops the parts of the memo that are outdated.
 func (w *Wedding) refreshMemo() {
-	if key := w.memoKey(); w.memo.key != key {
-		w.memo = memo{key: key}
+	key := w.memoKey()
+	switch {
+	case key.content != w.memo.key.content:
+		w.memo = memo{}
+	case key.positions != w.memo.key.positions: // a late copy of an event has changed the stamps
+		w.memo.shared = nil
 	}
+	w.memo.key = key
 }
 
 // plan returns the run sheet.
