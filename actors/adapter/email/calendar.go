@@ -62,6 +62,9 @@ func placeOf(p payload.Object, w *event.WeddingSummary) string {
 // affectsCalendar reports whether an event needs an invitation, given its wedding's current facts.
 func affectsCalendar(ev *event.Event, p payload.Object) bool {
 	w := ev.Current
+	if w.Invite {
+		return true
+	}
 	switch ev.Type {
 	case contract.TypeWeddingCancelled:
 		return w.Cancelled

@@ -63,7 +63,7 @@ func invite(ev *event.Event, n *notice.Notice, p payload.Object) (*invitation, e
 		return nil, nil
 	}
 	if err == nil {
-		i.coverOwnHours(w)
+		i.addEntries(w)
 	}
 	return i, err
 }

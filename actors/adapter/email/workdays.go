@@ -2,6 +2,7 @@ package email
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	ics "github.com/arran4/golang-ical"
@@ -11,25 +12,39 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// coverOwnHours gives the invitation the recipient's own hours, and adds an entry for each of her other days.
-func (i *invitation) coverOwnHours(w *event.WeddingSummary) {
-	main, others := protocol.CalendarDays(w.Sheet)
-	for _, day := range others {
-		entry := *i
-		entry.UID, entry.Description, entry.Days = protocol.DayUID(i.UID, day.Day), "", nil
-		if day.Off {
-			entry.Method = string(ics.MethodCancel)
-		}
-		entry.cover(day, w)
-		i.Days = append(i.Days, &entry)
+// addEntries gives the invitation the recipient's own hours, and adds her other entries.
+func (i *invitation) addEntries(w *event.WeddingSummary) {
+	entries := w.Calendar()
+	if len(entries) == 0 {
+		return
 	}
-	if main != nil {
-		i.cover(*main, w)
+	for _, e := range slices.Concat(entries[1:], w.Duplicates) {
+		i.Days = append(i.Days, i.further(e, w))
+	}
+	if entries[0].Own {
+		i.cover(entries[0], w)
 	}
 }
 
+// further returns the invitation for an entry other than the main one.
+func (i *invitation) further(e event.CalendarEntry, w *event.WeddingSummary) *invitation {
+	other := *i
+	other.Description, other.Days = "", nil
+	if e.Wedding != w.ID {
+		other.UID, other.Sequence = protocol.WeddingKey(e.Wedding), e.Sequence
+	}
+	if e.Day != 0 {
+		other.UID = protocol.DayUID(other.UID, e.Day)
+	}
+	if e.Off {
+		other.Method = string(ics.MethodCancel)
+	}
+	other.cover(e, w)
+	return &other
+}
+
 // cover sets the entry's times and place. A day without hours is covered whole, because PUBLISH requires a start.
-func (i *invitation) cover(day event.WorkDay, w *event.WeddingSummary) {
+func (i *invitation) cover(day event.CalendarEntry, w *event.WeddingSummary) {
 	start, err := event.ReadMoment(day.Start)
 	if err != nil || start.AllDay {
 		wedding, _ := event.ReadMoment(cmp.Or(w.Start, w.PostponedFrom)) // a stored time is readable
@@ -42,7 +57,7 @@ func (i *invitation) cover(day event.WorkDay, w *event.WeddingSummary) {
 	if end, err := event.ReadMoment(day.End); err == nil && end.After(start.Time) {
 		i.End = end.UTC()
 	}
-	if day.Place != "" && w.Occasion != event.Removal {
+	if day.Place != w.Place && w.Occasion != event.Removal { // a mapping may have rewritten the venue
 		i.Location = plain.Shorten(plain.OneLine(day.Place), 200)
 	}
 }

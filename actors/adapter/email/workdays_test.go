@@ -59,6 +59,11 @@ func TestInvitationCoversHerOwnHours(t *testing.T) {
 	}
 	removed := func(w *event.WeddingSummary) { w.Occasion, w.Withdrawn, w.Sheet.Lines = event.Removal, true, nil }
 	postponed := func(w *event.WeddingSummary) { w.Start, w.End, w.PostponedFrom = "", "", w.Start }
+	split := func(w *event.WeddingSummary) { w.Sheet.Split = true }
+	merged := func(w *event.WeddingSummary) {
+		w.Invite = true
+		w.Duplicates = []event.CalendarEntry{{Wedding: "copy", Off: true}, {Wedding: "copy", Day: -1, Off: true}}
+	}
 	off := func(day int) event.WorkDay { return event.WorkDay{Day: day, Off: true} }
 	for name, c := range map[string]struct {
 		event *event.Event
@@ -74,6 +79,12 @@ func TestInvitationCoversHerOwnHours(t *testing.T) {
 		"Friday off":              {working(changed, nil, saturday, off(-1)), []string{onSaturday, fridayOff}},
 		"Saturday off": {working(changed, nil, friday, off(0)), []string{
 			"REQUEST wedding-w8" + onFriday, "PUBLISH day-1.wedding-w8 CANCELLED 09T0800 09T0900 Town hall",
+		}},
+		"Friday, and no longer the ceremony": {working(changed, split, friday), []string{
+			"REQUEST wedding-w8" + onFriday, "PUBLISH day-1.wedding-w8 CANCELLED 09T0800 09T0900 Town hall",
+		}},
+		"a duplicate was merged": {working(changed, merged), []string{
+			wholeWedding, "PUBLISH wedding-copy CANCELLED 10 11 Old Mill", "PUBLISH day-1.wedding-copy CANCELLED 09 10 Old Mill",
 		}},
 		"every day off": {working(changed, nil, off(0), off(-1)), []string{wholeWedding, fridayOff}},
 		"cancelled": {working("wedding.cancelled", func(w *event.WeddingSummary) { w.Cancelled = true }, friday, saturday), []string{

@@ -177,10 +177,7 @@ func (c *conn) EncodeWedding(keys []string, w *event.WeddingSummary) (json.RawMe
 		b.Tags = append(b.Tags, hash(key))
 	}
 	if w != nil {
-		main, others := protocol.CalendarDays(w.Sheet)
-		first := *cmp.Or(main, &event.WorkDay{Start: cmp.Or(w.Start, w.PostponedFrom), End: w.End})
-		first.Day = 0 // the main entry keeps its ID on any day
-		for _, day := range append([]event.WorkDay{first}, others...) {
+		for _, day := range w.Calendar() {
 			if start, err := event.ReadMoment(day.Start); err == nil && !day.Off {
 				b.Entries = append(b.Entries, c.entry(b.Tags[0], w, day, start))
 			}
@@ -192,10 +189,10 @@ func (c *conn) EncodeWedding(keys []string, w *event.WeddingSummary) (json.RawMe
 // html escapes a description, which Google reads as HTML.
 var html = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\n", "<br>")
 
-func (c *conn) entry(tag string, w *event.WeddingSummary, day event.WorkDay, start event.Moment) entry {
+func (c *conn) entry(tag string, w *event.WeddingSummary, day event.CalendarEntry, start event.Moment) entry {
 	e := entry{
 		ID: hash(fmt.Sprint(tag, " ", day.Day)), Status: "confirmed", Transparency: "opaque",
-		Summary: cmp.Or(w.Couple, c.words.Say("Wedding")), Location: plain.Shorten(plain.OneLine(cmp.Or(day.Place, w.Place)), maxLine),
+		Summary: cmp.Or(w.Couple, c.words.Say("Wedding")), Location: plain.Shorten(plain.OneLine(day.Place), maxLine),
 		Properties: map[string]map[string]string{"private": {tagProperty: tag}},
 	}
 	switch { // the status "cancelled" would delete the entry

@@ -82,7 +82,7 @@ func (f follower) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	case err != nil:
 		return nil, err
 	case w != nil && w.Admits(owner):
-		keys, summary = publicKeys(w), summaryFor(w, owner)
+		keys, summary = publicKeys(w), w.BriefFor(owner).Listing()
 	case w != nil:
 		keys = publicKeys(w)
 	case len(d.Contents) > 0:
@@ -101,18 +101,6 @@ func publicKeys(w *wedding.Wedding) []string {
 		keys[i] = wedding.PublicID(key)
 	}
 	return keys
-}
-
-// summaryFor returns a wedding's facts, with the owner's call sheet if she has hours of her own.
-func summaryFor(w *wedding.Wedding, owner wedding.Owner) *event.WeddingSummary {
-	summary := w.Summary(&wedding.Statement{})
-	if p := w.ParticipantOf(owner); p != nil {
-		summary.Withdrawn = w.Withdrawn(owner)
-		if sheet := w.CallSheet(p.PersonKey()); sheet != nil && slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return !d.Off }) {
-			summary.Sheet = sheet
-		}
-	}
-	return summary
 }
 
 // callable returns an integration's connection if that is a calendar and is not disabled or misconfigured.
