@@ -32,6 +32,9 @@ func (c *Correction) Key(cause string) string {
 // Corrections returns the corrections that a recipient needs for the given facts, or for all if there are none. It
 // leaves out the facts for which a delivery of the same or a newer value is pending.
 func (w *Wedding) Corrections(r *Recipient, facts []event.Fact) (all []Correction) {
+	if r.Personal && w.updates() && w.Admits(r.Owner) { // she gets a turn instead; see Wedding.Lags
+		return nil
+	}
 	for _, name := range slices.Sorted(maps.Keys(r.Owed)) {
 		owed := r.Owed[name].Stamp
 		if name == FactSchedule && r.Personal && w.itemized() { // no event has her items; see Wedding.Lags

@@ -1,12 +1,10 @@
 package wedding
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 )
@@ -149,51 +147,6 @@ func (w *Wedding) delayedAt() time.Time {
 		return time.Time{}
 	}
 	return time.UnixMicro(own.Accepted)
-}
-
-// carried reports whether one of a person's addresses is enough for a fact, and one has it or will. That is so for the times once
-// the day has run late. Only the addresses of the given methods count, unless there are none.
-func (w *Wedding) carried(roles []*Participant, methods []Method, name string) bool {
-	isTime := name == FactSchedule || name == FactStart
-	if w.Facts[FactDelay] == nil || !isTime || len(roles) == 0 {
-		return false
-	}
-	all := slices.DeleteFunc(w.recipientsOf(roles[0].PersonKey()), func(r *Recipient) bool { return len(methods) > 0 && !hasMethod(methods, r.Address) })
-	newest := newestHeld(all, name)
-	for i, r := range all {
-		if newest.Stamp.After(r.Holds[name].Stamp) { // after an undo, its value is right again, but she goes by the last message
-			stale := *r
-			stale.Holds, all[i] = nil, &stale
-		}
-	}
-	state, _ := w.factState(all, name)
-	return state == Delivered || state == StatePending
-}
-
-// tellDelay sends a person's new times by her fastest method that has not failed to.
-func (w *Wedding) tellDelay(roles []*Participant, methods []Method, now time.Time) {
-	key := roles[0].PersonKey()
-	names := slices.DeleteFunc([]string{FactSchedule, FactStart}, func(name string) bool {
-		return w.carried(roles, methods, name) || !w.concernsPerson(roles, name, newestHeld(w.recipientsOf(key), name).Value)
-	})
-	if len(names) == 0 {
-		return
-	}
-	speed := func(m Method) int {
-		return slices.Index([]adapter.AddressKind{adapter.AddressEmail, adapter.AddressChannel, adapter.AddressPhone}, adapter.ReachByKind(m.Kind).Address)
-	}
-	for _, m := range slices.SortedStableFunc(slices.Values(usableMethods(methods, nil)), func(a, b Method) int { return cmp.Compare(speed(b), speed(a)) }) {
-		r := w.recipientAt(roles, m)
-		if state, reason := w.factState([]*Recipient{r}, names[0]); state == NotNotified && reason == "" && w.passes(roles, m.Address, FactSchedule, "") {
-			stored := w.Recipient(m.Address)
-			*stored = *r
-			if slices.Contains(w.Recipients, stored) {
-				stored.Contact = m.fingerprint()
-				w.expectUpdate(stored, key, event.Delayed, names, now)
-			}
-			return
-		}
-	}
 }
 
 // DelayRecipients returns the addresses that will be told about the current delay. It changes the wedding, so use it on a copy.

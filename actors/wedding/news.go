@@ -16,7 +16,7 @@ func (w *Wedding) updateNews(r *Recipient, u *Update, now time.Time) *event.News
 		return state == NotNotified && w.stated(name)
 	}
 	rehired := u.Occasion == event.Introduction && r.told() // a system keeps its values after a removal
-	if !rehired && !slices.ContainsFunc(u.Facts, unsent) {
+	if u.Occasion == event.CalendarOnly || !rehired && !slices.ContainsFunc(u.Facts, unsent) {
 		return nil
 	}
 	news := &event.News{Since: now.UTC()}

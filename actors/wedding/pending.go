@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 )
 
 // Pending is an event whose delivery to a recipient has not finished.
@@ -23,6 +24,14 @@ type Pending struct {
 	Doubted bool     `json:"doubted,omitempty"` // any number of attempts may have begun; see Wedding.Doubt
 	Raced   []string `json:"raced,omitempty"`   // the facts that it may overwrite, or that others have set while it was open
 	Lost    bool     `json:"lost,omitempty"`    // the report of its failure has overtaken the response to the open attempt
+
+	// The remaining fields are for a person's turn.
+	Kind    outreach.Kind `json:"kind,omitempty"`    // what it was created for, unless an event was routed
+	Event   uint64        `json:"event,omitempty"`   // the position of the event that was routed
+	Alone   bool          `json:"alone,omitempty"`   // the event is sent whatever she knows, so no other message covers it
+	Covered uint64        `json:"covered,omitempty"` // Said.By of the message that has covered it
+	Written outreach.Kind `json:"written,omitempty"` // of the letter of its last attempt
+	Invites bool          `json:"invites,omitempty"` // that letter replaces an invitation
 }
 
 // The number of pending deliveries that a recipient keeps, and the number if all are open. Begin adds a forgotten one
@@ -77,7 +86,9 @@ func (r *Recipient) Expect(c event.Content) {
 }
 
 func (r *Recipient) entry(c event.Content) *Pending {
-	return collect.First(r.Pending, func(p *Pending) bool { return p.Correction == c.Correction && p.Stamp.Seq == newest(c).Seq })
+	return collect.First(r.Pending, func(p *Pending) bool {
+		return p.Correction == c.Correction && (p.Kind != outreach.Nothing || p.Stamp.Seq == newest(c).Seq)
+	})
 }
 
 // makeRoom forgets the oldest entry that is not open, if there are too many. It reports whether there is room.

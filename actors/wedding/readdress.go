@@ -44,7 +44,7 @@ func (w *Wedding) Follow(owner Owner, wrong Address, right Method, now time.Time
 	if person := w.People[key]; person != nil && person.Chase != nil {
 		person.Chase.Failed = slices.DeleteFunc(person.Chase.Failed, func(a Address) bool { return a == right.Address })
 	}
-	w.update(w.ParticipantsOf(key), right, anyNew, now)
+	w.request(key, right, now)
 }
 
 // FormerAddress returns an address to which an integration has delivered the wedding for a participant, and which is no

@@ -24,7 +24,7 @@ type Recipient struct {
 	Owner    Owner  `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
 	Personal bool   `json:"personal,omitempty"` // it is a person's address rather than a system
 	Contact  string `json:"contact,omitempty"`  // identifies the address in its integration's settings; see Wedding.Reached
-	Updated  string `json:"updated,omitempty"`  // identifies the facts of its last Update
+	Updated  string `json:"updated,omitempty"`  // identifies a system's last Update, or the invitation that was last tried
 	// Dismissed is set from a removal until the next introduction, because an earlier message may still arrive.
 	Dismissed bool `json:"dismissed,omitempty"`
 
@@ -39,6 +39,12 @@ type Recipient struct {
 	Setbacks int    `json:"setbacks,omitempty"` // how often a value was found to be owed; see Correction.Key
 
 	Repeats []string `json:"repeats,omitempty"` // identify the latest reports that were lost; see Wedding.Unreported
+
+	// The remaining fields are for a person's address.
+	Unsaid   []string  `json:"unsaid,omitempty"`   // what it holds only behind a link
+	Doubts   []string  `json:"doubts,omitempty"`   // like Held.Unsure, for the facts of which it holds no value
+	Calendar string    `json:"calendar,omitempty"` // the Brief.CalendarValue of its last invitation
+	Farewell *Farewell `json:"farewell,omitempty"` // nil unless it was to be told of her last removal
 }
 
 // Held is a value that was delivered. A schedule is replaced by its hash.
@@ -46,6 +52,9 @@ type Held struct {
 	Value  string      `json:"v"`
 	Stamp  event.Stamp `json:"s"`
 	Unsure bool        `json:"unsure,omitempty"` // an attempt that got no response may have replaced it with a newer value
+
+	By        uint64 `json:"by,omitempty"`        // see Said.By
+	Overtaken bool   `json:"overtaken,omitempty"` // another of the person's addresses has since been told something else
 }
 
 // Failure describes a value whose delivery was dead-lettered or skipped.
@@ -227,8 +236,9 @@ func (r *Recipient) Lost(c event.Content) {
 	maps.DeleteFunc(r.Holds, func(name string, held Held) bool {
 		_, owed := r.Owed[name]
 		repeated := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return f.Name == name && f.Stamp == held.Stamp })
-		return !owed && (repeated || slices.Contains(c.Events, held.Stamp.Seq))
+		return !owed && (repeated || slices.Contains(c.Events, cmp.Or(held.By, held.Stamp.Seq)))
 	})
+	r.Calendar = ""
 }
 
 // Holding reports whether the recipient holds the wedding's current value of a fact.
@@ -295,6 +305,9 @@ func (r *Recipient) forgetValues() {
 	r.Owed = nil
 	r.Failures = nil
 	r.Updated = ""
+	r.Unsaid = nil
+	r.Doubts = nil
+	r.Calendar = ""
 }
 
 // Reached notes the address at which a delivery through a method has ended. Call it before [Wedding.Report].

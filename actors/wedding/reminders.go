@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 )
 
 // ErrUnreachable means that a participant has no working address.
@@ -92,10 +93,14 @@ func (w *Wedding) Undelivered(key string, a Address) {
 }
 
 // ReminderLost notes that the vendor has reported the failure of a reminder that it had accepted.
-func (w *Wedding) ReminderLost(to Address, reason string, now time.Time) {
+func (w *Wedding) ReminderLost(to Address, reason string, _ time.Time) {
 	r := w.Peek(to)
+	if !w.Admits(r.Owner) && r.Farewell != nil {
+		r.Farewell = &Farewell{State: Failed, Reason: reason}
+		return
+	}
 	key := w.PersonKey(r)
-	_, c := w.Reminder(key, now)
+	c := w.contentOf(r, w.remindedFacts(key))
 	c.Correction = NoticeReminder // no pending delivery has finished
 	r.Lost(c)
 	r.Fail(c, event.Dead, reason)
@@ -192,7 +197,7 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 	if now.Before(c.Next) && !w.wentAstray(c, row, usable) {
 		return c.Next
 	}
-	if row.State == NotNotified && w.introduce(row.Person, usable, anyNew, now) && now.Before(callBy) {
+	if row.State == NotNotified && w.introduce(row.Person, usable, now) && now.Before(callBy) {
 		c.Next = after()
 		return c.Next
 	}
@@ -348,7 +353,7 @@ func (w *Wedding) AskAgain(dir Directory, id string, now time.Time) error {
 	if len(usable) == 0 {
 		sent := false
 		for _, m := range row.Methods {
-			if m.Kind == KindSystem && w.policy != nil && w.update(w.ParticipantsOf(row.Person), m, everything, now) {
+			if m.Kind == KindSystem && w.policy != nil && w.updateSystem(w.ParticipantsOf(row.Person), m, everything, now) {
 				sent = true
 			}
 		}
@@ -376,9 +381,9 @@ func (w *Wedding) restart(key string, to Address, now time.Time) {
 	}
 	*c = Chase{Since: c.Since, Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return a == to })}
 	m, roles := Method{Address: to}, w.ParticipantsOf(key)
-	introduced := w.introduce(key, []Method{m}, everything, now)
+	introduced := w.introduce(key, []Method{m}, now)
 	if !introduced && w.keeps(roles...) && !w.Peek(to).told() {
-		introduced = w.update(roles, m, everything, now)
+		introduced = w.request(key, m, now)
 	}
 	if !introduced {
 		w.send(key, to, now)
@@ -392,25 +397,23 @@ func (w *Wedding) Awaits(key string, due, now time.Time) bool {
 	return len(w.ParticipantsOf(key)) > 0 && !q.Over && !answeredSince
 }
 
+// remindedFacts returns the facts in a reminder: those that she must confirm, and those that every message names.
+func (w *Wedding) remindedFacts(key string) []string {
+	names := slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))
+	slices.Sort(names)
+	return collect.Filter(slices.Compact(names), w.stated)
+}
+
 // Reminder returns the facts for a reminder to a person, and what that message says about the wedding.
 func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, event.Content) {
-	sum := w.summaryFor(key, now)
-	q := w.Question(key, now)
-	sum.Changes = q.Changes
-	sum.Sheet = q.Sheet
-	sum.Token = w.Token(key)
-	c := event.Content{Wedding: w.Key()}
-	// Every message names the couple, the local date and the room, so these arrive too.
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))))) {
-		claim := w.Facts[name].Current()
-		h := Held{Value: claim.Value, Stamp: claim.Stamp}
-		if name == FactSchedule {
-			h = w.currentSheet(key)
-		}
-		if w.stated(name) {
-			c.Facts, c.Events = append(c.Facts, event.Fact{Name: name, Value: h.Value, Stamp: h.Stamp}), append(c.Events, h.Stamp.Seq)
-		}
+	b := w.Brief(key)
+	r := &Recipient{Personal: true}
+	if len(b.roles) > 0 {
+		r.Owner = b.roles[0].Owner
 	}
-	c.Events = slices.Compact(slices.Sorted(slices.Values(c.Events)))
+	c := w.contentOf(r, w.remindedFacts(key))
+	c.Keep = false
+	sum := w.survey(b, []*Recipient{r}, nil, nil, now).write(r, c, outreach.Decision{Kind: outreach.Reminder}, now).Summary
+	sum.Token = w.Token(key)
 	return sum, c
 }

@@ -3,12 +3,27 @@ package wedding
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 )
+
+// Farewell says how far the message about a person's removal has come at one of her addresses.
+type Farewell struct {
+	State  State  `json:"state"` // StatePending, Delivered or Failed
+	Reason string `json:"reason,omitempty"`
+}
+
+// factRemoval is the only fact in the content of a removal's turn. It is a detail, so that no release takes it for a wedding's.
+const factRemoval = detailPrefix + "removal"
+
+func farewellContent(key string, notice uint64) event.Content {
+	return event.Content{Wedding: key, Facts: []event.Fact{{Name: factRemoval}}, Keep: true, Correction: updateKey(notice)}
+}
+
+func isFarewell(c event.Content) bool { return hasFact(c.Facts, factRemoval) }
 
 // Roster returns copies of the participants, for [Wedding.TellRemoved].
 func (w *Wedding) Roster() []Participant {
@@ -19,40 +34,72 @@ func (w *Wedding) Roster() []Participant {
 // who have left. notify, unless it is nil, replaces their Participant.Notify.
 func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool, now time.Time) {
 	for _, p := range earlier {
-		p.Notify = cmp.Or(notify, p.Notify)
-		tells := w.keeps(&p) && !w.Over(now) && w.Status() != Cancelled // a calendar loses its entry in any case
-		if w.ParticipantOf(p.Owner) != nil || !tells && !w.hasCalendar(&p) {
+		if w.ParticipantOf(p.Owner) != nil {
 			continue
 		}
+		p.Notify = cmp.Or(notify, p.Notify)
 		u := &Update{Occasion: event.Removal, Facts: []string{BookingPrefix + p.PersonKey()}, Removed: &Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels}}
 		if len(p.Bookings) > 0 {
 			u.Facts = p.Bookings[:1]
 		}
-		person := w.People[p.PersonKey()]
 		for _, m := range dir.Methods(w, &p) {
-			r := w.at(m)
-			if !tells && !m.Calendar || m.Unreachable != "" {
-				continue
-			}
-			answered := m.Kind != KindSystem && person != nil && person.Answer != nil
-			knowsWedding := r.told() || answered
-			if !knowsWedding || !w.hearsRemoval(u, m) {
-				continue
-			}
-			own := *u
-			mayArrive := func(p *Pending) bool { return p.Open && !p.Doubted || !strings.HasPrefix(p.Correction, NoticeUpdate) }
-			own.Unheard = len(r.Holds) == 0 && len(r.Pending) > 0 && !slices.ContainsFunc(r.Pending, mayArrive)
-			if m.Kind != KindSystem { // the invitation is withdrawn, whereas a system keeps its values
-				r = &Recipient{Address: m.Address, Personal: true, Finished: r.Finished, Setbacks: r.Setbacks}
-			}
-			r.Owner, r.Dismissed = p.Owner, true
-			*w.Recipient(m.Address) = *r
-			w.raiseSequence(now)
-			w.notify(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: &own, News: &event.News{Since: now.UTC()}})
-			if person != nil && tells {
-				person.Outdated, person.Chase = true, nil
+			w.Peek(m.Address).Farewell = nil // it was about an earlier removal
+			if w.owesRemoval(&p, m, now) && w.hearsRemoval(u, m) {
+				w.dismiss(&p, m, u, now)
 			}
 		}
+	}
+}
+
+// owesRemoval reports whether one of a participant's methods must be told that she has been removed.
+func (w *Wedding) owesRemoval(p *Participant, m Method, now time.Time) bool {
+	r := w.at(m)
+	switch {
+	case m.Calendar && w.hasCalendar(p): // it loses its entry in any case
+		return r.told()
+	case !w.keeps(p), w.Over(now), m.Unreachable != "":
+		return false
+	case m.Kind == KindSystem:
+		return r.told() && w.Status() != Cancelled
+	case w.Status() == Cancelled && w.Holding(r, FactStatus):
+		return false
+	}
+	person := w.People[p.PersonKey()]
+	answered := person != nil && person.Answer != nil
+	mayArrive := func(p *Pending) bool { return p.Open || p.Correction == "" } // an introduction that still waits is dropped
+	mayKnow := len(r.Holds)+len(r.Doubts) > 0 || slices.ContainsFunc(r.Pending, mayArrive)
+	return mayKnow || answered
+}
+
+// dismiss adds the notice of a removal for one method.
+func (w *Wedding) dismiss(p *Participant, m Method, u *Update, now time.Time) {
+	r := w.Recipient(m.Address)
+	*r = *w.at(m)
+	r.Owner, r.Dismissed = p.Owner, true
+	w.raiseSequence(now)
+	w.notify(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: u, News: &event.News{Since: now.UTC()}})
+	if m.Kind != KindSystem {
+		r.Personal, r.Farewell = true, &Farewell{State: StatePending}
+		r.expectTurn(farewellContent(w.Key(), w.Notified), outreach.Removal)
+	}
+	if person := w.People[p.PersonKey()]; person != nil && w.keeps(p) {
+		person.Chase = nil
+		person.Outdated = person.Outdated || m.Kind == KindSystem // a system is told immediately
+	}
+}
+
+// noteDismissal notes that a person may have read of her removal. If she returns, she is introduced and asked again.
+func (w *Wedding) noteDismissal(r *Recipient) {
+	r.forgetValues()
+	r.Dismissed = true
+	if person := w.People[w.briefAt(r).key]; person != nil {
+		person.Outdated = true
+	}
+}
+
+func (r *Recipient) endFarewell(state State, reason string) {
+	if r.Farewell != nil && r.Farewell.State != Delivered {
+		r.Farewell = &Farewell{State: state, Reason: reason}
 	}
 }
 
@@ -73,21 +120,16 @@ func (w *Wedding) cancellation(name string) Announcement {
 func (w *Wedding) raiseSequence(now time.Time) { w.Sequence = max(w.Sequence+1, sequenceAt(now)) }
 
 // farewell returns the message of a removal. It has no roles if the participant is back.
-func (w *Wedding) farewell(u *Update, r *Recipient, now time.Time) Message {
-	m := Message{Announcement: w.cancellation(u.Facts[0])}
-	if w.ParticipantOf(u.Removed.Owner) == nil {
-		m.Roles = []*Participant{u.Removed}
+func (w *Wedding) farewell(n Notice, r *Recipient, now time.Time) Message {
+	m := Message{Announcement: w.cancellation(n.Update.Facts[0])}
+	if removed := n.Update.Removed; w.ParticipantOf(removed.Owner) == nil {
+		m.Roles = []*Participant{removed}
 	}
 	if r.Personal {
-		m.Summary, m.Payload = w.Summary(&Statement{}), w.details(nil, nil)
-		m.Summary.At = now
-		m.Summary.Occasion = event.Removal
-		m.Summary.Withdrawn = true
-		m.Summary.GuestCount = ""
-		for _, day := range w.plan().workDays([]*Participant{u.Removed}) { // her calendar has an entry for each
-			m.Summary.Sheet = cmp.Or(m.Summary.Sheet, &event.CallSheet{Call: day.Start})
-			m.Summary.Sheet.Days = append(m.Summary.Sheet.Days, day)
-		}
+		m.Content = farewellContent(w.Key(), n.Number)
+		v := w.surveyFor(nil, r, nil, now)
+		l := v.write(r, m.Content, outreach.Decision{Kind: outreach.Removal}, now)
+		m.Summary, m.Payload, m.Deadline = l.Summary, l.Payload, v.deadline(r, now)
 	}
 	return m
 }

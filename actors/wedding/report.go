@@ -18,6 +18,9 @@ type Report struct {
 	// Defer, for StepDelivered, lets the record be stored later. The sender then keeps the delivery's durable source
 	// until it has repeated the report for the [Wedding.Unreported] recipients, and the record is stored.
 	Defer bool `json:"defer,omitempty"`
+
+	Turn *Turn `json:"turn,omitempty"` // for StepBegin, asks for the Letter of a delivery to a person
+	Said *Said `json:"said,omitempty"` // for StepDelivered, if a Letter was sent
 }
 
 // Step is a transition in the diagram of the package's documentation.
@@ -36,11 +39,17 @@ type Effect struct {
 	Store       bool // store the record first
 	Superseded  bool // skip the delivery
 	Corrections []Correction
+	Letter      *Letter // for a Turn; see Wedding.Letter
 }
 
 // Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections
 // for its facts, including those that waited for it.
 func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
+	if m.Step == StepBegin && m.Turn != nil {
+		if e = w.beginTurn(m, now); e.Letter != nil {
+			return e
+		}
+	}
 	e.Superseded = m.Step == StepBegin && len(m.To) > 0 &&
 		!slices.ContainsFunc(m.To, func(to Address) bool { return !w.Peek(to).Superseded(w.Personal(w.Peek(to), m.Content)) })
 	for _, to := range m.To {
@@ -56,9 +65,15 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 		case m.Step == StepRefused:
 			r.Refused(c)
 			continue
+		case m.Step == StepDelivered && m.Said != nil:
+			w.letterArrived(r, c, m.Said, now)
+		case m.Step == StepDelivered && isFarewell(c):
+			w.letterArrived(r, c, &Said{Removal: true}, now)
 		case m.Step == StepDelivered:
 			r.Delivered(c, now)
-			w.Heard(r, c, now)
+			w.eventArrived(r, c, now)
+		case r.isTurn(c):
+			w.letterFailed(r, c, m.Outcome, m.Reason)
 		default:
 			r.Fail(c, m.Outcome, m.Reason)
 			if c.Correction != "" { // the same correction would fail again, without end
@@ -69,6 +84,26 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 			e.Corrections = append(e.Corrections, w.Corrections(r, facts)...)
 		}
 		e.Store = !m.Defer || len(e.Corrections) > 0
+	}
+	return e
+}
+
+// beginTurn writes the letter for an attempt, or finishes a turn that has nothing to say.
+func (w *Wedding) beginTurn(m *Report, now time.Time) (e Effect) {
+	for _, to := range m.To {
+		w.closeAttempts(w.Peek(to)) // an address has one attempt at a time
+	}
+	if e.Letter = w.Letter(m.To, m.Content, *m.Turn, now); e.Letter == nil {
+		return e
+	}
+	e.Superseded = e.Letter.Skip != ""
+	for _, to := range m.To {
+		if e.Superseded {
+			w.Peek(to).finish(m.Content)
+			e.Store = true
+		} else if len(m.Content.Facts) > 0 {
+			e.Store = w.Recipient(to).beginLetter(m.Content, e.Letter) || e.Store
+		}
 	}
 	return e
 }

@@ -111,17 +111,14 @@ func (w *Wedding) settle(now time.Time) (next time.Time) {
 	return next
 }
 
-// overdue reports whether a person must be brought up to date although the wedding is still changing. That is so if one
-// change is due, and she lacks anything other than the later ones, whose events may still be on their way to her.
-func (w *Wedding) overdue(dir Directory, roles []*Participant, now time.Time) bool {
+// overdue reports whether some systems must be brought up to date although the wedding is still changing. That is so if one
+// change is due, and they lack anything other than the later ones, whose events may still be on their way.
+func (w *Wedding) overdue(roles []*Participant, systems []Method, now time.Time) bool {
 	due := func(c *unsettledChange) bool { return !c.Due.After(now) }
 	if !slices.ContainsFunc(w.Unsettled, due) {
 		return false
 	}
-	for _, m := range w.methodsOf(dir, roles) {
-		if m.Unreachable != "" {
-			continue
-		}
+	for _, m := range systems {
 		r := w.recipientAt(roles, m)
 		for _, name := range w.differences(roles, r, w.scopeOf(roles, m)) {
 			if missed := w.missedChanges(r, name); len(missed) == 0 || slices.ContainsFunc(missed, due) {
@@ -130,6 +127,22 @@ func (w *Wedding) overdue(dir Directory, roles []*Participant, now time.Time) bo
 		}
 	}
 	return false
+}
+
+// readyAt returns when the events about a fact have had time to be routed to a person's address.
+func (w *Wedding) readyAt(roles []*Participant, r *Recipient, name string) time.Time {
+	if len(roles) == 0 || !roles[0].Joined.Before(w.Changed) {
+		return time.Time{}
+	}
+	changes := w.missedChanges(r, name)
+	if len(changes) == 0 { // the message about any other change would bring it along
+		changes = w.Unsettled
+	}
+	ready := w.settledAt()
+	for _, c := range changes {
+		ready = earlier(ready, c.Due)
+	}
+	return ready
 }
 
 // missedChanges returns the unsettled changes of some facts that have not been sent to a recipient.

@@ -1,0 +1,30 @@
+package outreach
+
+import "time"
+
+// Notice is how long before an appointment its changes must have been sent.
+const Notice = 12 * time.Hour
+
+// Appointment is a time at which a person is expected, or believes that she is.
+type Appointment struct {
+	Start time.Time
+	Over  time.Time // when it has certainly ended
+}
+
+// Deadline returns the time beyond which a message must not be held. It is zero if all appointments are over.
+func Deadline(appointments []Appointment, now time.Time) (deadline time.Time) {
+	for _, a := range appointments {
+		if now.Before(a.Over) {
+			deadline = earlier(deadline, a.Start.Add(-Notice))
+		}
+	}
+	return deadline
+}
+
+// earlier returns the earlier of two times. A zero time means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,129 @@
+package outreach
+
+import (
+	"slices"
+	"time"
+)
+
+// Person is one person's brief, compared with what she was told.
+type Person struct {
+	Need      Need
+	Facts     []Fact
+	Addresses []Address // in her order of preference
+
+	Kept     bool      // she is sent whatever she lacks, even if no event is routed to her
+	Deadline time.Time // from then on, her changes are urgent; zero means never
+}
+
+// Need says whether a person is needed at a wedding.
+type Need int
+
+// The values of a Need.
+const (
+	Needed   Need = iota
+	Released      // the wedding or her booking is cancelled, and her brief has no other facts
+	Removed       // she is no longer a participant, and her brief is empty
+)
+
+// Fact is one fact of a brief.
+type Fact struct {
+	Name string
+
+	Introduces bool // it is enough to introduce a wedding, as the start or the place is
+	InCalendar bool // her calendar entries depend on it
+	Implied    bool // it can change without an event for her, so it is sent even if she is not kept up to date
+	Delayed    bool // its last change was a delay on the day
+	Shared     bool // the day has run late, so it is enough that one of her addresses has it
+}
+
+// Address is one way to write to a person.
+type Address struct {
+	Told []Told // for each of Person.Facts
+
+	Usable    bool // a mapping reaches it, and it is not known to fail
+	Preferred bool // her other addresses are only for failures and urgent changes
+	Speed     int  // higher if she reads it sooner
+	Invited   bool // its messages carry calendar invitations
+
+	Blank         bool // no message has arrived, or none since her removal
+	Busy          bool // it has a turn that has not finished
+	Dismissed     bool // its last message was her removal
+	OwedRemoval   bool // it must be told of her removal
+	StaleCalendar bool // its last invitation is outdated
+}
+
+// Told compares one fact with what one address was told. The fields after State matter only if the address may lack it.
+type Told struct {
+	State     State
+	Overtaken bool // a later message to another of her addresses has said something else
+
+	Wanted  bool      // the fact concerns her, and the mappings let it through to the address
+	Minor   bool      // the difference is not worth a message
+	Named   bool      // a turn at the address is about the fact
+	Waiting bool      // a turn at the address is about its current value
+	Failed  bool      // a message with its current value did not arrive
+	Ready   time.Time // until then, an event about the change may still be routed to the address
+}
+
+// State says how a told value relates to the current one.
+type State int
+
+// The values of a State.
+const (
+	Untold   State = iota // the address has had no value
+	Empty                 // it has had none, and there is none to tell
+	Current               // it has the current value
+	Outdated              // it has another value
+	Unsure                // it may have another value, for example after an attempt without a response
+)
+
+// Knows reports whether the last thing that she has read about a fact, at any address, is true.
+func (p *Person) Knows(fact int) (known bool) {
+	for _, a := range p.Addresses {
+		switch t := a.Told[fact]; {
+		case t.Overtaken, t.State == Untold:
+		case t.State == Outdated, t.State == Unsure:
+			return false
+		default:
+			known = true
+		}
+	}
+	return known
+}
+
+// lacks reports whether a message to an address would have something to say about a fact.
+func (p *Person) lacks(a *Address, fact int) bool {
+	switch t := a.Told[fact]; t.State {
+	case Current:
+		return t.Overtaken && !p.Knows(fact)
+	case Empty:
+		return false
+	default:
+		return true
+	}
+}
+
+// needs is like lacks, but the difference must be worth a message of its own.
+func (p *Person) needs(a *Address, fact int) bool { return p.lacks(a, fact) && !a.Told[fact].Minor }
+
+// prefers reports whether she has a preferred address.
+func (p *Person) prefers() bool {
+	return slices.ContainsFunc(p.Addresses, func(a Address) bool { return a.Preferred })
+}
+
+// facts returns the indexes of the facts that meet a condition.
+func (p *Person) facts(wanted func(fact int) bool) (found []int) {
+	for fact := range p.Facts {
+		if wanted(fact) {
+			found = append(found, fact)
+		}
+	}
+	return found
+}
+
+// Lags reports whether any address needs a fact that no turn has tried to bring. If not, nothing is due, whichever are usable.
+func (p *Person) Lags() bool {
+	return slices.ContainsFunc(p.Addresses, func(a Address) bool {
+		return len(p.facts(func(fact int) bool { return p.neglected(&a, fact) })) > 0
+	})
+}

@@ -1,0 +1,213 @@
+package outreach
+
+import (
+	"slices"
+	"time"
+)
+
+// Kind is an outcome of the rule.
+type Kind string
+
+// The outcomes.
+const (
+	Nothing      Kind = ""
+	Introduction Kind = "introduction" // her whole brief
+	Change       Kind = "change"       // the net change from what she was told, or an event's own text
+	Correction   Kind = "correction"   // values that she may have been told wrongly
+	Delay        Kind = "delay"        // her new times on a day that runs late
+	Calendar     Kind = "calendar"     // an invitation with changes that she knows from another address
+	Reminder     Kind = "reminder"     // the values that she has not confirmed
+	Removal      Kind = "removal"      // she is no longer needed
+	Call         Kind = "call"         // the planner must call her
+)
+
+// Decision is what is due at one address.
+type Decision struct {
+	Kind  Kind
+	Facts []int     // indexes into Person.Facts
+	At    time.Time // when it is due; zero means now
+}
+
+// Turn is a delivery to one address that has no text yet.
+type Turn struct {
+	Kind    Kind  // what it was created for; Nothing for a routed event
+	Facts   []int // the facts that it is about
+	Insists bool  // it is sent even if she lacks nothing, for example because it has a note
+}
+
+// Routing says whether an event gets a turn at an address, or why it does not.
+type Routing int
+
+// The values of a Routing.
+const (
+	Send      Routing = iota
+	NoNews            // the address has the event's facts, or has a turn for them
+	OnlyMinor         // the differences wait for her next message
+	Elsewhere         // another of her addresses is told
+)
+
+// Route decides about an event with some facts that a mapping has routed to an address.
+func (p *Person) Route(a *Address, facts []int, now time.Time) Routing {
+	routing := NoNews
+	if p.standby(a) {
+		routing = Elsewhere
+	}
+	for _, fact := range facts {
+		switch t := a.Told[fact]; {
+		case !p.lacks(a, fact), t.Waiting:
+		case t.Minor:
+			routing = OnlyMinor
+		case p.carries(a, fact, now):
+			return Send
+		}
+	}
+	return routing
+}
+
+// Due returns the turn that an address needs in addition to those that it has.
+func (p *Person) Due(a *Address, now time.Time) Decision {
+	if !a.Usable {
+		return Decision{}
+	}
+	facts := p.facts(func(fact int) bool {
+		return p.neglected(a, fact) && p.unprompted(a, fact) && p.carries(a, fact, now)
+	})
+	if len(facts) == 0 {
+		return p.calendarDue(a)
+	}
+	d := p.turnFor(a, facts)
+	first := slices.MinFunc(facts, func(x, y int) int { return a.Told[x].Ready.Compare(a.Told[y].Ready) })
+	if ready := a.Told[first].Ready; ready.After(now) {
+		d.At = ready
+	}
+	return d
+}
+
+// Requested is like Due, if the planner asks that an address be sent what it lacks. It repeats values that have failed.
+func (p *Person) Requested(a *Address) Decision {
+	d := p.turnFor(a, p.facts(func(fact int) bool {
+		return p.needs(a, fact) && a.Told[fact].Wanted && !a.Told[fact].Waiting
+	}))
+	if d.Kind != Nothing && a.Blank {
+		d.Kind = Introduction
+	}
+	return d
+}
+
+// neglected reports whether an address needs a fact that no turn has tried to bring.
+func (p *Person) neglected(a *Address, fact int) bool {
+	t := a.Told[fact]
+	tried := t.Waiting || t.Failed
+	return p.needs(a, fact) && t.Wanted && !tried
+}
+
+// unprompted reports whether a fact is sent to an address although no event was routed there.
+func (p *Person) unprompted(a *Address, fact int) bool {
+	f := p.Facts[fact]
+	switch {
+	case p.Kept, f.Delayed, a.Told[fact].State == Unsure:
+		return true
+	case f.Implied && (!a.Blank || a.Busy):
+		return true
+	}
+	return p.prefers() && slices.ContainsFunc(p.Addresses, func(other Address) bool { return other.Told[fact].Failed })
+}
+
+// turnFor returns the turn that brings some facts to an address.
+func (p *Person) turnFor(a *Address, facts []int) Decision {
+	d := Decision{Kind: Change, Facts: facts}
+	switch {
+	case len(facts) == 0:
+		return Decision{}
+	case p.awaitsIntroduction(a) && (p.Kept || !p.onlyDelayed(facts)):
+		if !slices.ContainsFunc(facts, func(fact int) bool { return p.Facts[fact].Introduces }) {
+			return Decision{} // it is too early, or there is nothing to call off
+		}
+		d.Kind = Introduction
+	case p.Need == Released && !p.involved():
+		return Decision{}
+	case p.onlyDelayed(facts):
+		d.Kind = Delay
+	case all(facts, func(fact int) bool { return a.Told[fact].State == Unsure }):
+		d.Kind = Correction
+	}
+	return d
+}
+
+// involved reports whether she has heard of the wedding, or is about to.
+func (p *Person) involved() bool {
+	return slices.ContainsFunc(p.Addresses, func(a Address) bool { return !a.Blank || a.Busy })
+}
+
+func (p *Person) onlyDelayed(facts []int) bool {
+	return all(facts, func(fact int) bool { return p.Facts[fact].Delayed })
+}
+
+// calendarDue returns the turn that replaces an outdated invitation. It asks nothing, so it waits until she knows the changes.
+func (p *Person) calendarDue(a *Address) Decision {
+	if !a.Invited || !a.StaleCalendar || a.Busy {
+		return Decision{}
+	}
+	facts := p.facts(func(fact int) bool { return p.Facts[fact].InCalendar && p.lacks(a, fact) })
+	if !all(facts, func(fact int) bool { return p.Knows(fact) && a.Told[fact].Wanted }) {
+		return Decision{}
+	}
+	return Decision{Kind: Calendar, Facts: facts}
+}
+
+// Say returns the message for a turn whose attempt begins now.
+func (p *Person) Say(a *Address, turn Turn) Decision {
+	if p.Need == Removed {
+		if a.OwedRemoval || turn.Insists {
+			return Decision{Kind: Removal}
+		}
+		return Decision{}
+	}
+	if !p.worthSending(a, turn) {
+		return Decision{}
+	}
+	whole := a.Blank && (turn.Kind == Introduction || a.Dismissed)
+	d := Decision{Kind: turn.Kind, Facts: p.facts(func(fact int) bool {
+		return p.lacks(a, fact) && (slices.Contains(turn.Facts, fact) || p.ridesAlong(a, fact, whole))
+	})}
+	switch {
+	case whole && p.Need == Needed:
+		d.Kind = Introduction
+	case turn.Kind == Reminder, turn.Kind == Correction:
+	case turn.Kind == Delay && all(d.Facts, func(fact int) bool { return p.Facts[fact].Delayed || a.Told[fact].Minor }):
+	case turn.Kind == Calendar && all(d.Facts, func(fact int) bool { return p.Knows(fact) || a.Told[fact].Minor }):
+	default:
+		d.Kind = Change
+	}
+	return d
+}
+
+// worthSending reports whether the reason for a turn still holds.
+func (p *Person) worthSending(a *Address, turn Turn) bool {
+	switch {
+	case turn.Insists, turn.Kind == Reminder:
+		return true
+	case turn.Kind == Calendar:
+		return a.StaleCalendar
+	}
+	return slices.ContainsFunc(turn.Facts, func(fact int) bool { return p.needs(a, fact) })
+}
+
+// ridesAlong reports whether a message includes a fact that its address lacks, although its turn is about others.
+func (p *Person) ridesAlong(a *Address, fact int, whole bool) bool {
+	switch t := a.Told[fact]; {
+	case t.Named:
+		return true
+	case !t.Wanted, whole:
+		return t.Wanted
+	case p.once(fact) && p.Knows(fact):
+		return a.Invited // the invitation shows it anyway
+	default:
+		meantForHer := t.State != Untold || t.Minor || t.Failed
+		return meantForHer || p.unprompted(a, fact)
+	}
+}
+
+func all(facts []int, holds func(fact int) bool) bool {
+	return !slices.ContainsFunc(facts, func(fact int) bool { return !holds(fact) })
+}

@@ -1,0 +1,264 @@
+package wedding
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
+)
+
+// Turn describes a delivery to a person whose message is about to be written.
+type Turn struct {
+	Owner    Owner     `json:"owner,omitempty"`   // as in Recipient; nil if the record knows it
+	Reminder time.Time `json:"reminder,omitzero"` // when the reminder was due, if it is one
+	Again    bool      `json:"again,omitempty"`   // it is sent even if she lacks nothing
+}
+
+// Letter is what a message to a person says if it is sent now.
+type Letter struct {
+	Skip string `json:"skip,omitempty"` // the reason why there is nothing to say; only By is then set
+	By   uint64 `json:"by,omitempty"`   // see Said.By, for the message that has covered the turn
+
+	Kind    outreach.Kind         `json:"kind,omitempty"`
+	Type    string                `json:"type,omitempty"`    // of the event that would say the same
+	Payload json.RawMessage       `json:"payload,omitempty"` // the current values that she may read
+	Summary *event.WeddingSummary `json:"summary,omitempty"` // it lacks the token and the link
+	Asks    bool                  `json:"asks,omitempty"`    // she can answer, so the message needs a token
+	News    bool                  `json:"news,omitempty"`    // it has a value that has never been sent to the address
+
+	Said `json:"said"`
+}
+
+// Said is what the record keeps of a message that has arrived.
+type Said struct {
+	Facts    []event.Fact `json:"facts,omitempty"`
+	Calendar string       `json:"calendar,omitempty"` // see Brief.CalendarValue; empty if it has no invitation
+	Removal  bool         `json:"removal,omitempty"`
+	// Covers has the positions of her other waiting events. The sender removes those whose text it has not included.
+	Covers []uint64 `json:"covers,omitempty"`
+
+	// The sender sets the remaining fields.
+	By     uint64   `json:"by,omitempty"`     // the position of the delivery's own event
+	Unsaid []string `json:"unsaid,omitempty"` // what the text had no room for
+}
+
+// Letter returns the message for the turn with a content, and changes nothing. It returns nil if the wedding does not admit
+// the reader, who then gets the event as it is.
+func (w *Wedding) Letter(to []Address, c event.Content, t Turn, now time.Time) (l *Letter) {
+	for _, a := range to {
+		if l = w.letterTo(w.reader(a, t.Owner), c, t, now); l == nil || l.Skip == "" {
+			break
+		}
+	}
+	return l
+}
+
+func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time) *Letter {
+	routed := c.Correction == "" && t.Reminder.IsZero()
+	if p := r.entry(c); p != nil && p.Covered != 0 && !t.Again && r.covered(c) {
+		return &Letter{Skip: event.ReasonDigested, By: p.Covered}
+	}
+	if !w.Admits(r.Owner) && r.Farewell == nil {
+		if routed {
+			return nil
+		}
+		return &Letter{Skip: event.ReasonSuperseded}
+	}
+	v := w.surveyFor(nil, r, c.Facts, now)
+	turn, a := v.turn(r, c, t), v.at(r)
+	if turn.Kind == outreach.Calendar {
+		a.Invited, a.StaleCalendar = true, r.Calendar != v.brief.CalendarValue()
+	}
+	d := v.Say(a, turn)
+	answered := turn.Kind == outreach.Reminder && !w.Awaits(v.brief.key, t.Reminder, now)
+	tooLate := !routed && w.Over(now)
+	if d.Kind == outreach.Nothing || answered || tooLate {
+		return &Letter{Skip: event.ReasonSuperseded}
+	}
+	return v.write(r, c, d, now)
+}
+
+// turn describes the delivery with a content to the rule.
+func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
+	turn := outreach.Turn{Facts: v.indexes(c.Facts), Insists: t.Again}
+	own := cmp.Or(r.entry(c), &Pending{})
+	switch {
+	case !t.Reminder.IsZero():
+		turn.Kind = outreach.Reminder
+	case isFarewell(c):
+		return outreach.Turn{Kind: outreach.Removal}
+	case strings.HasPrefix(c.Correction, NoticeUpdate):
+		turn.Kind = cmp.Or(own.Kind, outreach.Introduction) // a replay has no entry; it introduces only a blank address
+	default:
+		ownText := c.Keep || len(c.Facts) == 0 || r.lacksDetail(c)
+		turn.Insists = t.Again || ownText || own.Alone
+		if !c.Keep && slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Kind == outreach.Introduction }) {
+			turn.Kind = outreach.Introduction
+		}
+	}
+	return turn
+}
+
+// write puts a decision into the form that adapters read.
+func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now time.Time) *Letter {
+	w := v.w
+	l := &Letter{Kind: d.Kind, Summary: v.brief.Summary(v.previous(r, FactSchedule))}
+	sum := l.Summary
+	sum.At = now
+	sum.Net = true
+	sum.ToCouple = r.Owner.Couple() != ""
+	if isAside(c) {
+		d.Facts = collect.Filter(d.Facts, func(i int) bool { return hasFact(c.Facts, v.Facts[i].Name) })
+	} else {
+		l.Covers = r.coverable(c)
+	}
+	if d.Kind == outreach.Removal {
+		l.Type, l.Payload = adapter.TypeBookingCancelled, w.details(nil, nil)
+		l.Removal, l.News = true, true
+		v.brief.Invite(sum, "")
+		return l
+	}
+	changed := v.names(d.Facts)
+	l.Facts = v.statedFacts(changed, c)
+	l.Asks = len(c.Facts) > 0 && w.Private == nil && !w.Over(now)
+	l.News = d.Kind != outreach.Calendar && slices.ContainsFunc(d.Facts, func(i int) bool {
+		t := v.at(r).Told[i]
+		return !t.Failed && t.State != outreach.Unsure
+	})
+	sum.Unsaid = r.Unsaid
+	sum.Confirmed = v.confirmed()
+	v.addChanges(l, r, c, changed)
+	v.addPayload(l, r, changed)
+	v.addInvitation(l, r, c)
+	return l
+}
+
+// isAside reports whether a delivery is an event with another purpose than to state facts, such as a payment. Its message says only
+// the event's own facts.
+func isAside(c event.Content) bool {
+	return len(c.Facts) == 0 || c.Keep && c.Correction == "" && len(c.Events) == 1
+}
+
+// confirmed reports whether her yes still holds.
+func (v *survey) confirmed() bool {
+	p := v.w.People[v.brief.key]
+	agreed := p != nil && p.Answer != nil && !p.Answer.Declined
+	return agreed && p.answered(v.w.askedOf(v.brief.key))
+}
+
+// statedFacts returns the current values of the facts that have changed, and of the others that a turn is about.
+func (v *survey) statedFacts(changed []string, c event.Content) (facts []event.Fact) {
+	for _, f := range v.Facts {
+		if slices.Contains(changed, f.Name) || hasFact(c.Facts, f.Name) {
+			h := v.current(f.Name)
+			facts = append(facts, event.Fact{Name: f.Name, Value: h.Value, Stamp: h.Stamp})
+		}
+	}
+	return append(facts, collect.Filter(c.Facts, func(f event.Fact) bool { return isDetail(f.Name) })...)
+}
+
+// addChanges sets what a letter presents as new. A reminder starts from what she has confirmed, and any other from what she was told.
+func (v *survey) addChanges(l *Letter, r *Recipient, c event.Content, changed []string) {
+	sum := l.Summary
+	switch {
+	case l.Kind == outreach.Reminder:
+		q := v.w.Question(v.brief.key, sum.At)
+		sum.Changes, sum.Sheet = q.Changes, q.Sheet
+		changed = collect.Filter(changed, func(name string) bool { return !v.matches(name, v.believed(r, name).Value) })
+	case c.Correction != "", l.Kind == outreach.Introduction:
+		sum.Occasion = occasionOf(l.Kind)
+	}
+	for _, name := range changed {
+		change := v.change(r, name, c)
+		if l.Kind == outreach.Introduction {
+			change.Previous = ""
+		}
+		if change.Value == "" && change.Previous != "" && v.w.Facts[name] == nil { // she had it from a duplicate
+			sum.Cleared = append(sum.Cleared, name)
+		}
+		if !slices.ContainsFunc(sum.Changes, func(own event.FactChange) bool { return own.Fact == change.Fact }) {
+			sum.Changes = append(sum.Changes, change)
+		}
+	}
+	if sum.Sheet != nil && hasFact(l.Facts, FactSchedule) {
+		sum.Sheet.Listed = true
+	}
+}
+
+// change returns how a fact differs from what a recipient was told. If she was told nothing, she may know the value that an event has
+// replaced.
+func (v *survey) change(r *Recipient, name string, c event.Content) event.FactChange {
+	w := v.w
+	change := event.FactChange{Fact: name, Value: v.current(name).Value, Previous: v.previous(r, name)}
+	switch {
+	case name == FactSchedule:
+		return event.FactChange{Fact: name}
+	case name == FactStatus && w.Status() == Planned:
+		return event.FactChange{Fact: name, Value: Planned, Previous: Cancelled}
+	case isStart(name):
+		change.Fact, change.Value = FactStart, w.Start().Text
+	}
+	if _, told := r.held(name); !told && change.Previous == "" && c.Correction == "" {
+		at := newest(c)
+		change.Previous = collect.First(w.History, func(h Change) bool { return h.Fact == change.Fact && samePublish(h.Stamp, at) }).Previous
+	}
+	if Same(name, change.Previous, change.Value) {
+		change.Previous = ""
+	}
+	return change
+}
+
+// addPayload sets the event that would say the same as a letter.
+func (v *survey) addPayload(l *Letter, r *Recipient, changed []string) {
+	known := r.values()
+	if l.Kind == outreach.Delay { // the message is short, so it repeats nothing else
+		known = nil
+	}
+	l.Payload = v.w.details(collect.Map(l.Facts, func(f event.Fact) string { return f.Name }), known)
+	values, moved := map[string]string{}, false
+	for _, c := range l.Summary.Changes {
+		values[c.Fact] = c.Value
+		if c.Fact == FactStart && c.Previous != "" {
+			moved = dateOf(v.w.local(c.Previous).Text) != dateOf(c.Value)
+		}
+	}
+	types := collect.Map(changed, func(name string) string { return typeFor(name, values, moved) })
+	gravest := []string{adapter.TypeWeddingCancelled, adapter.TypeBookingCancelled, adapter.TypeWeddingDateChanged}
+	l.Type = collect.First(append(gravest, types...), func(t string) bool { return slices.Contains(types, t) })
+}
+
+// addInvitation makes a letter replace an outdated invitation. The first is sent with a fact that a calendar shows.
+func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content) {
+	shows := slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return inCalendar(c.Fact) && c.Fact != FactSchedule })
+	if isAside(c) || r.Calendar == "" && !shows && len(v.brief.duplicates()) == 0 {
+		return
+	}
+	l.Calendar = v.brief.CalendarValue()
+	v.brief.Invite(l.Summary, r.Calendar)
+}
+
+// details returns a payload with the current values of some facts, and of those that a person knows already.
+func (w *Wedding) details(names []string, known map[string]string) json.RawMessage {
+	payload := newPayload(w.CoupleID(), "", "")
+	for name, value := range w.listed() {
+		sent := slices.Contains(names, name)
+		if isBooking(name) || value == "" && !sent {
+			continue
+		}
+		required := sent || name == FactStart || name == FactCouple
+		if required || known[name] != "" && Same(name, known[name], short(name, value)) {
+			setField(payload, name, value, "")
+		}
+	}
+	if raw := payload[clearedField]; raw != nil { // the order of a map varies
+		payload[clearedField], _ = event.Encode(slices.Sorted(slices.Values(clearedFields(payload))))
+	}
+	text, _ := event.Encode(payload) // every value is valid JSON
+	return text
+}
