@@ -19,21 +19,22 @@ type line struct{ label, value, was string }
 type describer struct {
 	lang
 	w       *wedding.Wedding
+	brief   *wedding.Brief
+	current *event.WeddingSummary
 	zone    *time.Location // nil if the wedding's zone is unknown
 	limited bool           // the reader sees only what a calendar shows
-
-	postponedFrom string   // the former start of a postponed wedding
-	cleared       []string // the facts that have had a value, and now have none
 }
 
-func (l lang) describe(w *wedding.Wedding) describer {
-	sum := w.Summary(&wedding.Statement{})
-	zone := fact.Location(w.Facts[wedding.FactTimeZone].Current().Value) // without it, each time keeps its offset
-	return describer{lang: l, w: w, zone: zone, postponedFrom: sum.PostponedFrom, cleared: sum.Cleared}
+// describe returns the describer for a person, who is empty for somebody who is not a participant.
+func (l lang) describe(w *wedding.Wedding, person string) describer {
+	brief := w.Brief(person)
+	sum := brief.Overview()
+	zone := fact.Location(sum.TimeZone) // without it, each time keeps its offset
+	return describer{lang: l, w: w, brief: brief, current: sum, zone: zone}
 }
 
 func (d describer) couple() string {
-	return cmp.Or(d.w.Facts[wedding.FactCouple].Current().Value, d.say("Wedding"))
+	return cmp.Or(d.current.Couple, d.say("Wedding"))
 }
 
 // read parses a time. It returns the zero Moment for anything else.
@@ -82,7 +83,7 @@ func (d describer) dateAndClock(m event.Moment) string {
 
 // during returns the time of day if m is on the wedding's day or in the night after it, and otherwise the date too.
 func (d describer) during(m event.Moment) string {
-	start := d.read(d.w.Start().Text)
+	start := d.read(d.current.Start)
 	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-night), start.Time)) {
 		return d.clock(m)
 	}
@@ -93,7 +94,7 @@ func sameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() =
 
 // day returns the wedding's date, after "Today" or "Tomorrow" if it is. It is empty if the date is unknown.
 func (d describer) day(now time.Time) string {
-	start := d.read(d.w.Start().Text)
+	start := d.read(d.current.Start)
 	switch now = now.In(cmp.Or(d.zone, start.Location())); {
 	case start.IsZero():
 		return ""
@@ -108,13 +109,13 @@ func (d describer) day(now time.Time) string {
 // facts returns the known facts, except the couple, the date and the schedule.
 func (d describer) facts() []line {
 	all := []line{
-		{label: d.label(wedding.FactStart), value: d.clock(d.read(d.w.Start().Text))},
-		{label: d.label(wedding.FactEnd), value: d.orOpen(wedding.FactEnd, d.during(d.read(d.w.End().Text)))},
-		{label: d.label(wedding.FactPlace), value: d.orOpen(wedding.FactPlace, d.w.Location())},
+		{label: d.label(wedding.FactStart), value: d.clock(d.read(d.current.Start))},
+		{label: d.label(wedding.FactEnd), value: d.orOpen(wedding.FactEnd, d.during(d.read(d.current.End)))},
+		{label: d.label(wedding.FactPlace), value: d.orOpen(wedding.FactPlace, d.current.Place)},
 	}
 	for _, f := range wording.Facts() {
 		if (f.Details || f.Name == wedding.FactSetupTime) && !d.limited {
-			all = append(all, line{label: d.label(f.Name), value: d.orOpen(f.Name, d.value(d.w.Facts[f.Name].Current().Value))})
+			all = append(all, line{label: d.label(f.Name), value: d.orOpen(f.Name, d.value(d.brief.Facts[f.Name].Value))})
 		}
 	}
 	return slices.DeleteFunc(all, func(l line) bool { return l.value == "" })
@@ -122,7 +123,7 @@ func (d describer) facts() []line {
 
 // orOpen returns a fact's formatted value or, if the fact has been cleared, says so.
 func (d describer) orOpen(name, value string) string {
-	if value == "" && slices.Contains(d.cleared, name) {
+	if value == "" && slices.Contains(d.current.Cleared, name) {
 		return d.say("to be announced")
 	}
 	return value
@@ -174,7 +175,7 @@ func (d describer) withZoneChange(changes []event.FactChange) (_ []event.FactCha
 		return changes, nil
 	}
 	former, _ = time.LoadLocation(zone.Previous) // without it, previous times are shown in the new zone
-	if start := d.w.Start().Text; start != "" && changeOf(changes, wedding.FactStart) == nil {
+	if start := d.current.Start; start != "" && changeOf(changes, wedding.FactStart) == nil {
 		changes = append(slices.Clip(changes), event.FactChange{Fact: wedding.FactStart, Value: start, Previous: start})
 	}
 	return changes, former

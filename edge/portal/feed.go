@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -75,12 +74,13 @@ func (c *calendar) ics(id string, all []listing) string {
 		if w.Start.IsZero() {
 			continue
 		}
-		sheet := c.sheetOf(&w)
-		main, others := adapter.CalendarDays(sheet)
-		w.addTo(cal, w.uid+"."+id, t, main, sheet)
-		for _, day := range others {
-			if !day.Off { // a subscriber drops an entry that the feed no longer has
-				w.addTo(cal, fmt.Sprintf("%s.day%d.%s", w.uid, day.Day, id), t, &day, sheet)
+		entries := w.summary.Calendar()
+		if len(entries) == 0 { // only the owner has stated the date
+			entries = []event.CalendarEntry{{}}
+		}
+		for _, entry := range entries {
+			if !entry.Off { // a subscriber drops an entry that the feed no longer has
+				w.addTo(cal, id, t, entry)
 			}
 		}
 	}
@@ -93,31 +93,19 @@ func (c *calendar) ics(id string, all []listing) string {
 	return cal.Serialize(ics.WithNewLine("\r\n"))
 }
 
-// sheetOf returns the call sheet of the calendar's owner, or nil if she has no hours of her own at the wedding.
-func (c *calendar) sheetOf(l *listing) *event.CallSheet {
-	if len(c.Owner) == 0 || l.record == nil {
-		return nil
+// addTo adds one of the wedding's entries to the feed with the given ID.
+func (l *listing) addTo(cal *ics.Calendar, id string, t lang, entry event.CalendarEntry) {
+	w, uid := l.details, l.uid
+	start, _ := event.ReadMoment(entry.Start) // the wedding has written it
+	if entry.Own {
+		end, _ := event.ReadMoment(entry.End) // zero if there is none
+		w.Start, w.End, w.AllDay = start.UTC(), end.UTC(), false
+		w.Venue = cmp.Or(strings.Join(strings.Fields(entry.Place), " "), w.Venue)
 	}
-	if p := l.record.ParticipantOf(c.principal()); p != nil {
-		if sheet := l.record.CallSheet(p.PersonKey()); sheet != nil && slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return !d.Off }) {
-			return sheet
-		}
+	if entry.Day != 0 {
+		uid = fmt.Sprintf("%s.day%d", uid, entry.Day)
 	}
-	return nil
-}
-
-// addTo adds an entry for one of the owner's days or, if day is nil, with the wedding's own times. sheet may be nil.
-func (l *listing) addTo(cal *ics.Calendar, uid string, t lang, day *event.WorkDay, sheet *event.CallSheet) {
-	w, date := l.details, ""
-	if day != nil {
-		start, _ := event.ReadMoment(day.Start) // the wedding has written it
-		end, _ := event.ReadMoment(day.End)     // zero if there is none
-		w.Start, w.End, w.AllDay, w.Venue = start.UTC(), end.UTC(), false, cmp.Or(strings.Join(strings.Fields(day.Place), " "), w.Venue)
-		date = start.Format(time.DateOnly)
-	} else if sheet != nil {
-		date = l.record.Start().Format(time.DateOnly)
-	}
-	e := cal.AddEvent(uid + "@wedsync")
+	e := cal.AddEvent(uid + "." + id + "@wedsync")
 	e.SetDtStampTime(l.changed)
 	e.SetModifiedAt(l.changed)
 	e.SetSequence(l.sequence)
@@ -133,8 +121,8 @@ func (l *listing) addTo(cal *ics.Calendar, uid string, t lang, day *event.WorkDa
 		summary = state + ": " + summary
 		e.SetStatus(ics.ObjectStatusCancelled)
 		e.SetTimeTransparency(ics.TransparencyTransparent)
-	} else if sheet != nil {
-		e.SetDescription(adapter.Agenda(sheet.Lines, date, t.catalog()))
+	} else if sheet := l.summary.Sheet; sheet != nil {
+		e.SetDescription(adapter.Agenda(sheet.Lines, start.Format(time.DateOnly), t.catalog()))
 	}
 	e.SetSummary(summary)
 	if w.Venue != "" {

@@ -43,7 +43,7 @@ func (v *visit) byWedding(list []update) (all []weddingUpdates) {
 		if entries[key] == nil {
 			entries[key] = &entry{kind: u.kind, at: u.accepted}
 			if l.record != nil && l.record.Admits(v.invited.Principal()) {
-				entries[key].changed = v.describe(l.record).changes(changesAt(l.record, v.invited.Principal(), key.accepted))
+				entries[key].changed = v.describe(l.record, "").changes(changesAt(l.record, v.invited.Principal(), key.accepted))
 			}
 			all[i].entries = append(all[i].entries, entries[key])
 		}

@@ -46,19 +46,21 @@ type question struct {
 
 // newQuestion returns what a person is asked. person is empty for an owner who may only see the wedding.
 func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *question {
-	q := &question{describer: l.describe(w), over: w.Over(now), person: person, now: now}
+	q := &question{describer: l.describe(w, person), over: w.Over(now), person: person, now: now}
 	q.date = q.day(now)
-	roles := w.ParticipantsOf(person)
-	if q.supplier = len(roles) > 0; w.Status() == wedding.Cancelled {
+	q.supplier = len(w.ParticipantsOf(person)) > 0
+	switch q.brief.Need {
+	case wedding.NeedCancelled:
 		q.ended = l.say("This wedding has been cancelled.")
-	} else if q.supplier && w.Withdrawn(roles[0].Owner) {
+	case wedding.NeedWithdrawn, wedding.NeedRemoved:
 		q.ended = l.say("Your booking has been cancelled.")
-	}
-	if former := q.read(q.postponedFrom); !former.IsZero() && q.ended == "" {
+	case wedding.NeedPostponed:
+		former := q.read(q.current.PostponedFrom)
 		q.postponed = l.say("This wedding was planned for %s, and has been postponed. We will let you know the new date.", q.describer.date(former))
+	case wedding.Needed:
 	}
 	if person == "" {
-		q.setSheet(wedding.Question{Sheet: w.CallSheet(person)})
+		q.setSheet(wedding.Question{Sheet: q.brief.Sheet("")})
 		return q
 	}
 	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })

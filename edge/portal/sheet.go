@@ -67,10 +67,10 @@ func (d describer) movedWithinDay(c *event.FactChange) bool {
 
 func (d describer) row(l event.SheetLine) row {
 	start, end, was := d.read(l.Start), d.read(l.End), d.read(l.Was)
-	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.brief(start), l.Start), until: cmp.Or(d.brief(end), l.End)}
+	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.shortTime(start), l.Start), until: cmp.Or(d.shortTime(end), l.End)}
 	switch l.Change {
 	case event.LineMoved:
-		before := cmp.Or(d.brief(was), l.Was)
+		before := cmp.Or(d.shortTime(was), l.Was)
 		if !sameDay(start.Time, was.Time) && start.Sub(was.Time).Abs() > night {
 			before = d.dateAndClock(was)
 		}
@@ -85,8 +85,8 @@ func (d describer) row(l event.SheetLine) row {
 	return r
 }
 
-// brief is like clock, but has the same short form in every language, so that it fits a column.
-func (d describer) brief(m event.Moment) string {
+// shortTime is like clock, but has the same short form in every language, so that it fits a column.
+func (d describer) shortTime(m event.Moment) string {
 	if text := d.clock(m); text == "" || strings.HasSuffix(text, " UTC") {
 		return text
 	}
@@ -159,7 +159,7 @@ func (d describer) dateOf(t time.Time) string {
 	return d.date(event.Moment{Time: t})
 }
 
-func (d describer) weddingDate() string { return d.dateOf(d.read(d.w.Start().Text).Time) }
+func (d describer) weddingDate() string { return d.dateOf(d.read(d.current.Start).Time) }
 
 // calls returns a supplier's first item on each day that she works, without the days that have passed unless all have. If no item
 // names her, it returns the first for everybody.
@@ -238,7 +238,7 @@ func endOf(r row, all []row) time.Time {
 }
 
 // venue returns the wedding's place without its room.
-func (d describer) venue() string { return d.w.Facts[wedding.FactPlace].Current().Value }
+func (d describer) venue() string { return d.brief.Facts[wedding.FactPlace].Value }
 
 // isAddress reports whether a place looks like "Town hall, Market Street 1", rather than a part of the venue such as "Terrace".
 func isAddress(place string) bool { return strings.ContainsAny(place, ",0123456789") }

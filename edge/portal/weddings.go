@@ -35,9 +35,10 @@ type details struct {
 // listing is a wedding as one calendar shows it.
 type listing struct {
 	details
-	record   *wedding.Wedding // the shared one, if the owner may see it
-	ids      []string         // the wedding's ID, followed by its aliases
-	uid      string           // the first part of its UID
+	record   *wedding.Wedding      // the shared one, if the owner may see it
+	summary  *event.WeddingSummary // of the owner's brief
+	ids      []string              // the wedding's ID, followed by its aliases
+	uid      string                // the first part of its UID
 	changed  time.Time
 	sequence int
 
@@ -139,15 +140,12 @@ func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) 
 
 // listingOf returns a record as the calendar shows it. The UID comes from the ID under which it was listed before.
 func (c *calendar) listingOf(w *wedding.Wedding) listing {
-	start, end := w.Start(), w.End()
-	if w.Postponed() {
-		start, _ = event.ReadMoment(w.Summary(&wedding.Statement{}).PostponedFrom) // a stored time is readable
-		end = event.Moment{}
-	}
-	l := listing{postponed: w.Postponed(), record: w, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{
-		Couple: w.Facts[wedding.FactCouple].Current().Value, Start: start.UTC(), AllDay: start.AllDay, Venue: w.Location(),
-		Cancelled: w.Status() == wedding.Cancelled || w.Withdrawn(c.principal()),
-	}}
+	sum := w.BriefFor(c.principal()).Listing()
+	start, _ := event.ReadMoment(cmp.Or(sum.Start, sum.PostponedFrom)) // zero if there is none
+	end, _ := event.ReadMoment(sum.End)
+	l := listing{record: w, summary: sum, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence}
+	l.postponed = sum.PostponedFrom != ""
+	l.details = details{Couple: sum.Couple, Start: start.UTC(), AllDay: start.AllDay, Venue: sum.Place, Cancelled: sum.Cancelled || sum.Withdrawn}
 	if !end.AllDay && !start.AllDay {
 		l.End = end.UTC()
 	}
