@@ -192,7 +192,9 @@ type emailBody struct {
 	Entries  []*invitation `json:"entries,omitempty"` // replace Calendar in a mail about several weddings
 	Thread   string        `json:"thread,omitempty"`  // the same in all mails about one wedding
 
-	Unsubscribe string `json:"unsubscribe,omitempty"`
+	Unsubscribe string          `json:"unsubscribe,omitempty"`
+	Unsaid      protocol.Unsaid `json:"unsaid,omitempty"`
+	Edition     edition         `json:"edition,omitzero"`
 }
 
 // Encode builds the parts of the mail, including an invitation if the event has the wedding's time.
@@ -205,11 +207,12 @@ func (c *emailConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.mail(ev, n, p, calendar)
+	return c.mail([]*event.Event{ev}, n, p, calendar)
 }
 
-// mail renders a notice as an emailBody.
-func (c *emailConn) mail(ev *event.Event, n *notice.Notice, p payload.Object, calendar *invitation, entries ...*invitation) (json.RawMessage, error) {
+// mail renders the notice for some events as an emailBody.
+func (c *emailConn) mail(events []*event.Event, n *notice.Notice, p payload.Object, calendar *invitation, entries ...*invitation) (json.RawMessage, error) {
+	ev := events[len(events)-1]
 	b := emailBody{Subject: n.Subject(maxSubject), Text: n.Plain() + "\n", Calendar: calendar, Entries: entries}
 	for _, part := range n.Parts() {
 		if part.Link != "" && b.Unsubscribe == "" {
@@ -233,12 +236,13 @@ func (c *emailConn) mail(ev *event.Event, n *notice.Notice, p payload.Object, ca
 	if id := notice.WeddingOf(ev, p); id != "" && !ev.Test && !several { // a reply in a thread is taken to be about its wedding
 		b.Thread = protocol.WeddingKey(id)
 	}
+	b.Unsaid = n.Unsaid(b.Text)
+	b.Edition = editionOf(&b, events)
 	return payload.WriteJSON(b)
 }
 
 // Call addresses the mail to the recipient that the mapping names. Without one it uses the current "to"
-// setting, even for a delayed or replayed delivery. Message-ID and Date come from the delivery, so they are the
-// same on every attempt.
+// setting, even for a delayed or replayed delivery. Message-ID and Date are the same on every attempt with the same text.
 func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	var b emailBody
 	if err := event.Decode(d.Body, &b); err != nil {
@@ -255,7 +259,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	domain := domainOf(c.from.Address)
 	m := &event.Mail{
 		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password,
-		From: c.from.String(), MessageID: d.ID + "@" + domain, Date: d.AcceptedAt,
+		From: c.from.String(), MessageID: b.Edition.messageID(d, domain), Date: b.Edition.date(d),
 		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Unsubscribe: b.Unsubscribe, Later: d.Later,
 		Header: c.referenceHeaders(d),
 	}
@@ -294,7 +298,7 @@ func (c *emailConn) EncodeDigest(events []*event.Event) (json.RawMessage, error)
 			entries = append(entries, i)
 		}
 	}
-	return c.mail(events[len(events)-1], n, p, own, entries...)
+	return c.mail(events, n, p, own, entries...)
 }
 
 // digest returns the notice of a digest, its last payload and its invitation. A mail has room for one invitation: the last one

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/notice"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
+	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -28,8 +29,9 @@ const (
 )
 
 type slackMessage struct {
-	Text   string       `json:"text"` // for notifications and clients that cannot show blocks
-	Blocks []slackBlock `json:"blocks"`
+	Text   string          `json:"text"` // for notifications and clients that cannot show blocks
+	Blocks []slackBlock    `json:"blocks"`
+	Unsaid protocol.Unsaid `json:"unsaid,omitempty"` // only in the stored body
 }
 
 type slackBlock struct {
@@ -56,11 +58,11 @@ func (c *slackConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.message(ev, n)
+	return c.message(ev, n.Type, n)
 }
 
 // message renders the notice for ev as a Block Kit message.
-func (c *slackConn) message(ev *event.Event, n *notice.Notice) (json.RawMessage, error) {
+func (c *slackConn) message(ev *event.Event, eventType string, n *notice.Notice) (json.RawMessage, error) {
 	m := slackMessage{Text: slackEscape(n.Subject(slackMaxText), slackMaxText)}
 	parts := n.Parts()
 	for i, part := range parts {
@@ -76,9 +78,34 @@ func (c *slackConn) message(ev *event.Event, n *notice.Notice) (json.RawMessage,
 	}
 	m.Blocks[0].BlockID = plain.Clip(ev.ID, slackMaxBlockID)
 	m.Blocks = append(m.Blocks, slackBlock{Type: "context", BlockID: event.DeliveryID(ev.Channel, ev.ID, c.id), Elements: []any{
-		mrkdwn(slackEscape(plain.Join(" · ", c.agency, ev.Type, ev.OccurredAt.Format(time.RFC3339)), slackMaxField)),
+		mrkdwn(slackEscape(plain.Join(" · ", c.agency, eventType, ev.OccurredAt.Format(time.RFC3339)), slackMaxField)),
 	}})
+	m.Unsaid = n.Unsaid(shownText(m.Blocks, n.Words.Colon))
 	return payload.WriteJSON(m)
+}
+
+// shownText returns what a person reads in some blocks, with a colon after each field's label.
+func shownText(blocks []slackBlock, colon string) string {
+	var texts []string
+	for _, b := range blocks {
+		if b.Text != nil {
+			texts = append(texts, b.Text.Text)
+		}
+		for _, field := range b.Fields {
+			texts = append(texts, strings.Replace(field.Text, "*\n", colon, 1))
+		}
+	}
+	return slackUnescaper.Replace(strings.Join(texts, "\n"))
+}
+
+// forSlack returns a stored body without the field that is not meant for Slack.
+func forSlack(body json.RawMessage) json.RawMessage {
+	var m slackMessage
+	if protocol.ReadUnsaid(body) == nil || json.Unmarshal(body, &m) != nil {
+		return body
+	}
+	m.Unsaid = nil
+	return payload.MustJSON(m)
 }
 
 // slackSection returns a block of plain text.
@@ -177,7 +204,10 @@ func slackEscape(s string, n int) string {
 	return s + "…"
 }
 
-var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
+var (
+	slackEscaper   = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
+	slackUnescaper = strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&")
+)
 
 // EncodeDigest implements Digester.
 func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
@@ -185,7 +215,5 @@ func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error)
 	if err != nil {
 		return nil, err
 	}
-	last := *events[len(events)-1]
-	last.Type = notice.TypeDigest
-	return c.message(&last, n)
+	return c.message(events[len(events)-1], notice.TypeDigest, n)
 }

@@ -144,7 +144,7 @@ func (c *slackConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 		}}
 	}
 	if c.hook.Reveal() != "" {
-		return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.hook.Reveal(), Header: c.header(), Body: d.Body}}, nil
+		return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.hook.Reveal(), Header: c.header(), Body: forSlack(d.Body)}}, nil
 	}
 	envelope := struct {
 		Channel  string   `json:"channel"`
@@ -155,7 +155,7 @@ func (c *slackConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	}{Channel: cmp.Or(d.Recipient, c.channel)}
 	envelope.Metadata.Type = "wedsync_event"
 	envelope.Metadata.Payload = map[string]string{"event_id": d.EventID, "event_type": d.EventType, "delivery_id": d.ID}
-	body, err := payload.JoinObjects(payload.MustJSON(envelope), d.Body)
+	body, err := payload.JoinObjects(payload.MustJSON(envelope), forSlack(d.Body))
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func slackPlain(s string) string {
 		}
 		return label + " (" + address + ")"
 	})
-	return strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&").Replace(s)
+	return slackUnescaper.Replace(s)
 }
 
 // letters returns the letters and digits of s.

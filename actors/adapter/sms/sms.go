@@ -38,7 +38,10 @@ var (
 // one message per 153 characters, or per 67 if any character is outside GSM-7.
 const smsMaxText = 320
 
-// smsLimit is the length up to which a link or cancellations may extend a message.
+// smsFullText is the length of a message whose news does not fit in smsMaxText. In GSM-7, both are three segments.
+const smsFullText = 3 * 153
+
+// smsLimit is the length up to which a link, cancellations or notes may extend a message.
 const smsLimit = 1600
 
 func describe() contract.Description {

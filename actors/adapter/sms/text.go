@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/notice"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
+	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wording"
 )
@@ -24,7 +25,8 @@ const (
 
 // smsBody is the stored form of a message. Call adds the recipient.
 type smsBody struct {
-	Text string `json:"text"`
+	Text   string          `json:"text"`
+	Unsaid protocol.Unsaid `json:"unsaid,omitempty"`
 }
 
 // Encode renders the event as a short text message.
@@ -61,7 +63,23 @@ func (c *smsConn) text(n *notice.Notice, sender string) (json.RawMessage, error)
 		footer += "\n" + n.Words.Say("Reply STOP to opt out.")
 	}
 	size := utf8.RuneCountInString(footer) + len("..") // a heading that was cut ends with three dots
-	return payload.WriteJSON(smsBody{plainPunctuation.Replace(n.Brief(smsMaxText-size, smsLimit-size) + footer)})
+	text, unsaid := brief(n, size)
+	return payload.WriteJSON(smsBody{Text: plainPunctuation.Replace(text + footer), Unsaid: unsaid})
+}
+
+// brief returns the shortest text that has all the news, or else one that refers to the link. It leaves reserved characters free.
+func brief(n *notice.Notice, reserved int) (text string, unsaid protocol.Unsaid) {
+	for _, most := range []int{smsMaxText, smsFullText} {
+		text = n.Brief(most-reserved, smsLimit-reserved)
+		if unsaid = n.Unsaid(text); len(unsaid) == 0 {
+			return text, nil
+		}
+	}
+	for _, part := range n.Parts() {
+		part.Abridged = len(unsaid[part.Wedding]) > 0 && !part.Cancels
+	}
+	text = n.Brief(smsFullText-reserved, smsLimit-reserved)
+	return text, n.Unsaid(text)
 }
 
 // plainPunctuation replaces the typographic marks that GSM-7 lacks, and that keyboards insert automatically.

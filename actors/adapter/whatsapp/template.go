@@ -132,8 +132,11 @@ func (c *whatsAppConn) templateFor(eventType string, n *notice.Notice, p payload
 			return t
 		}
 	}
+	released := n.Net && (n.Cancelled || n.Withdrawn)
 	for _, key := range []string{eventType, anyTemplate} {
-		if t, ok := c.templates[key]; ok {
+		t, ok := c.templates[key]
+		misleads := released && !callsOff(key) && t.listsOnlyFacts()
+		if ok && !misleads {
 			return t
 		}
 	}
@@ -148,6 +151,17 @@ func (c *whatsAppConn) templateFor(eventType string, n *notice.Notice, p payload
 	}
 }
 
+// callsOff reports whether the template for an event type says in its own words that the recipient is not needed.
+func callsOff(eventType string) bool {
+	return eventType == contract.TypeWeddingCancelled || eventType == contract.TypeBookingCancelled
+}
+
+// listsOnlyFacts reports whether the template shows payload fields, and has no place for the news.
+func (t *whatsAppTemplate) listsOnlyFacts() bool {
+	all := slices.Concat(t.Header, t.Parameters)
+	return !all.has(paramTitle, paramSummary) && slices.ContainsFunc(all, func(p struct{ name, value string }) bool { return p.value[0] != '$' })
+}
+
 // borrow returns the template of another event type that can carry a notice truthfully.
 func (c *whatsAppConn) borrow(eventType string, n *notice.Notice, p payload.Object) (whatsAppTemplate, bool) {
 	like := contract.TypeTimelineUpdated
@@ -156,7 +170,10 @@ func (c *whatsAppConn) borrow(eventType string, n *notice.Notice, p payload.Obje
 	} else if n.Withdrawn && has {
 		like = contract.TypeBookingCancelled
 	}
-	t := c.templateFor(like, n, p)
+	t, own := c.templates[like]
+	if !own {
+		t = c.templateFor(like, n, p)
+	}
 	_, err := t.components(n, p, "")
 	// A template that only lists facts would omit a reply, or read as if the recipient were still expected.
 	beyondFacts := n.Cancels || eventType == event.WeddingReplied
@@ -189,7 +206,31 @@ func (c *whatsAppConn) template(eventType string, n *notice.Notice, p payload.Ob
 	}
 	t := c.templateFor(eventType, n, p)
 	components, err := t.components(n, p, c.signature)
-	return &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{cmp.Or(t.Language, c.language)}, Components: components}, err
+	body := &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{cmp.Or(t.Language, c.language)}, Components: components}
+	body.shown = c.shownText(body, n)
+	return body, err
+}
+
+// shownText returns what a person reads in a template. Its fixed words are unknown, except that a cancellation's say so.
+func (c *whatsAppConn) shownText(body *whatsAppTemplateBody, n *notice.Notice) string {
+	var texts []string
+	for _, component := range body.Components {
+		for _, p := range component.Parameters {
+			switch {
+			case p.source == "": // a button's value is not shown
+			case p.source[0] == '$':
+				texts = append(texts, p.Text)
+			default:
+				texts = append(texts, n.Stating(p.source, p.Text))
+			}
+		}
+	}
+	for eventType, t := range c.templates {
+		if t.Name == body.Name && callsOff(eventType) && n.Cancels {
+			texts = append(texts, n.Title)
+		}
+	}
+	return strings.Join(texts, "\n")
 }
 
 // components fills in the template's header, body and buttons.
@@ -252,7 +293,7 @@ func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *noti
 		if given.value != paramLink && given.value != paramToken {
 			text = plain.Shorten(text, share)
 		}
-		if all[i] = (whatsAppParameter{Type: "text", Name: given.name, Text: text}); given.value == paramSummary {
+		if all[i] = (whatsAppParameter{Type: "text", Name: given.name, Text: text, source: given.value}); given.value == paramSummary {
 			summaries++
 		} else {
 			left -= utf8.RuneCountInString(text)

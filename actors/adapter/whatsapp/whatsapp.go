@@ -173,6 +173,9 @@ type whatsAppContent struct {
 	Template json.RawMessage `json:"template,omitempty"`
 	// Interactive is the text with reply buttons. It is sent in place of Text, which remains for older nodes.
 	Interactive json.RawMessage `json:"interactive,omitempty"`
+
+	Unsaid         protocol.Unsaid `json:"unsaid,omitempty"`
+	FallbackUnsaid protocol.Unsaid `json:"fallbackUnsaid,omitempty"` // replaces Unsaid if the template replaces the text
 }
 
 type (
@@ -184,6 +187,7 @@ type (
 		Name       string              `json:"name"`
 		Language   whatsAppCode        `json:"language"`
 		Components []whatsAppComponent `json:"components,omitempty"`
+		shown      string              // what a person reads in it, for notice.Notice.Unsaid
 	}
 	whatsAppCode struct {
 		Code string `json:"code"`
@@ -199,6 +203,7 @@ type (
 		Name    string `json:"parameter_name,omitempty"` // for templates with named parameters
 		Text    string `json:"text,omitempty"`
 		Payload string `json:"payload,omitempty"` // for a quick reply
+		source  string // the payload field or the parameter, such as $title, that Text is the value of
 	}
 )
 
@@ -208,7 +213,11 @@ func (c *whatsAppConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.content(ev.Type, n, p)
+	body, err := c.content(n.Type, n, p)
+	if err != nil && n.Type != ev.Type { // that type's template needs a field which this event lacks
+		return c.content(event.WeddingUpdate, n, p)
+	}
+	return body, err
 }
 
 // content renders a notice as a whatsAppContent, using the template for eventType.
@@ -217,15 +226,19 @@ func (c *whatsAppConn) content(eventType string, n *notice.Notice, p payload.Obj
 	if err != nil {
 		return nil, err
 	}
-	content := whatsAppContent{Template: payload.MustJSON(template)}
+	content := whatsAppContent{Template: payload.MustJSON(template), Unsaid: n.Unsaid(template.shown)}
 	if !c.textMode || eventType == contract.TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return payload.WriteJSON(content)
 	}
 	text := c.signature + n.Plain()
-	if room := whatsAppMaxText - len(c.signature); utf8.RuneCountInString(text) > whatsAppMaxText && (n.Digest || len(n.More) > 0) {
+	combined := n.Digest || n.Net || len(n.More) > 0
+	if room := whatsAppMaxText - len(c.signature); utf8.RuneCountInString(text) > whatsAppMaxText && combined {
 		text = c.signature + n.Brief(room, room)
 	}
-	content.Text, content.Interactive = payload.MustJSON(whatsAppText{Body: plain.Shorten(text, whatsAppMaxText)}), c.withButtons(n, text)
+	text = plain.Shorten(text, whatsAppMaxText)
+	content.Text, content.Interactive = payload.MustJSON(whatsAppText{Body: text}), c.withButtons(n, text)
+	content.FallbackUnsaid = content.Unsaid
+	content.Unsaid = n.Unsaid(text)
 	return payload.WriteJSON(content)
 }
 
@@ -361,7 +374,7 @@ func (c *whatsAppConn) classifyCode(d *event.Delivery, code int, words string, b
 		var content whatsAppContent
 		decoded := d != nil && json.Unmarshal(d.Body, &content) == nil
 		if decoded && content.Text != nil && content.Template != nil {
-			v.Instead = payload.MustJSON(whatsAppContent{Template: content.Template})
+			v.Instead = payload.MustJSON(whatsAppContent{Template: content.Template, Unsaid: content.FallbackUnsaid})
 		} else {
 			v.Kind = contract.KindDead
 		}

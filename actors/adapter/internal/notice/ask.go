@@ -13,6 +13,10 @@ func (n *Notice) ask(w *event.WeddingSummary) {
 		return
 	}
 	n.Token, n.Link, n.ToCouple = w.Token, w.Link, w.ToCouple
+	if w.Confirmed && w.Decline == "" {
+		n.Confirmed = true
+		n.Token = ""
+	}
 	if w.Decline == "" || n.Cancels {
 		return
 	}
@@ -35,11 +39,17 @@ func (n *Notice) question() string {
 
 // Prompt returns the sentence above the buttons for answering.
 func (n *Notice) Prompt() string {
+	if n.Confirmed {
+		return n.Words.Say("You do not need to confirm again.")
+	}
 	return cmp.Or(n.question(), n.Words.Say("Please confirm that you have seen this."))
 }
 
 // LinkLabel returns the label of the button that opens the link.
 func (n *Notice) LinkLabel() string {
+	if n.Confirmed {
+		return n.Words.Say("View details")
+	}
 	switch n.decline {
 	case event.DeclinedOtherDate:
 		return n.Words.Say("Review and answer")

@@ -133,6 +133,8 @@ func (s *news) leads(p payload.Object) bool {
 		return true
 	case s.rewritten(p):
 		return false
+	case s.Occasion == event.CalendarOnly:
+		return true
 	case !isUpdate(s.eventType):
 		return s.replaces()
 	}

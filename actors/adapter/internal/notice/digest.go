@@ -28,7 +28,7 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Notice, payload.Object, e
 		if each[i], last, err = t.Build(ev); err != nil {
 			return nil, nil, err
 		}
-		if each[i].Leads && ev.Current != nil {
+		if each[i].Leads && ev.Current != nil && !each[i].Net {
 			changed[ev.Current.ID] = nil
 		}
 	}
@@ -37,6 +37,8 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Notice, payload.Object, e
 		_, netted := changed[each[i].Wedding]
 		nettable := netted && ev.Current != nil
 		switch {
+		case each[i].Net:
+			parts = append(parts, each[i])
 		case nettable && (each[i].Leads || isUpdate(ev.Type) && !each[i].rewritten):
 			changed[ev.Current.ID] = append(changed[ev.Current.ID], ev)
 		case each[i].Cancels:

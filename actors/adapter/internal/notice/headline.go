@@ -31,11 +31,16 @@ type story struct {
 	told  map[string]bool // the payload fields whose values are in the heading
 }
 
+// story prepares the news for a message that is sent at the given time.
+func (w *Words) story(s *news, now time.Time) *story {
+	l := w.localTo(s.TimeZone, now)
+	start := l.read(s.Start)
+	return &story{news: s, localTime: l, start: start, about: start, told: map[string]bool{}}
+}
+
 // lead makes the notice open with the wedding's news, and adds a line for each fact. It removes these facts from p.
-func (n *Notice) lead(s *news, ev *event.Event, p payload.Object) {
-	l := n.Words.localTo(s.TimeZone, cmp.Or(s.At, ev.AcceptedAt))
-	t := &story{news: s, localTime: l, start: l.read(s.Start), told: map[string]bool{}}
-	t.about = t.start
+func (n *Notice) lead(t *story, p payload.Object) {
+	s, l := t.news, t.localTime
 	t.changeZone()
 	n.Leads, n.Cancels, n.start = true, s.ends() || s.postpones, t.start.Time
 	n.Title = capitalize(t.headline())
@@ -46,11 +51,9 @@ func (n *Notice) lead(s *news, ev *event.Event, p payload.Object) {
 		n.Place, t.told[payload.Venue] = plain.Shorten(plain.OneLine(s.Place), 120), true
 	}
 	altered := s.replaces() || s.ends()
-	switch {
-	case s.eventType == event.WeddingReminder:
-		n.Title = l.Say("Reminder") + ". " + n.Title
-	case s.Occasion == event.Introduction && !s.ends():
-		n.Title = l.title(event.WeddingUpdate) + ". " + n.Title
+	switch preface := t.preface(); {
+	case preface != "":
+		n.Title = preface + ". " + n.Title
 	case s.From != "" && altered && !s.late:
 		n.From = l.Say("Changed by %s", plain.Shorten(plain.OneLine(s.From), 120))
 	}
@@ -319,7 +322,10 @@ func (t *story) line(field string, p payload.Object) Line {
 	if t.ends() {
 		before = ""
 	}
-	return Line{Label: t.Label(field), Value: plain.Shorten(value, maxNoticeValue), Before: before, told: t.told[field] || t.Occasion == event.Delayed}
+	return Line{
+		Label: t.Label(field), Value: plain.Shorten(value, maxNoticeValue), Before: before,
+		field: field, told: t.told[field] || t.Occasion == event.Delayed,
+	}
 }
 
 // capitalize converts the first letter to upper case.

@@ -22,6 +22,7 @@ import (
 // on the order of the payload's keys.
 type Notice struct {
 	Words    *Words
+	Type     string // the event type that fits what the notice says
 	Title    string // such as "Timeline updated"
 	Couple   string // the couple, or the system for an outage; may be empty
 	Lines    []Line // facts, the most important first
@@ -49,6 +50,11 @@ type Notice struct {
 	// PageToken and PageLink are like Token and Link, but are also set if there is nothing to confirm.
 	PageToken, PageLink string
 	decline             event.Decline // set only if it changes what the recipient is asked
+	Confirmed           bool          // the link only shows the details, because the recipient's confirmation still holds
+
+	Net      bool // see event.WeddingSummary
+	Abridged bool // set it to make a short message say that the link has more
+	points   []point
 
 	// The remaining fields are for digests.
 	More      []*Notice // the notices that follow this one
@@ -66,6 +72,7 @@ type Line struct {
 	Label, Value string
 	Before       string // the previous value, if any
 	Quoted       bool   // a participant wrote the value, so no markup in it may take effect
+	field        string // the payload field, if the value is a fact of the wedding
 	told         bool   // the heading says as much, so a short message leaves the line out
 	prose        bool   // the value is free text, so a short message may cut it
 }
@@ -74,7 +81,8 @@ type Line struct {
 const (
 	maxNoticeLines    = 40
 	maxNoticeSchedule = 100
-	maxNoticeValue    = 2000 // characters
+	maxNoticeValue    = 2000     // characters
+	maxJoinedNotes    = 64 << 10 // characters; a net change has the notes of all its events
 )
 
 // leadingFields returns the payload fields that are shown first, in order.
@@ -102,7 +110,7 @@ func (t *Builder) Build(ev *event.Event) (*Notice, payload.Object, error) {
 	if ev.Test && ev.Current == nil && isUpdate(ev.Type) {
 		ev = withSampleWedding(ev, p)
 	}
-	n := &Notice{Words: t.words, Title: t.words.title(ev.Type), Wedding: WeddingOf(ev, p)}
+	n := &Notice{Words: t.words, Type: ev.Type, Title: t.words.title(ev.Type), Wedding: WeddingOf(ev, p)}
 	switch status := p.Scalar(payload.Status); {
 	case status != "" && event.IsAlert(ev.Type):
 		n.Alert = true // the fields other than status and notes are meant for programs
@@ -116,7 +124,7 @@ func (t *Builder) Build(ev *event.Event) (*Notice, payload.Object, error) {
 	case ev.Type == event.WeddingPreflight:
 		err = n.describePreflight(ev, p)
 	case ev.Current != nil:
-		t.describe(n, ev, n.describeWedding(ev, p))
+		t.describeWedding(n, ev, p)
 	default:
 		n.Cancels = ev.Type == contract.TypeWeddingCancelled || ev.Type == contract.TypeBookingCancelled
 		if lacksDate(ev, p) {
@@ -134,38 +142,50 @@ func (t *Builder) Build(ev *event.Event) (*Notice, payload.Object, error) {
 // TestMark begins a test message.
 const TestMark = "[TEST] "
 
-// describeWedding adds what the wedding knows to the notice and to the payload. It returns the fields that remain to
-// be shown.
-func (n *Notice) describeWedding(ev *event.Event, p payload.Object) payload.Object {
+// describeWedding adds what the wedding knows to the notice and to the payload.
+func (t *Builder) describeWedding(n *Notice, ev *event.Event, p payload.Object) {
 	w, s := ev.Current, readNews(ev, p)
+	n.Words = n.Words.in(w.TimeZone)
+	if w.Net {
+		n.follow(s, p)
+	}
 	if w.Couple != "" {
 		p.Complete(payload.CoupleName, w.Couple, w)
 	}
 	leads := s.leads(p)
 	n.rewritten, n.Unchanged = s.rewritten(p), ev.Type == TypeDigest && !s.hasNews()
-	weddingOff := ev.Type == contract.TypeWeddingCancelled && w.Cancelled
-	bookingOff := ev.Type == contract.TypeBookingCancelled && w.Withdrawn
+	weddingOff := n.Type == contract.TypeWeddingCancelled && w.Cancelled
+	bookingOff := n.Type == contract.TypeBookingCancelled && w.Withdrawn
 	n.Cancels = weddingOff || bookingOff
 	n.Cancelled, n.Withdrawn = w.Cancelled && w.Occasion != event.Removal, w.Withdrawn
+	changes := s.changes
 	if n.rewritten { // the wedding's previous values do not go with the payload's
-		clear(s.changes)
+		s.changes = map[string]event.FactChange{}
 	}
+	story := n.Words.story(s, cmp.Or(w.At, ev.AcceptedAt))
 	shown := s.update(p, n.Words.Say("to be announced"))
 	switch {
 	case leads:
-		n.lead(s, ev, shown)
-	case ev.Type == event.WeddingUpdate && w.Cancelled:
+		n.lead(story, shown)
+	case w.Cancelled && (w.Net || ev.Type == event.WeddingUpdate):
 		n.retitle(n.Words.title(contract.TypeWeddingCancelled))
-	case ev.Type == event.WeddingUpdate && w.Withdrawn:
+	case w.Withdrawn && (w.Net || ev.Type == event.WeddingUpdate):
 		n.retitle(n.Words.title(contract.TypeBookingCancelled))
 	case s.postpones && !s.ends():
 		n.markPostponed()
+	case w.Occasion == event.Incomplete:
+		n.Title = story.preface()
+		n.retitled = true
 	}
 	n.First = n.First || w.Occasion == event.Introduction
 	if !n.Unchanged {
 		n.ask(w)
 	}
-	return shown
+	t.describe(n, ev, shown)
+	if w.Net {
+		n.keepNotes(ev.Type, p)
+		n.addPoints(story, changes)
+	}
 }
 
 // describe adds the payload's fields to the notice.

@@ -91,6 +91,8 @@ func (n *Notice) describeReply(ev *event.Event, p payload.Object) {
 		n.Title = l.Say("automatic reply from %s", who)
 	case "maybe":
 		n.Title = l.Say("%s may not be able to make it", who)
+	case "incomplete":
+		n.Title = l.Say("%s has said yes, but has not seen all the details", who)
 	case "noted":
 		n.Title = l.Say("%s has seen the change, but still can't make it", who)
 	default:
@@ -105,10 +107,15 @@ func (n *Notice) describeReply(ev *event.Event, p payload.Object) {
 		n.Title += ". " + l.Say("It may be about another wedding")
 	}
 	n.Todo = l.Say("You can mark this as read on the wedding's page.")
+	message := quotation(l.Say("Message"), p)
+	if p.Scalar("withheld") == "true" {
+		message = Line{Label: message.Label, Value: l.Say("The text is not shown, because it may be meant for another planner.")}
+		n.Todo = l.Say("Please ask whether it is about this wedding.")
+	}
 	n.linkToPage(p)
 	n.Phone = shortText(p, "phone")
 	n.addLines(
-		quotation(l.Say("Message"), p),
+		message,
 		Line{Label: l.Say("Phone"), Value: n.Phone},
 		Line{Label: l.Say("Answered"), Value: l.answeredVia(shortText(p, "via"), shortText(p, "by")), told: true},
 	)

@@ -41,39 +41,52 @@ func (n *Notice) addSchedule(ev *event.Event, p payload.Object) {
 func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineChange) {
 	l := w.localTo(ev.Current.TimeZone, cmp.Or(ev.Current.At, ev.AcceptedAt))
 	start, marks := l.read(ev.Current.Start), map[int]event.LineChange{}
-	_, unit, _ := strings.Cut(l.Say("%s:%s", "", "|"), "|") // a range has "Uhr" only once
 	for _, line := range ev.Current.Sheet.Lines {
 		if len(all) >= maxNoticeSchedule && !line.Own && line.Change == "" {
 			continue
 		}
-		when, text := l.when(line.Start, start), l.titleOf(line)
-		m := l.read(line.Start)
-		withinDay := m.After(start.Time) && m.Sub(start.Time) < 24*time.Hour && !start.AllDay
-		if m.Hour() < 6 && withinDay { // the same night
-			when = l.clock(m)
-		}
-		if at := slices.IndexFunc(ev.Current.Changes, isStart); at >= 0 && line.ID == protocol.Ceremony && line.Change == "" {
-			if was := l.read(ev.Current.Changes[at].Previous); !was.AllDay && sameDay(was.Time, start.Time) && !was.Equal(start.Time) {
-				line.Change, line.Was = event.LineMoved, was.Text
-			}
-		}
-		if line.End != "" {
-			when = strings.TrimSuffix(when, unit) + "–" + l.when(line.End, l.read(line.End))
-		}
-		switch line.Change {
-		case event.LineMoved:
-			text = l.Instead(text, l.when(line.Was, l.read(line.Start)))
-		case event.LineAdded:
-			text = l.Say("%s (new)", text)
-		case event.LineEdited:
-			text = l.Say("%s (changed)", text)
-		case event.LineRemoved:
-			text = l.Say("%s (removed)", text)
-		}
-		text, marks[len(all)] = plain.Join(", ", text, plain.Shorten(line.Place, 120)), line.Change
-		all = append(all, strings.TrimSpace(when+"  "+plain.Shorten(plain.OneLine(plain.Join(" – ", text, line.Note)), maxSheetLine)))
+		when, text := l.sheetLine(ev.Current, line, start)
+		marks[len(all)] = l.withMovedStart(ev.Current, line).Change
+		all = append(all, strings.TrimSpace(when+"  "+plain.Shorten(text, maxSheetLine)))
 	}
 	return all, marks
+}
+
+// sheetLine returns an item's times, without the date if they are on the given day, and all else that it says.
+func (l localTime) sheetLine(w *event.WeddingSummary, line event.SheetLine, day event.Moment) (when, text string) {
+	line = l.withMovedStart(w, line)
+	when, text = l.when(line.Start, day), l.titleOf(line)
+	m := l.read(line.Start)
+	withinDay := m.After(day.Time) && m.Sub(day.Time) < 24*time.Hour && !day.AllDay
+	if m.Hour() < 6 && withinDay { // the same night
+		when = l.clock(m)
+	}
+	if line.End != "" {
+		_, unit, _ := strings.Cut(l.Say("%s:%s", "", "|"), "|") // a range has "Uhr" only once
+		when = strings.TrimSuffix(when, unit) + "–" + l.when(line.End, l.read(line.End))
+	}
+	switch line.Change {
+	case event.LineMoved:
+		text = l.Instead(text, l.when(line.Was, l.read(line.Start)))
+	case event.LineAdded:
+		text = l.Say("%s (new)", text)
+	case event.LineEdited:
+		text = l.Say("%s (changed)", text)
+	case event.LineRemoved:
+		text = l.Say("%s (removed)", text)
+	}
+	return when, plain.OneLine(plain.Join(" – ", plain.Join(", ", text, line.Place), line.Note))
+}
+
+// withMovedStart marks the ceremony's line as moved if the wedding's start has moved within its day.
+func (l localTime) withMovedStart(w *event.WeddingSummary, line event.SheetLine) event.SheetLine {
+	if at := slices.IndexFunc(w.Changes, isStart); at >= 0 && line.ID == protocol.Ceremony && line.Change == "" {
+		start := l.read(w.Start)
+		if was := l.read(w.Changes[at].Previous); !was.AllDay && sameDay(was.Time, start.Time) && !was.Equal(start.Time) {
+			line.Change, line.Was = event.LineMoved, was.Text
+		}
+	}
+	return line
 }
 
 func isStart(c event.FactChange) bool { return c.Fact == "start" }

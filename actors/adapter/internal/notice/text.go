@@ -52,6 +52,8 @@ func (n *Notice) Request() string {
 	switch {
 	case n.Declined():
 		return plain.Join(" ", n.question(), n.Link)
+	case n.Link != "" && n.Confirmed:
+		return n.Words.Say("View details") + n.Words.Colon + n.Link
 	case n.Link != "":
 		return n.Words.Say("Please confirm") + n.Words.Colon + n.Link
 	}
@@ -152,7 +154,10 @@ const (
 	rankCancellationLink
 	rankHeading
 	rankLink
+	rankNote // of a net change; no page shows it, so it may extend the message
 	rankFact
+	rankShared // an item that is for everybody
+	rankKnown  // a fact that the recipient has read before
 	rankExtra
 )
 
@@ -166,8 +171,11 @@ func (n *Notice) pieces() (all []piece) {
 			heading, link = rankEssential, rankCancellationLink
 		}
 		all = append(all, piece{text: p.Opening(), rank: heading})
-		if i == 0 || !p.Leads {
+		if i == 0 || !p.Leads || p.Net {
 			all = append(all, p.factPieces()...)
+		}
+		if p.Abridged && p.Link != "" {
+			all = append(all, piece{text: p.Words.Say("More details at the link."), rank: link})
 		}
 		if p.Link != "" || p.Page != "" || p.Declined() {
 			all = append(all, piece{text: p.Request(), rank: link})
@@ -179,12 +187,21 @@ func (n *Notice) pieces() (all []piece) {
 }
 
 func (n *Notice) factPieces() (all []piece) {
+	all = n.pointPieces()
 	for _, l := range n.Lines {
-		if !l.told {
+		switch {
+		case l.told:
+		case n.Net && l.field != "":
+			all = append(all, piece{text: n.fact(l), rank: rankKnown})
+		default:
 			all = append(all, piece{text: n.fact(l), rank: rankFact, prose: l.prose})
 		}
 	}
-	if n.Notes != "" {
+	switch {
+	case n.Notes == "":
+	case n.Net: // an SMS spells an ellipsis as three dots, which must count toward its limit
+		all = append(all, piece{text: strings.ReplaceAll(plain.OneLine(n.Notes), "…", "..."), rank: rankNote})
+	default:
 		all = append(all, piece{text: plain.OneLine(n.Notes), rank: rankExtra, prose: true})
 	}
 	if n.From != "" {
@@ -214,6 +231,10 @@ func (n *Notice) fit(all []piece, separator string, most, limit int) string {
 		p, room := all[i], most
 		if p.rank == rankEssential {
 			room = limit
+		}
+		if p.rank == rankNote {
+			room = limit
+			p.text = abridge(p.text, max(limit-size-len(separator), proseLength))
 		}
 		if p.prose {
 			p.text = abridge(p.text, proseLength)
@@ -253,10 +274,15 @@ func abridge(s string, most int) string {
 }
 
 // Brief renders the notice within most characters, dropping the facts that do not fit. The link and cancellations are
-// never dropped or cut, and may extend the text up to limit.
+// never dropped or cut, and may extend the text up to limit. So may the notes of a net change.
 func (n *Notice) Brief(most, limit int) string {
 	if n.Several {
 		return n.each("\n\n", limit, func(part *Notice, share int) string { return part.Brief(min(most, share), share) })
+	}
+	for _, part := range n.Parts() {
+		if part.Net {
+			most = min(most+utf8.RuneCountInString(part.Notes), limit)
+		}
 	}
 	if !n.Leads && len(n.More) == 0 && n.Link == "" {
 		limit = most
@@ -274,6 +300,9 @@ func (n *Notice) Summary(most int, withLink bool) string {
 	}
 	if !n.Leads && len(n.More) == 0 && !n.Digest {
 		facts := n.facts("; ")
+		if n.Net {
+			facts = plain.Join("; ", plain.OneLine(n.Notes), facts)
+		}
 		if n.retitled {
 			facts = plain.Join("; ", n.Title, facts)
 		}

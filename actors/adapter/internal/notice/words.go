@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -16,6 +17,13 @@ type Words struct {
 	*wording.Catalog
 	Colon string
 	zone  *time.Location
+}
+
+// in returns words that show times given in UTC in a wedding's zone, if that is known.
+func (w *Words) in(zone string) *Words {
+	local := *w
+	local.zone = cmp.Or(fact.Location(zone), w.zone)
+	return &local
 }
 
 // Value formats a payload value for display. It localizes booleans, dates and times, and puts other values on

@@ -1,0 +1,85 @@
+package notice
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// trueType returns the event type that fits a net change. The wedding may have changed since the event, so that the title or the
+// template for the event's own type would be false.
+func (s *news) trueType() string {
+	switch {
+	case s.Occasion == event.Removal:
+		return event.WeddingUpdate
+	case s.eventType == event.WeddingReminder, s.eventType == event.WeddingUpdate:
+		return s.eventType
+	case s.Cancelled:
+		return contract.TypeWeddingCancelled
+	case s.typeHolds():
+		return s.eventType
+	}
+	return event.WeddingUpdate
+}
+
+// typeHolds reports whether the event's type still names the main news of a wedding that is not cancelled.
+func (s *news) typeHolds() bool {
+	start, moved := s.changes[payload.CeremonyTime]
+	switch {
+	case s.Withdrawn:
+		return s.eventType == contract.TypeBookingCancelled
+	case s.eventType == contract.TypeWeddingDateChanged:
+		return moved || s.postpones
+	case s.eventType == contract.TypeWeddingCancelled, s.postpones, s.restored:
+		return false
+	case s.eventType == contract.TypeBookingCancelled && s.booking != "":
+		return s.booking == factCancelled
+	case s.eventType == contract.TypeBookingConfirmed:
+		return s.booking != factCancelled
+	}
+	aboutDetail := slices.Contains([]string{contract.TypeGuestCountChanged, contract.TypeCapacityChanged, contract.TypeSetupChanged}, s.eventType)
+	return !aboutDetail || start.Previous+s.changes[payload.Venue].Previous == ""
+}
+
+// follow makes the notice follow a net change instead of its event's type.
+func (n *Notice) follow(s *news, p payload.Object) {
+	n.Net = true
+	n.Type = s.trueType()
+	if n.Type == s.eventType {
+		return
+	}
+	if s.eventType == contract.TypeWeddingCancelled || strings.HasPrefix(s.eventType, "booking.") { // these fields are about a former status
+		delete(p, payload.Reason)
+		delete(p, payload.Status)
+	}
+	s.eventType = n.Type
+	n.Title = n.Words.title(n.Type)
+}
+
+// keepNotes adds the notes in full, even for a supplier who has been removed. If the news has replaced the title of an event
+// that is about something else, that title precedes them.
+func (n *Notice) keepNotes(eventType string, p payload.Object) {
+	n.Notes = plain.Shorten(strings.TrimSpace(p.Scalar(payload.Notes)), maxJoinedNotes)
+	if n.Leads && !isUpdate(eventType) {
+		n.Notes = plain.Join(n.Words.Colon, n.Words.title(eventType), n.Notes)
+	}
+}
+
+// preface returns the words that say why a message is sent, if a change is not the reason.
+func (t *story) preface() string {
+	switch {
+	case t.Occasion == event.Incomplete:
+		return t.Say("Not confirmed yet: our message did not have all the details")
+	case t.Occasion == event.CalendarOnly:
+		return t.Say("Calendar update")
+	case t.eventType == event.WeddingReminder:
+		return t.Say("Reminder")
+	case t.Occasion == event.Introduction && !t.ends():
+		return t.title(event.WeddingUpdate)
+	}
+	return ""
+}

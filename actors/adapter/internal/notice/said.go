@@ -1,0 +1,216 @@
+package notice
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
+	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wording"
+)
+
+// point is a fact or an item that the recipient has not read yet. A text says it only if it contains one of its phrases, so a
+// point is unsaid however a vendor's limit, a template or a mapping has cut it.
+type point struct {
+	name    string   // as in event.WeddingSummary.Unsaid
+	phrases []string // each states it in full
+	short   piece    // states it in a short message; empty if the notice has no words for it
+}
+
+// in reports whether a folded text says the point.
+func (p point) in(text string) bool {
+	return slices.ContainsFunc(p.phrases, func(phrase string) bool { return phrase != "" && hasWords(text, fold(phrase)) })
+}
+
+// fold removes the differences of case and spacing between the forms of a notice.
+func fold(text string) string { return strings.ToLower(plain.OneLine(text)) }
+
+// hasWords is like strings.Contains, except that "guests: 6" is not in "guests: 64".
+func hasWords(text, phrase string) bool {
+	for phrase != "" {
+		_, rest, found := strings.Cut(text, phrase)
+		if !found || rest == "" {
+			return found
+		}
+		if rest[0] < '0' || rest[0] > '9' {
+			return true
+		}
+		text = rest
+	}
+	return false
+}
+
+// Unsaid returns the points that are missing from a text that was rendered from the notice.
+func (n *Notice) Unsaid(text string) protocol.Unsaid {
+	parts := n.Parts()
+	if !slices.ContainsFunc(parts, func(part *Notice) bool { return len(part.points) > 0 }) {
+		return nil
+	}
+	unsaid := protocol.Unsaid{}
+	for i, passage := range passages(parts, fold(text)) {
+		for _, p := range parts[i].points {
+			if id := parts[i].Wedding; !p.in(passage) && !slices.Contains(unsaid[id], p.name) {
+				unsaid[id] = append(unsaid[id], p.name)
+			}
+		}
+	}
+	return unsaid
+}
+
+// passages splits a folded text at the titles of its parts, so that one wedding's words do not count for another.
+func passages(parts []*Notice, text string) []string {
+	all := make([]string, len(parts))
+	all[0] = text
+	last := 0
+	for i := 1; i < len(parts); i++ {
+		_, rest, _ := strings.Cut(all[last], parts[last].firstWords())
+		if at := strings.Index(rest, parts[i].firstWords()); at >= 0 {
+			all[i] = rest[at:]
+			all[last] = strings.TrimSuffix(all[last], all[i])
+			last = i
+		}
+	}
+	return all
+}
+
+// firstWords returns the folded beginning of the title, which remains if a title is cut.
+func (n *Notice) firstWords() string { return plain.Clip(fold(n.Title), headlineValue) }
+
+// Stating returns the words that Unsaid takes for a payload field, if a template shows its value without our label.
+func (n *Notice) Stating(field, value string) string {
+	return n.Words.Label(field) + n.Words.Colon + value
+}
+
+// addPoints lists what a net change must say. changes is by payload field.
+func (n *Notice) addPoints(t *story, changes map[string]event.FactChange) {
+	if t.Occasion == event.Removal {
+		return
+	}
+	if t.ends() || t.restored || t.booking != "" {
+		n.points = append(n.points, point{name: factStatus, phrases: []string{n.statusPhrase(t)}})
+	}
+	for _, f := range wording.Facts() {
+		c, changed := changes[f.Field]
+		switch {
+		case f.Field == payload.Schedule:
+			n.addSchedulePoints(t, changed)
+		case changed || slices.Contains(t.Unsaid, f.Name):
+			n.points = append(n.points, n.factPoint(t, f, c))
+		}
+	}
+	for _, name := range t.Unsaid {
+		if !slices.ContainsFunc(n.points, func(p point) bool { return p.name == name }) {
+			n.points = append(n.points, point{name: name})
+		}
+	}
+}
+
+// statusPhrase returns the words that say whether the recipient is needed, or "" if the notice has none.
+func (n *Notice) statusPhrase(t *story) string {
+	if n.Leads || !t.restored {
+		return n.Title
+	}
+	return ""
+}
+
+// factPoint returns the point for a fact. c is zero if it has not changed.
+func (n *Notice) factPoint(t *story, f wording.Fact, c event.FactChange) point {
+	current, _ := summaryValue(t.WeddingSummary, f.Field)
+	value := cmp.Or(c.Value, current)
+	if t.isOpen(f.Field) {
+		value = t.Say("to be announced")
+	}
+	p := point{name: f.Name}
+	if value != "" {
+		p.phrases = append(p.phrases, n.Stating(f.Field, t.Value(value)))
+	}
+	if !n.Leads { // its lines have the payload's values, which a mapping may have replaced
+		return p
+	}
+	if at := slices.IndexFunc(n.Lines, func(l Line) bool { return l.field == f.Field }); at >= 0 {
+		n.Lines[at].told = true
+		p.phrases = append(p.phrases, n.Stating(f.Field, n.Lines[at].Value))
+		p.short = piece{text: n.fact(n.Lines[at]), rank: rankFact}
+	} else if value != "" {
+		p.short = piece{text: p.phrases[0], rank: rankFact}
+	}
+	p.phrases = append(p.phrases, t.headingPhrases(f.Field, c, n.Title)...)
+	return p
+}
+
+// headingPhrases returns the words with which a heading can state a fact in full.
+func (t *story) headingPhrases(field string, c event.FactChange, title string) (all []string) {
+	value, before := t.readChange(c)
+	onlyFollowsDate := field == payload.EndTime && !before.IsZero() && t.clock(value) == t.clock(before)
+	switch {
+	case t.ends():
+	case t.told[field] && (field == payload.CeremonyTime || onlyFollowsDate):
+		all = append(all, title)
+	case c.Fact != "" && utf8.RuneCountInString(c.Value) <= headlineValue:
+		all = append(all, t.phrase(field, c))
+	}
+	inPlace := field == payload.Venue || field == payload.Room
+	if inPlace && !t.isOpen(field) && strings.Contains(t.Place, c.Value) {
+		all = append(all, t.Place)
+	}
+	return all
+}
+
+// addSchedulePoints adds a point for each item that the recipient has not read, or one for a schedule without items.
+func (n *Notice) addSchedulePoints(t *story, changed bool) {
+	var sheet event.CallSheet
+	if t.Sheet != nil {
+		sheet = *t.Sheet
+	}
+	if len(sheet.Lines) == 0 && len(n.Schedule) > 0 && changed {
+		text := strings.Join(n.Schedule, " ")
+		short := piece{text: n.Stating(payload.Schedule, plain.OneLine(text)), rank: rankShared}
+		n.points = append(n.points, point{name: payload.Schedule, phrases: []string{text}, short: short})
+	}
+	compared := slices.ContainsFunc(sheet.Lines, func(l event.SheetLine) bool { return l.Change != "" })
+	allNew := t.Occasion == event.Introduction || changed && !compared
+	for _, line := range sheet.Lines {
+		isNews := sheet.Listed && (allNew || line.Change != "")
+		onlyStart := line.ID == protocol.Ceremony && line.Change == "" && onlyTime(line)
+		if isNews && !onlyStart || slices.Contains(t.Unsaid, factItem+line.ID) {
+			n.points = append(n.points, t.itemPoint(line))
+		}
+	}
+}
+
+// onlyTime reports whether an item has nothing but a title and a start.
+func onlyTime(line event.SheetLine) bool { return line.End+line.Place+line.Note == "" }
+
+func (t *story) itemPoint(line event.SheetLine) point {
+	when, what := t.sheetLine(t.WeddingSummary, line, t.start)
+	p := point{name: factItem + line.ID, phrases: []string{when + " " + what}}
+	when, what = t.sheetLine(t.WeddingSummary, line, t.about) // a short message has only the headline's day
+	p.short = piece{text: plain.Join(" ", when, what), rank: rankShared}
+	if line.Own {
+		p.short.rank = rankFact
+	}
+	p.phrases = append(p.phrases, p.short.text)
+	fitsHeadline := onlyTime(line) && line.Change != event.LineEdited && utf8.RuneCountInString(line.Title) <= headlineValue
+	if fitsHeadline || line.Change == event.LineRemoved {
+		p.phrases = append(p.phrases, t.linePhrase(line))
+	}
+	return p
+}
+
+// pointPieces returns the parts of a short message for the points that its opening does not say.
+func (n *Notice) pointPieces() (all []piece) {
+	if n.Cancelled || n.Withdrawn {
+		return nil
+	}
+	opening := fold(n.Opening())
+	for _, p := range n.points {
+		if p.short.text != "" && !p.in(opening) {
+			all = append(all, p.short)
+		}
+	}
+	return all
+}
