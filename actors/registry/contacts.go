@@ -29,6 +29,7 @@ type Contact struct {
 	TimeZone  string            `json:"timeZone,omitempty"`
 	QuietFrom string            `json:"quietFrom,omitempty"`
 	QuietTo   string            `json:"quietTo,omitempty"`
+	Prefers   string            `json:"prefers,omitempty"`  // a kind of method, such as email
 	Links     []ContactLink     `json:"links,omitempty"`    // in the order of reminders
 	Replaced  []string          `json:"replaced,omitempty"` // former phone numbers, oldest first
 	Given     map[string]string `json:"given,omitempty"`    // by kind of address, the last one that came with a participant

@@ -121,6 +121,9 @@ func showContact(p printer, c api.Contact) error {
 		case a.Verified:
 			note = "verified"
 		}
+		if a.Kind == c.Prefers {
+			note = strings.TrimSuffix("preferred, "+note, ", ")
+		}
 		return []string{a.Address, a.Kind, a.Account, a.Unreachable, note}
 	})
 }
@@ -132,11 +135,12 @@ type contactFlags struct {
 	Language   *string  `help:"The language of messages, such as de." placeholder:"TAG"`
 	TimeZone   *string  `help:"The time zone, such as Europe/Berlin." placeholder:"ZONE"`
 	QuietHours *string  `help:"A daily period in which only cancellations and date changes are sent, such as 22:00-07:00." placeholder:"FROM-TO"`
+	Prefers    *string  `help:"The kind of address that gets the messages, such as email. The others are for fallback and urgent changes." placeholder:"KIND"`
 	Address    []string `sep:"none" help:"An email address or a phone number, optionally after its kind, as in whatsapp:+491715550123. Repeat it for each address, in the order of reminders." placeholder:"ADDRESS"`
 }
 
 func (f contactFlags) change() api.ContactChange {
-	change := api.ContactChange{Name: f.Name, Role: f.Role, Language: f.Language, TimeZone: f.TimeZone}
+	change := api.ContactChange{Name: f.Name, Role: f.Role, Language: f.Language, TimeZone: f.TimeZone, Prefers: f.Prefers}
 	if f.QuietHours != nil {
 		from, to, _ := strings.Cut(strings.NewReplacer(" ", "", "–", "-").Replace(*f.QuietHours), "-")
 		change.QuietHours = &api.QuietHours{From: from, To: to}
@@ -164,7 +168,7 @@ func (c contactsAddCmd) Run(ctx context.Context, node *client, p printer) error 
 	f := c.change()
 	contact := api.Contact{
 		Name: orZero(f.Name), Role: orZero(f.Role), Language: orZero(f.Language), TimeZone: orZero(f.TimeZone),
-		QuietHours: orZero(f.QuietHours), Addresses: f.Addresses,
+		QuietHours: orZero(f.QuietHours), Prefers: orZero(f.Prefers), Addresses: f.Addresses,
 	}
 	if c.Owner != "" {
 		contact.Owner = parseOwner(c.Owner)

@@ -21,7 +21,7 @@ type contactsImportCmd struct {
 }
 
 func (contactsImportCmd) Help() string {
-	return `Each row is one supplier. The fields are id, name, role, email, mobile and language. Common column titles are
+	return `Each row is one supplier. The fields are id, name, role, email, mobile, language and prefers. Common column titles are
 recognized. An existing contact only gains the values that it lacks, so the import is safe to repeat and never undoes a
 correction.`
 }
@@ -53,7 +53,7 @@ func importContact(ctx context.Context, node *api.Client, row contacts.Row) (act
 		return "", err
 	}
 	changed := false
-	for field, value := range map[*string]string{&c.Name: row.Name, &c.Role: row.Role, &c.Language: row.Language} {
+	for field, value := range map[*string]string{&c.Name: row.Name, &c.Role: row.Role, &c.Language: row.Language, &c.Prefers: row.Prefers} {
 		if *field == "" && value != "" {
 			*field, changed = value, true
 		}
@@ -70,7 +70,11 @@ func importContact(ctx context.Context, node *api.Client, row contacts.Row) (act
 		_, err = node.CreateContact(ctx, c)
 		return "created", err
 	case changed:
-		_, err = node.ChangeContact(ctx, c.ID, api.ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Addresses: c.Addresses, Revision: c.Revision})
+		change := api.ContactChange{Name: &c.Name, Role: &c.Role, Language: &c.Language, Addresses: c.Addresses, Revision: c.Revision}
+		if row.Prefers != "" { // an earlier release refuses the field
+			change.Prefers = &c.Prefers
+		}
+		_, err = node.ChangeContact(ctx, c.ID, change)
 		return "updated", err
 	}
 	return "unchanged", nil

@@ -73,6 +73,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeWeddings(s)
 	s.page(page{path: suppliersPath, name: "Suppliers", icon: "people", scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.suppliers})
 	s.page(page{path: supplierPath, under: suppliersPath, scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.supplier})
+	s.act(supplierPath+"/prefers", a.savePreferred)
 	a.routePeople(s)
 	a.routeSetup(s)
 	s.page(page{path: home, name: "Overview", icon: "overview", group: integrationsGroup, scope: access.IntegrationsRead, show: a.overview})

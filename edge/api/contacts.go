@@ -21,6 +21,7 @@ type ContactChange struct {
 	Language   *string                  `json:"language,omitempty" maxLength:"35"`
 	TimeZone   *string                  `json:"timeZone,omitempty" maxLength:"64"`
 	QuietHours *actors.ContactHours     `json:"quietHours,omitempty" doc:"An empty object removes them."`
+	Prefers    *string                  `json:"prefers,omitempty" maxLength:"32" doc:"The kind of one of the addresses, such as email."`
 	Addresses  *[]actors.ContactAddress `json:"addresses,omitempty" doc:"Replaces the list. An address that the contact already has keeps its settings."`
 }
 
@@ -166,6 +167,7 @@ func (a *API) changeContact(ctx context.Context, in *changeContactInput) (_ *tag
 		setIfGiven(&c.Language, in.Body.Language)
 		setIfGiven(&c.TimeZone, in.Body.TimeZone)
 		setIfGiven(&c.QuietHours, in.Body.QuietHours)
+		setIfGiven(&c.Prefers, in.Body.Prefers)
 		setIfGiven(&c.Addresses, in.Body.Addresses)
 		return a.sanitizeNames(&c.Name, &c.Role)
 	})
@@ -197,6 +199,16 @@ func (a *API) deleteContact(ctx context.Context, in *deleteContactInput) (_ *str
 	})
 	_, err = contactResponse(in.ID, actors.Contact{}, err)
 	return nil, err
+}
+
+// Contact returns one contact (get-contact).
+func (l Local) Contact(ctx context.Context, id string) (actors.Contact, error) {
+	return taggedBody(call(ctx, l, "get-contact", l.api.getContact, &contactInput{id}))
+}
+
+// ChangeContact changes some fields of a contact (change-contact).
+func (l Local) ChangeContact(ctx context.Context, id string, change ContactChange) error {
+	return errOf(call(ctx, l, "change-contact", l.api.changeContact, &changeContactInput{ID: id, Body: change}))
 }
 
 // Contacts returns up to limit contacts whose ids follow after (list-contacts).

@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -103,6 +104,26 @@ func (l Local) Subscriptions(ctx context.Context) ([]actors.ContactSubscription,
 	return run(ctx, l, "list-integrations", func(ctx context.Context) ([]actors.ContactSubscription, error) {
 		return l.api.cfg.Contacts.Subscriptions(l.api.editor(ctx, ""), l.who.Owner()), nil
 	})
+}
+
+// OwnContact returns the caller's contact, which is zero if there is none. It requires the same scopes as list-integrations.
+func (l Local) OwnContact(ctx context.Context) (actors.Contact, error) {
+	return run(ctx, l, "list-integrations", func(ctx context.Context) (actors.Contact, error) {
+		return l.api.cfg.Contacts.Of(l.api.editor(ctx, ""), l.who.Owner()), nil
+	})
+}
+
+// Prefer sets the kind of address that the caller prefers, or clears it. It requires the same scopes as create-mapping.
+func (l Local) Prefer(ctx context.Context, kind string) error {
+	return errOf(run(ctx, l, "create-mapping", func(ctx context.Context) (_ *tagged[actors.Contact], err error) {
+		id := registry.ContactID(l.who.Owner())
+		defer l.api.onContact(ctx, "contact.change", id)("", &err)
+		c, err := l.api.cfg.Contacts.Change(ctx, l.api.editor(ctx, ""), id, func(c *actors.Contact) error {
+			c.Prefers = kind
+			return nil
+		})
+		return contactResponse(id, c, err)
+	}))
 }
 
 // Subscribe sends one of the caller's addresses or systems the events from exactly the given channel patterns. It

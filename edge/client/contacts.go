@@ -19,6 +19,7 @@ type Contact struct {
 	Language   string            `json:"language,omitempty"` // a tag such as "de"
 	TimeZone   string            `json:"timeZone,omitempty"` // an IANA name; required with QuietHours
 	QuietHours QuietHours        `json:"quietHours,omitzero"`
+	Prefers    string            `json:"prefers,omitempty"`   // a kind of address; the others are for fallback and urgent changes
 	Addresses  []ContactAddress  `json:"addresses,omitempty"` // in the order in which reminders try them
 	Revision   uint64            `json:"revision,omitempty"`  // set by the node
 }
@@ -49,6 +50,7 @@ type ContactChange struct {
 	Language   *string          `json:"language,omitempty"`
 	TimeZone   *string          `json:"timeZone,omitempty"`
 	QuietHours *QuietHours      `json:"quietHours,omitempty"`
+	Prefers    *string          `json:"prefers,omitempty"`
 	Addresses  []ContactAddress `json:"addresses,omitzero"` // replaces the list
 	// Revision, if not 0, must be the contact's. Otherwise the error is a *Problem with status 412.
 	Revision uint64 `json:"-"`

@@ -197,6 +197,9 @@ func (d *draft) prepare(edit func(*Contact) error, channels []string) (*plan, er
 			p.removed = append(p.removed, a)
 		}
 	}
+	if err := d.setPreferred(p); err != nil {
+		return nil, err
+	}
 	if len(p.channels) == 0 {
 		p.channels = defaultChannels(d.by.Channels, r.Owner)
 	}

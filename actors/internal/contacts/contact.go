@@ -24,6 +24,7 @@ type Contact struct {
 	Language   string            `json:"language,omitempty" maxLength:"35" example:"de" doc:"The language of messages. If an account has no messages in it, the account's language is used."`
 	TimeZone   string            `json:"timeZone,omitempty" maxLength:"64" example:"Europe/Berlin"`
 	QuietHours Hours             `json:"quietHours,omitzero" doc:"A daily period in which only cancellations and date changes are sent. It requires a time zone."`
+	Prefers    string            `json:"prefers,omitempty" maxLength:"32" example:"email" doc:"The kind of address that gets the messages about weddings. The others are used if it fails, for reminders and for urgent changes. Default: all get every message."`
 	Addresses  []ContactAddress  `json:"addresses,omitempty" doc:"In the order in which reminders try them."`
 	Revision   uint64            `json:"revision,omitempty" doc:"Changes with the contact. Ignored in requests; use If-Match."`
 }
@@ -138,7 +139,7 @@ func (s *Service) view(by Editor, record *registry.Contact) Contact {
 func (s *Service) combine(by Editor, record *registry.Contact, integrations []event.Integration) Contact {
 	c := Contact{
 		ID: registry.ContactID(record.Owner), Owner: maps.Clone(record.Owner), Name: record.Name, Role: record.Role, Revision: record.Revision,
-		Language: record.Language, TimeZone: record.TimeZone, QuietHours: Hours{record.QuietFrom, record.QuietTo},
+		Language: record.Language, TimeZone: record.TimeZone, QuietHours: Hours{record.QuietFrom, record.QuietTo}, Prefers: record.Prefers,
 	}
 	for _, in := range integrations {
 		if isAddress(&in) && by.manages(in.Owner, in.ChargedTo) {

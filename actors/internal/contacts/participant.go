@@ -65,6 +65,9 @@ func (s *Service) joinAt(ctx context.Context, by Editor, id string, w *wedding.W
 		methods := s.weddings.Directory().Methods(w, &joined)
 		plan, err := d.prepare(func(c *Contact) error {
 			c.Name, c.Role = cmp.Or(c.Name, p.Name), cmp.Or(c.Role, p.Role)
+			if d.stored == nil {
+				c.Prefers = by.Prefers
+			}
 			if err := d.give(c, methods, adapter.AddressEmail, given.email); err != nil {
 				return err.In("email")
 			}

@@ -33,6 +33,7 @@ type Editor struct {
 	Rights   Rights   // nil allows everything
 	Accounts []string // the integrations through which new addresses are reached, in order of preference
 	Channels []string // patterns of an owner's channels, such as supplier:dashboard:{supplierId}
+	Prefers  string   // the kind of address that a contact prefers if Join creates it; may be empty
 	Country  string   // of phone numbers that have no country code; may be empty
 	// Agency is set if the editor is one. It may use all Accounts, but may not change an address that is verified.
 	Agency string

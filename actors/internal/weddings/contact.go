@@ -12,13 +12,20 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// inContactOrder puts the addresses of a participant's contact first, in the contact's order.
+// inContactOrder puts the addresses of a participant's contact first, in the contact's order, but those of the
+// preferred method before the others.
 func (d *directory) inContactOrder(p *wedding.Participant, methods []wedding.Method) []wedding.Method {
 	if len(methods) < 2 {
 		return methods
 	}
 	if c := d.Registry.Contact(registry.ContactID(p.Owner)); c != nil {
+		for i := range methods {
+			methods[i].Preferred = methods[i].Kind == c.Prefers
+		}
 		position := func(m wedding.Method) int {
+			if m.Preferred {
+				return c.Position(m.Integration) - len(c.Links) - 1
+			}
 			if m.Kind == wedding.KindSystem {
 				return len(c.Links)
 			}

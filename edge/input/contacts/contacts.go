@@ -4,6 +4,7 @@ package contacts
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
@@ -18,6 +19,7 @@ var schema = table.Schema{
 		"mobile": "mobile mobilenumber mobilephone cell cellphone handy handynummer mobil portable movil cellulare mobiel | " +
 			"phone phonenumber telephone tel telefon telefono telefoon",
 		"language": "language sprache langue idioma lingua taal",
+		"prefers":  "prefers",
 	},
 }
 
@@ -28,6 +30,7 @@ type Options = table.Options
 type Row struct {
 	Line                     int // the line, or the row in Excel
 	ID, Name, Role, Language string
+	Prefers                  string // a kind of address, such as email
 	Addresses                []string
 }
 
@@ -43,6 +46,10 @@ func Read(raw []byte, o Options) (rows []Row, err error) {
 
 func read(r *table.Record) Row {
 	row := Row{Line: r.Line, ID: r.ID(), Name: r.Name(), Role: r.Text("role"), Language: r.Text("language")}
+	row.Prefers = table.Plain(r.Text("prefers"))
+	if !slices.Contains([]string{"", "email", "sms", "whatsapp"}, row.Prefers) {
+		r.Check("prefers", fmt.Errorf("%.40q is not a contact method; use email, sms or whatsapp", r.Text("prefers")))
+	}
 	if email := r.First("email"); email != "" {
 		_, err := address.ParseEmail(email)
 		r.Check("email", err)
