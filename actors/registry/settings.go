@@ -32,6 +32,7 @@ type Settings struct {
 	PlannerMobile string   `json:"plannerMobile,omitempty" doc:"Like planner.mobile."`
 	Reminders     *bool    `json:"reminders,omitempty" doc:"Like reminders.enabled."`
 	MovedBy       string   `json:"movedBy,omitempty" doc:"If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners."`
+	MinorFacts    []string `json:"minorFacts,omitzero" doc:"The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list."`
 
 	Color          string            `json:"color,omitempty" example:"#2f4f46" doc:"An agency's color in messages and pages."`
 	ReplyTo        string            `json:"replyTo,omitempty" doc:"The address that gets the replies to an agency's mails. They then do not appear in wedsync."`

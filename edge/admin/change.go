@@ -69,7 +69,10 @@ type change struct {
 	changes   string   // as JSON
 	meanwhile []string // what others have changed since the form was opened
 	lines     []heldValue
+	asked     []askedRow
+	choosable bool // the planner can choose who is asked
 	told      []toldRow
+	unreached []string
 	systems   int
 	cautions  []string
 }
@@ -81,6 +84,13 @@ type toldRow struct {
 }
 
 func (*Admin) previewChange(v *visit, x *weddingView) (templ.Component, error) {
+	if v.PostForm.Has("changes") { // the dialog is open, and the planner has chosen other people
+		var changes api.WeddingChanges
+		if err := json.Unmarshal([]byte(v.PostFormValue("changes")), &changes); err != nil {
+			return nil, formProblem(err)
+		}
+		return v.changePreview(x, changes)
+	}
 	e, err := x.readEdit(v.PostForm)
 	if err != nil {
 		return nil, err
@@ -102,7 +112,11 @@ func (v *visit) changePreview(x *weddingView, changes api.WeddingChanges) (templ
 	if len(changes) == 0 {
 		return asNotice{warning(unchangedWords)}, nil
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: changes, DryRun: true, Together: true})
+	chosen, err := v.whoConfirms(x, changes)
+	if err != nil {
+		return nil, err
+	}
+	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: confirmedBy(changes, chosen), DryRun: true, Together: true})
 	if err != nil {
 		return nil, err
 	}
@@ -117,6 +131,7 @@ func (v *visit) changePreview(x *weddingView, changes api.WeddingChanges) (templ
 			c.meanwhile = append(c.meanwhile, x.change(&h))
 		}
 	}
+	c.addAsked(&after, chosen)
 	c.addRecipients(&after)
 	return changeDialog(c), nil
 }
@@ -177,7 +192,7 @@ func (c *change) addRecipients(after *api.PatchedWedding) {
 	}
 	c.systems = len(systems)
 	for _, id := range after.Unreached {
-		c.cautions = append(c.cautions, c.x.participantName(id)+" cannot be reached. Please call.")
+		c.unreached = append(c.unreached, c.x.participantName(id))
 	}
 	for _, clash := range after.Clashes {
 		other := " also works at the wedding of " + clash.Couple
@@ -200,7 +215,7 @@ func (*Admin) saveChange(v *visit, x *weddingView) (templ.Component, error) {
 	if err = cmp.Or(err, json.Unmarshal([]byte(v.PostFormValue("changes")), &changes)); err != nil {
 		return nil, formProblem(err)
 	}
-	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: changes, Version: &version, Together: true})
+	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: confirmedBy(changes, v.chosenToConfirm(x)), Version: &version, Together: true})
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
 		return v.changePreview(x, changes)
 	}

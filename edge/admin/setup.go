@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -92,6 +93,14 @@ func (v *visit) readSetup() (*setupView, error) {
 
 func (x *setupView) locked(name string) bool { return slices.Contains(x.Locked, name) }
 
+// minorWords lists the facts that are minor by default.
+func (x *setupView) minorWords() string {
+	if len(x.MinorFacts) == 0 {
+		return "You choose for each change"
+	}
+	return strings.Join(lists.Map(x.MinorFacts, factLabel), ", ")
+}
+
 // done reports which of the required steps are finished: the name, the address and the mail account.
 func (x *setupView) done() []bool {
 	return []bool{x.Name != "", x.URL != "" || x.agency, x.accounts[0].listed && !x.accounts[0].failed}
@@ -111,8 +120,13 @@ func (*Admin) setup(v *visit) (screen, error) {
 func (*Admin) saveSetup(v *visit) (templ.Component, error) {
 	change := api.SettingsChange{}
 	for name := range v.PostForm {
-		if change[name] = v.PostFormValue(name); name == "reminders" {
+		switch name {
+		case "reminders":
 			change[name] = v.PostFormValue(name) != ""
+		case "minorFacts":
+			change[name] = strings.Fields(strings.Join(v.PostForm[name], " "))
+		default:
+			change[name] = v.PostFormValue(name)
 		}
 	}
 	if err := v.ChangeSettings(v.Context(), change); err != nil {

@@ -38,6 +38,7 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
 	participants := slices.DeleteFunc(p.wedding.Active(), func(one *wedding.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
 	reached, version, day := map[string]bool{}, p.wedding.Version, p.wedding.Entry().Day()
+	assessed := p.wedding.Assess(a.cfg.Weddings.Directory())
 	for _, n := range a.cfg.Weddings.PreviewPatch(p.wedding, p.Events, p.Channels) {
 		item := NotifiedRecipient{Integration: n.Integration, Recipient: n.To, Channel: n.Channel, Type: n.Type}
 		participant := p.wedding.ParticipantOf(n.Owner)
@@ -57,8 +58,15 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 			out.Notified = append(out.Notified, item)
 		}
 	}
+	impact := assessed()
+	if p.who.Plans() {
+		out.Asked = append([]string{}, impact.Asked...)
+		out.Optional = append([]string{}, impact.Optional...)
+		out.Suggested = append([]string{}, impact.Suggested...)
+	}
 	for _, participant := range participants {
-		if len(p.Events) > 0 && !reached[participant.ID] && !spared(p.wedding, participant, version, day) {
+		unaffected := slices.Contains(impact.Spared, participant.ID) || spared(p.wedding, participant, version, day)
+		if len(p.Events) > 0 && !reached[participant.ID] && !unaffected {
 			out.Unreached = append(out.Unreached, participant.ID)
 		}
 	}

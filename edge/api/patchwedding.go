@@ -26,6 +26,7 @@ type patchWeddingInput struct {
 	Combine     bool   `query:"combine" doc:"The change is one of many, as in an import. Each person then gets one message for all of them."`
 	Together    bool   `query:"together" doc:"Each person gets one message, even if the change needs several events. It then waits a second or two."`
 	Messages    bool   `query:"messages" doc:"In a dry run, includes the messages to people. It requires a planner's API key."`
+	Confirm     string `query:"confirm" maxLength:"8192" doc:"Who must confirm the change: ids of recipients, separated by commas, or - for nobody. It is minor for the others. It requires a planner's API key."`
 	Body        WeddingChanges
 }
 
@@ -40,6 +41,10 @@ type PatchedWedding struct {
 	Messages  []PreviewedMessage      `json:"messages,omitempty" doc:"In a dry run with messages=true, what each person would read."`
 	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
 	Clashes   []WeddingClash          `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the days that they work at this one."`
+
+	Asked     []string `json:"asked,omitzero" nullable:"false" doc:"In a planner's dry run, the ids of the recipients who would have to confirm the change."`
+	Optional  []string `json:"optional,omitzero" nullable:"false" doc:"In a planner's dry run, those whom confirm can ask or spare."`
+	Suggested []string `json:"suggested,omitzero" nullable:"false" doc:"In a planner's dry run, a value for confirm: those of optional whose work probably changes."`
 }
 
 func (a *API) routePatchWedding(r router) {
@@ -137,6 +142,10 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	if err := cmp.Or(checkVersion(in.IfMatch, p.wedding.Version, exists), fill(p.wedding, &edit)); err != nil {
 		return nil, err
 	}
+	audience, err := a.audience(ctx, in, p.wedding)
+	if err != nil {
+		return nil, err
+	}
 	p.WeddingDraft, err = a.cfg.Weddings.Draft(p.wedding, edit)
 	createsNothing := func() bool { return len(p.Events) == 0 && p.wedding.Version == 0 && !exists }
 	switch {
@@ -147,6 +156,7 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	}
 	for _, ev := range p.Events {
 		ev.Intent.Person = p.who.PersonID()
+		ev.Intent.Confirm = audience
 	}
 	return p, err
 }

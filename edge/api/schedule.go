@@ -39,24 +39,30 @@ type ScheduleEdit struct {
 	DryRun      bool   `query:"dryRun" doc:"Reports what would happen, without changing anything."`
 }
 
+// ItemEdit is like ScheduleEdit, for a change of items. Unlike a delay, that can be minor.
+type ItemEdit struct {
+	ScheduleEdit
+	Confirm string `query:"confirm" maxLength:"8192" doc:"Who must confirm the change: ids of recipients, separated by commas, or - for nobody. It is minor for the others. It requires a planner's API key."`
+}
+
 type itemInput struct {
 	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Item string `path:"item" maxLength:"256" doc:"The item's id, such as set-up."`
 }
 
 type deleteItemInput struct {
-	ScheduleEdit
+	ItemEdit
 	Item string `path:"item" maxLength:"256" doc:"The item's id, such as set-up."`
 }
 
 type writeItemInput struct {
-	ScheduleEdit
+	ItemEdit
 	Item string `path:"item" maxLength:"256" doc:"The item's id, such as set-up."`
 	Body itemFields
 }
 
 type patchScheduleInput struct {
-	ScheduleEdit
+	ItemEdit
 	Body scheduleChanges
 }
 
@@ -120,7 +126,7 @@ func unknownItem(id, item string) error {
 func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*changed[ChangedSchedule], error) {
 	action := map[bool]string{false: "wedding.item.put", true: "wedding.item.patch"}[partial]
 	return func(ctx context.Context, in *writeItemInput) (*changed[ChangedSchedule], error) {
-		return a.editSchedule(ctx, in.ScheduleEdit, action, in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+		return a.editSchedule(ctx, in.ItemEdit, action, in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
 			if _, ok := w.Item(in.Item); partial && !ok {
 				return nil, unknownItem(in.ID, in.Item)
 			}
@@ -133,7 +139,7 @@ func (a *API) writeItem(partial bool) func(context.Context, *writeItemInput) (*c
 }
 
 func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*changed[ChangedSchedule], error) {
-	return a.editSchedule(ctx, in.ScheduleEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, in.ItemEdit, "wedding.item.delete", in.Item, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
 		if _, ok := w.Item(in.Item); !ok {
 			return nil, unknownItem(in.ID, in.Item)
 		}
@@ -144,7 +150,7 @@ func (a *API) deleteItem(ctx context.Context, in *deleteItemInput) (*changed[Cha
 func (a *API) patchSchedule(ctx context.Context, in *patchScheduleInput) (*changed[ChangedSchedule], error) {
 	items, invalid := in.Body.read()
 	ids := strings.Join(slices.Sorted(maps.Keys(items)), ", ")
-	return a.editSchedule(ctx, in.ScheduleEdit, "wedding.schedule.patch", ids, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, in.ItemEdit, "wedding.schedule.patch", ids, func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error) {
 		if invalid != nil {
 			return nil, invalid
 		}
@@ -160,7 +166,7 @@ func (a *API) putDelay(ctx context.Context, in *delayInput) (*changed[ChangedSch
 		a.audit(ctx, nil, action, in.ID, detail, err)
 		return nil, err
 	}
-	return a.editSchedule(ctx, in.ScheduleEdit, action, detail, func(w *wedding.Wedding, _ wedding.Owner) (wedding.Changes, error) {
+	return a.editSchedule(ctx, ItemEdit{ScheduleEdit: in.ScheduleEdit}, action, detail, func(w *wedding.Wedding, _ wedding.Owner) (wedding.Changes, error) {
 		return w.RunLate(in.Body, a.cfg.Now())
 	})
 }
@@ -170,7 +176,7 @@ func (a *API) deleteDelay(ctx context.Context, in *ScheduleEdit) (*changed[Chang
 }
 
 // editSchedule makes and audits the changes that edit returns for the current version of a wedding, which must exist.
-func (a *API) editSchedule(ctx context.Context, in ScheduleEdit, action, detail string,
+func (a *API) editSchedule(ctx context.Context, in ItemEdit, action, detail string,
 	edit func(w *wedding.Wedding, author wedding.Owner) (wedding.Changes, error),
 ) (_ *changed[ChangedSchedule], err error) {
 	if !in.DryRun {
@@ -179,7 +185,7 @@ func (a *API) editSchedule(ctx context.Context, in ScheduleEdit, action, detail 
 	if _, _, err := a.visibleWedding(ctx, in.ID); err != nil {
 		return nil, err
 	}
-	patch := &patchWeddingInput{ID: in.ID, IfMatch: in.IfMatch, TraceParent: in.TraceParent, DryRun: in.DryRun}
+	patch := &patchWeddingInput{ID: in.ID, IfMatch: in.IfMatch, TraceParent: in.TraceParent, DryRun: in.DryRun, Confirm: in.Confirm}
 	out, err := a.editWedding(ctx, patch, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
 		e.Changes, err = edit(w, e.Author)
 		return err

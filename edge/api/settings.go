@@ -176,6 +176,11 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 		if err := wedding.CheckOwners(s.FactOwners); err != nil {
 			return &event.FieldError{Field: "factOwners", Reason: err.Error()}
 		}
+		if _, given := change[minorFactsField]; given {
+			if err := a.checkMinorFacts(ctx, s.MinorFacts); err != nil {
+				return err
+			}
+		}
 		if agency != "" && strings.TrimSpace(s.Name) == "" {
 			return &event.FieldError{Field: "name", Reason: "is required, because the agency's messages have it"}
 		}

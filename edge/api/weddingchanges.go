@@ -43,6 +43,7 @@ var changeFields = func() (all []changeField) {
 		changeField{wedding.FactStatus, huma.TypeString, "planned, cancelled, or postponed, which clears the start."},
 		changeField{itemsField, huma.TypeObject, "Whole items of the schedule by id, as for a PATCH of the schedule. null removes an item."},
 		changeField{undoField, huma.TypeInteger, "A version from the history, whose change is reversed. It requires an API key that is not bound to an owner."},
+		changeField{confirmField, huma.TypeArray, "The ids of the recipients who must confirm the change, which may be none. It is minor for the others."},
 		changeField{dryRunField, huma.TypeBoolean, "The same as the query parameter."})
 }()
 
@@ -59,6 +60,7 @@ func (WeddingChanges) Schema(huma.Registry) *huma.Schema {
 			s.Properties[f.name].Items = &huma.Schema{}
 		}
 	}
+	s.Properties[confirmField].Items.Type = huma.TypeString
 	s.PrecomputeMessages()
 	return s
 }
@@ -72,6 +74,7 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 		}
 	}
 	facts = maps.Clone(c)
+	delete(facts, confirmField)
 	if delete(facts, dryRunField); len(facts) == 0 {
 		return nil, dryRun, problem.New(problem.FieldInvalid, "the body changes nothing; give any of %s", changeNames())
 	}
@@ -147,5 +150,5 @@ func clearable(name string) bool {
 
 func changeNames() string {
 	names := lists.Map(changeFields, func(f changeField) string { return f.name })
-	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == dryRunField || name == undoField }), ", ")
+	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == dryRunField || name == undoField || name == confirmField }), ", ")
 }

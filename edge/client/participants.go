@@ -15,6 +15,7 @@ type Participant struct {
 	Phone    string            `json:"phone,omitempty"`    // the number that the planner calls
 	Email    string            `json:"email,omitempty"`    // makes the supplier's contact reachable there; empty changes nothing
 	Mobile   string            `json:"mobile,omitempty"`   // like Email, for text messages
+	Prefers  string            `json:"prefers,omitempty"`  // Contact.Prefers, if Email or Mobile creates the contact
 	Owner    map[string]string `json:"owner,omitempty"`    // default: supplierId, with ID as its value
 	Channels []string          `json:"channels,omitempty"` // where the wedding's changes are published for the participant
 }

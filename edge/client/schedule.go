@@ -96,5 +96,6 @@ func (c *Client) RemoveItem(ctx context.Context, wedding, id string, o PatchOpti
 
 // RunLate delays the items that have not started, except fixed ones. It replaces the previous delay. A supplier's key is refused.
 func (c *Client) RunLate(ctx context.Context, wedding string, d Delay, o PatchOptions) (ChangedSchedule, error) {
+	o.Confirm = nil
 	return edit[ChangedSchedule](ctx, c, http.MethodPut, weddingPath(wedding)+"/delay", d, o)
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -167,7 +169,13 @@ type PatchOptions struct {
 	Version *uint64
 	// DryRun reports what would happen, without changing anything.
 	DryRun bool
+	// Confirm, if not nil, has the IDs of the recipients who must confirm the change; see [Only]. A delay ignores it.
+	Confirm *[]string
 }
+
+// Only returns a value for [PatchOptions].Confirm. The change is minor for everybody else: they get no message and stay confirmed,
+// unless the date, the start, the place, the status or their own times change.
+func Only(ids ...string) *[]string { return &ids }
 
 // PatchedWedding is a wedding after a change, or as it would be after a dry run.
 type PatchedWedding struct {
@@ -179,6 +187,9 @@ type PatchedWedding struct {
 	Notified  []Notified     `json:"notified,omitempty"`  // in a dry run, the deliveries that the change would cause
 	Unreached []string       `json:"unreached,omitempty"` // in a dry run, the affected participants that no delivery would reach
 	Clashes   []Clash        `json:"clashes,omitempty"`   // in a dry run, the participants' other weddings on the days that they work
+	Asked     []string       `json:"asked,omitempty"`     // in a planner's dry run, the recipients who would have to confirm
+	Optional  []string       `json:"optional,omitempty"`  // in a planner's dry run, those whom PatchOptions.Confirm can ask or spare
+	Suggested []string       `json:"suggested,omitempty"` // those of Optional whose work probably changes
 }
 
 // WeddingEvent is an event that a change published on one channel.
@@ -231,6 +242,11 @@ func (c *Client) PatchWedding(ctx context.Context, id string, changes WeddingCha
 	return edit[PatchedWedding](ctx, c, http.MethodPatch, weddingPath(id), changes, o)
 }
 
+// ChangeFacts is like PatchWedding, for any facts by their JSON names. A nil value clears a fact.
+func (c *Client) ChangeFacts(ctx context.Context, id string, facts map[string]any, o PatchOptions) (PatchedWedding, error) {
+	return edit[PatchedWedding](ctx, c, http.MethodPatch, weddingPath(id), facts, o)
+}
+
 // ClearFacts removes the values of some facts, such as "place". Clearing "start" postpones the wedding. Otherwise it is
 // like PatchWedding.
 func (c *Client) ClearFacts(ctx context.Context, id string, facts []string, o PatchOptions) (PatchedWedding, error) {
@@ -238,7 +254,7 @@ func (c *Client) ClearFacts(ctx context.Context, id string, facts []string, o Pa
 	for _, name := range facts {
 		changes[name] = nil
 	}
-	return edit[PatchedWedding](ctx, c, http.MethodPatch, weddingPath(id), changes, o)
+	return c.ChangeFacts(ctx, id, changes, o)
 }
 
 // edit sends a change of a wedding, with retries.
@@ -250,6 +266,9 @@ func edit[T any](ctx context.Context, c *Client, method, path string, changes an
 	query := url.Values{}
 	if o.DryRun {
 		query.Set("dryRun", "true")
+	}
+	if o.Confirm != nil {
+		query.Set("confirm", cmp.Or(strings.Join(*o.Confirm, ","), "-"))
 	}
 	w, err = call[T](ctx, c, method, path, query, changes, header...)
 	return w, asStale(err)

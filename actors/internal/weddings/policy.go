@@ -80,3 +80,6 @@ func (s *Service) links() string {
 
 // LinkURL returns the URL with which links in messages begin, or "" if they have none.
 func (c *Client) LinkURL() string { return strings.TrimSuffix(c.s.links(), "/c/") }
+
+// MinorFacts returns the facts whose changes are minor by default in the weddings of an agency, or of none.
+func (s *Service) MinorFacts(agency string) []string { return s.Registry.SettingsOf(agency).MinorFacts }

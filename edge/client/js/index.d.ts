@@ -236,6 +236,12 @@ export interface WeddingPreview extends Wedding {
   notified: { participant?: string; integration: string; recipient?: string; channel: string; type: string }[]
   /** The affected participants that no delivery would reach. */
   unreached: string[]
+  /** For a planner, the ids of the recipients who would have to confirm the change. */
+  asked?: string[]
+  /** For a planner, those whom the option confirm can ask or spare. */
+  optional?: string[]
+  /** Those of optional whose work probably changes. */
+  suggested?: string[]
   /** The participants' other weddings on the days that they work at this one. date is the first such day. */
   clashes: { participant: string; wedding: string; couple: string; start: string; date: string }[]
 }
@@ -302,6 +308,8 @@ export interface Delay {
 export interface ScheduleOptions<DryRun extends boolean = boolean> {
   version?: number
   dryRun?: DryRun
+  /** The ids of the recipients who must confirm the change. It is minor for the others. Not for a delay. */
+  confirm?: string[]
 }
 
 /** A wedding after a change of its schedule, or as it would be after a dry run. */
@@ -320,6 +328,8 @@ export interface Participant {
   email?: string
   /** Like email, for text messages. */
   mobile?: string
+  /** If email or mobile creates the contact, the kind of address that it prefers. */
+  prefers?: ContactKind
   /** Default: supplierId, with id as its value. */
   owner?: Record<string, string>
   /** Where the wedding's changes are published for the participant. */
@@ -350,6 +360,8 @@ export interface ContactChanges {
   timeZone?: string
   /** A daily period in the time zone, such as 22:00 to 07:00, in which only cancellations and date changes are sent. */
   quietHours?: { from?: string; to?: string }
+  /** The kind of address that gets the messages. The others are for fallback and urgent changes. */
+  prefers?: ContactKind | ''
   /** The whole list, in the order in which reminders try the addresses. */
   addresses?: NewContactAddress[]
 }
@@ -415,7 +427,7 @@ export interface Recipient {
   holds: Record<string, string>
   /** The facts whose current value has not arrived. */
   missing?: string[]
-  methods?: { integration: string; to?: string; kind: ContactKind | 'system'; name: string; contact?: string; unreachable?: string }[]
+  methods?: { integration: string; to?: string; kind: ContactKind | 'system'; name: string; contact?: string; unreachable?: string; preferred?: boolean }[]
   /** The answer to the current values. */
   answer?: Answer
   askedAt?: string
@@ -585,10 +597,10 @@ export class Wedsync {
    * unless the wedding has the given version; a wedding that does not exist has version 0. A change that is only proposed or
    * still pending (status 202) is not an error.
    */
-  patchWedding(id: string, changes: WeddingChanges, options?: { version?: number; dryRun?: false }): Promise<PatchedWedding>
+  patchWedding(id: string, changes: WeddingChanges, options?: { version?: number; dryRun?: false; confirm?: string[] }): Promise<PatchedWedding>
   /** Reports what a change would do, without changing anything. */
-  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun: true }): Promise<WeddingPreview>
-  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun?: boolean }): Promise<PatchedWedding | WeddingPreview>
+  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun: true; confirm?: string[] }): Promise<WeddingPreview>
+  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun?: boolean; confirm?: string[] }): Promise<PatchedWedding | WeddingPreview>
   /** Returns a wedding's run sheet. */
   schedule(wedding: string): Promise<RunSheet & { version: number }>
   /** Returns one item of a wedding's schedule. Throws a Problem with status 404 if there is none. */

@@ -98,7 +98,7 @@ export class Wedsync {
    * Changes a wedding's facts, and creates the wedding if there is none. Throws a StaleVersion if version is outdated.
    * @param {string} id
    * @param {object} changes
-   * @param {{ version?: number, dryRun?: boolean }} [options]
+   * @param {{ version?: number, dryRun?: boolean, confirm?: string[] }} [options]
    */
   async patchWedding(id, changes, options) {
     return this.#edit('PATCH', weddingPath(id), changes, options)
@@ -143,10 +143,11 @@ export class Wedsync {
    * @param {string} method
    * @param {string} path
    * @param {object} changes
-   * @param {{ version?: number, dryRun?: boolean }} [options]
+   * @param {{ version?: number, dryRun?: boolean, confirm?: string[] }} [options]
    */
-  async #edit(method, path, changes, { version, dryRun = false } = {}) {
-    const options = { body: changes, ...(dryRun && { query: { dryRun: 'true' } }), ...(version !== undefined && { headers: { 'If-Match': `"${version}"` } }) }
+  async #edit(method, path, changes, { version, dryRun = false, confirm } = {}) {
+    const query = { ...(dryRun && { dryRun: 'true' }), ...(confirm && { confirm: confirm.join(',') || '-' }) }
+    const options = { body: changes, ...((dryRun || confirm) && { query }), ...(version !== undefined && { headers: { 'If-Match': `"${version}"` } }) }
     try {
       return await this.#repeat(() => this.#send(method, path, options))
     } catch (err) {

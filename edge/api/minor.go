@@ -1,0 +1,74 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+)
+
+const (
+	confirmField    = "confirm"
+	minorFactsField = "minorFacts"
+	nobody          = "-" // stands for an empty list in a query
+)
+
+// confirmers returns the rows that a request names as those who must confirm it. It returns nil if the request does not say.
+func (in *patchWeddingInput) confirmers() ([]string, error) {
+	raw := in.Body[confirmField]
+	switch {
+	case raw != nil && in.Confirm != "":
+		return nil, &event.FieldError{Field: confirmField, Reason: "is in both the query and the body; leave one out"}
+	case raw != nil:
+		rows := []string{}
+		if json.Unmarshal(raw, &rows) != nil {
+			return nil, &event.FieldError{Field: confirmField, Reason: fmt.Sprintf(`%.80s must be a list of ids, such as ["42"], or [] for nobody`, raw)}
+		}
+		return rows, nil
+	case in.Confirm == "":
+		return nil, nil
+	case in.Confirm == nobody:
+		return []string{}, nil
+	}
+	return lists.Map(strings.Split(in.Confirm, ","), strings.TrimSpace), nil
+}
+
+// audience returns who must confirm a change of w, or nil if the request does not say.
+func (a *API) audience(ctx context.Context, in *patchWeddingInput, w *wedding.Wedding) (*event.Audience, error) {
+	rows, err := in.confirmers()
+	if rows == nil {
+		return nil, err
+	}
+	if err := requirePlanner(ctx, "only the planner decides who must confirm a change"); err != nil {
+		return nil, err
+	}
+	audience, err := w.Audience(rows)
+	if err != nil {
+		return nil, &event.FieldError{Field: confirmField, Reason: err.Error()}
+	}
+	return audience, a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "naming who must confirm a change")
+}
+
+// checkMinorFacts returns an error unless the setting can have the given value.
+func (a *API) checkMinorFacts(ctx context.Context, names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	if err := wedding.CheckMinor(names); err != nil {
+		return &event.FieldError{Field: minorFactsField, Reason: err.Error()}
+	}
+	if len(distinct(names)) < len(names) {
+		return &event.FieldError{Field: minorFactsField, Reason: "lists a fact twice; list each once"}
+	}
+	return a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "making facts minor")
+}
+
+// CanSpare reports whether every node knows minor changes and preferred methods. Until then, pages do not propose them.
+func (l Local) CanSpare(ctx context.Context) bool {
+	return l.api.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "") == nil
+}
