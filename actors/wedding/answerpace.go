@@ -28,7 +28,8 @@ func (w *Wedding) announceRemark(p *Person, r *Remark) {
 
 // paced counts a notice about a person, and reports whether it must wait.
 func (w *Wedding) paced(p *Person, at time.Time) bool {
-	p.Pace.Add(at, PaceBurst, Urgent(w.Summary(&Statement{}), at.Add(LongestPaceWait), at))
+	deadline := Deadline(w.Summary(&Statement{}), at)
+	p.Pace.Add(at, PaceBurst, !deadline.IsZero() && at.Add(LongestPaceWait).After(deadline))
 	return p.Pace.Until().After(at)
 }
 

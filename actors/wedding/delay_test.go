@@ -115,7 +115,7 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" || all[0].Update.Occasion != event.Delayed {
 		t.Fatalf("the updates are %+v, want one SMS to the DJ", all)
 	}
-	s.deliver(s.Message(s.updates(10)[0], s.now).Content, "sms2")
+	s.write(s.updates(10)[0].To, s.Message(s.updates(10)[0], s.now).Content)
 	s.Sent(s.Notified)
 	s.patch(s.RunLate(wedding.Delay{}, s.now))
 	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "sms2" {

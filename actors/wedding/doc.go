@@ -30,7 +30,9 @@
 //
 // # People
 //
-// Events reach only those whom they are routed to. [Wedding.BringUpToDate] therefore compares each participant's
-// recipients with the wedding, and sends an [Update] for any difference that the mappings let through. Whatever a
-// person sends back is an [Answer] or a [Remark], and only an answer about the current values confirms.
+// A delivery to a person has no text until its attempt. One rule compares her [Brief] with what each of her addresses was told:
+// [Wedding.Route] consults it for an event, [Wedding.BringUpToDate] and [Wedding.Remind] for what no event has brought, and
+// [Wedding.Letter] for the message itself. Nothing is owed to a person, because a correction is just another difference.
+//
+// Whatever a person sends back is an [Answer] or a [Remark], and only an answer about the current values confirms.
 package wedding

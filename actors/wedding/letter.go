@@ -16,14 +16,15 @@ import (
 // Turn describes a delivery to a person whose message is about to be written.
 type Turn struct {
 	Owner    Owner     `json:"owner,omitempty"`   // as in Recipient; nil if the record knows it
+	Viewer   Owner     `json:"viewer,omitempty"`  // whose eyes it reaches, if it has no owner
+	Author   Owner     `json:"author,omitempty"`  // see Statement
 	Reminder time.Time `json:"reminder,omitzero"` // when the reminder was due, if it is one
 	Again    bool      `json:"again,omitempty"`   // it is sent even if she lacks nothing
 }
 
 // Letter is what a message to a person says if it is sent now.
 type Letter struct {
-	Skip string `json:"skip,omitempty"` // the reason why there is nothing to say; only By is then set
-	By   uint64 `json:"by,omitempty"`   // see Said.By, for the message that has covered the turn
+	Skip string `json:"skip,omitempty"` // the reason why there is nothing to say; no other field is then set
 
 	Kind    outreach.Kind         `json:"kind,omitempty"`
 	Type    string                `json:"type,omitempty"`    // of the event that would say the same
@@ -31,6 +32,7 @@ type Letter struct {
 	Summary *event.WeddingSummary `json:"summary,omitempty"` // it lacks the token and the link
 	Asks    bool                  `json:"asks,omitempty"`    // she can answer, so the message needs a token
 	News    bool                  `json:"news,omitempty"`    // it has a value that has never been sent to the address
+	Covers  []uint64              `json:"covers,omitempty"`  // the positions of her other waiting events, which it replaces if it has their notes
 
 	Said `json:"said"`
 }
@@ -40,8 +42,6 @@ type Said struct {
 	Facts    []event.Fact `json:"facts,omitempty"`
 	Calendar string       `json:"calendar,omitempty"` // see Brief.CalendarValue; empty if it has no invitation
 	Removal  bool         `json:"removal,omitempty"`
-	// Covers has the positions of her other waiting events. The sender removes those whose text it has not included.
-	Covers []uint64 `json:"covers,omitempty"`
 
 	// The sender sets the remaining fields.
 	By     uint64   `json:"by,omitempty"`     // the position of the delivery's own event
@@ -61,10 +61,8 @@ func (w *Wedding) Letter(to []Address, c event.Content, t Turn, now time.Time) (
 
 func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time) *Letter {
 	routed := c.Correction == "" && t.Reminder.IsZero()
-	if p := r.entry(c); p != nil && p.Covered != 0 && !t.Again && r.covered(c) {
-		return &Letter{Skip: event.ReasonDigested, By: p.Covered}
-	}
-	if !w.Admits(r.Owner) && r.Farewell == nil {
+	admitted := w.Admits(r.Owner) && (r.Owner != nil || w.Admits(t.Viewer))
+	if !admitted && r.Farewell == nil {
 		if routed {
 			return nil
 		}
@@ -81,7 +79,11 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 	if d.Kind == outreach.Nothing || answered || tooLate {
 		return &Letter{Skip: event.ReasonSuperseded}
 	}
-	return v.write(r, c, d, now)
+	l := v.write(r, c, d, now)
+	if t.Author != nil && len(l.Covers) == 0 { // the other changes may have other authors
+		l.Summary.From = w.Summary(&Statement{Author: t.Author}).From
+	}
+	return l
 }
 
 // turn describes the delivery with a content to the rule.
@@ -182,13 +184,39 @@ func (v *survey) addChanges(l *Letter, r *Recipient, c event.Content, changed []
 		if change.Value == "" && change.Previous != "" && v.w.Facts[name] == nil { // she had it from a duplicate
 			sum.Cleared = append(sum.Cleared, name)
 		}
-		if !slices.ContainsFunc(sum.Changes, func(own event.FactChange) bool { return own.Fact == change.Fact }) {
+		if !hasChange(sum.Changes, change.Fact) && !v.isContext(r, change, c, l.Kind) {
 			sum.Changes = append(sum.Changes, change)
 		}
 	}
 	if sum.Sheet != nil && hasFact(l.Facts, FactSchedule) {
 		sum.Sheet.Listed = true
 	}
+}
+
+func hasChange(changes []event.FactChange, name string) bool {
+	return slices.ContainsFunc(changes, func(c event.FactChange) bool { return c.Fact == name })
+}
+
+// isContext reports whether an event only repeats a value that is new to a recipient, as a product does that sends the venue with
+// every change. The message shows it, but not as news.
+func (v *survey) isContext(r *Recipient, change event.FactChange, c event.Content, kind outreach.Kind) bool {
+	name := change.Fact
+	alwaysNews := isBooking(name) || slices.Contains([]string{FactStart, FactGuestCount, FactStatus, FactSchedule}, name)
+	_, told := r.held(name)
+	first := !told && change.Previous == ""
+	routed := kind == outreach.Change && c.Correction == "" && hasFact(c.Facts, name)
+	if alwaysNews || !routed {
+		return false
+	}
+	return first && v.w.changeBy(c, name).Fact == ""
+}
+
+// changeBy returns the first change of a fact since a turn's event was accepted, or the zero Change.
+func (w *Wedding) changeBy(c event.Content, name string) Change {
+	since := newest(c).Accepted
+	return collect.First(w.History, func(h Change) bool {
+		return h.Fact == name && (h.Stamp.Accepted >= since || slices.Contains(c.Events, h.Stamp.Seq))
+	})
 }
 
 // change returns how a fact differs from what a recipient was told. If she was told nothing, she may know the value that an event has
@@ -205,8 +233,7 @@ func (v *survey) change(r *Recipient, name string, c event.Content) event.FactCh
 		change.Fact, change.Value = FactStart, w.Start().Text
 	}
 	if _, told := r.held(name); !told && change.Previous == "" && c.Correction == "" {
-		at := newest(c)
-		change.Previous = collect.First(w.History, func(h Change) bool { return h.Fact == change.Fact && samePublish(h.Stamp, at) }).Previous
+		change.Previous = w.changeBy(c, change.Fact).Previous
 	}
 	if Same(name, change.Previous, change.Value) {
 		change.Previous = ""

@@ -66,24 +66,3 @@ func Replaceable(digest event.Content, member []event.Content) bool {
 		return isDetail(f.Name) && !slices.ContainsFunc(digest.Facts, func(own event.Fact) bool { return own.Name == f.Name && own.Value == f.Value })
 	})
 }
-
-// Rebase makes the changes of a message that has waited start from what its recipient holds, because other messages may
-// have passed it. events are the positions of the message's own events, the first of which was accepted at since.
-//
-// A message shows the wedding's current facts, so any that arrived meanwhile may have shown a value in between. A fact
-// that has returned to the recipient's value is then stated again, instead of counting as unchanged.
-func (w *Wedding) Rebase(changes []event.FactChange, to Address, events []uint64, since time.Time) {
-	r := w.Peek(to)
-	undisturbed := r.DeliveredAt.Before(since) && !slices.ContainsFunc(r.Pending, func(p *Pending) bool { return !slices.Contains(events, p.Stamp.Seq) })
-	for i, c := range changes {
-		switch held := r.Holds[c.Fact].Value; {
-		case c.Fact == FactSchedule || c.Fact == FactEnd || held == "": // a schedule is held as a hash, and the end follows the start
-		case undisturbed || !w.Holding(r, c.Fact):
-			changes[i].Previous = held
-		case c.Fact == FactStatus:
-			changes[i].Previous = Cancelled
-		default:
-			changes[i].Previous = ""
-		}
-	}
-}

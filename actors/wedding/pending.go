@@ -29,7 +29,6 @@ type Pending struct {
 	Kind    outreach.Kind `json:"kind,omitempty"`    // what it was created for, unless an event was routed
 	Event   uint64        `json:"event,omitempty"`   // the position of the event that was routed
 	Alone   bool          `json:"alone,omitempty"`   // the event is sent whatever she knows, so no other message covers it
-	Covered uint64        `json:"covered,omitempty"` // Said.By of the message that has covered it
 	Written outreach.Kind `json:"written,omitempty"` // of the letter of its last attempt
 	Invites bool          `json:"invites,omitempty"` // that letter replaces an invitation
 }

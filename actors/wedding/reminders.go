@@ -137,26 +137,6 @@ func (w *Wedding) suspendReminders() {
 	}
 }
 
-// deadline returns the start or, for a postponed wedding, the start that some may still expect.
-func (w *Wedding) deadline() time.Time {
-	return w.local(cmp.Or(w.Start().Text, w.postponedFrom())).Time
-}
-
-// deadlineOf is like deadline, but is the person's call time if she has one.
-func (w *Wedding) deadlineOf(key string, since time.Time) time.Time {
-	return cmp.Or(w.callTime(key, since), w.deadline())
-}
-
-// callDeadline returns when the planner must be asked to call a person. An early call time never makes that later than the wedding's
-// start alone would.
-func (w *Wedding) callDeadline(key string, policy Reminders, since time.Time) time.Time {
-	own, start := w.deadlineOf(key, since), w.deadline()
-	if own.After(start) {
-		start = own
-	}
-	return earlier(policy.callBy(own, since), policy.callBy(start, since))
-}
-
 // personRow returns a participant's row, with the contact methods of all the person's roles.
 func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
 	roles, person := w.ParticipantsOf(p.PersonKey()), *p
@@ -168,109 +148,12 @@ func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
 	return &row
 }
 
-// remind is like Remind, for one person. A newcomer is introduced to the wedding, but nobody is reminded of a change that
-// was not routed to them: that is the planner's decision.
-func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
-	if row.Answer != nil || w.Decline(row.Person) == event.DeclinedThisDate {
-		w.person(row.Person).Chase = nil
-		return time.Time{}
-	}
-	c := w.chase(row.Person)
-	if row.CallNeeded {
-		return time.Time{}
-	}
-	if c.Called != "" { // that was about other values
-		*c = Chase{Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return w.stateAt(a) != Failed })}
-	}
-	if c.Since.IsZero() {
-		c.Since = now.UTC()
-	}
-	start, usable := w.expectedStart(row.Person, c.Since), usableMethods(row.Methods, c.Failed)
-	callBy := earlier(policy.callBy(start, c.Since), w.callDeadline(row.Person, policy, c.Since))
-	after := func() time.Time {
-		wait := min(max(start.Sub(now)/24, policy.MinWait), policy.MaxWait)
-		return now.Add(min(wait, callBy.Sub(now)/time.Duration(w.remindersLeft(c, usable, policy)+1))).UTC()
-	}
-	if c.Next.IsZero() || after().Before(c.Next) {
-		c.Next = after()
-	}
-	if now.Before(c.Next) && !w.wentAstray(c, row, usable) {
-		return c.Next
-	}
-	if row.State == NotNotified && w.introduce(row.Person, usable, now) && now.Before(callBy) {
-		c.Next = after()
-		return c.Next
-	}
-	neverAsked := row.State == NotNotified && len(c.Used) == 0
-	if !now.Before(callBy) || neverAsked || w.remindersLeft(c, usable, policy) == 0 {
-		w.call(row, now)
-		return time.Time{}
-	}
-	if m := w.nextMethod(usable, c); m.QuietUntil.After(now) && m.QuietUntil.Before(start.Add(-noticeBefore)) {
-		c.Next = earlier(m.QuietUntil, callBy).UTC()
-	} else {
-		w.send(row.Person, m.Address, now)
-		c.Next, c.Scheduled = after(), true
-	}
-	return c.Next
-}
-
 // earlier returns the earlier of two times. A zero time means never.
 func earlier(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a
-}
-
-// expectedStart returns the earliest time after since at which a person may expect the wedding. Somebody who has missed
-// a postponement turns up on the old date.
-func (w *Wedding) expectedStart(key string, since time.Time) time.Time {
-	start, answer := w.deadlineOf(key, since), w.People[key].Answer
-	for _, c := range w.History {
-		if c.Fact != FactStart || answer != nil && c.Stamp.Accepted < answer.At.UnixMicro() {
-			continue
-		}
-		if sheet := w.sheetOf(key); sheet != nil && len(sheet.Days) > 0 && dateOf(c.Previous) == dateOf(c.Value) {
-			continue // she goes by her own times
-		}
-		if old := moment(c.Previous); old.After(since) && old.Before(start) {
-			start = old.Time
-		}
-	}
-	return start
-}
-
-// remindersLeft returns the number of reminders before the planner is asked to call. Those that failed do not count.
-func (w *Wedding) remindersLeft(c *Chase, usable []Method, policy Reminders) int {
-	if len(usable) == 0 {
-		return 0
-	}
-	arrived := collect.Filter(c.Used, func(a Address) bool { return hasMethod(usable, a) })
-	untried := collect.Filter(usable, func(m Method) bool { return w.uses(m.Address, c) == 0 })
-	return max(policy.Count-len(arrived), len(untried))
-}
-
-// wentAstray reports whether the last message to a person is known not to have arrived.
-func (w *Wedding) wentAstray(c *Chase, row *Row, usable []Method) bool {
-	if len(c.Used) > 0 {
-		return !hasMethod(usable, c.Used[len(c.Used)-1])
-	}
-	failing := row.State == Failed || slices.ContainsFunc(row.Methods, func(m Method) bool { return m.Unreachable != "" })
-	return failing && row.State != NotNotified && !slices.ContainsFunc(usable, func(m Method) bool { return w.carries(m.Address) })
-}
-
-// stateAt returns how far the current values have come at one address.
-func (w *Wedding) stateAt(a Address) State {
-	var row Row
-	w.fill(&row, w.heldFacts(), []*Recipient{w.Peek(a)}, &Participant{Notify: new(false)})
-	return row.State
-}
-
-// carries reports whether the current values have arrived at an address or are on their way.
-func (w *Wedding) carries(a Address) bool {
-	state := w.stateAt(a)
-	return state == Delivered || state == StatePending
 }
 
 func hasMethod(all []Method, a Address) bool {
@@ -281,20 +164,6 @@ func usableMethods(all []Method, failed []Address) []Method {
 	return slices.DeleteFunc(slices.Clone(all), func(m Method) bool {
 		return m.Kind == KindSystem || m.Unreachable != "" || slices.Contains(failed, m.Address)
 	})
-}
-
-// uses weighs the messages to an address: the change itself counts as one, and a reminder as two.
-func (w *Wedding) uses(a Address, c *Chase) int {
-	n := 2 * len(collect.Filter(c.Used, func(used Address) bool { return used == a }))
-	if w.carries(a) {
-		n++
-	}
-	return n
-}
-
-// nextMethod returns the method that has carried the fewest messages.
-func (w *Wedding) nextMethod(methods []Method, c *Chase) Method {
-	return slices.MinFunc(methods, func(a, b Method) int { return w.uses(a.Address, c) - w.uses(b.Address, c) })
 }
 
 // send adds the notice for a reminder. The address becomes a recipient, because it may have had no delivery yet.
@@ -323,7 +192,7 @@ const farAhead = 14 * 24 * time.Hour
 func (w *Wedding) GiveUp(dir Directory, key string, now time.Time) {
 	p := w.People[key]
 	scheduled := p != nil && p.Chase != nil && p.Chase.Scheduled
-	if scheduled && len(p.Chase.Used) > 0 && w.expectedStart(key, now).Sub(now) > farAhead {
+	if scheduled && len(p.Chase.Used) > 0 && w.expectedStart(key, w.deadlineOf(key, now), now).Sub(now) > farAhead {
 		c := p.Chase
 		c.Used = c.Used[:len(c.Used)-1]
 		c.Next = now.Add(24 * time.Hour).UTC()
@@ -369,7 +238,7 @@ func (w *Wedding) AskAgain(dir Directory, id string, now time.Time) error {
 	if working := usableMethods(usable, c.Failed); len(working) > 0 {
 		usable = working
 	}
-	w.restart(row.Person, w.nextMethod(usable, c).Address, now)
+	w.restart(row.Person, usable[outreach.LeastUsed(w.describeMethods(usable, c))].Address, now)
 	return nil
 }
 
@@ -402,18 +271,4 @@ func (w *Wedding) remindedFacts(key string) []string {
 	names := slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))
 	slices.Sort(names)
 	return collect.Filter(slices.Compact(names), w.stated)
-}
-
-// Reminder returns the facts for a reminder to a person, and what that message says about the wedding.
-func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, event.Content) {
-	b := w.Brief(key)
-	r := &Recipient{Personal: true}
-	if len(b.roles) > 0 {
-		r.Owner = b.roles[0].Owner
-	}
-	c := w.contentOf(r, w.remindedFacts(key))
-	c.Keep = false
-	sum := w.survey(b, []*Recipient{r}, nil, nil, now).write(r, c, outreach.Decision{Kind: outreach.Reminder}, now).Summary
-	sum.Token = w.Token(key)
-	return sum, c
 }

@@ -72,17 +72,33 @@ func (s *stage) patch(changes wedding.Changes, err error) map[string]*event.Wedd
 	sent := map[string]*event.WeddingSummary{}
 	for _, st := range s.apply(changes, err) {
 		for _, id := range []string{"florist", "dj"} {
-			to := s.methods[id][0].Address
-			r, sum := s.Recipient(to), s.Summary(st)
-			r.Owner, r.Personal = s.ParticipantByID(id).Owner, true
-			if c, listed := s.Tells(r, st, st.Content("w")); !s.Unaffected(r, st) {
-				s.Address(sum, r, listed)
-				s.deliver(c, to.Integration)
-				sent[id] = sum
+			if verdict := s.offer(id, st); verdict.Skip == "" {
+				if l := s.write(s.methods[id][0].Address, verdict.Content); l.Skip == "" {
+					sent[id] = l.Summary
+				}
 			}
 		}
 	}
 	return sent
+}
+
+// offer routes a statement to a participant's first method.
+func (s *stage) offer(id string, st *wedding.Statement) wedding.Verdict {
+	return s.Route(s, []wedding.Address{s.methods[id][0].Address}, s.ParticipantByID(id).Owner, st, s.now)
+}
+
+// begin starts the attempt of a turn.
+func (s *stage) begin(to wedding.Address, c event.Content) *wedding.Letter {
+	return s.Report(&wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{to}, Content: c, Turn: &wedding.Turn{}}, s.now).Letter
+}
+
+// write is like begin, but the letter also arrives.
+func (s *stage) write(to wedding.Address, c event.Content) *wedding.Letter {
+	l := s.begin(to, c)
+	if l.Skip == "" {
+		s.Report(&wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{to}, Content: c, Said: &l.Said}, s.now)
+	}
+	return l
 }
 
 func (s *stage) set(object string) map[string]*event.WeddingSummary {
@@ -268,7 +284,7 @@ func TestOnlyThoseConcernedAreAsked(t *testing.T) {
 	// A message with another date is still on its way when the wedding returns to Saturday.
 	s.route(s.apply(wedding.Changes{"start": []byte(`"2027-06-19T16:30:00+02:00"`)}, nil)[0].Content("w"), "email1")
 	s.wantState("florist", wedding.StatePending)
-	if c := s.state("timeline.updated", `{"ceremonyTime":"`+saturday+`"}`); s.Unaffected(s.Peek(s.methods["florist"][0].Address), &wedding.Statement{Facts: c.Facts}) {
+	if c := s.state("timeline.updated", `{"ceremonyTime":"`+saturday+`"}`); s.offer("florist", &wedding.Statement{Facts: c.Facts}).Skip != "" {
 		t.Error("the florist is left with the other date")
 	}
 }
@@ -367,10 +383,7 @@ func largeStage(tb testing.TB) *stage {
 	}
 	st := s.apply(s.EditItems(all, nil))[0]
 	for _, p := range s.Active() {
-		r := s.Recipient(s.methods[p.ID][0].Address)
-		r.Owner, r.Personal = p.Owner, true
-		c, _ := s.Tells(r, st, st.Content("w"))
-		r.Stated(c)
+		s.write(s.methods[p.ID][0].Address, s.offer(p.ID, st).Content)
 	}
 	return s
 }

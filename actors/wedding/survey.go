@@ -260,11 +260,12 @@ func (v *survey) deadline(r *Recipient, now time.Time) time.Time {
 	sum := v.brief.Summary(v.previous(r, FactSchedule))
 	start := v.w.startFact()
 	sum.Changes = []event.FactChange{{Fact: FactStart, Previous: cmp.Or(v.previous(r, start), v.w.Facts[start].previous(start).Value)}}
-	return holdLimit(sum, now)
+	return Deadline(sum, now)
 }
 
-// holdLimit applies [outreach.Deadline] to the old and new times in a summary.
-func holdLimit(sum *event.WeddingSummary, now time.Time) time.Time {
+// Deadline returns the time beyond which a message must not be held, or zero. That is 12 hours before the earliest old or new time in
+// its summary that is not over.
+func Deadline(sum *event.WeddingSummary, now time.Time) time.Time {
 	var all []outreach.Appointment
 	add := func(start, end string) {
 		if at := moment(start); !at.IsZero() {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 )
 
 // Start returns the wedding's start in its local time, or the zero Moment if it is unknown.
@@ -100,31 +101,7 @@ func dayOf(m event.Moment) time.Time {
 func dateOf(text string) string { return text[:min(len(text), len(time.DateOnly))] }
 
 // noticeBefore is how long before a wedding its changes must have been sent.
-const noticeBefore = 12 * time.Hour
-
-// Urgent reports whether a change must not be held until the given time, because that is less than 12 hours before
-// the wedding or later, and the wedding is not over. If the change moves the wedding, the old date counts too. So do the
-// recipient's items.
-func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
-	starts := []string{s.Start}
-	for _, c := range s.Changes {
-		if c.Fact == FactStart {
-			starts = append(starts, c.Previous)
-		}
-	}
-	if s.Sheet != nil {
-		for _, l := range s.Sheet.Lines {
-			starts = append(starts, l.Start, l.Was)
-		}
-	}
-	return slices.ContainsFunc(starts, func(text string) bool {
-		start, end := moment(text), moment(s.End)
-		if text != s.Start {
-			end = event.Moment{}
-		}
-		return now.Before(overAt(start, end)) && heldUntil.After(start.Add(-noticeBefore))
-	})
-}
+const noticeBefore = outreach.Notice
 
 // overAt returns the time by which a wedding has certainly taken place. end may be zero.
 func overAt(start, end event.Moment) time.Time {

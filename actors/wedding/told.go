@@ -51,7 +51,7 @@ func (r *Recipient) lacksDetail(c event.Content) bool {
 }
 
 // hasNews reports whether a turn may still tell something about the wedding.
-func (p *Pending) hasNews() bool { return p.Covered == 0 && p.Kind != outreach.Removal }
+func (p *Pending) hasNews() bool { return p.Kind != outreach.Removal }
 
 // expectTurn notes a turn that no event was routed for. Unlike an event's, it is noted even if there is no room, because it would
 // otherwise be due again.
@@ -65,19 +65,11 @@ func (r *Recipient) expectTurn(c event.Content, kind outreach.Kind) {
 // coverable returns the positions of the other events that a turn's message can replace.
 func (r *Recipient) coverable(c event.Content) (events []uint64) {
 	for _, p := range r.Pending {
-		waits := p.Event != 0 && p.Covered == 0
-		if waits && !p.Alone && !p.belongsTo(c) {
+		if p.Event != 0 && !p.Alone && !p.belongsTo(c) {
 			events = append(events, p.Event)
 		}
 	}
 	return events
-}
-
-// covered reports whether other messages have replaced all events of a turn.
-func (r *Recipient) covered(c event.Content) bool {
-	return !slices.ContainsFunc(c.Events, func(seq uint64) bool {
-		return !slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Event == seq && p.Covered != 0 })
-	})
 }
 
 // beginLetter notes that a letter is being sent. It reports whether the record must be stored, because Doubt could not restore the note.
@@ -152,11 +144,6 @@ func (w *Wedding) letterArrived(r *Recipient, c event.Content, said *Said, now t
 		return
 	}
 	r.DeliveredAt = now.UTC()
-	for _, p := range r.Pending {
-		if p.Event != 0 && slices.Contains(said.Covers, p.Event) {
-			*p = Pending{Stamp: p.Stamp, Event: p.Event, Covered: said.By}
-		}
-	}
 	if said.Removal {
 		w.noteDismissal(r)
 		r.endFarewell(Delivered, "")
@@ -222,7 +209,7 @@ func (w *Wedding) letterFailed(r *Recipient, c event.Content, outcome event.Outc
 // isTurn reports whether a delivery is pending, and says something else than an event as it was published.
 func (r *Recipient) isTurn(c event.Content) bool {
 	p := r.entry(c)
-	return p != nil && (cmp.Or(p.Written, p.Kind) != outreach.Nothing || p.Covered != 0)
+	return p != nil && len(c.Facts) > 0 && cmp.Or(p.Written, p.Kind) != outreach.Nothing
 }
 
 // eventArrived is like letterArrived, for a body that was written before its attempt.

@@ -5,7 +5,7 @@ import "time"
 // carries reports whether an address that lacks a fact is one of those by which she is told.
 func (p *Person) carries(a *Address, fact int, now time.Time) bool {
 	switch {
-	case p.awaitsIntroduction(a), !p.once(fact):
+	case !p.once(fact), p.awaitsIntroduction(a) && (p.Kept || !p.Facts[fact].Delayed):
 		return true
 	case p.Knows(fact):
 		return false

@@ -54,19 +54,6 @@ func (m *model) merge(statements ...*wedding.Statement) {
 	m.wakeBy(m.w.Alert(m.now))
 }
 
-// personalize returns the content and the summary of an event's message to a person. It reports false if she needs none.
-func (m *model) personalize(in *inbox, st *wedding.Statement, c event.Content) (event.Content, *event.WeddingSummary, bool) {
-	sum := m.w.Summary(st)
-	if !in.personal() || m.w.Facts[wedding.FactSchedule] == nil || !m.w.Admits(in.supplier.owner) {
-		return c, sum, true
-	}
-	r := *m.w.Peek(in.Address)
-	r.Owner, r.Personal = in.supplier.owner, true
-	c, listed := m.w.Tells(&r, st, c)
-	m.w.Address(sum, &r, listed)
-	return c, sum, !m.w.Unaffected(&r, st)
-}
-
 // wake takes the steps that are due, after the notices up to a number have been sent.
 func (m *model) wake(sent uint64) {
 	m.w.Sent(sent)
@@ -95,10 +82,15 @@ func (m *model) report(msg *message, step wedding.Step, outcome event.Outcome) b
 		return false
 	}
 	to := msg.to.Address
-	if ended := step == wedding.StepDelivered || step == wedding.StepFailed; ended && to.To == "" && m.w.Peek(to).Personal {
+	if to.To == "" && m.w.Peek(to).Personal {
 		m.w.Reached(msg.to.Method)
 	}
-	effect := m.w.Report(&wedding.Report{Step: step, To: []wedding.Address{to}, Content: msg.content, Outcome: outcome, Reason: string(outcome)}, m.now)
+	effect := m.w.Report(&wedding.Report{
+		Step: step, To: []wedding.Address{to}, Content: msg.content, Outcome: outcome, Reason: string(outcome), Turn: msg.turn, Said: msg.said,
+	}, m.now)
+	if step == wedding.StepBegin && !effect.Superseded && msg.turn != nil {
+		m.read(msg, effect.Letter)
+	}
 	switch r := m.w.Peek(to); {
 	case r.Personal && m.reminders.Enabled && outcome == event.Dead:
 		m.w.Undelivered(m.w.PersonKey(r), to)

@@ -14,10 +14,13 @@ import (
 // message is a delivery.
 type message struct {
 	id      string
-	number  int // in the order of enqueueing
+	number  int // in the order of writing
 	to      *inbox
 	content event.Content
 	begun   bool
+	turn    *wedding.Turn // for a person
+	said    *wedding.Said // by the last attempt
+	event   values        // the fields of the event that was routed
 
 	says    values // the fields of its payload
 	shows   values // for a person, the summary of the wedding
@@ -55,33 +58,57 @@ func (m *model) route() {
 		m.command(len(reached) > 0, func() {
 			m.merge(ev.statement)
 			for _, in := range reached {
-				content, sum, affected := m.personalize(in, ev.statement, ev.statement.Content("7"))
-				if !affected {
-					continue
+				verdict := wedding.Verdict{Content: ev.statement.Content("7")}
+				if in.personal() {
+					verdict = m.w.Route(m, []wedding.Address{in.Address}, ev.to.owner, ev.statement, m.now)
+				} else {
+					r := m.w.Track(in.Address, ev.statement)
+					r.Owner = ev.to.owner
+					r.Routed(verdict.Content)
 				}
-				r := m.w.Track(in.Address, ev.statement)
-				r.Owner, r.Personal = ev.to.owner, in.personal()
-				r.Routed(content)
-				m.enqueue("event "+strconv.Itoa(m.routed+1), in, content, read(ev.Type, ev.Payload), sum)
+				if verdict.Skip == "" {
+					m.enqueue("event "+strconv.Itoa(m.routed+1), in, verdict.Content, read(ev.Type, ev.Payload))
+				}
 			}
 		})
 	}
 }
 
 // enqueue returns nil for an ID that the log has seen.
-func (m *model) enqueue(id string, to *inbox, c event.Content, says values, sum *event.WeddingSummary) *message {
+func (m *model) enqueue(id string, to *inbox, c event.Content, says values) *message {
 	if id += " to " + to.Name; m.enqueued[id] {
 		return nil
 	}
-	msg := &message{id: id, number: len(m.enqueued) + 1, to: to, content: c, says: says, truth: m.truthOf(to.supplier)}
-	if to.personal() {
-		msg.shows, msg.version = summarized(sum), sum.Version
-		msg.says[schedule] = msg.shows[schedule] // she reads her call sheet, not the list
-	}
+	msg := &message{id: id, number: m.serial(), to: to, content: c, event: says, says: says, truth: m.truthOf(to.supplier)}
 	m.enqueued[id], m.queue, m.history = true, append(m.queue, msg), append(m.history, msg)
-	m.log("    %s says %v", id, msg.says)
-	m.written(msg)
+	m.log("    %s is about %v", id, says)
+	if to.personal() {
+		msg.turn = &wedding.Turn{}
+	} else {
+		m.written(msg)
+	}
 	return msg
+}
+
+// read gives a message to a person the text of its attempt. Without a letter, that is the event itself.
+func (m *model) read(msg *message, l *wedding.Letter) {
+	msg.number, msg.truth = m.serial(), m.truthOf(msg.to.supplier)
+	msg.says, msg.shows, msg.said, msg.removal = msg.event, msg.event, nil, false
+	if l == nil {
+		return
+	}
+	l.By = uint64(msg.number) << 32
+	msg.said, msg.removal = &l.Said, l.Removal
+	msg.says, msg.shows, msg.version = nothing, summarized(l.Summary), l.Summary.Version
+	for _, f := range l.Facts {
+		if at := slices.Index(factNames[:], f.Name); at >= 0 {
+			msg.says[at] = msg.shows[at]
+		}
+	}
+	m.log("    %s says %s %v", msg.id, l.Kind, msg.says)
+	if !l.Removal {
+		m.checkLetter(msg, l)
+	}
 }
 
 // correct repeats the correction's event if the mappings route it to the recipient, and else announces its values.
@@ -95,8 +122,7 @@ func (m *model) correct(cause *message, c *wedding.Correction) {
 	for i, a := range announcements {
 		if id := "correction " + event.AddressedID(strconv.Itoa(i), c.Key(cause.id)+c.Stamp.Time().String())[4:10]; to.passes(a.Type) {
 			contents[i].Correction = id
-			_, sum, _ := m.personalize(to, source.statement, event.Content{})
-			m.enqueue(id, to, contents[i], read(a.Type, a.Payload), sum)
+			m.enqueue(id, to, contents[i], read(a.Type, a.Payload))
 		}
 	}
 }
@@ -133,37 +159,21 @@ func (m *model) visit(interrupted bool) {
 
 func (m *model) send(n wedding.Notice) {
 	id, to := n.Kind+" "+strconv.FormatUint(n.Number, 10), m.inboxes[n.To]
-	switch {
-	case n.Kind == wedding.NoticeReminder && m.w.Awaits(n.Person, n.At, m.now):
-		sum, content := m.w.Reminder(n.Person, m.now)
-		content.Correction, to.troubled = id, true // the wedding learns of a reminder only when its attempt begins
-		says := summarized(sum)
-		if !slices.ContainsFunc(content.Facts, func(f event.Fact) bool { return f.Name == wedding.FactGuestCount }) {
-			says[guests] = unsaid
-		}
-		m.enqueue(id, to, content, says, sum)
-	case n.Kind == wedding.NoticeUpdate && !m.enqueued[id+" to "+to.Name]:
-		u := m.w.Message(n, m.now)
-		if len(u.Roles) == 0 || u.Summary == nil && !to.passes(u.Type) {
-			m.report(&message{id: id, to: to, content: u.Content}, wedding.StepFailed, event.Skipped)
-			return
-		}
-		if n.Update.Removed != nil {
-			m.dismissed(m.enqueue(id+" (removal)", to, u.Content, nothing, u.Summary), n.At)
-			return
-		}
-		says := read(u.Type, u.Payload)
-		if u.Summary != nil { // a person's update has no type that implies a status
-			says[schedule] = sheetText(u.Summary.Sheet)
-			if says[status] = unsaid; slices.Contains(n.Update.Facts, wedding.FactStatus) {
-				says[status] = summarized(u.Summary)[status]
-			}
-			if !slices.Contains(n.Update.Facts, wedding.FactGuestCount) { // it only repeats what they have
-				says[guests] = unsaid
-			}
-		}
-		m.updated(to, n.Update, says, u.Summary)
-		m.enqueue(id, to, u.Content, says, u.Summary)
+	if n.Kind != wedding.NoticeReminder && n.Kind != wedding.NoticeUpdate || m.enqueued[id+" to "+to.Name] {
+		return
+	}
+	switch u := m.w.Message(n, m.now); {
+	case len(u.Roles) == 0, !to.personal() && !to.passes(u.Type):
+		m.report(&message{id: id, to: to, content: u.Content}, wedding.StepFailed, event.Skipped)
+	case n.Kind == wedding.NoticeReminder:
+		m.enqueue(id, to, u.Content, nothing).turn.Reminder = n.At
+	case to.personal():
+		m.enqueue(id, to, u.Content, nothing)
+	case n.Update.Removed != nil:
+		m.dismissed(m.enqueue(id+" (removal)", to, u.Content, nothing), n.At)
+	default:
+		m.updated(to, read(u.Type, u.Payload))
+		m.enqueue(id, to, u.Content, read(u.Type, u.Payload))
 	}
 }
 
@@ -178,6 +188,13 @@ const (
 
 // attempt tries to deliver a message.
 func (m *model) attempt(msg *message, fate int) {
+	if !slices.Contains(m.queue, msg) {
+		return
+	}
+	inFlight := func(other *message) bool { return other.to == msg.to && other.begun && other != msg }
+	if at := slices.IndexFunc(m.queue, inFlight); at >= 0 && msg.to.personal() { // an address has one attempt at a time
+		m.attempt(m.queue[at], arrives)
+	}
 	if msg.to.Unreachable != "" {
 		fate = dies
 	}

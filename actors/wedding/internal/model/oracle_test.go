@@ -101,7 +101,7 @@ func summarized(sum *event.WeddingSummary) values {
 
 // knowledge is the oracle's account of one address or system.
 type knowledge struct {
-	received []*message // since the last removal; a person's are in the order of their dates
+	received []*message // since the last removal
 	dead     []*message
 	since    int     // the number of the last removal
 	promised values  // what it has once everything that was enqueued has arrived
@@ -143,38 +143,47 @@ func (in *inbox) knows(f int, right func(string) bool) bool {
 }
 
 func (m *model) written(msg *message) {
-	for f, cause := range causes {
-		if msg.to.personal() && msg.says[cause] != unsaid && msg.says[cause] != msg.to.promised[cause] {
-			msg.to.promised[f] = unsaid // it may be worth stating again
-		}
-	}
 	if msg.says[schedule] != unsaid {
 		msg.to.listed = new(m.truth[start])
 	}
-	want := msg.truth
-	if msg.shows[schedule] == unsaid || want[start] == "" || !msg.to.supplier.active {
+	msg.to.promised.add(msg.says)
+}
+
+// checkLetter requires a message to a person to be true when it is written, and an update to be news.
+func (m *model) checkLetter(msg *message, l *wedding.Letter) {
+	in, want := msg.to, msg.truth
+	if msg.shows[schedule] == unsaid || want[start] == "" {
 		want[schedule] = msg.shows[schedule]
 	}
-	if msg.to.promised.add(msg.says); msg.to.personal() && !strings.Contains(msg.id, "removal") && msg.shows != want {
+	if msg.shows != want {
 		m.fail("%s shows %v, but the wedding is %v", msg.id, msg.shows, want)
+	}
+	if l.Summary.Occasion == event.Introduction && slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return c.Previous != "" }) {
+		m.fail("rule 2: the introduction to %s has previous values", in.Name)
+	}
+	if l.Summary.Occasion == event.Difference {
+		m.updated(in, msg.says)
 	}
 }
 
 func (m *model) received(msg *message) {
-	in := msg.to
-	if msg.removal {
-		return
+	in, text := msg.to, *msg // another attempt may say something else
+	switch {
+	case msg.removal && in.personal():
+		m.dismissed(msg, m.now)
+	case !msg.removal:
+		in.received = append(in.received, &text)
 	}
-	if msg.number > in.since {
-		in.received = append(in.received, msg)
-	}
-	if in.personal() {
-		slices.SortStableFunc(in.received, func(a, b *message) int { return a.number - b.number })
-		in.supplier.read = append(in.supplier.read, msg)
+	if in.personal() && !msg.removal {
+		in.promised.add(msg.says)
+		if msg.said != nil { // it has a link
+			in.supplier.read = append(in.supplier.read, &text)
+		}
 	}
 }
 
 func (m *model) lost(msg *message) {
+	msg.to.farewell = msg.to.farewell && !msg.removal
 	msg.to.dead, msg.to.troubled, m.failed = append(msg.to.dead, msg), true, true
 }
 
@@ -190,19 +199,16 @@ func (m *model) dismissed(msg *message, at time.Time) {
 	msg.removal, in.farewell, in.troubled, in.supplier.dismissed = true, false, true, at
 }
 
-// updated checks an update before it is enqueued.
-func (m *model) updated(to *inbox, u *wedding.Update, says values, sum *event.WeddingSummary) {
+// updated checks an update before it is sent.
+func (m *model) updated(to *inbox, says values) {
 	after, relisted := to.promised, !to.personal() && says[schedule] != unsaid && (to.listed == nil || *to.listed != m.truth[start])
 	if after.add(says); after == to.promised && !relisted && !to.troubled && !m.interrupted {
 		m.fail("rule 2: %s gets a duplicate update %v", to.Name, says)
 	}
-	// A waiting message may replace a value that this update only repeats.
-	to.troubled = to.troubled || slices.ContainsFunc(m.queue, func(msg *message) bool { return msg.to == to })
+	// A waiting event may replace a value that this update only repeats.
+	to.troubled = to.troubled || !to.personal() && slices.ContainsFunc(m.queue, func(msg *message) bool { return msg.to == to })
 	if to.blocks == adapter.TypeGuestCountChanged && says[guests] != unsaid {
 		m.fail("rule 2: %s gets the guest count, which the mapping filters", to.Name)
-	}
-	if sum != nil && u.Occasion == event.Introduction && slices.ContainsFunc(sum.Changes, func(c event.FactChange) bool { return c.Previous != "" }) {
-		m.fail("rule 2: the introduction to %s has previous values", to.Name)
 	}
 }
 
