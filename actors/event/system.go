@@ -70,6 +70,7 @@ type PlannerNotice struct {
 	Kind       string `json:"kind,omitempty"`
 	Unverified bool   `json:"unverified,omitempty"`
 	Unclear    bool   `json:"unclear,omitempty"`
+	Withheld   bool   `json:"withheld,omitempty"`
 }
 
 // IsPlannerChannel reports whether only the planner may read the channel. Whatever their patterns are, its events

@@ -27,9 +27,10 @@ type Person struct {
 	Spared map[string]*spared `json:"spared,omitempty"` // by fact, the latest changes if they were minor for the person
 	Named  []string           `json:"named,omitempty"`  // facts that the person must confirm only because a change has said so
 
-	Question string    `json:"question,omitempty"` // identifies the values that the person was last asked about
-	AskedAt  time.Time `json:"askedAt,omitzero"`   // when the first message about them arrived
-	Chase    *Chase    `json:"chase,omitempty"`
+	Question string     `json:"question,omitempty"` // identifies the values that the person was last asked about
+	AskedAt  time.Time  `json:"askedAt,omitzero"`   // when the first message about them arrived
+	Chase    *Chase     `json:"chase,omitempty"`
+	Resent   resentLink `json:"resent,omitzero"`
 
 	Pace        Pace `json:"pace,omitzero"`         // of the notices about the person's answers
 	Unannounced bool `json:"unannounced,omitempty"` // the notice about Answer is waiting

@@ -13,7 +13,7 @@ type Remark struct {
 	Number uint64    `json:"number" doc:"Rises with each remark about the wedding."`
 	ID     string    `json:"id,omitempty" doc:"Identifies the vendor's message."`
 	Person string    `json:"person,omitempty" hidden:"true"` // the key in Wedding.People; only in the stored wedding
-	Kind   string    `json:"kind" doc:"comment (with an answer), reply, automatic (such as an out-of-office reply), maybe, or noted (a person who has declined has acknowledged a change)."`
+	Kind   string    `json:"kind" doc:"comment (with an answer), reply, automatic (such as an out-of-office reply), maybe, incomplete (a yes to messages that did not have all the details, which confirms nothing), or noted (a person who has declined has acknowledged a change)."`
 	Text   string    `json:"text,omitempty"`
 	Via    string    `json:"via,omitempty" doc:"How it arrived, such as link, email or sms."`
 	By     string    `json:"by,omitempty" doc:"Who wrote it, if that is known."`
@@ -21,17 +21,19 @@ type Remark struct {
 
 	Unverified bool      `json:"unverified,omitempty" doc:"Anyone could have sent it from the person's address."`
 	Unclear    bool      `json:"unclear,omitempty" doc:"It may be about another of the person's weddings."`
+	Withheld   bool      `json:"withheld,omitempty" doc:"It has no text, because it may be meant for another agency."`
 	Omitted    int       `json:"omitted,omitempty" doc:"The number of the person's earlier unread remarks for which there was no room."`
 	Read       time.Time `json:"read,omitzero" doc:"When the planner marked it as read."`
 }
 
 // The kinds of remarks.
 const (
-	RemarkComment   = "comment"
-	RemarkReply     = "reply"
-	RemarkAutomatic = "automatic"
-	RemarkMaybe     = "maybe" // it withdraws a yes
-	RemarkNoted     = "noted"
+	RemarkComment    = "comment"
+	RemarkReply      = "reply"
+	RemarkAutomatic  = "automatic"
+	RemarkMaybe      = "maybe" // it withdraws a yes
+	RemarkNoted      = "noted"
+	RemarkIncomplete = "incomplete" // see Wedding.Acknowledge
 )
 
 const (
@@ -52,7 +54,7 @@ func (w *Wedding) AddRemark(r Remark) error {
 	if !slices.Contains(w.personKeys(), r.Person) && w.known(r.isBy) == nil {
 		return ErrNotFound
 	}
-	if r.ID != "" && slices.ContainsFunc(w.Remarks, func(old *Remark) bool { return old.ID == r.ID && old.Person == r.Person }) {
+	if w.hasRemark(&r) {
 		return nil
 	}
 	p := w.person(r.Person)
@@ -65,6 +67,11 @@ func (w *Wedding) AddRemark(r Remark) error {
 	w.keepRemark(&r)
 	w.announceRemark(p, &r)
 	return nil
+}
+
+// hasRemark reports whether the vendor's message behind a remark has been stored before.
+func (w *Wedding) hasRemark(r *Remark) bool {
+	return r.ID != "" && slices.ContainsFunc(w.Remarks, func(old *Remark) bool { return old.ID == r.ID && old.Person == r.Person })
 }
 
 // keepComment stores the comment of an answer, unless it repeats the person's last remark.
@@ -184,8 +191,13 @@ func (w *Wedding) remarkFindings(rows []Row) (all []Finding) {
 		}
 		what := map[string]string{
 			RemarkAutomatic: "Has sent an automatic reply", RemarkMaybe: `Has answered "maybe"`, RemarkNoted: "Has seen the change, but has not withdrawn the decline",
+			RemarkIncomplete: "Has said yes without seeing all the details",
 		}[last.Kind]
 		f := Finding{Kind: FindingReplied, Detail: cmp.Or(what, "Has written") + aside(last.Text), Remedy: "Read it, and mark it as read."}
+		if last.Withheld {
+			f.Detail += ", but the text may be meant for another planner"
+			f.Remedy = "Ask whether it is about this wedding, and mark it as read."
+		}
 		all = append(all, f.about(&row))
 	}
 	return all

@@ -65,6 +65,9 @@ func remarkRow(r api.Remark) []string {
 	if r.Unclear {
 		kind += ", wedding unclear"
 	}
+	if r.Withheld {
+		kind += ", text withheld"
+	}
 	return []string{count(r.Number), short(r.Name, 40), clock(r.At), r.Via, kind, strings.Join(strings.Fields(r.Text), " ")}
 }
 

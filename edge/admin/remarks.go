@@ -72,7 +72,8 @@ func listedRemarks(r *wedding.Row) []wedding.Remark {
 func remarkWords(r *wedding.Remark) string {
 	what := cmp.Or(map[string]string{
 		wedding.RemarkComment: "Comment", wedding.RemarkMaybe: "Answered “maybe”",
-		wedding.RemarkNoted: "Has seen the change, but has not withdrawn the decline",
+		wedding.RemarkNoted:      "Has seen the change, but has not withdrawn the decline",
+		wedding.RemarkIncomplete: "Said yes without seeing all the details",
 	}[r.Kind], "Reply")
 	if reach := adapter.ReachByKind(r.Via); reach.Personal() {
 		return what + " · " + reach.Name
@@ -88,7 +89,9 @@ func remarkDoubts(r *wedding.Remark) (all []string) {
 	if r.Unverified {
 		all = append(all, "Sender not verified")
 	}
-	if r.Unclear {
+	if r.Withheld {
+		all = append(all, "Text not shown", "May be meant for another planner")
+	} else if r.Unclear {
 		all = append(all, "May be about another wedding")
 	}
 	return all

@@ -9,13 +9,14 @@ import (
 // Remark is a comment on an answer, or a reply in words.
 type Remark struct {
 	Number     uint64    `json:"number"` // rises with each remark on the wedding
-	Kind       string    `json:"kind"`   // comment, reply, automatic, maybe or noted
+	Kind       string    `json:"kind"`   // comment, reply, automatic, maybe, incomplete or noted
 	Text       string    `json:"text,omitempty"`
 	Via        string    `json:"via,omitempty"` // such as link, email or sms
 	By         string    `json:"by,omitempty"`
 	At         time.Time `json:"at"`
 	Unverified bool      `json:"unverified,omitempty"` // anyone could have sent it from the person's address
 	Unclear    bool      `json:"unclear,omitempty"`    // it may be about another of the person's weddings
+	Withheld   bool      `json:"withheld,omitempty"`   // it has no text, because it may be meant for another agency
 	Read       time.Time `json:"read,omitzero"`        // when the planner marked it as read
 	Omitted    int       `json:"omitted,omitempty"`    // the earlier unread remarks of this person that were dropped for lack of room
 

@@ -23,6 +23,14 @@ type Reply struct {
 	Delayed bool `json:"delayed,omitempty"`
 	// AskAt, if set, is where the person is asked again if the values have changed.
 	AskAt *wedding.Address `json:"askAt,omitempty"`
+	// Plain is set for a yes that was given without opening the link.
+	Plain *PlainYes `json:"plain,omitempty"`
+}
+
+// PlainYes has what [wedding.Wedding.Acknowledge] needs if a yes does not count.
+type PlainYes struct {
+	Remark wedding.Remark  `json:"remark"`
+	From   wedding.Address `json:"from"`
 }
 
 func (c *Reply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {

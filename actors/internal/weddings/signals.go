@@ -131,6 +131,9 @@ func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal
 	}
 	reply := s.reply(person, version, ways[at].Kind, signal)
 	reply.AskAt = &ways[at].Address
+	if !signal.Declined {
+		reply.Plain = &PlainYes{Remark: s.remark(in, signal, person), From: ways[at].Address}
+	}
 	err = NewClient(s).command(ctx, w.ID, reply)
 	return err == nil, err
 }
@@ -164,8 +167,14 @@ func (k *Keeper) answer(r *Reply) error {
 	if r.Delayed && overtaken {
 		return wedding.ErrChanged
 	}
-	err := k.w.Answer(r.Person, r.Version, r.Answer)
-	if r.AskAt != nil && (errors.Is(err, wedding.ErrChanged) || k.w.Decline(r.Person) == event.DeclinedOtherDate) {
+	var err error
+	if r.Plain != nil {
+		err = k.w.Acknowledge(r.Version, r.Answer, r.Plain.Remark, r.Plain.From, k.Now())
+	} else {
+		err = k.w.Answer(r.Person, r.Version, r.Answer)
+	}
+	declinedOtherDate := r.Plain == nil && k.w.Decline(r.Person) == event.DeclinedOtherDate
+	if r.AskAt != nil && (errors.Is(err, wedding.ErrChanged) || declinedOtherDate) {
 		k.w.AskAt(r.Person, *r.AskAt, k.Now())
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -31,9 +32,10 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 			return false, err
 		}
 		only := onlyQuestion(all, s.Now())
-		unambiguous := complete && only != nil
+		oneAgency := len(seats) > 0 || !severalAgencies(from.addressed(all))
+		unambiguous := complete && only != nil && oneAgency
 		if yes && unambiguous && quoted.allows(only) {
-			if answered, err := s.confirm(ctx, in, signal, only); answered || err != nil {
+			if answered, err := from.confirm(ctx, signal, only); answered || err != nil {
 				return answered, err
 			}
 		}
@@ -46,34 +48,28 @@ func (s *Service) handleReply(ctx context.Context, in *event.Integration, signal
 		guess.Address, guess.Unverified = own, true
 		return s.handleReply(ctx, in, &guess)
 	}
-	seats = from.ofLastAgency(seats)
-	for _, at := range seats {
-		r := s.remark(in, signal, at.row.Person)
-		r.Unclear = slices.ContainsFunc(seats, func(other seat) bool { return other.w.ID != at.w.ID })
-		if !slices.ContainsFunc(at.row.Methods, from.uses) {
-			r.By = oneLine(signal.Address)
-		}
-		if err := NewClient(s).AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, wedding.ErrNotFound) {
-			return false, err
-		}
-	}
-	return false, nil
+	return false, from.leaveRemarks(ctx, signal, seats)
 }
 
-// ofLastAgency returns the seats in the weddings of the agency that wrote to the sender last.
-func (s *sender) ofLastAgency(seats []seat) []seat {
-	var agency string
-	var last time.Time
-	for i, at := range seats {
-		for _, m := range at.row.Methods {
-			written := at.w.Peek(m.Address).DeliveredAt
-			latest := s.uses(m) && written.After(last)
-			if latest || i == 0 && last.IsZero() {
-				agency, last = at.w.Agency, written
-			}
+// leaveRemarks adds a signal to each seat. Only the agency that wrote to the sender last may read its text.
+func (s *sender) leaveRemarks(ctx context.Context, signal *adapter.Signal, seats []seat) error {
+	reader := s.lastAgency(seats)
+	seats = s.addressed(seats)
+	for _, at := range seats {
+		r := s.remark(s.receiver, signal, at.row.Person)
+		r.Unclear = slices.ContainsFunc(seats, func(other seat) bool { return other.w.ID != at.w.ID })
+		if !slices.ContainsFunc(at.row.Methods, s.uses) {
+			r.By = oneLine(signal.Address)
+		}
+		if at.w.Agency != reader {
+			r.Withheld = true
+			r.Text, r.By = "", ""
+		}
+		if err := NewClient(s.Service).AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, wedding.ErrNotFound) {
+			return err
 		}
 	}
-	return slices.DeleteFunc(seats, func(at seat) bool { return at.w.Agency != agency })
+	return nil
 }
 
 // remark returns a signal as a remark on a person's row.
@@ -118,10 +114,10 @@ func onlyQuestion(all []seat, now time.Time) *seat {
 	return &open[0]
 }
 
-// confirm records a yes if the person had the current values before writing it.
-func (s *Service) confirm(ctx context.Context, in *event.Integration, signal *adapter.Signal, at *seat) (bool, error) {
+// confirm records a yes if the person had the current values before writing it; see [wedding.Wedding.Acknowledge].
+func (s *sender) confirm(ctx context.Context, signal *adapter.Signal, at *seat) (bool, error) {
 	row := &at.row
-	reply := s.reply(row.Person, at.w.Version, kindOf(in.Category), signal)
+	reply := s.reply(row.Person, at.w.Version, kindOf(s.receiver.Category), signal)
 	reply.Delayed = true // so that it gives way to an answer that is recorded meanwhile
 	askedAgain := row.State == wedding.Declined && len(row.Missing) == 0 && at.w.Question(row.Person, s.Now()).NewDate
 	tooEarly := slices.ContainsFunc(row.Methods, func(m wedding.Method) bool {
@@ -130,7 +126,8 @@ func (s *Service) confirm(ctx context.Context, in *event.Integration, signal *ad
 	if row.State != wedding.Delivered && !askedAgain || tooEarly {
 		return false, nil
 	}
-	err := NewClient(s).command(ctx, at.w.ID, reply)
+	reply.Plain = &PlainYes{Remark: s.remark(s.receiver, signal, row.Person), From: collect.First(row.Methods, s.uses).Address}
+	err := NewClient(s.Service).command(ctx, at.w.ID, reply)
 	if errors.Is(err, wedding.ErrChanged) || errors.Is(err, wedding.ErrOver) {
 		return false, nil
 	}

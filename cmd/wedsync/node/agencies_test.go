@@ -127,8 +127,8 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 		return row, row.Holds["start"] == rose.day(31)
 	})
 	product.text(rosaPhone, "That is tight")
-	product.wantWords("l1", wedding.Delivered, "Which door?")
-	product.wantWords("r1", wedding.Delivered, "That is tight")
+	product.wantWords("l1", wedding.Delivered, "Which door?(?)", "(?)")
+	product.wantWords("r1", wedding.Delivered, "(?)", "That is tight(?)")
 }
 
 func TestWhatsAppAndSlackNameTheAgency(t *testing.T) {
