@@ -212,6 +212,17 @@ func (v *visit) mapNewSystem(integration string, w preferences) error {
 	return err
 }
 
+// ownContact returns the guest's contact, which is zero if there is none.
+func (v *visit) ownContact() actors.Contact {
+	own, _ := v.OwnContact(v.Context()) // it needs the same scopes as the rest of the page
+	return own
+}
+
+// prefer saves the kind of address that gets the guest's messages.
+func (p *Portal) prefer(v *visit) (http.Handler, error) {
+	return redirect(notifyPath, "saved"), v.Prefer(v.Context(), v.PostFormValue("prefers"))
+}
+
 // testContact sends a test message.
 func (p *Portal) testContact(v *visit, one contact) (http.Handler, error) {
 	attempt, err := v.Test(v.Context(), one.Integration)
@@ -245,8 +256,12 @@ func reachOf(vendor string) adapter.Reach { return vendors.Describe(vendor).Reac
 
 // contactName returns the display name of a notification vendor.
 func (l lang) contactName(vendor string) string {
-	if reachOf(vendor).Address == adapter.AddressEmail {
+	return cmp.Or(l.reachName(reachOf(vendor)), vendor)
+}
+
+func (l lang) reachName(reach adapter.Reach) string {
+	if reach.Address == adapter.AddressEmail {
 		return l.say("Email")
 	}
-	return cmp.Or(reachOf(vendor).Name, vendor)
+	return reach.Name
 }

@@ -104,6 +104,7 @@ func (p *Portal) pages() map[string]handler {
 		"POST " + notifyPath + "/confirm":     p.confirm,
 		"POST " + notifyPath + "/forget":      p.forgetCode,
 		"POST " + notifyPath + "/resend":      p.resendCode,
+		"POST " + notifyPath + "/prefer":      p.prefer,
 		"POST " + notifyPath + "/{id}/verify": withContact(p.verifyAgain),
 		"GET " + notifyPath + "/{id}":         withContact(p.showContact),
 		"POST " + notifyPath + "/{id}":        withContact(p.changeContact),
