@@ -32,6 +32,8 @@ type Brief struct {
 	shared *sharedFacts
 	key    string
 	roles  []*Participant // her former roles if she has been removed
+
+	calendar string // see CalendarValue; empty until it is needed
 }
 
 // Brief returns the brief of the person with a key; see [Participant.PersonKey]. Somebody who has never been a participant, such as

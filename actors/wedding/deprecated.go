@@ -89,7 +89,7 @@ func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, ev
 	}
 	c := w.contentOf(r, w.remindedFacts(key))
 	c.Keep = false
-	sum := w.survey(b, []*Recipient{r}, nil, nil, now).write(r, c, outreach.Decision{Kind: outreach.Reminder}, now).Summary
+	sum := w.survey(b, []*Recipient{r}, nil, now).write(r, c, outreach.Decision{Kind: outreach.Reminder}, now).Summary
 	sum.Token = w.Token(key)
 	return sum, c
 }

@@ -37,11 +37,13 @@ func (b *Brief) Listing() *event.WeddingSummary {
 // CalendarValue identifies what her calendar must show: the times and places of her entries, and when her own items and the ceremony
 // begin. A calendar that was last sent another value is outdated. The value is empty if the wedding has never had a date.
 func (b *Brief) CalendarValue() string {
-	sum := b.Listing()
-	if sum.Start+sum.PostponedFrom == "" {
-		return ""
+	if b.calendar != "" {
+		return b.calendar
 	}
-	return b.entriesValue(sum) + b.duplicatesValue()
+	if sum := b.Listing(); sum.Start+sum.PostponedFrom != "" {
+		b.calendar = b.entriesValue(sum) + b.duplicatesValue()
+	}
+	return b.calendar
 }
 
 // Invite makes a message update a calendar that was last sent the known CalendarValue, if it is outdated.

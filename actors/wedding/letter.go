@@ -80,6 +80,9 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 		return &Letter{Skip: event.ReasonSuperseded}
 	}
 	l := v.write(r, c, d, now)
+	if d.Kind == outreach.Reminder && w.resendsLink(v.brief.key, t.Reminder) {
+		l.Summary.Occasion = event.Incomplete
+	}
 	if t.Author != nil && len(l.Covers) == 0 { // the other changes may have other authors
 		l.Summary.From = w.Summary(&Statement{Author: t.Author}).From
 	}
@@ -133,7 +136,7 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 		t := v.at(r).Told[i]
 		return !t.Failed && t.State != outreach.Unsure
 	})
-	sum.Unsaid = r.Unsaid
+	sum.Unsaid = v.brief.unsaid()
 	sum.Confirmed = v.confirmed()
 	v.addChanges(l, r, c, changed)
 	v.addPayload(l, r, changed)
@@ -263,7 +266,8 @@ func (v *survey) addPayload(l *Letter, r *Recipient, changed []string) {
 // addInvitation makes a letter replace an outdated invitation. The first is sent with a fact that a calendar shows.
 func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content) {
 	shows := slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return inCalendar(c.Fact) && c.Fact != FactSchedule })
-	if isAside(c) || r.Calendar == "" && !shows && len(v.brief.duplicates()) == 0 {
+	invited := r.Calendar != "" || len(v.brief.duplicates()) > 0
+	if !shows && (!invited || isAside(c)) {
 		return
 	}
 	l.Calendar = v.brief.CalendarValue()

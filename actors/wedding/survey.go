@@ -18,14 +18,46 @@ type survey struct {
 	w          *Wedding
 	brief      *Brief
 	recipients []*Recipient // for each address
+	methods    []Method     // the ways to reach her; nil if there is no need to choose between them
+
+	to    *Recipient   // the address of the turn in question, if any
+	about []event.Fact // the facts of that turn, which need not be in the brief
 }
 
-// survey compares a brief with some of her recipients. methods has the usable ones. about has the facts of a turn, which need not be
-// in the brief.
-func (w *Wedding) survey(b *Brief, recipients []*Recipient, methods []Method, about []event.Fact, now time.Time) *survey {
-	v := &survey{w: w, brief: b, recipients: recipients}
-	v.Kept = w.keeps(b.roles...)
-	switch b.Need {
+// survey compares a brief with some of her recipients.
+func (w *Wedding) survey(b *Brief, recipients []*Recipient, methods []Method, now time.Time) *survey {
+	v := &survey{w: w, brief: b, recipients: recipients, methods: methods}
+	v.compare(now)
+	return v
+}
+
+// surveyFor is like survey, for a turn about some facts. Without a directory, it cannot choose between her addresses.
+func (w *Wedding) surveyFor(dir Directory, to *Recipient, about []event.Fact, now time.Time) *survey {
+	v := &survey{w: w, brief: w.briefAt(to), to: to, about: about}
+	if dir == nil {
+		v.recipients = w.recipientsOf(v.brief.key)
+	} else {
+		v.methods = w.methodsOf(dir, v.brief.roles)
+		v.recipients = w.recipientsAt(v.brief.roles, v.methods)
+	}
+	if !slices.ContainsFunc(v.recipients, v.isAddressee) {
+		v.recipients = append(v.recipients, to)
+	}
+	v.compare(now)
+	return v
+}
+
+func (v *survey) isAddressee(r *Recipient) bool { return v.to != nil && r.Address == v.to.Address }
+
+// method returns the method of a recipient, or the zero Method.
+func (v *survey) method(r *Recipient) Method {
+	return collect.First(v.methods, func(m Method) bool { return m.Address == r.Address })
+}
+
+// compare sets the survey's Person.
+func (v *survey) compare(now time.Time) {
+	v.Kept = v.w.keeps(v.brief.roles...)
+	switch v.brief.Need {
 	case NeedRemoved:
 		v.Need = outreach.Removed
 	case NeedCancelled, NeedWithdrawn:
@@ -33,15 +65,11 @@ func (w *Wedding) survey(b *Brief, recipients []*Recipient, methods []Method, ab
 	default:
 		v.Need = outreach.Needed
 	}
-	v.Facts = collect.Map(v.factNames(about), v.describe)
-	for _, r := range recipients {
-		m := collect.First(methods, func(m Method) bool { return m.Address == r.Address })
-		v.Addresses = append(v.Addresses, v.address(r, m, about))
-		if m.Preferred {
-			v.Deadline = v.deadline(r, now)
-		}
+	v.Facts = collect.Map(v.factNames(), v.describe)
+	v.Addresses = collect.Map(v.recipients, v.address)
+	if at := slices.IndexFunc(v.Addresses, func(a outreach.Address) bool { return a.Preferred }); at >= 0 {
+		v.Deadline = v.deadline(v.recipients[at], now)
 	}
-	return v
 }
 
 // recipientsAt returns a copy of the recipient of each of a person's methods, other than her systems.
@@ -60,13 +88,13 @@ func (v *survey) at(r *Recipient) *outreach.Address {
 }
 
 // factNames returns the facts to compare: those in her brief, those that she was told, and those that her turns are about.
-func (v *survey) factNames(about []event.Fact) (names []string) {
+func (v *survey) factNames() (names []string) {
 	if v.Need == outreach.Removed {
 		return nil
 	}
 	mentioned := func(name string) bool {
 		_, briefed := v.brief.Facts[name]
-		return briefed || hasFact(about, name) || slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return r.mentions(name) })
+		return briefed || hasFact(v.about, name) || slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return r.mentions(name) })
 	}
 	for _, d := range fact.All() {
 		unusedStart := isStart(d.Name) && d.Name != v.w.startFact()
@@ -130,8 +158,8 @@ func inCalendar(name string) bool {
 	return isBooking(name) || slices.Contains([]string{FactStatus, FactStart, FactDate, FactEnd, FactPlace, FactRoom, FactSchedule}, name)
 }
 
-// address describes a recipient. m is zero if the caller has no need to choose between addresses.
-func (v *survey) address(r *Recipient, m Method, about []event.Fact) outreach.Address {
+func (v *survey) address(r *Recipient) outreach.Address {
+	m := v.method(r)
 	reach := adapter.ReachByKind(m.Kind).Address
 	a := outreach.Address{
 		Usable:      m.Kind != "" && m.Unreachable == "",
@@ -144,42 +172,62 @@ func (v *survey) address(r *Recipient, m Method, about []event.Fact) outreach.Ad
 		OwedRemoval: r.Farewell != nil && r.Farewell.State != Delivered,
 		Told:        make([]outreach.Told, len(v.Facts)),
 	}
-	if a.Invited && !a.Busy && r.Calendar != "" {
-		value := v.brief.CalendarValue()
-		a.StaleCalendar = value != r.Calendar && value != r.Updated
-	}
 	for i, f := range v.Facts {
-		a.Told[i] = v.told(r, f.Name, hasFact(about, f.Name))
+		a.Told[i] = v.told(r, f.Name)
+	}
+	if v.to == nil && a.Invited && !a.Busy {
+		a.StaleCalendar = v.staleCalendar(r, a.Told)
 	}
 	return a
 }
 
-// told compares one fact with what a recipient holds. inTurn is set if the turn in question is about it.
-func (v *survey) told(r *Recipient, name string, inTurn bool) outreach.Told {
+// staleCalendar reports whether a recipient's last invitation is outdated, and no turn has tried to replace it.
+func (v *survey) staleCalendar(r *Recipient, told []outreach.Told) bool {
+	behind := slices.ContainsFunc(told, func(t outreach.Told) bool { return t.Wanted })
+	merged := len(v.w.Duplicates) > 0
+	mayDiffer := behind || merged || r.Calendar == unknownCalendar // deriving her entries is the expensive part
+	if r.Calendar == "" || !mayDiffer {
+		return false
+	}
+	value := v.brief.CalendarValue()
+	return value != r.Calendar && value != r.Updated
+}
+
+// told compares one fact with what a recipient holds.
+func (v *survey) told(r *Recipient, name string) outreach.Told {
 	held, _ := r.held(name)
 	t := outreach.Told{State: v.state(r, name), Overtaken: held.Overtaken}
 	if t.State == outreach.Empty || t.State == outreach.Current && !t.Overtaken { // the usual case
 		return t
+	}
+	if v.to != nil && !v.isAddressee(r) && !slices.ContainsFunc(v.methods, func(m Method) bool { return m.Preferred }) {
+		return t // the turn does not depend on the rest
 	}
 	failure, failed := r.Failures[name]
 	t.Failed = failed && v.matches(name, failure.Value)
 	t.Named = slices.ContainsFunc(r.Pending, func(p *Pending) bool { return slices.Contains(p.Facts, name) })
 	t.Waiting = v.waiting(r, name) || t.State == outreach.Outdated && v.waiting(r, v.w.cause(name))
 	t.Minor = v.w.minor(v.brief.key, name, v.previous(r, name))
-	t.Wanted = t.Waiting || v.wanted(r, name) || inTurn && name == FactCouple
+	routed := v.isAddressee(r) && hasFact(v.about, name)
+	t.Wanted = t.Waiting || routed || v.wanted(r, name)
 	t.Ready = v.w.readyAt(v.brief.roles, r, name)
 	return t
 }
 
 func (v *survey) state(r *Recipient, name string) outreach.State {
 	held, ok := r.held(name)
+	_, sawOther := v.answeredOther(name)
 	switch {
 	case r.doubts(name), r.sendingOther(name, v.current(name).Value) && !v.ignoresTime(r, name):
 		return outreach.Unsure
+	case sawOther && (ok || name == FactStatus):
+		return outreach.Outdated
 	case ok && (v.matches(name, held.Value) || v.followed(r, name)):
 		return outreach.Current
 	case ok:
 		return outreach.Outdated
+	case name == FactSchedule && !v.w.itemized() && v.w.currentList().Value != "": // she gets a published list even without an item
+		return outreach.Untold
 	case v.matches(name, "") && v.matches(name, v.believed(r, name).Value):
 		return outreach.Empty
 	}
@@ -220,9 +268,28 @@ func (v *survey) believed(r *Recipient, name string) Held {
 	return own
 }
 
+// answeredOther returns the value of a fact that she has answered about, if it has changed and no message has followed. She may
+// have read that value on her page before any message had it.
+func (v *survey) answeredOther(name string) (string, bool) {
+	p := v.w.People[v.brief.key]
+	if p == nil || p.Answer == nil {
+		return "", false
+	}
+	value, ok := p.Values[name]
+	since := func(h Held) bool { return h.Stamp.Accepted > p.Answer.At.UnixMicro() }
+	if !ok || !since(v.current(name)) || v.matches(name, value) {
+		return "", false
+	}
+	return value, !slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return since(r.Holds[name]) })
+}
+
 // previous returns the value that a message to a recipient replaces.
 func (v *survey) previous(r *Recipient, name string) string {
-	if believed := v.believed(r, name).Value; !v.matches(name, believed) {
+	believed := v.believed(r, name).Value
+	if value, ok := v.answeredOther(name); ok && (believed != "" || name == FactStatus) {
+		return value
+	}
+	if !v.matches(name, believed) {
 		return believed
 	}
 	own, _ := r.held(name)
@@ -243,7 +310,8 @@ func (v *survey) wanted(r *Recipient, name string) bool {
 	if w.policy == nil {
 		return false
 	}
-	concerns := r.doubts(name) || w.concernsPerson(v.brief.roles, name, known)
+	renamed := name == FactCouple && v.to != nil && known != "" // it is no reason for a turn, but every message shows it
+	concerns := r.doubts(name) || renamed || w.concernsPerson(v.brief.roles, name, known)
 	return concerns && w.passes(v.senders(), r.Address, name, known)
 }
 

@@ -56,23 +56,6 @@ func (w *Wedding) briefAt(r *Recipient) *Brief {
 	return w.Brief(w.PersonKey(r))
 }
 
-// surveyFor returns a survey that includes a recipient. Without a directory, it cannot choose between her addresses.
-func (w *Wedding) surveyFor(dir Directory, r *Recipient, about []event.Fact, now time.Time) *survey {
-	b := w.briefAt(r)
-	var methods []Method
-	var recipients []*Recipient
-	if dir == nil {
-		recipients = w.recipientsOf(b.key)
-	} else {
-		methods = w.methodsOf(dir, b.roles)
-		recipients = w.recipientsAt(b.roles, methods)
-	}
-	if !slices.ContainsFunc(recipients, func(own *Recipient) bool { return own.Address == r.Address }) {
-		recipients = append(recipients, r)
-	}
-	return w.survey(b, recipients, methods, about, now)
-}
-
 // routedContent adds a person's items to a statement's content, if it has the schedule or has moved them with the ceremony.
 func (w *Wedding) routedContent(r *Recipient, s *Statement, c event.Content) (_ event.Content, listed bool) {
 	if !r.Personal || w.Sheets == nil {
@@ -106,7 +89,8 @@ func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Tim
 	case outreach.OnlyMinor, outreach.Elsewhere:
 		return event.ReasonUnaffected
 	case outreach.NoNews:
-		if s.Confirm != nil || v.onlyTimesOfOthers(stated) {
+		spared := s.Confirm != nil || v.onlyTimesOfOthers(stated)
+		if spared && (!hasFact(stated, FactStart) || !r.awaitsOtherStart()) {
 			return event.ReasonUnaffected
 		}
 	case outreach.Send:
@@ -118,6 +102,14 @@ func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Tim
 func (v *survey) onlyTimesOfOthers(facts []event.Fact) bool {
 	return v.w.itemized() && !slices.ContainsFunc(facts, func(f event.Fact) bool {
 		return f.Name != FactSchedule && (f.Name != FactStart || !v.brief.Apart)
+	})
+}
+
+// awaitsOtherStart reports whether a pending delivery may replace the start that a recipient holds.
+func (r *Recipient) awaitsOtherStart() bool {
+	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+		at := slices.Index(p.Facts, FactStart)
+		return at >= 0 && !r.holdsHash(FactStart, p.Values[at])
 	})
 }
 
@@ -150,11 +142,11 @@ func (w *Wedding) restates(s *Statement) bool {
 
 // writeTo adds the turns that are due at a person's methods. It reports whether any is due later.
 func (w *Wedding) writeTo(b *Brief, recipients []*Recipient, methods []Method, now time.Time) (later bool) {
-	v := w.survey(b, recipients, methods, nil, now)
+	v := w.survey(b, recipients, methods, now)
 	for _, r := range recipients {
 		d := v.Due(v.at(r), now)
 		if d.At.IsZero() {
-			v.addTurn(r, collect.First(methods, func(m Method) bool { return m.Address == r.Address }), d, now)
+			v.addTurn(r, v.method(r), d, now)
 		} else {
 			later = true
 		}
@@ -162,11 +154,23 @@ func (w *Wedding) writeTo(b *Brief, recipients []*Recipient, methods []Method, n
 	return later
 }
 
+// personLags is Lags for a person's address.
+func (w *Wedding) personLags(r *Recipient) bool {
+	if !w.Admits(r.Owner) {
+		return false
+	}
+	if len(r.Failures) > 0 || r.Calendar == unknownCalendar { // another of her addresses may work
+		return true
+	}
+	b := w.briefAt(r)
+	return len(b.duplicates()) > 0 || w.survey(b, w.recipientsOf(b.key), nil, time.Time{}).Lags()
+}
+
 // request sends one of a participant's methods what it lacks, and reports whether there is anything.
 func (w *Wedding) request(key string, m Method, now time.Time) bool {
 	b := w.Brief(key)
 	r := w.recipientAt(b.roles, m)
-	v := w.survey(b, []*Recipient{r}, nil, nil, now)
+	v := w.survey(b, []*Recipient{r}, nil, now)
 	return v.addTurn(r, m, v.Requested(v.at(r)), now)
 }
 

@@ -138,6 +138,9 @@ func (w *Wedding) readyAt(roles []*Participant, r *Recipient, name string) time.
 	if len(changes) == 0 { // the message about any other change would bring it along
 		changes = w.Unsettled
 	}
+	if len(r.Holds) == 0 && !w.delayedAt().IsZero() { // the earlier changes went to her other addresses
+		changes = collect.Filter(changes, (*unsettledChange).isDelay)
+	}
 	ready := w.settledAt()
 	for _, c := range changes {
 		ready = earlier(ready, c.Due)

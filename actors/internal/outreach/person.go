@@ -121,9 +121,13 @@ func (p *Person) facts(wanted func(fact int) bool) (found []int) {
 	return found
 }
 
-// Lags reports whether any address needs a fact that no turn has tried to bring. If not, nothing is due, whichever are usable.
+// Lags reports whether a turn may be due at any address. It need not know which of them are usable or have a calendar.
 func (p *Person) Lags() bool {
 	return slices.ContainsFunc(p.Addresses, func(a Address) bool {
-		return len(p.facts(func(fact int) bool { return p.neglected(&a, fact) })) > 0
+		return len(p.facts(func(fact int) bool {
+			mayBeInvited := p.Facts[fact].InCalendar && a.Told[fact].Wanted && p.Knows(fact)
+			left := p.neglected(&a, fact) && p.unprompted(&a, fact)
+			return left || mayBeInvited && !a.Busy
+		})) > 0
 	})
 }

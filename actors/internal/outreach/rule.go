@@ -107,7 +107,7 @@ func (p *Person) unprompted(a *Address, fact int) bool {
 	switch {
 	case p.Kept, f.Delayed, a.Told[fact].State == Unsure:
 		return true
-	case f.Implied && (!a.Blank || a.Busy):
+	case f.Implied && p.expects(a):
 		return true
 	}
 	return p.prefers() && slices.ContainsFunc(p.Addresses, func(other Address) bool { return other.Told[fact].Failed })
@@ -120,7 +120,7 @@ func (p *Person) turnFor(a *Address, facts []int) Decision {
 	case len(facts) == 0:
 		return Decision{}
 	case p.awaitsIntroduction(a) && (p.Kept || !p.onlyDelayed(facts)):
-		if !slices.ContainsFunc(facts, func(fact int) bool { return p.Facts[fact].Introduces }) {
+		if !p.expects(a) && !slices.ContainsFunc(facts, func(fact int) bool { return p.Facts[fact].Introduces }) {
 			return Decision{} // it is too early, or there is nothing to call off
 		}
 		d.Kind = Introduction
@@ -132,6 +132,12 @@ func (p *Person) turnFor(a *Address, facts []int) Decision {
 		d.Kind = Correction
 	}
 	return d
+}
+
+// expects reports whether she expects messages about the wedding at an address.
+func (p *Person) expects(a *Address) bool {
+	inUse := !a.Blank || a.Busy
+	return inUse || a.Preferred && p.involved()
 }
 
 // involved reports whether she has heard of the wedding, or is about to.

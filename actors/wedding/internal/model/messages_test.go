@@ -15,6 +15,7 @@ import (
 type message struct {
 	id      string
 	number  int // in the order of writing
+	arrival int // in the order of arrival
 	to      *inbox
 	content event.Content
 	begun   bool
@@ -179,8 +180,9 @@ func (m *model) send(n wedding.Notice) {
 
 // The ends of an attempt.
 const (
-	arrives = iota
-	repeats // it arrives, and is sent again
+	arrives  = iota
+	repeats  // it arrives, and is sent again
+	timesOut // it arrives, but the response is lost
 	hangs
 	refused
 	dies
@@ -198,7 +200,7 @@ func (m *model) attempt(msg *message, fate int) {
 	if msg.to.Unreachable != "" {
 		fate = dies
 	}
-	if fate == hangs || fate == refused {
+	if fate == hangs || fate == refused || fate == timesOut {
 		m.snapshot()
 	}
 	finish := func() { m.queue = slices.DeleteFunc(m.queue, func(other *message) bool { return other == msg }) }
@@ -207,11 +209,13 @@ func (m *model) attempt(msg *message, fate int) {
 		finish()
 		return
 	}
-	m.log("%s %s", msg.id, [...]string{"arrives", "arrives, and will again", "hangs", "is refused", "is dead-lettered"}[fate])
+	m.log("%s %s", msg.id, [...]string{"arrives", "arrives, and will again", "arrives without a response", "hangs", "is refused", "is dead-lettered"}[fate])
 	switch msg.begun = fate == hangs; fate {
 	case arrives, repeats:
 		m.received(msg)
 		m.report(msg, wedding.StepDelivered, "")
+	case timesOut:
+		m.received(msg)
 	case refused:
 		m.report(msg, wedding.StepRefused, "")
 	case dies:

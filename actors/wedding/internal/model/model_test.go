@@ -78,6 +78,7 @@ type supplier struct {
 	owner              wedding.Owner
 	inboxes            []*inbox
 
+	prefers   bool // one of her addresses
 	active    bool
 	left      bool // at any time
 	notify    *bool
@@ -146,7 +147,7 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 	m.log("notify: %v, reminders: %v", m.notify, m.reminders.Enabled)
 	for _, name := range []string{"florist", "band", "baker"}[:pick(m, 1, 1, 1, 2, 2, 3)] {
 		s := &supplier{name: name, key: "supplierId=" + name, channel: "supplier:dashboard:" + name, owner: wedding.Owner{"supplierId": name}}
-		for _, kind := range pick(m, []string{"email"}, []string{"email"}, []string{"email", "sms"}, []string{"email", "system"}, []string{"email", "system"}, []string{"system"}, nil) {
+		for _, kind := range pick(m, []string{"email"}, []string{"email"}, []string{"email", "sms"}, []string{"email", "sms"}, []string{"email", "system"}, []string{"email", "system"}, []string{"system"}, nil) {
 			in := &inbox{Method: wedding.Method{Kind: kind, Name: name + "-" + kind}, supplier: s}
 			in.Integration, in.blocks = in.Name, pick(m, "", "", "", "", adapter.TypeGuestCountChanged, adapter.TypeTimelineUpdated)
 			if in.personal() {
@@ -155,6 +156,11 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 			}
 			m.log("%s has the recipient %q and filters %q", in.Name, in.To, in.blocks)
 			s.inboxes, m.inboxes[in.Address] = append(s.inboxes, in), in
+		}
+		if len(s.inboxes) == 2 && s.inboxes[1].personal() && m.chance(60) {
+			in := pick(m, s.inboxes...)
+			in.Preferred, s.prefers = true, true
+			m.log("%s is preferred", in.Name)
 		}
 		m.suppliers = append(m.suppliers, s)
 	}

@@ -48,8 +48,8 @@ var mutations = []mutation{
 		old: `value == "" && !w.stated(name)`, bug: `value == "" && (name == FactStart || name == FactEnd || !w.stated(name))`,
 	},
 	{
-		name: "a newcomer is never told", file: "update.go", symptom: "was never told",
-		old: "if !told && !slices.Contains(names, w.startFact()) && !slices.Contains(names, FactPlace) {", bug: "if !told {",
+		name: "a newcomer is never told", file: "survey.go", symptom: "was never told",
+		old: "Introduces: isStart(name) || name == FactPlace", bug: "Introduces: false",
 	},
 	{
 		name: "a new address is never told", file: "recipient.go", symptom: "was never told",
@@ -61,7 +61,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "a removed supplier is not told", file: "removal.go", symptom: "not told of the removal",
-		old: "tells := w.keeps(&p) &&", bug: "tells := false &&",
+		old: "return mayKnow || answered", bug: "return mayKnow && answered",
 	},
 	{
 		name: "an empty wedding passes", file: "preflight.go", symptom: "without participants",
@@ -76,12 +76,12 @@ var mutations = []mutation{
 		old: "!item.forEverybody() && item.concerns(roles)", bug: "!item.forEverybody()",
 	},
 	{
-		name: "everybody is told of every item", file: "concern.go", symptom: "who gets",
-		old: "return w.expects(r) &&", bug: "return false &&",
+		name: "everybody is told of every item", file: "turn.go", symptom: "who gets",
+		old: "if spared &&", bug: "if spared && false &&",
 	},
 	{
-		name: "an edit swallows a delay", file: "update.go", symptom: "was never told the start",
-		old: "informedPerson && w.Facts[FactDelay] != nil", bug: "informedPerson && false",
+		name: "an edit swallows a delay", file: "survey.go", symptom: "was never told the start",
+		old: "isItems || f.Shared", bug: "isItems",
 	},
 }
 

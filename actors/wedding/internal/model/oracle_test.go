@@ -161,13 +161,14 @@ func (m *model) checkLetter(msg *message, l *wedding.Letter) {
 	if l.Summary.Occasion == event.Introduction && slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return c.Previous != "" }) {
 		m.fail("rule 2: the introduction to %s has previous values", in.Name)
 	}
-	if l.Summary.Occasion == event.Difference {
+	if l.Summary.Occasion == event.Difference && len(in.supplier.deeds) == 0 && len(in.supplier.inboxes) == 1 { // she may have read other values elsewhere
 		m.updated(in, msg.says)
 	}
 }
 
 func (m *model) received(msg *message) {
 	in, text := msg.to, *msg // another attempt may say something else
+	text.arrival = m.serial()
 	switch {
 	case msg.removal && in.personal():
 		m.dismissed(msg, m.now)
@@ -409,6 +410,7 @@ func (m *model) checkSettled() {
 		} else if s.active && !cancelled && !finds(ready, s.name) {
 			m.fail("rule 2: %s has not confirmed, and is not in preflight", s.name)
 		}
+		m.checkLastWord(s, rowOf(rows, s.name))
 		for _, in := range s.inboxes {
 			if in.farewell && !s.active && in.Unreachable == "" {
 				m.fail("rule 2: %s was not told of the removal", in.Name)
@@ -425,6 +427,29 @@ func (m *model) checkSettled() {
 	}
 }
 
+// checkLastWord requires that the last thing that a person has read about each fact, at any address, is true. Her row must say so.
+func (m *model) checkLastWord(s *supplier, row *wedding.Row) {
+	hindered := m.failed || slices.ContainsFunc(s.inboxes, func(in *inbox) bool { return in.blocks != "" || in.Unreachable != "" })
+	if !s.active || !m.kept(s) || hindered {
+		return
+	}
+	var all knowledge
+	for _, in := range s.inboxes {
+		if in.personal() {
+			all.received = append(all.received, in.received...)
+		}
+	}
+	slices.SortFunc(all.received, func(a, b *message) int { return a.arrival - b.arrival })
+	for f := range m.truth {
+		if last := all.last(f); last != unsaid && m.concerns(s.inboxes[0], f) && !m.matcher(s, f)(last) {
+			m.fail("rule 2: %s has last read the %s %q", s.name, factNames[f], last)
+		}
+	}
+	if all.has(start) != "" && (row.State == wedding.NotNotified || row.State == wedding.StatePending) {
+		m.fail("rule 2: the row of %s stays %s for %v", s.name, row.State, row.Missing)
+	}
+}
+
 // toldAt returns the number of the last message that has shown a fact.
 func (k *knowledge) toldAt(f int) int {
 	for _, msg := range slices.Backward(k.received) {
@@ -435,9 +460,12 @@ func (k *knowledge) toldAt(f int) int {
 	return 0
 }
 
-// toldElsewhere reports whether a later message to another of a person's addresses has times, which is enough once the day has run late.
+// toldElsewhere reports whether a later message to another of a person's addresses has a fact. That is enough if she prefers one,
+// and for times once the day has run late.
 func (m *model) toldElsewhere(in *inbox, f int) bool {
-	return m.delayDay != 0 && in.personal() && (f == start || f == schedule) && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
+	late := m.delayDay != 0 && (f == start || f == schedule)
+	enough := late || in.supplier.prefers
+	return enough && in.personal() && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
 		return other.personal() && other.knows(f, m.matcher(in.supplier, f)) && other.toldAt(f) >= in.toldAt(f)
 	})
 }

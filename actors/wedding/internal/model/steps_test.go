@@ -31,7 +31,7 @@ func (m *model) step() {
 	case n < 54 && len(m.queue) > 0:
 		msg := pick(m, m.queue...)
 		msg.to.troubled = true
-		m.attempt(msg, pick(m, arrives, arrives, repeats, hangs, refused, dies))
+		m.attempt(msg, pick(m, arrives, arrives, repeats, timesOut, hangs, refused, dies))
 	case n < 57 && len(m.delayed) > 0:
 		m.arriveLate()
 	case n < 60:
