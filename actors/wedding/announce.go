@@ -23,6 +23,9 @@ type Announcement struct {
 	Undated bool                   // the wedding has no start
 	Items   map[string]string      // see event.Intent
 	Derived bool                   // see event.Intent
+
+	// Wedding is the ID that the event has, if that is not the wedding's own.
+	Wedding string
 }
 
 // Changes holds new values for facts, each as it would be in a payload. A status is a JSON string.

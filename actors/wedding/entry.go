@@ -38,6 +38,9 @@ type Entry struct {
 	Early     bool     `json:"early,omitempty"`    // it has questions to record, which a node may do before Due
 	Planned   bool     `json:"planned,omitempty"`  // see Wedding.Planned
 	Settled   int      `json:"settled,omitempty"`  // the wedding may await review if the log has more gaps than this
+
+	// SentAway says, by person, when a supplier last read that she is not needed. It is for the wedding's twins.
+	SentAway map[string]time.Time `json:"sentAway,omitempty"`
 }
 
 // recordWithin is how long a busy node may put off recording that people were asked. A series of changes then shares the writes.
@@ -52,6 +55,7 @@ func (w *Wedding) Entry() *Entry {
 	e.Settled = w.Recovery.settled()
 	e.Postponed = w.Postponed()
 	e.Unread = w.unread()
+	e.SentAway = w.sentAway()
 	e.Notifying = w.Notifying
 	e.CoupleIDs = slices.Clone(w.CoupleIDs)
 	if e.ID != e.Key {

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -65,10 +66,7 @@ func (w *Wedding) match(dir Directory, who *event.DataSubject, owner Owner) (m M
 			add(contactOf(dir, r), len(r.Holds) > 0) // a mistyped address is no colleague
 		}
 	}
-	for _, p := range w.Participants {
-		if p.PersonKey() != m.Key {
-			continue
-		}
+	for _, p := range w.rolesEver(m.Key) {
 		for _, method := range dir.Methods(w, p) {
 			add(method.Contact, method.Kind != KindSystem)
 		}
@@ -77,13 +75,23 @@ func (w *Wedding) match(dir Directory, who *event.DataSubject, owner Owner) (m M
 	return m, found
 }
 
+// rolesEver returns a person's present and removed roles, with all the details that are still stored.
+func (w *Wedding) rolesEver(key string) (roles []*Participant) {
+	for _, p := range w.Participants {
+		if p.PersonKey() == key {
+			roles = append(roles, cmp.Or(p.Former, p))
+		}
+	}
+	return roles
+}
+
 // Forget removes a person's name, number and answers, revokes their links, and returns what it has removed. The supplier
 // remains a participant. Call it before [Wedding.Scrub], which removes the addresses that identify the person.
 func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 	s := scrubber{wedding: PublicID(w.ID)}
 	for _, m := range w.Matches(dir, who) {
 		before, alone, revoked := len(s.found), len(m.Colleagues) == 0, []uint64{0}
-		for _, p := range w.ParticipantsOf(m.Key) {
+		for _, p := range w.rolesEver(m.Key) {
 			if p.Name != "" && s.note("name", p.Name) {
 				p.Name = ""
 			}

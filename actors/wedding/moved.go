@@ -40,7 +40,12 @@ func (w *Wedding) MovedReadiness(dir Directory, stalled func(string) string, now
 	for i := range rows {
 		unaware[rows[i].ID] = !w.knowsStart(&rows[i])
 	}
-	former := slices.DeleteFunc(w.expectedStarts(rows), func(start event.Moment) bool { return !w.within(start, event.Moment{}, now, days) })
+	expected := w.expectedStarts(rows)
+	for _, row := range w.RemovedRows(dir) { // she hears of no new date
+		unaware[row.ID] = true
+		expected = w.formerStarts()
+	}
+	former := slices.DeleteFunc(expected, func(start event.Moment) bool { return !w.within(start, event.Moment{}, now, days) })
 	if len(former) == 0 {
 		return nil
 	}

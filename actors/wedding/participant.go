@@ -85,6 +85,9 @@ type Participant struct {
 	// Removed is when the product removed the participant. The entry remains, so that a repeated older event does not
 	// add the participant again.
 	Removed time.Time `json:"removed,omitzero"`
+	// Former is the participant as she was before her removal, until the planner has told her; see Wedding.RemovedRows.
+	Former *Participant `json:"former,omitempty"`
+	Told   time.Time    `json:"told,omitzero"` // see Wedding.NoteTold
 }
 
 const maxParticipants = 100
@@ -171,7 +174,8 @@ func (w *Wedding) imply(owner Owner, s *Statement) {
 	}
 	reengages := s.Engages && s.Author == nil && s.Stamp.Time().After(p.Removed)
 	if p.Removed.IsZero() || reengages {
-		p.Removed, p.Channels = time.Time{}, w.withChannel(p.Channels, s)
+		p.Removed, p.Former = time.Time{}, nil
+		p.Channels = w.withChannel(p.Channels, s)
 	}
 }
 
@@ -259,7 +263,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 	own.Name = p.Name
 	own.Phone = p.Phone
 	own.Explicit = true
-	own.Removed = time.Time{}
+	own.Removed, own.Former = time.Time{}, nil
 	if len(p.Channels) > 0 {
 		own.Channels = p.Channels
 	}
@@ -278,21 +282,4 @@ func (w *Wedding) remove(id string, now time.Time) bool {
 		*p = Participant{ID: id, Owner: p.Owner, Notify: p.Notify, Removed: now.UTC()}
 	}
 	return p != nil
-}
-
-// absorbParticipant reports whether there was room for the participant.
-func (w *Wedding) absorbParticipant(other *Participant) bool {
-	p := w.entryOf(other.Owner)
-	if p == nil {
-		if slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == other.ID }) {
-			other.ID = w.newParticipantID(other.Owner)
-		}
-		return w.addParticipant(other)
-	}
-	p.Role = cmp.Or(p.Role, other.Role)
-	p.Name = cmp.Or(p.Name, other.Name)
-	p.Channels = addChannels(p.Channels, other.Channels...)
-	p.Notify = cmp.Or(p.Notify, other.Notify)
-	p.Bookings = slices.Compact(slices.Sorted(slices.Values(append(p.Bookings, other.Bookings...))))
-	return true
 }

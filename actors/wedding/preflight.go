@@ -24,18 +24,21 @@ const (
 	FindingNobody       = "no_participants"
 	FindingSchedule     = "schedule"
 	FindingConflict     = "conflict"
-	FindingMoved        = "moved" // the wedding is listed under its former date
+	FindingMoved        = "moved"   // the wedding is listed under its former date
+	FindingRemoved      = "removed" // a removed supplier may still expect to work
+	FindingTwin         = "twin"    // a twin of the wedding has sent a participant away
 
 	// These are the kinds of a Problem.
 	FindingUnreadable   = ProblemUnreadable
 	FindingUnlikelyDate = ProblemDate
 	FindingLimit        = ProblemLimit
 	FindingMixed        = ProblemMixed
+	FindingVacancy      = ProblemVacancy
 )
 
 // Finding is something about an upcoming wedding that needs the planner's attention.
 type Finding struct {
-	Kind    string `json:"kind" enum:"declined,replied,no_participants,schedule,unreachable,failing,stale,unconfirmed,double_booked,conflict,moved,unreadable,unlikely_date,limit,mixed,unreviewed"`
+	Kind    string `json:"kind" enum:"declined,replied,no_participants,schedule,unreachable,failing,stale,unconfirmed,double_booked,conflict,moved,unreadable,unlikely_date,limit,mixed,unreviewed,removed,twin,vacancy"`
 	Subject string `json:"subject" doc:"The name of the person, the system or the fact."`
 	Detail  string `json:"detail"`
 	Remedy  string `json:"remedy"`
@@ -60,7 +63,7 @@ type Readiness struct {
 	Postponed bool      `json:"postponed,omitempty"`
 	Version   uint64    `json:"version"`
 	People    int       `json:"people" doc:"The number of participants. A person with two roles counts once."`
-	Confirmed int       `json:"confirmed" doc:"Without those who have an unread reply."`
+	Confirmed int       `json:"confirmed" doc:"Without those who have an unread reply, or whom a twin of the wedding has sent away."`
 	Problems  []Finding `json:"problems" nullable:"false"`
 
 	working []*Row              // one row for each participant who is expected to be there
@@ -124,6 +127,7 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 	}
 	cancelled, rows := r.Status == Cancelled, w.Rows(dir)
 	r.Problems = append(r.Problems, w.remarkFindings(rows)...)
+	r.Problems = append(r.Problems, w.removalFindings(dir)...)
 	if len(w.Active()) == 0 && !cancelled {
 		r.Problems = append(r.Problems, Finding{Kind: FindingNobody, Subject: "participants", Detail: "No supplier works on the wedding.", Remedy: "Add its suppliers."})
 	}
@@ -138,6 +142,9 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 			r.count(row, cancelled || w.withdrawnParticipant(row.ID))
 			r.dates[row.Person] = w.WorkDates(w.ParticipantByID(row.ID))
 		}
+		if row.Twin != "" {
+			r.Problems = append(r.Problems, twinFinding(row))
+		}
 		answered := row.Answer != nil || row.Decline != nil
 		informed := row.Kind != KindParticipant && !slices.Contains(row.Missing, FactStatus)
 		if cancelled && (answered || informed) {
@@ -149,7 +156,8 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 	}
 	r.Problems = append(r.Problems, slices.DeleteFunc(w.factFindings(), func(f Finding) bool {
 		questionsStatus := f.Kind == FindingMixed || f.Kind == FindingConflict && f.Subject == FactStatus
-		return cancelled && !questionsStatus
+		repeatsNobody := f.Kind == FindingVacancy && r.People == 0
+		return repeatsNobody || cancelled && !questionsStatus
 	})...)
 	if cancelled && len(r.Problems) == 0 {
 		return nil
@@ -168,7 +176,8 @@ func (r *Readiness) count(row *Row, released bool) {
 		row.State = StateConfirmed
 	}
 	r.People++
-	if row.State == StateConfirmed && !slices.ContainsFunc(row.Remarks, func(r Remark) bool { return r.questions() }) {
+	inDoubt := row.Twin != "" || slices.ContainsFunc(row.Remarks, func(r Remark) bool { return r.questions() })
+	if row.State == StateConfirmed && !inDoubt {
 		r.Confirmed++
 	}
 	if !released && row.State != Declined {

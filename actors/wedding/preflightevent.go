@@ -73,7 +73,8 @@ func (p *Preflight) Payload(size int) PreflightPayload {
 		}
 	}
 	order := []string{
-		FindingMixed, FindingMoved, FindingUnlikelyDate, FindingDeclined, FindingUnreachable, FindingFailing, FindingStale,
+		FindingMixed, FindingMoved, FindingUnlikelyDate, FindingDeclined, FindingVacancy, FindingTwin, FindingRemoved,
+		FindingUnreachable, FindingFailing, FindingStale,
 		FindingConflict, FindingUnreadable, FindingLimit, FindingDoubleBooked, FindingUnconfirmed, FindingUnreviewed,
 	}
 	slices.SortStableFunc(out.Problems, func(a, b PreflightLine) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })

@@ -16,6 +16,7 @@ const (
 	ProblemLimit      = "limit"         // something was left out, because the wedding has too many
 	ProblemMixed      = "mixed"         // an earlier release merged the wedding with another
 	ProblemUnreviewed = "unreviewed"    // the wedding has been restored from a backup and awaits review
+	ProblemVacancy    = "vacancy"       // a role has lost its only supplier
 )
 
 // The subjects of the problems that are not about a fact.
@@ -30,11 +31,12 @@ const (
 
 // Problem is something wrong with a wedding's data, for the planner to look into.
 type Problem struct {
-	Fact   string    `json:"fact" doc:"The fact, or else what the problem is about, such as participants."`
+	Fact   string    `json:"fact" doc:"The fact, or else what the problem is about, such as participants or role:florist."`
 	Detail string    `json:"detail"`
 	Source string    `json:"source"`
 	At     time.Time `json:"at"`
-	Kind   string    `json:"kind" enum:"unreadable,unlikely_date,limit,mixed,unreviewed"`
+	Kind   string    `json:"kind" enum:"unreadable,unlikely_date,limit,mixed,unreviewed,vacancy"`
+	Role   string    `json:"role,omitempty" doc:"For a vacancy, the role that nobody has any more."`
 }
 
 // limits has the maximum for each subject of a ProblemLimit. It is read-only.
@@ -70,7 +72,7 @@ func (w *Wedding) problems() (all []Problem) {
 	if p, ok := w.unlikelyDate(); ok {
 		all = append(all, p)
 	}
-	return all
+	return append(all, w.vacancyProblems()...)
 }
 
 // dismissProblem hides the problems with a name, and reports whether there were any.
@@ -79,6 +81,8 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 		switch {
 		case p.Fact != name:
 			continue
+		case p.Kind == ProblemVacancy:
+			w.dismissVacancy(name)
 		case p.Kind == ProblemDate:
 			w.Plausible = w.Start().Format(time.DateOnly)
 		default: // the stamp stays, so that a repeated event does not bring the problem back
@@ -119,6 +123,9 @@ func (p Problem) finding() Finding {
 		f.Remedy = "Correct the date, or dismiss the problem if it is right."
 	case ProblemLimit:
 		f.Remedy = "Pass the details on yourself or make room, then dismiss the problem."
+	case ProblemVacancy:
+		f.Role = p.Role
+		f.Remedy = "Add a supplier with that role, or dismiss the problem if none is needed."
 	case ProblemMixed:
 		f.Remedy = "Check the details and the suppliers, ask them again, then dismiss the problem."
 	default:

@@ -38,10 +38,7 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 			continue
 		}
 		p.Notify = cmp.Or(notify, p.Notify)
-		u := &Update{Occasion: event.Removal, Facts: []string{BookingPrefix + p.PersonKey()}, Removed: &Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels}}
-		if len(p.Bookings) > 0 {
-			u.Facts = p.Bookings[:1]
-		}
+		u := removalOf(&p)
 		for _, m := range dir.Methods(w, &p) {
 			w.Peek(m.Address).Farewell = nil // it was about an earlier removal
 			if w.owesRemoval(&p, m, now) && w.hearsRemoval(u, m) {
@@ -49,6 +46,15 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 			}
 		}
 	}
+}
+
+// removalOf returns the update that cancels a participant's booking.
+func removalOf(p *Participant) *Update {
+	u := &Update{Occasion: event.Removal, Facts: []string{BookingPrefix + p.PersonKey()}, Removed: &Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels}}
+	if len(p.Bookings) > 0 {
+		u.Facts = p.Bookings[:1]
+	}
+	return u
 }
 
 // owesRemoval reports whether one of a participant's methods must be told that she has been removed.
@@ -121,6 +127,9 @@ func (w *Wedding) raiseSequence(now time.Time) { w.Sequence = max(w.Sequence+1, 
 
 // farewell returns the message of a removal. It has no roles if the participant is back.
 func (w *Wedding) farewell(n Notice, r *Recipient, now time.Time) Message {
+	if n.Update.Job != nil {
+		return w.closing(n.Update)
+	}
 	m := Message{Announcement: w.cancellation(n.Update.Facts[0])}
 	if removed := n.Update.Removed; w.ParticipantOf(removed.Owner) == nil {
 		m.Roles = []*Participant{removed}

@@ -60,7 +60,10 @@ type Row struct {
 
 	Remarks        []Remark `json:"remarks,omitempty" doc:"What the person has written, oldest first."`
 	Unread         int      `json:"unread,omitempty" doc:"The number of those that the planner has not marked as read."`
-	NeedsAttention bool     `json:"needsAttention,omitempty" doc:"There are unread remarks, so do not rely on the state alone."`
+	NeedsAttention bool     `json:"needsAttention,omitempty" doc:"There are unread remarks, or twin or removed is set, so do not rely on the state alone."`
+
+	Twin    string    `json:"twin,omitempty" doc:"The id of a twin of the wedding that has told the participant not to come, since she last answered."`
+	Removed time.Time `json:"removed,omitzero" doc:"When the supplier was removed."`
 
 	Person string `json:"-"` // the key in Wedding.People; empty for a system
 
@@ -144,10 +147,19 @@ func (w *Wedding) Rows(dir Directory) []Row {
 			}
 		}
 	}
+	w.flagMisled(dir, rows)
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		return cmp.Or(min(b.Unread, 1)-min(a.Unread, 1), a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind))
+		return cmp.Or(b.urgency()-a.urgency(), a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind))
 	})
 	return rows
+}
+
+// urgency is 1 for a row that needs attention, and otherwise 0.
+func (r *Row) urgency() int {
+	if r.NeedsAttention {
+		return 1
+	}
+	return 0
 }
 
 // disconnected reports whether a row lacks values only because an admin has removed every mapping to its integration.

@@ -54,6 +54,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
+	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)
 	maps.DeleteFunc(w.People, s.person)
 	w.noteChanges(w.values(), now) // for the sheets of those who are gone
 	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
@@ -154,11 +155,19 @@ func (s *scrubber) conflict(c *Conflict) bool {
 
 // participant reports whether the whole participant must be removed.
 func (s *scrubber) participant(p *Participant) bool {
+	if p.Former != nil && s.participant(p.Former) {
+		p.Former = nil
+	}
 	s.clear("participant", &p.Name)
 	s.clear("participant", &p.Role)
 	s.clear("participant", &p.Phone)
 	p.Channels, p.Bookings = s.list("channel", p.Channels), s.list("booking", p.Bookings)
 	return s.finds("participant", p.ID) || p.Owner.Mentions(s.who) && s.note("participant", p.Owner.String())
+}
+
+// vacancy reports whether a vacancy mentions the subject.
+func (s *scrubber) vacancy(v vacancy) bool {
+	return s.finds("participant", v.Role) || s.finds("participant", v.Participant)
 }
 
 func (s *scrubber) note(as, text string) bool {

@@ -16,6 +16,7 @@ type Update struct {
 	Facts    []string       `json:"facts"`
 	Seq      uint64         `json:"seq,omitempty"`     // identifies its entry among the recipient's pending deliveries
 	Removed  *Participant   `json:"removed,omitempty"` // for a removal
+	Job      *duplicateJob  `json:"job,omitempty"`     // for a removal from only a duplicate
 	Unheard  bool           `json:"unheard,omitempty"` // for a removal: nothing but updates has been sent, and none has left yet
 }
 

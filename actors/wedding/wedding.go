@@ -1,7 +1,6 @@
 package wedding
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -27,6 +26,8 @@ type Wedding struct {
 	AliasOf string   `json:"aliasOf,omitempty"` // if set, the record only points to the wedding with this key
 	Stored  []string `json:"keys,omitempty"`    // the result of Keys, if that differs from the ID and the aliases
 	Merging bool     `json:"merging,omitempty"` // it is absorbing a duplicate, and must not be absorbed itself
+	// Replaced identifies the duplicates that were merged into it or deleted in its favor; see Replaces.
+	Replaced []string `json:"replaced,omitempty"`
 	Kinds
 	Agency string `json:"agency,omitempty"` // the agency that plans it, if any
 	// Private is set if the record holds what one owner has said about a wedding that they do not work on. It is
@@ -52,6 +53,7 @@ type Wedding struct {
 	Channels     []string       `json:"channels,omitempty"` // the channels of its facts that belong to no supplier
 	Participants []*Participant `json:"participants,omitempty"`
 	Recipients   []*Recipient   `json:"recipients,omitempty"`
+	Vacancies    []vacancy      `json:"vacancies,omitempty"` // oldest first
 
 	People    map[string]*Person `json:"people,omitempty"`    // by key; see PersonKey
 	Secrets   []string           `json:"secrets,omitempty"`   // the first signs tokens; the others come from absorbed records
@@ -264,57 +266,6 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time, causes ..
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, sequenceAt(now))
 		w.noteSequence()
 	}
-}
-
-// Absorb adds everything in another record of the same wedding, and makes its ID an alias.
-func (w *Wedding) Absorb(other *Wedding, now time.Time) {
-	w.absorbIDs(other)
-	w.Agency = cmp.Or(w.Agency, other.Agency)
-	other.adoptSheets()
-	w.absorbEntries(other)
-	before := w.beginChange()
-	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
-		for _, c := range other.Facts[name].Claims {
-			w.add(name, c)
-		}
-		if c := other.Facts[name].Dissent; c != nil {
-			w.dispute(name, *c)
-		}
-	}
-	for name, c := range other.Problems {
-		w.addProblem(name, c)
-	}
-	w.Channels = addChannels(w.Channels, other.Channels...)
-	for _, p := range other.Participants {
-		if !w.absorbParticipant(p) && p.Removed.IsZero() {
-			w.NoteSurplus(limitParticipants, p.ID, &Statement{Stamp: stampAt(now), Source: "api"})
-		}
-	}
-	for _, r := range other.Recipients {
-		w.absorbRecipient(r)
-	}
-	w.Secrets = append(w.Secrets, other.Secrets...)
-	for key, p := range other.People {
-		if own := w.person(key); own.Answer == nil || p.Answer != nil && p.Answer.At.After(own.Answer.At) {
-			*own = *p
-		}
-	}
-	for _, r := range other.Remarks {
-		w.keepRemark(r)
-	}
-	for _, n := range other.Notices {
-		if n.Update != nil && n.Update.Removed == nil { // its key has the notice's number
-			w.Peek(n.To).rekey(updateKey(n.Number), updateKey(w.Notified+1))
-		}
-		w.notify(n)
-	}
-	if gap := other.Recovery.Gap; gap != nil {
-		w.awaitReview(*gap)
-	}
-	if other.Version > 0 { // the clients of both IDs must see the version rise
-		w.Version, w.Sequence = max(w.Version, other.Version)+1, max(w.Sequence, other.Sequence)+1
-	}
-	w.noteChanges(before, now)
 }
 
 // stampAt returns the stamp of something that no event has caused.

@@ -70,13 +70,13 @@ func (k *Keeper) addName(ctx context.Context, s *wedding.Statement, n event.Wedd
 		k.w.Learn(n, true) // the wedding and its couple have the same ID
 		return Result{}, nil
 	case other == nil:
-		return k.absorb(ctx, at.free, n, nil)
+		return k.absorb(ctx, at.free, n, k.absorbAll)
 	case other.Key() == k.id: // an earlier attempt has stored the pointer
 		return k.resume(ctx, n)
 	case n.Kind == event.WeddingID:
 		return Result{Redirect: other.Key()}, nil
 	case other.Adopts(s) && len(other.Aliases) == 0:
-		return k.absorb(ctx, other.Key(), n, nil)
+		return k.absorb(ctx, other.Key(), n, k.absorbAll)
 	case other.MayRelease(n):
 		if _, err := k.NewKeeper(other.Key(), 0).ProcessOne(ctx, Request{Command: &Repair{Plan: wedding.Repair{Aliases: []string{n.ID}}}}); err != nil {
 			return Result{}, err
@@ -94,18 +94,18 @@ func (k *Keeper) resume(ctx context.Context, n event.WeddingName) (Result, error
 	case err != nil:
 		return Result{}, err
 	case explicit != nil && explicit.AliasOf == k.id:
-		return k.absorb(ctx, n.String(), n, nil)
+		return k.absorb(ctx, n.String(), n, k.absorbAll)
 	}
-	return k.absorb(ctx, n.ID, n, nil)
+	return k.absorb(ctx, n.ID, n, k.absorbAll)
 }
 
 // absorb turns the record with a key into a pointer to this wedding, and adds its contents. It creates the pointer if
-// there is no such record. trim, unless it is nil, removes the contents that are not wanted.
+// there is no such record. add decides which contents are wanted.
 //
 // The pointer keeps its contents at first. That stops its own actor from changing it, and lets a repeated statement
 // finish the work after a crash. Two records cannot point to each other: each is stored with its wedding ID before it
 // reads the other, and a record with a wedding ID is never absorbed.
-func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, trim func(*wedding.Wedding)) (Result, error) {
+func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, add func(*wedding.Wedding)) (Result, error) {
 	other, stored, err := k.read(ctx, key)
 	switch {
 	case err != nil:
@@ -126,10 +126,8 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, tr
 	if err != nil {
 		return Result{}, err
 	}
-	if trim != nil {
-		trim(other)
-	}
-	k.w.Absorb(other, k.Now())
+	add(other)
+	k.seeOff(other.Roster(), nil) // those who stay removed have heard from the other record
 	k.w.Learn(n, true)
 	if err := k.save(ctx); err != nil || other.Changed.IsZero() {
 		return Result{}, err
@@ -141,6 +139,8 @@ func (k *Keeper) absorb(ctx context.Context, key string, n event.WeddingName, tr
 	_, err = k.savePointer(ctx, &wedding.Wedding{V: event.Version, ID: key, AliasOf: k.id}, revision)
 	return result, err
 }
+
+func (k *Keeper) absorbAll(other *wedding.Wedding) { k.w.Absorb(other, k.Now()) }
 
 // hasOtherIDs reports whether a record points to another, or has IDs that must keep leading to it.
 func hasOtherIDs(w *wedding.Wedding) bool {

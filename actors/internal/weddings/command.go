@@ -38,6 +38,8 @@ var commands = newCatalog(
 	declare("review", saves, noArguments[Review]),
 	declare("merge", visits, func(c *Merge) any { return &c.Duplicate }),
 	declare("close", saves, noArguments[Close]),
+	declare("inherit", saves, whole[Inherit]),
+	declare("relinquish", saves, whole[Relinquish]),
 	declare("delete", visits, whole[Delete]),
 
 	// Answers and reminders.
@@ -45,6 +47,7 @@ var commands = newCatalog(
 	declare("remark", saves, func(c *AddRemark) any { return &c.Remark }),
 	declare("readRemarks", saves, whole[ReadRemarks]),
 	declare("withdrawDecline", saves, func(c *WithdrawDecline) any { return &c.Person }),
+	declare("told", saves, func(c *NoteTold) any { return &c.Person }),
 	declare("askAgain", saves, func(c *AskAgain) any { return &c.Participant }),
 	declare("readdress", saves, whole[Readdress]),
 	declare("reconsider", saves, noArguments[Reconsider]),

@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"context"
+	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/waits"
@@ -38,10 +39,14 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 	return Result{}, nil
 }
 
-// Delete removes a wedding after its participants have been told that they no longer work on it. Its events stay in the log.
+// Delete removes a wedding after its participants have been told that they no longer work on it. Those whom a twin needs hear
+// from that twin instead. The wedding's events stay in the log.
 func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
+	if err := c.bequeath(ctx, w); err != nil {
+		return err
+	}
 	for _, p := range w.Active() {
-		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil {
+		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil && !errors.Is(err, wedding.ErrNotFound) {
 			return err
 		}
 	}

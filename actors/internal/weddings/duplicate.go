@@ -3,7 +3,6 @@ package weddings
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -76,10 +75,7 @@ func (c *Merge) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	}
 	_, err = k.absorb(ctx, key, event.ParseWeddingName(key), func(other *wedding.Wedding) {
 		k.w.Merging = false
-		maps.DeleteFunc(other.Facts, func(name string, _ *wedding.Fact) bool {
-			movesStart := (name == wedding.FactDate || name == wedding.FactStart) && !k.w.Start().IsZero()
-			return k.w.Facts[name] != nil || name == wedding.FactStatus || movesStart
-		})
+		k.w.AbsorbDuplicate(k.directory(), other, k.Now())
 	})
 	if err == nil {
 		k.mustSave = true

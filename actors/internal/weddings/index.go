@@ -36,7 +36,8 @@ type Index struct {
 	planned map[string][]string // keys, by agency
 	used    map[string]int64    // bytes, by agency; see payerOf
 
-	dated map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
+	dated      map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
+	misleading map[string][]*wedding.Entry            // those that have sent somebody away, by TwinKey
 }
 
 // indexed is an entry with the values that queries compare.
@@ -130,6 +131,7 @@ func (x *Index) change(id string, data []byte) {
 	added.bytes = stored.Bytes
 	x.entries = append(x.entries, added)
 	x.charge(added, 1)
+	x.addMisleading(e)
 	for _, alias := range otherIDs(e) {
 		x.aliases[alias] = id
 	}
@@ -178,6 +180,7 @@ func (x *Index) remove(id string) {
 	}
 	old, last := x.entries[at], len(x.entries)-1
 	x.charge(old, -1)
+	x.removeMisleading(old.Entry)
 	for _, alias := range otherIDs(old.Entry) {
 		if x.aliases[alias] == id {
 			delete(x.aliases, alias)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // SetParticipant adds or updates a participant.
@@ -17,7 +18,7 @@ func (c *SetParticipant) run(ctx context.Context, k *Keeper, name event.WeddingN
 	if invalid := k.w.SetParticipant(c.Participant, k.Now()); invalid != nil {
 		return Result{Invalid: invalid}, nil
 	}
-	k.w.TellRemoved(k.directory(), roster, c.Participant.Notify, k.Now())
+	k.seeOff(roster, c.Participant.Notify)
 	return Result{}, k.create(ctx, name)
 }
 
@@ -32,8 +33,42 @@ func (c *RemoveParticipant) validate() error { return requireID("participant", c
 func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	roster := k.w.Roster()
 	removed := k.w.RemoveParticipant(c.ID, k.Now())
-	k.w.TellRemoved(k.directory(), roster, c.Notify, k.Now())
+	k.seeOff(roster, c.Notify)
 	return Result{NotFound: !removed}, nil
+}
+
+// seeOff notifies and keeps track of the people on an earlier roster who have left.
+func (k *Keeper) seeOff(roster []wedding.Participant, notify *bool) {
+	dir := k.directory()
+	k.w.NoteRemoved(dir, roster, k.Now())
+	k.w.TellRemoved(dir, roster, notify, k.Now())
+}
+
+// NoteTold is the command of [Client.NoteTold].
+type NoteTold struct {
+	Person string
+}
+
+func (c *NoteTold) validate() error { return requireID("person", c.Person) }
+
+func (c *NoteTold) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	return Result{NotFound: !k.w.NoteTold(c.Person, k.Now())}, nil
+}
+
+// NoteTold is like [wedding.Wedding.NoteTold]. It returns wedding.ErrNotFound if the person has never been a participant.
+func (c *Client) NoteTold(ctx context.Context, id, person string) error {
+	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "noting that a supplier has been told"); err != nil {
+		return err
+	}
+	return c.command(ctx, id, &NoteTold{Person: person})
+}
+
+// RemovedRows is like [wedding.Wedding.RemovedRows]. There are none once the wedding is over.
+func (c *Client) RemovedRows(w *wedding.Wedding) []wedding.Row {
+	if w.Over(c.s.Now()) {
+		return nil
+	}
+	return w.RemovedRows(c.s.directory())
 }
 
 // SetParticipant adds or updates a participant, and creates the wedding if necessary. It returns an *event.FieldError

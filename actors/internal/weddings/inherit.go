@@ -1,0 +1,83 @@
+package weddings
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
+
+// bequeath leaves the suppliers of a wedding that is about to be deleted to the twins that still need them, so that they are not
+// sent away. It does nothing while the cluster has nodes that do not know the commands.
+func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
+	twins, err := c.Twins(ctx, w)
+	if len(twins) == 0 {
+		return err
+	}
+	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting a twin"); err != nil {
+		if _, unfinished := errors.AsType[*upgrade.UnfinishedError](err); unfinished {
+			return nil
+		}
+		return err
+	}
+	left := collect.Map(w.Participants, (*wedding.Participant).PersonKey)
+	for _, twin := range twins {
+		works := func(person string) bool { return slices.Contains(twin.Owners, person) }
+		people := collect.Filter(left, works)
+		if len(people) == 0 || twin.Cancelled || !twin.OnOrAfter(c.s.Now()) {
+			continue
+		}
+		switch err := c.handOver(ctx, w.Key(), twin.Key, people); {
+		case err == nil:
+			left = slices.DeleteFunc(left, works)
+		case !errors.Is(err, wedding.ErrNotFound): // the twin may have been deleted meanwhile
+			return err
+		}
+	}
+	return nil
+}
+
+// handOver moves what some people were told from one record to another. If it is interrupted, both have it.
+func (c *Client) handOver(ctx context.Context, from, to string, people []string) error {
+	if err := c.command(ctx, from, &Flush{}); err != nil {
+		return err
+	}
+	if err := c.command(ctx, to, &Inherit{Duplicate: from, People: people}); err != nil {
+		return err
+	}
+	return c.command(ctx, from, &Relinquish{People: people})
+}
+
+// Inherit is the command for [wedding.Wedding.Inherit].
+type Inherit struct {
+	Duplicate string   `json:"duplicate"` // the key of its record
+	People    []string `json:"people"`
+}
+
+func (c *Inherit) validate() error { return requireID("duplicate", c.Duplicate) }
+
+func (c *Inherit) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	twin, _, err := k.read(ctx, c.Duplicate)
+	if twin == nil || twin.AliasOf != "" || twin.Agency != k.w.Agency {
+		return Result{NotFound: true}, err
+	}
+	k.w.Inherit(twin, c.People)
+	k.reconsider()
+	return Result{}, nil
+}
+
+// Relinquish is the command for [wedding.Wedding.Relinquish].
+type Relinquish struct {
+	People []string `json:"people"`
+}
+
+func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	roster := k.w.Roster()
+	k.w.Relinquish(c.People, k.Now())
+	k.w.TellRemoved(k.directory(), roster, nil, k.Now())
+	return Result{}, nil
+}
