@@ -167,6 +167,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"get-remarks":           {path: "/api/weddings/alpha-day/remarks", refused: problem.OwnerBound},
 		"read-remarks":          {path: "/api/weddings/alpha-day/remarks/read", body: `{}`, refused: problem.OwnerBound},
 		"withdraw-decline":      {path: "/api/weddings/alpha-day/recipients/alpha/decline", refused: problem.OwnerBound},
+		"note-told":             {path: "/api/weddings/alpha-day/recipients/alpha/told", refused: problem.OwnerBound},
 		"ask-recipient":         {path: "/api/weddings/alpha-day/recipients/alpha/ask", refused: problem.OwnerBound},
 		"put-recipient-address": {path: "/api/weddings/alpha-day/recipients/alpha/address", body: `{"address":"beta@example.com"}`, refused: problem.OwnerBound},
 		"get-wedding-history":   {path: "/api/weddings/alpha-day/history", refused: problem.OwnerBound},
@@ -177,6 +178,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"patch-settings":  {path: "/api/settings", body: `{}`, refused: problem.OwnerBound},
 		"export-weddings": {path: "/api/weddings.csv", refused: problem.OwnerBound},
 		"import-weddings": {path: "/api/imports", body: `{"file":"Q291cGxlLERhdGUKTm9ib2R5LDIwOTctMDEtMDEK"}`, public: true}, // TestImportWithASuppliersKey has more
+		"get-twins":       {path: "/api/weddings/alpha-day/twins", refused: problem.OwnerBound},
 		"merge-wedding":   {path: "/api/weddings/alpha-day/merge", body: `{"duplicate":"beta-day"}`, refused: problem.OwnerBound},
 		"delete-wedding":  {path: "/api/weddings/alpha-day", refused: problem.OwnerBound},
 

@@ -16,6 +16,7 @@ import (
 type Recipients struct {
 	Version uint64        `json:"version" doc:"The wedding's version."`
 	Items   []wedding.Row `json:"items" nullable:"false" doc:"Problems come first."`
+	Removed []wedding.Row `json:"removed,omitempty" doc:"The removed suppliers who may still expect to work. The state is that of the message about the removal. Only for planners."`
 
 	Unreviewed *wedding.Gap `json:"unreviewed,omitempty" doc:"After a restore, the period whose changes and answers the rows lack, until a planner reviews the wedding."`
 }
@@ -66,6 +67,9 @@ func (a *API) routeRecipients(r router) {
 	handle(r, "ask-recipient", "POST /api/weddings/{id}/recipients/{row}/ask", a.askRecipient, needs(access.WeddingsWrite),
 		"Ask a participant again",
 		details("Sends the current facts now, even if reminders are off. The row can also be a system's."+plannersOnlyDoc))
+	handle(r, "note-told", "POST /api/weddings/{id}/recipients/{row}/told", a.noteTold, needs(access.WeddingsWrite),
+		"Note that the planner has told a supplier whether she is needed",
+		details("The row of a removed supplier then goes, and a participant's row loses its twin. No message is sent or stopped."+plannersOnlyDoc))
 	handle(r, "put-recipient-address", "PUT /api/weddings/{id}/recipients/{row}/address", a.putAddress, needs(access.WeddingsWrite),
 		"Correct or add a participant's address, and ask again",
 		details("Changes the participant's own integration, or the mapping for the participant's channel, so the address applies to all of their weddings. "+
@@ -98,6 +102,9 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 			}
 		}
 		out.Items = append(out.Items, row)
+	}
+	if restricted == nil {
+		out.Removed = a.cfg.Weddings.RemovedRows(w)
 	}
 	return &body[Recipients]{out}, nil
 }

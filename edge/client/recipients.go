@@ -11,6 +11,8 @@ import (
 type Recipients struct {
 	Version uint64      `json:"version"` // the wedding's version
 	Items   []Recipient `json:"items"`   // problems come first
+	// Removed has the removed suppliers who may still expect to work. Their state is that of the message about the removal.
+	Removed []Recipient `json:"removed,omitempty"`
 
 	Unreviewed *Gap `json:"unreviewed,omitempty"` // set from a restore until the review
 }
@@ -41,6 +43,9 @@ type Recipient struct {
 	Remarks        []Remark `json:"remarks,omitempty"`
 	Unread         int      `json:"unread,omitempty"`         // the remarks that the planner has not marked as read
 	NeedsAttention bool     `json:"needsAttention,omitempty"` // check this before you show a row as confirmed
+
+	Twin    string    `json:"twin,omitempty"`   // a [Twin] of the wedding that has told the participant not to come
+	Removed time.Time `json:"removed,omitzero"` // when the supplier was removed
 }
 
 // ContactMethod is a way to reach a person or a system.
@@ -89,6 +94,12 @@ func (c *Client) Confirm(ctx context.Context, wedding, recipient string, a Phone
 func (c *Client) AskAgain(ctx context.Context, wedding, participant string) (r Recipient, err error) {
 	err = c.doJSON(ctx, http.MethodPost, recipientPath(wedding, participant, "ask"), nil, nil, &r)
 	return r, err
+}
+
+// NoteTold records that the planner has told a supplier whether she is needed. The row of a removed supplier then goes, and a
+// participant's row loses its Twin. It is not retried.
+func (c *Client) NoteTold(ctx context.Context, wedding, recipient string) error {
+	return c.doJSON(ctx, http.MethodPost, recipientPath(wedding, recipient, "told"), nil, nil, nil)
 }
 
 // NewAddress is a participant's correct address. Its optional fields select the contact method that it is for.

@@ -67,6 +67,7 @@ const (
 	ContactExists      = "contact_exists"
 
 	WeddingOver            = "wedding_over"
+	WeddingHasTwin         = "wedding_has_twin"
 	ParticipantUnreachable = "participant_unreachable"
 	PayloadMismatch        = "payload_mismatch"
 
@@ -237,6 +238,7 @@ var table = map[string]Kind{
 	ContactExists:      {Status: 409, Title: "The owner already has a contact"},
 
 	WeddingOver:            {Status: 409, Title: "The wedding has taken place"},
+	WeddingHasTwin:         {Status: 409, Title: "The wedding may have been entered twice"},
 	ParticipantUnreachable: {Status: 409, Title: "The participant cannot be reached"},
 	PayloadMismatch:        {Status: 422, Title: "The payload does not match the schema of its event type"},
 

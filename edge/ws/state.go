@@ -51,7 +51,20 @@ func presentRecipients(all Weddings, w *wedding.Wedding, v *viewer) (payload, un
 		return nil, nil
 	}
 	rows := append([]wedding.Row{}, all.Rows(w)...)
-	return map[string]any{"version": w.Version, "items": rows}, rows
+	table := map[string]any{"version": w.Version, "items": rows}
+	var removed []wedding.Row
+	if lister, ok := all.(removalLister); ok {
+		removed = lister.RemovedRows(w)
+	}
+	if len(removed) > 0 {
+		table["removed"] = removed
+	}
+	return table, []any{rows, removed}
+}
+
+// removalLister is implemented by Weddings that know which removed suppliers have not been told.
+type removalLister interface {
+	RemovedRows(w *wedding.Wedding) []wedding.Row
 }
 
 // stateOf returns the kind and the wedding ID of a state channel. The kind is nil for any other name.
