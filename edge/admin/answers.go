@@ -26,6 +26,9 @@ func (a *Admin) routeAnswers(s *site) {
 	}))
 	s.act(row+"/confirm", a.confirmByPhone)
 	s.act(row+"/ask", a.askAgain)
+	s.act(row+"/told", func(v *visit) (templ.Component, error) {
+		return done("Noted: you have told them."), plainProblem(v.NoteTold(v.Context(), v.PathValue("id"), v.PathValue("row")))
+	})
 	s.act(row+"/read", a.readRemarks)
 	s.act(row+"/withdraw", a.withdrawDecline)
 	s.part(row+"/address", about(pathWedding, a.addressForm))
@@ -40,6 +43,8 @@ type person struct {
 	state              wedding.State
 	written            bool // has unread remarks
 	resendable         bool // see [resendable]
+	removed            bool // has been removed, and may not know it
+	misled             bool // a twin of the wedding has sent her away
 }
 
 func (p *person) url(action string) string {

@@ -173,13 +173,18 @@ func (x *weddingView) problemWords(p *wedding.Problem) string {
 		return longDay(x.Start) + how + " Correct the date, or dismiss this if it is right."
 	case wedding.ProblemLimit:
 		return limitWords(p.Fact) + " Pass the details on yourself, and tell your administrator."
+	case wedding.ProblemVacancy:
+		return vacancyWords + " Add a supplier, or dismiss this if none is needed."
 	case wedding.ProblemMixed:
 		return mixedWords + " Suppliers may have been sent the other wedding’s details. Check the details and the suppliers, and ask everyone again."
 	}
 	return "A new value from " + x.source(p.Source) + " could not be read, so nothing changed. Find out what was meant, and enter it again."
 }
 
-const mixedWords = "This wedding may have been mixed up with another couple’s."
+const (
+	mixedWords   = "This wedding may have been mixed up with another couple’s."
+	vacancyWords = "Nobody has this role any more."
+)
 
 // limitWords says what a wedding has too many of. subject is the Fact of a problem.
 func limitWords(subject string) string {
@@ -197,10 +202,13 @@ func subjectLabel(kind, subject string) string {
 	return cmp.Or(labels[kind], factLabel(subject))
 }
 
-// problemLabel is like subjectLabel, but names a booking after its supplier.
+// problemLabel is like subjectLabel, but names a booking after its supplier, and a vacancy after its role.
 func (x *weddingView) problemLabel(p *wedding.Problem) string {
-	if p.Kind == wedding.ProblemUnreadable {
+	switch p.Kind {
+	case wedding.ProblemUnreadable:
 		return x.label(p.Fact)
+	case wedding.ProblemVacancy:
+		return sentence(p.Role)
 	}
 	return subjectLabel(p.Kind, p.Fact)
 }

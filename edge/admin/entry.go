@@ -11,6 +11,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+// twinsShown limits the twins that the dialog for deleting a wedding lists.
+const twinsShown = 3
+
 // routeEntries adds the actions that add, merge and delete a whole wedding.
 func (a *Admin) routeEntries(s *site) {
 	s.part(weddingsPath+"/new", func(v *visit) (templ.Component, error) {
@@ -22,10 +25,10 @@ func (a *Admin) routeEntries(s *site) {
 	s.act(weddingPath+"{id}/merge", func(v *visit) (templ.Component, error) {
 		return goTo(weddingURL(v.PathValue("id"))), v.MergeWedding(v.Context(), v.PathValue("id"), v.PostFormValue("other"))
 	})
-	s.part(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
-		x, err := pathWedding(v)
-		return deleteDialog(v, x), err
-	})
+	s.part(weddingPath+"{id}/delete", about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
+		twins, err := v.Twins(v.Context(), x.ID)
+		return deleteDialog(v, x, twins[:min(len(twins), twinsShown)]), err
+	}))
 	s.act(weddingPath+"{id}/delete", func(v *visit) (templ.Component, error) {
 		return goTo(weddingsPath), plainProblem(v.DeleteWedding(v.Context(), v.PathValue("id")))
 	})
@@ -51,6 +54,9 @@ func (*Admin) chooseWedding(v *visit, x *weddingView) (templ.Component, error) {
 	merge, sought := v.PathValue("purpose") == "merge", api.WeddingsSought{Name: v.trimmed("q"), Limit: 8}
 	if day := x.inputs().Get(wedding.FactStart); sought.Name == "" && merge {
 		sought.From, sought.To = day, day
+		if twins, _ := v.Twins(v.Context(), x.ID); len(twins) > 0 && !strings.HasPrefix(twins[0].Start, day) { // after an error, the planner searches
+			sought = api.WeddingsSought{Name: twins[0].Couple, Limit: sought.Limit}
+		}
 	} else if sought.Name == "" {
 		sought.From = v.date(-30)
 	}

@@ -18,6 +18,9 @@ func (a *Admin) routeTeam(s *site) {
 	for _, path := range []string{weddingPath + "{id}/add", row + "/replace"} {
 		s.part(path, about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
 			known, err := v.Directory(v.Context())
+			if x.row.ID == "" {
+				x.row.Role = v.trimmed("role") // that of a vacancy
+			}
 			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds()), err
 		}))
 		s.act(path, about(pathWedding, a.addSupplier))
@@ -106,6 +109,10 @@ func (p *person) actions(write, team bool) (all []rowAction) {
 	}
 	supplier, settled := write && p.kind == wedding.KindParticipant, p.state == wedding.StateConfirmed || p.state == wedding.Declined
 	add(telURL(p.phone) != "", "call", "Call", templ.Attributes{"href": telURL(p.phone), "title": p.phone})
+	add(write && (p.removed || p.misled), "told", "I have told them", posts("told"))
+	if p.removed {
+		return all
+	}
 	add(write && p.answers(), "confirm", map[bool]string{false: "Confirmed by phone", true: "Change answer"}[settled], opens("confirm"))
 	add(write && p.askable(), "ask", "Ask again", posts("ask"))
 	add(write && p.answers() && p.state == wedding.Declined, "withdraw", "Withdraw decline", posts("withdraw"))

@@ -41,6 +41,7 @@ type weddingView struct {
 	rows      []wedding.Row
 	row       *wedding.Row  // the row in the path; empty if it names none
 	former    []wedding.Row // see formerRows
+	removed   []wedding.Row // the removed suppliers who have not been told
 	history   []api.ChangedFact
 	ready     *wedding.Readiness
 	zone      *time.Location    // nil if times keep their own offset
@@ -65,12 +66,15 @@ func (a *Admin) wedding(v *visit, x *weddingView) (_ screen, err error) {
 		}
 	}
 	x.ready = checked[0]
+	if x.over() {
+		x.Problems = slices.DeleteFunc(x.Problems, func(p wedding.Problem) bool { return p.Kind == wedding.ProblemVacancy })
+	}
 	slices.SortStableFunc(x.rows, func(a, b wedding.Row) int { return urgency(&b) - urgency(&a) })
 	x.nameSystems(v)
 	return screen{title: v.coupleTitle(x.Couple, x.ID), body: weddingBody(v, x), live: []part{{"wedding", weddingPart(v, x)}}}, nil
 }
 
-// urgency is 1 for the rows that come first: those with a decline or an unread remark.
+// urgency is 1 for the rows that come first: those that have a decline or need attention.
 func urgency(r *wedding.Row) int {
 	if r.State == wedding.Declined || r.NeedsAttention {
 		return 1
@@ -115,7 +119,7 @@ func (v *visit) readWedding(id string) (*weddingView, error) {
 		return nil, plainProblem(err)
 	}
 	w.Problems = slices.DeleteFunc(w.Problems, func(p wedding.Problem) bool { return p.Fact == wedding.RestoreSource }) // see reviewNotice
-	x := &weddingView{View: w, rows: recipients.Items, row: &wedding.Row{}, technical: !v.plannerOnly()}
+	x := &weddingView{View: w, rows: recipients.Items, removed: recipients.Removed, row: &wedding.Row{}, technical: !v.plannerOnly()}
 	if w.TimeZone != "" {
 		x.zone, _ = time.LoadLocation(w.TimeZone) // nil for an unknown zone
 	}
@@ -132,6 +136,9 @@ func (x *weddingView) stateWords(r *wedding.Row) string {
 	if r.State == wedding.StateConfirmed && hasReplied(r) {
 		return "Confirmed, but has written"
 	}
+	if r.Twin != "" && !x.over() {
+		return "May think it is off"
+	}
 	if x.over() {
 		return strings.TrimSuffix(stateWords(r.Kind, r.State), " yet")
 	}
@@ -140,7 +147,10 @@ func (x *weddingView) stateWords(r *wedding.Row) string {
 
 // person returns the subject of a row's buttons.
 func (x *weddingView) person(r *wedding.Row) person {
-	return person{x.ID, r.ID, r.Kind, personName(r.Name, r.ID, r.Kind), r.Phone, r.State, r.NeedsAttention, resendable(r)}
+	return person{
+		wedding: x.ID, row: r.ID, kind: r.Kind, name: personName(r.Name, r.ID, r.Kind), phone: r.Phone, state: r.State,
+		written: r.NeedsAttention, resendable: resendable(r), removed: !r.Removed.IsZero(), misled: r.Twin != "",
+	}
 }
 
 // resendable reports whether a row is a system that may take the values that it lacks, or a participant who has declined

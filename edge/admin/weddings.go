@@ -209,14 +209,16 @@ type concern struct {
 	unread          []wedding.Remark
 }
 
-// concernsOf merges a wedding's findings about the same row or fact. Replies and declines come first, then doubts about
+// concernsOf merges a wedding's findings about the same row or fact. Urgent ones come first, then doubts about
 // the whole wedding, and then the participants, so that failing systems cannot push the people to call off the list.
 func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
 	authored, rows := v.authoredConflicts(r), v.rowsBehind(r)
 	for i := range r.Problems {
 		f := &r.Problems[i]
-		c := concern{person: person{r.ID, f.Row, f.RowKind, personName(f.Subject, f.Row, f.RowKind), f.Phone, f.State, false, false}, role: f.Role, why: findingWords(f), tone: "warn", rank: 2}
+		c := concern{person: subjectOf(r, f), role: f.Role, why: findingWords(f), tone: "warn", rank: 2}
 		switch {
+		case f.Kind == wedding.FindingVacancy:
+			c.name, c.role = sentence(f.Role), ""
 		case f.Row == "":
 			c.name = subjectLabel(f.Kind, f.Subject)
 		case f.Kind == wedding.FindingFailing:
@@ -233,7 +235,7 @@ func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
 		} else if f.Row == "" && fundamental {
 			c.rank = 0
 		}
-		if f.Kind == wedding.FindingReplied || f.Kind == wedding.FindingDeclined {
+		if isUrgent(f) {
 			c.rank, c.tone = -1, "bad"
 		}
 		if row := rows[f.Row]; row != nil {
@@ -242,7 +244,9 @@ func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
 		if at := slices.IndexFunc(all, func(other concern) bool {
 			return other.kind == c.kind && cmp.Or(other.row, other.name) == cmp.Or(c.row, c.name)
 		}); at >= 0 {
-			if all[at].why = joinWords(" ", all[at].why, c.why); c.rank < all[at].rank {
+			all[at].why = joinWords(" ", all[at].why, c.why)
+			all[at].misled = all[at].misled || c.misled
+			if c.rank < all[at].rank {
 				all[at].rank, all[at].tone = c.rank, c.tone
 			}
 		} else {
@@ -251,6 +255,19 @@ func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
 	}
 	slices.SortStableFunc(all, func(a, b concern) int { return a.rank - b.rank })
 	return all
+}
+
+// subjectOf returns the subject of a finding's buttons.
+func subjectOf(r *wedding.Readiness, f *wedding.Finding) person {
+	return person{
+		wedding: r.ID, row: f.Row, kind: f.RowKind, name: personName(f.Subject, f.Row, f.RowKind), phone: f.Phone, state: f.State,
+		removed: f.Kind == wedding.FindingRemoved, misled: f.Kind == wedding.FindingTwin,
+	}
+}
+
+// isUrgent reports whether a finding may leave the wedding with a supplier too few or too many.
+func isUrgent(f *wedding.Finding) bool {
+	return slices.Contains([]string{wedding.FindingReplied, wedding.FindingDeclined, wedding.FindingTwin, wedding.FindingRemoved, wedding.FindingVacancy}, f.Kind)
 }
 
 // rowsBehind returns a wedding's rows by ID, if its findings do not say enough about them.
@@ -280,9 +297,9 @@ func (c *concern) complete(f *wedding.Finding, row *wedding.Row) {
 	}
 }
 
-// allClear reports whether everyone has confirmed, and nothing that they wrote is unread.
+// allClear reports whether everyone has confirmed, and nothing is urgent.
 func allClear(r *wedding.Readiness) bool {
-	return r.People > 0 && r.Confirmed == r.People && !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return f.Kind == wedding.FindingReplied })
+	return r.People > 0 && r.Confirmed == r.People && !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return isUrgent(&f) })
 }
 
 // coupleTitle returns a couple's name, or a substitute.

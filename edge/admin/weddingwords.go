@@ -72,7 +72,7 @@ func stateTone(s wedding.State) string {
 // rowTone is like stateTone, but knows that only participants must confirm or be told.
 func rowTone(r *wedding.Row) string {
 	switch {
-	case hasReplied(r):
+	case hasReplied(r), r.Twin != "":
 		return "bad"
 	case r.Kind != wedding.KindParticipant && r.State == wedding.Delivered:
 		return "good"
@@ -142,12 +142,13 @@ func findingWords(f *wedding.Finding) string {
 		wedding.FindingLimit:        limitWords(f.Subject),
 		wedding.FindingNobody:       "Nobody has been added, so no supplier hears of changes.",
 		wedding.FindingMixed:        mixedWords,
+		wedding.FindingVacancy:      vacancyWords,
 	}[f.Kind]
 	switch {
 	case words != "":
 		return words
 	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable, f.Kind == wedding.FindingReplied,
-		f.Kind == wedding.FindingSchedule: // already in plain words
+		f.Kind == wedding.FindingSchedule, f.Kind == wedding.FindingRemoved, f.Kind == wedding.FindingTwin: // already in plain words
 		return f.Detail
 	case f.OverLimit:
 		return overLimitWords
