@@ -56,11 +56,17 @@ func (c weddingsAskCmd) Run(ctx context.Context, node *client, p printer) error 
 
 // visibleRecipients returns a wedding's recipients, or none if the API key may see only its facts.
 func visibleRecipients(ctx context.Context, node *client, id string) ([]api.Recipient, error) {
+	all, err := visibleTable(ctx, node, id)
+	return all.Items, err
+}
+
+// visibleTable is like visibleRecipients, but includes the removed suppliers.
+func visibleTable(ctx context.Context, node *client, id string) (api.Recipients, error) {
 	all, err := node.api.Recipients(ctx, id)
 	if err = node.explain(err); hasStatus(err, http.StatusForbidden) {
-		return nil, nil
+		return api.Recipients{}, nil
 	}
-	return all.Items, err
+	return all, err
 }
 
 func printRecipients(p printer, all []api.Recipient) error {
@@ -76,6 +82,10 @@ func printRecipients(p printer, all []api.Recipient) error {
 			state += ", " + strconv.Itoa(r.Unread) + " unread"
 		}
 		switch {
+		case !r.Removed.IsZero():
+			note = strings.TrimSpace("removed, but not told yet; call " + r.Phone)
+		case r.Twin != "":
+			note = strings.TrimSpace("told not to come by wedding " + r.Twin + "; call " + r.Phone)
 		case answer != nil:
 			note = strings.TrimSuffix("by "+answer.Via+": "+short(answer.Comment, 60), ": ")
 		case r.CallNeeded:
@@ -83,4 +93,16 @@ func printRecipients(p printer, all []api.Recipient) error {
 		}
 		return []string{r.ID, r.Kind, short(r.Name, 40), state, strings.Join(r.Missing, ", "), strings.Join(outdated, ", "), note}
 	})
+}
+
+type weddingsToldCmd struct {
+	weddingArg
+	Recipient string `arg:"" help:"The supplier's ID in the recipients of \"weddings show\"."`
+}
+
+func (c weddingsToldCmd) Run(ctx context.Context, node *client, p printer) error {
+	if err := node.api.NoteTold(ctx, c.ID, c.Recipient); err != nil {
+		return node.explain(err)
+	}
+	return p.result(map[string]string{"wedding": c.ID, "told": c.Recipient}, "wedding %s: noted that you have told %s", plain(c.ID), plain(c.Recipient))
 }

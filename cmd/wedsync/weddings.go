@@ -27,6 +27,9 @@ type weddingsCmd struct {
 	Withdraw weddingsWithdrawCmd `cmd:"" help:"Withdraw a person's decline, without confirming for them."`
 	Add      weddingsAddCmd      `cmd:"" help:"Add or update a participant, and send them the details."`
 	Remove   weddingsRemoveCmd   `cmd:"" help:"Remove a participant, and notify them."`
+	Told     weddingsToldCmd     `cmd:"" help:"Note that you have told a removed or misinformed supplier whether they are needed."`
+	Merge    weddingsMergeCmd    `cmd:"" help:"Merge a duplicate into a wedding, which keeps its values."`
+	Delete   weddingsDeleteCmd   `cmd:"" help:"Delete a wedding that was entered by mistake."`
 	Postpone weddingsPostponeCmd `cmd:"" help:"Postpone a wedding without a new date, and notify everyone."`
 	Clear    weddingsClearCmd    `cmd:"" help:"Clear facts that are no longer known, such as the place, and notify everyone."`
 	Review   weddingsReviewCmd   `cmd:"" help:"After a restore, list the weddings that need a review, or mark them as reviewed."`
@@ -34,7 +37,7 @@ type weddingsCmd struct {
 	Export   weddingsExportCmd   `cmd:"" help:"Print all weddings and their suppliers as CSV, which imports again without changes."`
 	Undo     weddingsSettleCmd   `cmd:"" help:"Undo the change that caused a conflict, such as a supplier's cancellation, and notify everyone."`
 	Accept   weddingsSettleCmd   `cmd:"" help:"Accept a proposed value and any that were proposed with it, and notify everyone."`
-	Dismiss  weddingsDismissCmd  `cmd:"" help:"Hide a conflict, a proposal or a problem, and keep the current value."`
+	Dismiss  weddingsDismissCmd  `cmd:"" help:"Hide a conflict, a proposal, a vacant role or another problem, and keep the current value."`
 }
 
 type weddingsListCmd struct {
@@ -100,12 +103,12 @@ func (c weddingsShowCmd) Run(ctx context.Context, node *client, p printer) error
 	if err != nil {
 		return node.explain(err)
 	}
-	recipients, err := visibleRecipients(ctx, node, c.ID)
+	recipients, err := visibleTable(ctx, node, c.ID)
 	if err != nil {
 		return err
 	}
 	var remarks []api.Remark
-	if w.Unread > 0 || slices.ContainsFunc(recipients, func(r api.Recipient) bool { return len(r.Remarks) > 0 }) {
+	if w.Unread > 0 || slices.ContainsFunc(recipients.Items, func(r api.Recipient) bool { return len(r.Remarks) > 0 }) {
 		if remarks, err = node.api.Remarks(ctx, c.ID); err != nil {
 			return node.explain(err)
 		}
@@ -115,8 +118,9 @@ func (c weddingsShowCmd) Run(ctx context.Context, node *client, p printer) error
 			api.Wedding
 			Participants []api.Participant `json:"participants"`
 			Recipients   []api.Recipient   `json:"recipients,omitempty"`
+			Removed      []api.Recipient   `json:"removed,omitempty"`
 			Remarks      []api.Remark      `json:"remarks,omitempty"`
-		}{w, participants, recipients, remarks})
+		}{w, participants, recipients.Items, recipients.Removed, remarks})
 	}
 	p.say("wedding %s: %s, version %d, changed %s", plain(w.ID), plain(statusText(w.Status, w.Postponed, w.Unread)), w.Version, clock(w.ChangedAt))
 	if len(w.Aliases) > 0 {
@@ -128,7 +132,7 @@ func (c weddingsShowCmd) Run(ctx context.Context, node *client, p printer) error
 	if len(w.Cleared) > 0 {
 		p.say("cleared: %s", plain(strings.Join(w.Cleared, ", ")))
 	}
-	return printWeddingSections(p, w, participants, recipients, remarks)
+	return printWeddingSections(p, w, participants, slices.Concat(recipients.Removed, recipients.Items), remarks)
 }
 
 // explicitIDs returns the IDs whose kind is known, in the forms wedding:8 and couple:8.
