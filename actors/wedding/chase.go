@@ -126,3 +126,15 @@ func (w *Wedding) carries(a Address) bool {
 	state := w.stateAt(a)
 	return state == Delivered || state == StatePending
 }
+
+// introduce sends the wedding to the methods of a person who has never been sent anything about it, and reports whether
+// it has.
+func (w *Wedding) introduce(key string, methods []Method, now time.Time) (sent bool) {
+	if w.policy == nil || !w.isNewcomer(key) {
+		return false
+	}
+	for _, m := range methods {
+		sent = w.request(key, m, now) || sent
+	}
+	return sent
+}

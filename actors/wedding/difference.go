@@ -91,7 +91,7 @@ func newestHeld(recipients []*Recipient, name string) (newest Held) {
 		if !ok && (name == FactStart || name == FactDate) { // either gives the start
 			held = cmp.Or(r.Holds[FactStart], r.Holds[FactDate])
 		}
-		if held.Stamp.After(newest.Stamp) || newest == (Held{}) {
+		if held != (Held{}) && held.replaces(newest) {
 			newest = held
 		}
 	}
@@ -178,3 +178,14 @@ func (w *Wedding) factNames() (names []string) {
 	}
 	return append(names, collect.Filter(w.heldFacts(), func(name string) bool { return name == FactStatus || isBooking(name) })...)
 }
+
+// released reports whether the wedding or her booking is cancelled. Until that is reversed, no other fact concerns her.
+func (b *Brief) released() bool { return b.Need == NeedCancelled || b.Need == NeedWithdrawn }
+
+// releases is like [Brief.released], for the person whom a recipient reaches.
+func (w *Wedding) releases(r *Recipient) bool {
+	return r.Personal && (w.Status() == Cancelled || w.Withdrawn(r.Owner))
+}
+
+// decidesNeed reports whether a fact says whether somebody is needed.
+func decidesNeed(name string) bool { return name == FactStatus || isBooking(name) }

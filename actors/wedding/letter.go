@@ -63,7 +63,7 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 	routed := c.Correction == "" && t.Reminder.IsZero()
 	admitted := w.Admits(r.Owner) && (r.Owner != nil || w.Admits(t.Viewer))
 	if !admitted && r.Farewell == nil {
-		if routed {
+		if routed && !r.lapsed(c) {
 			return nil
 		}
 		return &Letter{Skip: event.ReasonSuperseded}
@@ -87,6 +87,16 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 		l.Summary.From = w.Summary(&Statement{Author: t.Author}).From
 	}
 	return l
+}
+
+// lapsed reports whether an event was routed to a participant who has since been removed without notice, and has only facts that no
+// longer concern her.
+func (r *Recipient) lapsed(c event.Content) bool {
+	if p := r.entry(c); p == nil || p.Event == 0 {
+		return false
+	}
+	cancels := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return decidesNeed(f.Name) && f.Value == Cancelled })
+	return !cancels && !c.Keep && !r.lacksDetail(c)
 }
 
 // turn describes the delivery with a content to the rule.

@@ -166,6 +166,8 @@ func (b *Brief) asked(recipients []*Recipient) map[string]string {
 
 func (b *Brief) asks(name string, recipients []*Recipient) bool {
 	switch {
+	case b.released() && !decidesNeed(name):
+		return false
 	case name == FactStatus, declared(name).Confirm == fact.Always:
 		return true
 	case name == FactSchedule && b.w.itemized() && len(b.roles) > 0:

@@ -57,6 +57,14 @@ type Held struct {
 	Overtaken bool   `json:"overtaken,omitempty"` // another of the person's addresses has since been told something else
 }
 
+// replaces reports whether a value counts instead of one at another address, which may be zero.
+func (h Held) replaces(other Held) bool {
+	if other != (Held{}) && h.Overtaken == other.Overtaken {
+		return h.Stamp.After(other.Stamp)
+	}
+	return other == Held{} || other.Overtaken
+}
+
 // Failure describes a value whose delivery was dead-lettered or skipped.
 type Failure struct {
 	Held

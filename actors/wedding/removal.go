@@ -40,9 +40,10 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 		p.Notify = cmp.Or(notify, p.Notify)
 		u := removalOf(&p)
 		for _, m := range dir.Methods(w, &p) {
-			w.Peek(m.Address).Farewell = nil // it was about an earlier removal
 			if w.owesRemoval(&p, m, now) && w.hearsRemoval(u, m) {
 				w.dismiss(&p, m, u, now)
+			} else {
+				w.Peek(m.Address).Farewell = nil // it was about an earlier removal
 			}
 		}
 	}
@@ -67,8 +68,11 @@ func (w *Wedding) owesRemoval(p *Participant, m Method, now time.Time) bool {
 		return false
 	case m.Kind == KindSystem:
 		return r.told() && w.Status() != Cancelled
-	case w.Status() == Cancelled && w.Holding(r, FactStatus):
+	case w.Status() == Cancelled && w.Holding(r, FactStatus) && !r.doubts(FactStatus):
 		return false
+	}
+	if r.readRemoval() && r.owedRemoval() { // the last one may not have arrived
+		return true
 	}
 	person := w.People[p.PersonKey()]
 	answered := person != nil && person.Answer != nil
@@ -103,8 +107,11 @@ func (w *Wedding) noteDismissal(r *Recipient) {
 	}
 }
 
+// owedRemoval reports whether the message about her last removal has yet to arrive at an address.
+func (r *Recipient) owedRemoval() bool { return r.Farewell != nil && r.Farewell.State != Delivered }
+
 func (r *Recipient) endFarewell(state State, reason string) {
-	if r.Farewell != nil && r.Farewell.State != Delivered {
+	if r.owedRemoval() {
 		r.Farewell = &Farewell{State: state, Reason: reason}
 	}
 }

@@ -248,6 +248,7 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Participant) {
 	row.State, row.Holds = Delivered, map[string]string{}
 	personal := slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal })
+	released := slices.ContainsFunc(recipients, w.releases)
 	var bookings []string
 	if p != nil {
 		bookings = p.Bookings
@@ -255,13 +256,16 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Par
 	for _, name := range facts {
 		var newest Held
 		for _, r := range recipients {
-			if held, ok := r.Holds[name]; ok && (newest == Held{} || held.Stamp.After(newest.Stamp)) {
+			if held, ok := r.Holds[name]; ok && held.replaces(newest) {
 				newest = held
 			}
 		}
 		othersBooking := isBooking(name) && !slices.Contains(bookings, name)
 		if newest.Value != "" && name != FactSchedule && !othersBooking {
 			row.Holds[name] = newest.Value
+		}
+		if released && !decidesNeed(name) {
+			continue
 		}
 		state, reason := w.factState(recipients, name)
 		if state == Delivered || personal && w.minor(row.Person, name, newest.Value) {
@@ -290,7 +294,7 @@ func (w *Wedding) essential(name, held string, recipients []*Recipient, bookings
 		return current == Cancelled || held == Cancelled
 	case isBooking(name):
 		return slices.Contains(bookings, name) && (current == Cancelled || held != "")
-	case !involved && held == "":
+	case !involved && held == "", held+current == "" && !isStart(name):
 		return false
 	case name == FactPlace && current != "" && areInformedSystems(recipients):
 		return true // a system knows only what it was sent
@@ -335,7 +339,7 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 			return r.Holds[name].Value != "" && !w.derives(r, name) && slices.Contains(p.Facts, w.cause(name))
 		}
 		switch {
-		case w.Holding(r, name) && !r.Holds[name].Unsure:
+		case w.Holding(r, name) && !r.Holds[name].Unsure && !r.Holds[name].Overtaken:
 			return Delivered, ""
 		case owed && !failed, slices.ContainsFunc(r.Pending, bringsValue), slices.ContainsFunc(r.Pending, causesUpdate):
 			state, reason = StatePending, ""

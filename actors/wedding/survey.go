@@ -168,8 +168,8 @@ func (v *survey) address(r *Recipient) outreach.Address {
 		Invited:     reach == adapter.AddressEmail,
 		Blank:       len(r.Holds) == 0,
 		Busy:        slices.ContainsFunc(r.Pending, (*Pending).hasNews),
-		Dismissed:   r.Dismissed && len(r.Holds) == 0,
-		OwedRemoval: r.Farewell != nil && r.Farewell.State != Delivered,
+		Dismissed:   r.readRemoval(),
+		OwedRemoval: r.owedRemoval(),
 		Told:        make([]outreach.Told, len(v.Facts)),
 	}
 	for i, f := range v.Facts {
@@ -216,11 +216,11 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 
 func (v *survey) state(r *Recipient, name string) outreach.State {
 	held, ok := r.held(name)
-	_, sawOther := v.answeredOther(name)
+	_, sawOther := v.confirmedOther(name)
 	switch {
 	case r.doubts(name), r.sendingOther(name, v.current(name).Value) && !v.ignoresTime(r, name):
 		return outreach.Unsure
-	case sawOther && (ok || name == FactStatus):
+	case sawOther && (ok || v.matches(name, "")):
 		return outreach.Outdated
 	case ok && (v.matches(name, held.Value) || v.followed(r, name)):
 		return outreach.Current
@@ -268,11 +268,11 @@ func (v *survey) believed(r *Recipient, name string) Held {
 	return own
 }
 
-// answeredOther returns the value of a fact that she has answered about, if it has changed and no message has followed. She may
+// confirmedOther returns the value of a fact that she has confirmed, if it has changed and no message has followed. She may
 // have read that value on her page before any message had it.
-func (v *survey) answeredOther(name string) (string, bool) {
+func (v *survey) confirmedOther(name string) (string, bool) {
 	p := v.w.People[v.brief.key]
-	if p == nil || p.Answer == nil {
+	if p == nil || p.Answer == nil || p.Answer.Declined {
 		return "", false
 	}
 	value, ok := p.Values[name]
@@ -286,7 +286,7 @@ func (v *survey) answeredOther(name string) (string, bool) {
 // previous returns the value that a message to a recipient replaces.
 func (v *survey) previous(r *Recipient, name string) string {
 	believed := v.believed(r, name).Value
-	if value, ok := v.answeredOther(name); ok && (believed != "" || name == FactStatus) {
+	if value, ok := v.confirmedOther(name); ok && (believed != "" || v.matches(name, "")) {
 		return value
 	}
 	if !v.matches(name, believed) {

@@ -41,7 +41,8 @@ func (r *Recipient) doubts(name string) bool {
 func (r *Recipient) sendingOther(name, value string) bool {
 	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
 		at := slices.Index(p.Facts, name)
-		return p.Open && !p.Doubted && at >= 0 && p.Values[at] != hash(value)
+		inFlight := p.Open && !p.Doubted
+		return inFlight && at >= 0 && p.Values[at] != hash(value)
 	})
 }
 
@@ -106,8 +107,24 @@ func (w *Wedding) suspectAttempts(r *Recipient) {
 				r.doubtFact(name)
 			}
 		}
-		if r.Calendar != "" && (p.Invites || p.Doubted && slices.ContainsFunc(p.Facts, inCalendar)) {
+		invites := p.Invites
+		if p.Doubted { // the record has lost what the attempt said
+			w.suspectChanges(r, p.Stamp)
+			invites = slices.ContainsFunc(p.Facts, inCalendar)
+		}
+		if invites && r.Calendar != "" {
 			r.Calendar = unknownCalendar
+		}
+	}
+}
+
+// suspectChanges allows for a message with any value that a fact has had since a stamp, if the fact has returned to the held one.
+func (w *Wedding) suspectChanges(r *Recipient, since event.Stamp) {
+	for _, c := range w.History {
+		held, ok := r.Holds[c.Fact]
+		untold := ok && c.Stamp.Accepted > max(since.Accepted, held.Stamp.Accepted)
+		if untold && Same(c.Fact, c.Value, held.Value) {
+			r.doubtFact(c.Fact)
 		}
 	}
 }
@@ -150,7 +167,7 @@ func (w *Wedding) letterArrived(r *Recipient, c event.Content, said *Said, now t
 		return
 	}
 	for _, f := range said.Facts {
-		w.tell(r, f, said.By, state.Open)
+		r.tell(f, said.By, state.Open)
 	}
 	r.trimDetails()
 	r.Unsaid = said.Unsaid
@@ -163,7 +180,7 @@ func (w *Wedding) letterArrived(r *Recipient, c event.Content, said *Said, now t
 }
 
 // tell records one value of a message. last is false if another attempt has begun since, so that their order is unknown.
-func (w *Wedding) tell(r *Recipient, f event.Fact, by uint64, last bool) {
+func (r *Recipient) tell(f event.Fact, by uint64, last bool) {
 	before, ok := r.Holds[f.Name]
 	raced := ok && !last && before.Stamp.After(f.Stamp)
 	unsure := raced && !Same(f.Name, before.Value, f.Value)

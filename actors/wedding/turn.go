@@ -135,8 +135,7 @@ func (w *Wedding) expectRouted(to []Address, owner Owner, s *Statement, c event.
 func (w *Wedding) restates(s *Statement) bool {
 	changed := slices.ContainsFunc(w.History, func(c Change) bool { return samePublish(c.Stamp, s.Stamp) })
 	return !changed && len(w.Summary(s).Outdated) == 0 && !slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
-		isStatus := f.Name == FactStatus || isBooking(f.Name)
-		return isStatus && !s.repeats(f.Name) && f.Value != w.value(f.Name)
+		return decidesNeed(f.Name) && !s.repeats(f.Name) && f.Value != w.value(f.Name)
 	})
 }
 
@@ -212,4 +211,14 @@ func occasionOf(kind outreach.Kind) event.Occasion {
 	default:
 		return event.Difference
 	}
+}
+
+// kindOf is the inverse of occasionOf. A reminder has no occasion.
+func kindOf(occasion event.Occasion) outreach.Kind {
+	for _, kind := range []outreach.Kind{outreach.Introduction, outreach.Delay, outreach.Calendar, outreach.Change} {
+		if occasionOf(kind) == occasion {
+			return kind
+		}
+	}
+	return outreach.Reminder
 }

@@ -17,7 +17,7 @@ type Update struct {
 	Seq      uint64         `json:"seq,omitempty"`     // identifies its entry among the recipient's pending deliveries
 	Removed  *Participant   `json:"removed,omitempty"` // for a removal
 	Job      *duplicateJob  `json:"job,omitempty"`     // for a removal from only a duplicate
-	Unheard  bool           `json:"unheard,omitempty"` // for a removal: nothing but updates has been sent, and none has left yet
+	Unheard  bool           `json:"unheard,omitempty"` // set only by earlier releases
 }
 
 // updates reports whether the wedding sends messages that no event was routed for.
@@ -89,7 +89,7 @@ func (w *Wedding) Lags(r *Recipient) bool {
 	case !r.Personal:
 		return w.systemLags(r)
 	}
-	return w.Admits(r.Owner) && (len(r.Failures) > 0 || w.surveyFor(nil, r, nil, time.Time{}).Lags())
+	return w.personLags(r)
 }
 
 // recipientAt is like at, but the result has an owner even if nothing has been sent to the method.
@@ -188,17 +188,7 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 	return m
 }
 
-// kindOf is the inverse of occasionOf. A reminder has no occasion.
-func kindOf(occasion event.Occasion) outreach.Kind {
-	for _, kind := range []outreach.Kind{outreach.Introduction, outreach.Delay, outreach.Calendar, outreach.Change} {
-		if occasionOf(kind) == occasion {
-			return kind
-		}
-	}
-	return outreach.Reminder
-}
-
-// Redo returns a notice that repeats an update which has not arrived, or false if the recipient no longer needs it.
+// Redo returns a notice that repeats a system's update which has not arrived, or false if the recipient no longer needs it.
 func (w *Wedding) Redo(to Address, c event.Content, now time.Time) (Notice, bool) {
 	r := w.Peek(to)
 	p, u := w.ParticipantOf(r.Owner), &Update{Occasion: event.Difference}
@@ -214,18 +204,6 @@ func (w *Wedding) Redo(to Address, c event.Content, now time.Time) (Notice, bool
 		_, owed := r.Owed[name]
 		return owed || !w.Holding(r, name)
 	})
-}
-
-// introduce sends the wedding to the methods of a person who has never been sent anything about it, and reports whether
-// it has.
-func (w *Wedding) introduce(key string, methods []Method, now time.Time) (sent bool) {
-	if w.policy == nil || slices.ContainsFunc(w.recipientsOf(key), func(r *Recipient) bool { return r.told() || len(r.Failures) > 0 }) {
-		return false
-	}
-	for _, m := range methods {
-		sent = w.request(key, m, now) || sent
-	}
-	return sent
 }
 
 // rekey changes the key of a pending update.

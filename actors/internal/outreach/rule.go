@@ -135,15 +135,12 @@ func (p *Person) turnFor(a *Address, facts []int) Decision {
 }
 
 // expects reports whether she expects messages about the wedding at an address.
-func (p *Person) expects(a *Address) bool {
-	inUse := !a.Blank || a.Busy
-	return inUse || a.Preferred && p.involved()
-}
+func (p *Person) expects(a *Address) bool { return a.inUse() || a.Preferred && p.involved() }
 
 // involved reports whether she has heard of the wedding, or is about to.
-func (p *Person) involved() bool {
-	return slices.ContainsFunc(p.Addresses, func(a Address) bool { return !a.Blank || a.Busy })
-}
+func (p *Person) involved() bool { return slices.ContainsFunc(p.Addresses, Address.inUse) }
+
+func (a Address) inUse() bool { return !a.Blank || a.Busy || a.Dismissed }
 
 func (p *Person) onlyDelayed(facts []int) bool {
 	return all(facts, func(fact int) bool { return p.Facts[fact].Delayed })

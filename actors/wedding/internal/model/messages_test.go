@@ -215,6 +215,7 @@ func (m *model) attempt(msg *message, fate int) {
 		m.received(msg)
 		m.report(msg, wedding.StepDelivered, "")
 	case timesOut:
+		msg.to.timedOut = true
 		m.received(msg)
 	case refused:
 		m.report(msg, wedding.StepRefused, "")

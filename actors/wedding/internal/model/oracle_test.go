@@ -107,6 +107,7 @@ type knowledge struct {
 	promised values  // what it has once everything that was enqueued has arrived
 	listed   *string // the start when it was last sent the schedule, which has the ceremony
 	troubled bool    // a failure, a repeat or the planner can explain an update that says nothing new
+	timedOut bool    // the wedding may not know that anything has arrived
 	farewell bool    // it must be sent a removal
 }
 
@@ -313,7 +314,8 @@ func (m *model) confirms(s *supplier) bool {
 		covered := true
 		for f := range m.truth {
 			needed := f != room && f != guests && (f != schedule || m.edited && m.truth[start] != "") || slices.ContainsFunc(s.inboxes, func(in *inbox) bool { return in.personal() && m.concerns(in, f) })
-			covered = covered && (!needed || m.matcher(s, f)(d.about[f]))
+			moot := m.truth[status] != "" && f != status
+			covered = covered && (moot || !needed || m.matcher(s, f)(d.about[f]))
 		}
 		if covered {
 			return !s.declines()
@@ -474,7 +476,8 @@ func (m *model) toldElsewhere(in *inbox, f int) bool {
 func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *wedding.Readiness) {
 	s, want, right := in.supplier, m.truthOf(in.reader())[f], m.matcher(in.reader(), f)
 	failed := in.Unreachable != "" || slices.ContainsFunc(in.dead, func(msg *message) bool {
-		return len(in.received) == 0 || right(msg.says[f]) || in.personal() && right(msg.shows[f]) && f != guests
+		unheard := len(in.received) == 0 || in.timedOut
+		return unheard || right(msg.says[f]) || in.personal() && right(msg.shows[f]) && f != guests
 	})
 	cause, follows := causes[f]
 	derived := follows && !s.left && !in.personal() && in.has(f) == m.stated[f] && in.last(cause) == m.truth[cause]
