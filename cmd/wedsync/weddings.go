@@ -20,6 +20,7 @@ type weddingsCmd struct {
 	List     weddingsListCmd     `cmd:"" default:"withargs" help:"List weddings by date."`
 	Show     weddingsShowCmd     `cmd:"" help:"Show a wedding's facts, schedule, bookings, participants, conflicts, remarks, and who knows what."`
 	Schedule weddingsScheduleCmd `cmd:"" help:"Show the items of a wedding's schedule, and what does not fit."`
+	Change   weddingsChangeCmd   `cmd:"" help:"Change a wedding's facts or an item of its schedule, and choose who must confirm."`
 	Late     weddingsLateCmd     `cmd:"" help:"Delay the items that have not started, except fixed ones, and notify the affected suppliers."`
 	Confirm  weddingsConfirmCmd  `cmd:"" help:"Record an answer that a person gave by phone."`
 	Ask      weddingsAskCmd      `cmd:"" help:"Send a participant or their system the current facts again, or correct their address."`
