@@ -21,7 +21,7 @@ func (a *Admin) routeTeam(s *site) {
 			if x.row.ID == "" {
 				x.row.Role = v.trimmed("role") // that of a vacancy
 			}
-			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds()), err
+			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds(), v.CanSpare(v.Context())), err
 		}))
 		s.act(path, about(pathWedding, a.addSupplier))
 	}
@@ -46,6 +46,9 @@ func (*Admin) addSupplier(v *visit, x *weddingView) (templ.Component, error) {
 		return nil, err
 	}
 	p = v.Recognize(p, known)
+	if p.Email != "" && p.Mobile != "" {
+		p.Prefers = text("prefers")
+	}
 	at := slices.IndexFunc(present, func(other api.Participant) bool {
 		return other.SamePerson(&p) && (other.ID == x.row.ID || strings.EqualFold(other.Role, p.Role))
 	})

@@ -26,6 +26,7 @@ type Participant struct {
 	Phone    string            `json:"phone,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"The number that the planner calls. Only planners see it."`
 	Email    string            `json:"email,omitempty" maxLength:"254" doc:"Makes the supplier's contact reachable at this address, for all weddings, through an account in portal.accounts. Omitting it changes nothing. Only planners see it."`
 	Mobile   string            `json:"mobile,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"Like email, for text messages."`
+	Prefers  string            `json:"prefers,omitempty" maxLength:"32" example:"email" doc:"If email or mobile creates the supplier's contact, the kind of address that it prefers. An existing contact keeps its choice. Only in requests."`
 	Owner    map[string]string `json:"owner,omitempty" maxProperties:"8" doc:"The owner of the supplier's keys and integrations. Default: supplierId, with the participant's id as its value."`
 	Channels []string          `json:"channels,omitempty" doc:"Where a change of the wedding is published for the participant. Default: the channels that are already known, or supplier:dashboard:{supplierId}."`
 }
@@ -115,7 +116,9 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 		err = a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "adding a supplier with an address")
 	}
 	if err == nil {
-		err = a.cfg.Contacts.Join(ctx, a.editor(ctx, "given with a participant"), in.ID, p, in.Body.Email, in.Body.Mobile)
+		by := a.editor(ctx, "given with a participant")
+		by.Prefers = in.Body.Prefers
+		err = a.cfg.Contacts.Join(ctx, by, in.ID, p, in.Body.Email, in.Body.Mobile)
 	}
 	if err != nil {
 		return nil, err
@@ -159,6 +162,8 @@ func (a *API) readParticipant(id string, in Participant) (wedding.Participant, e
 		return p, problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", in.ID, id)
 	case p.Phone != "" && (!address.ResemblesPhone(p.Phone) || !strings.ContainsAny(p.Phone, "123456789")):
 		return p, &event.FieldError{Field: "phone", Reason: fmt.Sprintf("%q must be a phone number, such as +49 171 2345678", p.Phone)}
+	case in.Prefers != "" && (in.Email+in.Mobile == "" || !adapter.ReachByKind(in.Prefers).Personal()):
+		return p, &event.FieldError{Field: "prefers", Reason: fmt.Sprintf("%q must be the kind of an address in the same request, such as email or sms", in.Prefers)}
 	case p.Owner.Couple() != "":
 		return p, &event.FieldError{Field: "owner", Reason: "names a couple; a participant is a supplier, such as supplierId=42"}
 	}

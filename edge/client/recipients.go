@@ -56,6 +56,7 @@ type ContactMethod struct {
 	Name        string `json:"name"`
 	Contact     string `json:"contact,omitempty"`     // the email address, phone number or Slack channel
 	Unreachable string `json:"unreachable,omitempty"` // why the address is known to fail
+	Preferred   bool   `json:"preferred,omitempty"`   // see Contact.Prefers
 }
 
 // Answer is a person's response to a wedding's facts.
