@@ -3,6 +3,7 @@ package actors
 import (
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/calendars"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/contacts"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
@@ -38,6 +39,7 @@ type services struct {
 	weddings  *weddings.Service
 	preflight *weddings.DailyPreflight
 	admission *admission.Checker
+	composer  *compose.Composer
 	calendars *calendars.Service
 	writer    *submit.Writer
 	syncs     *logsync.Services
@@ -139,15 +141,25 @@ func (s *System) wireStorage() {
 // wireDelivery creates the services that build and send deliveries.
 func (s *System) wireDelivery() {
 	cfg := &s.cfg
-	s.admission = &admission.Checker{Common: s.common, Weddings: s.weddings}
+	s.admission = &admission.Checker{Common: s.common}
 	s.accounts = &quota.Accounts{
 		Common:         s.common,
 		MessagesPerDay: cfg.Owners.MessagesPerDay,
 		CeilingPercent: cfg.Owners.CeilingPercent,
 		Reached:        s.metrics.Owners,
 	}
+	s.composer = &compose.Composer{
+		Common:    s.common,
+		Weddings:  s.weddings,
+		Admission: s.admission,
+		Accounts:  s.accounts,
+		Writer:    s.writer,
+		Paced:     s.metrics.Paced,
+	}
+	s.weddings.Compose = s.composer.Imagine
 	s.reminders = reminders.New(reminders.Config{
 		Common:   s.common,
+		Composer: s.composer,
 		Weddings: s.weddings,
 		Writer:   s.writer,
 		Accounts: s.accounts,
@@ -158,6 +170,7 @@ func (s *System) wireDelivery() {
 	s.resend = &resend.Service{
 		Common:    s.common,
 		Reminders: s.reminders,
+		Composer:  s.composer,
 		Admission: s.admission,
 		Writer:    s.writer,
 		Profiles:  s.profiles,
@@ -170,10 +183,8 @@ func (s *System) wireDelivery() {
 		Weddings:    s.weddings,
 		Writer:      s.writer,
 		Throttle:    s.throttle,
-		Pacer:       s.accounts,
-		Batcher:     s.reminders,
+		Composer:    s.composer,
 		Tracer:      cfg.Tracer,
-		Paced:       s.metrics.Paced,
 		LateFailure: s.resend.HandleLateFailure,
 	}
 	s.exchange = &exchange.Service{
@@ -181,7 +192,7 @@ func (s *System) wireDelivery() {
 		Do:        cfg.Caller.Do,
 		Weddings:  s.weddings,
 		Calendars: s.calendars,
-		Admission: s.admission,
+		Composer:  s.composer,
 		Writer:    s.writer,
 		Persist:   s.runtime.Persist,
 		Live:      s.live,

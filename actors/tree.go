@@ -3,9 +3,7 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/persist"
-	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/channel"
 	"github.com/wedsync/wedsync/actors/internal/tree/host"
@@ -42,14 +40,13 @@ func (s *System) spawnTree() *actor.PID {
 }
 
 func (s *System) shardConfig() shard.Config {
-	digests := admission.Joiner{Checker: s.admission, Writer: s.writer}
 	return shard.Config{
 		Jobs:           s.cfg.Jobs,
 		Runtime:        s.runtime,
 		Directory:      s.directory,
 		Journal:        s.cfg.Journal,
 		Queues:         s.syncs,
-		Joiner:         reminders.Joiner{Joiner: digests, Dispatcher: s.reminders},
+		Joiner:         s.composer,
 		Remapped:       s.cfg.Registry.Remapped,
 		Routed:         s.metrics.Routed,
 		Now:            s.cfg.Now,
@@ -79,6 +76,7 @@ func (s *System) integrationConfig() integration.Config {
 		Gate:     s.gate,
 		Shares:   s.shares,
 		Accounts: s.accounts,
+		Composer: s.composer,
 		Vendors:  s.exchange,
 		Weddings: s.weddings,
 		Healths:  s.health.Store,

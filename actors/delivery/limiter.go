@@ -65,6 +65,9 @@ func (l *Limiter) TakeAll(now time.Time, n int) (wait time.Duration) {
 	return 0
 }
 
+// Return takes back a call that Take has allowed, and that was not made.
+func (l *Limiter) Return() { l.due = l.due.Add(-l.interval) }
+
 // KeyedLimiter applies a separate rate limit to each key, such as a recipient. It remembers a key for at most
 // twice as long as the key can affect a decision, so its memory is bounded by the calls allowed in that time. The
 // zero KeyedLimiter allows everything. It is not safe for concurrent use.

@@ -40,7 +40,7 @@ type Delivery struct {
 	Window        Duration          `json:"window,omitzero"`     // how long after routing the delivery's digest may stay open
 	Profile       string            `json:"profile,omitempty"`   // for a client profile: a hash of the profile and the settings
 	Failed        *Failure          `json:"failed,omitempty"`    // the late failure that caused it to be requeued
-	Unencoded     bool              `json:"unencoded,omitempty"` // each attempt encodes the body, because it is paced or the integration was misconfigured
+	Unencoded     bool              `json:"unencoded,omitempty"` // each attempt writes the body; a stored one is sent only if its event or wedding is gone
 	Sequenced     bool              `json:"sequenced,omitempty"` // it was routed in the order of the log, so EventSeq identifies duplicates in its lane
 	Contents      []Content         `json:"contents,omitempty"`  // the facts that it states; a digest can cover several weddings
 	Origin        *Origin           `json:"origin,omitempty"`    // for a delivery to another channel: the origin of the new event
@@ -49,6 +49,7 @@ type Delivery struct {
 	News          *News             `json:"news,omitempty"`      // set if an update or a reminder counts toward the SLO
 	DigestID      string            `json:"-"`                   // ID of the delivery that has replaced it with a digest
 	Body          json.RawMessage   `json:"body"`                // as encoded by the adapter
+	Event         *Event            `json:"-"`                   // the event of an unencoded delivery, while that is only in memory
 	Later         []string          `json:"-"`                   // recipients to leave out, because an earlier delivery on the channel is still pending for them
 }
 
@@ -121,7 +122,7 @@ const (
 	ReasonHops          = "hop_limit"          // skipped: the chain of deliveries that caused the event is too long
 	ReasonOther         = "other_owner"        // skipped: the event and the integration belong to different owners
 	ReasonErased        = "wedding_erased"     // skipped: the wedding was erased while the delivery was pending
-	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
+	ReasonDigested      = "digested"           // skipped: the event is included in another delivery's message
 	ReasonSuperseded    = "superseded"         // skipped: the recipient has newer values of everything in it
 	ReasonUnaffected    = "unaffected"         // skipped: the change concerns only other people's times, or a delay that is told separately
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor

@@ -64,6 +64,7 @@ type DeliveryRecord struct {
 	Withdrawn   bool      `json:"withdrawn,omitempty"`  // an erasure removed the pending delivery, so it may never have a result
 	News        *News     `json:"news,omitempty"`
 	DigestID    string    `json:"digestId,omitempty"` // see Delivery.DigestID
+	Carried     *Result   `json:"carried,omitempty"`  // the result of that delivery, if it has finished before this one
 }
 
 // CountsFrom returns the time from which the delivery's latency is measured. That is when the event was accepted

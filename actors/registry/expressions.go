@@ -124,6 +124,23 @@ func choose(ev *event.Event, found []Match) (chosen, passed []Match) {
 	return chosen, passed
 }
 
+// Transforms reports whether the match's mapping sets fields of the payload.
+func (m Match) Transforms() bool {
+	return m.evaluation != nil && len(m.evaluation.expressions.fields) > 0
+}
+
+// Reapply returns the match for a copy of its event that has another payload. The mapping's condition is not evaluated again.
+func (m Match) Reapply(ev *event.Event) Match {
+	if m.evaluation != nil {
+		unconditional := *m.evaluation.expressions
+		unconditional.when = nil
+		m.evaluation = &evaluation{expressions: &unconditional}
+		m.evaluation.evalCondition(ev, expression.FactsOf(ev), m.Vars)
+		m.evaluation.applyFields(ev)
+	}
+	return m
+}
+
 // evalCondition evaluates the condition, unless it has been evaluated already.
 func (o *evaluation) evalCondition(ev *event.Event, f *expression.Facts, vars map[string]string) {
 	if o.evaluated {

@@ -1,21 +1,16 @@
-// Package admission decides whether an integration may still receive a stored event, and encodes the event for it.
+// Package admission decides whether an integration may still receive a stored event.
 package admission
 
 import (
-	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
-	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Errors for a stored event that is not sent. Package actors exports and documents them.
@@ -27,7 +22,6 @@ var (
 // Checker checks stored events against the current mappings. Its methods may be called concurrently.
 type Checker struct {
 	*deps.Common
-	Weddings *weddings.Service
 }
 
 // Admit decides whether an integration may receive a stored event now. Every path that turns a stored event into a
@@ -86,45 +80,4 @@ func isDefaultRecipient(entry *registry.Entry, recipient string) bool {
 func RefusalOf(err error) *origin.RefusalError {
 	refusal, _ := errors.AsType[*origin.RefusalError](err)
 	return refusal
-}
-
-// Encode builds the body of d from its event ev, with the current mappings. It returns an
-// *origin.RefusalError if the recipient must not receive ev. A digest leaves out its other events that are refused.
-// If some of them have expired and none is refused, the digest keeps the body that it has.
-func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.Delivery, ev *event.Event) (json.RawMessage, error) {
-	match, err := c.AdmitTo(entry, d, ev)
-	if err != nil {
-		return nil, err
-	}
-	var parts []Part
-	expired, refused := false, false
-	for _, seq := range slices.Compact(slices.Sorted(slices.Values(d.Digest))) {
-		if seq == d.EventSeq {
-			continue
-		}
-		part, err := c.readPart(ctx, entry, d, seq)
-		switch {
-		case errors.Is(err, journal.ErrNotFound):
-			expired = true
-		case RefusalOf(err) != nil:
-			refused = true
-		case err != nil:
-			return nil, err
-		default:
-			parts = append(parts, part)
-		}
-	}
-	encoded := len(d.Body) > 0 && string(d.Body) != "null"
-	eventGone := expired || ev.ID == ""
-	switch {
-	case encoded && !refused && eventGone:
-		return d.Body, nil
-	case ev.ID == "":
-		return nil, &origin.RefusalError{Reason: event.ReasonEncode, Detail: "the event is no longer in the log, so the body cannot be built again"}
-	}
-	parts = append(parts, Part{c.Weddings.Describe(ctx, match, ev), match})
-	if d.Paced {
-		c.Weddings.Rebase(ctx, d, collect.Map(parts, func(p Part) *event.Event { return p.Event }))
-	}
-	return encodeSorted(entry, parts)
 }

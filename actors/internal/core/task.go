@@ -27,9 +27,11 @@ type Task struct {
 	Retry    Retry
 
 	// The Inbox does not use these fields.
-	Attempts []event.Attempt // the latest attempts, for the dead letter
-	Replaced bool            // the body has been replaced at the vendor's request
-	Refused  bool            // the vendor's response to this delivery has paused the integration
+	Attempts []event.Attempt       // the latest attempts, for the dead letter
+	Replaced string                // the reason for which the vendor has asked for another body, if it has
+	Written  []byte                // the body of the last attempt, if each attempt writes its own
+	Carrier  *event.DeliveryRecord // the delivered message that has included this delivery, if any
+	Refused  bool                  // the vendor's response to this delivery has paused the integration
 
 	state    State
 	lane     string
@@ -60,7 +62,13 @@ func (t *Task) Parked() bool { return t.session == nil }
 func (t *Task) AwaitsResend() bool { return t.Delivery.Failed != nil && t.Retry.Made == 1 }
 
 // Size returns the approximate size of a delivery in memory, in bytes.
-func Size(d *event.Delivery) int { return 1<<10 + len(d.Body) }
+func Size(d *event.Delivery) int {
+	size := 1<<10 + len(d.Body)
+	if d.Event != nil {
+		size += len(d.Event.Payload)
+	}
+	return size
+}
 
 // Result is how a delivery finished.
 type Result struct {

@@ -2,14 +2,11 @@ package exchange
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // call makes the call and lets the adapter classify the response. A panic dead-letters only this delivery.
@@ -21,11 +18,6 @@ func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.De
 		}
 	}()
 	defer routing.Recovered(&err)
-	if d.Unencoded {
-		if d, err = s.encodeLate(ctx, d); err != nil {
-			return 0, verdict
-		}
-	}
 	now := s.Now()
 	call, err := s.buildCall(conn, d, now)
 	if err != nil {
@@ -61,28 +53,6 @@ func (s *Service) buildCall(conn adapter.Connection, d *event.Delivery, now time
 		call.Mail.ReplyTo = to
 	}
 	return call, err
-}
-
-// encodeLate returns a copy of d with its body. It is for deliveries that are paced, or were routed while their
-// integration was misconfigured.
-func (s *Service) encodeLate(ctx context.Context, d *event.Delivery) (*event.Delivery, error) {
-	entry, ok := s.Registry.Lookup(d.Integration)
-	if !ok {
-		return d, fmt.Errorf("%w: %q", routing.ErrUnknown, d.Integration)
-	}
-	own := *d
-	var failure error
-	_ = s.Persist(ctx, "reading the events of a pending delivery", func(ctx context.Context) error {
-		var ev *event.Event
-		if ev, failure = s.Journal.EventAt(ctx, d.EventSeq); failure == nil {
-			own.Body, failure = s.Admission.Encode(ctx, entry, d, ev)
-		}
-		if errors.Is(failure, journal.ErrUnavailable) {
-			return failure
-		}
-		return nil
-	})
-	return &own, failure
 }
 
 // foreignChannelOwner returns the owner of the channel that a call would publish on, if that is not the integration's owner.

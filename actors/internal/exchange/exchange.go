@@ -4,13 +4,12 @@ package exchange
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/calendars"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/metrics"
 	"github.com/wedsync/wedsync/actors/internal/persist"
@@ -29,7 +28,7 @@ type Service struct {
 	Do        func(context.Context, *event.Call) *event.Answer
 	Weddings  *weddings.Service
 	Calendars *calendars.Service
-	Admission *admission.Checker
+	Composer  *compose.Composer
 	Writer    *submit.Writer
 	Persist   persist.Func
 	Live      *live.Book
@@ -46,7 +45,7 @@ func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event
 // about the vendor's health: either the vendor responded, or the lack of a response is its fault.
 func (s *Service) Attempt(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
 	attempt := event.Attempt{StartedAt: s.Now().UTC()}
-	d, unsent := s.screen(ctx, d)
+	d, unsent := s.Composer.Screen(ctx, d)
 	if unsent != nil {
 		attempt.Verdict = unsent.Kind.String()
 		attempt.Reason = unsent.Reason
@@ -72,24 +71,4 @@ func (s *Service) Attempt(ctx context.Context, conn adapter.Connection, d *event
 		traceVerdict(span, verdict)
 	}
 	return attempt, verdict, status != 0 || verdict.Fault
-}
-
-// screen leaves out the recipients who want no more messages. If there is nobody to send to, it returns the verdict
-// instead. A verification code is always sent, so that people can subscribe again.
-func (s *Service) screen(ctx context.Context, d *event.Delivery) (*event.Delivery, *adapter.Verdict) {
-	if d.EventType == adapter.TypeAddressCode {
-		return d, nil
-	}
-	refusing, others, reason, err := s.Weddings.Refusals(ctx, d)
-	switch {
-	case err == nil && len(refusing) == 0:
-		return d, nil
-	case err == nil && others > 0: // each of them gets a separate delivery, which then ends with the reason
-		own := *d
-		own.Later = slices.Concat(refusing, d.Later)
-		return &own, nil
-	case err != nil || len(d.Later) > 0: // the postponed recipients must still get it
-		return d, &adapter.Verdict{Kind: adapter.KindRetry, Reason: event.ReasonTimeout}
-	}
-	return d, &adapter.Verdict{Kind: adapter.KindDead, Reason: reason, Detail: "not sent, because the recipient wants no more messages"}
 }

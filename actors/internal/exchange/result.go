@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
 // Result is the result of one attempt.
@@ -16,6 +17,7 @@ type Result struct {
 	Verdict adapter.Verdict
 	Heard   bool                  // the result says something about the vendor's health
 	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
+	Told    weddings.Told         // what a message to a person has said
 	// Checkpoint, unless it is nil, returns when the delivery's wedding has stored the success.
 	Checkpoint func(context.Context) error
 }
@@ -31,7 +33,7 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	if len(d.Contents) > 0 && (delivered || answered) {
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			if delivered {
-				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left)
+				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)
 				return err
 			}
 			return s.Weddings.Refused(ctx, d)
@@ -49,11 +51,12 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 		return s.Persist(ctx, "recording an attempt", func(ctx context.Context) error { return s.Writer.Record(ctx, a.Record) })
 	}
 	a.Record.Result = &event.Result{Outcome: event.Delivered, FinishedAt: a.Attempt.StartedAt.Add(time.Duration(a.Attempt.Duration)), Attempts: a.Attempt.Number}
-	return s.enqueueUnreached(ctx, d, a.Verdict.Left)
+	return s.enqueueUnreached(ctx, d, a)
 }
 
 // enqueueUnreached enqueues a separate delivery for each recipient that d did not reach.
-func (s *Service) enqueueUnreached(ctx context.Context, d *event.Delivery, left []string) error {
+func (s *Service) enqueueUnreached(ctx context.Context, d *event.Delivery, a *Result) error {
+	left := a.Verdict.Left
 	if len(left) == 0 {
 		return nil
 	}
@@ -62,6 +65,7 @@ func (s *Service) enqueueUnreached(ctx context.Context, d *event.Delivery, left 
 		one.ID = event.AddressedID(d.ID, r)
 		one.Recipient = r
 		one.Queued = 0
+		one.Unencoded = len(a.Told.Said) > 0 // the wedding may change before it is sent
 		one.Sequenced = false
 		return &one
 	})

@@ -103,7 +103,9 @@ func isProfile(r core.Result) bool { return r.Delivery.Profile != "" }
 
 // skipsFacts reports whether a delivery with facts was skipped for a reason that its wedding does not know yet.
 func skipsFacts(r core.Result) bool {
-	return len(r.Delivery.Contents) > 0 && r.Record.Result.Outcome == event.Skipped && r.Record.Result.Reason != event.ReasonSuperseded
+	result := r.Record.Result
+	reported := result.Reason == event.ReasonSuperseded || result.Reason == event.ReasonDigested
+	return len(r.Delivery.Contents) > 0 && result.Outcome == event.Skipped && !reported
 }
 
 func recordsOf(results []core.Result) []*event.DeliveryRecord {

@@ -16,13 +16,13 @@ import (
 // Plan is the result of routing one event.
 type Plan struct {
 	submit.Batch
-	planner   *Planner
-	span      tracing.Span
-	statement *wedding.Statement // nil if the event is not about a wedding
-	routed    []weddings.Routed  // the deliveries that its wedding must know about
-	paceable  []paceable         // the messages to people that may have to wait
-	receipt   *event.Receipt     // set if the event reports the status of an earlier delivery
-	reference adapter.Reference  // identifies that delivery
+	planner    *Planner
+	span       tracing.Span
+	statement  *wedding.Statement // nil if the event is not about a wedding
+	routed     []weddings.Routed  // all deliveries but those to another owner's integrations
+	unprepared []timed            // see Prepare
+	receipt    *event.Receipt     // set if the event reports the status of an earlier delivery
+	reference  adapter.Reference  // identifies that delivery
 }
 
 // Empty reports whether there is nothing to store.
@@ -32,7 +32,6 @@ func (p *Plan) Empty() bool { return p.Batch.Empty() && p.receipt == nil }
 func (p *Plan) LeaveOut(done func(*event.Delivery) bool) {
 	p.Deliveries = slices.DeleteFunc(p.Deliveries, done)
 	p.routed = slices.DeleteFunc(p.routed, func(r weddings.Routed) bool { return done(r.Delivery) })
-	p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return done(m.delivery) })
 }
 
 // NeedsMerge reports whether the event's wedding must learn of the event or its deliveries.
@@ -57,7 +56,6 @@ func (p *Plan) SkipUnaffected() {
 	for _, r := range p.routed {
 		if r.Reason == event.ReasonUnaffected {
 			p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d *event.Delivery) bool { return d == r.Delivery })
-			p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return m.delivery == r.Delivery })
 			p.End(r.Delivery, event.Skipped, r.Reason, p.planner.Now().UTC())
 		}
 	}

@@ -5,12 +5,11 @@ package plan
 import (
 	"context"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/deps"
-	"github.com/wedsync/wedsync/actors/internal/reminders"
+	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/throttle"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -24,10 +23,8 @@ type Planner struct {
 	Weddings *weddings.Service
 	Writer   *submit.Writer
 	Throttle *throttle.Throttle // limits the events that are being merged into their weddings
-	Pacer    Pacer
-	Batcher  Batcher
+	Composer *compose.Composer
 	Tracer   *tracing.Tracer
-	Paced    prometheus.Counter
 	// LateFailure handles a vendor's report that a delivery failed after it was accepted.
 	LateFailure func(context.Context, *event.Receipt, *adapter.Reference) error
 }
@@ -45,7 +42,9 @@ func (pl *Planner) Plan(ev *event.Event) *Plan {
 	p.receipt, p.reference = pl.Router.ReceiptOf(ev)
 	p.statement = pl.Weddings.Statement(ev)
 	valid := p.statement != nil && len(p.statement.Problems) == 0 && !ev.Undated // otherwise an adapter may refuse the event
-	for _, match := range pl.Registry.Resolve(ev) {
+	matches := pl.Registry.Resolve(ev)
+	p.routed = make([]weddings.Routed, 0, len(matches))
+	for _, match := range matches {
 		route := pl.Router.Route
 		if valid && weddings.IsPersonal(match.Entry.Integration.Category) { // its text depends on the wedding
 			route = pl.Router.Address
@@ -67,20 +66,12 @@ func (pl *Planner) Plan(ev *event.Event) *Plan {
 		default:
 			p.Deliveries = append(p.Deliveries, d)
 			d.Sequenced = true
-			d.NotBefore = match.Held(ev.Type, now)
-			d.Quiet = match.Quiet(ev.Type)
-			d.Critical = match.Critical(ev.Type)
-			if match.Digests(ev.Type) {
-				d.Digest = []uint64{ev.Seq}
-				d.Window = event.Duration(d.NotBefore.Sub(now))
-			}
-			if reminders.Urgent(ev) {
-				d.SendNow()
-			}
-			p.attribute(match, d)
+			d.Author = quota.AuthorOf(pl.Registry, ev)
 		}
-		if p.statement != nil && skipped != event.ReasonOther {
+		if p.statement != nil {
 			weddings.Forward(r, ev, p.statement)
+		}
+		if skipped != event.ReasonOther {
 			p.routed = append(p.routed, r)
 		}
 	}

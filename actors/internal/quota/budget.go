@@ -131,8 +131,9 @@ func (a *Accounts) budgetError(tenant, remedy string) *event.OwnerLimitError {
 }
 
 // ChargeDelivery counts a delivery toward its owner's budget, once. It returns an *event.OwnerLimitError if the
-// delivery must not be sent. Any other error means that the budget could not be read or written.
-func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.Delivery) error {
+// delivery must not be sent. Any other error means that the budget could not be read or written. says has the
+// types of the events that would say the same as its message.
+func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.Delivery, says ...string) error {
 	charge, spent := chargeOf(d), false
 	count := func(exempt bool) error {
 		return updateCounter(ctx, a, budgetKey(tenant), func(b *budget) bool {
@@ -145,7 +146,8 @@ func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.D
 			return !spent
 		})
 	}
-	if err := count(isEssential(d.EventType) || alertsPlanner(d)); err != nil || !spent {
+	essential := isEssential(d.EventType) || slices.ContainsFunc(says, isEssential)
+	if err := count(essential || alertsPlanner(d)); err != nil || !spent {
 		return err
 	}
 	if a.hasEssential(ctx, d.Digest) {

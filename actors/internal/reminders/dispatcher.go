@@ -16,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/internal/submit"
@@ -44,6 +45,7 @@ const (
 type Config struct {
 	*deps.Common
 	Weddings *weddings.Service
+	Composer *compose.Composer
 	Writer   *submit.Writer
 	Accounts *quota.Accounts
 	Metrics  prometheus.Registerer
@@ -188,7 +190,7 @@ func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Not
 			return nil
 		}
 	case wedding.NoticeUpdate:
-		return d.update(ctx, w, n)
+		return d.enqueue(ctx, w, n, d.messageOf(w, n))
 	case wedding.NoticeConflict, wedding.NoticeRemark:
 		return d.notifyPlanner(ctx, w, n)
 	case wedding.NoticeAnswered, wedding.NoticeCall:

@@ -52,6 +52,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 	} else if r := n.Remark; r != nil {
 		eventType, about.Kind, about.Comment, about.Via, about.By = event.WeddingReplied, r.Kind, r.Text, r.Via, r.By
 		about.Unverified, about.Unclear, about.Link = r.Unverified, r.Unclear, d.Weddings.Page(w.ID)
+		about.Withheld = r.Withheld
 	} else if c := n.Conflict; c != nil {
 		eventType, about.State, about.Fact, about.Value, about.Previous = event.WeddingConflict, c.Kind, c.Fact, c.Value, c.OtherValue
 		about.Link = d.Weddings.Page(w.ID)
@@ -98,8 +99,9 @@ func (d *Dispatcher) identify(w *wedding.Wedding, n wedding.Notice, about *event
 // Urgent reports whether an event is a decline, a reply, a request to call or a conflict. These bypass digests and quiet hours: the
 // deadline for a call may be an earlier date of the wedding, which the event does not show.
 func Urgent(ev *event.Event) bool {
-	if ev.Type == event.WeddingReplied && bytes.Contains(ev.Payload, []byte(`"kind":"`+wedding.RemarkAutomatic+`"`)) {
-		return false // an out-of-office reply must not wake the planner
+	is := func(kind string) bool { return bytes.Contains(ev.Payload, []byte(`"kind":"`+kind+`"`)) }
+	if ev.Type == event.WeddingReplied && (is(wedding.RemarkAutomatic) || is(wedding.RemarkIncomplete)) {
+		return false // neither needs anything from the planner
 	}
 	return strings.HasPrefix(ev.Channel, event.PlannerChannel) &&
 		slices.Contains([]string{event.WeddingDeclined, event.WeddingReplied, event.WeddingCallNeeded, event.WeddingConflict}, ev.Type)

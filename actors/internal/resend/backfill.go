@@ -3,6 +3,7 @@ package resend
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -134,7 +135,8 @@ func (f *backfill) resend(ctx context.Context, ev *event.Event) {
 			b.Fail(d, err, now)
 			continue
 		}
-		if f.service.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{UpTo: f.end, DryRun: f.DryRun}) {
+		err = f.service.register(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{UpTo: f.end, DryRun: f.DryRun})
+		if errors.Is(err, admission.ErrSuperseded) { // after any other error, it still has its body
 			f.part.Superseded++
 			continue
 		}

@@ -94,8 +94,15 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_")
 	d.EventID = renamed.ID
 	d.Agency = s.Weddings.AgencyFor(c.Wedding, match, ev.Channel)
-	if d.Body, err = routing.EncodeFor(d.Agency, match, s.Weddings.Describe(ctx, match, &renamed)); err != nil {
+	if d.Body, err = routing.EncodeFor(d.Agency, match, &renamed); err != nil {
 		return false, nil //nolint:nilerr // the vendor has no format for it
+	}
+	if weddings.IsPersonal(d.Category) { // only a private record, a restored one or an earlier release asks for this
+		turn := *d
+		turn.Event, turn.Unencoded = &renamed, true
+		if s.Composer.Draft(ctx, &turn) == nil {
+			d = &turn
+		}
 	}
 	b := s.Writer.NewBatch(ev)
 	b.Deliveries = []*event.Delivery{d}

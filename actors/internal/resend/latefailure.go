@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -210,11 +211,18 @@ func (s *Service) requeueFailed(ctx context.Context, match registry.Match, d *ev
 		}
 	}
 	b, now := s.Writer.NewBatch(ev), s.Now().UTC()
-	if d.Body, err = s.Admission.Encode(ctx, match.Entry, d, ev); errors.Is(err, journal.ErrUnavailable) {
-		return err
+	d.Event, d.Unencoded = ev, len(d.Contents) > 0
+	err = s.register(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{Lost: true})
+	if err == nil && d.Body == nil { // the verdict on the report depends on the body
+		err = s.Composer.Draft(ctx, d)
 	}
-	switch superseded := s.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{Lost: true}); {
-	case superseded:
+	switch {
+	case errors.Is(err, journal.ErrUnavailable):
+		return err
+	case errors.Is(err, admission.ErrSuperseded):
+		if err := s.Weddings.Release(ctx, d, d.Contents); err != nil {
+			return err
+		}
 		b.End(d, event.Skipped, event.ReasonSuperseded, now)
 	case err != nil:
 		b.Fail(d, err, now)

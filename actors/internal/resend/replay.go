@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
@@ -27,6 +28,7 @@ import (
 type Service struct {
 	*deps.Common
 	Admission *admission.Checker
+	Composer  *compose.Composer
 	Writer    *submit.Writer
 	Profiles  *profiles.Syncer
 	Weddings  *weddings.Service
@@ -89,23 +91,36 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 		}
 		return nil
 	}
-	if reminders.IsReminder(d.Channel) && origin.Unmapped(d) {
-		return s.Reminders.Rebuild(ctx, entry, d)
+	d.Unencoded = weddings.IsPersonal(d.Category) && len(d.Contents) > 0
+	switch {
+	case compose.IsNotice(d) && d.Unencoded:
+		return s.Composer.Draft(ctx, d)
+	case compose.IsNotice(d):
+		return s.Reminders.Renew(ctx, d)
 	}
 	ev := letter.Event
 	if ev.ID == "" { // the event had expired when the delivery failed
 		ev = event.Event{Channel: d.Channel, Type: d.EventType, WeddingID: d.WeddingID}
+	} else {
+		d.Event = &ev
 	}
 	ev.Seq = letter.EventSeq
-	body, err := s.Admission.Encode(ctx, entry, d, &ev)
-	if d.Body = body; err != nil || ev.ID == "" {
+	match, err := s.Admission.AdmitTo(entry, d, &ev)
+	if err == nil {
+		err = s.Composer.Draft(ctx, d)
+	}
+	if err != nil || ev.ID == "" {
 		return err
 	}
-	match, err := s.Admission.AdmitTo(entry, d, &ev)
-	if err == nil && s.Weddings.Resend(ctx, &ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{}) {
+	return s.register(ctx, &ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{})
+}
+
+// register notifies an event's wedding that the event is sent again. It returns admission.ErrSuperseded if later events replace it.
+func (s *Service) register(ctx context.Context, ev *event.Event, r weddings.Routed, how weddings.Resend) error {
+	if s.Weddings.Resend(ctx, ev, r, how) {
 		return admission.ErrSuperseded
 	}
-	return err
+	return s.Composer.DraftForOlderNodes(ctx, r.Delivery)
 }
 
 // endSuperseded records a dead letter as superseded and removes it.
@@ -140,7 +155,9 @@ func (s *Service) Deliver(ctx context.Context, id string, ev *event.Event) (*eve
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)
 	}
-	s.Weddings.Resend(ctx, ev, weddings.Routed{Match: registry.Match{Entry: entry}, Delivery: d}, weddings.Resend{Force: true})
+	if err := s.register(ctx, ev, weddings.Routed{Match: registry.Match{Entry: entry}, Delivery: d}, weddings.Resend{Force: true}); err != nil {
+		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)
+	}
 	b := s.Writer.NewBatch(ev)
 	b.Deliveries = []*event.Delivery{d}
 	if err := s.Writer.Commit(ctx, &b); err != nil {

@@ -135,7 +135,7 @@ func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err
 			}
 		}
 	}
-	if len(events) > 0 {
+	if len(events) > 0 && !f.Clock.Manual() { // the log dates its records by the real time
 		f.after, err = logsearch.RecordedBefore(ctx, f.Journal, f.oldest.Add(-logsearch.Skew))
 	}
 	return err
@@ -212,7 +212,7 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 }
 
 // followDigest registers the digest that has replaced a finished delivery, if there is one. The digest is listed under that
-// delivery's event. Its attempts follow in the record log.
+// delivery's event. Its attempts follow in the record log, unless it has finished already.
 func (f *progressTracker) followDigest(member *event.DeliveryRecord, recipient string) {
 	if member.DigestID == "" {
 		return
@@ -221,6 +221,9 @@ func (f *progressTracker) followDigest(member *event.DeliveryRecord, recipient s
 	digest.ID = member.DigestID
 	if p := f.progressFor(&digest); p != nil {
 		p.Recipient = recipient
+		if member.Carried != nil {
+			p.Outcome, p.FinishedAt, p.Attempts = member.Carried.Outcome, member.Carried.FinishedAt, member.Carried.Attempts
+		}
 	}
 	f.noteAccepted(member.Result.FinishedAt)
 }

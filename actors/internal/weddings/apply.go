@@ -1,6 +1,7 @@
 package weddings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -17,6 +18,8 @@ type Apply struct {
 	Dues      []Due              `json:"dues,omitempty"`
 	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
 	Copies    int                `json:"copies,omitempty"` // if set, the event's other copies are about to follow; see event.Event
+	// Turns is set if the sender writes messages to people when they are sent. A node of an earlier release writes them now.
+	Turns bool `json:"turns,omitempty"`
 	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
 	Replay progress.Cause `json:"replay,omitempty"`
 }
@@ -42,20 +45,21 @@ type Due struct {
 
 // DueResult is what the wedding knows about a Due.
 type DueResult struct {
-	Admitted   bool   `json:"admitted,omitempty"`  // the viewer may see the wedding
-	Withdrawn  bool   `json:"withdrawn,omitempty"` // see wedding.Wedding.Withdrawn
-	ToCouple   bool   `json:"toCouple,omitempty"`
-	Token      string `json:"token,omitempty"`
-	Superseded bool   `json:"superseded,omitempty"` // only for a Resend
-	Overtaken  bool   `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
+	Admitted   bool `json:"admitted,omitempty"`   // the viewer may see the wedding
+	Superseded bool `json:"superseded,omitempty"` // only for a Resend
+	Overtaken  bool `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
 
-	// For a wedding with a schedule, a person has her own summary, and the content of her message may differ.
-	Summary    *event.WeddingSummary `json:"summary,omitempty"`
-	Content    *event.Content        `json:"content,omitempty"`
-	Unaffected bool                  `json:"unaffected,omitempty"` // see wedding.Wedding.Unaffected
+	// For a person; see wedding.Verdict.
+	Content    *event.Content `json:"content,omitempty"`
+	Unaffected bool           `json:"unaffected,omitempty"`
+	Deadline   time.Time      `json:"deadline,omitzero"`
 
-	Decline  event.Decline      `json:"decline,omitempty"`
-	Restated []event.FactChange `json:"restated,omitempty"` // see wedding.Wedding.Restated
+	// Without Apply.Turns, these describe her message.
+	Summary   *event.WeddingSummary `json:"summary,omitempty"`
+	Withdrawn bool                  `json:"withdrawn,omitempty"`
+	ToCouple  bool                  `json:"toCouple,omitempty"`
+	Token     string                `json:"token,omitempty"`
+	Decline   event.Decline         `json:"decline,omitempty"`
 }
 
 // maxPrivateWeddings limits the weddings about which an owner can keep private records.
@@ -100,27 +104,31 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	}
 	whole := s.Content(k.id)
 	result.Summary = k.w.Summary(s)
+	dir := k.directory()
 	for _, due := range a.Dues {
 		content := whole
 		if due.FactsOnly {
 			content = wedding.FactsOnly(whole)
 		}
-		found := DueResult{Admitted: k.w.Admits(due.Viewer), Withdrawn: k.w.Withdrawn(due.Viewer)}
+		found := DueResult{Admitted: k.w.Admits(due.Viewer)}
 		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to wedding.Address) bool { return k.erased(s.Stamp, "", to.To) })
-		if due.Personal {
-			found.Restated, found.Decline = k.w.Restated(s, due.To), declineOf(k.w, due)
-		}
-		if due.Personal && a.Replay == "" {
-			content = personalize(k.w, s, due, content, &found)
-			found.Unaffected = found.Unaffected && a.Resend == nil && due.Outcome == ""
-		}
+		isTurn := due.Personal && found.Admitted && due.Outcome == ""
 		switch {
-		case len(s.Facts) == 0, found.Unaffected:
+		case len(s.Facts) == 0:
 		case a.Replay != "":
 			result.Corrections = append(result.Corrections, k.replay(a, due, content)...)
+		case isTurn && a.Resend == nil:
+			verdict := k.w.Route(dir, due.To, due.Owner, s, k.Now())
+			found.Content, found.Deadline = &verdict.Content, verdict.Deadline
+			found.Unaffected = verdict.Skip != ""
 		default:
 			k.register(a, due, content, &found)
-			found.Token = k.token(due)
+		}
+		if isTurn && len(s.Facts) > 0 {
+			k.ensureSecret()
+		}
+		if isTurn && !a.Turns && a.Replay == "" {
+			k.writeEarly(s, due, *cmp.Or(found.Content, &content), &found)
 		}
 		result.Dues = append(result.Dues, found)
 	}
@@ -131,30 +139,16 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	return result, nil
 }
 
-// personalize adds to found what the wedding's schedule means for the person whom a delivery reaches, and returns its content.
-func personalize(w *wedding.Wedding, s *wedding.Statement, due Due, c event.Content, found *DueResult) event.Content {
-	found.ToCouple = due.Owner.Couple() != ""
-	if len(due.To) == 0 || w.Facts[wedding.FactSchedule] == nil || !w.Admits(due.Viewer) {
-		return c
+// writeEarly adds a person's letter to found, in the form that a node of an earlier release reads.
+func (k *Keeper) writeEarly(s *wedding.Statement, due Due, c event.Content, found *DueResult) {
+	turn := wedding.Turn{Owner: due.Owner, Author: s.Author, Again: true}
+	l := k.envelop(k.w, k.w.Letter(due.To, c, turn, k.Now()), due.To, due.Owner)
+	if l == nil || l.Skip != "" {
+		return
 	}
-	r := *w.Peek(due.To[0])
-	r.Owner, r.Personal = due.Owner, true
-	own, listed := w.Tells(&r, s, c)
-	if listed {
-		found.Content = &own
-	}
-	found.Summary, found.Unaffected = w.Summary(s), w.Unaffected(&r, s)
-	found.Summary.Changes, found.Restated = append(found.Summary.Changes, found.Restated...), nil
-	w.Address(found.Summary, &r, listed)
-	return own
-}
-
-// declineOf says whether the participant whom a delivery reaches has declined.
-func declineOf(w *wedding.Wedding, due Due) event.Decline {
-	if p := w.ParticipantOf(due.Owner); p != nil {
-		return w.Decline(p.PersonKey())
-	}
-	return ""
+	found.Summary, found.Token = l.Summary, l.Token
+	found.Summary.Outdated = k.w.Summary(s).Outdated
+	found.Withdrawn, found.ToCouple, found.Decline = l.Summary.Withdrawn, l.Summary.ToCouple, l.Summary.Decline
 }
 
 // merge adds statements to the wedding, and alerts the planner to the conflicts that they cause.

@@ -97,29 +97,6 @@ func (k *Keeper) ensureSecret() {
 	}
 }
 
-// token returns the token for a message to a Due, or "" if the message asks for no answer.
-func (k *Keeper) token(due Due) string {
-	if !due.Personal || due.Outcome != "" || len(due.To) == 0 {
-		return ""
-	}
-	k.ensureSecret()
-	return tokenFor(k.w, due, k.Now())
-}
-
-func tokenFor(w *wedding.Wedding, due Due, now time.Time) string {
-	if w.Private != nil || w.Over(now) || len(due.To) == 0 {
-		return ""
-	}
-	if len(due.To) > 1 && w.ParticipantOf(due.Owner) == nil {
-		return "" // with several addresses, the answer could not be attributed
-	}
-	key := w.PersonKey(&wedding.Recipient{Address: due.To[0], Owner: due.Owner, Personal: true})
-	if len(due.To) > 1 {
-		return w.Token(key)
-	}
-	return w.TokenAt(key, due.To[0].To)
-}
-
 // Link returns the URL of the page for a token, or "" if there is none.
 func (s *Service) Link(token string) string {
 	if prefix := s.links(); token != "" && prefix != "" {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -25,25 +26,26 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 	now := c.s.Now()
 	copies := (&Keeper{Service: c.s, w: w}).copies(&Patch{Events: events, Channels: channels})
 	w.Merge(now, c.s.admitted(w, copies)...)
-	together := map[wedding.Address]*[]*event.Event{}
+	together := map[wedding.Address][]*event.Event{}
+	dir := c.Directory()
 	for _, ev := range copies {
+		st := c.s.Statement(ev)
 		for _, match := range c.s.Registry.Resolve(ev) {
 			d, skipped, err := c.s.Router.Route(match, ev, now)
 			if err != nil || skipped != "" {
 				continue
 			}
-			personal, unaffected := c.s.imagine(w, ev, Routed{Match: match, Delivery: d})
-			if unaffected {
+			r := Routed{Match: match, Delivery: d}
+			toPerson := st != nil && IsPersonal(d.Category)
+			if toPerson && !c.s.imagineTurn(w, dir, r, st) {
 				continue
 			}
 			for _, to := range c.s.addresses(d) {
-				n, joins := Notification{Address: to, Owner: match.Entry.Integration.Principal(), Channel: ev.Channel, Type: ev.Type}, ev.OwnIntent().Together && !d.Critical
-				if earlier := together[to]; earlier != nil && joins {
-					*earlier = append(*earlier, personal)
-				} else if personal != nil {
-					events := []*event.Event{personal}
-					if n.Message = func() *routing.Message { return c.s.Router.Message(match, events) }; joins {
-						together[to] = &events
+				n := Notification{Address: to, Owner: match.Entry.Integration.Principal(), Channel: ev.Channel, Type: ev.Type}
+				together[to] = append(together[to], ev)
+				if toPerson && len(together[to]) == 1 { // her first message says everything
+					n.Message = func() *routing.Message {
+						return c.s.Router.Message(match, c.s.Compose(w, r, together[to], previewToken))
 					}
 				}
 				all = append(all, n)
@@ -60,17 +62,32 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 	return all
 }
 
-// imagine returns an event as a person would get it from a wedding that has merged it, and whether the wedding would skip
-// the delivery instead. The event is nil for a system. Its link leads nowhere, because it could answer for the person.
-func (s *Service) imagine(w *wedding.Wedding, ev *event.Event, r Routed) (_ *event.Event, unaffected bool) {
-	st := s.Statement(ev)
-	if st == nil || !IsPersonal(r.Delivery.Category) {
-		return nil, false
-	}
+// previewToken leads nowhere, because a real one could answer for the person.
+const previewToken = "personal-link" //nolint:gosec // it is a placeholder
+
+// imagineTurn gives a delivery to a person its turn in a copy of a wedding, and reports whether she needs it.
+func (s *Service) imagineTurn(w *wedding.Wedding, dir wedding.Directory, r Routed, st *wedding.Statement) bool {
 	due := s.due(r, st)
-	found := DueResult{Withdrawn: w.Withdrawn(due.Viewer), Token: "personal-link", Restated: w.Restated(st, due.To), Decline: declineOf(w, due)}
-	personalize(w, st, due, event.Content{}, &found)
-	return s.withSummary(ev, *w.Summary(st), found, s.Now()), found.Unaffected
+	verdict := w.Route(dir, due.To, due.Owner, st, s.Now())
+	r.Delivery.Contents = []event.Content{verdict.Content}
+	return verdict.Skip == ""
+}
+
+// Imagine returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
+// no record, because the caller may not be allowed to see one.
+func (s *Service) Imagine(ev *event.Event, integration string) *event.Event {
+	entry, ok := s.Registry.Lookup(integration)
+	if !ok || !IsPersonal(entry.Integration.Category) {
+		return ev
+	}
+	st := s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return ev
+	}
+	w := &wedding.Wedding{ID: firstKey(st)}
+	w.Merge(s.Now(), st)
+	r := Routed{Match: registry.Match{Entry: entry}, Delivery: &event.Delivery{Integration: integration, Contents: []event.Content{st.Content(w.ID)}}}
+	return s.Compose(w, r, []*event.Event{ev}, "")[0]
 }
 
 // EachClash calls found for each of the participants who works on another wedding on one of their days at w. there is their entry

@@ -29,6 +29,14 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to wedding.Address) bool { return k.erased(newest.Stamp, c.Wedding, to.To) })
 		m = &own
 	}
+	if len(m.Content.Facts) == 0 {
+		if m.Turn != nil { // the record keeps nothing about such a message
+			return Result{Letter: k.envelop(k.w, k.w.Letter(m.To, m.Content, *m.Turn, k.Now()), m.To, m.Turn.Owner)}, nil
+		}
+		own := *m
+		own.To = collect.Filter(m.To, func(to wedding.Address) bool { return k.w.Peek(to).Awaits(m.Content) })
+		m = &own
+	}
 	ended := m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed
 	oneDestination := len(m.To) == 1 && m.To[0].To == ""
 	if ended && oneDestination && k.w.Peek(m.To[0]).Personal {
@@ -53,6 +61,9 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		}
 	}
 	result := Result{Superseded: effect.Superseded, Corrections: effect.Corrections, Deferred: m.Defer && !effect.Store && k.epoch != 0}
+	if effect.Letter != nil {
+		result.Letter = k.envelop(k.w, effect.Letter, m.To, m.Turn.Owner)
+	}
 	if effect.Superseded || m.Step == wedding.StepFailed { // if they change nothing, no write reveals an outdated record
 		return result, k.verify(ctx)
 	}
@@ -84,41 +95,45 @@ func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool
 	} else if restored {
 		return true, s.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
 	}
-	result, err := s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)}, false)
+	result, err := s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)}, nil, false)
 	return result.Superseded, err
 }
 
 // Refused reports that the vendor has not accepted an attempt: it has responded with an error, or was not called after all.
 func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
-	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)}, false)
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)}, nil, false)
 	return err
 }
 
 // Delivered reports that the vendor has accepted a delivery for all but the recipients in left. If the wedding has not stored
 // that yet, it returns a function that waits until it has. The delivery must keep its durable source until then.
-func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string) (checkpoint func(context.Context) error, err error) {
+func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (checkpoint func(context.Context) error, err error) {
 	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
 	m := wedding.Report{Step: wedding.StepDelivered, To: reached, Defer: len(d.Contents) == 1 && len(left) == 0}
-	if result, err := s.report(ctx, d, m, false); err != nil || !result.Deferred {
+	result, err := s.report(ctx, d, m, told.Said, false)
+	if err == nil && len(told.Covered) > 0 {
+		err = s.Release(ctx, d, told.Covered)
+	}
+	if err != nil || !result.Deferred {
 		return nil, err
 	}
 	m.Defer = false
 	return func(ctx context.Context) error {
-		_, err := s.report(ctx, d, m, true)
+		_, err := s.report(ctx, d, m, told.Said, true)
 		return err
 	}, nil
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.
 func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
-	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason}, false)
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason}, nil, false)
 	return err
 }
 
 // report sends a report to each of a delivery's weddings, and returns the result of the last that is available.
-func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report, checkpoint bool) (last Result, err error) {
+func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report, said map[string]*wedding.Said, checkpoint bool) (last Result, err error) {
 	for _, c := range d.Contents {
-		m.Content = c
+		m.Content, m.Said = c, said[c.Wedding]
 		result, err := s.try(ctx, c.Wedding, reportCommand(m, checkpoint))
 		if err != nil {
 			if ctx.Err() == nil && (m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed) {

@@ -124,6 +124,7 @@ type Routed struct {
 	Delivery *event.Delivery
 	Outcome  event.Outcome // set if the delivery has already finished
 	Reason   string
+	Deadline time.Time // set by Service.Route; see wedding.Verdict
 }
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
@@ -136,8 +137,8 @@ func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
 // IsPersonal reports whether the vendors of a category send messages to people.
 func IsPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem }
 
-// Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get bodies
-// with the wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
+// Route adds an event to its wedding and completes its deliveries. They get their contents and deadlines, and those to people
+// become turns, which are written when they are sent. If the wedding is unavailable, the
 // deliveries are sent as they are and the event joins the backlog. Messages to people whom the event does not concern
 // are marked as skipped. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
@@ -183,6 +184,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 
 func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed []Routed) (Result, error) {
 	st := a.Statement
+	a.Turns = true
 	for _, r := range routed {
 		due := s.due(r, st)
 		due.FactsOnly = a.Resend != nil && factsOnly(r.Match, ev, st)
@@ -198,16 +200,21 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		return result, err
 	}
 	contents := []event.Content{st.Content(result.ID)}
+	deadline := wedding.Deadline(result.Summary, s.Now())
 	for i, r := range routed {
 		d := r.Delivery
 		d.WeddingID = cmp.Or(result.Renamed, d.WeddingID)
-		if len(st.Facts) > 0 {
+		due := result.Dues[i]
+		isTurn := r.Outcome == "" && IsPersonal(d.Category) && due.Admitted
+		if isTurn {
+			d.Unencoded, d.Event = true, ev
+		}
+		if len(st.Facts) > 0 || isTurn {
 			d.Contents = contents
 		}
 		if len(result.Summary.Outdated) > 0 && factsOnly(r.Match, ev, st) { // only then is the answer worth two encodings
 			d.Contents = []event.Content{wedding.FactsOnly(contents[0])}
 		}
-		due := result.Dues[i]
 		d.Agency = ""
 		if due.Admitted {
 			d.Agency = result.Summary.Agency
@@ -221,15 +228,7 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		if due.Content != nil {
 			d.Contents = []event.Content{*due.Content}
 		}
-		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(cmp.Or(due.Summary, result.Summary), d.Due(), s.Now()) {
-			d.SendNow()
-		}
-		toPerson := r.Outcome == "" && IsPersonal(d.Category)
-		if toPerson && due.Admitted && !d.Unencoded {
-			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, due, d.Due())); err == nil {
-				d.Body = body
-			}
-		}
+		routed[i].Deadline = cmp.Or(due.Deadline, deadline)
 	}
 	return result, nil
 }
@@ -268,66 +267,4 @@ func (s *Service) due(r Routed, st *wedding.Statement) Due {
 		To: s.addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: s.personOf(r.Match, st.ChannelOwner, true),
 		Personal: IsPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
 	}
-}
-
-func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
-	own := *ev
-	summary = *cmp.Or(due.Summary, &summary)
-	summary.Withdrawn = due.Withdrawn
-	summary.Token = due.Token
-	summary.Link = s.Link(due.Token)
-	summary.At = at
-	summary.Changes = slices.Concat(summary.Changes, due.Restated)
-	summary.Decline = due.Decline
-	summary.ToCouple = due.ToCouple
-	own.Current = &summary
-	return &own
-}
-
-// Describe returns a stored event with its wedding's current facts, if the match sends a message to a person who may
-// know them. Otherwise, or if the wedding is unavailable, it returns ev.
-func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.Event) *event.Event {
-	if !IsPersonal(match.Entry.Integration.Category) {
-		return ev
-	}
-	st := s.Statement(ev)
-	if st == nil {
-		return ev
-	}
-	at, err := s.place(ctx, st)
-	w := at.found
-	if err == nil && (w == nil || !w.Admits(st.Author)) {
-		w, _ = s.At(ctx, wedding.PrivateID(firstKey(st), st.Author))
-	}
-	reader := viewer(match, st)
-	if w == nil || !w.Admits(reader) {
-		return ev
-	}
-	found := DueResult{Withdrawn: w.Withdrawn(reader)}
-	in := &match.Entry.Integration
-	due := s.due(Routed{Match: match, Delivery: &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}}, st)
-	if len(st.Facts) > 0 {
-		found.Token = tokenFor(w, due, s.Now())
-		found.Restated = w.Restated(st, due.To)
-		found.Decline = declineOf(w, due)
-	}
-	personalize(w, st, due, event.Content{}, &found)
-	return s.withSummary(ev, *w.Summary(st), found, s.Now())
-}
-
-// Imagine returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
-// no record, because the caller may not be allowed to see one.
-func (s *Service) Imagine(ev *event.Event, integration string) *event.Event {
-	if entry, ok := s.Registry.Lookup(integration); !ok || !IsPersonal(entry.Integration.Category) {
-		return ev
-	}
-	st := s.Statement(ev)
-	if st == nil || len(st.Facts) == 0 {
-		return ev
-	}
-	w := wedding.Wedding{ID: firstKey(st)}
-	w.Merge(s.Now(), st)
-	found := DueResult{Withdrawn: w.Withdrawn(st.ChannelOwner)}
-	personalize(&w, st, Due{To: []wedding.Address{{Integration: integration}}}, event.Content{}, &found)
-	return s.withSummary(ev, *w.Summary(st), found, s.Now())
 }

@@ -39,6 +39,8 @@ type Service struct {
 	Ask func(ctx context.Context, id string, r Request) (Result, error)
 	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.
 	Correct func(ctx context.Context, cause, channel string, all []wedding.Correction) error
+	// Compose is compose.Composer.Imagine.
+	Compose func(w *wedding.Wedding, r Routed, events []*event.Event, token string) []*event.Event
 	// Erased reports whether a delivery belongs to a couple or a person who was erased after its event was accepted.
 	Erased func(*event.Delivery) bool
 	// Leads reports whether this node maintains the weddings; see [Service.Maintain].

@@ -85,22 +85,22 @@ func (ch *channel) route() {
 	p := ch.planner.Plan(head.Event)
 	p.LeaveOut(head.handled)
 	if !p.NeedsMerge() {
-		ch.pace(p)
+		ch.hold(p)
 		return
 	}
 	ch.persist(p.Merge, func() {
 		p.SkipUnaffected()
-		ch.pace(p)
+		ch.hold(p)
 	})
 }
 
-// pace holds the messages of the oldest event if their author has sent too many, and then offers the deliveries.
-func (ch *channel) pace(p *plan.Plan) {
-	if !p.NeedsPacing() {
+// hold decides when the deliveries of the oldest event are due, and then offers them.
+func (ch *channel) hold(p *plan.Plan) {
+	if !p.Hold() {
 		ch.offer(p)
 		return
 	}
-	ch.persist(p.Pace, func() { ch.offer(p) })
+	ch.persist(p.Prepare, func() { ch.offer(p) })
 }
 
 // offer gives the deliveries of the oldest event to the Outbox, and stores the rest of the plan.

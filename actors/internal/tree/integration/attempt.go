@@ -18,7 +18,7 @@ func (in *integration) startAttempt(c call) {
 	t, d := c.task, c.delivery
 	conn := in.conn // the worker must not read the fields that the actor changes
 	timeout := time.Duration(in.limits.Timeout)
-	a := exchange.Result{Record: in.record(d)}
+	a := exchange.Result{Record: in.record(d), Told: c.told}
 	number := t.Retry.Made + 1
 	lateFailure := reportsLateFailure(t)
 	if lateFailure {
@@ -30,7 +30,7 @@ func (in *integration) startAttempt(c call) {
 		defer in.Own.Calls.Add(-1)
 		if ctx.Err() != nil || !in.Own.MayCall() { // the process may have been stalled since the last check
 			in.cfg.Gate.Release(in.id)
-			return func() { in.withhold(c) }
+			return func() { in.withhold(c, time.Time{}) }
 		}
 		span := in.cfg.Tracer.Start(d.TraceParent, "deliver", tracing.Consumer)
 		defer span.End()
@@ -50,7 +50,7 @@ func (in *integration) startAttempt(c call) {
 		if ctx.Err() != nil || in.cfg.Vendors.Store(ctx, d, &a) != nil {
 			return nil // the actor is stopping, and the delivery stays in the log
 		}
-		return func() { in.attempted(t, &a) }
+		return func() { in.attempted(c, &a) }
 	})
 	if !started {
 		in.cfg.Gate.Release(in.id)

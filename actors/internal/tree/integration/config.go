@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/exchange"
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/metrics"
@@ -24,6 +25,7 @@ type Config struct {
 	Gate     *delivery.Gate    // the node's call slots
 	Shares   *quota.Shares     // the owners' room in the work queue
 	Accounts *quota.Accounts   // the limits of shared accounts
+	Composer *compose.Composer // writes messages, and charges their budgets
 	Vendors  Vendors
 	Weddings Weddings
 	Healths  Healths

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
 // A delivery with facts consults its wedding before each attempt. It holds no call slot meanwhile, so a slow wedding does
@@ -19,7 +20,9 @@ const mostConsulting = 16
 // call is an attempt that is about to start.
 type call struct {
 	task     *core.Task
-	delivery *event.Delivery // the task's, without the recipients who must wait
+	delivery *event.Delivery // the task's, with its body, and without the recipients who must wait
+	covers   []*core.Task    // the other tasks that its message includes
+	told     weddings.Told
 	probe    bool
 }
 
@@ -31,6 +34,7 @@ func (in *integration) newCall(t *core.Task) call {
 		c.delivery = &own
 	}
 	in.inFlight++
+	in.openThread(t)
 	return c
 }
 
@@ -87,17 +91,17 @@ func (in *integration) reviewCleared(now time.Time) {
 		vendorDown := !c.probe && in.breaker.State() != delivery.Closed
 		blocked := stopped || vendorDown || in.cfg.Erased(c.delivery)
 		if blocked {
-			in.withhold(c)
+			in.withhold(c, time.Time{})
 		}
 		return blocked
 	})
 }
 
-// withhold returns the task of a call that was not made to its lane.
-func (in *integration) withhold(c call) {
+// withhold returns the task of a call that was not made to its lane, which pauses until the given time.
+func (in *integration) withhold(c call, until time.Time) {
 	back := func() {
 		in.cancel(c)
-		in.step(core.Postpone{Task: c.task})
+		in.step(core.Postpone{Task: c.task, Until: until})
 	}
 	if !c.consults() {
 		back()
@@ -108,6 +112,7 @@ func (in *integration) withhold(c call) {
 
 func (in *integration) cancel(c call) {
 	in.inFlight--
+	in.closeThread(c.task)
 	if c.probe {
 		in.breaker.Cancel()
 	}

@@ -61,19 +61,24 @@ func (in *integration) startNext(now time.Time) bool {
 		in.cleared = slices.Delete(in.cleared, 0, 1)
 		return true
 	}
+	permitted := in.permit.task != nil
 	t, more := in.nextTask(now)
 	if t == nil {
 		in.cfg.Gate.Release(in.id)
 		return more
 	}
-	in.permit.turn = turn{}
 	in.breaker.Allow(now)
-	if c := in.newCall(t); c.consults() {
+	switch c := in.newCall(t); {
+	case unwritten(t):
+		in.cfg.Gate.Release(in.id)
+		in.write(c, permitted)
+	case c.consults():
 		in.cfg.Gate.Release(in.id)
 		in.consult(c)
-	} else {
+	default:
 		in.startAttempt(c)
 	}
+	in.permit.turn = turn{}
 	return true
 }
 
@@ -91,7 +96,7 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 	if permitted {
 		return t, true
 	}
-	if wait := in.recipientWait(t, now); wait > 0 {
+	if wait := in.recipientWait(t.Delivery, now); wait > 0 {
 		in.step(core.Postpone{Task: t, Until: now.Add(wait)})
 		return nil, true
 	}
@@ -100,7 +105,7 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 		in.wakeAt(now.Add(wait))
 		return nil, false
 	}
-	if in.requestPermit(t) {
+	if !unwritten(t) && in.requestPermit(t) {
 		return nil, false
 	}
 	return t, true
@@ -112,6 +117,8 @@ func (in *integration) setAside(t *core.Task, now time.Time) bool {
 	switch {
 	case in.cfg.Erased(t.Delivery):
 		in.giveUp(t, event.Skipped, event.ReasonErased, "")
+	case t.Carrier != nil:
+		in.finishCovered(t)
 	case in.expired(t):
 		in.deadLetterExpired(t)
 	case !in.quietUntil(t.Delivery, now).IsZero(): // the quiet hours began while it waited for its permit
@@ -119,7 +126,7 @@ func (in *integration) setAside(t *core.Task, now time.Time) bool {
 	case blocked:
 		in.step(core.Postpone{Task: t, Until: now.Add(slotPause)})
 	default:
-		return false
+		return in.awaitThread(t) || in.awaitRelease(t)
 	}
 	return true
 }
@@ -152,12 +159,12 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// recipientWait returns how long a task must wait for the vendor's rate limit per recipient.
-func (in *integration) recipientWait(t *core.Task, now time.Time) time.Duration {
-	if in.recipients == nil {
+// recipientWait returns how long a delivery must wait for the vendor's rate limit per recipient. That applies only once it has a body.
+func (in *integration) recipientWait(d *event.Delivery, now time.Time) time.Duration {
+	if in.recipients == nil || d.Unencoded {
 		return 0
 	}
-	recipient := recipientOf(in.conn, t.Delivery, now)
+	recipient := recipientOf(in.conn, d, now)
 	if recipient == "" {
 		return 0 // the attempt reports the error
 	}

@@ -2,13 +2,12 @@ package integration
 
 import (
 	"context"
-	"errors"
 	"math"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/core"
-	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/analytics"
 )
 
@@ -43,64 +42,75 @@ func (in *integration) limitedAccount() *event.Integration {
 	return nil
 }
 
+// permitRequest says what a task's next attempt needs. A worker may use it.
+type permitRequest struct {
+	sender  *event.Integration // nil if the delivery has been charged
+	account *event.Integration // nil if the attempt needs no turn
+	held    turn
+}
+
+func (in *integration) newPermitRequest(t *core.Task) permitRequest {
+	r := permitRequest{account: in.limitedAccount()}
+	if t.Retry.Made == 0 {
+		r.sender = &in.entry.Integration
+	}
+	if !in.permit.turn.at.Before(in.cfg.Now()) { // saved-up turns would let the account's users send in a burst
+		r.held = in.permit.turn
+	}
+	return r
+}
+
 // requestPermit starts a worker that obtains a permit for a delivery. It returns false if none is needed.
 func (in *integration) requestPermit(t *core.Task) bool {
 	if reportsLateFailure(t) {
 		return false
 	}
-	d, sender := t.Delivery, &in.entry.Integration
-	account := in.limitedAccount()
-	payer, hasCeiling := "", false
-	if t.Retry.Made == 0 {
-		payer = quota.PayerOf(in.cfg.Registry, sender, d)
-		hasCeiling = quota.CeilingOf(in.cfg.Registry, sender) != nil
-	}
-	if payer == "" && account == nil && !hasCeiling {
+	r, d := in.newPermitRequest(t), t.Delivery
+	charged := r.sender != nil && in.cfg.Composer.Charges(r.sender, d)
+	if !charged && r.account == nil {
 		return false
-	}
-	held := in.permit.turn
-	if held.at.Before(in.cfg.Now()) { // saved-up turns would let the account's users send in a burst
-		held = turn{}
 	}
 	in.permit.asking = true
 	in.Work(func(ctx context.Context) func() {
-		if payer != "" {
-			err := in.cfg.Accounts.ChargeDelivery(ctx, payer, d)
-			if refusal, ok := errors.AsType[*event.OwnerLimitError](err); ok {
-				return func() { in.refusePermit(t, event.ReasonBudget, refusal) }
+		reserved, refusal := in.obtainPermit(ctx, r, compose.Message{Delivery: d})
+		return func() {
+			in.permit.asking = false
+			if refusal != nil {
+				in.refuse(t, refusal)
+			} else {
+				in.permitted(t, reserved)
 			}
-			in.warnUnchecked(ctx, err, "the owner's message budget")
 		}
-		if hasCeiling {
-			err := in.cfg.Accounts.ChargeCeiling(ctx, sender, d)
-			if refusal, ok := errors.AsType[*quota.CeilingError](err); ok {
-				return func() { in.refusePermit(t, event.ReasonCeiling, refusal) }
-			}
-			in.warnUnchecked(ctx, err, "the account's daily ceiling")
-		}
-		if account != nil && held.at.IsZero() {
-			wait, err := in.cfg.Accounts.ReserveCall(ctx, account, math.MaxInt64)
-			if err == nil {
-				held = turn{at: in.cfg.Now().Add(wait), revision: account.Revision}
-			}
-			in.warnUnchecked(ctx, err, "the shared account's rate limit")
-		}
-		return func() { in.permitted(t, held) }
 	})
 	return true
 }
 
-func (in *integration) warnUnchecked(ctx context.Context, err error, what string) {
-	if err != nil && ctx.Err() == nil {
-		in.log.Warn().Err(err).Msg("cannot check " + what + "; sending the delivery anyway")
+// obtainPermit charges a message and reserves its turn. It runs in a worker.
+func (in *integration) obtainPermit(ctx context.Context, r permitRequest, m compose.Message) (turn, *compose.Ending) {
+	if r.sender != nil {
+		if refusal := in.cfg.Composer.Charge(ctx, r.sender, m); refusal != nil {
+			return turn{}, refusal
+		}
 	}
+	if r.account == nil || !r.held.at.IsZero() {
+		return r.held, nil
+	}
+	wait, err := in.cfg.Accounts.ReserveCall(ctx, r.account, math.MaxInt64)
+	if err != nil {
+		if ctx.Err() == nil {
+			in.log.Warn().Err(err).Msg("cannot check the shared account's rate limit; sending the delivery anyway")
+		}
+		return turn{}, nil
+	}
+	return turn{at: in.cfg.Now().Add(wait), revision: r.account.Revision}, nil
 }
 
-// refusePermit dead-letters a task that a budget or a ceiling does not allow.
-func (in *integration) refusePermit(t *core.Task, reason string, refusal error) {
-	in.permit.asking = false
-	in.lastError, in.lastErrorAt = reason, in.cfg.Now().UTC()
-	in.giveUp(t, event.Dead, reason, refusal.Error())
+// refuse ends a task for which no call is made.
+func (in *integration) refuse(t *core.Task, e *compose.Ending) {
+	if e.Outcome == event.Dead {
+		in.lastError, in.lastErrorAt = e.Reason, in.cfg.Now().UTC()
+	}
+	in.giveUp(t, e.Outcome, e.Reason, e.Detail)
 }
 
 func (in *integration) permitted(t *core.Task, reserved turn) {

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -17,8 +18,10 @@ import (
 const attemptsKept = 20
 
 // attempted acts on the verdict of an attempt.
-func (in *integration) attempted(t *core.Task, a *exchange.Result) {
+func (in *integration) attempted(c call, a *exchange.Result) {
+	t := c.task
 	in.inFlight--
+	in.closeThread(t)
 	now := in.cfg.Now()
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
@@ -50,12 +53,14 @@ func (in *integration) attempted(t *core.Task, a *exchange.Result) {
 	switch v.Kind {
 	case adapter.KindDelivered:
 		in.cfg.Metrics.Deliveries.WithLabelValues(d.Vendor, string(event.Delivered)).Inc()
+		carrier := *a.Record // a worker may anonymize the record
 		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.Record, Profile: v.Kept}, Unsaved: a.Checkpoint != nil}
 		if len(v.Left) > 0 { // the lane's next delivery must find the copies for the recipients that were not reached
 			in.afterLook(func() { in.step(finish) })
 		} else {
 			in.step(finish)
 		}
+		in.cover(c.covers, &carrier)
 		if finish.Unsaved {
 			in.askWedding("saving the wedding", a.Checkpoint, func() { in.step(core.Saved{Task: t}) })
 		}
@@ -135,20 +140,24 @@ func describe(v adapter.Verdict) string {
 
 // replaceBody retries a delivery with the body that the verdict asks for. It does so only once.
 func (in *integration) replaceBody(t *core.Task, v adapter.Verdict) {
-	if t.Replaced {
+	if t.Replaced != "" {
 		in.giveUp(t, event.Dead, v.Reason, v.Detail)
 		return
 	}
-	other := *t.Delivery
-	other.Body = v.Instead
-	other.Unencoded = false
-	t.Delivery = &other
-	t.Replaced = true
+	if other := *t.Delivery; !other.Unencoded { // otherwise the composer replaces each body that it writes
+		other.Body = v.Instead
+		t.Delivery = &other
+	}
+	t.Replaced = cmp.Or(v.Reason, v.Kind.String())
 	in.step(core.Postpone{Task: t})
 }
 
 // giveUp skips or dead-letters a task. After a dead letter, the lane continues only when the letter is stored.
 func (in *integration) giveUp(t *core.Task, outcome event.Outcome, reason, detail string) {
+	if t.Carrier != nil { // it has arrived after all
+		in.finishCovered(t)
+		return
+	}
 	now, d := in.cfg.Now().UTC(), t.Delivery
 	r := in.record(d)
 	r.Result = &event.Result{Outcome: outcome, Reason: reason, FinishedAt: now, Attempts: t.Retry.Made}
@@ -164,6 +173,10 @@ func (in *integration) giveUp(t *core.Task, outcome event.Outcome, reason, detai
 	letter := &event.DeadLetter{
 		V: event.Version, Delivery: *d, EventSeq: d.EventSeq, Attempts: t.Attempts,
 		Reason: reason, Detail: detail[:min(len(detail), exchange.MaxDetail)], DiedAt: now,
+	}
+	letter.Delivery.Event = nil
+	if t.Written != nil {
+		letter.Delivery.Body = t.Written
 	}
 	if r.Excluded() == "" {
 		letter.Delivery.Died = now

@@ -1,0 +1,154 @@
+package compose
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
+
+// Composer writes messages. All fields are required. Its methods may be called concurrently.
+type Composer struct {
+	*deps.Common
+	Weddings  *weddings.Service
+	Admission *admission.Checker
+	Accounts  *quota.Accounts
+	Writer    *submit.Writer
+	Paced     prometheus.Counter // messages that their author's pace has held
+}
+
+// Attempt is an unencoded delivery that is about to be sent.
+type Attempt struct {
+	Delivery *event.Delivery
+	Waiting  []*event.Delivery // the others for which SameThread is true, oldest first
+	Rejected string            // the reason of an earlier adapter.KindInstead, if any
+	Outdated bool              // a later delivery in its lane replaces it
+}
+
+// Message is what an attempt sends.
+type Message struct {
+	Delivery *event.Delivery   // a copy with the body; nil if none could be written
+	Covers   []*event.Delivery // those of Attempt.Waiting that it includes
+	Told     weddings.Told
+	Ending   *Ending // set if nothing is sent
+
+	says []string // the types of the events that would say the same
+}
+
+// Ending is the result of a delivery for which the vendor is not called.
+type Ending struct {
+	Outcome        event.Outcome
+	Reason, Detail string
+}
+
+// IsTurn reports whether a delivery goes to a person, and gets its text from its wedding when it is sent.
+func IsTurn(d *event.Delivery) bool {
+	return d.Unencoded && len(d.Contents) > 0 && weddings.IsPersonal(d.Category)
+}
+
+// IsNotice reports whether a delivery is a wedding's own update, reminder or removal, rather than a routed event.
+func IsNotice(d *event.Delivery) bool {
+	return strings.HasPrefix(d.Channel, event.RemindersChannel) && origin.Unmapped(d)
+}
+
+// Begin reports an attempt to its weddings, and writes its message. After an error, it must be repeated.
+func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
+	d := a.Delivery
+	skip := Message{Ending: endingOf(d, admission.ErrSuperseded)}
+	if a.Outdated {
+		return skip, c.Weddings.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
+	}
+	if !IsTurn(d) {
+		if superseded, err := c.Weddings.Begin(ctx, d); superseded || err != nil {
+			return skip, err
+		}
+	}
+	m, err := c.write(ctx, a, c.Weddings.BeginLetter)
+	switch {
+	case err == nil, ctx.Err() != nil, weddings.IsTransient(err):
+		return m, err
+	case errors.Is(err, admission.ErrSuperseded):
+		return skip, c.Weddings.Release(ctx, d, m.Told.Covered)
+	}
+	return Message{Ending: endingOf(d, err)}, c.Weddings.Refused(ctx, d)
+}
+
+// endingOf returns the result of a delivery whose message could not be written.
+func endingOf(d *event.Delivery, err error) *Ending {
+	reason := routing.Reason(err)
+	unwanted := reason == routing.ReasonNoMapping && len(d.Digest) == 0
+	switch {
+	case errors.Is(err, admission.ErrSuperseded):
+		return &Ending{Outcome: event.Skipped, Reason: event.ReasonSuperseded}
+	case reason == event.ReasonUnsupported, unwanted && IsTurn(d):
+		return &Ending{Outcome: event.Skipped, Reason: reason}
+	}
+	return &Ending{Outcome: event.Dead, Reason: reason, Detail: err.Error()}
+}
+
+// Draft gives a delivery the body that it would have now. A turn is written again at its attempt, and uses this body only if
+// its event or its wedding is gone by then. While a node of an earlier release may get the delivery, the body is final.
+//
+// Draft returns admission.ErrSuperseded if there is nothing to say, and an *origin.RefusalError if the recipient must not get it.
+func (c *Composer) Draft(ctx context.Context, d *event.Delivery) error {
+	final := c.olderNodes(ctx)
+	m, err := c.write(ctx, Attempt{Delivery: d}, func(ctx context.Context, d *event.Delivery, content event.Content, t wedding.Turn) (*weddings.Letter, error) {
+		t.Again = t.Again || final && !IsNotice(d) // a message ahead of it may still change what she knows
+		return c.Weddings.DraftLetter(ctx, d, content, t)
+	})
+	if err != nil {
+		return err
+	}
+	d.Body, d.Agency = m.Delivery.Body, m.Delivery.Agency
+	if IsTurn(d) && !final {
+		return nil
+	}
+	d.Unencoded = false
+	d.Contents = collect.Map(slices.Concat(m.Delivery.Contents, m.Told.Covered), func(content event.Content) event.Content {
+		if said := m.Told.Said[content.Wedding]; said != nil && !said.Removal {
+			content.Facts = said.Facts
+		}
+		return content
+	})
+	return nil
+}
+
+// olderNodes reports whether a running node may be unable to write a message. It does not block.
+func (c *Composer) olderNodes(ctx context.Context) bool {
+	return c.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "writing messages when they are sent") != nil
+}
+
+// Imagine returns events as a person would get them in one message from w, which has merged them. They have token in place of
+// hers, so that a preview cannot answer for her.
+func (c *Composer) Imagine(w *wedding.Wedding, r weddings.Routed, events []*event.Event, token string) []*event.Event {
+	s := &section{}
+	for _, ev := range events {
+		s.parts = append(s.parts, c.newPart(ev, r.Match))
+	}
+	turn := c.Weddings.TurnOf(r.Match, s.parts[0].statement)
+	turn.Again, turn.Viewer = true, nil
+	if !w.Admits(turn.Owner) { // a wedding that one event describes may have no participants
+		turn.Owner = nil
+	}
+	s.letter = c.Weddings.LetterFrom(w, r.Delivery, r.Delivery.Contents[0], turn)
+	if s.letter == nil || s.letter.Skip != "" {
+		return events
+	}
+	s.letter.Token = token
+	c.link(s.letter)
+	return collect.Map(s.parts, func(p part) *event.Event { return p.current(s.letter) })
+}

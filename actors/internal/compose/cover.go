@@ -1,0 +1,151 @@
+package compose
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/waits"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics"
+)
+
+// The most text, in bytes, up to which a message takes on that of other events. A vendor could cut more.
+const (
+	mailText  = 8000
+	otherText = 400
+)
+
+// SameThread reports whether two deliveries of an integration may reach one address about one wedding.
+func SameThread(a, b *event.Delivery) bool {
+	sameAddress := a.Recipient == b.Recipient || a.Recipient == "" || b.Recipient == ""
+	return sameAddress && slices.ContainsFunc(a.Contents, func(own event.Content) bool {
+		return slices.ContainsFunc(b.Contents, func(other event.Content) bool { return own.Wedding == other.Wedding })
+	})
+}
+
+// cover adds the waiting deliveries that a message can replace. Each of the others is sent later, if it still has anything to say.
+func (c *Composer) cover(ctx context.Context, m *draft) {
+	d, s := m.attempt.Delivery, m.sections[0]
+	if len(m.sections) > 1 || s.letter == nil || !replaces(d, s) {
+		return
+	}
+	// A bounce can bring back only the events of a routed delivery.
+	takesText := !IsNotice(d) && len(d.Digest) <= 1
+	var withText []uint64
+	for _, other := range m.attempt.Waiting {
+		if other.Recipient != d.Recipient || !replaceable(other, s.letter) {
+			takesText = takesText && IsNotice(other) // notes keep their order
+			continue
+		}
+		if !IsNotice(other) {
+			p, err := c.readPart(ctx, m.entry, other, other.EventSeq)
+			if err != nil || p.statement == nil {
+				continue // its own attempt deals with that
+			}
+			if p.hasText() || p.match.Transforms() {
+				takesText = takesText && len(s.parts) < maxEvents && fits(append(s.parts, p), d.Category)
+				if !takesText {
+					continue
+				}
+				s.parts = append(s.parts, p)
+				withText = append(withText, other.EventSeq)
+			}
+		}
+		m.Covers = append(m.Covers, other)
+		m.Told.Covered = append(m.Told.Covered, other.Contents[0])
+	}
+	if len(withText) > 0 {
+		slices.SortStableFunc(s.parts, byStamp)
+		m.Delivery.Digest = append(withText, d.EventSeq)
+	}
+	if slices.ContainsFunc(m.Covers, func(other *event.Delivery) bool { return other.Author != d.Author }) {
+		m.Delivery.Author = "" // see commonAuthor
+		s.letter.Summary.From = ""
+	}
+}
+
+// replaces reports whether a section brings all of a delivery's addresses up to date.
+func replaces(d *event.Delivery, s *section) bool {
+	ownPurpose := len(s.content.Facts) == 0 || s.content.Keep && !IsNotice(d)
+	return !ownPurpose && !s.letter.Removal && len(d.Later) == 0
+}
+
+// replaceable reports whether a letter says the facts of another delivery, which has no purpose of its own.
+func replaceable(d *event.Delivery, l *weddings.Letter) bool {
+	single := len(d.Contents) == 1 && len(d.Digest) <= 1
+	switch {
+	case !IsTurn(d), !single, d.Replay > 0:
+		return false
+	case IsNotice(d):
+		return d.EventType == event.WeddingUpdate && !isRemoval(d)
+	case d.Contents[0].Keep, len(d.Contents[0].Facts) == 0, len(l.Covers) == 0:
+		return false
+	case slices.Contains(l.Covers, d.EventSeq):
+		return true
+	}
+	// A wedding remembers only the latest turns.
+	return d.EventSeq < l.Covers[0] && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool {
+		return !slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == f.Name })
+	})
+}
+
+// fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
+func fits(parts []part, category event.Category) bool {
+	room := otherText
+	if adapter.ReachOf(category).Address == adapter.AddressEmail {
+		room = mailText
+	}
+	shown := fields{}
+	for _, p := range parts {
+		var err error
+		if p.event, err = p.match.Event(p.event); err != nil {
+			return false
+		}
+		for name, value := range p.prose() {
+			switch earlier, ok := shown[name]; {
+			case bytes.Equal(earlier, value):
+			case ok && name != fieldNotes:
+				return false
+			default:
+				shown[name] = value
+				room -= len(value)
+			}
+		}
+	}
+	return room >= 0
+}
+
+// Account gives a record the result of a delivery that another message, the carrier, has included. It is normally skipped, and
+// only the carrier counts toward the SLO. It counts as delivered if it was late, because an outage would otherwise look better
+// the more it has delayed, or if the carrier does not count.
+func Account(r, carrier *event.DeliveryRecord, attempts int) {
+	r.Result = &event.Result{Outcome: event.Delivered, FinishedAt: carrier.Result.FinishedAt, Attempts: attempts}
+	late := r.Result.FinishedAt.Sub(r.CountsFrom()) > analytics.LatencyLimit
+	if late || carrier.Excluded() != "" {
+		return
+	}
+	r.Result.Outcome, r.Result.Reason = event.Skipped, event.ReasonDigested
+	r.DigestID, r.Carried = carrier.ID, carrier.Result
+}
+
+// The pause between checks for held deliveries doubles from the first of these to the second.
+const (
+	firstReleasePoll = 10 * time.Millisecond
+	lastReleasePoll  = time.Second
+)
+
+// AwaitRelease waits until the work queue has all the deliveries that were held as long as d, or for about a second.
+func (c *Composer) AwaitRelease(ctx context.Context, d *event.Delivery) {
+	for pause := firstReleasePoll; pause < lastReleasePoll; pause *= 2 {
+		counts, _ := c.Journal.HeldFor(ctx, d.Integration) // after an error, the others are sent separately
+		held := counts[d.Integration]
+		if held.Count == 0 || held.Next.After(d.NotBefore) || !waits.Pause(ctx, pause) {
+			return
+		}
+	}
+}

@@ -1,0 +1,16 @@
+// Package compose writes every message to a person about a wedding, when it is sent.
+//
+// Until its attempt, such a delivery has no text: it is only the person's turn to be written to; see [IsTurn]. The wedding decides
+// what she must be told, and returns that as a letter. The [Composer] does the rest:
+//
+//	hold.go     when a delivery is due: quiet hours, digests, pacing, batches and urgency
+//	join.go     which held deliveries become one
+//	parts.go    the events and letters that a message consists of
+//	cover.go    which other waiting deliveries it includes, and how they count toward the SLO
+//	rules.go    the agency, the link, the mapping's fields and the language
+//	charge.go   unsubscribing, budgets and ceilings
+//
+// A digest of other events, and a delivery whose integration was misconfigured, get their bodies in the same way, without a letter.
+//
+// The package keeps no state.
+package compose

@@ -1,0 +1,148 @@
+package compose
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Timing has what decides when a delivery is due.
+type Timing struct {
+	Match registry.Match // its target may have quiet hours or a digest
+	Type  string         // the event type to which those apply
+	Now   bool           // it passes them
+	// Deadline is the time from which a message about its wedding is urgent, or zero.
+	Deadline time.Time
+	// Batch lets it wait for the recipient's messages about other weddings, at first for FirstWait.
+	Batch     bool
+	FirstWait time.Duration
+}
+
+func (t Timing) urgentAt(at time.Time) bool { return !t.Deadline.IsZero() && !at.Before(t.Deadline) }
+
+// Hold applies its target's quiet hours and digest to a new delivery, unless it is urgent. It reports whether
+// [Composer.Prepare] must follow, which uses the log.
+func (c *Composer) Hold(d *event.Delivery, t Timing) (prepare bool) {
+	d.Quiet = t.Match.Quiet(t.Type)
+	d.Critical = t.Match.Critical(t.Type)
+	digests := t.Match.Digests(t.Type) && !IsNotice(d)
+	if digests || d.Quiet != nil {
+		d.NotBefore = t.Match.Held(t.Type, d.RoutedAt)
+	}
+	if digests {
+		collectUntil(d, d.NotBefore, d.RoutedAt)
+	}
+	hasFacts := len(d.Contents) > 0 && len(d.Contents[0].Facts) > 0
+	if t.Now || hasFacts && t.urgentAt(d.Due()) {
+		d.SendNow()
+	}
+	if d.News != nil && !d.NotBefore.IsZero() { // creating it sooner would not have sent it sooner
+		d.News = &event.News{Since: d.AcceptedAt, Causes: d.News.Causes}
+	}
+	return paceable(d, t) || IsTurn(d) && c.olderNodes(context.Background())
+}
+
+// collectUntil makes a delivery a member of the digest that is due at a time.
+func collectUntil(d *event.Delivery, due, now time.Time) {
+	d.NotBefore = due
+	d.Digest = []uint64{d.EventSeq}
+	d.Window = event.Duration(max(due.Sub(now), 0))
+}
+
+// paceable reports whether a delivery may have to wait for its author's pace or for a batch. A target's digest replaces both.
+func paceable(d *event.Delivery, t Timing) bool {
+	if d.Author == "" && !t.Batch || len(d.Digest) > 0 {
+		return false
+	}
+	conn, _ := t.Match.Entry.Connection() // a misconfigured integration has no digests
+	_, combines := conn.(adapter.Digester)
+	return combines && weddings.IsPersonal(d.Category) && !t.Match.Entry.Integration.Limits.Unpaced
+}
+
+// Prepare holds a message that follows too many others, and writes it if a node of an earlier release may have to send it. If
+// the log fails, the message is sent as usual. Prepare may be repeated.
+func (c *Composer) Prepare(ctx context.Context, d *event.Delivery, t Timing) error {
+	if paceable(d, t) {
+		wait := c.pace
+		if d.Author == "" {
+			wait = c.batch
+		}
+		until, err := wait(ctx, d, t)
+		c.warnUnchecked(ctx, d, err, "the pace of the recipient's messages")
+		if !until.IsZero() {
+			d.Paced = true
+			collectUntil(d, until, c.Now())
+		}
+	}
+	return c.DraftForOlderNodes(ctx, d)
+}
+
+// DraftForOlderNodes gives a turn its final body if a node of an earlier release may have to send it. It fails only if it must be
+// repeated. The delivery's attempt finds any other problem again.
+func (c *Composer) DraftForOlderNodes(ctx context.Context, d *event.Delivery) error {
+	if IsTurn(d) && c.olderNodes(ctx) {
+		if err := c.Draft(ctx, d); errors.Is(err, journal.ErrUnavailable) {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// pace returns until when a message must wait because its author has sent too many in a row, or the zero time.
+func (c *Composer) pace(ctx context.Context, d *event.Delivery, t Timing) (time.Time, error) {
+	passedQuietHours := d.Critical && !t.Match.Critical(t.Type)
+	until, err := c.Accounts.Pace(ctx, d, passedQuietHours || t.urgentAt(c.Now().Add(wedding.LongestPaceWait)))
+	if err != nil || until.IsZero() {
+		return time.Time{}, err
+	}
+	c.Paced.Inc()
+	if afterQuiet := d.NotBefore.Add(time.Second); afterQuiet.After(until) {
+		return afterQuiet, nil // after the messages that the same quiet hours hold
+	}
+	return until, nil
+}
+
+// batch returns until when a message waits for those about other weddings, or the zero time.
+func (c *Composer) batch(ctx context.Context, d *event.Delivery, t Timing) (time.Time, error) {
+	if d.Critical || !IsTurn(d) || adapter.ReachOf(d.Category).Weddings < 2 {
+		return time.Time{}, nil
+	}
+	due, err := c.Accounts.Batch(ctx, d, t.FirstWait)
+	if d.NotBefore.After(due) {
+		due = d.NotBefore
+	}
+	if err != nil || !due.After(c.Now()) || t.urgentAt(due) {
+		return time.Time{}, err
+	}
+	return due, nil
+}
+
+// Lifted implements journal.Lifter. It reports whether the current mappings would send d immediately.
+func (c *Composer) Lifted(ctx context.Context, d *event.Delivery) bool {
+	if d.Paced && d.Quiet == nil { // no mapping holds it
+		return false
+	}
+	// Rule out most deliveries without reading their events, which only the mappings' conditions need.
+	chosen, passed := c.Registry.Explain(&event.Event{Channel: d.Channel, Type: d.EventType, Payload: json.RawMessage(`{}`)})
+	if !slices.ContainsFunc(slices.Concat(chosen, passed), func(m registry.Match) bool {
+		return m.Entry.Integration.ID == d.Integration && m.Immediate(d.EventType)
+	}) {
+		return false
+	}
+	entry, ok := c.Registry.Lookup(d.Integration)
+	ev, err := c.Journal.EventAt(ctx, d.EventSeq)
+	if !ok || err != nil {
+		return false // it stays held until the next check
+	}
+	match, err := c.Admission.AdmitTo(entry, d, ev)
+	return err == nil && match.Immediate(d.EventType)
+}

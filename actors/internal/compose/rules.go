@@ -1,0 +1,124 @@
+package compose
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/routing"
+)
+
+// rules returns the steps that turn the sections of any message into its body.
+func (c *Composer) rules() []func(*draft) error {
+	return []func(*draft) error{applyAgency, c.applyLink, applyMapping, applyLanguage, applyRecord}
+}
+
+// applyAgency sends the message in the name, and at the cost, of the agency that has its wedding now.
+func applyAgency(m *draft) error {
+	for _, s := range m.sections {
+		if s.letter != nil {
+			m.Delivery.Agency = s.letter.Summary.Agency
+		}
+	}
+	return nil
+}
+
+// applyLink lets the reader answer and unsubscribe.
+func (c *Composer) applyLink(m *draft) error {
+	for _, s := range m.sections {
+		if s.letter != nil {
+			c.link(s.letter)
+		}
+	}
+	return nil
+}
+
+func (c *Composer) link(l *weddings.Letter) {
+	l.Summary.Token, l.Summary.Link = l.Token, c.Weddings.Link(l.Token)
+}
+
+// applyMapping gives each event the current facts, and then its mapping's fields. Only a digest keeps its events apart.
+func applyMapping(m *draft) error {
+	for _, s := range m.sections {
+		for _, p := range s.parts {
+			ev, err := p.mapped(s.letter)
+			if err != nil {
+				return err
+			}
+			if len(s.parts) > 1 && s.letter != nil && p.isAside() { // the news is told once
+				ev = withoutNews(ev)
+			}
+			m.events = append(m.events, ev)
+		}
+	}
+	if len(m.events) > 1 && len(m.attempt.Delivery.Digest) <= 1 {
+		own := collect.First(m.events, func(ev *event.Event) bool { return ev.Seq == m.Delivery.EventSeq })
+		m.events = []*event.Event{merge(own, m.events)}
+	}
+	return nil
+}
+
+// isAside reports whether a part is a routed event that states no fact, such as a payment.
+func (p part) isAside() bool {
+	return p.statement != nil && p.statement.Keep && len(p.statement.Facts) == 0
+}
+
+func withoutNews(ev *event.Event) *event.Event {
+	own, sum := *ev, *ev.Current
+	sum.Changes, sum.Occasion, sum.Invite = nil, "", false
+	sum.Token, sum.Link = "", ""
+	own.Current = &sum
+	return &own
+}
+
+// applyLanguage has the adapter write the body, in the language of the integration or the agency.
+func applyLanguage(m *draft) (err error) {
+	defer routing.Recovered(&err)
+	d := m.Delivery
+	conn, err := m.entry.ConnectionFor(cmp.Or(d.Agency, m.events[0].Agency()))
+	if err != nil {
+		return err
+	}
+	switch digester, ok := conn.(adapter.Digester); {
+	case len(m.events) == 1:
+		d.Body, err = conn.Encode(m.events[0])
+	case ok:
+		d.Body, err = digester.EncodeDigest(m.events)
+	default:
+		err = errNoDigests
+	}
+	if reporter, ok := conn.(adapter.Reporter); ok && err == nil && m.attempt.Rejected != "" {
+		if v := reporter.ClassifyLater(d, &event.Failure{Code: m.attempt.Rejected}); v.Kind == adapter.KindInstead {
+			d.Body = v.Instead
+		}
+	}
+	return err
+}
+
+var errNoDigests = errors.New("the vendor does not support digests")
+
+// applyRecord notes what the body says, for the weddings' records and for the budget.
+func applyRecord(m *draft) error {
+	if !IsTurn(m.attempt.Delivery) {
+		return nil
+	}
+	d := m.Delivery
+	d.Contents = nil
+	for _, s := range m.sections {
+		if len(s.content.Facts) == 0 {
+			continue
+		}
+		d.Contents = append(d.Contents, s.content)
+		if s.letter != nil {
+			said := s.letter.Said
+			said.By = d.EventSeq
+			said.Unsaid = adapter.Unsaid(d.Body, s.letter.Summary.ID)
+			collect.Put(&m.Told.Said, s.content.Wedding, &said)
+			m.says = append(m.says, s.letter.Type)
+		}
+	}
+	return nil
+}
