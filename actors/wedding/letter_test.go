@@ -1,0 +1,171 @@
+package wedding_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// night is a stage whose florist is kept up to date, and whose messages wait until the morning.
+type night struct {
+	*stage
+	turns []heldTurn
+}
+
+type heldTurn struct {
+	to      wedding.Address
+	content event.Content
+}
+
+// newNight returns a wedding that the florist has confirmed. If she has several methods, she prefers the first.
+func newNight(t *testing.T, kinds ...string) *night {
+	t.Helper()
+	n := &night{stage: newStage(t, 300*24*time.Hour, kinds...)}
+	n.methods["florist"][0].Preferred = len(kinds) > 1
+	n.ParticipantByID("florist").Notify = new(true)
+	n.Obey(n.stage)
+	n.change("start", saturday)
+	n.change("place", "Mill")
+	n.morning()
+	n.answer(florist, false)
+	return n
+}
+
+func (n *night) change(fact, value string) {
+	n.publish(wedding.Changes{fact: []byte(`"` + value + `"`)}, nil)
+}
+
+func (n *night) publish(changes wedding.Changes, err error) {
+	for _, st := range n.apply(changes, err) {
+		for _, m := range n.methods["florist"] {
+			if v := n.Route(n.stage, []wedding.Address{m.Address}, wedding.Owner{"supplierId": "1"}, st, n.now); v.Skip == "" {
+				n.turns = append(n.turns, heldTurn{m.Address, v.Content})
+			}
+		}
+	}
+}
+
+func (n *night) remove() {
+	roster := n.Roster()
+	n.RemoveParticipant("florist", n.now)
+	n.TellRemoved(n.stage, roster, nil, n.now)
+	n.wake()
+}
+
+func (n *night) wake() {
+	for _, notice := range n.updates(60) {
+		n.turns = append(n.turns, heldTurn{notice.To, n.Message(notice, n.now).Content})
+	}
+	n.Sent(n.Notified)
+}
+
+// morning sends all that is due. It describes each message, as in "email1 change place Mill>Barn".
+func (n *night) morning() (sent []string) {
+	for n.wake(); len(n.turns) > 0 && len(sent) < 10; n.wake() {
+		turn := n.turns[0]
+		n.turns = n.turns[1:]
+		if l := n.write(turn.to, turn.content); l.Skip == "" {
+			words := []string{turn.to.Integration, string(l.Kind)}
+			for _, c := range l.Summary.Changes {
+				words = append(words, c.Fact)
+				if c.Previous != "" {
+					words = append(words, c.Previous+">"+c.Value)
+				}
+			}
+			sent = append(sent, strings.Join(words, " "))
+		}
+	}
+	return sent
+}
+
+func (n *night) want(state wedding.State, messages ...string) {
+	n.t.Helper()
+	if sent := n.morning(); !slices.Equal(sent, messages) {
+		n.t.Errorf("the messages are %q, want %q", sent, messages)
+	}
+	n.wantState("florist", state)
+}
+
+func TestLetterHasTheNetChange(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("place", "Barn")
+	n.change("place", "Mill")
+	n.want(wedding.StateConfirmed)
+	n.change("place", "Barn")
+	n.change("place", "Hall")
+	n.want(wedding.Delivered, "email1 change place Mill>Hall")
+}
+
+func TestLetterRepeatsAValueInDoubt(t *testing.T) {
+	t.Parallel()
+	for name, interrupt := range map[string]func(*night){
+		"a timeout": func(n *night) { n.begin(n.turns[0].to, n.turns[0].content) },
+		"a crash":   func(n *night) { n.Doubt() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := newNight(t, "email")
+			n.change("place", "Barn")
+			interrupt(n)
+			n.change("place", "Mill")
+			n.want(wedding.StateConfirmed, "email1 change place")
+		})
+	}
+}
+
+func TestLetterTakesBackWhatSheConfirmedOnHerPage(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("place", "Barn")
+	n.answer(florist, false)
+	n.change("place", "Mill")
+	n.want(wedding.Delivered, "email1 change place Barn>Mill")
+}
+
+func TestLetterWaitsWhileCancelled(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("place", "Barn")
+	n.change("status", wedding.Cancelled)
+	n.want(wedding.Delivered, "email1 change status planned>cancelled")
+	n.answer(florist, false)
+	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}}, nil))
+	n.want(wedding.StateConfirmed)
+	n.change("status", wedding.Planned)
+	n.want(wedding.Delivered, "email1 change place Mill>Barn schedule status cancelled>planned")
+}
+
+func TestLetterAfterARemoval(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.remove()
+	n.join("florist", "1")
+	n.want(wedding.StateConfirmed)
+	n.change("place", "Barn")
+	n.remove()
+	if sent := n.morning(); !slices.Equal(sent, []string{"email1 removal"}) {
+		t.Errorf("the messages are %q, want only the removal", sent)
+	}
+	n.join("florist", "1")
+	n.want(wedding.Delivered, "email1 introduction start place")
+}
+
+func TestLetterByThePreferredMethod(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "sms", "email")
+	n.change("layout", "Rows")
+	n.want(wedding.StateConfirmed, "sms1 change layout")
+	n.change("place", "Barn")
+	n.want(wedding.Delivered, "sms1 change place Mill>Barn", "email1 calendar place Mill>Barn layout")
+
+	n.change("place", "Hall")
+	n.begin(n.turns[0].to, n.turns[0].content)
+	n.report(n.turns[0].content, "sms1", wedding.StepFailed, event.Dead, "timeout")
+	n.turns = nil
+	n.want(wedding.Delivered, "email1 change place Barn>Hall")
+}
