@@ -83,7 +83,8 @@ type FactProblem struct {
 	Detail string    `json:"detail"`
 	Source string    `json:"source"`
 	At     time.Time `json:"at"`
-	Kind   string    `json:"kind"` // unreadable, unlikely_date, limit, mixed or unreviewed
+	Kind   string    `json:"kind"`           // unreadable, unlikely_date, limit, mixed, unreviewed or vacancy
+	Role   string    `json:"role,omitempty"` // for a vacancy
 }
 
 func weddingPath(id string) string { return "/api/weddings/" + url.PathEscape(id) }

@@ -187,7 +187,9 @@ export interface Conflict {
 export interface FactProblem {
   /** The fact, or else what the problem is about, such as participants. */
   fact: string
-  kind: 'unreadable' | 'unlikely_date' | 'limit' | 'mixed' | 'unreviewed'
+  kind: 'unreadable' | 'unlikely_date' | 'limit' | 'mixed' | 'unreviewed' | 'vacancy'
+  /** For a vacancy, the role that nobody has any more. */
+  role?: string
   detail: string
   source: string
   at: string
@@ -403,6 +405,8 @@ export interface Recipients {
   version: number
   /** Problems come first. */
   items: Recipient[]
+  /** The removed suppliers who may still expect to work. Their state is that of the message about the removal. */
+  removed?: Recipient[]
   /** After a restore, the period that the rows lack, until a planner reviews the wedding. */
   unreviewed?: { from: string; to: string }
 }
@@ -442,6 +446,20 @@ export interface Recipient {
   unread?: number
   /** Check this before you show a row as confirmed. */
   needsAttention?: boolean
+  /** A twin of the wedding that has told the participant not to come. */
+  twin?: string
+  /** When the supplier was removed. */
+  removed?: string
+}
+
+/** Another wedding that may be the same one, entered twice. */
+export interface Twin {
+  id: string
+  couple: string
+  start?: string
+  cancelled?: boolean
+  /** The number of its participants. */
+  suppliers: number
 }
 
 export interface Answer {
@@ -521,7 +539,7 @@ export interface Readiness extends Pick<Wedding, 'id' | 'couple' | 'place' | 'st
 }
 
 export interface Finding {
-  kind: 'declined' | 'unreachable' | 'failing' | 'stale' | 'unconfirmed' | 'double_booked' | 'conflict' | 'moved' | 'replied' | 'no_participants' | 'schedule' | FactProblem['kind']
+  kind: 'declined' | 'unreachable' | 'failing' | 'stale' | 'unconfirmed' | 'double_booked' | 'conflict' | 'moved' | 'replied' | 'no_participants' | 'schedule' | 'removed' | 'twin' | FactProblem['kind']
   /** The name of the person, the system or the fact. */
   subject: string
   detail: string
@@ -647,6 +665,14 @@ export class Wedsync {
   readRemarks(wedding: string, which?: { upTo?: number; row?: string }): Promise<void>
   /** Withdraws a person's decline on their behalf. That does not confirm anything. It is not retried. */
   withdrawDecline(wedding: string, recipient: string): Promise<Recipient>
+  /** Notes that the planner has told a removed or misinformed supplier whether she is needed. It is not retried. */
+  noteTold(wedding: string, recipient: string): Promise<void>
+  /** Returns the weddings with the same agency, the same names and nearly the same date. */
+  twins(wedding: string): Promise<Twin[]>
+  /** Merges a duplicate into a wedding, which keeps its values. It is not retried. */
+  mergeWedding(wedding: string, duplicate: string): Promise<void>
+  /** Deletes a wedding that was entered by mistake. Check its twins first. It is not retried. */
+  deleteWedding(wedding: string): Promise<void>
   /** Sends the current facts now to a participant, or to the row of a participant's system. It is not retried. */
   askAgain(wedding: string, participant: string): Promise<Recipient>
   /** Corrects or adds a participant's address for all of their weddings, and asks again. It is not retried. */

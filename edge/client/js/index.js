@@ -270,6 +270,40 @@ export class Wedsync {
     return this.#send('DELETE', weddingPath(wedding, 'recipients', recipient, 'decline'))
   }
 
+  /**
+   * Notes that the planner has told a removed or misinformed supplier whether she is needed. It is not retried.
+   * @param {string} wedding
+   * @param {string} recipient
+   */
+  async noteTold(wedding, recipient) {
+    await this.#send('POST', weddingPath(wedding, 'recipients', recipient, 'told'))
+  }
+
+  /**
+   * Returns the weddings with the same agency, the same names and nearly the same date.
+   * @param {string} wedding
+   */
+  async twins(wedding) {
+    return (await this.#repeat(() => this.#send('GET', weddingPath(wedding, 'twins')))).items
+  }
+
+  /**
+   * Merges a duplicate into a wedding, which keeps its values. It is not retried.
+   * @param {string} wedding
+   * @param {string} duplicate
+   */
+  async mergeWedding(wedding, duplicate) {
+    await this.#send('POST', weddingPath(wedding, 'merge'), { body: { duplicate } })
+  }
+
+  /**
+   * Deletes a wedding that was entered by mistake. It is not retried.
+   * @param {string} wedding
+   */
+  async deleteWedding(wedding) {
+    await this.#send('DELETE', weddingPath(wedding))
+  }
+
   /** Sends a participant or their system the current facts now. It is not retried. */
   async askAgain(wedding, participant) {
     return this.#send('POST', weddingPath(wedding, 'recipients', participant, 'ask'))

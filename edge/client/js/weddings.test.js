@@ -119,6 +119,19 @@ test('keeps remarks and declines, and postpones', async () => {
   assert.deepEqual(await wedsync.participants('j40'), [])
 })
 
+test('tidies up duplicates, and settles a removal', async () => {
+  for (const id of ['j70', 'j71', 'j72']) await wedsync.patchWedding(id, { couple: 'Zoë & Malik', start: `${year}-10-02` })
+  await wedsync.setParticipant('j71', { id: '9' })
+  await wedsync.confirm('j71', '9')
+  await wedsync.deleteWedding('j72')
+  assert.deepEqual((await wedsync.twins('j70')).map((twin) => twin.id), ['j71'])
+  await wedsync.mergeWedding('j70', 'j71')
+  await wedsync.removeParticipant('j70', '9')
+  const [row] = (await wedsync.recipients('j70')).removed
+  await wedsync.noteTold('j70', row.id)
+  assert.equal((await wedsync.recipients('j70')).removed, undefined)
+})
+
 test('edits a schedule and runs late', async () => {
   await wedsync.patchWedding('j50', { couple: 'Åsa & Rui', start: `${year}-10-02T15:00:00+02:00` })
   assert.deepEqual((await wedsync.schedule('j50')).items, [])
