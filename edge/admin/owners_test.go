@@ -156,6 +156,7 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"POST /admin/wedding/{id}/people/{row}/ask":      planner("/people/beta/ask"),
 		"POST /admin/wedding/{id}/people/{row}/read":     planner("/people/beta/read", "upTo", "1"),
 		"POST /admin/wedding/{id}/people/{row}/withdraw": planner("/people/beta/withdraw"),
+		"POST /admin/wedding/{id}/people/{row}/told":     planner("/people/beta/told"),
 		"GET /admin/wedding/{id}/people/{row}/address":   planner("/people/beta/address"),
 		"POST /admin/wedding/{id}/people/{row}/address":  planner("/people/beta/address", "method", "email", "address", "b@example.com"),
 

@@ -130,6 +130,13 @@ func weddingOperations() []operation {
 		refused: []string{`POST /api/weddings/w#/merge {"duplicate":"w#"}`},
 		rivals:  []rival{{request: `POST /api/weddings/d#/merge {"duplicate":"w#"}`, alone: "d# has Maeve; wedding d# Barn planned"}},
 	}, {
+		name: "delete twin", request: `DELETE /api/weddings/d#`, want: "w# has Maeve; " + orangery,
+		setup: []string{
+			stepWedding, `PATCH /api/weddings/d# {"couple":"Ines & Olu #"}`,
+			`PUT /api/weddings/w#/participants/s# {"name":"Maeve"}`, `PUT /api/weddings/d#/participants/s# {}`,
+		},
+		refused: []string{`DELETE /api/weddings/d#?unlessTwin=true`},
+	}, {
 		name: "delete wedding", setup: []string{stepWedding, `PUT /api/weddings/w#/participants/s# {}`}, request: `DELETE /api/weddings/w#`,
 	}, {
 		name: "delete merged wedding", setup: append(slices.Clone(twice), merge), request: `DELETE /api/weddings/w#`,
