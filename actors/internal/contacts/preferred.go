@@ -19,8 +19,8 @@ func (d *draft) setPreferred(p *plan) error {
 	wanted := strings.ToLower(strings.TrimSpace(p.after.Prefers))
 	var kinds []string
 	for _, in := range slices.Concat(d.known, p.added) {
-		if slices.Contains(p.order, in.ID) {
-			kinds = collect.AppendNew(kinds, adapter.ReachOf(in.Category).Kind)
+		if vendor, err := adapter.Lookup(in.Vendor); err == nil && slices.Contains(p.order, in.ID) {
+			kinds = collect.AppendNew(kinds, vendor.Describe().Reach.Kind) // a new integration has no category yet
 		}
 	}
 	switch {
