@@ -170,7 +170,8 @@ func (v *survey) confirmed() bool {
 // statedFacts returns the current values of the facts that have changed, and of the others that a turn is about.
 func (v *survey) statedFacts(changed []string, c event.Content) (facts []event.Fact) {
 	for _, f := range v.Facts {
-		if slices.Contains(changed, f.Name) || hasFact(c.Facts, f.Name) {
+		undated := isStart(f.Name) && v.w.Postponed() && !isAside(c) // every message says that the date is open
+		if undated || slices.Contains(changed, f.Name) || hasFact(c.Facts, f.Name) {
 			h := v.current(f.Name)
 			facts = append(facts, event.Fact{Name: f.Name, Value: h.Value, Stamp: h.Stamp})
 		}

@@ -169,3 +169,14 @@ func TestLetterByThePreferredMethod(t *testing.T) {
 	n.turns = nil
 	n.want(wedding.Delivered, "email1 change place Barn>Hall")
 }
+
+func TestLetterIntroducesAPostponedWedding(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.remove()
+	n.morning()
+	delete(n.People, florist) // she is a newcomer
+	n.apply(wedding.Changes{"start": []byte("null")}, nil)
+	n.join("florist", "1")
+	n.want(wedding.Delivered, "email1 introduction place")
+}

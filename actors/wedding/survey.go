@@ -226,12 +226,21 @@ func (v *survey) state(r *Recipient, name string) outreach.State {
 		return outreach.Current
 	case ok:
 		return outreach.Outdated
-	case name == FactSchedule && !v.w.itemized() && v.w.currentList().Value != "": // she gets a published list even without an item
-		return outreach.Untold
-	case v.matches(name, "") && v.matches(name, v.believed(r, name).Value):
+	case v.empty(name) && v.matches(name, v.believed(r, name).Value):
 		return outreach.Empty
 	}
 	return outreach.Untold
+}
+
+// empty reports whether there is nothing to tell about a fact to somebody who has had no value of it.
+func (v *survey) empty(name string) bool {
+	switch {
+	case isStart(name) && v.w.Postponed(): // she may know the old date from elsewhere
+		return false
+	case name == FactSchedule && !v.w.itemized(): // she gets a published list even if it has only the ceremony
+		return v.w.currentList().Value == ""
+	}
+	return v.matches(name, "")
 }
 
 // ignoresTime reports whether a fact is the start, of which she needs only the date, and the recipient has that date.
