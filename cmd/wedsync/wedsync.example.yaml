@@ -98,7 +98,7 @@ planner:
   # Suppliers see it on their call sheets.
   mobile: ""
 
-# Reminders to participants who have not confirmed a wedding's facts. See docs/confirmations.md.
+# Reminders to participants who have not confirmed a wedding's facts. See docs/messages.md.
 reminders:
   # Set portal.url and planner.email or planner.mobile first. The planner is asked to call those who do not answer.
   enabled: false
