@@ -124,8 +124,7 @@ func (s *stage) runUntil(end time.Time) {
 			if n.Kind != wedding.NoticeReminder {
 				continue
 			}
-			_, c := s.Reminder(n.Person, s.now)
-			if c.Correction = fmt.Sprint(n.Number); slices.Contains(s.broken, n.To.Integration) {
+			if c := s.Message(n, s.now).Content; slices.Contains(s.broken, n.To.Integration) {
 				s.report(c, n.To.Integration, wedding.StepFailed, event.Dead, "smtp_550")
 			} else {
 				s.report(c, n.To.Integration, wedding.StepBegin, "", "")

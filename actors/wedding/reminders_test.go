@@ -106,7 +106,7 @@ func TestThreeChangesInAnHour(t *testing.T) {
 		s.deliver(s.move(ceremony.Add(time.Duration(i+1)*time.Hour)), "email1")
 		s.runUntil(s.now.Add(20 * time.Minute))
 	}
-	sum, _ := s.Reminder(florist, s.now)
+	sum := s.Message(wedding.Notice{Kind: wedding.NoticeReminder, Person: florist, To: s.methods["florist"][0].Address}, s.now).Summary
 	want := event.FactChange{Fact: wedding.FactStart, Value: "2027-06-12T18:00:00Z", Previous: "2027-06-12T15:00:00Z"}
 	if s.runUntil(ceremony); s.steps() != "email1 email1 call" || !slices.Equal(sum.Changes, []event.FactChange{want}) {
 		t.Errorf("steps %q about %+v", s.steps(), sum.Changes)

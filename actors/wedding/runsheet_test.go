@@ -308,7 +308,7 @@ func TestEarlyItemIsUrgent(t *testing.T) {
 	s.now = time.Date(2027, 6, 11, 20, 30, 0, 0, time.UTC)
 	sent := s.edit(items{"load-in": {Title: "Load-in", Time: "06:00", Participants: only("florist")}, "check": {Title: "Sound check", Time: "19:30", Participants: only("dj")}})
 	morning := time.Date(2027, 6, 12, 5, 0, 0, 0, time.UTC) // 07:00 in Berlin
-	if early, late := wedding.Urgent(sent["florist"], morning, s.now), wedding.Urgent(sent["dj"], morning, s.now); !early || late {
+	if early, late := morning.After(wedding.Deadline(sent["florist"], s.now)), morning.After(wedding.Deadline(sent["dj"], s.now)); !early || late {
 		t.Errorf("urgent for the florist: %v, for the DJ: %v; want only the florist", early, late)
 	}
 }

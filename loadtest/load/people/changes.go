@@ -81,10 +81,9 @@ func (s *story) route(p *supplier, st *wedding.Statement) {
 	if len(p.methods) == 0 {
 		return
 	}
-	r := *s.w.Peek(p.methods[0].Address)
-	r.Owner, r.Personal = p.owner, true
-	if c, _ := s.w.Tells(&r, st, st.Content(s.w.ID)); !s.w.Unaffected(&r, st) {
-		s.send(p, r.Address, c)
+	to := p.methods[0].Address
+	if verdict := s.w.Route(s, []wedding.Address{to}, p.owner, st, s.now); verdict.Skip == "" {
+		s.send(p, to, verdict.Content)
 	}
 }
 

@@ -208,9 +208,7 @@ func (s *story) wake() {
 		switch p := s.supplier(n.Person); n.Kind {
 		case wedding.NoticeReminder:
 			s.result.Reminders++
-			_, content := s.w.Reminder(n.Person, s.now)
-			content.Correction = strconv.FormatUint(n.Number, 10)
-			s.send(p, n.To, content)
+			s.send(p, n.To, s.w.Message(n, s.now).Content)
 		case wedding.NoticeCall:
 			s.result.Calls++
 			p.told = s.timesOf(p)

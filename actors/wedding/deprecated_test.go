@@ -42,3 +42,30 @@ func TestRestatedChangesReachEachRecipient(t *testing.T) {
 		}
 	}
 }
+
+func TestDeprecatedNamesFollowTheRule(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, nil)
+	st := s.apply(s.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")}}, nil))[0]
+	hers, his := s.Peek(s.methods["florist"][0].Address), s.Peek(s.methods["dj"][0].Address)
+	if s.Unaffected(hers, st) || !s.Unaffected(his, st) {
+		t.Error("the item must affect only the florist")
+	}
+	sum := s.Summary(st)
+	_, listed := s.Tells(hers, st, st.Content("w"))
+	s.Address(sum, hers, listed)
+	if !sum.Sheet.Listed || !slices.Equal(sum.Changes, []event.FactChange{{Fact: wedding.FactSchedule}}) {
+		t.Errorf("her summary is %+v", sum)
+	}
+	if wedding.Urgent(sum, s.now, s.now) || !wedding.Urgent(sum, ceremony, s.now) {
+		t.Error("only a hold until the wedding must be too long")
+	}
+	changes := []event.FactChange{{Fact: wedding.FactStart}}
+	s.Rebase(changes, hers.Address, nil, s.now)
+	if changes[0].Previous != saturday {
+		t.Errorf("the changes are %v, want the start that she was told", changes)
+	}
+	if reminder, c := s.Reminder(florist, s.now); reminder.Token == "" || len(c.Facts) == 0 {
+		t.Errorf("the reminder is %+v with %+v", reminder, c)
+	}
+}
