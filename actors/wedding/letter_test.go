@@ -180,3 +180,13 @@ func TestLetterIntroducesAPostponedWedding(t *testing.T) {
 	n.join("florist", "1")
 	n.want(wedding.Delivered, "email1 introduction place")
 }
+
+func TestLetterWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.join("dj", "2")
+	n.publish(n.EditItems(items{"setup": {Title: "Set-up", Time: "09:00", Day: -1, Participants: only("florist")}}, nil))
+	n.want(wedding.Delivered, "email1 change schedule")
+	n.publish(n.EditItems(items{"ceremony": {Title: "Ceremony", Participants: only("dj")}}, nil))
+	n.want(wedding.Delivered, "email1 calendar")
+}

@@ -162,7 +162,8 @@ func (w *Wedding) personLags(r *Recipient) bool {
 		return true
 	}
 	b := w.briefAt(r)
-	return len(b.duplicates()) > 0 || w.survey(b, w.recipientsOf(b.key), nil, time.Time{}).Lags()
+	drifted := b.entriesCanDrift() && r.Calendar != b.CalendarValue()
+	return drifted || w.survey(b, w.recipientsOf(b.key), nil, time.Time{}).Lags()
 }
 
 // request sends one of a participant's methods what it lacks, and reports whether there is anything.

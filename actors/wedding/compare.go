@@ -1,0 +1,140 @@
+package wedding
+
+import (
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/internal/outreach"
+)
+
+// These methods compare one fact of a survey with what one address was told.
+
+// told compares one fact with what a recipient holds.
+func (v *survey) told(r *Recipient, name string) outreach.Told {
+	held, _ := r.held(name)
+	t := outreach.Told{State: v.state(r, name), Overtaken: held.Overtaken}
+	if t.State == outreach.Empty || t.State == outreach.Current && !t.Overtaken { // the usual case
+		return t
+	}
+	if v.to != nil && !v.isAddressee(r) && !slices.ContainsFunc(v.methods, func(m Method) bool { return m.Preferred }) {
+		return t // the turn does not depend on the rest
+	}
+	failure, failed := r.Failures[name]
+	t.Failed = failed && v.matches(name, failure.Value)
+	t.Named = slices.ContainsFunc(r.Pending, func(p *Pending) bool { return slices.Contains(p.Facts, name) })
+	t.Waiting = v.waiting(r, name) || t.State == outreach.Outdated && v.waiting(r, v.w.cause(name))
+	t.Minor = v.w.minor(v.brief.key, name, v.previous(r, name))
+	routed := v.isAddressee(r) && hasFact(v.about, name)
+	t.Wanted = t.Waiting || routed || v.wanted(r, name)
+	t.Ready = v.w.readyAt(v.brief.roles, r, name)
+	return t
+}
+
+func (v *survey) state(r *Recipient, name string) outreach.State {
+	held, ok := r.held(name)
+	_, sawOther := v.confirmedOther(name)
+	switch {
+	case r.doubts(name), r.sendingOther(name, v.current(name).Value) && !v.ignoresTime(r, name):
+		return outreach.Unsure
+	case sawOther && (ok || v.matches(name, "")):
+		return outreach.Outdated
+	case ok && (v.matches(name, held.Value) || v.followed(r, name)):
+		return outreach.Current
+	case ok:
+		return outreach.Outdated
+	case v.empty(name) && v.matches(name, v.believed(r, name).Value):
+		return outreach.Empty
+	}
+	return outreach.Untold
+}
+
+// empty reports whether there is nothing to tell about a fact to somebody who has had no value of it.
+func (v *survey) empty(name string) bool {
+	switch {
+	case isStart(name) && v.w.Postponed(): // she may know the old date from elsewhere
+		return false
+	case name == FactSchedule && !v.w.itemized(): // she gets a published list even if it has only the ceremony
+		return v.w.currentList().Value == ""
+	}
+	return v.matches(name, "")
+}
+
+// ignoresTime reports whether a fact is the start, of which she needs only the date, and the recipient has that date.
+func (v *survey) ignoresTime(r *Recipient, name string) bool {
+	return name == FactStart && v.brief.Apart && v.w.knowsDate(r)
+}
+
+func (v *survey) matches(name, value string) bool {
+	if isBooking(name) { // it may be somebody else's
+		return value == v.current(name).Value
+	}
+	return v.brief.Matches(name, value)
+}
+
+// followed reports whether a recipient was sent a fact's cause without the fact, as in an event that moves the date and
+// leaves out the end. That message has shown the result.
+func (v *survey) followed(r *Recipient, name string) bool {
+	cause, ok := r.Holds[v.w.cause(name)]
+	sentAlone := ok && cause.By == 0 && cause.Stamp.After(r.Holds[name].Stamp)
+	return sentAlone && v.w.Holding(r, name)
+}
+
+// believed returns the value of a fact that she has read last. That is the recipient's own, unless it has none or is overtaken.
+func (v *survey) believed(r *Recipient, name string) Held {
+	own, ok := r.held(name)
+	if ok && !own.Overtaken {
+		return own
+	}
+	for _, other := range v.recipients {
+		if held, ok := other.held(name); ok && !held.Overtaken {
+			return held
+		}
+	}
+	return own
+}
+
+// confirmedOther returns the value of a fact that she has confirmed, if it has changed and no message has followed. She may
+// have read that value on her page before any message had it.
+func (v *survey) confirmedOther(name string) (string, bool) {
+	p := v.w.People[v.brief.key]
+	if p == nil || p.Answer == nil || p.Answer.Declined {
+		return "", false
+	}
+	value, ok := p.Values[name]
+	since := func(h Held) bool { return h.Stamp.Accepted > p.Answer.At.UnixMicro() }
+	if !ok || !since(v.current(name)) || v.matches(name, value) {
+		return "", false
+	}
+	return value, !slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return since(r.Holds[name]) })
+}
+
+// previous returns the value that a message to a recipient replaces.
+func (v *survey) previous(r *Recipient, name string) string {
+	believed := v.believed(r, name).Value
+	if value, ok := v.confirmedOther(name); ok && (believed != "" || v.matches(name, "")) {
+		return value
+	}
+	if !v.matches(name, believed) {
+		return believed
+	}
+	own, _ := r.held(name)
+	return own.Value
+}
+
+// waiting reports whether a recipient has a turn for the current value of a fact.
+func (v *survey) waiting(r *Recipient, name string) bool {
+	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+		at := slices.Index(p.Facts, name)
+		return at >= 0 && p.Values[at] == hash(v.current(name).Value)
+	})
+}
+
+// wanted reports whether a fact concerns her, and the mappings would send its usual event to a recipient.
+func (v *survey) wanted(r *Recipient, name string) bool {
+	w, known := v.w, v.previous(r, name)
+	if w.policy == nil {
+		return false
+	}
+	renamed := name == FactCouple && v.to != nil && known != "" // it is no reason for a turn, but every message shows it
+	concerns := r.doubts(name) || renamed || w.concernsPerson(v.brief.roles, name, known)
+	return concerns && w.passes(v.senders(), r.Address, name, known)
+}
