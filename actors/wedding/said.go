@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
@@ -20,19 +21,33 @@ type resentLink struct {
 // unsaid returns the facts and items that a person was sent only behind a link, and has neither read at another address nor
 // answered about.
 func (b *Brief) unsaid() (names []string) {
-	recipients := b.w.recipientsOf(b.key)
-	for _, r := range recipients {
+	for _, r := range b.w.recipientsOf(b.key) {
 		for _, name := range r.Unsaid {
-			saidBy := func(other *Recipient) bool {
-				held, ok := other.held(factOfPoint(name))
-				return ok && !slices.Contains(other.Unsaid, name) && b.current(name, held.Value)
-			}
-			if !b.answeredAbout(name) && !slices.ContainsFunc(recipients, saidBy) {
-				names = collect.AppendNew(names, name)
-			}
+			names = collect.AppendNew(names, name)
 		}
 	}
-	return names
+	return slices.DeleteFunc(names, b.hasRead)
+}
+
+// addUnreadItems adds the items that she has not read to a reminder's Unsaid. Its sheet does not show which those are, because
+// it is compared with her last answer.
+func (b *Brief) addUnreadItems(reminder *event.WeddingSummary) {
+	if reminder.Sheet == nil || !reminder.Sheet.Listed {
+		return
+	}
+	for _, line := range reminder.Sheet.Lines {
+		if name := ItemPrefix + line.ID; !b.hasRead(name) {
+			reminder.Unsaid = collect.AppendNew(reminder.Unsaid, name)
+		}
+	}
+}
+
+// hasRead reports whether a text has said the current value of a fact or an item to her, or she has confirmed it.
+func (b *Brief) hasRead(name string) bool {
+	return b.answeredAbout(name) || slices.ContainsFunc(b.w.recipientsOf(b.key), func(r *Recipient) bool {
+		held, ok := r.held(factOfPoint(name))
+		return ok && !slices.Contains(r.Unsaid, name) && b.current(name, held.Value)
+	})
 }
 
 // factOfPoint returns the fact that an entry of Recipient.Unsaid belongs to.
@@ -72,10 +87,10 @@ func (b *Brief) answeredAbout(name string) bool {
 // lacksDetails reports whether a person must confirm anything that no text has said to her.
 func (b *Brief) lacksDetails(asked map[string]string) bool {
 	return slices.ContainsFunc(b.unsaid(), func(name string) bool {
-		switch {
-		case name == FactStatus:
+		switch name {
+		case FactStatus:
 			return true
-		case name == FactStart:
+		case FactStart:
 			return b.Need == Needed || b.Need == NeedPostponed
 		}
 		_, needed := asked[factOfPoint(name)]

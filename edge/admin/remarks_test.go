@@ -96,3 +96,12 @@ func TestPostponedAndEmptyWeddingsAreNotGreen(t *testing.T) {
 		t.Errorf("the list is\n%s", list)
 	}
 }
+
+func TestAWithheldReplyNeedsAttention(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.book()
+	s.rosaAnswers("confirmed")
+	s.rosaWrites(wedding.Remark{Kind: wedding.RemarkReply, Via: "sms", Unclear: true, Withheld: true})
+	s.planner.await(annas, "Text not shown", "May be meant for another planner", "0 of 1 confirmed")
+}

@@ -474,7 +474,7 @@ export interface Answer {
 export interface Remark {
   /** Rises with each remark on the wedding. */
   number: number
-  kind: 'comment' | 'reply' | 'automatic' | 'maybe' | 'noted'
+  kind: 'comment' | 'reply' | 'automatic' | 'maybe' | 'incomplete' | 'noted'
   text?: string
   via?: Answer['via']
   by?: string
@@ -483,6 +483,8 @@ export interface Remark {
   unverified?: boolean
   /** It may be about another of the person's weddings. */
   unclear?: boolean
+  /** It has no text, because it may be meant for another agency. */
+  withheld?: boolean
   /** When the planner marked it as read. */
   read?: string
   /** The number of this person's earlier remarks that were dropped for lack of room. */

@@ -28,7 +28,7 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Notice, payload.Object, e
 		if each[i], last, err = t.Build(ev); err != nil {
 			return nil, nil, err
 		}
-		if each[i].Leads && ev.Current != nil && !each[i].Net {
+		if each[i].Leads && ev.Current != nil {
 			changed[ev.Current.ID] = nil
 		}
 	}
@@ -37,17 +37,20 @@ func (t *Builder) BuildDigest(events []*event.Event) (*Notice, payload.Object, e
 		_, netted := changed[each[i].Wedding]
 		nettable := netted && ev.Current != nil
 		switch {
-		case each[i].Net:
+		case each[i].Net && each[i].Leads && !isUpdate(ev.Type): // it keeps its own title and fields
 			parts = append(parts, each[i])
 		case nettable && (each[i].Leads || isUpdate(ev.Type) && !each[i].rewritten):
 			changed[ev.Current.ID] = append(changed[ev.Current.ID], ev)
-		case each[i].Cancels:
+		case each[i].Cancels, len(each[i].points) > 0:
 			parts = append(parts, each[i])
 		default:
 			others = append(others, each[i])
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(changed)) {
+		if len(changed[id]) == 0 {
+			continue
+		}
 		n, _, err := t.Build(netEvent(changed[id]))
 		if err != nil {
 			return nil, nil, err

@@ -234,7 +234,7 @@ func (t *story) statusPhrases() (parts []string) {
 func (t *story) standing() string {
 	t.told[payload.CeremonyTime] = true
 	switch lines := t.sheetNews(); {
-	case t.eventType == TypeDigest:
+	case t.eventType == TypeDigest && t.preface() == "":
 		return t.Say("nothing has changed in the end")
 	case len(lines) > 0 && lines[0].Own && !t.start.IsZero():
 		t.focus(lines[0])

@@ -153,7 +153,8 @@ func (t *Builder) describeWedding(n *Notice, ev *event.Event, p payload.Object) 
 		p.Complete(payload.CoupleName, w.Couple, w)
 	}
 	leads := s.leads(p)
-	n.rewritten, n.Unchanged = s.rewritten(p), ev.Type == TypeDigest && !s.hasNews()
+	n.rewritten = s.rewritten(p)
+	n.Unchanged = ev.Type == TypeDigest && !s.hasNews() && !w.Invite
 	weddingOff := n.Type == contract.TypeWeddingCancelled && w.Cancelled
 	bookingOff := n.Type == contract.TypeBookingCancelled && w.Withdrawn
 	n.Cancels = weddingOff || bookingOff

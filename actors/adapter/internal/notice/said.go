@@ -50,10 +50,14 @@ func (n *Notice) Unsaid(text string) protocol.Unsaid {
 	if !slices.ContainsFunc(parts, func(part *Notice) bool { return len(part.points) > 0 }) {
 		return nil
 	}
-	unsaid := protocol.Unsaid{}
+	about := map[string]string{}
 	for i, passage := range passages(parts, fold(text)) {
-		for _, p := range parts[i].points {
-			if id := parts[i].Wedding; !p.in(passage) && !slices.Contains(unsaid[id], p.name) {
+		about[parts[i].Wedding] += passage
+	}
+	unsaid := protocol.Unsaid{}
+	for _, part := range parts {
+		for _, p := range part.points {
+			if id := part.Wedding; !p.in(about[id]) && !slices.Contains(unsaid[id], p.name) {
 				unsaid[id] = append(unsaid[id], p.name)
 			}
 		}
@@ -173,8 +177,9 @@ func (n *Notice) addSchedulePoints(t *story, changed bool) {
 	}
 	compared := slices.ContainsFunc(sheet.Lines, func(l event.SheetLine) bool { return l.Change != "" })
 	allNew := t.Occasion == event.Introduction || changed && !compared
+	marksNews := sheet.Listed && t.eventType != event.WeddingReminder // a reminder also marks what she has read
 	for _, line := range sheet.Lines {
-		isNews := sheet.Listed && (allNew || line.Change != "")
+		isNews := marksNews && (allNew || line.Change != "")
 		onlyStart := line.ID == protocol.Ceremony && line.Change == "" && onlyTime(line)
 		if isNews && !onlyStart || slices.Contains(t.Unsaid, factItem+line.ID) {
 			n.points = append(n.points, t.itemPoint(line))

@@ -135,6 +135,19 @@ func TestOneWeddingsWordsDoNotCountForAnother(t *testing.T) {
 	}
 }
 
+func TestADigestSaysTheNetChangeOnce(t *testing.T) {
+	t.Parallel()
+	var events []*event.Event
+	for _, note := range []string{"Gate 2", "No confetti"} {
+		events = append(events, adaptertest.WithPayload(t, net(adaptertest.AnHourLater(nil)), map[string]any{"notes": note}))
+	}
+	text := adaptertest.Sent(t, channels(t)["sms"], events...)
+	adaptertest.Has(t, text, "Gate 2", "No confetti")
+	if strings.Count(text, "now 16:00") != 1 {
+		t.Errorf("the digest is %s", text)
+	}
+}
+
 func TestMessagesFollowTheNetChange(t *testing.T) {
 	t.Parallel()
 	cancelled := func(w *event.WeddingSummary) { withItems(0)(w); w.Cancelled = true }
