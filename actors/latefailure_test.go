@@ -52,10 +52,9 @@ func TestNewMessageDoesNotWaitBehindALateFailure(t *testing.T) {
 	for name, test := range map[string]struct {
 		newer, place string
 		want         event.Outcome
-		sent         int
 	}{
-		"the same fact": {`"venue":"Orchard"`, "Orchard", event.Skipped, 2},
-		"another fact":  {`"layout":"Orchard"`, "Barn", event.Delivered, 3},
+		"the same fact": {`"venue":"Orchard"`, "Orchard", event.Skipped},
+		"another fact":  {`"layout":"Orchard"`, "Barn", event.Delivered},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -77,8 +76,8 @@ func TestNewMessageDoesNotWaitBehindALateFailure(t *testing.T) {
 			if r := n.results(3)[event.ResultID(id, 1)].Result; r == nil || r.Outcome != test.want {
 				t.Errorf("the failed message: %+v, want %s", r, test.want)
 			}
-			if got := sim.Received(); len(got) != test.sent || !strings.Contains(string(got[len(got)-1].Body), "Orchard") {
-				t.Errorf("%d messages, want %d that end with the newer one", len(got), test.sent)
+			if got := sim.Received(); len(got) != 2 || !strings.Contains(string(got[len(got)-1].Body), "Orchard") {
+				t.Errorf("%d messages, want 2 that end with the newer value", len(got))
 			}
 			n.converged("lena4", test.place)
 		})

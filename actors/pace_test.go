@@ -53,9 +53,10 @@ func startsAt(hour int) string {
 	return fmt.Sprintf(`"ceremonyTime":"2027-09-18T%02d:00:00+02:00"`, hour)
 }
 
-// say publishes a timeline update by a supplier, or by the product.
+// say publishes a timeline update by a supplier, or by the product. It waits for the message, which would otherwise include the next.
 func (f *flooded) say(supplier, payload string) {
 	f.announce(news{payload: aboutLena + payload, supplier: supplier})
+	f.settle()
 }
 
 // burst lets the caterer use up her messages in a row. Lena then holds 17:00.
@@ -141,7 +142,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 	f.held(30)
 	f.row(wedding.StatePending)
 	f.say("", `"venue":"Orangery"`)
-	f.shows(f.sent(7), "Orangery")
+	f.shows(f.sent(7), "now 10:00 (was 17:00)", "Orangery")
 	f.say("band", `"guestCount":77`)
 	f.shows(f.sent(8), "77")
 	f.stored(t, 30)
@@ -150,7 +151,7 @@ func TestOtherAuthorsPassAFlood(t *testing.T) {
 	f.say("caterer", startsAt(11))
 	f.held(31)
 	f.advance(time.Minute)
-	f.shows(f.sent(9), "now 11:00 (was 17:00)", "Orangery")
+	f.shows(f.sent(9), "now 11:00 (was 10:00)", "Orangery")
 	f.row(wedding.Delivered)
 	f.emptied()
 	f.sent(9)
@@ -164,14 +165,14 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 		sent  int64  // before the wait
 		want  string // the text after it; empty for none
 	}{
-		"back where it began": {[]news{{supplier: "caterer", payload: startsAt(9)}, {supplier: "caterer", payload: startsAt(17)}}, 2, 6, "othing has changed"},
+		"back where it began": {[]news{{supplier: "caterer", payload: startsAt(9)}, {supplier: "caterer", payload: startsAt(17)}}, 2, 6, ""},
 		"back, after the planner's change": {
 			[]news{{supplier: "caterer", payload: startsAt(9)}, {payload: startsAt(10)}, {supplier: "caterer", payload: startsAt(17)}}, 2, 7, "now 17:00 (was 10:00)",
 		},
 		"back, after another message has shown a value in between": {
-			[]news{{supplier: "caterer", payload: startsAt(9)}, {payload: `"venue":"Orangery"`}, {supplier: "caterer", payload: startsAt(17)}}, 2, 7, "at 17:00",
+			[]news{{supplier: "caterer", payload: startsAt(9)}, {payload: `"venue":"Orangery"`}, {supplier: "caterer", payload: startsAt(17)}}, 2, 7, "now 17:00 (was 09:00)",
 		},
-		"one change that the planner's has passed": {[]news{{supplier: "caterer", payload: startsAt(9)}, {payload: `"venue":"Orangery"`}}, 1, 7, "Orangery"},
+		"one change that the planner's has passed": {[]news{{supplier: "caterer", payload: startsAt(9)}, {payload: `"venue":"Orangery"`}}, 1, 7, ""},
 		"overruled by the planner": {
 			[]news{{supplier: "caterer", payload: startsAt(9)}, {supplier: "caterer", payload: startsAt(8)}, {payload: startsAt(10)}}, 2, 7, "",
 		},
@@ -187,6 +188,7 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 			for _, e := range c.steps {
 				e.payload = aboutLena + e.payload
 				f.announce(e)
+				f.settle()
 			}
 			f.held(c.held)
 			f.sent(c.sent)
@@ -202,7 +204,7 @@ func TestFloodEndsOnTheCurrentValue(t *testing.T) {
 	}
 }
 
-func TestFloodInQuietHoursBecomesOneMoreMessage(t *testing.T) {
+func TestFloodInQuietHoursBecomesOneMessage(t *testing.T) {
 	t.Parallel()
 	f := newFlooded(t, "2027-05-03T23:00:00+02:00", event.Target{QuietHours: night})
 	for i := range 12 {
@@ -212,7 +214,7 @@ func TestFloodInQuietHoursBecomesOneMoreMessage(t *testing.T) {
 	}
 	f.advance(9 * time.Hour)
 	f.emptied()
-	f.shows(f.sent(7), "now 18:00 (was 11:00)")
+	f.shows(f.sent(1), "18:00", "Boathouse")
 }
 
 func TestFloodOnTheWeddingDayWaitsAMinuteAtMost(t *testing.T) {

@@ -142,8 +142,8 @@ func TestBatchWaitsForTheMorningAndLeavesOutWhatIsNoLongerNeeded(t *testing.T) {
 	c.allIn(wedding.StatePending, ids)
 	c.check(c.Weddings().Dismiss(t.Context(), ids[1], "rosa", nil))
 	c.check(c.Weddings().Dismiss(t.Context(), ids[2], "rosa", new(false)))
-	c.release(5, time.Hour)
-	c.release(5, 9*time.Hour)
+	c.release(4, time.Hour)
+	c.release(4, 9*time.Hour)
 	c.covers(1, []string{ids[0], ids[3]})
 	c.wantMails(1)
 

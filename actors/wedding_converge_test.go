@@ -120,20 +120,21 @@ func TestWeddingCorrectsWithoutTheEvent(t *testing.T) {
 	n.converged("lena4", "Mill")
 }
 
-func TestWeddingCorrectsEachMailRecipient(t *testing.T) {
+func TestLateEventSetsNoMailRecipientBack(t *testing.T) {
 	t.Parallel()
 	n, sim := mailing(t)
 	n.announce(news{payload: atMill})
+	n.knows("Mill")
 	n.announce(news{payload: atBarn + `,"guestCount":70`, late: time.Hour})
 	for _, address := range []string{amelie, jonas} {
-		testkit.EventuallyEqual(t, "the mails to "+address, 3, func() int { return len(deliveriesTo(sim, address)) })
+		testkit.EventuallyEqual(t, "the mails to "+address, 2, func() int { return len(deliveriesTo(sim, address)) })
 	}
 	if w := n.converged("lena4", "Mill"); len(w.Recipients) != 2 {
 		t.Errorf("%d recipients, want 2", len(w.Recipients))
 	}
-	for _, r := range sim.Received()[4:] {
+	for _, r := range sim.Received() {
 		if bytes.Contains(r.Body, []byte("Barn")) {
-			t.Errorf("a correction names the old place:\n%s", r.Body)
+			t.Errorf("a mail names the old place:\n%s", r.Body)
 		}
 	}
 }
