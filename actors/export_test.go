@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/actors/internal/tree/shard"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -51,4 +52,17 @@ func (s *System) Mailboxes() (n int) {
 		}
 	}
 	return n
+}
+
+// RewriteCommands passes each command to a wedding through rewrite. Call it before there is any wedding.
+func (s *System) RewriteCommands(rewrite func(weddings.Command) weddings.Command) {
+	s.weddings.Ask = func(ctx context.Context, id string, r weddings.Request) (weddings.Result, error) {
+		r.Command = rewrite(r.Command)
+		return s.weddingActors.Ask(ctx, id, r)
+	}
+}
+
+// AskWedding sends a command to a wedding's actor.
+func (s *System) AskWedding(ctx context.Context, id string, c weddings.Command) (weddings.Result, error) {
+	return s.weddingActors.Ask(ctx, id, weddings.Request{Command: c})
 }

@@ -3,7 +3,6 @@ package compose
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -90,7 +89,7 @@ func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
 // endingOf returns the result of a delivery whose message could not be written.
 func endingOf(d *event.Delivery, err error) *Ending {
 	reason := routing.Reason(err)
-	unwanted := reason == routing.ReasonNoMapping && len(d.Digest) == 0
+	unwanted := admission.RefusalOf(err) != nil && reason != event.ReasonEncode && len(d.Digest) == 0
 	switch {
 	case errors.Is(err, admission.ErrSuperseded):
 		return &Ending{Outcome: event.Skipped, Reason: event.ReasonSuperseded}
@@ -118,13 +117,19 @@ func (c *Composer) Draft(ctx context.Context, d *event.Delivery) error {
 		return nil
 	}
 	d.Unencoded = false
-	d.Contents = collect.Map(slices.Concat(m.Delivery.Contents, m.Told.Covered), func(content event.Content) event.Content {
-		if said := m.Told.Said[content.Wedding]; said != nil && !said.Removal {
-			content.Facts = said.Facts
-		}
-		return content
-	})
+	d.Contents = finalContents(d.Contents, m.Delivery.Contents)
 	return nil
+}
+
+// finalContents gives each of a delivery's turns the facts that its body says about that wedding, which may be none.
+func finalContents(turns, said []event.Content) (contents []event.Content) {
+	for _, turn := range turns {
+		if len(turn.Facts) > 0 { // otherwise the wedding is not waiting for it
+			turn.Facts = collect.First(said, func(c event.Content) bool { return c.Wedding == turn.Wedding }).Facts
+			contents = append(contents, turn)
+		}
+	}
+	return contents
 }
 
 // olderNodes reports whether a running node may be unable to write a message. It does not block.

@@ -61,6 +61,7 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 	}
 	if len(withText) > 0 {
 		slices.SortStableFunc(s.parts, byStamp)
+		s.content.Events = slices.Concat(s.content.Events, withText)
 		m.Delivery.Digest = append(withText, d.EventSeq)
 	}
 	if slices.ContainsFunc(m.Covers, func(other *event.Delivery) bool { return other.Author != d.Author }) {

@@ -26,7 +26,7 @@ var (
 // maxEvents limits the events in one message, so that they all fit in the reference that a bounce quotes.
 const maxEvents = 34
 
-// Join implements journal.Joiner. The result is written when it is sent. It is based on the last delivery, so its ID is stable
+// Join implements journal.Joiner. The result is based on the last delivery, so its ID is stable
 // for the same events and changes if an event is added. Of a batch, it has the earliest weddings. A message is from one agency.
 func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	members := collect.Filter(ds, func(d *event.Delivery) bool { return d.Agency == ds[0].Agency })
@@ -35,20 +35,34 @@ func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliv
 	} else if len(members) < len(ds) {
 		return nil, nil
 	}
-	if IsNotice(members[0]) {
-		joined := joinUpdates(members)
-		return joined, c.DraftForOlderNodes(ctx, joined)
-	}
-	joined, err := c.joinEvents(ctx, members)
-	switch {
-	case err == nil:
-		return joined, c.DraftForOlderNodes(ctx, joined)
-	case ctx.Err() != nil, errors.Is(err, journal.ErrUnavailable):
-		return nil, err
+	joined, err := c.join(ctx, members)
+	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+		return joined, err
 	}
 	c.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
 		Msg("cannot combine updates into a digest; sending them separately")
 	return nil, nil
+}
+
+// join fails if the vendor has no format for the members together. That must be known now, while they can still be sent separately.
+func (c *Composer) join(ctx context.Context, members []*event.Delivery) (joined *event.Delivery, err error) {
+	if IsNotice(members[0]) {
+		joined = joinUpdates(members)
+	} else if joined, err = c.joinEvents(ctx, members); err != nil {
+		return nil, err
+	}
+	if len(joined.Digest) == 1 {
+		return joined, c.DraftForOlderNodes(ctx, joined)
+	}
+	trial := *joined
+	switch err := c.Draft(ctx, &trial); {
+	case err == nil && !trial.Unencoded:
+		return &trial, nil
+	case err == nil, errors.Is(err, admission.ErrSuperseded), admission.RefusalOf(err) != nil: // its attempt decides
+		return joined, nil
+	default:
+		return nil, err
+	}
 }
 
 // nextMessage returns the deliveries of as many of the earliest weddings as fit in a message.

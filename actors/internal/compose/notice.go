@@ -1,12 +1,14 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -51,18 +53,22 @@ func Reaches(entry *registry.Entry, participant wedding.Owner) bool {
 	return !in.Disabled && (len(in.Owner) == 0 || participant.Includes(in.Principal()))
 }
 
-// noticePart returns the event for a letter that no event was routed for. An update gets the fields of the mapping that would
+// noticePart returns the event for a letter that no event was routed for. It gets the fields of the mapping that would
 // route the same news. There may be none, because each of its facts can have passed another.
 func (c *Composer) noticePart(m *draft, l *weddings.Letter) part {
 	d := m.Delivery
 	p := part{match: registry.Match{Entry: m.entry}, event: &event.Event{
-		V: event.Version, ID: d.EventID, Seq: d.EventSeq, Channel: d.Channel, Type: l.Type, Payload: l.Payload, Source: "api",
+		V: event.Version, ID: d.EventID, Seq: d.EventSeq, Channel: d.Channel, Source: "api",
+		Type: cmp.Or(l.Type, adapter.TypeTimelineUpdated), Payload: l.Payload,
 		OccurredAt: d.AcceptedAt, AcceptedAt: d.AcceptedAt, CorrelationID: d.CorrelationID, WeddingID: l.WeddingID,
 	}}
 	if d.EventType == event.WeddingReminder {
 		p.event.Payload = ReminderPayload(l.Summary, l.Owner, readFields(l.Payload).text("coupleId"))
-	} else {
-		p = c.routed(p, d, l.Channels)
+	}
+	mapped := c.routed(p, d, l.Channels)
+	// A reminder has few fields, and must not fail because a mapping reads another.
+	if _, err := mapped.match.Event(mapped.event); err == nil || d.EventType != event.WeddingReminder {
+		p = mapped
 	}
 	sent := *p.event
 	sent.Type, sent.Source = d.EventType, event.SystemSource

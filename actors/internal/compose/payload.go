@@ -18,7 +18,8 @@ import (
 // Fields of a payload that are not facts.
 const (
 	fieldNotes   = "notes"
-	fieldReason  = "reason"  // of a cancellation
+	fieldReason  = "reason" // of a cancellation
+	fieldStatus  = "status"
 	fieldCleared = "cleared" // lists the fields whose facts have no value any more
 )
 
@@ -90,8 +91,11 @@ func (p part) current(l *weddings.Letter) *event.Event {
 		_, isField := fact.Named(stated.Name)
 		return isField && !slices.ContainsFunc(l.Facts, func(f event.Fact) bool { return f.Name == stated.Name && agree(stated, f) })
 	})
-	reinstated := ev.Type == adapter.TypeWeddingCancelled && !l.Summary.Cancelled
-	if len(outdated) == 0 && !reinstated {
+	reversed := ev.Type == adapter.TypeWeddingCancelled && !l.Summary.Cancelled
+	if p.bookingReversed(l) {
+		ev.Type, reversed = adapter.TypeBookingUpdated, true
+	}
+	if len(outdated) == 0 && !reversed {
 		return &ev
 	}
 	own, values := readFields(ev.Payload), readFields(l.Payload)
@@ -104,11 +108,18 @@ func (p part) current(l *weddings.Letter) *event.Event {
 		}
 	}
 	own.take(values, fieldCleared)
-	if reinstated {
+	if reversed {
+		delete(own, fieldStatus)
 		delete(own, fieldReason)
 	}
 	ev.Payload = own.encode()
 	return &ev
+}
+
+// bookingReversed reports whether a routed event confirms or cancels a booking that has the other status by now.
+func (p part) bookingReversed(l *weddings.Letter) bool {
+	stated := collect.First(p.statement.Facts, func(f event.Fact) bool { return strings.HasPrefix(f.Name, wedding.BookingPrefix) })
+	return slices.ContainsFunc(l.Facts, func(f event.Fact) bool { return f.Name == stated.Name && f.Value != stated.Value })
 }
 
 // agree reports whether an event has stated a letter's value. A letter has only a hash of the schedule.

@@ -111,6 +111,9 @@ func applyRecord(m *draft) error {
 		if len(s.content.Facts) == 0 {
 			continue
 		}
+		if s.letter != nil && s.letter.Drafted && !s.letter.Removal {
+			s.content.Facts = s.letter.Facts
+		}
 		d.Contents = append(d.Contents, s.content)
 		if s.letter != nil {
 			said := s.letter.Said

@@ -60,12 +60,18 @@ func (s *Service) enqueueUnreached(ctx context.Context, d *event.Delivery, a *Re
 	if len(left) == 0 {
 		return nil
 	}
+	rewrite := false // the wedding may change before they are sent, or be gone after a removal
+	for _, said := range a.Told.Said {
+		rewrite = !said.Removal
+	}
 	own := collect.Map(left, func(r string) *event.Delivery {
 		one := *d
 		one.ID = event.AddressedID(d.ID, r)
 		one.Recipient = r
 		one.Queued = 0
-		one.Unencoded = len(a.Told.Said) > 0 // the wedding may change before it is sent
+		if rewrite {
+			one.Body, one.Unencoded = nil, true
+		}
 		one.Sequenced = false
 		return &one
 	})

@@ -21,6 +21,9 @@ type Letter struct {
 	Token     string        `json:"token,omitempty"`
 	Owner     wedding.Owner `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
 	Channels  []string      `json:"channels,omitempty"` // those whose mappings may apply to it
+
+	// Drafted is set if it was written from the stored record. Its wedding may then learn only the facts in the delivery's content.
+	Drafted bool `json:"-"`
 }
 
 // Told is what a delivered message has said.
@@ -72,7 +75,11 @@ func (s *Service) DraftLetter(ctx context.Context, d *event.Delivery, c event.Co
 	if w == nil {
 		return nil, cmp.Or(err, wedding.ErrNotFound)
 	}
-	return s.LetterFrom(w, d, c, t), nil
+	l := s.LetterFrom(w, d, c, t)
+	if l != nil {
+		l.Drafted = true
+	}
+	return l, nil
 }
 
 // LetterFrom is like DraftLetter, for the caller's copy of a wedding.
@@ -123,7 +130,12 @@ func (s *Service) Release(ctx context.Context, d *event.Delivery, turns []event.
 			at = len(ended.Contents)
 			ended.Contents = append(ended.Contents, event.Content{Wedding: c.Wedding, Correction: c.Correction})
 		}
-		ended.Contents[at].Events = collect.AppendNew(ended.Contents[at].Events, c.Events...)
+		own := &ended.Contents[at]
+		own.Events = append(own.Events, c.Events...)
+		if len(c.Facts) > 0 { // a pending entry has the stamp of the newest fact, which a late event may only repeat
+			newest := slices.MaxFunc(c.Facts, func(a, b event.Fact) int { return a.Stamp.Compare(b.Stamp) })
+			own.Events = append(own.Events, newest.Stamp.Seq)
+		}
 	}
 	return s.Failed(ctx, &ended, event.Skipped, event.ReasonSuperseded)
 }

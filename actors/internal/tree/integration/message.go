@@ -41,7 +41,7 @@ func (in *integration) write(c call, permitted bool) {
 	}, func() {
 		in.consulting--
 		if takesTurn {
-			in.permit.asking = false
+			in.permit.asking, in.permit.slow = false, false
 		}
 		c.covers = collect.Filter(waiting, func(t *core.Task) bool { return slices.Contains(result.Covers, t.Delivery) })
 		in.written(c, result)

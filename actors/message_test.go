@@ -1,0 +1,327 @@
+package actors_test
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/waits"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+const beforeTheNight = "2027-05-03T21:00:00+02:00"
+
+// asleep returns Lena in her quiet hours, after one text with 12:00 at the Boathouse.
+func asleep(t *testing.T, options ...func(*actors.Config)) *flooded {
+	t.Helper()
+	f := newFlooded(t, beforeTheNight, event.Target{QuietHours: night}, options...)
+	f.advance(2 * time.Hour)
+	return f
+}
+
+func (f *flooded) wake() {
+	f.t.Helper()
+	f.advance(9 * time.Hour)
+	f.emptied()
+}
+
+func (f *flooded) hides(text string, parts ...string) {
+	f.t.Helper()
+	for _, part := range parts {
+		if strings.Contains(text, part) {
+			f.t.Errorf("the text has %q: %s", part, text)
+		}
+	}
+}
+
+// statusOf returns the outcomes and reasons that the status of an event lists.
+func (f *flooded) statusOf(seq uint64) string {
+	f.t.Helper()
+	ev, err := f.journal.EventAt(f.t.Context(), seq)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	all, err := f.Progress(f.t.Context(), []*event.Event{ev}, 0, func(_, _ string) bool { return true })
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	results := collect.Map(all, func(p actors.Progress) string { return cmp.Or(p.Reason, string(p.Outcome)) })
+	slices.Sort(results)
+	return strings.Join(results, " ")
+}
+
+func TestWhatWaitedLeavesAsOneMessage(t *testing.T) {
+	t.Parallel()
+	f := asleep(t, messagesPerDay(1))
+	f.say("", startsAt(13)+`,"notes":"Bring boots"`)
+	f.announce(news{channel: lenaPlans, payload: aboutLena + `"guestCount":77,"notes":"Gate 4"`})
+	last := f.announce(news{payload: aboutLena + startsAt(14)})
+	f.held(3)
+	f.restart(messagesPerDay(1))
+	f.wake()
+	f.shows(f.sent(2), "now 14:00 (was 12:00)", "77", "Bring boots", "Gate 4")
+	f.hides(f.sent(2), "13:00")
+	if got := f.statusOf(last); got != "delivered digested" {
+		t.Errorf("the last event's deliveries are %q", got)
+	}
+	f.converged("lena4", "Boathouse")
+}
+
+func TestTextThatDoesNotFitGetsItsOwnTrueMessage(t *testing.T) {
+	t.Parallel()
+	f := asleep(t)
+	f.say("", startsAt(13)+`,"menu":"Soup"`)
+	f.say("", startsAt(14)+`,"menu":"Salad"`)
+	f.say("", startsAt(15))
+	f.wake()
+	f.shows(f.sent(3), "Salad", "15:00")
+	f.hides(f.sent(3), "14:00")
+}
+
+func TestNoteOfAReversedCancellationIsNotCalledACancellation(t *testing.T) {
+	t.Parallel()
+	f := newFlooded(t, beforeTheNight, event.Target{QuietHours: night})
+	const booking = aboutLena + `"bookingId":"b1","supplierId":"band"`
+	f.announce(news{kind: "booking.confirmed", payload: booking})
+	f.advance(2 * time.Hour)
+	f.announce(news{kind: "booking.cancelled", payload: booking + `,"reason":"Flu","notes":"Gate 4"`})
+	f.announce(news{kind: "booking.confirmed", payload: booking})
+	f.wake()
+	f.shows(f.sent(3), "Gate 4")
+	f.hides(f.sent(3), "cancelled", "Flu")
+}
+
+func TestChangesThatCancelOutCostNothing(t *testing.T) {
+	t.Parallel()
+	f := asleep(t, messagesPerDay(1))
+	f.say("", startsAt(13))
+	f.say("", startsAt(12))
+	f.wake()
+	f.sent(1)
+	f.say("", startsAt(16))
+	f.shows(f.sent(2), "now 16:00 (was 12:00)")
+}
+
+func TestHeldChangeThatSaysCancelledPassesTheBudget(t *testing.T) {
+	t.Parallel()
+	siesta := &event.QuietHours{From: "11:00", To: "13:00", TimeZone: "Europe/Paris"}
+	f := newFlooded(t, inMay, event.Target{QuietHours: siesta}, messagesPerDay(1))
+	f.advance(90 * time.Minute)
+	f.say("", startsAt(13))
+	f.announce(news{kind: "wedding.cancelled", payload: aboutLena + `"reason":"Storm"`})
+	f.advance(2 * time.Hour)
+	f.shows(f.sent(2), "cancelled", "Storm")
+	for _, r := range f.results(3) {
+		if r.Result.Outcome == event.Dead {
+			t.Errorf("%s is a dead letter: %s", r.EventType, r.Result.Reason)
+		}
+	}
+}
+
+func TestMappingsFieldsSeeTheCurrentFacts(t *testing.T) {
+	t.Parallel()
+	f := asleep(t)
+	if _, err := f.registry.PutMapping(t.Context(), event.Mapping{
+		ID: "hers", Pattern: "couple:*:*", Targets: []event.Target{{Integration: "hers", QuietHours: night}},
+		Fields: map[string]string{"notes": `"Meet at the " + payload.venue`},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	f.say("", `"venue":"Barn","notes":"internal"`)
+	f.say("", `"venue":"Mill","notes":"internal"`)
+	f.wake()
+	f.shows(f.sent(2), "Meet at the Mill")
+	f.hides(f.sent(2), "Barn", "internal")
+}
+
+func TestEveryDeliveryThatAnOutageDelayedCountsAsLate(t *testing.T) {
+	t.Parallel()
+	f := newFlooded(t, inMay, event.Target{}, func(cfg *actors.Config) { cfg.Retry.Waits = []time.Duration{time.Minute} })
+	f.account.failures.Store(1)
+	const changes = 20 // more than a wedding remembers
+	for i := range changes {
+		f.say("", fmt.Sprint(`"guestCount":`, 101+i))
+	}
+	f.advance(2 * time.Minute)
+	f.shows(f.sent(2), "120")
+	late := 0
+	for _, r := range f.results(1 + changes) {
+		if r.Excluded() == "" && r.Result.FinishedAt.Sub(r.CountsFrom()) > analytics.LatencyLimit {
+			late++
+		}
+	}
+	if late != changes {
+		t.Errorf("%d deliveries count as late, want %d", late, changes)
+	}
+	f.converged("lena4", "Boathouse")
+}
+
+func TestDeadLetterHasTheLastBodyAndItsReplayTheCurrentFacts(t *testing.T) {
+	t.Parallel()
+	f := newFlooded(t, inMay, event.Target{}, messagesPerDay(1))
+	f.say("", `"venue":"Barn","notes":"Gate 4"`)
+	f.say("", `"venue":"Mill"`)
+	first := f.letters(2)[0]
+	f.shows(string(first.Letter.Delivery.Body), "Barn")
+	f.advance(24 * time.Hour)
+	if _, err := f.Replay(t.Context(), first.Seq); err != nil {
+		t.Fatal(err)
+	}
+	f.shows(f.sent(2), "Mill", "Gate 4")
+	f.hides(f.sent(2), "Barn")
+}
+
+func TestOnlyTheNotesOfADeletedWeddingAreSent(t *testing.T) {
+	t.Parallel()
+	f := asleep(t)
+	f.say("", startsAt(13)+`,"notes":"Gate 4"`)
+	f.say("", startsAt(14))
+	if _, err := f.AskWedding(t.Context(), "lena4", &weddings.Delete{}); err != nil {
+		t.Fatal(err)
+	}
+	f.wake()
+	f.shows(f.sent(2), "Gate 4")
+	f.hides(f.sent(2), "13:00")
+}
+
+func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+	c.advance(2 * time.Hour)
+	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
+	c.settle()
+	_, err := c.AskWedding(t.Context(), id, &weddings.Delete{})
+	c.check(err)
+	c.release(1, 9*time.Hour)
+	c.wantMails(2)
+	if text := string(c.mail.Received()[1].Body); !strings.Contains(text, "no longer needed") {
+		t.Errorf("the second mail:\n%s", text)
+	}
+}
+
+// stallingCaller holds the calls that mention the Barn until open is closed.
+type stallingCaller struct {
+	actors.Caller
+	stalled atomic.Int64
+	open    chan struct{}
+}
+
+func (c *stallingCaller) Do(ctx context.Context, call *event.Call) *event.Answer {
+	if bytes.Contains(call.HTTP.Body, []byte("Barn")) && c.stalled.Add(1) == 1 {
+		_ = waits.Await(ctx, c.open)
+	}
+	return c.Caller.Do(ctx, call)
+}
+
+func TestOneMessageIsInFlightForAnAddressAndWedding(t *testing.T) {
+	t.Parallel()
+	caller := &stallingCaller{open: make(chan struct{})}
+	f := newFlooded(t, inMay, event.Target{}, func(cfg *actors.Config) {
+		caller.Caller, cfg.Caller = cfg.Caller, caller
+		cfg.Timeout = testkit.Timeout
+	})
+	f.announce(news{payload: aboutLena + `"venue":"Barn"`})
+	testkit.EventuallyEqual(t, "the stalled calls", 1, caller.stalled.Load)
+	f.announce(news{channel: lenaPlans, payload: aboutLena + `"venue":"Mill"`})
+	f.health("hers", func(h event.Health) bool { return h.Waiting == 1 && h.InFlight == 1 })
+	close(caller.open)
+	f.shows(f.sent(3), "Mill (was Barn)")
+}
+
+// storedBy84fabde1 is a held text as that release wrote it. Its event has left the log.
+const storedBy84fabde1 = `{"v":1,"id":"dlv_416a26aadbd636c83cf4c25d98bc3545","eventId":"old","eventSeq":9000,"eventType":"timeline.updated",
+	"channel":"couple:plans:lena4","integration":"hers","vendor":"sms","category":%q,"weddingId":"lena4",
+	"acceptedAt":"2027-05-03T07:00:00Z","routedAt":"2027-05-03T07:00:00Z","notBefore":"2027-05-03T09:00:00Z","sequenced":true,
+	"contents":[{"wedding":"lena4","events":[9000],"facts":[{"n":"place","v":"Barn","s":"1.0.6y0"}],"keep":true}],"body":{"text":"Now at the Barn"}}`
+
+func TestStoredMessageOfAnEarlierReleaseIsSentAndThenCorrected(t *testing.T) {
+	t.Parallel()
+	f := newFlooded(t, inMay, event.Target{})
+	entry, _ := f.registry.Lookup("hers")
+	var d event.Delivery
+	if err := event.Decode(fmt.Appendf(nil, storedBy84fabde1, entry.Integration.Category), &d); err != nil {
+		t.Fatal(err)
+	}
+	if err := f.journal.Enqueue(t.Context(), &d); err != nil {
+		t.Fatal(err)
+	}
+	f.advance(2 * time.Hour)
+	f.shows(f.sent(3), "Boathouse (was Barn)")
+}
+
+func TestMessagesAreStoredWithBodiesWhileAnEarlierReleaseRuns(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	c.upgrade = upgrade.NewGate(func() []upgrade.Node { return []upgrade.Node{{Name: "old", Level: upgrade.After6fb8f1f3}} }, nil)
+	c.restart(c.configure)
+	ids := c.bookQuietly(2, event.Target{QuietHours: night})
+	c.settle()
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill"`})
+	c.settle()
+	held, err := c.journal.Waiting(t.Context(), 0, 10)
+	if err != nil || len(held) != 3 {
+		t.Fatalf("%d deliveries are held, want two introductions and a change: %v", len(held), err)
+	}
+	for _, p := range held {
+		if d := p.Delivery; d.Unencoded || !bytes.Contains(d.Body, []byte("https://sync.test/c/")) {
+			t.Errorf("%s has no final body with a link: %s", d.EventType, d.Body)
+		}
+	}
+	c.advance(9 * time.Hour)
+	c.allIn(wedding.Delivered, ids)
+	c.converged(ids[0], "Mill")
+}
+
+func TestMessageIsWrittenLocallyForTheActorOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	c.RewriteCommands(func(command weddings.Command) weddings.Command {
+		if report, ok := command.(*weddings.Report); ok {
+			known := *report
+			known.Report.Turn, known.Report.Said = nil, nil
+			return &known
+		}
+		return command
+	})
+	id := c.book(1, false)[0]
+	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})
+	for _, place := range []string{"Barn", "Mill"} {
+		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"` + place + `"`})
+	}
+	c.advance(9 * time.Hour)
+	if text, token := c.mailed(1); token == "" || !strings.Contains(text, "Mill") || strings.Contains(text, "Barn") {
+		t.Errorf("the mail:\n%s", text)
+	}
+	c.converged(id, "Mill")
+}
+
+func TestChannelOfAnEarlierReleaseGetsWhatItsMessageNeeds(t *testing.T) {
+	t.Parallel()
+	f := newFlooded(t, inMay, event.Target{})
+	st := &wedding.Statement{IDs: []string{"lena4"}, Source: "api"}
+	st.Read(&event.Event{Seq: 9000, Channel: lenaUpdates, Type: "timeline.updated", Payload: []byte(`{"venue":"Mill"}`), AcceptedAt: f.now()}, nil)
+	lena := wedding.Owner{"coupleId": "lena4"}
+	due := weddings.Due{To: []wedding.Address{{Integration: "hers"}}, Viewer: lena, Owner: lena, Personal: true}
+	result, err := f.AskWedding(t.Context(), "lena4", &weddings.Apply{Statement: st, Dues: []weddings.Due{due}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []event.FactChange{{Fact: wedding.FactPlace, Value: "Mill", Previous: "Boathouse"}}
+	if got := result.Dues[0]; got.Token == "" || !got.ToCouple || !slices.Equal(got.Summary.Changes, want) {
+		t.Errorf("the result: %+v with %+v", got, got.Summary)
+	}
+}
