@@ -80,8 +80,11 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 		return &Letter{Skip: event.ReasonSuperseded}
 	}
 	l := v.write(r, c, d, now)
-	if d.Kind == outreach.Reminder && w.resendsLink(v.brief.key, t.Reminder) {
-		l.Summary.Occasion = event.Incomplete
+	if d.Kind == outreach.Reminder {
+		v.brief.addUnreadItems(l.Summary)
+		if w.resendsLink(v.brief.key, t.Reminder) {
+			l.Summary.Occasion = event.Incomplete
+		}
 	}
 	if t.Author != nil && len(l.Covers) == 0 { // the other changes may have other authors
 		l.Summary.From = w.Summary(&Statement{Author: t.Author}).From
