@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/oklog/run"
@@ -110,6 +111,7 @@ type Node struct {
 	closers  []func(context.Context) // one for each open component, in opening order
 	stop     chan struct{}           // closed by Close
 	stopOnce sync.Once
+	killed   atomic.Bool
 	deadline func() context.Context // the shutdown deadline, which starts on the first call
 	done     chan struct{}          // closed when the node has stopped
 	err      error                  // why the node stopped; set before done is closed
@@ -129,11 +131,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	}
 	n := newNode(cfg)
 	begun := time.Now()
-	n.deadline = sync.OnceValue(func() context.Context {
-		ctx, cancel := context.WithTimeout(context.Background(), n.cfg.Shutdown)
-		context.AfterFunc(ctx, cancel)
-		return ctx
-	})
+	n.deadline = sync.OnceValue(n.shutdownDeadline)
 	for _, open := range []func(context.Context) error{
 		n.openSelf, n.openTracing, n.openCluster, n.awaitCores, n.openJournal, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
 		n.openActors, n.openIngress, n.openOutbox, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,

@@ -217,11 +217,11 @@ func (n *Node) openActors(context.Context) (err error) {
 		Guard: delivery.NewGuard(networks(d.AllowPrivate)), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 	})
-	n.sender = sender
+	n.sender = killableCaller{next: sender, killed: &n.killed}
 	n.onClose(func(context.Context) { sender.Close() })
 	config := actors.Config{
 		Direct: true,
-		Node:   n.cfg.Node.Name, Journal: n.Journal, Registry: n.Registry, Caller: sender, Placement: n.members,
+		Node:   n.cfg.Node.Name, Journal: n.Journal, Registry: n.Registry, Caller: n.sender, Placement: n.members,
 		Logger: n.part("actors"), Jobs: n.jobs, Clock: n.cfg.Clock, Metrics: n.Metrics, Tracer: n.tracer,
 		MaxInFlight: d.MaxConcurrentWebhooks, MaxHops: d.MaxHops, Timeout: d.Timeout, ParkLimit: d.ParkLimit,
 		Breaker: delivery.BreakerConfig{Threshold: d.BreakerFailures, OpenFor: d.BreakerWait, MaxOpenFor: d.BreakerMaxWait},
