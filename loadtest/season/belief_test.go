@@ -26,6 +26,7 @@ var (
 	saysPlace    = regexp.MustCompile(`(?m)^Venue: (.+)`)
 	saysItem     = regexp.MustCompile(`(?i)` + anyTitle + ` (?:at|is now|are now|(?:on|moved to) [^,]+,) (\d\d:\d\d)`)
 	saysItemGone = regexp.MustCompile(`(?i)` + anyTitle + ` removed`)
+	textedLine   = regexp.MustCompile(`(?m)^(?:[^,\n]+, )?(\d\d:\d\d)(?:-\d\d:\d\d)? ` + anyTitle + `.*?( \(removed\))?$`)
 	scheduleLine = regexp.MustCompile(`(\d\d:\d\d)(?:–\d\d:\d\d)?  ` + anyTitle + `( \(removed\))?`)
 )
 
@@ -141,6 +142,12 @@ func (m message) statedItems() facts {
 			if removed := match[3] != ""; !removed {
 				stated[itemFact(match[2])] = match[1]
 			}
+		}
+	}
+	for _, match := range textedLine.FindAllStringSubmatch(m.text, -1) {
+		stated[itemFact(match[2])] = match[1]
+		if removed := match[3] != ""; removed {
+			stated[itemFact(match[2])] = ""
 		}
 	}
 	for _, match := range saysItem.FindAllStringSubmatch(m.headline(), -1) {

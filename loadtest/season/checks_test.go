@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // checks are the oracle's rules. Each returns a problem, or "" if there is none.
@@ -16,10 +17,13 @@ var checks = []struct {
 	{"note", (*evidence).checkNotes},
 	{"sender", (*evidence).checkSender},
 	{"repeat", (*evidence).checkRepeats},
+	{"backlog", (*evidence).checkBacklog},
 	{"calendar", (*evidence).checkCalendar},
 	{"feed", (*evidence).checkFeed},
 	{"crm", (*evidence).checkCRM},
 	{"row", (*evidence).checkRow},
+	{"preflight", (*evidence).checkPreflight},
+	{"vacancy", (*evidence).checkVacancy},
 	{"answer", (*evidence).checkAnswer},
 	{"remark", (*evidence).checkRemarks},
 }
@@ -37,12 +41,16 @@ func (e *evidence) checkWedding() string {
 }
 
 func (e *evidence) checkMessages() string {
-	readHerPageInstead := e.refused && len(mistakes(e.answer.agreed, e.truth)) == 0
+	readHerPageInstead := e.refused && len(e.majorMistakes(e.answer.agreed)) == 0
 	if readHerPageInstead || e.plannerIsWarned() {
 		return ""
 	}
 	b := believe(e.inbox)
-	wrong := filter(mistakes(b.facts, e.truth), func(name string) bool { return !e.isBehindLink(b, name) })
+	wrong := e.majorMistakes(b.facts)
+	if slices.ContainsFunc(e.inbox, func(m message) bool { return m.at.After(e.changedAt[factGuests].Add(time.Second)) }) {
+		wrong = mistakes(b.facts, e.truth) // her next message must include a minor change
+	}
+	wrong = filter(wrong, func(name string) bool { return !e.isBehindLink(b, name) })
 	return contrast("she last read", b.facts, e.truth, wrong)
 }
 
@@ -81,11 +89,38 @@ func (e *evidence) checkSender() string {
 
 func (e *evidence) checkRepeats() string {
 	for _, m := range e.inbox {
-		if m.repeat && !e.mayRepeat {
+		first := e.inbox[slices.IndexFunc(e.inbox, func(other message) bool { return other.id == m.id })]
+		if m.id != "" && m.at.After(first.at) && m.text != first.text {
+			return fmt.Sprintf("%q has the Message-ID of another text, so her mailbox may drop it", m.headline())
+		}
+		first = e.inbox[slices.IndexFunc(e.inbox, func(other message) bool { return other.delivery == m.delivery })]
+		if m.repeat && !e.mayRepeat && !anyBetween(e.killedAt, first.at, m.at) {
 			return fmt.Sprintf("she got %q twice", m.headline())
 		}
 	}
 	return ""
+}
+
+// checkBacklog makes sure that whatever has waited arrives as one message: a further one needs a further cause.
+func (e *evidence) checkBacklog() string {
+	last := map[string]message{} // by address
+	for _, m := range filter(e.inbox, func(m message) bool { return !m.isReminder() }) {
+		previous, found := last[m.to]
+		last[m.to] = m
+		separate := found && m.at.After(previous.at)
+		if !separate || previous.unanswered || e.wedding.hadTwin { // a duplicate has its own messages
+			continue
+		}
+		since := previous.at.Truncate(time.Second)
+		if !anyBetween(e.wroteAt, since, m.at) && !anyBetween(e.killedAt, since, m.at) {
+			return fmt.Sprintf("%q followed %q on %s, although nothing had happened", m.headline(), previous.headline(), m.at.Format(storyTime))
+		}
+	}
+	return ""
+}
+
+func anyBetween(times []time.Time, from, to time.Time) bool {
+	return slices.ContainsFunc(times, func(t time.Time) bool { return t.After(from) && t.Before(to) })
 }
 
 func (e *evidence) checkCalendar() string {
@@ -128,6 +163,8 @@ func (e *evidence) checkCRM() string {
 func (e *evidence) checkRow() string {
 	settled := slices.Contains([]string{"delivered", "confirmed", "declined"}, e.row.State)
 	switch {
+	case e.misled:
+		return "it did not show that a duplicate had sent her away"
 	case e.plannerIsWarned():
 		return ""
 	case !e.hired() && e.row.State != "":
@@ -149,12 +186,41 @@ func (e *evidence) needsNoMessage() bool {
 	return believe(e.inbox).facts[factStatus] == statusOff
 }
 
+// checkPreflight makes sure that preflight names exactly those who are not ready. The check "answer" vouches for a confirmed row.
+func (e *evidence) checkPreflight() string {
+	hers := filter(e.preflight, func(p preflightProblem) bool {
+		return p.Subject == e.name && p.RowKind != "system" && p.Kind != "double_booked"
+	})
+	ready := slices.Contains([]string{"", "confirmed"}, e.row.State) && !e.row.NeedsAttention
+	switch {
+	case ready && len(hers) > 0:
+		return fmt.Sprintf("it lists her as %s", hers[0].Kind)
+	case ready:
+		return ""
+	case e.wedding.view.status() == statusOn && len(hers) == 0:
+		return "it does not list her"
+	case len(e.preflight) == 0 && believe(e.inbox).facts[factStatus] == statusOn:
+		return "it lists nothing, although she still expects the wedding"
+	}
+	return ""
+}
+
+func (e *evidence) checkVacancy() string {
+	listed := slices.ContainsFunc(e.preflight, func(p preflightProblem) bool {
+		return p.Kind == "vacancy" && strings.HasSuffix(strings.ToLower(p.Subject), e.role())
+	})
+	if open := e.vacancy && !e.hired(); listed != open && e.wedding.view.status() == statusOn {
+		return fmt.Sprintf("her role is open: %t; preflight lists it: %t", open, listed)
+	}
+	return ""
+}
+
 func (e *evidence) checkAnswer() string {
 	switch {
 	case e.answer.declined() && e.row.State != "declined":
 		return "her decline is lost"
 	case e.row.State == "confirmed":
-		return contrast("she agreed to", e.answer.agreed, e.truth, mistakes(e.answer.agreed, e.truth))
+		return contrast("she agreed to", e.answer.agreed, e.truth, e.majorMistakes(e.answer.agreed))
 	case e.answer.version == e.wedding.view.Version && !e.plannerIsWarned():
 		return "her confirmation is lost"
 	}

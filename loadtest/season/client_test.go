@@ -106,6 +106,9 @@ func (s *stage) sendOnce(request, body string, header http.Header) response {
 	method, path, _ := strings.Cut(request, " ")
 	req := must.Get(http.NewRequestWithContext(s.ctx, method, s.nextURL()+path, strings.NewReader(body)))
 	req.Header = header
+	if method != http.MethodGet {
+		s.wroteAt = append(s.wroteAt, s.now())
+	}
 	client := http.Client{
 		Timeout:       patience,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -33,12 +33,15 @@ const (
 	quiet      feature = "quiet"      // some suppliers have quiet hours, and the planner works at night
 	pacing     feature = "pacing"     // a supplier makes many changes in a row
 	digests    feature = "digests"    // some suppliers get an hourly digest
+	minor      feature = "minor"      // changes of the guest count need not be confirmed
+	preferring feature = "preferring" // suppliers prefer mail or texts; needs sms
 	reminders  feature = "reminders"
 	agencies   feature = "agencies"
 	several    feature = "several"  // a second wedding has the same suppliers
 	outages    feature = "outages"  // vendors fail until the end of the round
 	refusals   feature = "refusals" // a mailbox is full until the end of the round
 	restarts   feature = "restarts"
+	kills      feature = "kills"   // a node crashes, also during a call to a vendor
 	morning    feature = "morning" // the last round is on the morning of the wedding
 	slo        feature = "slo"     // ClickHouse records the deliveries, and the SLO's counts are checked
 )
@@ -46,7 +49,7 @@ const (
 var allFeatures = featureSet{
 	edits, items, rehearsals, ceremony, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
-	several, outages, refusals, restarts, morning, slo,
+	minor, preferring, several, outages, refusals, restarts, kills, morning, slo,
 }
 
 type featureSet []feature
@@ -80,4 +83,9 @@ func (s featureSet) String() string {
 		names[i] = string(f)
 	}
 	return strings.Join(names, ",")
+}
+
+// mix returns about half of the features. Fewer operations then meet each other more often.
+func (s featureSet) mix(d dice) featureSet {
+	return filter(s, func(f feature) bool { return f == edits || d.oneIn(2) })
 }

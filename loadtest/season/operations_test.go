@@ -24,6 +24,11 @@ var operations = []operation{
 	{cancelling, 2, nil, (*turn).cancel},
 	{pacing, 3, (*turn).isOn, (*turn).changeOften},
 
+	{minor, 3, nil, (*turn).setGuestsQuietly},
+	{minor, 1, (*turn).isOn, (*turn).moveCeremonyQuietly},
+	{minor, 1, nil, (*turn).toggleMinorGuests},
+	{preferring, 3, (*turn).hasChoice, (*turn).choosePreference},
+
 	{items, 3, nil, (*turn).setItem},
 	{items, 1, nil, (*turn).setThreeItems},
 	{items, 1, (*turn).hasItems, (*turn).dropItem},
@@ -33,12 +38,15 @@ var operations = []operation{
 
 	{events, 2, (*turn).isOn, (*turn).publishTimeline},
 	{events, 1, nil, (*turn).publishGuestsTwice},
+	{events, 3, nil, (*turn).publishNote},
 	{disorder, 3, (*turn).isOn, (*turn).publishOutOfOrder},
 
 	{replacing, 1, nil, (*turn).addSupplier},
 	{replacing, 1, nil, (*turn).replaceSupplier},
 	{replacing, 2, (*turn).hasColleague, (*turn).removeSupplier},
 	{replacing, 2, (*turn).hasFormerTeam, (*turn).rehireSupplier},
+	{replacing, 1, (*turn).hasVacancy, (*turn).settleVacancy},
+	{refusals, 1, (*turn).hasFormerTeam, (*turn).phoneRemoved},
 	{addresses, 2, (*turn).hasEmail, (*turn).correctAddress},
 
 	{merging, 2, (*turn).isOn, (*turn).mergeDuplicate},
@@ -55,6 +63,8 @@ var operations = []operation{
 	{outages, 1, (*turn).hasEmail, (*turn).loseResponse},
 	{refusals, 3, (*turn).hasEmail, (*turn).fillMailbox},
 	{restarts, 2, nil, (*turn).restart},
+	{kills, 1, (*turn).isOn, (*turn).killAfterChange},
+	{kills, 3, (*turn).isOn, (*turn).killInFlight},
 }
 
 // A turn is one step's view of the world: a wedding, and one of its suppliers.
@@ -90,7 +100,9 @@ func (t *turn) hasHistory() bool    { return t.wedding.view.Version > t.wedding.
 func (t *turn) hasItems() bool      { return len(t.wedding.view.items()) > 0 }
 func (t *turn) hasColleague() bool  { return len(t.wedding.team()) > 1 }
 func (t *turn) hasFormerTeam() bool { return len(t.wedding.formerTeam()) > 0 }
+func (t *turn) hasVacancy() bool    { return t.isOn() && len(t.wedding.vacancies()) > 0 }
 func (t *turn) hasEmail() bool      { return t.her.email != "" }
+func (t *turn) hasChoice() bool     { return t.hasEmail() && t.her.mobile != "" && !t.her.digest }
 func (t *turn) hasTexts() bool {
 	return slices.ContainsFunc(t.inbox(t.her.supplier, t.wedding), message.isText)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -81,7 +82,7 @@ func (b *booking) agreeTo(read facts) {
 	agreed := facts{}
 	maps.Copy(agreed, b.answer.agreed)
 	for _, name := range differences(agreed, b.truth) {
-		if read[name] == b.truth[name] {
+		if read[name] == b.truth[name] || name == factGuests && slices.Contains(b.closeGuests, read[name]) {
 			agreed[name] = read[name]
 		}
 	}
@@ -102,6 +103,7 @@ func (t *turn) replyInWords() {
 func (t *turn) text(words string) {
 	t.tell("%s texts %q", t.her.name, words)
 	reply := vendors.Webhook{ID: t.unique("SM"), Type: "message", Data: object{"From": t.her.mobile, "Body": words}}
+	t.wroteAt = append(t.wroteAt, t.now())
 	t.persist(func() response {
 		sent := must.Get(t.texts.Send(t.ctx, t.nextURL()+"/api/webhooks/sms/"+smsAccount, reply))[0]
 		return response{request: "her text", status: sent.Status, body: string(sent.Body)}

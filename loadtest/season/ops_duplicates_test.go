@@ -1,6 +1,9 @@
 package season_test
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // enterDuplicate enters the wedding a second time, with one supplier, and returns a turn for the copy.
 func (t *turn) enterDuplicate(s *supplier, participant string) *turn {
@@ -14,23 +17,36 @@ func (t *turn) enterDuplicate(s *supplier, participant string) *turn {
 }
 
 func (t *turn) deleteDuplicate() {
-	twin := t.enterDuplicate(t.her.supplier, t.her.participant)
-	twin.tell("deleted")
-	t.settleDuring(func() { t.call("DELETE "+twin.wedding.path(), nil).ok() })
+	t.enterDuplicate(t.her.supplier, t.her.participant).deleteWedding()
 }
 
+func (t *turn) deleteWedding() {
+	t.tell("deleted")
+	t.settleDuring(func() { t.call("DELETE "+t.wedding.path(), nil).ok() })
+}
+
+// cancelDuplicate cancels a copy, and then deletes or merges it. Meanwhile her row must show if she was sent away.
 func (t *turn) cancelDuplicate() {
 	twin := t.enterDuplicate(t.her.supplier, t.her.participant)
+	read := len(t.inbox(t.her.supplier, t.wedding))
 	twin.cancel()
 	t.advance(time.Minute)
-	t.merge(twin.wedding, t.her)
+	sentAway := slices.ContainsFunc(tail(t.inbox(t.her.supplier, t.wedding)[read:], 1), message.isCancellation)
+	if r := t.her.rowIn(t.rows(t.wedding.path())); sentAway && !r.NeedsAttention && r.State != "declined" {
+		t.her.misled = true
+	}
+	if t.oneIn(2) {
+		twin.deleteWedding()
+	} else {
+		t.merge(twin.wedding, t.her)
+	}
 }
 
 // mergeDuplicate merges a copy that has a current, former or new supplier, perhaps under a colleague's ID and with an item.
 func (t *turn) mergeDuplicate() {
 	b := pick(t.dice, t.wedding.bookings...)
 	if t.oneIn(2) {
-		b = t.wedding.bookingOf(t.newSupplier())
+		b = t.wedding.bookingOf(t.newSupplier(t.dice))
 	}
 	participant := pick(t.dice, t.her.participant, t.unique("p"))
 	bringsItem := t.features.has(items) && !t.wedding.hadTwin

@@ -51,11 +51,25 @@ func (t *turn) publishOutOfOrder() {
 	payload := t.timeline(start, place)
 	kind := "an older event"
 	if !t.oneIn(3) {
-		note := t.unique("Park at gate ")
-		payload["notes"] = note
-		t.her.notes = append(t.her.notes, note)
+		payload["notes"] = t.newNote()
 		kind += " with a note"
 	}
 	t.tell("%s tells %s %s at %s", kind, t.her.name, start.Format(timeOfDay), place)
 	t.publish(t.her.channel(), object{"type": "timeline.updated", "payload": payload, "occurredAt": t.now().Add(-30 * time.Minute)})
+}
+
+// publishNote sends her a note, with a guest count that may be the current one.
+func (t *turn) publishNote() {
+	guests, note := pick(t.dice, t.wedding.view.GuestCount, t.between(60, 99)), t.newNote()
+	t.tell("an event tells %s %d guests, and %q", t.her.name, guests, note)
+	payload := object{"coupleId": t.wedding.id, "guestCount": guests, "notes": note}
+	t.publish(t.her.channel(), object{"type": "guest_count.changed", "payload": payload})
+	t.expect(facts{factGuests: strconv.Itoa(guests)})
+}
+
+// newNote returns a note that she must get.
+func (t *turn) newNote() string {
+	note := t.unique("Park at gate ")
+	t.her.notes = append(t.her.notes, note)
+	return note
 }

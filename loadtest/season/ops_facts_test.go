@@ -91,6 +91,10 @@ func (t *turn) undo() {
 		t.tell("the last change is undone")
 		clear(t.wedding.entered)
 	}
+	t.observe()
+	if t.isOn() && t.wedding.view.Start.Before(t.now()) { // nobody is told about a wedding that is over
+		t.setDate()
+	}
 }
 
 func (t *turn) postpone() {

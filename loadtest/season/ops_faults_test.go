@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -39,7 +40,10 @@ func mailTo(address string) func(*vendors.Receipt) bool {
 }
 
 func (t *turn) restart() {
-	i, down := t.IntN(len(t.nodes)), pick(t.dice, time.Second, 10*time.Minute)
+	i, down := t.IntN(len(t.nodes)), t.someDowntime()
 	t.world.tell("Node %d stops for %s", i, down)
-	t.restartNode(i, down)
+	must.Do(t.stopNode(i))
+	t.reviveNode(i, down)
 }
+
+func (t *turn) someDowntime() time.Duration { return pick(t.dice, time.Second, 10*time.Minute) }

@@ -14,13 +14,14 @@ func (b *booking) release() {
 	b.participant = ""
 	b.answer = answer{agreed: b.answer.agreed}
 	b.notes, b.written = nil, nil
+	b.vacancy, b.phoned = false, false
 }
 
-func (t *turn) addSupplier() { t.hire(t.newSupplier(), t.unique("p")) }
+func (t *turn) addSupplier() { t.hire(t.newSupplier(t.dice), t.unique("p")) }
 
 func (t *turn) replaceSupplier() {
 	t.tell("%s is replaced", t.her.name)
-	t.hire(t.newSupplier(), t.her.participant)
+	t.hire(t.newSupplier(t.dice), t.her.participant)
 	t.her.release()
 }
 
@@ -29,6 +30,31 @@ func (t *turn) removeSupplier() {
 	t.call("DELETE "+t.wedding.path()+"/participants/"+t.her.participant, nil).ok()
 	t.her.vacated = t.her.participant
 	t.her.release()
+	t.her.vacancy = true
+}
+
+// settleVacancy does without a role.
+func (t *turn) settleVacancy() {
+	b := pick(t.dice, t.wedding.vacancies()...)
+	t.tell("%s needs no successor", b.name)
+	t.call("DELETE "+t.wedding.path()+"/conflicts/role:"+b.role(), nil).ok()
+	b.vacancy = false
+}
+
+func (w *wedding) vacancies() []*booking {
+	return filter(w.formerTeam(), func(b *booking) bool { return b.vacancy })
+}
+
+// phoneRemoved calls the removed suppliers whose message has failed.
+func (t *turn) phoneRemoved() {
+	rows := t.rows(t.wedding.path())
+	for _, b := range t.wedding.formerTeam() {
+		if r := b.rowIn(rows); r.State == "failed" {
+			t.tell("the planner tells %s of her removal", b.name)
+			t.call("POST "+t.wedding.path()+"/recipients/"+r.ID+"/told", nil).ok()
+			b.phoned = true
+		}
+	}
 }
 
 // rehireSupplier gives her back her ID and its items, unless she was replaced.

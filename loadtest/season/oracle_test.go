@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -11,8 +12,11 @@ import (
 // evidence is everything that the checks know about one supplier and one wedding.
 type evidence struct {
 	booking
-	wedding wedding
-	row     row // the zero value if the table has none for her
+	wedding   wedding
+	row       row                // the zero value if the table has none for her
+	preflight []preflightProblem // all of the wedding's
+
+	wroteAt, killedAt []time.Time
 
 	inbox       []message
 	feedEntries []entry
@@ -23,10 +27,12 @@ type evidence struct {
 
 // A row is a line of the planner's table.
 type row struct {
-	Kind, Name, State string
-	NeedsAttention    bool
-	Remarks           []remark
+	ID, Kind, Name, State string
+	NeedsAttention        bool
+	Remarks               []remark
 }
+
+type preflightProblem struct{ Kind, Subject, RowKind string }
 
 type remark struct{ Text string }
 
@@ -34,16 +40,19 @@ type remark struct{ Text string }
 type finding struct {
 	check    string
 	problem  string
-	evidence *evidence // nil for the SLO's counts
+	evidence *evidence // nil if the check is not about one supplier
 }
 
 // judge runs all checks. Nothing may be held or retried any more.
 func (w *world) judge() (findings []finding) {
 	w.observe()
 	for _, wed := range w.weddings {
-		for _, b := range wed.bookings {
-			findings = append(findings, w.gather(wed, b).judge()...)
+		for _, e := range w.gather(wed) {
+			findings = append(findings, e.judge()...)
 		}
+	}
+	for _, s := range w.newStatuses() {
+		findings = append(findings, s.judge()...)
 	}
 	if w.features.has(slo) {
 		for _, t := range w.tallies() {
@@ -53,10 +62,53 @@ func (w *world) judge() (findings []finding) {
 	return findings
 }
 
-func (w *world) gather(wed *wedding, b *booking) *evidence {
+// gather returns the evidence for each of the wedding's bookings.
+func (w *world) gather(wed *wedding) (all []*evidence) {
+	rows, preflight := w.rows(wed.path()), w.preflight(wed)
+	for _, b := range wed.bookings {
+		e := w.received(wed, b)
+		e.preflight = preflight
+		e.row = b.rowIn(rows)
+		all = append(all, e)
+	}
+	return all
+}
+
+// rows returns the planner's table of the wedding at a path, including the removed suppliers on it.
+func (w *world) rows(path string) []row {
+	table := decode[struct{ Items, Removed []row }](w.call("GET "+path+"/recipients", nil))
+	return append(table.Items, table.Removed...)
+}
+
+func (s *supplier) rowIn(rows []row) row {
+	for _, r := range rows {
+		if r.Kind != "system" && r.Name == s.name {
+			return r
+		}
+	}
+	return row{}
+}
+
+func (w *world) preflight(wed *wedding) []preflightProblem {
+	type readiness struct {
+		ID       string
+		Problems []preflightProblem
+	}
+	for _, r := range decode[struct{ Weddings []readiness }](w.call("GET /api/preflight?days=90", nil)).Weddings {
+		if r.ID == wed.id {
+			return r.Problems
+		}
+	}
+	return nil
+}
+
+// received returns the part of the evidence that she has herself.
+func (w *world) received(wed *wedding, b *booking) *evidence {
 	e := &evidence{
 		booking:     *b,
 		wedding:     *wed,
+		wroteAt:     w.wroteAt,
+		killedAt:    w.killedAt,
 		inbox:       w.inbox(b.supplier, wed),
 		feedEntries: readCalendar(strings.NewReader(w.browse("GET "+b.feed, nil).ok().body)),
 	}
@@ -64,11 +116,6 @@ func (w *world) gather(wed *wedding, b *booking) *evidence {
 	for _, r := range filter(w.mail.Received(), func(r vendors.Receipt) bool { return mailboxOf(r) == b.email }) {
 		e.refused = e.refused || r.Status == smtpMailboxFull
 		e.mayRepeat = e.mayRepeat || r.Status == 0
-	}
-	for _, r := range list[row](&w.stage, wed.path()+"/recipients") {
-		if r.Kind != "system" && r.Name == b.name {
-			e.row = r
-		}
 	}
 	return e
 }
@@ -84,10 +131,10 @@ func (e *evidence) judge() (findings []finding) {
 
 // plannerIsWarned reports whether the table shows, for a real reason, that she may be misinformed. Her own remarks do not count.
 func (e *evidence) plannerIsWarned() bool {
-	if e.refused && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State) {
-		return true
+	if e.phoned && !e.hired() {
+		return e.row.State == "" // the planner has acted on the warning
 	}
-	return e.wedding.hadTwin && e.row.NeedsAttention && len(e.written) == 0
+	return e.refused && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State)
 }
 
 // contrast describes the named facts, or returns "" if there are none.

@@ -21,13 +21,16 @@ import (
 
 // A message is the part of a mail or a text that is about one wedding.
 type message struct {
-	at      time.Time
-	to      string
-	sender  string // the name in a mail's From, or under a text
-	replyTo string
-	text    string
-	repeat  bool
-	entries []entry // from the invitation and the attached calendar files
+	at         time.Time
+	to         string
+	sender     string // the name in a mail's From, or under a text
+	replyTo    string
+	text       string
+	id         string // a mail's Message-ID
+	delivery   string // the ID of a mail's delivery
+	repeat     bool
+	unanswered bool    // the response of her mail server was lost
+	entries    []entry // from the invitation and the attached calendar files
 }
 
 func (m message) isText() bool { return strings.HasPrefix(m.to, "+") }
@@ -84,7 +87,7 @@ func openText(r vendors.Receipt) []message {
 func openMail(r vendors.Receipt) []message {
 	parsed := must.Get(mail.ReadMessage(bytes.NewReader(r.Body)))
 	whole := message{
-		at: r.At, to: mailboxOf(r), repeat: r.Repeat > 0,
+		at: r.At, to: mailboxOf(r), id: parsed.Header.Get("Message-Id"), delivery: r.ID, repeat: r.Repeat > 0, unanswered: r.Status == 0,
 		sender:  must.Get(mail.ParseAddress(parsed.Header.Get("From"))).Name,
 		replyTo: parsed.Header.Get("Reply-To"),
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"runtime/debug"
 	"sync/atomic"
@@ -15,7 +16,7 @@ import (
 
 var (
 	featuresFlag = flag.String("features", "", "play one combination, such as items,quiet or all,-slo, instead of the table")
-	failingFlag  = flag.Bool("failing", false, "play the combinations that are known to fail, instead of those that pass")
+	mixFlag      = flag.Bool("mix", false, "let each seed choose about half of the features")
 	fromFlag     = flag.Uint64("from", 1, "the first seed")
 	seedsFlag    = flag.Uint64("seeds", 0, "the number of seeds for each combination (default: as in the table)")
 	nodesFlag    = flag.Int("nodes", 1, "the number of nodes: 1 or 3")
@@ -32,7 +33,7 @@ func TestMain(m *testing.M) {
 
 func TestSeason(t *testing.T) {
 	t.Parallel()
-	for _, c := range selectCombinations(t) {
+	for _, c := range selectCombinations() {
 		t.Run(c.features, func(t *testing.T) {
 			t.Parallel()
 			c.run(t, *nodesFlag)
@@ -45,19 +46,11 @@ func TestClusterSeason(t *testing.T) {
 	onThreeNodes.run(t, 3)
 }
 
-func selectCombinations(t *testing.T) (selected []combination) {
-	t.Helper()
+func selectCombinations() []combination {
 	if *featuresFlag != "" {
 		return []combination{{features: *featuresFlag, seeds: 1}}
 	}
-	for _, c := range combinations {
-		if fails := c.fault != ""; fails == *failingFlag {
-			selected = append(selected, c)
-		} else if fails {
-			t.Logf("OFF, known to fail: %s: %s", c.features, c.fault)
-		}
-	}
-	return selected
+	return combinations
 }
 
 // run plays each seed as a parallel subtest.
@@ -74,6 +67,9 @@ func (c combination) run(t *testing.T, nodes int) {
 	t.Cleanup(func() { t.Logf("%s: %d of %d seeds clean", c.features, played.Load()-failed.Load(), played.Load()) })
 	for i := range cmp.Or(*seedsFlag, c.seeds) {
 		s := script{features: features, seed: *fromFlag + i, nodes: nodes, omitted: omitFlag}
+		if *mixFlag {
+			s.features = features.mix(s.dice(math.MaxInt32))
+		}
 		t.Run(fmt.Sprint(s.seed), func(t *testing.T) {
 			t.Parallel()
 			result := s.play(t.Context())

@@ -92,8 +92,8 @@ func (w *world) tallies() (all []tally) {
 // tally counts a vendor's receipts. If the features can cause reminders or corrections, a delivery is certain to count only if
 // it has a value that its address has never been sent.
 func (w *world) tally(v vendors.Vendor) tally {
-	t := tally{vendor: v.Name(), mayBeLate: w.features.hasAny(outages, restarts)}
-	allCount := !w.features.hasAny(reminders, disorder, outages, refusals, addresses, quiet, pacing, digests)
+	t := tally{vendor: v.Name(), mayBeLate: w.features.hasAny(outages, restarts, kills)}
+	allCount := !w.features.hasAny(reminders, disorder, outages, refusals, addresses, quiet, pacing, digests, kills)
 	sent := sentValues{}
 	for _, r := range v.Received() {
 		switch {

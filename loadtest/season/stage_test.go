@@ -47,7 +47,8 @@ type stage struct {
 	crm      *vendors.AnySystem
 	database *sql.DB // nil without the feature slo
 
-	requests int // counts them, so that the nodes take turns
+	requests int         // counts them, so that the nodes take turns
+	wroteAt  []time.Time // of each request that may have changed something
 	closers  []func() error
 }
 
@@ -70,6 +71,10 @@ func (s *stage) open(ctx context.Context, nodes int, features featureSet) {
 	cfg.Contacts.Country = "FR"
 	cfg.Reminders.Enabled = features.has(reminders)
 	cfg.Alerts.Every = 5 * time.Minute
+	cfg.Cluster.ProbeInterval = 5 * time.Second // a busy machine must not look like a dead node
+	if features.has(kills) {
+		cfg.Cluster.ProbeInterval = time.Second // each takeover waits for several probes
+	}
 	cfg.Tracing.Endpoint = "off"
 	cfg.ClickHouse.DSN = node.ClickHouseOff
 	if features.has(slo) {
@@ -101,7 +106,6 @@ func (s *stage) vendors() []vendors.Vendor { return []vendors.Vendor{s.mail, s.t
 func (s *stage) startNodes(shared node.Config, count int) {
 	if count > 1 {
 		shared.Cluster.Key = event.SecretOf(cluster.GenerateKey().Reveal())
-		shared.Cluster.ProbeInterval = 5 * time.Second // a busy machine must not look like a dead node
 		for range count {
 			shared.Cluster.Join = append(shared.Cluster.Join, must.Get(nodeproc.FreeBind()))
 		}
@@ -146,9 +150,8 @@ func (s *stage) stopNode(i int) error {
 	return s.nodes[i].Close()
 }
 
-// restartNode stops a node, and starts it on the same data after some time.
-func (s *stage) restartNode(i int, down time.Duration) {
-	must.Do(s.stopNode(i))
+// reviveNode starts a stopped node on the same data after some time.
+func (s *stage) reviveNode(i int, down time.Duration) {
 	s.advance(down)
 	must.Do(s.startNode(i, s.nodes[i].Config()))
 }

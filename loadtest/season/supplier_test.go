@@ -14,22 +14,25 @@ var supplierNames = strings.Fields("Ada Béa Cleo Dörte Eva Fay Gia Hana Inès 
 
 // A supplier is a person, who may work on several weddings.
 type supplier struct {
-	id     string
-	name   string
-	email  string // "" if she has none
-	mobile string // likewise
-	quiet  bool   // she has quiet hours
-	digest bool   // an admin's mapping sends her mail, as a digest
-	hasCRM bool
-	feed   string // the path of her calendar feed
+	id      string
+	name    string
+	email   string // "" if she has none
+	mobile  string // likewise
+	quiet   bool   // she has quiet hours
+	digest  bool   // an admin's mapping sends her mail, as a digest
+	prefers string // a kind of address, or ""
+	hasCRM  bool
+	feed    string // the path of her calendar feed
 }
 
 func (s *supplier) owner() object { return object{"supplierId": s.id} }
 
+func (s *supplier) role() string { return "trade" + s.id }
+
 func (s *supplier) channel() string { return "supplier:dashboard:" + s.id }
 
 // newSupplier sets up the next of three kinds of supplier, as far as the features allow.
-func (w *world) newSupplier() *supplier {
+func (w *world) newSupplier(d dice) *supplier {
 	n := len(w.suppliers)
 	s := &supplier{id: fmt.Sprint("s", n), name: supplierNames[n], email: fmt.Sprintf("s%d+jobs@supplier.test", n)}
 	w.suppliers = append(w.suppliers, s)
@@ -42,6 +45,9 @@ func (w *world) newSupplier() *supplier {
 		s.digest = w.features.has(digests)
 		if w.features.has(sms) {
 			s.mobile = mobile
+		}
+		if s.mobile != "" && w.features.has(preferring) && !d.oneIn(3) {
+			s.digest, s.prefers = false, pick(d, "email", "sms")
 		}
 	case 2:
 		s.quiet = w.features.has(quiet)
@@ -65,12 +71,15 @@ func (w *world) newSupplier() *supplier {
 
 // asParticipant returns what a planner types to add her to a wedding.
 func (s *supplier) asParticipant() object {
-	body := object{"name": s.name, "role": "supplier", "owner": s.owner()}
+	body := object{"name": s.name, "role": s.role(), "owner": s.owner()}
 	if s.email != "" && !s.digest {
 		body["email"] = " " + strings.Replace(s.email, "@supplier", "@Supplier", 1)
 	}
 	if s.mobile != "" {
 		body["mobile"] = strings.Replace(s.mobile, "+33639", "06 39 ", 1)
+	}
+	if s.prefers != "" {
+		body["prefers"] = s.prefers
 	}
 	return body
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
@@ -30,6 +31,8 @@ var tamperings = []struct {
 	{"sender", "no agency name", func(e *evidence) { e.inbox[0].sender = "Weddings" }},
 	{"sender", "no reply address", func(e *evidence) { e.inbox[0].replyTo = "" }},
 	{"repeat", "a mail arrives twice", func(e *evidence) { e.inbox[0].repeat = true }},
+	{"repeat", "two texts have one Message-ID", func(e *evidence) { e.inbox[1].id = e.inbox[0].id }},
+	{"backlog", "two mails have one cause", func(e *evidence) { e.wroteAt = nil }},
 	{"calendar", "the last invitation is missing", func(e *evidence) { e.inbox[len(e.inbox)-1].entries = nil }},
 	{"calendar", "the first invitation has another UID", firstInvitation(func(e *entry) { e.uid = "other" })},
 	{"calendar", "the first invitation has the highest sequence", firstInvitation(func(e *entry) { e.sequence = math.MaxInt32 })},
@@ -37,8 +40,13 @@ var tamperings = []struct {
 	{"crm", "the last call is lost", func(e *evidence) { e.calls = e.calls[:len(e.calls)-1] }},
 	{"crm", "a second job is open", func(e *evidence) { e.calls[0].WeddingID = "other" }},
 	{"row", "it stays pending", func(e *evidence) { e.row.State = "pending" }},
+	{"row", "it hides a cancelled duplicate", func(e *evidence) { e.misled = true }},
 	{"row", "it is missing", func(e *evidence) { e.row = row{} }},
 	{"row", "it outlives her removal", func(e *evidence) { e.participant = "" }},
+	{"preflight", "her comment is not listed", func(e *evidence) { e.preflight = nil }},
+	{"preflight", "she is listed without a reason", func(e *evidence) { e.row.NeedsAttention = false }},
+	{"preflight", "she has missed a cancellation", func(e *evidence) { e.preflight, e.wedding.view.Status = nil, "cancelled" }},
+	{"vacancy", "her role is not listed", func(e *evidence) { e.participant, e.vacancy = "", true }},
 	{"answer", "her yes was to other values", func(e *evidence) { e.answer.agreed = believe(e.inbox[:1]).facts }},
 	{"answer", "her yes is lost", func(e *evidence) { e.row.State = "delivered" }},
 	{"answer", "her decline is lost", func(e *evidence) { e.answer.declinedAt = opening }},
@@ -68,12 +76,12 @@ func TestEachCheckCanFail(t *testing.T) {
 	err := must.Catch(func() {
 		defer w.close()
 		w.open(t.Context(), 1, w.features)
-		her := playCleanStory(w)
+		playCleanStory(w)
 		if findings := w.judge(); len(findings) > 0 {
 			t.Fatalf("%s\n%v", strings.Join(w.story, "\n"), findings)
 		}
 		for _, c := range tamperings {
-			e := w.gather(w.weddings[0], her)
+			e := w.gather(w.weddings[0])[0]
 			c.tamper(e)
 			if !slices.Contains(failedChecks(e.judge()), c.check) {
 				t.Errorf("the check %q does not notice: %s", c.check, c.fault)
@@ -91,8 +99,8 @@ func TestEachCheckCanFail(t *testing.T) {
 	}
 }
 
-// playCleanStory returns a supplier who has an item, a CRM and a comment, and has confirmed a new date.
-func playCleanStory(w *world) *booking {
+// playCleanStory gives the first supplier an item and a comment, and lets her confirm a new date.
+func playCleanStory(w *world) {
 	d := script{seed: 1}.dice(0)
 	w.populate(d)
 	t := &turn{world: w, dice: d, wedding: w.weddings[0], her: w.weddings[0].bookings[0]}
@@ -102,7 +110,6 @@ func playCleanStory(w *world) *booking {
 		w.observe()
 		w.advance(time.Minute)
 	}
-	return t.her
 }
 
 func TestSLOCheckCanFail(t *testing.T) {
@@ -120,6 +127,21 @@ func TestSLOCheckCanFail(t *testing.T) {
 	} {
 		if got := (tally{arrived: bounds{9, 10}, refused: bounds{1, 1}, counted: c.counted}).judge(); len(got) != c.findings {
 			t.Errorf("%s: got %v, want %d findings", name, got, c.findings)
+		}
+	}
+}
+
+func TestResultCheckCanFail(t *testing.T) {
+	t.Parallel()
+	for name, status := range map[string]eventStatus{
+		"not settled":              {},
+		"no deliveries":            {Settled: true, expected: true},
+		"a lost result":            {Settled: true, Deliveries: []deliveryStatus{{Outcome: "unknown"}}},
+		"skipped without a reason": {Settled: true, Deliveries: []deliveryStatus{{Outcome: "skipped"}}},
+	} {
+		status.event = &event.Event{}
+		if len(status.judge()) == 0 {
+			t.Errorf("the check does not notice: %s", name)
 		}
 	}
 }

@@ -37,6 +37,10 @@ type world struct {
 	post      post
 	story     []string
 	serial    int
+
+	minorGuests  bool // the settings make the guest count minor
+	killedAt     []time.Time
+	judgedEvents []string // their IDs
 }
 
 // A wedding is one couple's real wedding. Suppliers recognize it, and its duplicates, by the surname.
@@ -49,6 +53,7 @@ type wedding struct {
 	entered  facts      // what the view must show, as far as the test knows
 	created  uint64     // its version after it was entered
 	hadTwin  bool
+	asked    []string // the participants that the change in progress names, or nil if it has no such list
 }
 
 func (w *wedding) path() string { return "/api/weddings/" + w.id }
@@ -78,6 +83,10 @@ type booking struct {
 	vacated     string               // the ID from which she was removed
 	truth       facts                // what she needs to know
 	changedAt   map[string]time.Time // by fact
+	closeGuests []string             // the guest counts that only minor changes have replaced
+	vacancy     bool                 // her removal has left her role open, and the planner has not settled that
+	phoned      bool                 // the planner has told her of her removal
+	misled      bool                 // a duplicate has sent her away, and her row did not show it
 	lostItem    bool                 // a merge did not leave her the item that she had in the duplicate
 	notes       []string             // the notes that were published for her
 	answer      answer
@@ -99,7 +108,7 @@ func (a answer) declined() bool { return !a.declinedAt.IsZero() }
 func (w *world) populate(d dice) {
 	w.connect(w.mail.Integration(mailAccount))
 	w.connect(w.texts.Integration(smsAccount))
-	team := []*supplier{w.newSupplier(), w.newSupplier(), w.newSupplier()}
+	team := []*supplier{w.newSupplier(d), w.newSupplier(d), w.newSupplier(d)}
 	w.addWedding(d, team)
 	if w.features.has(several) {
 		w.addWedding(d, team[:2])
@@ -144,9 +153,18 @@ func (w *wedding) replyTo() string { return w.agencyID() + "@agency.test" }
 // observe reads the weddings, and notes what has changed for each supplier. Call it in the same second as the change.
 func (w *world) observe() {
 	w.settle()
+	w.readWeddings()
+}
+
+// readWeddings is like observe, but does not wait for the nodes.
+func (w *world) readWeddings() {
 	second := w.now().Truncate(time.Second) // the step's own messages are not older than this
 	for _, wed := range w.weddings {
+		guests := wed.view.GuestCount
 		wed.view = decode[view](w.call("GET "+wed.path(), nil))
+		if wed.view.GuestCount != guests {
+			w.weighGuests(wed, guests)
+		}
 		for _, b := range wed.bookings {
 			truth := wed.view.factsFor(b.participant)
 			for _, name := range differences(b.truth, truth) {
