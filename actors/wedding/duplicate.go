@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
@@ -159,4 +160,10 @@ func (w *Wedding) overruleSystems(other *Wedding) {
 			r.Holds[name] = Held{Value: held.Value}
 		}
 	}
+}
+
+// OnlyFacts reports whether a delivery has no other purpose than to state a wedding's facts, and no note or other field.
+func OnlyFacts(c event.Content) bool {
+	hasDetail := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return isDetail(f.Name) })
+	return !hasDetail && !isAside(c)
 }

@@ -41,6 +41,7 @@ type Entry struct {
 
 	// SentAway says, by person, when a supplier last read that she is not needed. It is for the wedding's twins.
 	SentAway map[string]time.Time `json:"sentAway,omitempty"`
+	Replaced []string             `json:"replaced,omitempty"` // see Wedding.Replaced
 }
 
 // recordWithin is how long a busy node may put off recording that people were asked. A series of changes then shares the writes.
@@ -56,6 +57,7 @@ func (w *Wedding) Entry() *Entry {
 	e.Postponed = w.Postponed()
 	e.Unread = w.unread()
 	e.SentAway = w.sentAway()
+	e.Replaced = slices.Clone(w.Replaced)
 	e.Notifying = w.Notifying
 	e.CoupleIDs = slices.Clone(w.CoupleIDs)
 	if e.ID != e.Key {

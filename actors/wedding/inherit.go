@@ -46,8 +46,13 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 }
 
 // Replaces reports whether the record with a key was a duplicate of the wedding. Its messages may still be pending.
-func (w *Wedding) Replaces(key string) bool {
-	return len(w.Replaced) > 0 && slices.Contains(w.Replaced, hash(key))
+func (w *Wedding) Replaces(key string) bool { return hasHash(w.Replaced, key) }
+
+// Replaces is like [Wedding.Replaces].
+func (e *Entry) Replaces(key string) bool { return hasHash(e.Replaced, key) }
+
+func hasHash(hashes []string, text string) bool {
+	return len(hashes) > 0 && slices.Contains(hashes, hash(text))
 }
 
 func (w *Wedding) noteReplaced(duplicate *Wedding) {

@@ -81,3 +81,26 @@ func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 	k.w.TellRemoved(k.directory(), roster, nil, k.Now())
 	return Result{}, nil
 }
+
+// heirsLetter returns the letter for a turn of a deleted wedding, or wedding.ErrNotFound if no twin has inherited its reader. That twin
+// tells her the facts itself, so only an event with a text of its own is still sent.
+func (s *Service) heirsLetter(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*Letter, error) {
+	heirs, err := NewClient(s).Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Replaces(c.Wedding) }})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range heirs {
+		w, err := s.At(ctx, e.Key)
+		works := func(to wedding.Address) bool { return w.ParticipantOf(w.Peek(to).Owner) != nil }
+		switch {
+		case err != nil:
+			return nil, err
+		case w == nil, !slices.ContainsFunc(s.addresses(d), works):
+		case c.Correction != "", !t.Reminder.IsZero(), wedding.OnlyFacts(c) && !t.Again:
+			return &Letter{Letter: wedding.Letter{Skip: event.ReasonSuperseded}}, nil
+		default:
+			return s.LetterFrom(w, d, c, t), nil
+		}
+	}
+	return nil, wedding.ErrNotFound
+}

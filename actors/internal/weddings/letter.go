@@ -51,6 +51,8 @@ func (s *Service) BeginLetter(ctx context.Context, d *event.Delivery, c event.Co
 		err = s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections)
 	}
 	switch {
+	case result.NotFound:
+		return s.heirsLetter(ctx, d, c, t)
 	case err != nil:
 		return nil, err
 	case result.Superseded:

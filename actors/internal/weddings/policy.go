@@ -33,7 +33,7 @@ func (s *Service) MatchFor(w *wedding.Wedding, p *wedding.Participant, to weddin
 	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
 		ev := &event.Event{
 			V: event.Version, Channel: channel, Type: a.Type, Payload: a.Payload, OccurredAt: now, AcceptedAt: now,
-			Source: "api", WeddingID: wedding.PublicID(w.ID), Undated: a.Undated,
+			Source: "api", WeddingID: cmp.Or(a.Wedding, wedding.PublicID(w.ID)), Undated: a.Undated,
 		}
 		for _, match := range s.Registry.Resolve(ev) {
 			reached := s.addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})

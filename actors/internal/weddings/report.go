@@ -24,6 +24,9 @@ func (c *Report) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Resul
 }
 
 func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) {
+	if k.aboutDuplicatesJob(m) {
+		return Result{Superseded: k.reopensJob(m)}, nil
+	}
 	if c := m.Content; len(c.Facts) > 0 {
 		own, newest := *m, slices.MaxFunc(c.Facts, func(a, b event.Fact) int { return cmp.Compare(a.Stamp.Seq, b.Stamp.Seq) })
 		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to wedding.Address) bool { return k.erased(newest.Stamp, c.Wedding, to.To) })
