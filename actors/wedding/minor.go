@@ -76,7 +76,29 @@ func (s *Statement) names(key string) bool {
 // known is in the form of Recipient.Holds, and empty if she has no value. Ask only about a value that differs.
 func (w *Wedding) minor(key, name, known string) bool {
 	p := w.People[key]
-	return p != nil && p.Spared[name] != nil && p.Spared[name].covers(name, known, w.valueFor(key, name))
+	if p == nil || p.Spared[name] == nil {
+		return false
+	}
+	if name == FactCouple && known == "" { // every message shows the name, but not all of them record it
+		return p.Spared[name].endsAt(name, w.valueFor(key, name))
+	}
+	return p.Spared[name].covers(name, known, w.valueFor(key, name))
+}
+
+// NeedsOnPage reports whether her page must show a fact that is usually only in messages: its last change was minor for her, or
+// she was named to confirm it.
+func (b *Brief) NeedsOnPage(name string) bool {
+	p, d := b.w.People[b.key], declared(name)
+	onlyTold := d.Confirm == "" && d.Label != nil
+	if p == nil || !onlyTold || b.w.policy == nil {
+		return false
+	}
+	weighed := p.Spared[name] != nil || slices.Contains(p.Named, name)
+	if len(b.roles) > 0 {
+		return weighed && b.w.passes(b.roles, Address{}, name, "")
+	}
+	reaches := func(r *Recipient) bool { return b.w.passes([]*Participant{{}}, r.Address, name, "") }
+	return weighed && slices.ContainsFunc(b.w.recipientsOf(b.key), reaches)
 }
 
 // minorSince reports whether a fact has changed since a version, but only in ways that are minor for a person.

@@ -114,7 +114,8 @@ func (d describer) facts() []line {
 		{label: d.label(wedding.FactPlace), value: d.orOpen(wedding.FactPlace, d.current.Place)},
 	}
 	for _, f := range wording.Facts() {
-		if (f.Details || f.Name == wedding.FactSetupTime) && !d.limited {
+		listed := f.Details || f.Name == wedding.FactSetupTime || d.brief.NeedsOnPage(f.Name)
+		if listed && !d.limited {
 			all = append(all, line{label: d.label(f.Name), value: d.orOpen(f.Name, d.value(d.brief.Facts[f.Name].Value))})
 		}
 	}
