@@ -47,7 +47,7 @@ func askedChoice(c *change) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "\" hx-trigger=\"change\" hx-target=\"#told\" hx-select=\"#told\" hx-select-oob=\"#prompt-submit:innerHTML\" hx-swap=\"outerHTML\" hx-sync=\"this:replace\" data-stay>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "\" hx-trigger=\"change\" hx-target=\"#told\" hx-select=\"#told\" hx-select-oob=\"#prompt-submit\" hx-swap=\"outerHTML\" hx-sync=\"this:replace\" data-stay>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

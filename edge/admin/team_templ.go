@@ -436,7 +436,7 @@ func supplierDialog(action string, old *wedding.Row, known []api.Participant, ki
 					return templ_7745c5c3_Err
 				}
 			} else {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "They get the wedding’s details now and every change from then on, and are asked to confirm. ")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "They get the wedding’s details now and the changes that concern them from then on, and are asked to confirm. ")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -125,6 +125,22 @@ export const firstDay = {
     await look(t, 'wedding');
   },
 
+  'a small change asks only those whom the planner ticks': async (t) => {
+    const { page } = t;
+    await t.open(`${wedding}/edit`);
+    await fill(page, { Guests: '121' });
+    await button(page, 'Review changes').click();
+    await dialog(page).getByText('Nobody gets a message').waitFor();
+    await dialog(page).getByRole('checkbox', { name: 'Ben Okafor' }).check();
+    await dialog(page).locator('.message', { hasText: 'Ben Okafor' }).waitFor();
+    await look(t, 'who-is-asked');
+    const before = (await mails(t, 'rosa')).length;
+    await reloadedBy(page, button(page, 'Save and send'));
+    await mailWith(t, 'ben', '121 guests');
+    await row(page, 'Rosa Lang').getByText('No answer yet').waitFor();
+    t.must((await mails(t, 'rosa')).length === before, 'Rosa got a mail');
+  },
+
   'the history undoes a change': async (t) => {
     const { page } = t;
     await t.open(wedding);
