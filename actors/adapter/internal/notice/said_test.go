@@ -25,7 +25,7 @@ func withItems(shared int) adaptertest.Edit {
 	return func(w *event.WeddingSummary) {
 		w.Sheet = &event.CallSheet{Listed: true, Lines: []event.SheetLine{
 			{ID: "rehearsal", Title: "Rehearsal", Start: "2031-05-09T17:00:00+02:00", Own: true},
-			{ID: "hair", Title: "Hair & make-up", Start: "2031-05-10T07:00:00+02:00", Place: "Hotel Post", Own: true},
+			{ID: "hair", Title: "Hair & make-up", Start: "2031-05-10T05:30:00+02:00", Place: "Hotel Post", Own: true},
 		}}
 		for i := range shared {
 			w.Sheet.Lines = append(w.Sheet.Lines, event.SheetLine{ID: fmt.Sprint("s", i), Title: fmt.Sprint("Speech ", i), Start: adaptertest.FourPM, Note: strings.Repeat("word ", 12)})
@@ -70,7 +70,7 @@ func TestOrdinaryMessagesSayEverything(t *testing.T) {
 			}
 		}
 	}
-	adaptertest.Has(t, adaptertest.Sent(t, channels(t)["sms"], events[0]), "rehearsal at 17:00", "Saturday 10 May, 07:00 Hair & make-up, Hotel Post", "!More details")
+	adaptertest.Has(t, adaptertest.Sent(t, channels(t)["sms"], events[0]), "rehearsal at 17:00", "Saturday 10 May, 05:30 Hair & make-up, Hotel Post", "!More details")
 }
 
 func TestUnsaidIsWhatTheTextLacks(t *testing.T) {

@@ -58,7 +58,7 @@ func (l localTime) sheetLine(w *event.WeddingSummary, line event.SheetLine, day 
 	when, text = l.when(line.Start, day), l.titleOf(line)
 	m := l.read(line.Start)
 	withinDay := m.After(day.Time) && m.Sub(day.Time) < 24*time.Hour && !day.AllDay
-	if m.Hour() < 6 && withinDay { // the same night
+	if m.Hour() < 6 && withinDay && day.Equal(l.read(w.Start).Time) { // the night after the ceremony
 		when = l.clock(m)
 	}
 	if line.End != "" {
