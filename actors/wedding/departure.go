@@ -39,7 +39,7 @@ func (w *Wedding) renamed(p *Participant) bool { return !p.Explicit && w.Partici
 func (w *Wedding) NoteTold(key string, now time.Time) (found bool) {
 	for _, p := range w.Participants {
 		if p.PersonKey() == key {
-			p.Former = nil
+			p.Former, p.Misled = nil, ""
 			p.Told = now.UTC()
 			found = true
 		}
@@ -146,9 +146,12 @@ func callAndNote(row *Row) string {
 	return "Call " + cmp.Or(row.Phone, "them") + ", and note that you have told them."
 }
 
-// forgetFormer removes the details of the removed participants who are an agency's own contacts.
+// forgetFormer removes the details of the removed participants who are an agency's own contacts, and the IDs of its deleted weddings.
 func (w *Wedding) forgetFormer(agency string) {
 	for _, p := range w.Participants {
+		if p.Misled != "" {
+			p.Misled = event.Erased
+		}
 		if event.AgencyOf(p.Owner) == agency {
 			p.Former = nil
 		}

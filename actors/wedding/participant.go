@@ -87,7 +87,8 @@ type Participant struct {
 	Removed time.Time `json:"removed,omitzero"`
 	// Former is the participant as she was before her removal, until the planner has told her; see Wedding.RemovedRows.
 	Former *Participant `json:"former,omitempty"`
-	Told   time.Time    `json:"told,omitzero"` // see Wedding.NoteTold
+	Told   time.Time    `json:"told,omitzero"`    // see Wedding.NoteTold
+	Misled string       `json:"misled,omitempty"` // the ID of a deleted twin; see Wedding.NoteMisled
 }
 
 const maxParticipants = 100

@@ -158,6 +158,7 @@ func (s *scrubber) participant(p *Participant) bool {
 	if p.Former != nil && s.participant(p.Former) {
 		p.Former = nil
 	}
+	s.clear("couple", &p.Misled)
 	s.clear("participant", &p.Name)
 	s.clear("participant", &p.Role)
 	s.clear("participant", &p.Phone)

@@ -735,7 +735,7 @@ func deleteDialog(v *visit, x *weddingView, twins []api.Twin) templ.Component {
 					return templ_7745c5c3_Err
 				}
 				if len(twins) > 0 {
-					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 50, "Those who are needed at the other wedding get its details instead. ")
+					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 50, "If the other wedding has the same names, those who work on it get its details instead. ")
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

@@ -34,14 +34,14 @@ const decidesWeddings = "only the product decides which weddings exist"
 func (a *API) routeDuplicates(r router) {
 	handle(r, "get-twins", "GET /api/weddings/{id}/twins", a.listTwins, needs(access.WeddingsRead),
 		"List the weddings that may be the same one",
-		details("A twin has the same agency and the same names, and no date or one within 7 days. If both have a weddingId, the dates must be equal."+plannersOnlyDoc))
+		details("A twin has the same agency, the same or similar names, and nearly the same date. The most likely one comes first."+plannersOnlyDoc))
 	handle(r, "merge-wedding", "POST /api/weddings/{id}/merge", a.mergeWedding, needs(access.WeddingsWrite),
 		"Merge a duplicate into a wedding",
 		details("The wedding keeps its values. It gets the duplicate's id as an alias, its participants with their items and answers, and the facts that it lacks. "+
 			"Anyone whom the duplicate has told something else is brought up to date."+plannersOnlyDoc))
 	handle(r, "delete-wedding", "DELETE /api/weddings/{id}", a.deleteWedding, needs(access.WeddingsWrite),
 		"Delete a wedding that was entered by mistake",
-		details("Its participants are removed first, and told as usual. Those who also work on a twin are sent its details instead. "+
+		details("Its participants are removed first, and told as usual. Those who also work on a twin with the same names are sent its details instead. "+
 			"Its events stay in the log, and a new event creates it again. Use erase for personal data."+plannersOnlyDoc))
 }
 

@@ -37,7 +37,7 @@ type Index struct {
 	used    map[string]int64    // bytes, by agency; see payerOf
 
 	dated      map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
-	misleading map[string][]*wedding.Entry            // those that have sent somebody away, by TwinKey
+	misleading map[string][]*wedding.Entry            // by each person in Entry.SentAway
 }
 
 // indexed is an entry with the values that queries compare.

@@ -31,7 +31,8 @@ func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 		if len(people) == 0 || twin.Cancelled || !twin.OnOrAfter(c.s.Now()) {
 			continue
 		}
-		switch err := c.handOver(ctx, w.Key(), twin.Key, people); {
+		legacy := &Inherit{Duplicate: w.Key(), People: people, Doubtful: w.Entry().Likeness(twin) != wedding.SameCouple}
+		switch err := c.handOver(ctx, twin.Key, legacy); {
 		case err == nil:
 			left = slices.DeleteFunc(left, works)
 		case !errors.Is(err, wedding.ErrNotFound): // the twin may have been deleted meanwhile
@@ -42,20 +43,22 @@ func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 }
 
 // handOver moves what some people were told from one record to another. If it is interrupted, both have it.
-func (c *Client) handOver(ctx context.Context, from, to string, people []string) error {
-	if err := c.command(ctx, from, &Flush{}); err != nil {
+func (c *Client) handOver(ctx context.Context, to string, legacy *Inherit) error {
+	if err := c.command(ctx, legacy.Duplicate, &Flush{}); err != nil {
 		return err
 	}
-	if err := c.command(ctx, to, &Inherit{Duplicate: from, People: people}); err != nil {
+	if err := c.command(ctx, to, legacy); err != nil || legacy.Doubtful {
 		return err
 	}
-	return c.command(ctx, from, &Relinquish{People: people})
+	return c.command(ctx, legacy.Duplicate, &Relinquish{People: legacy.People})
 }
 
 // Inherit is the command for [wedding.Wedding.Inherit].
 type Inherit struct {
 	Duplicate string   `json:"duplicate"` // the key of its record
 	People    []string `json:"people"`
+	// Doubtful is set if it may be another couple's wedding. It must then send the people away, and their rows here are only flagged.
+	Doubtful bool `json:"doubtful,omitempty"`
 }
 
 func (c *Inherit) validate() error { return requireID("duplicate", c.Duplicate) }
@@ -64,6 +67,10 @@ func (c *Inherit) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Resu
 	twin, _, err := k.read(ctx, c.Duplicate)
 	if twin == nil || twin.AliasOf != "" || twin.Agency != k.w.Agency {
 		return Result{NotFound: true}, err
+	}
+	if c.Doubtful {
+		k.w.NoteMisled(twin, c.People)
+		return Result{}, nil
 	}
 	k.w.Inherit(twin, c.People)
 	k.reconsider()

@@ -114,6 +114,17 @@ func TestThePlannerSettlesWhatATwinHasSaid(t *testing.T) {
 	a.wantMailCount(3)
 }
 
+func TestDeletingADoubtfulTwinSendsHerAwayAndFlagsHerRow(t *testing.T) {
+	t.Parallel()
+	a := openTwins(t, 41)
+	a.step("PATCH w2", `{"couple":"Noor & Samuel"}`)
+	a.step("DELETE w2", "")
+	a.wantMail(a.mailCount(), "no longer needed", "Samuel")
+	a.wantFindings("0/1 twin")
+	a.step("POST w1/recipients/baker/told", "")
+	a.wantFindings("1/1")
+}
+
 func TestADuplicatesHeldMessagesAreNotSent(t *testing.T) {
 	t.Parallel()
 	forEachWayToTidy(t, 40, func(a agency, tidy func()) {
