@@ -106,15 +106,30 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
-	if r == thirdRelease || r == latestRelease {
+	switch r {
+	case latestRelease:
 		return
-	}
-	if r == firstRelease {
+	case thirdRelease:
+		prepareThirdRelease(t)
+		return
+	case firstRelease:
 		applyPatches(t, r, correctionPatches)
 		replaceFiles(t, r, lenientSimulators, "loadtest/vendors/photocrm.go", "loadtest/vendors/clients.go")
 	}
 	replaceFiles(t, r, slackButtons, "loadtest/vendors/slackblocks.go")
 	applyPatches(t, r, sentencePatches)
+}
+
+// prepareThirdRelease allows for what the following release changed: the wording of a remedy, and the position of two
+// buttons. It also installs the database of the release's outbox example, which the current tests do not use.
+func prepareThirdRelease(t *testing.T) {
+	t.Helper()
+	applyPatches(t, thirdRelease, []patch{{"cluster/journal/errors.go", `, or start with an empty store`, ``}})
+	replaceFiles(t, thirdRelease, latestRelease.commit, "loadtest/js/admin/weddings.mjs")
+	dir := filepath.Join(thirdRelease.source, "loadtest") // js/node_modules is a link to the current tests' modules
+	if _, err := command(dir, nil, "npm", "install", "--prefix", ".", "--ignore-scripts", "@electric-sql/pglite@0.6.4"); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // replaceFiles replaces files of a release with their versions in a later commit.
