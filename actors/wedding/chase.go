@@ -34,6 +34,11 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		chase.Newcomer = false
 		step = chase.Next(now)
 	}
+	if step.Kind == outreach.Reminder { // only now is it worth asking the mappings
+		usable = collect.Filter(usable, func(m Method) bool { return w.passesAny(row.Person, m.Address) })
+		chase.Methods = w.describeMethods(usable, c)
+		step = chase.Next(now)
+	}
 	switch step.Kind {
 	case outreach.Call:
 		w.call(row, now)
@@ -44,6 +49,13 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 	}
 	c.Next = step.Next.UTC()
 	return c.Next
+}
+
+// passesAny reports whether the mappings would send an address any of the facts in a person's reminder.
+func (w *Wedding) passesAny(key string, to Address) bool {
+	return w.policy == nil || slices.ContainsFunc(append(w.remindedFacts(key), FactStatus), func(name string) bool {
+		return w.passes(w.ParticipantsOf(key), to, name, w.Facts[name].previous(name).Value)
+	})
 }
 
 // describeChase translates the record into the values on which package outreach decides about a person's reminders.

@@ -134,7 +134,8 @@ func (v *survey) wanted(r *Recipient, name string) bool {
 	if w.policy == nil {
 		return false
 	}
-	renamed := name == FactCouple && v.to != nil && known != "" // it is no reason for a turn, but every message shows it
+	inTurn := hasFact(v.about, name) || v.to != nil && known != ""
+	renamed := name == FactCouple && inTurn // it is no reason for an update, but every message shows it
 	concerns := r.doubts(name) || renamed || w.concernsPerson(v.brief.roles, name, known)
 	return concerns && w.passes(v.senders(), r.Address, name, known)
 }

@@ -78,10 +78,11 @@ func (s *Statement) hasText() bool { return s.hasRemarks() || len(s.Details) > l
 
 // route returns the reason why a statement needs no turn at a recipient, or "".
 func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Time) string {
-	if len(v.brief.roles) == 0 || s.hasText() || r.routedBefore(s.Stamp.Seq) {
+	if s.hasText() || r.routedBefore(s.Stamp.Seq) {
 		return ""
 	}
-	if s.states(FactDelay) && v.w.updates() { // she hears of it once the planner has finished adjusting it
+	participant := len(v.brief.roles) > 0
+	if participant && s.states(FactDelay) && v.w.updates() { // she hears of it once the planner has finished adjusting it
 		return event.ReasonUnaffected
 	}
 	stated := collect.Filter(c.Facts, func(f event.Fact) bool { return !s.repeats(f.Name) && !isDetail(f.Name) })
@@ -89,7 +90,7 @@ func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Tim
 	case outreach.OnlyMinor, outreach.Elsewhere:
 		return event.ReasonUnaffected
 	case outreach.NoNews:
-		spared := s.Confirm != nil || v.onlyTimesOfOthers(stated)
+		spared := s.Confirm != nil || participant && v.onlyTimesOfOthers(stated)
 		if spared && (!hasFact(stated, FactStart) || !r.awaitsOtherStart()) {
 			return event.ReasonUnaffected
 		}
