@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 const beforeTheNight = "2027-05-03T21:00:00+02:00"
@@ -69,7 +70,8 @@ func TestWhatWaitedLeavesAsOneMessage(t *testing.T) {
 	f.say("", startsAt(13)+`,"notes":"Bring boots"`)
 	f.announce(news{channel: lenaPlans, payload: aboutLena + `"guestCount":77,"notes":"Gate 4"`})
 	last := f.announce(news{payload: aboutLena + startsAt(14)})
-	f.held(3)
+	f.say("", startsAt(14)) // it changes nothing
+	f.held(4)
 	f.restart(messagesPerDay(1))
 	f.wake()
 	f.shows(f.sent(2), "now 14:00 (was 12:00)", "77", "Bring boots", "Gate 4")
@@ -210,6 +212,27 @@ func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 	c.wantMails(2)
 	if text := string(c.mail.Received()[1].Body); !strings.Contains(text, "no longer needed") {
 		t.Errorf("the second mail:\n%s", text)
+	}
+}
+
+func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	c.restart(c.configure, func(cfg *actors.Config) { cfg.Retry.Waits = []time.Duration{time.Hour} })
+	c.mail.Faults().Add(vendors.Fault{Status: 451, Stage: "data"})
+	c.bookQuietly(1, event.Target{})
+	c.advance(40 * time.Minute)
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Gate 4"`})
+	c.settle()
+	c.mail.Faults().Clear()
+	c.advance(3 * time.Hour)
+	sent := collect.Filter(c.mail.Received(), func(r vendors.Receipt) bool { return r.Taken })
+	if len(sent) != 1 || !bytes.Contains(sent[0].Body, []byte("Gate 4")) {
+		t.Fatalf("%d mails, want one with the note", len(sent))
+	}
+	c.bounce(sent[0])
+	if l := c.letters(1)[0].Letter; !bytes.Contains(l.Delivery.Body, []byte("Gate 4")) {
+		t.Errorf("the dead letter lacks the note: %s", l.Delivery.Body)
 	}
 }
 

@@ -42,6 +42,20 @@ func (c *chasing) edit(n int, place string) string {
 	return id
 }
 
+// bounce reports that a mail to the florist has not arrived.
+func (c *chasing) bounce(sent vendors.Receipt) {
+	c.t.Helper()
+	m, err := mail.ReadMessage(bytes.NewReader(sent.Body))
+	c.check(err)
+	reference, _, _ := strings.Cut(strings.ReplaceAll(m.Header.Get("X-Wedsync-Reference"), " ", ""), "@")
+	now := c.now().UTC()
+	_, err = c.journal.Append(c.t.Context(), &event.Event{
+		V: 1, ID: "late", Channel: "status", Type: "delivery.status", Source: "webhook:mail", OccurredAt: now, AcceptedAt: now,
+		Payload: fmt.Appendf(nil, `{"status":"failed","reason":"rejected","integration":"mail","recipient":%q,"reference":%q}`, floristMail, reference),
+	})
+	c.check(err)
+}
+
 // book adds the florist to n weddings.
 func (c *chasing) book(n int, notify bool) (ids []string) {
 	c.t.Helper()
@@ -121,16 +135,7 @@ func TestBatchForANewAddressIsSplitAndBouncesForEachWedding(t *testing.T) {
 	c.covers(second, ids[25:])
 	c.wantMails(2)
 
-	sent := c.mail.Received()[first-1]
-	m, err := mail.ReadMessage(bytes.NewReader(sent.Body))
-	c.check(err)
-	reference, _, _ := strings.Cut(strings.ReplaceAll(m.Header.Get("X-Wedsync-Reference"), " ", ""), "@")
-	now := c.now().UTC()
-	_, err = c.journal.Append(t.Context(), &event.Event{
-		V: 1, ID: "late", Channel: "status", Type: "delivery.status", Source: "webhook:mail", OccurredAt: now, AcceptedAt: now,
-		Payload: fmt.Appendf(nil, `{"status":"failed","reason":"rejected","integration":"mail","recipient":%q,"reference":%q}`, floristMail, reference),
-	})
-	c.check(err)
+	c.bounce(c.mail.Received()[first-1])
 	c.allIn(wedding.Failed, ids[:25])
 	c.allIn(wedding.Delivered, ids[25:])
 }

@@ -39,6 +39,7 @@ func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
 			}
 			own := news{channel: "supplier:dashboard:7", supplier: "7", payload: `"coupleId":"lena4",` + atMill}
 			n.announce(own)
+			n.results(1) // or its message could include the next event
 			own.payload, own.late = `"coupleId":"lena4",`+atBarn, time.Hour
 			n.announce(own)
 			if reasons := byReason(n.results(2)); reasons["wa "+event.ReasonSuperseded] != 1 {

@@ -115,7 +115,8 @@ func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
 		turn.Kind = cmp.Or(own.Kind, outreach.Introduction) // a replay has no entry; it introduces only a blank address
 	default:
 		ownText := c.Keep || len(c.Facts) == 0 || r.lacksDetail(c)
-		turn.Insists = t.Again || ownText || own.Alone
+		restates := own.Alone && !r.passed(own)
+		turn.Insists = t.Again || ownText || restates
 		if !c.Keep && slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Kind == outreach.Introduction }) {
 			turn.Kind = outreach.Introduction
 		}
@@ -134,7 +135,7 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 	if isAside(c) {
 		d.Facts = collect.Filter(d.Facts, func(i int) bool { return hasFact(c.Facts, v.Facts[i].Name) })
 	} else {
-		l.Covers = r.coverable(c)
+		l.Covers = r.coverable(c, now)
 	}
 	if d.Kind == outreach.Removal {
 		l.Type, l.Payload = adapter.TypeBookingCancelled, w.details(nil, nil)

@@ -28,7 +28,7 @@ type Pending struct {
 	// The remaining fields are for a person's turn.
 	Kind    outreach.Kind `json:"kind,omitempty"`    // what it was created for, unless an event was routed
 	Event   uint64        `json:"event,omitempty"`   // the position of the event that was routed
-	Alone   bool          `json:"alone,omitempty"`   // the event is sent whatever she knows, so no other message covers it
+	Alone   bool          `json:"alone,omitempty"`   // the event is sent whatever she knows, unless it waits and another message covers it
 	Written outreach.Kind `json:"written,omitempty"` // of the letter of its last attempt
 	Invites bool          `json:"invites,omitempty"` // that letter replaces an invitation
 }

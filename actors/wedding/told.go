@@ -63,10 +63,21 @@ func (r *Recipient) expectTurn(c event.Content, kind outreach.Kind) {
 	r.add(c).Kind = kind
 }
 
+// freshFor is how long an event that has changed nothing keeps a message of its own.
+const freshFor = 5 * time.Second
+
+func (p *Pending) waited(now time.Time) bool {
+	return now.Sub(time.UnixMicro(p.Stamp.Accepted)) > freshFor
+}
+
+// passed reports whether a message has arrived that could have covered a turn.
+func (r *Recipient) passed(p *Pending) bool { return p.waited(r.DeliveredAt) }
+
 // coverable returns the positions of the other events that a turn's message can replace.
-func (r *Recipient) coverable(c event.Content) (events []uint64) {
+func (r *Recipient) coverable(c event.Content, now time.Time) (events []uint64) {
 	for _, p := range r.Pending {
-		if p.Event != 0 && !p.Alone && !p.belongsTo(c) {
+		alone := p.Alone && !p.waited(now)
+		if p.Event != 0 && !alone && !p.belongsTo(c) {
 			events = append(events, p.Event)
 		}
 	}

@@ -2,14 +2,17 @@ package compose
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 )
@@ -34,11 +37,10 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 	if len(m.sections) > 1 || s.letter == nil || !replaces(d, s) {
 		return
 	}
-	// A bounce can bring back only the events of a routed delivery.
-	takesText := !IsNotice(d) && len(d.Digest) <= 1
+	takesText := m.merges() && d.EventType != event.WeddingReminder
 	var withText []uint64
 	for _, other := range m.attempt.Waiting {
-		if other.Recipient != d.Recipient || !replaceable(other, s.letter) {
+		if !sameAddresses(m.entry, d, other) || !replaceable(other, s.letter) {
 			takesText = takesText && IsNotice(other) // notes keep their order
 			continue
 		}
@@ -48,7 +50,7 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 				continue // its own attempt deals with that
 			}
 			if p.hasText() || p.match.Transforms() {
-				takesText = takesText && len(s.parts) < maxEvents && fits(append(s.parts, p), d.Category)
+				takesText = takesText && len(s.parts)+len(d.Digest) < maxEvents && fits(append(s.parts, p), d.Category)
 				if !takesText {
 					continue
 				}
@@ -62,12 +64,22 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 	if len(withText) > 0 {
 		slices.SortStableFunc(s.parts, byStamp)
 		s.content.Events = slices.Concat(s.content.Events, withText)
-		m.Delivery.Digest = append(withText, d.EventSeq)
+		m.Delivery.Digest = collect.AppendNew(slices.Concat(withText, d.Digest), d.EventSeq) // for a bounce
 	}
 	if slices.ContainsFunc(m.Covers, func(other *event.Delivery) bool { return other.Author != d.Author }) {
 		m.Delivery.Author = "" // see commonAuthor
 		s.letter.Summary.From = ""
 	}
+}
+
+// sameAddresses reports whether two deliveries have the same recipients. An update names even an integration's only mailbox.
+func sameAddresses(entry *registry.Entry, a, b *event.Delivery) bool {
+	only := ""
+	conn, _ := entry.Connection() // a misconfigured integration has no recipients
+	if mail, ok := conn.(adapter.Multicaster); ok && len(mail.Recipients()) == 1 {
+		only = mail.Recipients()[0]
+	}
+	return cmp.Or(a.Recipient, only) == cmp.Or(b.Recipient, only)
 }
 
 // replaces reports whether a section brings all of a delivery's addresses up to date.
@@ -103,6 +115,9 @@ func fits(parts []part, category event.Category) bool {
 	}
 	shown := fields{}
 	for _, p := range parts {
+		if p.statement == nil { // an update has only facts
+			continue
+		}
 		var err error
 		if p.event, err = p.match.Event(p.event); err != nil {
 			return false

@@ -54,11 +54,17 @@ func applyMapping(m *draft) error {
 			m.events = append(m.events, ev)
 		}
 	}
-	if len(m.events) > 1 && len(m.attempt.Delivery.Digest) <= 1 {
+	if len(m.events) > 1 && m.merges() {
 		own := collect.First(m.events, func(ev *event.Event) bool { return ev.Seq == m.Delivery.EventSeq })
 		m.events = []*event.Event{merge(own, m.events)}
 	}
 	return nil
+}
+
+// merges reports whether a message is one event for its adapter, rather than a digest.
+func (m *draft) merges() bool {
+	d := m.attempt.Delivery
+	return len(m.sections) == 1 && (IsNotice(d) || len(d.Digest) <= 1)
 }
 
 // isAside reports whether a part is a routed event that states no fact, such as a payment.

@@ -189,8 +189,35 @@ func (s *Service) loseReminder(ctx context.Context, f *failure, ev *event.Event)
 			return err
 		}
 		to := wedding.Address{Integration: receipt.Integration, To: recipient}
-		return s.Reminders.LoseOthers(ctx, f.ref.Events[:len(f.ref.Events)-1], to, cmp.Or(receipt.Reason, string(receipt.Status)))
+		others := f.ref.Events[:len(f.ref.Events)-1]
+		if err := s.Reminders.LoseOthers(ctx, others, to, cmp.Or(receipt.Reason, string(receipt.Status))); err != nil {
+			return err
+		}
+		return s.requeueIncluded(ctx, f, others, recipient)
 	})
+}
+
+// requeueIncluded requeues the routed events whose notes a failed update has included.
+func (s *Service) requeueIncluded(ctx context.Context, f *failure, events []uint64, recipient string) error {
+	for _, seq := range events {
+		ev, err := s.Journal.EventAt(ctx, seq)
+		if errors.Is(err, journal.ErrNotFound) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		match, refusal := s.Admission.AdmitTo(f.entry, &event.Delivery{Recipient: recipient}, ev)
+		if refusal != nil || reminders.IsReminder(ev.Channel) {
+			continue
+		}
+		d := s.failedDelivery(f, match, ev)
+		d.ID = event.AddressedID(event.DeliveryID(ev.Channel, ev.ID, d.Integration), d.Recipient)
+		d.Digest = nil
+		if err := s.requeueFailed(ctx, match, d, ev); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // requeueFailed requeues the delivery, unless later events have replaced it. It marks a bad address in either case.
