@@ -41,7 +41,7 @@ func (e *evidence) checkWedding() string {
 }
 
 func (e *evidence) checkMessages() string {
-	readHerPageInstead := e.refused && len(e.majorMistakes(e.answer.agreed)) == 0
+	readHerPageInstead := e.missedLastMail() && len(e.majorMistakes(e.answer.agreed)) == 0
 	if readHerPageInstead || e.plannerIsWarned() {
 		return ""
 	}
@@ -66,8 +66,8 @@ func (e *evidence) isBehindLink(b belief, fact string) bool {
 
 func (e *evidence) checkNotes() string {
 	for _, note := range e.notes {
-		arrived := slices.ContainsFunc(e.inbox, func(m message) bool { return strings.Contains(m.text, note) })
-		if !arrived && !e.refused {
+		hasNote := func(m message) bool { return strings.Contains(m.text, note) }
+		if !slices.ContainsFunc(e.inbox, hasNote) && !slices.ContainsFunc(e.refusals, hasNote) {
 			return fmt.Sprintf("she never got the note %q", note)
 		}
 	}

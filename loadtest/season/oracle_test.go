@@ -21,7 +21,7 @@ type evidence struct {
 	inbox       []message
 	feedEntries []entry
 	calls       []crmCall
-	refused     bool // her mailbox has refused a mail for good
+	refusals []message // the mails that her mailbox has refused for good
 	mayRepeat   bool // a response may have been lost
 }
 
@@ -114,7 +114,9 @@ func (w *world) received(wed *wedding, b *booking) *evidence {
 	}
 	e.calls = filter(w.crmCalls(), func(c crmCall) bool { return c.Channel == b.channel() && surnameIn(c.WeddingID) == wed.surname })
 	for _, r := range filter(w.mail.Received(), func(r vendors.Receipt) bool { return mailboxOf(r) == b.email }) {
-		e.refused = e.refused || r.Status == smtpMailboxFull
+		if r.Status == smtpMailboxFull {
+			e.refusals = append(e.refusals, filter(openMail(r), wed.isSubjectOf)...)
+		}
 		e.mayRepeat = e.mayRepeat || r.Status == 0
 	}
 	return e
@@ -134,7 +136,16 @@ func (e *evidence) plannerIsWarned() bool {
 	if e.phoned && !e.hired() {
 		return e.row.State == "" // the planner has acted on the warning
 	}
-	return e.refused && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State)
+	return e.missedLastMail() && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State)
+}
+
+// missedLastMail reports whether no mail has made up for one that her mailbox has refused.
+func (e *evidence) missedLastMail() bool {
+	if len(e.refusals) == 0 {
+		return false
+	}
+	last := e.refusals[len(e.refusals)-1]
+	return !slices.ContainsFunc(e.inbox, func(m message) bool { return !m.isText() && m.at.After(last.at) })
 }
 
 // contrast describes the named facts, or returns "" if there are none.

@@ -69,9 +69,13 @@ func (w *world) messages() []message {
 func (w *world) inbox(s *supplier, wed *wedding) []message {
 	return filter(w.messages(), func(m message) bool {
 		hers := m.to == s.email || m.to == s.mobile
-		surname := surnameIn(m.headline())
-		return hers && (surname == wed.surname || surname == "")
+		return hers && wed.isSubjectOf(m)
 	})
+}
+
+func (w *wedding) isSubjectOf(m message) bool {
+	surname := surnameIn(m.headline())
+	return surname == w.surname || surname == ""
 }
 
 func mailboxOf(r vendors.Receipt) string { return strings.ToLower(r.Header.Get("Delivered-To")) }
