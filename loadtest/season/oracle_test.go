@@ -21,13 +21,14 @@ type evidence struct {
 	inbox       []message
 	feedEntries []entry
 	calls       []crmCall
-	refusals []message // the mails that her mailbox has refused for good
-	mayRepeat   bool // a response may have been lost
+	refusals    []message // the mails that her mailbox has refused for good
+	mayRepeat   bool      // a response may have been lost
 }
 
 // A row is a line of the planner's table.
 type row struct {
 	ID, Kind, Name, State string
+	Twin                  string // the duplicate that has sent her away
 	NeedsAttention        bool
 	Remarks               []remark
 }
@@ -135,6 +136,9 @@ func (e *evidence) judge() (findings []finding) {
 func (e *evidence) plannerIsWarned() bool {
 	if e.phoned && !e.hired() {
 		return e.row.State == "" // the planner has acted on the warning
+	}
+	if e.wedding.hadTwin && e.row.Twin != "" {
+		return e.row.NeedsAttention
 	}
 	return e.missedLastMail() && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State)
 }
