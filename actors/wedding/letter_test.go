@@ -57,8 +57,11 @@ func (n *night) remove() {
 }
 
 func (n *night) wake() {
-	for _, notice := range n.updates(60) {
-		n.turns = append(n.turns, heldTurn{notice.To, n.Message(notice, n.now).Content})
+	n.BringUpToDate(n, n.now.Add(time.Minute))
+	for _, notice := range n.Notices {
+		if notice.Update != nil {
+			n.turns = append(n.turns, heldTurn{notice.To, n.Message(notice, n.now).Content})
+		}
 	}
 	n.Sent(n.Notified)
 }
@@ -189,4 +192,33 @@ func TestLetterWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
 	n.want(wedding.Delivered, "email1 change schedule")
 	n.publish(n.EditItems(items{"ceremony": {Title: "Ceremony", Participants: only("dj")}}, nil))
 	n.want(wedding.Delivered, "email1 calendar")
+}
+
+// Describe knows the florist's methods.
+func (n *night) Describe(a wedding.Address) (wedding.Method, bool) {
+	return wedding.Method{Address: a, Kind: strings.TrimSuffix(a.Integration, "1")}, true
+}
+
+func TestRefusedInvitationIsTriedAgain(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("place", "Barn")
+	n.answer(florist, false) // on her page
+	attempts := 0
+	for ; len(n.turns) > 0 && attempts < 10; attempts++ {
+		if l := n.begin(n.turns[0].to, n.turns[0].content); !l.Summary.Invite || !l.Summary.Confirmed {
+			t.Errorf("the mail has %+v, want an invitation that asks nothing", l.Summary)
+		}
+		n.report(n.turns[0].content, "email1", wedding.StepRefused, "", "")
+		n.report(n.turns[0].content, "email1", wedding.StepFailed, event.Dead, "smtp_552")
+		n.turns = nil
+		if n.wake(); len(n.turns) > 0 {
+			t.Fatal("the next attempt does not wait")
+		}
+		n.now = n.now.Add(8 * 24 * time.Hour)
+		n.wake()
+	}
+	if attempts != 6 {
+		t.Errorf("there were %d attempts, want 6", attempts)
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 )
 
 // Address identifies a recipient.
@@ -41,10 +42,11 @@ type Recipient struct {
 	Repeats []string `json:"repeats,omitempty"` // identify the latest reports that were lost; see Wedding.Unreported
 
 	// The remaining fields are for a person's address.
-	Unsaid   []string  `json:"unsaid,omitempty"`   // what it holds only behind a link
-	Doubts   []string  `json:"doubts,omitempty"`   // like Held.Unsure, for the facts of which it holds no value
-	Calendar string    `json:"calendar,omitempty"` // the Brief.CalendarValue of its last invitation
-	Farewell *Farewell `json:"farewell,omitempty"` // nil unless it was to be told of her last removal
+	Unsaid   []string       `json:"unsaid,omitempty"`   // what it holds only behind a link
+	Doubts   []string       `json:"doubts,omitempty"`   // like Held.Unsure, for the facts of which it holds no value
+	Calendar string         `json:"calendar,omitempty"` // the Brief.CalendarValue of its last invitation
+	Farewell *Farewell      `json:"farewell,omitempty"` // nil unless it was to be told of her last removal
+	Retry    outreach.Retry `json:"retry,omitzero"`     // of an invitation that it has refused
 }
 
 // Held is a value that was delivered. A schedule is replaced by its hash.
@@ -315,6 +317,7 @@ func (r *Recipient) forgetValues() {
 	r.Updated = ""
 	r.Unsaid = nil
 	r.Doubts = nil
+	r.Retry = outreach.Retry{}
 	r.Calendar = ""
 }
 

@@ -73,7 +73,7 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 			r.Delivered(c, now)
 			w.eventArrived(r, c, now)
 		case r.isTurn(c):
-			w.letterFailed(r, c, m.Outcome, m.Reason)
+			w.letterFailed(r, c, m.Outcome, m.Reason, now)
 		default:
 			r.Fail(c, m.Outcome, m.Reason)
 			if c.Correction != "" { // the same correction would fail again, without end

@@ -66,6 +66,9 @@ func (v *survey) compare(now time.Time) {
 		v.Need = outreach.Needed
 	}
 	v.Facts = collect.Map(v.factNames(), v.describe)
+	if slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return r.Retry.Count > 0 }) { // it decides nothing else
+		v.Confirmed = v.confirmed()
+	}
 	v.Addresses = collect.Map(v.recipients, v.address)
 	if at := slices.IndexFunc(v.Addresses, func(a outreach.Address) bool { return a.Preferred }); at >= 0 {
 		v.Deadline = v.deadline(v.recipients[at], now)

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -181,10 +182,14 @@ func (w *Wedding) letterArrived(r *Recipient, c event.Content, said *Said, now t
 		r.tell(f, said.By, state.Open)
 	}
 	r.trimDetails()
+	maps.DeleteFunc(r.Failures, func(name string, f Failure) bool { // she needs no message with these values
+		return !r.doubts(name) && r.holdsHash(name, hash(f.Value)) && !r.Holds[name].Overtaken
+	})
 	r.Unsaid = said.Unsaid
 	r.Dismissed = r.Dismissed && !w.Admits(r.Owner)
 	if said.Calendar != "" {
 		r.Calendar, r.Updated = said.Calendar, ""
+		r.Retry = outreach.Retry{}
 	}
 	w.overtakeOthers(r, said.Facts)
 	w.Heard(r, event.Content{Facts: said.Facts}, now)
@@ -214,12 +219,15 @@ func (w *Wedding) overtakeOthers(r *Recipient, facts []event.Fact) {
 }
 
 // letterFailed finishes a turn whose message was dead-lettered or skipped. The current values in it are not tried again.
-func (w *Wedding) letterFailed(r *Recipient, c event.Content, outcome event.Outcome, reason string) {
+func (w *Wedding) letterFailed(r *Recipient, c event.Content, outcome event.Outcome, reason string, now time.Time) {
 	p := r.entry(c)
 	if p.Open {
 		w.closeAttempts(r)
 	}
 	r.finish(c)
+	if outcome == event.Dead {
+		r.invitationRefused(p, now)
+	}
 	if cmp.Or(p.Written, p.Kind) == outreach.Removal {
 		r.endFarewell(Failed, reason)
 		return

@@ -157,7 +157,7 @@ func (w *Wedding) writeTo(b *Brief, recipients []*Recipient, methods []Method, n
 // personLags is Lags for a person's address.
 func (w *Wedding) personLags(r *Recipient) bool {
 	if !w.Admits(r.Owner) {
-		return false
+		return !r.Retry.At.IsZero()
 	}
 	if len(r.Failures) > 0 || r.Calendar == unknownCalendar { // another of her addresses may work
 		return true

@@ -32,6 +32,7 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	case w.Over(now):
 		w.correctCalendars(dir, now)
 	default:
+		next = w.retryInvitations(dir, now)
 		for _, p := range w.firstRoles() {
 			waiting = w.updatePerson(dir, p, now) || waiting
 		}
@@ -40,7 +41,7 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	switch {
 	case w.crowded(): // the wedding is woken again once the notices are sent
 	case waiting:
-		next = w.settle(now)
+		next = earlier(next, w.settle(now))
 	default:
 		w.Unsettled = nil
 	}

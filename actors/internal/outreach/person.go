@@ -11,8 +11,9 @@ type Person struct {
 	Facts     []Fact
 	Addresses []Address // in her order of preference
 
-	Kept     bool      // she is sent whatever she lacks, even if no event is routed to her
-	Deadline time.Time // from then on, her changes are urgent; zero means never
+	Kept      bool      // she is sent whatever she lacks, even if no event is routed to her
+	Confirmed bool      // she has said yes to her brief, so she knows it even if no message has arrived
+	Deadline  time.Time // from then on, her changes are urgent; zero means never
 }
 
 // Need says whether a person is needed at a wedding.

@@ -152,11 +152,13 @@ func (p *Person) calendarDue(a *Address) Decision {
 		return Decision{}
 	}
 	facts := p.facts(func(fact int) bool { return p.Facts[fact].InCalendar && p.lacks(a, fact) })
-	if !all(facts, func(fact int) bool { return p.Knows(fact) && a.Told[fact].Wanted }) {
+	if !all(facts, func(fact int) bool { return p.aware(fact) && a.Told[fact].Wanted }) {
 		return Decision{}
 	}
 	return Decision{Kind: Calendar, Facts: facts}
 }
+
+func (p *Person) aware(fact int) bool { return p.Confirmed || p.Knows(fact) }
 
 // Say returns the message for a turn whose attempt begins now.
 func (p *Person) Say(a *Address, turn Turn) Decision {
@@ -178,7 +180,7 @@ func (p *Person) Say(a *Address, turn Turn) Decision {
 		d.Kind = Introduction
 	case turn.Kind == Reminder, turn.Kind == Correction:
 	case turn.Kind == Delay && all(d.Facts, func(fact int) bool { return p.Facts[fact].Delayed || a.Told[fact].Minor }):
-	case turn.Kind == Calendar && all(d.Facts, func(fact int) bool { return p.Knows(fact) || a.Told[fact].Minor }):
+	case turn.Kind == Calendar && all(d.Facts, func(fact int) bool { return p.aware(fact) || a.Told[fact].Minor }):
 	default:
 		d.Kind = Change
 	}
