@@ -110,7 +110,7 @@ func TestChangesThatCancelOutCostNothing(t *testing.T) {
 	t.Parallel()
 	f := asleep(t, messagesPerDay(1))
 	f.say("", startsAt(13))
-	f.say("", startsAt(12))
+	f.say("", startsAt(12)+`,"room":null,"formId":"f1"`)
 	f.wake()
 	f.sent(1)
 	f.say("", startsAt(16))

@@ -44,19 +44,18 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 			takesText = takesText && IsNotice(other) // notes keep their order
 			continue
 		}
-		if !IsNotice(other) {
-			p, err := c.readPart(ctx, m.entry, other, other.EventSeq)
-			if err != nil || p.statement == nil {
-				continue // its own attempt deals with that
-			}
-			if p.hasText() || p.match.Transforms() {
-				takesText = takesText && len(s.parts)+len(d.Digest) < maxEvents && fits(append(s.parts, p), d.Category)
-				if !takesText {
-					continue
-				}
-				s.parts = append(s.parts, p)
-				withText = append(withText, other.EventSeq)
-			}
+		texts, ok := c.textsOf(ctx, m.entry, other)
+		if len(texts) > 0 {
+			all := slices.Concat(s.parts, texts)
+			takesText = takesText && len(all)+len(d.Digest) <= maxEvents && fits(all, d.Category)
+			ok = takesText
+		}
+		if !ok {
+			continue
+		}
+		for _, p := range texts {
+			s.parts = append(s.parts, p)
+			withText = append(withText, p.event.Seq)
 		}
 		m.Covers = append(m.Covers, other)
 		m.Told.Covered = append(m.Told.Covered, other.Contents[0])
@@ -70,6 +69,18 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 		m.Delivery.Author = "" // see commonAuthor
 		s.letter.Summary.From = ""
 	}
+}
+
+// textsOf returns the events of a waiting delivery that say more than facts. It reports false if it needs its own attempt.
+func (c *Composer) textsOf(ctx context.Context, entry *registry.Entry, d *event.Delivery) ([]part, bool) {
+	if IsNotice(d) {
+		return nil, true
+	}
+	parts, err := c.readParts(ctx, entry, d)
+	if err != nil || slices.ContainsFunc(parts, func(p part) bool { return p.statement == nil }) {
+		return nil, false
+	}
+	return collect.Filter(parts, part.addsText), true
 }
 
 // sameAddresses reports whether two deliveries have the same recipients. An update names even an integration's only mailbox.
@@ -90,9 +101,8 @@ func replaces(d *event.Delivery, s *section) bool {
 
 // replaceable reports whether a letter says the facts of another delivery, which has no purpose of its own.
 func replaceable(d *event.Delivery, l *weddings.Letter) bool {
-	single := len(d.Contents) == 1 && len(d.Digest) <= 1
 	switch {
-	case !IsTurn(d), !single, d.Replay > 0:
+	case !IsTurn(d), len(d.Contents) > 1, d.Replay > 0:
 		return false
 	case IsNotice(d):
 		return d.EventType == event.WeddingUpdate && !isRemoval(d)

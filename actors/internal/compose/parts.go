@@ -98,7 +98,7 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 			m.Told.Covered = append(m.Told.Covered, content)
 			continue
 		}
-		s.letter, err = letters(ctx, d, content, c.turnOf(d, s.parts))
+		s.letter, err = c.letterFor(ctx, d, s, letters)
 		switch { // the events of a wedding that is unavailable are sent as they are
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -106,6 +106,8 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 			s.parts = outliving(s.parts)
 		case s.letter != nil && s.letter.Skip != "":
 			s.parts = nil
+		case s.letter != nil && len(s.letter.Summary.Changes) == 0:
+			s.parts = withoutRepeats(s.parts)
 		}
 		if len(s.parts) > 0 {
 			m.sections = append(m.sections, s)
@@ -115,6 +117,28 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 		m.sections = append(m.sections, &section{parts: parts})
 	}
 	return nil
+}
+
+// letterFor returns the letter for a section. An ID or an empty field is recorded, but is no reason for a message.
+func (c *Composer) letterFor(ctx context.Context, d *event.Delivery, s *section, letters letterSource) (*weddings.Letter, error) {
+	turn := c.turnOf(d, s.parts)
+	if slices.ContainsFunc(s.parts, part.hasText) {
+		return letters(ctx, d, s.content, turn)
+	}
+	facts := wedding.FactsOnly(s.content)
+	l, err := letters(ctx, d, facts, turn)
+	if l != nil {
+		l.Facts = append(l.Facts, collect.Filter(s.content.Facts, func(f event.Fact) bool { return !slices.Contains(facts.Facts, f) })...)
+	}
+	return l, err
+}
+
+// withoutRepeats returns what remains of a digest whose facts the reader knows already.
+func withoutRepeats(parts []part) []part {
+	if texts := collect.Filter(parts, part.addsText); len(texts) > 0 {
+		return texts
+	}
+	return parts[len(parts)-1:]
 }
 
 // turnOf describes a delivery's events about one wedding.

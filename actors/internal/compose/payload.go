@@ -65,13 +65,20 @@ func (p part) prose() fields {
 			delete(all, f.Field)
 		}
 	}
-	maps.DeleteFunc(all, func(name string, _ json.RawMessage) bool {
-		return name == fieldCleared || name == "sequence" || strings.HasSuffix(name, "Id")
+	maps.DeleteFunc(all, func(name string, value json.RawMessage) bool {
+		forPrograms := name == fieldCleared || name == "sequence" || strings.HasSuffix(name, "Id")
+		return forPrograms || string(value) == "null" || string(value) == `""`
 	})
 	return all
 }
 
-func (p part) hasText() bool { return p.statement.Keep || len(p.prose()) > 0 }
+func (p part) hasText() bool {
+	onlyFacts := len(p.statement.Facts) > 0 && len(p.statement.Details) == 0 // the usual case needs no decoding
+	return p.statement.Keep || !onlyFacts && len(p.prose()) > 0
+}
+
+// addsText reports whether a routed event or its mapping may say more than a letter does.
+func (p part) addsText() bool { return p.hasText() || p.match.Transforms() }
 
 // states reports whether a routed event has a value of a fact. A new date counts as a start.
 func (p part) states(name string) bool {
