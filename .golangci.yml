@@ -227,7 +227,12 @@ linters:
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/internal/collect
+            - github.com/wedsync/wedsync/actors/internal/outreach
             - github.com/wedsync/wedsync/actors/fact
+        outreach:
+          files: ["${config-path}/actors/internal/outreach/*.go", "!$test"]
+          list-mode: strict # plain values: no locks, goroutines or I/O
+          allow: [cmp, maps, slices, time]
         wedding-services:
           files: ["${config-path}/actors/internal/weddings/*.go", "${config-path}/actors/internal/reminders/*.go", "!$test"]
           list-mode: lax
