@@ -25,6 +25,9 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 	t.Minor = v.w.minor(v.brief.key, name, v.previous(r, name))
 	routed := v.isAddressee(r) && hasFact(v.about, name)
 	t.Wanted = t.Waiting || routed || v.wanted(r, name)
+	if mayRide := t.Wanted || t.Named; mayRide && v.isAddressee(r) && !routed {
+		t.Rewritten = v.w.rewrites(v.senders(), r.Address, name, v.previous(r, name))
+	}
 	t.Ready = v.w.readyAt(v.brief.roles, r, name)
 	return t
 }

@@ -93,3 +93,13 @@ func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, ev
 	sum.Token = w.Token(key)
 	return sum, c
 }
+
+// Replaceable reports whether newer values can supersede a digest, because its content, the result of [Join], has
+// everything in a member's except older values of facts.
+//
+// Deprecated: [Wedding.Letter] decides whether a digest has anything left to say.
+func Replaceable(digest event.Content, member []event.Content) bool {
+	return len(member) == 1 && !member[0].Keep && !slices.ContainsFunc(member[0].Facts, func(f event.Fact) bool {
+		return isDetail(f.Name) && !slices.ContainsFunc(digest.Facts, func(own event.Fact) bool { return own.Name == f.Name && own.Value == f.Value })
+	})
+}

@@ -144,6 +144,18 @@ func (w *Wedding) passes(roles []*Participant, to Address, name, known string) b
 	return slices.ContainsFunc(roles, func(p *Participant) bool { return w.policy.Passes(w, p, to, a) })
 }
 
+// rewrites is like passes, but reports whether the mapping replaces the fact's value.
+func (w *Wedding) rewrites(roles []*Participant, to Address, name, known string) bool {
+	policy, ok := w.policy.(interface {
+		Rewrites(w *Wedding, p *Participant, to Address, a Announcement, field string) bool
+	})
+	if !ok {
+		return false
+	}
+	a := w.announceCurrent([]string{name}, map[string]string{name: known})[0]
+	return slices.ContainsFunc(roles, func(p *Participant) bool { return policy.Rewrites(w, p, to, a, declared(name).Field) })
+}
+
 // announceCurrent returns the events that take a recipient from the values that it knows to the current ones.
 func (w *Wedding) announceCurrent(names []string, known map[string]string) []Announcement {
 	current := w.values()

@@ -62,7 +62,7 @@ func (w *Wedding) Letter(to []Address, c event.Content, t Turn, now time.Time) (
 func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time) *Letter {
 	routed := c.Correction == "" && t.Reminder.IsZero()
 	admitted := w.Admits(r.Owner) && (r.Owner != nil || w.Admits(t.Viewer))
-	if !admitted && r.Farewell == nil {
+	if !admitted && (r.Farewell == nil || isAside(c)) {
 		if routed && !r.lapsed(c) {
 			return nil
 		}
@@ -135,7 +135,7 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 	if isAside(c) {
 		d.Facts = collect.Filter(d.Facts, func(i int) bool { return hasFact(c.Facts, v.Facts[i].Name) })
 	} else {
-		l.Covers = r.coverable(c, now)
+		l.Covers = r.coverable(c, v.rewritten(r), now)
 	}
 	if d.Kind == outreach.Removal {
 		l.Type, l.Payload = adapter.TypeBookingCancelled, w.details(nil, nil)
@@ -162,6 +162,16 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 // the event's own facts.
 func isAside(c event.Content) bool {
 	return len(c.Facts) == 0 || c.Keep && c.Correction == "" && len(c.Events) == 1
+}
+
+// rewritten returns the facts that a turn must leave to their own turns; see outreach.Told.
+func (v *survey) rewritten(r *Recipient) (names []string) {
+	for i, t := range v.at(r).Told {
+		if t.Rewritten {
+			names = append(names, v.Facts[i].Name)
+		}
+	}
+	return names
 }
 
 // confirmed reports whether her yes still holds.

@@ -222,3 +222,18 @@ func TestRefusedInvitationIsTriedAgain(t *testing.T) {
 		t.Errorf("there were %d attempts, want 6", attempts)
 	}
 }
+
+func TestPaymentAfterARemovalKeepsItsText(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	payment := n.state("payment.received", `{"amount":100,"venue":"Mill"}`)
+	n.route(payment, "email1")
+	n.remove()
+	n.morning()
+	if l := n.begin(n.methods["florist"][0].Address, payment); l != nil {
+		t.Errorf("the payment becomes %+v, want the event as it is", l)
+	}
+	n.report(payment, "email1", wedding.StepDelivered, "", "")
+	n.join("florist", "1")
+	n.want(wedding.Delivered, "email1 introduction start place")
+}

@@ -1,11 +1,6 @@
 package wedding
 
-import (
-	"slices"
-	"time"
-
-	"github.com/wedsync/wedsync/actors/event"
-)
+import "time"
 
 // The pace of a series of messages.
 const (
@@ -57,12 +52,4 @@ func (p *Pace) Add(now time.Time, burst int, urgent bool) (counted bool) {
 	}
 	p.Rested = min(max(p.Rested, now.Unix())+int64(LongestPaceWait/time.Second), now.Add(topPaceLevel*LongestPaceWait).Unix())
 	return true
-}
-
-// Replaceable reports whether newer values can supersede a digest, because its content, the result of [Join], has
-// everything in a member's except older values of facts.
-func Replaceable(digest event.Content, member []event.Content) bool {
-	return len(member) == 1 && !member[0].Keep && !slices.ContainsFunc(member[0].Facts, func(f event.Fact) bool {
-		return isDetail(f.Name) && !slices.ContainsFunc(digest.Facts, func(own event.Fact) bool { return own.Name == f.Name && own.Value == f.Value })
-	})
 }

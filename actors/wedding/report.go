@@ -69,6 +69,8 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 			w.letterArrived(r, c, m.Said, now)
 		case m.Step == StepDelivered && isFarewell(c):
 			w.letterArrived(r, c, &Said{Removal: true}, now)
+		case m.Step == StepDelivered && r.Farewell != nil && !w.Admits(r.Owner): // it does not take back her removal
+			r.finish(c)
 		case m.Step == StepDelivered:
 			r.Delivered(c, now)
 			w.eventArrived(r, c, now)

@@ -187,6 +187,8 @@ func (s *scrubber) recipient(r *Recipient) bool {
 	maps.DeleteFunc(r.Holds, mentions)
 	maps.DeleteFunc(r.Owed, func(name string, h Held) bool { _, held := r.Holds[name]; return mentions(name, h) || !held })
 	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
+	r.Doubts = slices.DeleteFunc(r.Doubts, s.who.In)
+	r.Unsaid = slices.DeleteFunc(r.Unsaid, s.who.In)
 	maps.DeleteFunc(r.Failures, func(name string, f Failure) bool { return mentions(name, f.Held) })
 	return s.finds("recipient", r.To) || r.Owner.Mentions(s.who) && s.note("recipient", r.Owner.String())
 }

@@ -74,10 +74,11 @@ func (p *Pending) waited(now time.Time) bool {
 // passed reports whether a message has arrived that could have covered a turn.
 func (r *Recipient) passed(p *Pending) bool { return p.waited(r.DeliveredAt) }
 
-// coverable returns the positions of the other events that a turn's message can replace.
-func (r *Recipient) coverable(c event.Content, now time.Time) (events []uint64) {
+// coverable returns the positions of the other events that a turn's message can replace, if it leaves out some facts.
+func (r *Recipient) coverable(c event.Content, leftOut []string, now time.Time) (events []uint64) {
 	for _, p := range r.Pending {
-		alone := p.Alone && !p.waited(now)
+		saysMore := slices.ContainsFunc(p.Facts, func(name string) bool { return slices.Contains(leftOut, name) })
+		alone := saysMore || p.Alone && !p.waited(now)
 		if p.Event != 0 && !alone && !p.belongsTo(c) {
 			events = append(events, p.Event)
 		}

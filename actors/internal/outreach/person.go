@@ -58,12 +58,13 @@ type Told struct {
 	State     State
 	Overtaken bool // a later message to another of her addresses has said something else
 
-	Wanted  bool      // the fact concerns her, and the mappings let it through to the address
-	Minor   bool      // the difference is not worth a message
-	Named   bool      // a turn at the address is about the fact
-	Waiting bool      // a turn at the address is about its current value
-	Failed  bool      // a message with its current value did not arrive
-	Ready   time.Time // until then, an event about the change may still be routed to the address
+	Wanted    bool      // the fact concerns her, and the mappings let it through to the address
+	Rewritten bool      // its mapping replaces the value, which a message about other facts would not
+	Minor     bool      // the difference is not worth a message
+	Named     bool      // a turn at the address is about the fact
+	Waiting   bool      // a turn at the address is about its current value
+	Failed    bool      // a message with its current value did not arrive
+	Ready     time.Time // until then, an event about the change may still be routed to the address
 }
 
 // State says how a told value relates to the current one.

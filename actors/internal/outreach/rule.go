@@ -201,6 +201,8 @@ func (p *Person) worthSending(a *Address, turn Turn) bool {
 // ridesAlong reports whether a message includes a fact that its address lacks, although its turn is about others.
 func (p *Person) ridesAlong(a *Address, fact int, whole bool) bool {
 	switch t := a.Told[fact]; {
+	case t.Rewritten:
+		return false
 	case t.Named:
 		return true
 	case !t.Wanted, whole:

@@ -58,7 +58,7 @@ func told(words string, blank bool) outreach.Told {
 	has := func(word string) bool { return strings.Contains(words, word) }
 	t := outreach.Told{
 		State: outreach.Current, Overtaken: has("overtaken"), Wanted: !has("filtered"), Minor: has("minor"),
-		Named: has("waiting"), Waiting: has("waiting"), Failed: has("failed"),
+		Named: has("waiting"), Waiting: has("waiting"), Failed: has("failed"), Rewritten: has("rewritten"),
 	}
 	switch {
 	case blank, has("untold"):
@@ -167,6 +167,7 @@ func TestSay(t *testing.T) {
 		"a minor change rides along":       {situation{"unkept", "old; untold minor", ""}, event, "change start guests"},
 		"a filtered change does not":       {situation{"", "old; old filtered", ""}, event, "change start"},
 		"nor does one not meant for her":   {situation{"unkept", "old; untold", ""}, event, "change start"},
+		"nor does a rewritten one":         {situation{"", "old; old waiting rewritten", ""}, event, "change start"},
 		"an introduction":                  {situation{"unkept", "blank", ""}, turn(outreach.Introduction), "introduction start guests"},
 		"she is back":                      {situation{"unkept", "blank dismissed", ""}, event, "introduction start guests"},
 		"a reminder":                       {situation{}, turn(outreach.Reminder), "reminder"},

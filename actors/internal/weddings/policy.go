@@ -26,6 +26,16 @@ func (s *Service) Passes(w *wedding.Wedding, p *wedding.Participant, to wedding.
 	return ev != nil
 }
 
+// Rewrites is like Passes, but reports whether the mapping sets a field of the payload.
+func (s *Service) Rewrites(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement, field string) bool {
+	match, _ := s.MatchFor(w, p, to, a)
+	if !match.Transforms() {
+		return false
+	}
+	mapping, _ := s.Registry.Mapping(match.Mapping) // a deleted one has no fields
+	return mapping.Fields[field] != ""
+}
+
 // MatchFor returns the match through which an announcement would reach a participant at an address, or at any address if
 // to is zero. It also returns the event that was matched, or nil if there is no such match.
 func (s *Service) MatchFor(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement) (registry.Match, *event.Event) {
