@@ -55,9 +55,12 @@ func (s *System) Mailboxes() (n int) {
 }
 
 // RewriteCommands passes each command to a wedding through rewrite. Call it before there is any wedding.
-func (s *System) RewriteCommands(rewrite func(weddings.Command) weddings.Command) {
+func (s *System) RewriteCommands(rewrite func(weddings.Command) (weddings.Command, error)) {
 	s.weddings.Ask = func(ctx context.Context, id string, r weddings.Request) (weddings.Result, error) {
-		r.Command = rewrite(r.Command)
+		var err error
+		if r.Command, err = rewrite(r.Command); err != nil {
+			return weddings.Result{}, err
+		}
 		return s.weddingActors.Ask(ctx, id, r)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -236,6 +237,63 @@ func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
 	}
 }
 
+func TestNoteThatNoMappingRoutesAnyMoreIsADeadLetter(t *testing.T) {
+	t.Parallel()
+	f := asleep(t)
+	plain := f.announce(news{payload: aboutLena + startsAt(13)})
+	f.say("", startsAt(14)+`,"notes":"Gate 4"`)
+	f.mapTo("hers", "couple:plans:*", event.Target{Integration: "hers"})
+	f.wake()
+	f.sent(1)
+	if letters := f.letters(1); len(letters) != 1 || letters[0].Letter.EventSeq == plain {
+		t.Errorf("the dead letters: %+v", letters)
+	}
+}
+
+func TestHeldChangeWaitsForAnUnavailableWedding(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	var failures atomic.Int64
+	c.RewriteCommands(func(command weddings.Command) (weddings.Command, error) {
+		if _, ok := command.(*weddings.Report); ok && failures.Add(1) <= 4 {
+			return nil, context.DeadlineExceeded
+		}
+		return command, nil
+	})
+	c.book(1, false)
+	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})
+	for _, place := range []string{"Barn", "Mill"} {
+		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"` + place + `"`})
+	}
+	c.advance(9 * time.Hour)
+	c.wantMails(1)
+	if text, _ := c.mailed(1); strings.Contains(text, "Barn") {
+		t.Errorf("the mail:\n%s", text)
+	}
+}
+
+func TestTemplateHidesNothingThatWaitedWithIt(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, "2027-05-03T23:00:00+02:00")
+	sim := n.whatsapp(func(_ *event.Integration, settings map[string]any) {
+		settings["templates"] = json.RawMessage(`{
+			"guest_count.changed": {"name": "guests", "parameters": ["guestCount"]},
+			"timeline.updated": {"name": "place", "parameters": ["venue"]},
+			"event.details": {"name": "details", "parameters": ["notes"]}}`)
+	})
+	n.rules("wa", event.Target{Recipients: []string{couple}, QuietHours: night})
+	n.announce(news{kind: "guest_count.changed", payload: aboutLena + `"guestCount":777`})
+	n.announce(news{payload: aboutLena + `"venue":"Mill"`})
+	n.announce(news{kind: "event.details", payload: aboutLena + `"guestCount":777,"notes":"Gate 4"`})
+	n.advance(9 * time.Hour)
+	all := strings.Join(collect.Map(sim.Received(), func(r vendors.Receipt) string { return string(r.Body) }), "\n")
+	for _, want := range []string{"777", "Mill", "Gate 4"} {
+		if !strings.Contains(all, want) {
+			t.Errorf("no message has %q:\n%s", want, all)
+		}
+	}
+}
+
 // stallingCaller holds the calls that mention the Barn until open is closed.
 type stallingCaller struct {
 	actors.Caller
@@ -312,13 +370,13 @@ func TestMessagesAreStoredWithBodiesWhileAnEarlierReleaseRuns(t *testing.T) {
 func TestMessageIsWrittenLocallyForTheActorOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	c := newChasing(t, wedding.Reminders{})
-	c.RewriteCommands(func(command weddings.Command) weddings.Command {
+	c.RewriteCommands(func(command weddings.Command) (weddings.Command, error) {
 		if report, ok := command.(*weddings.Report); ok {
 			known := *report
 			known.Report.Turn, known.Report.Said = nil, nil
-			return &known
+			return &known, nil
 		}
-		return command
+		return command, nil
 	})
 	id := c.book(1, false)[0]
 	c.route("mail", "supplier:dashboard:{supplierId}", event.Target{QuietHours: night})

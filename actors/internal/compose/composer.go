@@ -3,6 +3,7 @@ package compose
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -40,12 +41,14 @@ type Attempt struct {
 
 // Message is what an attempt sends.
 type Message struct {
-	Delivery *event.Delivery   // a copy with the body; nil if none could be written
-	Covers   []*event.Delivery // those of Attempt.Waiting that it includes
-	Told     weddings.Told
-	Ending   *Ending // set if nothing is sent
+	Delivery  *event.Delivery   // a copy with the body; nil if none could be written
+	Covers    []*event.Delivery // those of Attempt.Waiting that it includes
+	Told      weddings.Told
+	Ending    *Ending // set if nothing is sent
+	Postponed bool    // it cannot be written now, because its wedding or the log is unavailable
 
-	says []string // the types of the events that would say the same
+	stored bool     // it has the body from an earlier time
+	says   []string // the types of the events that would say the same
 }
 
 // Ending is the result of a delivery for which the vendor is not called.
@@ -78,8 +81,15 @@ func (c *Composer) Begin(ctx context.Context, a Attempt) (Message, error) {
 	}
 	m, err := c.write(ctx, a, c.Weddings.BeginLetter)
 	switch {
-	case err == nil, ctx.Err() != nil, weddings.IsTransient(err):
+	case err == nil && m.stored && IsTurn(d):
+		if superseded, err := c.Weddings.Begin(ctx, m.Delivery); superseded || err != nil {
+			return skip, err
+		}
+		return m, nil
+	case err == nil, ctx.Err() != nil:
 		return m, err
+	case weddings.IsTransient(err):
+		return Message{Postponed: true}, c.Weddings.Refused(ctx, d)
 	case errors.Is(err, admission.ErrSuperseded):
 		return skip, c.Weddings.Release(ctx, d, m.Told.Covered)
 	}
@@ -93,10 +103,18 @@ func endingOf(d *event.Delivery, err error) *Ending {
 	switch {
 	case errors.Is(err, admission.ErrSuperseded):
 		return &Ending{Outcome: event.Skipped, Reason: event.ReasonSuperseded}
-	case reason == event.ReasonUnsupported, unwanted && IsTurn(d):
+	case reason == event.ReasonUnsupported, unwanted && onlyFacts(d):
 		return &Ending{Outcome: event.Skipped, Reason: reason}
 	}
 	return &Ending{Outcome: event.Dead, Reason: reason, Detail: err.Error()}
+}
+
+// onlyFacts reports whether a delivery is a turn that has nothing to say but what its wedding knows.
+func onlyFacts(d *event.Delivery) bool {
+	hasMore := func(c event.Content) bool {
+		return c.Keep || len(c.Facts) == 0 || len(wedding.FactsOnly(c).Facts) < len(c.Facts)
+	}
+	return IsTurn(d) && (IsNotice(d) || !slices.ContainsFunc(d.Contents, hasMore))
 }
 
 // Draft gives a delivery the body that it would have now. A turn is written again at its attempt, and uses this body only if
@@ -130,6 +148,20 @@ func finalContents(turns, said []event.Content) (contents []event.Content) {
 		}
 	}
 	return contents
+}
+
+// Remainder returns the delivery for a recipient that a message has not reached. It is a turn about all that the message has
+// said. A removal keeps its body, because its wedding may be about to be deleted.
+func Remainder(sent *event.Delivery, told weddings.Told) event.Delivery {
+	d := *sent
+	d.Contents = slices.Clone(d.Contents)
+	for i, content := range d.Contents {
+		if said := told.Said[content.Wedding]; said != nil && !said.Removal {
+			d.Contents[i].Facts = said.Facts
+			d.Body, d.Unencoded = nil, true
+		}
+	}
+	return d
 }
 
 // olderNodes reports whether a running node may be unable to write a message. It does not block.

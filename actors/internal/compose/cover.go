@@ -4,8 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,7 +18,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/analytics"
 )
 
 // The most text, in bytes, up to which a message takes on that of other events. A vendor could cut more.
@@ -32,12 +35,13 @@ func SameThread(a, b *event.Delivery) bool {
 }
 
 // cover adds the waiting deliveries that a message can replace. Each of the others is sent later, if it still has anything to say.
-func (c *Composer) cover(ctx context.Context, m *draft) {
+// It reports whether it has added any.
+func (c *Composer) cover(ctx context.Context, m *draft, takesText bool) bool {
 	d, s := m.attempt.Delivery, m.sections[0]
 	if len(m.sections) > 1 || s.letter == nil || !replaces(d, s) {
-		return
+		return false
 	}
-	takesText := m.merges() && d.EventType != event.WeddingReminder
+	takesText = takesText && m.merges() && d.EventType != event.WeddingReminder
 	var withText []uint64
 	for _, other := range m.attempt.Waiting {
 		if !sameAddresses(m.entry, d, other) || !replaceable(other, s.letter) {
@@ -58,7 +62,6 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 			withText = append(withText, p.event.Seq)
 		}
 		m.Covers = append(m.Covers, other)
-		m.Told.Covered = append(m.Told.Covered, other.Contents[0])
 	}
 	if len(withText) > 0 {
 		slices.SortStableFunc(s.parts, byStamp)
@@ -69,6 +72,37 @@ func (c *Composer) cover(ctx context.Context, m *draft) {
 		m.Delivery.Author = "" // see commonAuthor
 		s.letter.Summary.From = ""
 	}
+	return len(m.Covers) > 0
+}
+
+// showsAllText reports whether a body has the whole text of the events that have been merged. A template may leave some out.
+func (m *draft) showsAllText() bool {
+	s := m.sections[0]
+	if len(s.parts) == 1 || !m.merges() {
+		return true
+	}
+	shown := lettersOf(m.Delivery.Body)
+	for _, p := range collect.Filter(s.parts, func(p part) bool { return p.statement != nil }) {
+		p.event, _ = p.mapped(s.letter) // applyMapping has succeeded
+		for _, value := range p.prose() {
+			if !strings.Contains(shown, lettersOf(value)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// lettersOf returns the letters and digits in some JSON, because adapters change spaces and punctuation.
+func lettersOf(text json.RawMessage) string {
+	var value any
+	_ = event.Decode(text, &value) // it is valid
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return r
+		}
+		return -1
+	}, fmt.Sprint(value))
 }
 
 // textsOf returns the events of a waiting delivery that say more than facts. It reports false if it needs its own attempt.
@@ -144,19 +178,6 @@ func fits(parts []part, category event.Category) bool {
 		}
 	}
 	return room >= 0
-}
-
-// Account gives a record the result of a delivery that another message, the carrier, has included. It is normally skipped, and
-// only the carrier counts toward the SLO. It counts as delivered if it was late, because an outage would otherwise look better
-// the more it has delayed, or if the carrier does not count.
-func Account(r, carrier *event.DeliveryRecord, attempts int) {
-	r.Result = &event.Result{Outcome: event.Delivered, FinishedAt: carrier.Result.FinishedAt, Attempts: attempts}
-	late := r.Result.FinishedAt.Sub(r.CountsFrom()) > analytics.LatencyLimit
-	if late || carrier.Excluded() != "" {
-		return
-	}
-	r.Result.Outcome, r.Result.Reason = event.Skipped, event.ReasonDigested
-	r.DigestID, r.Carried = carrier.ID, carrier.Result
 }
 
 // The pause between checks for held deliveries doubles from the first of these to the second.

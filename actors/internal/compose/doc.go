@@ -6,8 +6,9 @@
 //	hold.go     when a delivery is due: quiet hours, digests, pacing, batches and urgency
 //	join.go     which held deliveries become one
 //	parts.go    the events and letters that a message consists of
-//	cover.go    which other waiting deliveries it includes, and how they count toward the SLO
+//	cover.go    which other waiting deliveries it includes
 //	rules.go    the agency, the link, the mapping's fields and the language
+//	record.go   what it has said, and how the included deliveries count toward the SLO
 //	charge.go   unsubscribing, budgets and ceilings
 //
 // A digest of other events, and a delivery whose integration was misconfigured, get their bodies in the same way, without a letter.

@@ -29,7 +29,8 @@ const maxEvents = 34
 // Join implements journal.Joiner. The result is based on the last delivery, so its ID is stable
 // for the same events and changes if an event is added. Of a batch, it has the earliest weddings. A message is from one agency.
 func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
-	members := collect.Filter(ds, func(d *event.Delivery) bool { return d.Agency == ds[0].Agency })
+	agency := c.agencyOf(ds[0])
+	members := collect.Filter(ds, func(d *event.Delivery) bool { return d == ds[0] || c.agencyOf(d) == agency })
 	if journal.Batched(ds[0]) {
 		members = c.nextMessage(members)
 	} else if len(members) < len(ds) {
@@ -42,6 +43,16 @@ func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliv
 	c.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
 		Msg("cannot combine updates into a digest; sending them separately")
 	return nil, nil
+}
+
+// agencyOf returns the agency in whose name a held delivery would be sent now.
+func (c *Composer) agencyOf(d *event.Delivery) string {
+	if IsTurn(d) {
+		if e := c.Weddings.Index.At(d.Contents[0].Wedding); e != nil {
+			return e.Agency
+		}
+	}
+	return d.Agency
 }
 
 // join fails if the vendor has no format for the members together. That must be known now, while they can still be sent separately.

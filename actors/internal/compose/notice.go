@@ -30,7 +30,7 @@ func (c *Composer) gatherNotices(ctx context.Context, m *draft, letters letterSo
 		}
 		l, err := letters(ctx, d, content, turn)
 		switch deleted := errors.Is(err, wedding.ErrNotFound); {
-		case err != nil && isRemoval(d):
+		case deleted && isRemoval(d):
 			return errUseStored
 		case err != nil && !deleted:
 			return err

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -48,7 +49,8 @@ type letterSource func(context.Context, *event.Delivery, event.Content, wedding.
 var errUseStored = errors.New("compose: only the stored body is left")
 
 // write writes the message of an attempt. It fails like [Composer.Draft].
-func (c *Composer) write(ctx context.Context, a Attempt, letters letterSource) (Message, error) {
+func (c *Composer) write(ctx context.Context, a Attempt, letters letterSource) (_ Message, err error) {
+	defer routing.Recovered(&err)
 	entry, ok := c.Registry.Lookup(a.Delivery.Integration)
 	if !ok {
 		return Message{}, fmt.Errorf("%w: %q", routing.ErrUnknown, a.Delivery.Integration)
@@ -62,19 +64,29 @@ func (c *Composer) write(ctx context.Context, a Attempt, letters letterSource) (
 	}
 	switch err := gather(ctx, m, letters); {
 	case errors.Is(err, errUseStored):
+		m.stored = true
 		return m.Message, nil
 	case err != nil:
 		return m.Message, err
 	case len(m.sections) == 0:
 		return m.Message, admission.ErrSuperseded
 	}
-	c.cover(ctx, m)
-	for _, apply := range c.rules() {
-		if err := apply(m); err != nil {
-			return m.Message, err
-		}
+	if full := m.clone(); c.cover(ctx, full, true) && c.apply(full) == nil && full.showsAllText() {
+		return full.Message, nil
 	}
-	return m.Message, nil
+	c.cover(ctx, m, false)
+	err = c.apply(m)
+	return m.Message, err
+}
+
+// clone returns a draft that can cover other deliveries than m.
+func (m *draft) clone() *draft {
+	own, first := *m, *m.sections[0]
+	own.Delivery = new(*m.Delivery)
+	own.Told.Covered = slices.Clone(m.Told.Covered)
+	first.parts = slices.Clone(first.parts)
+	own.sections = append([]*section{&first}, m.sections[1:]...)
+	return &own
 }
 
 func hasBody(d *event.Delivery) bool { return len(d.Body) > 0 && string(d.Body) != "null" }
@@ -90,6 +102,7 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 		m.sections = []*section{{parts: parts}}
 		return nil
 	}
+	waited := c.Now().Sub(d.RoutedAt) > analytics.LatencyLimit
 	for _, content := range d.Contents {
 		belongs := func(p part) bool { return p.statement != nil && slices.Contains(content.Events, p.event.Seq) }
 		s := &section{content: content, parts: collect.Filter(parts, belongs)}
@@ -99,9 +112,11 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 			continue
 		}
 		s.letter, err = c.letterFor(ctx, d, s, letters)
-		switch { // the events of a wedding that is unavailable are sent as they are
+		switch { // after any other error, the events are sent as they are
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case waited && weddings.IsTransient(err): // its events may no longer be true
+			return err
 		case errors.Is(err, wedding.ErrNotFound) && d.Replay == 0:
 			s.parts = outliving(s.parts)
 		case s.letter != nil && s.letter.Skip != "":
@@ -168,8 +183,9 @@ func (c *Composer) readParts(ctx context.Context, entry *registry.Entry, d *even
 			return nil, err
 		}
 	}
+	complete := !expired || len(parts) > 0 && onlyFacts(d)
 	switch {
-	case expired && !refused && hasBody(d):
+	case !complete && !refused && hasBody(d):
 		return nil, errUseStored
 	case len(parts) == 0:
 		return nil, &origin.RefusalError{Reason: event.ReasonEncode, Detail: "the event is no longer in the log, so the body cannot be built again"}

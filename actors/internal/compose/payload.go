@@ -156,7 +156,7 @@ func merge(lead *event.Event, events []*event.Event) *event.Event {
 	for _, ev := range events {
 		own := readFields(ev.Payload)
 		if note := strings.TrimSpace(own.text(fieldNotes)); note != "" {
-			notes = collect.AppendNew(notes, note)
+			notes = append(slices.DeleteFunc(notes, func(earlier string) bool { return earlier == note }), note)
 		}
 		maps.Copy(all, own)
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
-	"github.com/wedsync/wedsync/actors/routing"
 )
 
 // rules returns the steps that turn the sections of any message into its body.
@@ -16,12 +15,26 @@ func (c *Composer) rules() []func(*draft) error {
 	return []func(*draft) error{applyAgency, c.applyLink, applyMapping, applyLanguage, applyRecord}
 }
 
+func (c *Composer) apply(m *draft) error {
+	for _, rule := range c.rules() {
+		if err := rule(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // applyAgency sends the message in the name, and at the cost, of the agency that has its wedding now.
+// If only some weddings of a batch have been reassigned since it was joined, it stays with the former agency.
 func applyAgency(m *draft) error {
+	var agencies []string
 	for _, s := range m.sections {
 		if s.letter != nil {
-			m.Delivery.Agency = s.letter.Summary.Agency
+			agencies = collect.AppendNew(agencies, s.letter.Summary.Agency)
 		}
+	}
+	if len(agencies) == 1 {
+		m.Delivery.Agency = agencies[0]
 	}
 	return nil
 }
@@ -81,8 +94,7 @@ func withoutNews(ev *event.Event) *event.Event {
 }
 
 // applyLanguage has the adapter write the body, in the language of the integration or the agency.
-func applyLanguage(m *draft) (err error) {
-	defer routing.Recovered(&err)
+func applyLanguage(m *draft) error {
 	d := m.Delivery
 	conn, err := m.entry.ConnectionFor(cmp.Or(d.Agency, m.events[0].Agency()))
 	if err != nil {
@@ -105,29 +117,3 @@ func applyLanguage(m *draft) (err error) {
 }
 
 var errNoDigests = errors.New("the vendor does not support digests")
-
-// applyRecord notes what the body says, for the weddings' records and for the budget.
-func applyRecord(m *draft) error {
-	if !IsTurn(m.attempt.Delivery) {
-		return nil
-	}
-	d := m.Delivery
-	d.Contents = nil
-	for _, s := range m.sections {
-		if len(s.content.Facts) == 0 {
-			continue
-		}
-		if s.letter != nil && s.letter.Drafted && !s.letter.Removal {
-			s.content.Facts = s.letter.Facts
-		}
-		d.Contents = append(d.Contents, s.content)
-		if s.letter != nil {
-			said := s.letter.Said
-			said.By = d.EventSeq
-			said.Unsaid = adapter.Unsaid(d.Body, s.letter.Summary.ID)
-			collect.Put(&m.Told.Said, s.content.Wedding, &said)
-			m.says = append(m.says, s.letter.Type)
-		}
-	}
-	return nil
-}

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/compose"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
@@ -60,18 +61,12 @@ func (s *Service) enqueueUnreached(ctx context.Context, d *event.Delivery, a *Re
 	if len(left) == 0 {
 		return nil
 	}
-	rewrite := false // the wedding may change before they are sent, or be gone after a removal
-	for _, said := range a.Told.Said {
-		rewrite = !said.Removal
-	}
+	rest := compose.Remainder(d, a.Told)
 	own := collect.Map(left, func(r string) *event.Delivery {
-		one := *d
+		one := rest
 		one.ID = event.AddressedID(d.ID, r)
 		one.Recipient = r
 		one.Queued = 0
-		if rewrite {
-			one.Body, one.Unencoded = nil, true
-		}
 		one.Sequenced = false
 		return &one
 	})

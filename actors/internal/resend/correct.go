@@ -101,7 +101,7 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 		turn := *d
 		turn.Event, turn.Unencoded = &renamed, true
 		if s.Composer.Draft(ctx, &turn) == nil {
-			d = &turn
+			d.Body = turn.Body // it is final, because the log may have another event at that position
 		}
 	}
 	b := s.Writer.NewBatch(ev)

@@ -47,6 +47,9 @@ func (s *Service) BeginLetter(ctx context.Context, d *event.Delivery, c event.Co
 		return superseded, s.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
 	}
 	result, err := s.try(ctx, c.Wedding, &Report{Report: wedding.Report{Step: wedding.StepBegin, To: s.addresses(d), Content: c, Turn: &t}})
+	if errors.Is(err, journal.ErrFull) {
+		return s.readLetter(ctx, d, c, t)
+	}
 	if err = cmp.Or(err, result.Err()); err == nil {
 		err = s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections)
 	}
@@ -73,6 +76,11 @@ func (s *Service) DraftLetter(ctx context.Context, d *event.Delivery, c event.Co
 	if _, err := s.try(ctx, c.Wedding, &Flush{}); err != nil {
 		return nil, err
 	}
+	return s.readLetter(ctx, d, c, t)
+}
+
+// readLetter writes a letter from the stored record.
+func (s *Service) readLetter(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*Letter, error) {
 	w, err := s.At(ctx, c.Wedding)
 	if w == nil {
 		return nil, cmp.Or(err, wedding.ErrNotFound)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
@@ -14,6 +15,9 @@ import (
 // A message to a person is written just before its call. It includes the other deliveries that are waiting for the same
 // address and wedding, and those finish when it is delivered. Its permit follows the writing, because the budget depends
 // on what it says, and a delivery with nothing left to say costs nothing.
+
+// rewritePause is how long a lane waits after its message could not be written.
+const rewritePause = 2 * time.Second
 
 // unwritten reports whether a task's next attempt needs a body.
 func unwritten(t *core.Task) bool { return t.Delivery.Unencoded && !reportsLateFailure(t) }
@@ -58,8 +62,12 @@ type writing struct {
 func (in *integration) writeAndCharge(ctx context.Context, a compose.Attempt, r permitRequest) (writing, error) {
 	m, err := in.cfg.Composer.Begin(ctx, a)
 	w := writing{Message: m}
-	if err != nil || m.Ending != nil {
+	if err != nil || m.Ending != nil || m.Postponed {
 		return w, err
+	}
+	if in.cfg.Erased(m.Delivery) { // only its text mentions the subject
+		w.Ending = &compose.Ending{Outcome: event.Skipped, Reason: event.ReasonErased}
+		return w, in.cfg.Weddings.Refused(ctx, m.Delivery)
 	}
 	switch reserved, refusal := in.obtainPermit(ctx, r, m); {
 	case refusal != nil:
@@ -83,6 +91,10 @@ func (in *integration) written(c call, w writing) {
 		in.limiter.Return()
 		in.cancel(c)
 		in.refuse(c.task, w.Ending)
+	case w.Postponed:
+		in.limiter.Return()
+		in.cancel(c)
+		in.step(core.Postpone{Task: c.task, Until: in.cfg.Now().Add(rewritePause)})
 	case !w.later.at.IsZero():
 		in.cancel(c)
 		in.permitted(c.task, w.later)

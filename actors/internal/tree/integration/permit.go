@@ -13,7 +13,7 @@ import (
 
 // An attempt through a shared account needs a permit: a charge to the owner's budget and to the account's ceiling, and
 // a turn under the account's rate limit. These are in the log, so a worker obtains them, without holding a call slot. An
-// integration has one permit at a time, so the integrations that share an account take turns. If the log fails, the
+// integration reserves one turn at a time, so the integrations that share an account take turns. If the log fails, the
 // attempt goes ahead.
 
 // permit is the state of an integration's next attempt through a shared account.

@@ -177,6 +177,9 @@ func (in *integration) giveUp(t *core.Task, outcome event.Outcome, reason, detai
 	letter.Delivery.Event = nil
 	if t.Written != nil {
 		letter.Delivery.Body = t.Written
+		if in.cfg.Erased(&letter.Delivery) {
+			letter.Delivery.Body = nil
+		}
 	}
 	if r.Excluded() == "" {
 		letter.Delivery.Died = now
