@@ -120,9 +120,14 @@ func (w *Wedding) inheritValues(r, theirs *Recipient) {
 		r.doubtFact(name)
 	}
 	r.Unsaid = collect.AppendNew(r.Unsaid, theirs.Unsaid...)
-	if len(theirs.Holds) > 0 {
-		r.Calendar = unknownCalendar
-		r.Dismissed = false
+	if len(theirs.Holds) == 0 {
+		return
+	}
+	r.Calendar = unknownCalendar
+	r.Dismissed = false
+	introducedWithoutItems := w.keeps(brief.roles...) && theirs.Holds[FactSchedule].Value == ""
+	if introducedWithoutItems && r.Holds[FactSchedule].Value != "" {
+		r.doubtFact(FactSchedule)
 	}
 }
 
