@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -17,7 +18,9 @@ import (
 func (w *Wedding) NoteRemoved(dir Directory, earlier []Participant, now time.Time) {
 	for i := range earlier {
 		p := &earlier[i]
-		stays := slices.ContainsFunc(w.ParticipantsOf(p.PersonKey()), func(role *Participant) bool { return role.ID == p.ID })
+		stays := slices.ContainsFunc(w.Participants, func(role *Participant) bool {
+			return role.ID == p.ID && role.Removed.IsZero() && maps.Equal(role.Owner, p.Owner)
+		})
 		if stays || w.Over(now) {
 			continue
 		}
@@ -120,13 +123,22 @@ func (w *Wedding) expectsWork(p *Participant, recipients []*Recipient) bool {
 // released reports whether a participant's recipient has been told that she is removed, or that the wedding or all her bookings
 // are cancelled.
 func (r *Recipient) released(p *Participant) bool {
-	// Nothing tracks a system's removal, or one that an earlier release has sent.
-	arrived := r.Farewell == nil || r.Farewell.State == Delivered
-	if r.Dismissed && arrived {
+	if r.knowsRemoval() {
 		return true
 	}
 	stands := func(name string) bool { return r.Holds[name].Value != Cancelled }
 	return !stands(FactStatus) || len(p.Bookings) > 0 && !slices.ContainsFunc(p.Bookings, stands)
+}
+
+// knowsRemoval reports whether a removal has arrived. A system's is not tracked, and neither is one that an earlier release has sent.
+func (r *Recipient) knowsRemoval() bool {
+	switch {
+	case !r.Personal:
+		return r.Dismissed
+	case r.Farewell == nil:
+		return r.readRemoval()
+	}
+	return r.Dismissed && r.Farewell.State == Delivered
 }
 
 // removalFindings returns a finding for each of the RemovedRows.

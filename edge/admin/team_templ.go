@@ -42,7 +42,7 @@ func personButtons(v *visit, p person, team bool) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(all) > 0 {
-			templ_7745c5c3_Err = actionButton(p, all[0], p.state == wedding.StateConfirmed && !p.written).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = actionButton(p, all[0], p.state == wedding.StateConfirmed && !p.written && !p.misled).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -186,3 +186,20 @@ func TestAMergeLeavesEachSupplierHerOwnItems(t *testing.T) {
 	}
 	a.wantFindings("0/3 unconfirmed unconfirmed unconfirmed")
 }
+
+func TestAGoogleCalendarLosesTheDuplicate(t *testing.T) {
+	t.Parallel()
+	for request, body := range waysToTidy {
+		t.Run(request, func(t *testing.T) {
+			t.Parallel()
+			const entry = "Noor & Sam, 40, 14:00-22:00, Boathouse, Deck"
+			p := openPhotographer(t, withManualClock)
+			p.connect("pia")
+			p.step("PATCH w2", `{"couple":"Noor & Sam","start":%q,"place":"Granary"}`, p.day(41))
+			p.step("PUT w2/participants/pia", `{}`)
+			p.wantEntries(entry, "Noor & Sam, 41, 14:00-15:00, Granary")
+			p.step(request, "%s", body)
+			p.wantEntries(entry)
+		})
+	}
+}
