@@ -4,17 +4,29 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // step sends a request about a wedding, and waits for the messages that follow from it.
 func (a agency) step(request, body string, args ...any) {
 	a.t.Helper()
-	a.call(strings.Replace(request, " ", " /api/weddings/", 1), body, args...)
+	var responded atomic.Bool
+	go func() {
+		defer responded.Store(true)
+		if status, text := a.try(strings.Replace(request, " ", " /api/weddings/", 1), body, args...); status >= 300 {
+			a.t.Errorf("%s: %d %s", request, status, text)
+		}
+	}()
+	testkit.EventuallyEqual(a.t, "the response to "+request, true, func() bool {
+		a.advanceTo(a.now()) // a deletion waits for a job, which runs only while the clock settles
+		return responded.Load()
+	})
 	a.advanceTo(a.now().Add(10 * time.Minute))
 }
 
