@@ -48,6 +48,7 @@ func (w *Wedding) releaseIDs(agency string) {
 	keys := slices.DeleteFunc(w.Keys(), chosen)
 	w.Aliases = slices.DeleteFunc(w.Aliases, chosen)
 	w.setKeys(keys)
+	w.forgetDuplicates(chosen)
 	w.CoupleIDs = slices.DeleteFunc(w.CoupleIDs, chosen)
 	w.Channels = slices.DeleteFunc(w.Channels, chosen)
 	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *Recipient) bool { return chosen(r.Owner.Couple()) })

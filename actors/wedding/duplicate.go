@@ -162,6 +162,13 @@ func (w *Wedding) overruleSystems(other *Wedding) {
 	}
 }
 
+// forgetDuplicates removes the calendar entries of the duplicates whose IDs the wedding may no longer store.
+func (w *Wedding) forgetDuplicates(unwanted func(id string) bool) {
+	for person, entries := range w.Duplicates {
+		w.Duplicates[person] = slices.DeleteFunc(entries, func(e event.CalendarEntry) bool { return unwanted(e.Wedding) })
+	}
+}
+
 // OnlyFacts reports whether a delivery has no other purpose than to state a wedding's facts, and no note or other field.
 func OnlyFacts(c event.Content) bool {
 	hasDetail := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return isDetail(f.Name) })

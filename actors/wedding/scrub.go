@@ -54,6 +54,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
+	w.forgetDuplicates(func(id string) bool { return s.finds("couple", id) })
 	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)
 	maps.DeleteFunc(w.People, s.person)
 	w.noteChanges(w.values(), now) // for the sheets of those who are gone
