@@ -19,7 +19,7 @@ var internalLimits = strings.Fields(`
 	main.maxRatio node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue
 	notice.maxSheetLine notices.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause
 	peers.MaxBody persist.MaxPause pool.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
-	reminders.maxBatchEvents routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
+	compose.maxEvents notice.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows table.maxStyledBytes
 	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes weddings.maxUnpacked
