@@ -9,7 +9,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // ownedLedger is like ledger, for an integration with an owner.
@@ -120,16 +119,24 @@ func TestAMovedWeddingLeavesTheFormerAgencysIntegrations(t *testing.T) {
 	}
 }
 
-func TestACorrectionIsSentInTheAgencysName(t *testing.T) {
+func TestALateNoteIsSentWithCurrentFactsInTheAgencysName(t *testing.T) {
 	t.Parallel()
 	const address, fields = "kim@cakes.test", `"coupleId":"r1","ceremonyTime":%q,"venue":%q,"notes":%q`
 	product, _, _ := openAgencies(t, withManualClock)
 	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":%q}`, address)
 	product.awaitRowOf("r1", wedding.Delivered)
 	product.emit("supplier:dashboard:31", "timeline.updated", 0, fields, product.day(30), "Quarry", "")
+	product.flush()
 	product.emit("supplier:dashboard:31", "timeline.updated", time.Hour, fields, product.day(30), "Barn", "Use the side door")
-	testkit.EventuallyEqual(t, "the mails, including the correction", 4, func() int { return len(product.mailsTo(address)) })
-	for i, m := range product.mailsTo(address) {
+	product.flush()
+	mails := product.mailsTo(address)
+	if len(mails) != 3 {
+		t.Fatalf("got %d mails, want the introduction, the change and the note", len(mails))
+	}
+	if note := mails[2]; !strings.Contains(note, "side door") || !strings.Contains(note, "Quarry") {
+		t.Errorf("the last mail lacks the note or the current venue:\n%s", note)
+	}
+	for i, m := range mails {
 		if header, _, _ := strings.Cut(m, "\r\n\r\n"); !strings.Contains(header, "office@rose.test") {
 			t.Errorf("mail %d has the header %s", i+1, header)
 		}

@@ -62,7 +62,10 @@ func TestWeeksOfPlanning(t *testing.T) {
 	if n := len(a.mailsTo(rosaMail)); n > 0 {
 		t.Errorf("the florist got %d mails at night", n)
 	}
-	a.wantMailAt(monday.Add(day+7*time.Hour), rosaMail, "71 guests (was 64)")
+	a.wantMailAt(monday.Add(day+7*time.Hour), rosaMail, "71 (was 64)")
+	if all := a.mailsTo(rosaMail); len(all) != 1 || !strings.Contains(all[0], "venue now Orangery") {
+		t.Errorf("the night's changes are not one mail: %.1500q", all)
+	}
 
 	a.answer("band", wedding.Answer{Via: "link"})
 	a.advanceTo(monday.Add(2 * day))

@@ -401,8 +401,20 @@ func TestADelayThatIsAdjustedIsOneTextMessage(t *testing.T) {
 		for _, id := range []string{"cake", "lens"} {
 			a.awaitRow(id, func(r wedding.Row) bool { return r.State == wedding.Delivered || r.State == wedding.StateConfirmed })
 		}
-		if texts += 2; !strings.Contains(got, cake) || !strings.Contains(got, lens) || len(a.sims.SMS.Received()) != texts || len(a.sims.Email.Received()) != mails {
-			t.Errorf("got %d more texts and %d mails after\n%s", len(a.sims.SMS.Received())-texts, len(a.sims.Email.Received())-mails, got)
+		a.flush()
+		texts += 2
+		if !strings.Contains(got, cake) || !strings.Contains(got, lens) || len(a.sims.SMS.Received()) != texts {
+			t.Errorf("got %d more texts after\n%s", len(a.sims.SMS.Received())-texts, got)
+		}
+		invitations := a.sims.Email.Received()[mails:]
+		mails += len(invitations)
+		if len(invitations) != 2 {
+			t.Errorf("got %d mails, want one for each calendar", len(invitations))
+		}
+		for _, m := range invitations {
+			if !strings.Contains(string(m.Body), "Calendar update") {
+				t.Errorf("a mail repeats the text message:\n%.1000s", m.Body)
+			}
 		}
 	}
 	wantTexts("16:05", "14:20")
