@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
@@ -21,8 +22,10 @@ const (
 var clusterSuppliers = []system{
 	{"studiocloud", "photographer", "The photographer's CRM"},
 	{"venuemaster", "venue", "The venue's system"},
-	{"email", "florist", "The florist's mailbox"},
+	floristsMailbox,
 }
+
+var floristsMailbox = system{"email", "florist", "The florist's mailbox"}
 
 // change is an event that sets the time of the ceremony.
 type change struct {
@@ -94,9 +97,24 @@ func (s *clusterStage) follow() {
 	}
 	s.Parallel(len(clusterSuppliers), len(clusterSuppliers), func(i int) {
 		to := clusterSuppliers[i]
-		receipts := s.delivered(to, ids...)
-		s.story.step("%s has %s", to.name, s.ceremonyIn(receipts[len(ids)-1]))
+		var last vendors.Receipt
+		if to == floristsMailbox {
+			last = s.awaitMail(s.changes[len(ids)-1])
+		} else {
+			last = s.delivered(to, ids...)[len(ids)-1]
+		}
+		s.story.step("%s has %s", to.name, s.ceremonyIn(last))
 	})
+}
+
+// awaitMail waits for a mail with the time of a change. It may have an earlier change's ID, because a mail that a crash repeats is
+// written again.
+func (s *clusterStage) awaitMail(c change) vendors.Receipt {
+	to := floristsMailbox
+	s.due.add(expectedDelivery{to.vendor, c.id, event.DeliveryID(clusterChannel, c.id, to.integration)})
+	return s.Receipts.await(s.Ctx, "the florist has "+c.String(), 1, func(r vendors.Receipt) bool {
+		return r.Vendor == to.vendor && r.Taken && s.ceremonyIn(r) == c.String()
+	})[0]
 }
 
 // crash kills the wedding's owner while a change is on its way to the CRM, and immediately makes another change.
@@ -110,6 +128,7 @@ func (s *clusterStage) crash() {
 	interrupted := s.setCeremony(16)
 	calls.await(s.Ctx, "the CRM is called", 1, func(id string) bool { return id == interrupted.id })
 	s.story.note("The photographer's CRM is slow, and has not accepted %s yet", interrupted)
+	s.awaitMail(interrupted) // otherwise she could get only the next change
 	s.killOwner()
 	respond()
 

@@ -107,7 +107,7 @@ func (s *clusterStage) awaitRecords() (standing analytics.Standing) {
 			return false
 		}
 		standing = report.Rows[0].Standing
-		return standing.Total >= want
+		return standing.Total+standing.Excluded >= want // a delivery that another mail has included is skipped
 	})
 	if standing.Dead > 0 {
 		must.Failf("%d of %d deliveries were dead-lettered", standing.Dead, standing.Total)
