@@ -61,9 +61,16 @@ func (n *node) simulated(id string, sim vendors.Vendor, change func(*event.Integ
 
 func (n *node) dateChange(id string) {
 	n.t.Helper()
+	n.dateChangeOf("c1", id)
+}
+
+// dateChangeOf is dateChange for any couple. One message could include several changes of the same wedding.
+func (n *node) dateChangeOf(coupleID, id string) {
+	n.t.Helper()
 	now := time.Now().UTC()
+	payload := strings.Replace(dateChanged, "c1", coupleID, 1)
 	_, err := n.journal.Append(n.t.Context(), &event.Event{
-		V: 1, ID: id, Channel: "couple:updates:" + id, Type: "wedding.date_changed", Payload: json.RawMessage(dateChanged), OccurredAt: now, AcceptedAt: now,
+		V: 1, ID: id, Channel: "couple:updates:" + id, Type: "wedding.date_changed", Payload: json.RawMessage(payload), OccurredAt: now, AcceptedAt: now,
 	})
 	if err != nil {
 		n.t.Fatal(err)
@@ -117,7 +124,7 @@ func TestPerRecipientRateLimit(t *testing.T) {
 	sim := n.whatsapp(func(in *event.Integration, _ map[string]any) { in.Limits.PerRecipient = event.Duration(every) })
 	begun := time.Now()
 	for _, id := range []string{"e1", "e2", "e3"} { // each in its own lane
-		n.dateChange(id)
+		n.dateChangeOf(id, id)
 	}
 	if err := sim.Wait(t.Context(), 3); err != nil {
 		t.Fatal(err)
@@ -136,7 +143,7 @@ func TestPerRecipientBurst(t *testing.T) {
 		in.Limits.PerRecipient, in.Limits.RecipientBurst = event.Duration(time.Hour), 3
 	})
 	for _, id := range []string{"e1", "e2", "e3", "e4"} {
-		n.dateChange(id)
+		n.dateChangeOf(id, id)
 	}
 	if err := sim.Wait(t.Context(), 3); err != nil {
 		t.Fatal(err)

@@ -181,11 +181,11 @@ func TestPatchesReachVendors(t *testing.T) {
 			due[to.Integration]++
 		}
 		n.patch(t, "c5", body)
-	}
-	for _, v := range usual {
-		testkit.Eventually(t, fmt.Sprint(v.Name(), " to get ", due[v.Name()], " deliveries"), func() (vendors.Counts, bool) {
-			return v.Counts(), v.Counts().Distinct == due[v.Name()] && v.Counts().Refused == 0
-		})
+		for _, v := range usual { // otherwise one mail could include the next patch
+			testkit.Eventually(t, fmt.Sprint(v.Name(), " to get ", due[v.Name()], " deliveries"), func() (vendors.Counts, bool) {
+				return v.Counts(), v.Counts().Distinct == due[v.Name()] && v.Counts().Refused == 0
+			})
+		}
 	}
 	if a := n.do(t, "GET", "/api/dead-letters", ""); strings.TrimSpace(a.body) != `{"items":[]}` || due["studiocloud"] == 0 || due["venuemaster"] == 0 {
 		t.Errorf("of %v, these are dead letters: %s", due, a.body)

@@ -42,6 +42,8 @@ func newScene(t *testing.T) *scene {
 	s.mailTo("flora", "")
 	s.mailTo("dj", `,"language":"de"`)
 	s.tell(`"coupleName":"Anna & Jonas","venue":"Gut Sonnenhausen","guestCount":120,"ceremonyTime":"` + s.at(15) + `"`)
+	s.mailsTo("flora", 1) // otherwise these mails could include the test's changes
+	s.mailsTo("dj", 1)
 	return s
 }
 

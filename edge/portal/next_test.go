@@ -99,8 +99,6 @@ func (s *scene) lastCode() url.Values {
 func TestVerifyingAgainClearsTheMark(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	s.mailsTo("flora", 1)
-	s.mailsTo("dj", 1)
 	flora := s.visitor(t, "flora", viaPlanner)
 	for reason, text := range map[string]string{event.ReasonBounced: "could not be delivered", event.ReasonUnsubscribed: "You have unsubscribed"} {
 		must(t, s.engine.Weddings().MarkUnreachable(t.Context(), "email", "flora@example.com", reason))

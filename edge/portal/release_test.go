@@ -1,6 +1,7 @@
 package portal_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -37,39 +38,34 @@ func (s *scene) mailsTo(supplier string, n int) (bodies []string) {
 func TestChoosingImmediatelyReleasesWhatWasHeld(t *testing.T) {
 	t.Parallel()
 	now := time.Now().UTC()
-	for name, c := range map[string]struct {
-		form  url.Values
-		mails []string // what each says
-	}{
-		"digest":      {url.Values{"window": {"24h"}}, []string{"18:00"}},
-		"quiet hours": {url.Values{"quiet": {"on"}, "zone": {"UTC"}, "from": {now.Add(-2 * time.Hour).Format("15:04")}, "to": {now.Add(6 * time.Hour).Format("15:04")}}, []string{"16:00", "17:00", "18:00"}},
+	for name, form := range map[string]url.Values{
+		"digest":      {"window": {"24h"}},
+		"quiet hours": {"quiet": {"on"}, "zone": {"UTC"}, "from": {now.Add(-2 * time.Hour).Format("15:04")}, "to": {now.Add(6 * time.Hour).Format("15:04")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newScene(t)
-			s.mailsTo("flora", 1)
-			c.form.Set("type", "timeline.updated")
+			form.Set("type", "timeline.updated")
 			flora := s.visitor(t, "flora", viaPlanner)
-			flora.post("/portal/notify/flora", c.form).shows(t, "Saved")
-			s.visitor(t, "dj", viaPlanner).post("/portal/notify/dj", c.form).shows(t, "Saved")
-			for hour := 16; hour <= 18; hour++ {
-				s.moveTo(hour)
+			flora.post("/portal/notify/flora", form).shows(t, "Saved")
+			s.visitor(t, "dj", viaPlanner).post("/portal/notify/dj", form).shows(t, "Saved")
+			for hour := 16; hour <= 18; hour++ { // each gets other news, because a fresh event that restates a fact keeps its own mail
+				s.state(t, nil, "supplier:dashboard:flora", "timeline.updated", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":%q}`, s.at(hour)))
+				s.state(t, nil, "supplier:dashboard:dj", "timeline.updated", fmt.Sprintf(`{"coupleId":"c1","guestCount":%d}`, 100+hour))
 			}
 			s.awaitHeld("flora", 3)
 			s.awaitHeld("dj", 3)
 
 			flora.post("/portal/notify/flora", url.Values{"type": {"timeline.updated"}, "window": {"0s"}}).shows(t, "Saved")
-			for i, body := range s.mailsTo("flora", 1+len(c.mails))[1:] {
-				if !strings.Contains(body, "now "+c.mails[i]) {
-					t.Errorf("mail %d does not say %s:\n%s", i, c.mails[i], body)
-				}
+			if body := s.mailsTo("flora", 2)[1]; !strings.Contains(body, "now 18:00") {
+				t.Errorf("the mail does not say 18:00:\n%s", body)
 			}
 			s.awaitHeld("flora", 0)
 			s.awaitHeld("dj", 3)
 
 			// The same holds for a mapping that is changed outside the portal.
 			s.mailTo("dj", "")
-			s.mailsTo("dj", 1+len(c.mails))
+			s.mailsTo("dj", 2)
 		})
 	}
 }
@@ -77,7 +73,6 @@ func TestChoosingImmediatelyReleasesWhatWasHeld(t *testing.T) {
 func TestAConditionalRuleKeepsHolding(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	s.mailsTo("dj", 1)
 	daily := func(id, supplier, condition string) {
 		_, err := s.registry.PutMapping(t.Context(), event.Mapping{
 			ID: id, Pattern: "supplier:dashboard:" + supplier, Types: []string{"timeline.updated"}, When: condition,

@@ -77,6 +77,7 @@ func TestUnsubscribingLeavesColleaguesSubscribed(t *testing.T) {
 	b.get(link).hides(t, "i•••@")
 	b.post(link, url.Values{"mailbox": {fmt.Sprint(wedding.MailboxTag(ines))}}).shows(t, "You have unsubscribed", "t•••@blumen.example")
 	s.wantUnsubscribed(tom)
+	s.mailed(ines, 1)
 	s.moveTo(17)
 	s.mailed(ines, 2)
 	b.post(link, url.Values{"undo": {"yes"}}).shows(t, "receive our emails again")
