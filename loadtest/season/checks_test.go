@@ -111,12 +111,22 @@ func (e *evidence) checkBacklog() string {
 		if !separate || previous.unanswered || e.wedding.hadTwin { // a duplicate has its own messages
 			continue
 		}
+		if e.isOvertakenNote(m, previous) {
+			continue
+		}
 		since := previous.at.Truncate(time.Second)
 		if !anyBetween(e.wroteAt, since, m.at) && !anyBetween(e.killedAt, since, m.at) {
 			return fmt.Sprintf("%q followed %q on %s, although nothing had happened", m.headline(), previous.headline(), m.at.Format(storyTime))
 		}
 	}
 	return ""
+}
+
+// isOvertakenNote reports whether m has a note that was still held when an urgent message passed it.
+func (e *evidence) isOvertakenNote(m, previous message) bool {
+	const together = 2 * time.Second // allows for a vendor's rate limit
+	held := (e.quiet || e.digest) && m.at.Sub(previous.at) > together
+	return held && strings.Contains(m.text, notePrefix)
 }
 
 func anyBetween(times []time.Time, from, to time.Time) bool {

@@ -5,6 +5,8 @@ import (
 	"time"
 )
 
+const notePrefix = "Park at gate "
+
 // publish sends an event as the planning product does. It gives the event an ID, so that it can be repeated.
 func (t *turn) publish(channel string, ev object) {
 	if ev["id"] == nil {
@@ -69,7 +71,7 @@ func (t *turn) publishNote() {
 
 // newNote returns a note that she must get.
 func (t *turn) newNote() string {
-	note := t.unique("Park at gate ")
+	note := t.unique(notePrefix)
 	t.her.notes = append(t.her.notes, note)
 	return note
 }
