@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -118,6 +119,10 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 
 		"GET /admin/suppliers": {path: "/admin/suppliers"},
 		"GET /admin/supplier":  {path: "/admin/supplier?owner=%s", alpha: "alpha", nothing: "gamma"},
+		"POST /admin/supplier/prefers": {
+			path: "/admin/supplier/prefers?contact=%s", form: formOf("prefers", ""),
+			alpha: registry.ContactID(map[string]string{"supplierId": "alpha"}), nothing: "con_gamma",
+		},
 
 		"GET /admin/weddings":                            {path: "/admin/weddings", refused: true},
 		"GET /admin/wedding/{id}/edit":                   planner("/edit"),
@@ -309,6 +314,8 @@ func startTwoOwners(t *testing.T) *twoOwners {
 func TestPagesKeepOwnersApart(t *testing.T) {
 	t.Parallel()
 	n := startTwoOwners(t)
+	product := &season{node: n.node, t: t, planner: n.alpha}
+	product.send("POST", "/api/contacts", `{"owner":{"supplierId":"alpha"},"name":"alpha"}`)
 	e, _ := n.registry.Lookup("alpha-crm")
 	var settings struct{ URL string }
 	must(t, json.Unmarshal(e.Integration.Settings, &settings))

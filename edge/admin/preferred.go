@@ -28,5 +28,5 @@ func preferredCard(v *visit, id string) templ.Component {
 
 func (*Admin) savePreferred(v *visit) (templ.Component, error) {
 	change := api.ContactChange{Prefers: new(v.PostFormValue("prefers"))}
-	return done("Saved. It applies to all of their weddings."), v.ChangeContact(v.Context(), v.PostFormValue("contact"), change)
+	return done("Saved. It applies to all of their weddings."), v.ChangeContact(v.Context(), v.FormValue("contact"), change)
 }

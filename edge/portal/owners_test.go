@@ -67,6 +67,7 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		"POST /portal/notify":             {path: "/portal/notify", form: wished("beta@example.com")},
 		"POST /portal/notify/confirm":     {path: "/portal/notify/confirm", form: url.Values{"code": {"1"}}},
 		"POST /portal/notify/forget":      {path: "/portal/notify/forget"},
+		"POST /portal/notify/prefer":      {path: "/portal/notify/prefer", form: url.Values{"prefers": {"email"}}},
 		"POST /portal/notify/resend":      {path: "/portal/notify/resend"},
 		"POST /portal/notify/{id}/verify": way("/verify"),
 		"GET /portal/notify/{id}":         way(""),
