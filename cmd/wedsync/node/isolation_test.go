@@ -119,7 +119,9 @@ func (n *neighbors) wantLilyServed(days int) {
 	n.awaitRouting()
 	testkit.Eventually(t, "the end of lily's deliveries", func() (string, bool) {
 		rows := n.lily.get("weddings/l1/recipients").text + n.lily.get("weddings/7/recipients").text
-		return rows, !strings.Contains(rows, `"pending"`) && strings.Contains(n.lilySystem.received(), place)
+		waiting := n.lily.get("deliveries/waiting").text // a spare delivery leaves no row pending
+		finished := !strings.Contains(rows, `"pending"`) && !strings.Contains(waiting, `"weddingId"`)
+		return rows + waiting, finished && strings.Contains(n.lilySystem.received(), place)
 	})
 }
 
