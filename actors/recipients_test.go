@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -20,9 +22,9 @@ const (
 )
 
 // mailing starts a node that emails both partners about every event on couple:**.
-func mailing(t *testing.T) (*node, *vendors.Email) {
+func mailing(t *testing.T, options ...func(*actors.Config)) (*node, *vendors.Email) {
 	t.Helper()
-	n := start(t)
+	n := start(t, options...)
 	sim, err := vendors.StartEmail(t.Context(), vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -158,4 +160,34 @@ func TestMailQuotaPausesTheAccountsUserUntilItEnds(t *testing.T) {
 		}
 	}
 	n.health("florist", func(h event.Health) bool { return h.State != event.Paused })
+}
+
+func TestWaitingForAMailConnectionIsNoFault(t *testing.T) {
+	t.Parallel()
+	n, sim := mailing(t, func(c *actors.Config) { c.Breaker.Threshold = 1 })
+	shared := &smsAccount{n: n}
+	var hanging atomic.Int32
+	resume := sim.Faults().Add(vendors.Fault{Hang: true, Match: func(*vendors.Receipt) bool { hanging.Add(1); return true }})
+	send := func(id string, timeout time.Duration) {
+		shared.put(event.Integration{
+			ID: id, Vendor: "email", Account: "mail", Settings: fmt.Appendf(nil, `{"to":"%s@supplier.test"}`, id),
+			Limits: event.Limits{Timeout: event.Duration(timeout)},
+		})
+		shared.route(id, nil)
+		shared.publish(id, ordinaryNews)
+	}
+	for _, id := range []string{"band", "cake", "cars"} {
+		send(id, time.Hour)
+	}
+	testkit.EventuallyEqual(t, "the connections in use", 3, hanging.Load)
+	send("florist", 2*time.Second)
+	if h := n.health("florist", func(h event.Health) bool { return h.LastError == delivery.ReasonBusy }); h.State == event.Open {
+		t.Errorf("the wait counts as a failure: %+v", h)
+	}
+	resume()
+	for _, r := range n.results(4) {
+		if r.Result.Outcome != event.Delivered {
+			t.Errorf("%+v", r.Result)
+		}
+	}
 }

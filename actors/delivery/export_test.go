@@ -13,11 +13,11 @@ var MailAddr = mailAddr
 // Held is how many keys the limiter remembers.
 func Held(l *KeyedLimiter) int { return len(l.recent) + len(l.older) }
 
-// Guests is how many integrations and owners the gate remembers.
+// Guests is how many integrations, owners and accounts the gate remembers.
 func Guests(g *Gate) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.entries) + len(g.owners)
+	return len(g.entries) + len(g.owners) + len(g.accounts)
 }
 
 // Kept reports whether the lanes keep a map.
@@ -37,5 +37,15 @@ func (s *Sender) HandOver(ctx context.Context, conn net.Conn, m *event.Mail) *ev
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	return s.sendMail(ctx, conn, m, msg)
+	c := &mailConn{socket: conn}
+	defer c.close()
+	answer, _ := s.sendMail(ctx, c, m, msg)
+	return answer
+}
+
+// MailAccounts is how many accounts the sender remembers.
+func (s *Sender) MailAccounts() int {
+	s.mail.mu.Lock()
+	defer s.mail.mu.Unlock()
+	return len(s.mail.accounts)
 }

@@ -24,6 +24,9 @@ const ownerReserve = 4
 // integration's first call may go on until a fifth of the slots is left. A host gets more only by responding; see Heard.
 // One that hangs therefore leaves room for the others.
 //
+// The calls through a mail account wait for its few connections, so together they get at most a fifth of the slots that
+// the others leave.
+//
 // An integration that is refused joins its owner's queue. When slots become free, the owners take turns, and
 // eligible integrations are woken in order, each with a slot reserved for it. A woken integration must call
 // TryAcquireFor, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
@@ -45,6 +48,7 @@ type Gate struct {
 	entries  map[string]*gateEntry
 	owners   map[string]*gateOwner
 	hosts    map[string]gateHost // those with calls in flight
+	accounts map[string]int      // slots taken or reserved, by mail account
 	turns    chain[*gateOwner]   // the owners with a queue, in the order in which they are served
 	reserved chain[*gateEntry]   // integrations with a reserved slot, oldest reservation first
 	wakes    []func()            // to call once mu is unlocked
@@ -68,11 +72,15 @@ type gateHost struct {
 // firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
 const firstCallFactor = 4
 
+// accountFactor is how many slots must be free for each one that a mail account holds.
+const accountFactor = 4
+
 // gateEntry is the gate's state for one integration.
 type gateEntry struct {
 	id               string
 	owner            *gateOwner
 	host             string // "" if it is unknown
+	account          string // "" unless it sends mail
 	inFlight         int
 	limit            int // from the last TryAcquireFor; 0 means no limit
 	wake             func()
@@ -94,6 +102,7 @@ func NewOwnerGate(capacity, percent int) *Gate {
 	return &Gate{
 		capacity: capacity, share: max(capacity*percent/100, 1),
 		entries: make(map[string]*gateEntry), owners: make(map[string]*gateOwner), hosts: make(map[string]gateHost),
+		accounts: make(map[string]int),
 	}
 }
 
@@ -107,9 +116,14 @@ func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
 	return g.TryAcquireAt(owner, "", id, limit)
 }
 
-// TryAcquireAt tries to take a slot for an owner's integration and reports whether it succeeded. The integration
-// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+// TryAcquireAt is like TryAcquireThrough for an integration without a mail account.
 func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
+	return g.TryAcquireThrough(owner, host, "", id, limit)
+}
+
+// TryAcquireThrough tries to take a slot for an owner's integration and reports whether it succeeded. The integration
+// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) bool {
 	g.lock()
 	defer g.unlock()
 	v := g.entry(owner, id)
@@ -125,6 +139,9 @@ func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 	if v.list == &g.reserved {
 		g.unlist(v)
 	}
+	if v.inFlight == 0 { // nothing is counted toward its previous account
+		v.account = account
+	}
 	if !g.mayTake(v) {
 		if v.list == nil {
 			g.enqueue(v)
@@ -138,6 +155,7 @@ func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 	v.owner.held++
 	g.taken++
 	g.countAt(v.host, 1)
+	g.countThrough(v.account, 1)
 	return true
 }
 
@@ -164,6 +182,15 @@ func (g *Gate) countAt(host string, calls int) {
 	}
 }
 
+func (g *Gate) countThrough(account string, slots int) {
+	if account == "" {
+		return
+	}
+	if g.accounts[account] += slots; g.accounts[account] == 0 {
+		delete(g.accounts, account)
+	}
+}
+
 // OwnerLimited reports whether the share of the integration's owner keeps it from taking another slot.
 func (g *Gate) OwnerLimited(id string) bool {
 	g.mu.Lock()
@@ -184,6 +211,7 @@ func (g *Gate) Release(id string) {
 	v.owner.held--
 	g.taken--
 	g.countAt(v.host, -1)
+	g.countThrough(v.account, -1)
 	g.reserve()
 	g.forget(v)
 }
@@ -292,6 +320,7 @@ func (g *Gate) unlist(v *gateEntry) {
 	case &g.reserved:
 		g.reserved.remove(&v.link)
 		o.held--
+		g.countThrough(v.account, -1)
 	case &o.waiting:
 		o.waiting.remove(&v.link)
 		g.queued--
@@ -319,6 +348,9 @@ func (g *Gate) hostHasRoom(v *gateEntry) bool {
 }
 
 func (g *Gate) mayTake(v *gateEntry) bool {
+	if accountFactor*g.accounts[v.account] >= g.free() {
+		return false
+	}
 	slotAvailable := v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight)
 	return slotAvailable && (v.limit <= 0 || v.inFlight < v.limit)
 }
@@ -337,7 +369,7 @@ func (g *Gate) firstEligible(o *gateOwner) *gateEntry {
 }
 
 // reserve reserves slots for eligible integrations and wakes them, one for each owner in turn. While a slot is
-// free, it skips only owners and integrations that hold a slot, and those whose host has no room.
+// free, it skips only owners and integrations that hold a slot, and those whose host or account has no room.
 func (g *Gate) reserve() {
 	for turn := g.turns.first; turn != nil && g.free() > 0; {
 		o, next := turn.value, turn.next
@@ -345,6 +377,7 @@ func (g *Gate) reserve() {
 			g.unlist(v)
 			g.reserved.push(&v.link, v)
 			o.held++
+			g.countThrough(v.account, 1)
 			v.reservedAt = time.Now()
 			g.wakes = append(g.wakes, v.wake)
 			v.wake = nil

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	netmail "net/mail"
 	"net/netip"
@@ -26,7 +27,8 @@ const (
 	// acceptTimeout is how long a mail server may take to accept a complete message (RFC 5321 section 4.5.3.2.6).
 	// Giving up earlier risks sending the message twice.
 	acceptTimeout = 10 * time.Minute
-	quitTimeout   = time.Second // timeout for the reply to QUIT
+	// staleTimeout is how long a reused connection may take for its first reply. A firewall may have dropped it silently.
+	staleTimeout = 5 * time.Second
 )
 
 // doMail sends an email to the recipients that the server accepts. The status is the server's reply code: 250, or
@@ -40,39 +42,81 @@ func (s *Sender) doMail(ctx context.Context, m *event.Mail) *event.Answer {
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	conn, err := s.dialMail(ctx, m)
+	account, c, err := s.mail.acquire(ctx, loginOf(m), partOfCall(ctx, s.cfg.CallTimeout))
 	if err != nil {
-		return mailAnswer(ctx, fmt.Errorf("connect: %w", err))
+		return &event.Answer{Err: err}
 	}
-	return s.sendMail(ctx, conn, m, msg)
-}
-
-// sendMail sends a message over a new connection and closes the connection.
-func (s *Sender) sendMail(ctx context.Context, conn net.Conn, m *event.Mail, msg *mail.Msg) *event.Answer {
-	defer func() { _ = conn.Close() }()
-	// Closing the connection interrupts any read or write when ctx is done.
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	_ = conn.SetDeadline(time.Now().Add(s.cfg.CallTimeout))
-
-	client, err := s.greet(conn, m)
-	if err == nil {
-		err = sendMailFrom(client, m)
-	}
-	if err != nil {
-		answer := mailAnswer(ctx, err)
-		answer.General = true
-		return answer
-	}
-	answer, err := transmit(conn, client, m, msg)
-	if err != nil {
-		if answer = mailAnswer(ctx, err); answer.Err != nil {
+	var kept *mailConn
+	defer func() { s.mail.release(account, kept) }()
+	switch {
+	case c == nil:
+	case wantsNewLogin(ctx):
+		c.quit()
+	default:
+		answer, stale := s.sendMail(ctx, c, m, msg)
+		if kept = c.finish(answer); !stale {
 			return answer
 		}
 	}
-	// The outcome is already decided, so the reply to QUIT is ignored and gets only a short timeout.
-	_ = conn.SetDeadline(time.Now().Add(quitTimeout))
-	_ = client.Quit()
+	socket, err := s.dialMail(ctx, m)
+	if err != nil {
+		return mailAnswer(ctx, fmt.Errorf("connect: %w", err))
+	}
+	c = &mailConn{socket: socket}
+	answer, _ := s.sendMail(ctx, c, m, msg)
+	kept = c.finish(answer)
 	return answer
+}
+
+// partOfCall shortens a wait so that the server keeps most of the call's time.
+func partOfCall(ctx context.Context, wait time.Duration) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return min(wait, time.Until(deadline)/4)
+	}
+	return wait
+}
+
+// sendMail sends a message over a connection. stale reports that the session failed before any of the message's text
+// was sent, so that trying a new one cannot duplicate it.
+func (s *Sender) sendMail(ctx context.Context, c *mailConn, m *event.Mail, msg *mail.Msg) (answer *event.Answer, stale bool) {
+	// Closing the connection interrupts any read or write when ctx is done.
+	defer context.AfterFunc(ctx, c.close)()
+	if err := s.beginMail(ctx, c, m); err != nil {
+		answer = mailAnswer(ctx, err)
+		answer.General = true
+		return answer, true // whatever the code: the login may have expired, or the session may have reached a limit
+	}
+	text, answer, err := sendEnvelope(c.client, m)
+	if err != nil {
+		answer = mailAnswer(ctx, err)
+		return answer, answer.Status == 421 || Reason(answer.Err) == event.ReasonConnection
+	}
+	c.allow(acceptTimeout)
+	if _, err := msg.WriteTo(text); err != nil {
+		return mailAnswer(ctx, fmt.Errorf("data: %w", err)), false
+	}
+	if err := text.Close(); err != nil {
+		return mailAnswer(ctx, fmt.Errorf("message: %w", err)), false
+	}
+	c.sent++
+	if closed, ok := text.(*smtp.DataCloser); ok && len(answer.Body) == 0 {
+		answer.Body = []byte(closed.ServerResponse())
+	}
+	return answer, false
+}
+
+// beginMail logs in if the connection is new, and names the sender.
+func (s *Sender) beginMail(ctx context.Context, c *mailConn, m *event.Mail) (err error) {
+	if c.client != nil {
+		c.allow(partOfCall(ctx, min(staleTimeout, s.cfg.CallTimeout)))
+		defer c.allow(s.cfg.CallTimeout)
+		return sendMailFrom(c.client, m)
+	}
+	c.allow(s.cfg.CallTimeout)
+	if c.client, err = s.greet(c.socket, m); err != nil {
+		return err
+	}
+	return sendMailFrom(c.client, m)
 }
 
 // mailAnswer converts an error to an Answer. An SMTP error reply becomes a status, and any other error becomes Err.
@@ -197,8 +241,9 @@ func sendMailFrom(client *smtp.Client, m *event.Mail) error {
 	return nil
 }
 
-// transmit sends the message to the recipients that the server accepts. It fails if the server accepts none.
-func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) (*event.Answer, error) {
+// sendEnvelope names the recipients and sends DATA. It returns the writer for the message, and the answer that applies
+// if the server accepts that. It fails if the server accepts no recipient.
+func sendEnvelope(client *smtp.Client, m *event.Mail) (io.WriteCloser, *event.Answer, error) {
 	var left, refusals []string
 	code := 0
 	for _, to := range m.To {
@@ -209,7 +254,7 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 		}
 		refused, err := sendRcptTo(client, to)
 		if err != nil {
-			return nil, fmt.Errorf("recipient: %w", err)
+			return nil, nil, fmt.Errorf("recipient: %w", err)
 		}
 		if refused != nil {
 			left = append(left, to)
@@ -220,24 +265,13 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 		}
 	}
 	if len(left) == len(m.To) {
-		return nil, &textproto.Error{Code: cmp.Or(code, 450), Msg: strings.Join(refusals, "; ")}
+		return nil, nil, &textproto.Error{Code: cmp.Or(code, 450), Msg: strings.Join(refusals, "; ")}
 	}
-	w, err := client.Data()
+	text, err := client.Data()
 	if err != nil {
-		return nil, fmt.Errorf("data: %w", err)
+		return nil, nil, fmt.Errorf("data: %w", err)
 	}
-	_ = conn.SetDeadline(time.Now().Add(acceptTimeout))
-	if _, err := msg.WriteTo(w); err != nil {
-		return nil, fmt.Errorf("data: %w", err)
-	}
-	if err := w.Close(); err != nil {
-		return nil, fmt.Errorf("message: %w", err)
-	}
-	text := strings.Join(refusals, "; ")
-	if closed, ok := w.(*smtp.DataCloser); ok && text == "" {
-		text = closed.ServerResponse()
-	}
-	return &event.Answer{Status: 250, Body: []byte(text), Left: left}, nil
+	return text, &event.Answer{Status: 250, Body: []byte(strings.Join(refusals, "; ")), Left: left}, nil
 }
 
 // sendRcptTo sends RCPT TO. It returns the server's reply if the server rejects that particular recipient.

@@ -323,7 +323,9 @@ func TestMailServerIgnoresQuit(t *testing.T) {
 	mail := (&mailServer{host: host}).mail()
 	mail.Port, _ = net.LookupPort("tcp", port)
 	ctx := within(t, time.Minute)
-	wantAnswer(t, newSender(t, delivery.SenderConfig{}).Do(ctx, &event.Call{Mail: mail}), 250, "queued")
+	s := newSender(t, delivery.SenderConfig{})
+	wantAnswer(t, s.Do(ctx, &event.Call{Mail: mail}), 250, "queued")
+	s.Close()
 	if ctx.Err() != nil {
 		t.Error("it waited for the answer to QUIT as long as it could")
 	}

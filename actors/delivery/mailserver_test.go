@@ -1,6 +1,7 @@
 package delivery_test
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"io"
@@ -29,6 +30,10 @@ type mailServer struct {
 	offered  []string      // ways to authenticate
 	utf8     bool          // SMTPUTF8 is offered
 	got      []received
+
+	conns  []net.Conn // one for each session
+	quits  int
+	before func(command string, conn net.Conn) error // if set, it can fail MAIL, RCPT and the end of DATA
 }
 
 type received struct {
@@ -47,6 +52,9 @@ func newMailServer(t *testing.T, cert *tls.Certificate, implicit bool, set func(
 		set(m)
 	}
 	srv := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.conns = append(m.conns, c.Conn())
 		s := &mailSession{m: m, conn: c}
 		if m.password != "" {
 			return &authSession{s}, nil
@@ -54,7 +62,7 @@ func newMailServer(t *testing.T, cert *tls.Certificate, implicit bool, set func(
 		return s, nil
 	}))
 	srv.Domain, srv.AllowInsecureAuth, srv.EnableSMTPUTF8 = "mail.test", true, m.utf8
-	srv.ErrorLog = silent{}
+	srv.ErrorLog, srv.Debug = silent{}, m
 	ln, err := net.Listen("tcp", m.host+":0")
 	if err != nil {
 		t.Fatalf("no such loopback address here: %v", err)
@@ -70,6 +78,16 @@ func newMailServer(t *testing.T, cert *tls.Certificate, implicit bool, set func(
 	go func() { defer close(done); _ = srv.Serve(ln) }()
 	t.Cleanup(func() { _, _ = ln.Close(), srv.Close(); <-done })
 	return m
+}
+
+// Write receives the traffic.
+func (m *mailServer) Write(p []byte) (int, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if string(p) == "QUIT\r\n" {
+		m.quits++
+	}
+	return len(p), nil
 }
 
 // silent is a smtp.Logger.
@@ -104,19 +122,29 @@ type mailSession struct {
 func (s *mailSession) Reset()        { s.in = received{auth: s.in.auth} }
 func (s *mailSession) Logout() error { return nil }
 
+func (s *mailSession) fault(command string) error {
+	if s.m.before == nil {
+		return nil
+	}
+	return s.m.before(command, s.conn.Conn())
+}
+
 func (s *mailSession) Mail(from string, o *smtp.MailOptions) error {
 	s.in.from, s.in.utf8 = from, o.UTF8
-	return s.m.onMail
+	return cmp.Or(s.fault("MAIL"), s.m.onMail)
 }
 
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	s.in.to = append(s.in.to, to)
-	return s.m.onRcpt[to]
+	return cmp.Or(s.fault("RCPT"), s.m.onRcpt[to])
 }
 
 func (s *mailSession) Data(r io.Reader) error {
 	data, err := io.ReadAll(r)
 	if err != nil {
+		return err
+	}
+	if err := s.fault("DATA"); err != nil {
 		return err
 	}
 	if s.m.hang != nil {

@@ -20,6 +20,7 @@ const (
 	ReasonTLS      = "tls_failed"
 	ReasonDNS      = "dns_failed"
 	ReasonCanceled = "call_canceled" // cancelled by wedsync, for example at shutdown; not the vendor's fault
+	ReasonBusy     = "account_busy"  // not made, because the mail account had no free connection; not the vendor's fault
 )
 
 // CallError reports that a call could not be made because one of its fields is invalid.
@@ -33,7 +34,7 @@ func (e *CallError) Error() string {
 }
 
 // Reason returns the reason code for an Answer's Err: event.ReasonTimeout, event.ReasonBlocked,
-// event.ReasonMisconfigured (for a *CallError), ReasonDNS, ReasonTLS or ReasonCanceled. Any other error gives
+// event.ReasonMisconfigured (for a *CallError), ReasonDNS, ReasonTLS, ReasonBusy or ReasonCanceled. Any other error gives
 // event.ReasonConnection, and nil gives "".
 func Reason(err error) string {
 	var timeout net.Error
@@ -46,6 +47,8 @@ func Reason(err error) string {
 		return event.ReasonMisconfigured
 	case errors.Is(err, context.Canceled):
 		return ReasonCanceled
+	case errors.Is(err, errAccountBusy):
+		return ReasonBusy
 	case wraps[*net.DNSError](err):
 		return ReasonDNS
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
@@ -76,6 +79,7 @@ func describeReason(reason string) string {
 		event.ReasonConnection: "the connection was refused or dropped",
 		event.ReasonBlocked:    "its address is private and therefore blocked",
 		event.ReasonClock:      "it rejected the signature because this node's clock is wrong",
+		ReasonBusy:             "all connections of its mail account were in use",
 		ReasonDNS:              "its host name could not be resolved",
 		ReasonTLS:              "the TLS connection failed",
 		ReasonCanceled:         "the call was cancelled because a node stopped",

@@ -30,11 +30,13 @@ type SenderConfig struct {
 	UserAgent      string           // used if a call sets none; default "wedsync"
 	Hostname       string           // name sent to mail servers in EHLO; default: the connection's local address
 	MaxIdlePerHost int              // idle connections kept per host; default 100
-	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s
+	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s, and at most 10 s for SMTP
 	DialTimeout    time.Duration    // applies separately to connecting and to the TLS handshake; default 10 s
 	CallTimeout    time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
 	RootCAs        *x509.CertPool   // default: the system's roots
 	Now            func() time.Time // supplies the date of an email that has none; default time.Now
+
+	MailConnections int // connections per mail account; default 3
 }
 
 // WithDefaults returns the config with each zero field set to its default; RootCAs may stay nil.
@@ -47,6 +49,7 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, 90*time.Second)
 	c.DialTimeout = cmp.Or(c.DialTimeout, 10*time.Second)
 	c.CallTimeout = cmp.Or(c.CallTimeout, 30*time.Second)
+	c.MailConnections = cmp.Or(c.MailConnections, defaultMailConnections)
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -58,6 +61,8 @@ func (c SenderConfig) Validate() error {
 	switch {
 	case c.MaxIdlePerHost < 0:
 		return fmt.Errorf("sender: maxIdlePerHost is %d; it must be at least 1", c.MaxIdlePerHost)
+	case c.MailConnections < 0:
+		return fmt.Errorf("sender: mailConnections is %d; it must be at least 1", c.MailConnections)
 	case c.IdleTimeout < 0:
 		return fmt.Errorf("sender: idleTimeout is %s; it must be greater than 0", c.IdleTimeout)
 	case c.DialTimeout < 0:
@@ -75,6 +80,7 @@ type Sender struct {
 	dialer    net.Dialer
 	tls       *tls.Config
 	transport *http.Transport
+	mail      *mailPool
 }
 
 // NewSender returns a sender. Zero fields of cfg take their defaults.
@@ -84,6 +90,7 @@ func NewSender(cfg SenderConfig) *Sender {
 		cfg:    cfg,
 		dialer: net.Dialer{Timeout: cfg.DialTimeout, ControlContext: cfg.Guard.Control},
 		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12},
+		mail:   &mailPool{limit: cfg.MailConnections, idleFor: min(cfg.IdleTimeout, maxMailIdle), accounts: map[mailLogin]*mailAccount{}},
 	}
 	s.transport = &http.Transport{
 		Proxy:                  nil, // ignore proxy environment variables, because a proxy would bypass the guard
@@ -101,7 +108,10 @@ func NewSender(cfg SenderConfig) *Sender {
 }
 
 // Close closes idle connections. Call it after the last Do has returned.
-func (s *Sender) Close() { s.transport.CloseIdleConnections() }
+func (s *Sender) Close() {
+	s.transport.CloseIdleConnections()
+	s.mail.close()
+}
 
 // Do makes a call and returns the response, which is never nil. It returns when the call finishes or ctx is done.
 // Use Reason to classify Answer.Err. A *CallError means that the call is invalid and was not made. If reading an

@@ -44,6 +44,7 @@ type Mail struct {
 	Username   string // "" for no authentication
 	Password   Secret
 	Token      Secret // access token that replaces the password (XOAUTH2)
+	Grant      Secret // the credentials that obtained Token; mails with the same grant may share a connection
 	From       string // RFC 5322 address, with or without a name
 	ReplyTo    string // an address, or ""
 	To         []string

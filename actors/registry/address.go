@@ -75,6 +75,14 @@ func (e *Entry) Host() string {
 	return strings.Join(append(addresses(&called), called.Vendor), " ")
 }
 
+// MailAccount returns the ID of the integration whose SMTP connections this one uses, or "" if it sends no mail.
+func (e *Entry) MailAccount() string {
+	if e.Integration.Vendor != "email" {
+		return ""
+	}
+	return cmp.Or(e.Integration.Account, e.Integration.ID)
+}
+
 // addresses returns the scheme and host of each address that the integration's settings point to. A mail server
 // appears as smtps://host:port, or as smtp://host:port if TLS is off.
 func addresses(in *event.Integration) (all []string) {

@@ -266,6 +266,8 @@ delivery:
   # Host name sent to mail servers in EHLO, such as mail.example.com. Some relays require a fully qualified
   # name. Empty: this machine's fully qualified name, or its address if it has none.
   hostname: ""
+  # Maximum SMTP connections that this node opens for one mail account. Raise it if your provider allows more.
+  mailConnections: 3
   # Maximum verified webhooks accepted from one integration per hour.
   webhooksPerHour: 1000
   # A delivery can publish an event on another channel, which can cause further deliveries. Such a chain stops

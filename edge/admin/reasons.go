@@ -115,6 +115,7 @@ func reasonWords(reason string) string {
 		event.ReasonSuperseded:    "A newer update superseded this one.",
 		event.ReasonDisabled:      "The integration is disabled.",
 		event.ReasonDeleted:       "The integration was deleted while the delivery was pending.",
+		delivery.ReasonBusy:       "All connections of the mail account were in use. If the provider allows more, raise delivery.mailConnections.",
 		delivery.ReasonCanceled:   "The request was interrupted because the node stopped.",
 		delivery.ReasonDNS:        "The host name could not be resolved. Check the address for typos.",
 		delivery.ReasonTLS:        "The vendor's TLS certificate is not valid. Check the address, and that the certificate has not expired.",

@@ -125,6 +125,9 @@ func (r *run) connect(ctx context.Context) {
 	must.Do(forEach(ctx, len(people.integrations), func(ctx context.Context, i int) error {
 		one := people.integrations[i]
 		in, secrets := r.sims.Lookup(one.vendor).Integration(one.id)
+		if one.category == event.EmailService { // each supplier has a mailbox, with its own connections
+			in, secrets = r.sims.Email.SeparateAccount(one.id)
+		}
 		in.Owner = one.owner
 		v := p.Vendors[one.vendor]
 		in.Limits = event.Limits{PerSecond: v.PerSecond, PerRecipient: event.Duration(v.PerRecipient)}

@@ -83,8 +83,17 @@ func (quiet) Println(...any)        {}
 
 // Integration returns an integration for this simulator, and its secrets.
 func (v *Email) Integration(id string) (event.Integration, event.Secrets) {
+	return v.integrationAs(id, emailUser)
+}
+
+// SeparateAccount is like Integration, with a user name that no other integration has.
+func (v *Email) SeparateAccount(id string) (event.Integration, event.Secrets) {
+	return v.integrationAs(id, emailUser+"+"+id)
+}
+
+func (v *Email) integrationAs(id, user string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "E-mail", event.EmailService, map[string]any{
-		"host": v.cfg.Host, "port": v.port, "tls": v.tls, "username": emailUser, "from": emailFrom, "to": emailTo,
+		"host": v.cfg.Host, "port": v.port, "tls": v.tls, "username": user, "from": emailFrom, "to": emailTo,
 		"inbound_server": emailServer,
 	})
 	return in, event.Secrets{
@@ -112,6 +121,7 @@ type mailSession struct {
 	v      *Email
 	conn   net.Conn
 	authed bool
+	token  string // the access token of the login, if any
 	to     []string
 }
 
@@ -126,7 +136,7 @@ func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
 		return &bearer{session: s}, nil
 	}
 	return sasl.NewPlainServer(func(_, username, password string) error {
-		if username != emailUser || !hmac.Equal([]byte(password), []byte(s.v.password)) {
+		if user, _, _ := strings.Cut(username, "+"); user != emailUser || !hmac.Equal([]byte(password), []byte(s.v.password)) {
 			return smtp.ErrAuthFailed
 		}
 		s.authed = true
@@ -134,9 +144,10 @@ func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
 	}), nil
 }
 
-// Mail begins a message.
+// Mail begins a message. A login ends with its access token.
 func (s *mailSession) Mail(string, *smtp.MailOptions) error {
-	if !s.authed {
+	expired := s.token != "" && !s.v.valid(s.token, s.v.cfg.Now())
+	if !s.authed || expired {
 		return &smtp.SMTPError{Code: 530, EnhancedCode: smtp.EnhancedCode{5, 7, 0}, Message: "Authentication required"}
 	}
 	return nil

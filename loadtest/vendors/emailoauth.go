@@ -59,6 +59,6 @@ func (b *bearer) Next(response []byte) (challenge []byte, done bool, err error) 
 		b.refused = true
 		return []byte(base64.StdEncoding.EncodeToString([]byte(`{"status":"401"}`))), false, nil
 	}
-	b.session.authed = true
+	b.session.authed, b.session.token = true, token
 	return nil, true, nil
 }

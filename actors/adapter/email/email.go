@@ -134,6 +134,7 @@ func connect(f *settings.Form, in *event.Integration) contract.Connection {
 	switch {
 	case signIn == signInMicrosoft || signIn == signInGoogle:
 		c.tokens = mailTokens(f, signIn)
+		c.grant = c.tokens.Grant()
 		c.username = cmp.Or(c.username, c.from.Address)
 	case c.username != "" && c.password.Reveal() == "":
 		f.Problem("secrets.password", "is required with a user name")
@@ -159,6 +160,7 @@ type emailConn struct {
 	username string
 	password event.Secret
 	tokens   *oauth.Tokens // nil unless the connection uses OAuth
+	grant    event.Secret  // see event.Mail.Grant
 	from     *mail.Address
 	to       []*mail.Address
 }
@@ -258,7 +260,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	}
 	domain := domainOf(c.from.Address)
 	m := &event.Mail{
-		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password,
+		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password, Grant: c.grant,
 		From: c.from.String(), MessageID: b.Edition.messageID(d, domain), Date: b.Edition.date(d),
 		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Unsubscribe: b.Unsubscribe, Later: d.Later,
 		Header: c.referenceHeaders(d),

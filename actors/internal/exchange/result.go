@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/compose"
@@ -31,7 +32,8 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	a.Record.Attempts = []event.Attempt{a.Attempt}
 	// Without a response from the vendor itself, the attempt may have arrived.
 	answered := a.Attempt.Status != 0 && a.Attempt.Status != http.StatusBadGateway && a.Attempt.Status != http.StatusGatewayTimeout
-	if len(d.Contents) > 0 && (delivered || answered) {
+	certain := delivered || answered || a.Attempt.Reason == delivery.ReasonBusy
+	if len(d.Contents) > 0 && certain {
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			if delivered {
 				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/deps"
@@ -75,6 +76,9 @@ func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	in, now := &entry.Integration, s.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
 	ev.Test = ev.Type != adapter.TypeAddressCode && ev.Type != adapter.TypeTeamInvitation
+	if ev.Test {
+		ctx = delivery.WithNewLogin(ctx)
+	}
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
 	conn, err := entry.Callable()
 	if err != nil {

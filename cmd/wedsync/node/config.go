@@ -208,6 +208,7 @@ type DeliveryConfig struct {
 	BreakerMaxWait        time.Duration   `koanf:"breakerMaxWait" default:"1m"`                           // the wait doubles with each failed probe, up to this
 	ParkLimit             time.Duration   `koanf:"parkLimit" default:"48h" range:"1s..30d"`               // a delivery that is pending for longer is dead-lettered
 	Hostname              string          `koanf:"hostname"`                                              // host name sent to mail servers in EHLO
+	MailConnections       int             `koanf:"mailConnections" default:"3" range:"1..1000"`           // SMTP connections per mail account
 	WebhooksPerHour       int             `koanf:"webhooksPerHour" default:"1000" range:"1..10000000"`    // incoming webhooks accepted per integration
 	MaxHops               int             `koanf:"maxHops" default:"8" range:"1..100"`                    // times that an event may be forwarded between channels
 	RequireTLS            bool            `koanf:"requireTLS"`                                            // require TLS for all vendors except those on this machine

@@ -215,7 +215,7 @@ func (n *Node) openActors(context.Context) (err error) {
 	d := n.cfg.Delivery
 	sender := delivery.NewSender(delivery.SenderConfig{
 		Guard: delivery.NewGuard(networks(d.AllowPrivate)), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
-		Hostname: cmp.Or(d.Hostname, fullHostname()), CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
+		Hostname: cmp.Or(d.Hostname, fullHostname()), MailConnections: d.MailConnections, CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 	})
 	n.sender = killableCaller{next: sender, killed: &n.killed}
 	n.onClose(func(context.Context) { sender.Close() })

@@ -54,6 +54,11 @@ func New(url, client string, secret event.Secret, lifetime time.Duration) *Token
 	return &Tokens{URL: url, client: client, Secret: secret, lifetime: lifetime, fetchLock: make(chan struct{}, 1)}
 }
 
+// Grant returns a value that is equal for caches with the same credentials. Call it before the first Exchange.
+func (t *Tokens) Grant() event.Secret {
+	return event.SecretOf(fmt.Sprintf("%q", []string{t.URL, t.client, t.Scope, t.Secret.Reveal(), t.Refresh.Reveal()}))
+}
+
 // Exchange performs the call with an access token. If the token is rejected it may have been revoked early, so
 // exchange retries once with a new token.
 func (t *Tokens) Exchange(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {

@@ -215,7 +215,7 @@ func (in *integration) acquireSlot() bool {
 	if limit > 0 && len(in.cleared) == 0 { // the calls that are consulting their weddings come first
 		limit -= in.consulting
 	}
-	if in.cfg.Gate.TryAcquireAt(in.tenant, in.host, in.id, limit) {
+	if in.cfg.Gate.TryAcquireThrough(in.tenant, in.host, in.mailbox, in.id, limit) {
 		return true
 	}
 	if !in.queued && in.cfg.Gate.OwnerLimited(in.id) {

@@ -56,6 +56,7 @@ type integration struct {
 	connErr error              // why the vendor cannot be called: invalid settings, or a stopped account
 	tenant  string             // see event.Integration.Tenant
 	host    string             // see registry.Entry.Host
+	mailbox string             // see registry.Entry.MailAccount
 	account *event.Integration // the account that it shares, or nil
 	limits  event.Limits
 

@@ -44,7 +44,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 	if in.queued { // deliveries have priority for the next slot
 		return false
 	}
-	if !in.cfg.Gate.TryAcquireAt(in.tenant, in.host, in.id, in.limits.MaxInFlight) {
+	if !in.cfg.Gate.TryAcquireThrough(in.tenant, in.host, in.mailbox, in.id, in.limits.MaxInFlight) {
 		in.cfg.Gate.Leave(in.id)
 		return false
 	}

@@ -33,6 +33,7 @@ func (in *integration) configure() {
 	in.tenant = entry.Integration.Tenant()
 	in.account = quota.AccountOf(in.cfg.Registry, &entry.Integration)
 	in.host = entry.Host()
+	in.mailbox = entry.MailAccount()
 	in.forgetProbe()
 	in.conn, in.connErr = entry.Callable()
 	if in.connErr != nil {
