@@ -30,6 +30,8 @@ type measurement struct {
 
 var measurements = []measurement{
 	{"change", change},
+	{"tail", tail},
+	{"planner", planner},
 	{"idle", onNode(idle)},
 	{"throughput", throughput},
 	{"deliveries", deliveries},
@@ -81,10 +83,10 @@ func main() {
 func run() {
 	var b bench
 	flag.StringVar(&b.binary, "binary", "bin/wedsync", "the wedsync binary to measure")
-	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, quiet and weddings")
+	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, planner, quiet, tail and weddings")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
-	flag.Float64Var(&b.size, "size", 1, "a factor for the size and the load of -only agencies, roles and season")
+	flag.Float64Var(&b.size, "size", 1, "a factor for the size and the load of -only agencies, planner, roles, season and tail")
 	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
 	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))

@@ -27,7 +27,7 @@ type bench struct {
 	before   string  // an earlier binary to compare with
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
-	size     float64 // the factor for the size and the load of agencies, roles and season
+	size     float64 // the factor for the size and the load; see -size
 	quiet    quietSize
 	noShares bool // binary has no limits per owner
 }

@@ -24,6 +24,7 @@ type vendor struct {
 	broken   atomic.Bool  // if set, paths under /stuck get status 503
 	mu       sync.Mutex
 	arrived  map[string]time.Time // first arrival by event ID
+	awaited  sync.Map             // a *counter of calls, by event ID
 
 	integrations int                           // the number of integrations on the node
 	release      atomic.Pointer[chan struct{}] // each accepted delivery frees one slot of this window
@@ -88,6 +89,10 @@ func (v *vendor) answer(m message) []byte {
 		<-*room
 	}
 	v.taken.increment()
+	awaited, _ := v.awaited.Load(m.fields[1])
+	if calls, ok := awaited.(*counter); ok {
+		calls.increment()
+	}
 	return taken
 }
 
