@@ -158,7 +158,8 @@ func (t *story) headingPhrases(field string, c event.FactChange, title string) (
 		all = append(all, t.phrase(field, c))
 	}
 	inPlace := field == payload.Venue || field == payload.Room
-	if inPlace && !t.isOpen(field) && strings.Contains(t.Place, c.Value) {
+	needsOwnWords := t.isOpen(field) || c.Previous != "" && !t.ends() // the place after the couple does not read as a change
+	if inPlace && !needsOwnWords && strings.Contains(t.Place, c.Value) {
 		all = append(all, t.Place)
 	}
 	return all
