@@ -109,7 +109,7 @@ func emailCardOf(n *notice.Notice) emailCard {
 	switch number := protocol.PhoneNumber(n.Phone); {
 	case n.Link != "":
 		c.Link, c.Button, c.Todo = n.Link, n.LinkLabel(), n.Prompt()
-		if answered := n.Declined() || n.Confirmed; !n.Cancels && !n.ToCouple && !answered {
+		if mayDecline := !n.Declined() && !n.ViewOnly; !n.Cancels && !n.ToCouple && mayDecline {
 			c.Hint = w.Say("Can't make it? You can tell us there too.")
 		}
 	case n.Page != "":

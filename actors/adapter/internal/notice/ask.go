@@ -13,9 +13,11 @@ func (n *Notice) ask(w *event.WeddingSummary) {
 		return
 	}
 	n.Token, n.Link, n.ToCouple = w.Token, w.Link, w.ToCouple
-	if w.Confirmed && w.Decline == "" {
-		n.Confirmed = true
+	n.confirmed = w.Confirmed && w.Decline == ""
+	if n.confirmed || w.Occasion == event.CalendarOnly {
+		n.ViewOnly = true
 		n.Token = ""
+		return
 	}
 	if w.Decline == "" || n.Cancels {
 		return
@@ -37,17 +39,20 @@ func (n *Notice) question() string {
 	return ""
 }
 
-// Prompt returns the sentence above the buttons for answering.
+// Prompt returns the sentence above the buttons for answering, if any.
 func (n *Notice) Prompt() string {
-	if n.Confirmed {
+	switch {
+	case n.confirmed:
 		return n.Words.Say("You do not need to confirm again.")
+	case n.ViewOnly:
+		return ""
 	}
 	return cmp.Or(n.question(), n.Words.Say("Please confirm that you have seen this."))
 }
 
 // LinkLabel returns the label of the button that opens the link.
 func (n *Notice) LinkLabel() string {
-	if n.Confirmed {
+	if n.ViewOnly {
 		return n.Words.Say("View details")
 	}
 	switch n.decline {

@@ -50,7 +50,8 @@ type Notice struct {
 	// PageToken and PageLink are like Token and Link, but are also set if there is nothing to confirm.
 	PageToken, PageLink string
 	decline             event.Decline // set only if it changes what the recipient is asked
-	Confirmed           bool          // the link only shows the details, because the recipient's confirmation still holds
+	ViewOnly            bool          // the link is offered only for the details
+	confirmed           bool          // the recipient's confirmation still holds
 
 	Net      bool // see event.WeddingSummary
 	Abridged bool // set it to make a short message say that the link has more

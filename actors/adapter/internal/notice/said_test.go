@@ -154,6 +154,9 @@ func TestMessagesFollowTheNetChange(t *testing.T) {
 	removed := func(w *event.WeddingSummary) { w.Occasion, w.Withdrawn = event.Removal, true }
 	confirmed := func(w *event.WeddingSummary) { w.Confirmed = true }
 	changed, change := adaptertest.Changed, adaptertest.Change
+	backOn := []event.FactChange{
+		change("status", "cancelled", "planned"), change("start", adaptertest.ThreePM, adaptertest.FourPM), change("place", "Barn", "Old Mill"),
+	}
 	notes := strings.Repeat(`Park at the gate.\n`, 25) + "Bring a ladder."
 	for name, c := range map[string]struct {
 		event *event.Event
@@ -170,6 +173,8 @@ func TestMessagesFollowTheNetChange(t *testing.T) {
 		"a note with a time in UTC":      {changed("timeline.updated", `{"notes":"Cake","ceremonyTime":"2031-05-10T14:00:00Z"}`, nil), []string{"Cake", "16:00", "!14:00"}},
 		"a minor change":                 {update(event.Difference, confirmed, change("guestCount", "70", "64")), []string{"View details", adaptertest.TestLink, "!Please confirm", "!confirm:"}},
 		"only the calendar":              {update(event.CalendarOnly, confirmed), []string{"Calendar update. Today", "!Please confirm"}},
+		"the calendar before her answer": {update(event.CalendarOnly, nil), []string{"View details", "!Please confirm", "!confirm again"}},
+		"a venue that is only counted":   {changed("timeline.updated", `{}`, nil, backOn...), []string{"1 more change", "Barn"}},
 		"the link again":                 {update(event.Incomplete, nil), []string{"Not confirmed yet", adaptertest.TestLink}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -52,7 +52,7 @@ func (n *Notice) Request() string {
 	switch {
 	case n.Declined():
 		return plain.Join(" ", n.question(), n.Link)
-	case n.Link != "" && n.Confirmed:
+	case n.Link != "" && n.ViewOnly:
 		return n.Words.Say("View details") + n.Words.Colon + n.Link
 	case n.Link != "":
 		return n.Words.Say("Please confirm") + n.Words.Colon + n.Link
