@@ -107,6 +107,19 @@ func TestNoteOfAReversedCancellationIsNotCalledACancellation(t *testing.T) {
 	f.hides(f.sent(3), "cancelled", "Flu")
 }
 
+func TestNoteFromBeforeACancellationIsMarked(t *testing.T) {
+	t.Parallel()
+	f := asleep(t)
+	f.say("", startsAt(13)+`,"notes":"Come early"`)
+	f.advance(time.Minute)
+	f.announce(news{kind: "wedding.cancelled", payload: aboutLena + `"notes":"Sorry"`})
+	f.advance(time.Minute)
+	f.announce(news{kind: "wedding.cancelled", payload: aboutLena + `"notes":"Send your bill"`})
+	f.wake()
+	f.shows(f.sent(2), "Earlier note, from before the cancellation: Come early", "Sorry", "Send your bill")
+	f.hides(f.sent(2), "cancellation: Sorry", "cancellation: Send")
+}
+
 func TestChangesThatCancelOutCostNothing(t *testing.T) {
 	t.Parallel()
 	f := asleep(t, messagesPerDay(1))

@@ -2,8 +2,10 @@ package wedding
 
 import (
 	"slices"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // Need says whether a person is needed at a wedding, or why she is not.
@@ -84,6 +86,35 @@ func (b *Brief) need() Need {
 		return NeedPostponed
 	}
 	return Needed
+}
+
+// ended returns the time of the first removal or cancellation that still applies to her, or zero.
+func (b *Brief) ended() time.Time {
+	var times []time.Time
+	if b.Need == NeedRemoved {
+		times = append(times, b.roles[0].Removed)
+	}
+	if b.shared.summary.Cancelled {
+		times = append(times, b.w.valueSince(FactStatus))
+	}
+	if b.withdrawn() {
+		bookings := b.w.ParticipantOf(b.roles[0].Owner).Bookings
+		times = append(times, slices.MaxFunc(collect.Map(bookings, b.w.valueSince), time.Time.Compare))
+	}
+	if len(times) == 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc(times, time.Time.Compare)
+}
+
+// valueSince returns when a fact got its value, even if later events have repeated it.
+func (w *Wedding) valueSince(name string) time.Time {
+	for _, c := range slices.Backward(w.History) {
+		if c.Fact == name {
+			return time.UnixMicro(c.Stamp.At)
+		}
+	}
+	return time.UnixMicro(w.Facts[name].Current().Stamp.At)
 }
 
 func (b *Brief) withdrawn() bool { return len(b.roles) > 0 && b.w.Withdrawn(b.roles[0].Owner) }

@@ -33,6 +33,7 @@ type Letter struct {
 	Asks    bool                  `json:"asks,omitempty"`    // she can answer, so the message needs a token
 	News    bool                  `json:"news,omitempty"`    // it has a value that has never been sent to the address
 	Covers  []uint64              `json:"covers,omitempty"`  // the positions of her other waiting events, which it replaces if it has their notes
+	Ended   time.Time             `json:"ended,omitzero"`    // when she was removed, or the wedding or her bookings were cancelled
 
 	Said `json:"said"`
 }
@@ -127,7 +128,7 @@ func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
 // write puts a decision into the form that adapters read.
 func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now time.Time) *Letter {
 	w := v.w
-	l := &Letter{Kind: d.Kind, Summary: v.brief.Summary(v.previous(r, FactSchedule))}
+	l := &Letter{Kind: d.Kind, Ended: v.brief.ended(), Summary: v.brief.Summary(v.previous(r, FactSchedule))}
 	sum := l.Summary
 	sum.At = now
 	sum.Net = true

@@ -237,3 +237,13 @@ func TestPaymentAfterARemovalKeepsItsText(t *testing.T) {
 	n.join("florist", "1")
 	n.want(wedding.Delivered, "email1 introduction start place")
 }
+
+func TestLetterSaysWhenSheWasRemoved(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.now = n.now.Add(time.Millisecond)
+	n.remove()
+	if l := n.write(n.turns[0].to, n.turns[0].content); !l.Ended.Equal(n.now) {
+		t.Errorf("she was removed at %v, want %v", l.Ended, n.now)
+	}
+}

@@ -118,6 +118,7 @@
 "Please confirm that you have seen this.": "Bitte bestätigen Sie kurz, dass Sie Bescheid wissen."
 "Not confirmed yet: our message did not have all the details": "Noch nicht bestätigt: Unsere Nachricht enthielt nicht alle Angaben"
 "More details at the link.": "Weitere Angaben unter dem Link."
+"Earlier note, from before the cancellation": "Frühere Anmerkung, von vor der Absage"
 "Calendar update": "Kalendereintrag aktualisiert"
 "You do not need to confirm again.": "Sie müssen nicht erneut bestätigen."
 "View details": "Details ansehen"

@@ -120,6 +120,7 @@
 "Please confirm that you have seen this.": "Por favor, confirme que lo ha visto."
 "Not confirmed yet: our message did not have all the details": "Falta su confirmación: nuestro mensaje no incluía todos los detalles"
 "More details at the link.": "Más detalles en el enlace."
+"Earlier note, from before the cancellation": "Nota anterior a la cancelación"
 "Calendar update": "Calendario actualizado"
 "You do not need to confirm again.": "No hace falta que vuelva a confirmar."
 "View details": "Ver los detalles"

@@ -120,6 +120,7 @@
 "Please confirm that you have seen this.": "Merci de confirmer que vous en avez pris connaissance."
 "Not confirmed yet: our message did not have all the details": "Pas encore confirmé : notre message ne contenait pas tous les détails"
 "More details at the link.": "Plus de détails en suivant le lien."
+"Earlier note, from before the cancellation": "Remarque antérieure à l’annulation"
 "Calendar update": "Mise à jour de l’agenda"
 "You do not need to confirm again.": "Vous n’avez pas besoin de confirmer à nouveau."
 "View details": "Voir les détails"

@@ -120,6 +120,7 @@
 "Please confirm that you have seen this.": "La preghiamo di confermare la presa visione."
 "Not confirmed yet: our message did not have all the details": "Manca ancora la conferma: il nostro messaggio non conteneva tutti i dettagli"
 "More details at the link.": "Altri dettagli al link."
+"Earlier note, from before the cancellation": "Nota precedente all’annullamento"
 "Calendar update": "Calendario aggiornato"
 "You do not need to confirm again.": "Non occorre confermare di nuovo."
 "View details": "Vedi i dettagli"

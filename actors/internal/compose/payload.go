@@ -149,6 +149,24 @@ func (p part) mapped(l *weddings.Letter) (*event.Event, error) {
 	return p.match.Reapply(ev).Event(ev)
 }
 
+// listEarlierNotes tells the adapter which notes were written while the reader was still needed. It takes each part's mapped event.
+func (s *section) listEarlierNotes(events []*event.Event) {
+	if s.letter == nil || s.letter.Ended.IsZero() {
+		return
+	}
+	var notes []string
+	for i, p := range s.parts {
+		note := strings.TrimSpace(readFields(events[i].Payload).text(fieldNotes))
+		notes = slices.DeleteFunc(notes, func(earlier string) bool { return earlier == note })
+		if note != "" && p.statement != nil && p.event.Stamp().At < s.letter.Ended.UnixMicro() {
+			notes = append(notes, note)
+		}
+	}
+	for _, ev := range events {
+		ev.Current.EarlierNotes = notes
+	}
+}
+
 // merge returns one event with the fields and all the notes of several about a wedding. In all else it is like lead.
 func merge(lead *event.Event, events []*event.Event) *event.Event {
 	all := fields{}

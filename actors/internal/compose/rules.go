@@ -56,6 +56,7 @@ func (c *Composer) link(l *weddings.Letter) {
 // applyMapping gives each event the current facts, and then its mapping's fields. Only a digest keeps its events apart.
 func applyMapping(m *draft) error {
 	for _, s := range m.sections {
+		first := len(m.events)
 		for _, p := range s.parts {
 			ev, err := p.mapped(s.letter)
 			if err != nil {
@@ -66,6 +67,7 @@ func applyMapping(m *draft) error {
 			}
 			m.events = append(m.events, ev)
 		}
+		s.listEarlierNotes(m.events[first:])
 	}
 	if len(m.events) > 1 && m.merges() {
 		own := collect.First(m.events, func(ev *event.Event) bool { return ev.Seq == m.Delivery.EventSeq })

@@ -48,6 +48,7 @@ func (s *news) typeHolds() bool {
 // follow makes the notice follow a net change instead of its event's type.
 func (n *Notice) follow(s *news, p payload.Object) {
 	n.Net = true
+	n.markEarlierNotes(s.EarlierNotes, p)
 	if _, moved := s.changes[payload.CeremonyTime]; moved && s.Start != "" { // a template or a rewritten event shows only the payload
 		p.Complete(payload.CeremonyTime, s.Start, s.WeddingSummary)
 	}
@@ -61,6 +62,22 @@ func (n *Notice) follow(s *news, p payload.Object) {
 	}
 	s.eventType = n.Type
 	n.Title = n.Words.title(n.Type)
+}
+
+// markEarlierNotes labels the notes that could seem to contradict a cancellation. It changes the payload, which templates show too.
+func (n *Notice) markEarlierNotes(earlier []string, p payload.Object) {
+	if len(earlier) == 0 || !p.Has(payload.Notes) {
+		return
+	}
+	label := n.Words.Say("Earlier note, from before the cancellation") + n.Words.Colon
+	lines := "\n" + strings.TrimSpace(p.Scalar(payload.Notes)) + "\n"
+	for _, note := range earlier {
+		if !strings.Contains(lines, note) { // a digest has cut it
+			note = plain.Shorten(note, maxNoticeValue)
+		}
+		lines = strings.Replace(lines, "\n"+note+"\n", "\n"+label+note+"\n", 1)
+	}
+	p.SetText(payload.Notes, strings.TrimSpace(lines))
 }
 
 // keepNotes adds the notes in full, even for a supplier who has been removed. If the news has replaced the title of an event
