@@ -63,7 +63,7 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 }
 
 // previewToken leads nowhere, because a real one could answer for the person.
-const previewToken = "personal-link" //nolint:gosec // it is a placeholder
+const previewToken = "personal-link"
 
 // imagineTurn gives a delivery to a person its turn in a copy of a wedding, and reports whether she needs it.
 func (s *Service) imagineTurn(w *wedding.Wedding, dir wedding.Directory, r Routed, st *wedding.Statement) bool {
