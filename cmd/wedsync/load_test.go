@@ -80,8 +80,12 @@ func TestLongLoadReportMatchesTheRun(t *testing.T) {
 	if d.Dead == 0 || d.Delivered+d.Dead != d.Due || d.Success >= 0.999 || d.Calls <= d.Due {
 		t.Errorf("deliveries %+v", d)
 	}
-	if k := r.ClickHouse; k == nil || !k.Agrees || k.Dead != d.Dead || k.Delivered != d.Delivered {
-		t.Errorf("ClickHouse %+v, the truth %+v", k, d)
+	k := r.ClickHouse
+	if k == nil || !k.Agrees || k.Dead != d.Dead {
+		t.Fatalf("ClickHouse %+v, the truth %+v", k, d)
+	}
+	if withoutCall := k.Delivered - (d.Delivered - d.CombinedLate); withoutCall < 0 || withoutCall > d.Combined {
+		t.Errorf("ClickHouse has %d deliveries without a call, the truth %+v", withoutCall, d)
 	}
 	dead := 0
 	for _, m := range r.Missing {

@@ -201,9 +201,9 @@ type check struct {
 	first      map[place]*Receipt  // the first arrival of each delivery
 	claims     map[subject][]claim
 	values     map[subject][]*Value
-	superseded map[place]bool // deliveries that never arrived, and need not
-	combined   map[place]bool // deliveries that another message has replaced
-	pending    map[place]bool // deliveries that have not arrived yet
+	superseded map[place]bool      // deliveries that never arrived, and need not
+	combined   map[place]time.Time // deliveries that another message has replaced, with its arrival
+	pending    map[place]bool      // deliveries that have not arrived yet
 }
 
 func (h *History) withDefaults() *History {
@@ -247,7 +247,7 @@ func begin(h *History) *check {
 		calls: make([]*Receipt, len(h.Receipts)), dead: map[place]bool{}, overtaken: map[place]bool{},
 		accepted: make(map[place]time.Time, n), first: make(map[place]*Receipt, len(h.Receipts)),
 		claims: map[subject][]claim{}, values: map[subject][]*Value{},
-		superseded: map[place]bool{}, combined: map[place]bool{}, pending: map[place]bool{},
+		superseded: map[place]bool{}, combined: map[place]time.Time{}, pending: map[place]bool{},
 	}
 	for i := range h.Receipts {
 		c.calls[i] = &h.Receipts[i]
@@ -288,7 +288,7 @@ func begin(h *History) *check {
 
 // absent reports whether a delivery has not arrived, although it was neither dead-lettered nor skipped.
 func (c *check) absent(d delivery) bool {
-	skipped := c.superseded[d.place] || c.combined[d.place]
+	skipped := c.superseded[d.place] || !c.combined[d.place].IsZero()
 	return c.first[d.place] == nil && !c.dead[d.place] && !skipped
 }
 

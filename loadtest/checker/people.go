@@ -16,21 +16,23 @@ func (c *check) isNetted(integration string, op *Op) bool {
 
 // collectCombined finds the deliveries to people that need no message of their own.
 func (c *check) collectCombined() {
-	last := map[subject]time.Time{} // the latest message, by integration and wedding
+	arrivals := map[subject][]time.Time{} // by integration and wedding
 	for _, g := range c.calls {
 		if op := c.ops[at(g.Channel, g.EventID)]; c.isNetted(g.Integration, op) {
-			last[subject{g.Integration, op.States.Wedding, ""}] = g.At
+			s := subject{g.Integration, op.States.Wedding, ""}
+			arrivals[s] = append(arrivals[s], g.At)
 		}
 	}
 	for _, d := range c.owed {
 		if !c.isNetted(d.where, d.op) || !c.absent(d) {
 			continue
 		}
-		message := last[subject{d.where, d.op.States.Wedding, ""}]
-		switch accepted := cmp.Or(c.accepted[at(d.channel, d.id)], d.op.Start); {
-		case message.After(accepted):
-			c.combined[d.place] = true
-		case !message.IsZero() && c.isLate(d):
+		messages := arrivals[subject{d.where, d.op.States.Wedding, ""}]
+		accepted := cmp.Or(c.accepted[at(d.channel, d.id)], d.op.Start)
+		switch next := slices.IndexFunc(messages, accepted.Before); {
+		case next >= 0:
+			c.combined[d.place] = messages[next]
+		case len(messages) > 0 && c.isLate(d):
 			c.superseded[d.place] = true
 		}
 	}
@@ -47,8 +49,11 @@ func (c *check) isLate(d delivery) bool {
 	return len(d.op.States.Facts) > 0
 }
 
-// Combined returns the deliveries to people that another message has replaced. The results have no DeliveryID and no time.
-func Combined(h *History) []Receipt {
-	c := begin(h)
-	return c.list(c.combined)
+// Combined returns the deliveries to people that another message has replaced. The results have that message's time,
+// and no DeliveryID.
+func Combined(h *History) (all []Receipt) {
+	for d, arrived := range begin(h).combined {
+		all = append(all, Receipt{Integration: d.where, Channel: d.channel, EventID: d.id, At: arrived})
+	}
+	return all
 }

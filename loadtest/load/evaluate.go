@@ -90,7 +90,7 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (c *Compared
 	err := must.Poll(ctx, recordsFor, 500*time.Millisecond, func(ctx context.Context) (bool, error) {
 		now, err := r.slo(ctx) // it fails until the node has connected to ClickHouse
 		c = cmp.Or(now, c)
-		return err == nil && c.Delivered+c.Dead >= d.Delivered+d.Dead, err
+		return err == nil && c.Delivered+c.Dead >= d.accepted()+d.Dead && c.Dead >= d.Dead, err
 	})
 	if c == nil { // otherwise compare the counts, even if they are incomplete
 		must.Do(err)
@@ -104,7 +104,11 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (c *Compared
 	for _, ofChannel := range must.Get(history.Rows(ctx, conn)) {
 		for _, row := range ofChannel {
 			// A delivery that never arrived has no outcome row, and is already reported as pending or lost.
-			if ours := r.ledger.byDelivery[row.DeliveryID]; ours != nil && (row.Deliveries > 0 || ours.finished()) {
+			ours := r.ledger.byDelivery[row.DeliveryID]
+			if ours == nil {
+				continue
+			}
+			if row.Deliveries > 0 || ours.finished() && !ours.combined {
 				rows = append(rows, row)
 			}
 		}
@@ -113,11 +117,11 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (c *Compared
 }
 
 // compare sets Agrees. The nodes keep working after the run, so ClickHouse may also have the outcomes of the deliveries
-// that were still pending.
+// that were still pending. A node measures from another moment whether a combined delivery was late, and thus counts.
 func (c *Compared) compare(d *Deliveries, pending int) {
-	delivered, dead := c.Delivered-d.Delivered, c.Dead-d.Dead
-	if c.Agrees = delivered >= 0 && dead >= 0 && delivered+dead <= pending; !c.Agrees {
-		c.Detail = fmt.Sprintf("vendors accepted %d deliveries, %d were dead-lettered and %d were pending", d.Delivered, d.Dead, pending)
+	delivered, dead := c.Delivered-d.accepted(), c.Dead-d.Dead
+	if c.Agrees = delivered >= 0 && dead >= 0 && delivered+dead <= pending+d.Combined; !c.Agrees {
+		c.Detail = fmt.Sprintf("vendors accepted %d deliveries, %d were dead-lettered and %d were pending", d.accepted(), d.Dead, pending)
 	}
 }
 
@@ -188,9 +192,9 @@ func (rep *Report) judge(t Thresholds) {
 		within("all clients reconnected after: "+one.About, 1000*one.Back, t.Back)
 	}
 	if c := rep.ClickHouse; c != nil {
-		want := fmt.Sprintf("%d delivered, %d dead", d.Delivered, d.Dead)
-		if rep.Publishes.Pending > 0 {
-			want += fmt.Sprintf(", up to %d more", rep.Publishes.Pending)
+		want := fmt.Sprintf("%d delivered, %d dead", d.accepted(), d.Dead)
+		if more := rep.Publishes.Pending + d.Combined; more > 0 {
+			want += fmt.Sprintf(", up to %d more", more)
 		}
 		add("the SLO in ClickHouse agrees", c.Agrees, want, fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead), c.Detail)
 	}

@@ -54,6 +54,12 @@ func (t *ledger) count(rep *Report) {
 				*inTime++
 			}
 		}
+		if d.combined {
+			all.Combined++
+		}
+		if d.combined && d.delivered() {
+			all.CombinedLate++
+		}
 		if d.due() {
 			tally(&all.Due, &all.Delivered, &all.InTime, byVendor, d.vendor)
 		}

@@ -2,7 +2,6 @@ package load
 
 import (
 	"cmp"
-	"slices"
 	"sync"
 	"time"
 
@@ -67,6 +66,7 @@ type delivery struct {
 	why     string    // the reason for its dead letter
 	// These are set when the run is over. The checker has found that it needed no call, or that the nodes still have it.
 	skipped, pending bool
+	combined         bool // another message to its person has included it
 }
 
 func (d *delivery) delivered() bool { return !d.arrived.IsZero() }
@@ -244,8 +244,16 @@ func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 
 // classify marks the deliveries that the checker accepts as superseded, combined or pending. The run must be over.
 func (t *ledger) classify(h *checker.History) {
-	for _, d := range slices.Concat(checker.Superseded(h), checker.Combined(h)) {
+	for _, d := range checker.Superseded(h) {
 		t.byDelivery[event.DeliveryID(d.Channel, d.EventID, d.Integration)].skipped = true
+	}
+	for _, r := range checker.Combined(h) {
+		d := t.byDelivery[event.DeliveryID(r.Channel, r.EventID, r.Integration)]
+		d.combined = true
+		d.skipped = t.since(d.of, r.At) <= analytics.LatencyLimit // as in the SLO, so that an outage does not look shorter
+		if !d.skipped {
+			d.arrived = r.At
+		}
 	}
 	for _, d := range checker.Pending(h) {
 		t.byDelivery[event.DeliveryID(d.Channel, d.EventID, d.Integration)].pending = true

@@ -63,7 +63,13 @@ type Deliveries struct {
 
 	Healthy       int `json:"healthy"` // those whose vendor had no fault, and that no rate limit made late
 	HealthyInTime int `json:"healthyInTime"`
+
+	Combined     int `json:"combined"`     // changes that reached a person in another message
+	CombinedLate int `json:"combinedLate"` // those that were late; only they count as due and delivered
 }
+
+// accepted returns the number of deliveries that a vendor accepted in a call of their own.
+func (d *Deliveries) accepted() int { return d.Delivered - d.CombinedLate }
 
 // Compared holds ClickHouse's counts, and whether they match the observed ones.
 type Compared struct {
