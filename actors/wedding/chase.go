@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/outreach"
@@ -51,11 +52,23 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 	return c.Next
 }
 
-// passesAny reports whether the mappings would send an address any of the facts in a person's reminder.
+// passesAny reports whether the mappings would send an address anything about the wedding. A phone that gets only cancellations
+// still gets reminders, unless a mapping's condition excludes the wedding.
 func (w *Wedding) passesAny(key string, to Address) bool {
-	return w.policy == nil || slices.ContainsFunc(append(w.remindedFacts(key), FactStatus), func(name string) bool {
-		return w.passes(w.ParticipantsOf(key), to, name, w.Facts[name].previous(name).Value)
-	})
+	if w.policy == nil {
+		return true
+	}
+	roles, facts := w.ParticipantsOf(key), w.remindedFacts(key)
+	if slices.ContainsFunc(facts, func(name string) bool { return w.passes(roles, to, name, w.Facts[name].previous(name).Value) }) {
+		return true
+	}
+	a := Announcement{Payload: w.details(facts, nil)}
+	for _, a.Type = range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
+		if slices.ContainsFunc(roles, func(p *Participant) bool { return w.policy.Passes(w, p, to, a) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // describeChase translates the record into the values on which package outreach decides about a person's reminders.
