@@ -229,6 +229,29 @@ func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 	}
 }
 
+func TestChangeThatIsRoutedAfterHerRemovalIsNotSent(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	id := c.bookQuietly(1, event.Target{})[0]
+	c.advance(time.Minute)
+	before := c.now().UTC()
+	c.advance(time.Minute)
+	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
+	c.advance(time.Minute)
+	c.wantMails(2)
+	_, err := c.journal.Append(t.Context(), &event.Event{
+		V: event.Version, ID: "slow", Channel: "supplier:dashboard:1", Type: "timeline.updated", Source: "api",
+		Payload: json.RawMessage(`{"coupleId":"s0","venue":"Mill"}`), OccurredAt: before, AcceptedAt: before,
+	})
+	c.check(err)
+	c.advance(time.Minute)
+	c.wantMails(2)
+
+	c.announce(news{channel: "supplier:dashboard:1", kind: "payment.received", payload: `"coupleId":"s0","amount":120`})
+	c.advance(time.Minute)
+	c.wantMails(3)
+}
+
 func TestUpdateTakesAWaitingNoteAndItsBounceKeepsIt(t *testing.T) {
 	t.Parallel()
 	c := newChasing(t, wedding.Reminders{})

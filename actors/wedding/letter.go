@@ -99,8 +99,12 @@ func (r *Recipient) lapsed(c event.Content) bool {
 	if p := r.entry(c); p == nil || p.Event == 0 {
 		return false
 	}
-	cancels := slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return decidesNeed(f.Name) && f.Value == Cancelled })
-	return !cancels && !c.Keep && !r.lacksDetail(c)
+	return !cancels(c) && !c.Keep && !r.lacksDetail(c)
+}
+
+// cancels reports whether a delivery calls off the wedding or a booking.
+func cancels(c event.Content) bool {
+	return slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return decidesNeed(f.Name) && f.Value == Cancelled })
 }
 
 // turn describes the delivery with a content to the rule.

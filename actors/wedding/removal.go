@@ -49,6 +49,13 @@ func (w *Wedding) TellRemoved(dir Directory, earlier []Participant, notify *bool
 	}
 }
 
+// RemovedSince reports whether an owner was removed after a statement was accepted. Its event may be routed only now, for example
+// after a takeover, and must not reach her as it was published.
+func (w *Wedding) RemovedSince(owner Owner, s *Statement) bool {
+	p := w.known(func(p *Participant) bool { return p.Owner.Includes(owner) })
+	return p != nil && !p.Removed.IsZero() && p.Removed.UnixMicro() > s.Stamp.Accepted
+}
+
 // removalOf returns the update that cancels a participant's booking.
 func removalOf(p *Participant) *Update {
 	u := &Update{Occasion: event.Removal, Facts: []string{BookingPrefix + p.PersonKey()}, Removed: &Participant{ID: p.ID, Owner: p.Owner, Channels: p.Channels}}

@@ -81,6 +81,9 @@ func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Tim
 	if s.hasText() || r.routedBefore(s.Stamp.Seq) {
 		return ""
 	}
+	if v.Need == outreach.Removed && !cancels(c) {
+		return event.ReasonUnaffected
+	}
 	participant := len(v.brief.roles) > 0
 	if participant && s.states(FactDelay) && v.w.updates() { // she hears of it once the planner has finished adjusting it
 		return event.ReasonUnaffected

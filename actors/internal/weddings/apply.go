@@ -111,6 +111,9 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 			content = wedding.FactsOnly(whole)
 		}
 		found := DueResult{Admitted: k.w.Admits(due.Viewer)}
+		if !found.Admitted && due.Personal {
+			found.Admitted = k.w.RemovedSince(due.Owner, s)
+		}
 		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to wedding.Address) bool { return k.erased(s.Stamp, "", to.To) })
 		isTurn := due.Personal && found.Admitted && due.Outcome == ""
 		switch {
