@@ -229,6 +229,25 @@ func TestHeldRemovalOutlivesItsWedding(t *testing.T) {
 	}
 }
 
+func TestRemovalTakesTheNotesThatWaitedWithIt(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+	c.advance(2 * time.Hour)
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Barn","notes":"Gloves"`})
+	c.advance(time.Minute)
+	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
+	c.advance(9 * time.Hour)
+	c.wantMails(2)
+	text := strings.ReplaceAll(string(c.mail.Received()[1].Body), "=\r\n", "")
+	for _, part := range []string{"no longer needed", "Earlier note", "Boots", "Gloves"} {
+		if !strings.Contains(text, part) {
+			t.Errorf("the second mail lacks %q:\n%s", part, text)
+		}
+	}
+}
+
 func TestChangeThatIsRoutedAfterHerRemovalIsNotSent(t *testing.T) {
 	t.Parallel()
 	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})

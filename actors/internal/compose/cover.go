@@ -130,7 +130,7 @@ func sameAddresses(entry *registry.Entry, a, b *event.Delivery) bool {
 // replaces reports whether a section brings all of a delivery's addresses up to date.
 func replaces(d *event.Delivery, s *section) bool {
 	ownPurpose := len(s.content.Facts) == 0 || s.content.Keep && !IsNotice(d)
-	return !ownPurpose && !s.letter.Removal && len(d.Later) == 0
+	return !ownPurpose && len(d.Later) == 0
 }
 
 // replaceable reports whether a letter says the facts of another delivery, which has no purpose of its own.
