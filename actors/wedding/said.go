@@ -86,6 +86,9 @@ func (b *Brief) answeredAbout(name string) bool {
 
 // lacksDetails reports whether a person must confirm anything that no text has said to her.
 func (b *Brief) lacksDetails(asked map[string]string) bool {
+	if slices.ContainsFunc(b.roles, func(p *Participant) bool { return p.Misled != "" }) {
+		return true // her last text may have come from the deleted twin
+	}
 	return slices.ContainsFunc(b.unsaid(), func(name string) bool {
 		switch name {
 		case FactStatus:
