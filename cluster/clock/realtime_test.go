@@ -14,7 +14,9 @@ var realTime = regexp.MustCompile(`\btime\.(Now|Since|Until|After|AfterFunc|NewT
 // technical lists the files and folders of the domain that may use the real time.
 var technical = []string{
 	// Timeouts of connections and requests.
+	"actors/delivery/mailconn.go",
 	"actors/delivery/mailer.go",
+	"actors/delivery/mailpool.go",
 	"actors/internal/status/",
 	"actors/internal/tree/integration/client.go",
 	"actors/internal/tree/integration/survey.go",
