@@ -63,7 +63,7 @@ func (m message) isCancellation() bool { return strings.Contains(m.headline(), "
 
 func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder") }
 
-// isAlert reports whether the message is about her CRM, and only lists the wedding as affected.
+// isAlert reports whether the message is about her CRM rather than a wedding.
 func (m message) isAlert() bool { return strings.HasPrefix(m.text, "Your system") }
 
 // statements returns the values that the message states.

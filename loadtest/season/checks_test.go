@@ -104,7 +104,7 @@ func (e *evidence) checkRepeats() string {
 // checkBacklog makes sure that whatever has waited arrives as one message: a further one needs a further cause.
 func (e *evidence) checkBacklog() string {
 	last := map[string]message{} // by address
-	for _, m := range filter(e.inbox, func(m message) bool { return !m.isReminder() && !m.isAlert() }) {
+	for _, m := range filter(e.inbox, func(m message) bool { return !m.isReminder() }) {
 		previous, found := last[m.to]
 		last[m.to] = m
 		separate := found && m.at.After(previous.at)

@@ -69,7 +69,7 @@ func (w *world) messages() []message {
 func (w *world) inbox(s *supplier, wed *wedding) []message {
 	return filter(w.messages(), func(m message) bool {
 		hers := m.to == s.email || m.to == s.mobile
-		return hers && wed.isSubjectOf(m)
+		return hers && wed.isSubjectOf(m) && !m.isAlert()
 	})
 }
 
