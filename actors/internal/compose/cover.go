@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/outreach"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -140,13 +141,14 @@ func replaceable(d *event.Delivery, l *weddings.Letter) bool {
 		return false
 	case IsNotice(d):
 		return d.EventType == event.WeddingUpdate && !isRemoval(d)
-	case d.Contents[0].Keep, len(d.Contents[0].Facts) == 0, len(l.Covers) == 0:
+	case d.Contents[0].Keep, len(d.Contents[0].Facts) == 0:
 		return false
 	case slices.Contains(l.Covers, d.EventSeq):
 		return true
 	}
-	// A wedding remembers only the latest turns.
-	return d.EventSeq < l.Covers[0] && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool {
+	// A wedding remembers only the latest turns, and none that were routed before her address changed.
+	forgotten := l.Kind == outreach.Introduction || len(l.Covers) > 0 && d.EventSeq < l.Covers[0]
+	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool {
 		return !slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == f.Name })
 	})
 }
