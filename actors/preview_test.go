@@ -98,7 +98,8 @@ func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 	got.Body = slackQuestion.ReplaceAll(got.Body, []byte(`"}}`))
 	if p.Mail != nil {
 		raw := string(got.Body)
-		for _, part := range []string{"Subject: ", "<" + p.Mail.Header["Message-Id"][1:], "Old Mill"} {
+		id, _, _ := strings.Cut(p.Mail.Header["Message-Id"], "@") // the rest depends on when the invitation is written
+		for _, part := range []string{"Subject: ", "<" + id[1:] + "@", "Old Mill"} {
 			if !strings.Contains(raw, part) {
 				t.Errorf("%s: the mail is without %q: %s", p.Integration, part, raw)
 			}
