@@ -245,9 +245,9 @@ func (n *node) link(t *testing.T, body string) string {
 	resp, err := http.DefaultClient.Do(req)
 	must(t, err)
 	defer resp.Body.Close()
-	var made struct{ URL string }
+	var made struct{ URL, Detail string }
 	if err := json.NewDecoder(resp.Body).Decode(&made); err != nil || made.URL == "" {
-		t.Fatalf("the link: %d %v", resp.StatusCode, err)
+		t.Fatalf("the link: %d %s %v", resp.StatusCode, made.Detail, err)
 	}
 	return made.URL
 }
