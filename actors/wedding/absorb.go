@@ -25,7 +25,7 @@ func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 		w.Version, w.Sequence = max(w.Version, other.Version)+1, max(w.Sequence, other.Sequence)+1
 	}
 	w.noteChanges(before, now)
-	w.absorbDeliveries(other) // what people were told is compared with the result
+	w.absorbDeliveries(other) // it needs the merged facts
 }
 
 func (w *Wedding) absorbFacts(other *Wedding) {

@@ -222,7 +222,7 @@ func (g *weighing) noteLate(s standing) {
 	}
 }
 
-// noteNamed makes a person whom an edit names confirm a fact that people are otherwise only told.
+// noteNamed requires confirmation of a fact that normally needs none, if the edit names the person.
 func (g *weighing) noteNamed(e factEdit, s standing) {
 	d := declared(s.fact)
 	if e.by.names(s.person) && d.Confirm == "" && d.Label != nil {
