@@ -57,8 +57,8 @@ func (w *Wedding) briefFrom(shared *sharedFacts, key string) *Brief {
 			b.Facts[name] = held
 		}
 	}
-	if w.stated(FactSchedule) {
-		b.Facts[FactSchedule] = w.currentSheet(key)
+	if shared.schedule != nil {
+		b.Facts[FactSchedule] = w.personalSheet(key, *shared.schedule)
 	}
 	if sheet := w.sheetOf(key); sheet != nil {
 		b.Apart = sheet.Apart

@@ -12,15 +12,14 @@ import (
 // currentFor is like current, for one recipient.
 func (w *Wedding) currentFor(r *Recipient, name string) Held {
 	if name == FactSchedule && r.Personal {
-		return w.currentSheet(w.PersonKey(r))
+		return w.personalSheet(w.PersonKey(r), w.currentList())
 	}
 	return w.current(name)
 }
 
-// currentSheet is like current, for a person's schedule. Once there are items, its stamp orders her values, whichever
+// personalSheet turns the result of currentList into a person's schedule. Once there are items, its stamp orders her values, whichever
 // events have caused them.
-func (w *Wedding) currentSheet(key string) Held {
-	h := w.current(FactSchedule)
+func (w *Wedding) personalSheet(key string, h Held) Held {
 	h.Value = w.scheduleFor(key)
 	if w.itemized() {
 		h.Stamp.At, h.Stamp.Accepted = w.Sheets.At, w.Sheets.At

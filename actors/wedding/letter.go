@@ -3,6 +3,7 @@ package wedding
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -228,9 +229,9 @@ func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content) {
 	v.brief.Invite(l.Summary, r.Calendar)
 }
 
-// details returns a payload with the current values of some facts, and of those that a person knows already.
+// details returns a payload with the current values of some facts, and of those that a person knows already. It must not be changed.
 func (w *Wedding) details(names []string, known map[string]string) json.RawMessage {
-	payload := newPayload(w.CoupleID(), "", "")
+	values := map[string]string{}
 	for name, value := range w.listed() {
 		sent := slices.Contains(names, name)
 		if isBooking(name) || value == "" && !sent {
@@ -238,8 +239,20 @@ func (w *Wedding) details(names []string, known map[string]string) json.RawMessa
 		}
 		required := sent || name == FactStart || name == FactCouple
 		if required || known[name] != "" && Same(name, known[name], short(name, value)) {
-			setField(payload, name, value, "")
+			values[name] = value
 		}
+	}
+	last, couple := &w.memo.details, w.CoupleID()
+	if last.text == nil || last.couple != couple || !maps.Equal(last.values, values) {
+		*last = encodedDetails{couple: couple, values: values, text: encodeDetails(couple, values)}
+	}
+	return slices.Clip(last.text)
+}
+
+func encodeDetails(couple string, values map[string]string) json.RawMessage {
+	payload := newPayload(couple, "", "")
+	for name, value := range values {
+		setField(payload, name, value, "")
 	}
 	if raw := payload[clearedField]; raw != nil { // the order of a map varies
 		payload[clearedField], _ = event.Encode(slices.Sorted(slices.Values(clearedFields(payload))))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -100,12 +101,21 @@ func (w *Wedding) firstRoles() []*Participant {
 
 // ParticipantsOf returns the roles of a person. There are none if the person is not a participant.
 func (w *Wedding) ParticipantsOf(key string) []*Participant {
-	return slices.DeleteFunc(w.Active(), func(p *Participant) bool { return p.PersonKey() != key })
+	return slices.DeleteFunc(w.Active(), func(p *Participant) bool { return !p.hasKey(key) })
+}
+
+// hasKey reports whether key is the participant's PersonKey. It rules out most keys without building hers.
+func (p *Participant) hasKey(key string) bool {
+	return strings.Contains(key, p.Owner[SupplierVar]) && p.PersonKey() == key
 }
 
 // recipientsOf returns the recipients that reach a person.
 func (w *Wedding) recipientsOf(key string) []*Recipient {
-	return slices.DeleteFunc(slices.Clone(w.Recipients), func(r *Recipient) bool { return w.PersonKey(r) != key })
+	roles := w.ParticipantsOf(key)
+	return slices.DeleteFunc(slices.Clone(w.Recipients), func(r *Recipient) bool {
+		otherOwner := len(roles) > 0 && !roles[0].Owner.Includes(r.Owner) // cheaper than PersonKey, which searches the participants
+		return otherOwner || w.PersonKey(r) != key
+	})
 }
 
 func (w *Wedding) person(key string) *Person {

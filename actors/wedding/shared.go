@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"encoding/json"
 	"hash/maphash"
 	"slices"
 
@@ -10,15 +11,24 @@ import (
 // memo holds what all recipients of a wedding share, so that it is derived once for each version. Each part is derived when it
 // is first needed, and must not be changed.
 type memo struct {
-	key    memoKey
-	plan   *plan
-	list   string
-	shared *sharedFacts
+	key     memoKey
+	plan    *plan
+	list    string
+	shared  *sharedFacts
+	details encodedDetails
+}
+
+// encodedDetails is the last result of Wedding.details. Most letters about one change have the same.
+type encodedDetails struct {
+	couple string
+	values map[string]string
+	text   json.RawMessage
 }
 
 // sharedFacts is the part of a Brief that is the same for everybody.
 type sharedFacts struct {
 	held       map[string]Held   // see Brief.Facts; it has all bookings, and no schedule
+	schedule   *Held             // as a system holds it; nil if nobody has stated one
 	answerable map[string]string // see Wedding.answerable
 	summary    event.WeddingSummary
 }
@@ -94,6 +104,9 @@ func (w *Wedding) deriveSharedFacts() *sharedFacts {
 		if name != FactSchedule && w.stated(name) && !unusedStart {
 			s.held[name] = w.current(name)
 		}
+	}
+	if w.stated(FactSchedule) {
+		s.schedule = new(w.currentList())
 	}
 	s.summary = event.WeddingSummary{
 		Couple: w.value(FactCouple), Start: w.Start().Text, End: w.End().Text, TimeZone: w.value(FactTimeZone), Place: w.Location(),
