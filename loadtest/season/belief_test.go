@@ -17,6 +17,7 @@ var (
 	formerValue  = regexp.MustCompile(` \(was [^)]*\)`)
 	linkPath     = regexp.MustCompile(`(?m)(/c/[\w.~-]+)$`)
 	saysOff      = regexp.MustCompile(`(?i)wedding cancelled|no longer needed|booking is cancelled`)
+	saysOn       = regexp.MustCompile(`(?i)wedding is back on`)
 	saysNoDate   = regexp.MustCompile(`(?i)wedding postponed|(date|ceremony:) to be announced`)
 	saysDate     = regexp.MustCompile(`(?i)(?:ceremony|new date): ` + dayPhrase + `, (\d\d:\d\d)`)
 	saysDay      = regexp.MustCompile(`(?i)` + dayPhrase + `: `)
@@ -63,6 +64,8 @@ func (m message) isCancellation() bool { return strings.Contains(m.headline(), "
 
 func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder") }
 
+func (m message) isCalendarUpdate() bool { return strings.HasPrefix(m.text, "Calendar update") }
+
 // isAlert reports whether the message is about her CRM rather than a wedding.
 func (m message) isAlert() bool { return strings.HasPrefix(m.text, "Your system") }
 
@@ -75,7 +78,7 @@ func (m message) statements() facts {
 		stated[factStatus] = statusOff
 	case saysNoDate.MatchString(m.text):
 		stated[factStatus] = statusPostponed
-	case len(stated) > 0:
+	case len(stated) > 0, saysOn.MatchString(m.headline()):
 		stated[factStatus] = statusOn
 	}
 	if place, ok := m.statedPlace(); ok {

@@ -2,6 +2,7 @@ package season_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -231,10 +232,19 @@ func (e *evidence) checkAnswer() string {
 		return "her decline is lost"
 	case e.row.State == "confirmed":
 		return contrast("she agreed to", e.answer.agreed, e.truth, e.majorMistakes(e.answer.agreed))
-	case e.answer.version == e.wedding.view.Version && !e.plannerIsWarned():
+	case e.answer.version == e.wedding.view.Version && !e.plannerIsWarned() && !e.readOtherValues():
 		return "her confirmation is lost"
 	}
 	return ""
+}
+
+// readOtherValues reports whether a duplicate has contradicted her confirmation, so that she must give it again.
+func (e *evidence) readOtherValues() bool {
+	return e.wedding.hadTwin && slices.ContainsFunc(e.inbox, func(m message) bool {
+		read := maps.Clone(e.truth)
+		maps.Copy(read, m.statements())
+		return m.at.After(e.answer.confirmedAt) && len(mistakes(read, e.truth)) > 0
+	})
 }
 
 func (e *evidence) checkRemarks() string {

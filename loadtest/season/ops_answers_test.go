@@ -48,7 +48,7 @@ func (t *turn) confirmAs(bookings ...*booking) {
 		names = append(names, b.name)
 		b.answer.agreed = b.truth
 		if t.wedding.view.status() != statusOff { // a cancellation has only "Got it", which leaves a decline
-			b.answer = answer{agreed: b.truth, version: t.wedding.view.Version}
+			b.answer = answer{agreed: b.truth, version: t.wedding.view.Version, confirmedAt: t.now()}
 		}
 	}
 	if len(names) > 0 {

@@ -73,7 +73,7 @@ func (t *turn) merge(duplicate *wedding, b *booking) {
 	team := list[struct{ ID, Name string }](&t.stage, t.wedding.path()+"/participants")
 	for _, p := range team {
 		if p.Name == b.name && !b.hired() {
-			b.participant = p.ID
+			b.participant, b.vacated = p.ID, ""
 		}
 	}
 	t.observe()

@@ -34,9 +34,27 @@ func (w *world) newStatuses() (all []eventStatus) {
 			events = append(events, ev)
 		}
 	}))
-	for _, ev := range events {
+	isNotice := func(ev *event.Event) bool { return ev.Source == event.SystemSource }
+	all = w.noticeStatuses(filter(events, isNotice))
+	for _, ev := range slices.DeleteFunc(events, isNotice) {
 		status := decode[eventStatus](w.call("GET /api/events/"+url.PathEscape(ev.ID), nil))
 		status.event, status.expected = ev, w.hasCRMOn(ev.Channel)
+		all = append(all, status)
+	}
+	return all
+}
+
+// noticeStatuses returns the status of the node's own events, such as reminders. It asks about all of them together, because each
+// request reads the whole record log if the clock is manual.
+func (w *world) noticeStatuses(events []*event.Event) (all []eventStatus) {
+	progress := must.Get(w.nodes[0].System.Progress(w.ctx, events, 0, func(_, _ string) bool { return true }))
+	for _, ev := range events {
+		status := eventStatus{event: ev, Settled: true} // unless a delivery has no result
+		for _, p := range progress {
+			if p.EventID == ev.ID {
+				status.Deliveries = append(status.Deliveries, deliveryStatus{p.ID, p.Integration, string(p.Outcome), p.Reason})
+			}
+		}
 		all = append(all, status)
 	}
 	return all

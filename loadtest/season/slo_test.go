@@ -2,6 +2,7 @@ package season_test
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -93,7 +94,7 @@ func (w *world) tallies() (all []tally) {
 // it has a value that its address has never been sent.
 func (w *world) tally(v vendors.Vendor) tally {
 	t := tally{vendor: v.Name(), mayBeLate: w.features.hasAny(outages, restarts, kills)}
-	allCount := !w.features.hasAny(reminders, disorder, outages, refusals, addresses, quiet, pacing, digests, kills)
+	allCount := !w.features.hasAny(reminders, disorder, outages, refusals, addresses, quiet, pacing, digests, kills, preferring, delays)
 	sent := sentValues{}
 	for _, r := range v.Received() {
 		switch {
@@ -110,7 +111,7 @@ type sentValue struct{ to, surname, fact, value string }
 
 type sentValues map[sentValue]bool
 
-// add notes the values in a receipt, and reports whether any is new.
+// add notes the values in a receipt, and reports whether any is new. A calendar update repeats what she has read elsewhere.
 func (s sentValues) add(r vendors.Receipt) bool {
 	before := len(s)
 	note := func(to, about string, stated facts) {
@@ -135,5 +136,5 @@ func (s sentValues) add(r vendors.Receipt) bool {
 			note(m.to, m.headline(), m.statements())
 		}
 	}
-	return len(s) > before
+	return len(s) > before && !slices.ContainsFunc(parts, message.isCalendarUpdate)
 }

@@ -97,9 +97,10 @@ func (b *booking) hired() bool { return b.participant != "" }
 
 // An answer is a supplier's last word.
 type answer struct {
-	agreed     facts  // the values that she has said yes to
-	version    uint64 // the version that she confirmed on her page, or 0
-	declinedAt time.Time
+	agreed      facts  // the values that she has said yes to
+	version     uint64 // the version that she confirmed on her page, or 0
+	confirmedAt time.Time
+	declinedAt  time.Time
 }
 
 func (a answer) declined() bool { return !a.declinedAt.IsZero() }
