@@ -50,7 +50,7 @@ func (w *Wedding) absorbParticipant(own []*Participant, other *Participant) bool
 		p.complete(other)
 	case other.Joined.After(p.Removed):
 		id := p.ID
-		if w.ParticipantByID(id) != nil { // her replacement keeps it, and the items that she had here
+		if slices.ContainsFunc(w.Participants, p.replacedBy) { // her replacement keeps it, and the items that she had here
 			id = w.freeID(other)
 		}
 		*p = *other
@@ -58,6 +58,11 @@ func (w *Wedding) absorbParticipant(own []*Participant, other *Participant) bool
 	}
 	other.ID = p.ID
 	return true
+}
+
+// replacedBy reports whether somebody has had a removed participant's ID after her, even if that person has left too.
+func (p *Participant) replacedBy(other *Participant) bool {
+	return other.ID == p.ID && (other.Removed.IsZero() || other.Removed.After(p.Removed))
 }
 
 // counterpart returns the participant who is the same supplier as other, or nil. It prefers the same role to another, and that to
