@@ -56,6 +56,7 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 		r := w.Recipient(to)
 		c := w.Personal(r, m.Content)
 		facts := c.Facts
+		mayReopen := w.mayReopenJob(r)
 		switch {
 		case e.Superseded:
 			r.Skip(c)
@@ -86,6 +87,10 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 			e.Corrections = append(e.Corrections, w.Corrections(r, facts)...)
 		}
 		e.Store = !m.Defer || len(e.Corrections) > 0
+		if mayReopen && !w.mayReopenJob(r) {
+			w.repeatRemoval(r, Method{Address: to, Kind: KindSystem}, now)
+			e.Store = true
+		}
 	}
 	return e
 }

@@ -3,6 +3,7 @@ package wedding
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -44,8 +45,25 @@ func (w *Wedding) retryRemoval(r *Recipient, m Method, now time.Time) {
 		return
 	}
 	if b := w.briefAt(r); b.Need == NeedRemoved && slices.ContainsFunc(w.reaching(b.roles[0]), (*Recipient).readRemoval) {
-		p := cmp.Or(w.entryOf(b.roles[0].Owner).Former, b.roles[0])
-		w.dismiss(p, m, removalOf(p), now)
-		w.Notices[len(w.Notices)-1].News = nil // it is a repeat
+		w.repeatRemoval(r, m, now)
 	}
+}
+
+// repeatRemoval sends a former participant's recipient her removal again. That does not count toward the SLO.
+func (w *Wedding) repeatRemoval(r *Recipient, m Method, now time.Time) {
+	p := w.known(func(p *Participant) bool { return p.Owner.Includes(r.Owner) })
+	p = cmp.Or(p.Former, p)
+	w.dismiss(p, m, removalOf(p), now)
+	w.Notices[len(w.Notices)-1].News = nil
+}
+
+// mayReopenJob reports whether a removed participant's system still awaits an event from before her removal. The removal is in another
+// lane, so it can arrive first. Updates share its lane.
+func (w *Wedding) mayReopenJob(r *Recipient) bool {
+	if r.Personal || !r.Dismissed {
+		return false
+	}
+	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+		return !strings.HasPrefix(p.Correction, NoticeUpdate) && w.RemovedSince(r.Owner, &Statement{Stamp: p.Stamp})
+	})
 }
