@@ -139,6 +139,13 @@ func (v *survey) wanted(r *Recipient, name string) bool {
 	}
 	inTurn := hasFact(v.about, name) || v.to != nil && known != ""
 	renamed := name == FactCouple && inTurn // it is no reason for an update, but every message shows it
-	concerns := r.doubts(name) || renamed || w.concernsPerson(v.brief.roles, name, known)
+	concerns := r.doubts(name) || renamed || v.concerns(r, name, known)
 	return concerns && w.passes(v.senders(), r.Address, name, known)
+}
+
+// concerns reports whether a fact is of any use at a recipient. A newcomer must learn that the date is open, because a postponed
+// wedding may have nothing else to introduce it.
+func (v *survey) concerns(r *Recipient, name, known string) bool {
+	openDate := isStart(name) && v.brief.Need == NeedPostponed
+	return openDate && len(r.Holds) == 0 || v.w.concernsPerson(v.brief.roles, name, known)
 }

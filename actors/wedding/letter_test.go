@@ -179,9 +179,9 @@ func TestLetterIntroducesAPostponedWedding(t *testing.T) {
 	n.remove()
 	n.morning()
 	delete(n.People, florist) // she is a newcomer
-	n.apply(wedding.Changes{"start": []byte("null")}, nil)
+	n.apply(wedding.Changes{"start": []byte("null"), "place": []byte("null")}, nil)
 	n.join("florist", "1")
-	n.want(wedding.Delivered, "email1 introduction place")
+	n.want(wedding.Delivered, "email1 introduction start")
 }
 
 func TestLetterWithdrawsTheEntryOfAnothersCeremony(t *testing.T) {
@@ -218,8 +218,8 @@ func TestRefusedInvitationIsTriedAgain(t *testing.T) {
 		n.now = n.now.Add(8 * 24 * time.Hour)
 		n.wake()
 	}
-	if attempts != 6 {
-		t.Errorf("there were %d attempts, want 6", attempts)
+	if attempts != 7 {
+		t.Errorf("there were %d attempts, want 7", attempts)
 	}
 }
 
@@ -245,5 +245,60 @@ func TestLetterSaysWhenSheWasRemoved(t *testing.T) {
 	n.remove()
 	if l := n.write(n.turns[0].to, n.turns[0].content); !l.Ended.Equal(n.now) {
 		t.Errorf("she was removed at %v, want %v", l.Ended, n.now)
+	}
+}
+
+// refuse dead-letters the next turn, as a full mailbox does.
+func (n *night) refuse() {
+	turn := n.turns[0]
+	n.turns = n.turns[1:]
+	n.begin(turn.to, turn.content)
+	n.report(turn.content, turn.to.Integration, wedding.StepRefused, "", "")
+	n.report(turn.content, turn.to.Integration, wedding.StepFailed, event.Dead, "smtp_552")
+}
+
+func TestRefusedInvitationIsTriedAgainAfterACrash(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email", "sms")
+	n.change("status", wedding.Cancelled)
+	n.Doubt()
+	n.refuse()
+	n.want(wedding.Delivered, "sms1 change status")
+	n.now = n.now.Add(time.Hour)
+	n.want(wedding.Delivered, "email1 change status")
+}
+
+func TestRemovalIsASystemsLastEvent(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.join("florist", "1", wedding.KindSystem)
+	first, second := n.move(ceremony), n.move(ceremony.Add(time.Hour))
+	n.route(first, "system1")
+	n.route(second, "system1")
+	n.now = n.now.Add(time.Second)
+	n.remove()
+	afterwards := n.move(ceremony)
+	for i, step := range []struct {
+		event   event.Content
+		repeats int
+	}{{first, 0}, {second, 1}, {afterwards, 1}} {
+		n.deliver(step.event, "system1")
+		if got := len(n.updates(0)); got != step.repeats {
+			t.Errorf("after event %d, the removal was repeated %d times, want %d", i, got, step.repeats)
+		}
+	}
+}
+
+func TestMergeLeavesHerSuccessorsIDVacant(t *testing.T) {
+	t.Parallel()
+	own, duplicate := newNight(t, "email"), newNight(t, "email")
+	own.join("florist", "2")
+	own.now = own.now.Add(time.Second)
+	own.remove()
+	duplicate.ID = "duplicate"
+	duplicate.ParticipantByID("florist").Joined = own.now
+	own.AbsorbDuplicate(own, duplicate.Wedding, own.now)
+	if roles := own.ParticipantsOf(florist); len(roles) != 1 || roles[0].ID == "florist" {
+		t.Errorf("she has the roles %+v, want one with a new ID", roles)
 	}
 }

@@ -12,7 +12,7 @@ type Retry struct {
 // Next returns the attempt that follows r. That of the zero value is the first.
 func (r Retry) Next(now time.Time) Retry {
 	const day = 24 * time.Hour
-	waits := []time.Duration{time.Hour, 6 * time.Hour, day, 3 * day, 7 * day}
+	waits := []time.Duration{time.Hour, 2 * time.Hour, 6 * time.Hour, day, 3 * day, 7 * day}
 	if r.Count >= len(waits) {
 		return Retry{Count: r.Count}
 	}

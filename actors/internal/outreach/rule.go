@@ -146,19 +146,27 @@ func (p *Person) onlyDelayed(facts []int) bool {
 	return all(facts, func(fact int) bool { return p.Facts[fact].Delayed })
 }
 
-// calendarDue returns the turn that replaces an outdated invitation. It asks nothing, so it waits until she knows the changes.
+// calendarDue returns the turn that replaces an outdated invitation. It waits until the changes have reached her in another way.
+// If she may have read something else since, Say makes it a change.
 func (p *Person) calendarDue(a *Address) Decision {
 	if !a.Invited || !a.StaleCalendar || a.Busy {
 		return Decision{}
 	}
 	facts := p.facts(func(fact int) bool { return p.Facts[fact].InCalendar && p.lacks(a, fact) })
-	if !all(facts, func(fact int) bool { return p.aware(fact) && a.Told[fact].Wanted }) {
+	if !all(facts, func(fact int) bool { return p.reached(fact) && a.Told[fact].Wanted }) {
 		return Decision{}
 	}
 	return Decision{Kind: Calendar, Facts: facts}
 }
 
 func (p *Person) aware(fact int) bool { return p.Confirmed || p.Knows(fact) }
+
+// reached is like aware, but ignores the attempts with an unknown result.
+func (p *Person) reached(fact int) bool {
+	return p.aware(fact) || slices.ContainsFunc(p.Addresses, func(a Address) bool {
+		return a.Told[fact].State == Current && !a.Told[fact].Overtaken
+	})
+}
 
 // Say returns the message for a turn whose attempt begins now.
 func (p *Person) Say(a *Address, turn Turn) Decision {
