@@ -34,19 +34,19 @@ func (b *Bucket) Reserved() *Bucket {
 
 // Size returns the bucket's size limit in bytes.
 func (b *Bucket) Size(ctx context.Context) (size int64, err error) {
-	err = b.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
-		info, err := b.info(ctx)
-		size = info.Config.MaxBytes
-		return err
-	})
-	return size, b.j.fail("reading the size of "+b.kv.Bucket(), err)
+	info, err := b.info(ctx)
+	return info.Config.MaxBytes, b.j.fail("reading the size of "+b.kv.Bucket(), err)
 }
 
+// info returns the state of the bucket's stream. It asks again if the leader does not respond in time.
 func (b *Bucket) info(ctx context.Context) (info jetstream.StreamInfo, err error) {
-	answer, err := b.j.jet.AskLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
-	if err == nil {
-		err = jsclient.DecodeResponse(answer, &info)
-	}
+	err = b.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		answer, err := b.j.jet.AskLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
+		if err != nil {
+			return err
+		}
+		return jsclient.DecodeResponse(answer, &info)
+	})
 	return info, err
 }
 
@@ -74,7 +74,7 @@ func (b *Bucket) write(ctx context.Context, key string, size int, do func(contex
 	defer b.inFlight.Add(-need)
 	replaces := false
 	err := b.call(ctx, func(ctx context.Context) error {
-		asking, cancel := context.WithTimeout(ctx, stream.TryTimeout)
+		asking, cancel := context.WithTimeout(ctx, apiTimeout)
 		defer cancel()
 		info, err := b.info(asking)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/natstest"
 )
 
 // tiny configures the smallest buckets.
@@ -146,5 +147,32 @@ func TestErasingFromAFullLog(t *testing.T) {
 	}
 	if kept, err := j.Records(ctx, 0, 10, 0); err != nil || len(kept) != 2 {
 		t.Errorf("%d records are left (%v), want 2", len(kept), err)
+	}
+}
+
+// A write begins by asking for the bucket's usage. A busy server responds late, and one that is handing over not at all.
+func TestWriteOutlastsAnUnansweredUsageQuery(t *testing.T) {
+	t.Parallel()
+	server := natstest.Serve(t)
+	silent := server.Connect(t)
+	_, err := silent.SubscribeSync("unanswered")
+	must(t, err)
+	must(t, silent.Flush())
+
+	var loseNext atomic.Bool
+	relay := natstest.Between(t, server.Addr())
+	relay.Reroute(func(subject string) string {
+		if subject == "$JS.API.STREAM.INFO.KV_secrets" && loseNext.Swap(false) {
+			return "unanswered"
+		}
+		return subject
+	})
+	secrets := bucket(t, openWith(t, journal.Config{URL: relay.URL(), Logger: logger(t)}), "secrets")
+
+	loseNext.Store(true)
+	_, err = secrets.Create(t.Context(), "crm", []byte("sealed"))
+	must(t, err)
+	if loseNext.Load() {
+		t.Error("the write did not ask for the usage")
 	}
 }
