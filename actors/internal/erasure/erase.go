@@ -33,6 +33,8 @@ type erasure struct {
 	concerns func(*event.Event) bool
 	seqs     map[uint64]bool // sequence numbers of their events; a delivery of one of these is theirs, whatever its body
 	ids      map[string]bool // the same events, by eventKey
+
+	hasNotices bool // a wedding has published one of those events
 }
 
 // erasePasses limits the number of passes over the log. Several are needed because an event that is being routed
@@ -86,6 +88,12 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 	if err == nil {
 		err = s.eraseWeddings(ctx, subject.All, what)
 	}
+	if err != nil || what.Only || what.Wedding == "" {
+		return removed, left, err
+	}
+	lateRemoved, lateLeft, err := s.eraseLateNotices(ctx, subject, all, what)
+	removed.Add(lateRemoved)
+	left.Add(lateLeft)
 	return removed, left, err
 }
 
@@ -108,6 +116,7 @@ func (s *Service) prepare(ctx context.Context, subject *weddings.Subject) (all e
 			if e := &all[i]; implied || e.matchesEvent(ev) || e.inFailures(ev) {
 				e.Events = append(e.Events, ev.Seq)
 				e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
+				e.hasNotices = e.hasNotices || isNotice(ev)
 			}
 		}
 	})
