@@ -32,10 +32,12 @@ func TestAnAgencyHasNoEffectOnAnother(t *testing.T) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			n := openNeighbors(t, seed)
-			defer n.printStepsOnFailure()
 			before := n.lilysView()
 			for _, operation := range n.sequence() {
 				n.run(operation)
+				if t.Failed() {
+					return // the output ends with the step that failed
+				}
 			}
 			n.awaitRouting()
 			n.wantLilysView("after rose's steps", before)
@@ -62,7 +64,7 @@ type neighbors struct {
 	random  *rand.Rand
 	callers map[string]agency   // rose, and the keys of her supplier and couple
 	values  map[string][]string // for the placeholders in the operations
-	steps   []string
+	steps   int
 	codes   int // the sign-in codes that lily's planner has got
 }
 
@@ -157,12 +159,6 @@ func (n *neighbors) wantLilysView(when string, want map[string]string) {
 		if got != want[part] {
 			n.lily.t.Errorf("%s, lily's %s changed from\n%s\nto\n%s", when, part, want[part], got)
 		}
-	}
-}
-
-func (n *neighbors) printStepsOnFailure() {
-	if t := n.rose.t; t.Failed() {
-		t.Logf("the steps were:\n%s", strings.Join(n.steps, "\n"))
 	}
 }
 

@@ -117,8 +117,9 @@ func (n *neighbors) run(o agencyOperation) {
 	for range o.repeats + 1 {
 		caller, request, body := n.fill(o.caller), strings.Replace(n.fill(o.request), " ", " /api/", 1), n.fill(o.body)
 		status, text := n.callers[caller].try(request, "%s", body)
-		step := fmt.Sprintf("%d. %s: %s %s -> %d", len(n.steps)+1, caller, request, body, status)
-		n.steps = append(n.steps, step)
+		n.steps++
+		step := fmt.Sprintf("%d. %s: %s %s -> %d", n.steps, caller, request, body, status)
+		n.rose.t.Log(step)
 		if status >= http.StatusInternalServerError || o.refused && status < http.StatusBadRequest {
 			n.rose.t.Errorf("%s %s", step, text)
 		}
