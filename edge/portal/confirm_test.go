@@ -141,15 +141,15 @@ func TestOnlyAButtonConfirms(t *testing.T) {
 	if row := s.row("flora"); row.State != wedding.StateConfirmed || row.Answer.Via != "link" {
 		t.Errorf("after Got it: %+v", row)
 	}
-	declined := b.post(link, page.press(t, "decline", "</textarea><b>Van</b>\r\nbroke\x00"))
-	declined.shows(t, "you can’t make it", "&lt;/textarea&gt;&lt;b&gt;Van")
+	declined := b.post(link, page.press(t, "decline", "</textarea><b>Minibus</b>\r\nbroke\x00"))
+	declined.shows(t, "you can’t make it", "&lt;/textarea&gt;&lt;b&gt;Minibus")
 	declined.hides(t, "<b>")
-	if row := s.row("flora"); row.State != wedding.Declined || row.Answer.Comment != "</textarea><b>Van</b>\nbroke" {
+	if row := s.row("flora"); row.State != wedding.Declined || row.Answer.Comment != "</textarea><b>Minibus</b>\nbroke" {
 		t.Errorf("after declining: %+v", row.Answer)
 	}
 	other := b.get(s.page("dj") + ".")
 	other.shows(t, `lang="de"`, "Verstanden", "16:00\u00a0Uhr")
-	other.hides(t, "Van", "flora")
+	other.hides(t, "Minibus", "flora")
 }
 
 func TestAStalePageAsksAgain(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/mail"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -256,7 +257,8 @@ func TestAnAgencyIsExportedAndErased(t *testing.T) {
 			left += ev.Channel + string(ev.Payload)
 		}
 	}))
-	if strings.Contains(left, "rose") || strings.Contains(left, "of r1") {
+	roseAsWord := regexp.MustCompile(`(\b|_)rose(\b|_)`) // a random ID can contain these letters
+	if roseAsWord.MatchString(left) || strings.Contains(left, "of r1") {
 		t.Errorf("after the erasure, the node has %s", left)
 	}
 	lily.call("PATCH /api/weddings/l1", `{"place":"Lily Pond"}`)

@@ -3,6 +3,7 @@ import { mails, mailWith } from './callsheet.mjs';
 
 const day = new Date(Date.now() + 3 * 86400e3).toISOString().slice(0, 10);
 const planners = {}; // by agency, a signed-in page
+const keyIds = {}; // by agency, the random ID of its key, which every page shows
 const weddings = {}; // by agency, the ID of its wedding
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
@@ -26,7 +27,8 @@ export const agencies = {
       await fill(t.page, { Name: name, ID: id });
       await reloadedBy(t.page, button(t.page, 'Add agency'));
       const scopes = ['weddings:read', 'weddings:write', 'contacts:read', 'contacts:write', 'settings:write', 'integrations:read', 'integrations:write', 'secrets:write'];
-      const { key } = await t.api('POST', '/api/keys', { name: id, scopes, owner: { agencyId: id } });
+      const { key, id: keyId } = await t.api('POST', '/api/keys', { name: id, scopes, owner: { agencyId: id } });
+      keyIds[id] = keyId;
       planners[id] = await (await t.context()).newPage();
       await t.signIn(planners[id], key, '/admin/weddings');
     }
@@ -57,7 +59,8 @@ export const agencies = {
     for (const path of ['weddings', 'suppliers', 'setup']) {
       await t.check(planners.rose, { name: `agency-${path}`, path: `/admin/${path}` });
       const text = await planners.rose.locator('body').innerText();
-      t.must(!/Lou|lily/i.test(text), `Rose's ${path} show ${text}`);
+      const leaks = text.replaceAll(keyIds.rose, '').match(/.*(Lou|lily).*/gi);
+      t.must(!leaks, `${text}\n\nRose's ${path} show: ${leaks?.join(' | ')}`);
     }
     const response = await planners.rose.goto(`${t.url}/admin/wedding/${weddings.lily}`);
     t.must(response.status() === 404, `Rose opens Lily's wedding with ${response.status()}`);

@@ -52,9 +52,10 @@ const affected = {
 const unquote = (body) => Buffer.from(body.replaceAll('=\r\n', '').replace(/=([0-9A-F]{2})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16))), 'latin1').toString();
 const titlesOf = (id) => Object.values(items).filter((item) => item.participants.includes(id)).map((item) => item.title);
 
+// mails returns a supplier's mails without their Date header, in which a search for a time such as 09:00 could match.
 export async function mails(t, id) {
   const all = await t.vendor('email').received();
-  return all.filter((r) => r.taken && r.body.match(/^To: .*/m)[0].includes(`${id}@`)).map((r) => unquote(r.body));
+  return all.filter((r) => r.taken && r.body.match(/^To: .*/m)[0].includes(`${id}@`)).map((r) => unquote(r.body).replace(/^Date: .*\r\n/m, ''));
 }
 
 export async function mailWith(t, id, text) {
