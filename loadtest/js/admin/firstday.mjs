@@ -118,6 +118,7 @@ export const firstDay = {
     const mail = await mailWith(t, 'rosa', '09:00');
     t.must(mail.includes('120') && mail.includes('16:00'), `the mail lacks one of the edits: ${mail}`);
     t.must(mail.replace(/\s+/g, ' ').includes(shown.slice(0, 40)), `the preview said "${shown}", but the mail is: ${mail}`);
+    await mailWith(t, 'ben', '16:00'); // otherwise the next flow's change could join this mail
     await row(page, 'Rosa Lang').getByText('No answer yet').waitFor();
     t.must((await mails(t, 'rosa')).length === before + 1, 'Rosa got several mails');
     await page.locator('#facts').getByText('Orangerie', { exact: true }).waitFor();
