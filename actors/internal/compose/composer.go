@@ -158,10 +158,22 @@ func Remainder(sent *event.Delivery, told weddings.Told) event.Delivery {
 	for i, content := range d.Contents {
 		if said := told.Said[content.Wedding]; said != nil && !said.Removal {
 			d.Contents[i].Facts = said.Facts
+			d.Contents[i].Events = withCovered(content, told.Covered)
 			d.Body, d.Unencoded = nil, true
 		}
 	}
 	return d
+}
+
+// withCovered returns the events of a turn and of the routed turns that its message has included. Their changes count as news.
+func withCovered(turn event.Content, covered []event.Content) []uint64 {
+	events := slices.Clone(turn.Events)
+	for _, other := range covered {
+		if other.Wedding == turn.Wedding && other.Correction == "" {
+			events = append(events, other.Events...)
+		}
+	}
+	return events
 }
 
 // olderNodes reports whether a running node may be unable to write a message. It does not block.

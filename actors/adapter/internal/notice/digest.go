@@ -93,8 +93,8 @@ func netEvent(events []*event.Event) *event.Event {
 		if ev.Type == contract.TypeWeddingCancelled && !w.Cancelled {
 			delete(p, payload.Reason)
 		}
-		if note := notesOf(p); note != "" && !slices.Contains(notes, note) {
-			notes = append(notes, note)
+		if note := notesOf(p); note != "" {
+			notes = append(slices.DeleteFunc(notes, func(earlier string) bool { return earlier == note }), note)
 		}
 		for name := range p {
 			outdated[name] = slices.Contains(ev.Current.Outdated, name)

@@ -1,0 +1,119 @@
+package actors_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// These tests change something while a message waits for the morning.
+
+func TestRepeatedNoteComesLast(t *testing.T) {
+	t.Parallel()
+	for name, target := range map[string]event.Target{"quiet hours": {QuietHours: night}, "digest": {Digest: every(time.Hour)}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFlooded(t, beforeTheNight, target)
+			f.advance(2 * time.Hour)
+			for i, note := range []string{"North gate", "South gate", "North gate"} {
+				f.say("", startsAt(13+i)+`,"notes":"`+note+`"`)
+			}
+			f.wake()
+			f.shows(f.sent(2), "South gate North gate")
+		})
+	}
+}
+
+func TestBatchIsSplitIfAWeddingMovesToAnAgency(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	ids := c.bookQuietly(2, event.Target{QuietHours: night})
+	c.settle()
+	c.check(c.Weddings().Assign(t.Context(), ids[1], "iris"))
+	c.release(2, 9*time.Hour)
+	c.wantMails(2)
+	c.allIn(wedding.Delivered, ids)
+}
+
+func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	var failures atomic.Int64
+	c.RewriteCommands(func(command weddings.Command) (weddings.Command, error) {
+		if _, ok := command.(*weddings.Report); ok && failures.Add(-1) >= 0 {
+			return nil, context.DeadlineExceeded
+		}
+		return command, nil
+	})
+	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+	c.advance(2 * time.Hour)
+	c.check(c.Weddings().Dismiss(t.Context(), id, "rosa", nil))
+	c.advance(time.Minute)
+	c.check(c.Weddings().SetParticipant(t.Context(), id, wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: new(true)}))
+	c.settle()
+	failures.Store(4)
+	c.advance(9 * time.Hour)
+	c.wantMails(1)
+	if failures.Load() == 4 {
+		t.Error("no removal was waiting")
+	}
+}
+
+func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+	c.advance(2 * time.Hour)
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Barn","notes":"Gloves"`})
+	c.advance(time.Minute)
+	w, err := c.Weddings().Get(t.Context(), id)
+	c.check(err)
+	c.check(c.Contacts().Correct(t.Context(), actors.ContactEditor{}, w, w.Active()[0], actors.ContactCorrection{Address: "rosa@blooms.test", Integration: "mail"}))
+	c.advance(9 * time.Hour)
+	c.wantMails(2)
+	text, _ := c.mailed(2)
+	for _, part := range []string{"rosa@blooms.test", "Barn", "Boots", "Gloves"} {
+		if !strings.Contains(text, part) {
+			t.Errorf("the second mail lacks %q:\n%s", part, text)
+		}
+	}
+}
+
+func TestFullMailboxLaterGetsAllThatWaited(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, "2027-05-03T23:00:00+02:00")
+	sim, err := vendors.StartEmail(t.Context(), vendors.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.simulated("mail", sim, func(*event.Integration, map[string]any) {})
+	n.rules("mail", event.Target{QuietHours: night})
+	sim.Faults().Add(vendors.Fault{Status: 452, Stage: "rcpt", Contains: jonas, Times: 1})
+	n.announce(news{payload: aboutLena + `"venue":"Mill"`})
+	n.announce(news{payload: aboutLena + `"layout":"Horseshoe"`})
+	n.announce(news{payload: aboutLena + `"guestCount":77,"notes":"Gate 4"`})
+	n.advance(9 * time.Hour)
+	for _, address := range []string{amelie, jonas} {
+		mails := collect.Filter(sim.Received(), func(r vendors.Receipt) bool { return r.Taken && slices.Contains(r.Header["Delivered-To"], address) })
+		if len(mails) != 1 {
+			t.Fatalf("%s has %d mails, want 1", address, len(mails))
+		}
+		text := strings.ReplaceAll(string(mails[0].Body), "=\r\n", "")
+		for _, part := range []string{"Mill", "Horseshoe", "Gate 4"} {
+			if !strings.Contains(text, part) {
+				t.Errorf("the mail to %s lacks %q:\n%s", address, part, text)
+			}
+		}
+	}
+}
