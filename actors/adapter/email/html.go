@@ -109,7 +109,8 @@ func emailCardOf(n *notice.Notice) emailCard {
 	switch number := protocol.PhoneNumber(n.Phone); {
 	case n.Link != "":
 		c.Link, c.Button, c.Todo = n.Link, n.LinkLabel(), n.Prompt()
-		if mayDecline := !n.Declined() && !n.ViewOnly; !n.Cancels && !n.ToCouple && mayDecline {
+		isNeeded := !n.Cancels && !n.ToCouple
+		if isNeeded && !n.Declined() && !n.ViewOnly {
 			c.Hint = w.Say("Can't make it? You can tell us there too.")
 		}
 	case n.Page != "":
