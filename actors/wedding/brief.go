@@ -129,12 +129,30 @@ func (b *Brief) Matches(name, value string) bool {
 	switch {
 	case name == FactStatus:
 		return (value == Cancelled) == current.Cancelled
+	case isBooking(name): // a mapping may route another supplier's booking to her
+		return value == b.shared.held[name].Value
 	case isStart(name) && b.Apart:
 		return dateOf(b.w.local(value).Text) == dateOf(current.Start)
 	case isStart(name):
 		return Same(FactStart, value, current.Start)
 	}
 	return Same(name, value, b.Facts[name].Value)
+}
+
+// heldBy reports whether what one of her addresses was last told about a fact is still true. Her messages and her row both
+// depend on this comparison.
+func (b *Brief) heldBy(r *Recipient, name string) bool {
+	held, ok := r.held(name)
+	switch {
+	case !ok:
+		return false
+	case !b.w.sentOnlyCause(r, name):
+	case b.w.canDerive(r, name):
+		return !b.w.setBack(r, name)
+	case b.w.onlyRestated(r, name):
+		return true
+	}
+	return b.Matches(name, held.Value)
 }
 
 // Sheet returns her items, and how they differ from a known value of her schedule, which may be empty. It returns nil if the

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/outreach"
@@ -63,7 +62,7 @@ func (w *Wedding) passesAny(key string, to Address) bool {
 		return true
 	}
 	a := Announcement{Payload: w.details(facts, nil)}
-	for _, a.Type = range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
+	for _, a.Type = range ChangeTypes() {
 		if slices.ContainsFunc(roles, func(p *Participant) bool { return w.policy.Passes(w, p, to, a) }) {
 			return true
 		}
@@ -142,7 +141,8 @@ func (w *Wedding) wentAstray(c *Chase, row *Row, usable []Method) bool {
 // stateAt returns how far the current values have come at one address.
 func (w *Wedding) stateAt(a Address) State {
 	var row Row
-	w.fill(&row, w.heldFacts(), []*Recipient{w.Peek(a)}, &Participant{Notify: new(false)})
+	r := w.Peek(a)
+	w.fill(&row, w.briefAt(r), w.heldFacts(), []*Recipient{r}, &Participant{Notify: new(false)})
 	return row.State
 }
 

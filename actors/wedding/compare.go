@@ -25,7 +25,8 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 	t.Minor = v.w.minor(v.brief.key, name, v.previous(r, name))
 	routed := v.isAddressee(r) && hasFact(v.about, name)
 	t.Wanted = t.Waiting || routed || v.wanted(r, name)
-	if mayRide := t.Wanted || t.Named; mayRide && v.isAddressee(r) && !routed {
+	mayRide := t.Wanted || t.Named
+	if mayRide && v.isAddressee(r) && !routed {
 		t.Rewritten = v.w.rewrites(v.senders(), r.Address, name, v.previous(r, name))
 	}
 	t.Ready = v.w.readyAt(v.brief.roles, r, name)
@@ -33,14 +34,14 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 }
 
 func (v *survey) state(r *Recipient, name string) outreach.State {
-	held, ok := r.held(name)
+	_, ok := r.held(name)
 	_, sawOther := v.confirmedOther(name)
 	switch {
 	case r.doubts(name), r.sendingOther(name, v.current(name).Value) && !v.ignoresTime(r, name):
 		return outreach.Unsure
 	case sawOther && (ok || v.matches(name, "")):
 		return outreach.Outdated
-	case ok && (v.matches(name, held.Value) || v.followed(r, name)):
+	case v.brief.heldBy(r, name):
 		return outreach.Current
 	case ok:
 		return outreach.Outdated
@@ -66,20 +67,7 @@ func (v *survey) ignoresTime(r *Recipient, name string) bool {
 	return name == FactStart && v.brief.Apart && v.w.knowsDate(r)
 }
 
-func (v *survey) matches(name, value string) bool {
-	if isBooking(name) { // it may be somebody else's
-		return value == v.current(name).Value
-	}
-	return v.brief.Matches(name, value)
-}
-
-// followed reports whether a recipient was sent a fact's cause without the fact, as in an event that moves the date and
-// leaves out the end. That message has shown the result.
-func (v *survey) followed(r *Recipient, name string) bool {
-	cause, ok := r.Holds[v.w.cause(name)]
-	sentAlone := ok && cause.By == 0 && cause.Stamp.After(r.Holds[name].Stamp)
-	return sentAlone && v.w.Holding(r, name)
-}
+func (v *survey) matches(name, value string) bool { return v.brief.Matches(name, value) }
 
 // believed returns the value of a fact that she has read last. That is the recipient's own, unless it has none or is overtaken.
 func (v *survey) believed(r *Recipient, name string) Held {

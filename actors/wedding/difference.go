@@ -194,10 +194,5 @@ func (w *Wedding) factNames() (names []string) {
 // released reports whether the wedding or her booking is cancelled. Until that is reversed, no other fact concerns her.
 func (b *Brief) released() bool { return b.Need == NeedCancelled || b.Need == NeedWithdrawn }
 
-// releases is like [Brief.released], for the person whom a recipient reaches.
-func (w *Wedding) releases(r *Recipient) bool {
-	return r.Personal && (w.Status() == Cancelled || w.Withdrawn(r.Owner))
-}
-
 // decidesNeed reports whether a fact says whether somebody is needed.
 func decidesNeed(name string) bool { return name == FactStatus || isBooking(name) }

@@ -59,22 +59,6 @@ func (w *Wedding) isWholeList(value string) bool {
 	return isNewestList && (!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
 }
 
-// holdsSchedule is Holding for the schedule.
-func (w *Wedding) holdsSchedule(r *Recipient) bool {
-	held, ok := r.Holds[FactSchedule]
-	if r.Personal && w.Sheets != nil {
-		return ok && held.Value == w.scheduleFor(w.PersonKey(r))
-	}
-	return ok && w.isWholeList(held.Value)
-}
-
-// holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
-func (w *Wedding) holdsDate(r *Recipient) bool {
-	sheet := w.sheetOf(w.PersonKey(r))
-	apart := sheet != nil && sheet.Apart
-	return r.Personal && apart && w.knowsDate(r)
-}
-
 // knowsDate reports whether a recipient holds a start on the wedding's date.
 func (w *Wedding) knowsDate(r *Recipient) bool {
 	held := r.Holds[FactStart].Value

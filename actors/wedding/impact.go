@@ -14,7 +14,7 @@ type Impact struct {
 	Asked     []string // they must confirm it
 	Optional  []string // it can be minor for them
 	Suggested []string // those of Optional whose work it probably changes
-	Spared    []string // it is minor for them, in all their roles
+	Spared    []string // it is minor for them or changes only others' times; all their roles are listed
 }
 
 // outlook is what concerned one person before a change.
@@ -44,7 +44,7 @@ func (w *Wedding) Assess(dir Directory) func() Impact {
 func (w *Wedding) addImpact(impact *Impact, o *outlook) {
 	key, changed := o.row.Person, w.changedSince(o)
 	major := collect.Filter(changed, func(name string) bool { return !w.minor(key, name, o.facts[name].Value) })
-	if len(changed) > 0 && len(major) == 0 {
+	if len(major) == 0 && (len(changed) > 0 || w.itemized()) {
 		impact.Spared = append(impact.Spared, collect.Map(w.ParticipantsOf(key), func(p *Participant) string { return p.ID })...)
 	}
 	changed = collect.Filter(changed, func(name string) bool { return w.mayAsk(o, name) })

@@ -167,7 +167,8 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 // isAside reports whether a delivery is an event with another purpose than to state facts, such as a payment. Its message says only
 // the event's own facts.
 func isAside(c event.Content) bool {
-	return len(c.Facts) == 0 || c.Keep && c.Correction == "" && len(c.Events) == 1
+	oneRoutedEvent := c.Correction == "" && len(c.Events) == 1
+	return len(c.Facts) == 0 || c.Keep && oneRoutedEvent
 }
 
 // rewritten returns the facts that a turn must leave to their own turns; see outreach.Told.

@@ -11,8 +11,9 @@ import (
 
 // updateNews returns what is new in an update that is not pending yet, or nil if all of it has been sent to the recipient before.
 func (w *Wedding) updateNews(r *Recipient, u *Update, now time.Time) *event.News {
+	b := w.briefAt(r)
 	unsent := func(name string) bool {
-		state, _ := w.factState([]*Recipient{r}, name)
+		state, _ := w.factState(b, []*Recipient{r}, name)
 		return state == NotNotified && w.stated(name)
 	}
 	rehired := u.Occasion == event.Introduction && r.told() // a system keeps its values after a removal
@@ -41,11 +42,11 @@ func (w *Wedding) updateNews(r *Recipient, u *Update, now time.Time) *event.News
 // this address: the change was not routed to her, or has failed at her other addresses.
 func (w *Wedding) reminderNews(key string, to Address, now time.Time) *event.News {
 	var row Row
-	all := w.recipientsOf(key)
-	w.fill(&row, w.heldFacts(), all, w.ParticipantsOf(key)[0])
+	b, all := w.Brief(key), w.recipientsOf(key)
+	w.fill(&row, b, w.heldFacts(), all, w.ParticipantsOf(key)[0])
 	for _, name := range row.Missing {
-		here, _ := w.factState([]*Recipient{w.Peek(to)}, name)
-		anywhere, _ := w.factState(all, name)
+		here, _ := w.factState(b, []*Recipient{w.Peek(to)}, name)
+		anywhere, _ := w.factState(b, all, name)
 		if here == NotNotified && anywhere != StatePending {
 			return &event.News{Since: now.UTC()}
 		}

@@ -79,7 +79,7 @@ func (w *Wedding) ScopeList(scope string, now time.Time) {
 func (w *Wedding) earlierHolders(whole Claim) (scopes []string) {
 	for _, r := range w.Recipients {
 		earlier := whole.Stamp.After(r.Holds[FactSchedule].Stamp)
-		if scope := r.Owner.Scope(); scope != "" && earlier && w.holdsSchedule(r) {
+		if scope := r.Owner.Scope(); scope != "" && earlier && w.Holding(r, FactSchedule) {
 			scopes = collect.AppendNew(scopes, scope)
 		}
 	}

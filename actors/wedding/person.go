@@ -185,7 +185,7 @@ func (b *Brief) asks(name string, recipients []*Recipient) bool {
 	case isBooking(name):
 		return b.hasBooking(name)
 	}
-	state, _ := b.w.factState(recipients, name)
+	state, _ := b.w.factState(b, recipients, name)
 	return state != NotNotified || b.w.misses(b.roles, recipients, name)
 }
 

@@ -253,25 +253,45 @@ func (r *Recipient) Lost(c event.Content) {
 
 // Holding reports whether the recipient holds the wedding's current value of a fact.
 func (w *Wedding) Holding(r *Recipient, fact string) bool {
-	if fact == FactSchedule {
-		return w.holdsSchedule(r)
-	}
-	if fact == FactStart && w.holdsDate(r) {
-		return true
+	if r.Personal {
+		return w.briefAt(r).reached(r, fact)
 	}
 	held, ok := r.Holds[fact]
 	start, hasStart := r.Holds[FactStart]
 	startGivesDate := fact == FactDate && hasStart && !held.Stamp.After(start.Stamp)
-	if startGivesDate && start.Stamp == w.Facts[fact].Current().Stamp {
+	switch {
+	case startGivesDate && start.Stamp == w.Facts[fact].Current().Stamp:
 		return true // an event has repeated the date as its start
-	}
-	if !ok {
+	case !ok:
 		return false
-	}
-	if stated := w.Facts[fact].Current(); w.derives(r, fact) && (Same(fact, held.Value, stated.Value) || held.Stamp.After(stated.Stamp)) {
+	case fact == FactSchedule:
+		return w.isWholeList(held.Value)
+	case w.canDerive(r, fact):
 		return !w.setBack(r, fact)
 	}
-	return Same(fact, held.Value, w.current(fact).Value) || r.Personal && w.onlyRestated(r, fact)
+	return Same(fact, held.Value, w.current(fact).Value)
+}
+
+// reached is Holding for a person's address. If a fact has only followed its cause, the cause alone counts as missing.
+func (b *Brief) reached(r *Recipient, fact string) bool {
+	return b.heldBy(r, fact) || b.w.canDerive(r, fact) && !b.w.setBack(r, fact)
+}
+
+// canDerive reports whether a recipient derives a fact from its cause, and has the last statement about the fact itself.
+func (w *Wedding) canDerive(r *Recipient, fact string) bool {
+	held, ok := r.Holds[fact]
+	if !ok || !w.derives(r, fact) {
+		return false
+	}
+	stated := w.Facts[fact].Current()
+	return Same(fact, held.Value, stated.Value) || held.Stamp.After(stated.Stamp)
+}
+
+// sentOnlyCause reports whether a person was sent an event with a fact's cause but without the fact, such as a new date without an
+// end. Unlike a letter, that message has shown the result without recording it.
+func (w *Wedding) sentOnlyCause(r *Recipient, fact string) bool {
+	cause, ok := r.Holds[w.cause(fact)]
+	return ok && cause.By == 0 && cause.Stamp.After(r.Holds[fact].Stamp)
 }
 
 // onlyRestated reports whether a fact has followed its cause at a person, and later statements have not changed it.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -82,6 +83,11 @@ type Method struct {
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
 	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not
 	Ended      bool      `json:"-"` // its owner must connect it again; deliveries wait meanwhile
+}
+
+// ChangeTypes returns the types of a wedding's main changes. An address is a [Method] if a mapping routes any of them there.
+func ChangeTypes() []string {
+	return []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged}
 }
 
 // Directory knows the current integrations and mappings.
@@ -180,7 +186,8 @@ func (w *Wedding) participantRow(dir Directory, p *Participant, methods []Method
 			recipients = append(recipients, w.Peek(m.Address))
 		}
 	}
-	w.fill(&row, all.facts, recipients, p)
+	b := w.briefFrom(all.shared, key)
+	w.fill(&row, b, all.facts, recipients, p)
 	if !slices.ContainsFunc(personal, func(m Method) bool { return m.Unreachable == "" }) {
 		row.State, row.Reason = Unreachable, ReasonNoMapping
 	}
@@ -192,7 +199,7 @@ func (w *Wedding) participantRow(dir Directory, p *Participant, methods []Method
 			row.Phone = m.Contact
 		}
 	}
-	w.addAnswer(&row, w.briefFrom(all.shared, key).asked(all.recipients[key]))
+	w.addAnswer(&row, b.asked(all.recipients[key]))
 	return row
 }
 
@@ -229,7 +236,11 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 		row.Participant, row.Role = p.ID, p.Role
 		involved = &Participant{Owner: p.Owner, Channels: p.Channels, Notify: p.Notify} // a booking is a matter for the person
 	}
-	w.fill(&row, all.facts, []*Recipient{w.at(m)}, involved)
+	var b *Brief
+	if r.Personal {
+		b = w.briefFrom(all.shared, row.Person)
+	}
+	w.fill(&row, b, all.facts, []*Recipient{w.at(m)}, involved)
 	if m.Ended {
 		row.State, row.Reason = Unreachable, event.ReasonRevoked
 	} else if m.Unreachable != "" {
@@ -237,7 +248,7 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 	}
 	if r.Personal {
 		row.Kind, row.Name = KindPerson, cmp.Or(m.Contact, m.Name)
-		w.addAnswer(&row, w.briefFrom(all.shared, row.Person).asked([]*Recipient{r}))
+		w.addAnswer(&row, b.asked([]*Recipient{r}))
 	}
 	return row
 }
@@ -245,10 +256,11 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *rost
 // fill sets a row's state from the deliveries to its recipients. A fact that was never routed there counts only if the
 // participant misses it, or if it is essential: the start, a changed place or end, a cancellation, or one of their
 // bookings. p is nil for somebody who needs only the essential facts that they have had before, and a cancellation.
-func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Participant) {
+// b is as for factState.
+func (w *Wedding) fill(row *Row, b *Brief, facts []string, recipients []*Recipient, p *Participant) {
 	row.State, row.Holds = Delivered, map[string]string{}
 	personal := slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal })
-	released := slices.ContainsFunc(recipients, w.releases)
+	released := personal && b.released()
 	var bookings []string
 	if p != nil {
 		bookings = p.Bookings
@@ -267,7 +279,7 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, p *Par
 		if released && !decidesNeed(name) {
 			continue
 		}
-		state, reason := w.factState(recipients, name)
+		state, reason := w.factState(b, recipients, name)
 		if state == Delivered || personal && w.minor(row.Person, name, newest.Value) {
 			continue
 		}
@@ -313,8 +325,9 @@ func areInformedSystems(recipients []*Recipient) bool {
 	return len(recipients) > 0 && !slices.ContainsFunc(recipients, func(r *Recipient) bool { return r.Personal || !r.told() })
 }
 
-// factState returns how far the current value of a fact has come with the best of some recipients.
-func (w *Wedding) factState(recipients []*Recipient, name string) (state State, reason string) {
+// factState returns how far the current value of a fact has come with the best of some recipients. b is the brief of the person
+// whom they reach, and may be nil if all are systems.
+func (w *Wedding) factState(b *Brief, recipients []*Recipient, name string) (state State, reason string) {
 	state = NotNotified
 	claim := w.Facts[name].Current()
 	if name == FactSchedule {
@@ -339,7 +352,7 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 			return r.Holds[name].Value != "" && !w.derives(r, name) && slices.Contains(p.Facts, w.cause(name))
 		}
 		switch {
-		case w.Holding(r, name) && !r.Holds[name].Unsure && !r.Holds[name].Overtaken:
+		case w.arrived(b, r, name):
 			return Delivered, ""
 		case owed && !failed, slices.ContainsFunc(r.Pending, bringsValue), slices.ContainsFunc(r.Pending, causesUpdate):
 			state, reason = StatePending, ""
@@ -351,6 +364,15 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 		}
 	}
 	return state, reason
+}
+
+// arrived is like Holding, but the value must not be in doubt or overtaken. b is as for factState.
+func (w *Wedding) arrived(b *Brief, r *Recipient, name string) bool {
+	if !r.Personal {
+		return !r.Holds[name].Unsure && w.Holding(r, name)
+	}
+	held, _ := r.held(name)
+	return !held.Unsure && !held.Overtaken && b.reached(r, name)
 }
 
 // addAnswer adds what a row's person has been asked and has answered.

@@ -80,7 +80,7 @@ func (w *Wedding) differences(roles []*Participant, r *Recipient, how scope) (na
 		if r.Dismissed && known == "" && w.Facts[name].Current().Value == "" { // it may remember a value that was cleared
 			known = w.Facts[name].previous(name).Value
 		}
-		state, reason := w.factState([]*Recipient{r}, name)
+		state, reason := w.factState(nil, []*Recipient{r}, name)
 		_, owed := r.Owed[name]
 		neverSent := state == NotNotified && reason == ""
 		uncorrected := owed && len(r.Pending) == 0 && state == StatePending

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -37,7 +36,7 @@ type WeddingClash struct {
 func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (out PatchedWedding, err error) {
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
 	participants := slices.DeleteFunc(p.wedding.Active(), func(one *wedding.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
-	reached, version, day := map[string]bool{}, p.wedding.Version, p.wedding.Entry().Day()
+	reached := map[string]bool{}
 	assessed := p.wedding.Assess(a.cfg.Weddings.Directory())
 	for _, n := range a.cfg.Weddings.PreviewPatch(p.wedding, p.Events, p.Channels) {
 		item := NotifiedRecipient{Integration: n.Integration, Recipient: n.To, Channel: n.Channel, Type: n.Type}
@@ -65,7 +64,7 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 		out.Suggested = append([]string{}, impact.Suggested...)
 	}
 	for _, participant := range participants {
-		unaffected := slices.Contains(impact.Spared, participant.ID) || spared(p.wedding, participant, version, day)
+		unaffected := slices.Contains(impact.Spared, participant.ID)
 		if len(p.Events) > 0 && !reached[participant.ID] && !unaffected {
 			out.Unreached = append(out.Unreached, participant.ID)
 		}
@@ -73,22 +72,6 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan, messages bool) (ou
 	out.View = *p.wedding.View(p.viewer)
 	out.Clashes, err = a.clashes(ctx, p.wedding, participants)
 	return out, err
-}
-
-// spared reports whether the changes since a version, when the wedding was on the given day, are all times that do not concern
-// a participant.
-func spared(w *wedding.Wedding, p *wedding.Participant, version uint64, day string) bool {
-	if w.Sheets == nil || !w.Sheets.Itemized {
-		return false
-	}
-	sheet := w.Sheets.People[p.PersonKey()]
-	return sheet != nil && sheet.Values[0].Since <= version && !slices.ContainsFunc(w.History, func(c wedding.Change) bool {
-		newFact := c.Version > version && c.Fact != wedding.FactDelay && !strings.HasPrefix(c.Fact, wedding.ItemPrefix)
-		if !newFact {
-			return false
-		}
-		return c.Fact != wedding.FactStart || !sheet.Apart || w.Entry().Day() != day
-	})
 }
 
 // clashes returns the other weddings that participants have on their days at w, among those that the caller may see. An

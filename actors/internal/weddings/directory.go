@@ -67,7 +67,7 @@ func (d *directory) matchesOn(channel string) []registry.Match {
 		return all
 	}
 	ev := &event.Event{Channel: channel, Payload: json.RawMessage(`{}`)}
-	for _, ev.Type = range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
+	for _, ev.Type = range wedding.ChangeTypes() {
 		chosen, passed := d.Registry.Explain(ev)
 		for _, m := range append(chosen, passed...) {
 			listed := slices.ContainsFunc(all, func(old registry.Match) bool { return old.Entry == m.Entry && old.Recipient == m.Recipient })
