@@ -27,15 +27,16 @@ type Brief struct {
 	// Facts has the current value of each stated fact, as in [Recipient.Holds]. It has either the start or the date, and only
 	// her own bookings and items. It is empty if she has been removed.
 	Facts map[string]Held
-	// Apart is set if she has items but not the ceremony, so that only its date concerns her.
-	Apart bool
+
+	// apart is set if she has items but not the ceremony, so that only its date concerns her.
+	apart bool
 
 	w      *Wedding
 	shared *sharedFacts
 	key    string
 	roles  []*Participant // her former roles if she has been removed
 
-	calendar string // see CalendarValue; empty until it is needed
+	calendar string // see calendarValue; empty until it is needed
 }
 
 // Brief returns the brief of the person with a key; see [Participant.PersonKey]. Somebody who has never been a participant, such as
@@ -61,7 +62,7 @@ func (w *Wedding) briefFrom(shared *sharedFacts, key string) *Brief {
 		b.Facts[FactSchedule] = w.personalSheet(key, *shared.schedule)
 	}
 	if sheet := w.sheetOf(key); sheet != nil {
-		b.Apart = sheet.Apart
+		b.apart = sheet.Apart
 	}
 	return b
 }
@@ -123,15 +124,15 @@ func (b *Brief) hasBooking(name string) bool {
 	return slices.ContainsFunc(b.roles, func(p *Participant) bool { return slices.Contains(p.Bookings, name) })
 }
 
-// Matches reports whether a value that she was told or has confirmed is still true, as far as it concerns her.
-func (b *Brief) Matches(name, value string) bool {
+// matches reports whether a value that she was told or has confirmed is still true, as far as it concerns her.
+func (b *Brief) matches(name, value string) bool {
 	current := &b.shared.summary
 	switch {
 	case name == FactStatus:
 		return (value == Cancelled) == current.Cancelled
 	case isBooking(name): // a mapping may route another supplier's booking to her
 		return value == b.shared.held[name].Value
-	case isStart(name) && b.Apart:
+	case isStart(name) && b.apart:
 		return dateOf(b.w.local(value).Text) == dateOf(current.Start)
 	case isStart(name):
 		return Same(FactStart, value, current.Start)
@@ -152,7 +153,7 @@ func (b *Brief) heldBy(r *Recipient, name string) bool {
 	case b.w.onlyRestated(r, name):
 		return true
 	}
-	return b.Matches(name, held.Value)
+	return b.matches(name, held.Value)
 }
 
 // Sheet returns her items, and how they differ from a known value of her schedule, which may be empty. It returns nil if the
@@ -164,15 +165,15 @@ func (b *Brief) Sheet(known string) *event.CallSheet {
 	return b.w.callSheet(b.key, known)
 }
 
-// Summary returns the brief in the form that adapters read. known is as for Sheet. The caller adds what belongs to one message,
+// summary is like Overview, but includes her items. known is as for Sheet. The caller adds what belongs to one message,
 // such as the changes and the link.
-func (b *Brief) Summary(known string) *event.WeddingSummary {
+func (b *Brief) summary(known string) *event.WeddingSummary {
 	sum := b.Overview()
 	sum.Sheet = b.Sheet(known)
 	return sum
 }
 
-// Overview is like Summary, but has no items.
+// Overview returns the brief in the form that adapters read, without her items.
 func (b *Brief) Overview() *event.WeddingSummary {
 	sum := b.w.summaryOf(b.shared)
 	if b.Need == NeedRemoved {

@@ -19,7 +19,7 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 		return t // the turn does not depend on the rest
 	}
 	failure, failed := r.Failures[name]
-	t.Failed = failed && v.matches(name, failure.Value)
+	t.Failed = failed && v.brief.matches(name, failure.Value)
 	t.Named = slices.ContainsFunc(r.Pending, func(p *Pending) bool { return slices.Contains(p.Facts, name) })
 	t.Waiting = v.waiting(r, name) || t.State == outreach.Outdated && v.waiting(r, v.w.cause(name))
 	t.Minor = v.w.minor(v.brief.key, name, v.previous(r, name))
@@ -39,13 +39,13 @@ func (v *survey) state(r *Recipient, name string) outreach.State {
 	switch {
 	case r.doubts(name), r.sendingOther(name, v.current(name).Value) && !v.ignoresTime(r, name):
 		return outreach.Unsure
-	case sawOther && (ok || v.matches(name, "")):
+	case sawOther && (ok || v.brief.matches(name, "")):
 		return outreach.Outdated
 	case v.brief.heldBy(r, name):
 		return outreach.Current
 	case ok:
 		return outreach.Outdated
-	case v.empty(name) && v.matches(name, v.believed(r, name).Value):
+	case v.empty(name) && v.brief.matches(name, v.believed(r, name).Value):
 		return outreach.Empty
 	}
 	return outreach.Untold
@@ -59,15 +59,13 @@ func (v *survey) empty(name string) bool {
 	case name == FactSchedule && !v.w.itemized(): // she gets a published list even if it has only the ceremony
 		return v.w.currentList().Value == ""
 	}
-	return v.matches(name, "")
+	return v.brief.matches(name, "")
 }
 
 // ignoresTime reports whether a fact is the start, of which she needs only the date, and the recipient has that date.
 func (v *survey) ignoresTime(r *Recipient, name string) bool {
-	return name == FactStart && v.brief.Apart && v.w.knowsDate(r)
+	return name == FactStart && v.brief.apart && v.w.knowsDate(r)
 }
-
-func (v *survey) matches(name, value string) bool { return v.brief.Matches(name, value) }
 
 // believed returns the value of a fact that she has read last. That is the recipient's own, unless it has none or is overtaken.
 func (v *survey) believed(r *Recipient, name string) Held {
@@ -92,7 +90,7 @@ func (v *survey) confirmedOther(name string) (string, bool) {
 	}
 	value, ok := p.Values[name]
 	since := func(h Held) bool { return h.Stamp.Accepted > p.Answer.At.UnixMicro() }
-	if !ok || !since(v.current(name)) || v.matches(name, value) {
+	if !ok || !since(v.current(name)) || v.brief.matches(name, value) {
 		return "", false
 	}
 	return value, !slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return since(r.Holds[name]) })
@@ -101,10 +99,10 @@ func (v *survey) confirmedOther(name string) (string, bool) {
 // previous returns the value that a message to a recipient replaces.
 func (v *survey) previous(r *Recipient, name string) string {
 	believed := v.believed(r, name).Value
-	if value, ok := v.confirmedOther(name); ok && (believed != "" || v.matches(name, "")) {
+	if value, ok := v.confirmedOther(name); ok && (believed != "" || v.brief.matches(name, "")) {
 		return value
 	}
-	if !v.matches(name, believed) {
+	if !v.brief.matches(name, believed) {
 		return believed
 	}
 	own, _ := r.held(name)

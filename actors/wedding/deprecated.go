@@ -44,9 +44,9 @@ func (w *Wedding) Address(sum *event.WeddingSummary, r *Recipient, listed bool) 
 	sum.Sheet.Listed = listed
 	sum.Outdated = collect.Filter(sum.Outdated, func(field string) bool { return field != FactSchedule || !listed })
 	sum.Changes = collect.Filter(sum.Changes, func(c event.FactChange) bool {
-		return c.Fact != FactSchedule && (c.Fact != FactStart || !v.matches(c.Fact, c.Previous))
+		return c.Fact != FactSchedule && (c.Fact != FactStart || !v.brief.matches(c.Fact, c.Previous))
 	})
-	if listed && !v.matches(FactSchedule, known) {
+	if listed && !v.brief.matches(FactSchedule, known) {
 		sum.Changes = append(sum.Changes, event.FactChange{Fact: FactSchedule})
 	}
 }

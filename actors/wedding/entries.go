@@ -16,9 +16,9 @@ import (
 // calendarID returns the ID in the wedding's calendar entries.
 func (w *Wedding) calendarID() string { return calendarID(PublicID(w.Key())) }
 
-// Calendar returns her calendar entries, including those that must be withdrawn.
-func (b *Brief) Calendar() []event.CalendarEntry {
-	return append(b.Summary("").Calendar(), b.duplicates()...)
+// entries returns her calendar entries, including those that must be withdrawn.
+func (b *Brief) entries() []event.CalendarEntry {
+	return append(b.summary("").Calendar(), b.duplicates()...)
 }
 
 // Listing returns the summary for a calendar that is rewritten as a whole, such as a feed. It has her items only if she has hours
@@ -34,9 +34,9 @@ func (b *Brief) Listing() *event.WeddingSummary {
 	return sum
 }
 
-// CalendarValue identifies what her calendar must show: the times and places of her entries, and when her own items and the ceremony
+// calendarValue identifies what her calendar must show: the times and places of her entries, and when her own items and the ceremony
 // begin. A calendar that was last sent another value is outdated. The value is empty if the wedding has never had a date.
-func (b *Brief) CalendarValue() string {
+func (b *Brief) calendarValue() string {
 	if b.calendar != "" {
 		return b.calendar
 	}
@@ -46,9 +46,9 @@ func (b *Brief) CalendarValue() string {
 	return b.calendar
 }
 
-// Invite makes a message update a calendar that was last sent the known CalendarValue, if it is outdated.
-func (b *Brief) Invite(sum *event.WeddingSummary, known string) {
-	sum.Invite = known != b.CalendarValue()
+// invite makes a message update a calendar that was last sent the known calendarValue, if it is outdated.
+func (b *Brief) invite(sum *event.WeddingSummary, known string) {
+	sum.Invite = known != b.calendarValue()
 	if !strings.HasSuffix(known, b.duplicatesValue()) {
 		sum.Duplicates = b.duplicates()
 	}
@@ -97,7 +97,7 @@ func (w *Wedding) absorbEntries(other *Wedding) {
 		if p := other.known(func(p *Participant) bool { return p.Owner.Includes(r.Owner) }); p != nil {
 			key = p.PersonKey() // her removal may not have reached her
 		}
-		for _, e := range other.Brief(key).Calendar() {
+		for _, e := range other.Brief(key).entries() {
 			if e.Wedding == w.calendarID() { // a private record has the entries of the shared one
 				continue
 			}

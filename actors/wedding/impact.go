@@ -67,7 +67,7 @@ func (w *Wedding) addImpact(impact *Impact, o *outlook) {
 func (w *Wedding) changedSince(o *outlook) (names []string) {
 	b := w.Brief(o.row.Person)
 	for name, held := range b.Facts {
-		if known := o.facts[name].Value; known != held.Value && !b.Matches(name, known) {
+		if known := o.facts[name].Value; known != held.Value && !b.matches(name, known) {
 			names = append(names, name)
 		}
 	}

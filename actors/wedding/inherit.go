@@ -105,7 +105,7 @@ func (w *Wedding) inheritValues(r, theirs *Recipient) {
 		truth, concerns := brief.Facts[name]
 		judged := !isDetail(name) && (concerns || !isBooking(name))
 		switch {
-		case judged && !brief.Matches(name, held.Value):
+		case judged && !brief.matches(name, held.Value):
 			held.Stamp = own.Stamp                                // the other record's may be newer than the truth
 			held.Unsure = held.Unsure || !w.keeps(brief.roles...) // she is corrected even if she is not kept up to date
 			w.noteMisinformed(brief.key, name, theirs.DeliveredAt)

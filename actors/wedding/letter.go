@@ -42,7 +42,7 @@ type Letter struct {
 // Said is what the record keeps of a message that has arrived.
 type Said struct {
 	Facts    []event.Fact `json:"facts,omitempty"`
-	Calendar string       `json:"calendar,omitempty"` // see Brief.CalendarValue; empty if it has no invitation
+	Calendar string       `json:"calendar,omitempty"` // see Brief.calendarValue; empty if it has no invitation
 	Removal  bool         `json:"removal,omitempty"`
 
 	// The sender sets the remaining fields.
@@ -73,7 +73,7 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 	v := w.surveyFor(nil, r, c.Facts, now)
 	turn, a := v.turn(r, c, t), v.at(r)
 	if turn.Kind == outreach.Calendar {
-		a.Invited, a.StaleCalendar = true, r.Calendar != v.brief.CalendarValue()
+		a.Invited, a.StaleCalendar = true, r.Calendar != v.brief.calendarValue()
 	}
 	d := v.Say(a, turn)
 	answered := turn.Kind == outreach.Reminder && !w.Awaits(v.brief.key, t.Reminder, now)
@@ -133,7 +133,7 @@ func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
 // write puts a decision into the form that adapters read.
 func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now time.Time) *Letter {
 	w := v.w
-	l := &Letter{Kind: d.Kind, Ended: v.brief.ended(), Summary: v.brief.Summary(v.previous(r, FactSchedule))}
+	l := &Letter{Kind: d.Kind, Ended: v.brief.ended(), Summary: v.brief.summary(v.previous(r, FactSchedule))}
 	sum := l.Summary
 	sum.At = now
 	sum.Net = true
@@ -146,7 +146,7 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 	if d.Kind == outreach.Removal {
 		l.Type, l.Payload = adapter.TypeBookingCancelled, w.details(nil, nil)
 		l.Removal, l.News = true, true
-		v.brief.Invite(sum, "")
+		v.brief.invite(sum, "")
 		return l
 	}
 	changed := v.names(d.Facts)
@@ -226,8 +226,8 @@ func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content) {
 	if !shows && (!invited || isAside(c)) {
 		return
 	}
-	l.Calendar = v.brief.CalendarValue()
-	v.brief.Invite(l.Summary, r.Calendar)
+	l.Calendar = v.brief.calendarValue()
+	v.brief.invite(l.Summary, r.Calendar)
 }
 
 // details returns a payload with the current values of some facts, and of those that a person knows already. It must not be changed.

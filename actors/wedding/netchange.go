@@ -15,7 +15,7 @@ func (v *survey) addChanges(l *Letter, r *Recipient, c event.Content, changed []
 	case l.Kind == outreach.Reminder:
 		q := v.w.Question(v.brief.key, sum.At)
 		sum.Changes, sum.Sheet = q.Changes, q.Sheet
-		changed = collect.Filter(changed, func(name string) bool { return !v.matches(name, v.believed(r, name).Value) })
+		changed = collect.Filter(changed, func(name string) bool { return !v.brief.matches(name, v.believed(r, name).Value) })
 	case c.Correction != "", l.Kind == outreach.Introduction:
 		sum.Occasion = occasionOf(l.Kind)
 	}

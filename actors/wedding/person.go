@@ -165,7 +165,7 @@ func (b *Brief) asked(recipients []*Recipient) map[string]string {
 		case !b.asks(name, recipients):
 		case name == FactSchedule:
 			asked[name] = b.Facts[name].Value
-		case name == FactStart && b.Apart && value != "":
+		case name == FactStart && b.apart && value != "":
 			asked[FactDate] = dateOf(value)
 		default:
 			asked[name] = value

@@ -44,7 +44,7 @@ type Recipient struct {
 	// The remaining fields are for a person's address.
 	Unsaid   []string       `json:"unsaid,omitempty"`   // what it holds only behind a link
 	Doubts   []string       `json:"doubts,omitempty"`   // like Held.Unsure, for the facts of which it holds no value
-	Calendar string         `json:"calendar,omitempty"` // the Brief.CalendarValue of its last invitation
+	Calendar string         `json:"calendar,omitempty"` // the Brief.calendarValue of its last invitation
 	Farewell *Farewell      `json:"farewell,omitempty"` // nil unless it was to be told of her last removal
 	Retry    outreach.Retry `json:"retry,omitzero"`     // of an invitation that it has refused
 }

@@ -61,7 +61,7 @@ func factOfPoint(name string) string {
 // current reports whether a value of a fact is still true for her. For an item, value is that of her whole schedule.
 func (b *Brief) current(name, value string) bool {
 	id, isItem := strings.CutPrefix(name, ItemPrefix)
-	if fact := factOfPoint(name); b.Matches(fact, value) || b.w.minor(b.key, fact, value) {
+	if fact := factOfPoint(name); b.matches(fact, value) || b.w.minor(b.key, fact, value) {
 		return true
 	}
 	if !isItem {

@@ -191,7 +191,7 @@ func (v *survey) staleCalendar(r *Recipient, told []outreach.Told) bool {
 	if r.Calendar == "" || !mayDiffer {
 		return false
 	}
-	value := v.brief.CalendarValue()
+	value := v.brief.calendarValue()
 	return value != r.Calendar && value != r.Updated
 }
 
@@ -213,7 +213,7 @@ func (v *survey) senders() []*Participant {
 
 // deadline returns the time beyond which a message to a recipient must not be held. The times that she still believes count too.
 func (v *survey) deadline(r *Recipient, now time.Time) time.Time {
-	sum := v.brief.Summary(v.previous(r, FactSchedule))
+	sum := v.brief.summary(v.previous(r, FactSchedule))
 	start := v.w.startFact()
 	sum.Changes = []event.FactChange{{Fact: FactStart, Previous: cmp.Or(v.previous(r, start), v.w.Facts[start].previous(start).Value)}}
 	return Deadline(sum, now)

@@ -239,7 +239,7 @@ func (w *Wedding) letterFailed(r *Recipient, c event.Content, outcome event.Outc
 		}
 	}
 	if p.Invites {
-		r.Updated = w.briefAt(r).CalendarValue()
+		r.Updated = w.briefAt(r).calendarValue()
 	}
 }
 

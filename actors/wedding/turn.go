@@ -105,7 +105,7 @@ func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Tim
 // onlyTimesOfOthers reports whether some facts can change without concerning her.
 func (v *survey) onlyTimesOfOthers(facts []event.Fact) bool {
 	return v.w.itemized() && !slices.ContainsFunc(facts, func(f event.Fact) bool {
-		return f.Name != FactSchedule && (f.Name != FactStart || !v.brief.Apart)
+		return f.Name != FactSchedule && (f.Name != FactStart || !v.brief.apart)
 	})
 }
 
@@ -166,7 +166,7 @@ func (w *Wedding) personLags(r *Recipient) bool {
 		return true
 	}
 	b := w.briefAt(r)
-	drifted := b.entriesCanDrift() && r.Calendar != b.CalendarValue()
+	drifted := b.entriesCanDrift() && r.Calendar != b.calendarValue()
 	return drifted || w.survey(b, w.recipientsOf(b.key), nil, time.Time{}).Lags()
 }
 
@@ -192,7 +192,7 @@ func (v *survey) addTurn(found *Recipient, m Method, d outreach.Decision, now ti
 	r.Contact = m.fingerprint()
 	names := v.names(d.Facts)
 	if d.Kind == outreach.Calendar {
-		r.Updated = v.brief.CalendarValue() // it is tried once
+		r.Updated = v.brief.calendarValue() // it is tried once
 		names = collect.AppendNew(names, w.startFact())
 	}
 	if d.Kind == outreach.Introduction && w.value(FactCouple) != "" && w.passes(v.senders(), r.Address, FactCouple, "") {
