@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -79,7 +80,34 @@ func (j *Journal) writeLocked(ctx context.Context, all []encodedEvent) ([]Append
 		defer j.channelLocks[n].Release(1) //nolint:gocritic // every lock is held until the function returns
 	}
 	// A caller that gives up must not leave an event on only some of its channels.
-	return j.writeEach(context.WithoutCancel(ctx), all, false)
+	return eachPublish(context.WithoutCancel(ctx), all, j.writeCopies)
+}
+
+// eachPublish calls write with the copies of each event, and stops at the first failure.
+func eachPublish(ctx context.Context, all []encodedEvent, write func(context.Context, []encodedEvent) ([]Appended, error)) ([]Appended, error) {
+	stored := make([]Appended, 0, len(all))
+	for len(all) > 0 {
+		n := copiesOfFirst(all)
+		part, err := write(ctx, all[:n])
+		stored = append(stored, part...)
+		if err != nil {
+			return stored, err
+		}
+		all = all[n:]
+	}
+	return stored, nil
+}
+
+// writeCopies writes the copies of one event on a single node.
+func (j *Journal) writeCopies(ctx context.Context, copies []encodedEvent) ([]Appended, error) {
+	if copies[0].Copies > 1 {
+		p := new(tap.Publication)
+		defer p.Close()
+		for i := range copies {
+			copies[i].publication = p
+		}
+	}
+	return j.writeEach(ctx, copies, false)
 }
 
 // writeEach writes the events one after the other, and stops at the first failure.
@@ -104,9 +132,9 @@ func (j *Journal) writeAtomically(ctx context.Context, all []encodedEvent, repea
 	}
 	last, again, err := j.writeEventBatch(ctx, all)
 	repeated = repeated || again
-	stored := make([]Appended, 0, len(all))
 	switch {
 	case err == nil:
+		stored := make([]Appended, 0, len(all))
 		for i := range all {
 			stored = append(stored, Appended{Seq: last - uint64(len(all)-1-i)})
 		}
@@ -116,24 +144,9 @@ func (j *Journal) writeAtomically(ctx context.Context, all []encodedEvent, repea
 	case copiesOfFirst(all) == len(all):
 		return j.writeEach(ctx, all, repeated)
 	}
-	for len(all) > 0 {
-		n := copiesOfFirst(all)
-		part, err := j.writeAtomically(ctx, all[:n], repeated)
-		if stored = append(stored, part...); err != nil {
-			return stored, err
-		}
-		all = all[n:]
-	}
-	return stored, nil
-}
-
-// copiesOfFirst returns the number of leading events that have the same id.
-func copiesOfFirst(all []encodedEvent) int {
-	n := 1
-	for n < len(all) && all[n].ID == all[0].ID {
-		n++
-	}
-	return n
+	return eachPublish(ctx, all, func(ctx context.Context, copies []encodedEvent) ([]Appended, error) {
+		return j.writeAtomically(ctx, copies, repeated)
+	})
 }
 
 // writeEventBatch stores all events or none, and returns the last one's sequence. It waits for the log and makes
@@ -151,6 +164,9 @@ func (j *Journal) writeEventBatch(ctx context.Context, all []encodedEvent) (last
 		msgs := make([]*nats.Msg, len(all)) // each attempt adds its own batch headers
 		for i, e := range all {
 			msgs[i] = stream.NewMessage(j.eventSubject(e.Channel), e.DedupKey(), e.data)
+			if e.Copies > 1 {
+				msgs[i].Header.Set(shardsHeader, j.shardsOfFirst(all[i:]))
+			}
 		}
 		var err error
 		if last, err = j.writeBatch(ctx, msgs); hasCode(err, codeBatchIncomplete, codeBatchesInFlight) {

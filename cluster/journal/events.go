@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -45,7 +46,8 @@ func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error)
 // encodedEvent is a valid event with its stored form.
 type encodedEvent struct {
 	*event.Event
-	data []byte
+	data        []byte
+	publication *tap.Publication // on a single node, collects its copies; nil if it has none
 }
 
 // prepareEvent validates and encodes an event, and checks that the disk has room.
@@ -63,7 +65,7 @@ func (j *Journal) prepareEvent(ev *event.Event) (encodedEvent, error) {
 	if err := j.disk.Check(datadir.BeginWork); err != nil {
 		return encodedEvent{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
 	}
-	return encodedEvent{ev, data}, nil
+	return encodedEvent{Event: ev, data: data}, nil
 }
 
 // writeEvent is like Append, but does not sync. sent is true if the caller may have stored the event already.
@@ -74,7 +76,7 @@ func (j *Journal) writeEvent(ctx context.Context, e encodedEvent, sent bool) (Ap
 		if seq, err := j.follower.Lookup(ctx, key); err != nil || seq > 0 {
 			return Appended{Seq: seq, Duplicate: seq > 0}, j.fail("appending event "+ev.ID, err)
 		}
-		defer j.follower.Cache.Expect(ev, data)()
+		defer j.follower.Cache.Expect(ev, data, e.publication)()
 	}
 	a, repeated, err := j.appendEvent(ctx, j.eventSubject(ev.Channel), key, data)
 	if err != nil {

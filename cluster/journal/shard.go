@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
+	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 )
 
 // Shard hands out the work of one shard. NextEvents, NextQueued and Release may run concurrently with each other, but
@@ -165,8 +166,9 @@ type RoutedEvent struct {
 	// the event.
 	Fresh bool
 
-	settled []string // IDs of the deliveries that were settled before the takeover
-	of      *routeProgress
+	settled     []string // IDs of the deliveries that were settled before the takeover
+	of          *routeProgress
+	publication *tap.Publication
 }
 
 // Ack marks the event as routed. It does not wait for the log, so the event may be redelivered after a crash.
@@ -190,7 +192,7 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 		if err != nil {
 			return nil, err
 		}
-		if len(msgs) > 0 && s.j.syncEvents(ctx, msgs[len(msgs)-1].Seq) != nil {
+		if len(msgs) > 0 && s.j.syncEvents(ctx, newestWithCopies(msgs)) != nil {
 			s.events.close() // so that the same events are read again
 			s.pause(ctx)
 			continue
@@ -201,22 +203,30 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 			if !ok {
 				continue
 			}
-			ev, err := m.Event, error(nil)
-			if ev == nil {
-				ev, err = decodeEvent(m.Data)
-			}
+			ev, err := eventOf(m)
 			if err != nil {
 				s.j.logUndecodable(streamEvents, m.Seq, m.Subject, err)
 				s.routed.done(m.Seq)
 				continue
 			}
-			ev.Seq = m.Seq
-			events = append(events, &RoutedEvent{Event: ev, Fresh: m.Seq > s.routed.tip, settled: settled, of: s.routed})
+			events = append(events, &RoutedEvent{Event: ev, Fresh: m.Seq > s.routed.tip, settled: settled, of: s.routed, publication: m.Publication})
 		}
 		if len(events) > 0 {
 			return events, nil
 		}
 	}
+}
+
+// eventOf returns a message's event, which it decodes if necessary.
+func eventOf(m tap.Message) (*event.Event, error) {
+	if m.Event != nil {
+		return m.Event, nil
+	}
+	ev, err := decodeEvent(m.Data)
+	if err == nil {
+		ev.Seq = m.Seq
+	}
+	return ev, err
 }
 
 // Queued is an entry that was added to an integration's queue.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -26,6 +27,7 @@ type sharedFeed struct {
 	stream      string
 	filter      func(shard int) string
 	headersOnly bool
+	publication *tap.Publication // the one whose copies are arriving, if any; only the goroutine uses it
 
 	mu      sync.Mutex
 	taps    map[int]*tap.Queue // by shard
@@ -115,6 +117,7 @@ func (f *sharedFeed) follow(ctx context.Context, filters []string, from uint64) 
 		return false, err
 	}
 	defer c.Close()
+	defer f.closePublication()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for ctx.Err() == nil && !c.Over {
@@ -148,8 +151,17 @@ func (f *sharedFeed) receive(ctx context.Context, c *jsclient.Consumer, m *nats.
 	if ctx.Err() != nil { // this consumer may lack the filter of a new tap
 		return
 	}
+	shards := strings.Fields(m.Header.Get(shardsHeader))
+	if len(shards) == 0 { // the remaining copies may have been erased
+		f.closePublication()
+	}
 	if t := f.taps[evsubject.Shard(m.Subject)]; isData && t != nil && c.Passed >= f.next {
-		t.Add(tap.Message{Seq: c.Passed, Subject: m.Subject, Data: m.Data})
+		next := tap.Message{Seq: c.Passed, Subject: m.Subject, Data: m.Data}
+		if len(shards) > 0 {
+			f.addCopy(t, next, shards)
+		} else {
+			t.Add(next)
+		}
 	}
 	f.next = max(f.next, c.Passed+1)
 }

@@ -15,18 +15,24 @@ const QueueBytes = 2 << 20
 // Cache keeps each shard's newest events for the shard's owner. It is safe for concurrent use.
 type Cache struct {
 	mu       sync.Mutex
-	last     uint64                 // sequence of the newest event, or unknown
-	queues   map[int]*tap.Queue     // by shard; only for shards that have had an owner
-	expected map[*byte]*event.Event // events in flight, by the address of their JSON
+	last     uint64             // sequence of the newest event, or unknown
+	queues   map[int]*tap.Queue // by shard; only for shards that have had an owner
+	expected map[*byte]expected // events in flight, by the address of their JSON
+}
+
+// expected is an event that is being appended.
+type expected struct {
+	event       *event.Event
+	publication *tap.Publication
 }
 
 func newCache() *Cache {
-	return &Cache{last: unknown, queues: map[int]*tap.Queue{}, expected: map[*byte]*event.Event{}}
+	return &Cache{last: unknown, queues: map[int]*tap.Queue{}, expected: map[*byte]expected{}}
 }
 
 // Expect announces that ev is about to be appended as data, so that the shard's owner need not decode it. Call
-// done when the append has returned.
-func (c *Cache) Expect(ev *event.Event, data []byte) (done func()) {
+// done when the append has returned. p is nil unless the event has copies.
+func (c *Cache) Expect(ev *event.Event, data []byte, p *tap.Publication) (done func()) {
 	if len(ev.Payload) == 0 {
 		return func() {} // it is stored as null, so the decoded event would differ
 	}
@@ -34,7 +40,7 @@ func (c *Cache) Expect(ev *event.Event, data []byte) (done func()) {
 	own.Payload = bytes.Clone(ev.Payload) // the caller may reuse its buffer
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.expected[&data[0]] = &own
+	c.expected[&data[0]] = expected{&own, p}
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -61,11 +67,17 @@ func (c *Cache) add(seq uint64, subject string, data []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last = seq
-	if q := c.queues[evsubject.Shard(subject)]; q != nil {
-		m := tap.Message{Seq: seq, Subject: subject, Data: data}
-		if len(data) > 0 {
-			m.Event = c.expected[&data[0]]
-		}
-		q.Add(m)
+	q := c.queues[evsubject.Shard(subject)]
+	if q == nil {
+		return
 	}
+	var known expected
+	if len(data) > 0 {
+		known = c.expected[&data[0]]
+		delete(c.expected, &data[0])
+	}
+	if known.event != nil {
+		known.event.Seq = seq
+	}
+	known.publication.Add(q, tap.Message{Seq: seq, Subject: subject, Data: data, Event: known.event})
 }

@@ -16,7 +16,11 @@ type Message struct {
 	Subject string
 	Data    []byte
 	Event   *event.Event // nil if Data has not been decoded
+
+	Publication *Publication // nil unless the event has copies on other channels
 }
+
+func (m Message) awaitsCopies() bool { return m.Publication != nil && !m.Publication.closed.Load() }
 
 // Queue holds the messages of one shard. When it is full, it drops the oldest, and the owner must read those from the
 // log. It is safe for concurrent use.
@@ -46,7 +50,7 @@ func (q *Queue) Add(m Message) {
 }
 
 // Read drops the messages below from, and returns up to limit of the others. complete is false if the queue does not
-// reach back that far.
+// reach back that far. It stops at a message whose Publication is still open.
 func (q *Queue) Read(from uint64, limit int) (msgs []Message, complete bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -56,7 +60,11 @@ func (q *Queue) Read(from uint64, limit int) (msgs []Message, complete bool) {
 	for len(q.msgs) > 0 && q.msgs[0].Seq < from {
 		q.dropOldest()
 	}
-	return slices.Clone(q.msgs[:min(limit, len(q.msgs))]), true
+	msgs = q.msgs[:min(limit, len(q.msgs))]
+	if at := slices.IndexFunc(msgs, Message.awaitsCopies); at >= 0 {
+		msgs = msgs[:at]
+	}
+	return slices.Clone(msgs), true
 }
 
 func (q *Queue) dropOldest() {
