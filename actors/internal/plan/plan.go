@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/tracing"
@@ -39,16 +40,12 @@ func (p *Plan) NeedsMerge() bool {
 	return p.statement != nil && p.planner.Weddings.Needed(p.statement, p.routed)
 }
 
-// Merge adds the event and its deliveries to the wedding. It may be repeated.
-func (p *Plan) Merge(ctx context.Context) error {
-	if p.Event.Copies > 1 { // they wait for each other, to share a write
-		return p.mergeNow(ctx)
-	}
-	return p.planner.Throttle.Do(ctx, p.Event.Seq, p.mergeNow)
-}
-
-func (p *Plan) mergeNow(ctx context.Context) error {
-	return p.planner.Weddings.Route(ctx, p.Event, p.statement, p.routed)
+// Merge adds an event and its deliveries to the wedding. The plans belong to its copies. It may be repeated.
+func (pl *Planner) Merge(ctx context.Context, plans ...*Plan) error {
+	copies := collect.Map(collect.Filter(plans, (*Plan).NeedsMerge), func(p *Plan) weddings.Routing {
+		return weddings.Routing{Event: p.Event, Statement: p.statement, Routed: p.routed}
+	})
+	return pl.Throttle.Do(ctx, plans[0].Event.Seq, func(ctx context.Context) error { return pl.Weddings.Route(ctx, copies) })
 }
 
 // SkipUnaffected ends the deliveries that the wedding has found needless.

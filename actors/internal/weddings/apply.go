@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -17,11 +18,19 @@ type Apply struct {
 	Statement *wedding.Statement `json:"statement"`
 	Dues      []Due              `json:"dues,omitempty"`
 	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
-	Copies    int                `json:"copies,omitempty"` // if set, the event's other copies are about to follow; see event.Event
+	Others    []Copy             `json:"others,omitempty"` // the same event on further channels
 	// Turns is set if the sender writes messages to people when they are sent. A node of an earlier release writes them now.
 	Turns bool `json:"turns,omitempty"`
 	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
 	Replay progress.Cause `json:"replay,omitempty"`
+}
+
+// Copy is what distinguishes an event on one channel from the first copy in its Apply.
+type Copy struct {
+	Seq          uint64        `json:"seq"`
+	Channel      string        `json:"channel"`
+	ChannelOwner wedding.Owner `json:"channelOwner,omitempty"`
+	Dues         []Due         `json:"dues,omitempty"`
 }
 
 // Resend describes why an event is sent again.
@@ -72,6 +81,19 @@ func (a *Apply) validate() error {
 	return nil
 }
 
+// statements returns the statement of each copy.
+func (a *Apply) statements() []*wedding.Statement {
+	all := []*wedding.Statement{a.Statement}
+	for _, c := range a.Others {
+		all = append(all, restate(a.Statement, c.Seq, c.Channel, c.ChannelOwner))
+	}
+	return all
+}
+
+func (a *Apply) hasDues() bool {
+	return len(a.Dues) > 0 || slices.ContainsFunc(a.Others, func(c Copy) bool { return len(c.Dues) > 0 })
+}
+
 func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	s := a.Statement
 	if slices.ContainsFunc(s.Named(), func(n event.WeddingName) bool { return k.erased(s.Stamp, n.String(), "") }) {
@@ -81,10 +103,11 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	if key != k.id || err != nil {
 		return Result{Redirect: key}, err
 	}
+	statements := a.statements()
 	// Most events without facts only need the wedding for the text of their messages.
-	reads := k.exists() && !k.Needed(s, nil)
+	reads := k.exists() && !slices.ContainsFunc(statements, k.changesRecord)
 	if !k.exists() {
-		if a.Resend != nil || !k.worthCreating(s) {
+		if a.Resend != nil || !slices.ContainsFunc(statements, k.worthCreating) {
 			return Result{NotFound: true}, nil
 		}
 		if err := k.create(ctx, name); err != nil {
@@ -99,13 +122,26 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		if result, err = k.link(ctx, s); result.Redirect != "" || err != nil {
 			return result, err
 		}
-		k.merge(ctx, s)
+		k.mergeUnlessPatched(ctx, statements)
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
-	whole := s.Content(k.id)
 	result.Summary = k.w.Summary(s)
 	dir := k.directory()
-	for _, due := range a.Dues {
+	result.Dues = a.registerAll(k, dir, s, a.Dues, &result)
+	for i, c := range a.Others {
+		result.Others = append(result.Others, a.registerAll(k, dir, statements[1+i], c.Dues, &result))
+	}
+	k.mustSave = k.mustSave || !reads
+	if k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
+		result.Renamed = k.w.ID
+	}
+	return result, nil
+}
+
+// registerAll notes the deliveries of one copy, and adds any corrections to result.
+func (a *Apply) registerAll(k *Keeper, dir *directory, s *wedding.Statement, dues []Due, result *Result) (all []DueResult) {
+	whole := s.Content(k.id)
+	for _, due := range dues {
 		content := whole
 		if due.FactsOnly {
 			content = wedding.FactsOnly(whole)
@@ -125,7 +161,7 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 			found.Content, found.Deadline = &verdict.Content, verdict.Deadline
 			found.Unaffected = verdict.Skip != ""
 		default:
-			k.register(a, due, content, &found)
+			k.register(a, s, due, content, &found)
 		}
 		if isTurn && len(s.Facts) > 0 {
 			k.ensureSecret()
@@ -133,13 +169,9 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		if isTurn && !a.Turns && a.Replay == "" {
 			k.writeEarly(s, due, *cmp.Or(found.Content, &content), &found)
 		}
-		result.Dues = append(result.Dues, found)
+		all = append(all, found)
 	}
-	k.mustSave = k.mustSave || !reads
-	if k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
-		result.Renamed = k.w.ID
-	}
-	return result, nil
+	return all
 }
 
 // writeEarly adds a person's letter to found, in the form that a node of an earlier release reads.
@@ -159,6 +191,14 @@ func (k *Keeper) merge(ctx context.Context, statements ...*wedding.Statement) {
 	k.scopeOldList(ctx, statements...)
 	k.w.Merge(k.Now(), statements...)
 	k.alert()
+}
+
+// mergeUnlessPatched is like merge, but leaves out the statements that the last patch has merged.
+func (k *Keeper) mergeUnlessPatched(ctx context.Context, statements []*wedding.Statement) {
+	left := collect.Filter(statements, func(s *wedding.Statement) bool { return !slices.Contains(k.patched, s.Stamp) })
+	if len(left) > 0 {
+		k.merge(ctx, left...)
+	}
 }
 
 // alert adds the notices about conflicts that are due, and sets the timer for any others.
@@ -188,7 +228,7 @@ func links(s *wedding.Statement) bool {
 }
 
 // register notes a delivery at each of its recipients.
-func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) {
+func (k *Keeper) register(a *Apply, s *wedding.Statement, due Due, c event.Content, found *DueResult) {
 	if a.Resend != nil {
 		found.Superseded, found.Overtaken = len(due.To) > 0 && !a.Resend.Force, a.Resend.Force
 		for _, to := range due.To {
@@ -206,7 +246,7 @@ func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) 
 		}
 	}
 	for _, to := range due.To {
-		r := k.w.Track(to, a.Statement)
+		r := k.w.Track(to, s)
 		r.Owner, r.Personal = due.Owner, due.Personal
 		switch {
 		case due.Reason == event.ReasonEcho:

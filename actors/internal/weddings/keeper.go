@@ -26,6 +26,7 @@ type Keeper struct {
 	mustSave bool             // w has changes that must be stored before the results are returned
 
 	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
+	patched   []event.Stamp           // of the statements that the last patch has merged into w
 	wholeList event.Stamp             // of the schedule that scopeOldList has last found to have no scope
 }
 
@@ -121,7 +122,7 @@ func affectsQuestions(cmd Command) bool {
 	case *SetParticipant:
 		return true
 	case *Apply:
-		return len(c.Statement.Facts) > 0 && len(c.Dues) > 0
+		return len(c.Statement.Facts) > 0 && c.hasDues()
 	}
 	return false
 }
@@ -159,6 +160,7 @@ func (k *Keeper) load(ctx context.Context) error {
 	k.revision = stored.Revision
 	k.stored = stored.Data
 	k.entry = nil
+	k.patched = nil
 	k.fresh = true
 	if w == nil {
 		k.w = &wedding.Wedding{ID: k.id}

@@ -37,9 +37,8 @@ type publication struct {
 	result Result
 }
 
-// run appends the events and merges them right away, so that the next patch sees the new version. Routing merges
-// them again, which also covers a crash or a full store. A patch that has appended an event has succeeded, and is in
-// k.published.
+// run appends the events and merges them right away, so that the next patch sees the new version. After a crash or with
+// a full store, routing merges them instead. A patch that has appended an event has succeeded, and is in k.published.
 func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
 	if k.published[p] == nil {
 		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || k.closed() {
@@ -74,6 +73,7 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 		k.w.Strict = false // vendors now know the couple by the wedding's ID
 	}
 	k.merge(ctx, statements...)
+	k.patched = collect.Map(statements, func(s *wedding.Statement) event.Stamp { return s.Stamp })
 	result.View = k.w.View(p.Events[0].Author)
 	k.published[p].result = result
 	return result, nil

@@ -5,118 +5,14 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
-
-// Statement returns what an event says about its wedding, or nil if it is not about one.
-func (s *Service) Statement(ev *event.Event) *wedding.Statement {
-	if ev.Source == event.SystemSource {
-		return nil
-	}
-	owner, vars := s.Registry.OwnerOf(ev.Channel)
-	id, ofCouple := strings.CutPrefix(ev.Channel, "couple:updates:")
-	unknownCouple := ofCouple && vars == nil && event.CoupleOf(ev.Channel) == ""
-	if unknownCouple && ev.Wedding(nil) == "" {
-		if e := s.Index.Lookup(id); e != nil && slices.Contains(e.Channels, ev.Channel) { // an ID without a digit
-			vars = map[string]string{"coupleId": id}
-		}
-	}
-	ids := slices.DeleteFunc(ev.WeddingIDs(vars), func(id string) bool { return id != wedding.PublicID(id) })
-	names := slices.DeleteFunc(ev.WeddingNames(vars), func(n event.WeddingName) bool { return n.ID != wedding.PublicID(n.ID) })
-	if len(ids) == 0 || len(names) == 0 {
-		return nil
-	}
-	st := &wedding.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
-	integration, fromWebhook := strings.CutPrefix(ev.Source, event.WebhookSource)
-	switch {
-	case ev.Origin != nil:
-		st.Source, st.Author = ev.Origin.Source, ev.Origin.Author
-	case isProposal(ev): // its author was determined before it was moved
-		if ev.Source == "api" && len(ev.Author) > 0 {
-			st.Source += ":" + st.Author.String()
-		}
-	case strings.HasPrefix(ev.Source, event.IntegrationSource):
-		return nil // an owner's mapping may have rewritten it
-	case fromWebhook && ev.Author == nil: // the edge sets no author if only a mapping finds the wedding
-		if entry, ok := s.Registry.Lookup(integration); ok {
-			st.Author = entry.Integration.Principal()
-		}
-	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
-		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
-		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
-		st.Author = channelAuthor(ev, owner, vars)
-		if s.poses(ev, st.Author) {
-			st.Author = wedding.Owner{event.AuthorChannel: ev.Channel}
-		}
-		if ev.Source == "api" && ev.Author != nil {
-			st.Source += ":" + st.Author.String()
-		}
-	case ev.Source == "api":
-		if ev.Author == nil && ev.Seq > 0 {
-			st.Author = s.earlierAuthor(ev)
-		}
-		if len(st.Author) > 0 {
-			st.Source += ":" + st.Author.String()
-		}
-	}
-	if len(st.Author) == 0 {
-		st.Author = nil
-	}
-	if couple := st.Author.Couple(); slices.Contains(ids, couple) {
-		st.IDs = []string{couple}
-	}
-	if own := st.Author.Name(); own.IsNumber() && names[0] == (event.WeddingName{ID: own.ID}) {
-		names[0] = own
-	}
-	agency := s.Index.AgencyOf(names[0].String())
-	if agency != "" && st.Source == "api:"+event.AgencyVar+"="+agency {
-		st.Source = "api"
-	}
-	st.Read(ev, s.factOwners(agency))
-	return st
-}
-
-// earlierAuthor returns the author of an event that an earlier release has accepted from an unknown API key. If an
-// owner's key could have published it, it counts as that owner's. If there are several, it changes no wedding.
-func (s *Service) earlierAuthor(ev *event.Event) wedding.Owner {
-	if s.Publishers == nil {
-		return nil
-	}
-	switch owners := s.Publishers(ev.Channel, ev.AcceptedAt); len(owners) {
-	case 0:
-		return nil
-	case 1:
-		return owners[0]
-	}
-	return wedding.Owner{event.AuthorChannel: ev.Channel}
-}
-
-// poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.
-func (s *Service) poses(ev *event.Event, author wedding.Owner) bool {
-	byOwnersKey := ev.Source == "api" && ev.Sender != ""
-	proven := ev.Sender == event.SenderOf(author) && author.Couple() == "" // a venue that adds a coupleId is the same sender as the couple
-	return byOwnersKey && !proven && s.Registry.CapturedByOwner(ev.Channel)
-}
-
-// channelAuthor returns the author of an event whose sender is known only to have access to its channel.
-func channelAuthor(ev *event.Event, owner wedding.Owner, vars map[string]string) wedding.Owner {
-	if owner != nil {
-		return owner
-	}
-	if names := (&event.Event{Channel: ev.Channel}).WeddingNames(vars); len(names) > 0 {
-		if n := names[len(names)-1]; n.Kind == event.WeddingID && n.IsNumber() {
-			return wedding.Owner{"weddingId": n.ID}
-		}
-		return wedding.Owner{"coupleId": names[len(names)-1].ID}
-	}
-	return wedding.Owner{event.AuthorChannel: ev.Channel}
-}
 
 // Routed is a delivery together with the match that produced it.
 type Routed struct {
@@ -129,40 +25,89 @@ type Routed struct {
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
 func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
-	changesRecord := !st.IsEmpty() || links(st) && !s.Index.Linked(st)
 	toPerson := func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) }
-	return changesRecord || slices.ContainsFunc(routed, toPerson)
+	return s.changesRecord(st) || slices.ContainsFunc(routed, toPerson)
+}
+
+func (s *Service) changesRecord(st *wedding.Statement) bool {
+	return !st.IsEmpty() || links(st) && !s.Index.Linked(st)
 }
 
 // IsPersonal reports whether the vendors of a category send messages to people.
 func IsPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem }
 
-// Route adds an event to its wedding and completes its deliveries. They get their contents and deadlines, and those to people
-// become turns, which are written when they are sent. If the wedding is unavailable, the
-// deliveries are sent as they are and the event joins the backlog. Messages to people whom the event does not concern
-// are marked as skipped. After an error, Route must be repeated.
-func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
-	a := &Apply{Statement: st}
-	if len(st.Facts) > 0 && s.Now().Sub(ev.AcceptedAt) < time.Second { // a channel with a backlog must not wait for others
-		a.Copies = ev.Copies
+// Routing is an event on one channel, with its deliveries.
+type Routing struct {
+	Event     *event.Event
+	Statement *wedding.Statement
+	Routed    []Routed
+}
+
+// mergesWith reports whether two events say the same about the same wedding.
+func (r Routing) mergesWith(other Routing) bool {
+	copies := hasCopies(r.Event) && hasCopies(other.Event) && areCopies(r.Event, other.Event)
+	return copies && speaksFor(r.Statement, other.Statement) && slices.Equal(r.Statement.Names, other.Statement.Names)
+}
+
+// Route adds the copies of an event to its wedding, and completes their deliveries. They get their contents and deadlines,
+// and those to people become turns. Messages to people whom the event does not concern are marked as skipped.
+//
+// If the wedding is unavailable, the deliveries are sent as they are and the copies join the backlog. After an error,
+// Route must be repeated.
+func (s *Service) Route(ctx context.Context, copies []Routing) error {
+	for len(copies) > 0 { // usually once, but a channel can imply another wedding or author
+		alike := []Routing{copies[0]}
+		var others []Routing
+		for _, r := range copies[1:] {
+			if alike[0].mergesWith(r) {
+				alike = append(alike, r)
+			} else {
+				others = append(others, r)
+			}
+		}
+		if err := s.routeTogether(ctx, alike); err != nil {
+			return err
+		}
+		copies = others
 	}
-	result, err := s.track(ctx, ev, a, routed)
-	for _, r := range routed {
-		if d := r.Delivery; r.Outcome == "" && d.Body == nil && !d.Unencoded {
-			body, failed := routing.Encode(r.Match, ev)
+	return nil
+}
+
+// routeTogether is like Route, for copies that share one command.
+func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
+	first := copies[0]
+	result, err := s.track(ctx, copies, nil)
+	var ignored []Routing // a node of an earlier release applies only the first copy
+	if err == nil && !result.NotFound {
+		copies, ignored = copies[:1+len(result.Others)], copies[1+len(result.Others):]
+		err = s.cancelSiblings(ctx, first.Statement, result.ID)
+	}
+	if err != nil && ctx.Err() != nil {
+		return ctx.Err()
+	}
+	for _, r := range copies {
+		r.encodeRest()
+		if err == nil {
+			continue
+		}
+		if err := s.postpone(ctx, r.Statement, r.Routed); err != nil {
+			return err
+		}
+	}
+	if err := s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections); err != nil {
+		return err
+	}
+	return s.Route(ctx, ignored)
+}
+
+// encodeRest encodes the deliveries to people that have not become turns.
+func (r Routing) encodeRest() {
+	for _, routed := range r.Routed {
+		if d := routed.Delivery; routed.Outcome == "" && d.Body == nil && !d.Unencoded {
+			body, failed := routing.Encode(routed.Match, r.Event)
 			d.Body, d.Unencoded = body, failed != nil // its attempt then fails with the reason
 		}
 	}
-	if err == nil && !result.NotFound {
-		err = s.cancelSiblings(ctx, st, result.ID)
-	}
-	if err != nil && ctx.Err() == nil {
-		return s.postpone(ctx, st, routed)
-	}
-	if err != nil {
-		return ctx.Err()
-	}
-	return s.Correct(ctx, ev.DedupKey(), ev.Channel, result.Corrections)
 }
 
 // Resend is like Route, for an event that is sent again. It reports whether later events replace the delivery.
@@ -172,7 +117,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 		return false
 	}
 	Forward(r, ev, st)
-	result, err := s.track(ctx, ev, &Apply{Statement: st, Resend: &how}, []Routed{r})
+	result, err := s.track(ctx, []Routing{{ev, st, []Routed{r}}}, &how)
 	if err != nil || len(result.Dues) == 0 {
 		return false
 	}
@@ -182,29 +127,47 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 	return result.Dues[0].Superseded
 }
 
-func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed []Routed) (Result, error) {
-	st := a.Statement
-	a.Turns = true
-	for _, r := range routed {
-		due := s.due(r, st)
-		due.FactsOnly = a.Resend != nil && factsOnly(r.Match, ev, st)
-		a.Dues = append(a.Dues, due)
+// track sends the copies of an event to their wedding in one command, and completes the deliveries that it has registered.
+func (s *Service) track(ctx context.Context, copies []Routing, resend *Resend) (Result, error) {
+	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Turns: true}
+	for _, r := range copies[1:] {
+		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: s.dues(r, resend)})
 	}
-	result, err := s.try(ctx, firstKey(st), a)
-	if result.NotFound { // a stranger must not send in the name of the wedding's agency, or at its cost
-		for _, r := range routed {
-			r.Delivery.Agency = ev.Agency()
+	result, err := s.try(ctx, firstKey(a.Statement), a)
+	switch {
+	case err != nil:
+	case result.NotFound: // a stranger must not send in the name of the wedding's agency, or at its cost
+		for _, r := range copies {
+			for _, routed := range r.Routed {
+				routed.Delivery.Agency = r.Event.Agency()
+			}
+		}
+	default:
+		s.complete(copies[0], &result, result.Dues)
+		for i, dues := range result.Others {
+			s.complete(copies[1+i], &result, dues)
 		}
 	}
-	if err != nil || result.NotFound {
-		return result, err
-	}
+	return result, err
+}
+
+func (s *Service) dues(r Routing, resend *Resend) []Due {
+	return collect.Map(r.Routed, func(routed Routed) Due {
+		due := s.due(routed, r.Statement)
+		due.FactsOnly = resend != nil && factsOnly(routed.Match, r.Event, r.Statement)
+		return due
+	})
+}
+
+// complete gives the deliveries of one copy what the wedding has returned for them.
+func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
+	ev, st, routed := to.Event, to.Statement, to.Routed
 	contents := []event.Content{st.Content(result.ID)}
 	deadline := wedding.Deadline(result.Summary, s.Now())
 	for i, r := range routed {
 		d := r.Delivery
 		d.WeddingID = cmp.Or(result.Renamed, d.WeddingID)
-		due := result.Dues[i]
+		due := dues[i]
 		isTurn := r.Outcome == "" && IsPersonal(d.Category) && due.Admitted
 		if isTurn {
 			d.Unencoded, d.Event = true, ev
@@ -230,7 +193,6 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		}
 		routed[i].Deadline = cmp.Or(due.Deadline, deadline)
 	}
-	return result, nil
 }
 
 // firstKey returns the key of the record that is most likely to be a statement's.

@@ -53,6 +53,7 @@ type Service struct {
 	SharePercent int                    // an agency's share of the store; 0 for no limit
 	Reached      *prometheus.CounterVec // counts the times that a share was full, by setting
 
+	parsed      parsedEvents
 	linkPrefix  atomic.Pointer[string]
 	gaps        atomic.Pointer[wedding.Gaps]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings

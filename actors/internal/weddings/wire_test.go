@@ -28,7 +28,8 @@ func examples() map[string]weddings.Request {
 	answer := wedding.Answer{Via: "link", At: at}
 	remark := wedding.Remark{Person: "ana", Kind: "reply", Text: "Grüße <3", At: at}
 	return map[string]weddings.Request{
-		"apply":            {Command: &weddings.Apply{Statement: statement, Dues: dues, Copies: 2}},
+		"apply":            {Command: &weddings.Apply{Statement: statement, Dues: dues}},
+		"apply-copies":     {Command: &weddings.Apply{Statement: statement, Others: []weddings.Copy{{Seq: 5, Channel: "supplier:dashboard:ana", ChannelOwner: owner, Dues: dues[1:]}}}},
 		"apply-resend":     {Command: &weddings.Apply{Statement: statement, Resend: &weddings.Resend{UpTo: 9}}},
 		"report":           {Command: &weddings.Report{Report: report}},
 		"checkpoint":       {Command: &weddings.Checkpoint{Report: report}},

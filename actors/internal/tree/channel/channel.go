@@ -2,6 +2,7 @@ package channel
 
 import (
 	"context"
+	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -27,7 +28,7 @@ type channel struct {
 	*backlog
 	planner *plan.Planner
 	child   *tree.Child
-	busy    bool // a worker is using the log for the oldest event
+	busy    bool // the oldest event is waiting for a worker, or for another channel
 }
 
 // backlog is the state that outlives the actor's restarts.
@@ -38,8 +39,9 @@ type backlog struct {
 // unrouted is an event in a channel's actor.
 type unrouted struct {
 	*journal.RoutedEvent
-	offered  bool // the Outbox has its deliveries
-	assigned bool // this node knows the current agency of its wedding
+	change   *plan.Change // nil if it is planned alone
+	offered  bool         // the Outbox has its deliveries
+	assigned bool         // this node knows the current agency of its wedding
 }
 
 // handled reports whether a delivery was settled before a takeover, or offered before the actor restarted.
@@ -53,7 +55,7 @@ func (ch *channel) Receive(c actor.Context) {
 		ch.Begin(c)
 	case Route:
 		ch.child.Seen++
-		ch.events = append(ch.events, unrouted{RoutedEvent: m.Event})
+		ch.events = append(ch.events, unrouted{RoutedEvent: m.Event, change: plan.ChangeOf(m.Event)})
 	case tree.Callback:
 		ch.Run(m)
 	case tree.AskIdle:
@@ -78,8 +80,11 @@ func (ch *channel) mayRoute() bool { return !ch.busy && !ch.Own.Draining() && ch
 // route starts routing the oldest event.
 func (ch *channel) route() {
 	head := ch.events[0]
-	if !head.assigned && ch.planner.NeedsAgency(head.Event) {
-		ch.persist(ch.planner.AwaitAgencies, func() { ch.events[0].assigned = true })
+	if head.change != nil {
+		ch.routeCopy()
+		return
+	}
+	if ch.awaitAgencies(head.Event) {
 		return
 	}
 	p := ch.planner.Plan(head.Event)
@@ -88,14 +93,26 @@ func (ch *channel) route() {
 		ch.hold(p)
 		return
 	}
-	ch.persist(p.Merge, func() {
-		p.SkipUnaffected()
-		ch.hold(p)
-	})
+	ch.persist(ch.merge(p), func() { ch.hold(p) })
+}
+
+// awaitAgencies starts to wait for the weddings' agencies if a copy of the oldest event needs them, and reports whether it did.
+func (ch *channel) awaitAgencies(copies ...*event.Event) bool {
+	if ch.events[0].assigned || !slices.ContainsFunc(copies, ch.planner.NeedsAgency) {
+		return false
+	}
+	ch.persist(ch.planner.AwaitAgencies, func() { ch.events[0].assigned = true })
+	return true
+}
+
+// merge returns the step that merges plans into their wedding.
+func (ch *channel) merge(plans ...*plan.Plan) func(context.Context) error {
+	return func(ctx context.Context) error { return ch.planner.Merge(ctx, plans...) }
 }
 
 // hold decides when the deliveries of the oldest event are due, and then offers them.
 func (ch *channel) hold(p *plan.Plan) {
+	p.SkipUnaffected()
 	if !p.Hold() {
 		ch.offer(p)
 		return

@@ -4,9 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 type fixedRecord struct{ dirty, calling bool }
@@ -16,11 +14,6 @@ func (r fixedRecord) Calling() bool { return r.calling }
 
 func requestFor(cmd weddings.Command) Request {
 	return Request{Request: weddings.Request{Command: cmd}}
-}
-
-func copyOf(accepted int64, copies int) Request {
-	st := &wedding.Statement{Stamp: event.Stamp{Accepted: accepted}}
-	return requestFor(&weddings.Apply{Statement: st, Copies: copies})
 }
 
 // timedQueue is a queue with a clock.
@@ -39,26 +32,6 @@ func (q *timedQueue) expect(record fixedRecord, due int, wait time.Duration) {
 	}
 }
 
-func TestCopiesOfAnEventShareOneWrite(t *testing.T) {
-	t.Parallel()
-	q := timedQueue{t: t, now: time.Unix(1, 0)}
-	for range 49 {
-		q.add(copyOf(1, 50), q.now)
-		q.expect(fixedRecord{}, 0, copyWait)
-		q.now = q.now.Add(copyWait / 2)
-	}
-	q.add(requestFor(&weddings.Review{}), q.now)
-	q.expect(fixedRecord{}, 1, copyWait/2)
-	q.add(copyOf(1, 50), q.now)
-	q.expect(fixedRecord{}, 50, 0)
-
-	q.add(copyOf(2, 2), q.now) // the other channel lags
-	q.now = q.now.Add(copyWait)
-	q.expect(fixedRecord{}, 1, 0)
-	q.add(copyOf(2, 2), q.now)
-	q.expect(fixedRecord{}, 1, 0)
-}
-
 func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
@@ -75,7 +48,7 @@ func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 	q.expect(fixedRecord{calling: true}, 1, 0) // another command has saved the record
 
 	q.add(checkpoint, q.now)
-	q.add(copyOf(1, 2), q.now)
+	q.add(requestFor(&weddings.Review{}), q.now)
 	if requests, _ := q.take(q.now, busy, true); len(requests) != 2 {
 		t.Errorf("a handover gets %d of 2 requests", len(requests))
 	}
