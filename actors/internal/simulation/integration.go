@@ -62,6 +62,7 @@ type actor struct {
 	inbox      *core.Inbox
 	calls      int
 	reserved   int
+	reporting  []*success
 	refused    []core.Link // links whose offers arrived during the handover
 	wake, idle alarm
 	asked      core.Retries // the retry times that this actor has passed to its Inbox
@@ -171,7 +172,9 @@ func (a *actor) dispatch() {
 			if t == nil {
 				break
 			}
-			a.call(t)
+			if !a.awaitReport(t) {
+				a.call(t)
+			}
 		}
 		if duplicates := before - expired - a.inbox.Len(); duplicates > 0 {
 			w.result.Counts["state: Waiting -> Finished (duplicate)"] += duplicates
@@ -230,12 +233,10 @@ func (a *actor) exchange(t *core.Task) {
 	if a.slow > 0 {
 		latency = 1500 * ms
 	}
-	unsaved := false
 	respond := func(step wedding.Step, handle func()) {
 		w.after(a.process, w.upTo(latency), func() {
-			a.report(step, d, func(effect wedding.Effect) {
+			a.report(step, d, func(wedding.Effect) {
 				a.calls--
-				unsaved = !effect.Store
 				handle()
 			})
 		})
@@ -269,7 +270,7 @@ func (a *actor) exchange(t *core.Task) {
 			respond(noResponse, func() { a.postpone(t) })
 		default:
 			w.receive(a, d)
-			respond(wedding.StepDelivered, func() { a.finish("state: Sending -> Finished", t, unsaved) })
+			w.after(a.process, w.upTo(latency), func() { a.succeed(t) })
 		}
 	})
 }
@@ -304,9 +305,6 @@ func (a *actor) deadLetter(t *core.Task) {
 func (a *actor) finish(transition string, t *core.Task, unsaved bool) {
 	a.w.note(transition, a, t.Delivery)
 	a.step(core.Finish{Task: t, Result: core.Result{Delivery: t.Delivery, Record: &event.DeliveryRecord{}}, Unsaved: unsaved})
-	if unsaved {
-		a.checkpoint(t)
-	}
 }
 
 // receive notes that the vendor has accepted a delivery. A replay is out of order by design, so it has no receipt.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -172,6 +173,11 @@ func (o *owner) read() {
 // route routes an event after the earlier events of its channel.
 func (o *owner) route(p *publication, settled []string) {
 	w := o.w
+	early := p.tale != nil && len(settled) == 0 && w.chance(mergedEarly)
+	if early {
+		w.note("event: merged by another channel", o, p.id)
+		w.register(p.tale, collect.Map(p.parcels, func(one *parcel) *event.Delivery { return one.delivery(w.clock()) }))
+	}
 	part := func(parcels []*parcel, more bool) {
 		at := max(o.routed[p.channel], w.now) + w.upTo(w.Routing)
 		o.routed[p.channel] = at
@@ -184,7 +190,9 @@ func (o *owner) route(p *publication, settled []string) {
 				}
 				ds = append(ds, one.delivery(w.clock()))
 			}
-			w.register(p.tale, ds)
+			if !early {
+				w.register(p.tale, ds)
+			}
 			w.note("event: routed", o, p.id)
 			o.step(core.Route{Seq: p.seq, Deliveries: ds, More: more})
 		})

@@ -17,6 +17,9 @@ import (
 // other seeds are needed for the paths that bypass it.
 const weddingEvery = 5
 
+// mergedEarly is the share of events with facts that another channel merges, before the earlier events of their own.
+const mergedEarly = 0.3
+
 // keeper is a wedding's record, as the wedding's actor has it in memory.
 type keeper struct {
 	record *wedding.Wedding
@@ -148,6 +151,49 @@ func (a *actor) report(step wedding.Step, d *event.Delivery, then func(wedding.E
 		m.Step, m.Defer = step, step == wedding.StepDelivered
 		return record.Report(m, a.w.clock())
 	})
+}
+
+// success is a delivery whose wedding may not know yet that it has arrived.
+type success struct {
+	parcel *parcel
+	behind []*core.Task // about the same wedding, to the same recipient
+}
+
+// succeed lets a task's lane continue, and then reports the success to its wedding.
+func (a *actor) succeed(t *core.Task) {
+	const transition = "state: Sending -> Finished"
+	a.calls--
+	s := &success{parcel: a.w.parcels[t.Delivery.ID]}
+	if s.parcel.event.tale == nil {
+		a.finish(transition, t, false)
+		return
+	}
+	a.reporting = append(a.reporting, s)
+	a.finish(transition, t, true)
+	a.report(wedding.StepDelivered, t.Delivery, func(effect wedding.Effect) {
+		a.reporting = slices.DeleteFunc(a.reporting, func(other *success) bool { return other == s })
+		for _, next := range s.behind {
+			a.step(core.Postpone{Task: next})
+		}
+		if effect.Store {
+			a.step(core.Saved{Task: t})
+		} else {
+			a.checkpoint(t)
+		}
+	})
+}
+
+// awaitReport makes a task wait if its wedding may lack a success at the same recipient, and reports whether it must.
+func (a *actor) awaitReport(t *core.Task) bool {
+	p := a.w.parcels[t.Delivery.ID]
+	for _, s := range a.reporting {
+		sameWedding := p.event.tale != nil && p.event.tale.keeper == s.parcel.event.tale.keeper
+		if sameWedding && p.route.address() == s.parcel.route.address() {
+			s.behind = append(s.behind, t)
+			return true
+		}
+	}
+	return false
 }
 
 // checkpoint has a delivery's wedding store its success, after waiting for others as the wedding's actor does.
