@@ -20,11 +20,11 @@ type Result struct {
 	Heard   bool                  // the result says something about the vendor's health
 	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
 	Told    weddings.Told         // what a message to a person has said
-	// Checkpoint, unless it is nil, returns when the delivery's wedding has stored the success.
-	Checkpoint func(context.Context) error
+	// Unreported is set if the delivery has reached all its recipients, and the caller must report that to its wedding.
+	Unreported bool
 }
 
-// Store reports an attempt to the delivery's wedding, and records it if it failed. After a successful one, it
+// Store reports a failed or partial attempt to the delivery's wedding, and records a failed one. After a success, it
 // completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error {
 	delivered := a.Verdict.Kind == adapter.KindDelivered
@@ -33,10 +33,11 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	// Without a response from the vendor itself, the attempt may have arrived.
 	answered := a.Attempt.Status != 0 && a.Attempt.Status != http.StatusBadGateway && a.Attempt.Status != http.StatusGatewayTimeout
 	certain := delivered || answered || a.Attempt.Reason == delivery.ReasonBusy
-	if len(d.Contents) > 0 && certain {
+	a.Unreported = len(d.Contents) > 0 && delivered && len(a.Verdict.Left) == 0
+	if len(d.Contents) > 0 && certain && !a.Unreported {
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			if delivered {
-				a.Checkpoint, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)
+				_, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)
 				return err
 			}
 			return s.Weddings.Refused(ctx, d)

@@ -26,6 +26,7 @@ type Keeper struct {
 	mustSave bool             // w has changes that must be stored before the results are returned
 
 	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
+	next      *nextSave               // nil unless deferred reports are waiting for it
 	patched   []event.Stamp           // of the statements that the last patch has merged into w
 	wholeList event.Stamp             // of the schedule that scopeOldList has last found to have no scope
 }
@@ -76,6 +77,7 @@ func (k *Keeper) Process(ctx context.Context, requests []Request) ([]Result, err
 		if err == nil {
 			if k.revision == 0 || k.w.AliasOf != "" { // other actors create and remove such records
 				k.w = nil
+				k.finishSave(false)
 			}
 			return results, nil
 		}
@@ -89,6 +91,7 @@ func (k *Keeper) Process(ctx context.Context, requests []Request) ([]Result, err
 // discard drops the record in memory after a failure, so that the next attempt starts from the stored one.
 func (k *Keeper) discard() {
 	k.w = nil
+	k.finishSave(false)
 	k.doubtful = true
 	k.mustSave = k.dirty
 }
@@ -211,6 +214,7 @@ func (k *Keeper) save(ctx context.Context) error {
 	k.doubtful = false
 	k.dirty = false
 	k.mustSave = false
+	k.finishSave(true)
 	return nil
 }
 

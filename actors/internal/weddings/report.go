@@ -64,6 +64,9 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		}
 	}
 	result := Result{Superseded: effect.Superseded, Corrections: effect.Corrections, Deferred: m.Defer && !effect.Store && k.epoch != 0}
+	if result.Deferred {
+		result.save = k.awaitedSave()
+	}
 	if effect.Letter != nil {
 		result.Letter = k.envelop(k.w, effect.Letter, m.To, m.Turn.Owner)
 	}
@@ -108,9 +111,9 @@ func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
 	return err
 }
 
-// Delivered reports that the vendor has accepted a delivery for all but the recipients in left. If the wedding has not stored
-// that yet, it returns a function that waits until it has. The delivery must keep its durable source until then.
-func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (checkpoint func(context.Context) error, err error) {
+// Delivered reports that the vendor has accepted a delivery for all but the recipients in left. It returns nil if the
+// wedding has stored that, as it always has if any are left.
+func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (*Unsaved, error) {
 	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
 	m := wedding.Report{Step: wedding.StepDelivered, To: reached, Defer: len(d.Contents) == 1 && len(left) == 0}
 	result, err := s.report(ctx, d, m, told.Said, false)
@@ -121,10 +124,11 @@ func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []strin
 		return nil, err
 	}
 	m.Defer = false
-	return func(ctx context.Context) error {
+	checkpoint := func(ctx context.Context) error {
 		_, err := s.report(ctx, d, m, told.Said, true)
 		return err
-	}, nil
+	}
+	return &Unsaved{Checkpoint: checkpoint, save: result.save}, nil
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.

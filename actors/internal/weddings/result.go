@@ -33,6 +33,8 @@ type Result struct {
 	Record      *wedding.Wedding      `json:"record,omitempty"`
 	View        *wedding.View         `json:"view,omitempty"`
 	Published   []Published           `json:"published,omitempty"`
+
+	save *nextSave // with Deferred, on the wedding's own node
 }
 
 // Err returns why a command had no effect, or nil.

@@ -50,6 +50,9 @@ func (in *integration) startAttempt(c call) {
 		if ctx.Err() != nil || in.cfg.Vendors.Store(ctx, d, &a) != nil {
 			return nil // the actor is stopping, and the delivery stays in the log
 		}
+		if a.Unreported {
+			return in.reportSuccess(ctx, c, &a)
+		}
 		return func() { in.attempted(c, &a) }
 	})
 	if !started {

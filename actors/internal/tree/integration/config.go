@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/metrics"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
 )
@@ -59,6 +60,7 @@ type Vendors interface {
 // Weddings is consulted before each attempt. *weddings.Service implements it, and documents the methods.
 type Weddings interface {
 	Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error)
+	Delivered(ctx context.Context, d *event.Delivery, left []string, told weddings.Told) (*weddings.Unsaved, error)
 	Refused(ctx context.Context, d *event.Delivery) error
 	Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error
 }

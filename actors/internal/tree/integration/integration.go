@@ -79,7 +79,7 @@ type integration struct {
 	queued     bool         // waiting for a call slot
 	paused     *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
 
-	threads  []*thread // the messages to people that are in flight
+	threads  []*thread // see thread.go
 	released time.Time // the deliveries that were held until this time have been read from the log
 
 	pauseStored chan struct{} // closed when the last change of an automatic pause is in the registry

@@ -11,7 +11,7 @@ import (
 // A person gets one message about a wedding at a time, whichever channels they come from. Each is therefore written with
 // the knowledge of what the last one said.
 
-// thread is a message to a person that is in flight.
+// thread is a message to a person that is in flight, or any success that is being reported.
 type thread struct {
 	task   *core.Task
 	behind []*core.Task // the heads of other lanes that wait for it; their lanes count them as in flight
@@ -20,8 +20,19 @@ type thread struct {
 // openThread makes the other messages to a task's address about its weddings wait, until closeThread.
 func (in *integration) openThread(t *core.Task) {
 	if d := t.Delivery; len(d.Contents) > 0 && adapter.ReachOf(d.Category).Personal() {
+		in.keepThread(t)
+	}
+}
+
+// keepThread is like openThread, for any recipient. The thread may be open already.
+func (in *integration) keepThread(t *core.Task) {
+	if in.threadOf(t) < 0 {
 		in.threads = append(in.threads, &thread{task: t})
 	}
+}
+
+func (in *integration) threadOf(t *core.Task) int {
+	return slices.IndexFunc(in.threads, func(open *thread) bool { return open.task == t })
 }
 
 // awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must.
@@ -37,7 +48,7 @@ func (in *integration) awaitThread(t *core.Task) bool {
 
 // closeThread returns the tasks that have waited for a task to their lanes.
 func (in *integration) closeThread(t *core.Task) {
-	at := slices.IndexFunc(in.threads, func(open *thread) bool { return open.task == t })
+	at := in.threadOf(t)
 	if at < 0 {
 		return
 	}

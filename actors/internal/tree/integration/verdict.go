@@ -21,7 +21,11 @@ const attemptsKept = 20
 func (in *integration) attempted(c call, a *exchange.Result) {
 	t := c.task
 	in.inFlight--
-	in.closeThread(t)
+	if a.Unreported {
+		in.keepThread(t)
+	} else {
+		in.closeThread(t)
+	}
 	now := in.cfg.Now()
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
@@ -54,15 +58,14 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 	case adapter.KindDelivered:
 		in.cfg.Metrics.Deliveries.WithLabelValues(d.Vendor, string(event.Delivered)).Inc()
 		carrier := *a.Record // a worker may anonymize the record
-		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.Record, Profile: v.Kept}, Unsaved: a.Checkpoint != nil}
+		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.Record, Profile: v.Kept}, Unsaved: a.Unreported}
 		if len(v.Left) > 0 { // the lane's next delivery must find the copies for the recipients that were not reached
 			in.afterLook(func() { in.step(finish) })
 		} else {
 			in.step(finish)
 		}
-		in.cover(c.covers, &carrier)
-		if finish.Unsaved {
-			in.askWedding("saving the wedding", a.Checkpoint, func() { in.step(core.Saved{Task: t}) })
+		if !a.Unreported {
+			in.cover(c.covers, &carrier)
 		}
 	case adapter.KindDead:
 		outcome := event.Dead

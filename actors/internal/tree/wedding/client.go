@@ -57,16 +57,18 @@ func (c *Client) askHere(ctx context.Context, id string, request weddings.Reques
 	if pid == nil {
 		return weddings.Result{}, weddings.ErrNoActor
 	}
-	ctx, cancel := context.WithTimeout(ctx, localTimeout)
-	defer cancel()
-	reply := make(chan Reply, 1)
-	c.Runtime.Send(pid, Request{Request: request, ID: id, Cancelled: ctx.Done(), Reply: reply})
+	timeout := time.NewTimer(localTimeout)
+	defer timeout.Stop()
+	reply, cancelled := make(chan Reply, 1), make(chan struct{})
+	c.Runtime.Send(pid, Request{Request: request, ID: id, Cancelled: cancelled, Reply: reply})
 	select {
 	case r := <-reply:
 		return r.Result, r.Err
-	case <-ctx.Done(): // a message to a stopping actor is lost
-		return weddings.Result{}, errors.Join(weddings.ErrNoActor, journal.ErrUnavailable)
+	case <-timeout.C: // a message to a stopping actor is lost
+	case <-ctx.Done():
 	}
+	close(cancelled)
+	return weddings.Result{}, errors.Join(weddings.ErrNoActor, journal.ErrUnavailable)
 }
 
 // Serve handles a request from the Client of another node. An unknown or invalid command reaches no actor.

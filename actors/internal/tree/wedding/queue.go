@@ -36,6 +36,13 @@ func (q *queue) add(r Request, now time.Time) {
 	}
 }
 
+// ensureCheckpoint makes sure that a deferred report will be stored. A sender on this node waits for that without asking.
+func (q *queue) ensureCheckpoint(now time.Time) {
+	if len(q.checkpoints) == 0 {
+		q.add(Request{Request: weddings.Request{Command: &weddings.Checkpoint{}}, Reply: make(chan Reply, 1)}, now)
+	}
+}
+
 // recordState is the state of a record in memory.
 type recordState interface {
 	Dirty() bool

@@ -131,7 +131,13 @@ func (w *weddingActor) process(requests []Request) {
 			}
 			r.Reply <- reply
 		}
-		return func() { w.busy = false }
+		deferred := slices.ContainsFunc(results, func(r weddings.Result) bool { return r.Deferred })
+		return func() {
+			w.busy = false
+			if deferred {
+				w.queue.ensureCheckpoint(time.Now())
+			}
+		}
 	})
 }
 
