@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -24,19 +23,16 @@ const (
 	codeBatchesInFlight jetstream.ErrorCode = 10210
 )
 
-const (
-	// channelLockCount is the number of locks that the channels of a single node share.
-	channelLockCount = 1024
-	// parallelBatches limits a node's unacknowledged batches of events. JetStream stages 50 for a stream.
-	parallelBatches = 32
-)
+// parallelBatches limits a node's unacknowledged batches of events. JetStream stages 50 for a stream.
+const parallelBatches = 32
 
 // AppendAll stores the events in the given order, and returns their positions when all are durable. Concurrent
 // calls, on any node, have the same order on all the channels that they share. Each event is deduplicated as in
 // Append, so repeating a call stores only the missing events.
 //
 // It fails like Append, and then returns the positions of the leading events that are durable. The others may have
-// been stored too, but never without their predecessors. An invalid event fails the call before anything is stored.
+// been stored too, but never without the earlier events that have another id. An invalid event fails the call before
+// anything is stored.
 //
 // There are two exceptions to the common order. The events that a repeated call adds follow whatever was stored in
 // between. And a shared log orders each channel separately for a moment after a node of an earlier release has
@@ -52,7 +48,7 @@ func (j *Journal) AppendAll(ctx context.Context, events []*event.Event) ([]Appen
 	if !j.Alone() {
 		return j.writeAtomically(ctx, all, false)
 	}
-	stored, err := j.writeLocked(ctx, all)
+	stored, err := j.writeInTurn(ctx, all)
 	var last uint64
 	for _, a := range stored {
 		last = max(last, a.Seq)
@@ -63,21 +59,15 @@ func (j *Journal) AppendAll(ctx context.Context, events []*event.Event) ([]Appen
 	return stored, err
 }
 
-// writeLocked writes a single node's events while it holds the locks of their channels. An atomic batch would be
+// writeInTurn writes a single node's events while no other call writes to their channels. An atomic batch would be
 // far slower, because without replicas JetStream stages each batch in files of its own and syncs them.
-func (j *Journal) writeLocked(ctx context.Context, all []encodedEvent) ([]Appended, error) {
-	locks := make([]uint64, len(all))
-	for i, e := range all {
-		locks[i] = xxhash.Sum64String(e.Channel) % channelLockCount
-	}
-	slices.Sort(locks) // a common order prevents deadlocks
+func (j *Journal) writeInTurn(ctx context.Context, all []encodedEvent) ([]Appended, error) {
 	waiting, cancel := context.WithTimeout(ctx, j.cfg.Patience+j.cfg.ackTimeout)
 	defer cancel()
-	for _, n := range slices.Compact(locks) {
-		if err := j.channelLocks[n].Acquire(waiting, 1); err != nil {
-			return nil, j.fail("appending events", err)
-		}
-		defer j.channelLocks[n].Release(1) //nolint:gocritic // every lock is held until the function returns
+	end, err := j.channelOrder.await(waiting, all)
+	defer end()
+	if err != nil {
+		return nil, j.fail("appending events", err)
 	}
 	// A caller that gives up must not leave an event on only some of its channels.
 	return eachPublish(context.WithoutCancel(ctx), all, j.writeCopies)
@@ -107,7 +97,45 @@ func (j *Journal) writeCopies(ctx context.Context, copies []encodedEvent) ([]App
 			copies[i].publication = p
 		}
 	}
-	return j.writeEach(ctx, copies, false)
+	stored, err := j.writeEach(ctx, copies[:1], false) // it waits for the log, and makes room in it
+	if err != nil {
+		return nil, err
+	}
+	others := copies[1:]
+	for i, a := range j.tryAll(ctx, others) {
+		if a.Seq == 0 {
+			if a, err = j.writeEvent(ctx, others[i], true); err != nil {
+				return stored, err
+			}
+		}
+		stored = append(stored, a)
+	}
+	return stored, nil
+}
+
+// tryAll sends a single node's events without waiting in between, because other calls wait for their channels. It makes
+// one attempt, and returns a zero position for each event that may not be stored.
+func (j *Journal) tryAll(ctx context.Context, all []encodedEvent) []Appended {
+	stored := make([]Appended, len(all))
+	var calls []*stream.Call
+	for _, e := range all {
+		key := e.DedupKey()
+		if seq, err := j.follower.Lookup(ctx, key); err != nil || seq > 0 {
+			break
+		}
+		defer j.follower.Cache.Expect(e.Event, e.data, e.publication)() //nolint:gocritic // all are in flight until the function returns
+		c, err := j.writer.Start(ctx, stream.NewMessage(j.eventSubject(e.Channel), key, e.data))
+		if err != nil {
+			break
+		}
+		calls = append(calls, c)
+	}
+	for i, c := range calls {
+		if a, err := j.writer.Wait(ctx, c); err == nil {
+			stored[i] = a
+		}
+	}
+	return stored
 }
 
 // writeEach writes the events one after the other, and stops at the first failure.

@@ -78,8 +78,8 @@ type Journal struct {
 	streams  map[string]jetstream.Stream // written by Open only
 	buckets  map[string]*Bucket          // written by Open only
 
-	channelLocks [channelLockCount]*semaphore.Weighted // order the calls of AppendAll on a single node
-	batchSlots   *semaphore.Weighted                   // limits the calls of AppendAll that write to a shared log
+	channelOrder channelOrder        // orders the calls of AppendAll on a single node
+	batchSlots   *semaphore.Weighted // limits the calls of AppendAll that write to a shared log
 
 	republishing   republishing
 	listEvery      time.Duration
@@ -174,9 +174,6 @@ func newJournal(cfg Config) (*Journal, error) {
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
 		batchSlots: semaphore.NewWeighted(parallelBatches), keeper: retention{turn: semaphore.NewWeighted(1)},
 		life: life, closed: life.Done(), markClosed: func() { end(ErrClosed) },
-	}
-	for i := range j.channelLocks {
-		j.channelLocks[i] = semaphore.NewWeighted(1)
 	}
 	j.newEvents = &sharedFeed{j: j, stream: streamEvents, filter: evsubject.ShardFilter}
 	j.newWork = &sharedFeed{j: j, stream: streamWork, filter: workOf, headersOnly: true}
