@@ -137,9 +137,18 @@ func (r *Registry) Fixed() []string {
 // Settings returns the installation's settings that are in effect. The result is shared and must not be modified.
 func (r *Registry) Settings() *Settings { return r.SettingsOf("") }
 
+// noSettings applies until the installation has a record. It is never modified.
+var noSettings Settings
+
 // SettingsOf is like Settings, for an agency. It returns the installation's if there is no such agency.
 func (r *Registry) SettingsOf(agency string) *Settings {
-	return &cmp.Or(r.Stored(agency), r.Stored(""), &Stored{}).merged
+	if s := r.Stored(agency); s != nil {
+		return &s.merged
+	}
+	if agency != "" {
+		return r.SettingsOf("")
+	}
+	return &noSettings
 }
 
 // Stored returns the record of an agency, or nil if there is none. The empty ID stands for the installation. The record is
