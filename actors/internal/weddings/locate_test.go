@@ -51,7 +51,7 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 					ID: fmt.Sprint(seed, "-", i), Channel: "desk:north", Type: "timeline.updated", Payload: []byte(payloads[i]),
 					Source: "api", Author: map[string]string{}, OccurredAt: now, AcceptedAt: now,
 				}
-				if err := s.Route(ctx, ev, s.Statement(ev), nil); err != nil {
+				if err := s.Route(ctx, []weddings.Routing{{Event: ev, Statement: s.Statement(ev)}}); err != nil {
 					t.Error(err)
 				}
 			})
