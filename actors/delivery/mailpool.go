@@ -108,7 +108,7 @@ func (p *mailPool) expire(a *mailAccount, idle *idleConn) {
 	p.release(a, nil)
 }
 
-// close ends all idle connections at once and waits for that. The pool keeps none afterwards.
+// close ends all idle connections concurrently and waits for them. The pool keeps none afterwards.
 func (p *mailPool) close() {
 	p.mu.Lock()
 	p.closed = true

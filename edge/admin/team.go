@@ -19,7 +19,7 @@ func (a *Admin) routeTeam(s *site) {
 		s.part(path, about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
 			known, err := v.Directory(v.Context())
 			if x.row.ID == "" {
-				x.row.Role = v.trimmed("role") // that of a vacancy
+				x.row.Role = v.trimmed("role") // set by the button that fills a vacancy
 			}
 			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds(), v.CanSpare(v.Context())), err
 		}))

@@ -11,7 +11,7 @@ import (
 type Recipients struct {
 	Version uint64      `json:"version"` // the wedding's version
 	Items   []Recipient `json:"items"`   // problems come first
-	// Removed has the removed suppliers who may still expect to work. Their state is that of the message about the removal.
+	// Removed has the removed suppliers who may still expect to work. A row's state describes the message about her removal.
 	Removed []Recipient `json:"removed,omitempty"`
 
 	Unreviewed *Gap `json:"unreviewed,omitempty"` // set from a restore until the review

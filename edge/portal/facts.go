@@ -25,7 +25,7 @@ type describer struct {
 	limited bool           // the reader sees only what a calendar shows
 }
 
-// describe returns the describer for a person, who is empty for somebody who is not a participant.
+// describe returns the describer for a reader. person is empty if the reader is not a participant.
 func (l lang) describe(w *wedding.Wedding, person string) describer {
 	brief := w.Brief(person)
 	sum := brief.Overview()

@@ -21,7 +21,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// The most text, in bytes, up to which a message takes on that of other events. A vendor could cut more.
+// A message includes other events' text up to these sizes, in bytes. A vendor could cut longer text.
 const (
 	mailText  = 8000
 	otherText = 400

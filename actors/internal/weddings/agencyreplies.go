@@ -10,7 +10,7 @@ import (
 
 // Agencies share the installation's accounts, so a reply that names no wedding may be meant for any of them.
 
-// lastAgency returns the agency that wrote to the sender last or, if none has, that of the first seat.
+// lastAgency returns the agency that wrote to the sender last or, if none has, the first seat's agency.
 func (s *sender) lastAgency(seats []seat) (agency string) {
 	var last time.Time
 	for i, at := range seats {
