@@ -56,3 +56,11 @@ func (w *Wedding) notify(n Notice) {
 func (w *Wedding) Sent(number uint64) {
 	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Number <= number })
 }
+
+// OnlyRecording reports whether the wedding has nothing to do now but to record that people were asked.
+func (w *Wedding) OnlyRecording(now time.Time) bool {
+	at := w.wakeAt()
+	due := !at.IsZero() && !at.After(now)
+	sending := slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind != NoticeAsked })
+	return !due && !sending && !w.crowded()
+}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -37,59 +36,6 @@ func (c *Reply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	return refusal(k.answer(c)), k.verify(ctx)
 }
 
-// Wake makes a wedding take the steps that are due. The result has the record, with its unsent notices.
-type Wake struct {
-	Sent uint64 `json:"sent,omitempty"` // the notices up to this number have been sent
-	// Undelivered lists the reminders among them that could not be sent.
-	Undelivered []wedding.Notice `json:"undelivered,omitempty"`
-	OverBudget  []string         `json:"overBudget,omitempty"` // the people who may get no more reminders today
-	Lost        *Lost            `json:"lost,omitempty"`
-}
-
-// Lost is a vendor's report that a reminder which it had accepted did not arrive.
-type Lost struct {
-	To     wedding.Address `json:"to"`
-	Reason string          `json:"reason"`
-}
-
-func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	if err := k.verify(ctx); err != nil {
-		return Result{}, err
-	}
-	k.entry = nil // after a crash, the index may say that the wedding is due although the record does not
-	k.w.Sent(m.Sent)
-	for _, n := range m.Undelivered {
-		k.w.Undelivered(n.Person, n.To)
-	}
-	dir := k.directory()
-	for _, person := range m.OverBudget {
-		k.w.GiveUp(dir, person, k.Now())
-	}
-	if m.Lost != nil {
-		k.w.ReminderLost(m.Lost.To, m.Lost.Reason, k.Now())
-	}
-	k.noteWays(dir)
-	again := k.w.BringUpToDate(dir, k.Now())
-	reminders := k.Reminders
-	reminders.Enabled = k.Reminds(k.w.Agency)
-	k.w.Due = k.w.Remind(dir, reminders, k.Now())
-	k.w.Planned = reminders.Enabled
-	k.w.Notifying = k.Notify
-	k.mustSave = true
-	k.wakeBy(again)
-	k.alert()
-	if len(k.w.Notices) == 0 {
-		return Result{}, nil
-	}
-	k.ensureSecret()
-	record, err := event.Encode(k.w) // a copy, because the Keeper goes on changing it
-	result := Result{Record: new(wedding.Wedding)}
-	if err == nil {
-		err = event.Decode(record, result.Record)
-	}
-	return result, err
-}
-
 // ensureSecret lets the wedding issue tokens.
 func (k *Keeper) ensureSecret() {
 	if len(k.w.Secrets) == 0 {
@@ -115,24 +61,6 @@ func (s *Service) Page(id string) string {
 
 // SetLinkPrefix sets the URL of the page for confirming, without its token. If it is empty, messages have no link.
 func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
-
-// replan makes the wedding due, because its reminders or updates may have changed.
-func (k *Keeper) replan() {
-	k.w.Planned, k.w.Notifying = k.Reminds(k.w.Agency), k.Notify
-	sendsMessages := k.w.Planned || k.w.KeepsUpToDate()
-	if sendsMessages && len(k.w.Participants) > 0 && k.w.Private == nil {
-		k.w.Due = time.Unix(1, 0).UTC()
-	}
-}
-
-// Wake sends a Wake command to the record with a key. It returns the record if that has unsent notices, and otherwise nil.
-func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
-	result, err := s.do(ctx, id, &m)
-	if result.Record != nil {
-		result.Record.Obey(s)
-	}
-	return result.Record, err
-}
 
 // Rows returns who has which of a wedding's facts, with problems first.
 func (c *Client) Rows(w *wedding.Wedding) []wedding.Row { return w.Rows(c.s.directory()) }
