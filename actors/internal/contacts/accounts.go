@@ -123,6 +123,9 @@ func (s *Service) setLanguage(in *event.Integration, language string) {
 		base = cmp.Or(s.ApprovedLanguage(in.Account, language), s.ApprovedLanguage(in.Account, base))
 	}
 	setSetting(in, settingLanguage, base)
+	if base == "" {
+		return
+	}
 	_, err := s.registry.Draft(*in).Connection()
 	if refused, ok := errors.AsType[*adapter.SettingsError](err); ok &&
 		slices.ContainsFunc(refused.Problems, func(p adapter.Problem) bool { return p.Field == "settings."+settingLanguage }) {

@@ -3,7 +3,6 @@ package contacts
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -37,22 +37,19 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 		return s.weddings.SetParticipant(ctx, id, p)
 	}
 	p.Notify = cmp.Or(p.Notify, new(true))
-	w, err := s.weddings.Get(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) {
-		w, err = &wedding.Wedding{}, nil
-	}
+	at, err := weddings.Locate(ctx, s.weddings, id)
 	if err != nil {
 		return err
 	}
-	return s.joinAt(ctx, by, id, w, p, givenAddresses{email, mobile})
+	return s.joinAt(ctx, by, at, p, givenAddresses{email, mobile})
 }
 
 // givenAddresses are those that came with a participant.
 type givenAddresses struct{ email, mobile string }
 
 // joinAt stores a participant and then her contact. The contact is checked first, so if either is refused, neither is stored.
-func (s *Service) joinAt(ctx context.Context, by Editor, id string, w *wedding.Wedding, p wedding.Participant, given givenAddresses) error {
-	joined := p
+func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p wedding.Participant, given givenAddresses) error {
+	w, joined := at.Record(), p
 	if known := w.ParticipantOf(p.Owner); known != nil && len(p.Channels) == 0 {
 		joined.Channels = known.Channels
 	}
@@ -84,16 +81,16 @@ func (s *Service) joinAt(ctx context.Context, by Editor, id string, w *wedding.W
 		if newcomer && len(plan.removed) > 0 { // her introduction must not go to the address that is being replaced
 			first.Notify = new(false)
 		}
-		d.admit = func() error { return s.weddings.SetParticipant(ctx, id, first) }
+		d.admit = func() error { return at.SetParticipant(ctx, first) }
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	if *first.Notify != *p.Notify {
-		return s.weddings.SetParticipant(ctx, id, p)
+		return at.SetParticipant(ctx, p)
 	}
-	return s.weddings.Reconsider(ctx, id) // only now can the participant be reached
+	return at.Reconsider(ctx) // only now can the participant be reached
 }
 
 // give adds an address that came with a participant to c. methods are the ways in which the participant is reached now.

@@ -75,10 +75,15 @@ func (s *Service) run(ctx context.Context, id string, cmd Command) (Result, erro
 // request is like run, for a command with options.
 func (s *Service) request(ctx context.Context, id string, r Request) (Result, error) {
 	at, err := s.find(ctx, id)
-	if err == nil {
-		err = s.checkRoom(at, r.Command)
-	}
 	if err != nil {
+		return Result{}, err
+	}
+	return s.requestAt(ctx, at, r)
+}
+
+// requestAt is like request, for the result of find.
+func (s *Service) requestAt(ctx context.Context, at search, r Request) (Result, error) {
+	if err := s.checkRoom(at, r.Command); err != nil {
 		return Result{}, err
 	}
 	key := at.free

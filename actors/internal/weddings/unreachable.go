@@ -74,14 +74,17 @@ func (*Reconsider) run(_ context.Context, k *Keeper, _ event.WeddingName) (Resul
 
 // reconsider moves on from the addresses that have become unreachable.
 func (k *Keeper) reconsider() {
+	k.replan()
+	if k.Marks.empty() || !k.Reminds(k.w.Agency) {
+		return
+	}
 	for _, row := range k.w.Rows(k.directory()) {
 		for _, m := range row.Methods {
-			if m.Unreachable != "" && row.Answer == nil && k.Reminds(k.w.Agency) {
+			if m.Unreachable != "" && row.Answer == nil {
 				k.w.Undelivered(row.Person, m.Address)
 			}
 		}
 	}
-	k.replan()
 }
 
 // contactsOf returns a delivery's recipients. There are none if it goes to a system.
