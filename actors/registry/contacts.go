@@ -133,5 +133,7 @@ func (x *index) setContact(id string, c *Contact) bool {
 
 // MappingsTo returns a copy of each mapping whose only target is the given integration, sorted by ID.
 func (r *Registry) MappingsTo(integration string) []event.Mapping {
-	return r.appendMappings(nil, func(m *event.Mapping) bool { return len(m.Targets) == 1 && m.Targets[0].Integration == integration })
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return appendMappings(nil, slices.Values(r.index.mappingsTo[integration]))
 }

@@ -27,6 +27,7 @@ type index struct {
 	categories      map[string]int      // the number of groups in each category
 	owners          map[string]int      // the number of groups of each owner, by the part of groupKey after the category
 	mappings        map[string]*route
+	mappingsTo      map[string][]*route // by the integration that is their only target
 	patterns        node
 	contacts        map[string]*Contact
 	pendingContacts map[string]*Contact            // those that are not reconciled
@@ -72,6 +73,7 @@ func newIndex(config *Config) *index {
 		categories:      map[string]int{},
 		owners:          map[string]int{},
 		mappings:        map[string]*route{},
+		mappingsTo:      map[string][]*route{},
 		contacts:        map[string]*Contact{},
 		pendingContacts: map[string]*Contact{},
 		deletions:       map[string]uint64{},
@@ -245,6 +247,9 @@ func (x *index) putMapping(r *route) bool {
 	x.dropMapping(r.mapping.ID)
 	x.mappings[r.mapping.ID] = r
 	x.patterns.insert(r)
+	if to := r.onlyTarget(); to != "" {
+		x.mappingsTo[to] = append(x.mappingsTo[to], r)
+	}
 	return true
 }
 
@@ -255,7 +260,16 @@ func (x *index) dropMapping(id string) bool {
 	}
 	delete(x.mappings, id)
 	x.patterns.remove(r)
+	removeFrom(x.mappingsTo, r.onlyTarget(), r)
 	return true
+}
+
+// onlyTarget returns the integration that is a mapping's only target, or "".
+func (r *route) onlyTarget() string {
+	if len(r.mapping.Targets) != 1 {
+		return ""
+	}
+	return r.mapping.Targets[0].Integration
 }
 
 // resolve returns the candidate matches for an event, sorted by integration, recipient and mapping. open reports

@@ -67,6 +67,26 @@ func replaceMapping(t *testing.T, r *registry.Registry, m event.Mapping) event.M
 	return m
 }
 
+func TestMappingsToFollowsChanges(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	florist, band := event.Target{Integration: "florist"}, event.Target{Integration: "band"}
+	putMapping(t, n.Registry, "kept", "boards:*", nil, florist)
+	putMapping(t, n.Registry, "shared", "boards:*", nil, florist, band)
+	putMapping(t, n.Registry, "deleted", "boards:*", nil, florist)
+	moved := putMapping(t, n.Registry, "moved", "boards:*", nil, florist)
+	moved.Targets = []event.Target{band}
+	replaceMapping(t, n.Registry, moved)
+	if err := n.DeleteMapping(t.Context(), "deleted"); err != nil {
+		t.Fatal(err)
+	}
+	for integration, want := range map[string]string{"florist": "kept", "band": "moved"} {
+		if got := n.MappingsTo(integration); len(got) != 1 || got[0].ID != want {
+			t.Errorf("the mappings to %s are %v, want only %s", integration, got, want)
+		}
+	}
+}
+
 func TestMappingReturnsACopy(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -291,17 +292,15 @@ func (r *Registry) MappingNames(id, segment string) bool {
 
 // Mappings returns a copy of every mapping, sorted by ID.
 func (r *Registry) Mappings() []event.Mapping {
-	return r.appendMappings([]event.Mapping{}, func(*event.Mapping) bool { return true })
-}
-
-// appendMappings appends a copy of each wanted mapping to all, and sorts the result by ID.
-func (r *Registry) appendMappings(all []event.Mapping, wanted func(*event.Mapping) bool) []event.Mapping {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	for _, route := range r.index.mappings {
-		if wanted(&route.mapping) {
-			all = append(all, cloneMapping(route.mapping))
-		}
+	return appendMappings([]event.Mapping{}, maps.Values(r.index.mappings))
+}
+
+// appendMappings appends a copy of each route's mapping to all, and sorts the result by ID.
+func appendMappings(all []event.Mapping, routes iter.Seq[*route]) []event.Mapping {
+	for route := range routes {
+		all = append(all, cloneMapping(route.mapping))
 	}
 	slices.SortFunc(all, func(a, b event.Mapping) int { return strings.Compare(a.ID, b.ID) })
 	return all
