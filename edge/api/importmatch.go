@@ -53,6 +53,7 @@ func (im *importer) recognize(ctx context.Context) error {
 		}
 		return len(same) == 1
 	})
+	places := map[string]string{} // by ID; each wedding is compared with every row of its day
 	for _, r := range rows {
 		q := ImportQuestion{ID: fmt.Sprint(r.Line, ".wedding"), Text: fmt.Sprintf("Line %d has %s. Is that one of your weddings?", r.Line, describeWedding(r.Couple, r.Start, r.Place))}
 		couple := strings.Join(namesIn(r.Couple), " ")
@@ -61,11 +62,15 @@ func (im *importer) recognize(ctx context.Context) error {
 			if claimed[e.ID] || needlessByDay {
 				continue
 			}
-			w, _, failed := im.readWedding(ctx, e.ID)
-			if failed != nil {
-				continue // it has just been erased
+			place, read := places[e.ID]
+			if !read {
+				w, _, failed := im.readWedding(ctx, e.ID)
+				if failed != nil {
+					continue // it has just been erased
+				}
+				place = w.Outline().Place
+				places[e.ID] = place
 			}
-			place := w.Outline().Place
 			if r.Place != "" && wedding.Fold(place) == wedding.Fold(r.Place) || slices.ContainsFunc(namesIn(e.Couple), func(name string) bool { return slices.Contains(namesIn(r.Couple), name) }) {
 				q.Choices = append(q.Choices, ImportChoice{e.ID, "Yes, " + describeWedding(e.Couple, e.Start, place)})
 			}

@@ -242,7 +242,8 @@ func (im *importer) compareSuppliers(ctx context.Context, r *ImportedRow, w *wed
 		if _, err := address.ParsePhone(s.Phone, im.SettingsOf(im.agency).Country); err == nil && s.Email == "" {
 			p.Mobile = s.Phone
 		}
-		if p = local.Recognize(p, slices.Concat(present, byName, im.known)); p.Email != "" && !local.reaches(adapter.AddressEmail) {
+		p = local.Recognize(p, slices.Concat(present, byName, im.known.candidates(p, local.settings().Country)))
+		if p.Email != "" && !local.reaches(adapter.AddressEmail) {
 			p.Email = ""
 			r.doubt("%s is added without the address %s, because there is no mail account yet; import the file again once there is one", s.Name, s.Email)
 		}
@@ -299,7 +300,7 @@ func (l Local) lacksFirstContact(w *wedding.Wedding, p Participant) bool {
 
 // countIntroduction counts the message to a supplier who joins, or says that she has no address.
 func (im *importer) countIntroduction(r *ImportedRow, p *Participant, s weddings.Supplier) {
-	if p.Email+p.Mobile != "" || slices.ContainsFunc(im.known, func(k Participant) bool { return k.SamePerson(p) && k.Email+k.Mobile != "" }) {
+	if p.Email+p.Mobile != "" || im.known.reachable[wedding.Owner(p.Owner).String()] {
 		r.Deliveries++
 	} else if s.Email == "" {
 		r.doubt("%s has no address, and cannot be told anything until you add one", s.Name)
@@ -326,6 +327,8 @@ func (im *importer) alreadyApplied(ctx context.Context, r *ImportedRow) bool {
 
 // apply carries out what compare has found. It stores the checksums last, so that repeating it completes the work.
 func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
+	end := im.cfg.Weddings.BeginEdit(r.ID)
+	defer end()
 	for len(r.cells) > 0 {
 		in := &patchWeddingInput{ID: r.ID, IfMatch: etag(r.version), Together: true, Combine: im.report.Created+im.report.Updated > 1, Body: r.cells}
 		out, err := im.patchWedding(ctx, in)
@@ -356,7 +359,7 @@ func (im *importer) apply(ctx context.Context, r *ImportedRow) error {
 		}
 	}
 	for _, p := range r.joins {
-		if _, err := im.putParticipant(ctx, &putParticipantInput{r.ID, p.ID, "true", p}); err != nil {
+		if _, err := im.storeParticipant(ctx, &putParticipantInput{r.ID, p.ID, "true", p}); err != nil {
 			return err
 		}
 	}

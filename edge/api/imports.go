@@ -106,7 +106,7 @@ type importer struct {
 	agency   string
 	recalled bool            // all remembered choices are applied
 	choices  registry.Layout // the request's, and the remembered ones that are applied
-	known    []Participant   // the directory
+	known    knownSuppliers
 }
 
 func (a *API) importWeddings(ctx context.Context, in *body[Import]) (_ *body[*ImportReport], err error) {
@@ -149,7 +149,7 @@ func eachRow(ctx context.Context, rows []*ImportedRow, do func(context.Context, 
 }
 
 // planTable fills in the report for the result of inspect.
-func (im *importer) planTable(ctx context.Context, t *weddings.Table, mistakes error) (err error) {
+func (im *importer) planTable(ctx context.Context, t *weddings.Table, mistakes error) error {
 	im.startReport(t, mistakes)
 	report := im.report
 	if len(report.Mistakes) > 0 {
@@ -160,9 +160,13 @@ func (im *importer) planTable(ctx context.Context, t *weddings.Table, mistakes e
 		report.Weddings = append(report.Weddings, &ImportedRow{Line: r.Line, ID: r.ID, Facts: r.Facts, cells: r.Changes(), suppliers: t.Suppliers[r.Line]})
 	}
 	if len(t.Suppliers) > 0 && im.planner {
-		im.known, err = Local{im.API, callerOf(ctx)}.Directory(ctx)
+		directory, err := Local{im.API, callerOf(ctx)}.Directory(ctx)
+		if err != nil {
+			return err
+		}
+		im.known = indexSuppliers(directory)
 	}
-	if err := cmp.Or(err, im.recognize(ctx)); err != nil {
+	if err := im.recognize(ctx); err != nil {
 		return err
 	}
 	if err := eachRow(ctx, report.Weddings, im.compare); err != nil {

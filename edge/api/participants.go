@@ -93,16 +93,32 @@ func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[pag
 
 const decidesParticipants = "only the product decides who works on a wedding"
 
-func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *body[Participant], err error) {
+func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*body[Participant], error) {
+	p, err := a.storeParticipant(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	w, _, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(w.Active(), func(stored *wedding.Participant) bool { return stored.ID == p.ID }); at >= 0 {
+		p = *w.Active()[at] // it may have kept its channels
+	}
+	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
+}
+
+// storeParticipant is like putParticipant, but does not read the result back.
+func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p wedding.Participant, err error) {
 	defer func() {
 		a.audit(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
 	}()
 	if err := requirePlanner(ctx, decidesParticipants); err != nil {
-		return nil, err
+		return p, err
 	}
-	p, err := a.readParticipant(in.Participant, in.Body)
+	p, err = a.readParticipant(in.Participant, in.Body)
 	if err != nil {
-		return nil, err
+		return p, err
 	}
 	p.Notify = choice(in.Notify)
 	w, err := a.weddingOrNew(ctx, in.ID)
@@ -120,16 +136,7 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 		by.Prefers = in.Body.Prefers
 		err = a.cfg.Contacts.Join(ctx, by, in.ID, p, in.Body.Email, in.Body.Mobile)
 	}
-	if err != nil {
-		return nil, err
-	}
-	if w, _, err = a.visibleWedding(ctx, in.ID); err != nil {
-		return nil, err
-	}
-	if at := slices.IndexFunc(w.Active(), func(stored *wedding.Participant) bool { return stored.ID == p.ID }); at >= 0 {
-		p = *w.Active()[at] // it may have kept its channels
-	}
-	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
+	return p, err
 }
 
 // confine refuses the channels that a participant whom an agency adds does not have already.

@@ -125,7 +125,7 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	exists := !errors.Is(err, wedding.ErrNotFound)
 	otherOwner := len(viewer) > 0 && viewer.Couple() == "" // neither the product nor the couple
 	if !exists {
-		w, err = a.weddingOrNew(ctx, in.ID)
+		w, err = a.firstRecord(ctx, in.ID, err)
 	} else if err == nil && who.SomeChannels() && otherOwner {
 		err = problem.New(problem.ChannelOutOfReach, "changing a wedding publishes on the couple's channel, and the API key has no access to that channel")
 	}

@@ -117,10 +117,16 @@ func (a *API) managedWedding(ctx context.Context, id, why string) (*wedding.Wedd
 
 // weddingOrNew returns a wedding that the caller may see or, if there is none and the caller may create it, its first record.
 func (a *API) weddingOrNew(ctx context.Context, id string) (*wedding.Wedding, error) {
-	switch w, _, err := a.readWedding(ctx, id); {
-	case !errors.Is(err, wedding.ErrNotFound):
-		return w, err
-	case errors.Is(err, errHidden), !mayCreateWedding(callerOf(ctx).Caller, id):
+	w, _, err := a.readWedding(ctx, id)
+	if errors.Is(err, wedding.ErrNotFound) {
+		return a.firstRecord(ctx, id, err)
+	}
+	return w, err
+}
+
+// firstRecord is weddingOrNew for a wedding that readWedding has not found, with the error notFound.
+func (a *API) firstRecord(ctx context.Context, id string, notFound error) (*wedding.Wedding, error) {
+	if errors.Is(notFound, errHidden) || !mayCreateWedding(callerOf(ctx).Caller, id) {
 		return nil, unknownWedding(id)
 	}
 	w := wedding.New(id)

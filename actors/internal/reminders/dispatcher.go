@@ -154,6 +154,7 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 
 // visit wakes a wedding and sends its notices, until there are none.
 func (d *Dispatcher) visit(ctx context.Context, id string) error {
+	d.Weddings.AwaitEdit(ctx, id)
 	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{})
 	for w != nil && err == nil {
 		var done weddings.Wake

@@ -125,7 +125,7 @@ func deliveryID(w *wedding.Wedding, n wedding.Notice) string {
 func (d *Dispatcher) timingOf(n wedding.Notice, m *message) compose.Timing {
 	t := compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline, Now: !m.toPerson() || n.Kind == wedding.NoticeReminder}
 	t.Batch = !t.Now && n.Update.Removed == nil
-	if t.Batch && len(d.Weddings.Upcoming(m.Roles[0].Owner)) > 1 { // otherwise there is nothing to wait for
+	if t.Batch && d.Weddings.HasSeveralUpcoming(m.Roles[0].Owner) { // otherwise there is nothing to wait for
 		t.FirstWait = quota.ShortBatchWait
 	}
 	return t

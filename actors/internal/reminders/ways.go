@@ -11,10 +11,11 @@ import (
 )
 
 // After a change of the configuration, the index is searched once the change has had time to complete. That pause is at least
-// restFactor times as long as the last search.
+// restFactor times as long as the last search. While integrations keep changing, as in an import, it is extended up to mostExtensions times.
 const (
-	searchAfter = 500 * time.Millisecond
-	restFactor  = 10
+	searchAfter    = 500 * time.Millisecond
+	restFactor     = 10
+	mostExtensions = 20
 )
 
 // rerouted reports whether the ways to reach an upcoming wedding's participants have changed since it last compared them.
@@ -44,8 +45,23 @@ func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))
 		loop.Await(ctx, edited, remapped, marked)
-		if !waits.Pause(ctx, d.Clock.Slack(pause)) {
+		if !waits.Pause(ctx, d.Clock.Slack(pause)) || !d.awaitLull(ctx, edited) {
 			return
 		}
 	}
+}
+
+// awaitLull extends the pause before a search while edits continue. It reports whether ctx is still active.
+func (d *Dispatcher) awaitLull(ctx context.Context, edited <-chan struct{}) bool {
+	for range mostExtensions {
+		select {
+		case <-edited:
+		default:
+			return true
+		}
+		if !waits.Pause(ctx, d.Clock.Slack(searchAfter)) {
+			return false
+		}
+	}
+	return true
 }

@@ -20,3 +20,9 @@ func CommandTypes() []reflect.Type { return slices.Collect(maps.Keys(commands.by
 
 // Do runs a command on the record with a key.
 var Do = (*Service).do
+
+// The parts of an Index that need no log.
+var (
+	ChangeEntry = (*Index).change
+	HasSeveral  = (*Index).hasSeveral
+)

@@ -27,12 +27,14 @@ type Index struct {
 
 	common *deps.Common
 	ready  chan struct{}
+	edits  sync.Map // by key, a channel that is closed when the edit ends; see Client.BeginEdit
 
 	mu      sync.RWMutex
 	entries []indexed
 	at      map[string]int      // position in entries, by key
 	aliases map[string]string   // key, by each ID that differs from it
 	private map[string]int      // number of private records, by owner
+	roles   map[string]int      // number of roles in all weddings, by owner
 	planned map[string][]string // keys, by agency
 	used    map[string]int64    // bytes, by agency; see payerOf
 
@@ -72,7 +74,7 @@ func (x indexed) compare(other indexed) int {
 func NewIndex(common *deps.Common) *Index {
 	return &Index{
 		common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{},
-		planned: map[string][]string{}, used: map[string]int64{}, dated: map[string]map[*wedding.Entry]struct{}{},
+		roles: map[string]int{}, planned: map[string][]string{}, used: map[string]int64{}, dated: map[string]map[*wedding.Entry]struct{}{},
 	}
 }
 
@@ -131,6 +133,7 @@ func (x *Index) change(id string, data []byte) {
 	added.bytes = stored.Bytes
 	x.entries = append(x.entries, added)
 	x.charge(added, 1)
+	x.countRoles(e, 1)
 	x.addMisleading(e)
 	for _, alias := range otherIDs(e) {
 		x.aliases[alias] = id
@@ -180,6 +183,7 @@ func (x *Index) remove(id string) {
 	}
 	old, last := x.entries[at], len(x.entries)-1
 	x.charge(old, -1)
+	x.countRoles(old.Entry, -1)
 	x.removeMisleading(old.Entry)
 	for _, alias := range otherIDs(old.Entry) {
 		if x.aliases[alias] == id {

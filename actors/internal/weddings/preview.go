@@ -96,7 +96,7 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 	found func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant),
 ) error {
 	own := w.Entry()
-	if own.Day() == "" || own.Cancelled {
+	if own.Day() == "" || own.Cancelled || len(participants) == 0 {
 		return nil
 	}
 	if err := c.s.Index.Await(ctx); err != nil {

@@ -2,8 +2,6 @@ package weddings
 
 import (
 	"context"
-	"slices"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -70,12 +68,6 @@ func (c *Client) follow(ctx context.Context, except string, cmd *Readdress) erro
 		}
 	}
 	return all.Wait()
-}
-
-// Upcoming returns the weddings of a participant that are neither over nor cancelled, from this node's index.
-func (s *Service) Upcoming(owner wedding.Owner) []*wedding.Entry {
-	key, yesterday := owner.String(), s.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly)
-	return s.Index.Find(wedding.Query{From: yesterday, Match: func(e *wedding.Entry) bool { return !e.Cancelled && slices.Contains(e.Owners, key) }})
 }
 
 // OwnerOf returns the supplier whose channel this is, or nil.

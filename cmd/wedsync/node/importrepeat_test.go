@@ -29,3 +29,22 @@ func TestImportReachesASupplierWhoNeverHadAContact(t *testing.T) {
 	a.call("DELETE /api/contacts/"+a.get("contacts").Items[0].ID, "")
 	load(`"unchanged":1`, 0)
 }
+
+func TestImportRecognizesTheSuppliersOfOtherWeddings(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	a.call("PUT /api/weddings/w1/participants/31", `{"name":"Zoë Quill","email":"zoe@example.org","mobile":"+436645550102"}`)
+	file := `ID,Couple,Band,Band email,Band phone
+w2,Ada & Bo,The Quills,ZOE@example.org,
+w3,Cy & Di,Quill Trio,,+43 664 555 01 02
+w4,Eva & Finn,zoe quill,,`
+	report := a.call("POST /api/imports", `{"file":%q}`, base64.StdEncoding.EncodeToString([]byte(file))).text
+	if strings.Contains(report, "has no address") {
+		t.Errorf("her address was not found: %s", report)
+	}
+	for _, id := range []string{"w2", "w3", "w4"} {
+		if team := a.get("weddings/" + id + "/participants").text; !strings.Contains(team, `"supplierId":"31"`) {
+			t.Errorf("%s has another supplier: %s", id, team)
+		}
+	}
+}
