@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"reflect"
 	"regexp"
+	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -98,6 +99,7 @@ func (c serveCmd) Run(ctx context.Context, cfg node.Config, w world) error {
 			return errors.Join(err, n.Close())
 		}
 	}
+	debug.FreeOSMemory() // an idle node would keep the garbage from its startup for minutes
 	for {
 		select {
 		case <-hangup:
