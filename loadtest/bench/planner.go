@@ -11,36 +11,41 @@ import (
 )
 
 const (
-	plannedPerTurn = 10 // weddings
-	plannedItems   = 30 // of each run sheet
+	plannedWeddings = 40
+	plannedItems    = 30 // of each run sheet
+	importedRows    = 500
+	sharedSuppliers = 20 // of the imported rows
 )
 
-// planner measures a planner's own work: adding suppliers with an email address, and moving ceremonies.
+// planner measures a planner's own work: adding suppliers with an email address, moving ceremonies, and importing a season.
 func planner(b *bench) []row {
 	var offices []*office
 	for _, build := range b.builds() {
 		offices = append(offices, build.openOffice())
 	}
-	count := b.scaled(plannedPerTurn)
-	adding, moving := make([]effort, len(offices)), make([]effort, len(offices))
-	for turn := range 1 + turns {
-		for i, o := range offices {
-			first := turn * count
-			o.work(first, count, o.createWedding)
-			added := o.work(first, count, o.addSuppliers)
-			o.work(first, count, o.addItems)
-			if moved := o.work(first, count, o.moveCeremony); turn > 0 {
-				adding[i], moving[i] = adding[i].plus(added), moving[i].plus(moved)
-			}
-		}
+	count := b.scaled(plannedWeddings)
+	// The builds work at the same time, so they share the machine's conditions and the waits.
+	work := func(times int, step func(*office, int)) []effort {
+		efforts := make([]effort, len(offices))
+		b.Parallel(len(offices), len(offices), func(i int) { efforts[i] = offices[i].work(times, step) })
+		return efforts
 	}
-	each := func(total int64) float64 { return float64(total) / float64(turns*count) }
+	work(count, (*office).createWedding)
+	adding := work(count, (*office).addSuppliers)
+	work(count, (*office).addItems)
+	moving := work(count, (*office).moveCeremony)
+	rows := b.scaled(importedRows)
+	importing := work(1, func(o *office, _ int) { o.importSeason(rows) })
+
+	each := func(total int64) float64 { return float64(total) / float64(count) }
+	imported := fmt.Sprintf("importing %d rows with a new and a shared supplier: CPU time per row, ms", rows)
 	move := fmt.Sprintf("moving a ceremony with %d items and %d suppliers: CPU time, ms", plannedItems, changeSuppliers)
 	return []row{
 		b.compared(move, "", func(i int) float64 { return each(moving[i].cpu.Milliseconds()) }),
 		b.compared("  mails", strconv.Itoa(changeSuppliers), func(i int) float64 { return each(moving[i].mails) }),
 		b.compared("  new SMTP connections", "<= 3", func(i int) float64 { return each(moving[i].connections) }),
 		b.compared("adding a supplier: CPU time, ms", "", func(i int) float64 { return each(adding[i].cpu.Milliseconds()) / changeSuppliers }),
+		b.compared(imported, "", func(i int) float64 { return float64(importing[i].cpu.Milliseconds()) / float64(rows) }),
 	}
 }
 
@@ -48,10 +53,6 @@ func planner(b *bench) []row {
 type effort struct {
 	cpu                time.Duration
 	mails, connections int64
-}
-
-func (e effort) plus(f effort) effort {
-	return effort{e.cpu + f.cpu, e.mails + f.mails, e.connections + f.connections}
 }
 
 // office is a node whose suppliers share one mail account.
@@ -67,15 +68,15 @@ func (b *bench) openOffice() *office {
 	return o
 }
 
-// work takes a step for count weddings. The effort includes all that follows, until no mail has arrived for a second.
-func (o *office) work(first, count int, step func(wedding int)) effort {
+// work takes a step for count weddings. The effort includes all that follows, until no mail has arrived for two seconds.
+func (o *office) work(count int, step func(o *office, wedding int)) effort {
 	cpu, mails, connections := cpuOf(o.PID()), o.sink.mails.Load(), o.sink.connections.Load()
 	for i := range count {
-		step(first + i)
+		step(o, i)
 	}
 	for seen := int64(-1); seen != o.sink.mails.Load(); {
 		seen = o.sink.mails.Load()
-		o.Sleep(time.Second)
+		o.Sleep(2 * time.Second)
 	}
 	return effort{cpuOf(o.PID()) - cpu, o.sink.mails.Load() - mails, o.sink.connections.Load() - connections}
 }
@@ -95,10 +96,12 @@ func (o *office) createWedding(wedding int) {
 }
 
 func (o *office) addSuppliers(wedding int) {
+	introduced := o.sink.mails.Load() + changeSuppliers
 	for i := range changeSuppliers {
 		name := plannedSupplier(wedding, i)
 		o.edit(http.MethodPut, wedding, "/participants/"+name, map[string]any{"name": name, "role": "band", "email": name + "@supplier.test"})
 	}
+	must.Do(o.sink.mails.await(o.Ctx, introduced))
 }
 
 func (o *office) addItems(wedding int) {
@@ -115,4 +118,22 @@ func (o *office) moveCeremony(wedding int) {
 	told := o.sink.mails.Load() + changeSuppliers
 	o.edit(http.MethodPatch, wedding, "", map[string]any{"start": plannedStart(wedding).Add(time.Hour)})
 	must.Do(o.sink.mails.await(o.Ctx, told))
+}
+
+func (o *office) importSeason(rows int) {
+	file := []byte("Couple,Date,Start,End,Venue,Guests,Florist,Florist email,DJ,DJ email\n")
+	for i := range rows {
+		file = fmt.Appendf(file, "Ada%[1]d & Bo%[1]d,%[2]s,15:00,23:00,Barn %[1]d,80,Rosa %[1]d,rosa%[1]d@supplier.test,Max %[3]d,max%[3]d@supplier.test\n",
+			i, plannedStart(i).Format(time.DateOnly), i%sharedSuppliers)
+	}
+	introduced := o.sink.mails.Load() + int64(rows) // at least: a shared supplier's mails are combined
+	var report struct {
+		DryRun bool `json:"dryRun"`
+	}
+	o.api.HTTP.Timeout = longest
+	o.call(http.MethodPost, "/api/imports", map[string]any{"file": file, "timeZone": "Europe/Paris"}, &report)
+	if report.DryRun {
+		must.Failf("the import has stopped at a mistake or a question")
+	}
+	must.Do(o.sink.mails.await(o.Ctx, introduced))
 }
