@@ -64,7 +64,7 @@ func (w *Wedding) Letter(to []Address, c event.Content, t Turn, now time.Time) (
 func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time) *Letter {
 	routed := c.Correction == "" && t.Reminder.IsZero()
 	admitted := w.Admits(r.Owner) && (r.Owner != nil || w.Admits(t.Viewer))
-	if !admitted && (r.Farewell == nil || isAside(c)) {
+	if !admitted && !w.yieldsToRemoval(r, c) {
 		if routed && !r.lapsed(c) {
 			return nil
 		}
@@ -92,6 +92,22 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 		l.Summary.From = w.Summary(&Statement{Author: t.Author}).From
 	}
 	return l
+}
+
+// yieldsToRemoval reports whether a former participant's turn may say only that she is no longer needed. That also holds at an address
+// which needs no removal, such as a new one, because the event would tell her to come.
+func (w *Wedding) yieldsToRemoval(r *Recipient, c event.Content) bool {
+	switch {
+	case isAside(c):
+		return false
+	case r.Farewell != nil:
+		return true
+	case cancels(c), !w.RemovedSince(r.Owner, &Statement{Stamp: newest(c)}):
+		return false
+	}
+	p := w.briefAt(r).roles[0]
+	state, _ := w.removalState(p)
+	return w.keeps(p) && state != NotNotified
 }
 
 // lapsed reports whether an event was routed to a participant who has since been removed without notice, and has only facts that no

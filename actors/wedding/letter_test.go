@@ -302,3 +302,31 @@ func TestMergeLeavesHerSuccessorsIDVacant(t *testing.T) {
 		t.Errorf("she has the roles %+v, want one with a new ID", roles)
 	}
 }
+
+func TestHeldEventDoesNotCallHerBackAtANewAddress(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "sms")
+	n.change("place", "Barn")
+	held := n.turns[0].content
+	n.now = n.now.Add(time.Second)
+	n.remove()
+	n.morning()
+	to := []wedding.Address{{Integration: "email1", To: "new@example.org"}}
+	if l := n.Letter(to, held, wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}}, n.now); l == nil || l.Skip == "" {
+		t.Errorf("the letter is %+v, want it skipped", l)
+	}
+}
+
+func TestRefusedRemovalIsTriedAgainAfterACancellation(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email", "sms")
+	n.change("status", wedding.Cancelled)
+	n.refuse()
+	n.morning()
+	n.remove()
+	n.refuse()
+	n.now = n.now.Add(time.Hour)
+	if sent := n.morning(); !slices.Equal(sent, []string{"email1 removal"}) {
+		t.Errorf("the messages are %q, want the removal that withdraws her invitation", sent)
+	}
+}

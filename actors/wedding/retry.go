@@ -39,12 +39,16 @@ func (w *Wedding) retryInvitations(dir Directory, now time.Time) (next time.Time
 	return next
 }
 
-// retryRemoval repeats a removal that has failed at a mailbox and reached another of her addresses. The planner sees any other failure.
+// retryRemoval repeats a removal that has failed at a mailbox, if she knows that she is not needed. The planner sees any other failure.
 func (w *Wedding) retryRemoval(r *Recipient, m Method, now time.Time) {
 	if r.Farewell == nil || r.Farewell.State != Failed {
 		return
 	}
-	if b := w.briefAt(r); b.Need == NeedRemoved && slices.ContainsFunc(w.reaching(b.roles[0]), (*Recipient).readRemoval) {
+	b := w.briefAt(r)
+	if b.Need != NeedRemoved {
+		return
+	}
+	if state, _ := w.removalState(b.roles[0]); state == Delivered {
 		w.repeatRemoval(r, m, now)
 	}
 }
