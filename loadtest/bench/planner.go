@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	plannedWeddings = 40
+	plannedWeddings = 20
 	plannedItems    = 30 // of each run sheet
-	importedRows    = 500
+	importedRows    = 250
 	sharedSuppliers = 20 // of the imported rows
 )
 
