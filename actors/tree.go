@@ -91,7 +91,6 @@ func (s *System) integrationConfig() integration.Config {
 func (s *System) weddingConfig() wedding.Config {
 	return wedding.Config{
 		NewKeeper: func(id string, epoch uint64) wedding.Keeper { return s.weddings.NewKeeper(id, epoch) },
-		Busy:      s.throttle.Busy,
 		Actors:    s.metrics.Weddings,
 	}
 }

@@ -12,7 +12,6 @@ import (
 type Config struct {
 	// NewKeeper returns the Keeper of a wedding. epoch is the shard's lease epoch, or 0 if unsaved changes were lost.
 	NewKeeper func(id string, epoch uint64) Keeper
-	Busy      func() bool      // reports whether the node's CPU is full
 	Actors    prometheus.Gauge // the number of actors in memory
 }
 

@@ -12,8 +12,6 @@ const (
 	quietWait = 15 * time.Millisecond
 	// checkpointWait is the longest that a checkpoint waits. A crash repeats at most this much work.
 	checkpointWait = 500 * time.Millisecond
-	// busyWait replaces both while the CPU is full, so that most checkpoints share the write of the wedding's next event.
-	busyWait = 3 * time.Second
 )
 
 // queue holds a wedding's requests until they are due.
@@ -21,7 +19,6 @@ type queue struct {
 	due, checkpoints []Request
 
 	last, firstCheckpoint time.Time // when those requests arrived
-	busy                  bool      // the node's CPU is full
 }
 
 func (q *queue) add(r Request, now time.Time) {
@@ -56,9 +53,7 @@ func (q *queue) take(now time.Time, record recordState, all bool) (requests []Re
 		return requests, next
 	}
 	at := q.firstCheckpoint.Add(checkpointWait)
-	if q.busy {
-		at = q.firstCheckpoint.Add(busyWait)
-	} else if quiet := q.last.Add(quietWait); quiet.Before(at) && !record.Calling() {
+	if quiet := q.last.Add(quietWait); quiet.Before(at) && !record.Calling() {
 		at = quiet
 	}
 	if !all && record.Dirty() && at.After(now) {

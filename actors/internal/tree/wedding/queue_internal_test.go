@@ -53,16 +53,3 @@ func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 		t.Errorf("a handover gets %d of 2 requests", len(requests))
 	}
 }
-
-func TestCheckpointsWaitForTheNextEventWhileTheCPUIsFull(t *testing.T) {
-	t.Parallel()
-	q := timedQueue{queue{busy: true}, t, time.Unix(1, 0)}
-	checkpoint := requestFor(&weddings.Checkpoint{})
-	q.add(checkpoint, q.now)
-	q.expect(fixedRecord{dirty: true}, 0, busyWait)
-	q.expect(fixedRecord{}, 1, 0) // an event has saved the record
-
-	q.add(checkpoint, q.now)
-	q.now = q.now.Add(busyWait)
-	q.expect(fixedRecord{dirty: true}, 1, 0)
-}

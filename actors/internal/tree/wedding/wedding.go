@@ -70,7 +70,6 @@ func (w *weddingActor) Receive(c actor.Context) {
 func (w *weddingActor) proceed() {
 	now := time.Now()
 	leaving := w.asked || w.Own.Draining()
-	w.queue.busy = w.cfg.Busy()
 	hurry := leaving || w.Runtime.Clock.Manual() // Settle waits for the senders of the requests
 	switch requests, next := w.queue.take(now, w.keeper, hurry); {
 	case len(requests) > 0:

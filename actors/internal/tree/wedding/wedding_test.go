@@ -43,7 +43,6 @@ func start(t *testing.T) (*treetest.Shard, *keeper) {
 	k := &keeper{writes: make(chan int), flushes: make(chan error)}
 	return treetest.Start(t, tree.Wedding, wedding.New(wedding.Config{
 		NewKeeper: func(string, uint64) wedding.Keeper { return k },
-		Busy:      func() bool { return false },
 		Actors:    prometheus.NewGauge(prometheus.GaugeOpts{Name: "actors"}),
 	})), k
 }
