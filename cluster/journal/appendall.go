@@ -102,9 +102,11 @@ func (j *Journal) writeCopies(ctx context.Context, copies []encodedEvent) ([]App
 		return nil, err
 	}
 	others := copies[1:]
-	for i, a := range j.tryAll(ctx, others) {
+	tried, sent := j.tryAll(ctx, others)
+	copies[0].publication.Close() // the shards must not wait for retries
+	for i, a := range tried {
 		if a.Seq == 0 {
-			if a, err = j.writeEvent(ctx, others[i], true); err != nil {
+			if a, err = j.writeEvent(ctx, others[i], i < sent); err != nil {
 				return stored, err
 			}
 		}
@@ -114,9 +116,9 @@ func (j *Journal) writeCopies(ctx context.Context, copies []encodedEvent) ([]App
 }
 
 // tryAll sends a single node's events without waiting in between, because other calls wait for their channels. It makes
-// one attempt, and returns a zero position for each event that may not be stored.
-func (j *Journal) tryAll(ctx context.Context, all []encodedEvent) []Appended {
-	stored := make([]Appended, len(all))
+// one attempt, and returns a zero position for each event that may not be stored. It stops sending at a duplicate.
+func (j *Journal) tryAll(ctx context.Context, all []encodedEvent) (stored []Appended, sent int) {
+	stored = make([]Appended, len(all))
 	var calls []*stream.Call
 	for _, e := range all {
 		key := e.DedupKey()
@@ -135,7 +137,7 @@ func (j *Journal) tryAll(ctx context.Context, all []encodedEvent) []Appended {
 			stored[i] = a
 		}
 	}
-	return stored
+	return stored, len(calls)
 }
 
 // writeEach writes the events one after the other, and stops at the first failure.

@@ -74,7 +74,8 @@ func (j *Journal) writeEvent(ctx context.Context, e encodedEvent, sent bool) (Ap
 	begun, key := time.Now(), ev.DedupKey()
 	if j.Alone() && len(data) <= maxMessage { // a larger event is rejected below
 		if seq, err := j.follower.Lookup(ctx, key); err != nil || seq > 0 {
-			return Appended{Seq: seq, Duplicate: seq > 0}, j.fail("appending event "+ev.ID, err)
+			own := sent && err == nil && j.storedAs(ctx, seq, data)
+			return Appended{Seq: seq, Duplicate: seq > 0 && !own}, j.fail("appending event "+ev.ID, err)
 		}
 		defer j.follower.Cache.Expect(ev, data, e.publication)()
 	}
