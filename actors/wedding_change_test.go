@@ -23,13 +23,18 @@ const (
 // announceToTeam moves the wedding "lena4", with one event on the channel of each supplier.
 func (n *node) announceToTeam(venue string) {
 	n.t.Helper()
+	n.announceToTeamAs(wedding.Owner{}, venue)
+}
+
+func (n *node) announceToTeamAs(author wedding.Owner, venue string) {
+	n.t.Helper()
 	now := n.now().UTC()
 	var copies []*event.Event
 	for i := range teamSize {
 		copies = append(copies, &event.Event{
 			V: event.Version, ID: venue, Channel: fmt.Sprint("supplier:dashboard:s", i), Type: "timeline.updated", Copies: teamSize,
 			Payload:    json.RawMessage(fmt.Sprintf(`{"coupleId":"lena4","venue":%q}`, venue)),
-			OccurredAt: now, AcceptedAt: now, Source: "api", Author: map[string]string{},
+			OccurredAt: now, AcceptedAt: now, Source: "api", Author: author,
 		})
 	}
 	if _, err := n.journal.AppendAll(n.t.Context(), copies); err != nil {
@@ -116,6 +121,27 @@ func TestEveryCopyReachesAWeddingThatCannotTakeThemTogether(t *testing.T) {
 			n.record("lena4", func(w *wedding.Wedding) bool { return len(w.Participants) == teamSize })
 		})
 	}
+}
+
+func TestSuppliersChangeFollowsTheEventThatAddsHer(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.awaitShards()
+	gate := make(chan struct{})
+	release := sync.OnceFunc(func() { close(gate) })
+	defer release()
+	n.RewriteCommands(func(c weddings.Command) (weddings.Command, error) {
+		if a, ok := c.(*weddings.Apply); ok && a.Statement.Author == nil {
+			<-gate
+		}
+		return c, nil
+	})
+	n.desk(teamPattern)
+	n.announce(news{channel: "supplier:dashboard:s1", payload: `"coupleId":"lena4",` + atBarn})
+	n.announceToTeamAs(wedding.Owner{wedding.SupplierVar: "s1"}, "Mill")
+	n.results(teamSize - 1) // the other channels are ahead of hers
+	release()
+	n.record("lena4", func(w *wedding.Wedding) bool { return w.Location() == "Mill" })
 }
 
 func TestLaneDoesNotWaitForTheReportOfASuccess(t *testing.T) {

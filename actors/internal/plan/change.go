@@ -32,7 +32,7 @@ func (c *Change) Claim() bool { return !c.claimed.Swap(true) }
 // Claimed reports whether Claim has been called.
 func (c *Change) Claimed() bool { return c.claimed.Load() }
 
-// Finish passes the merged plans to their channels. After a failure there are none, and each channel plans its own copy.
+// Finish passes the merged plans to their channels. If there are none, each channel plans its own copy.
 func (c *Change) Finish(plans []*Plan) {
 	c.mu.Lock()
 	c.plans = make(map[uint64]*Plan, len(plans))

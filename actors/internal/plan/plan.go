@@ -40,6 +40,11 @@ func (p *Plan) NeedsMerge() bool {
 	return p.statement != nil && p.planner.Weddings.Needed(p.statement, p.routed)
 }
 
+// NeedsOrder reports whether the event must be merged after the earlier events of its channel.
+func (p *Plan) NeedsOrder() bool {
+	return p.statement != nil && p.planner.Weddings.InvolvesStranger(p.statement)
+}
+
 // Merge adds an event and its deliveries to the wedding. The plans belong to its copies. It may be repeated.
 func (pl *Planner) Merge(ctx context.Context, plans ...*Plan) error {
 	copies := collect.Map(collect.Filter(plans, (*Plan).NeedsMerge), func(p *Plan) weddings.Routing {

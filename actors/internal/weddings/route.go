@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Routed is a delivery together with the match that produced it.
@@ -31,6 +32,18 @@ func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
 
 func (s *Service) changesRecord(st *wedding.Statement) bool {
 	return !st.IsEmpty() || links(st) && !s.Index.Linked(st)
+}
+
+// InvolvesStranger reports whether a statement comes from or names an owner who is not known to work on its wedding. Facts
+// merge in any order, but such a statement must follow the earlier events of its channel, which may add that owner.
+func (s *Service) InvolvesStranger(st *wedding.Statement) bool {
+	isStranger := func(owner wedding.Owner) bool {
+		entry := s.Index.Lookup(st.Named()[0].String())
+		return entry == nil || !entry.Admits(owner)
+	}
+	byStranger := st.Author != nil && isStranger(st.Author)
+	aboutStranger := st.Supplier != "" && isStranger(wedding.Owner{wedding.SupplierVar: st.Supplier})
+	return byStranger || aboutStranger
 }
 
 // IsPersonal reports whether the vendors of a category send messages to people.
@@ -97,7 +110,11 @@ func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
 	if err := s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections); err != nil {
 		return err
 	}
-	return s.Route(ctx, ignored)
+	var each job.Group // concurrently, so that they can share writes
+	for _, r := range ignored {
+		each.Go(func() error { return s.routeTogether(ctx, []Routing{r}) })
+	}
+	return each.Wait()
 }
 
 // encodeRest encodes the deliveries to people that have not become turns.

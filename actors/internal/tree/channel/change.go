@@ -29,8 +29,8 @@ func (ch *channel) routeCopy() {
 	}
 }
 
-// lead plans all copies of a change, and merges them in a worker. It finishes the change even if it panics or loses its
-// shard, because other channels are waiting.
+// lead plans all copies of a change, and merges them in a worker. It finishes the change even if planning panics or the
+// shard is lost, because other channels are waiting.
 func (ch *channel) lead(change *plan.Change) {
 	var ready []*plan.Plan
 	merging := false
@@ -42,6 +42,9 @@ func (ch *channel) lead(change *plan.Change) {
 	plans := collect.Map(change.Copies, ch.planner.Plan)
 	if !slices.ContainsFunc(plans, (*plan.Plan).NeedsMerge) {
 		ready = plans
+		return
+	}
+	if slices.ContainsFunc(plans, (*plan.Plan).NeedsOrder) {
 		return
 	}
 	merging = ch.Work(func(ctx context.Context) func() {

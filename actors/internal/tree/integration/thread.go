@@ -14,7 +14,7 @@ import (
 // thread is a message to a person that is in flight, or any success that is being reported.
 type thread struct {
 	task   *core.Task
-	behind []*core.Task // the heads of other lanes that wait for it; their lanes count them as in flight
+	behind []*core.Task // the heads of the lanes that wait for it; their lanes count them as in flight
 }
 
 // openThread makes the other messages to a task's address about its weddings wait, until closeThread.
