@@ -61,6 +61,7 @@ var measurements = []measurement{
 	{"workers", workers},
 	{"season", season},
 	{"roles", roles},
+	{"sizing", sizing},
 	{"quiet", quiet},
 	{"kills", kills},
 	{"before", before},
@@ -86,7 +87,7 @@ func run() {
 	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, planner, quiet, tail and weddings")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
-	flag.Float64Var(&b.size, "size", 1, "a factor for the size and the load of -only agencies, planner, roles, season and tail")
+	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season")
 	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
 	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
