@@ -46,7 +46,7 @@ func before(b *bench) []row {
 	old := b.earlier()
 	compare := func(name string, start func(*bench) *side) []row {
 		defer b.Section()()
-		runs := b.inTurns(windowEvents, 1000, start(b), start(old))
+		runs := b.inTurns(b.scaled(windowEvents), 1000, start(b), start(old))
 		return []row{
 			{name + ": rate, CPU time per 1,000, memory", runs[0].String(), ""},
 			{"  the earlier build", runs[1].String(), ""},

@@ -19,12 +19,13 @@ const (
 func change(b *bench) []row {
 	message := func(id string, wedding int) string { return messageBody(id, "w"+strconv.Itoa(wedding)) }
 	sides := []*side{
-		broadcasting(b.withSuppliers(10*changeSuppliers), timelineBody),
+		broadcasting(b.one(10*changeSuppliers), timelineBody),
 		broadcasting(b.bare(true), timelineBody),
-		broadcasting(b.withSuppliers(10*changeSuppliers), message),
+		broadcasting(b.one(10*changeSuppliers), message),
 	}
-	runs := per(turns*changesPerTurn, takeTurns(sides, func(i, turn int) {
-		b.flow(sides[i], prefixOf(turn), changesPerTurn, changesInFlight, changeSuppliers)
+	count := b.scaled(changesPerTurn)
+	runs := per(turns*count, takeTurns(sides, func(i, turn int) {
+		b.flow(sides[i], prefixOf(turn), count, changesInFlight, changeSuppliers)
 	})...)
 	return []row{
 		{fmt.Sprintf("one change to a wedding with %d suppliers: rate, CPU time per 1,000, memory", changeSuppliers), runs[0].String(), ""},

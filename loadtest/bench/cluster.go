@@ -55,7 +55,7 @@ func (t trio) leader() (leader int) {
 // clusterDeliveries compares three nodes with one node, using one integration and 1,000 events in flight. A
 // third setup, three nodes that only store events, gives the upper bound for faster delivery.
 func clusterDeliveries(b *bench) []row {
-	runs := b.inTurns(windowEvents, 1000, b.one(1), b.three(1), b.three(0))
+	runs := b.inTurns(b.scaled(windowEvents), 1000, b.one(1), b.three(1), b.three(0))
 	compared := func(t windowResult) string { return fmt.Sprintf("%v; %.2f of one node's rate", t, t.rate/runs[0].rate) }
 	return []row{
 		{"one node, 1 integration, 1000 in flight", runs[0].String(), ""},

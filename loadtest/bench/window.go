@@ -45,7 +45,7 @@ func deliveries(b *bench) (rows []row) {
 	for _, integrations := range []int{1, 200} {
 		for _, under := range []int{200, 1000} {
 			end := b.Section()
-			runs := b.inTurns(windowEvents, under, b.one(integrations), b.bare(true))
+			runs := b.inTurns(b.scaled(windowEvents), under, b.one(integrations), b.bare(true))
 			end()
 			run, bare := runs[0], runs[1]
 			rows = append(rows,
@@ -61,7 +61,7 @@ func deliveries(b *bench) (rows []row) {
 // unsynced compares a node that has log.syncAlways=false with a bare server that does not sync.
 func unsynced(b *bench) []row {
 	end := b.Section()
-	runs := b.inTurns(windowEvents, 1000, b.with(noSync).one(1), b.bare(false))
+	runs := b.inTurns(b.scaled(windowEvents), 1000, b.with(noSync).one(1), b.bare(false))
 	end()
 	paced := b.steadily(steadyTurn, b.with(noSync).one(1), b.bare(false))
 	run, bare := runs[0], runs[1]
