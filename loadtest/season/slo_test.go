@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -104,7 +105,40 @@ func (w *world) tally(v vendors.Vendor) tally {
 			t.refused.add(sent.add(r))
 		}
 	}
+	if !allCount && v != w.crm {
+		t.arrived.most += w.includedDeliveries(v)
+	}
 	return t
+}
+
+// includedDeliveries counts a vendor's deliveries that arrived within another's message. They count too if they were late, or if that
+// message does not.
+func (w *world) includedDeliveries(v vendors.Vendor) int {
+	included := map[string]bool{}
+	accepted := func(a event.Attempt) bool { return a.Verdict == string(event.Delivered) }
+	for _, r := range w.deliveryRecords() {
+		delivered := r.Result != nil && r.Result.Outcome == event.Delivered
+		if r.Vendor == v.Name() && delivered && !slices.ContainsFunc(r.Attempts, accepted) {
+			included[r.ID] = true
+		}
+	}
+	return len(included)
+}
+
+func (w *world) deliveryRecords() (all []*event.DeliveryRecord) {
+	const page = 1000
+	for after := uint64(0); ; {
+		entries := must.Get(w.nodes[0].Journal.Records(w.ctx, after, page, 0))
+		if len(entries) == 0 {
+			return all
+		}
+		for _, e := range entries {
+			after = e.Seq
+			if e.Record.Delivery != nil {
+				all = append(all, e.Record.Delivery)
+			}
+		}
+	}
 }
 
 type sentValue struct{ to, surname, fact, value string }
