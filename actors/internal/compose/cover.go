@@ -38,13 +38,24 @@ func SameThread(a, b *event.Delivery) bool {
 // cover adds the waiting deliveries that a message can replace. Each of the others is sent later, if it still has anything to say.
 // It reports whether it has added any.
 func (c *Composer) cover(ctx context.Context, m *draft, takesText bool) bool {
-	d, s := m.attempt.Delivery, m.sections[0]
-	if len(m.sections) > 1 || s.letter == nil || !replaces(d, s) {
+	d := m.attempt.Delivery
+	if len(m.sections) > 1 && !IsNotice(d) {
 		return false
 	}
 	takesText = takesText && m.merges() && d.EventType != event.WeddingReminder
+	for _, s := range m.sections {
+		if s.letter != nil && replaces(d, s) {
+			c.coverIn(ctx, m, s, takesText)
+		}
+	}
+	return len(m.Covers) > 0
+}
+
+// coverIn is like cover, for the deliveries about one section's wedding.
+func (c *Composer) coverIn(ctx context.Context, m *draft, s *section, takesText bool) {
+	d := m.attempt.Delivery
 	var withText []uint64
-	for _, other := range m.attempt.Waiting {
+	for _, other := range collect.Filter(m.attempt.Waiting, s.sharesWedding) {
 		if !sameAddresses(m.entry, d, other) || !replaceable(other, s.letter) {
 			takesText = takesText && IsNotice(other) // notes keep their order
 			continue
@@ -52,7 +63,7 @@ func (c *Composer) cover(ctx context.Context, m *draft, takesText bool) bool {
 		texts, ok := c.textsOf(ctx, m.entry, other)
 		if len(texts) > 0 {
 			all := slices.Concat(s.parts, texts)
-			takesText = takesText && len(all)+len(d.Digest) <= maxEvents && fits(all, d.Category)
+			takesText = takesText && len(all)+len(m.Delivery.Digest) <= maxEvents && fits(all, d.Category)
 			ok = takesText
 		}
 		if !ok {
@@ -67,22 +78,27 @@ func (c *Composer) cover(ctx context.Context, m *draft, takesText bool) bool {
 	if len(withText) > 0 {
 		slices.SortStableFunc(s.parts, byStamp)
 		s.content.Events = slices.Concat(s.content.Events, withText)
-		m.Delivery.Digest = collect.AppendNew(slices.Concat(withText, d.Digest), d.EventSeq) // for a bounce
+		m.Delivery.Digest = collect.AppendNew(slices.Concat(withText, m.Delivery.Digest), d.EventSeq) // for a bounce
 	}
 	if slices.ContainsFunc(m.Covers, func(other *event.Delivery) bool { return other.Author != d.Author }) {
 		m.Delivery.Author = "" // see commonAuthor
 		s.letter.Summary.From = ""
 	}
-	return len(m.Covers) > 0
+}
+
+func (s *section) sharesWedding(d *event.Delivery) bool {
+	return slices.ContainsFunc(d.Contents, func(c event.Content) bool { return c.Wedding == s.content.Wedding })
 }
 
 // showsAllText reports whether a body has the whole text of the events that have been merged. A template may leave some out.
 func (m *draft) showsAllText() bool {
-	s := m.sections[0]
-	if len(s.parts) == 1 || !m.merges() {
-		return true
-	}
-	shown := lettersOf(m.Delivery.Body)
+	return !m.merges() || !slices.ContainsFunc(m.sections, func(s *section) bool {
+		return len(s.parts) > 1 && !s.shownIn(m.Delivery.Body)
+	})
+}
+
+func (s *section) shownIn(body json.RawMessage) bool {
+	shown := lettersOf(body)
 	for _, p := range collect.Filter(s.parts, func(p part) bool { return p.statement != nil }) {
 		p.event, _ = p.mapped(s.letter) // applyMapping has succeeded
 		for _, value := range p.prose() {

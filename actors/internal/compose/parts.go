@@ -81,11 +81,12 @@ func (c *Composer) write(ctx context.Context, a Attempt, letters letterSource) (
 
 // clone returns a draft that can cover other deliveries than m.
 func (m *draft) clone() *draft {
-	own, first := *m, *m.sections[0]
+	own := *m
 	own.Delivery = new(*m.Delivery)
 	own.Told.Covered = slices.Clone(m.Told.Covered)
-	first.parts = slices.Clone(first.parts)
-	own.sections = append([]*section{&first}, m.sections[1:]...)
+	own.sections = collect.Map(m.sections, func(s *section) *section {
+		return &section{content: s.content, letter: s.letter, parts: slices.Clone(s.parts)}
+	})
 	return &own
 }
 

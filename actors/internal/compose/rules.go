@@ -56,7 +56,7 @@ func (c *Composer) link(l *weddings.Letter) {
 // applyMapping gives each event the current facts, and then its mapping's fields. Only a digest keeps its events apart.
 func applyMapping(m *draft) error {
 	for _, s := range m.sections {
-		first := len(m.events)
+		var events []*event.Event
 		for _, p := range s.parts {
 			ev, err := p.mapped(s.letter)
 			if err != nil {
@@ -65,21 +65,22 @@ func applyMapping(m *draft) error {
 			if len(s.parts) > 1 && s.letter != nil && p.isAside() { // the news is told once
 				ev = withoutNews(ev)
 			}
-			m.events = append(m.events, ev)
+			events = append(events, ev)
 		}
-		s.listEarlierNotes(m.events[first:])
-	}
-	if len(m.events) > 1 && m.merges() {
-		own := collect.First(m.events, func(ev *event.Event) bool { return ev.Seq == m.Delivery.EventSeq })
-		m.events = []*event.Event{merge(own, m.events)}
+		s.listEarlierNotes(events)
+		if len(events) > 1 && m.merges() {
+			own := collect.First(events, func(ev *event.Event) bool { return ev.Seq == m.Delivery.EventSeq })
+			events = []*event.Event{merge(own, events)}
+		}
+		m.events = append(m.events, events...)
 	}
 	return nil
 }
 
-// merges reports whether a message is one event for its adapter, rather than a digest.
+// merges reports whether the adapter gets one event for each section of a message.
 func (m *draft) merges() bool {
 	d := m.attempt.Delivery
-	return len(m.sections) == 1 && (IsNotice(d) || len(d.Digest) <= 1)
+	return IsNotice(d) || len(m.sections) == 1 && len(d.Digest) <= 1
 }
 
 // isAside reports whether a part is a routed event that states no fact, such as a payment.
