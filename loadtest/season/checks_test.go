@@ -210,10 +210,16 @@ func (e *evidence) checkPreflight() string {
 		return ""
 	case e.wedding.view.status() == statusOn && len(hers) == 0:
 		return "it does not list her"
-	case len(e.preflight) == 0 && believe(e.inbox).facts[factStatus] == statusOn:
+	case len(e.preflight) == 0 && e.expectsWedding():
 		return "it lists nothing, although she still expects the wedding"
 	}
 	return ""
+}
+
+// expectsWedding reports whether neither a message nor her page has told her that the wedding is off.
+func (e *evidence) expectsWedding() bool {
+	readHerPageInstead := e.missedLastMail() && e.answer.agreed[factStatus] == e.truth[factStatus]
+	return believe(e.inbox).facts[factStatus] == statusOn && !readHerPageInstead
 }
 
 func (e *evidence) checkVacancy() string {

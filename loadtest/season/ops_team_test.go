@@ -11,7 +11,7 @@ func (t *turn) hire(s *supplier, participant string) {
 
 // release notes that she has left. The table no longer has to show her answers, and she no longer needs the notes.
 func (b *booking) release() {
-	b.participant = ""
+	b.participant, b.leftWith = "", b.email
 	b.answer = answer{agreed: b.answer.agreed}
 	b.notes, b.written = nil, nil
 	b.vacancy, b.phoned = false, false

@@ -114,7 +114,10 @@ func (w *world) received(wed *wedding, b *booking) *evidence {
 		feedEntries: readCalendar(strings.NewReader(w.browse("GET "+b.feed, nil).ok().body)),
 	}
 	e.calls = filter(w.crmCalls(), func(c crmCall) bool { return c.Channel == b.channel() && surnameIn(c.WeddingID) == wed.surname })
-	for _, r := range filter(w.mail.Received(), func(r vendors.Receipt) bool { return mailboxOf(r) == b.email }) {
+	hers := func(r vendors.Receipt) bool {
+		return mailboxOf(r) == b.email || !b.hired() && mailboxOf(r) == b.leftWith
+	}
+	for _, r := range filter(w.mail.Received(), hers) {
 		if r.Status == smtpMailboxFull {
 			e.refusals = append(e.refusals, filter(openMail(r), wed.isSubjectOf)...)
 		}

@@ -81,6 +81,7 @@ type booking struct {
 	*supplier
 	participant string               // her ID in the wedding, or "" after her removal
 	vacated     string               // the ID from which she was removed
+	leftWith    string               // her email address when she was removed
 	truth       facts                // what she needs to know
 	changedAt   map[string]time.Time // by fact
 	closeGuests []string             // the guest counts that only minor changes have replaced
