@@ -90,6 +90,24 @@ func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 	}
 }
 
+func TestBatchTakesAWaitingNote(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	ids := c.bookQuietly(2, event.Target{QuietHours: night})
+	c.advance(time.Minute)
+	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s1","venue":"Mill","notes":"Boots"`})
+	c.advance(10 * time.Hour)
+	c.allIn(wedding.Delivered, ids)
+	var all string
+	for n := range c.mail.Counts().Taken { // there are two if the note leaves first
+		text, _ := c.mailed(n + 1)
+		all += text
+	}
+	if links := strings.Count(all, "confirm: https://"); links != len(ids) || !strings.Contains(all, "Boots") {
+		t.Errorf("want the note, and one link for each wedding:\n%s", all)
+	}
+}
+
 func TestFullMailboxLaterGetsAllThatWaited(t *testing.T) {
 	t.Parallel()
 	n := startAt(t, "2027-05-03T23:00:00+02:00")

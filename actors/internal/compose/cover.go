@@ -39,10 +39,7 @@ func SameThread(a, b *event.Delivery) bool {
 // It reports whether it has added any.
 func (c *Composer) cover(ctx context.Context, m *draft, takesText bool) bool {
 	d := m.attempt.Delivery
-	if len(m.sections) > 1 && !IsNotice(d) {
-		return false
-	}
-	takesText = takesText && m.merges() && d.EventType != event.WeddingReminder
+	takesText = takesText && d.EventType != event.WeddingReminder
 	for _, s := range m.sections {
 		if s.letter != nil && replaces(d, s) {
 			c.coverIn(ctx, m, s, takesText)
@@ -90,9 +87,9 @@ func (s *section) sharesWedding(d *event.Delivery) bool {
 	return slices.ContainsFunc(d.Contents, func(c event.Content) bool { return c.Wedding == s.content.Wedding })
 }
 
-// showsAllText reports whether a body has the whole text of the events that have been merged. A template may leave some out.
+// showsAllText reports whether a body has the whole text of the events that it combines. A template may leave some out.
 func (m *draft) showsAllText() bool {
-	return !m.merges() || !slices.ContainsFunc(m.sections, func(s *section) bool {
+	return !slices.ContainsFunc(m.sections, func(s *section) bool {
 		return len(s.parts) > 1 && !s.shownIn(m.Delivery.Body)
 	})
 }
