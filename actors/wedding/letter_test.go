@@ -330,3 +330,14 @@ func TestRefusedRemovalIsTriedAgainAfterACancellation(t *testing.T) {
 		t.Errorf("the messages are %q, want the removal that withdraws her invitation", sent)
 	}
 }
+
+func TestRestartRepeatsNothingForATurnThatWasPassed(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("place", "Barn")
+	n.change("place", "Hall")
+	n.write(n.turns[1].to, n.turns[1].content)
+	n.turns = n.turns[:1]
+	n.Doubt()
+	n.want(wedding.Delivered)
+}

@@ -116,19 +116,32 @@ func (w *Wedding) suspectAttempts(r *Recipient) {
 			continue
 		}
 		for i, name := range p.Facts {
-			if !isDetail(name) && !r.holdsHash(name, p.Values[i]) {
+			if !isDetail(name) && !r.holdsHash(name, p.Values[i]) && !r.toldSince(p, name) {
 				r.doubtFact(name)
 			}
 		}
 		invites := p.Invites
 		if p.Doubted { // the record has lost what the attempt said
 			w.suspectChanges(r, p.Stamp)
-			invites = slices.ContainsFunc(p.Facts, inCalendar)
+			invites = invites || p.Kind == outreach.Calendar || r.doubtsCalendar()
 		}
 		if invites && r.Calendar != "" {
 			r.Calendar = unknownCalendar
 		}
 	}
+}
+
+// toldSince reports whether a recipient was told a later value of a fact while a turn was waiting for its first letter. A letter has
+// the values of the time when it is written, so the turn's own can no longer have followed.
+func (r *Recipient) toldSince(p *Pending, name string) bool {
+	unwritten := p.Written == outreach.Nothing && (p.Event != 0 || p.Kind != outreach.Nothing)
+	return p.Doubted && unwritten && r.Holds[name].Stamp.Accepted > p.Stamp.Accepted
+}
+
+// doubtsCalendar reports whether a recipient doubts any fact that an invitation shows.
+func (r *Recipient) doubtsCalendar() bool {
+	names := slices.AppendSeq(slices.Clone(r.Doubts), maps.Keys(r.Holds))
+	return slices.ContainsFunc(names, func(name string) bool { return inCalendar(name) && r.doubts(name) })
 }
 
 // suspectChanges allows for a message with any value that a fact has had since a stamp, if the fact has returned to the held one.
