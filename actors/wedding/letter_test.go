@@ -341,3 +341,17 @@ func TestRestartRepeatsNothingForATurnThatWasPassed(t *testing.T) {
 	n.Doubt()
 	n.want(wedding.Delivered)
 }
+
+func TestHeldEventCountsAtHerNewAddress(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("status", wedding.Cancelled)
+	mailbox := &n.methods["florist"][0].Address
+	mailbox.To = "new@example.org"
+	m := wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{*mailbox}, Content: n.turns[0].content}
+	m.Turn = &wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}}
+	m.Said = &n.Report(&m, n.now).Letter.Said
+	m.Step = wedding.StepDelivered
+	n.Report(&m, n.now)
+	n.wantState("florist", wedding.Delivered)
+}

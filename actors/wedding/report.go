@@ -109,7 +109,9 @@ func (w *Wedding) beginTurn(m *Report, now time.Time) (e Effect) {
 			w.Peek(to).finish(m.Content)
 			e.Store = true
 		} else if len(m.Content.Facts) > 0 {
-			e.Store = w.Recipient(to).beginLetter(m.Content, e.Letter) || e.Store
+			r := w.Recipient(to)
+			*r = *w.reader(to, m.Turn.Owner) // her address may have changed since the turn was routed
+			e.Store = r.beginLetter(m.Content, e.Letter) || e.Store
 		}
 	}
 	return e
