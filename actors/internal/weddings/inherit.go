@@ -33,6 +33,7 @@ func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 		}
 		legacy := &Inherit{Duplicate: w.Key(), People: people, Doubtful: w.Entry().Likeness(twin) != wedding.SameCouple}
 		switch err := c.handOver(ctx, twin.Key, legacy); {
+		case err == nil && legacy.Doubtful: // she may take it for any of the similar weddings
 		case err == nil:
 			left = slices.DeleteFunc(left, works)
 		case !errors.Is(err, wedding.ErrNotFound): // the twin may have been deleted meanwhile

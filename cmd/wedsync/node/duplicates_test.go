@@ -137,6 +137,18 @@ func TestDeletingADoubtfulTwinSendsHerAwayAndFlagsHerRow(t *testing.T) {
 	a.wantFindings("1/1")
 }
 
+func TestDeletingADoubtfulTwinFlagsEverySimilarWedding(t *testing.T) {
+	t.Parallel()
+	a := openTwins(t, 41)
+	a.step("PATCH w2", `{"couple":"Noor & Samuel"}`)
+	a.step("PATCH w3", `{"couple":"Noor & Idris","start":%q,"place":"Granary"}`, a.day(41))
+	a.engage("w3", "baker", "tuva")
+	a.step("DELETE w2", "")
+	if findings := a.findings(); strings.Count(findings, "twin") != 2 {
+		t.Errorf("the findings are %q, want a twin in both weddings", findings)
+	}
+}
+
 func TestADuplicatesHeldMessagesAreNotSent(t *testing.T) {
 	t.Parallel()
 	forEachWayToTidy(t, 40, func(a agency, tidy func()) {
