@@ -2,6 +2,7 @@ package actors_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -31,6 +32,25 @@ func TestRepeatedNoteComesLast(t *testing.T) {
 			f.wake()
 			f.shows(f.sent(2), "South gate North gate")
 		})
+	}
+}
+
+func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
+	t.Parallel()
+	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	c.bookQuietly(1, event.Target{QuietHours: night})
+	c.advance(2 * time.Hour)
+	for i := range 20 { // more than a wedding remembers
+		change := fmt.Sprint(`"ceremonyTime":"2027-07-01T15:`, 10+i, `:00Z"`)
+		if i == 1 {
+			change += `,"venue":"Boathouse","notes":"Boots"`
+		}
+		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0",` + change})
+	}
+	c.advance(9 * time.Hour)
+	c.wantMails(2)
+	if text, _ := c.mailed(2); !strings.Contains(text, "Boots") {
+		t.Errorf("the mail lacks the note:\n%s", text)
 	}
 }
 

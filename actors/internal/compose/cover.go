@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/outreach"
 	"github.com/wedsync/wedsync/actors/internal/waits"
@@ -161,9 +162,17 @@ func replaceable(d *event.Delivery, l *weddings.Letter) bool {
 	}
 	// A wedding remembers only the latest turns, and none that were routed before her address changed.
 	forgotten := l.Kind == outreach.Introduction || len(l.Covers) > 0 && d.EventSeq < l.Covers[0]
-	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool {
-		return !slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == f.Name })
-	})
+	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool { return !settles(l, f.Name) })
+}
+
+// settles reports whether a letter leaves nothing to say about a fact. Its payload also has the values that she knows already, and
+// none concerns her once she is no longer needed.
+func settles(l *weddings.Letter, name string) bool {
+	if slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == name }) {
+		return true
+	}
+	f, isField := fact.Named(name)
+	return isField && (!l.Ended.IsZero() || readFields(l.Payload)[f.Field] != nil)
 }
 
 // fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
