@@ -126,7 +126,7 @@ func cancels(c event.Content) bool {
 
 // turn describes the delivery with a content to the rule.
 func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
-	turn := outreach.Turn{Facts: v.indexes(c.Facts), Insists: t.Again}
+	turn := outreach.Turn{Facts: v.indexes(r.reasons(c)), Insists: t.Again}
 	own := cmp.Or(r.entry(c), &Pending{})
 	switch {
 	case !t.Reminder.IsZero():
@@ -144,6 +144,15 @@ func (v *survey) turn(r *Recipient, c event.Content, t Turn) outreach.Turn {
 		}
 	}
 	return turn
+}
+
+// reasons returns the facts for which a turn may need a message. Every message shows the couple's name, although not all record it,
+// so it is no reason if an event only repeats it.
+func (r *Recipient) reasons(c event.Content) []event.Fact {
+	if _, recorded := r.Holds[FactCouple]; recorded || len(r.Holds) == 0 {
+		return c.Facts
+	}
+	return collect.Filter(c.Facts, func(f event.Fact) bool { return f.Name != FactCouple || slices.Contains(c.Events, f.Stamp.Seq) })
 }
 
 // write puts a decision into the form that adapters read.
