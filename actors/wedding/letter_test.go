@@ -355,3 +355,29 @@ func TestHeldEventCountsAtHerNewAddress(t *testing.T) {
 	n.Report(&m, n.now)
 	n.wantState("florist", wedding.Delivered)
 }
+
+func TestRepeatedNameIsNoReasonForALetter(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.alter(`{"couple":"Uma & Kai"}`)
+	n.change("start", "2027-07-03T15:00:00+02:00") // its event repeats the name
+	n.change("place", "Barn")
+	n.write(n.turns[1].to, n.turns[1].content)
+	delete(n.Peek(n.turns[0].to).Holds, wedding.FactCouple) // as at a corrected address
+	n.turns = n.turns[:1]
+	n.want(wedding.Delivered)
+}
+
+func TestHerAnswerStaysAboutAMinorValueThatRecurs(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.stage.change(`{"guestCount":83}`, "all")
+	n.morning()
+	n.stage.change(`{"guestCount":84}`, "")
+	n.change("place", "Barn")
+	n.want(wedding.Delivered, "email1 change place Mill>Barn guestCount 83>84")
+	n.stage.change(`{"guestCount":83}`, "")
+	n.answer(florist, false)
+	n.stage.change(`{"guestCount":84}`, "all")
+	n.want(wedding.Delivered, "email1 change guestCount 83>84")
+}

@@ -46,6 +46,12 @@ func (s *spared) index(name, value string) int {
 	return slices.IndexFunc(s.Values, func(v sparedValue) bool { return v.ID == id })
 }
 
+// follows reports whether the run has a value only after another. Either may recur.
+func (s *spared) follows(name, value, earlier string) bool {
+	at, id := s.index(name, value), valueID(name, earlier)
+	return at >= 0 && !slices.ContainsFunc(s.Values[at:], func(v sparedValue) bool { return v.ID == id })
+}
+
 // covers reports whether the run has a known value and leads to the current one. s may be nil.
 func (s *spared) covers(name, known, current string) bool {
 	return s.endsAt(name, current) && s.index(name, known) >= 0

@@ -257,7 +257,7 @@ func (w *Wedding) stopSparing(s standing) {
 	if p.Values != nil && p.accepts(s.fact, s.value) {
 		p.Named = slices.DeleteFunc(p.Named, func(name string) bool { return name == s.fact })
 		run, told := p.Spared[s.fact], newestHeld(w.recipientsOf(s.person), s.fact).Value
-		if run != nil && run.index(s.fact, told) > run.index(s.fact, p.Values[s.fact]) {
+		if run != nil && run.follows(s.fact, told, p.Values[s.fact]) {
 			p.Values[s.fact] = told
 		}
 	}
