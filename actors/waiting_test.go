@@ -43,7 +43,7 @@ func TestEarlyNoteLeavesWithManyLaterChanges(t *testing.T) {
 	for i := range 20 { // more than a wedding remembers
 		change := fmt.Sprint(`"ceremonyTime":"2027-07-01T15:`, 10+i, `:00Z"`)
 		if i == 1 {
-			change += `,"venue":"Boathouse","notes":"Boots"`
+			change += `,"venue":"Boathouse","room":null,"notes":"Boots"`
 		}
 		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0",` + change})
 	}

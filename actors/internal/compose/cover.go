@@ -162,17 +162,20 @@ func replaceable(d *event.Delivery, l *weddings.Letter) bool {
 	}
 	// A wedding remembers only the latest turns, and none that were routed before her address changed.
 	forgotten := l.Kind == outreach.Introduction || len(l.Covers) > 0 && d.EventSeq < l.Covers[0]
-	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool { return !settles(l, f.Name) })
+	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool { return !settles(l, f) })
 }
 
-// settles reports whether a letter leaves nothing to say about a fact. Its payload also has the values that she knows already, and
-// none concerns her once she is no longer needed.
-func settles(l *weddings.Letter, name string) bool {
-	if slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == name }) {
+// settles reports whether a letter leaves nothing to say about a fact. Its payload also has the values that she knows already,
+// except empty ones. None concerns her once she is no longer needed.
+func settles(l *weddings.Letter, stated event.Fact) bool {
+	if slices.ContainsFunc(l.Facts, func(said event.Fact) bool { return said.Name == stated.Name }) {
 		return true
 	}
-	f, isField := fact.Named(name)
-	return isField && (!l.Ended.IsZero() || readFields(l.Payload)[f.Field] != nil)
+	f, isField := fact.Named(stated.Name)
+	if !isField {
+		return false
+	}
+	return stated.Value == "" || !l.Ended.IsZero() || readFields(l.Payload)[f.Field] != nil
 }
 
 // fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
