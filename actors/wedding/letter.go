@@ -185,7 +185,7 @@ func (v *survey) write(r *Recipient, c event.Content, d outreach.Decision, now t
 	sum.Confirmed = v.confirmed()
 	v.addChanges(l, r, c, changed)
 	v.addPayload(l, r, changed)
-	v.addInvitation(l, r, c)
+	v.addInvitation(l, r, c, changed)
 	return l
 }
 
@@ -245,8 +245,12 @@ func (v *survey) addPayload(l *Letter, r *Recipient, changed []string) {
 }
 
 // addInvitation makes a letter replace an outdated invitation. The first is sent with a fact that a calendar shows.
-func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content) {
-	shows := slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return inCalendar(c.Fact) && c.Fact != FactSchedule })
+func (v *survey) addInvitation(l *Letter, r *Recipient, c event.Content, changed []string) {
+	news := collect.Map(l.Summary.Changes, func(c event.FactChange) string { return c.Fact })
+	if l.Kind == outreach.Reminder { // its changes leave out what she has read at another address
+		news = append(news, changed...)
+	}
+	shows := slices.ContainsFunc(news, func(name string) bool { return inCalendar(name) && name != FactSchedule })
 	invited := r.Calendar != "" || len(v.brief.duplicates()) > 0
 	if !shows && (!invited || isAside(c)) {
 		return

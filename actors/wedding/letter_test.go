@@ -381,3 +381,16 @@ func TestHerAnswerStaysAboutAMinorValueThatRecurs(t *testing.T) {
 	n.stage.change(`{"guestCount":84}`, "all")
 	n.want(wedding.Delivered, "email1 change guestCount 83>84")
 }
+
+func TestReminderBringsANewMailboxItsInvitation(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "sms")
+	n.publish(wedding.Changes{"guestCount": []byte("80")}, nil)
+	n.morning()
+	to := wedding.Address{Integration: "email1"}
+	content := n.Message(wedding.Notice{Kind: wedding.NoticeReminder, Person: florist, To: n.methods["florist"][0].Address}, n.now).Content
+	l := n.Letter([]wedding.Address{to}, content, wedding.Turn{Owner: wedding.Owner{"supplierId": "1"}, Reminder: n.now}, n.now)
+	if l.Skip != "" || !l.Summary.Invite {
+		t.Errorf("the reminder is %+v, want an invitation", l)
+	}
+}
