@@ -13,7 +13,14 @@ import (
 // Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
 // lacks. It returns an *event.FieldError if the duplicate must stay separate.
 func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Wedding) error {
-	return c.command(ctx, id, &Merge{Duplicate: duplicate.Key()})
+	if err := c.command(ctx, id, &Merge{Duplicate: duplicate.Key()}); err != nil {
+		return err
+	}
+	// The duplicate's actor would let deliveries begin from the record in its memory until its next write. Waking it checks that record.
+	if _, err := c.s.Wake(ctx, duplicate.Key(), Wake{}); err != nil {
+		c.s.Log.Warn().Err(err).Str("wedding", wedding.PublicID(id)).Msg("cannot wake the merged duplicate; a pending delivery may still have its values")
+	}
+	return nil
 }
 
 // Duplicate returns the record to merge for an ID that leads to w. That is w, unless an interrupted merge into w has
