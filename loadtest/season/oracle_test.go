@@ -123,6 +123,9 @@ func (w *world) received(wed *wedding, b *booking) *evidence {
 		}
 		e.mayRepeat = e.mayRepeat || r.Status == 0
 	}
+	for i, m := range e.inbox { // the first copy may have gone to her former address
+		e.inbox[i].repeat = m.repeat && slices.ContainsFunc(e.inbox[:i], func(first message) bool { return first.delivery == m.delivery })
+	}
 	return e
 }
 
