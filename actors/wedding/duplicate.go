@@ -14,6 +14,7 @@ import (
 // the duplicate are newer.
 func (w *Wedding) AbsorbDuplicate(dir Directory, other *Wedding, now time.Time) {
 	other.adoptSheets()
+	other.noteShownPlace()
 	w.absorbEntries(other) // while it still has its dates
 	w.noteReplaced(other)
 	other.closeJobs(dir, now)

@@ -13,6 +13,7 @@ import (
 
 // Inherit notes what a twin has told some of the wedding's participants, before that twin is deleted. It changes the twin.
 func (w *Wedding) Inherit(twin *Wedding, people []string) {
+	twin.noteShownPlace()
 	told := *twin
 	told.Recipients = collect.Filter(twin.Recipients, func(r *Recipient) bool { return slices.Contains(people, w.PersonKey(r)) })
 	w.absorbEntries(&told)
@@ -25,6 +26,16 @@ func (w *Wedding) Inherit(twin *Wedding, people []string) {
 		}
 		twin.suspectAttempts(theirs) // their results will find no record
 		w.inheritTold(theirs)
+	}
+}
+
+// noteShownPlace records the place for the people who have read it only in the duplicate's cancellation.
+func (w *Wedding) noteShownPlace() {
+	for _, r := range w.Recipients {
+		readCancellation := r.Personal && r.Holds[FactStatus].Value == Cancelled
+		if readCancellation && r.Holds[FactPlace].Value == "" && w.value(FactPlace) != "" {
+			r.Holds[FactPlace] = w.current(FactPlace)
+		}
 	}
 }
 

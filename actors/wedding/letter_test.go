@@ -394,3 +394,15 @@ func TestReminderBringsANewMailboxItsInvitation(t *testing.T) {
 		t.Errorf("the reminder is %+v, want an invitation", l)
 	}
 }
+
+func TestPlaceInATwinsCancellationIsTakenBack(t *testing.T) {
+	t.Parallel()
+	own, twin := newNight(t, "email"), newNight(t, "email")
+	own.publish(wedding.Changes{"place": []byte("null")}, nil)
+	own.morning()
+	twin.ID, twin.Recipients = "twin", nil // her introduction has not left
+	twin.change("status", wedding.Cancelled)
+	twin.morning()
+	own.Inherit(twin.Wedding, []string{florist})
+	own.want(wedding.Delivered, "email1 change place Mill> status cancelled>planned")
+}
