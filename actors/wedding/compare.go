@@ -84,10 +84,10 @@ func (v *survey) believed(r *Recipient, name string) Held {
 // confirmedOther returns the value of a fact that she has confirmed, if it has changed and no message has followed. She may
 // have read that value on her page before any message had it.
 func (v *survey) confirmedOther(name string) (string, bool) {
-	p := v.w.People[v.brief.key]
-	if p == nil || p.Answer == nil || p.Answer.Declined {
+	if !v.brief.yesCovers(name) {
 		return "", false
 	}
+	p := v.w.People[v.brief.key]
 	value, ok := p.Values[name]
 	since := func(h Held) bool { return h.Stamp.Accepted > p.Answer.At.UnixMicro() }
 	if !ok || !since(v.current(name)) || v.brief.matches(name, value) {

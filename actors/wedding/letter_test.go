@@ -406,3 +406,15 @@ func TestPlaceInATwinsCancellationIsTakenBack(t *testing.T) {
 	own.Inherit(twin.Wedding, []string{florist})
 	own.want(wedding.Delivered, "email1 change place Mill> status cancelled>planned")
 }
+
+func TestYesToACancellationIsAboutNothingElse(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("status", wedding.Cancelled)
+	n.change("place", "Barn")
+	n.morning()
+	n.answer(florist, false)
+	n.change("place", "Hall")
+	n.change("status", wedding.Planned)
+	n.want(wedding.Delivered, "email1 change place Mill>Hall status cancelled>planned")
+}

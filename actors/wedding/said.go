@@ -77,11 +77,17 @@ func (b *Brief) current(name, value string) bool {
 
 // answeredAbout reports whether her last yes was about the current value of a fact or an item.
 func (b *Brief) answeredAbout(name string) bool {
+	p, fact := b.w.People[b.key], factOfPoint(name)
+	return b.yesCovers(fact) && !p.Outdated && b.current(name, p.Values[fact])
+}
+
+// yesCovers reports whether her last answer is a yes to some value of a fact. A yes to a cancellation is about nothing else.
+func (b *Brief) yesCovers(name string) bool {
 	p := b.w.People[b.key]
-	if p == nil || p.Answer == nil {
+	if p == nil || p.Answer == nil || p.Answer.Declined {
 		return false
 	}
-	return !p.Answer.Declined && !p.Outdated && b.current(name, p.Values[factOfPoint(name)])
+	return decidesNeed(name) || p.Values[FactStatus] != Cancelled
 }
 
 // lacksDetails reports whether a person must confirm anything that no text has said to her.
