@@ -216,10 +216,12 @@ func (e *evidence) checkPreflight() string {
 	return ""
 }
 
-// expectsWedding reports whether neither a message nor her page has told her that the wedding is off.
+// expectsWedding reports whether neither a message nor her page has told her that the wedding is off, and her date is still to come.
 func (e *evidence) expectsWedding() bool {
 	readHerPageInstead := e.missedLastMail() && e.answer.agreed[factStatus] == e.truth[factStatus]
-	return believe(e.inbox).facts[factStatus] == statusOn && !readHerPageInstead
+	read := believe(e.inbox).facts
+	passed := read[factDate] != "" && read[factDate] < e.today
+	return read[factStatus] == statusOn && !passed && !readHerPageInstead
 }
 
 func (e *evidence) checkVacancy() string {

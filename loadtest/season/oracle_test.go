@@ -16,6 +16,7 @@ type evidence struct {
 	row       row                // the zero value if the table has none for her
 	preflight []preflightProblem // all of the wedding's
 
+	today             string // as in factDate
 	wroteAt, killedAt []time.Time
 
 	inbox       []message
@@ -108,6 +109,7 @@ func (w *world) received(wed *wedding, b *booking) *evidence {
 	e := &evidence{
 		booking:     *b,
 		wedding:     *wed,
+		today:       w.now().Format(time.DateOnly),
 		wroteAt:     w.wroteAt,
 		killedAt:    w.killedAt,
 		inbox:       w.inbox(b.supplier, wed),
