@@ -20,6 +20,8 @@ var technical = []string{
 	"actors/internal/status/",
 	"actors/internal/tree/integration/client.go",
 	"actors/internal/tree/integration/survey.go",
+	"actors/internal/tree/wedding/client.go",
+	"actors/internal/weddings/nextsave.go",
 	"edge/api/auth.go",
 	"edge/api/body.go",
 	// Measurements.
