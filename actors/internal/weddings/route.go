@@ -162,7 +162,7 @@ func (s *Service) track(ctx context.Context, copies []Routing, resend *Resend) (
 	default:
 		s.complete(copies[0], &result, result.Dues)
 		for i, dues := range result.Others {
-			s.complete(copies[1+i], &result, dues)
+			s.complete(copies[1+i], &result, dues) // #nosec G602 -- there is at most one result for each copy
 		}
 	}
 	return result, err
