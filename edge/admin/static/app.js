@@ -50,10 +50,17 @@
   }
   const tell = (text) => { trouble = text; say(); };
 
+  // A live update must not undo a choice in an open dialog.
+  const isDialogField = (node) => node instanceof Element && node.matches('dialog[open] :is(input:not([type="hidden"]), select, textarea)');
+
   function swap(id, html) {
     const old = document.getElementById(id);
     if (!old) return;
-    Idiomorph.morph(old, html, { morphStyle: 'outerHTML', ignoreActiveValue: document.activeElement.matches('input, select, textarea') });
+    Idiomorph.morph(old, html, {
+      morphStyle: 'outerHTML',
+      ignoreActiveValue: document.activeElement.matches('input, select, textarea'),
+      callbacks: { beforeNodeMorphed: (node) => !isDialogField(node) },
+    });
     const now = document.getElementById(id);
     if (now) {
       htmx.process(now);
@@ -86,10 +93,10 @@
     });
   }
 
-  // again reopens the stream, or reloads the page if the session has expired.
+  // again reopens the stream, unless the session has expired.
   async function again() {
     const r = await fetch(location.href, { redirect: 'manual' }).catch(() => null);
-    if (r?.type === 'opaqueredirect') location.reload();
+    if (r?.type === 'opaqueredirect') signedOut();
     else if (source?.readyState === EventSource.CLOSED) {
       source = null;
       listen();
@@ -104,7 +111,11 @@
     if (typed()) $('#session').showModal();
     else location.reload();
   }
-  document.addEventListener('input', (e) => { e.target.closest('#content form:not([role="search"])')?.setAttribute('data-typed', ''); });
+  const markTyped = (field) => field.closest('#content form:not([role="search"])')?.setAttribute('data-typed', '');
+  document.addEventListener('input', (e) => markTyped(e.target));
+  for (const field of document.querySelectorAll(':is(input, textarea):read-write')) { // she may have typed before this script loaded
+    if (field.value && field.value !== field.defaultValue) markTyped(field);
+  }
   document.addEventListener('htmx:beforeOnLoad', (e) => {
     if (e.detail.xhr.status !== 401 || !typed()) return;
     e.preventDefault();

@@ -71,6 +71,17 @@ async function singleSignOn(t, page, login, meanwhile) {
   await button(page, 'Log in').click();
 }
 
+// hold keeps a page's matching requests waiting until the returned function is called.
+async function hold(page, pattern) {
+  let release;
+  const released = new Promise((resolve) => { release = resolve; });
+  await page.route(pattern, (route) => released.then(() => route.continue()));
+  return release;
+}
+
+// isLive waits until a page's live stream has connected. It must be called before the page opens.
+const isLive = (page, path) => page.waitForResponse((r) => r.url().includes(`${path}/live`) && r.ok());
+
 export const people = {
   'an admin invites a planner, who signs in with a code': async (t) => {
     await t.api('PATCH', '/api/weddings/w1', { couple: 'Noor & Sam', start: `${new Date().getFullYear() + 1}-06-12T14:00:00Z` });
@@ -102,11 +113,14 @@ export const people = {
       await page.request.post(`${t.url}/admin/wedding/w1/save`, { form: { version, changes: '{"place":"Barn"}' } });
       await t.check(page, { name: 'people-history', path: '/admin/wedding/w1' });
       t.must((await page.content()).includes('By Katrin Berg'), 'the history does not name her');
-      await page.goto(`${t.url}/admin/people`);
+      await Promise.all([isLive(page, '/admin/people'), page.goto(`${t.url}/admin/people`)]);
 
       const row = t.page.locator('#staff tr', { hasText: 'Katrin Berg' });
       await button(row, 'Change…').click();
       await row.getByLabel('Viewer').check();
+      await invite(t, 'tom', 'viewer');
+      await t.page.locator('#staff tr', { hasText: address('tom') }).waitFor();
+      t.must(await row.getByLabel('Viewer').isChecked(), 'a live update has reset the open dialog');
       await t.look('people-change');
       await button(row, 'Save').click();
       await page.getByText('requires the scope people:write').waitFor(); // her open page follows
@@ -134,8 +148,12 @@ export const people = {
   'a form survives the end of a person’s session': (t) => visitor(t, async (page, c) => {
     await page.goto(`${t.url}/admin/people`);
     await signInByCode(t, page, 'lena');
+    await page.waitForURL('**/admin/people');
+    const loadScripts = await hold(page, /\.js\b/); // she types, and the session ends, before the page is live
+    await page.reload({ waitUntil: 'commit' });
     await page.getByLabel('Email address').fill('half@typed');
     await c.request.post(`${t.url}/admin/sign-out`);
+    loadScripts();
     await button(page, 'Continue').click();
     await page.getByText('You are not signed in yet').waitFor();
     const [tab] = await Promise.all([c.waitForEvent('page'), page.getByRole('link', { name: 'Sign in in a new tab' }).click()]);
