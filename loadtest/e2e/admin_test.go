@@ -148,6 +148,7 @@ func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config m
 	if err := cmd.Run(); err != nil {
 		t.Errorf("the browser driver failed with %v: %s", err, stderr.String())
 	}
+	var passed []browserResult // logged last, so that the failures come first
 	results := 0
 	for lines := bufio.NewScanner(&stdout); lines.Scan(); results++ {
 		var one browserResult
@@ -157,8 +158,11 @@ func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config m
 		if one.Error != "" {
 			t.Errorf("%s: after %d ms:\n%s", one.Name, one.Took, one.Error)
 		} else {
-			t.Logf("%s: took %d ms", one.Name, one.Took)
+			passed = append(passed, one)
 		}
+	}
+	for _, one := range passed {
+		t.Logf("%s: took %d ms", one.Name, one.Took)
 	}
 	if results == 0 {
 		t.Error("the browser driver ran no checks")

@@ -29,7 +29,25 @@ type testPackage struct {
 }
 
 // failure is a failed top-level test, or a package that failed outside its tests if test is empty.
-type failure struct{ dir, test string }
+type failure struct{ dir, test, output string }
+
+// The summary repeats this much of a failure's output, because CI systems often show only the end of a log.
+const (
+	excerptLines = 20
+	excerptWidth = 240
+)
+
+// excerpt returns the first lines of the output, without the JSON lines that nodes have logged.
+func (f failure) excerpt() string {
+	lines := slices.DeleteFunc(strings.Split(f.output, "\n"), func(line string) bool {
+		return strings.TrimSpace(line) == "" || strings.Contains(line, `{"level":`)
+	})
+	var b strings.Builder
+	for _, line := range lines[:min(len(lines), excerptLines)] {
+		fmt.Fprintf(&b, "     %.*s\n", excerptWidth, strings.TrimSpace(line))
+	}
+	return b.String()
+}
 
 type report struct {
 	out      io.Writer
@@ -114,7 +132,7 @@ func (r *report) finishTest(dir, test, action string) {
 		r.skipped++
 	default:
 		p.failed++
-		r.failures = append(r.failures, failure{dir, test})
+		r.failures = append(r.failures, failure{dir, test, fmt.Sprint(p.running[test])})
 		fmt.Fprintf(r.out, "\n=== %s: %s\n%v\n", dir, test, p.running[test])
 	}
 	delete(p.running, test)
@@ -130,7 +148,7 @@ func (r *report) finishPackage(dir string, e testEvent) {
 			r.finishTest(dir, test, "fail")
 		}
 		if p.failed == 0 {
-			r.failures = append(r.failures, failure{dir: dir})
+			r.failures = append(r.failures, failure{dir: dir, output: p.output.String()})
 		}
 		fmt.Fprintf(r.out, "%s%7v  FAIL  %s\n", &p.output, elapsed, dir)
 	case p.passed == 0:
@@ -153,7 +171,7 @@ func (r *report) summarize() bool {
 		if f.test != "" {
 			name, command = name+" "+f.test, command+" RUN="+f.test
 		}
-		fmt.Fprintf(r.out, "FAIL %s\n     rerun: %s\n", name, command)
+		fmt.Fprintf(r.out, "FAIL %s\n%s     rerun: %s\n", name, f.excerpt(), command)
 	}
 	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), r.skipped)
 	return len(r.failures) == 0 && r.passed > 0

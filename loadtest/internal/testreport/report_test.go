@@ -30,11 +30,12 @@ func TestReport(t *testing.T) {
 				{Action: "run", Package: edge, Test: "TestBad"},
 				{Action: "run", Package: edge, Test: "TestBad/case"},
 				{Action: "output", Package: edge, Test: "TestBad/case", Output: "got 1, want 2\n"},
+				{Action: "output", Package: edge, Test: "TestBad/case", Output: `{"level":"info"}` + "\n"},
 				{Action: "fail", Package: edge, Test: "TestBad/case"},
 				{Action: "fail", Package: edge, Test: "TestBad"},
 				{Action: "fail", Package: edge},
 			},
-			want: []string{"got 1, want 2", "rerun: make race PKG=./edge RUN=TestBad\n1 passed, 1 failed"},
+			want: []string{`{"level":"info"}`, "FAIL edge TestBad\n     got 1, want 2\n     rerun: make race PKG=./edge RUN=TestBad\n1 passed, 1 failed"},
 		},
 		"a test times out": {
 			events: []testEvent{
