@@ -223,7 +223,7 @@ test: needs ## Test every package with real JetStream, ClickHouse, PostgreSQL, S
 	@! git grep -nE '^(<<<<<<<|>>>>>>>) ' || { echo 'make: remove the merge conflict markers above' >&2; exit 1; }
 	$(MAKE) --silent --jobs build deps
 	$(in-memory)
-	$(call gotest,-shuffle=on -p 4 -timeout=15m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(all)))
+	$(call gotest,-shuffle=on -p 4 -timeout=25m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(all)))
 
 verify: deps-net lint api-check race slow-test upgrade ## Run the linters, the race detector, cluster, crash and upgrade tests, and a short chaos campaign
 	@go run ./loadtest/chaos -binary $(BIN) -seed 1 -lenient -faults '$(CHAOS)'

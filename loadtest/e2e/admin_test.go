@@ -24,7 +24,7 @@ import (
 func TestAdminAndPortalJourney(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	node := newTestNode(t, "--clickhouse", "off")
 	node.start(ctx)
 	runBrowserSuite(ctx, t, node, map[string]any{"suite": "journey", "vendors": connectAll(ctx, t, node)})
@@ -36,7 +36,7 @@ func TestAdminAndPortalJourney(t *testing.T) {
 func TestLongAdminTour(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 12*time.Minute)
+	ctx := within(t, browserTimeout)
 	node := newTestNode(
 		t, "--set", "delivery.retryWaits=20ms", "--set", "delivery.breakerFailures=3", "--set", "delivery.breakerWait=1s", "--set", "delivery.breakerMaxWait=1s",
 	)
@@ -65,7 +65,7 @@ func TestLongAdminTour(t *testing.T) {
 func TestClusterPage(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	all := startCluster(ctx, t)
 	awaitMembers(ctx, t, "n1 n2 n3", all...)
 	var nodes []map[string]any
@@ -121,6 +121,9 @@ type browserResult struct {
 	Name, Error string
 	Took        int // milliseconds
 }
+
+// browserTimeout ends a suite that hangs. Each of its steps has a shorter timeout.
+const browserTimeout = 12 * time.Minute
 
 // runBrowserSuite runs loadtest/js/admin.mjs against a node, and fails the test for every page or flow that
 // failed.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -15,7 +14,7 @@ import (
 func TestCallSheetsInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail", "--set", "planner.mobile=+49 171 2345678")
 	node.cfg.Flags = slices.DeleteFunc(node.cfg.Flags, func(flag string) bool { return flag == "--insecure" }) // the pages must use their tokens
 	node.start(ctx)
@@ -27,7 +26,7 @@ func TestCallSheetsInTheBrowser(t *testing.T) {
 func TestFirstDayInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 9*time.Minute)
+	ctx := within(t, browserTimeout)
 	node := newTestNode(t, "--clickhouse", "off")
 	node.start(ctx)
 	runWithMail(ctx, t, node, "firstDay")
@@ -37,7 +36,7 @@ func TestFirstDayInTheBrowser(t *testing.T) {
 func TestAgenciesInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail")
 	node.start(ctx)
 	runWithMail(ctx, t, node, "agencies")

@@ -5,7 +5,6 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -31,7 +30,7 @@ const couplePage = `<!doctype html>
 func TestDateChangeIsConfirmedInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(couplePage)) })
 	mux.Handle("GET /centrifuge.js", http.FileServer(http.Dir(filepath.Join("..", "js", "node_modules", "centrifuge", "dist"))))

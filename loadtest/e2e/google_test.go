@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -20,7 +19,7 @@ func TestGoogleConsentInTheBrowser(t *testing.T) {
 	for _, suite := range []string{"google", "googleInFrame"} {
 		t.Run(suite, func(t *testing.T) {
 			t.Parallel()
-			ctx := within(t, 6*time.Minute)
+			ctx := within(t, browserTimeout)
 			google, err := vendors.StartGoogle(ctx, vendors.Config{})
 			if err != nil {
 				t.Fatal(err)

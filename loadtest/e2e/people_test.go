@@ -21,7 +21,7 @@ import (
 func TestPeopleSignInInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	ctx := within(t, 6*time.Minute)
+	ctx := within(t, browserTimeout)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -61,9 +61,19 @@ function watch(page) {
   return wrong;
 }
 
+// holdClicks runs in each new document. A page is visible before its deferred scripts have run, and a click would then be lost.
+// Playwright waits until an element can receive its click.
+function holdClicks() {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync('body { pointer-events: none }');
+  document.adoptedStyleSheets = [sheet];
+  addEventListener('DOMContentLoaded', () => { document.adoptedStyleSheets = []; });
+}
+
 async function context(options = {}) {
   const c = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
   c.setDefaultTimeout(patience);
+  if (options.javaScriptEnabled !== false) await c.addInitScript(holdClicks);
   return c;
 }
 
