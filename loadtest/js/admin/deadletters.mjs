@@ -67,6 +67,7 @@ export const flows = {
     await t.page.getByRole('button', { name: 'Replay selected…' }).click();
     await t.page.getByRole('heading', { name: 'Replay 3 failed deliveries?' }).waitFor();
     await t.page.getByRole('button', { name: 'Replay all matching…' }).click();
+    await t.page.locator('#plan [name=seq]').first().waitFor({ state: 'detached' }); // the selection's plan has the same text
     await t.page.locator('#plan').getByText(/3 to Any system.*, which/).waitFor();
     await t.shot('replay-plan', { fullPage: true });
     await t.page.locator('#plan').getByRole('button', { name: 'Replay 3' }).click();
