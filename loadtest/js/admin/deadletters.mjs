@@ -30,6 +30,7 @@ export const flows = {
     const before = (await t.vendor('webhook').received()).length;
     await t.follow(t.page.getByRole('link', { name: 'Failed deliveries' }));
     await t.page.getByLabel('Channel').fill('supplier:dashboard:90');
+    await t.page.waitForURL(/channel=supplier/); // the unfiltered list may have one row too
     await t.eventually('one row', async () => (await t.page.locator('#letters tbody tr').count()) === 1);
     await t.follow(t.page.locator('#letters tbody a.title'));
     await t.page.getByText('The vendor responded with HTTP 422').waitFor();
