@@ -37,7 +37,7 @@ export const flows = {
     await dialog.getByLabel('Reason (visible to others)').fill('moving house');
     await dialog.getByRole('button', { name: 'Pause' }).click();
     await t.page.locator('#health').getByText('moving house').waitFor();
-    t.must(!(await dialog.isVisible()), 'the dialog stays open');
+    await dialog.waitFor({ state: 'hidden' });
     await t.page.getByRole('button', { name: 'Resume' }).click();
     await t.page.locator('#health').getByText('Healthy').waitFor();
     await t.page.locator('#timeline').getByText('Paused').first().waitFor();
