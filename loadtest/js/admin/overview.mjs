@@ -10,7 +10,7 @@ export const flows = {
     await t.page.keyboard.press('Tab');
     t.must(await t.page.evaluate(() => document.activeElement.className === 'skip'), 'the first tab stop is not the skip link');
     await t.page.keyboard.press('/');
-    await t.page.keyboard.type('slack');
+    await t.page.keyboard.insertText('slack'); // a pause between keys would search for a prefix
     await t.eventually('one row', async () => (await rows.count()) < all && (await rows.first().innerText()).includes('Slack'));
     t.must(await t.page.evaluate(() => document.activeElement.id === 'q' && document.activeElement.value === 'slack'), 'the field lost its focus or its text');
     t.must(t.page.url().includes('q=slack'), `the address is ${t.page.url()}`);
