@@ -29,11 +29,13 @@ async function book(t) {
 
 // moveDate presses the button on the couple's page.
 async function moveDate(t, page) {
-  const event = JSON.stringify({ type: 'wedding.date_changed', payload: { coupleId: wedding, ceremonyTime: inDays(5) } });
+  const ceremonyTime = inDays(5);
+  const event = JSON.stringify({ type: 'wedding.date_changed', payload: { coupleId: wedding, ceremonyTime } });
   await page.goto(`${t.couplePage}?${new URLSearchParams({ node: t.url.replace('http', 'ws'), channel, event })}`);
   await page.getByRole('button').click();
   await page.waitForFunction(() => document.title !== 'Our wedding');
   t.must(await page.title() === 'Moved', `the couple cannot publish: ${await page.title()}`);
+  await t.eventually('the new date', async () => Date.parse((await t.api('GET', `/api/weddings/${wedding}`)).start) === Date.parse(ceremonyTime));
 }
 
 // messages returns the texts that a simulator has accepted for an address, without their transfer encoding.
@@ -61,8 +63,8 @@ async function confirm(t, phone, path) {
 
 export const confirmations = {
   'the planner watches a date change until everybody has answered': async (t) => {
-    await book(t);
     await t.vendor('email').fail({ stage: 'rcpt', contains: 'baker@', status: 550, code: 'no such mailbox' });
+    await book(t);
     await t.open('/admin/weddings');
     await t.page.evaluate(() => { window.neverReloaded = true; });
     const card = t.page.getByRole('article').filter({ hasText: 'Amélie & Jonas' });
