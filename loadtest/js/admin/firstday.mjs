@@ -172,6 +172,7 @@ export const firstDay = {
     await upload(page, sheet);
     await page.getByText('has no date').first().waitFor();
     await page.getByLabel('The day').selectOption('date');
+    await page.locator('#import:not(.htmx-request)').waitFor(); // the response resets the answers
     await page.getByLabel(/^Yes, Anna & Jonas/).check();
     await page.getByText('1 new, 1 changed').waitFor();
     await look(t, 'import');
