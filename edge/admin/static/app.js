@@ -30,8 +30,9 @@
 
   // Morphing must not remove the elements that a script has drawn.
   Idiomorph.defaults.callbacks.beforeNodeRemoved = (node) => !(node.dataset && 'keep' in node.dataset);
-  // It must not close open dialogs and details, or clear checked boxes, either.
-  Idiomorph.defaults.callbacks.beforeAttributeUpdated = (name, el) => !(name === 'open' && el.matches('details, dialog') || name === 'checked' && el.matches('[data-kept]'));
+  // It must not close open dialogs and details, clear checked boxes, or replace a search that is being typed, either.
+  const keptAttributes = new Map([['open', 'details, dialog'], ['checked', '[data-kept]'], ['value', '[role="search"] input:focus']]);
+  Idiomorph.defaults.callbacks.beforeAttributeUpdated = (name, el) => !(keptAttributes.has(name) && el.matches(keptAttributes.get(name)));
 
   // ---- live parts: one stream per page, closed while the tab is hidden ----
   let source = null;
@@ -238,6 +239,7 @@
     checking = setTimeout(() => htmx.ajax('POST', form.dataset.check, { source: form, target: form.dataset.into || form, swap: form.dataset.into ? 'innerHTML' : 'none' }), 350);
   });
   document.addEventListener('submit', (e) => {
+    clearTimeout(checking); // htmx queues one request for each form, so a check would replace a waiting submission
     if (e.target.closest('#session')) {
       e.preventDefault();
       signInAgain(e.target);
