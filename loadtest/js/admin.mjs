@@ -53,7 +53,10 @@ const browser = await launch();
 // watch collects a page's console errors, script errors and failed requests.
 function watch(page) {
   const wrong = [];
-  page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') wrong.push(`console: ${m.text()}`); });
+  page.on('console', (m) => {
+    const replaced = /^htmx:(sendAbort|afterRequest)\b/.test(m.text()); // a newer preview aborts a slow one; a failure logs htmx:sendError
+    if (['error', 'warning'].includes(m.type()) && !replaced) wrong.push(`console: ${m.text()}`);
+  });
   page.on('pageerror', (e) => wrong.push(`script: ${e.message}`));
   page.on('requestfailed', (r) => {
     if (r.failure()?.errorText !== 'net::ERR_ABORTED') wrong.push(`request: ${r.url()} ${r.failure()?.errorText}`); // navigating away aborts requests
@@ -104,6 +107,7 @@ async function checkPage(page, wrong, { name, path, ready }) {
 
 // inspect returns the problems of a page as it is now. Screenshots show it at both widths in both themes.
 async function inspect(page, wrong, name) {
+  await page.waitForLoadState();
   await page.waitForFunction(() => !document.querySelector('.htmx-request'));
   await page.evaluate(axe);
   for (const { width, theme, rules } of allShots ? [...moreViews, ...views] : views) {
