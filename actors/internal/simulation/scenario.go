@@ -23,6 +23,7 @@ type scenario struct {
 	SyncAlways bool          // events are synced within a few milliseconds, before they are acknowledged
 	Purge      bool          // Sync.RemoveBelow is used
 	Expiry     time.Duration // the age at which deliveries expire; 0 if they never do
+	Values     int           // the most values that a fact takes
 
 	// Probabilities.
 	Critical, Quiet, Split                      float64 // for each event

@@ -20,6 +20,10 @@ const weddingEvery = 5
 // mergedEarly is the share of events with facts that another channel merges, before the earlier events of their own.
 const mergedEarly = 0.3
 
+// unanswered is the share of the seeds with facts in which many calls get no response. That is the hardest case, above all if
+// the delivery then expires, because its outcome stays unknown.
+const unanswered = 0.4
+
 // keeper is a wedding's record, as the wedding's actor has it in memory.
 type keeper struct {
 	record *wedding.Wedding
@@ -41,13 +45,15 @@ type tale struct {
 func (w *world) addWeddings() {
 	w.held, w.seen = map[holding]event.Fact{}, map[holding][]event.Fact{}
 	w.Facts, w.Late, w.Forget = pick(w, 0.1, 0.3, 1), pick(w, 0, 0.1, 0.5), pick(w, 0, 0, 0.01, 0.1)
-	if w.LostReceipt > 0 { // an attempt with an unknown outcome is the hardest case
-		w.LostReceipt = pick(w, w.LostReceipt, 0.2)
+	w.Values = pick(w, 2, 1000)
+	if w.chance(unanswered) {
+		w.LostReceipt, w.Expiry = 0.2, pick(w, 0, 500*ms, 500*ms, 3000*ms)
 	}
 	for i := range pick(w, 1, 3, 12) {
 		w.keepers = append(w.keepers, &keeper{record: &wedding.Wedding{ID: "w" + strconv.Itoa(i)}, shard: pick(w, w.shards...)})
 	}
-	w.note("weddings", nil, len(w.keepers), "facts", w.Facts, "late", w.Late, "forget", w.Forget)
+	w.note("weddings", nil, len(w.keepers), "facts", w.Facts, "late", w.Late, "forget", w.Forget, "values", w.Values,
+		"lost receipts", w.LostReceipt, "expiry", w.Expiry)
 }
 
 // tell gives an event some facts. The few values make events restate each other.
@@ -56,8 +62,8 @@ func (w *world) tell(p *publication) {
 		return
 	}
 	payload := map[string]int{}
-	for range pick(w, 1, 1, 2, 3) {
-		payload[pick(w, "guestCount", "capacity", "venue")] = w.random.IntN(pick(w, 2, 1000))
+	for range pick(w, 1, 2, 3) {
+		payload[pick(w, "guestCount", "capacity", "venue")] = w.random.IntN(pick(w, 2, w.Values))
 	}
 	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: adapter.TypeTimelineUpdated, AcceptedAt: p.accepted}}
 	t.event.Payload, _ = json.Marshal(payload) // a map of numbers cannot fail
