@@ -34,8 +34,11 @@ func newWeddingOffice(t *testing.T, change ...func(*node.Config)) *weddingOffice
 	return &weddingOffice{c.api, t, n}
 }
 
+// nextYear is read once, so that a test can span New Year's Eve.
+var nextYear = strconv.Itoa(time.Now().Year() + 1)
+
 func nextYearIn(text string) string {
-	return strings.ReplaceAll(text, "YEAR", strconv.Itoa(time.Now().Year()+1))
+	return strings.ReplaceAll(text, "YEAR", nextYear)
 }
 
 // expect runs a command with the given input. It checks the exit code, and that the output has each wanted text.

@@ -25,8 +25,11 @@ func (b booking) path() string     { return fmt.Sprint("/api/weddings/", b.weddi
 func (b booking) supplier() string { return fmt.Sprint("florist-", b.wedding) }
 func (b booking) place() string    { return fmt.Sprint("Hall ", b.wedding) }
 
+// nextYear is read once, so that a test can span New Year's Eve.
+var nextYear = time.Now().Year() + 1
+
 func (b booking) start() string {
-	return time.Date(time.Now().Year()+1, 1, b.wedding, 14, 0, 0, 0, time.UTC).Format(time.RFC3339)
+	return time.Date(nextYear, time.May, b.wedding, 14, 0, 0, 0, time.UTC).Format(time.RFC3339)
 }
 
 // book publishes the facts of each wedding, and waits until a record has them.
