@@ -79,8 +79,8 @@ async function hold(page, pattern) {
   return release;
 }
 
-// isLive waits until a page's live stream has connected. It must be called before the page opens.
-const isLive = (page, path) => page.waitForResponse((r) => r.url().includes(`${path}/live`) && r.ok());
+// waitForLive waits until a page's live stream has connected. It must be called before the page opens.
+const waitForLive = (page, path) => page.waitForResponse((r) => r.url().includes(`${path}/live`) && r.ok());
 
 export const people = {
   'an admin invites a planner, who signs in with a code': async (t) => {
@@ -113,7 +113,7 @@ export const people = {
       await page.request.post(`${t.url}/admin/wedding/w1/save`, { form: { version, changes: '{"place":"Barn"}' } });
       await t.check(page, { name: 'people-history', path: '/admin/wedding/w1' });
       t.must((await page.content()).includes('By Katrin Berg'), 'the history does not name her');
-      await Promise.all([isLive(page, '/admin/people'), page.goto(`${t.url}/admin/people`)]);
+      await Promise.all([waitForLive(page, '/admin/people'), page.goto(`${t.url}/admin/people`)]);
 
       const row = t.page.locator('#staff tr', { hasText: 'Katrin Berg' });
       await button(row, 'Change…').click();
