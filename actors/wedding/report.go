@@ -57,6 +57,7 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 		c := w.Personal(r, m.Content)
 		facts := c.Facts
 		mayReopen := w.mayReopenJob(r)
+		deferred := m.Defer && r.Awaits(c) // otherwise Unreported could not notice a loss
 		switch {
 		case e.Superseded:
 			r.Skip(c)
@@ -86,7 +87,7 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 		if len(facts) > 0 {
 			e.Corrections = append(e.Corrections, w.Corrections(r, facts)...)
 		}
-		e.Store = !m.Defer || len(e.Corrections) > 0
+		e.Store = e.Store || !deferred || len(e.Corrections) > 0
 		if mayReopen && !w.mayReopenJob(r) {
 			w.repeatRemoval(r, Method{Address: to, Kind: KindSystem}, now)
 			e.Store = true

@@ -195,3 +195,23 @@ func TestRecipientsAreBounded(t *testing.T) {
 		t.Errorf("%d pending deliveries, %d values and %d recipients", len(r.Pending), len(r.Holds), len(l.Recipients))
 	}
 }
+
+// A replay shares its pending entry with a repeat of the original, which can expire during the replay's attempt.
+func TestASuccessIsDeferredOnlyIfItsLossWouldBeNoticed(t *testing.T) {
+	t.Parallel()
+	barn := content(1, "place=Barn")
+	for name, c := range map[string]struct {
+		before []wedding.Step
+		store  bool
+	}{
+		"pending":                 {before: []wedding.Step{begin}},
+		"another copy has failed": {before: []wedding.Step{begin, failed}, store: true},
+	} {
+		var l ledger
+		l.report(barn, c.before...)
+		got := l.Report(&wedding.Report{Step: delivered, To: []wedding.Address{crm}, Content: barn, Defer: true}, merged)
+		if got.Store != c.store {
+			t.Errorf("%s: Store is %t, want %t", name, got.Store, c.store)
+		}
+	}
+}
