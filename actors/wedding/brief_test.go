@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -172,4 +173,32 @@ func TestSharedPartsAreDerivedOnceForEachVersion(t *testing.T) {
 	if len(runSheets) != versions || len(facts) != versions {
 		t.Errorf("%d versions took %d run sheets and %d sets of facts", versions, len(runSheets), len(facts))
 	}
+}
+
+func TestTheEventThatMappingsSeeIsSharedButCurrent(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, rehearsal(-1))
+	expect := func(known, text string) []byte {
+		t.Helper()
+		payload := s.UsualEvent(wedding.FactStart, known).Payload
+		if !strings.Contains(string(payload), text) {
+			t.Fatalf("the payload lacks %s: %s", text, payload)
+		}
+		return payload
+	}
+	if first, second := expect("", "2027-06-12"), expect("", "2027-06-12"); &first[0] != &second[0] {
+		t.Error("the event was encoded twice")
+	}
+	expect("2027-05-01T11:00:00+02:00", "2027-05-01")
+
+	s.CoupleIDs = []string{"k7"}
+	s.Channels = []string{"couple:updates:k7"}
+	expect("", `"k7"`)
+
+	moved := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	later := s.now.Add(time.Minute)
+	payload := json.RawMessage(`{"ceremonyTime":"2027-06-12T16:05:00+02:00"}`)
+	moved.Read(&event.Event{Seq: s.seq + 1, Type: "timeline.updated", Payload: payload, OccurredAt: later, AcceptedAt: later}, nil)
+	s.Merge(later, moved)
+	expect("", "16:05")
 }

@@ -140,7 +140,7 @@ func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name str
 
 // passes reports whether the mappings let a fact through to an address that has the given value of it.
 func (w *Wedding) passes(roles []*Participant, to Address, name, known string) bool {
-	a := w.announceCurrent([]string{name}, map[string]string{name: known})[0]
+	a := w.usualEvent(name, known)
 	return slices.ContainsFunc(roles, func(p *Participant) bool { return w.policy.Passes(w, p, to, a) })
 }
 
@@ -152,7 +152,7 @@ func (w *Wedding) rewrites(roles []*Participant, to Address, name, known string)
 	if !ok {
 		return false
 	}
-	a := w.announceCurrent([]string{name}, map[string]string{name: known})[0]
+	a := w.usualEvent(name, known)
 	return slices.ContainsFunc(roles, func(p *Participant) bool { return policy.Rewrites(w, p, to, a, declared(name).Field) })
 }
 

@@ -12,3 +12,5 @@ func (b *Brief) Summary(known string) *event.WeddingSummary { return b.summary(k
 func (b *Brief) Invite(sum *event.WeddingSummary, known string) { b.invite(sum, known) }
 
 func (b *Brief) Matches(name, value string) bool { return b.matches(name, value) }
+
+func (w *Wedding) UsualEvent(fact, known string) Announcement { return w.usualEvent(fact, known) }

@@ -272,9 +272,10 @@ func (w *Wedding) details(names []string, known map[string]string) json.RawMessa
 			values[name] = value
 		}
 	}
-	last, couple := &w.memo.details, w.CoupleID()
-	if last.text == nil || last.couple != couple || !maps.Equal(last.values, values) {
-		*last = encodedDetails{couple: couple, values: values, text: encodeDetails(couple, values)}
+	w.refreshMemo()
+	last := &w.memo.details
+	if last.text == nil || !maps.Equal(last.values, values) {
+		*last = encodedDetails{values: values, text: encodeDetails(w.CoupleID(), values)}
 	}
 	return slices.Clip(last.text)
 }

@@ -16,11 +16,17 @@ type memo struct {
 	list    string
 	shared  *sharedFacts
 	details encodedDetails
+	events  []usualEvent
+}
+
+// usualEvent is a result of Wedding.usualEvent.
+type usualEvent struct {
+	fact, known string
+	Announcement
 }
 
 // encodedDetails is the last result of Wedding.details. Most letters about one change have the same.
 type encodedDetails struct {
-	couple string
 	values map[string]string
 	text   json.RawMessage
 }
@@ -40,6 +46,7 @@ var memoSeed = maphash.MakeSeed()
 type memoKey struct {
 	content   uint64 // the claims and the participants; it is the same for each copy of an event
 	positions uint64 // of the claims in the log
+	names     uint64 // what CoupleID depends on
 }
 
 func (w *Wedding) memoKey() (key memoKey) {
@@ -64,7 +71,21 @@ func (w *Wedding) memoKey() (key memoKey) {
 			key.content += maphash.Comparable(memoSeed, [2]string{p.ID, p.PersonKey()})
 		}
 	}
+	key.names = w.hashNames()
 	return key
+}
+
+func (w *Wedding) hashNames() uint64 {
+	var h maphash.Hash
+	h.SetSeed(memoSeed)
+	maphash.WriteComparable(&h, w.Strict)
+	for _, names := range [][]string{{w.ID, w.WeddingID}, w.CoupleIDs, w.Aliases, w.Channels} {
+		maphash.WriteComparable(&h, len(names))
+		for _, name := range names {
+			maphash.WriteComparable(&h, name)
+		}
+	}
+	return h.Sum64()
 }
 
 // refreshMemo drops the parts of the memo that are outdated.
@@ -73,8 +94,8 @@ func (w *Wedding) refreshMemo() {
 	switch {
 	case key.content != w.memo.key.content:
 		w.memo = memo{}
-	case key.positions != w.memo.key.positions: // a late copy of an event has changed the stamps
-		w.memo.shared = nil
+	case key != w.memo.key: // a late copy of an event has changed the stamps, or added a channel
+		w.memo = memo{plan: w.memo.plan, list: w.memo.list}
 	}
 	w.memo.key = key
 }
@@ -95,6 +116,19 @@ func (w *Wedding) sharedFacts() *sharedFacts {
 		w.memo.shared = w.deriveSharedFacts()
 	}
 	return w.memo.shared
+}
+
+// usualEvent returns the event that brings a fact to a recipient who knows the given value of it.
+func (w *Wedding) usualEvent(fact, known string) Announcement {
+	w.refreshMemo()
+	for _, e := range w.memo.events {
+		if e.fact == fact && e.known == known {
+			return e.Announcement
+		}
+	}
+	a := w.announceCurrent([]string{fact}, map[string]string{fact: known})[0]
+	w.memo.events = append(slices.Clip(w.memo.events), usualEvent{fact, known, a}) // a copy of w shares the array
+	return a
 }
 
 func (w *Wedding) deriveSharedFacts() *sharedFacts {
