@@ -28,19 +28,25 @@ func (c *check) collectCombined() {
 			continue
 		}
 		messages := arrivals[subject{d.where, d.op.States.Wedding, ""}]
-		accepted := cmp.Or(c.accepted[at(d.channel, d.id)], d.op.Start)
-		switch next := slices.IndexFunc(messages, accepted.Before); {
-		case next >= 0:
-			c.combined[d.place] = messages[next]
+		switch next := slices.IndexFunc(messages, c.acceptedAt(d.op).Before); {
 		case len(messages) > 0 && c.isLate(d):
 			c.superseded[d.place] = true
+		case next >= 0:
+			c.combined[d.place] = messages[next]
 		}
 	}
 }
 
-// isLate reports whether each fact of a delivery has a newer statement for the same integration.
+func (c *check) acceptedAt(op *Op) time.Time {
+	return cmp.Or(c.accepted[at(op.Channel, op.ID)], op.Start)
+}
+
+// isLate reports whether each fact of a delivery already had a newer statement for the same integration when it was accepted.
+// No message owes her such a value, so the next one is not late for it.
 func (c *check) isLate(d delivery) bool {
-	newer := func(other claim) bool { return c.compare(other.op, d.op) > 0 }
+	newer := func(other claim) bool {
+		return c.compare(other.op, d.op) > 0 && !c.acceptedAt(other.op).After(c.acceptedAt(d.op))
+	}
 	for fact := range d.op.States.Facts {
 		if !slices.ContainsFunc(c.claims[subject{d.where, d.op.States.Wedding, fact}], newer) {
 			return false

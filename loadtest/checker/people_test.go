@@ -14,6 +14,17 @@ func TestOneMessageBringsAPersonSeveralChanges(t *testing.T) {
 		s.publish("b", "16:00", 0)
 		s.deliver("a", "15:00")
 	}
+	lateThenNew := func(s *season) {
+		burst(s)
+		s.publish("a", "14:00", time.Hour)
+		s.publish("a", "17:00", 0)
+		s.deliver("a", "17:00")
+	}
+	overwritten := func(s *season) {
+		s.publish("a", "15:00", 0)
+		s.publish("b", "16:00", 0)
+		s.deliver("b", "16:00")
+	}
 	type counts struct{ lost, combined, superseded int }
 	for name, c := range map[string]struct {
 		play func(*season)
@@ -22,6 +33,8 @@ func TestOneMessageBringsAPersonSeveralChanges(t *testing.T) {
 		"both had been accepted":       {burst, counts{combined: 1}},
 		"a change follows the message": {func(s *season) { burst(s); s.publish("a", "17:00", 0) }, counts{lost: 1, combined: 1}},
 		"a late event follows it":      {func(s *season) { burst(s); s.publish("a", "14:00", time.Hour) }, counts{combined: 1, superseded: 1}},
+		"a message follows a late one": {lateThenNew, counts{combined: 1, superseded: 1}},
+		"a change waits for the next":  {overwritten, counts{combined: 1}},
 		"another wedding's change":     {func(s *season) { burst(s); s.Ops[1].States.Wedding = "v" }, counts{lost: 1}},
 		"an event without facts":       {func(s *season) { burst(s); s.Ops[1].States = nil }, counts{lost: 1}},
 		"a system needs each event":    {func(s *season) { burst(s); s.People = nil }, counts{lost: 1}},
