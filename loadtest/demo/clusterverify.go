@@ -72,7 +72,7 @@ func (s *clusterStage) tally(accepted []vendors.Receipt) (times []string) {
 	for _, r := range accepted {
 		text := s.ceremonyIn(r)
 		switch {
-		case r.Repeat > 0:
+		case r.Repeat > 0 && slices.Contains(times, text): // the retry of a mail can bring a newer time
 			s.outcome.Duplicates++
 			text += s.story.paint(grey, " (repeat)")
 		case !slices.ContainsFunc(changes, func(d expectedDelivery) bool { return d.is(r) }):
