@@ -115,7 +115,7 @@ func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
 // wedding has stored that, as it always has if any are left.
 func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string, told Told) (*Unsaved, error) {
 	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
-	m := wedding.Report{Step: wedding.StepDelivered, To: reached, Defer: len(d.Contents) == 1 && len(left) == 0}
+	m := wedding.Report{Step: wedding.StepDelivered, To: reached, Defer: mayDefer(d) && len(left) == 0}
 	result, err := s.report(ctx, d, m, told.Said, false)
 	if err == nil && len(told.Covered) > 0 {
 		err = s.Release(ctx, d, told.Covered)
@@ -129,6 +129,15 @@ func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []strin
 		return err
 	}
 	return &Unsaved{Checkpoint: checkpoint, save: result.save}, nil
+}
+
+// mayDefer reports whether a checkpoint would notice that the report of a delivery's success was lost. It goes by the pending entry,
+// which a replay shares with any repeat of the original, and which that repeat's failure removes.
+func mayDefer(d *event.Delivery) bool {
+	if len(d.Contents) != 1 {
+		return false
+	}
+	return d.Replay == 0 || d.Contents[0].Correction != ""
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.
