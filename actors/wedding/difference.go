@@ -126,7 +126,7 @@ func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name str
 	known, to := newestHeld(recipients, name).Value, Address{}
 	if len(recipients) == 1 && !recipients[0].Personal {
 		to = recipients[0].Address
-	} else if p := w.People[roles[0].PersonKey()]; p != nil && known == "" {
+	} else if p := w.People[roles[0].PersonKey()]; p != nil && known == "" && !p.Outdated {
 		known = p.Values[name]
 	}
 	differs := w.cause(name) != "" && known != "" || !Same(name, known, w.current(name).Value) // see setBack

@@ -418,3 +418,20 @@ func TestYesToACancellationIsAboutNothingElse(t *testing.T) {
 	n.change("status", wedding.Planned)
 	n.want(wedding.Delivered, "email1 change place Mill>Hall status cancelled>planned")
 }
+
+func TestASupplierWhoReturnsDoesNotMissHerFormerItems(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.publish(wedding.Changes{"item:arch": []byte(`{"title":"Arch","time":"11:00","participants":["florist"]}`)}, nil)
+	n.morning()
+	n.answer(florist, false)
+	n.remove()
+	n.morning()
+
+	n.join("decor", "1", "email")
+	n.ParticipantByID("decor").Notify = new(true)
+	if sent := n.morning(); len(sent) != 1 || !strings.Contains(sent[0], "introduction") {
+		t.Errorf("the messages are %q, want one introduction", sent)
+	}
+	n.wantState("decor", wedding.Delivered)
+}
