@@ -161,3 +161,20 @@ func TestAnOpenQuestionOutlastsMinorChanges(t *testing.T) {
 		t.Errorf("the wedding keeps %d values", kept)
 	}
 }
+
+func TestAnItemForEverybodyCanFollowTheCeremonyQuietly(t *testing.T) {
+	t.Parallel()
+	for confirm, want := range map[string]string{"": "dj", "florist": "florist dj", "all": "florist dj"} {
+		s := sheetStage(t, saturday, items{
+			"arch":     {Title: "Arch", Time: "11:00", Participants: only("florist")},
+			"ceremony": {Title: "Ceremony", Participants: only("dj")},
+			"dinner":   {Title: "Dinner", After: "ceremony", Offset: 180},
+		})
+		s.answer(florist, false)
+		s.answer(dj, false)
+		s.change(`{"start":"2027-06-12T15:30:00+02:00"}`, confirm)
+		if got := s.unconfirmed(); got != want {
+			t.Errorf("a move for %q asks %q, want %q", confirm, got, want)
+		}
+	}
+}

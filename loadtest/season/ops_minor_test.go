@@ -29,10 +29,22 @@ func (t *turn) setGuestsQuietly() {
 
 // moveCeremonyQuietly must have no effect on who is told, because the start is never minor.
 func (t *turn) moveCeremonyQuietly() {
+	if t.wedding.view.moveCanBeMinor() {
+		t.moveCeremony()
+		return
+	}
 	start := t.someTime()
 	t.tell("the ceremony moves to %s, and nobody is named to confirm", start.Format(timeOfDay))
 	t.patch(object{"start": start, "confirm": []string{}})
 	t.expect(facts{factStart: instant(start)})
+}
+
+// moveCanBeMinor reports whether a new start may change only an item for everybody, for a supplier who is not at the ceremony.
+// The checks allow for no minor change but the guest count.
+func (v view) moveCanBeMinor() bool {
+	namesPeople := func(i item) bool { return i.ID == ceremonyID && len(i.Participants) > 0 }
+	movesForEverybody := func(i item) bool { return i.After != "" && len(i.Participants) == 0 }
+	return slices.ContainsFunc(v.RunSheet.Items, namesPeople) && slices.ContainsFunc(v.RunSheet.Items, movesForEverybody)
 }
 
 func (t *turn) toggleMinorGuests() {

@@ -76,6 +76,7 @@ type view struct {
 
 type item struct {
 	ID, Title, Place string
+	After            string
 	Start            string // a full time only while the wedding has a date
 	Participants     []string
 }
