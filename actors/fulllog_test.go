@@ -29,6 +29,9 @@ func TestFullWorkQueueDrains(t *testing.T) {
 	}
 	n.full("DL")
 	s.answers(always(http.StatusOK))
+	for sent := each; sent < lanes*each; sent += each { // with so small a Hold, a busy machine can need minutes for all
+		s.wait(t, sent)
+	}
 	inOrder(t, s.wait(t, lanes*each))
 	if found := n.results(lanes * each); len(found) != lanes*each {
 		t.Errorf("%d results, want %d", len(found), lanes*each)
