@@ -19,5 +19,6 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
 		// memberlist ends without waiting for its probes, which end by themselves.
 		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"),
+		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).handleIndirectPing.func2"),
 	)
 }
