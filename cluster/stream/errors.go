@@ -106,3 +106,12 @@ func kindOfCode(api *jetstream.APIError) error {
 	}
 	return nil
 }
+
+// undecided turns the conflict of a repeated write with one that is not committed yet into ErrUnavailable. The other write may
+// be its own earlier attempt, which the caller cannot read back until then.
+func undecided(err error) error {
+	if api, ok := errors.AsType[*jetstream.APIError](err); ok && api.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequenceConstant {
+		return fmt.Errorf("%w: an earlier write is still being replicated", ErrUnavailable)
+	}
+	return err
+}

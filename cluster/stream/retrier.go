@@ -142,7 +142,8 @@ func (r *Retrier) WriteBatch(ctx context.Context, within time.Duration, size int
 	if !r.retryable(ctx, err) {
 		return err
 	}
-	return r.retryWrite(ctx, begun, size, err, r.withBackoff(within, do))
+	again := func(ctx context.Context) error { return undecided(do(ctx)) }
+	return r.retryWrite(ctx, begun, size, err, r.withBackoff(within, again))
 }
 
 // Read is like Write, but limits each attempt to within. Reads use no memory while they wait, so they do not
