@@ -13,8 +13,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // JetStream cannot tell whether an event has been routed, so the event stream has no age limit and never discards.
@@ -184,29 +182,19 @@ func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed 
 	return j.purgeRange(ctx, streamEvents, first, end)
 }
 
-// oldestUnrouted returns the oldest unrouted event from first to end-1, or nil if there is none. It looks for the
-// event itself instead of trusting a position, because the mark of a quiet shard does not advance, and a mark can
-// list events that were erased.
+// oldestUnrouted returns the oldest unrouted event from first to end-1, or nil if there is none.
 func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest *unroutedError, err error) {
 	for shard := range j.Shards() {
 		m, revision, err := j.readMark(ctx, shard)
 		if err != nil {
 			return nil, fmt.Errorf("reading the routing progress of shard %d: %w", shard, err)
 		}
-		for _, seq := range append(m.Open, max(m.Next, first)) {
-			if seq < first || seq >= end {
-				continue
-			}
-			next, err := j.jet.GetFromLeader(ctx, streamEvents, jsclient.Next(evsubject.ShardFilter(shard), seq))
-			if errors.Is(stream.KindOf(err), ErrNotFound) {
-				break
-			}
-			if err != nil {
-				return nil, err
-			}
-			if next.Seq < end && (next.Seq == seq || next.Seq >= m.Next) {
-				oldest, end = &unroutedError{seq: next.Seq, shard: shard, stored: next.Time, owned: revision > 0}, next.Seq
-			}
+		next, err := j.firstUnrouted(ctx, m, evsubject.ShardFilter(shard), first, end)
+		if err != nil {
+			return nil, err
+		}
+		if next.Seq > 0 {
+			oldest, end = &unroutedError{seq: next.Seq, shard: shard, stored: next.Time, owned: revision > 0}, next.Seq
 		}
 	}
 	return oldest, nil

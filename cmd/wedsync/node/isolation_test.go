@@ -39,7 +39,7 @@ func TestAnAgencyHasNoEffectOnAnother(t *testing.T) {
 					return // the output ends with the step that failed
 				}
 			}
-			n.awaitRouting()
+			n.product.awaitRouting()
 			n.wantLilysView("after rose's steps", before)
 			n.wantLilyServed(52)
 			n.product.wantTexts("rose's system", n.roseSystem.received(), "Thorn", "!Pond", "!Noor")
@@ -97,12 +97,12 @@ func openNeighbors(t *testing.T, seed uint64) *neighbors {
 	return n
 }
 
-// awaitRouting returns once the events so far have been routed. Their deliveries to lily are then pending or have arrived.
-func (n *neighbors) awaitRouting() {
-	t, log := n.product.t, n.product.Journal
+// awaitRouting returns once the events so far have been routed. Their deliveries are then pending or have arrived.
+func (a agency) awaitRouting() {
+	t, log := a.t, a.Journal
 	t.Helper()
 	_, last, err := log.Bounds(t.Context())
-	n.product.must(err)
+	a.must(err)
 	testkit.Eventually(t, fmt.Sprint("the routing of event ", last), func() (uint64, bool) {
 		routed, err := log.RoutedUpTo(t.Context())
 		return routed, err == nil && routed >= last
@@ -118,7 +118,7 @@ func (n *neighbors) wantLilyServed(days int) {
 	n.product.visitor()("/admin/sign-in/email", "email", "jo@lindenhof.test")
 	n.codes++
 	n.product.nthCode("jo@lindenhof.test", n.codes)
-	n.awaitRouting()
+	n.product.awaitRouting()
 	testkit.Eventually(t, "the end of lily's deliveries", func() (string, bool) {
 		rows := n.lily.get("weddings/l1/recipients").text + n.lily.get("weddings/7/recipients").text
 		waiting := n.lily.get("deliveries/waiting").text // a spare delivery leaves no row pending

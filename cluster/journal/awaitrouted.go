@@ -1,0 +1,61 @@
+package journal
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/progress"
+)
+
+// AwaitRouted returns when the events that some channels have now are routed, and would not be routed again after a crash.
+// It does not wait for later events or for other channels.
+func (j *Journal) AwaitRouted(ctx context.Context, channels []string) error {
+	_, last, err := j.Bounds(ctx)
+	if err != nil {
+		return err
+	}
+	for _, channel := range channels {
+		if err := j.awaitChannel(ctx, channel, last); err != nil {
+			return j.fail("waiting for the routing of "+channel, err)
+		}
+	}
+	return j.dropReplaced(ctx, streamOf(bucketRouted))
+}
+
+func (j *Journal) awaitChannel(ctx context.Context, channel string, last uint64) error {
+	shard := j.ShardOf(channel)
+	for ctx.Err() == nil {
+		m, _, err := j.readMark(ctx, shard)
+		if err != nil {
+			return err
+		}
+		unrouted, err := j.firstUnrouted(ctx, m, evsubject.Of(shard, channel), 1, last+1)
+		if unrouted.Seq == 0 || err != nil {
+			return err
+		}
+		signal.Sleep(ctx.Done(), saveEveryAlone/2)
+	}
+	return ctx.Err()
+}
+
+// firstUnrouted returns the oldest event from first to end-1 that matches a filter and that a mark leaves unrouted, or the zero
+// Message. It looks for the event itself instead of trusting a position, because the mark of a quiet shard does not advance, and
+// a mark can list events that were erased.
+func (j *Journal) firstUnrouted(ctx context.Context, m progress.Mark, filter string, first, end uint64) (jsclient.Message, error) {
+	for _, seq := range append(m.Open, max(m.Next, first)) {
+		if seq < first || seq >= end {
+			continue
+		}
+		next, err := j.jet.Find(ctx, streamEvents, jsclient.Next(filter, seq))
+		if err != nil || next.Seq == 0 || next.Seq >= end {
+			return jsclient.Message{}, err
+		}
+		if next.Seq == seq || next.Seq >= m.Next {
+			return next, nil
+		}
+		first = next.Seq // nothing before it matches
+	}
+	return jsclient.Message{}, nil
+}
