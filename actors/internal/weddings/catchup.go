@@ -1,6 +1,7 @@
 package weddings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,10 +32,12 @@ func spansOf(positions []uint64, cause progress.Cause) []progress.Span {
 }
 
 // postpone leaves an event to the catch-up. Its deliveries get their contents, so that they report their outcome if the
-// wedding is available again by then.
-func (s *Service) postpone(ctx context.Context, st *wedding.Statement, routed []Routed) error {
+// wedding is available again by then. The index supplies their agency.
+func (s *Service) postpone(ctx context.Context, missed Routing) error {
+	ev, st := missed.Event, missed.Statement
 	id := s.likelyKey(st)
-	for _, r := range routed {
+	for _, r := range missed.Routed {
+		r.Delivery.Agency = cmp.Or(s.AgencyFor(id, r.Match, ev.Channel), ev.Agency())
 		if len(st.Facts) > 0 {
 			r.Delivery.Contents = []event.Content{st.Content(id)}
 		}

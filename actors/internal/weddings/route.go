@@ -99,13 +99,12 @@ func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
 		return ctx.Err()
 	}
 	for _, r := range copies {
+		if err != nil {
+			if err := s.postpone(ctx, r); err != nil {
+				return err
+			}
+		}
 		r.encodeRest()
-		if err == nil {
-			continue
-		}
-		if err := s.postpone(ctx, r.Statement, r.Routed); err != nil {
-			return err
-		}
 	}
 	if err := s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections); err != nil {
 		return err
@@ -121,7 +120,7 @@ func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
 func (r Routing) encodeRest() {
 	for _, routed := range r.Routed {
 		if d := routed.Delivery; routed.Outcome == "" && d.Body == nil && !d.Unencoded {
-			body, failed := routing.Encode(routed.Match, r.Event)
+			body, failed := routing.EncodeFor(cmp.Or(d.Agency, r.Event.Agency()), routed.Match, r.Event)
 			d.Body, d.Unencoded = body, failed != nil // its attempt then fails with the reason
 		}
 	}

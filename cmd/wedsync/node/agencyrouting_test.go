@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 // ownedLedger is like ledger, for an integration with an owner.
@@ -141,4 +142,20 @@ func TestALateNoteIsSentWithCurrentFactsInTheAgencysName(t *testing.T) {
 			t.Errorf("mail %d has the header %s", i+1, header)
 		}
 	}
+}
+
+func TestWithAFullStoreOnlyParticipantsGetMailInTheAgencysName(t *testing.T) {
+	t.Parallel()
+	product, _, _ := openAgencies(t, func(c *node.Config) { c.Log.WeddingBytes = 16 << 20 })
+	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":"kim@cakes.test"}`)
+	product.call("PUT /api/weddings/w1/participants/32", `{"name":"Ola","email":"ola@cars.test"}`)
+	product.awaitRowOf("r1", wedding.Delivered)
+	product.awaitRowOf("w1", wedding.Delivered)
+	product.fillWeddingStore()
+
+	const change = `{"type":"timeline.updated","payload":{"coupleId":"r1","ceremonyTime":%q,"venue":"Quarry"}}`
+	product.call("POST /api/channels/supplier:dashboard:31/publish", change, product.day(30))
+	product.wantTexts("the participant's mail", product.awaitMail("kim@cakes.test", "Quarry"), "office@rose.test", "#aa1144")
+	product.asSupplier("32").call("POST /api/channels/supplier:dashboard:32/publish", change, product.day(30))
+	product.wantTexts("the stranger's mail", product.awaitMail("ola@cars.test", "Quarry"), "!office@rose.test", "!#aa1144")
 }

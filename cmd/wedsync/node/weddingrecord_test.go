@@ -128,18 +128,24 @@ func TestPreflightListsAMovedWeddingUntilEverybodyKnows(t *testing.T) {
 	}
 }
 
-func TestPatchWithAFullStore(t *testing.T) {
-	t.Parallel()
-	a := openAgency(t, func(c *node.Config) { c.Log.WeddingBytes = 16 << 20 })
-	a.book("f1")
-	store, fillers := a.Journal.Weddings(), 0
+// fillWeddingStore saves records named filler0, filler1 and so on until no wedding can be saved.
+func (a agency) fillWeddingStore() (fillers int) {
+	a.t.Helper()
 	for size := 256 << 10; size >= 16; fillers++ {
-		if _, err := store.Save(t.Context(), fmt.Sprint("filler", fillers), make([]byte, size), 0); errors.Is(err, journal.ErrFull) {
+		if _, err := a.Journal.Weddings().Save(a.t.Context(), fmt.Sprint("filler", fillers), make([]byte, size), 0); errors.Is(err, journal.ErrFull) {
 			size /= 2
 		} else {
 			a.must(err)
 		}
 	}
+	return fillers
+}
+
+func TestPatchWithAFullStore(t *testing.T) {
+	t.Parallel()
+	a := openAgency(t, func(c *node.Config) { c.Log.WeddingBytes = 16 << 20 })
+	a.book("f1")
+	store, fillers := a.Journal.Weddings(), a.fillWeddingStore()
 	for _, c := range []struct {
 		id, change     string
 		status, events int
