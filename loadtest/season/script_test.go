@@ -76,7 +76,9 @@ func (s script) playRound(w *world, round int) {
 		s.playStep(w, round*stepsPerRound+i+1)
 	}
 	w.repairVendors()
-	w.advance(rest)
+	for range 3 { // the notice of a recovery takes two periodic checks, and quiet hours may then hold it
+		w.advance(rest / 3)
+	}
 }
 
 func (s script) endsOnTheMorning(round int) bool {
