@@ -76,6 +76,23 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	expectNothing(t, s.NextDeliveries)
 }
 
+func TestDigestEndsWithItsNewestEvent(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	s := mustShard(t, j, j.ShardOf("crm"))
+	due := time.UnixMilli(1812862800000)
+	for _, seq := range []uint64{2, 3, 1} { // the first was sent alone, and is held when it is routed again
+		d := newHeld(seq, "crm", "", due)
+		d.Digest = []uint64{seq}
+		enqueue(t, j, d)
+	}
+	_, err := s.Release(t.Context(), due, &joinAll{})
+	must(t, err)
+	if d := deliveries(t, s, 1)[0].Delivery; d.EventSeq != 3 || !slices.Equal(d.Digest, []uint64{1, 2, 3}) {
+		t.Errorf("the digest is based on event %d, and has %v", d.EventSeq, d.Digest)
+	}
+}
+
 // A digest keeps its contents and id wherever a crash interrupts its release. Later entries go into the next
 // digest.
 func TestDigestStaysTheSameAfterACrash(t *testing.T) {

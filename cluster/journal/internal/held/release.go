@@ -1,6 +1,7 @@
 package held
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -311,12 +312,9 @@ func (s *Shard) releaseDigests(ctx context.Context, digests []Entry, open string
 	return nil
 }
 
-// distinct returns the first delivery of each event. An event is held twice if it was routed again after a crash.
+// distinct returns the first delivery of each event, in the order of the log. An event that was routed again after a crash can be held
+// twice, or behind later ones although it has been sent. A digest must not take that delivery's ID.
 func distinct(ds []*event.Delivery) []*event.Delivery {
-	seen := map[uint64]bool{}
-	return slices.DeleteFunc(slices.Clone(ds), func(d *event.Delivery) bool {
-		repeated := seen[d.EventSeq]
-		seen[d.EventSeq] = true
-		return repeated
-	})
+	sorted := slices.SortedStableFunc(slices.Values(ds), func(a, b *event.Delivery) int { return cmp.Compare(a.EventSeq, b.EventSeq) })
+	return slices.CompactFunc(sorted, func(a, b *event.Delivery) bool { return a.EventSeq == b.EventSeq })
 }
