@@ -131,3 +131,30 @@ func TestWeddingStoreFullDoesNotDelayAHandover(t *testing.T) {
 		t.Errorf("stopping: %v, %v", err, ctx.Err())
 	}
 }
+
+func TestAFormerParticipantsEventCountsIfItWasAcceptedInTime(t *testing.T) {
+	t.Parallel()
+	n, lens := start(t), map[string]string{"supplierId": "lens"}
+	n.connect("lens", newSink(t))
+	first := n.statedAgo(0, "supplier:dashboard:lens:a", "hired", map[string]string{}, `{"coupleId":"c7","venue":"Barn"}`)
+	n.storedWedding("c7", func(w *wedding.Wedding) bool { return w != nil && w.Admits(lens) })
+	inTime := *first
+	inTime.ID, inTime.Author, inTime.Payload = "in-time", lens, []byte(`{"coupleId":"c7","venue":"Mill"}`)
+	inTime.AcceptedAt = n.now().UTC()
+	inTime.OccurredAt = inTime.AcceptedAt
+	if err := n.Weddings().Dismiss(t.Context(), "c7", "lens", nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := n.journal.Append(t.Context(), &inTime); err != nil {
+		t.Fatal(err)
+	}
+	n.statedAgo(0, first.Channel, "too-late", lens, `{"coupleId":"c7","venue":"Hall"}`)
+
+	at := func(place string) func(*wedding.Wedding) bool {
+		return func(w *wedding.Wedding) bool { return w != nil && w.Facts[wedding.FactPlace].Current().Value == place }
+	}
+	n.storedWedding(wedding.PrivateID("c7", lens), at("Hall"))
+	if w := n.storedWedding("c7", at("Mill")); w.Admits(lens) {
+		t.Error("her event has made her a participant again")
+	}
+}

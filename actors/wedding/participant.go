@@ -133,6 +133,11 @@ func (w *Wedding) Admits(owner Owner) bool {
 	return w.identity().belongsTo(owner) || w.ParticipantOf(owner) != nil && w.hasParties(owner)
 }
 
+// AdmitsAuthor reports whether a statement's author may change the wedding, or still could when the statement was accepted.
+func (w *Wedding) AdmitsAuthor(s *Statement) bool {
+	return w.Admits(s.Author) || w.RemovedSince(s.Author, s) && w.hasParties(s.Author)
+}
+
 // Withdrawn reports whether an owner is a participant whose bookings are all cancelled.
 func (w *Wedding) Withdrawn(owner Owner) bool {
 	p := w.ParticipantOf(owner)

@@ -116,7 +116,7 @@ func PublicID(id string) string {
 }
 
 // Merge adds statements to the wedding, as one change. The caller must have checked that their authors may change it;
-// see [Wedding.Admits].
+// see [Wedding.AdmitsAuthor].
 func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 	before, conflicts := w.beginChange(), w.conflictKeys(statements)
 	weighed := w.weigh(statements)

@@ -25,7 +25,7 @@ func (s *Service) Foresee(ctx context.Context, ev *event.Event) ([]*wedding.Wedd
 		if i > 0 {
 			own = st.ForSibling(w.Entry().Names()[0])
 		}
-		if w.Admits(own.Author) {
+		if w.AdmitsAuthor(own) {
 			w.Merge(s.Now(), own)
 		}
 		ahead = ahead || w.Version != version && w.KeepsUpToDate()

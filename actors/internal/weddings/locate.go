@@ -122,7 +122,7 @@ func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string,
 	switch {
 	case privateNumber && k.exists() && !k.w.Named(first.String()):
 		return wedding.PrivateID(first.String(), st.Author), first, nil
-	case private, k.exists() && k.w.Takes(st) && k.w.Admits(st.Author):
+	case private, k.exists() && k.w.Takes(st) && k.w.AdmitsAuthor(st):
 		return k.id, first, nil
 	}
 	if err = k.verify(ctx); err == nil && k.mustSave { // the search reads only what is stored
@@ -133,7 +133,7 @@ func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string,
 	}
 	at, err := k.place(ctx, st)
 	switch {
-	case at.found != nil && (at.found.Key() != k.id || k.w.Admits(st.Author)):
+	case at.found != nil && (at.found.Key() != k.id || k.w.AdmitsAuthor(st)):
 		return at.found.Key(), first, nil
 	case at.found == nil && mayCreate(st, at.name):
 		return at.free, at.name, err
