@@ -2,6 +2,7 @@ package wedding_test
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -434,4 +435,18 @@ func TestASupplierWhoReturnsDoesNotMissHerFormerItems(t *testing.T) {
 		t.Errorf("the messages are %q, want one introduction", sent)
 	}
 	n.wantState("decor", wedding.Delivered)
+}
+
+func TestAnIntroductionThatWaitsOutlastsManyChanges(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.methods["florist"][0].Integration = "email2"
+	n.wake()
+	for i := range 20 {
+		n.change("place", "Barn "+strconv.Itoa(i))
+	}
+	slices.Reverse(n.turns) // they are in different lanes
+	if sent := n.morning(); len(sent) != 1 || !strings.HasPrefix(sent[0], "email2 introduction") {
+		t.Errorf("the messages are %q, want one introduction", sent)
+	}
 }

@@ -90,12 +90,16 @@ func (r *Recipient) entry(c event.Content) *Pending {
 	})
 }
 
-// makeRoom forgets the oldest entry that is not open, if there are too many. It reports whether there is room.
+// makeRoom forgets the oldest entry that is not open, if there are too many. The wedding's own turns go last, because nothing else
+// says what they are for. It reports whether there is room.
 func (r *Recipient) makeRoom() bool {
 	if len(r.Pending) < pendingKept {
 		return true
 	}
-	at := slices.IndexFunc(r.Pending, func(p *Pending) bool { return !p.Open })
+	at := slices.IndexFunc(r.Pending, func(p *Pending) bool { return !p.Open && p.Kind == outreach.Nothing })
+	if at < 0 {
+		at = slices.IndexFunc(r.Pending, func(p *Pending) bool { return !p.Open })
+	}
 	if at >= 0 {
 		r.Pending = slices.Delete(r.Pending, at, at+1)
 	}
