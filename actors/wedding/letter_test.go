@@ -450,3 +450,20 @@ func TestAnIntroductionThatWaitsOutlastsManyChanges(t *testing.T) {
 		t.Errorf("the messages are %q, want one introduction", sent)
 	}
 }
+
+func TestRestartRepeatsACancellationOnlyIfItIsInDoubt(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	n.change("status", wedding.Cancelled)
+	n.morning()
+	n.change("place", "Barn")
+	n.Doubt()
+	n.want(wedding.Delivered)
+
+	n.change("status", wedding.Planned)
+	n.Doubt()
+	n.change("status", wedding.Cancelled)
+	if l := n.write(n.turns[0].to, n.turns[0].content); l.Skip != "" || !l.Summary.Invite {
+		t.Errorf("the letter does not withdraw her invitation again: %+v", l)
+	}
+}

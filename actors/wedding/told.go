@@ -140,6 +140,9 @@ func (r *Recipient) toldSince(p *Pending, name string) bool {
 
 // doubtsCalendar reports whether a recipient doubts any fact that an invitation shows.
 func (r *Recipient) doubtsCalendar() bool {
+	if r.Holds[FactStatus].Value == Cancelled { // her entries are withdrawn, whatever their times
+		return r.doubts(FactStatus)
+	}
 	names := slices.AppendSeq(slices.Clone(r.Doubts), maps.Keys(r.Holds))
 	return slices.ContainsFunc(names, func(name string) bool { return inCalendar(name) && r.doubts(name) })
 }
