@@ -65,6 +65,7 @@ func (t *turn) mergeDuplicate() {
 // merge merges the duplicate, and finds out which ID its supplier has afterwards. If she has none, she must be told so.
 func (t *turn) merge(duplicate *wedding, b *booking) {
 	t.tell("%s is merged into it", duplicate.id)
+	t.expect(facts{factStatus: t.wedding.view.record()[factStatus]})
 	t.call("POST "+t.wedding.path()+"/merge", object{"duplicate": duplicate.id}).ok()
 	t.settle()
 	if t.wedding.view.Place == "" { // the wedding may get the facts that it lacks

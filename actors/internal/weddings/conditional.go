@@ -20,7 +20,7 @@ const (
 // DeleteVersion is like Delete, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
 // Notifying the participants takes a moment, during which patches wait.
 func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
-	if err := c.commandAt(ctx, w.Key(), version, &Close{}); err != nil {
+	if err := c.commandAt(ctx, w.Key(), &version, &Close{}); err != nil {
 		return err
 	}
 	return c.Delete(ctx, w)
@@ -28,14 +28,18 @@ func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version 
 
 // MergeVersion is like Merge, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
 func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, duplicate *wedding.Wedding) error {
-	return c.commandAt(ctx, id, version, &Merge{Duplicate: duplicate.Key()})
+	return c.merge(ctx, id, &version, duplicate)
 }
 
-func (c *Client) commandAt(ctx context.Context, id string, version uint64, cmd Command) error {
+// commandAt is like command, but requires that the wedding has a version, unless that is nil.
+func (c *Client) commandAt(ctx context.Context, id string, version *uint64, cmd Command) error {
+	if version == nil {
+		return c.command(ctx, id, cmd)
+	}
 	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting or merging a wedding with If-Match"); err != nil {
 		return err
 	}
-	result, err := c.s.request(ctx, id, Request{Command: cmd, IfVersion: &version})
+	result, err := c.s.request(ctx, id, Request{Command: cmd, IfVersion: version})
 	return cmp.Or(err, result.Err())
 }
 

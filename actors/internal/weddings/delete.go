@@ -3,10 +3,8 @@ package weddings
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -44,8 +42,7 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 // Delete removes a wedding after its participants have been told that they no longer work on it. Those whom a twin needs hear
 // from that twin instead. The wedding's events stay in the log.
 func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
-	// An event that is routed after the deletion, or again after a crash, would create the wedding again.
-	if err := c.s.Journal.AwaitRouted(ctx, channelsOf(w)); err != nil {
+	if err := c.s.awaitRouted(ctx, w); err != nil {
 		return err
 	}
 	if w, err = c.Get(ctx, w.Key()); err != nil {
@@ -70,13 +67,4 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 			return ctx.Err()
 		}
 	}
-}
-
-// channelsOf returns the channels that are known to have events about a wedding.
-func channelsOf(w *wedding.Wedding) []string {
-	channels := slices.Clone(w.Channels)
-	for _, p := range w.Participants {
-		channels = collect.AppendNew(channels, p.ChannelsOrDefault()...)
-	}
-	return channels
 }

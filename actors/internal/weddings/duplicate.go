@@ -13,7 +13,14 @@ import (
 // Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
 // lacks. It returns an *event.FieldError if the duplicate must stay separate.
 func (c *Client) Merge(ctx context.Context, id string, duplicate *wedding.Wedding) error {
-	if err := c.command(ctx, id, &Merge{Duplicate: duplicate.Key()}); err != nil {
+	return c.merge(ctx, id, nil, duplicate)
+}
+
+func (c *Client) merge(ctx context.Context, id string, version *uint64, duplicate *wedding.Wedding) error {
+	if err := c.s.awaitRouted(ctx, duplicate); err != nil {
+		return err
+	}
+	if err := c.commandAt(ctx, id, version, &Merge{Duplicate: duplicate.Key()}); err != nil {
 		return err
 	}
 	// The duplicate's actor would let deliveries begin from the record in its memory until its next write. Waking it checks that record.

@@ -1,0 +1,49 @@
+package node_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
+)
+
+// openCancelled returns a studio that has just cancelled w1. The event stays open until its refused mail is spilled.
+func openCancelled(t *testing.T) agency {
+	t.Helper()
+	a := openStudio(t)
+	a.call("PATCH /api/weddings/w2", `{"couple":"Ola & Per","start":%q}`, a.day(41))
+	a.call("PUT /api/weddings/w1/participants/baker", `{"owner":{"supplierId":"tuva"},"email":"tuva@studio.test"}`)
+	a.wantMail(1, "Boathouse")
+	a.refuseMail("tuva", 451)
+	a.call("PATCH /api/weddings/w1", `{"status":"cancelled"}`)
+	return a
+}
+
+// crash kills the node, starts it again, and waits until it has routed the events that were open.
+func (a agency) crash() {
+	a.t.Helper()
+	a.Kill()
+	a.Node = nodetest.Start(a.t, func(c *node.Config) { *c = a.Config() })
+	a.awaitRouting()
+}
+
+func TestACrashDoesNotBringADeletedWeddingBack(t *testing.T) {
+	t.Parallel()
+	a := openCancelled(t)
+	a.wantStatus(http.StatusNoContent, "", "DELETE /api/weddings/w1", "")
+	a.crash()
+	a.wantStatus(http.StatusNotFound, "w1", "GET /api/weddings/w1", "")
+
+	a.emit("couple:wedding:w1", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, a.day(50))
+	a.awaitRouting()
+	a.wantStatus(http.StatusOK, a.day(50), "GET /api/weddings/w1", "")
+}
+
+func TestACrashDoesNotPassOnTheCancellationOfAMergedDuplicate(t *testing.T) {
+	t.Parallel()
+	a := openCancelled(t)
+	a.wantStatus(http.StatusNoContent, "", "POST /api/weddings/w2/merge", `{"duplicate":"w1"}`)
+	a.crash()
+	a.wantStatus(http.StatusOK, `"status":"planned"`, "GET /api/weddings/w2", "")
+}
