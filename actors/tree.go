@@ -36,6 +36,8 @@ func (s *System) spawnTree() *actor.PID {
 		Journal:   s.cfg.Journal,
 		Shard:     s.shardConfig(),
 		Timeout:   s.cfg.Timeout,
+
+		AwaitLoaded: s.Weddings().AwaitLoaded,
 	})
 }
 

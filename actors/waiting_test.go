@@ -12,8 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/waits"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -63,6 +65,38 @@ func TestBatchIsSplitIfAWeddingMovesToAnAgency(t *testing.T) {
 	c.release(2, 9*time.Hour)
 	c.wantMails(2)
 	c.allIn(wedding.Delivered, ids)
+}
+
+func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
+	t.Parallel()
+	for _, slow := range []string{"wedding-index", "unreachable-addresses"} {
+		t.Run(slow, func(t *testing.T) {
+			t.Parallel()
+			c := newChasing(t, wedding.Reminders{})
+			ids := c.bookQuietly(2, event.Target{QuietHours: night})
+			c.settle()
+			c.check(c.Weddings().Assign(t.Context(), ids[1], "iris"))
+			c.settle()
+			c.shut()
+			c.advance(9 * time.Hour)
+
+			var loading atomic.Bool
+			delay := func(name string, run job.Func) job.Func {
+				return func(ctx context.Context) error {
+					if name == slow {
+						waits.Pause(ctx, 500*time.Millisecond)
+						loading.Store(true)
+					}
+					if strings.HasPrefix(name, "shard-") && !loading.Load() {
+						t.Errorf("%s has started before %s", name, slow)
+					}
+					return run(ctx)
+				}
+			}
+			c.boot(c.configure, func(cfg *actors.Config) { cfg.Jobs = job.NewSupervisor(job.Config{Wrap: delay}) })
+			c.wantMails(2)
+		})
+	}
 }
 
 func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {

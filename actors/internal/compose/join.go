@@ -29,6 +29,11 @@ const maxEvents = 34
 // Join implements journal.Joiner. The result is based on the last delivery, so its ID is stable
 // for the same events and changes if an event is added. Of a batch, it has the earliest weddings. A message is from one agency.
 func (c *Composer) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+	if slices.ContainsFunc(ds, func(d *event.Delivery) bool { return d.WeddingID != ds[0].WeddingID }) {
+		if err := c.Weddings.AwaitAssignments(ctx); err != nil { // another node may have just reassigned one of the weddings
+			return nil, err
+		}
+	}
 	agency := c.agencyOf(ds[0])
 	members := collect.Filter(ds, func(d *event.Delivery) bool { return d == ds[0] || c.agencyOf(d) == agency })
 	if journal.Batched(ds[0]) {

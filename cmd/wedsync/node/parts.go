@@ -210,8 +210,8 @@ func fullHostname() string {
 	return name
 }
 
-// openActors starts the actors. They begin to acquire shards immediately, before the node accepts events.
-func (n *Node) openActors(context.Context) (err error) {
+// openActors starts the actors, and waits for the index of weddings, which requests need even on a node without shards.
+func (n *Node) openActors(ctx context.Context) (err error) {
 	d := n.cfg.Delivery
 	sender := delivery.NewSender(delivery.SenderConfig{
 		Guard: delivery.NewGuard(networks(d.AllowPrivate)), UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
@@ -240,7 +240,7 @@ func (n *Node) openActors(context.Context) (err error) {
 	}
 	n.System.Start()
 	n.onClose(func(ctx context.Context) { n.warn("actors", n.System.Stop(ctx)) })
-	return nil
+	return n.System.Weddings().AwaitLoaded(ctx)
 }
 
 func (n *Node) openClients(ctx context.Context) error {

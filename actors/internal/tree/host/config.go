@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/tree"
@@ -16,4 +17,7 @@ type Config struct {
 	Journal   *journal.Journal
 	Shard     shard.Config
 	Timeout   time.Duration // how long calls in flight may take when a shard moves to another node
+
+	// AwaitLoaded returns when the node has loaded the data that a shard's actors read from memory.
+	AwaitLoaded func(context.Context) error
 }

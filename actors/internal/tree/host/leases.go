@@ -29,6 +29,9 @@ func (h *host) claim(self *actor.PID, number int) {
 
 // takeOver claims a shard's lease and opens its queues. It retries until wanted is cancelled.
 func (h *host) takeOver(wanted context.Context, number int) (*shard.Handle, error) {
+	if err := h.cfg.AwaitLoaded(wanted); err != nil {
+		return nil, err
+	}
 	lease, err := h.cfg.Journal.Leases().Claim(wanted, journal.ShardLease(number))
 	if err != nil {
 		return nil, err
