@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/internal/outreach"
@@ -68,17 +69,21 @@ func (v *survey) ignoresTime(r *Recipient, name string) bool {
 }
 
 // believed returns the value of a fact that she has read last. That is the recipient's own, unless it has none or is overtaken.
+// An overtaken value counts if no address has a later one, because the later message then went to a wrong address.
 func (v *survey) believed(r *Recipient, name string) Held {
 	own, ok := r.held(name)
 	if ok && !own.Overtaken {
 		return own
 	}
+	overtaken := own
 	for _, other := range v.recipients {
-		if held, ok := other.held(name); ok && !held.Overtaken {
+		held, ok := other.held(name)
+		if ok && !held.Overtaken {
 			return held
 		}
+		overtaken = cmp.Or(overtaken, held)
 	}
-	return own
+	return overtaken
 }
 
 // confirmedOther returns the value of a fact that she has confirmed, if it has changed and no message has followed. She may

@@ -467,3 +467,19 @@ func TestRestartRepeatsACancellationOnlyIfItIsInDoubt(t *testing.T) {
 		t.Errorf("the letter does not withdraw her invitation again: %+v", l)
 	}
 }
+
+func TestANewMailboxTakesBackWhatOnlyTheWrongOneHasCorrected(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "sms", "email")
+	n.change("place", "Barn")
+	n.morning()
+	sms, mailbox := &n.methods["florist"][0], &n.methods["florist"][1]
+	sms.Preferred, mailbox.Preferred = false, true
+	n.publish(wedding.Changes{"place": []byte("null")}, nil)
+	n.want(wedding.Delivered, "email1 change place Barn>")
+
+	wrong := mailbox.Address
+	mailbox.Integration = "email2"
+	n.Follow(wedding.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
+	n.want(wedding.Delivered, "email2 introduction start place")
+}
