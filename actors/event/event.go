@@ -50,6 +50,8 @@ type Event struct {
 
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
 	Current *WeddingSummary `json:"-"`
+	// EarlierNotes are those of a message's notes that were written before the cancellation or the reader's removal.
+	EarlierNotes []string `json:"-"`
 	// Test marks a sample that is sent to test an integration. A message to a person says so.
 	Test bool `json:"-"`
 

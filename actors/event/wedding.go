@@ -180,8 +180,6 @@ type WeddingSummary struct {
 	Confirmed bool `json:"confirmed,omitempty"`
 	// Unsaid names the facts, and the items as "item:ID", that earlier messages to the address had only behind their link.
 	Unsaid []string `json:"unsaid,omitempty"`
-	// EarlierNotes are those of the message's notes that were written before the cancellation or the recipient's removal.
-	EarlierNotes []string `json:"earlierNotes,omitempty"`
 	// Invite is set if the recipient's calendar is outdated, so that a mail needs an invitation whatever else it says.
 	Invite bool `json:"invite,omitempty"`
 	// Duplicates are the entries of the wedding's former duplicates, which that invitation withdraws.

@@ -62,9 +62,13 @@ func (m message) isIntroduction() bool { return strings.HasPrefix(m.text, "Weddi
 
 func (m message) isCancellation() bool { return strings.Contains(m.headline(), "cancelled") }
 
+func (m message) sendsAway() bool { return saysOff.MatchString(m.headline()) }
+
 func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder") }
 
 func (m message) isCalendarUpdate() bool { return strings.HasPrefix(m.text, "Calendar update") }
+
+func (m message) isBareNote() bool { return strings.Contains(m.text, bareSuffix) }
 
 // isAlert reports whether the message is about her CRM rather than a wedding.
 func (m message) isAlert() bool { return strings.HasPrefix(m.text, "Your system") }
@@ -74,7 +78,7 @@ func (m message) statements() facts {
 	m.text = formerValue.ReplaceAllString(m.text, "")
 	stated := m.statedStart()
 	switch {
-	case saysOff.MatchString(m.headline()):
+	case m.sendsAway():
 		stated[factStatus] = statusOff
 	case saysNoDate.MatchString(m.text):
 		stated[factStatus] = statusPostponed

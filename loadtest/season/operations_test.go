@@ -39,6 +39,7 @@ var operations = []operation{
 	{events, 2, (*turn).isOn, (*turn).publishTimeline},
 	{events, 1, nil, (*turn).publishGuestsTwice},
 	{events, 3, nil, (*turn).publishNote},
+	{events, 2, nil, (*turn).publishBareNote},
 	{disorder, 3, (*turn).isOn, (*turn).publishOutOfOrder},
 
 	{replacing, 1, nil, (*turn).addSupplier},

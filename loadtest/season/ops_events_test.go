@@ -5,7 +5,10 @@ import (
 	"time"
 )
 
-const notePrefix = "Park at gate "
+const (
+	notePrefix = "Park at gate "
+	bareSuffix = ", please" // of a note whose event states no fact
+)
 
 // publish sends an event as the planning product does. It gives the event an ID, so that it can be repeated.
 func (t *turn) publish(channel string, ev object) {
@@ -67,6 +70,13 @@ func (t *turn) publishNote() {
 	payload := object{"coupleId": t.wedding.id, "guestCount": guests, "notes": note}
 	t.publish(t.her.channel(), object{"type": "guest_count.changed", "payload": payload})
 	t.expect(facts{factGuests: strconv.Itoa(guests)})
+}
+
+// publishBareNote sends her a note in an event that states no fact.
+func (t *turn) publishBareNote() {
+	note := t.newNote() + bareSuffix
+	t.tell("an event tells %s only %q", t.her.name, note)
+	t.publish(t.her.channel(), object{"type": "timeline.updated", "payload": object{"coupleId": t.wedding.id, "notes": note}})
 }
 
 // newNote returns a note that she must get.

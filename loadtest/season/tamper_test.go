@@ -28,6 +28,10 @@ var tamperings = []struct {
 	{"message", "her items are missing", alsoReads("Details\nSchedule\n15:00  Ceremony")},
 	{"message", "a failed row without a refusal", func(e *evidence) { e.inbox, e.row.State = nil, "failed" }},
 	{"note", "a note is dropped", func(e *evidence) { e.notes = []string{"Bring a ladder"} }},
+	{"note", "a note follows her removal", func(e *evidence) {
+		alsoReads("Today: you are no longer needed at this wedding.")(e)
+		alsoReads("Timeline updated\nNotes: " + notePrefix + "4")(e)
+	}},
 	{"sender", "no agency name", func(e *evidence) { e.inbox[0].sender = "Weddings" }},
 	{"sender", "no reply address", func(e *evidence) { e.inbox[0].replyTo = "" }},
 	{"repeat", "a mail arrives twice", func(e *evidence) { e.inbox[0].repeat = true }},

@@ -8,6 +8,7 @@
 //	parts.go    the events and letters that a message consists of
 //	cover.go    which other waiting deliveries it includes
 //	rules.go    the agency, the link, the mapping's fields and the language
+//	earlier.go  which of its notes are from before a cancellation or a removal
 //	record.go   what it has said, and how the included deliveries count toward the SLO
 //	charge.go   unsubscribing, budgets and ceilings
 //

@@ -40,6 +40,7 @@ type part struct {
 	event     *event.Event
 	match     registry.Match
 	statement *wedding.Statement // nil unless it is a routed event about a wedding
+	dismissed bool               // there is no letter, because its reader has since been removed or its wedding deleted
 }
 
 // letterSource is weddings.Service.BeginLetter or an equivalent.
@@ -120,6 +121,8 @@ func (c *Composer) gatherEvents(ctx context.Context, m *draft, letters letterSou
 			return err
 		case errors.Is(err, wedding.ErrNotFound) && d.Replay == 0:
 			s.parts = outliving(s.parts)
+		case s.letter == nil && err == nil:
+			c.findDismissed(ctx, d, s)
 		case s.letter != nil && s.letter.Skip != "":
 			s.parts = nil
 		case s.letter != nil && len(s.letter.Summary.Changes) == 0:

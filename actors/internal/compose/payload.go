@@ -77,6 +77,10 @@ func (p part) hasText() bool {
 	return p.statement.Keep || !onlyFacts && len(p.prose()) > 0
 }
 
+func (p part) cancels() bool {
+	return p.event.Type == adapter.TypeWeddingCancelled || p.event.Type == adapter.TypeBookingCancelled
+}
+
 // addsText reports whether a routed event or its mapping may say more than a letter does.
 func (p part) addsText() bool { return p.hasText() || p.match.Transforms() }
 
@@ -149,24 +153,6 @@ func (p part) mapped(l *weddings.Letter) (*event.Event, error) {
 	return p.match.Reapply(ev).Event(ev)
 }
 
-// listEarlierNotes tells the adapter which notes were written while the reader was still needed. It takes each part's mapped event.
-func (s *section) listEarlierNotes(events []*event.Event) {
-	if s.letter == nil || s.letter.Ended.IsZero() {
-		return
-	}
-	var notes []string
-	for i, p := range s.parts {
-		note := strings.TrimSpace(readFields(events[i].Payload).text(fieldNotes))
-		notes = slices.DeleteFunc(notes, func(earlier string) bool { return earlier == note })
-		if note != "" && p.statement != nil && p.event.Stamp().At < s.letter.Ended.UnixMicro() {
-			notes = append(notes, note)
-		}
-	}
-	for _, ev := range events {
-		ev.Current.EarlierNotes = notes
-	}
-}
-
 // merge returns one event with the fields and all the notes of several about a wedding. In all else it is like lead.
 func merge(lead *event.Event, events []*event.Event) *event.Event {
 	all := fields{}
@@ -189,8 +175,9 @@ func merge(lead *event.Event, events []*event.Event) *event.Event {
 // outliving returns what is still true of the events of a wedding that has been deleted: cancellations, and text without the facts.
 func outliving(parts []part) (left []part) {
 	for _, p := range parts {
+		p.dismissed = p.statement.ChannelOwner != nil // the couple is not told of a deletion
 		switch {
-		case p.statement.Keep, p.event.Type == adapter.TypeWeddingCancelled, p.event.Type == adapter.TypeBookingCancelled:
+		case p.statement.Keep, p.cancels():
 			left = append(left, p)
 		case p.hasText():
 			text, all := p.prose(), readFields(p.event.Payload)
@@ -198,7 +185,7 @@ func outliving(parts []part) (left []part) {
 			text.take(all, "coupleName")
 			ev := *p.event
 			ev.Type, ev.Payload = adapter.TypeEventDetails, text.encode()
-			left = append(left, part{event: &ev, match: p.match.Reapply(&ev)})
+			left = append(left, part{event: &ev, match: p.match.Reapply(&ev), dismissed: p.dismissed})
 		}
 	}
 	return left

@@ -48,7 +48,6 @@ func (s *news) typeHolds() bool {
 // follow makes the notice follow a net change instead of its event's type.
 func (n *Notice) follow(s *news, p payload.Object) {
 	n.Net = true
-	n.markEarlierNotes(s.EarlierNotes, p)
 	if _, moved := s.changes[payload.CeremonyTime]; moved && s.Start != "" { // a template or a rewritten event shows only the payload
 		p.Complete(payload.CeremonyTime, s.Start, s.WeddingSummary)
 	}

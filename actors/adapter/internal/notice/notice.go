@@ -112,6 +112,7 @@ func (t *Builder) Build(ev *event.Event) (*Notice, payload.Object, error) {
 		ev = withSampleWedding(ev, p)
 	}
 	n := &Notice{Words: t.words, Type: ev.Type, Title: t.words.title(ev.Type), Wedding: WeddingOf(ev, p)}
+	n.markEarlierNotes(ev.EarlierNotes, p)
 	switch status := p.Scalar(payload.Status); {
 	case status != "" && event.IsAlert(ev.Type):
 		n.Alert = true // the fields other than status and notes are meant for programs

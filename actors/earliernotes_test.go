@@ -1,0 +1,119 @@
+package actors_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+const earlierLabel = "Earlier note, from before the cancellation: "
+
+// notesWithoutFacts are events for the florist that have a note, but say nothing about the wedding.
+var notesWithoutFacts = map[string]news{
+	"update":  {channel: "supplier:dashboard:1", payload: `"coupleId":"s0","notes":"Boots"`},
+	"payment": {channel: "supplier:dashboard:1", kind: "payment.received", payload: `"coupleId":"s0","amount":"480","notes":"Boots"`},
+}
+
+// holdNote returns a wedding whose florist has been introduced, and has an event waiting for the morning.
+func holdNote(t *testing.T, note news) (c *chasing, id string) {
+	t.Helper()
+	c = newChasingAt(t, beforeTheNight, wedding.Reminders{})
+	id = c.bookQuietly(1, event.Target{QuietHours: night})[0]
+	c.advance(2 * time.Hour)
+	c.announce(note)
+	c.advance(time.Minute)
+	c.wantOnlyIntroduction()
+	return c, id
+}
+
+// mailsAfter returns the florist's mails, except the first n.
+func (c *chasing) mailsAfter(n int) (texts []string) {
+	c.t.Helper()
+	c.settle()
+	for ; n < c.mail.Counts().Taken; n++ {
+		text, _ := c.mailed(n + 1)
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+func (c *chasing) wantOnlyIntroduction() {
+	c.t.Helper()
+	if early := c.mailsAfter(1); len(early) > 0 {
+		c.t.Fatalf("mails have passed her quiet hours:\n%s", strings.Join(early, "\n"))
+	}
+}
+
+func (c *chasing) wantAny(texts []string, part string) {
+	c.t.Helper()
+	if !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, part) }) {
+		c.t.Errorf("no mail has %q:\n%s", part, strings.Join(texts, "\n"))
+	}
+}
+
+func (c *chasing) dismissRosa(id string) { c.check(c.Weddings().Dismiss(c.t.Context(), id, "rosa", nil)) }
+
+// deleteWedding settles the clock during the request, which waits for the wedding's jobs.
+func (c *chasing) deleteWedding(id string) {
+	w, err := c.Weddings().Get(c.t.Context(), id)
+	c.check(err)
+	done := make(chan error, 1)
+	go func() { done <- c.Weddings().Delete(c.t.Context(), w) }()
+	for len(done) == 0 {
+		c.settle()
+	}
+	c.check(<-done)
+}
+
+func TestNoteWithoutFactsIsMarkedOnceSheIsNoLongerNeeded(t *testing.T) {
+	t.Parallel()
+	for kind, note := range notesWithoutFacts {
+		for cause, end := range map[string]func(*chasing, string){"removal": (*chasing).dismissRosa, "deletion": (*chasing).deleteWedding} {
+			t.Run(kind+" and "+cause, func(t *testing.T) {
+				t.Parallel()
+				c, id := holdNote(t, note)
+				end(c, id)
+				c.advance(9 * time.Hour)
+				mails := c.mailsAfter(1)
+				c.wantAny(mails, "no longer needed")
+				c.wantAny(mails, earlierLabel+"Boots")
+				if kind == "payment" {
+					c.wantAny(mails, "480")
+				}
+			})
+		}
+	}
+}
+
+func TestUpdateWithOnlyANoteRepeatsHerRemoval(t *testing.T) {
+	t.Parallel()
+	c, id := holdNote(t, notesWithoutFacts["update"])
+	c.dismissRosa(id)
+	c.advance(9 * time.Hour)
+	c.wantMails(3)
+	for _, text := range c.mailsAfter(1) { // they are in different lanes, so either can be last
+		c.wantAny([]string{text}, "no longer needed")
+	}
+}
+
+func TestNoteWithoutFactsIsNotMarkedIfSheReturns(t *testing.T) {
+	t.Parallel()
+	for kind, note := range notesWithoutFacts {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c, id := holdNote(t, note)
+			c.dismissRosa(id)
+			c.advance(time.Minute)
+			c.check(c.Weddings().SetParticipant(t.Context(), id, wedding.Participant{ID: "rosa", Owner: wedding.Owner{"supplierId": "1"}, Notify: new(true)}))
+			c.advance(9 * time.Hour)
+			c.wantMails(2)
+			if text, _ := c.mailed(2); !strings.Contains(text, "Boots") || strings.Contains(text, earlierLabel) || strings.Contains(text, "no longer") {
+				t.Errorf("want the note as it was written:\n%s", text)
+			}
+		})
+	}
+}
