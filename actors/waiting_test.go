@@ -99,6 +99,37 @@ func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
 	}
 }
 
+func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		cause func(*chasing, string)
+		want  string
+	}{
+		"update":   {func(c *chasing, _ string) { c.announce(news{channel: "couple:updates:s0", payload: `"coupleId":"s0","venue":"Mill"`}) }, "Mill"},
+		"removal":  {(*chasing).dismissRosa, "no longer needed"},
+		"deletion": {(*chasing).deleteWedding, "no longer needed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+			id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+			c.advance(2 * time.Hour)
+			test.cause(c, id)
+			c.advance(time.Minute)
+
+			c.route("planner", "wedsync:planner:*", event.Target{}) // another's quiet hours
+			c.advance(time.Minute)
+			c.wantOnlyIntroduction()
+
+			c.route("mail", "supplier:dashboard:{supplierId}", event.Target{})
+			c.advance(time.Minute)
+			c.wantAny(c.mailsAfter(1), test.want)
+			c.advance(9 * time.Hour)
+			c.wantMails(2)
+		})
+	}
+}
+
 func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 	t.Parallel()
 	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})

@@ -9,6 +9,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -132,11 +134,16 @@ func (c *Composer) Lifted(ctx context.Context, d *event.Delivery) bool {
 		return false
 	}
 	// Rule out most deliveries without reading their events, which only the mappings' conditions need.
-	chosen, passed := c.Registry.Explain(&event.Event{Channel: d.Channel, Type: d.EventType, Payload: json.RawMessage(`{}`)})
-	if !slices.ContainsFunc(slices.Concat(chosen, passed), func(m registry.Match) bool {
-		return m.Entry.Integration.ID == d.Integration && m.Immediate(d.EventType)
-	}) {
+	channel, eventType := origin.Route(d)
+	chosen, passed := c.Registry.Explain(&event.Event{Channel: channel, Type: eventType, Payload: json.RawMessage(`{}`)})
+	matches := collect.Filter(slices.Concat(chosen, passed), func(m registry.Match) bool { return m.Entry.Integration.ID == d.Integration })
+	if !slices.ContainsFunc(matches, func(m registry.Match) bool { return m.Immediate(eventType) }) {
 		return false
+	}
+	if IsNotice(d) { // its own event matches no mapping, so none that may reach her must hold it
+		return !slices.ContainsFunc(matches, func(m registry.Match) bool {
+			return (m.Recipient == "" || m.Recipient == d.Recipient) && !m.Immediate(eventType)
+		})
 	}
 	entry, ok := c.Registry.Lookup(d.Integration)
 	ev, err := c.Journal.EventAt(ctx, d.EventSeq)

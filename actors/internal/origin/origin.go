@@ -2,7 +2,11 @@
 // mark of a delivery that needs no mapping. The adapters, the registry and the actors share it.
 package origin
 
-import "github.com/wedsync/wedsync/actors/event"
+import (
+	"cmp"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
 
 // unmappedVar marks a delivery that was requested without a mapping. No pattern can capture a variable with this
 // name. The mark is a variable, because nodes of an older release drop unknown fields when they store a delivery again.
@@ -13,6 +17,23 @@ func UnmappedVars() map[string]string { return map[string]string{unmappedVar: "t
 
 // Unmapped reports whether d was requested without a mapping.
 func Unmapped(d *event.Delivery) bool { return d.Vars[unmappedVar] != "" }
+
+// These variables name the route whose quiet hours hold a wedding's own message.
+const (
+	channelVar = "!channel"
+	typeVar    = "!type"
+)
+
+// NoteRoute notes that d, which has [UnmappedVars], follows the mappings' rules for another event.
+func NoteRoute(d *event.Delivery, ev *event.Event) {
+	d.Vars[channelVar] = ev.Channel
+	d.Vars[typeVar] = ev.Type
+}
+
+// Route returns the channel and the event type whose mappings' rules apply to d.
+func Route(d *event.Delivery) (channel, eventType string) {
+	return cmp.Or(d.Vars[channelVar], d.Channel), cmp.Or(d.Vars[typeVar], d.EventType)
+}
 
 // RefusalError reports that an integration must not receive a stored event.
 type RefusalError struct {

@@ -86,6 +86,9 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 			return err
 		}
 	}
+	if dl.Quiet != nil && m.matched != nil {
+		origin.NoteRoute(dl, m.matched)
+	}
 	switch {
 	case !m.toPerson():
 		err = m.encode(dl)
