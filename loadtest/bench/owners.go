@@ -44,10 +44,14 @@ func owners(b *bench) []row {
 	}()
 	noisy.connectHanging(tarpit.URL)
 	b.Until("a call hangs", 10*time.Millisecond, func() bool { return hanging.Load() > 0 })
-	runs := b.steadily(3*steadyTurn, sides...) // the p99 is noisy unless it spans many garbage collections
-	alone, beside := runs[0].deliver.Percentile(99), runs[1].deliver.Percentile(99)
+	runs := b.steadily(5*turns, sides...) // one stall of the machine would decide the p99 of a whole run
+	compare := func(percentile float64) string {
+		alone, beside := runs[0].tails.Percentile(percentile), runs[1].tails.Percentile(percentile)
+		return fmt.Sprintf("%v, without them %v: %.2f times", beside, alone, float64(beside)/float64(alone))
+	}
 	return []row{
-		{"an owner's p99 at 1,000/s while another owner's 100 systems hang", fmt.Sprintf("%v, without them %v: %.2f times", beside, alone, float64(beside)/float64(alone)), "<= 1.2 times"},
+		{"an owner's p99 at 1,000/s while another owner's 100 systems hang, in the median turn", compare(50), "<= 1.2 times"},
+		{"  in the slowest turn", compare(100), ""},
 		{"calls that the hanging systems hold", strconv.FormatInt(hanging.Load(), 10), "<= 25"},
 	}
 }

@@ -57,8 +57,13 @@ func (b *bench) three(integrations int) *side {
 
 // takeTurns runs load on each side in turn, for several rounds. Turn 0 is a warm-up and is not measured.
 func takeTurns(sides []*side, load func(side, turn int)) []use {
+	return takeRounds(turns, sides, load)
+}
+
+// takeRounds is like takeTurns, for a given number of measured rounds.
+func takeRounds(rounds int, sides []*side, load func(side, turn int)) []use {
 	uses := make([]use, len(sides))
-	for turn := range 1 + turns {
+	for turn := range 1 + rounds {
 		for i, s := range sides {
 			if u := useOf(s.targets, func() { load(i, turn) }); turn > 0 {
 				uses[i] = uses[i].plus(u)
