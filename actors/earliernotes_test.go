@@ -55,7 +55,9 @@ func (c *chasing) wantAny(texts []string, part string) {
 	}
 }
 
-func (c *chasing) dismissRosa(id string) { c.check(c.Weddings().Dismiss(c.t.Context(), id, "rosa", nil)) }
+func (c *chasing) dismissRosa(id string) {
+	c.check(c.Weddings().Dismiss(c.t.Context(), id, "rosa", nil))
+}
 
 // deleteWedding settles the clock during the request, which waits for the wedding's jobs.
 func (c *chasing) deleteWedding(id string) {
