@@ -483,3 +483,17 @@ func TestANewMailboxTakesBackWhatOnlyTheWrongOneHasCorrected(t *testing.T) {
 	n.Follow(wedding.Owner{"supplierId": "1"}, wrong, *mailbox, n.now)
 	n.want(wedding.Delivered, "email2 introduction start place")
 }
+
+func TestARemovalInDoubtOutdatesOnlyAnEarlierAnswer(t *testing.T) {
+	t.Parallel()
+	for _, want := range []wedding.State{wedding.Delivered, wedding.StateConfirmed} {
+		n := newNight(t, "email")
+		n.remove()
+		n.Doubt()
+		n.join("florist", "1")
+		if want == wedding.StateConfirmed {
+			n.answer(florist, false)
+		}
+		n.want(want, "email1 introduction start place")
+	}
+}

@@ -354,6 +354,7 @@ func (w *Wedding) Answer(key string, version uint64, a Answer) error {
 	if changed && !a.Declined {
 		return ErrChanged
 	}
+	w.closeDoubtedRemovals(key)
 	p := w.person(key)
 	if a.Declined {
 		p.object(a.At)

@@ -114,6 +114,19 @@ func (w *Wedding) noteDismissal(r *Recipient) {
 	}
 }
 
+// closeDoubtedRemovals assumes now that a person has read the removals that a takeover has left in doubt. If their next attempts
+// did that, they would outdate an answer that she has given since.
+func (w *Wedding) closeDoubtedRemovals(key string) {
+	for _, r := range w.recipientsOf(key) {
+		for _, p := range r.Pending {
+			if p.Open && p.Doubted && p.Kind == outreach.Removal {
+				w.noteDismissal(r)
+				p.Open = false
+			}
+		}
+	}
+}
+
 // owedRemoval reports whether the message about her last removal has yet to arrive at an address.
 func (r *Recipient) owedRemoval() bool { return r.Farewell != nil && r.Farewell.State != Delivered }
 

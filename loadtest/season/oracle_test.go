@@ -151,13 +151,13 @@ func (e *evidence) plannerIsWarned() bool {
 	return e.missedLastMail() && slices.Contains([]string{"failed", "unreachable", "declined"}, e.row.State)
 }
 
-// missedLastMail reports whether no mail has made up for one that her mailbox has refused. A note without facts brings no change.
+// missedLastMail reports whether no mail has made up for one that her mailbox has refused.
 func (e *evidence) missedLastMail() bool {
 	if len(e.refusals) == 0 {
 		return false
 	}
 	last := e.refusals[len(e.refusals)-1]
-	return !slices.ContainsFunc(e.inbox, func(m message) bool { return !m.isText() && !m.isBareNote() && m.at.After(last.at) })
+	return !slices.ContainsFunc(e.inbox, func(m message) bool { return !m.isText() && m.at.After(last.at) })
 }
 
 // contrast describes the named facts, or returns "" if there are none.
