@@ -59,6 +59,10 @@ func (c *chasing) dismissRosa(id string) {
 	c.check(c.Weddings().Dismiss(c.t.Context(), id, "rosa", nil))
 }
 
+func (c *chasing) moveToTheMill(id string) {
+	c.announce(news{channel: "couple:updates:" + id, payload: `"coupleId":"` + id + `","venue":"Mill"`})
+}
+
 // deleteWedding settles the clock during the request, which waits for the wedding's jobs.
 func (c *chasing) deleteWedding(id string) {
 	w, err := c.Weddings().Get(c.t.Context(), id)
@@ -91,14 +95,18 @@ func TestNoteWithoutFactsIsMarkedOnceSheIsNoLongerNeeded(t *testing.T) {
 	}
 }
 
-func TestUpdateWithOnlyANoteRepeatsHerRemoval(t *testing.T) {
+func TestNoteWithoutFactsLeavesWithWhateverElseHasWaited(t *testing.T) {
 	t.Parallel()
-	c, id := holdNote(t, notesWithoutFacts["update"])
-	c.dismissRosa(id)
-	c.advance(9 * time.Hour)
-	c.wantMails(3)
-	for _, text := range c.mailsAfter(1) { // they are in different lanes, so either can be last
-		c.wantAny([]string{text}, "no longer needed")
+	for want, cause := range map[string]func(*chasing, string){"no longer needed": (*chasing).dismissRosa, "Mill": (*chasing).moveToTheMill} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			c, id := holdNote(t, notesWithoutFacts["update"])
+			cause(c, id)
+			c.advance(9 * time.Hour)
+			c.wantMails(2)
+			c.wantAny(c.mailsAfter(1), want)
+			c.wantAny(c.mailsAfter(1), "Boots")
+		})
 	}
 }
 

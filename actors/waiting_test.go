@@ -101,14 +101,11 @@ func TestShardsStartOnlyAfterTheWeddingsAreLoaded(t *testing.T) {
 
 func TestEndingQuietHoursReleasesAWeddingsOwnMessages(t *testing.T) {
 	t.Parallel()
-	move := func(c *chasing, _ string) {
-		c.announce(news{channel: "couple:updates:s0", payload: `"coupleId":"s0","venue":"Mill"`})
-	}
 	for name, test := range map[string]struct {
 		cause func(*chasing, string)
 		want  string
 	}{
-		"update":   {move, "Mill"},
+		"update":   {(*chasing).moveToTheMill, "Mill"},
 		"removal":  {(*chasing).dismissRosa, "no longer needed"},
 		"deletion": {(*chasing).deleteWedding, "no longer needed"},
 	} {

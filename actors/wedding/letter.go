@@ -98,7 +98,7 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 // which needs no removal, such as a new one, because the event would tell her to come.
 func (w *Wedding) yieldsToRemoval(r *Recipient, c event.Content) bool {
 	switch {
-	case isAside(c) && c.Keep: // a payment must arrive whole, unlike an update that has only a note
+	case isAside(c) && c.Keep: // a payment must arrive whole, unlike an update without facts
 		return false
 	case r.Farewell != nil:
 		return true

@@ -123,7 +123,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	}
 	cancels := ev.Type == adapter.TypeWeddingCancelled || ev.Type == adapter.TypeBookingCancelled
 	s.Engages = len(s.Facts) > 0 && isUpdate(ev.Type) && !cancels
-	if len(s.Facts) > 0 && !s.Keep {
+	if !s.Keep && (len(s.Facts) > 0 || !isBlank(payload["notes"])) {
 		s.readDetails(ev.Type, payload)
 	}
 }

@@ -22,7 +22,7 @@ type Verdict struct {
 // the addresses of one delivery, and owner is as in Recipient.
 func (w *Wedding) Route(dir Directory, to []Address, owner Owner, s *Statement, now time.Time) Verdict {
 	verdict := Verdict{Content: s.Content(w.Key())}
-	if len(to) == 0 || len(s.Facts) == 0 {
+	if len(to) == 0 || len(s.Facts)+len(s.Details) == 0 {
 		return verdict
 	}
 	for _, a := range to {

@@ -68,8 +68,6 @@ func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder"
 
 func (m message) isCalendarUpdate() bool { return strings.HasPrefix(m.text, "Calendar update") }
 
-func (m message) isBareNote() bool { return strings.Contains(m.text, bareSuffix) }
-
 // isAlert reports whether the message is about her CRM rather than a wedding.
 func (m message) isAlert() bool { return strings.HasPrefix(m.text, "Your system") }
 

@@ -74,7 +74,7 @@ func (e *evidence) checkNotes() string {
 	}
 	for _, last := range tail(e.inbox, 1) {
 		admitsEnd := last.sendsAway() || strings.Contains(last.text, "Earlier note")
-		sentAway := believe(e.inbox).facts[factStatus] == statusOff && slices.ContainsFunc(e.inbox, message.sendsAway)
+		sentAway := e.truth[factStatus] == statusOff && slices.ContainsFunc(e.inbox, message.sendsAway)
 		if sentAway && strings.Contains(last.text, notePrefix) && !admitsEnd {
 			return fmt.Sprintf("her last message, %q, has a note as if she were still needed", last.headline())
 		}
@@ -112,7 +112,7 @@ func (e *evidence) checkRepeats() string {
 // checkBacklog makes sure that whatever has waited arrives as one message: a further one needs a further cause.
 func (e *evidence) checkBacklog() string {
 	last := map[string]message{} // by address
-	for _, m := range filter(e.inbox, func(m message) bool { return !m.isReminder() && !m.isBareNote() }) {
+	for _, m := range filter(e.inbox, func(m message) bool { return !m.isReminder() }) {
 		previous, found := last[m.to]
 		last[m.to] = m
 		separate := found && m.at.After(previous.at)
@@ -196,10 +196,9 @@ func (e *evidence) checkRow() string {
 }
 
 // needsNoMessage reports whether she has not been told of a cancellation, but does not expect to work anyway, as when she has
-// joined afterwards. A note without facts does not count as telling her.
+// joined afterwards.
 func (e *evidence) needsNoMessage() bool {
-	counted := filter(e.inbox, func(m message) bool { return !m.isBareNote() })
-	if e.truth[factStatus] != statusOff || slices.ContainsFunc(tail(counted, 1), message.isCancellation) {
+	if e.truth[factStatus] != statusOff || slices.ContainsFunc(tail(e.inbox, 1), message.isCancellation) {
 		return false
 	}
 	return believe(e.inbox).facts[factStatus] == statusOff

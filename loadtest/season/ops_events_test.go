@@ -5,10 +5,7 @@ import (
 	"time"
 )
 
-const (
-	notePrefix = "Park at gate "
-	bareSuffix = ", please" // of a note whose event states no fact
-)
+const notePrefix = "Park at gate "
 
 // publish sends an event as the planning product does. It gives the event an ID, so that it can be repeated.
 func (t *turn) publish(channel string, ev object) {
@@ -74,7 +71,7 @@ func (t *turn) publishNote() {
 
 // publishBareNote sends her a note in an event that states no fact.
 func (t *turn) publishBareNote() {
-	note := t.newNote() + bareSuffix
+	note := t.newNote()
 	t.tell("an event tells %s only %q", t.her.name, note)
 	t.publish(t.her.channel(), object{"type": "timeline.updated", "payload": object{"coupleId": t.wedding.id, "notes": note}})
 }

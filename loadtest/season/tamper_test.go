@@ -29,6 +29,7 @@ var tamperings = []struct {
 	{"message", "a failed row without a refusal", func(e *evidence) { e.inbox, e.row.State = nil, "failed" }},
 	{"note", "a note is dropped", func(e *evidence) { e.notes = []string{"Bring a ladder"} }},
 	{"note", "a note follows her removal", func(e *evidence) {
+		e.truth = facts{factStatus: statusOff}
 		alsoReads("Today: you are no longer needed at this wedding.")(e)
 		alsoReads("Timeline updated\nNotes: " + notePrefix + "4")(e)
 	}},

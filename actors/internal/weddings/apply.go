@@ -152,8 +152,10 @@ func (a *Apply) registerAll(k *Keeper, dir *directory, s *wedding.Statement, due
 		}
 		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to wedding.Address) bool { return k.erased(s.Stamp, "", to.To) })
 		isTurn := due.Personal && found.Admitted && due.Outcome == ""
+		carriesNote := isTurn && len(s.Details) > 0 && a.Replay == "" && a.Resend == nil
+		tracked := len(s.Facts) > 0 || carriesNote
 		switch {
-		case len(s.Facts) == 0:
+		case !tracked:
 		case a.Replay != "":
 			result.Corrections = append(result.Corrections, k.replay(a, due, content)...)
 		case isTurn && a.Resend == nil:
@@ -163,8 +165,9 @@ func (a *Apply) registerAll(k *Keeper, dir *directory, s *wedding.Statement, due
 		default:
 			k.register(a, s, due, content, &found)
 		}
-		if isTurn && len(s.Facts) > 0 {
+		if isTurn && tracked {
 			k.ensureSecret()
+			k.mustSave = true
 		}
 		if isTurn && !a.Turns && a.Replay == "" {
 			k.writeEarly(s, due, *cmp.Or(found.Content, &content), &found)
