@@ -497,3 +497,19 @@ func TestARemovalInDoubtOutdatesOnlyAnEarlierAnswer(t *testing.T) {
 		n.want(want, "email1 introduction start place")
 	}
 }
+
+func TestAnEventThatIsRoutedAgainKeepsItsTurnAtACorrectedAddress(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	route := func(st *wedding.Statement) string {
+		return n.Route(n.stage, []wedding.Address{n.methods["florist"][0].Address}, wedding.Owner{"supplierId": "1"}, st, n.now).Skip
+	}
+	held := n.apply(wedding.Changes{"place": []byte(`"Barn"`)}, nil)[0]
+	route(held)
+	unrouted := n.apply(wedding.Changes{"place": []byte(`"Hall"`)}, nil)[0]
+	n.methods["florist"][0].To = "new@blooms.test"
+	n.remove()
+	if again, first := route(held), route(unrouted); again != "" || first != event.ReasonUnaffected {
+		t.Errorf("the held event is skipped as %q, and the other as %q", again, first)
+	}
+}

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -78,7 +79,7 @@ func (s *Statement) hasText() bool { return s.hasRemarks() || len(s.Details) > l
 
 // route returns the reason why a statement needs no turn at a recipient, or "".
 func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Time) string {
-	if s.hasText() || r.routedBefore(s.Stamp.Seq) {
+	if s.hasText() || v.routedBefore(r, s.Stamp.Seq) {
 		return ""
 	}
 	if v.Need == outreach.Removed && !cancels(c) {
@@ -117,8 +118,18 @@ func (r *Recipient) awaitsOtherStart() bool {
 	})
 }
 
-// routedBefore reports whether an event has had a turn, and is being routed again after a takeover.
-func (r *Recipient) routedBefore(seq uint64) bool {
+// routedBefore reports whether an event has had a turn, and is being routed again after a takeover. If her address has been corrected
+// since, the former one has that turn.
+func (v *survey) routedBefore(r *Recipient, seq uint64) bool {
+	return r.hadTurn(seq) || slices.ContainsFunc(v.w.Recipients, func(other *Recipient) bool {
+		if other.Integration != r.Integration || !other.hadTurn(seq) {
+			return false
+		}
+		return r.Owner != nil && maps.Equal(other.Owner, r.Owner) && !hasMethod(v.methods, other.Address)
+	})
+}
+
+func (r *Recipient) hadTurn(seq uint64) bool {
 	own := func(p *Pending) bool { return p.Stamp.Seq == seq && p.Correction == "" }
 	return seq != 0 && (r.Holds[FactSchedule].By == seq || slices.ContainsFunc(r.Pending, own))
 }
