@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 )
@@ -33,12 +34,20 @@ func applyRecord(m *draft) error {
 			m.leaveUntold(s, &said)
 			collect.Put(&m.Told.Said, s.content.Wedding, &said)
 			m.says = append(m.says, s.letter.Type)
+			countNews(d, s.letter)
 		}
 	}
 	for _, other := range m.Covers {
 		m.Told.Covered = append(m.Told.Covered, other.Contents[0])
 	}
 	return nil
+}
+
+// countNews makes an update count toward the SLO if it was meant to repeat something, but now is the first to bring a change.
+func countNews(d *event.Delivery, l *weddings.Letter) {
+	if d.EventType == event.WeddingUpdate && d.News == nil && l.News {
+		d.News = &event.News{Since: d.AcceptedAt}
+	}
 }
 
 // leaveUntold gives the facts of other turns back to them, if the body neither shows those facts nor refers to its link for
