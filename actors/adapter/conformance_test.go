@@ -262,7 +262,7 @@ func (c *conformance) fresh(t *testing.T, conn adapter.Connection) *event.Delive
 	a, _ := adapter.Lookup(c.vendor)
 	ev := a.Describe().Samples[0]
 	c.count++
-	ev.ID = fmt.Sprintf("%s-%s-%d", ev.ID, c.way.name, c.count)
+	ev.ID = fmt.Sprintf("%s-%s-%s-%d", ev.ID, c.vendor, c.way.name, c.count) // all vendors share the arrivals
 	return c.delivery(t, conn, &ev)
 }
 
