@@ -12,8 +12,10 @@ func TestRunningLateIsOnePress(t *testing.T) {
 	s := startSeason(t)
 	s.book()
 	s.planner.get(annas).hides(t, "Running late?")
-	start := time.Now().UTC().Add(3 * time.Hour).Truncate(time.Minute)
-	s.send(http.MethodPatch, "/api/weddings/w-anna", fmt.Sprintf(`{"start":%q}`, start.Format(time.RFC3339)))
+	now := time.Now().UTC()
+	atNoon := fmt.Sprintf("Etc/GMT%+d", now.Hour()-12) // a delay must not cross midnight
+	start := now.Add(3 * time.Hour).Truncate(time.Minute)
+	s.send(http.MethodPatch, "/api/weddings/w-anna", fmt.Sprintf(`{"start":%q,"timeZone":%q}`, start.Format(time.RFC3339), atNoon))
 	s.send(http.MethodPatch, "/api/weddings/w-anna/schedule", fmt.Sprintf(
 		`{"items":{"portraits":{"title":"Portraits","after":"ceremony","offset":60,"duration":30},"sunset":{"title":"Sunset","start":%q}}}`,
 		start.Add(100*time.Minute).Format(time.RFC3339)))
