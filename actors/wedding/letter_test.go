@@ -513,3 +513,19 @@ func TestAnEventThatIsRoutedAgainKeepsItsTurnAtACorrectedAddress(t *testing.T) {
 		t.Errorf("the held event is skipped as %q, and the other as %q", again, first)
 	}
 }
+
+func TestRestartDoubtsNoValueThatWasOutdatedOnArrival(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "email")
+	older := n.apply(wedding.Changes{"place": []byte(`"Barn"`)}, nil)[0]
+	n.change("place", "Hall")
+	n.want(wedding.Delivered, "email1 change place Mill>Hall")
+
+	older.Stamp.Accepted, older.Stamp.Seq = n.now.Add(time.Second).UnixMicro(), 1000
+	older.Facts = []event.Fact{{Name: wedding.FactPlace, Value: "Barn", Stamp: older.Stamp}}
+	to := n.methods["florist"][0].Address
+	held := n.Route(n.stage, []wedding.Address{to}, wedding.Owner{"supplierId": "1"}, older, n.now)
+	n.turns = append(n.turns, heldTurn{to, held.Content})
+	n.Doubt()
+	n.want(wedding.Delivered)
+}

@@ -135,7 +135,9 @@ func (w *Wedding) suspectAttempts(r *Recipient) {
 // the values of the time when it is written, so the turn's own can no longer have followed.
 func (r *Recipient) toldSince(p *Pending, name string) bool {
 	unwritten := p.Written == outreach.Nothing && (p.Event != 0 || p.Kind != outreach.Nothing)
-	return p.Doubted && unwritten && r.Holds[name].Stamp.Accepted > p.Stamp.Accepted
+	held := r.Holds[name].Stamp
+	later := held.Accepted > p.Stamp.Accepted || held.After(p.Stamp) // the turn's event may have been outdated on arrival
+	return p.Doubted && unwritten && later
 }
 
 // doubtsCalendar reports whether a recipient doubts any fact that an invitation shows.
