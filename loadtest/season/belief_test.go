@@ -44,6 +44,12 @@ type belief struct {
 func believe(inbox []message) belief {
 	b := belief{facts: facts{factStatus: statusOff}, statedAt: map[string]time.Time{}}
 	for _, m := range inbox {
+		if m.isRemoval() { // if she returns, she must be told her items again
+			for _, title := range allTitles {
+				delete(b.facts, itemFact(title))
+				delete(b.statedAt, itemFact(title))
+			}
+		}
 		for name, value := range m.statements() {
 			b.facts[name] = value
 			b.statedAt[name] = m.at
@@ -63,6 +69,8 @@ func (m message) isIntroduction() bool { return strings.HasPrefix(m.text, "Weddi
 func (m message) isCancellation() bool { return strings.Contains(m.headline(), "cancelled") }
 
 func (m message) sendsAway() bool { return saysOff.MatchString(m.headline()) }
+
+func (m message) isRemoval() bool { return strings.Contains(m.headline(), "no longer needed") }
 
 func (m message) isReminder() bool { return strings.HasPrefix(m.text, "Reminder") }
 
