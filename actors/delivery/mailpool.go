@@ -14,6 +14,7 @@ import (
 const (
 	defaultMailConnections = 3 // what Microsoft 365 allows a mailbox
 	maxMailIdle            = 10 * time.Second
+	mailExpiryRetry        = 10 * time.Millisecond
 )
 
 var errAccountBusy = errors.New("all connections of the mail account are in use; see delivery.mailConnections")
@@ -92,12 +93,18 @@ func (p *mailPool) release(a *mailAccount, c *mailConn) {
 	p.leave(a)
 }
 
-// expire ends a connection, unless a message has taken it or is about to.
+// expire ends a connection, unless a message has taken it.
 func (p *mailPool) expire(a *mailAccount, idle *idleConn) {
 	defer p.expiries.Done()
 	p.mu.Lock()
 	i := slices.Index(a.idle, idle)
-	if i < 0 || !a.tryTurn() {
+	if i < 0 {
+		p.mu.Unlock()
+		return
+	}
+	if !a.tryTurn() { // a message is about to take a connection, but may find a newer one
+		p.expiries.Add(1)
+		idle.expiry.Reset(mailExpiryRetry)
 		p.mu.Unlock()
 		return
 	}
