@@ -75,9 +75,29 @@ func (v *survey) believed(r *Recipient, name string) Held {
 	if ok && !own.Overtaken {
 		return own
 	}
-	overtaken := own
-	for _, other := range v.recipients {
-		held, ok := other.held(name)
+	last := lastRead(v.recipients, name)
+	if last.Overtaken {
+		last = lastRead(v.withFormer(), name)
+	}
+	if ok && last.Overtaken {
+		return own
+	}
+	return last
+}
+
+// withFormer returns the survey's recipients, and those of her former addresses. The survey for a letter always has both, and
+// would skip a turn again and again that is due only without the former ones.
+func (v *survey) withFormer() []*Recipient {
+	former := slices.DeleteFunc(v.w.recipientsOf(v.brief.key), func(r *Recipient) bool {
+		return slices.ContainsFunc(v.recipients, func(own *Recipient) bool { return own.Address == r.Address })
+	})
+	return slices.Concat(v.recipients, former)
+}
+
+// lastRead returns a value of a fact that is not overtaken, or else the first that is.
+func lastRead(recipients []*Recipient, name string) (overtaken Held) {
+	for _, r := range recipients {
+		held, ok := r.held(name)
 		if ok && !held.Overtaken {
 			return held
 		}
@@ -98,7 +118,7 @@ func (v *survey) confirmedOther(name string) (string, bool) {
 	if !ok || !since(v.current(name)) || v.brief.matches(name, value) {
 		return "", false
 	}
-	return value, !slices.ContainsFunc(v.recipients, func(r *Recipient) bool { return since(r.Holds[name]) })
+	return value, !slices.ContainsFunc(v.withFormer(), func(r *Recipient) bool { return since(r.Holds[name]) })
 }
 
 // previous returns the value that a message to a recipient replaces.
