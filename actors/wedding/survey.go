@@ -186,7 +186,10 @@ func (v *survey) address(r *Recipient) outreach.Address {
 
 // staleCalendar reports whether a recipient's last invitation is outdated, and no turn has tried to replace it.
 func (v *survey) staleCalendar(r *Recipient, told []outreach.Told) bool {
-	behind := r.Calendar == unknownCalendar || slices.ContainsFunc(told, func(t outreach.Told) bool { return t.Wanted })
+	behind := r.Calendar == unknownCalendar
+	for i, f := range v.Facts {
+		behind = behind || f.InCalendar && told[i].Wanted
+	}
 	mayDiffer := behind || v.brief.entriesCanDrift() // deriving her entries is the expensive part
 	if r.Calendar == "" || !mayDiffer {
 		return false
