@@ -217,6 +217,9 @@ func (r *Recipient) hold(f event.Fact, unordered bool) {
 	collect.Put(&r.Holds, f.Name, got)
 	collect.Put(&r.Owed, f.Name, best)
 	r.Setbacks++
+	if !r.Personal {
+		r.Updated = "" // the same update is now worth repeating
+	}
 }
 
 // best returns the newest value of a fact that has ever reached the recipient.
