@@ -180,7 +180,7 @@ func (w *Wedding) imply(owner Owner, s *Statement) {
 	}
 	reengages := s.Engages && s.Author == nil && s.Stamp.Time().After(p.Removed)
 	if p.Removed.IsZero() || reengages {
-		p.Removed, p.Former = time.Time{}, nil
+		w.readmit(p)
 		p.Channels = w.withChannel(p.Channels, s)
 	}
 }
@@ -269,7 +269,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 	own.Name = p.Name
 	own.Phone = p.Phone
 	own.Explicit = true
-	own.Removed, own.Former = time.Time{}, nil
+	w.readmit(own)
 	if len(p.Channels) > 0 {
 		own.Channels = p.Channels
 	}

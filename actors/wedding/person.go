@@ -358,7 +358,7 @@ func (w *Wedding) Answer(key string, version uint64, a Answer) error {
 	p := w.person(key)
 	if a.Declined {
 		p.object(a.At)
-	} else if p.Objected.After(a.At) {
+	} else if p.Objected.After(a.At) || w.returnedAfter(key, a.At) {
 		return ErrChanged
 	}
 	if !a.Declined && p.decline() != nil && !w.withdraws(key, version, &a) {

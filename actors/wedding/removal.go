@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -74,7 +75,7 @@ func (w *Wedding) owesRemoval(p *Participant, m Method, now time.Time) bool {
 	case !w.keeps(p), w.Over(now), m.Unreachable != "":
 		return false
 	case m.Kind == KindSystem:
-		return r.told() && w.Status() != Cancelled
+		return (r.told() || r.hasDeadLetter()) && w.Status() != Cancelled
 	case w.Status() == Cancelled && w.Holding(r, FactStatus) && !r.doubts(FactStatus):
 		return false
 	}
@@ -86,6 +87,11 @@ func (w *Wedding) owesRemoval(p *Participant, m Method, now time.Time) bool {
 	mayArrive := func(p *Pending) bool { return p.Open || p.Correction == "" } // an introduction that still waits is dropped
 	mayKnow := len(r.Holds)+len(r.Doubts) > 0 || slices.ContainsFunc(r.Pending, mayArrive)
 	return mayKnow || answered
+}
+
+// hasDeadLetter reports whether a value has failed for good. One of its attempts may have arrived without a response.
+func (r *Recipient) hasDeadLetter() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(r.Failures)), func(f Failure) bool { return f.Outcome == event.Dead })
 }
 
 // dismiss adds the notice of a removal for one method.
@@ -112,6 +118,45 @@ func (w *Wedding) noteDismissal(r *Recipient) {
 	if person := w.People[w.briefAt(r).key]; person != nil {
 		person.Outdated = true
 	}
+}
+
+// readmit ends a participant's removal, if there is one. She may have read a removal whose attempt has no result yet. What was
+// skipped while she was away is due again.
+func (w *Wedding) readmit(p *Participant) {
+	if p.Removed.IsZero() {
+		return
+	}
+	p.Removed, p.Former = time.Time{}, nil
+	for _, r := range w.Recipients {
+		if !p.Owner.Includes(r.Owner) {
+			continue
+		}
+		if slices.ContainsFunc(r.Pending, func(turn *Pending) bool { return turn.Open && turn.isRemoval() }) {
+			w.noteDismissal(r)
+		}
+		r.forgetSkipped()
+		if slices.ContainsFunc(w.heldFacts(), r.doubts) { // she gets a correction even if she is not kept up to date
+			w.Due = time.Unix(1, 0).UTC()
+		}
+	}
+}
+
+func (r *Recipient) forgetSkipped() {
+	for name, f := range r.Failures {
+		if f.Outcome == event.Skipped {
+			delete(r.Failures, name)
+			r.Updated = ""
+		}
+	}
+}
+
+// isRemoval reports whether a turn's last letter was her removal or, if it has had none, whether it was created for that.
+func (p *Pending) isRemoval() bool { return cmp.Or(p.Written, p.Kind) == outreach.Removal }
+
+// returnedAfter reports whether a person has been sent away, and has joined again since the given time. Vendors give that in seconds.
+func (w *Wedding) returnedAfter(key string, at time.Time) bool {
+	roles := w.ParticipantsOf(key)
+	return len(roles) > 0 && w.person(key).Outdated && at.Before(roles[0].Joined.Truncate(time.Second))
 }
 
 // closeDoubtedRemovals assumes now that a person has read the removals that a takeover has left in doubt. If their next attempts

@@ -111,7 +111,7 @@ func (w *Wedding) suspectAttempts(r *Recipient) {
 		if !p.Open {
 			continue
 		}
-		if cmp.Or(p.Written, p.Kind) == outreach.Removal {
+		if p.isRemoval() {
 			w.noteDismissal(r)
 			continue
 		}
@@ -247,7 +247,7 @@ func (w *Wedding) letterFailed(r *Recipient, c event.Content, outcome event.Outc
 	if outcome == event.Dead {
 		r.invitationRefused(p, now)
 	}
-	if cmp.Or(p.Written, p.Kind) == outreach.Removal {
+	if p.isRemoval() {
 		r.endFarewell(Failed, reason)
 		return
 	}
@@ -277,6 +277,9 @@ func (w *Wedding) eventArrived(r *Recipient, c event.Content, now time.Time) {
 		if inCalendar(f.Name) {
 			r.Calendar = "" // it may have had an invitation
 		}
+	}
+	if hasFact(c.Facts, FactSchedule) && w.itemized() && !w.Admits(r.Owner) { // she has left, so it was sent without her items
+		delete(r.Holds, FactSchedule)
 	}
 	w.overtakeOthers(r, c.Facts)
 	w.Heard(r, c, now)
