@@ -164,6 +164,8 @@ func (m *model) changeItems() {
 		state := stateOf(s, rows)
 		// From the first item on, she must also confirm the entries of a list that never reached her.
 		state.confirmed = state.confirmed && (m.edited || state.values[schedule] == "")
+		// Without a start, the items that follow the ceremony have only a list's times, which an edit of the ceremony ends.
+		state.confirmed = state.confirmed && m.truth[start] != ""
 		before[s] = state
 	}
 	pick(m, m.editItem, m.editItem, m.editItem, m.editItem, m.nameCeremony, m.moveCeremony, m.publishList, m.runLate, m.runLate)()
@@ -225,6 +227,9 @@ func (m *model) edit(id string, it *item) {
 		m.items[id] = &item{fixed: it.fixed, after: edit.After, offset: edit.Offset, who: it.who}
 	}
 	m.edited = true
+	if id == ceremony {
+		m.relist()
+	}
 	m.patch(changes)
 }
 
@@ -247,6 +252,13 @@ func (m *model) editItem() {
 		it.fixed, it.after, it.offset = old.fixed, old.after, old.offset
 	}
 	m.edit(id, it)
+}
+
+// relist notes that the systems' list may now have the same items in another form.
+func (m *model) relist() {
+	for _, in := range m.inboxes {
+		in.listed = nil
+	}
 }
 
 func (m *model) nameCeremony() { m.edit(ceremony, &item{who: m.somePeople()}) }
@@ -292,9 +304,7 @@ func (m *model) publishList() {
 		}
 		entries = append(entries, listEntry{id, clock(times[id])})
 	}
-	for _, in := range m.inboxes {
-		in.listed = nil // the list may have the same items in another form
-	}
+	m.relist()
 	list := must(json.Marshal(entries))
 	if m.chance(60) && string(list) != m.w.List() {
 		m.patch(wedding.Changes{wedding.FactSchedule: list})

@@ -106,6 +106,11 @@ func (m *model) read(msg *message, l *wedding.Letter) {
 			msg.says[at] = msg.shows[at]
 		}
 	}
+	for f, text := range msg.shows {
+		if l.Summary.Occasion == event.Introduction && text == "" { // it has all values, so she knows that this one is gone
+			msg.says[f] = ""
+		}
+	}
 	m.log("    %s says %s %v", msg.id, l.Kind, msg.says)
 	if !l.Removal {
 		m.checkLetter(msg, l)

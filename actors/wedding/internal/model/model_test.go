@@ -41,6 +41,28 @@ func TestModel(t *testing.T) {
 	workers.Wait()
 }
 
+// These seeds reach cases that the first 500 do not.
+func TestRareCases(t *testing.T) {
+	t.Parallel()
+	for name, seeds := range map[string][]uint64{
+		"a former address has a later value":      {7301, 72207, 87003},
+		"she returns during her removal":          {59953, 67592},
+		"a yes arrives after her return":          {27884},
+		"a message is skipped while she is away":  {28053, 33316, 55057, 79300},
+		"an event reaches her without her items":  {8449, 26024},
+		"she is in doubt when she returns":        {70787},
+		"a removed system has only a dead letter": {6839},
+		"an older update passes a system's newer": {23537},
+		"she lacks a fact that no invitation has": {5487, 29261, 30613},
+	} {
+		for _, seed := range seeds {
+			if found := play(seed, nil); found != "" {
+				t.Errorf("%s, seed %d: %s", name, seed, found)
+			}
+		}
+	}
+}
+
 // model is the world of one seed.
 type model struct {
 	rand  *rand.Rand

@@ -136,7 +136,10 @@ func (in *inbox) knows(f int, right func(string) bool) bool {
 		if right(msg.shows[f]) || right(msg.says[f]) {
 			return true
 		}
-		if cause, follows := causes[f]; msg.says[f] != unsaid || follows && msg.says[cause] != unsaid {
+		cause, follows := causes[f]
+		hasSummary := msg.shows[f] != unsaid
+		movesIt := follows && msg.says[cause] != unsaid && (hasSummary || !right(""))
+		if msg.says[f] != unsaid || movesIt {
 			return false
 		}
 	}
@@ -162,7 +165,8 @@ func (m *model) checkLetter(msg *message, l *wedding.Letter) {
 	if l.Summary.Occasion == event.Introduction && slices.ContainsFunc(l.Summary.Changes, func(c event.FactChange) bool { return c.Previous != "" }) {
 		m.fail("rule 2: the introduction to %s has previous values", in.Name)
 	}
-	if l.Summary.Occasion == event.Difference && len(in.supplier.deeds) == 0 && len(in.supplier.inboxes) == 1 { // she may have read other values elsewhere
+	onlySource := len(in.supplier.deeds) == 0 && len(in.supplier.inboxes) == 1 // otherwise she may have read other values elsewhere
+	if l.Summary.Occasion == event.Difference && onlySource && len(in.received) > 0 {
 		m.updated(in, msg.says)
 	}
 }
@@ -468,7 +472,8 @@ func (m *model) toldElsewhere(in *inbox, f int) bool {
 	late := m.delayDay != 0 && (f == start || f == schedule)
 	enough := late || in.supplier.prefers
 	return enough && in.personal() && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
-		return other.personal() && other.knows(f, m.matcher(in.supplier, f)) && other.toldAt(f) >= in.toldAt(f)
+		later := other.toldAt(f) >= in.toldAt(f) || f == guests && in.last(f) == unsaid
+		return other.personal() && other.knows(f, m.matcher(in.supplier, f)) && later
 	})
 }
 
