@@ -188,7 +188,8 @@ func (v *survey) address(r *Recipient) outreach.Address {
 func (v *survey) staleCalendar(r *Recipient, told []outreach.Told) bool {
 	behind := r.Calendar == unknownCalendar
 	for i, f := range v.Facts {
-		behind = behind || f.InCalendar && told[i].Wanted
+		movesEntries := f.InCalendar || f.Name == FactTimeZone // her items keep their time of day
+		behind = behind || movesEntries && told[i].Wanted
 	}
 	mayDiffer := behind || v.brief.entriesCanDrift() // deriving her entries is the expensive part
 	if r.Calendar == "" || !mayDiffer {
