@@ -35,10 +35,12 @@ func (in *integration) threadOf(t *core.Task) int {
 	return slices.IndexFunc(in.threads, func(open *thread) bool { return open.task == t })
 }
 
-// awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must.
+// awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must. It also
+// waits with a task of its thread that is behind a message to another address, because its own message could not include that task.
 func (in *integration) awaitThread(t *core.Task) bool {
+	related := func(other *core.Task) bool { return compose.SameThread(other.Delivery, t.Delivery) }
 	for _, open := range in.threads {
-		if compose.SameThread(open.task.Delivery, t.Delivery) {
+		if related(open.task) || slices.ContainsFunc(open.behind, related) {
 			open.behind = append(open.behind, t)
 			return true
 		}
