@@ -85,8 +85,8 @@ func (v *survey) believed(r *Recipient, name string) Held {
 	return last
 }
 
-// withFormer returns the survey's recipients, and those of her former addresses. The survey for a letter always has both, and
-// would skip a turn again and again that is due only without the former ones.
+// withFormer returns the survey's recipients plus her former addresses. Letters are written with both in view. If updates were
+// decided without the former addresses, the same update could be created and skipped without end.
 func (v *survey) withFormer() []*Recipient {
 	former := slices.DeleteFunc(v.w.recipientsOf(v.brief.key), func(r *Recipient) bool {
 		return slices.ContainsFunc(v.recipients, func(own *Recipient) bool { return own.Address == r.Address })

@@ -120,8 +120,8 @@ func (w *Wedding) noteDismissal(r *Recipient) {
 	}
 }
 
-// readmit ends a participant's removal, if there is one. She may have read a removal whose attempt has no result yet. What was
-// skipped while she was away is due again.
+// readmit makes a removed participant active again, and does nothing for an active one. If the message about her removal is in
+// flight, it assumes that she has read it. Skipped deliveries become due again.
 func (w *Wedding) readmit(p *Participant) {
 	if p.Removed.IsZero() {
 		return

@@ -35,8 +35,8 @@ func (in *integration) threadOf(t *core.Task) int {
 	return slices.IndexFunc(in.threads, func(open *thread) bool { return open.task == t })
 }
 
-// awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must. It also
-// waits with a task of its thread that is behind a message to another address, because its own message could not include that task.
+// awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must. The task
+// also waits if a related task is blocked by a message to another address, so that one message can later include both.
 func (in *integration) awaitThread(t *core.Task) bool {
 	related := func(other *core.Task) bool { return compose.SameThread(other.Delivery, t.Delivery) }
 	for _, open := range in.threads {
