@@ -3,6 +3,7 @@ package event
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // CeremonyID is the ID of the run sheet's item that begins at the wedding's start.
@@ -22,6 +23,14 @@ type CalendarEntry struct {
 	Sequence int `json:"sequence,omitempty"`
 }
 
+// Location returns the place as a calendar shows it, followed by the address if the wedding has one.
+func (w *WeddingSummary) Location() string {
+	if w.Place == "" || strings.Contains(w.Place, w.Address) {
+		return w.Place
+	}
+	return w.Place + ", " + w.Address
+}
+
 // Calendar returns the recipient's entries, beginning with the main one. There are none if the wedding has never had a date.
 // If the wedding is called off, each kind of calendar shows that in its own way.
 func (w *WeddingSummary) Calendar() []CalendarEntry {
@@ -29,7 +38,7 @@ func (w *WeddingSummary) Calendar() []CalendarEntry {
 	if start == "" {
 		return nil
 	}
-	entries := []CalendarEntry{{Wedding: w.ID, Start: start, End: w.End, Place: w.Place}}
+	entries := []CalendarEntry{{Wedding: w.ID, Start: start, End: w.End, Place: w.Location()}}
 	main, others := w.Sheet.CalendarDays()
 	if main != nil {
 		entries[0] = w.entryFor(*main)
@@ -42,7 +51,7 @@ func (w *WeddingSummary) Calendar() []CalendarEntry {
 }
 
 func (w *WeddingSummary) entryFor(day WorkDay) CalendarEntry {
-	return CalendarEntry{Wedding: w.ID, Day: day.Day, Start: day.Start, End: day.End, Place: cmp.Or(day.Place, w.Place), Own: true, Off: day.Off}
+	return CalendarEntry{Wedding: w.ID, Day: day.Day, Start: day.Start, End: day.End, Place: cmp.Or(day.Place, w.Location()), Own: true, Off: day.Off}
 }
 
 // CalendarDays returns the hours of a person's main calendar entry, and her other days. The main entry is for the wedding day or, if

@@ -4,9 +4,10 @@ package event
 type CallSheet struct {
 	// Lines are the items that concern the person, in order of time, and then those that no longer do.
 	Lines []SheetLine `json:"lines,omitempty"`
-	// Call is the start of the person's first own item or, if there is none, of the first line.
+	// Call is the start of the person's first line.
 	Call string `json:"call,omitempty"`
-	// Days are the person's own hours. There are none if no item names the person.
+	// Days are the person's own hours. They cover her lines. There are none if no item names her, and the wedding's own hours
+	// cover them.
 	Days []WorkDay `json:"days,omitempty"`
 	// Split is set if the person's only day may have had a calendar entry of its own, beside the main one.
 	Split bool `json:"split,omitempty"`

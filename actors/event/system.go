@@ -54,7 +54,8 @@ type PlannerNotice struct {
 	Name         string `json:"name"`
 	Role         string `json:"role,omitempty"`
 	Phone        string `json:"phone,omitempty"`
-	State        string `json:"state"` // of the person's row, such as declined or unreachable
+	Email        string `json:"email,omitempty"` // replies to the planner's mail go there
+	State        string `json:"state"`           // of the person's row, such as declined or unreachable
 	Comment      string `json:"comment,omitempty"`
 	Via          string `json:"via,omitempty"`
 	By           string `json:"by,omitempty"`
@@ -64,7 +65,7 @@ type PlannerNotice struct {
 	Fact     string `json:"fact,omitempty"`
 	Value    string `json:"value,omitempty"`
 	Previous string `json:"previous,omitempty"`
-	Link     string `json:"link,omitempty"` // the wedding's page, on which the planner settles the conflict
+	Link     string `json:"link,omitempty"` // the wedding's page; it is set for every type
 
 	// For a reply, Comment is its text. See wedding.Remark for these fields.
 	Kind       string `json:"kind,omitempty"`

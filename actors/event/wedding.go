@@ -156,7 +156,8 @@ type WeddingSummary struct {
 	Start      string `json:"start,omitempty"` // local to the wedding; see ReadMoment
 	End        string `json:"end,omitempty"`
 	TimeZone   string `json:"timeZone,omitempty"`
-	Place      string `json:"place,omitempty"` // the venue, followed by the room
+	Place      string `json:"place,omitempty"`   // the venue, followed by the room
+	Address    string `json:"address,omitempty"` // the venue's
 	GuestCount string `json:"guestCount,omitempty"`
 	Cancelled  bool   `json:"cancelled,omitempty"`
 	// PostponedFrom is the former start of a wedding that has been postponed without a new date. Start is then empty.

@@ -125,6 +125,8 @@ type Intent struct {
 	Relay *Relay `json:"relay,omitempty"`
 	// Confirm is set if the change names who must confirm it. It is minor for everybody else.
 	Confirm *Audience `json:"confirm,omitempty"`
+	// Covering is set if the payload's notes explain the change. People whom that does not concern then get no message.
+	Covering bool `json:"covering,omitempty"`
 }
 
 // Audience is some of a wedding's people, or none of them.

@@ -36,6 +36,17 @@
   label: {en: Room, fr: Salle, de: Raum, es: Sala, it: Sala}
   change: {en: "room now %s", fr: "nouvelle salle, %s", de: "neuer Raum ist %s", es: "la nueva sala es %s", it: "la nuova sala è %s"}
 
+- name: address
+  field: venueAddress
+  type: text
+  help: The venue's address.
+  within: place
+  confirm: ifTold
+  columns: venueaddress addressofvenue adressederlocation locationadresse adressedulieu direcciondellugar indirizzodelluogo
+  label: {en: Address, fr: Adresse, de: Adresse, es: Dirección, it: Indirizzo}
+  change: {en: "address now %s", fr: "nouvelle adresse, %s", de: "neue Adresse ist %s", es: "la nueva dirección es %s", it: "il nuovo indirizzo è %s"}
+  details: true
+
 - name: end
   field: endTime
   type: time
@@ -69,7 +80,7 @@
 
 - name: setupTime
   type: time
-  help: When suppliers can set up, in the same format as start.
+  help: When suppliers can set up, in the same format as start. It follows the start when the date moves.
   event: setup.changed
   confirm: ifTold
   label: {en: Set-up, fr: Installation, de: Aufbau, es: Montaje, it: Allestimento}
@@ -81,6 +92,14 @@
   event: setup.changed
   label: {en: Layout, fr: Disposition, de: Bestuhlung, es: Distribución, it: Disposizione}
   change: {en: "layout now %s", fr: "nouvelle disposition, %s", de: "Bestuhlung jetzt %s", es: "nueva distribución, %s", it: "nuova disposizione, %s"}
+
+- name: advice
+  field: supplierAdvice
+  type: text
+  help: What every supplier should know, such as where to park.
+  label: {en: Good to know, fr: Bon à savoir, de: Gut zu wissen, es: Conviene saber, it: Buono a sapersi}
+  change: {en: "good to know: %s", fr: "bon à savoir, %s", de: "gut zu wissen: %s", es: "conviene saber: %s", it: "buono a sapersi: %s"}
+  details: true
 
 - name: schedule
   type: list

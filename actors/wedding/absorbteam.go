@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
-// absorbTeam adds another record's participants and vacancies. The same ID can mean another supplier here, so it also changes
+// absorbTeam adds another record's participants, vacancies and draft. The same ID can mean another supplier here, so it also changes
 // that record to use the IDs that its participants get.
 func (w *Wedding) absorbTeam(other *Wedding, now time.Time) {
 	own := slices.Clone(w.Participants)
@@ -31,6 +31,7 @@ func (w *Wedding) absorbTeam(other *Wedding, now time.Time) {
 			f.reassign(func(participants []string) []string { return collect.Map(participants, renamed) })
 		}
 	}
+	w.absorbDraft(other, renamed, now)
 	for _, v := range other.Vacancies {
 		v.Participant = renamed(v.Participant)
 		w.addVacancy(v)

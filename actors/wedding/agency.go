@@ -35,6 +35,7 @@ func (w *Wedding) Assign(agency string) *event.FieldError {
 	}
 	if w.Agency != "" && w.Agency != agency {
 		w.forgetCorrespondence()
+		w.Draft = Draft{Saves: w.Draft.Saves + 1}
 		w.forgetFormer(w.Agency)
 		w.releaseIDs(w.Agency)
 	}

@@ -41,6 +41,9 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 		return nil, err
 	}
 	start, end := w.Start(), moment(values[FactEnd])
+	if changes[FactDelay] == nil && w.delayOf(w.Facts[FactDelay].Current()).restatesPlan(values[FactStart], start) {
+		delete(values, FactStart)
+	}
 	if value, ok := values[FactStart]; ok {
 		start = w.local(value)
 	}
@@ -51,15 +54,16 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 	place, hasPlace := values[FactPlace]
 	relocated := hasPlace && place != before[FactPlace]
 	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end, or drop a room, that is not stated
-		followsStart := name == FactEnd && !start.Equal(w.Start().Time)
-		followsPlace := name == FactRoom && relocated && value != ""
+		movesAlong := name == FactEnd && !start.Equal(w.Start().Time) || name == FactSetupTime && moved && value != ""
+		goesWithPlace := declared(name).Within == FactPlace && relocated && value != ""
 		unchanged := !isPart(name) && Same(name, value, before[name])
-		return unchanged && !followsStart && !followsPlace
+		return unchanged && !movesAlong && !goesWithPlace
 	})
-	_, roomGiven := changes[FactRoom]
-	leavesRoom := relocated && !roomGiven && before[FactRoom] != ""
-	if leavesRoom && w.claimOf(FactRoom).Stamp.After(w.claimOf(FactPlace).Stamp) {
-		values[FactRoom] = "" // it is newer than the old place, so it would count as the new one's
+	for _, name := range venueFacts() {
+		left := relocated && changes[name] == nil && before[name] != ""
+		if left && w.claimOf(name).Stamp.After(w.claimOf(FactPlace).Stamp) {
+			values[name] = "" // it is newer than the old place, so it would count as the new one's
+		}
 	}
 	if len(values) == 0 {
 		return nil, nil
@@ -112,7 +116,7 @@ func (w *Wedding) deriveList(values map[string]string, before string) (derived b
 func (w *Wedding) repeatUndated(values, before map[string]string, start event.Moment) {
 	names := []string{FactCouple, FactPlace, FactSchedule}
 	if _, changed := values[FactPlace]; !changed { // a new place drops the old room
-		names = append(names, FactRoom)
+		names = append(names, venueFacts()...)
 	}
 	if w.End().After(start.Time) {
 		names = append(names, FactEnd)
@@ -141,7 +145,7 @@ func readChanges(changes Changes) (map[string]string, error) {
 		values[FactStatus], values[FactStart] = Planned, ""
 	}
 	if place, ok := values[FactPlace]; ok && place == "" { // these are the venue's
-		for _, name := range []string{FactRoom, FactCapacity} {
+		for _, name := range append(venueFacts(), FactCapacity) {
 			if _, given := values[name]; !given {
 				values[name] = ""
 			}
@@ -199,7 +203,8 @@ func announce(id string, values, before map[string]string, start string, moved b
 	for i, a := range all {
 		all[i].Payload, _ = event.Encode(payloads[string(a.Payload)]) // every value is valid JSON
 	}
-	rank := map[string]int{adapter.TypeWeddingCancelled: 1} // it must follow the others
+	// A set-up time must follow the date that it belongs to, and a cancellation everything else.
+	rank := map[string]int{adapter.TypeSetupChanged: 1, adapter.TypeWeddingCancelled: 2}
 	slices.SortStableFunc(all, func(a, b Announcement) int { return rank[a.Type] - rank[b.Type] })
 	return all
 }

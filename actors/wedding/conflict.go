@@ -46,7 +46,7 @@ func (w *Wedding) Conflicts() (all []Conflict) {
 	return all
 }
 
-// DismissConflict hides the conflict about a fact until its values change, or else the problem with that name. It
+// DismissConflict hides the conflict about a fact until its values change, or else the problem or the warning with that name. It
 // reports whether there was one.
 func (w *Wedding) DismissConflict(fact string) bool {
 	c, ok := w.conflict(fact)
@@ -54,7 +54,7 @@ func (w *Wedding) DismissConflict(fact string) bool {
 		w.Facts[fact].Dismissed = c.key()
 		return true
 	}
-	return w.dismissProblem(fact) || ok
+	return w.dismissProblem(fact) || w.acceptWarning(fact) || ok
 }
 
 func (w *Wedding) conflict(name string) (Conflict, bool) {

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -9,10 +10,11 @@ import (
 	"github.com/wedsync/wedsync/actors/fact"
 )
 
-// delay is the value of FactDelay. It leaves the items as they were planned, so that it can be undone.
+// delay is the value of FactDelay. It leaves the items as they were planned and has the planned start, so that it can be undone.
 type delay struct {
 	Minutes int    `json:"minutes"`
-	Date    string `json:"date"` // of the wedding; a delay does not follow it to another date
+	Date    string `json:"date"`            // of the wedding, for earlier releases
+	Start   string `json:"start,omitempty"` // as it was planned
 	// Shifts has the minutes by which an item is later than the item that it follows makes it. The ceremony's are those
 	// by which the wedding's start has been moved.
 	Shifts map[string]int `json:"shifts,omitempty"`
@@ -23,10 +25,53 @@ func readDelay(value string) (d delay) {
 	return d
 }
 
+// delayOf reads a claim of FactDelay. A delay from an earlier release has no planned start, so that is derived.
+func (w *Wedding) delayOf(c Claim) delay {
+	d := readDelay(c.Value)
+	if d.Start == "" && d.Date != "" {
+		d.Start = w.startAt(c.Stamp).Add(-d.ceremonyShift()).Format(time.RFC3339)
+	}
+	return d
+}
+
+func (d delay) ceremonyShift() time.Duration { return time.Duration(d.Shifts[Ceremony]) * time.Minute }
+
+// delayedStart returns the wedding's start with the delay.
+func (d delay) delayedStart() time.Time { return moment(d.Start).Add(d.ceremonyShift()) }
+
+// restatesPlan reports whether a start is the planned one of a ceremony that is late, and thus says nothing new. current is
+// the start that it would replace.
+func (d delay) restatesPlan(start string, current event.Moment) bool {
+	return d.Shifts[Ceremony] != 0 && d.delayedStart().Equal(current.Time) && Same(FactStart, start, d.Start)
+}
+
+// keepDelay returns the claim to store for a stated start. If that only restates the plan, the delayed start follows it immediately,
+// and the event's own value counts as outdated.
+func (w *Wedding) keepDelay(c Claim, s *Statement) Claim {
+	at := w.Facts[FactDelay].indexAt(c.Stamp)
+	if at < 0 || s.states(FactDelay) {
+		return c
+	}
+	if current := w.startAt(c.Stamp); w.delayOf(w.Facts[FactDelay].Claims[at]).restatesPlan(c.Value, current) {
+		c.Value = current.Text
+		c.Stamp.At++
+	}
+	return c
+}
+
+// plannedStart returns the wedding's start without the delay.
+func (p *plan) plannedStart() event.Moment {
+	if !p.delayed() || p.delay.Shifts[Ceremony] == 0 {
+		return p.start
+	}
+	planned := p.start.Add(-p.delay.ceremonyShift())
+	return event.Moment{Time: planned, Text: planned.Format(time.RFC3339)}
+}
+
 // Delay says how late the day runs.
 type Delay struct {
 	Minutes      int    `json:"minutes" example:"20" doc:"In total, compared with the plan. 0 undoes the delay."`
-	From         string `json:"from,omitempty" doc:"The id of the first item that is late. The default is the first that has not started."`
+	From         string `json:"from,omitempty" doc:"The id of the first item that is late. The default is the first that has not started, or the ceremony if the delay would put it in the future."`
 	KeepCeremony bool   `json:"keepCeremony,omitempty" doc:"Treat the ceremony as fixed. Otherwise it is late too, unless it has started."`
 }
 
@@ -42,17 +87,13 @@ const (
 // item that has not started. Errors are *event.FieldError.
 func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
 	p := w.derivePlan()
-	if p.find(Ceremony) == nil {
-		p.put(p.ceremony())
-		p.place()
-		p.sort()
-	}
+	p.ensureCeremony()
 	from, err := p.firstLate(d, now)
 	if err != nil {
 		return nil, err
 	}
 	late := p.lateness(d, from)
-	next, changes := delay{Minutes: d.Minutes, Date: p.date(0), Shifts: map[string]int{}}, Changes{}
+	next, changes := delay{Minutes: d.Minutes, Date: p.date(0), Start: p.plannedStart().Text, Shifts: map[string]int{}}, Changes{}
 	for _, s := range p.slots {
 		if shift := late[s] - late[p.find(s.After)]; shift != 0 {
 			next.Shifts[s.id] = shift
@@ -68,8 +109,12 @@ func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
 		}
 		changes[FactStart] = fact.Time.Encode(start.Format(time.RFC3339))
 	}
-	if text, _ := event.Encode(next); string(text) != w.value(FactDelay) && (d.Minutes != 0 || p.delayed()) {
-		changes[FactDelay] = text
+	differs := d.Minutes != 0
+	if p.delayed() {
+		differs = d.Minutes != p.delay.Minutes || !maps.Equal(next.Shifts, p.delay.Shifts)
+	}
+	if differs {
+		changes[FactDelay], _ = event.Encode(next) // numbers and text cannot fail
 	}
 	return changes, nil
 }
@@ -85,6 +130,8 @@ func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
 		return now, &event.FieldError{Field: "from", Reason: fmt.Sprintf("%.80q is not an item with a start; use an id from the schedule", d.From)}
 	case d.From != "":
 		return s.at, nil
+	case p.ceremonyOverdue(d, now):
+		return p.find(Ceremony).at, nil
 	}
 	from := now
 	next := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && !s.at.Before(now) })
@@ -92,6 +139,14 @@ func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
 		from = p.at(0) // no day is under way, so the wedding day is meant
 	}
 	return from, nil
+}
+
+// ceremonyOverdue reports whether the ceremony's time has passed, but a delay says that it is still to come. An adjustment
+// concerns the same items, so it leaves a ceremony that the current delay has left.
+func (p *plan) ceremonyOverdue(d Delay, now time.Time) bool {
+	spared := d.KeepCeremony || p.delayed() && p.delay.Minutes != 0 && p.delay.Shifts[Ceremony] == 0
+	expected := p.plannedStart().Add(time.Duration(d.Minutes) * time.Minute)
+	return !spared && p.start.Before(now) && expected.After(now)
 }
 
 // lateness returns the minutes by which each item is late after a delay. An item that has started keeps its time.
@@ -122,19 +177,6 @@ func (p *plan) lateness(d Delay, begun time.Time) map[*slot]int {
 		}
 	}
 	return late
-}
-
-// misfits reports whether the delay has moved an item past the start of a fixed one that has someone in common with it.
-func (p *plan) misfits(s, fixed *slot) bool {
-	shift := time.Duration(s.late) * time.Minute
-	runsInto := !s.end().Add(-shift).After(fixed.at) && s.end().After(fixed.at)
-	passes := s.at.Add(-shift).Before(fixed.at) && !s.at.Before(fixed.at)
-	stays := fixed.late == 0 && fixed.After == ""
-	collides := runsInto || passes
-	if s.late <= 0 || !stays || !collides {
-		return false
-	}
-	return s.forEverybody() || fixed.forEverybody() || slices.ContainsFunc(s.Participants, func(id string) bool { return slices.Contains(fixed.Participants, id) })
 }
 
 // delayedAt returns when the delay was last adjusted, or zero if the times have changed in another way since.

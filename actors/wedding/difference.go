@@ -48,7 +48,7 @@ func (w *Wedding) hasCalendar(p *Participant) bool {
 
 // cause returns the fact whose change can change another without a statement about it, or "".
 func (w *Wedding) cause(name string) string {
-	if name == FactEnd {
+	if followsStart(name) {
 		return w.startFact()
 	}
 	return declared(name).Within
@@ -66,8 +66,11 @@ func (w *Wedding) current(name string) Held {
 		return Held{Value: short(name, c.Value), Stamp: c.Stamp}
 	}
 	h := Held{Value: w.value(name), Stamp: c.Stamp}
-	if name == FactEnd {
+	switch name {
+	case FactEnd:
 		h.Value = w.End().Text
+	case FactSetupTime:
+		h.Value = w.setupTime()
 	}
 	if changed := w.Facts[cause].Current().Stamp; changed.After(h.Stamp) {
 		h.Stamp = changed

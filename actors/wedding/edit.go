@@ -81,13 +81,8 @@ func itemField(id, field string) string {
 // checkEdit returns an error if an author may not replace an item, or the new one is invalid. Either item may be nil.
 func (w *Wedding) checkEdit(id string, item *Item, old *slot, author Owner) *event.FieldError {
 	if len(author) > 0 && author.Couple() == "" {
-		own := func(participants []string) bool {
-			return slices.ContainsFunc(w.Active(), func(p *Participant) bool { return p.Owner.Includes(author) && slices.Contains(participants, p.ID) })
-		}
-		wasOwn := old == nil || own(w.participantsOf(old))
-		staysOwn := item == nil || own(item.Participants)
-		if id == Ceremony || !wasOwn || !staysOwn {
-			return &event.FieldError{Reason: "is not yours; you can change only the items that have you among their participants, and not the ceremony"}
+		if invalid := w.checkOwnEdit(id, item, old, author); invalid != nil {
+			return invalid
 		}
 	}
 	if item == nil {
@@ -102,6 +97,26 @@ func (w *Wedding) checkEdit(id string, item *Item, old *slot, author Owner) *eve
 		}
 	}
 	return item.check(id)
+}
+
+// checkOwnEdit is the part of checkEdit that applies only to a supplier.
+func (w *Wedding) checkOwnEdit(id string, item *Item, old *slot, supplier Owner) *event.FieldError {
+	own := func(participants []string) bool {
+		return slices.ContainsFunc(w.Active(), func(p *Participant) bool { return p.Owner.Includes(supplier) && slices.Contains(participants, p.ID) })
+	}
+	var roles, hired []string
+	if old != nil {
+		roles, hired = old.Roles, old.hired
+	}
+	wasOwn := old == nil || own(w.participantsOf(old)) || own(hired)
+	staysOwn := item == nil || own(item.Participants) || own(hired)
+	switch {
+	case id == Ceremony || !wasOwn || !staysOwn:
+		return invalidField("", "is not yours; you can change only the items that have you among their participants, and not the ceremony")
+	case item != nil && !slices.Equal(item.Roles, roles):
+		return invalidField("roles", "can be changed only by the planner; send the item's current roles")
+	}
+	return nil
 }
 
 // editCeremony moves the time of the ceremony's item to the wedding's start, and returns the rest.
@@ -123,7 +138,8 @@ func (w *Wedding) editCeremony(item Item, changes Changes) (*Item, *event.FieldE
 
 // with returns a copy of the wedding's facts in which the given values are the newest.
 func (w *Wedding) with(values map[string]string) *Wedding {
-	trial, newest := &Wedding{Facts: map[string]*Fact{}, Participants: w.Participants}, event.Stamp{}
+	trial := &Wedding{Facts: map[string]*Fact{}, Participants: w.Participants, Vacancies: w.Vacancies, Accepted: w.Accepted}
+	var newest event.Stamp
 	for name, f := range w.Facts {
 		trial.Facts[name] = &Fact{Claims: slices.Clone(f.Claims)}
 		newest.At = max(newest.At, f.Current().Stamp.At+1)

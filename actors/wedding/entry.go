@@ -27,6 +27,8 @@ type Entry struct {
 	Days      []string `json:"days,omitempty"`   // the other dates on which participants have items
 	Postponed bool     `json:"postponed,omitempty"`
 	Unread    int      `json:"unread,omitempty"`    // the number of unread remarks
+	Attention bool     `json:"attention,omitempty"` // see Wedding.MayNeedPlanner
+	Drafted   bool     `json:"drafted,omitempty"`   // it has unsent changes
 	Notifying bool     `json:"notifying,omitempty"` // see Wedding.Notifying
 	Ways      string   `json:"ways,omitempty"`      // see Wedding.Ways
 	Cancelled bool     `json:"cancelled,omitempty"`
@@ -56,6 +58,8 @@ func (w *Wedding) Entry() *Entry {
 	e.Settled = w.Recovery.settled()
 	e.Postponed = w.Postponed()
 	e.Unread = w.unread()
+	e.Attention = w.MayNeedPlanner()
+	e.Drafted = len(w.Draft.Values) > 0
 	e.SentAway = w.sentAway()
 	e.Replaced = slices.Clone(w.Replaced)
 	e.Notifying = w.Notifying

@@ -18,11 +18,13 @@ const (
 	FactTimeZone   = "timeZone"
 	FactPlace      = "place"
 	FactRoom       = "room"
+	FactAddress    = "address"
 	FactGuestCount = "guestCount"
 	FactCapacity   = "capacity"
 	FactSchedule   = "schedule"
 	FactLayout     = "layout"
 	FactSetupTime  = "setupTime"
+	FactAdvice     = "advice"
 	FactStatus     = "status"
 
 	// BookingPrefix, followed by a booking's ID, names the fact that holds the booking's status.
@@ -47,6 +49,19 @@ func declared(name string) *fact.Declaration {
 	}
 	d, _ := fact.Named(name)
 	return d
+}
+
+// followsStart reports whether a fact is a time that moves with the wedding.
+func followsStart(name string) bool { return name == FactEnd || name == FactSetupTime }
+
+// venueFacts returns the facts that a new place drops.
+func venueFacts() (names []string) {
+	for _, d := range fact.All() {
+		if d.Within == FactPlace {
+			names = append(names, d.Name)
+		}
+	}
+	return names
 }
 
 // Same reports whether two values of a fact mean the same, as one instant with two UTC offsets does.

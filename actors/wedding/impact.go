@@ -138,7 +138,7 @@ func (w *Wedding) hosts(row *Row) bool {
 func (w *Wedding) closesTheDay(key string) bool {
 	var last *slot
 	for _, s := range w.plan().slots {
-		assigned := s.timed && !s.forEverybody()
+		assigned := s.timed && !s.forEverybody() && !s.Info
 		if assigned && (last == nil || s.end().After(last.end())) {
 			last = s
 		}

@@ -219,19 +219,19 @@ func (p *plan) retime(e *entry, l *list) {
 	s.source = source
 }
 
-// isAt reports whether an item is fixed at a time, or follows another item to it.
+// isAt reports whether an item is fixed at a time, or follows another item to it with or without the delay.
 func (s *slot) isAt(minutes int) bool {
 	if s.After == "" {
 		return s.Time == clockText(minutes) && s.Day == dayNumber(minutes)
 	}
-	return s.timed && s.minutes == minutes
+	return s.timed && (s.minutes == minutes || s.minutes-s.late == minutes)
 }
 
 // noteContradiction finds a list whose ceremony is not at the wedding's start. The start wins.
 func (w *Wedding) noteContradiction(p *plan) {
 	s := p.find(Ceremony)
 	listsTime := s != nil && s.entry != nil && s.entry.timed
-	if !listsTime || !p.hasTime() || clockText(s.entry.minutes) == clockText(s.minutes) {
+	if !listsTime || !p.hasTime() || slices.Contains([]string{clockText(s.minutes), clockText(s.minutes - s.late)}, clockText(s.entry.minutes)) {
 		return
 	}
 	if start := w.claimOf(FactStart); !p.itemized || !start.Stamp.After(p.list.Stamp) { // otherwise the planner has said what follows it

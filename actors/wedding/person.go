@@ -450,8 +450,8 @@ func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
 		if w.minor(key, f.Name, value) && w.minor(key, f.Name, f.Value) {
 			continue
 		}
-		// The answer may be about a value that is newer than this message, or about an end that has followed the start.
-		if f.Name != FactEnd && max(f.Stamp.Accepted, w.Facts[f.Name].Current().Stamp.Accepted) > p.Answer.At.UnixMicro() {
+		// The answer may be about a value that is newer than this message, or about a time that has followed the start.
+		if !followsStart(f.Name) && max(f.Stamp.Accepted, w.Facts[f.Name].Current().Stamp.Accepted) > p.Answer.At.UnixMicro() {
 			p.Outdated = true
 		}
 	}

@@ -16,11 +16,12 @@ import (
 type plan struct {
 	calendar
 	start     event.Moment
+	end       event.Moment
 	slots     []*slot // in order of time
 	byID      map[string]*slot
 	itemized  bool
 	postponed bool
-	delay     delay     // zero unless it is for the wedding's current date
+	delay     delay     // it applies only if delayed is true
 	list      *list     // the newest, or nil
 	clash     *Conflict // a list that contradicts the start or another source's item
 }
@@ -29,6 +30,7 @@ type plan struct {
 type slot struct {
 	Item
 	id     string
+	hired  []string // the participants who have one of its roles
 	source Claim    // that last set its time; without a value
 	entry  *entry   // the newest that mentions it, unless the item has been edited since
 	scopes []string // if it is only in suppliers' lists, those people; see PersonKey
@@ -36,6 +38,7 @@ type slot struct {
 	listID string   // the ID that it would have if no other supplier had an item with its title
 
 	assigned bool // its scopes count as its participants, because the planner assigns items
+	widened  bool // it is for everybody, and was not before its last edit
 
 	timed   bool
 	at      time.Time
@@ -43,6 +46,17 @@ type slot struct {
 	late    int // the minutes by which the delay has moved it
 
 	line event.SheetLine // set once the plan is complete
+}
+
+// slotFor returns the slot of the item that a claim defines.
+func (w *Wedding) slotFor(id string, item Item, c Claim) *slot {
+	s := &slot{id: id, Item: item, source: Claim{Stamp: c.Stamp, Source: c.Source}}
+	for _, p := range w.Participants {
+		if p.Removed.IsZero() && item.hasRole(p.Role) {
+			s.hired = append(s.hired, p.ID)
+		}
+	}
+	return s
 }
 
 func (p *plan) find(id string) *slot { return p.byID[id] }
@@ -63,6 +77,15 @@ func (p *plan) remove(unwanted func(*slot) bool) {
 // ceremony returns the item that a run sheet has unless it defines its own.
 func (*plan) ceremony() *slot {
 	return &slot{id: Ceremony, Item: Item{Title: declared(FactStart).Label["en"]}}
+}
+
+// ensureCeremony adds the ceremony to a plan that lacks it. The plan must not be the wedding's shared one.
+func (p *plan) ensureCeremony() {
+	if p.find(Ceremony) == nil {
+		p.put(p.ceremony())
+		p.place()
+		p.sort()
+	}
 }
 
 // definition returns a slot's item as the API shows it.
@@ -88,7 +111,7 @@ func (s *slot) isDefinedAs(encoded []byte) bool {
 }
 
 func (w *Wedding) derivePlan() *plan {
-	p := &plan{byID: map[string]*slot{}, postponed: w.Postponed()}
+	p := &plan{byID: map[string]*slot{}, postponed: w.Postponed(), end: w.End()}
 	for _, name := range w.parts() {
 		c := w.Facts[name].Current()
 		id, isItem := strings.CutPrefix(name, ItemPrefix)
@@ -97,14 +120,14 @@ func (w *Wedding) derivePlan() *plan {
 		switch {
 		case name == FactDelay:
 		case isItem && defined:
-			p.put(&slot{id: id, Item: item, source: Claim{Stamp: c.Stamp, Source: c.Source}})
+			p.put(w.slotFor(id, item, c))
 		case isItem:
 			p.remove(func(s *slot) bool { return s.id == id })
 		default:
 			p.setStart(w, w.startAt(c.Stamp))
 			w.recallItems(p, c.Stamp)
 			if at := w.Facts[FactDelay].indexAt(c.Stamp); at >= 0 { // the list's times include it
-				p.delay = readDelay(w.Facts[FactDelay].Claims[at].Value)
+				p.delay = w.delayOf(w.Facts[FactDelay].Claims[at])
 			}
 			l := p.readList(c)
 			if scope, ok := strings.CutPrefix(name, listPrefix); ok {
@@ -114,13 +137,17 @@ func (w *Wedding) derivePlan() *plan {
 		}
 	}
 	p.setStart(w, w.Start())
-	p.delay = readDelay(w.value(FactDelay))
+	p.delay = w.delayOf(w.Facts[FactDelay].Current())
 	for _, s := range p.slots {
 		s.assigned = p.itemized
 	}
 	inUse := len(p.slots) > 0 || p.delay.Minutes != 0
 	if p.itemized && p.find(Ceremony) == nil && inUse {
 		p.put(p.ceremony())
+	}
+	if s := p.find(Ceremony); s != nil {
+		former, edited := readItem(w.Facts[ItemPrefix+Ceremony].previous(ItemPrefix + Ceremony).Value)
+		s.widened = edited && s.forEverybody() && !(&slot{Item: former}).forEverybody()
 	}
 	p.place()
 	p.sort()
@@ -145,7 +172,7 @@ func (w *Wedding) recallItems(p *plan, published event.Stamp) {
 		if !defined {
 			continue
 		}
-		s := &slot{id: id, Item: item, source: Claim{Stamp: f.Claims[at].Stamp, Source: f.Claims[at].Source}}
+		s := w.slotFor(id, item, f.Claims[at])
 		for _, c := range f.Claims[:at] { // the claim of that time may be forgotten
 			if later, ok := readItem(c.Value); ok {
 				s.titles = append(s.titles, slug(later.Title))
@@ -190,8 +217,8 @@ func (p *plan) setStart(w *Wedding, start event.Moment) {
 	p.start, p.calendar = start, w.calendar(start)
 }
 
-// delayed reports whether the day runs late.
-func (p *plan) delayed() bool { return p.delay.Date == p.date(0) }
+// delayed reports whether the day runs late. A new start is a new plan, so it ends the delay.
+func (p *plan) delayed() bool { return p.hasTime() && p.delay.delayedStart().Equal(p.start.Time) }
 
 // chain returns the IDs of an item and of those that it follows in turn. closed means that they lead back to it.
 func (p *plan) chain(s *slot) (ids []string, closed bool) {
@@ -265,11 +292,14 @@ func (s *slot) end() time.Time { return s.at.Add(time.Duration(s.Duration) * tim
 // names reports whether an item names one of a person's roles.
 func (s *slot) names(roles []*Participant) bool {
 	return slices.ContainsFunc(roles, func(p *Participant) bool {
-		return slices.Contains(s.Participants, p.ID) || s.assigned && slices.Contains(s.scopes, p.PersonKey())
+		named := slices.Contains(s.Participants, p.ID) || slices.Contains(s.hired, p.ID)
+		return named || s.assigned && len(s.scopes) > 0 && slices.Contains(s.scopes, p.PersonKey()) // PersonKey allocates
 	})
 }
 
-func (s *slot) forEverybody() bool { return len(s.Participants)+len(s.scopes) == 0 }
+func (s *slot) forEverybody() bool {
+	return !s.Info && len(s.Participants)+len(s.Roles)+len(s.scopes) == 0
+}
 
 // concerns reports whether a person must know an item. Somebody without roles, such as the couple, must know all of them.
 func (s *slot) concerns(roles []*Participant) bool {

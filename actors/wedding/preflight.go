@@ -48,8 +48,10 @@ type Finding struct {
 	Role    string `json:"role,omitempty"`
 	Phone   string `json:"phone,omitempty"`
 	State   State  `json:"state,omitempty" doc:"The state of that row."`
+	Reason  string `json:"reason,omitempty" doc:"The reason code of that row."`
 
-	OverLimit bool `json:"overLimit,omitempty" doc:"The message failed because a daily budget or ceiling was used up."`
+	Warning   string `json:"warning,omitempty" doc:"The id of the run sheet's warning, by which it can be dismissed."`
+	OverLimit bool   `json:"overLimit,omitempty" doc:"The message failed because a daily budget or ceiling was used up."`
 }
 
 // Readiness says whether everybody is ready for one wedding.
@@ -58,6 +60,8 @@ type Readiness struct {
 	Couple    string    `json:"couple"`
 	Start     string    `json:"start" doc:"A local time with its UTC offset, or a date."`
 	MovedFrom string    `json:"movedFrom,omitempty" doc:"The former start, if the wedding is listed under that date because somebody may still expect it then."`
+	FirstDay  string    `json:"firstDay,omitempty" doc:"The first date on which somebody works, if that is before the wedding's."`
+	TimeZone  string    `json:"timeZone,omitempty"`
 	Place     string    `json:"place,omitempty"`
 	Status    string    `json:"status" enum:"planned,cancelled"`
 	Postponed bool      `json:"postponed,omitempty"`
@@ -95,9 +99,17 @@ type Preflight struct {
 	Unreviewed int `json:"unreviewed,omitempty" doc:"The number of upcoming weddings that await review after a restore, including those after these days."`
 }
 
-// Upcoming reports whether the wedding is not over, and takes place at most some days after today in its local time.
+// Upcoming reports whether the wedding is not over, and somebody works on it at most some days after today in its local time.
 func (w *Wedding) Upcoming(now time.Time, days int) bool {
-	return w.within(w.Start(), w.lastEnd(), now, days)
+	if w.within(w.Start(), w.lastEnd(), now, days) {
+		return true
+	}
+	if w.Sheets == nil || w.Start().IsZero() {
+		return false
+	}
+	today := now.In(w.calendar(w.Start()).zone)
+	first, last := today.Format(time.DateOnly), today.AddDate(0, 0, days).Format(time.DateOnly)
+	return !w.Over(now) && slices.ContainsFunc(w.Sheets.Days, func(day string) bool { return first <= day && day <= last })
 }
 
 // within is like Upcoming, for any start and end.
@@ -112,7 +124,7 @@ func (w *Wedding) within(start, end event.Moment, now time.Time, days int) bool 
 // MayBeUpcoming reports false if the entry shows that [Wedding.Upcoming] would. It saves reading the record.
 func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 	start := moment(e.Start)
-	if start.AllDay { // the entry has no time zone
+	if start.AllDay || len(e.Days) > 0 { // the entry has no time zone
 		return true
 	}
 	return e.Day() <= now.Add(time.Hour).In(start.Location()).AddDate(0, 0, days).Format(time.DateOnly) // the clocks may change
@@ -124,6 +136,10 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 	r := &Readiness{
 		ID: w.ID, Couple: w.Facts[FactCouple].Current().Value, Start: w.Start().Text, Place: w.Location(),
 		Status: w.Status(), Postponed: w.Postponed(), Version: w.Version, Problems: w.Recovery.findings(), dates: map[string][]string{},
+	}
+	r.TimeZone = w.value(FactTimeZone)
+	if w.Sheets != nil && len(w.Sheets.Days) > 0 && slices.Min(w.Sheets.Days) < r.Day() {
+		r.FirstDay = slices.Min(w.Sheets.Days)
 	}
 	cancelled, rows := r.Status == Cancelled, w.Rows(dir)
 	r.Problems = append(r.Problems, w.remarkFindings(rows)...)
@@ -192,6 +208,7 @@ func (f Finding) about(row *Row) Finding {
 	f.Role = row.Role
 	f.Phone = row.Phone
 	f.State = row.State
+	f.Reason = row.Reason
 	return f
 }
 

@@ -83,7 +83,7 @@ func (w *Wedding) sortChanges(s *Statement) (refused, allowed map[string]string)
 			allowed[f.Name] = f.Value
 		}
 	}
-	for _, pair := range [][2]string{{FactStart, FactEnd}, {FactPlace, FactRoom}} { // the second makes no sense without the first
+	for _, pair := range [][2]string{{FactStart, FactEnd}, {FactPlace, FactRoom}, {FactPlace, FactAddress}} { // the second makes no sense without the first
 		if value, ok := allowed[pair[1]]; ok && slices.Contains(slices.Collect(maps.Keys(refused)), pair[0]) {
 			refused[pair[1]] = value
 			delete(allowed, pair[1])

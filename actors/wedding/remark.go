@@ -13,7 +13,7 @@ type Remark struct {
 	Number uint64    `json:"number" doc:"Rises with each remark about the wedding."`
 	ID     string    `json:"id,omitempty" doc:"Identifies the vendor's message."`
 	Person string    `json:"person,omitempty" hidden:"true"` // the key in Wedding.People; only in the stored wedding
-	Kind   string    `json:"kind" doc:"comment (with an answer), reply, automatic (such as an out-of-office reply), maybe, incomplete (a yes to messages that did not have all the details, which confirms nothing), or noted (a person who has declined has acknowledged a change)."`
+	Kind   string    `json:"kind" doc:"comment (with an answer), question (from the call sheet, without an answer), reply, automatic (such as an out-of-office reply), maybe, incomplete (a yes to messages that did not have all the details, which confirms nothing), or noted (a person who has declined has acknowledged a change)."`
 	Text   string    `json:"text,omitempty"`
 	Via    string    `json:"via,omitempty" doc:"How it arrived, such as link, email or sms."`
 	By     string    `json:"by,omitempty" doc:"Who wrote it, if that is known."`
@@ -29,6 +29,7 @@ type Remark struct {
 // The kinds of remarks.
 const (
 	RemarkComment    = "comment"
+	RemarkQuestion   = "question"
 	RemarkReply      = "reply"
 	RemarkAutomatic  = "automatic"
 	RemarkMaybe      = "maybe" // it withdraws a yes
@@ -67,6 +68,16 @@ func (w *Wedding) AddRemark(r Remark) error {
 	w.keepRemark(&r)
 	w.announceRemark(p, &r)
 	return nil
+}
+
+// LastQuestion returns the latest question that a person has asked, or "" if she has asked none or the planner has read it.
+func (w *Wedding) LastQuestion(key string) string {
+	for _, r := range slices.Backward(w.remarksOf(key)) {
+		if r.Kind == RemarkQuestion && r.Read.IsZero() {
+			return r.Text
+		}
+	}
+	return ""
 }
 
 // hasRemark reports whether the vendor's message behind a remark has been stored before.
@@ -191,7 +202,7 @@ func (w *Wedding) remarkFindings(rows []Row) (all []Finding) {
 		}
 		what := map[string]string{
 			RemarkAutomatic: "Has sent an automatic reply", RemarkMaybe: `Has answered "maybe"`, RemarkNoted: "Has seen the change, but has not withdrawn the decline",
-			RemarkIncomplete: "Has said yes without seeing all the details",
+			RemarkIncomplete: "Has said yes without seeing all the details", RemarkQuestion: "Has a question",
 		}[last.Kind]
 		f := Finding{Kind: FindingReplied, Detail: cmp.Or(what, "Has written") + aside(last.Text), Remedy: "Read it, and mark it as read."}
 		if last.Withheld {

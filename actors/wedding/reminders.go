@@ -268,7 +268,7 @@ func (w *Wedding) Awaits(key string, due, now time.Time) bool {
 
 // remindedFacts returns the facts in a reminder: those that she must confirm, and those that every message names.
 func (w *Wedding) remindedFacts(key string) []string {
-	names := slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))
+	names := slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom, FactAddress}, maps.Keys(w.askedOf(key)))
 	slices.Sort(names)
 	return collect.Filter(slices.Compact(names), w.stated)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 // State says how far the current facts have come with a person or a system.
@@ -45,6 +46,8 @@ type Row struct {
 	Participant string `json:"participant,omitempty" doc:"The participant, also for one of their systems."`
 	Integration string `json:"integration,omitempty" doc:"Not set for a participant."`
 	Phone       string `json:"phone,omitempty" doc:"The number to call."`
+
+	CallTimes []string `json:"callTimes,omitempty" doc:"For a participant, when her work begins on each of her days."`
 
 	State   State             `json:"state" enum:"unreachable,not_notified,pending,failed,delivered,confirmed,declined"`
 	Reason  string            `json:"reason,omitempty" doc:"The reason code of a failure or a skip, or why the participant is unreachable."`
@@ -158,6 +161,13 @@ func (w *Wedding) Rows(dir Directory) []Row {
 		return cmp.Or(b.urgency()-a.urgency(), a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind))
 	})
 	return rows
+}
+
+// Email returns the first of the row's mailboxes that is not known to fail, or "".
+func (r *Row) Email() string {
+	return collect.First(r.Methods, func(m Method) bool {
+		return adapter.ReachByKind(m.Kind).Address == adapter.AddressEmail && m.Unreachable == ""
+	}).Contact
 }
 
 // urgency is 1 for a row that needs attention, and otherwise 0.

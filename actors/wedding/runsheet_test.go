@@ -247,13 +247,14 @@ func TestRefusedItems(t *testing.T) {
 
 func TestOverlaps(t *testing.T) {
 	t.Parallel()
+	const nightWarning = "night_before: Teardown at 00:15 is in the night before the wedding. If it follows the evening, move it to the next day."
 	for name, c := range map[string]struct {
 		second wedding.Item
 		want   string
 	}{
 		"one supplier":       {wedding.Item{Time: "00:15", Day: 1, Participants: only("florist", "dj")}, "overlap: dj has Party until 00:30, but Teardown starts at 00:15."},
 		"back to back":       {wedding.Item{Time: "00:30", Day: 1, Participants: only("dj")}, ""},
-		"the night before":   {wedding.Item{Time: "00:15", Participants: only("dj")}, ""},
+		"the night before":   {wedding.Item{Time: "00:15", Participants: only("dj")}, nightWarning},
 		"another supplier":   {wedding.Item{Time: "23:00", Participants: only("florist")}, ""},
 		"everybody has both": {wedding.Item{Time: "23:00"}, ""},
 	} {

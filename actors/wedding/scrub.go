@@ -41,6 +41,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 			w.Problems[name] = c
 		}
 	}
+	s.draft(&w.Draft)
 	w.noteChanges(before, now)
 	w.History = slices.DeleteFunc(w.History, func(c Change) bool {
 		return s.finds("booking", c.Fact) || s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.Previous)
@@ -115,15 +116,34 @@ func (s *scrubber) claim(fact string, c *Claim) bool {
 	if !hasItems || !s.finds(fact, c.Value) {
 		return s.clear(fact, &c.Value)
 	}
-	// Items follow each other, so only the fields that mention the subject are removed.
-	var value any
-	_ = event.Decode([]byte(c.Value), &value) // an unreadable value is removed
-	text, _ := event.Encode(s.fields(value))
-	c.Value = string(text)
-	if value == nil || s.who.In(c.Value) || s.who.InJSON(text) {
-		c.Value = ""
-	}
+	c.Value = s.items(c.Value)
 	return true
+}
+
+// items returns an item or a list without the fields that mention the subject, because items follow each other. It returns "" if that
+// is not enough.
+func (s *scrubber) items(text string) string {
+	var value any
+	_ = event.Decode([]byte(text), &value) // an unreadable value is removed
+	left, _ := event.Encode(s.fields(value))
+	if value == nil || s.who.In(string(left)) || s.who.InJSON(left) {
+		return ""
+	}
+	return string(left)
+}
+
+// draft removes the unsent values that mention the subject. The planner's open editor then has an outdated revision.
+func (s *scrubber) draft(d *Draft) {
+	for name, v := range d.Values {
+		if !s.finds(name, v.Value) {
+			continue
+		}
+		d.Saves++
+		delete(d.Values, name)
+		if v.Value = s.items(v.Value); isPart(name) && v.Value != "" {
+			d.Values[name] = v
+		}
+	}
 }
 
 // fields replaces each text in a decoded JSON value that mentions the subject.

@@ -68,7 +68,7 @@ func (w *Wedding) memoKey() (key memoKey) {
 	}
 	for _, p := range w.Participants {
 		if p.Removed.IsZero() {
-			key.content += maphash.Comparable(memoSeed, [2]string{p.ID, p.PersonKey()})
+			key.content += maphash.Comparable(memoSeed, [3]string{p.ID, p.PersonKey(), p.Role})
 		}
 	}
 	key.names = w.hashNames()
@@ -144,6 +144,7 @@ func (w *Wedding) deriveSharedFacts() *sharedFacts {
 	}
 	s.summary = event.WeddingSummary{
 		Couple: w.value(FactCouple), Start: w.Start().Text, End: w.End().Text, TimeZone: w.value(FactTimeZone), Place: w.Location(),
+		Address:    w.value(FactAddress),
 		GuestCount: w.value(FactGuestCount), Cancelled: w.Status() == Cancelled, PostponedFrom: w.postponedFrom(), Cleared: w.cleared(),
 	}
 	return s

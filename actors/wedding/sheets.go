@@ -104,7 +104,7 @@ func (p *plan) isStart(s *slot) bool {
 // implied reports whether the wedding's start says everything about an item.
 func (p *plan) implied(s *slot) bool {
 	plain := s.Duration == 0 && s.Place == "" && s.Note == ""
-	return p.isStart(s) && s.forEverybody() && plain
+	return p.isStart(s) && s.forEverybody() && plain && !s.widened
 }
 
 // markKey identifies an item in a digest.
@@ -201,17 +201,16 @@ func (w *Wedding) basis(parts []string) string {
 		text = fmt.Append(text, len(f.Claims))
 	}
 	for _, p := range w.Active() {
-		text = fmt.Append(text, p.ID, " ", p.PersonKey(), " ")
+		text = fmt.Append(text, p.ID, " ", p.PersonKey(), " ", p.Role)
 	}
 	return hash(string(text))
 }
 
 func (s *Sheets) noteDays(p *plan, sheet *Sheet, roles []*Participant) {
-	days, ceremony := p.workDays(roles), p.find(Ceremony)
 	hadOtherDay := slices.ContainsFunc(sheet.Days, func(day int) bool { return day != 0 })
 	sheet.Split = sheet.Split || hadOtherDay && !sheet.Apart
-	sheet.Apart = len(days) > 0 && ceremony != nil && !ceremony.concerns(roles)
-	for _, day := range days {
+	sheet.Apart = p.apart(roles)
+	for _, day := range p.workDays(roles) {
 		sheet.Days = collect.AppendNew(sheet.Days, day.Day)
 		if date := p.date(day.Day); day.Day != 0 && !slices.Contains(s.Days, date) {
 			s.Days = append(s.Days, date)

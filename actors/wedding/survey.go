@@ -158,7 +158,7 @@ func (v *survey) describe(name string) outreach.Fact {
 }
 
 func inCalendar(name string) bool {
-	return isBooking(name) || slices.Contains([]string{FactStatus, FactStart, FactDate, FactEnd, FactPlace, FactRoom, FactSchedule}, name)
+	return isBooking(name) || slices.Contains([]string{FactStatus, FactStart, FactDate, FactEnd, FactPlace, FactRoom, FactAddress, FactSchedule}, name)
 }
 
 func (v *survey) address(r *Recipient) outreach.Address {
@@ -200,11 +200,11 @@ func (v *survey) staleCalendar(r *Recipient, told []outreach.Told) bool {
 }
 
 // entriesCanDrift reports whether her calendar entries can change although none of her facts does. That is so after a merge, and if
-// she works on another day, because she then has an entry for the wedding day only while the ceremony concerns her.
+// she has hours of her own and the ceremony has been edited, because they include the ceremony only while it concerns her.
 func (b *Brief) entriesCanDrift() bool {
 	sheet := b.w.sheetOf(b.key)
-	otherDays := sheet != nil && slices.ContainsFunc(sheet.Days, func(day int) bool { return day != 0 })
-	return otherDays || len(b.duplicates()) > 0
+	ownHours := sheet != nil && len(sheet.Days) > 0
+	return ownHours && b.w.Facts[ItemPrefix+Ceremony] != nil || len(b.duplicates()) > 0
 }
 
 // senders returns the roles whose channels reach her. Somebody who has none is reached by the wedding's.

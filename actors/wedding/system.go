@@ -49,17 +49,21 @@ func (w *Wedding) systemLags(r *Recipient) bool {
 	drifted := func(name string) bool { return w.drifted(r, name) }
 	if w.keeps(p) {
 		how = anyNew
-	} else if !slices.ContainsFunc([]string{FactEnd, FactRoom, FactSchedule}, drifted) { // the usual case
+	} else if !slices.ContainsFunc([]string{FactStart, FactEnd, FactSetupTime, FactRoom, FactAddress, FactSchedule}, drifted) { // the usual case
 		return false
 	}
 	return len(w.differences([]*Participant{p}, r, how)) > 0
 }
 
 // drifted reports whether a system holds a value that has since followed another fact, as an end follows the date. A schedule may
-// have, once it has items.
+// have, once it has items, and a start if an event has restated the plan during a delay.
 func (w *Wedding) drifted(r *Recipient, name string) bool {
 	if name == FactSchedule {
 		return w.itemized() && r.Holds[name].Value != ""
+	}
+	if name == FactStart {
+		delay, held := w.Facts[FactDelay].Current(), r.Holds[name]
+		return held.Stamp.After(delay.Stamp) && w.delayOf(delay).restatesPlan(held.Value, w.Start())
 	}
 	held, cause, stated := r.Holds[name], w.cause(name), w.Facts[name].Current()
 	if held.Value == "" || cause == "" || w.derives(r, name) {

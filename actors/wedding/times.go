@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -62,6 +63,52 @@ func (w *Wedding) End() event.Moment {
 	return w.local(end.Text)
 }
 
+// setupDays is how many days a set-up is usually at most from its wedding.
+const setupDays = 2
+
+// setupTime returns when suppliers can set up, or "". Like a fixed item, it keeps its time of day when the wedding moves to another date.
+func (w *Wedding) setupTime() string {
+	stated := w.Facts[FactSetupTime].Current()
+	setup, start := w.local(stated.Value), w.Start()
+	switch {
+	case w.Postponed():
+		return ""
+	case setup.IsZero(), start.IsZero():
+		return stated.Value
+	}
+	meant, ok := w.startMeantBy(setup, stated.Stamp)
+	days := daysBetween(meant, start)
+	switch {
+	case !ok, days == 0:
+		return stated.Value
+	case setup.AllDay:
+		return setup.AddDate(0, 0, days).Format(time.DateOnly)
+	}
+	return setup.AddDate(0, 0, days).Format(time.RFC3339)
+}
+
+// startMeantBy returns the start that a set-up time belongs to. That is the one at the time of its statement, unless the set-up is far
+// from it and near another: a system may report it before a new date, or repeat it afterwards.
+func (w *Wedding) startMeantBy(setup event.Moment, stated event.Stamp) (start event.Moment, ok bool) {
+	distance := func(m event.Moment) int { return max(daysBetween(setup, m), daysBetween(m, setup)) }
+	if start = w.startAt(stated); distance(start) <= setupDays {
+		return start, true
+	}
+	for _, name := range []string{FactStart, FactDate} {
+		for _, c := range cmp.Or(w.Facts[name], &Fact{}).Claims {
+			if other := w.local(c.Value); !other.IsZero() && distance(other) < distance(start) {
+				start = other
+			}
+		}
+	}
+	return start, distance(start) <= maxItemDays
+}
+
+// daysBetween returns the number of days from one local date to another.
+func daysBetween(from, to event.Moment) int {
+	return int(dayOf(to).Sub(dayOf(from)) / (24 * time.Hour))
+}
+
 // lastEnd returns the later of the wedding's end and that of its last item.
 func (w *Wedding) lastEnd() event.Moment {
 	end := w.End()
@@ -74,7 +121,7 @@ func (w *Wedding) lastEnd() event.Moment {
 // follow returns the end after the start has moved. Moving the date keeps the duration. Moving within the day keeps
 // the end, unless the start would reach it.
 func follow(end, from, to event.Moment) event.Moment {
-	days := int(dayOf(to).Sub(dayOf(from)) / (24 * time.Hour))
+	days := daysBetween(from, to)
 	switch {
 	case days == 0 && (end.AllDay || end.After(to.Time)):
 		return end

@@ -79,7 +79,7 @@ func (s *Statement) hasText() bool { return s.hasRemarks() || len(s.Details) > l
 
 // route returns the reason why a statement needs no turn at a recipient, or "".
 func (v *survey) route(r *Recipient, s *Statement, c event.Content, now time.Time) string {
-	if s.hasText() || v.routedBefore(r, s.Stamp.Seq) {
+	if s.hasText() && !s.Covering || v.routedBefore(r, s.Stamp.Seq) {
 		return ""
 	}
 	if v.Need == outreach.Removed && !cancels(c) {

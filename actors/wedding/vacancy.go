@@ -22,7 +22,7 @@ func (v vacancy) name() string { return rolePrefix + slug(v.Role) }
 // filledBy reports whether somebody in a team has the role, or has replaced its supplier.
 func (v vacancy) filledBy(team []*Participant) bool {
 	return slices.ContainsFunc(team, func(p *Participant) bool {
-		return p.ID == v.Participant || p.Role != "" && slug(p.Role) == slug(v.Role)
+		return p.ID == v.Participant || SameRole(p.Role, v.Role)
 	})
 }
 

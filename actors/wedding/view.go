@@ -24,6 +24,7 @@ type View struct {
 	TimeZone   string          `json:"timeZone,omitempty" example:"Europe/Berlin"`
 	Place      string          `json:"place,omitempty"`
 	Room       string          `json:"room,omitempty"`
+	Address    string          `json:"address,omitempty" doc:"The venue's address."`
 	GuestCount *int            `json:"guestCount,omitempty"`
 	Capacity   *int            `json:"capacity,omitempty" doc:"The venue's capacity."`
 	Schedule   json.RawMessage `json:"schedule,omitempty" doc:"A list, as it was published and as vendors get it. Changes of single items are applied to it."`
@@ -64,7 +65,7 @@ func (w *Wedding) outline(values map[string]string) *View {
 		ID: PublicID(w.ID), Aliases: w.Aliases, WeddingID: w.WeddingID, CoupleIDs: w.CoupleIDs, Version: w.Version, ChangedAt: w.Changed, Couple: values[FactCouple],
 		Start: values[FactStart], End: values[FactEnd], TimeZone: values[FactTimeZone], Place: values[FactPlace], Room: values[FactRoom],
 		GuestCount: count(values[FactGuestCount]), Capacity: count(values[FactCapacity]), Schedule: json.RawMessage(values[FactSchedule]),
-		Status: values[FactStatus], Postponed: w.Postponed(), Agency: w.Agency,
+		Address: values[FactAddress], Status: values[FactStatus], Postponed: w.Postponed(), Agency: w.Agency,
 	}
 }
 

@@ -43,9 +43,11 @@ type Wedding struct {
 	Facts     map[string]*Fact   `json:"facts,omitempty"`
 	Problems  map[string]Claim   `json:"problems,omitempty"`  // by Problem.Fact; Claim.Value describes the problem, unless it is dismissed
 	Plausible string             `json:"plausible,omitempty"` // an unlikely date that the planner has accepted
+	Accepted  []string           `json:"accepted,omitempty"`  // the IDs of the run sheet's warnings that the planner has dismissed
 	History   []Change           `json:"history,omitempty"`   // the latest changes, oldest first
 	Unsettled []*unsettledChange `json:"unsettled,omitempty"` // oldest first
 
+	Draft  Draft   `json:"draft,omitzero"`
 	Sheets *Sheets `json:"sheets,omitempty"` // nil if it has never had a schedule
 	// Duplicates has the calendar entries of absorbed records, by the hash of the key of the person who may have them.
 	Duplicates map[string][]event.CalendarEntry `json:"duplicates,omitempty"`
@@ -136,6 +138,8 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 			case f.Name == FactSchedule && s.Derived:
 			case suppliersList && f.Stamp == s.Stamp:
 				w.add(listPrefix+s.Scope, c)
+			case f.Stamp == s.Stamp && f.Name == FactStart:
+				w.add(f.Name, w.keepDelay(c, s))
 			case f.Stamp == s.Stamp:
 				w.add(f.Name, c)
 				if f.Name == FactStatus && w.Facts[f.Name].Current().Stamp == s.Stamp {
@@ -191,6 +195,9 @@ func (w *Wedding) values() map[string]string {
 	delete(values, FactDate)
 	values[FactStart] = w.Start().Text
 	values[FactEnd] = w.End().Text
+	if w.Facts[FactSetupTime] != nil {
+		values[FactSetupTime] = w.setupTime()
+	}
 	values[FactStatus] = w.Status()
 	return values
 }
@@ -247,7 +254,7 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time, causes ..
 			continue
 		}
 		cause := w.claimOf(name)
-		if start := w.claimOf(FactStart); name == FactEnd && start.Stamp.After(cause.Stamp) {
+		if start := w.claimOf(FactStart); followsStart(name) && start.Stamp.After(cause.Stamp) {
 			cause = start
 		}
 		change := event.FactChange{Fact: name, Value: after[name], Previous: before[name]}
@@ -263,6 +270,7 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time, causes ..
 		w.noteUnsettled(causes, now)
 		w.countChanges(before)
 		w.trimHistory()
+		w.forgetAccepted()
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, sequenceAt(now))
 		w.noteSequence()
 	}
@@ -289,8 +297,8 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 	}
 	for _, stated := range s.Facts {
 		current := w.Facts[stated.Name].Current()
-		if start := w.claimOf(FactStart); stated.Name == FactEnd && start.Stamp.After(current.Stamp) { // the end follows the start
-			current = Claim{Value: sum.End, Stamp: start.Stamp}
+		if start := w.claimOf(FactStart); followsStart(stated.Name) && start.Stamp.After(current.Stamp) {
+			current = Claim{Value: w.current(stated.Name).Value, Stamp: start.Stamp}
 		}
 		if f, ok := fact.Named(stated.Name); ok && current.Stamp.After(stated.Stamp) && !Same(f.Name, current.Value, stated.Value) {
 			sum.Outdated = append(sum.Outdated, f.Field)

@@ -100,7 +100,7 @@ func (g *weighing) addStandings(name string) {
 	}
 }
 
-// ownTimes describes when and where a participant must be: her call time, and the items that name her.
+// ownTimes describes when and where a participant must be: her call times, and the items that name her.
 func (w *Wedding) ownTimes(key string) string {
 	sheet := w.CallSheet(key)
 	if sheet == nil || len(w.ParticipantsOf(key)) == 0 {
@@ -109,6 +109,9 @@ func (w *Wedding) ownTimes(key string) string {
 	var text []byte
 	if !Same(FactStart, sheet.Call, w.Start().Text) || len(sheet.Days) > 0 { // without items, she comes for the start anyway
 		text = []byte(sheet.Call)
+	}
+	for _, day := range sheet.Days {
+		text = fmt.Appendln(text, day.Start)
 	}
 	for _, l := range sheet.Lines {
 		if l.Own {
@@ -127,7 +130,7 @@ func (e factEdit) bearsOn(name string) bool {
 }
 
 // concerns reports false for an edit of other people's items.
-func (e factEdit) concerns(roles []*Participant) bool {
+func (e factEdit) concerns(w *Wedding, roles []*Participant) bool {
 	if scope, ok := strings.CutPrefix(e.Name, listPrefix); ok {
 		return len(roles) == 0 || scope == keyOf(roles)
 	}
@@ -136,7 +139,7 @@ func (e factEdit) concerns(roles []*Participant) bool {
 	}
 	return slices.ContainsFunc([]string{e.Value, e.replaces}, func(value string) bool {
 		item, ok := readItem(value)
-		return ok && (&slot{Item: item}).concerns(roles)
+		return ok && w.slotFor("", item, Claim{}).concerns(roles)
 	})
 }
 
@@ -184,7 +187,7 @@ func (w *Wedding) keepQuestion(key string, before map[string]string) {
 // asking returns the edits of a fact that a person must confirm.
 func (g *weighing) asking(s standing) []factEdit {
 	roles := g.w.ParticipantsOf(s.person)
-	return collect.Filter(g.edits, func(e factEdit) bool { return e.bearsOn(s.fact) && !g.spares(e, s) && e.concerns(roles) })
+	return collect.Filter(g.edits, func(e factEdit) bool { return e.bearsOn(s.fact) && !g.spares(e, s) && e.concerns(g.w, roles) })
 }
 
 // noteChange extends or ends a person's run of minor changes, because her value has changed.

@@ -316,11 +316,13 @@ weddings:
     timeZone: ""
     place: ""
     room: ""
+    address: ""
     guestCount: ""
     capacity: ""
     schedule: ""
     layout: ""
     setupTime: ""
+    advice: ""
     status: ""
 
 # The daily list of problems before the upcoming weddings. It is published if planner.email is set, or if a mapping

@@ -62,7 +62,7 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 		n.state(t, nil, channel, "timeline.updated", `{"coupleId":"k5","coupleName":"Uma & Teo","venue":"Mill","ceremonyTime":"2027-05-08T16:30:00+02:00",
 			"schedule":[{"time":"15:30","title":"Ceremony"}]}`)
 	}
-	const whole, saturday, friday = "20270508T143000Z 20270508T153000Z Mill", "20270508T070000Z 20270508T090000Z Mill", "20270507T080000Z 20270507T090000Z Town hall"
+	const whole, saturday, friday = "20270508T143000Z 20270508T153000Z Mill", "20270508T070000Z 20270508T153000Z Mill", "20270507T080000Z 20270507T090000Z Town hall"
 	florist, band := n.visitor(t, "51", ""), n.visitor(t, "52", "")
 	feed := florist.feed()
 	before := florist.hours(feed, whole)[0]
@@ -90,5 +90,5 @@ func TestFeedCoversHerOwnHours(t *testing.T) {
 	}
 	n.editItems(t, "k5", map[string]*wedding.Item{"set-up": {Title: "Set-up", Time: "09:00", Duration: 120, Participants: []string{"51"}}})
 	n.state(t, nil, hers, "wedding.cancelled", `{"coupleId":"k5"}`)
-	florist.hours(feed, saturday+" CANCELLED", friday+" CANCELLED")
+	florist.hours(feed, "20270508T070000Z 20270508T090000Z Mill CANCELLED", friday+" CANCELLED")
 }

@@ -145,7 +145,7 @@ func (c *calendar) listingOf(w *wedding.Wedding) listing {
 	end, _ := event.ReadMoment(sum.End)
 	l := listing{record: w, summary: sum, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence}
 	l.postponed = sum.PostponedFrom != ""
-	l.details = details{Couple: sum.Couple, Start: start.UTC(), AllDay: start.AllDay, Venue: sum.Place, Cancelled: sum.Cancelled || sum.Withdrawn}
+	l.details = details{Couple: sum.Couple, Start: start.UTC(), AllDay: start.AllDay, Venue: sum.Location(), Cancelled: sum.Cancelled || sum.Withdrawn}
 	if !end.AllDay && !start.AllDay {
 		l.End = end.UTC()
 	}

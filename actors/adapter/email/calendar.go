@@ -26,12 +26,12 @@ func forCalendar(p payload.Object, w *event.WeddingSummary) payload.Object {
 	}
 	if isPostponed(w) {
 		all.SetText(payload.CeremonyTime, w.PostponedFrom)
-		all.SetText(payload.Venue, placeOf(all, w))
+		all.SetText(payload.Venue, locationOf(all, w))
 		delete(all, payload.EndTime)
 		return all
 	}
 	all.Complete(payload.CeremonyTime, w.Start, w)
-	all.SetText(payload.Venue, placeOf(all, w))
+	all.SetText(payload.Venue, locationOf(all, w))
 	if all.States(payload.EndTime, w) && p.States(payload.CeremonyTime, w) {
 		return all
 	}
@@ -44,6 +44,14 @@ func forCalendar(p payload.Object, w *event.WeddingSummary) payload.Object {
 }
 
 func isPostponed(w *event.WeddingSummary) bool { return w.Start == "" && w.PostponedFrom != "" }
+
+// locationOf returns the result of placeOf, followed by the address unless a mapping has rewritten the venue.
+func locationOf(p payload.Object, w *event.WeddingSummary) string {
+	if place := placeOf(p, w); place != w.Place {
+		return place
+	}
+	return w.Location()
+}
 
 // placeOf returns the venue, followed by the room.
 func placeOf(p payload.Object, w *event.WeddingSummary) string {
@@ -79,7 +87,7 @@ func affectsCalendar(ev *event.Event, p payload.Object) bool {
 		return true
 	case event.WeddingUpdate:
 		return w.Occasion != event.Difference || slices.ContainsFunc(w.Changes, func(c event.FactChange) bool {
-			return strings.HasPrefix(c.Fact, "booking:") || slices.Contains([]string{"status", "couple", "start", "date", "end", "place", "room"}, c.Fact)
+			return strings.HasPrefix(c.Fact, "booking:") || slices.Contains([]string{"status", "couple", "start", "date", "end", "place", "room", "address"}, c.Fact)
 		})
 	case contract.TypeTimelineUpdated, contract.TypeBookingUpdated, contract.TypeEventDetails:
 		if slices.ContainsFunc([]string{payload.CeremonyTime, payload.EndTime, payload.Venue, payload.Room}, p.Has) {
@@ -87,7 +95,7 @@ func affectsCalendar(ev *event.Event, p payload.Object) bool {
 		}
 	}
 	return slices.ContainsFunc(w.Changes, func(c event.FactChange) bool {
-		shown := c.Fact == "end" || c.Fact == "place" || c.Fact == "room"
+		shown := c.Fact == "end" || c.Fact == "place" || c.Fact == "room" || c.Fact == "address"
 		identifies := c.Fact == "start" || c.Fact == "date" || c.Fact == "couple"
 		return shown || c.Previous != "" && identifies
 	})

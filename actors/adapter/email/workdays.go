@@ -57,7 +57,7 @@ func (i *invitation) cover(day event.CalendarEntry, w *event.WeddingSummary) {
 	if end, err := event.ReadMoment(day.End); err == nil && end.After(start.Time) {
 		i.End = end.UTC()
 	}
-	if day.Place != w.Place && w.Occasion != event.Removal { // a mapping may have rewritten the venue
+	if day.Place != w.Location() && w.Occasion != event.Removal { // a mapping may have rewritten the venue
 		i.Location = plain.Shorten(plain.OneLine(day.Place), 200)
 	}
 }

@@ -27,11 +27,7 @@ func PayerOf(reg *registry.Registry, in *event.Integration, d *event.Delivery) s
 	return event.TenantOf(event.AgencyOwner(agency))
 }
 
-// toAgencysPlanner reports whether a delivery goes to one of the planner's addresses in an agency's settings.
+// toAgencysPlanner reports whether a delivery goes to one of an agency's planners.
 func toAgencysPlanner(reg *registry.Registry, d *event.Delivery) bool {
-	if d.Agency == "" || d.Recipient == "" {
-		return false
-	}
-	settings := reg.SettingsOf(d.Agency)
-	return d.Recipient == settings.PlannerEmail || d.Recipient == settings.PlannerMobile
+	return d.Agency != "" && d.Recipient != "" && reg.IsPlannersAddress(d.Agency, d.Recipient)
 }

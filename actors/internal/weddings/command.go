@@ -30,6 +30,7 @@ var commands = newCatalog(
 
 	// The planner's changes.
 	declare("patch", creates, whole[Patch]),
+	declare("saveDraft", saves, whole[SaveDraft]),
 	declare("setParticipant", creates, func(c *SetParticipant) any { return &c.Participant }),
 	declare("removeParticipant", saves, func(c *RemoveParticipant) any { return &c.ID }), // with "notify"
 	declare("assign", creates, func(c *Assign) any { return &c.Agency }),

@@ -1,152 +1,32 @@
 package weddings
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/progress"
 )
 
-// ErrNoChannel means that a wedding has no channel on which a change could be published.
-var ErrNoChannel = errors.New("the wedding has no channel")
-
-// Edit asks for a wedding's facts to be changed.
-type Edit struct {
-	ID       string // as the caller has named the wedding
-	Changes  wedding.Changes
-	Author   wedding.Owner // nil for the product
-	Approved bool          // see event.Intent
-	Combine  bool          // see event.Intent
-	Together bool          // people get one message, even if the edit needs several events
-	// Prepare validates and sanitizes an event from the API.
-	Prepare func(channel, eventType string, payload json.RawMessage) (*event.Event, error)
+// SaveDraft is the command of [Client.SaveDraft].
+type SaveDraft struct {
+	Revision uint64        `json:"revision"`
+	Draft    wedding.Draft `json:"draft"`
 }
 
-// Draft holds the events that carry out an Edit. It has none if no value differs.
-type Draft struct {
-	Events   []*event.Event
-	Channels []string
-	Proposed []string // the facts that the author may not change, sorted
+func (c *SaveDraft) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	if err := k.verify(ctx); err != nil || k.w.DraftRevision() != c.Revision {
+		return Result{Changed: true}, err
+	}
+	k.w.Draft.Replace(c.Draft, k.Now())
+	return Result{}, nil
 }
 
-// Draft returns the events for an edit of w. It fails like [wedding.Wedding.Announce] and Edit.Prepare, or with
-// ErrNoChannel.
-func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
-	named := *w
-	named.Strict = w.Strict && !c.s.mayAssumeCouple(w)
-	named.ID, d.Channels = named.CoupleChannels(cmp.Or(e.Author.Couple(), e.ID))
-	for _, p := range w.Active() {
-		d.Channels = collect.AppendNew(d.Channels, p.ChannelsOrDefault()...)
+// SaveDraft gives a wedding the result of [wedding.Wedding.EditDraft], and changes w in the same way. A zero draft discards the
+// unsent changes. It returns wedding.ErrChanged if the wedding or its draft is no longer as in w.
+func (c *Client) SaveDraft(ctx context.Context, w *wedding.Wedding, d wedding.Draft) error {
+	if err := c.command(ctx, w.Name().String(), &SaveDraft{Revision: w.DraftRevision(), Draft: d}); err != nil {
+		return err
 	}
-	if e.Changes, err = e.sanitizeItems(d.Channels); err != nil {
-		return d, err
-	}
-	announcements, err := named.Announce(e.Changes)
-	if err == nil && len(announcements) > 0 && len(d.Channels) == 0 {
-		err = ErrNoChannel
-	}
-	if err != nil {
-		return d, err
-	}
-	for _, a := range announcements {
-		ev, err := e.prepare(d.Channels[0], a)
-		if err != nil {
-			return d, err
-		}
-		ev.WeddingID = w.ID
-		ev.Author = e.Author
-		ev.Undated = a.Undated
-		ev.Intent = &event.Intent{Wedding: w.Name().String(), Repeats: a.Repeats, Approved: e.Approved, Combine: e.Combine, Items: a.Items, Derived: a.Derived}
-		if e.Together && !e.Combine && len(announcements) > 1 {
-			ev.Intent.Combine, ev.Intent.Together = true, true
-		}
-		if w.V == 0 {
-			ev.Intent.Wedding = e.ID
-		}
-		d.Events = append(d.Events, ev)
-		if st := c.s.Statement(ev); st != nil && st.Disputes() {
-			if proposal := w.Screen(ev, st); proposal != nil {
-				d.Events = append(d.Events, proposal)
-			}
-		}
-	}
-	for _, ev := range d.Events {
-		d.Proposed = slices.AppendSeq(d.Proposed, maps.Keys(ev.Intent.Proposes))
-	}
-	slices.Sort(d.Proposed)
-	return d, nil
-}
-
-// sanitizeItems returns the changes with the items' text as a payload would have it.
-func (e Edit) sanitizeItems(channels []string) (wedding.Changes, error) {
-	changes := maps.Clone(e.Changes)
-	for name, raw := range changes {
-		if strings.HasPrefix(name, wedding.ItemPrefix) && string(raw) != "null" && len(channels) > 0 {
-			ev, err := e.Prepare(channels[0], "schedule.item", raw)
-			if err != nil {
-				return nil, err
-			}
-			changes[name] = ev.Payload
-		}
-	}
-	return changes, nil
-}
-
-// prepare returns the event for an announcement. A derived schedule has been sanitized item by item, and may have more keys than a
-// published payload.
-func (e Edit) prepare(channel string, a wedding.Announcement) (*event.Event, error) {
-	var payload map[string]json.RawMessage
-	if !a.Derived || event.Decode(a.Payload, &payload) != nil || payload[wedding.FactSchedule] == nil {
-		return e.Prepare(channel, a.Type, a.Payload)
-	}
-	list := payload[wedding.FactSchedule]
-	delete(payload, wedding.FactSchedule)
-	rest, _ := event.Encode(payload) // every value is valid JSON
-	ev, err := e.Prepare(channel, a.Type, rest)
-	if err != nil {
-		return nil, err
-	}
-	ev.Payload = slices.Concat(ev.Payload[:bytes.LastIndexByte(ev.Payload, '}')], []byte(`,"schedule":`), list, []byte("}"))
-	if len(ev.Payload) > event.MaxPayloadBytes {
-		return nil, &event.FieldError{Field: "items", Reason: fmt.Sprintf("would make a schedule of %d bytes; the maximum is %d, so shorten the notes", len(ev.Payload), event.MaxPayloadBytes)}
-	}
-	return ev, nil
-}
-
-// mayAssumeCouple reports whether a wedding's own ID can stand for its unknown couple, because no other couple has it.
-func (s *Service) mayAssumeCouple(w *wedding.Wedding) bool {
-	return len(w.CoupleIDs) == 0 && w.Key() == w.WeddingID && s.Index.Lookup(keysOf(w.WeddingID)[2]) == nil
-}
-
-// AddUnapplied adds a wedding's events among the newest of the backlog to w, which is the caller's copy of the record.
-// An edit must be compared with the values that were published, even if the store could not save them.
-func (c *Client) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
-	backlog, err := c.s.Journal.Weddings().Backlog(ctx)
-	left := uint64(replayPage)
-	var statements []*wedding.Statement
-	for _, span := range slices.Backward(backlog) {
-		unapplied := span.Cause == progress.Missed || span.Cause == progress.Stuck
-		if err != nil || left == 0 || !unapplied {
-			continue
-		}
-		var events []*event.Event
-		size := min(left, span.To-span.From+1)
-		events, _, err = c.s.Journal.EventsFrom(ctx, span.To-size+1, int(size))
-		statements = append(statements, collect.Filter(c.s.admitted(w, events), func(st *wedding.Statement) bool { return st.Stamp.Seq <= span.To && w.Takes(st) })...)
-		left -= size
-	}
-	if len(statements) > 0 {
-		w.Merge(c.s.Now(), statements...)
-	}
-	return err
+	w.Draft.Replace(d, c.s.Now())
+	return nil
 }

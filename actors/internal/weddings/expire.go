@@ -95,5 +95,5 @@ func (*Prune) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, 
 
 // outdated reports whether an earlier release has stored a record or its entry in a form that saving it again corrects.
 func (s *Service) outdated(ctx context.Context, key string, w *wedding.Wedding) bool {
-	return w.AdoptComments() || s.hasOldList(ctx, w) || s.Index.lacksSize(key)
+	return w.AdoptComments() || s.hasOldList(ctx, w) || s.Index.lacksSize(key) || s.Index.lacksAttention(key, w)
 }

@@ -19,6 +19,8 @@ type Patch struct {
 	Version  uint64         `json:"version"`
 	Events   []*event.Event `json:"events"`   // only a proposal keeps its channel
 	Channels []string       `json:"channels"` // each gets every event
+	// Sends is set if the events carry out the wedding's draft. It is the Draft.Saves that the draft must still have.
+	Sends uint64 `json:"sends,omitempty"`
 }
 
 func (p *Patch) validate() error {
@@ -41,7 +43,8 @@ type publication struct {
 // a full store, routing merges them instead. A patch that has appended an event has succeeded, and is in k.published.
 func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
 	if k.published[p] == nil {
-		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || k.closed() {
+		redrafted := p.Sends != 0 && p.Sends != k.w.Draft.Saves
+		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || redrafted || k.closed() {
 			return Result{Changed: true, Closed: k.closed()}, err
 		}
 	}
@@ -73,6 +76,9 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 		k.w.Strict = false // vendors now know the couple by the wedding's ID
 	}
 	k.merge(ctx, statements...)
+	if p.Sends != 0 && p.Sends == k.w.Draft.Saves {
+		k.w.Draft.Replace(wedding.Draft{}, k.Now())
+	}
 	k.patched = collect.Map(statements, func(s *wedding.Statement) event.Stamp { return s.Stamp })
 	result.View = k.w.View(p.Events[0].Author)
 	k.published[p].result = result
@@ -110,7 +116,7 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 	if len(d.Events) == 0 || len(d.Channels) == 0 {
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
-	result, err := c.s.run(ctx, id, &Patch{Version: version, Events: d.Events, Channels: d.Channels})
+	result, err := c.s.run(ctx, id, &Patch{Version: version, Events: d.Events, Channels: d.Channels, Sends: d.sends})
 	if result.Closed && !waits.Pause(ctx, deletionPoll) { // the caller tries again
 		return Patched{}, ctx.Err()
 	}

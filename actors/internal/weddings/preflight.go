@@ -14,7 +14,7 @@ import (
 // preflightReaders is the number of records that one preflight reads at a time.
 const preflightReaders = 8
 
-// Preflight checks the weddings from today until some days later. It calls healths at most once, and only if a
+// Preflight checks the weddings on which somebody works from today until some days later. It calls healths at most once, and only if a
 // delivery is pending.
 func (c *Client) Preflight(ctx context.Context, days int, healths func(context.Context) []event.Health) (*wedding.Preflight, error) {
 	now := c.s.Now()
@@ -30,7 +30,8 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 		listed[e.Key] = true
 	}
 	entries = append(entries, c.s.Index.Find(wedding.Query{Agency: c.agency, Match: func(e *wedding.Entry) bool {
-		return slices.ContainsFunc(e.Former, func(day string) bool { return first <= day && day <= last }) && !listed[e.Key]
+		inPeriod := func(day string) bool { return first <= day && day <= last }
+		return !listed[e.Key] && (slices.ContainsFunc(e.Former, inPeriod) || slices.ContainsFunc(e.Days, inPeriod))
 	}})...)
 	own := len(entries)
 	entries = append(entries, c.sharingSuppliers(entries)...)

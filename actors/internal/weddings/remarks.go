@@ -2,6 +2,9 @@ package weddings
 
 import (
 	"context"
+	"fmt"
+	"time"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -53,6 +56,18 @@ func (c *Client) AddRemark(ctx context.Context, id string, r wedding.Remark) err
 		r.At = now
 	}
 	return c.command(ctx, id, &AddRemark{Remark: r})
+}
+
+// Ask stores a person's question, which is no answer. Asking the same twice within an hour stores it once. It fails like
+// [Client.AddRemark], or with an *event.FieldError if the question is empty or too long.
+func (c *Client) Ask(ctx context.Context, id, person string, question wedding.Answer) error {
+	if n := utf8.RuneCountInString(question.Comment); n == 0 || n > wedding.MaxCommentChars {
+		return &event.FieldError{Field: "comment", Reason: fmt.Sprintf("has %d characters; it must have from 1 to %d", n, wedding.MaxCommentChars)}
+	}
+	return c.AddRemark(ctx, id, wedding.Remark{
+		ID:     digest(c.s.Now().UTC().Truncate(time.Hour).String() + question.Comment),
+		Person: person, Kind: wedding.RemarkQuestion, Text: question.Comment, Via: question.Via, By: question.By,
+	})
 }
 
 // ReadRemarks marks the remarks up to a number as read: those of one person, or all if person is empty.

@@ -108,6 +108,10 @@ func (s *Service) checkRoom(at search, cmd Command) error {
 		if w == nil || w.Agency != c.Agency {
 			return s.checkShare(c.Agency, false)
 		}
+	case *SaveDraft:
+		if len(c.Draft.Values) > 0 {
+			return s.checkShare(at.agency(), false)
+		}
 	case *SetParticipant:
 		return s.checkShare(at.agency(), w != nil)
 	case *Patch:

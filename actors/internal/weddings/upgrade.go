@@ -1,9 +1,11 @@
 package weddings
 
 import (
+	"bytes"
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
@@ -11,13 +13,47 @@ import (
 // checkUpgrade returns an *upgrade.UnfinishedError if a node would carry out only part of a command. It does not matter which
 // node has the wedding now, because an older one can take it over, and then drops the fields that it does not know.
 func (s *Service) checkUpgrade(ctx context.Context, r Request) error {
+	if feature := unknownTo84fabde1(r); feature != "" {
+		return s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, feature)
+	}
 	if feature := unknownTo6fb8f1f3(r); feature != "" {
 		return s.Registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, feature)
 	}
 	return nil
 }
 
-// unknownTo6fb8f1f3 names the part of a command that this release would ignore, or returns "".
+// unknownTo84fabde1 names the part of a command that this release would ignore, or returns "".
+func unknownTo84fabde1(r Request) string {
+	switch c := r.Command.(type) {
+	case *SaveDraft:
+		return "saving a draft"
+	case *Patch:
+		for _, ev := range c.Events {
+			if feature := newSince84fabde1(ev); feature != "" {
+				return feature
+			}
+		}
+	}
+	return ""
+}
+
+// newSince84fabde1 is like unknownTo84fabde1, for one event of a patch.
+func newSince84fabde1(ev *event.Event) string {
+	for _, value := range ev.OwnIntent().Items {
+		var item wedding.Item
+		if event.Decode([]byte(value), &item) == nil && (item.Info || len(item.Roles) > 0) {
+			return "giving an item roles, or making it for information only"
+		}
+	}
+	for _, name := range []string{wedding.FactAddress, wedding.FactAdvice} {
+		if d, _ := fact.Named(name); bytes.Contains(ev.Payload, []byte(`"`+d.Field+`":`)) {
+			return "setting the wedding's " + name
+		}
+	}
+	return ""
+}
+
+// unknownTo6fb8f1f3 is like unknownTo84fabde1, for the release before.
 func unknownTo6fb8f1f3(r Request) string {
 	switch r.Command.(type) {
 	case *Patch, *SetParticipant:

@@ -35,6 +35,7 @@ func examples() map[string]weddings.Request {
 		"checkpoint":       {Command: &weddings.Checkpoint{Report: report}},
 		"forget":           {Command: &weddings.Forget{To: to, Events: []uint64{4}}},
 		"patch":            {Command: &weddings.Patch{Version: 3, Events: events, Channels: []string{"couple:updates:7"}}, Name: name},
+		"save-draft":       {Command: &weddings.SaveDraft{Revision: 5}},
 		"set-participant":  {Command: &weddings.SetParticipant{Participant: participant}},
 		"remove":           {Command: &weddings.RemoveParticipant{ID: "ana"}},
 		"remove-quietly":   {Command: &weddings.RemoveParticipant{ID: "ana", Notify: new(false)}, Name: name},

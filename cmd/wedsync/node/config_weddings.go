@@ -29,6 +29,8 @@ type FactOwnersConfig struct {
 	Layout     string `koanf:"layout"`
 	SetupTime  string `koanf:"setupTime"`
 	Status     string `koanf:"status"`
+	Address    string `koanf:"address"`
+	Advice     string `koanf:"advice"`
 }
 
 // byFact returns the owners that are set.

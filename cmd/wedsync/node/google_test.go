@@ -211,14 +211,14 @@ func TestAGoogleCalendarHasItsOwnersTimes(t *testing.T) {
 		"portraits":{"title":"Portraits","after":"ceremony","offset":60,"duration":45,"participants":["pia"],"place":"Lakeside"},
 		"rehearsal":{"title":"Rehearsal","time":"17:00","day":-1,"duration":60,"participants":["pia"]},
 		"cake":{"title":"Cake","time":"20:00","duration":30,"participants":["cake"]}}}`)
-	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 15:00-15:45, Lakeside")
+	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 14:00-15:45, Boathouse, Deck")
 	if e := p.google.Entries()[0]; !strings.Contains(e.Description, "15:00–15:45 Portraits, Lakeside") || strings.Contains(e.Description, "Cake") {
 		t.Errorf("the description is %q", e.Description)
 	}
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, strings.Replace(p.day(40), "T14", "T15", 1))
-	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 16:00-16:45, Lakeside")
+	p.wantEntries("Noor & Sam, 39, 17:00-18:00, Boathouse, Deck", "Noor & Sam, 40, 15:00-16:45, Boathouse, Deck")
 	p.call(schedule, `{"items":{"rehearsal":{"title":"Rehearsal","time":"17:00","day":-1,"duration":60,"participants":["cake"]}}}`)
-	p.wantEntries("Noor & Sam, 40, 16:00-16:45, Lakeside")
+	p.wantEntries("Noor & Sam, 40, 15:00-16:45, Boathouse, Deck")
 	p.wantCalendarRow("w1", wedding.Delivered)
 }
 

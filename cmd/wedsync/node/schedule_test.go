@@ -391,7 +391,7 @@ func TestADelayThatIsAdjustedIsOneTextMessage(t *testing.T) {
 	a.edit("PUT"+delay, `{"minutes":35}`)
 	s := a.edit("PUT"+delay, `{"minutes":20}`)
 	a.wantTimes(s.Items, "rig 08:15, ceremony 14:20, photos 15:05, ferry 16:00, toast 16:05")
-	if len(s.Warnings) != 1 || s.Warnings[0].Message != "Portraits now ends at 16:05, after Ferry at 16:00." {
+	if len(s.Warnings) != 2 || s.Warnings[0].Message != "Portraits now ends at 16:05, after Ferry at 16:00." || s.Warnings[1].Item != "toast" {
 		t.Errorf("the warnings are %+v", s.Warnings)
 	}
 	wantTexts := func(cake, lens string) {

@@ -31,14 +31,14 @@ type runSheet struct {
 	items  map[string]*item
 	edited bool // an item has been edited, or the day has run late
 
-	delayDay int            // of the month; 0 if the day has never run late
-	shifts   map[string]int // by item, how much later the delay has made it than the item that it follows
+	lateStart time.Time      // the start that the last delay gave the wedding; zero if the day has never run late
+	shifts    map[string]int // by item, how much later the delay has made it than the item that it follows
 }
 
 func clock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
 func (m *model) shift(id string) int {
-	if m.delayDay != m.start.Day() {
+	if !m.lateStart.Equal(m.start) {
 		return 0
 	}
 	return m.shifts[id]
@@ -265,9 +265,9 @@ func (m *model) nameCeremony() { m.edit(ceremony, &item{who: m.somePeople()}) }
 
 func (m *model) moveCeremony() {
 	if m.truth[start] != "" {
-		m.move(time.Date(2027, 6, m.start.Day(), pick(m, 13, 14, 15), 0, 0, 0, zone))
+		stated := m.state(time.Date(2027, 6, m.start.Day(), pick(m, 13, 14, 15), 0, 0, 0, zone))
 		m.stated[start] = m.truth[start]
-		m.patch(wedding.Changes{wedding.FactStart: must(json.Marshal(m.truth[start]))})
+		m.patch(wedding.Changes{wedding.FactStart: must(json.Marshal(stated))})
 	}
 }
 
@@ -334,12 +334,13 @@ func (m *model) runLate() {
 	if len(changes) == 0 {
 		return
 	}
-	late[ceremony], m.shifts, m.delayDay, m.edited = minutes, map[string]int{ceremony: minutes}, m.start.Day(), true
+	late[ceremony], m.shifts, m.edited = minutes, map[string]int{ceremony: minutes}, true
 	for id, it := range m.items {
 		if it.fixed == 0 && id != ceremony {
 			m.shifts[id] = late[id] - late[it.after]
 		}
 	}
 	m.move(m.start.Add(time.Duration(minutes-ceremonyLate) * time.Minute))
+	m.lateStart = m.start
 	m.patch(changes)
 }

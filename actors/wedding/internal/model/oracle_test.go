@@ -469,7 +469,7 @@ func (k *knowledge) toldAt(f int) int {
 // toldElsewhere reports whether a later message to another of a person's addresses has a fact. That is enough if she prefers one,
 // and for times once the day has run late.
 func (m *model) toldElsewhere(in *inbox, f int) bool {
-	late := m.delayDay != 0 && (f == start || f == schedule)
+	late := !m.lateStart.IsZero() && (f == start || f == schedule)
 	enough := late || in.supplier.prefers
 	return enough && in.personal() && slices.ContainsFunc(in.supplier.inboxes, func(other *inbox) bool {
 		later := other.toldAt(f) >= in.toldAt(f) || f == guests && in.last(f) == unsaid
@@ -486,7 +486,7 @@ func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *weddin
 	})
 	cause, follows := causes[f]
 	derived := follows && !s.left && !in.personal() && in.has(f) == m.stated[f] && in.last(cause) == m.truth[cause]
-	delayed := f == start && in.personal() && m.delayDay != 0 && !s.left // a supplier who came back was not introduced again
+	delayed := f == start && in.personal() && !m.lateStart.IsZero() && !s.left // a supplier who came back was not introduced again
 	if !failed && in.blocks != adapter.TypeTimelineUpdated && (m.kept(s) || derived || f == schedule && m.edited || delayed) {
 		m.fail("rule 2: %s was never told the %s %q, and has %q", in.Name, factNames[f], want, in.has(f))
 	}

@@ -69,15 +69,13 @@ func (m *model) invent() (eventType string, stated map[int]any) {
 	switch {
 	case n < 20, t[start] == "" && n < 50, t[status] != "" && n < 60:
 		t[status] = ""
-		m.move(time.Date(2027, 6, pick(m, 12, 19, 26), pick(m, 13, 15), 0, 0, 0, zone))
-		return adapter.TypeWeddingDateChanged, map[int]any{start: t[start]}
+		return adapter.TypeWeddingDateChanged, map[int]any{start: m.state(time.Date(2027, 6, pick(m, 12, 19, 26), pick(m, 13, 15), 0, 0, 0, zone))}
 	case n < 30:
 		day := m.start.Day()
 		if t[status] == "" {
 			day = pick(m, day, day, 12, 19)
 		}
-		m.move(time.Date(2027, 6, day, pick(m, 13, 14, 15), 0, 0, 0, zone))
-		return adapter.TypeTimelineUpdated, map[int]any{start: t[start]}
+		return adapter.TypeTimelineUpdated, map[int]any{start: m.state(time.Date(2027, 6, day, pick(m, 13, 14, 15), 0, 0, 0, zone))}
 	case n < 42:
 		m.end = time.Date(2027, 6, m.start.Day(), pick(m, 21, 23), 0, 0, 0, zone)
 		if t[end] = m.end.Format(time.RFC3339); m.chance(15) {
@@ -103,6 +101,15 @@ func (m *model) invent() (eventType string, stated map[int]any) {
 	}
 	t[status] = wedding.Cancelled
 	return adapter.TypeWeddingCancelled, map[int]any{status: t[status]}
+}
+
+// state moves the start to a time that somebody states, and returns that time. The planned start leaves a delay as it is.
+func (m *model) state(to time.Time) string {
+	planned := m.start.Add(-time.Duration(m.shift(ceremony)) * time.Minute)
+	if m.truth[start] == "" || !to.Equal(planned) {
+		m.move(to)
+	}
+	return to.Format(time.RFC3339)
 }
 
 // move sets the start. The end keeps its distance on another day, and its time on the same day.
