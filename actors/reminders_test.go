@@ -190,7 +190,7 @@ func TestRemindersSurviveARestartAndEndInACall(t *testing.T) {
 	c.elapse("c1", 2)
 	want := event.PlannerNotice{
 		CoupleID: "c1", CoupleName: "Anna & Jonas", CeremonyTime: "2027-06-12T15:00:00+02:00", Participant: "rosa", Name: "Rosa", Role: "florist",
-		Phone: "+491712345678", State: "delivered", Version: 1,
+		Phone: "+491712345678", Email: "rosa@florist.test", State: "delivered", Version: 1, Link: "https://sync.test/admin/wedding/c1",
 	}
 	if types, got := c.told("c1"); got != want || !slices.Equal(types, []string{event.WeddingCallNeeded}) {
 		t.Errorf("the planner got %v: %+v", types, got)

@@ -83,6 +83,7 @@ const (
 	TypeMessageDeleted      = contract.TypeMessageDeleted
 	TypeAddressCode         = contract.TypeAddressCode
 	TypeTeamInvitation      = contract.TypeTeamInvitation
+	TypeWeddingLinks        = contract.TypeWeddingLinks
 	TypeReactionReceived    = contract.TypeReactionReceived
 	AnyType                 = contract.AnyType
 )

@@ -33,6 +33,29 @@ func (s *Settings) plannerAddresses() []plannerAddress {
 	}, func(a plannerAddress) bool { return a.to == "" })
 }
 
+// FindPlanners sets the function that returns the email addresses of an agency's planners, or of the installation's if the agency
+// is empty. They are notified while the settings have no address.
+func (r *Registry) FindPlanners(find func(agency string) []string) { r.planners.Store(&find) }
+
+// addressesOfPlanners returns the addresses in an agency's settings or, if there are none, those of its planners. fallback
+// reports which.
+func (r *Registry) addressesOfPlanners(agency string) (all []plannerAddress, fallback bool) {
+	find := r.planners.Load()
+	if all = r.SettingsOf(agency).plannerAddresses(); len(all) > 0 || find == nil {
+		return all, false
+	}
+	for _, email := range (*find)(agency) {
+		all = append(all, (&Settings{PlannerEmail: email}).plannerAddresses()...)
+	}
+	return all, true
+}
+
+// IsPlannersAddress reports whether an address gets an agency's notifications without a mapping.
+func (r *Registry) IsPlannersAddress(agency, to string) bool {
+	all, _ := r.addressesOfPlanners(agency)
+	return slices.ContainsFunc(all, func(a plannerAddress) bool { return a.to == to })
+}
+
 // wants reports whether the address gets an event from one of the planner's channels.
 func (a *plannerAddress) wants(ev *event.Event) bool {
 	switch ev.Type {
@@ -76,7 +99,12 @@ func (r *Registry) addPlanner(ev *event.Event, chosen []Match) []Match {
 	if !strings.HasPrefix(ev.Channel, event.PlannerChannel) {
 		return chosen
 	}
-	for _, a := range r.SettingsOf(event.AgencyOfChannel(ev.Channel)).plannerAddresses() {
+	all, fallback := r.addressesOfPlanners(event.AgencyOfChannel(ev.Channel))
+	toPerson := func(m Match) bool { return adapter.ReachOf(m.Entry.Integration.Category).Personal() }
+	if fallback && (ev.Type == event.WeddingPreflight || slices.ContainsFunc(chosen, toPerson)) { // nobody has asked for a daily mail
+		return chosen
+	}
+	for _, a := range all {
 		if !a.wants(ev) || slices.ContainsFunc(chosen, func(m Match) bool { return m.sendsTo(a.to) }) {
 			continue
 		}

@@ -98,6 +98,8 @@ func (c Config) Validate() error {
 // Registry holds the configuration of all integrations and mappings, and keeps it up to date from the log. It is
 // safe for concurrent use. Lookups use only memory and hold a read lock for microseconds.
 type Registry struct {
+	planners atomic.Pointer[func(agency string) []string] // see FindPlanners
+
 	config  Config
 	log     zerolog.Logger
 	cancel  context.CancelFunc

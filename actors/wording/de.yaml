@@ -45,6 +45,7 @@
 "event.timeline.updated": "Ablauf geändert"
 "event.wedding.cancelled": "Hochzeit abgesagt"
 "event.wedding.date_changed": "Hochzeitstermin geändert"
+"event.wedding.links": "Alle Ihre Hochzeiten"
 "event.wedding.reminder": "Erinnerung"
 "event.wedding.update": "Angaben zur Hochzeit"
 
@@ -134,6 +135,8 @@
 
 # Messages to the planner
 "%s has confirmed": "%s hat bestätigt"
+"%s has confirmed, and has left a comment": "%s hat bestätigt und eine Anmerkung hinterlassen"
+"%s has a question": "%s hat eine Frage"
 "%s can't make it": "%s hat abgesagt"
 "Please call %s": "Bitte %s anrufen"
 "Call %s": "%s anrufen"
@@ -252,6 +255,16 @@
 "Open map": "Karte öffnen"
 "Planner": "Hochzeitsplanung"
 "All your weddings": "Alle Ihre Hochzeiten"
+"Ask a question": "Eine Frage stellen"
+"Your question": "Ihre Frage"
+"Send question": "Frage senden"
+"The planner has your question.": "Ihre Frage ist bei der Hochzeitsplanung angekommen."
+"Your question was not sent. Please write up to %d characters, and try again.": "Ihre Frage wurde nicht gesendet. Bitte schreiben Sie höchstens %d Zeichen und versuchen Sie es noch einmal."
+"Email me all my weddings": "Alle meine Hochzeiten per E-Mail senden"
+"We have sent the links to %s.": "Wir haben die Links an %s gesendet."
+"We have already sent you the links. Please check your inbox, or try again in an hour.": "Wir haben Ihnen die Links bereits gesendet. Bitte sehen Sie in Ihrem Posteingang nach oder versuchen Sie es in einer Stunde noch einmal."
+"You have no upcoming weddings.": "Sie haben keine anstehenden Hochzeiten."
+"Back to the wedding": "Zurück zur Hochzeit"
 "This page has been updated.": "Diese Seite wurde aktualisiert."
 "There is no connection. These times may be out of date.": "Keine Verbindung. Die Zeiten sind möglicherweise nicht mehr aktuell."
 

@@ -23,6 +23,7 @@
 "event.timeline.updated": "Timeline updated"
 "event.wedding.cancelled": "Wedding cancelled"
 "event.wedding.date_changed": "Wedding date changed"
+"event.wedding.links": "All your weddings"
 "event.wedding.reminder": "Reminder"
 "event.wedding.update": "Wedding details"
 

@@ -45,6 +45,7 @@
 "event.timeline.updated": "Programa actualizado"
 "event.wedding.cancelled": "Boda cancelada"
 "event.wedding.date_changed": "Fecha de la boda cambiada"
+"event.wedding.links": "Todas sus bodas"
 "event.wedding.reminder": "Recordatorio"
 "event.wedding.update": "Datos de la boda"
 
@@ -136,6 +137,8 @@
 
 # Messages to the planner
 "%s has confirmed": "%s ha confirmado"
+"%s has confirmed, and has left a comment": "%s ha confirmado y ha dejado un comentario"
+"%s has a question": "%s tiene una pregunta"
 "%s can't make it": "%s no puede asistir"
 "Please call %s": "Llame a %s"
 "Call %s": "Llamar al %s"
@@ -254,5 +257,15 @@
 "Open map": "Abrir el mapa"
 "Planner": "Wedding planner"
 "All your weddings": "Todas sus bodas"
+"Ask a question": "Hacer una pregunta"
+"Your question": "Su pregunta"
+"Send question": "Enviar la pregunta"
+"The planner has your question.": "Hemos transmitido su pregunta."
+"Your question was not sent. Please write up to %d characters, and try again.": "Su pregunta no se ha enviado. Escriba como máximo %d caracteres e inténtelo de nuevo."
+"Email me all my weddings": "Enviarme todas mis bodas por correo"
+"We have sent the links to %s.": "Hemos enviado los enlaces a %s."
+"We have already sent you the links. Please check your inbox, or try again in an hour.": "Ya le hemos enviado los enlaces. Revise su bandeja de entrada o inténtelo de nuevo dentro de una hora."
+"You have no upcoming weddings.": "No tiene ninguna boda próxima."
+"Back to the wedding": "Volver a la boda"
 "This page has been updated.": "Esta página se ha actualizado."
 "There is no connection. These times may be out of date.": "No hay conexión. Puede que estos horarios no estén actualizados."

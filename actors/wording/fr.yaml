@@ -45,6 +45,7 @@
 "event.timeline.updated": "Programme mis à jour"
 "event.wedding.cancelled": "Mariage annulé"
 "event.wedding.date_changed": "Date du mariage modifiée"
+"event.wedding.links": "Tous vos mariages"
 "event.wedding.reminder": "Rappel"
 "event.wedding.update": "Détails du mariage"
 
@@ -136,6 +137,8 @@
 
 # Messages to the planner
 "%s has confirmed": "%s a confirmé"
+"%s has confirmed, and has left a comment": "%s a confirmé et a laissé un commentaire"
+"%s has a question": "%s a une question"
 "%s can't make it": "%s ne peut pas venir"
 "Please call %s": "Merci d’appeler %s"
 "Call %s": "Appeler le %s"
@@ -254,5 +257,15 @@
 "Open map": "Ouvrir le plan"
 "Planner": "Wedding planner"
 "All your weddings": "Tous vos mariages"
+"Ask a question": "Poser une question"
+"Your question": "Votre question"
+"Send question": "Envoyer la question"
+"The planner has your question.": "Votre question a bien été transmise."
+"Your question was not sent. Please write up to %d characters, and try again.": "Votre question n’a pas été envoyée. Merci d’écrire au plus %d caractères et de réessayer."
+"Email me all my weddings": "Recevoir tous mes mariages par e-mail"
+"We have sent the links to %s.": "Nous avons envoyé les liens à %s."
+"We have already sent you the links. Please check your inbox, or try again in an hour.": "Nous vous avons déjà envoyé les liens. Merci de consulter votre boîte de réception, ou de réessayer dans une heure."
+"You have no upcoming weddings.": "Vous n’avez aucun mariage à venir."
+"Back to the wedding": "Retour au mariage"
 "This page has been updated.": "Cette page a été mise à jour."
 "There is no connection. These times may be out of date.": "Pas de connexion. Ces horaires ne sont peut-être plus à jour."

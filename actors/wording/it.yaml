@@ -45,6 +45,7 @@
 "event.timeline.updated": "Programma aggiornato"
 "event.wedding.cancelled": "Matrimonio annullato"
 "event.wedding.date_changed": "Data del matrimonio cambiata"
+"event.wedding.links": "Tutti i suoi matrimoni"
 "event.wedding.reminder": "Promemoria"
 "event.wedding.update": "Dettagli del matrimonio"
 
@@ -136,6 +137,8 @@
 
 # Messages to the planner
 "%s has confirmed": "%s ha confermato"
+"%s has confirmed, and has left a comment": "%s ha confermato e ha lasciato un commento"
+"%s has a question": "%s ha una domanda"
 "%s can't make it": "%s non può esserci"
 "Please call %s": "Chiami %s"
 "Call %s": "Chiama %s"
@@ -254,5 +257,15 @@
 "Open map": "Apri la mappa"
 "Planner": "Wedding planner"
 "All your weddings": "Tutti i suoi matrimoni"
+"Ask a question": "Faccia una domanda"
+"Your question": "La sua domanda"
+"Send question": "Invia la domanda"
+"The planner has your question.": "La sua domanda è stata inoltrata."
+"Your question was not sent. Please write up to %d characters, and try again.": "La sua domanda non è stata inviata. Scriva al massimo %d caratteri e riprovi."
+"Email me all my weddings": "Inviami tutti i miei matrimoni per e-mail"
+"We have sent the links to %s.": "Abbiamo inviato i link a %s."
+"We have already sent you the links. Please check your inbox, or try again in an hour.": "Le abbiamo già inviato i link. Controlli la posta in arrivo o riprovi tra un’ora."
+"You have no upcoming weddings.": "Non ha matrimoni in programma."
+"Back to the wedding": "Torna al matrimonio"
 "This page has been updated.": "Questa pagina è stata aggiornata."
 "There is no connection. These times may be out of date.": "Nessuna connessione. Questi orari potrebbero non essere aggiornati."

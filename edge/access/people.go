@@ -82,6 +82,23 @@ func (p *People) where(matches func(*cachedKey) bool) (all []*cachedKey) {
 	return all
 }
 
+// Planners returns the sorted addresses of an agency's planners or, if it has none, of its admins. If agency is empty, it returns
+// those of the people without an owner.
+func (r *Keyring) Planners(agency string) []string {
+	byRole := map[string][]string{}
+	for _, cached := range r.all() {
+		key := &cached.key
+		belongs := agency == "" && len(key.Owner) == 0 || isAgency(key.Owner) && key.Owner[event.AgencyVar] == agency
+		if belongs && key.Email != "" && !key.expired(r.cfg.Now()) {
+			byRole[key.Role] = append(byRole[key.Role], key.Email)
+		}
+	}
+	if len(byRole[RolePlanner]) == 0 {
+		return slices.Sorted(slices.Values(byRole[RoleAdmin]))
+	}
+	return slices.Sorted(slices.Values(byRole[RolePlanner]))
+}
+
 func (p *People) withEmail(email string) []*cachedKey {
 	return p.where(func(k *cachedKey) bool { return k.key.Email == email })
 }

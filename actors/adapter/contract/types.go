@@ -19,6 +19,7 @@ const (
 	TypeMessageEdited       = "message.edited"    // a user changed an earlier message
 	TypeMessageDeleted      = "message.deleted"   // a user deleted an earlier message
 	TypeAddressCode         = "address.code"      // a verification code for an email address or phone number
+	TypeWeddingLinks        = "wedding.links"     // a supplier has asked for the links to all her weddings
 	TypeTeamInvitation      = "team.invitation"   // a person is invited to sign in to the admin page
 	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )

@@ -193,6 +193,7 @@ type emailBody struct {
 	Calendar *invitation   `json:"calendar,omitempty"`
 	Entries  []*invitation `json:"entries,omitempty"` // replace Calendar in a mail about several weddings
 	Thread   string        `json:"thread,omitempty"`  // the same in all mails about one wedding
+	ReplyTo  string        `json:"replyTo,omitempty"`
 
 	Unsubscribe string          `json:"unsubscribe,omitempty"`
 	Unsaid      protocol.Unsaid `json:"unsaid,omitempty"`
@@ -238,6 +239,9 @@ func (c *emailConn) mail(events []*event.Event, n *notice.Notice, p payload.Obje
 	if id := notice.WeddingOf(ev, p); id != "" && !ev.Test && !several { // a reply in a thread is taken to be about its wedding
 		b.Thread = protocol.WeddingKey(id)
 	}
+	if to, err := readAddress(n.ReplyTo); err == nil && len(events) == 1 && !ev.Test {
+		b.ReplyTo = to.String()
+	}
 	b.Unsaid = n.Unsaid(b.Text)
 	b.Edition = editionOf(&b, events)
 	return payload.WriteJSON(b)
@@ -263,7 +267,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password, Grant: c.grant,
 		From: c.from.String(), MessageID: b.Edition.messageID(d, domain), Date: b.Edition.date(d),
 		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Unsubscribe: b.Unsubscribe, Later: d.Later,
-		Header: c.referenceHeaders(d),
+		Header: c.referenceHeaders(d), ReplyTo: b.ReplyTo,
 	}
 	if m.Date.IsZero() {
 		m.Date = now

@@ -38,7 +38,7 @@ func (s *Service) call(ctx context.Context, conn adapter.Connection, d *event.De
 	return status, retryOnClockSkew(verdict, answer, now)
 }
 
-// buildCall returns the call for a delivery. A mail for an agency has its name as the sender, and its reply address.
+// buildCall returns the call for a delivery. A mail for an agency has its name as the sender, and its reply address unless it has its own.
 func (s *Service) buildCall(conn adapter.Connection, d *event.Delivery, now time.Time) (*event.Call, error) {
 	if d.Agency == "" || d.Category != event.EmailService {
 		return conn.Call(d, now)
@@ -49,8 +49,8 @@ func (s *Service) buildCall(conn adapter.Connection, d *event.Delivery, now time
 		}
 	}
 	call, err := conn.Call(d, now)
-	if to := s.Registry.SettingsOf(d.Agency).ReplyTo; err == nil && call.Mail != nil && to != "" {
-		call.Mail.ReplyTo = to
+	if err == nil && call.Mail != nil && call.Mail.ReplyTo == "" {
+		call.Mail.ReplyTo = s.Registry.SettingsOf(d.Agency).ReplyTo
 	}
 	return call, err
 }

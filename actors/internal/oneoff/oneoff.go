@@ -71,11 +71,11 @@ func (s *Sender) Test(ctx context.Context, id, eventType string) (event.Attempt,
 }
 
 // Tell sends an event within the limits of the call slots and of a shared account, and returns the attempt. Every
-// event except a verification code or an invitation is marked as a test.
+// event except a verification code, an invitation or a list of links is marked as a test.
 func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error) {
 	in, now := &entry.Integration, s.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
-	ev.Test = ev.Type != adapter.TypeAddressCode && ev.Type != adapter.TypeTeamInvitation
+	ev.Test = !slices.Contains([]string{adapter.TypeAddressCode, adapter.TypeTeamInvitation, adapter.TypeWeddingLinks}, ev.Type)
 	if ev.Test {
 		ctx = delivery.WithNewLogin(ctx)
 	}

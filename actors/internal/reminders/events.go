@@ -42,6 +42,7 @@ func (d *Dispatcher) newEvent(w *wedding.Wedding, id, prefix, eventType string, 
 func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
 	sum := w.Summary(&wedding.Statement{})
 	about := event.PlannerNotice{CoupleID: w.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, State: string(n.State), Version: n.Version}
+	about.Link = d.Weddings.Page(w.ID)
 	d.identify(w, n, &about)
 	eventType := event.WeddingCallNeeded
 	if a := n.Answer; a != nil {
@@ -51,11 +52,10 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 		}
 	} else if r := n.Remark; r != nil {
 		eventType, about.Kind, about.Comment, about.Via, about.By = event.WeddingReplied, r.Kind, r.Text, r.Via, r.By
-		about.Unverified, about.Unclear, about.Link = r.Unverified, r.Unclear, d.Weddings.Page(w.ID)
+		about.Unverified, about.Unclear = r.Unverified, r.Unclear
 		about.Withheld = r.Withheld
 	} else if c := n.Conflict; c != nil {
 		eventType, about.State, about.Fact, about.Value, about.Previous = event.WeddingConflict, c.Kind, c.Fact, c.Value, c.OtherValue
-		about.Link = d.Weddings.Page(w.ID)
 		if c.Kind == wedding.Disputed {
 			about.Value, about.Previous = c.OtherValue, c.Value
 		}
@@ -73,7 +73,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 	return err
 }
 
-// identify adds the name, the roles and the number of a notice's person.
+// identify adds the name, the roles and the addresses of a notice's person.
 func (d *Dispatcher) identify(w *wedding.Wedding, n wedding.Notice, about *event.PlannerNotice) {
 	var roles []string
 	about.Phone = n.Phone
@@ -83,6 +83,7 @@ func (d *Dispatcher) identify(w *wedding.Wedding, n wedding.Notice, about *event
 			continue
 		}
 		about.Participant, about.Name, about.Phone = cmp.Or(about.Participant, row.Participant), cmp.Or(about.Name, row.Name), cmp.Or(about.Phone, row.Phone)
+		about.Email = cmp.Or(about.Email, row.Email())
 		if n.Remark != nil {
 			about.State = string(row.State)
 		}

@@ -156,6 +156,9 @@ func (n *Node) openAPIKeys(ctx context.Context) error {
 		Bucket: n.buckets.config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
 		Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
+	if err == nil {
+		n.Registry.FindPlanners(n.apiKeys.Planners)
+	}
 	return n.opened(err, func(context.Context) { n.apiKeys.Close() })
 }
 

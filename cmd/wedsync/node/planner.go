@@ -59,7 +59,7 @@ func (n *Node) checkPlanner() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
 	}
-	if !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" {
+	if !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" || len(n.apiKeys.Planners("")) > 0 {
 		return
 	}
 	var missed []string

@@ -86,7 +86,7 @@ func scenes(tb testing.TB) []scene {
 		{"no fact", adaptertest.Changed("client.message", `{"text":"Hello"}`, nil, adaptertest.Change("start", "", adaptertest.FourPM)), "Message about a wedding: Noor & Ivo"},
 		{"nothing new", adaptertest.Changed("timeline.updated", `{"ceremonyTime":"`+adaptertest.FourPM+`","previousCeremonyTime":"2031-05-10T09:45:00+02:00"}`, nil), "Timeline updated: Noor & Ivo"},
 		{"rewritten", adaptertest.Changed("timeline.updated", `{"ceremonyTime":"2031-05-10T12:00:00+02:00"}`, nil, start), "Timeline updated: Noor & Ivo"},
-		{"confirmed", adaptertest.PlannerEvent(tb, event.WeddingConfirmed), "Rosa Lind (florist) has confirmed. Amélie & Jonas, Saturday 20 June"},
+		{"confirmed", adaptertest.PlannerEvent(tb, event.WeddingConfirmed), "Rosa Lind (florist) has confirmed, and has left a comment. Amélie & Jonas, Saturday 20 June"},
 		{"declined", adaptertest.PlannerEvent(tb, event.WeddingDeclined), "Rosa Lind (florist) can't make it. Amélie & Jonas, Saturday 20 June"},
 		{"call", adaptertest.PlannerEvent(tb, event.WeddingCallNeeded), "Please call Rosa Lind (florist): +33639980142. Amélie & Jonas, Saturday 20 June"},
 		{"preflight", adaptertest.PlannerEvent(tb, event.WeddingPreflight), "Next 7 days: 1 thing needs your attention"},

@@ -44,6 +44,7 @@ type Notice struct {
 	Withdrawn bool   // that is because she was removed, or her bookings are cancelled
 	First     bool   // it is the first notice of the wedding's start
 	Phone     string // the number that the planner should call
+	ReplyTo   string // the address of the person whom a planner's notice is about
 	Page      string // the URL of the wedding's page, on which the planner does the Todo
 
 	Token, Link string // for confirming; see event.WeddingSummary

@@ -22,6 +22,7 @@ func (n *Notice) aboutPerson(ev *event.Event, p payload.Object) (l localTime, wh
 	if start := l.read(p.Scalar(payload.CeremonyTime)); !start.IsZero() {
 		n.Place = l.shortDate(start) // never "today", because the message may be held
 	}
+	n.ReplyTo = p.Scalar("email")
 	who = cmp.Or(shortText(p, "name"), shortText(p, "participant"), l.Say("a participant"))
 	if role := shortText(p, "role"); role != "" {
 		who += " (" + role + ")"
@@ -37,6 +38,10 @@ func (n *Notice) describeAnswer(ev *event.Event, p payload.Object) {
 	switch ev.Type {
 	case event.WeddingConfirmed:
 		n.Title, phone = l.Say("%s has confirmed", who), ""
+		if p.Scalar("comment") != "" {
+			n.Title, phone = l.Say("%s has confirmed, and has left a comment", who), shortText(p, "phone")
+			n.Todo = l.Say("You can mark this as read on the wedding's page.")
+		}
 	case event.WeddingDeclined:
 		n.Title, n.Todo = l.Say("%s can't make it", who), l.Say("Please get in touch, or find a replacement.")
 	default:
@@ -47,6 +52,9 @@ func (n *Notice) describeAnswer(ev *event.Event, p payload.Object) {
 		n.Todo = l.Say("Afterwards, record the answer on the wedding's page.")
 	}
 	n.Title, n.Phone = capitalize(n.Title), phone
+	if n.Todo != "" {
+		n.linkToPage(p)
+	}
 	var ceremony string
 	if start := l.read(p.Scalar(payload.CeremonyTime)); !start.IsZero() {
 		ceremony = l.full(start)
@@ -87,6 +95,8 @@ func (n *Notice) describeReply(ev *event.Event, p payload.Object) {
 	switch p.Scalar("kind") {
 	case "comment":
 		n.Title = l.Say("%s has left a comment", who)
+	case "question":
+		n.Title = l.Say("%s has a question", who)
 	case "automatic":
 		n.Title = l.Say("automatic reply from %s", who)
 	case "maybe":
