@@ -105,7 +105,7 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "table knows no domain" }
         imports:
-          files: ["${config-path}/edge/input/clients/*.go", "${config-path}/edge/input/contacts/*.go", "${config-path}/edge/input/weddings/*.go", "!$test"]
+          files: ["${config-path}/edge/input/clients/*.go", "${config-path}/edge/input/contacts/*.go", "${config-path}/edge/input/schedule/*.go", "${config-path}/edge/input/weddings/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/edge/input]
           deny:

@@ -27,32 +27,12 @@ type when struct {
 	offset   *time.Location // nil unless the cell has a UTC offset
 }
 
-var (
-	clockForm = regexp.MustCompile(`^(\d{1,2})(?: ?[:.hu] ?(\d\d)(?::(\d\d)(?:\.\d+)?)?)? ?(?:([ap])\.? ?m\.?|uhr|uur|hrs|[hu])?$`)
-	// dayAndClock requires more than a number of the time, which could otherwise be the end of the date.
-	dayAndClock = regexp.MustCompile(`(?i)^(.*?\d)(?:T|,? (?:at |um |à |a las |alle |om |- )?)(\d{1,2}(?:[:.]\d\d| ?[a-z]).*|noon|midnight)$`)
-)
+// dayAndClock requires more than a number of the time, which could otherwise be the end of the date.
+var dayAndClock = regexp.MustCompile(`(?i)^(.*?\d)(?:T|,? (?:at |um |à |a las |alle |om |- )?)(\d{1,2}(?:[:.]\d\d| ?[a-z]).*|noon|midnight)$`)
 
-// readClock reads a time of day, such as 16:00, 16.30 Uhr, 16h30 or 4 pm.
 func readClock(text string) (when, bool) {
-	text = strings.ToLower(text)
-	m := clockForm.FindStringSubmatch(cmp.Or(map[string]string{"noon": "12:00", "midnight": "00:00"}[text], text))
-	if m == nil {
-		return when{}, false
-	}
-	hour, _ := strconv.Atoi(m[1])
-	minute, _ := strconv.Atoi(m[2]) // 0 if there is none
-	second, _ := strconv.Atoi(m[3])
-	if half := m[4]; half != "" {
-		if hour > 12 {
-			return when{}, false
-		}
-		hour = hour%12 + map[string]int{"p": 12}[half]
-	}
-	clock := time.Duration(hour*3600+minute*60+second) * time.Second
-	mayBePM := m[4] == "" && m[1][0] != '0' && hour < 12
-	valid := minute < 60 && second < 60 && clock <= 24*time.Hour
-	return when{clock: clock, hasClock: true, mayBePM: mayBePM}, valid
+	c, ok := table.ReadClock(text)
+	return when{clock: c.Since, hasClock: ok, mayBePM: c.Unmarked && c.Since < 12*time.Hour}, ok
 }
 
 func (r *record) readWhen(field string) (w when, err error) {

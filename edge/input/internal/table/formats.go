@@ -26,7 +26,7 @@ func (t *Table) readCSV(raw []byte) ([]Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n")) // classic Mac line endings
+	text = withNewlines(text)
 	skipped := 0
 	separators := ";,\t|"
 	if first, rest, _ := bytes.Cut(text, []byte("\n")); len(first) >= 5 && strings.EqualFold(string(first[:4]), "sep=") { // Excel's separator declaration
@@ -45,6 +45,11 @@ func (t *Table) readCSV(raw []byte) ([]Row, error) {
 		}
 	}
 	return parse(text, best, skipped, math.MaxInt)
+}
+
+// withNewlines replaces the line endings of Windows and of the classic Mac.
+func withNewlines(text []byte) []byte {
+	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }
 
 // parse parses up to limit rows of CSV. On error, it also returns the rows read so far.
@@ -102,18 +107,27 @@ func tooWide(text []byte, separator rune) bool {
 	return false
 }
 
-// readExcel reads the sheet that matches the schema.
-func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
+// openWorkbook also returns the workbook's uncompressed size.
+func openWorkbook(raw []byte) (*excelize.File, uint64, error) {
 	if isOldExcel(raw) {
-		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
+		return nil, 0, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
 	size, err := checkWorkbook(raw)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	f, err := excelize.OpenReader(bytes.NewReader(raw), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
 	if err != nil {
-		return nil, fmt.Errorf("the workbook cannot be read: %w", err)
+		return nil, 0, fmt.Errorf("the workbook cannot be read: %w", err)
+	}
+	return f, size, nil
+}
+
+// readExcel reads the sheet that matches the schema.
+func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
+	f, size, err := openWorkbook(raw)
+	if err != nil {
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	var found []string

@@ -1,0 +1,75 @@
+package table
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+)
+
+// Readings returns the ways to read a file that need not have a header. A workbook has one for each sheet. Text has its whole lines
+// first, and then one for each separator that it contains. It may be in Windows-1252.
+func Readings(raw []byte) ([][]Row, error) {
+	if IsExcel(raw) {
+		return sheets(raw)
+	}
+	text, err := (&Table{options: Options{Preview: true}}).decode(raw)
+	if err != nil {
+		return nil, err
+	}
+	text = withNewlines(text)
+	lines, err := split(text, "\n")
+	if err != nil {
+		return nil, err
+	}
+	all := [][]Row{lines}
+	for _, separator := range "\t;,|" {
+		if !bytes.ContainsRune(text, separator) {
+			continue
+		}
+		rows, err := parse(text, separator, 0, math.MaxInt)
+		if err != nil { // typed text has quotation marks anywhere
+			rows, err = split(text, string(separator))
+		}
+		if err == nil {
+			all = append(all, rows)
+		}
+	}
+	return all, nil
+}
+
+// split reads text without regard to quotation marks.
+func split(text []byte, separator string) ([]Row, error) {
+	var g grid
+	for line := range strings.Lines(string(text)) {
+		r := Row{Line: len(g.rows) + 1}
+		for _, cell := range strings.SplitN(strings.TrimSuffix(line, "\n"), separator, maxColumns+1) {
+			r.Cells = append(r.Cells, Cell{cell, cell})
+		}
+		if err := g.add(r); err != nil {
+			return nil, err
+		}
+	}
+	return g.rows, nil
+}
+
+// sheetsRead limits the sheets of a workbook that Readings returns.
+const sheetsRead = 20
+
+func sheets(raw []byte) (all [][]Row, err error) {
+	f, _, err := openWorkbook(raw)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	names := f.GetSheetList()
+	for _, sheet := range names[:min(len(names), sheetsRead)] {
+		rows, err := readSheet(f, sheet)
+		if err != nil {
+			return nil, fmt.Errorf("sheet %s: %w", sheet, err)
+		}
+		all = append(all, rows)
+	}
+	return all, nil
+}

@@ -1,0 +1,181 @@
+package schedule
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+// column is what a column of a table holds.
+type column int
+
+const (
+	unused column = iota
+	timeColumn
+	endColumn
+	durationColumn
+	titleColumn
+	whoColumn
+	placeColumn
+	noteColumn
+	dayColumn
+)
+
+// titles has each column's titles, as [table.Plain] returns them.
+var titles = map[column]string{
+	timeColumn:     "time times start starts starttime from when begin begins zeit uhrzeit beginn von wann heure horaire debut hora inicio ora orario inizio",
+	endColumn:      "end ends endtime until to finish ende bis fin fine",
+	durationColumn: "duration durationmin durationmins durationminutes length lengthmin min mins minutes lasts dauer duree duracion durata",
+	titleColumn: "what item event activity title task action description was programm programmpunkt ablauf quoi activite etape evenement " +
+		"que actividad evento cosa attivita",
+	whoColumn: "who whos vendor vendors supplier suppliers responsible owner people person role roles lead team wer dienstleister " +
+		"verantwortlich qui prestataire prestataires responsable quien proveedor chi fornitore",
+	placeColumn: "where location place venue room wo ort ou lieu donde lugar dove luogo",
+	noteColumn:  "note notes comment comments details remarks notiz notizen bemerkung hinweis remarque remarques nota notas",
+	dayColumn:   "day date tag datum jour dia fecha giorno data",
+}
+
+// headerWithin is the number of rows among which the header is sought.
+const headerWithin = 15
+
+// columns says what each column holds.
+type columns []column
+
+func (cs columns) has(c column) bool { return slices.Contains(cs, c) }
+
+// findColumns returns the meaning of each column, and the index of the header row, which is -1 if there is none.
+func (r *reader) findColumns(rows []table.Row) (_ columns, header int) {
+	for i, row := range rows[:min(len(rows), headerWithin)] {
+		if cs := titledColumns(row); cs.has(timeColumn) && len(filled(row)) > 1 && !slices.ContainsFunc(row.Cells, isSpan) {
+			if at := slices.Index(cs, unused); !cs.has(titleColumn) && at >= 0 {
+				cs[at] = titleColumn
+			} else if at := slices.Index(cs, noteColumn); !cs.has(titleColumn) && at >= 0 {
+				cs[at] = titleColumn
+			}
+			return cs, i
+		}
+	}
+	return r.guessColumns(rows), -1
+}
+
+// titledColumns reads a row as a header. A second column of titles, such as Description beside Event, has notes.
+func titledColumns(row table.Row) (cs columns) {
+	for _, cell := range row.Cells {
+		found, title := unused, table.Plain(cell.Text)
+		for c, all := range titles {
+			if slices.Contains(strings.Fields(all), title) {
+				found = c
+			}
+		}
+		if found == titleColumn && cs.has(found) {
+			found = noteColumn
+		}
+		if cs.has(found) && found != noteColumn && found != whoColumn {
+			found = unused
+		}
+		cs = append(cs, found)
+	}
+	return cs
+}
+
+// guessColumns finds the columns of a table without a header from their values.
+func (r *reader) guessColumns(rows []table.Row) (cs columns) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row table.Row) bool { return len(filled(row)) < 2 })
+	var texts, known []int
+	for at, cells := range byColumn(rows) {
+		mostly := func(is func(table.Cell) bool) bool { return share(cells, is) > 0.5 }
+		found := unused
+		switch timed := cs.has(timeColumn); {
+		case len(cells) == 0:
+		case !timed && mostly(isSpan):
+			found = timeColumn
+		case timed && mostly(isSpan) && !mostly(isShort):
+			found = endColumn
+		case timed && mostly(isDuration):
+			found = durationColumn
+		case mostly(isDuration): // the rows are numbered
+		case !timed && mostly(func(c table.Cell) bool { _, ok := r.readDay(c.Words()); return ok }):
+			found = dayColumn
+		default:
+			if texts = append(texts, at); share(cells, func(c table.Cell) bool { return r.namesSomebody(c.Words()) }) > 0.3 {
+				known = append(known, at)
+			}
+		}
+		cs = append(cs, found)
+	}
+	order := []column{titleColumn, placeColumn}
+	if len(known) > 0 && len(texts) > 1 {
+		who := known[len(known)-1]
+		cs[who], texts = whoColumn, slices.DeleteFunc(texts, func(at int) bool { return at == who })
+	} else if len(texts) > 2 {
+		order = []column{titleColumn, whoColumn, placeColumn}
+	}
+	for i, at := range texts {
+		if cs[at] = noteColumn; i < len(order) {
+			cs[at] = order[i]
+		}
+	}
+	return cs
+}
+
+// byColumn returns the cells of each column that are not empty.
+func byColumn(rows []table.Row) (all [][]table.Cell) {
+	for _, row := range rows {
+		for at, c := range row.Cells {
+			if at == len(all) {
+				all = append(all, nil)
+			}
+			if c.Words() != "" {
+				all[at] = append(all[at], c)
+			}
+		}
+	}
+	return all
+}
+
+func share(cells []table.Cell, is func(table.Cell) bool) float64 {
+	n := 0.0
+	for _, c := range cells {
+		if is(c) {
+			n++
+		}
+	}
+	return n / float64(max(len(cells), 1))
+}
+
+// readCells reads a row of a table. One whose time is empty has that of the row above, as under a merged cell.
+func (r *reader) readCells(row table.Row, cs columns) entry {
+	e, written := entry{Item: Item{Line: row.Line}}, ""
+	for at, cell := range row.Cells[:min(len(row.Cells), len(cs))] {
+		switch text := cell.Words(); cs[at] {
+		case timeColumn:
+			written = text
+			e.span.start, e.span.end, e.Timed = readSpanCell(cell)
+		case endColumn:
+			if end, _, ok := readSpanCell(cell); ok {
+				e.span.end = &end
+			}
+		case durationColumn:
+			e.Duration, _ = readDuration(text)
+		case titleColumn:
+			e.Title = text
+		case whoColumn:
+			r.addWho(&e.Item, text)
+		case placeColumn:
+			e.Place = text
+		case noteColumn:
+			e.Note = strings.TrimSpace(e.Note + " " + text)
+		case dayColumn:
+			e.day, e.dated = r.readDay(text)
+		case unused:
+		}
+	}
+	if title, minutes := cutDuration(e.Title); e.Duration == 0 {
+		e.Title, e.Duration = title, minutes
+	}
+	if last := len(r.entries) - 1; written == "" && last >= 0 {
+		e.span.start, e.Timed = r.entries[last].span.start, true
+	}
+	return e
+}

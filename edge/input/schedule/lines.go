@@ -1,0 +1,129 @@
+package schedule
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+var (
+	bullet    = regexp.MustCompile(`^(?:[-–—•·*▪◦]+|\d{1,3}[.)] )\s*`)
+	bracketed = regexp.MustCompile(`\s*[(\[]([^()\[\]]*)[)\]]`)
+	dash      = regexp.MustCompile(` [-–—|] `)
+	and       = regexp.MustCompile(`(?i)\s*[/&+]\s*| (?:and|und|et|y|e) `)
+	at        = regexp.MustCompile(`(?i) (?:at|um|à|a las|alle)$`)
+)
+
+// spanWords is the most words in a span, as in "3:30 p. m. to 4:15 p. m.".
+const spanWords = 7
+
+// readLine reads a line such as "3:30pm Ceremony (45 min) - Officiant @ Chapel". The time may also come last.
+func (r *reader) readLine(line int, text string) entry {
+	e := entry{Item: Item{Line: line}}
+	text, e.Duration = cutDuration(bullet.ReplaceAllString(text, ""))
+	text = e.cutSpan(strings.Fields(text))
+	text, e.Place, _ = strings.Cut(text, " @ ")
+	text = bracketed.ReplaceAllStringFunc(text, func(group string) string {
+		if names := bracketed.FindStringSubmatch(group)[1]; r.namesSomebody(names) {
+			r.addWho(&e.Item, names)
+			return ""
+		}
+		return group
+	})
+	var title []string
+	for i, part := range dash.Split(text, -1) {
+		if minutes, ok := readDuration(part); i > 0 && ok && !isNumber(part) {
+			e.Duration = minutes
+		} else if i > 0 && r.namesSomebody(part) {
+			r.addWho(&e.Item, part)
+		} else {
+			title = append(title, part)
+		}
+	}
+	e.Title = strings.TrimSpace(strings.Join(title, " – "))
+	return e
+}
+
+// cutSpan sets the entry's span from the first or the last words of a line, and returns the others.
+func (e *entry) cutSpan(words []string) string {
+	const around = " -–—:|,;"
+	take := func(some []string) bool {
+		text := strings.Trim(strings.Join(some, " "), around)
+		if !isNumber(text) {
+			e.span.start, e.span.end, e.Timed = readSpan(text)
+		}
+		return e.Timed
+	}
+	for n := min(len(words), spanWords); n > 0; n-- {
+		if take(words[:n]) {
+			return strings.Trim(strings.Join(words[n:], " "), around)
+		}
+	}
+	for n := max(len(words)-spanWords, 1); n < len(words); n++ {
+		if take(words[n:]) {
+			return at.ReplaceAllString(strings.Trim(strings.Join(words[:n], " "), around), "")
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// cutDuration returns a text without a duration in brackets, and its minutes.
+func cutDuration(text string) (rest string, minutes int) {
+	rest = bracketed.ReplaceAllStringFunc(text, func(group string) string {
+		inner := bracketed.FindStringSubmatch(group)[1]
+		n, ok := readDuration(inner)
+		if !ok || isNumber(inner) || minutes > 0 {
+			return group
+		}
+		minutes = n
+		return ""
+	})
+	return rest, minutes
+}
+
+// These lists have words as [table.Plain] returns them.
+const (
+	everybody = "everybody everyone all allvendors allsuppliers alle tous toutlemonde todos tutti"
+	// usualRoles are recognized although the wedding has no such supplier yet.
+	usualRoles = "photographer photographers photo videographer video florist caterer catering dj band officiant celebrant registrar venue " +
+		"driver baker hairmakeup stylist planner coordinator bride groom couple guests family bridesmaids groomsmen " +
+		"fotograf fotografin floristin standesamt brautpaar gaste photographe fleuriste traiteur maries fotografo florista fiorista"
+)
+
+func listed(list, word string) bool { return slices.Contains(strings.Fields(list), table.Plain(word)) }
+
+func (r *reader) recognizes(name string) bool {
+	return listed(everybody, name) || listed(usualRoles, name) || r.Knows != nil && r.Knows(name)
+}
+
+// names splits a list of names and roles. It keeps one such as "Bloom & Wild" whole.
+func (r *reader) names(text string) (all []string) {
+	if r.recognizes(text) {
+		return []string{text}
+	}
+	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == ',' || c == ';' }) {
+		name = strings.TrimSpace(name)
+		if parts := and.Split(name, -1); !r.recognizes(name) && slices.ContainsFunc(parts, r.recognizes) {
+			all = append(all, parts...)
+		} else {
+			all = append(all, name)
+		}
+	}
+	return slices.DeleteFunc(all, func(name string) bool { return table.Plain(name) == "" })
+}
+
+func (r *reader) namesSomebody(text string) bool {
+	return slices.ContainsFunc(r.names(text), r.recognizes)
+}
+
+func (r *reader) addWho(item *Item, text string) {
+	for _, name := range r.names(text) {
+		if listed(everybody, name) {
+			item.Everybody = true
+		} else {
+			item.Who = append(item.Who, name)
+		}
+	}
+}

@@ -1,0 +1,156 @@
+// Package schedule reads a wedding's run sheet from pasted text, or from a CSV or Excel file. A planner checks the result in a
+// draft, so it guesses what is ambiguous, and reports the lines that it leaves out.
+//
+// The package starts no goroutine and holds no state.
+package schedule
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+// Limits on the input.
+const (
+	MaxBytes = 2 << 20
+	maxRows  = 2000 // that are not empty
+)
+
+// Options describes the wedding.
+type Options struct {
+	Date  time.Time              // its day; if it is zero, weekdays and dates mean nothing
+	Knows func(name string) bool // reports whether it has a supplier with a name or a role
+}
+
+// Item is an entry of the run sheet.
+type Item struct {
+	Line     int
+	Timed    bool
+	Start    int // in minutes from the midnight that begins the wedding day
+	Duration int // in minutes
+
+	Title, Place, Note string
+	Who                []string // names and roles
+	Everybody          bool
+}
+
+// Sheet is the result of [Read].
+type Sheet struct {
+	Items   []Item
+	Skipped []string // the lines that are neither items nor headings of columns or days
+}
+
+// entry is an item whose start is still as it was written.
+type entry struct {
+	Item
+	span  span
+	day   int // after the wedding day
+	dated bool
+}
+
+// Read returns the items in a text or a file, in their order. Of a workbook, it reads the sheet with the most times.
+func Read(raw []byte, o Options) (*Sheet, error) {
+	if len(raw) > MaxBytes {
+		return nil, fmt.Errorf("it has %d KiB, but the limit is %d KiB; copy only the schedule's rows", len(raw)>>10, MaxBytes>>10)
+	}
+	readings, err := table.Readings(raw)
+	if err != nil {
+		return nil, err
+	}
+	rows := bestReading(readings)
+	if len(rows) > maxRows {
+		return nil, fmt.Errorf("it has %d lines, but the limit is %d; copy only the schedule's rows", len(rows), maxRows)
+	}
+	r := reader{Options: o}
+	r.readRows(rows)
+	return r.sheet(), nil
+}
+
+// bestReading returns the rows of the reading with the most cells that are times, without the empty ones. The first reading wins unless
+// another has a time in a fair share of its rows.
+func bestReading(readings [][]table.Row) (best []table.Row) {
+	most := 0
+	for _, rows := range readings {
+		rows = slices.DeleteFunc(rows, func(r table.Row) bool { return len(filled(r)) == 0 })
+		timed := 0
+		for _, r := range rows[:min(len(rows), maxRows)] {
+			if len(filled(r)) > 1 && slices.ContainsFunc(r.Cells, isSpan) {
+				timed++
+			}
+		}
+		if timed*4 < len(rows) {
+			timed = 0
+		}
+		if len(best) == 0 || timed > most {
+			best, most = rows, timed
+		}
+	}
+	return best
+}
+
+// filled returns the texts of a row's cells that have one.
+func filled(r table.Row) (texts []string) {
+	for _, c := range r.Cells {
+		if text := c.Words(); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+// reader collects the entries of one reading.
+type reader struct {
+	Options
+	entries []entry
+	untimed []entry // lines without a time
+	day     int     // of the last heading
+	dated   bool    // there has been such a heading
+}
+
+func (r *reader) readRows(rows []table.Row) {
+	columns, header := r.findColumns(rows)
+	for i, row := range rows {
+		text := strings.Join(filled(row), " - ")
+		switch {
+		case i == header:
+		case len(filled(row)) > 1 && columns.has(timeColumn) && i > header:
+			r.add(r.readCells(row, columns), text)
+		default:
+			r.add(r.readLine(row.Line, text), text)
+		}
+	}
+}
+
+// add adds an entry, unless it has no time. text is its whole line, which may be the heading of a day.
+func (r *reader) add(e entry, text string) {
+	if !e.Timed || e.Title == "" {
+		if day, ok := r.readDay(text); ok {
+			r.day, r.dated = day, true
+		} else {
+			r.untimed = append(r.untimed, entry{Item: Item{Line: e.Line, Title: text}})
+		}
+		return
+	}
+	if e.dated {
+		r.day, r.dated = e.day, true
+	}
+	e.day, e.dated = r.day, r.dated
+	r.entries = append(r.entries, e)
+}
+
+// sheet returns the result. If no line has a time, the lines are titles whose times the planner has yet to enter.
+func (r *reader) sheet() *Sheet {
+	s := &Sheet{Items: placed(r.entries)}
+	for _, e := range r.untimed {
+		if len(r.entries) == 0 {
+			s.Items = append(s.Items, r.readLine(e.Line, e.Title).Item)
+		} else {
+			s.Skipped = append(s.Skipped, fmt.Sprintf("%.80s", e.Title))
+		}
+	}
+	s.Items = slices.DeleteFunc(s.Items, func(item Item) bool { return item.Title == "" })
+	return s
+}

@@ -1,0 +1,209 @@
+package schedule
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+// In minutes.
+const (
+	hour    = 60
+	halfDay = 12 * hour
+	fullDay = 24 * hour
+)
+
+// span is a start and perhaps an end, as they were written.
+type span struct {
+	start table.Clock
+	end   *table.Clock
+}
+
+func minutes(c table.Clock) int { return int(c.Since / time.Minute) }
+
+var (
+	until    = regexp.MustCompile(`(?i) ?[-–—] ?| (?:to|until|till|bis|à|a) `)
+	roughly  = regexp.MustCompile(`(?i)^(?:~|approx\.?|around|from|ca\.?|ab|vers) ?`)
+	military = regexp.MustCompile(`^([01]\d|2[0-3])([0-5]\d)$`)
+
+	durationForm = regexp.MustCompile(`^(?:(\d{1,2}(?:[.,]\d+)?) ?(?:hours?|hrs?|h|std|stunden?|heures?|horas?|or[ae])\.? ?)?` +
+		`(?:(\d{1,4}) ?(?:min[a-z]*|mn|m|'|′)?\.?)?$`)
+	clockDuration = regexp.MustCompile(`^(\d{1,2}):(\d\d)(?::00)?(?: ?h)?$`)
+)
+
+func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
+
+// readSpan reads a time of day, or a range such as 3:30-4:15pm.
+func readSpan(text string) (start table.Clock, end *table.Clock, ok bool) {
+	parts := until.Split(roughly.ReplaceAllString(text, ""), 2)
+	if start, ok = table.ReadClock(military.ReplaceAllString(parts[0], "$1:$2")); !ok || len(parts) == 1 {
+		return start, nil, ok
+	}
+	last, ok := table.ReadClock(military.ReplaceAllString(parts[1], "$1:$2"))
+	if !ok {
+		return start, nil, listed("late end close onwards ende openend", parts[1])
+	}
+	return start, &last, true
+}
+
+// readSpanCell is like readSpan. Excel stores a time of day as the fraction of a number, however it shows it.
+func readSpanCell(c table.Cell) (start table.Clock, end *table.Clock, ok bool) {
+	if start, end, ok = readSpan(c.Words()); ok {
+		return start, end, true
+	}
+	serial, err := strconv.ParseFloat(c.Raw, 64)
+	if err != nil || !strings.Contains(c.Text, ":") || !(serial >= 0 && serial < 1e6) {
+		return start, nil, false
+	}
+	_, fraction := math.Modf(serial)
+	return table.Clock{Since: time.Duration(math.Round(fraction*fullDay)) * time.Minute}, nil, true
+}
+
+// isSpan reports whether a cell is a time even without a column's title that says so.
+func isSpan(c table.Cell) bool {
+	_, _, ok := readSpanCell(c)
+	return ok && (!isNumber(c.Words()) || military.MatchString(c.Words()))
+}
+
+// isShort reports whether a cell such as 0:45 or 1h30 is more likely a duration than a time of day.
+func isShort(c table.Cell) bool {
+	n, ok := readDuration(c.Words())
+	return ok && n <= 2*hour
+}
+
+func isDuration(c table.Cell) bool { _, ok := readDuration(c.Words()); return ok }
+
+// readDuration returns the minutes in a text such as 45, 45 min, 1h30, 1.5 hours or 1:30.
+func readDuration(text string) (int, bool) {
+	text = strings.ToLower(roughly.ReplaceAllString(strings.TrimSpace(text), ""))
+	m := clockDuration.FindStringSubmatch(text)
+	if m == nil {
+		m = durationForm.FindStringSubmatch(text)
+	}
+	if m == nil || text == "" {
+		return 0, false
+	}
+	hours, _ := strconv.ParseFloat(strings.Replace(m[1], ",", ".", 1), 64) // 0 if there are none
+	rest, _ := strconv.Atoi(m[2])
+	if n := int(math.Round(hours*hour)) + rest; n <= fullDay {
+		return n, true
+	}
+	return 0, false
+}
+
+// weekdays has the names of each day from Sunday on, as [table.Plain] returns them.
+var weekdays = []string{
+	"sunday sun sonntag dimanche domingo domenica", "monday mon montag lundi lunes lunedi", "tuesday tue dienstag mardi martes martedi",
+	"wednesday wed mittwoch mercredi miercoles mercoledi", "thursday thu donnerstag jeudi jueves giovedi",
+	"friday fri freitag vendredi viernes venerdi", "saturday sat samstag samedi sabado sabato",
+}
+
+// relativeDays has the names of the day before the wedding, of its own, and of the day after.
+var relativeDays = []string{
+	"daybefore thedaybefore eveningbefore nightbefore vortag vorabend laveille veille",
+	"weddingday theweddingday hochzeitstag jourj",
+	"dayafter thedayafter nextday morningafter folgetag lendemain lelendemain",
+}
+
+// readDay returns the number of days from the wedding to the day that a heading or a cell names.
+func (r *reader) readDay(text string) (day int, ok bool) {
+	if at := slices.IndexFunc(relativeDays, func(names string) bool { return listed(names, text) }); at >= 0 {
+		return at - 1, true
+	}
+	if r.Date.IsZero() {
+		return 0, false
+	}
+	first, _, _ := strings.Cut(text, " ")
+	for _, day := range []int{0, -1, 1, -2, 2, -3, 3} {
+		date := r.Date.AddDate(0, 0, day)
+		if listed(weekdays[date.Weekday()], first) {
+			return day, true
+		}
+		for _, layout := range []string{time.DateOnly, "02.01.2006", "2.1.2006", "02/01/2006", "1/2/2006", "01/02/2006", "01-02-06", "1/2/06", "2 January 2006", "January 2, 2006"} {
+			if strings.EqualFold(date.Format(layout), text) {
+				return day, true
+			}
+		}
+	}
+	return 0, false
+}
+
+// placed returns the entries' items with their starts and durations. Unless the sheet has a 24-hour clock, the order of its
+// lines decides between am and pm. The first time is tried both ways.
+func placed(entries []entry) []Item {
+	has24Hours := slices.ContainsFunc(entries, func(e entry) bool { return e.span.start.Hours24 })
+	if has24Hours {
+		items, _ := place(entries, false, 0)
+		return items
+	}
+	early, earlyDoubts := place(entries, true, 5*hour)
+	usual, usualDoubts := place(entries, true, 7*hour)
+	if earlyDoubts < usualDoubts {
+		return early
+	}
+	return usual
+}
+
+// place is like placed. If guess is set, an unmarked time is the next one that the clock shows, and a day begins no earlier than dawn.
+// doubts counts the times that come out unlikely.
+func place(entries []entry, guess bool, dawn int) (items []Item, doubts int) {
+	previous, afterEvening := -1, false
+	for i, e := range entries {
+		if i > 0 && e.day != entries[i-1].day {
+			previous, afterEvening = -1, false
+		}
+		start := minutes(e.span.start)
+		switch {
+		case guess && e.span.start.Unmarked:
+			var likely bool
+			if start, likely = e.span.guess(previous, dawn); !likely {
+				doubts++
+			}
+		case start < 6*hour && afterEvening, start < 4*hour && !e.dated:
+			start += fullDay
+		}
+		previous, e.Start = start, e.day*fullDay+start
+		if start < fullDay {
+			afterEvening = start >= 18*hour
+		}
+		if end := e.span.end; end != nil && e.Duration == 0 {
+			period := fullDay
+			if guess && end.Unmarked {
+				period = halfDay
+			}
+			e.Duration = (minutes(*end) - start + 2*fullDay) % period
+		}
+		items = append(items, e.Item)
+	}
+	return items, doubts
+}
+
+// guess returns the minutes of an unmarked start. previous is the start above it, or negative.
+func (s span) guess(previous, dawn int) (start int, likely bool) {
+	start = minutes(s.start) % halfDay
+	if s.end != nil && !s.end.Unmarked { // as in 3:30-4:15pm
+		end := minutes(*s.end)
+		if end < 6*hour {
+			end += fullDay
+		}
+		return end - (end-start+halfDay)%halfDay, true
+	}
+	earliest := dawn
+	if previous >= 0 {
+		earliest = previous - 90 // the lines may be a little out of order
+	}
+	for _, candidate := range []int{start, start + halfDay, start + fullDay} {
+		if candidate >= earliest && candidate < fullDay+3*hour {
+			return candidate, true
+		}
+	}
+	if start < 7*hour {
+		start += halfDay
+	}
+	return start, false
+}
