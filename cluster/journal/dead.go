@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -79,6 +80,19 @@ func (j *Journal) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDeadLet
 		}
 		q.After = last
 	}
+}
+
+// DeadCounts returns the number of dead letters of each integration that has any.
+func (j *Journal) DeadCounts(ctx context.Context) (map[string]uint64, error) {
+	info, err := j.jet.Info(ctx, streamDead, jetstream.WithSubjectFilter(deadSubject("*")))
+	if err != nil {
+		return nil, j.fail("counting the dead letters", err)
+	}
+	counts := make(map[string]uint64, len(info.State.Subjects))
+	for subject, n := range info.State.Subjects {
+		counts[strings.TrimPrefix(subject, deadSubject(""))] = n
+	}
+	return counts, nil
 }
 
 // NewestDead returns the sequence of the newest dead letter, or 0 if there is none.

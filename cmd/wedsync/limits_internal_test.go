@@ -7,7 +7,7 @@ import "strings"
 var internalLimits = strings.Fields(`
 	access.maxWrites address.maxDigits address.maxDomainBytes analytics.maxBatchBytes analytics.maxBatchRecords
 	analytics.maxBatchWait analytics.maxFilterBytes analytics.maxPoints analytics.maxRetry analytics.maxWindows
-	api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
+	api.MaxDraftBytes api.maxHistoryBytes batch.maxPending bound.maxMessageBytes client.maxBytes client.maxEvents client.maxPause
 	client.maxProblem client.maxWait clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
 	delivery.maxInterval delivery.maxParkPause delivery.maxPostponeDelay delivery.maxRefusalDelay

@@ -19,12 +19,14 @@ import (
 
 // WeddingsSought is the filter for [Local.FindWeddings]. Empty fields match everything, and Limit defaults to 100.
 type WeddingsSought struct {
-	Name   string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
-	From   string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
-	To     string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
-	Agency string `query:"agency" doc:"Lists only this agency's weddings. An agency's API key always does."`
-	After  string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
-	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+	Name    string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
+	From    string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
+	To      string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
+	Agency  string `query:"agency" doc:"Lists only this agency's weddings. An agency's API key always does."`
+	Undated bool   `query:"undated" doc:"Lists only the weddings without a date, which include the postponed ones."`
+	Drafted bool   `query:"drafted" doc:"Lists only the weddings whose draft has not been sent. It requires a planner's API key."`
+	After   string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit   int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 type weddingInput struct {
@@ -70,6 +72,11 @@ func (a *API) findWeddings(ctx context.Context, in *WeddingsSought) (*body[page[
 	if err != nil {
 		return nil, err
 	}
+	if in.Drafted {
+		if err := requirePlanner(ctx, draftsArePlanners); err != nil {
+			return nil, err
+		}
+	}
 	// A search by name is used to find deliveries, so it includes the weddings that only a supplier has described.
 	entries, err := a.findEntries(ctx, q, strings.TrimSpace(in.Name) != "")
 	if err != nil {
@@ -91,6 +98,7 @@ func firstEntries(all []*wedding.Entry, limit int) (_ []*wedding.Entry, next str
 // query validates the input. The query asks for one more entry than fits on the page.
 func (in *WeddingsSought) query() (wedding.Query, error) {
 	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Agency: in.Agency, Limit: in.Limit + 1}
+	q.Match = func(e *wedding.Entry) bool { return (!in.Undated || e.Start == "") && (!in.Drafted || e.Drafted) }
 	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
 		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
 			return q, problem.New(problem.FieldInvalid, "%s %.60q must be a date such as 2027-06-12", f[0], f[1])
@@ -121,9 +129,10 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 	}
 	c := callerOf(ctx).Caller
 	q.Owner, q.AllPrivate = c.Principal(), private && !c.Bound()
+	wanted := q.Match
 	q.Match = func(e *wedding.Entry) bool {
 		listed := private || e.Private == ""
-		return listed && (c.Bound() || seesWedding(c, e))
+		return listed && (wanted == nil || wanted(e)) && (c.Bound() || seesWedding(c, e))
 	}
 	var found []*wedding.Entry
 	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries

@@ -41,6 +41,8 @@ type integration struct {
 	Secrets       []string          `json:"secretNames,omitempty" doc:"The names of the secrets that are set. Omitted from lists and ignored in requests."`
 	OldSecrets    []string          `json:"oldSecrets,omitempty" doc:"The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests."`
 	OldSecretsEnd time.Time         `json:"oldSecretsEnd,omitzero" doc:"When the previous values expire. Omitted if they stay valid until retired. Ignored in requests."`
+
+	ownerName string // from the owner's contact; may be empty
 }
 
 func (a *API) view(e *registry.Entry) integration {
@@ -49,7 +51,7 @@ func (a *API) view(e *registry.Entry) integration {
 	return integration{
 		V: in.V, ID: in.ID, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
 		Channel: in.Channel, Limits: in.Limits, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
-		Problems: problems, Warnings: warnings, Contact: a.cfg.Contacts.OfIntegration(&in),
+		Problems: problems, Warnings: warnings, Contact: a.cfg.Contacts.OfIntegration(&in), ownerName: a.cfg.Contacts.NameOf(in.Owner),
 	}
 }
 

@@ -28,6 +28,7 @@ func (itemFields) Schema(r huma.Registry) *huma.Schema {
 	s.Properties["id"].Description = "It must be left out or match the item's id."
 	s.Properties["start"].Description = "Instead of time and day, a time with its UTC offset. It is ignored together with after, or with a new time."
 	s.Properties["end"].Description, s.Properties["late"].Description = "Ignored; use duration.", "Ignored."
+	s.Properties["hired"].Description = "Ignored."
 	s.PrecomputeMessages()
 	return s
 }
@@ -104,11 +105,12 @@ func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial 
 	var id, start string
 	targets := map[string]any{
 		"title": &item.Title, "time": &item.Time, "day": &item.Day, "after": &item.After, "offset": &item.Offset, "duration": &item.Duration,
-		"place": &item.Place, "note": &item.Note, "participants": &item.Participants, "id": &id, "start": &start, "end": new(string), "late": new(int),
+		"place": &item.Place, "note": &item.Note, "participants": &item.Participants, "roles": &item.Roles, "info": &item.Info,
+		"id": &id, "start": &start, "end": new(string), "late": new(int), "hired": new([]string),
 	}
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		if targets[name] == nil {
-			return item, &event.FieldError{Field: name, Reason: "is not a field of an item; use any of title, time, day, start, after, offset, duration, place, note, participants"}
+			return item, &event.FieldError{Field: name, Reason: "is not a field of an item; use any of title, time, day, start, after, offset, duration, place, note, participants, roles, info"}
 		}
 		reflect.ValueOf(targets[name]).Elem().SetZero() // decoding null would keep the old value
 		if err := json.Unmarshal(f[name], targets[name]); err != nil {

@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"maps"
 	"strings"
 )
 
@@ -96,4 +98,25 @@ func (l Local) ReplayMany(ctx context.Context, f DeadFilter, after uint64, limit
 // Discard deletes a dead letter (discard-dead-letter).
 func (l Local) Discard(ctx context.Context, seq uint64) error {
 	return errOf(call(ctx, l, "discard-dead-letter", l.api.discardDead, &deadInput{seq}))
+}
+
+// deadCounter is implemented by a Dead that can count without listing.
+type deadCounter interface {
+	DeadCounts(ctx context.Context) (map[string]uint64, error)
+}
+
+var _ deadCounter = (*journal.Journal)(nil)
+
+// DeadCounts returns the number of dead letters of each integration that the caller can access. It has the requirements of
+// list-dead-letters.
+func (l Local) DeadCounts(ctx context.Context) (map[string]uint64, error) {
+	return run(ctx, l, "list-dead-letters", func(ctx context.Context) (map[string]uint64, error) {
+		counter, ok := l.api.cfg.Dead.(deadCounter)
+		if !ok {
+			return map[string]uint64{}, nil
+		}
+		counts, err := counter.DeadCounts(ctx)
+		maps.DeleteFunc(counts, func(id string, _ uint64) bool { return !l.api.reachable(callerOf(ctx), id) })
+		return counts, err
+	})
 }

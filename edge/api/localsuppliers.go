@@ -138,8 +138,16 @@ func (l Local) KnowsWedding(id string) bool {
 	return e != nil && e.Private == "" && mayReadWeddings(l.who.Caller)
 }
 
+// HasDraft reports whether a wedding has a draft that the caller may see, according to the index in memory.
+func (l Local) HasDraft(id string) bool {
+	e := l.api.lookupWedding(l.who.Caller, id)
+	return e != nil && e.Drafted && l.who.Plans()
+}
+
 // UnreadWeddings returns the weddings that have unread remarks, whatever their dates. It has the requirements of
 // get-preflight. It reads only the index, so it sets only ID, Couple, Start and Unread.
+//
+// Deprecated: Use [Local.Attention].
 func (l Local) UnreadWeddings(ctx context.Context) (all []Wedding, err error) {
 	err = l.asPlanner(ctx, func(ctx context.Context) error {
 		entries, err := l.api.weddings(ctx).Find(ctx, wedding.Query{})

@@ -162,8 +162,16 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"put-delay":            {path: "/api/weddings/alpha-day/delay", body: `{"minutes":20}`, refused: problem.OwnerBound},
 		"delete-delay":         {path: "/api/weddings/alpha-day/delay", refused: problem.OwnerBound},
 
-		"get-recipients":        wedding("/recipients", ""),
-		"confirm-recipient":     {path: "/api/weddings/alpha-day/recipients/alpha/confirm", body: `{}`, refused: problem.OwnerBound},
+		"get-recipients":       wedding("/recipients", ""),
+		"confirm-recipient":    {path: "/api/weddings/alpha-day/recipients/alpha/confirm", body: `{}`, refused: problem.OwnerBound},
+		"get-draft":            {path: "/api/weddings/alpha-day/draft", refused: problem.OwnerBound},
+		"put-draft":            {path: "/api/weddings/alpha-day/draft", body: `{"revision":1,"items":[]}`, refused: problem.OwnerBound},
+		"add-draft-items":      {path: "/api/weddings/alpha-day/draft/items", body: `{"text":"09:00 Set-up"}`, refused: problem.OwnerBound},
+		"delete-draft":         {path: "/api/weddings/alpha-day/draft", refused: problem.OwnerBound},
+		"get-couple-addresses": {path: "/api/weddings/alpha-day/couple", refused: problem.OwnerBound},
+		"put-couple-addresses": {path: "/api/weddings/alpha-day/couple", body: `{"addresses":[]}`, refused: problem.OwnerBound},
+		"get-attention":        {path: "/api/attention", refused: problem.OwnerBound},
+
 		"get-remarks":           {path: "/api/weddings/alpha-day/remarks", refused: problem.OwnerBound},
 		"read-remarks":          {path: "/api/weddings/alpha-day/remarks/read", body: `{}`, refused: problem.OwnerBound},
 		"withdraw-decline":      {path: "/api/weddings/alpha-day/recipients/alpha/decline", refused: problem.OwnerBound},

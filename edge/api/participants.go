@@ -235,3 +235,22 @@ func (l Local) DeleteParticipant(ctx context.Context, id, participant string) er
 func (l Local) DismissConflict(ctx context.Context, id, fact string) error {
 	return errOf(call(ctx, l, "dismiss-conflict", l.api.dismissConflict, &conflictInput{id, fact}))
 }
+
+// RenameParticipant changes a participant's name and role (put-participant). Her contact gets the new name too, if it has the old one
+// and the caller manages it.
+func (l Local) RenameParticipant(ctx context.Context, id string, p Participant, name, role string) error {
+	_, err := run(ctx, l, "put-participant", func(ctx context.Context) (actors.Contact, error) {
+		renamed := Participant{Name: name, Role: role, Phone: p.Phone, Owner: p.Owner, Channels: p.Channels}
+		stored, err := l.api.storeParticipant(ctx, &putParticipantInput{id, p.ID, "", renamed})
+		by := l.api.editor(ctx, "given with a participant")
+		c := l.api.cfg.Contacts.Of(by, p.Owner)
+		if err != nil || c.ID == "" || c.Name != p.Name || c.Name == stored.Name {
+			return c, err
+		}
+		return l.api.cfg.Contacts.Change(ctx, by, c.ID, func(c *actors.Contact) error {
+			c.Name = stored.Name
+			return nil
+		})
+	})
+	return err
+}

@@ -67,6 +67,12 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *chang
 	}
 	return a.editWedding(ctx, in, func(w *wedding.Wedding, e *actors.WeddingEdit) (err error) {
 		e.Combine, e.Together = in.Combine, in.Together
+		e.Note, e.Sends = in.Body.note(), changes[draftField] != nil
+		if e.Sends {
+			if err := requirePlanner(ctx, draftsArePlanners); err != nil {
+				return err
+			}
+		}
 		if e.Changes, err = changes.resolve(w, e.Author); err != nil {
 			return err
 		}

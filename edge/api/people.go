@@ -150,11 +150,17 @@ func (a *API) MailCode(ctx context.Context, to, code string) error {
 
 // mail sends one message, which is not stored.
 func (a *API) mail(ctx context.Context, tenant, to, eventType string, fields map[string]string) error {
-	in := event.Integration{ID: "sign-in", Vendor: "email", Account: a.MailAccount(), ChargedTo: tenant}
+	in := event.Integration{ID: "sign-in", Account: a.MailAccount(), ChargedTo: tenant}
 	if in.Account == "" {
 		return errors.New("there is no mail account; add one in Settings")
 	}
-	in.Settings, _ = json.Marshal(map[string]string{"to": to, "language": "en"}) // the pages are in English
+	return a.mailThrough(ctx, in, map[string]string{"to": to, "language": "en"}, eventType, fields) // the pages are in English
+}
+
+// mailThrough is like mail, for an integration that is not stored and shares an account.
+func (a *API) mailThrough(ctx context.Context, in event.Integration, settings map[string]string, eventType string, fields map[string]string) error {
+	in.Vendor = "email"
+	in.Settings, _ = json.Marshal(settings) // text cannot fail
 	payload, _ := json.Marshal(fields)
 	attempt, err := a.cfg.Engine.Tell(ctx, a.cfg.Mappings.Draft(in), event.Event{Type: eventType, Payload: payload})
 	if err == nil && attempt.Verdict != adapter.KindDelivered.String() {

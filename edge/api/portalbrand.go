@@ -2,9 +2,11 @@ package api
 
 import (
 	"cmp"
+	"github.com/wedsync/wedsync/actors/fact"
 	"net/http"
 	"net/mail"
 	"net/netip"
+	"time"
 )
 
 // PageOf returns the name, logo, color and language that an integration's messages have, as far as they are set. It
@@ -34,6 +36,19 @@ func (a *API) PageFor(agency, integration string) PortalPage {
 		page.Color = ""
 	}
 	return page
+}
+
+// ZoneFor returns the time zone in which an integration's messages show times in UTC, or nil. It checks no permissions.
+func (a *API) ZoneFor(integration string) *time.Location {
+	e, ok := a.cfg.Integrations.Lookup(integration)
+	if !ok {
+		return nil
+	}
+	name := SettingTexts(e.Integration.Settings)["time_zone"]
+	if account, ok := a.cfg.Integrations.Lookup(e.Integration.Account); ok && name == "" {
+		name = SettingTexts(account.Integration.Settings)["time_zone"]
+	}
+	return fact.Location(name)
 }
 
 // SourceOf returns the address of the client that sent a request; see Config.Source.

@@ -101,6 +101,9 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 				State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing,
 			}
 		}
+		if p := w.ParticipantByID(row.Participant); p != nil && row.Kind == wedding.KindParticipant {
+			row.CallTimes = w.CallTimes(p)
+		}
 		out.Items = append(out.Items, row)
 	}
 	if restricted == nil {

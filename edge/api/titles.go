@@ -25,8 +25,14 @@ const (
 // Title returns an integration's display name. It falls back to the vendor and owner, or to an id that a user
 // chose.
 func (in *integration) Title() string {
+	if in.Name == "" && in.ownerName != "" {
+		return registry.VendorName(in.Vendor) + " of " + in.ownerName
+	}
 	return registry.Title(in.ID, in.Name, in.Vendor, in.Owner)
 }
+
+// OwnerTitle returns the name of an integration's owner, or else the owner's ID in words.
+func (in *integration) OwnerTitle() string { return cmp.Or(in.ownerName, OwnerWords(in.Owner)) }
 
 // OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
 func OwnerWords(owner map[string]string) string { return registry.OwnerWords(owner) }
@@ -87,7 +93,8 @@ func (a *API) targetTitle(t event.Target) string {
 	}
 	if e, there := a.cfg.Integrations.Lookup(t.Integration); there {
 		in := &e.Integration
-		return registry.Title(in.ID, in.Name, in.Vendor, in.Owner)
+		named := integration{ID: in.ID, Name: in.Name, Vendor: in.Vendor, Owner: in.Owner, ownerName: a.cfg.Contacts.NameOf(in.Owner)}
+		return named.Title()
 	}
 	if strings.HasPrefix(t.Integration, integrationIDs) {
 		return "a deleted integration"

@@ -26,7 +26,12 @@ const (
 	dryRunField = "dryRun"
 	itemsField  = "items"
 	undoField   = "undo"
+	draftField  = "draft"
+	noteField   = "note"
 )
+
+// MaxNoteChars limits the planner's note in a change.
+const MaxNoteChars = 1000
 
 // changeField describes a field of WeddingChanges.
 type changeField struct{ name, kind, doc string }
@@ -43,6 +48,8 @@ var changeFields = func() (all []changeField) {
 		changeField{wedding.FactStatus, huma.TypeString, "planned, cancelled, or postponed, which clears the start."},
 		changeField{itemsField, huma.TypeObject, "Whole items of the schedule by id, as for a PATCH of the schedule. null removes an item."},
 		changeField{undoField, huma.TypeInteger, "A version from the history, whose change is reversed. It requires an API key that is not bound to an owner."},
+		changeField{draftField, huma.TypeInteger, "The revision of the wedding's draft, whose changes are made. It requires a planner's API key, and no other change."},
+		changeField{noteField, huma.TypeString, "The planner's own words. They are added to the messages about the change."},
 		changeField{confirmField, huma.TypeArray, "The ids of the recipients who must confirm the change, which may be none. It is minor for the others."},
 		changeField{dryRunField, huma.TypeBoolean, "The same as the query parameter."})
 }()
@@ -65,16 +72,45 @@ func (WeddingChanges) Schema(huma.Registry) *huma.Schema {
 	return s
 }
 
-// read checks the names and the types of the fields, and returns the sanitized facts.
-func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, err error) {
-	dryRun = string(c[dryRunField]) == "true"
+// check checks the names and the types of the fields.
+func (c WeddingChanges) check() error {
 	for _, name := range slices.Sorted(maps.Keys(c)) {
 		if reason := checkChange(name, c[name]); reason != "" {
-			return nil, dryRun, &event.FieldError{Field: fmt.Sprintf("%.60s", name), Reason: reason}
+			return &event.FieldError{Field: fmt.Sprintf("%.60s", name), Reason: reason}
 		}
+	}
+	return nil
+}
+
+// checkFacts is like check, but also refuses the fields that are not facts.
+func (c WeddingChanges) checkFacts() error {
+	for _, name := range slices.Sorted(maps.Keys(c)) {
+		if isOption(name) || name == itemsField {
+			return &event.FieldError{Field: "facts", Reason: "cannot have " + name + ", which is not a fact"}
+		}
+	}
+	return c.check()
+}
+
+func isOption(name string) bool {
+	return slices.Contains([]string{dryRunField, undoField, confirmField, draftField, noteField}, name)
+}
+
+// note returns the text of the field with that name, which check has accepted.
+func (c WeddingChanges) note() (text string) {
+	_ = json.Unmarshal(c[noteField], &text) // there may be none
+	return strings.TrimSpace(text)
+}
+
+// read checks the fields, and returns the sanitized facts.
+func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, err error) {
+	dryRun = string(c[dryRunField]) == "true"
+	if err := c.check(); err != nil {
+		return nil, dryRun, err
 	}
 	facts = maps.Clone(c)
 	delete(facts, confirmField)
+	delete(facts, noteField)
 	if delete(facts, dryRunField); len(facts) == 0 {
 		return nil, dryRun, problem.New(problem.FieldInvalid, "the body changes nothing; give any of %s", changeNames())
 	}
@@ -85,7 +121,7 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 	return facts, dryRun, err
 }
 
-// resolve returns the changes to a version of a wedding, with facts in place of items and undo.
+// resolve returns the changes to a version of a wedding, with facts in place of items, undo and draft.
 func (c WeddingChanges) resolve(w *wedding.Wedding, author wedding.Owner) (changes wedding.Changes, err error) {
 	changes = wedding.Changes{}
 	var version uint64
@@ -95,6 +131,10 @@ func (c WeddingChanges) resolve(w *wedding.Wedding, author wedding.Owner) (chang
 		err = &event.FieldError{Field: undoField, Reason: "must be a version, the only field of the body, and sent with an API key that is not bound to an owner"}
 	case c[undoField] != nil:
 		return w.Undo(version)
+	case c[draftField] != nil && misused:
+		err = &event.FieldError{Field: draftField, Reason: "must be the only change in the body, and sent with a planner's API key"}
+	case c[draftField] != nil:
+		return draftChanges(w, c[draftField])
 	case c[itemsField] != nil:
 		var items map[string]itemFields
 		if items, err = (scheduleChanges{itemsField: c[itemsField]}).read(); err == nil {
@@ -119,8 +159,12 @@ func checkChange(name string, raw json.RawMessage) string {
 	kind := ""
 	switch v := value.(type) {
 	case string:
-		if kind = huma.TypeString; utf8.RuneCountInString(v) > fact.MaxChars {
-			return fmt.Sprintf("has %d characters; the maximum is %d", utf8.RuneCountInString(v), fact.MaxChars)
+		limit := fact.MaxChars
+		if name == noteField {
+			limit = MaxNoteChars
+		}
+		if kind = huma.TypeString; utf8.RuneCountInString(v) > limit {
+			return fmt.Sprintf("has %d characters; the maximum is %d", utf8.RuneCountInString(v), limit)
 		}
 	case float64:
 		kind = huma.TypeInteger
@@ -150,5 +194,5 @@ func clearable(name string) bool {
 
 func changeNames() string {
 	names := lists.Map(changeFields, func(f changeField) string { return f.name })
-	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == dryRunField || name == undoField || name == confirmField }), ", ")
+	return strings.Join(slices.DeleteFunc(names, isOption), ", ")
 }

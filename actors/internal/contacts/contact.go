@@ -78,6 +78,17 @@ func (s *Service) Of(by Editor, owner map[string]string) Contact {
 	return c
 }
 
+// NameOf returns the name in an owner's contact, or "".
+func (s *Service) NameOf(owner map[string]string) string {
+	if len(owner) == 0 {
+		return ""
+	}
+	if record := s.registry.Contact(registry.ContactID(owner)); record != nil {
+		return record.Name
+	}
+	return ""
+}
+
 // EverStored reports whether an owner has a contact, or had one that was deleted.
 func (s *Service) EverStored(owner map[string]string) bool {
 	return s.registry.ContactEverStored(registry.ContactID(owner))

@@ -1,0 +1,43 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t, withManualClock)
+	for id, role := range map[string]string{"7": "Florist", "8": "Band"} {
+		a.call("PUT /api/weddings/w1/participants/"+id, `{"name":%q,"role":%[1]q,"email":"%s@crew.test"}`, role, strings.ToLower(role))
+	}
+	a.call("PUT /api/weddings/w1/couple", `{"addresses":["noor@couple.test"]}`)
+	a.answerAll()
+	before := a.messagesSent()
+	a.call("POST /api/weddings/w1/draft/items", `{"text":"9:15 Arch (1h) - florist\n22:00 Fireworks"}`)
+	if a.flush(); a.messagesSent() != before {
+		t.Errorf("a draft has caused %d messages", a.messagesSent()-before)
+	}
+
+	a.call("PATCH /api/weddings/w1?together=true", `{"draft":%d,"note":"Use the jetty."}`, a.wedding().DraftRevision())
+	if asked := a.answerAll(); asked != "Florist" {
+		t.Errorf("%q are asked, want only the florist", asked)
+	}
+	a.wantTexts("the florist's mail", a.awaitMail("florist@crew.test", "09:15"), "Use the jetty.")
+	a.wantTexts("the couple's mail", a.awaitMail("noor@couple.test", "Fireworks"), "Use the jetty.")
+	if sent := a.messagesSent() - before; sent != 2 || a.wedding().ViewDraft().Unsent {
+		t.Errorf("%d messages were sent, and the draft is %+v", sent, a.wedding().ViewDraft())
+	}
+}
+
+func TestWithoutAnAddressThePlannersAreNotified(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t, withManualClock)
+	a.call("POST /api/people", `{"name":"Elise","email":"elise@agency.test","role":"planner","quiet":true}`)
+	a.call("PUT /api/weddings/w1/participants/7", `{"name":"Ivy","email":"ivy@crew.test"}`)
+	a.flush()
+	a.answer("7", wedding.Answer{Declined: true, Comment: "I am abroad.", Via: "link"})
+	a.wantTexts("the planner's mail", a.awaitMail("elise@agency.test", "I am abroad."), "Reply-To: <ivy@crew.test>")
+}

@@ -1,0 +1,228 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/input/schedule"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// ItemSource has the items to add to a draft. Exactly one of its fields must be set.
+type ItemSource struct {
+	Text     string `json:"text,omitempty" example:"3:30pm Ceremony (45 min)" doc:"Lines with a time and a title, or rows from a spreadsheet."`
+	File     []byte `json:"file,omitempty" doc:"A CSV or Excel file."`
+	CopyFrom string `json:"copyFrom,omitempty" maxLength:"128" doc:"The id of a wedding. Its items keep their roles and their distance from the ceremony, and lose their places and notes."`
+}
+
+// FilledDraft is a draft to which items have been added.
+type FilledDraft struct {
+	wedding.DraftView
+	Added int      `json:"added" doc:"The number of new items."`
+	Notes []string `json:"notes,omitempty" doc:"What was left out. A person should read them before the draft is sent."`
+}
+
+type addDraftItemsInput struct {
+	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Body ItemSource
+}
+
+// skippedShown limits the skipped lines that a note quotes.
+const skippedShown = 10
+
+func (a *API) addDraftItems(ctx context.Context, in *addDraftItemsInput) (_ *body[FilledDraft], err error) {
+	if err := requirePlanner(ctx, draftsArePlanners); err != nil {
+		return nil, err
+	}
+	source := in.Body
+	if given := slices.DeleteFunc([]int{len(source.Text), len(source.File), len(source.CopyFrom)}, func(n int) bool { return n == 0 }); len(given) != 1 {
+		return nil, problem.New(problem.FieldInvalid, "give exactly one of text, file and copyFrom")
+	}
+	var other *wedding.Wedding
+	if id := source.CopyFrom; id != "" {
+		if err = a.resolveWedding(ctx, &id, theProducts); err == nil {
+			other, _, err = a.visibleWedding(ctx, id)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	var f *draftFiller
+	view, err := a.changeDraft(ctx, in.ID, func(w *wedding.Wedding) (wedding.Draft, error) {
+		f = newDraftFiller(w, a.SettingsOf(w.Agency).TimeZone)
+		if other != nil {
+			f.copy(other)
+		} else if err := f.read(source); err != nil {
+			return wedding.Draft{}, err
+		}
+		return w.EditDraft(f.edit)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &body[FilledDraft]{FilledDraft{*view, f.added, f.notes}}, nil
+}
+
+// draftFiller adds items to one revision of a draft.
+type draftFiller struct {
+	w           *wedding.Wedding
+	edit        wedding.DraftEdit
+	defaultZone string // may be empty
+	added       int
+	notes       []string
+}
+
+func newDraftFiller(w *wedding.Wedding, defaultZone string) *draftFiller {
+	return &draftFiller{w: w, edit: w.ViewDraft().Edit(), defaultZone: defaultZone}
+}
+
+// fact returns the text of a fact as the draft has it.
+func (f *draftFiller) fact(name string) (text string) {
+	if raw, drafted := f.edit.Facts[name]; drafted {
+		_ = json.Unmarshal(raw, &text) // null leaves it empty
+		return text
+	}
+	if name == wedding.FactStart {
+		return f.w.Start().Text
+	}
+	return f.w.Facts[name].Current().Value
+}
+
+func (f *draftFiller) ceremony() *wedding.DraftItem {
+	return &f.edit.Items[slices.IndexFunc(f.edit.Items, func(item wedding.DraftItem) bool { return item.ID == wedding.Ceremony })]
+}
+
+func (f *draftFiller) copy(other *wedding.Wedding) {
+	minutes, timed := f.ceremony().Minutes()
+	if !timed {
+		f.notes = append(f.notes, "The ceremony has no time yet, so the items have the other wedding’s times.")
+	}
+	for _, item := range f.w.CopyItems(other, minutes, timed) {
+		f.add(item)
+	}
+}
+
+func (f *draftFiller) read(source ItemSource) error {
+	field, raw := "text", []byte(source.Text)
+	if source.Text == "" {
+		field, raw = "file", source.File
+	}
+	day, _, _ := strings.Cut(f.fact(wedding.FactStart), "T")
+	date, _ := time.Parse(time.DateOnly, day) // zero if there is none
+	sheet, err := schedule.Read(raw, schedule.Options{Date: date, Knows: func(name string) bool { return f.role(name)+f.participant(name) != "" }})
+	switch {
+	case err != nil:
+		return &event.FieldError{Field: field, Reason: err.Error()}
+	case len(sheet.Items) == 0:
+		return &event.FieldError{Field: field, Reason: `has no items; give one in each line, such as "15:30 Ceremony (45 min)"`}
+	case len(sheet.Items) > wedding.MaxItems:
+		return &event.FieldError{Field: field, Reason: fmt.Sprintf("has %d items; a schedule can have %d", len(sheet.Items), wedding.MaxItems)}
+	}
+	for _, read := range sheet.Items {
+		item := f.itemOf(read)
+		if invalid := item.CheckLimits(); invalid != nil {
+			return &event.FieldError{Field: field, Reason: fmt.Sprintf("in line %d, %s %s", read.Line, invalid.Field, invalid.Reason)}
+		}
+		f.add(item)
+	}
+	if n := len(sheet.Skipped); n > 0 {
+		quoted := "“" + strings.Join(sheet.Skipped[:min(n, skippedShown)], "”, “") + "”"
+		if n > skippedShown {
+			quoted += fmt.Sprintf(" and %d more", n-skippedShown)
+		}
+		f.notes = append(f.notes, "Left out for lack of a time or a title: "+quoted+".")
+	}
+	return nil
+}
+
+// itemOf returns an item that has been read. A name that means none of the wedding's suppliers becomes a role.
+func (f *draftFiller) itemOf(read schedule.Item) wedding.Item {
+	item := wedding.Item{Title: read.Title, Duration: read.Duration, Place: read.Place, Note: read.Note, Info: !read.Everybody}
+	if read.Timed {
+		item.SetMinutes(read.Start, false)
+	}
+	for _, name := range read.Who {
+		switch id := f.participant(name); {
+		case read.Everybody:
+		case id != "" && f.role(name) == "":
+			item.Participants = append(item.Participants, id)
+		default:
+			item.Roles = append(item.Roles, cmp.Or(f.role(name), name))
+		}
+	}
+	return item
+}
+
+// role returns the wedding's spelling of a role, or "" if no participant has it.
+func (f *draftFiller) role(name string) string {
+	for _, p := range f.w.Active() {
+		if p.Role != "" && wedding.SameRole(p.Role, name) {
+			return p.Role
+		}
+	}
+	return ""
+}
+
+// participant returns the ID of the only participant whose name is the given one or begins with it, or "".
+func (f *draftFiller) participant(name string) string {
+	var found []string
+	for _, p := range f.w.Active() {
+		switch own := wedding.Fold(p.Name); {
+		case own == wedding.Fold(name):
+			return p.ID
+		case strings.HasPrefix(own, wedding.Fold(name)+" "):
+			found = append(found, p.ID)
+		}
+	}
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
+}
+
+func (f *draftFiller) add(item wedding.Item) {
+	if wedding.IsCeremony(item.Title) {
+		f.completeCeremony(item)
+	} else if f.edit.Add(item) {
+		f.added++
+	}
+}
+
+// completeCeremony gives the wedding's ceremony what an item says about it.
+func (f *draftFiller) completeCeremony(item wedding.Item) {
+	c := f.ceremony()
+	c.Duration, c.Place, c.Note = cmp.Or(item.Duration, c.Duration), cmp.Or(item.Place, c.Place), cmp.Or(item.Note, c.Note)
+	c.Participants, c.Roles = append(c.Participants, item.Participants...), append(c.Roles, item.Roles...)
+	if item.Time == "" || item.Time == c.Time && item.Day == 0 {
+		return
+	}
+	start, _ := event.ReadMoment(f.fact(wedding.FactStart)) // zero if there is none
+	lacksZone := start.AllDay && f.fact(wedding.FactTimeZone) == ""
+	switch {
+	case item.Day != 0:
+		f.notes = append(f.notes, "The ceremony keeps its time, because its line is on another day than the wedding.")
+		return
+	case start.IsZero() || lacksZone && f.defaultZone == "":
+		f.notes = append(f.notes, "Enter the wedding’s date and time zone, and then "+item.Time+" for the ceremony.")
+		return
+	case lacksZone:
+		f.edit.Facts = maps.Clone(f.edit.Facts)
+		f.edit.Facts[wedding.FactTimeZone], _ = json.Marshal(f.defaultZone) // text cannot fail
+	case c.Time != "":
+		f.notes = append(f.notes, "The ceremony moves from "+c.Time+" to "+item.Time+".")
+	}
+	c.Time = item.Time
+}
+
+// AddDraftItems adds items to a wedding's draft (add-draft-items).
+func (l Local) AddDraftItems(ctx context.Context, id string, source ItemSource) (FilledDraft, error) {
+	return bodyOf(call(ctx, l, "add-draft-items", l.api.addDraftItems, &addDraftItemsInput{id, source}))
+}
