@@ -158,13 +158,12 @@ func (p *Portal) showQuestion(w http.ResponseWriter, l *link) { p.sendQuestion(w
 // sendQuestion shows what the link's person is asked, unless the link has expired. If refused is not nil, the page
 // explains why the given reply was not saved.
 func (p *Portal) sendQuestion(w http.ResponseWriter, l *link, given reply, refused error) {
-	now := p.cfg.Now()
-	if l.expired(now) {
+	if l.expired(p.cfg.Now()) {
 		p.refuseLink(w, l.Request, wedding.ErrNotFound)
 		return
 	}
-	q, status := newQuestion(l.lang, l.wedding, l.person, now), http.StatusOK
-	q.action = linkPath + l.token
+	q, status := p.newQuestion(l.lang, l.wedding, l.person), http.StatusOK
+	q.action, q.mailsLinks = linkPath+l.token, l.mailbox().Contact != ""
 	if refused != nil {
 		status = q.refuse(w, given, refused)
 	}
@@ -184,7 +183,7 @@ func (p *Portal) answerLink(w http.ResponseWriter, l *link) {
 	}
 	if refused == nil {
 		given.By = l.reader()
-		refused = l.weddings.Answer(l.Context(), l.wedding.ID, l.person, given.version, given.Answer)
+		refused = given.save(l.Context(), l.weddings, l.wedding.ID, l.person)
 	}
 	if refused == nil {
 		w.Header().Set("Cache-Control", "no-store")

@@ -22,6 +22,7 @@ type describer struct {
 	brief   *wedding.Brief
 	current *event.WeddingSummary
 	zone    *time.Location // nil if the wedding's zone is unknown
+	home    *time.Location // of the reader's messages, for times in UTC; may be nil
 	limited bool           // the reader sees only what a calendar shows
 }
 
@@ -47,7 +48,7 @@ func (d describer) read(text string) event.Moment {
 	case d.zone != nil:
 		m.Time = m.In(d.zone)
 	case strings.HasSuffix(m.Text, "Z"):
-		m.Time = m.UTC()
+		m.Time = m.In(cmp.Or(d.home, time.UTC))
 	default:
 		_, offset := m.Zone()
 		m.Time = m.In(time.FixedZone("", offset))

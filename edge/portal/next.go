@@ -83,7 +83,7 @@ func (v *visit) question(l *listing) *question {
 	if all := personsOf(l.record, v.invited.Principal()); len(all) > 0 {
 		person = all[0]
 	}
-	q := newQuestion(v.lang, l.record, person, v.now())
+	q := v.portal.newQuestion(v.lang, l.record, person)
 	q.id, q.action, q.limited = hashOf(l.ids[0]), "/portal/weddings/"+url.PathEscape(l.ids[0])+"/answer", !l.record.Admits(v.invited.Principal())
 	q.preview = v.invited.Preview
 	if l.Cancelled {
@@ -123,9 +123,9 @@ func (p *Portal) answer(v *visit) (http.Handler, error) {
 	}
 	record := listed[0].record
 	given, refused := readReply(v.Request, "portal")
-	for _, person := range personsOf(record, v.invited.Principal()) {
-		if refused == nil {
-			refused = p.cfg.Calendars.weddings.Load().Answer(v.Context(), record.ID, person, given.version, given.Answer)
+	for i, person := range personsOf(record, v.invited.Principal()) {
+		if refused == nil && (i == 0 || !given.asks) {
+			refused = given.save(v.Context(), p.cfg.Calendars.weddings.Load(), record.ID, person)
 		}
 	}
 	if refused == nil {

@@ -34,11 +34,12 @@ type Config struct {
 
 // Portal serves /portal and the confirmation pages below /c/. It is safe for concurrent use.
 type Portal struct {
-	cfg      Config
-	assets   assets
-	frames   string // value of the frame-ancestors directive
-	same     *http.CrossOriginProtection
-	badLinks *window.Counter[netip.Addr]
+	cfg       Config
+	assets    assets
+	frames    string // value of the frame-ancestors directive
+	same      *http.CrossOriginProtection
+	badLinks  *window.Counter[netip.Addr]
+	linkMails *window.Counter[string] // by person
 }
 
 // New returns a portal. It fails if a required field of cfg is missing.
@@ -52,6 +53,7 @@ func New(cfg Config) (*Portal, error) {
 	cfg.Calendars.use(cfg.API.EngineWeddings())
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
 	p.badLinks = window.New[netip.Addr](time.Minute)
+	p.linkMails = window.New[string](time.Hour)
 	if len(cfg.Frames) > 0 {
 		p.frames = strings.Join(cfg.Frames, " ")
 	}
@@ -70,6 +72,7 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 	mux.Handle("POST "+linkPath+"{token}", p.linked(p.answerLink))
 	mux.Handle("GET "+linkPath+"{token}"+unsubscribePath, p.linked(p.showUnsubscribe))
 	mux.Handle("POST "+linkPath+"{token}"+unsubscribePath, p.linked(p.unsubscribe))
+	mux.Handle("POST "+linkPath+"{token}"+linksPath, p.linked(p.mailLinks))
 	mux.Handle(linkPath, p.linked(nil)) // it has no token
 
 	mux.Handle("GET "+enterPath, p.protect(p.showEntry))

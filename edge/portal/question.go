@@ -2,6 +2,7 @@ package portal
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -32,21 +34,30 @@ type question struct {
 	decline    *wedding.Answer // the person's standing decline; nil if the wedding or the booking is cancelled
 	newDate    bool            // the decline was about another date
 	said       string          // the comment of the answer or of the decline
+	unanswered string          // the person's last question, until the planner has read it
 
 	person string
 	now    time.Time
 	sheet  *event.CallSheet // nil if the wedding has no schedule
 	lines  []row            // the items that concern the person
 
-	id      string // of the element in the portal
-	action  string // where the form is sent
-	comment string // the value of the form's field
-	wrong   string // why the last answer was not saved
+	id         string // of the element in the portal
+	action     string // where the form is sent
+	comment    string // the value of the form's field
+	inquiry    string // the value of the field for a question
+	mailsLinks bool   // the page offers the links to the person's other weddings
+	wrong      string // why the last answer was not saved
 }
 
 // newQuestion returns what a person is asked. person is empty for an owner who may only see the wedding.
-func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *question {
+func (p *Portal) newQuestion(l lang, w *wedding.Wedding, person string) *question {
+	now := p.cfg.Now()
 	q := &question{describer: l.describe(w, person), over: w.Over(now), person: person, now: now}
+	if q.zone == nil && person != "" {
+		for _, m := range methodsOf(p.cfg.API.EngineWeddings().Directory(), w, person) {
+			q.home = cmp.Or(q.home, p.cfg.API.ZoneFor(m.Integration))
+		}
+	}
 	q.date = q.day(now)
 	q.supplier = len(w.ParticipantsOf(person)) > 0
 	switch q.brief.Need {
@@ -65,7 +76,7 @@ func newQuestion(l lang, w *wedding.Wedding, person string, now time.Time) *ques
 	}
 	q.declinable = !slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return r.Owner.Couple() != "" && w.PersonKey(r) == person })
 	asked := w.Question(person, now)
-	q.asks, q.answer = !q.over, asked.Answer
+	q.asks, q.answer, q.unanswered = !q.over, asked.Answer, w.LastQuestion(person)
 	q.delayed = q.answer != nil && w.People[person].Unannounced
 	if q.ended == "" {
 		q.decline, q.newDate = asked.Decline, asked.NewDate
@@ -106,21 +117,36 @@ func (l lang) previewNote() string {
 type reply struct {
 	wedding.Answer
 	version uint64
+	asks    bool // it is only a question, which is its comment
+}
+
+// save stores a reply.
+func (r *reply) save(ctx context.Context, weddings *actors.Weddings, id, person string) error {
+	if r.asks {
+		return weddings.Ask(ctx, id, person, r.Answer)
+	}
+	return weddings.Answer(ctx, id, person, r.version, r.Answer)
 }
 
 var errNoAnswer = errors.New("the form has no answer or no version")
 
 // readReply reads the form of a question. It fails unless one of the buttons was pressed.
 func readReply(r *http.Request, via string) (reply, error) {
+	pressed, field := r.PostFormValue("answer"), "comment"
+	if pressed == "ask" {
+		field = "question"
+	}
 	comment := strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) && c != '\n' && c != '\t' { // browsers send CR LF for the one character that they count
 			return -1
 		}
 		return c
-	}, r.PostFormValue("comment"))
-	pressed := r.PostFormValue("answer")
+	}, r.PostFormValue(field))
 	version, err := strconv.ParseUint(r.PostFormValue("version"), 10, 64)
-	given := reply{wedding.Answer{Declined: pressed == "decline", Withdraws: pressed == "withdraw", Comment: strings.TrimSpace(comment), Via: via}, version}
+	given := reply{wedding.Answer{Declined: pressed == "decline", Withdraws: pressed == "withdraw", Comment: strings.TrimSpace(comment), Via: via}, version, pressed == "ask"}
+	if given.asks && given.Comment != "" {
+		return given, nil
+	}
 	if err != nil || !slices.Contains([]string{"confirm", "decline", "withdraw"}, pressed) {
 		return given, errNoAnswer
 	}
@@ -129,7 +155,20 @@ func readReply(r *http.Request, via string) (reply, error) {
 
 // refuse makes the question explain why a reply was not saved, and returns the page's status.
 func (q *question) refuse(w http.ResponseWriter, given reply, err error) int {
-	q.comment, q.wrong = given.Comment, q.say("Your answer was not saved. Please try again.")
+	status := q.explain(w, err)
+	switch {
+	case q.wrong == "":
+	case given.asks:
+		q.inquiry, q.wrong = given.Comment, q.say("Your question was not sent. Please write up to %d characters, and try again.", wedding.MaxCommentChars)
+	default:
+		q.comment = given.Comment
+	}
+	return status
+}
+
+// explain is the part of refuse that depends on the error.
+func (q *question) explain(w http.ResponseWriter, err error) int {
+	q.wrong = q.say("Your answer was not saved. Please try again.")
 	var field *event.FieldError
 	switch {
 	case errors.Is(err, wedding.ErrOver):

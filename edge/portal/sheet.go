@@ -9,14 +9,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/agenda"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
-const (
-	// night is how long after midnight an item can belong to the evening before.
-	night = 6 * time.Hour
-	// openEnd is the longest that an item without a duration counts as being on.
-	openEnd = time.Hour
-)
+const night = agenda.Night
 
 // row is an item of the run sheet, in words.
 type row struct {
@@ -36,6 +33,7 @@ type sheetDay struct {
 type call struct {
 	row
 	date string // empty if the wedding day is the only one
+	own  bool   // the person has hours of her own
 }
 
 // setSheet stores a person's items. Like the changed facts, changed lines are marked only until the person answers.
@@ -68,6 +66,9 @@ func (d describer) movedWithinDay(c *event.FactChange) bool {
 func (d describer) row(l event.SheetLine) row {
 	start, end, was := d.read(l.Start), d.read(l.End), d.read(l.Was)
 	r := row{SheetLine: l, start: start.Time, end: end.Time, at: cmp.Or(d.shortTime(start), l.Start), until: cmp.Or(d.shortTime(end), l.End)}
+	if l.ID == wedding.Ceremony && l.Title == "Ceremony" { // the planner has not chosen it
+		r.Title = d.label(wedding.FactStart)
+	}
 	switch l.Change {
 	case event.LineMoved:
 		before := cmp.Or(d.shortTime(was), l.Was)
@@ -161,8 +162,8 @@ func (d describer) dateOf(t time.Time) string {
 
 func (d describer) weddingDate() string { return d.dateOf(d.read(d.current.Start).Time) }
 
-// calls returns a supplier's first item on each day that she works, without the days that have passed unless all have. If no item
-// names her, it returns the first for everybody.
+// calls returns a supplier's first item on each day that she works, without the days that have passed unless all have. It may
+// be one for everybody.
 func (q *question) calls() (all []call) {
 	if !q.hasLines() || !q.supplier {
 		return nil
@@ -173,8 +174,10 @@ func (q *question) calls() (all []call) {
 		days = []event.WorkDay{{Start: q.sheet.Call}}
 	}
 	for _, day := range days {
-		if at := slices.IndexFunc(q.lines, func(r row) bool { return r.Start == day.Start && r.Own == own && r.Change != event.LineRemoved }); at >= 0 {
-			all = append(all, call{q.lines[at], q.dateOf(q.lines[at].start)})
+		first := slices.DeleteFunc(slices.Clone(q.lines), func(r row) bool { return r.Start != day.Start || r.Change == event.LineRemoved })
+		if len(first) > 0 {
+			r := first[max(slices.IndexFunc(first, func(r row) bool { return r.Own }), 0)]
+			all = append(all, call{r, q.dateOf(r.start), own})
 		}
 	}
 	for len(all) > 1 && all[0].start.Before(q.now) && !sameDay(all[0].start, q.now.In(all[0].start.Location())) {
@@ -201,24 +204,15 @@ func (q *question) late() string {
 
 // progress returns what is on now, what is next, and the person's own next item. It returns nothing on a day without items.
 func (q *question) progress(all []row) (lines []line) {
-	var current, next []string
+	spans := lists.Map(all, row.span)
+	on, coming := agenda.At(spans, q.now)
+	title := func(i int) string { return all[i].Title }
+	current, next := lists.Map(on, title), lists.Map(coming, title)
+	if len(next) > 0 {
+		next[0] = all[coming[0]].at + " " + next[0]
+	}
 	var own string
-	var nextAt time.Time
-	ahead := func(r row) bool {
-		return r.start.After(q.now) && (sameDay(r.start, q.now.In(r.start.Location())) || r.start.Sub(q.now) < night)
-	}
-	for _, r := range all {
-		switch {
-		case r.start.IsZero():
-		case !r.start.After(q.now) && q.now.Before(endOf(r, all)):
-			current = append(current, r.Title)
-		case ahead(r) && (nextAt.IsZero() || r.start.Equal(nextAt)):
-			if next = append(next, r.Title); nextAt.IsZero() {
-				next[0], nextAt = r.at+" "+r.Title, r.start
-			}
-		}
-	}
-	if at := slices.IndexFunc(all, func(r row) bool { return r.Own && ahead(r) }); at >= 0 && !all[at].start.Equal(nextAt) {
+	if at := slices.IndexFunc(all, func(r row) bool { return r.Own && r.span().Ahead(q.now) }); at >= 0 && !slices.Contains(coming, at) {
 		own = all[at].at + " " + all[at].Title
 	}
 	return slices.DeleteFunc([]line{
@@ -228,14 +222,7 @@ func (q *question) progress(all []row) (lines []line) {
 	}, func(l line) bool { return l.value == "" })
 }
 
-// endOf returns the end of an item. Without a duration, it lasts until the next one starts.
-func endOf(r row, all []row) time.Time {
-	end := r.start.Add(openEnd)
-	if at := slices.IndexFunc(all, func(next row) bool { return next.start.After(r.start) }); at >= 0 && all[at].start.Before(end) {
-		end = all[at].start
-	}
-	return cmp.Or(r.end, end)
-}
+func (r row) span() agenda.Span { return agenda.Span{Start: r.start, End: r.end} }
 
 // venue returns the wedding's place without its room.
 func (d describer) venue() string { return d.brief.Facts[wedding.FactPlace].Value }

@@ -54,7 +54,7 @@ func TestTheCallSheetMarksChangesUntilTheyAreConfirmed(t *testing.T) {
 	s := newSheetScene(t)
 	b, link := s.browser(t), s.page("flora")
 	first := b.get(link)
-	first.shows(t, "Arch &lt;b&gt;", "query=Gut+Sonnenhausen", "query=Chapel%2C+Kirchweg+2", `href="/portal"`, "<strong>Vases</strong>", "<span>Sound check</span>")
+	first.shows(t, "Arch &lt;b&gt;", "query=Gut+Sonnenhausen", "query=Chapel%2C+Kirchweg+2", "Email me all my weddings", "<strong>Vases</strong>", "<span>Sound check</span>")
 	first.hides(t, "<b>", "<mark>", "<h3", "Fee is due", "tel:", "Next for you")
 	first.visible().shows(t, "Your call time 11:00 Arch", "Side gate", "01:30 Last song")
 	if policy := first.header.Get("Content-Security-Policy"); !strings.HasPrefix(policy, "default-src 'none'") || strings.Contains(policy, "unsafe") {

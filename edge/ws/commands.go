@@ -76,6 +76,10 @@ func (c *client) run(cmd *protocol.Command) {
 	if kind == "pong" {
 		return
 	}
+	if c.identity != nil && c.identity.viewer.link() != "" && kind == "ping" { // a call sheet checks that the node is not frozen
+		c.answer(kind, &protocol.Reply{Id: cmd.Id})
+		return
+	}
 	if c.identity != nil && c.identity.viewer.link() != "" {
 		c.answer(kind, &protocol.Reply{Id: cmd.Id, Error: replyError(ErrPermissionDenied, "a call sheet can only listen; connect with another token to use "+kind)})
 		return

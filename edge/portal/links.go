@@ -1,0 +1,72 @@
+package portal
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// A link may have been forwarded, so it opens only its own wedding. The links to a supplier's other weddings go to her mailbox.
+const (
+	linksPath    = "/weddings"
+	linksPerHour = 3 // mails to one supplier, on each node
+)
+
+// mailbox returns the working email address of the link's supplier. Its Contact is empty if she has none, or is not a supplier.
+func (l *link) mailbox() wedding.Method {
+	at := slices.IndexFunc(l.methods, func(m wedding.Method) bool {
+		return adapter.ReachByKind(m.Kind).Address == adapter.AddressEmail && m.Unreachable == ""
+	})
+	if at < 0 || len(l.wedding.ParticipantsOf(l.person)) == 0 {
+		return wedding.Method{}
+	}
+	return l.methods[at]
+}
+
+func (p *Portal) mailLinks(w http.ResponseWriter, l *link) {
+	to := l.mailbox()
+	if to.Contact == "" || l.expired(p.cfg.Now()) {
+		p.refuseLink(w, l.Request, wedding.ErrNotFound)
+		return
+	}
+	status, text := http.StatusOK, l.say("We have sent the links to %s.", mask(to.Contact))
+	if ok, _ := p.linkMails.Allow(l.person, linksPerHour, p.cfg.Now()); !ok {
+		status = observe(w, problem.New(problem.OwnerLimited, "too many mails with links for one supplier"))
+		text = l.say("We have already sent you the links. Please check your inbox, or try again in an hour.")
+	} else if err := p.sendLinks(l, to); err != nil {
+		status, text = observe(w, logUnavailable(err)), l.say("Please try again in a minute.")
+	}
+	title := l.say("All your weddings")
+	p.send(w, l.Request, status, linkLayout(p, l.lang, title, l.page, linksPage(l, title, text)))
+}
+
+func (p *Portal) sendLinks(l *link, to wedding.Method) error {
+	supplier := l.wedding.ParticipantsOf(l.person)[0]
+	entries, err := p.cfg.API.WeddingsOf(l.Context(), l.wedding, supplier)
+	if err != nil {
+		return err
+	}
+	var lines []string
+	for _, e := range entries {
+		w, err := l.weddings.Get(l.Context(), e.ID)
+		if errors.Is(err, wedding.ErrNotFound) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		if own := w.ParticipantOf(supplier.Owner); own != nil && w.Token(own.PersonKey()) != "" {
+			d := l.describe(w, own.PersonKey())
+			name := strings.TrimSuffix(d.couple()+", "+d.weddingDate(), ", ")
+			lines = append(lines, name+"\n"+l.weddings.LinkURL()+linkPath+w.TokenAt(own.PersonKey(), to.Contact))
+		}
+	}
+	if len(lines) == 0 {
+		lines = []string{l.say("You have no upcoming weddings.")}
+	}
+	return p.cfg.API.MailLinks(l.Context(), to, string(l.lang), strings.Join(lines, "\n\n"))
+}
