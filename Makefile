@@ -368,6 +368,7 @@ lint-go: $(TOOLS)/golangci-lint-$(GOLANGCI) generate-pages
 
 lint-js: $(TOOLS)/typescript-$(TYPESCRIPT)
 	@$</node_modules/.bin/tsc -p edge/client/js --typeRoots $</node_modules/@types
+	@$</node_modules/.bin/tsc -p edge/admin/static/editor
 
 lint-deploy: generate-manifests
 	@$(call unchanged,deploy/kubernetes)

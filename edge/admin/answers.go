@@ -40,6 +40,7 @@ func (a *Admin) routeAnswers(s *site) {
 type person struct {
 	wedding, row, kind string
 	name, phone        string
+	email, couple      string // for answering a remark
 	state              wedding.State
 	written            bool // has unread remarks
 	resendable         bool // see [resendable]

@@ -12,62 +12,29 @@ import (
 
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// routeChanges adds the form of a wedding. Every change is first shown with its messages, and then saved.
+// routeChanges adds the actions that change a wedding. Every change is first shown with its messages, and then saved.
 func (a *Admin) routeChanges(s *site) {
-	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: about(pathWedding, a.editWedding)})
-	s.part(weddingPath+"{id}/items", about(pathWedding, a.newItems))
 	s.act(weddingPath+"{id}/preview", about(pathWedding, a.previewChange))
 	s.act(weddingPath+"{id}/save", about(pathWedding, a.saveChange))
 }
 
-func (*Admin) editWedding(v *visit, x *weddingView) (screen, error) {
-	return screen{title: "Edit " + v.coupleTitle(x.Couple, x.ID), body: editBody(v, x, x.inputs())}, nil
-}
-
-// newItems returns an empty row for the form, or the rows of another wedding's run sheet that this one lacks.
-func (*Admin) newItems(v *visit, x *weddingView) (templ.Component, error) {
-	if v.query("other") == "" {
-		return itemRows(x, []wedding.ScheduledItem{{ID: newItem + newForm()[:8]}}), nil
-	}
-	other, err := v.readWedding(v.query("other"))
-	if err != nil {
-		return nil, err
-	}
-	own := x.inputs()
-	items := slices.DeleteFunc(other.RunSheet.Items, func(item wedding.ScheduledItem) bool { return own.Has(itemInput(item.ID, "title")) })
-	if len(items) == 0 {
-		return nil, problem.New(problem.FieldInvalid, "that wedding’s schedule has nothing that this one lacks; choose another")
-	}
-	for i, item := range items {
-		items[i].Participants, items[i].Note = nil, "" // a note is about the other couple
-		for _, r := range x.suppliers() {
-			if slices.ContainsFunc(other.suppliers(), func(theirs wedding.Row) bool {
-				sameRole := r.Role != "" && strings.EqualFold(theirs.Role, r.Role)
-				return slices.Contains(item.Participants, theirs.ID) && (theirs.Person == r.Person || sameRole)
-			}) {
-				items[i].Participants = append(items[i].Participants, r.ID)
-			}
-		}
-	}
-	x.RunSheet.Items = append(x.RunSheet.Items, items...) // they can follow each other
-	return itemRows(x, items), nil
-}
-
-// suppliers returns the rows of the participants.
-func (x *weddingView) suppliers() []wedding.Row {
-	return slices.DeleteFunc(slices.Clone(x.rows), func(r wedding.Row) bool { return r.Kind != wedding.KindParticipant })
-}
+// The fields of the API's changes that the forms also have.
+const (
+	draftInput = "draft"
+	undoInput  = "undo"
+	noteInput  = "note"
+)
 
 // change is the view model of the dialog before saving.
 type change struct {
 	x         *weddingView
 	changes   string   // as JSON
 	meanwhile []string // what others have changed since the form was opened
+	note      string
 	lines     []heldValue
 	asked     []askedRow
 	choosable bool // the planner can choose who is asked
@@ -84,25 +51,64 @@ type toldRow struct {
 }
 
 func (*Admin) previewChange(v *visit, x *weddingView) (templ.Component, error) {
-	if v.PostForm.Has("changes") { // the dialog is open, and the planner has chosen other people
-		var changes api.WeddingChanges
-		if err := json.Unmarshal([]byte(v.PostFormValue("changes")), &changes); err != nil {
-			return nil, formProblem(err)
-		}
-		return v.changePreview(x, changes)
-	}
-	e, err := x.readEdit(v.PostForm)
+	changes, err := v.postedChanges(x)
 	if err != nil {
 		return nil, err
 	}
-	if v.PostForm.Has("undo") {
-		e.set("undo", e.number("undo"))
+	return v.changePreview(x, changes)
+}
+
+// postedChanges returns the changes in an open dialog, in a button, or in a form with details.
+func (v *visit) postedChanges(x *weddingView) (changes api.WeddingChanges, err error) {
+	if v.PostForm.Has("changes") {
+		if err := json.Unmarshal([]byte(v.PostFormValue("changes")), &changes); err != nil {
+			return nil, formProblem(err)
+		}
+		return changes, nil
 	}
-	dialog, err := v.changePreview(x, e.changes)
+	for _, name := range []string{draftInput, undoInput} {
+		if n, err := strconv.ParseUint(v.PostFormValue(name), 10, 64); err == nil {
+			return api.WeddingChanges{name: strconv.AppendUint(nil, n, 10)}, nil
+		}
+	}
+	return v.readChanges(x, v.PostForm)
+}
+
+// zoneChange returns the value of a button that gives a wedding a time zone, and leaves its instants as they are.
+func zoneChange(zone string) string {
+	text, _ := json.Marshal(map[string]string{wedding.FactTimeZone: zone}) // text cannot fail
+	return string(text)
+}
+
+// withChoices returns changes with what the planner has entered in the dialog.
+func (v *visit) withChoices(changes api.WeddingChanges, confirming []string) api.WeddingChanges {
+	changes = confirmedBy(changes, confirming)
+	if note := v.note(); note != "" {
+		changes[noteInput], _ = json.Marshal(note) // text cannot fail
+	}
+	return changes
+}
+
+func (v *visit) note() string {
+	return strings.TrimSpace(strings.ReplaceAll(v.PostFormValue(noteInput), "\r\n", "\n"))
+}
+
+// atCurrentDraft makes changes that send a draft name its current revision. It reports whether they had another.
+func (v *visit) atCurrentDraft(x *weddingView, changes api.WeddingChanges) (outdated bool, err error) {
+	if changes[draftInput] == nil {
+		return false, nil
+	}
+	d, err := v.Draft(v.Context(), x.ID)
 	if err != nil {
-		return nil, e.atInputs(err)
+		return false, plainProblem(err)
 	}
-	return dialog, nil
+	if len(d.Conflicts) > 0 {
+		return false, problem.New(problem.PreconditionFailed, "someone else has just changed what your draft changes, so nothing was sent. Reload the page to choose between the two.")
+	}
+	revision := strconv.AppendUint(nil, d.Revision, 10)
+	outdated = !slices.Equal(changes[draftInput], revision)
+	changes[draftInput] = revision
+	return outdated, nil
 }
 
 const unchangedWords = "The wedding already has these details, so there is nothing to save."
@@ -112,16 +118,20 @@ func (v *visit) changePreview(x *weddingView, changes api.WeddingChanges) (templ
 	if len(changes) == 0 {
 		return asNotice{warning(unchangedWords)}, nil
 	}
+	outdated, err := v.atCurrentDraft(x, changes)
+	if err != nil {
+		return nil, err
+	}
 	chosen, err := v.whoConfirms(x, changes)
 	if err != nil {
 		return nil, err
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: confirmedBy(changes, chosen), DryRun: true, Together: true})
+	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: v.withChoices(changes, chosen), DryRun: true, Together: true})
 	if err != nil {
 		return nil, err
 	}
 	text, _ := json.Marshal(changes) // the API has read it
-	c := &change{x: x, changes: string(text), lines: differences(x.lines(), (&weddingView{View: &after.View, rows: x.rows, zone: x.zone}).lines())}
+	c := &change{x: x, changes: string(text), note: v.note(), lines: differences(x.lines(), (&weddingView{View: &after.View, rows: x.rows, zone: x.zone}).lines())}
 	if len(c.lines)+len(after.Proposed) == 0 {
 		return asNotice{warning(unchangedWords)}, nil
 	}
@@ -130,6 +140,9 @@ func (v *visit) changePreview(x *weddingView, changes api.WeddingChanges) (templ
 		for _, h := range slices.DeleteFunc(history, func(h api.ChangedFact) bool { return h.Version <= since }) {
 			c.meanwhile = append(c.meanwhile, x.change(&h))
 		}
+	}
+	if outdated && len(c.meanwhile) == 0 {
+		c.meanwhile = []string{"The draft has changed. The list below is what would be sent now."}
 	}
 	c.addAsked(&after, chosen)
 	c.addRecipients(&after)
@@ -141,9 +154,13 @@ func (x *weddingView) lines() []pair {
 	all := append([]pair{{"Couple", x.Couple}}, x.details()...)
 	all = append(all, pair{"Wedding", x.inputs().Get(wedding.FactStatus)})
 	for _, item := range x.RunSheet.Items {
-		hasDetails := item.Duration > 0 || len(item.Participants) > 0 || item.Note+item.Place != ""
+		hasDetails := item.Duration > 0 || x.whoOf(&item.Item) != "Everybody" || item.Note+item.Place != ""
 		if item.ID != wedding.Ceremony || hasDetails {
-			all = append(all, pair{item.Title + "\x00" + item.ID, joinWords(" · ", x.hours(&item), x.aboutItem(&item), item.Note)})
+			who, pinned := cmp.Or(x.whoOf(&item.Item), "For information"), ""
+			if item.Time != "" {
+				pinned = "pinned"
+			}
+			all = append(all, pair{item.Title + "\x00" + item.ID, joinWords(" · ", x.hours(&item), who, item.Place, pinned, item.Note)})
 		}
 	}
 	return all
@@ -215,7 +232,7 @@ func (*Admin) saveChange(v *visit, x *weddingView) (templ.Component, error) {
 	if err = cmp.Or(err, json.Unmarshal([]byte(v.PostFormValue("changes")), &changes)); err != nil {
 		return nil, formProblem(err)
 	}
-	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: confirmedBy(changes, v.chosenToConfirm(x)), Version: &version, Together: true})
+	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: v.withChoices(changes, v.chosenToConfirm(x)), Version: &version, Together: true})
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
 		return v.changePreview(x, changes)
 	}

@@ -25,18 +25,14 @@ func TestAConcurrentEditIsShownAndNotOverwritten(t *testing.T) {
 	const page, api = "/admin/wedding/w1", "/api/weddings/w1"
 	day := s.day.Format(time.DateOnly)
 	s.send(http.MethodPatch, api, `{"couple":"Ida & Bo","start":"`+day+`T15:00:00Z","place":"Barn","guestCount":80}`)
-	form := hiddenInputs(s.planner.get(page + "/edit"))
-	for name, value := range map[string]string{"couple": "Ida & Bo", "start": day, "time": "15:00", "place": "Barn", "guestCount": "90"} {
-		form.Set(name, value)
-	}
-	s.send(http.MethodPatch, api, `{"place":"Mill"}`)
-	preview := s.planner.post(page+"/preview", form, htmx()...)
-	preview.shows(t, "Someone else has changed", "Venue Barn → Mill", "<del>80</del>")
-	preview.hides(t, "<del>Mill</del>")
+	preview := s.planner.post(page+"/preview", formOf("couple", "Ida & Bo", "start", day, "time", "15:00", "place", "Barn", "guestCount", "90"), htmx()...)
+	preview.shows(t, "<del>80</del>")
+	preview.hides(t, "Barn")
 
-	s.send(http.MethodPatch, api, `{"guestCount":85}`)
+	s.send(http.MethodPatch, api, `{"place":"Mill","guestCount":85}`)
 	again := s.planner.post(page+"/save", hiddenInputs(preview), htmx()...)
-	again.shows(t, "Guests 80 → 85", "<del>85</del>")
+	again.shows(t, "Someone else has changed", "Venue Barn → Mill", "Guests 80 → 85", "<del>85</del>")
+	again.hides(t, "<del>Mill</del>")
 	if saved := s.planner.post(page+"/save", hiddenInputs(again), htmx()...); saved.header.Get("Hx-Redirect") != page {
 		t.Fatalf("saving: %d %s", saved.status, saved.body)
 	}
@@ -48,15 +44,14 @@ func TestTheFormReadsTimesInTheWeddingsZone(t *testing.T) {
 	s := startSeason(t)
 	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"2097-06-15T15:00:00+02:00","timeZone":"Europe/Berlin"}`)
 	for query, want := range map[string]string{
-		"start=2097-12-14":             "2097-12-14T15:00:00+01:00",
-		"end=01:30":                    "2097-06-16T01:30:00+02:00",
-		"timeZone=America/New_York":    "2097-06-15T15:00:00-04:00",
-		"start=2097-03-31&time=02:30":  "the clocks skip this time",
-		"timeZone=Berlin":              "choose the wedding’s time zone",
-		"guestCount=many":              "enter a whole number",
-		"items.new_1.title=Cake":       "enter a time",
-		"couple=":                      "enter the couple",
-		"time=15:00&items.new_1.time=": "nothing to save",
+		"start=2097-12-14":            "2097-12-14T15:00:00+01:00",
+		"end=01:30":                   "2097-06-16T01:30:00+02:00",
+		"timeZone=America/New_York":   "2097-06-15T15:00:00-04:00",
+		"start=2097-03-31&time=02:30": "the clocks skip this time",
+		"timeZone=Berlin":             "choose the wedding’s time zone",
+		"guestCount=many":             "enter a whole number",
+		"couple=":                     "enter the couple",
+		"time=15:00":                  "nothing to save",
 	} {
 		form, _ := url.ParseQuery(query)
 		if got := s.planner.post("/admin/wedding/w1/preview", form, htmx()...); !strings.Contains(got.body, want) {

@@ -33,7 +33,7 @@ func (a *Admin) dismissConflict(v *visit) (templ.Component, error) {
 		}
 	}
 	return settled(cmp.Or(map[string]string{
-		"problem": "Problem dismissed.", wedding.Disputed: "Proposal dismissed. Nothing has changed.",
+		"problem": "Problem dismissed.", "warning": "Warning dismissed. It returns if the times change.", wedding.Disputed: "Proposal dismissed. Nothing has changed.",
 	}[v.PostFormValue("kind")], "Conflict dismissed. The current value stays."), err)
 }
 

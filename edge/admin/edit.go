@@ -3,14 +3,11 @@ package admin
 import (
 	"cmp"
 	"encoding/json"
-	"hash/crc32"
-	"maps"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -18,16 +15,10 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// A wedding's form has inputs with the names that the API's errors use. It carries a checksum of each value that it was
-// opened with, so that only the edited values are sent, and someone else's changes to the others stay.
+// The forms for a wedding's details have inputs with the names that the API's errors use.
 
 // clockInput is the input for the start's time of day. The input named start has its date.
 const clockInput = "time"
-
-// newItem begins the ID that a row has until it is saved under its title.
-const newItem = "new_"
-
-func itemInput(id, field string) string { return "items." + id + "." + field }
 
 // editedFacts returns the facts that have one input each.
 func editedFacts() []*fact.Declaration {
@@ -37,96 +28,77 @@ func editedFacts() []*fact.Declaration {
 	})
 }
 
-// editedItems returns the run sheet, which in the form always has the ceremony.
-func (x *weddingView) editedItems() []wedding.ScheduledItem {
-	if slices.ContainsFunc(x.RunSheet.Items, func(item wedding.ScheduledItem) bool { return item.ID == wedding.Ceremony }) {
-		return x.RunSheet.Items
-	}
-	return append([]wedding.ScheduledItem{{ID: wedding.Ceremony, Item: wedding.Item{Title: "Ceremony"}}}, x.RunSheet.Items...)
-}
-
-// inputs returns the form's values for the wedding as it is.
+// inputs returns a form's values for the wedding as it is planned, which is without a delay.
 func (x *weddingView) inputs() url.Values {
-	day, _, _ := strings.Cut(x.Start, "T")
-	all := url.Values{wedding.FactCouple: {x.Couple}, wedding.FactStart: {day}, clockInput: {timeOfDay(x.Start)}, wedding.FactStatus: {x.Status}}
+	all := url.Values{wedding.FactCouple: {x.Couple}, wedding.FactStatus: {x.Status}}
 	if x.Postponed && x.Status != wedding.Cancelled {
 		all.Set(wedding.FactStatus, wedding.Postponed)
 	}
+	start := x.Start
+	if at := slices.IndexFunc(x.RunSheet.Items, func(item wedding.ScheduledItem) bool { return item.ID == wedding.Ceremony && item.Late != 0 }); at >= 0 {
+		start = momentOf(start).Add(-time.Duration(x.RunSheet.Items[at].Late) * time.Minute).Format(time.RFC3339)
+	}
+	setInput(all, wedding.FactStart, start)
 	for _, d := range editedFacts() {
-		if all.Set(d.Name, x.current(d.Name)); d.Type == fact.Time {
-			all.Set(d.Name, timeOfDay(x.current(d.Name)))
-		}
-	}
-	for _, item := range x.editedItems() {
-		addItemInputs(all, item)
+		setInput(all, d.Name, x.current(d.Name))
 	}
 	return all
 }
 
-func addItemInputs(all url.Values, item wedding.ScheduledItem) url.Values {
-	number := func(n int) string { return strings.TrimPrefix(strconv.Itoa(n), "0") }
-	for field, value := range map[string]string{
-		"title": item.Title, "time": item.Time, "day": number(item.Day), "after": item.After, "offset": number(item.Offset),
-		"duration": number(item.Duration), "place": item.Place, "note": item.Note, "participants": strings.Join(slices.Sorted(slices.Values(item.Participants)), " "),
-	} {
-		all.Set(itemInput(item.ID, field), value)
+// inputsWith is like inputs, after some changes.
+func (x *weddingView) inputsWith(changes map[string]json.RawMessage) url.Values {
+	all := x.inputs()
+	for name, raw := range changes {
+		setInput(all, name, factText(raw))
 	}
 	return all
 }
 
-// entered returns an input's value. Checkboxes have a value for each box.
-func entered(values []string) string {
-	return strings.Join(strings.Fields(strings.Join(slices.Compact(slices.Sorted(slices.Values(values))), " ")), " ")
-}
-
-func checksum(name string, values []string) string {
-	return strconv.FormatUint(uint64(crc32.ChecksumIEEE([]byte(name+"="+entered(values)))), 36)
-}
-
-// checksums returns the value of the form's input named base.
-func checksums(inputs url.Values) string {
-	var all []string
-	for name, values := range inputs {
-		all = append(all, checksum(name, values))
+func setInput(all url.Values, name, value string) {
+	switch d, _ := fact.Named(name); {
+	case name == wedding.FactStart:
+		day, _, _ := strings.Cut(value, "T")
+		all.Set(name, day)
+		all.Set(clockInput, timeOfDay(value))
+	case d.Type == fact.Time:
+		all.Set(name, timeOfDay(value))
+	default:
+		all.Set(name, value)
 	}
-	slices.Sort(all)
-	return strings.Join(all, " ")
 }
 
 // edit is a submitted form.
 type edit struct {
 	x       *weddingView
-	inputs  url.Values        // the wedding's current values, and the edited ones in their place
-	edited  map[string]bool   // by input
-	rows    map[string]string // the ID in the form of each new item, by the one that it is saved under
+	inputs  url.Values      // the wedding's current values, and the edited ones in their place
+	edited  map[string]bool // by input
 	changes api.WeddingChanges
 	wrong   []problem.Field
 }
 
-// readEdit returns the changes in a form. Inputs that it lacks keep their values.
-func (x *weddingView) readEdit(form url.Values) (*edit, error) {
-	e := &edit{x: x, inputs: x.inputs(), edited: map[string]bool{}, rows: map[string]string{}, changes: api.WeddingChanges{}}
-	base, items := strings.Fields(form.Get("base")), map[string]bool{}
-	for name, values := range form {
-		if slices.Contains(base, checksum(name, values)) {
-			continue
-		}
-		e.inputs[name], e.edited[name] = values, true
-		if rest, ok := strings.CutPrefix(name, "items."); ok && strings.Contains(rest, ".") {
-			items[rest[:strings.LastIndex(rest, ".")]] = true
+// readChanges returns how a form differs from the wedding. Inputs that it lacks keep their values.
+func (v *visit) readChanges(x *weddingView, form url.Values) (api.WeddingChanges, error) {
+	e := &edit{x: x, inputs: x.inputs(), edited: map[string]bool{}, changes: api.WeddingChanges{}}
+	for name := range e.inputs {
+		if form.Has(name) && strings.TrimSpace(form.Get(name)) != e.text(name) {
+			e.inputs[name], e.edited[name] = form[name], true
 		}
 	}
-	for name, values := range form {
-		if !e.inputs.Has(name) { // its item has been removed meanwhile
-			e.inputs[name] = values
-		}
+	if e.text(clockInput) != "" && e.zone() == nil && e.text(wedding.FactTimeZone) == "" {
+		setup, _ := v.Setup(v.Context()) // without it, the planner is asked for the zone
+		e.inputs.Set(wedding.FactTimeZone, setup.TimeZone)
+		e.edited[wedding.FactTimeZone] = setup.TimeZone != ""
 	}
-	e.readFacts()
-	e.readItems(slices.Sorted(maps.Keys(items)))
+	if e.text(wedding.FactCouple) == "" && (e.edited[wedding.FactCouple] || x.ID == "") {
+		e.refuse(wedding.FactCouple, "enter the couple’s names")
+	} else if e.edited[wedding.FactCouple] {
+		e.set(wedding.FactCouple, e.text(wedding.FactCouple))
+	}
+	e.readFacts(e.readStart())
 	if len(e.wrong) > 0 {
 		return nil, wrongFields(problem.FieldInvalid, "some details need another look", e.wrong)
 	}
-	return e, nil
+	return e.changes, nil
 }
 
 func (e *edit) text(name string) string { return strings.TrimSpace(e.inputs.Get(name)) }
@@ -135,64 +107,70 @@ func (e *edit) refuse(name, reason string) {
 	e.wrong = append(e.wrong, problem.Field{Field: name, Reason: reason})
 }
 
-func (e *edit) number(name string) int {
-	n, err := strconv.Atoi(cmp.Or(e.text(name), "0"))
-	if err != nil {
-		e.refuse(name, "enter a whole number")
-	}
-	return n
-}
-
 // set adds a change. An empty text clears the fact.
 func (e *edit) set(name string, value any) {
 	if value == "" {
 		value = nil
 	}
-	e.changes[name], _ = json.Marshal(value) // text, numbers and items cannot fail
+	e.changes[name], _ = json.Marshal(value) // text and numbers cannot fail
 }
 
-func (e *edit) readFacts() {
-	for _, name := range []string{wedding.FactCouple, wedding.FactStatus} {
-		if e.edited[name] && e.text(name) == "" {
-			e.refuse(name, "enter the couple’s names")
-		} else if e.edited[name] {
-			e.set(name, e.text(name))
+// readStart reads the status and the start, and reports whether the start moves. A wedding that is postponed to a date only moves.
+func (e *edit) readStart() (moved bool) {
+	postponed := e.text(wedding.FactStatus) == wedding.Postponed
+	hasNewDate := e.edited[wedding.FactStart] && e.text(wedding.FactStart) != ""
+	if e.edited[wedding.FactStatus] && (!postponed || !hasNewDate) {
+		if e.set(wedding.FactStatus, e.text(wedding.FactStatus)); postponed {
+			return false
 		}
 	}
-	moved := e.edited[wedding.FactStart] || e.edited[clockInput] || e.edited[wedding.FactTimeZone]
-	switch {
-	case !moved, e.edited[wedding.FactStatus] && e.text(wedding.FactStatus) == wedding.Postponed:
-	case e.text(clockInput) == "":
+	dateRemoved := e.edited[wedding.FactStart] && !hasNewDate
+	switch moved = e.edited[wedding.FactStart] || e.edited[clockInput] || e.edited[wedding.FactTimeZone]; {
+	case !moved:
+	case e.text(clockInput) == "" || dateRemoved:
 		e.set(wedding.FactStart, e.text(wedding.FactStart))
 	default:
 		e.set(wedding.FactStart, e.moment(clockInput))
 	}
+	return moved
+}
+
+// readFacts reads the other details. It repeats those that a new start or venue would otherwise change, because the form shows them.
+func (e *edit) readFacts(moved bool) {
+	dated := e.text(wedding.FactStart) != ""
 	for _, d := range editedFacts() {
-		followsStart := moved && d.Name != wedding.FactEnd && e.text(wedding.FactStart) != ""
-		affected := e.edited[d.Name] || e.edited[wedding.FactTimeZone] || followsStart
+		followsStart := moved && dated && (d.Name != wedding.FactEnd || e.edited[wedding.FactTimeZone])
+		withinNewVenue := d.Within != "" && e.edited[d.Within] && e.text(d.Within) != ""
 		switch text := e.text(d.Name); {
-		case d.Type == fact.Time && text != "" && affected:
+		case d.Type == fact.Time && text != "" && (e.edited[d.Name] || followsStart):
 			e.set(d.Name, e.moment(d.Name))
-		case !e.edited[d.Name]:
+		case !e.edited[d.Name] && (!withinNewVenue || text == ""):
 		case d.Type == fact.Count && text != "":
-			e.set(d.Name, e.number(d.Name))
+			n, err := strconv.Atoi(text)
+			if e.set(d.Name, n); err != nil {
+				e.refuse(d.Name, "enter a whole number")
+			}
 		default:
 			e.set(d.Name, text)
 		}
 	}
 }
 
+// zone returns the time zone in the form, or else the offset of the wedding's start. It may be nil.
+func (e *edit) zone() *time.Location {
+	if start := momentOf(e.x.Start); e.text(wedding.FactTimeZone) == "" && !start.IsZero() && !start.AllDay {
+		return start.Location()
+	}
+	return fact.Location(e.text(wedding.FactTimeZone))
+}
+
 // moment returns the time of day in an input as a time on the wedding day. An end before the start is on the next day.
 func (e *edit) moment(name string) string {
-	zone := fact.Location(e.text(wedding.FactTimeZone))
-	if start := momentOf(e.x.Start); e.text(wedding.FactTimeZone) == "" && !start.IsZero() && !start.AllDay {
-		zone = start.Location()
-	}
-	if zone == nil {
+	if e.zone() == nil {
 		e.refuse(wedding.FactTimeZone, "choose the wedding’s time zone, such as Europe/Berlin")
 		return ""
 	}
-	at, err := time.ParseInLocation("2006-01-02 15:04", e.text(wedding.FactStart)+" "+e.text(name), zone)
+	at, err := time.ParseInLocation("2006-01-02 15:04", e.text(wedding.FactStart)+" "+e.text(name), e.zone())
 	if name == wedding.FactEnd && e.text(name) <= cmp.Or(e.text(clockInput), "06:59") {
 		at = at.AddDate(0, 0, 1)
 	}
@@ -203,62 +181,4 @@ func (e *edit) moment(name string) string {
 		e.refuse(name, "the clocks skip this time on that day; choose another")
 	}
 	return at.Format(time.RFC3339)
-}
-
-func (e *edit) readItems(ids []string) {
-	items := map[string]*wedding.Item{}
-	for _, id := range ids {
-		text := func(field string) string { return e.text(itemInput(id, field)) }
-		item := &wedding.Item{
-			Title: text("title"), After: text("after"), Duration: e.number(itemInput(id, "duration")), Place: text("place"), Note: text("note"),
-			Participants: strings.Fields(entered(e.inputs[itemInput(id, "participants")])),
-		}
-		if item.After != "" {
-			item.Offset = e.number(itemInput(id, "offset"))
-		} else if id != wedding.Ceremony {
-			item.Time, item.Day = text("time"), e.number(itemInput(id, "day"))
-		}
-		exists := slices.ContainsFunc(e.x.RunSheet.Items, func(own wedding.ScheduledItem) bool { return own.ID == id })
-		switch {
-		case text("remove") != "" && exists:
-			items[id] = nil
-		case text("remove") != "", !exists && item.Title+item.Time+item.After == "":
-		case item.Title == "":
-			e.refuse(itemInput(id, "title"), "say what happens, such as Set-up")
-		case item.Time+item.After == "" && id != wedding.Ceremony:
-			e.refuse(itemInput(id, "time"), "enter a time, or choose what it follows")
-		case strings.HasPrefix(id, newItem):
-			own := freeID(item.Title, "item", func(id string) bool { return items[id] != nil || e.inputs.Has(itemInput(id, "title")) })
-			items[own], e.rows[own] = item, id
-		default:
-			items[id] = item
-		}
-	}
-	if len(items) > 0 {
-		e.set("items", items)
-	}
-}
-
-// freeID returns an ID that is not taken, from the ASCII letters and digits of a name, or else from fallback.
-func freeID(name, fallback string, taken func(string) bool) string {
-	words := strings.FieldsFunc(wedding.Fold(name), func(r rune) bool { return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	stem := cmp.Or(strings.Join(words, "-"), fallback)
-	stem = stem[:min(len(stem), 48)]
-	id := stem
-	for n := 2; taken(id); n++ {
-		id = stem + "-" + strconv.Itoa(n)
-	}
-	return id
-}
-
-// atInputs returns an error from the API with the names that the form has for new items.
-func (e *edit) atInputs(err error) error {
-	p := *problem.Of(plainProblem(err))
-	p.Errors = slices.Clone(p.Errors)
-	for i := range p.Errors {
-		for saved, row := range e.rows {
-			p.Errors[i].Field = strings.Replace(p.Errors[i].Field, itemInput(saved, ""), itemInput(row, ""), 1)
-		}
-	}
-	return &p
 }

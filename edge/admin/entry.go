@@ -14,7 +14,7 @@ import (
 // twinsShown limits the twins that the dialog for deleting a wedding lists.
 const twinsShown = 3
 
-// routeEntries adds the actions that add, merge and delete a whole wedding.
+// routeEntries adds the actions that add, merge, postpone and delete a whole wedding.
 func (a *Admin) routeEntries(s *site) {
 	s.part(weddingsPath+"/new", func(v *visit) (templ.Component, error) {
 		setup, err := v.Setup(v.Context())
@@ -25,6 +25,7 @@ func (a *Admin) routeEntries(s *site) {
 	s.act(weddingPath+"{id}/merge", func(v *visit) (templ.Component, error) {
 		return goTo(weddingURL(v.PathValue("id"))), v.MergeWedding(v.Context(), v.PathValue("id"), v.PostFormValue("other"))
 	})
+	s.part(weddingPath+"{id}/postpone", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) { return postponeDialog(x), nil }))
 	s.part(weddingPath+"{id}/delete", about(pathWedding, func(v *visit, x *weddingView) (templ.Component, error) {
 		twins, err := v.Twins(v.Context(), x.ID)
 		return deleteDialog(v, x, twins[:min(len(twins), twinsShown)]), err
@@ -35,17 +36,17 @@ func (a *Admin) routeEntries(s *site) {
 }
 
 func (*Admin) addWedding(v *visit) (templ.Component, error) {
-	e, err := (&weddingView{View: &wedding.View{}}).readEdit(v.PostForm)
+	changes, err := v.readChanges(&weddingView{View: &wedding.View{}}, v.PostForm)
 	if err != nil {
 		return nil, err
 	}
-	if day := e.text(wedding.FactStart); day != "" {
-		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: e.text(wedding.FactCouple), From: day, To: day}) // the API checks the date below
+	if day := v.PostFormValue(wedding.FactStart); day != "" {
+		same, _, _ := v.FindWeddings(v.Context(), api.WeddingsSought{Name: v.PostFormValue(wedding.FactCouple), From: day, To: day}) // the API checks the date below
 		if len(same) > 0 && same[0].ID != v.PathValue("id") {
 			return nil, wrongField(problem.FieldInvalid, wedding.FactCouple, same[0].Couple+" already have a wedding on that day; open it from the list, or add their surnames")
 		}
 	}
-	w, err := v.PatchWedding(v.Context(), v.PathValue("id"), api.WeddingPatch{Changes: e.changes, Together: true})
+	w, err := v.PatchWedding(v.Context(), v.PathValue("id"), api.WeddingPatch{Changes: changes, Together: true})
 	return goTo(weddingURL(w.ID)), err
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/internal/vendors"
 )
@@ -16,11 +17,12 @@ import (
 type member struct {
 	api.Integration
 	health event.Health
+	dead   uint64 // dead letters
 }
 
 // about returns the vendor and owner, unless the title already contains them.
 func (m *member) about() string {
-	all := slices.DeleteFunc([]string{vendorName(m.Vendor), api.OwnerWords(m.Owner)}, func(word string) bool { return word == "" || strings.Contains(m.Title(), word) })
+	all := slices.DeleteFunc([]string{vendorName(m.Vendor), m.OwnerTitle()}, func(word string) bool { return word == "" || strings.Contains(m.Title(), word) })
 	return strings.Join(all, " · ")
 }
 
@@ -64,7 +66,7 @@ const (
 
 func (m *member) group() string {
 	switch {
-	case m.fails(), m.unused(), m.health.State == event.Degraded, m.health.Reason == api.TestFailedReason:
+	case m.fails(), m.unused(), m.dead > 0, m.health.State == event.Degraded, m.health.Reason == api.TestFailedReason:
 		return attentionGroup
 	case m.health.State == event.Paused, m.health.State == event.DisabledState:
 		return offGroup
@@ -87,7 +89,7 @@ func (m *member) urgency() int {
 		return 0
 	case m.fails():
 		return 1
-	case m.unused():
+	case m.unused(), m.dead > 0:
 		return 2
 	}
 	return 3 + slices.Index([]event.State{event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}, m.health.State)
@@ -108,6 +110,7 @@ type fleet struct {
 	failing  int
 	degraded int // working, but with recent errors
 	unused   int
+	dead     uint64 // dead letters of all
 	off      int    // paused by an admin, or disabled
 	stuck    uint64 // pending deliveries of failing integrations
 	late     uint64 // late deliveries of working integrations
@@ -130,10 +133,14 @@ func findFleet(v *visit) (*fleet, error) {
 	if err != nil {
 		return nil, err
 	}
+	var dead map[string]uint64
+	if v.may(access.DeadRead) {
+		dead, _ = v.DeadCounts(v.Context()) // the states matter most when the log is failing
+	}
 	f := &fleet{members: make([]member, 0, len(integrations))}
 	for _, in := range integrations {
 		at, ok := slices.BinarySearchFunc(healths, in.ID, func(h event.Health, id string) int { return strings.Compare(h.Integration, id) })
-		m := member{Integration: in, health: event.Health{State: event.Unknown}}
+		m := member{Integration: in, health: event.Health{State: event.Unknown}, dead: dead[in.ID]}
 		if ok {
 			m.health = healths[at]
 		}
@@ -153,6 +160,7 @@ func findFleet(v *visit) (*fleet, error) {
 func (f *fleet) add(m *member) {
 	f.members = append(f.members, *m)
 	f.stuck += m.stuck()
+	f.dead += m.dead
 	switch {
 	case m.fails():
 		f.failing++

@@ -2,8 +2,11 @@ package admin
 
 import (
 	"cmp"
+	"fmt"
+	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -71,7 +74,7 @@ func listedRemarks(r *wedding.Row) []wedding.Remark {
 // remarkWords says what a remark is and how it arrived.
 func remarkWords(r *wedding.Remark) string {
 	what := cmp.Or(map[string]string{
-		wedding.RemarkComment: "Comment", wedding.RemarkMaybe: "Answered “maybe”",
+		wedding.RemarkComment: "Comment", wedding.RemarkQuestion: "Question", wedding.RemarkMaybe: "Answered “maybe”",
 		wedding.RemarkNoted:      "Has seen the change, but has not withdrawn the decline",
 		wedding.RemarkIncomplete: "Said yes without seeing all the details",
 	}[r.Kind], "Reply")
@@ -114,13 +117,20 @@ func (v *visit) formerRows(id string, current []wedding.Row) (all []wedding.Row,
 	return all, err
 }
 
-// findUnread lists the weddings that have unread remarks and are not on the page, whatever their dates.
-func (x *weddingList) findUnread(v *visit) error {
-	all, err := v.UnreadWeddings(v.Context())
-	x.unread = slices.DeleteFunc(all, func(w api.Wedding) bool {
-		return slices.ContainsFunc(x.days, func(d weddingDay) bool {
-			return slices.ContainsFunc(d.weddings, func(r *wedding.Readiness) bool { return r.ID == w.ID })
-		})
-	})
-	return err
+// replyLink returns the link that answers a remark in the planner's own app, in the way that it has come if possible. The URL is empty
+// if the person has no address.
+func (p *person) replyLink(r *wedding.Remark) (label string, to templ.SafeURL) {
+	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
+	number := strings.TrimPrefix(telURL(p.phone), "tel:")
+	switch {
+	case r.Via == "whatsapp" && strings.HasPrefix(number, "+"):
+		return "Reply on WhatsApp", templ.SafeURL("https://wa.me/" + number[1:])
+	case number != "" && (r.Via == "sms" || p.email == ""):
+		return "Reply by text", templ.SafeURL("sms:" + number)
+	case p.email == "":
+		return "", ""
+	}
+	mailbox := strings.Replace(escape(p.email), "%40", "@", 1)
+	quoted := "\r\n\r\n> " + strings.ReplaceAll(fmt.Sprintf("%.500s", r.Text), "\n", "\r\n> ")
+	return "Reply by email", templ.SafeURL("mailto:" + mailbox + "?subject=" + escape("Re: "+cmp.Or(p.couple, "The wedding")) + "&body=" + escape(quoted))
 }

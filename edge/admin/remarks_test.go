@@ -56,9 +56,9 @@ func TestNoRemarkIsOutOfSight(t *testing.T) {
 	s := startSeason(t)
 	s.day = s.day.AddDate(0, 0, 90)
 	s.book()
-	s.planner.get(weddings).hides(t, "Unread messages")
+	s.planner.get(weddings).hides(t, "Needs you")
 	s.rosaWrites(wedding.Remark{Kind: wedding.RemarkReply, Via: "email", Text: "Which gate?"})
-	s.planner.await(weddings, "Unread messages about other weddings", "1 unread")
+	s.planner.await(weddings, "Needs you", "Which gate?", "Reply by text")
 
 	// Her words outlast her part in the wedding.
 	s.send(http.MethodDelete, "/api/weddings/w-anna/participants/s-17", "")

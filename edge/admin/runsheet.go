@@ -7,72 +7,130 @@ import (
 	"strings"
 	"time"
 
-	"github.com/a-h/templ"
-
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/edge/problem"
 )
-
-// delayChoices are the minutes on the buttons for running late.
-var delayChoices = []int{5, 10, 15, 20, 30, 45, 60}
-
-// runLate sets the wedding's delay, and says what no longer fits.
-func (*Admin) runLate(v *visit) (templ.Component, error) {
-	minutes, err := strconv.Atoi(v.PostFormValue("minutes"))
-	if err != nil {
-		return nil, problem.New(problem.FieldInvalid, "%.20q is not a number of minutes; press one of the buttons.", v.PostFormValue("minutes"))
-	}
-	sheet, err := v.RunLate(v.Context(), v.PathValue("id"), wedding.Delay{Minutes: minutes}, false)
-	if err != nil {
-		return nil, plainProblem(err)
-	}
-	if minutes == 0 {
-		return done("Back on time. Anyone who has heard of the delay is told."), nil
-	}
-	text, notice := fmt.Sprintf("Running %d minutes late. Suppliers whose times change are told in a few seconds.", minutes), done
-	for _, w := range sheet.Warnings {
-		if w.Kind == wedding.WarningNoFit {
-			text, notice = text+" "+w.Message, warning
-		}
-	}
-	return notice(text), nil
-}
-
-// underWay reports whether something on the run sheet starts within a day and a half, so that the day can run late.
-func (x *weddingView) underWay(now time.Time) bool {
-	soon := func(start string) bool {
-		m := momentOf(start)
-		return !m.AllDay && m.After(now) && m.Sub(now) < 36*time.Hour
-	}
-	if x.Status == wedding.Cancelled {
-		return false
-	}
-	delayed := x.RunSheet.Delay > 0 && !x.over()
-	itemSoon := func(item wedding.ScheduledItem) bool { return soon(item.Start) }
-	return delayed || soon(x.Start) || slices.ContainsFunc(x.RunSheet.Items, itemSoon)
-}
 
 // hours returns when an item takes place.
 func (x *weddingView) hours(item *wedding.ScheduledItem) string {
 	return joinWords("–", x.value(wedding.FactStart, item.Start, x.Start), x.value(wedding.FactStart, item.End, item.End))
 }
 
-// aboutItem says whom an item concerns, where it is, and what its start depends on.
-func (x *weddingView) aboutItem(item *wedding.ScheduledItem) string {
+func lengthWords(minutes int) string {
+	if minutes == 0 {
+		return ""
+	}
+	return strconv.Itoa(minutes) + " min"
+}
+
+// suppliers returns the rows of the participants.
+func (x *weddingView) suppliers() []wedding.Row {
+	return slices.DeleteFunc(slices.Clone(x.rows), func(r wedding.Row) bool { return r.Kind != wedding.KindParticipant })
+}
+
+// hasRole reports whether a supplier has one of some roles.
+func hasRole(r *wedding.Row, roles ...string) bool {
+	return r.Role != "" && slices.ContainsFunc(roles, func(role string) bool { return wedding.SameRole(role, r.Role) })
+}
+
+// suppliersOf returns the suppliers whom an item names, or who have one of its roles.
+func (x *weddingView) suppliersOf(item *wedding.Item) []wedding.Row {
+	return slices.DeleteFunc(x.suppliers(), func(r wedding.Row) bool {
+		return !slices.Contains(item.Participants, r.ID) && !hasRole(&r, item.Roles...)
+	})
+}
+
+// unfilledRoles returns those of an item's roles that no supplier has.
+func (x *weddingView) unfilledRoles(item *wedding.Item) []string {
+	return slices.DeleteFunc(slices.Clone(item.Roles), func(role string) bool {
+		return slices.ContainsFunc(x.suppliers(), func(r wedding.Row) bool { return hasRole(&r, role) })
+	})
+}
+
+// whoOf says whom an item concerns. It returns "" for one that is only for information.
+func (x *weddingView) whoOf(item *wedding.Item) string {
+	if len(item.Participants)+len(item.Roles) == 0 && !item.Info {
+		return "Everybody"
+	}
 	var names []string
-	for _, id := range item.Participants {
-		if name := x.participantName(id); name != "" {
-			names = append(names, name)
+	for _, r := range x.suppliersOf(item) {
+		names = append(names, personName(r.Name, r.ID, r.Kind))
+	}
+	slices.Sort(names) // the rows' order depends on their answers
+	return strings.Join(append(names, x.unfilledRoles(item)...), ", ")
+}
+
+// concerning returns the items that concern a supplier.
+func (x *weddingView) concerning(r *wedding.Row) (all []pair) {
+	for _, item := range x.RunSheet.Items {
+		everybody := len(item.Participants)+len(item.Roles) == 0 && !item.Info
+		if everybody || slices.Contains(item.Participants, r.ID) || hasRole(r, item.Roles...) {
+			all = append(all, pair{x.hours(&item), joinWords(" · ", item.Title, item.Place)})
 		}
 	}
-	if len(item.Participants) == 0 {
-		names = []string{"Everybody"}
+	return all
+}
+
+// timedItems returns the run sheet in the form of a draft, but with the delay.
+func (x *weddingView) timedItems() (all []wedding.DraftItem) {
+	day, _ := time.Parse(time.DateOnly, x.inputs().Get(wedding.FactStart)) // without a date, no item has one either
+	for _, item := range x.RunSheet.Items {
+		timed := wedding.DraftItem{ID: item.ID, Item: item.Item}
+		if start := momentOf(item.Start); !start.IsZero() {
+			date, _ := time.Parse(time.DateOnly, start.Format(time.DateOnly))
+			timed.Time, timed.Day = timeOfDay(item.Start), int(date.Sub(day).Hours()/24)
+		}
+		all = append(all, timed)
 	}
-	var follows string
-	if at := slices.IndexFunc(x.RunSheet.Items, func(other wedding.ScheduledItem) bool { return other.ID == item.After }); at >= 0 {
-		follows = "moves with " + x.RunSheet.Items[at].Title
+	return all
+}
+
+// sheetDay is a part of the printed run sheet.
+type sheetDay struct {
+	title string // empty if the wedding day is the only one
+	lines []sheetLine
+}
+
+type sheetLine struct {
+	*wedding.ScheduledItem
+	hours, weekday string // weekday is set in the night after the wedding day
+}
+
+// sheetDays groups the items by day. The night stays with the wedding day.
+func (x *weddingView) sheetDays() (days []sheetDay) {
+	last := 0
+	for i, timed := range x.timedItems() {
+		item, day := &x.RunSheet.Items[i], timed.Day
+		line := sheetLine{ScheduledItem: item, hours: joinWords("–", x.value(wedding.FactStart, item.Start, item.Start), x.value(wedding.FactStart, item.End, item.End))}
+		if minutes, _ := timed.Minutes(); day == 1 && minutes < chartEnds {
+			day, line.weekday = 0, "+1 day"
+			if start := momentOf(item.Start); !start.IsZero() {
+				line.weekday = start.Format("Mon")
+			}
+		}
+		if len(days) == 0 || day != last && timed.Time != "" {
+			last, days = day, append(days, sheetDay{title: x.dayTitle(day)})
+		}
+		days[len(days)-1].lines = append(days[len(days)-1].lines, line)
 	}
-	return joinWords(" · ", strings.Join(names, ", "), item.Place, follows)
+	if len(days) == 1 && last == 0 {
+		days[0].title = ""
+	}
+	return days
+}
+
+func (x *weddingView) dayTitle(day int) string {
+	if start := momentOf(x.Start); !start.IsZero() {
+		return start.AddDate(0, 0, day).Format("Monday 2 January")
+	}
+	return fmt.Sprintf("Day %+d", day)
+}
+
+// callTimes says when a supplier's work begins on each of her days.
+func (x *weddingView) callTimes(r *wedding.Row) (all []string) {
+	for _, start := range r.CallTimes {
+		all = append(all, x.value(wedding.FactStart, start, x.Start))
+	}
+	return all
 }
 
 // itemChange is like [weddingView.change], for an item or the delay. Their values are in words.

@@ -19,7 +19,7 @@ func TestRunningLateIsOnePress(t *testing.T) {
 	s.send(http.MethodPatch, "/api/weddings/w-anna/schedule", fmt.Sprintf(
 		`{"items":{"portraits":{"title":"Portraits","after":"ceremony","offset":60,"duration":30},"sunset":{"title":"Sunset","start":%q}}}`,
 		start.Add(100*time.Minute).Format(time.RFC3339)))
-	s.planner.get(annas).shows(t, "Running late?", "moves with Ceremony", "Everybody")
+	s.planner.get(annas).shows(t, "Running late?", "Portraits", "Everybody")
 
 	s.planner.post(annas+"/late", formOf("minutes", "20"), htmx()...).shows(t, "Running 20 minutes late", "after Sunset at")
 	s.planner.get(annas).shows(t, "20 min late", "On time", "Running 20 minutes late")

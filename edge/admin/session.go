@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/input/weddings"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -40,6 +41,8 @@ func (a *Admin) protect(h http.HandlerFunc) http.Handler {
 		limit := int64(maxForm)
 		if r.URL.Path == importPath { // nothing reads its body before the session is checked
 			limit += weddings.MaxBytes
+		} else if isDraftPath(r.URL.Path) { // nor this one
+			limit = api.MaxDraftBytes
 		}
 		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		a.same.Handler(h).ServeHTTP(w, r)

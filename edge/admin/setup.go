@@ -55,8 +55,8 @@ type account struct {
 
 // accountForms lists the vendors in the order of the page, each with its fields in order.
 var accountForms = []struct{ vendor, label, fields string }{
-	{"email", "email", "from host port tls username password to"},
-	{"sms", "SMS", "account_sid auth_token from to"},
+	{"email", "email", "from host port tls username password to language"},
+	{"sms", "SMS", "account_sid auth_token from to language"},
 	{"whatsapp", "WhatsApp", "phone_number_id access_token to"},
 }
 

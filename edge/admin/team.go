@@ -25,6 +25,12 @@ func (a *Admin) routeTeam(s *site) {
 		}))
 		s.act(path, about(pathWedding, a.addSupplier))
 	}
+	s.part(weddingPath+"{id}/couple", about(pathWedding, a.coupleForm))
+	s.act(weddingPath+"{id}/couple", about(pathWedding, a.saveCouple))
+	s.part(row+"/rename", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) {
+		return renameDialog(x.person(x.row), x.row), nil
+	}))
+	s.act(row+"/rename", about(pathWedding, a.renameSupplier))
 	s.part(row+"/remove", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) {
 		return removeDialog(x, x.person(x.row), x.row), nil
 	}))
@@ -61,9 +67,22 @@ func (*Admin) addSupplier(v *visit, x *weddingView) (templ.Component, error) {
 		return nil, wrongField(problem.FieldInvalid, "name", p.Name+" already works on this wedding")
 	}
 	if err := v.IntroduceParticipant(v.Context(), x.ID, p); err != nil {
-		return nil, supplierProblem(err)
+		return nil, addressProblem(err)
 	}
 	return asNotice{done(p.Name + " now works on this wedding.")}, nil
+}
+
+func (*Admin) renameSupplier(v *visit, x *weddingView) (templ.Component, error) {
+	name, role := strings.TrimSpace(v.PostFormValue("name")), strings.TrimSpace(v.PostFormValue("role"))
+	if name == "" {
+		return nil, wrongField(problem.FieldInvalid, "name", "enter the supplier’s name")
+	}
+	present, err := v.Participants(v.Context(), x.ID)
+	at := slices.IndexFunc(present, func(p api.Participant) bool { return p.ID == x.row.ID })
+	if err != nil || at < 0 {
+		return nil, plainProblem(cmp.Or[error](err, problem.New(problem.ParticipantUnknown, "she has just left")))
+	}
+	return asNotice{done("Saved: " + joinWords(", ", name, role) + ".")}, v.RenameParticipant(v.Context(), x.ID, present[at], name, role)
 }
 
 // completes reports whether the form has an address that a participant lacks, as after an interrupted attempt to add
@@ -77,8 +96,8 @@ func completes(form, present *api.Participant, replaced string) bool {
 	return lacksEmail || lacksMobile
 }
 
-// supplierProblem rewords a refusal that names a setting, and shows one about the number at the form's only input for it.
-func supplierProblem(err error) error {
+// addressProblem rewords a refusal that names a setting, and shows one about the number at the form's only input for it.
+func addressProblem(err error) error {
 	p := problem.Of(err)
 	if len(p.Errors) != 1 {
 		return p
@@ -120,6 +139,7 @@ func (p *person) actions(write, team bool) (all []rowAction) {
 	add(write && p.askable(), "ask", "Ask again", posts("ask"))
 	add(write && p.answers() && p.state == wedding.Declined, "withdraw", "Withdraw decline", posts("withdraw"))
 	add(supplier, "address", "Correct address", opens("address"))
+	add(supplier && team, "rename", "Edit name and role", opens("rename"))
 	add(supplier && (team || p.state == wedding.Declined), "replace", "Replace", opens("replace"))
 	add(supplier && team, "remove", "Remove", opens("remove"))
 	main := map[wedding.State]string{wedding.Unreachable: "address", wedding.Declined: "replace", wedding.Failed: "ask", wedding.NotNotified: "ask"}[p.state]

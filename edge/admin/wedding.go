@@ -47,6 +47,10 @@ type weddingView struct {
 	zone      *time.Location    // nil if times keep their own offset
 	systems   map[string]string // integration names by ID
 	technical bool              // IDs may be shown
+
+	unsent       bool     // the wedding has a draft
+	couple       []string // the couple's addresses
+	proposedZone string   // the planner's time zone, if the wedding has only times in UTC
 }
 
 func (a *Admin) wedding(v *visit, x *weddingView) (_ screen, err error) {
@@ -65,6 +69,9 @@ func (a *Admin) wedding(v *visit, x *weddingView) (_ screen, err error) {
 			return screen{}, plainProblem(err)
 		}
 	}
+	if err := x.findOwnDetails(v); err != nil {
+		return screen{}, plainProblem(err)
+	}
 	x.ready = checked[0]
 	if x.over() {
 		x.Problems = slices.DeleteFunc(x.Problems, func(p wedding.Problem) bool { return p.Kind == wedding.ProblemVacancy })
@@ -73,6 +80,21 @@ func (a *Admin) wedding(v *visit, x *weddingView) (_ screen, err error) {
 	x.nameSystems(v)
 	return screen{title: v.coupleTitle(x.Couple, x.ID), body: weddingBody(v, x), live: []part{{"wedding", weddingPart(v, x)}}}, nil
 }
+
+// findOwnDetails finds what the page shows apart from the wedding's facts and rows.
+func (x *weddingView) findOwnDetails(v *visit) (err error) {
+	if x.couple, err = v.CoupleAddresses(v.Context(), x.ID); err != nil {
+		return err
+	}
+	if x.unsent = v.HasDraft(x.ID); x.inUTC() {
+		setup, _ := v.Setup(v.Context()) // without it, nothing is proposed
+		x.proposedZone = setup.TimeZone
+	}
+	return nil
+}
+
+// inUTC reports whether the wedding's times are in UTC only for lack of a time zone.
+func (x *weddingView) inUTC() bool { return x.TimeZone == "" && strings.HasSuffix(x.Start, "Z") }
 
 // urgency is 1 for the rows that come first: those that have a decline or need attention.
 func urgency(r *wedding.Row) int {
@@ -150,6 +172,7 @@ func (x *weddingView) person(r *wedding.Row) person {
 	return person{
 		wedding: x.ID, row: r.ID, kind: r.Kind, name: personName(r.Name, r.ID, r.Kind), phone: r.Phone, state: r.State,
 		written: r.NeedsAttention, resendable: resendable(r), removed: !r.Removed.IsZero(), misled: r.Twin != "",
+		email: r.Email(), couple: x.Couple,
 	}
 }
 
@@ -203,8 +226,12 @@ func (x *weddingView) current(fact string) string {
 	case wedding.FactStatus:
 		return x.Status
 	}
-	var text string
-	if raw := x.Facts[fact].Value; json.Unmarshal(raw, &text) != nil {
+	return factText(x.Facts[fact].Value)
+}
+
+// factText returns a fact's JSON value as text, which is empty for null.
+func factText(raw json.RawMessage) (text string) {
+	if json.Unmarshal(raw, &text) != nil {
 		return string(raw)
 	}
 	return text
@@ -259,101 +286,11 @@ func (x *weddingView) entries(schedule []byte) (all []pair) {
 
 // when returns the wedding's date, time and place in one line.
 func (x *weddingView) when() string {
-	return joinWords(" · ", joinWords(", ", cmp.Or(longDay(x.Start), "No date yet"), timeOfDay(x.Start)), joinWords(", ", x.Place, x.Room))
-}
-
-// heldValue is a value that a person or a system has.
-type heldValue struct {
-	label, value string
-	outdated     bool
-	now          string // the current value, if the held one is outdated
-}
-
-// held returns the main values that a row has, and every value that it lacks. A person who has answered knows the
-// current values, even if no message has arrived.
-func (x *weddingView) held(r *wedding.Row) (all []heldValue) {
-	facts := []string{wedding.FactStart, wedding.FactPlace}
-	for _, fact := range r.Missing {
-		if fact != wedding.FactDate && !slices.Contains(facts, fact) {
-			facts = append(facts, fact)
-		}
+	clock := timeOfDay(x.Start)
+	if x.inUTC() {
+		clock += " UTC"
 	}
-	if x.Status == wedding.Cancelled && !slices.Contains(facts, wedding.FactStatus) {
-		facts = append(facts, wedding.FactStatus)
-	}
-	if len(r.Holds) == 0 && r.Answer == nil && r.State != wedding.Delivered { // a row holds no value of a cleared fact
-		return nil
-	}
-	for _, fact := range facts {
-		value, now := r.Holds[fact], x.current(fact)
-		if fact == wedding.FactStart {
-			value = cmp.Or(value, r.Holds[wedding.FactDate])
-		}
-		if r.Answer != nil {
-			value = now
-		}
-		h := heldValue{label: x.label(fact), value: x.value(fact, value, x.Start), now: cmp.Or(x.value(fact, now, value), strings.ToLower(x.cleared(fact)))}
-		if value == "" && x.cleared(fact) != "" && !slices.Contains(r.Missing, fact) {
-			h.value = h.now
-		}
-		differs := value != "" && now != "" && !wedding.Same(fact, value, now)
-		h.outdated = slices.Contains(r.Missing, fact) || differs
-		if h.outdated || value != "" || h.value != "" {
-			all = append(all, h)
-		}
-	}
-	return all
-}
-
-// changedBy says who made a change.
-func (x *weddingView) changedBy(c *api.ChangedFact) string {
-	if c.PersonID != "" {
-		return cmp.Or(c.Person, "a former colleague")
-	}
-	return x.source(c.Source)
-}
-
-// source says who stated a value.
-func (x *weddingView) source(source string) string {
-	switch kind, id, _ := strings.Cut(source, ":"); {
-	case kind == "webhook":
-		return cmp.Or(x.systems[id], "a supplier’s system")
-	case kind == "client" && (id == x.ID || slices.Contains(x.Aliases, id)):
-		return "the couple"
-	case kind == "client" && x.participantName(id) != "":
-		return x.participantName(id)
-	case kind == "client" && x.technical:
-		return "app user " + id
-	case kind == "client":
-		return "a user of your app"
-	case kind == "api" && (strings.HasPrefix(id, "coupleId=") || strings.HasPrefix(id, "weddingId=")):
-		return "the couple"
-	case kind == "api" && strings.HasPrefix(id, wedding.SupplierVar+"="):
-		return cmp.Or(x.participantName(strings.TrimPrefix(id, wedding.SupplierVar+"=")), "a supplier")
-	case kind == wedding.ImportSource:
-		return "an earlier calendar"
-	}
-	return "your team"
-}
-
-// change describes an entry of the history, such as "Ceremony 15:00 → 16:00".
-func (x *weddingView) change(c *api.ChangedFact) string {
-	label, before, after := x.label(c.Fact), x.value(c.Fact, c.Previous, c.Value), x.value(c.Fact, c.Value, c.Previous)
-	switch {
-	case c.Fact == wedding.FactSchedule:
-		return "Schedule changed"
-	case c.Fact == wedding.FactDelay, strings.HasPrefix(c.Fact, wedding.ItemPrefix):
-		return itemChange(c.Fact, c.Value, c.Previous)
-	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
-		return "Wedding cancelled"
-	case isStart(c.Fact) && after == "":
-		return "Wedding postponed (was " + before + ")"
-	case before == "":
-		return label + " set to " + after
-	case after == "":
-		return label + " removed (was " + before + ")"
-	}
-	return label + " " + before + " → " + after
+	return joinWords(" · ", joinWords(", ", cmp.Or(longDay(x.Start), "No date yet"), clock), joinWords(", ", x.Place, x.Room))
 }
 
 // value formats the value of a fact. A time has no date if other, the time next to it, is on the same day.
@@ -385,24 +322,4 @@ func (x *weddingView) value(name, value, other string) string {
 		return t.Format("15:04")
 	}
 	return t.Format(day + ", 15:04")
-}
-
-// revisions groups the history by the event that caused the changes. The most important fact comes first.
-func (x *weddingView) revisions() (all [][]api.ChangedFact) {
-	for _, c := range x.history {
-		last := len(all) - 1
-		sameSource := last >= 0 && all[last][0].Source == c.Source
-		if sameSource && (all[last][0].Version == c.Version || all[last][0].At.Equal(c.At)) {
-			all[last] = append(all[last], c)
-		} else {
-			all = append(all, []api.ChangedFact{c})
-		}
-	}
-	lastToFirst := []string{wedding.FactGuestCount, wedding.FactPlace, wedding.FactEnd, wedding.FactDate, wedding.FactStart, wedding.FactStatus, wedding.FactCouple}
-	for _, changes := range all {
-		slices.SortStableFunc(changes, func(a, b api.ChangedFact) int {
-			return slices.Index(lastToFirst, b.Fact) - slices.Index(lastToFirst, a.Fact)
-		})
-	}
-	return all
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -25,6 +24,7 @@ func (a *Admin) routeWeddings(s *site) {
 	a.routeAnswers(s)
 	a.routeConflicts(s)
 	a.routeReview(s)
+	a.routeDraft(s)
 	a.routeChanges(s)
 	a.routeEntries(s)
 	a.routeTeam(s)
@@ -44,12 +44,15 @@ type weddingList struct {
 	search, span   string
 	from, to       string // chosen dates
 	days           []weddingDay
-	elsewhere      []weddingDay  // the days that begin on another page, without their weddings
-	previous, next string        // URLs of the neighboring pages
-	firstUse       bool          // there are no weddings at all
-	following      *api.Wedding  // the next wedding, if the week has none
-	unread         []api.Wedding // the weddings with unread remarks that are not on the page
+	elsewhere      []weddingDay // the days that begin on another page, without their weddings
+	previous, next string       // URLs of the neighboring pages
+	firstUse       bool         // there are no weddings at all
+	following      *api.Wedding // the next wedding, if the week has none
 	unreviewed     api.Unreviewed
+
+	today           []*weddingView
+	attention       api.Attention
+	undated, drafts shortList
 }
 
 // weddingDay is a date and the page's weddings on that date.
@@ -67,7 +70,7 @@ type weddingSpan struct {
 }
 
 func weddingSpans() []weddingSpan {
-	return []weddingSpan{{"", "Next 7 days", 0, weekDays}, {"month", "Next 30 days", 0, 30}, {"past", "Last 30 days", -30, -1}, {"all", "All upcoming", 0, 100 * 365}}
+	return []weddingSpan{{"", "Next 7 days", 0, weekDays}, {"month", "Next 30 days", 0, 30}, {"past", "Last 30 days", -30, -1}, {upcomingRange, "All upcoming", 0, 100 * 365}}
 }
 
 // week reports whether the page shows its default range.
@@ -85,9 +88,16 @@ func (a *Admin) weddings(v *visit) (screen, error) {
 		}
 	}
 	var err error
-	if x.week() {
+	if span := v.query("range"); x.week() && slices.Contains([]string{attentionRange, undatedRange, draftsRange}, span) {
+		x.span, sought.From, sought.To = span, "", ""
+		sought.Undated, sought.Drafted = span == undatedRange, span == draftsRange
+	}
+	switch {
+	case x.week():
 		err = x.findWeek(v)
-	} else {
+	case x.span == attentionRange:
+		x.attention, err = v.Attention(v.Context(), attentionShown)
+	default:
 		err = x.find(v, sought)
 	}
 	if err == nil && len(x.days) == 0 {
@@ -128,7 +138,11 @@ func (x *weddingList) findWeek(v *visit) error {
 	if page < pages {
 		x.next = url(page + 1)
 	}
-	return x.findUnread(v)
+	if page > 1 {
+		return nil
+	}
+	x.findToday(v, p.Weddings)
+	return x.findWaiting(v, p.Weddings)
 }
 
 // find fills the list for a search or another range. It checks only the weddings on the page.
@@ -155,8 +169,10 @@ func (x *weddingList) find(v *visit, sought api.WeddingsSought) error {
 	}
 	if next != "" {
 		x.next = address(weddingsPath, map[string]string{"q": x.search, "range": x.span, "from": x.from, "to": x.to, "after": next})
+	} else if x.span == upcomingRange {
+		x.undated, err = v.shortList(api.WeddingsSought{Undated: true})
 	}
-	return nil
+	return err
 }
 
 // explainEmpty finds what to suggest instead of an empty list.
@@ -199,107 +215,6 @@ func (d *weddingDay) dateWords(now time.Time) string {
 	}
 	near := map[string]string{now.Format(time.DateOnly): "Today, ", now.AddDate(0, 0, 1).Format(time.DateOnly): "Tomorrow, "}
 	return near[d.Date] + date.Format("2 January 2006")
-}
-
-// concern is a line under a wedding: everything that needs attention about one person, system or fact.
-type concern struct {
-	person
-	role, why, tone string
-	rank            int // the lowest comes first
-	unread          []wedding.Remark
-}
-
-// concernsOf merges a wedding's findings about the same row or fact. Urgent ones come first, then doubts about
-// the whole wedding, and then the participants, so that failing systems cannot push the people to call off the list.
-func (v *visit) concernsOf(r *wedding.Readiness) (all []concern) {
-	authored, rows := v.authoredConflicts(r), v.rowsBehind(r)
-	for i := range r.Problems {
-		f := &r.Problems[i]
-		c := concern{person: subjectOf(r, f), role: f.Role, why: findingWords(f), tone: "warn", rank: 2}
-		switch {
-		case f.Kind == wedding.FindingVacancy:
-			c.name, c.role = sentence(f.Role), ""
-		case f.Row == "":
-			c.name = subjectLabel(f.Kind, f.Subject)
-		case f.Kind == wedding.FindingFailing:
-			c.tone = "bad"
-		case f.Kind != wedding.FindingDoubleBooked:
-			c.tone = stateTone(f.State)
-		}
-		if f.Kind == wedding.FindingConflict {
-			c.why = cmp.Or(authored[f.Subject], c.why)
-		}
-		fundamental := f.Kind == wedding.FindingMixed || f.Subject == wedding.FactStatus || isStart(f.Subject)
-		if f.RowKind == wedding.KindParticipant {
-			c.rank = 1
-		} else if f.Row == "" && fundamental {
-			c.rank = 0
-		}
-		if isUrgent(f) {
-			c.rank, c.tone = -1, "bad"
-		}
-		if row := rows[f.Row]; row != nil {
-			c.complete(f, row)
-		}
-		if at := slices.IndexFunc(all, func(other concern) bool {
-			return other.kind == c.kind && cmp.Or(other.row, other.name) == cmp.Or(c.row, c.name)
-		}); at >= 0 {
-			all[at].why = joinWords(" ", all[at].why, c.why)
-			all[at].misled = all[at].misled || c.misled
-			if c.rank < all[at].rank {
-				all[at].rank, all[at].tone = c.rank, c.tone
-			}
-		} else {
-			all = append(all, c)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b concern) int { return a.rank - b.rank })
-	return all
-}
-
-// subjectOf returns the subject of a finding's buttons.
-func subjectOf(r *wedding.Readiness, f *wedding.Finding) person {
-	return person{
-		wedding: r.ID, row: f.Row, kind: f.RowKind, name: personName(f.Subject, f.Row, f.RowKind), phone: f.Phone, state: f.State,
-		removed: f.Kind == wedding.FindingRemoved, misled: f.Kind == wedding.FindingTwin,
-	}
-}
-
-// isUrgent reports whether a finding may leave the wedding with a supplier too few or too many.
-func isUrgent(f *wedding.Finding) bool {
-	return slices.Contains([]string{wedding.FindingReplied, wedding.FindingDeclined, wedding.FindingTwin, wedding.FindingRemoved, wedding.FindingVacancy}, f.Kind)
-}
-
-// rowsBehind returns a wedding's rows by ID, if its findings do not say enough about them.
-func (v *visit) rowsBehind(r *wedding.Readiness) map[string]*wedding.Row {
-	if !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool {
-		return f.Kind == wedding.FindingReplied || f.Kind == wedding.FindingDeclined || f.RowKind == wedding.KindSystem
-	}) {
-		return nil
-	}
-	rows, _ := v.Recipients(v.Context(), r.ID) // without them, the list has the findings' words
-	all := map[string]*wedding.Row{}
-	for i := range rows.Items {
-		all[rows.Items[i].ID] = &rows.Items[i]
-	}
-	return all
-}
-
-// complete adds a row's unread remarks, which replace the finding's quotation of them.
-func (c *concern) complete(f *wedding.Finding, row *wedding.Row) {
-	c.written, c.resendable = row.NeedsAttention, resendable(row)
-	c.unread, _ = splitRemarks(row.Remarks)
-	switch {
-	case f.Kind == wedding.FindingReplied && len(c.unread) > 0:
-		c.why = ""
-	case f.Kind == wedding.FindingDeclined && row.Decline != nil && inRemarks(row, row.Decline):
-		c.why = strings.Replace(c.why, " ("+row.Decline.Comment+")", "", 1)
-	}
-}
-
-// allClear reports whether everyone has confirmed, and nothing is urgent.
-func allClear(r *wedding.Readiness) bool {
-	return r.People > 0 && r.Confirmed == r.People && !slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool { return isUrgent(&f) })
 }
 
 // coupleTitle returns a couple's name, or a substitute.

@@ -32,6 +32,16 @@ func TestFirstDayInTheBrowser(t *testing.T) {
 	runWithMail(ctx, t, node, "firstDay")
 }
 
+// TestEditorInTheBrowser runs loadtest/js/admin/editor.mjs. A planner pastes, types, shifts and sends a day of 30 items.
+func TestEditorInTheBrowser(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, browserTimeout)
+	node := newTestNode(t, "--clickhouse", "off", "--set", "portal.accounts=agency-mail")
+	node.start(ctx)
+	runWithMail(ctx, t, node, "editor")
+}
+
 // TestAgenciesInTheBrowser runs loadtest/js/admin/agencies.mjs. Two agencies work side by side, and share a supplier.
 func TestAgenciesInTheBrowser(t *testing.T) {
 	testkit.Integration(t)

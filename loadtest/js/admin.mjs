@@ -10,6 +10,7 @@
 //   trio = {…}                               // flows that get three nodes and kill some of them
 //   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
 //   firstDay = {…}                           // flows that begin on an empty node
+//   editor = {…}                             // flows that begin on an empty node, and send through agency-mail
 //   people = {…}                             // flows that get a node with a mail account and OpenID Connect
 //   google, googleInFrame = {…}              // flows that google_test.go starts, with Google's simulator
 //   agencies = {…}                           // flows that get an empty node with a mail account
@@ -144,6 +145,7 @@ function tools(page) {
     },
     look: async (name) => { wrong.push(...(await inspect(page, [], name)).map((problem) => `${name}: ${problem}`)); },
     shot: async (name, options, of = page) => { if (allShots) await of.screenshot({ path: `${config.shots}/${name}.png`, caret: 'initial', ...options }); },
+    shots: config.shots,
     nodes: config.nodes,
     couplePage: config.couplePage,
     issuer: config.issuer,
@@ -212,7 +214,7 @@ for (const file of files) {
         throw e;
       }
     });
-    if (failed && ['firstDay', 'agencies'].includes(suite)) break; // its later flows would only time out
+    if (failed && ['firstDay', 'editor', 'agencies'].includes(suite)) break; // its later flows would only time out
   }
 }
 

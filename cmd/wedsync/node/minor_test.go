@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"html"
 	"io"
@@ -71,6 +72,23 @@ func (a agency) answerAll() string {
 	return strings.Join(names, " ")
 }
 
+// formFor returns the form that previews an edit such as guestCount=66. One such as items.arch.time=10:00 goes into the draft.
+func (a agency) formFor(edit string) url.Values {
+	a.t.Helper()
+	name, value, _ := strings.Cut(edit, "=")
+	path := strings.Split(name, ".")
+	if len(path) == 1 {
+		return url.Values{name: {value}}
+	}
+	e := a.wedding().ViewDraft().Edit()
+	item := &e.Items[slices.IndexFunc(e.Items, func(item wedding.DraftItem) bool { return item.ID == path[1] })]
+	*map[string]*string{"title": &item.Title, "time": &item.Time, "note": &item.Note}[path[2]] = value
+	body, err := json.Marshal(e)
+	a.must(err)
+	a.call("PUT /api/weddings/w1/draft", "%s", body)
+	return url.Values{"draft": {fmt.Sprint(a.wedding().DraftRevision())}}
+}
+
 func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t, withManualClock, withReminders)
@@ -109,9 +127,7 @@ func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
 	} {
 		visit = a.plannerPages() // her session has expired
 		before := a.messagesSent()
-		form, err := url.ParseQuery(step.edit)
-		a.must(err)
-		dialog := visit("/wedding/w1/preview", form)
+		dialog := visit("/wedding/w1/preview", a.formFor(step.edit))
 		visit("/wedding/w1/save", proposed(dialog))
 		asked := a.answerAll()
 		a.advanceTo(a.now().Add(14 * time.Hour))

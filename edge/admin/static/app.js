@@ -198,6 +198,7 @@
       remove.closest('fieldset').remove();
       form.dispatchEvent(new Event('input', { bubbles: true }));
     }
+    if (e.target.closest('[data-print]')) print();
     const copy = e.target.closest('[data-copy]');
     if (copy) navigator.clipboard.writeText(document.getElementById(copy.dataset.copy).textContent).then(() => { copy.textContent = 'Copied'; });
   });
@@ -275,8 +276,13 @@
     if (list) for (const el of document.querySelectorAll('[data-suggest]')) el.value ||= Intl.DateTimeFormat().resolvedOptions().timeZone;
   }
   document.addEventListener('input', (e) => {
-    const known = e.target.list?.id === 'known' && [...e.target.list.options].find((o) => o.value === e.target.value);
-    if (known) for (const [name, value] of Object.entries(known.dataset)) e.target.form.elements[name].value ||= value;
+    if (e.target.list?.id !== 'known') return;
+    const known = [...e.target.list.options].find((o) => o.value === e.target.value);
+    for (const name of ['role', 'email', 'mobile']) {
+      const field = e.target.form.elements[name];
+      if (field.value && field.value !== field.dataset.filled) continue; // she has typed it
+      field.value = field.dataset.filled = known?.dataset[name] ?? ''; // "Anna" may be the beginning of "Annabel"
+    }
   });
 
   // Corrections and answers belong to one file. This listener runs before htmx sends the form.

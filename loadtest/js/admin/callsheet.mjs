@@ -5,8 +5,10 @@ const team = { florist: 'Flora', baker: 'Basile', stylist: 'Stella', rentals: 'R
 // The wedding is today, in a time zone where it is now between 13:00 and 14:00.
 const hours = 13 - new Date().getUTCHours();
 const timeZone = `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
-const today = new Date(Date.now() + hours * 3600000).toISOString().slice(0, 10);
-const at = (clock) => `${today}T${clock}:00${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
+const date = new Date(Date.now() + hours * 3600000).toISOString().slice(0, 10);
+const offset = `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
+const at = (clock) => `${date}T${clock}:00${offset}`;
+export const today = { hours, timeZone, offset };
 
 // Each row has a title, a fixed time or the minutes after the ceremony, a duration, the participants and further fields.
 const items = Object.fromEntries([

@@ -98,19 +98,16 @@ export const firstDay = {
     await addSupplier(t, { Name: 'Ben Okafor', Role: 'Photographer', Email: 'ben@suppliers.test' });
     await mailWith(t, 'ben', 'Gut Sonnenhausen');
     await t.follow(page.getByRole('link', { name: 'Edit', exact: true }));
-    await fill(page, { Ceremony: '16:00', Guests: '120' });
-    await button(page, 'Add an item').click();
-    const item = page.locator('.item').nth(1);
-    await fill(item, { What: 'Set-up', At: '09:00', 'Lasts (minutes)': '9000' });
-    await item.getByLabel('Rosa Lang').check();
-    await refused(t, button(page, 'Review changes'), '9000 must be');
-    await fill(item, { 'Lasts (minutes)': '120' });
+    await fill(page, { Guests: '120' });
+    await fill(page.getByRole('group', { name: 'Ceremony' }), { Time: '16:00' });
+    await fill(page.getByRole('group', { name: 'New item' }), { Time: '09:00', Length: '120', Who: 'Rosa', What: 'Set-up' });
+    await page.getByText('Draft saved').waitFor();
     await look(t, 'edit');
 
     await t.api('PATCH', `/api/weddings/${wedding.split('/').pop()}`, { room: 'Orangerie' }); // a colleague
     await mailWith(t, 'rosa', 'Orangerie');
-    await button(page, 'Review changes').click();
-    await dialog(page).getByText('Room set to Orangerie').waitFor();
+    await button(page, 'Review and send').click();
+    await dialog(page).getByText('The draft has changed').waitFor();
     const shown = await dialog(page).locator('.message', { hasText: 'Rosa Lang' }).locator('summary .dim').innerText();
     await look(t, 'preview');
     const before = (await mails(t, 'rosa')).length;
@@ -130,7 +127,7 @@ export const firstDay = {
     const { page } = t;
     await t.open(`${wedding}/edit`);
     await fill(page, { Guests: '121' });
-    await button(page, 'Review changes').click();
+    await button(page, 'Review and send').click();
     await dialog(page).getByText('Nobody gets a message').waitFor();
     await dialog(page).getByRole('checkbox', { name: 'Ben Okafor' }).check();
     await dialog(page).locator('.message', { hasText: 'Ben Okafor' }).waitFor();
@@ -185,6 +182,7 @@ export const firstDay = {
     await t.follow(page.getByRole('link', { name: 'Mei & Olu', exact: true }));
     await page.getByLabel('More actions for the wedding').click();
     await button(page, 'Postpone').click();
+    await button(page, 'Review messages').click();
     await reloadedBy(page, button(page, 'Save and send'));
     await t.open('/admin/import');
     await upload(page, sheet);
@@ -197,13 +195,13 @@ export const firstDay = {
     await t.api('PATCH', '/api/weddings/twice1', { couple: 'Jonas & Anna', start: `${year}-06-12T11:00:00+02:00`, capacity: 150 });
     await t.api('PUT', '/api/weddings/twice1/participants/dj', { name: 'DJ Kit', role: 'Florist', email: 'kit@suppliers.test' });
     await t.open('/admin/wedding/twice1/edit');
-    await button(page, 'Copy from another wedding').click();
+    await button(page, 'Copy another wedding’s').click();
     await dialog(page).getByLabel('Anna and Jonas').check(); // the choice outlasts a search
     await Promise.all([page.waitForResponse(/q=jonas/), dialog(page).getByLabel('Find a couple').fill('jonas')]);
     await look(t, 'copy');
     await button(page, 'Copy').click();
-    t.must(await page.locator('.item').nth(1).getByLabel('DJ Kit').isChecked(), 'the copied item is not the florist’s');
-    await button(page, 'Review changes').click();
+    await page.getByRole('img', { name: 'DJ Kit: 04:00–06:00 Set-up' }).waitFor(); // it is the florist’s, seven hours before the ceremony
+    await button(page, 'Review and send').click();
     await reloadedBy(page, button(page, 'Save and send'));
 
     await t.open(wedding);

@@ -1,0 +1,210 @@
+package admin
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/a-h/templ"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// routeDraft adds the editor. Its script, in static/editor, exchanges JSON with the routes under draft.
+func (a *Admin) routeDraft(s *site) {
+	const draft = weddingPath + "{id}/draft"
+	s.page(page{path: weddingPath + "{id}/edit", under: weddingsPath, scope: access.WeddingsWrite, planners: true, show: about(pathWedding, a.editWedding)})
+	s.endpoint("GET "+draft, asJSON(about(pathWedding, currentDraft)))
+	s.endpoint("POST "+draft, asJSON(about(pathWedding, saveDraft)))
+	s.endpoint("POST "+draft+"/items", asJSON(about(pathWedding, addItems)))
+	s.act(draft+"/discard", forPlanners(func(v *visit) (templ.Component, error) {
+		return goTo(weddingURL(v.PathValue("id"))), plainProblem(v.DiscardDraft(v.Context(), v.PathValue("id")))
+	}))
+}
+
+// isDraftPath reports whether a request's body may be as large as a draft.
+func isDraftPath(path string) bool {
+	return strings.HasPrefix(path, weddingPath) && strings.HasSuffix(strings.TrimSuffix(path, "/items"), "/draft")
+}
+
+func asJSON(do func(*visit) (*draftState, error)) func(http.ResponseWriter, *visit) {
+	return func(w http.ResponseWriter, v *visit) {
+		state, err := do(v)
+		if err != nil {
+			problem.Write(w, v.Request, problem.Of(err))
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Cache-Control", "no-store")
+		_ = json.NewEncoder(w).Encode(state) // the script repeats a request whose response is lost
+	}
+}
+
+// draftState is a draft as the script shows it.
+type draftState struct {
+	*wedding.DraftView
+	Inputs    map[string]string `json:"inputs"`
+	Conflicts []draftConflict   `json:"conflicts,omitempty"`
+	Suppliers []draftSupplier   `json:"suppliers,omitempty"`
+	Timeline  string            `json:"timeline"` // HTML
+
+	Stale bool              `json:"stale,omitempty"` // nothing was saved, because the request had an earlier revision
+	Wrong map[string]string `json:"wrong,omitempty"` // by input; only the items were saved
+	Added int               `json:"added,omitempty"`
+	Notes []string          `json:"notes,omitempty"`
+}
+
+type draftSupplier struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	Role string `json:"role"`
+}
+
+// draftConflict is a conflict in words, with the wedding's inputs or its item.
+type draftConflict struct {
+	wedding.DraftConflict
+	Text   string            `json:"text"`
+	Inputs map[string]string `json:"inputs,omitempty"`
+}
+
+func (*Admin) editWedding(v *visit, x *weddingView) (screen, error) {
+	state, err := currentDraft(v, x)
+	if err != nil {
+		return screen{}, err
+	}
+	return screen{title: "Edit " + v.coupleTitle(x.Couple, x.ID), body: editBody(v, x, state)}, nil
+}
+
+func currentDraft(v *visit, x *weddingView) (*draftState, error) {
+	d, err := v.Draft(v.Context(), x.ID)
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	return v.draftState(x, d)
+}
+
+func (v *visit) draftState(x *weddingView, d *wedding.DraftView) (*draftState, error) {
+	state := &draftState{DraftView: d, Inputs: map[string]string{}}
+	for name, values := range x.inputsWith(d.Facts) {
+		if name != clockInput && name != wedding.FactStatus { // the ceremony's row and the wedding's menu have them
+			state.Inputs[name] = values[0]
+		}
+	}
+	for _, r := range x.suppliers() {
+		state.Suppliers = append(state.Suppliers, draftSupplier{r.ID, personName(r.Name, r.ID, r.Kind), r.Role})
+	}
+	slices.SortFunc(state.Suppliers, func(a, b draftSupplier) int { return strings.Compare(wedding.Fold(a.Name), wedding.Fold(b.Name)) })
+	for _, c := range d.Conflicts {
+		state.Conflicts = append(state.Conflicts, x.draftConflict(c, d))
+	}
+	var html strings.Builder
+	err := laneChart(x.lanes(d.Items)).Render(v.Context(), &html)
+	state.Timeline = html.String()
+	return state, err
+}
+
+func (x *weddingView) draftConflict(c wedding.DraftConflict, d *wedding.DraftView) draftConflict {
+	const since = " since you changed it in this draft."
+	id, isItem := strings.CutPrefix(c.Fact, wedding.ItemPrefix)
+	switch {
+	case isItem && c.Item != nil:
+		now := joinWords(" · ", c.Item.Time, lengthWords(c.Item.Duration), x.whoOf(&c.Item.Item), c.Item.Place, c.Item.Note)
+		return draftConflict{DraftConflict: c, Text: "Someone else has changed “" + c.Item.Title + "”" + since + " Theirs is " + now + "."}
+	case isItem:
+		at := slices.IndexFunc(d.Items, func(item wedding.DraftItem) bool { return item.ID == id })
+		return draftConflict{DraftConflict: c, Text: "Someone else has removed “" + d.Items[at].Title + "”" + since}
+	}
+	current := x.inputs()
+	inputs := map[string]string{c.Fact: current.Get(c.Fact)}
+	if c.Fact == wedding.FactStart {
+		inputs[clockInput] = current.Get(clockInput)
+	}
+	now := cmp.Or(x.value(c.Fact, c.Value, ""), "empty")
+	return draftConflict{DraftConflict: c, Inputs: inputs, Text: "Someone else has changed “" + factLabel(c.Fact) + "”" + since + " Theirs is " + now + "."}
+}
+
+// saveDraft saves what the script sends. If a detail is wrong, it keeps the draft's details, so that the items are saved all the same.
+func saveDraft(v *visit, x *weddingView) (*draftState, error) {
+	var sent struct {
+		wedding.DraftEdit
+		Inputs map[string]string `json:"inputs"`
+	}
+	if err := json.NewDecoder(v.Body).Decode(&sent); err != nil {
+		return nil, formProblem(err)
+	}
+	old, err := v.Draft(v.Context(), x.ID)
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	form := url.Values{}
+	for name, text := range sent.Inputs {
+		form.Set(name, text)
+	}
+	if at := slices.IndexFunc(sent.Items, func(item wedding.DraftItem) bool { return item.ID == wedding.Ceremony }); at >= 0 {
+		form.Set(clockInput, sent.Items[at].Time)
+		sent.Items[at].Time = ""
+	}
+	var d *wedding.DraftView
+	if sent.Facts, err = v.readChanges(x, form); err == nil {
+		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
+	}
+	wrong := wrongInputs(err, form)
+	if wrong != nil {
+		sent.Facts = old.Facts
+		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
+	}
+	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
+		return staleDraft(v)
+	}
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	state, err := v.draftState(x, d)
+	state.Wrong = wrong
+	return state, err
+}
+
+// wrongInputs returns the reasons in an error by input, or nil if it is not about the form's inputs.
+func wrongInputs(err error, form url.Values) (wrong map[string]string) {
+	if err == nil {
+		return nil
+	}
+	for _, f := range problem.Of(err).Errors {
+		if !form.Has(f.Field) {
+			return nil
+		}
+		if wrong == nil {
+			wrong = map[string]string{}
+		}
+		wrong[f.Field] = sentence(f.Reason) + "."
+	}
+	return wrong
+}
+
+func staleDraft(v *visit) (*draftState, error) {
+	state, err := about(pathWedding, currentDraft)(v)
+	if err == nil {
+		state.Stale = true
+	}
+	return state, err
+}
+
+func addItems(v *visit, x *weddingView) (*draftState, error) {
+	var source api.ItemSource
+	if err := json.NewDecoder(v.Body).Decode(&source); err != nil {
+		return nil, formProblem(err)
+	}
+	filled, err := v.AddDraftItems(v.Context(), x.ID, source)
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	state, err := v.draftState(x, &filled.DraftView)
+	state.Added, state.Notes = filled.Added, filled.Notes
+	return state, err
+}

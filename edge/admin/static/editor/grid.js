@@ -1,0 +1,205 @@
+// The rows in order of time, and what concerns several of them: adding, removing, shifting and undoing.
+
+class Grid {
+  /** @type {Map<Row, RowView>} */
+  #views = new Map();
+  /** The row whose move can still be passed on, and its former start. @type {{view: RowView, from: number} | null} */
+  #moved = null;
+  /** @type {{what: string, before: Sheet, after: Sheet}[]} */
+  #history = [];
+  #offer = element('div', { className: 'offer', role: 'status' });
+  #el;
+  #ceremonyTitles;
+  #say;
+
+  /** @param {HTMLElement} el @param {Store} store @param {(text: string, tone?: string) => void} say */
+  constructor(el, store, say) {
+    this.store = store;
+    this.#el = el;
+    this.#say = say;
+    this.#ceremonyTitles = (el.dataset.ceremony ?? '').split(' ');
+    el.addEventListener('keydown', (e) => this.#press(e));
+    el.addEventListener('paste', (e) => this.#paste(e));
+  }
+
+  /** Names the last action that can be undone. */
+  get undoable() {
+    return this.#history.at(-1)?.what;
+  }
+
+  /** Reverses the last action, and keeps what has been typed since. */
+  undo() {
+    const last = this.#history.pop();
+    if (last) merge(last.after, this.store.sheet, last.before);
+    this.store.touch();
+  }
+
+  /** @template T @param {string} what @param {() => T} action */
+  async #undoably(what, action) {
+    const before = saved(this.store.sheet);
+    const result = await action();
+    this.#history.push({ what, before, after: saved(this.store.sheet) });
+    this.#moved = null;
+    this.store.touch();
+    return result;
+  }
+
+  /** Has the server add items from a text, a file or another wedding. It rejects with the reason. @param {object} source */
+  async fill(source) {
+    const { added = 0, notes = [] } = await this.#undoably('adding', () => this.store.act('/items', source));
+    this.store.sheet.rows = this.store.sheet.rows.filter((row) => !isBlank(row));
+    this.#say([`Added ${itemsText(added)}.`, ...notes].join(' '), notes.length > 0 ? 'warn' : 'good');
+    const focused = this.#focused();
+    this.render();
+    if (focused && !focused.el.isConnected) this.add();
+  }
+
+  /** Adds the line that has been typed in place of a time. @param {RowView} view */
+  readLine(view) {
+    const text = view.cell('start').value;
+    mark(view.cell('start'), '');
+    this.fill({ text }).catch((/** @type {Error} */ error) => this.#say(error.message, 'bad'));
+  }
+
+  /** Adds a row that begins when another ends, or an empty one at the end. @param {RowView} [after] */
+  add(after, focus = true) {
+    const { rows } = this.store.sheet;
+    const row = rowOf({ id: `item-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`, title: '', info: true });
+    if (after && after.row.start !== null) setStart(row, after.row.start + after.row.duration);
+    rows.splice(after ? rows.indexOf(after.row) + 1 : rows.length, 0, row);
+    this.#viewOf(row).suggested = row.start;
+    this.render();
+    if (focus) this.#viewOf(row).cell('start').focus();
+  }
+
+  /** @param {RowView} view */
+  remove(view) {
+    const { rows } = this.store.sheet;
+    const at = rows.indexOf(view.row);
+    this.#viewOf(rows[at + 1] ?? rows[at - 1]).cell('title').focus();
+    this.#undoably('removing', () => replaceRow(this.store.sheet, view.row.id, undefined));
+  }
+
+  /** Gives a row a new start, and offers to move the others by as much. @param {RowView} view @param {number | null} start */
+  move(view, start) {
+    const from = this.#moved?.view === view ? this.#moved.from : view.row.start;
+    const isNew = view.suggested !== null || isBlank(view.row);
+    setStart(view.row, view.row.id === CEREMONY && start !== null ? start % DAY : start);
+    view.suggested = null;
+    if (!isNew) this.#moved = from === null ? null : { view, from };
+  }
+
+  /** A row that is named like the ceremony takes its place, because a wedding has one. @param {RowView} view */
+  renamed(view) {
+    const { row } = view;
+    const old = this.store.sheet.rows.find(({ id }) => id === CEREMONY);
+    if (!old || old === row || !this.#ceremonyTitles.includes(slug(row.title))) return;
+    replaceRow(this.store.sheet, CEREMONY, undefined);
+    const start = view.suggested === null ? row.start ?? old.start : old.start;
+    Object.assign(row, { id: CEREMONY, after: '', start, duration: row.duration || old.duration, place: row.place || old.place, note: row.note || old.note });
+    if (namesNobody(row.who)) row.who = old.who;
+    view.suggested = null;
+  }
+
+  /** Returns the first cell that keeps the draft from being sent. */
+  check() {
+    const wrong = this.store.sheet.rows.map((row) => this.#viewOf(row).check()).find(Boolean);
+    this.render();
+    return wrong;
+  }
+
+  /** @param {Row} row */
+  #viewOf(row) {
+    const view = this.#views.get(row) ?? new RowView(row, this);
+    this.#views.set(row, view);
+    return view;
+  }
+
+  #focused() {
+    return [...this.#views.values()].find((view) => view.el.contains(document.activeElement));
+  }
+
+  /** Sorts the rows, unless the planner is still in one that would move. A row without a time stays below the one above it. */
+  #sort() {
+    const { rows } = this.store.sheet;
+    let above = -Infinity;
+    const keys = new Map(rows.map((row) => [row, above = row.start ?? above]));
+    const sorted = rows.toSorted((a, b) => Math.sign(Number(keys.get(a)) - Number(keys.get(b))) || 0);
+    const focused = this.#focused()?.row;
+    if (!focused || isBlank(focused) || sorted.indexOf(focused) === rows.indexOf(focused)) this.store.sheet.rows = sorted;
+  }
+
+  render() {
+    this.#sort();
+    const { rows } = this.store.sheet;
+    for (const [row, view] of this.#views) {
+      if (rows.includes(row)) continue;
+      this.#views.delete(row);
+      view.el.remove();
+    }
+    const offered = this.#renderOffer();
+    const wanted = rows.flatMap((row) => [this.#viewOf(row).el, ...(row === offered ? [this.#offer] : [])]);
+    const kept = wanted.find((el) => el.contains(document.activeElement)); // moving it would take the focus away
+    if (!offered) this.#offer.remove();
+    if (wanted.some((el, i) => this.#el.children[i] !== el)) {
+      kept?.before(...wanted.slice(0, wanted.indexOf(kept)));
+      this.#el.append(...wanted.slice(kept ? wanted.indexOf(kept) + 1 : 0));
+    }
+    for (const row of rows) this.#viewOf(row).render();
+  }
+
+  /** Fills in the offer to shift other rows, and returns the row that it belongs under. */
+  #renderOffer() {
+    if (!this.#moved) return null;
+    const { view, from } = this.#moved;
+    const by = (view.row.start ?? from) - from;
+    const followers = () => followersOf(this.store.sheet.rows, view.row, from);
+    const [all, free] = [followers().length, followers().filter((row) => !isPinned(row)).length];
+    if (by === 0 || Math.abs(by) >= DAY || all === 0) return null;
+    const text = `${view.row.title} is now ${lengthText(Math.abs(by))} ${by > 0 ? 'later' : 'earlier'}.`;
+    if (this.#offer.dataset.shown === (this.#offer.dataset.shown = `${text} ${all} ${free}`)) return view.row;
+    const close = (/** @type {(row: Row) => boolean} */ moves) => () => {
+      const rows = followers().filter(moves);
+      view.cell('start').focus();
+      this.#moved = null;
+      if (rows.length > 0) this.#undoably('shifting', () => { for (const row of rows) row.start = Number(row.start) + by; });
+      this.render();
+    };
+    this.#offer.replaceChildren(
+      element('span', {}, text),
+      ...(free > 0 ? [button(`Shift ${itemsText(free)} too`, close((row) => !isPinned(row)), 'primary')] : []),
+      ...(all > free ? [button(`Shift ${itemsText(all)}, even if pinned`, close(() => true))] : []),
+      button('Leave them', close(() => false), 'quiet'),
+    );
+    return view.row;
+  }
+
+  /** Enter adds a row, and the arrows move between rows. @param {KeyboardEvent} e */
+  #press(e) {
+    const view = this.#focused();
+    const cell = /** @type {Cell | undefined} */ (e.target instanceof HTMLInputElement ? e.target.dataset.cell : undefined);
+    if (!view || !cell || e.isComposing || e.ctrlKey || e.metaKey || !['Enter', 'ArrowUp', 'ArrowDown'].includes(e.key)) return;
+    e.preventDefault();
+    if (e.key !== 'Enter') {
+      const { rows } = this.store.sheet;
+      const next = rows[rows.indexOf(view.row) + (e.key === 'ArrowUp' ? -1 : 1)];
+      if (next) this.#viewOf(next).cell(cell).focus();
+      return;
+    }
+    const retimed = 'typing' in view.cell('start').dataset;
+    view.commit();
+    this.renamed(view);
+    if (view.cell(cell).validity.customError) return;
+    if (retimed && this.#offer.isConnected && this.#moved?.view === view) this.#offer.querySelector('button')?.focus();
+    else if (isBlank(view.row)) view.cell('title').focus();
+    else this.add(view);
+  }
+
+  /** Several lines or cells become rows. @param {ClipboardEvent} e */
+  #paste(e) {
+    const text = e.clipboardData?.getData('text/plain') ?? '';
+    if (!/[\n\t]/.test(text.trim()) || this.#focused()?.cell('note') === e.target) return;
+    e.preventDefault();
+    this.fill({ text }).catch((/** @type {Error} */ error) => this.#say(error.message, 'bad'));
+  }
+}

@@ -1,0 +1,281 @@
+// The run sheet's editor and the pages around it, with a day of 30 items for 10 suppliers. The flows build on each other.
+import { mails, mailWith, today } from './callsheet.mjs';
+
+const year = new Date().getFullYear() + 1;
+const team = {
+  stylist: 'Stella Marr', florist: 'Bloom & Wild', photographer: 'Pia Roth', videographer: 'Vito Conti', caterer: 'Carl Huber',
+  baker: 'Basile Roux', officiant: 'Olga Meier', driver: 'Dora Kranz', dj: 'Dino Beat', rentals: 'Remo Tents',
+};
+
+// Each row has a time, a length, what, who and where, as in a planner's spreadsheet. Nobody is hired as a harpist.
+const day = [
+  ['8:00 AM', '150', 'Hair and make-up', 'Stylist', 'Hotel Linde'],
+  ['9:00 AM', '90', 'Chairs and tables', 'Remo', 'Orchard'],
+  ['10:00 AM', '15', 'Bouquet delivery', 'Florist', 'Hotel Linde'],
+  ['10:30 AM', '60', 'Table flowers', 'Florist', 'Barn'],
+  ['11:30 AM', '30', 'Cake delivery', 'Baker', 'Kitchen'],
+  ['12:00 PM', '150', 'Flower arch', 'Florist', 'Orchard'],
+  ['1:00 PM', '60', 'Getting-ready photos', 'Photographer, Videographer', 'Hotel Linde'],
+  ['1:45 PM', '15', 'Final touch-up', 'Stylist', 'Hotel Linde'],
+  ['2:00 PM', '30', 'Sound check', 'DJ', 'Barn'],
+  ['2:10 PM', '20', 'Pick up the couple', 'Driver', 'Hotel Linde'],
+  ['2:15 PM', '30', 'Sign the papers', 'Officiant', 'Office'],
+  ['2:30 PM', '30', 'Guests arrive', '', ''],
+  ['3:00 PM', '40', 'Ceremony', 'Everybody', 'Orchard'],
+  ['3:45 PM', '10', 'Confetti', 'Photographer', 'Orchard'],
+  ['3:50 PM', '70', 'Champagne reception', 'Caterer, Harpist', 'Terrace'],
+  ['4:15 PM', '30', 'Group photos', 'Photographer', 'Terrace'],
+  ['4:50 PM', '10', 'Drive to the lake', 'Driver', ''],
+  ['5:00 PM', '45', 'Portraits', 'Photographer, Videographer', 'Lakeside'],
+  ['5:45 PM', '10', 'Drive back', 'Driver', ''],
+  ['6:00 PM', '110', 'Dinner', 'Caterer', 'Barn'],
+  ['7:00 PM', '30', 'Speeches', 'DJ, Videographer', 'Barn'],
+  ['8:00 PM', '30', 'Assemble the cake', 'Baker', 'Kitchen'],
+  ['8:30 PM', '15', 'Cut the cake', 'Photographer, Baker', 'Barn'],
+  ['8:41 PM', '', 'Sunset', '', ''],
+  ['9:00 PM', '10', 'First dance', 'DJ, Photographer', 'Barn'],
+  ['9:10 PM', '210', 'Party', 'DJ', 'Barn'],
+  ['10:00 PM', '30', 'Coffee', 'Caterer', 'Barn'],
+  ['11:30 PM', '30', 'Midnight snack', 'Caterer', 'Barn'],
+  ['12:45 AM', '60', 'Take down the tables', 'Rentals', 'Barn'],
+  ['1:00 AM', '30', 'Car to hotel', 'Driver', ''],
+];
+
+const button = (page, name) => page.getByRole('button', { name, exact: true });
+const dialog = (page) => page.locator('dialog[open]');
+const row = (page, title) => page.getByRole('group', { name: title, exact: true });
+const cell = (page, title, name) => row(page, title).getByLabel(name, { exact: true });
+const saved = (page) => page.getByText('Draft saved').waitFor();
+const schedule = async (t, id) => (await t.api('GET', `/api/weddings/${id}/schedule`)).items;
+
+async function hire(t, id, start, fields = {}) {
+  await t.api('PATCH', `/api/weddings/${id}`, { couple: `Anna & Jonas ${id}`, start, timeZone: 'Europe/Berlin', place: 'Gut Sonnenhausen', ...fields });
+  for (const [role, name] of Object.entries(team)) {
+    await t.api('PUT', `/api/weddings/${id}/participants/${role}`, { name, role: role === 'dj' ? 'DJ' : role, email: `${role}@suppliers.test`, phone: '+49 171 5550123' });
+  }
+}
+
+async function send(page) {
+  await button(page, 'Review and send').click();
+  await Promise.all([page.waitForEvent('load'), dialog(page).getByRole('button', { name: /^Save/ }).click()]);
+}
+
+async function retype(field, text) {
+  await field.fill(text);
+  await field.blur();
+}
+
+// sameDay fails unless a wedding's schedule is the sample day.
+async function sameDay(t, id, date) {
+  const clock = (text) => new Date(`2000-01-01 ${text}`).toTimeString().slice(0, 5);
+  const want = day.map(([time, length, title, who, place]) => [clock(time), Number(length), title, who === 'Everybody' || !who ? who : who.split(',').length, place]);
+  const items = await schedule(t, id);
+  const got = items.map((i) => [i.start.slice(11, 16), i.duration ?? 0, i.title, (i.participants?.length ?? 0) + (i.roles?.length ?? 0) || (i.info ? '' : 'Everybody'), i.place ?? '']);
+  const wrong = want.findIndex((line, i) => String(line) !== String(got[i]));
+  t.must(got.length === want.length && wrong < 0, `of ${got.length} items, one is ${got[wrong]}, not ${want[wrong]}`);
+  t.must(items[0].start.startsWith(date) && !items.at(-1).start.startsWith(date), `the day lasts from ${items[0].start} to ${items.at(-1).start}`);
+}
+
+export const editor = {
+  'a pasted day survives a reload, and is sent in a few actions': async (t) => {
+    const { page } = t;
+    const { integration, secrets } = await (await fetch(`${t.vendor('email').url}/_sim/settings`)).json();
+    await t.api('PUT', '/api/integrations/agency-mail', { ...integration, id: 'agency-mail', settings: { ...integration.settings, planner: 'Lindenhof Weddings' } });
+    await t.api('PUT', '/api/integrations/agency-mail/secrets', secrets);
+    await t.api('PATCH', '/api/settings', { url: t.url, timeZone: 'Europe/Berlin', plannerEmail: 'katrin@suppliers.test' });
+    await hire(t, 'w1', `${year}-06-12T15:00:00+02:00`);
+    await mailWith(t, 'driver', 'Gut Sonnenhausen');
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await t.open('/admin/wedding/w1');
+    await page.evaluate((text) => navigator.clipboard.writeText(text), day.map((cells) => cells.join('\t')).join('\r\n'));
+
+    let actions = 0;
+    const act = (action) => { actions++; return action; };
+    await act(t.follow(page.getByRole('link', { name: 'Edit Schedule' })));
+    await page.locator('[data-cell="start"]:focus').waitFor();
+    await act(page.keyboard.press('Control+V'));
+    await page.getByText('Added 29 items.').waitFor();
+    await act(page.reload());
+    await row(page, 'Car to hotel').getByText(new Date(`${year}-06-13`).toLocaleDateString('en', { weekday: 'short', timeZone: 'UTC' })).waitFor();
+    await t.look('editor');
+    t.must((await schedule(t, 'w1')).length === 0 && (await mails(t, 'driver')).length === 1, 'the draft has left the editor');
+    await act(button(page, 'Review and send').click());
+    await dialog(page).getByText('Nobody is hired as Harpist').waitFor();
+    await act(dialog(page).getByLabel('Your note').fill('Please use the <north> gate.'));
+    await dialog(page).locator('.message[open]', { hasText: 'Please use the <north> gate.' }).waitFor();
+    await t.look('editor-review');
+    await act(Promise.all([page.waitForEvent('load'), button(page, 'Save and send').click()]));
+    t.must(actions <= 15, `it took ${actions} actions`);
+
+    await sameDay(t, 'w1', `${year}-06-12`);
+    for (const role of Object.keys(team)) await mailWith(t, role, 'north> gate');
+    await page.locator('#people tr', { hasText: 'Pia Roth' }).getByText('13:00').waitFor();
+    await page.getByRole('img', { name: /^Dora Kranz: 14:10–14:30 Pick up/ }).waitFor();
+    t.must(!await page.locator('#unsent').count(), 'the draft outlasts its sending');
+    await t.look('editor-sent');
+    await page.emulateMedia({ media: 'print' });
+    const pdf = await page.pdf({ format: 'A4', margin: { top: '1cm', bottom: '1cm', left: '1cm', right: '1cm' }, path: process.env.WEDSYNC_SHOTS && `${t.shots}/run-sheet.pdf` });
+    await page.emulateMedia({ media: 'screen' });
+    const sheets = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g).length;
+    t.must(sheets <= 2, `it prints on ${sheets} sheets`);
+  },
+
+  'the same day is typed by keyboard alone': async (t) => {
+    const { page } = t;
+    const { keyboard } = page;
+    await hire(t, 'w2', `${year}-06-19T15:00:00+02:00`);
+    await t.open('/admin/wedding/w2/edit#schedule');
+    await page.locator('[data-cell="start"]:focus').waitFor();
+    for (const [time, length, title, who, place] of day) {
+      for (const text of [time.replace(/ .M/, ''), length, title]) { // the order says which are in the afternoon
+        await keyboard.insertText(text);
+        await keyboard.press('Tab');
+      }
+      for (const name of who.split(', ').filter(Boolean)) {
+        await keyboard.insertText(name === 'Harpist' ? name : name.slice(0, 5));
+        await keyboard.press('Enter');
+      }
+      await keyboard.press('Tab');
+      await keyboard.insertText(place);
+      await keyboard.press('Enter');
+    }
+    await keyboard.press('Control+Enter');
+    await dialog(page).waitFor();
+    await keyboard.press('Shift+Tab'); // the focus may pass through the browser's own controls
+    for (let i = 0; i < 40 && !await page.locator('#prompt-submit:focus').count(); i++) await keyboard.press('Tab');
+    await Promise.all([page.waitForEvent('load'), keyboard.press('Enter')]);
+    await sameDay(t, 'w2', `${year}-06-19`);
+  },
+
+  'a move offers to shift the others, except the pinned': async (t) => {
+    const { page } = t;
+    await t.open('/admin/wedding/w1/edit');
+    await cell(page, 'Sunset', 'Pinned').click();
+    await retype(cell(page, 'Ceremony', 'Time'), '4:30');
+    await page.getByText('Ceremony is now 1 h 30 later').waitFor();
+    await row(page, 'Confetti').getByText(/before the ceremony|Ceremony/).waitFor(); // it has been crossed
+    await t.look('editor-offer');
+    await button(page, 'Shift 28 items too').click();
+    await button(page, 'Undo shifting').click();
+    await t.eventually('the undoing', async () => await cell(page, 'Confetti', 'Time').inputValue() === '15:45');
+    await retype(cell(page, 'Ceremony', 'Time'), '15:00');
+    await button(page, 'Leave them').click();
+    await retype(cell(page, 'Dinner', 'Time'), '18:20');
+    await button(page, 'Shift 9 items too').click();
+    await retype(cell(page, 'Party', 'Length'), 'long');
+    await button(page, 'Review and send').click();
+    await page.locator('[data-cell="duration"][aria-invalid="true"]:focus').waitFor();
+    await retype(cell(page, 'Party', 'Length'), '3h');
+    await send(page);
+    const times = Object.fromEntries((await schedule(t, 'w1')).map((item) => [item.title, item.start.slice(11, 16)]));
+    const got = ['Ceremony', 'Drive back', 'Dinner', 'Sunset', 'Car to hotel'].map((title) => times[title]).join();
+    t.must(got === '15:00,17:45,18:20,20:41,01:20', `the times are ${got}`);
+  },
+
+  'a concurrent change is shown, not overwritten': async (t) => {
+    const { page } = t;
+    await t.open('/admin/wedding/w1/edit');
+    await retype(cell(page, 'Coffee', 'Where'), 'Terrace');
+    await saved(page);
+    const coffee = (await schedule(t, 'w1')).find((item) => item.title === 'Coffee');
+    await t.api('PATCH', `/api/weddings/w1/schedule/${coffee.id}`, { duration: 45 }); // the product changes the wedding
+    const draft = await t.api('GET', '/api/weddings/w1/draft'); // and a colleague the draft
+    draft.items.find((item) => item.title === 'Speeches').place = 'Garden';
+    await t.api('PUT', '/api/weddings/w1/draft', { revision: draft.revision, facts: { guestCount: 90 }, items: draft.items });
+
+    await retype(cell(page, 'Speeches', 'Where'), 'Hall');
+    await page.getByText('Their change of “Speeches” has replaced yours').waitFor();
+    await page.getByText('Someone else has changed “Coffee”').waitFor();
+    t.must(await page.getByLabel('Guests', { exact: true }).inputValue() === '90', 'the colleague’s guest count is not shown');
+    await t.look('editor-conflict');
+    await button(page, 'Restore mine').click();
+    await button(page, 'Review and send').click();
+    await page.locator('#conflicts button:focus').press('Enter'); // Use theirs
+    await page.locator('#conflicts').waitFor({ state: 'hidden' });
+    await send(page);
+    const places = (await schedule(t, 'w1')).filter((item) => ['Speeches', 'Coffee'].includes(item.title)).map((item) => `${item.place} ${item.duration}`).join();
+    t.must(places === 'Hall 30,Barn 45', `the items are in ${places}`);
+  },
+
+  'a draft outlasts the menu and a failing server, and can be discarded': async (t) => {
+    const { page } = t;
+    await t.open('/admin/wedding/w2/edit');
+    await page.route('**/draft', (route) => route.fulfill({ status: 200, body: 'the proxy’s own page' }));
+    await cell(page, 'Dinner', 'What').fill('Supper');
+    await page.getByText('Not saved').waitFor();
+    await page.unroute('**/draft');
+    await saved(page);
+    await page.getByLabel('Guests', { exact: true }).fill('many');
+    await retype(cell(page, 'Supper', 'Where'), 'Tent');
+    await page.getByLabel('Guests', { exact: true }).blur();
+    await page.getByText('Enter a whole number').waitFor();
+    await page.getByLabel('Guests', { exact: true }).fill('70');
+    await page.locator('#nav').getByRole('link', { name: 'Weddings' }).click();
+    await t.follow(page.locator('#drafts').getByRole('link', { name: 'Anna & Jonas w2' }));
+    await t.eventually('the draft', async () => await cell(page, 'Supper', 'Where').inputValue() === 'Tent');
+    t.must(await page.getByLabel('Guests', { exact: true }).inputValue() === '70', 'the last keystrokes are lost');
+    await button(page, 'Discard draft').click();
+    await Promise.all([page.waitForEvent('load'), button(page, 'Discard').click()]);
+    t.must(!(await t.api('GET', '/api/weddings/w2/draft')).unsent, 'the draft is still there');
+  },
+
+  'whoever is hired for a role gets its items': async (t) => {
+    const { page } = t;
+    await t.open('/admin/wedding/w1');
+    await button(page, 'Fill the role Harpist').click();
+    await dialog(page).getByLabel('Name').pressSequentially('Pia Rothschild');
+    t.must(await dialog(page).getByLabel('Email', { exact: true }).inputValue() === '', 'she has the address of Pia Roth');
+    await dialog(page).getByLabel('Email', { exact: true }).fill('harp@suppliers.test');
+    await button(page, 'Add and send details').click();
+    await mailWith(t, 'harp', 'Champagne reception');
+    await page.locator('#run-sheet').getByText('Pia Rothschild').waitFor();
+  },
+
+  'a question and a decline are on the home page, whatever their dates': async (t) => {
+    const { page } = t;
+    const [link] = (await mailWith(t, 'harp', 'Champagne reception')).match(/\/c\/[\w-]+\.[\w-]+/);
+    const phone = await (await t.context()).newPage();
+    await phone.goto(t.url + link);
+    await phone.getByText('Ask a question').click();
+    await phone.getByLabel('Your question').fill('Is there shade on the terrace?');
+    await t.follow(button(phone, 'Send question'));
+    await phone.getByText('The planner has your question').waitFor();
+    await t.check(phone, { name: 'editor-call-sheet', path: link, ready: '.sheet' });
+    await t.follow(button(phone, 'Email me all my weddings'));
+    await mailWith(t, 'harp', 'All your weddings');
+    await phone.context().close();
+    const notice = await mailWith(t, 'katrin', 'shade on the terrace');
+    t.must(notice.includes('/admin/wedding/w1'), `the planner’s mail has no link: ${notice}`);
+
+    await t.api('POST', '/api/weddings/w2/recipients/baker/confirm', { declined: true });
+    await t.api('PATCH', '/api/weddings/w3', { couple: 'Mei & Olu', place: 'Seehaus' });
+    await t.open('/admin/weddings');
+    const reply = await page.locator('#attention').getByRole('link', { name: 'Reply by email to Pia Rothschild' }).getAttribute('href');
+    t.must(reply.startsWith('mailto:harp@suppliers.test?') && reply.includes('shade'), `the reply goes to ${reply}`);
+    await page.locator('#attention').getByText('Basile Roux').first().waitFor();
+    await page.locator('#undated').getByText('Mei & Olu').waitFor();
+  },
+
+  'on the day, her phone opens at now and next': async (t) => {
+    const { page } = t;
+    const start = new Date(Date.now() - 5 * 60000 + today.hours * 3600000).toISOString().slice(0, 16);
+    await hire(t, 'w4', `${start}:00${today.offset}`, { timeZone: today.timeZone });
+    await t.open('/admin/wedding/w4/edit');
+    await button(page, 'Copy another wedding’s').click();
+    await dialog(page).getByLabel('Anna & Jonas w2').check();
+    await button(page, 'Copy').click();
+    await page.getByText('Added 29 items.').waitFor();
+    await send(page);
+    await page.setViewportSize({ width: 390, height: 700 });
+    await t.open('/admin/start');
+    const box = await page.locator('.today').getByText('Confetti').boundingBox();
+    t.must(box.y < 600, `what is next begins ${box.y} pixels down`);
+    await button(page, '20 min').click();
+    await page.getByRole('heading', { name: 'Running 20 minutes late' }).waitFor();
+    const ceremony = (await schedule(t, 'w4')).find((item) => item.id === 'ceremony');
+    t.must(ceremony.late === 20 && !ceremony.place, `the ceremony is ${JSON.stringify(ceremony)}`);
+    await t.look('editor-home');
+    await t.open('/admin/wedding/w4');
+    await t.look('editor-on-the-day');
+  },
+};
