@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"encoding/json"
 	"bytes"
 	"context"
 	_ "embed"
@@ -28,6 +29,8 @@ var (
 	inboxPage string
 )
 
+const plannerName = "Lindenhof Weddings"
+
 // Serve gives a node a simulated mail account and a sample season, and serves the mail on a page until ctx is done.
 // It calls ready with that page's URL.
 func Serve(ctx context.Context, n Node, ready func(inbox string)) error {
@@ -38,6 +41,7 @@ func Serve(ctx context.Context, n Node, ready func(inbox string)) error {
 	}
 	return errors.Join(must.Catch(func() {
 		enterSeason(ctx, n, sims)
+		answerSeason(ctx, n, planSeason(ctx, n), receipts)
 		l := must.Get(new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0"))
 		page := template.Must(template.New("").Parse(inboxPage))
 		server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -54,8 +58,12 @@ func Serve(ctx context.Context, n Node, ready func(inbox string)) error {
 // enterSeason sets the node up, and imports weddings on the next Saturdays.
 func enterSeason(ctx context.Context, n Node, sims *vendors.Set) {
 	account, secrets := sims.Email.Integration(PlannerAccount)
+	var mailSettings map[string]any
+	must.Do(json.Unmarshal(account.Settings, &mailSettings))
+	mailSettings["planner"] = plannerName
+	account.Settings = must.Get(json.Marshal(mailSettings))
 	must.Do(n.Connect(ctx, account, secrets))
-	settings := map[string]any{"name": "Lindenhof Weddings", "timeZone": "Europe/Berlin", "url": n.URL, "accounts": []string{PlannerAccount}, "plannerEmail": "planner@agency.test"}
+	settings := map[string]any{"name": plannerName, "timeZone": "Europe/Berlin", "url": n.URL, "accounts": []string{PlannerAccount}, "plannerEmail": "planner@agency.test"}
 	file, saturday := season, time.Now().AddDate(0, 0, 7-(int(time.Now().Weekday())+1)%7)
 	for week := range 4 {
 		file = strings.ReplaceAll(file, fmt.Sprint("WEEK", week), saturday.AddDate(0, 0, 7*week).Format(time.DateOnly))
