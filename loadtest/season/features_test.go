@@ -14,6 +14,8 @@ const (
 	items      feature = "items"      // a run sheet
 	rehearsals feature = "rehearsals" // an item on the day before
 	ceremony   feature = "ceremony"   // the ceremony names its participants
+	roles      feature = "roles"      // items are for a role, or for information
+	drafts     feature = "drafts"     // the planner edits and sends a draft
 	clearing   feature = "clearing"   // the place is cleared
 	zones      feature = "zones"      // the time zone changes
 	events     feature = "events"     // the product publishes changes on one channel
@@ -47,7 +49,7 @@ const (
 )
 
 var allFeatures = featureSet{
-	edits, items, rehearsals, ceremony, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
+	edits, items, rehearsals, ceremony, roles, drafts, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
 	minor, preferring, several, outages, refusals, restarts, kills, morning, slo,
 }

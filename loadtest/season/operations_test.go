@@ -17,6 +17,7 @@ var operations = []operation{
 	{edits, 2, nil, (*turn).setPlace},
 	{edits, 1, nil, (*turn).setGuests},
 	{edits, 1, nil, (*turn).respellCouple},
+	{edits, 1, (*turn).isOn, (*turn).setSetup},
 	{clearing, 1, nil, (*turn).clearPlace},
 	{zones, 2, nil, (*turn).setZone},
 	{undo, 3, (*turn).hasHistory, (*turn).undo},
@@ -34,7 +35,12 @@ var operations = []operation{
 	{items, 1, (*turn).hasItems, (*turn).dropItem},
 	{rehearsals, 2, nil, (*turn).setRehearsal},
 	{ceremony, 2, (*turn).isOn, (*turn).staffCeremony},
+	{roles, 3, nil, (*turn).setRoleItem},
+	{drafts, 3, (*turn).isOn, (*turn).editDraft},
+	{drafts, 4, (*turn).hasDraft, (*turn).sendDraft},
+	{drafts, 1, (*turn).isOn, (*turn).pasteNight},
 	{delays, 4, (*turn).isOn, (*turn).runLate},
+	{delays, 6, (*turn).isLate, (*turn).restateStart},
 
 	{events, 2, (*turn).isOn, (*turn).publishTimeline},
 	{events, 1, nil, (*turn).publishGuestsTwice},
@@ -57,6 +63,7 @@ var operations = []operation{
 	{answers, 3, nil, (*turn).confirmAll},
 	{answers, 1, nil, (*turn).confirm},
 	{answers, 1, (*turn).isOn, (*turn).decline},
+	{answers, 1, nil, (*turn).ask},
 	{replies, 4, (*turn).hasTexts, (*turn).replyOK},
 	{replies, 1, (*turn).hasTexts, (*turn).replyInWords},
 

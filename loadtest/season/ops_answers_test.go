@@ -65,6 +65,18 @@ func (t *turn) decline() {
 	}
 }
 
+// ask sends a question, which must leave her answer as it is.
+func (t *turn) ask() {
+	question := t.unique("Is there a <32 A> socket in room ")
+	link := believe(t.inbox(t.her.supplier, t.wedding)).link
+	if link == "" || !strings.Contains(t.browse("GET "+link, nil).body, `value="ask"`) {
+		return
+	}
+	t.tell("%s asks a question", t.her.name)
+	t.browse("POST "+link, url.Values{"answer": {"ask"}, "question": {question}}).ok()
+	t.her.written = append(t.her.written, question)
+}
+
 // replyOK agrees to what her messages have said, in any of her weddings. She does not open a link.
 func (t *turn) replyOK() {
 	t.text(pick(t.dice, "ok", "OK, thanks!", "Oui"))

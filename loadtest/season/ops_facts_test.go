@@ -11,7 +11,7 @@ import (
 func (t *turn) create(start time.Time, place string) {
 	wed := t.wedding
 	wed.id = t.unique(wed.surname)
-	wed.entered = facts{}
+	wed.entered, wed.chosen = facts{}, map[string]bool{instant(start): true}
 	t.tell("entered for %s at %s", start.Format(dateAndTime), place)
 	if wed.agency != "" {
 		t.call("PUT "+wed.path()+"/agency", object{"agency": wed.agencyID()}).ok()
@@ -24,8 +24,14 @@ func (t *turn) create(start time.Time, place string) {
 // patch changes the wedding as the planner's page does.
 func (t *turn) patch(change object) { t.call("PATCH "+t.wedding.path()+"?together=true", change).ok() }
 
-// expect notes values that the wedding must have from now on.
-func (t *turn) expect(values facts) { maps.Copy(t.wedding.entered, values) }
+// expect notes values that the wedding must have from now on. If the day runs late, its planned start may leave the delay as it is.
+func (t *turn) expect(values facts) {
+	maps.Copy(t.wedding.entered, values)
+	t.wedding.chosen[values[factStart]] = true
+	if t.isLate() && values[factStart] == instant(t.wedding.view.plannedStart()) {
+		delete(t.wedding.entered, factStart)
+	}
+}
 
 // someDate returns a start that is later than the last rest.
 func (t *turn) someDate() time.Time {
@@ -59,6 +65,12 @@ func (t *turn) setPlace() {
 	t.tell("the place becomes %s", place)
 	t.patch(object{"place": place + pick(t.dice, "", " ")})
 	t.expect(facts{factPlace: place})
+}
+
+func (t *turn) setSetup() {
+	setup := at(t.wedding.view.Start, t.between(7, 10), 0)
+	t.tell("the set-up is at %s", setup.Format(timeOfDay))
+	t.patch(object{"setupTime": setup})
 }
 
 func (t *turn) clearPlace() {

@@ -3,6 +3,8 @@ package season_test
 import (
 	"fmt"
 	"strings"
+
+	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
 func (t *turn) setItem() { t.setItems(1) }
@@ -45,6 +47,17 @@ func (t *turn) someItem(title string) (entry object, phrase string) {
 	return entry, fmt.Sprintf("%s is at %s for %s", title, when, who)
 }
 
+// setRoleItem gives an item to her role, to that of the next supplier to be hired, or to nobody.
+func (t *turn) setRoleItem() {
+	i := t.IntN(len(titles))
+	entry, _ := t.someItem(titles[i])
+	delete(entry, "participants")
+	next := supplier{id: fmt.Sprint("s", len(t.suppliers))}
+	entry["roles"], entry["info"] = pick(t.dice, []string{strings.ToUpper(t.her.role())}, []string{next.role()}, nil), true
+	t.tell("%s is now %v", titles[i], entry)
+	t.patchItem(fmt.Sprint("item", i), entry)
+}
+
 func (t *turn) patchItem(id string, entry object) { t.patch(object{"items": object{id: entry}}) }
 
 func (t *turn) dropItem() {
@@ -69,5 +82,9 @@ func (t *turn) runLate() {
 	if t.call("PUT "+t.wedding.path()+"/delay", object{"minutes": minutes}).accepted() {
 		t.tell("the day runs %d minutes late", minutes)
 		delete(t.wedding.entered, factStart)
+	}
+	t.observe()
+	if start := instant(t.wedding.view.Start); minutes == 0 && !t.wedding.chosen[start] {
+		must.Failf("the day is on time at %s, which nobody has chosen", start)
 	}
 }

@@ -43,7 +43,7 @@ func (t *turn) moveCeremonyQuietly() {
 // The checks allow for no minor change but the guest count.
 func (v view) moveCanBeMinor() bool {
 	namesPeople := func(i item) bool { return i.ID == ceremonyID && len(i.Participants) > 0 }
-	movesForEverybody := func(i item) bool { return i.After != "" && len(i.Participants) == 0 }
+	movesForEverybody := func(i item) bool { return i.After != "" && i.forEverybody() }
 	return slices.ContainsFunc(v.RunSheet.Items, namesPeople) && slices.ContainsFunc(v.RunSheet.Items, movesForEverybody)
 }
 

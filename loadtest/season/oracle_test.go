@@ -16,6 +16,8 @@ type evidence struct {
 	row       row                // the zero value if the table has none for her
 	preflight []preflightProblem // all of the wedding's
 
+	needsPlanner, inPreflightForFirstDay bool // see lookAhead
+
 	today             string // as in factDate
 	wroteAt, killedAt []time.Time
 
@@ -32,6 +34,12 @@ type row struct {
 	Twin                  string // the duplicate that has sent her away
 	NeedsAttention        bool
 	Remarks               []remark
+	CallTimes             []time.Time
+}
+
+type readiness struct {
+	ID       string
+	Problems []preflightProblem
 }
 
 type preflightProblem struct{ Kind, Subject, RowKind string }
@@ -71,6 +79,7 @@ func (w *world) gather(wed *wedding) (all []*evidence) {
 		e := w.received(wed, b)
 		e.preflight = preflight
 		e.row = b.rowIn(rows)
+		w.lookAhead(e)
 		all = append(all, e)
 	}
 	return all
@@ -92,10 +101,6 @@ func (s *supplier) rowIn(rows []row) row {
 }
 
 func (w *world) preflight(wed *wedding) []preflightProblem {
-	type readiness struct {
-		ID       string
-		Problems []preflightProblem
-	}
 	for _, r := range decode[struct{ Weddings []readiness }](w.call("GET /api/preflight?days=90", nil)).Weddings {
 		if r.ID == wed.id {
 			return r.Problems

@@ -51,6 +51,15 @@ var tamperings = []struct {
 	{"preflight", "her comment is not listed", func(e *evidence) { e.preflight = nil }},
 	{"preflight", "she is listed without a reason", func(e *evidence) { e.row.NeedsAttention = false }},
 	{"preflight", "she has missed a cancellation", func(e *evidence) { e.preflight, e.wedding.view.Status = nil, "cancelled" }},
+	{"call", "a day is missing", func(e *evidence) { e.row.CallTimes = e.row.CallTimes[1:] }},
+	{"setup", "it stays on the old date", func(e *evidence) { e.wedding.view.SetupTime = opening }},
+	{"warning", "her items overlap", func(e *evidence) {
+		own := e.wedding.view.ownItems(e.participant)[0]
+		own.Duration = 30
+		e.wedding.view.RunSheet.Items = []item{own, own}
+	}},
+	{"attention", "her decline is not listed", func(e *evidence) { e.answer.declinedAt = opening }},
+	{"attention", "her first day is not covered", func(e *evidence) { e.answer.declinedAt, e.needsPlanner = opening, true }},
 	{"vacancy", "her role is not listed", func(e *evidence) { e.participant, e.vacancy = "", true }},
 	{"answer", "her yes was to other values", func(e *evidence) { e.answer.agreed = believe(e.inbox[:1]).facts }},
 	{"answer", "her yes is lost", func(e *evidence) { e.row.State = "delivered" }},

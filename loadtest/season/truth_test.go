@@ -68,17 +68,22 @@ type view struct {
 	Version    uint64
 	Status     string
 	Start      time.Time
+	SetupTime  time.Time
 	Place      string
+	TimeZone   string
 	GuestCount int
 	Schedule   []any
 	RunSheet   struct{ Items []item }
 }
 
 type item struct {
-	ID, Title, Place string
-	After            string
-	Start            string // a full time only while the wedding has a date
-	Participants     []string
+	ID, Title, Place    string
+	After, Time         string
+	Day, Duration, Late int
+	Roles               []string
+	Info                bool
+	Start               string // a full time only while the wedding has a date
+	Participants        []string
 }
 
 func (i item) start() time.Time { return must.Get(time.Parse(time.RFC3339, i.Start)) }
@@ -86,7 +91,19 @@ func (i item) start() time.Time { return must.Get(time.Parse(time.RFC3339, i.Sta
 func (i item) names(participant string) bool { return slices.Contains(i.Participants, participant) }
 
 func (i item) concerns(participant string) bool {
-	return len(i.Participants) == 0 || i.names(participant)
+	return i.forEverybody() || i.names(participant)
+}
+
+func (i item) forEverybody() bool { return len(i.Participants)+len(i.Roles) == 0 && !i.Info }
+
+// plannedStart returns the start without the delay.
+func (v view) plannedStart() time.Time {
+	for _, i := range v.RunSheet.Items {
+		if i.ID == ceremonyID {
+			return v.Start.Add(-time.Duration(i.Late) * time.Minute)
+		}
+	}
+	return v.Start
 }
 
 func (v view) status() string {
@@ -159,11 +176,13 @@ func (v view) appointmentsFor(participant string) []string {
 	if participant == "" || v.status() != statusOn {
 		return nil
 	}
-	byDay := map[int]string{}
+	hers := filter(v.RunSheet.Items, func(i item) bool { return i.concerns(participant) })
 	if v.attends(participant) {
-		byDay[v.Start.YearDay()] = appointment(v.Start, v.Place)
+		hers = append(hers, item{Start: v.Start.Format(time.RFC3339)})
 	}
-	for _, i := range slices.Backward(v.ownItems(participant)) { // the run sheet is in the order of time
+	slices.SortStableFunc(hers, func(a, b item) int { return a.start().Compare(b.start()) })
+	byDay := map[int]string{}
+	for _, i := range slices.Backward(hers) {
 		byDay[i.start().YearDay()] = appointment(i.start(), cmp.Or(i.Place, v.Place))
 	}
 	return slices.Sorted(maps.Values(byDay))

@@ -19,7 +19,7 @@ var (
 	surnames = []string{"Okafor", "Lindqvist"}
 	couples  = []string{"Zoë & Tom %s", "Zoe and Thomas %s", "%s / O'Neill"}
 	places   = []string{"Old Mill", "Château d'Ételan", "St. Mary's; side entrance", "Gut Größenhain, Hof 2", `The "Lake" House & Spa`}
-	titles   = []string{"Set-up", "Portraits", "Dinner", "Canapés", "Hair & make-up"}
+	titles   = []string{"Load-in", "Portraits", "Dinner", "Canapés", "Hair & make-up"}
 )
 
 // The titles of the items that have operations of their own.
@@ -47,11 +47,13 @@ type world struct {
 type wedding struct {
 	id       string
 	surname  string
-	agency   string     // its name, or "" if there is none
-	bookings []*booking // everybody who was ever hired
-	view     view       // as the API last showed it
-	entered  facts      // what the view must show, as far as the test knows
-	created  uint64     // its version after it was entered
+	agency   string          // its name, or "" if there is none
+	bookings []*booking      // everybody who was ever hired
+	view     view            // as the API last showed it
+	entered  facts           // what the view must show, as far as the test knows
+	chosen   map[string]bool // every start that somebody has entered
+	sides    map[string]int  // see noteSides
+	created  uint64          // its version after it was entered
 	hadTwin  bool
 	asked    []string // the participants that the change in progress names, or nil if it has no such list
 }
@@ -164,6 +166,8 @@ func (w *world) readWeddings() {
 	for _, wed := range w.weddings {
 		guests := wed.view.GuestCount
 		wed.view = decode[view](w.call("GET "+wed.path(), nil))
+		wed.castRoles()
+		wed.noteSides()
 		if wed.view.GuestCount != guests {
 			w.weighGuests(wed, guests)
 		}
@@ -173,6 +177,17 @@ func (w *world) readWeddings() {
 				b.changedAt[name] = second
 			}
 			b.truth = truth
+		}
+	}
+}
+
+// castRoles adds those who have an item's roles to its participants.
+func (w *wedding) castRoles() {
+	for n, i := range w.view.RunSheet.Items {
+		for _, b := range w.team() {
+			if slices.ContainsFunc(i.Roles, func(role string) bool { return strings.EqualFold(role, b.role()) }) {
+				w.view.RunSheet.Items[n].Participants = append(w.view.RunSheet.Items[n].Participants, b.participant)
+			}
 		}
 	}
 }
