@@ -2,9 +2,10 @@ package api
 
 import (
 	"context"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"maps"
 	"strings"
+
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // ReplayedSought selects the replays for [Local.ReplayEnd].

@@ -2,11 +2,12 @@ package api
 
 import (
 	"cmp"
-	"github.com/wedsync/wedsync/actors/fact"
 	"net/http"
 	"net/mail"
 	"net/netip"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/fact"
 )
 
 // PageOf returns the name, logo, color and language that an integration's messages have, as far as they are set. It

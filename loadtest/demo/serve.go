@@ -1,10 +1,10 @@
 package demo
 
 import (
-	"encoding/json"
 	"bytes"
 	"context"
 	_ "embed"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"html/template"

@@ -256,6 +256,28 @@ export const editor = {
     await page.locator('#undated').getByText('Mei & Olu').waitFor();
   },
 
+  'a call sheet leaves a frozen node': async (t) => {
+    const [link] = (await mailWith(t, 'harp', 'Champagne reception')).match(/\/c\/[\w-]+\.[\w-]+/);
+    const phone = await (await t.context()).newPage();
+    const sockets = [];
+    await phone.routeWebSocket(/websocket/, (socket) => {
+      const route = { frozen: false, replies: 0 };
+      sockets.push(route);
+      socket.connectToServer().onMessage((message) => {
+        route.replies++;
+        if (!route.frozen) socket.send(message);
+      });
+    });
+    await phone.goto(t.url + link);
+    await t.eventually('a reply to a ping', () => sockets[0]?.replies > 2);
+    t.must(sockets.length === 1, `it has left a working node ${sockets.length - 1} times`);
+    sockets[0].frozen = true;
+    await t.api('PATCH', '/api/weddings/w1', { place: 'Seehaus' });
+    await t.eventually('another connection', () => sockets.length > 1);
+    await phone.getByText('Seehaus').first().waitFor();
+    await phone.context().close();
+  },
+
   'on the day, her phone opens at now and next': async (t) => {
     const { page } = t;
     const start = new Date(Date.now() - 5 * 60000 + today.hours * 3600000).toISOString().slice(0, 16);
