@@ -128,7 +128,10 @@ func readCalendar(text string) (*Invitation, error) {
 	organizer := false
 	for line := range strings.SplitSeq(text, "\n") {
 		name, value, _ := strings.Cut(line, ":")
-		name, _, _ = strings.Cut(name, ";")
+		name, parameters, _ := strings.Cut(name, ";")
+		if parameters == "VALUE=DATE" {
+			value += "T000000Z"
+		}
 		switch name {
 		case "METHOD":
 			i.Method = value
