@@ -41,11 +41,17 @@ func (n *Notice) addSchedule(ev *event.Event, p payload.Object) {
 func (w *Words) sheet(ev *event.Event) (all []string, marks map[int]event.LineChange) {
 	l := w.localTo(ev.Current.TimeZone, cmp.Or(ev.Current.At, ev.AcceptedAt))
 	start, marks := l.read(ev.Current.Start), map[int]event.LineChange{}
+	day := start
 	for _, line := range ev.Current.Sheet.Lines {
 		if len(all) >= maxNoticeSchedule && !line.Own && line.Change == "" {
 			continue
 		}
-		when, text := l.sheetLine(ev.Current, line, start)
+		when, text := l.sheetLine(ev.Current, line, day)
+		if m := l.read(line.Start); !m.IsZero() && m.Before(start.Time) && !sameDay(m.Time, start.Time) {
+			day = event.Moment{} // the next line has its date too, or it would seem to be on this day
+		} else {
+			day = start
+		}
 		marks[len(all)] = l.withMovedStart(ev.Current, line).Change
 		all = append(all, strings.TrimSpace(when+"  "+plain.Shorten(text, maxSheetLine)))
 	}
