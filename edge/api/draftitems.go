@@ -133,6 +133,7 @@ func (f *draftFiller) read(source ItemSource) error {
 		}
 		f.add(item)
 	}
+	f.noteOtherCeremony(sheet.Items)
 	if n := len(sheet.Skipped); n > 0 {
 		quoted := "“" + strings.Join(sheet.Skipped[:min(n, skippedShown)], "”, “") + "”"
 		if n > skippedShown {
@@ -141,6 +142,19 @@ func (f *draftFiller) read(source ItemSource) error {
 		f.notes = append(f.notes, "Left out for lack of a time or a title: "+quoted+".")
 	}
 	return nil
+}
+
+// noteOtherCeremony points out an item such as "Church ceremony", unless the items have the ceremony itself.
+func (f *draftFiller) noteOtherCeremony(items []schedule.Item) {
+	start, _ := f.ceremony().Minutes()
+	if slices.ContainsFunc(items, func(item schedule.Item) bool { return wedding.IsCeremony(item.Title) }) {
+		return
+	}
+	for _, item := range items {
+		if words := strings.Fields(item.Title); len(words) == 2 && slices.ContainsFunc(words, wedding.IsCeremony) && item.Start != start {
+			f.notes = append(f.notes, "If “"+item.Title+"” is the wedding’s start, rename it “Ceremony”.")
+		}
+	}
 }
 
 // itemOf returns an item that has been read. A name that means none of the wedding's suppliers becomes a role.

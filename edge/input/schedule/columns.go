@@ -167,7 +167,9 @@ func (r *reader) readCells(row table.Row, cs columns) entry {
 		case noteColumn:
 			e.Note = strings.TrimSpace(e.Note + " " + text)
 		case dayColumn:
-			e.day, e.dated = r.readDay(text)
+			if day, ok := r.readDay(text); ok { // the cells below may be merged with it
+				r.day, r.dated = day, true
+			}
 		case unused:
 		}
 	}

@@ -9,11 +9,10 @@ import (
 )
 
 var (
-	bullet    = regexp.MustCompile(`^(?:[-–—•·*▪◦]+|\d{1,3}[.)] )\s*`)
+	bullet    = regexp.MustCompile(`^[> ]*(?:[-–—•·*▪◦]+|\d{1,3}[.)] )?\s*`)
 	bracketed = regexp.MustCompile(`\s*[(\[]([^()\[\]]*)[)\]]`)
 	dash      = regexp.MustCompile(` [-–—|] `)
 	and       = regexp.MustCompile(`(?i)\s*[/&+]\s*| (?:and|und|et|y|e) `)
-	at        = regexp.MustCompile(`(?i) (?:at|um|à|a las|alle)$`)
 )
 
 // spanWords is the most words in a span, as in "3:30 p. m. to 4:15 p. m.".
@@ -23,7 +22,7 @@ const spanWords = 7
 func (r *reader) readLine(line int, text string) entry {
 	e := entry{Item: Item{Line: line}}
 	text, e.Duration = cutDuration(bullet.ReplaceAllString(text, ""))
-	text = e.cutSpan(strings.Fields(text))
+	text = e.cutSpan(r.cutDay(&e, strings.Fields(text)))
 	text, e.Place, _ = strings.Cut(text, " @ ")
 	text = bracketed.ReplaceAllStringFunc(text, func(group string) string {
 		if names := bracketed.FindStringSubmatch(group)[1]; r.namesSomebody(names) {
@@ -46,24 +45,50 @@ func (r *reader) readLine(line int, text string) entry {
 	return e
 }
 
+// cutDay gives an entry the day that its line names. It returns the other words, or all if the day may be a part of the title, as
+// in "Sunday brunch at 11am".
+func (r *reader) cutDay(e *entry, words []string) []string {
+	for i, word := range words {
+		day, ok := r.readDay(word)
+		if !ok || i > 0 && len(word) <= 4 { // "sun" and "sat" are words too
+			continue
+		}
+		e.day, e.dated = day, true
+		for n := min(len(words), i+4); n > i; n-- { // a date may follow
+			text := strings.Join(words[i:n], " ")
+			dated, named := r.readDay(text)
+			onlyDay := n == i+1 || strings.ContainsAny(text, "0123456789")
+			if named && onlyDay && n < len(words) && (&entry{}).takeSpan(words[n:n+1]) {
+				e.day = dated
+				return slices.Delete(words, i, n)
+			}
+		}
+		break
+	}
+	return words
+}
+
+// around has the punctuation between a time and a title.
+const around = " -–—:|,;"
+
+// takeSpan sets the entry's span, and reports whether some words are one. A mere number is not.
+func (e *entry) takeSpan(words []string) bool {
+	if text := strings.Trim(strings.Join(words, " "), around); !isNumber(text) {
+		e.span.start, e.span.end, e.Timed = readSpan(text)
+	}
+	return e.Timed
+}
+
 // cutSpan sets the entry's span from the first or the last words of a line, and returns the others.
 func (e *entry) cutSpan(words []string) string {
-	const around = " -–—:|,;"
-	take := func(some []string) bool {
-		text := strings.Trim(strings.Join(some, " "), around)
-		if !isNumber(text) {
-			e.span.start, e.span.end, e.Timed = readSpan(text)
-		}
-		return e.Timed
-	}
 	for n := min(len(words), spanWords); n > 0; n-- {
-		if take(words[:n]) {
+		if e.takeSpan(words[:n]) {
 			return strings.Trim(strings.Join(words[n:], " "), around)
 		}
 	}
 	for n := max(len(words)-spanWords, 1); n < len(words); n++ {
-		if take(words[n:]) {
-			return at.ReplaceAllString(strings.Trim(strings.Join(words[:n], " "), around), "")
+		if e.takeSpan(words[n:]) {
+			return strings.Trim(strings.Join(words[:n], " "), around)
 		}
 	}
 	return strings.Join(words, " ")

@@ -134,10 +134,9 @@ func (r *reader) add(e entry, text string) {
 		}
 		return
 	}
-	if e.dated {
-		r.day, r.dated = e.day, true
+	if !e.dated {
+		e.day, e.dated = r.day, r.dated
 	}
-	e.day, e.dated = r.day, r.dated
 	r.entries = append(r.entries, e)
 }
 

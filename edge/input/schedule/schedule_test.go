@@ -62,6 +62,15 @@ var texts = map[string]struct{ text, want string }{
 		"Our wedding\nFriday 11 June\n18:00 Rehearsal\n00:30 Bed\nSaturday\n03:30 Bakery\nDay after\n11:00 Brunch",
 		"18:00-1 Rehearsal\n00:30 Bed\n03:30 Bakery\n11:00+1 Brunch\nskipped Our wedding",
 	},
+	"days in lines": {
+		"Freitag 18:00 Probe\n9:00 Aufbau\nRehearsal Friday 6pm\nSunday brunch at 11am\nThursday 10 June 4pm Registry\n16:00 Sun salutation",
+		"18:00-1 Probe\n09:00 Aufbau\n18:00-1 Rehearsal\n11:00+1 Sunday brunch\n16:00-2 Registry\n16:00 Sun salutation",
+	},
+	"dates in headings": {"Monday 7 June\n18:00 Tasting\nFriday 4 June\nSaturday\n4pm Drinks\n1am Taxis", "18:00-5 Tasting\n16:00 Drinks\n01:00+1 Taxis\nskipped Friday 4 June"},
+	"a quoted mail": {
+		"Clara wrote:\n> Photographer arrives at 11\n> de 16h à 18h Vin d’honneur\n> - minuit Pièce montée",
+		"11:00 Photographer arrives\n16:00 120 Vin d’honneur\n00:00+1 Pièce montée\nskipped Clara wrote:",
+	},
 	"spreadsheet rows": {
 		"09:00\t120\tSet-up\tBloom & Wild\tBarn\n14:00\t\t\"Say \"\"cheese\"\"\"\tPhotographer / Kit\t\n15:00\t45\tCeremony\tEveryone\tChapel\n",
 		"09:00 120 Set-up [Bloom & Wild] @Barn\n14:00 Say \"cheese\" [Photographer|Kit]\n15:00 45 Ceremony [*] @Chapel",
@@ -72,7 +81,7 @@ var texts = map[string]struct{ text, want string }{
 		"Anna & Ben;;;\nWhere;Time;Event;Description;Vendor;Length\nBarn;9;Set-up;Use the side door;Harpist;1:30\n;;Sound check;;Kit;\nEVENING\n;TBC;Cake;;;\n;1900;Dinner;;;",
 		"09:00 90 Set-up [Harpist] @Barn #Use the side door\n09:00 Sound check [Kit]\n19:00 Dinner\nskipped Anna & Ben\nskipped EVENING\nskipped TBC - Cake",
 	},
-	"a column of days": {"Tag,Uhrzeit,Was\nFreitag,17:00,Aufbau\n12.06.2027,14:00,Sekt\n,01:00,Taxi", "17:00-1 Aufbau\n14:00 Sekt\n01:00 Taxi"},
+	"a column of days": {"Tag,Uhrzeit,Was\nFreitag,17:00,Aufbau\n12.06.2027,14:00,Sekt\n,01:00,Taxi", "17:00-1 Aufbau\n14:00 Sekt\n01:00+1 Taxi"},
 	"Windows-1252":     {"Heure;Quoi\r\n16h00;Entr\xe9e", "16:00 Entrée"},
 	"a stray quote":    {"14:00\t12\" cake\n15:00\tVows", "14:00 12\" cake\n15:00 Vows"},
 	"nothing":          {" \n\t\n", ""},
@@ -141,7 +150,7 @@ func FuzzRead(f *testing.F) {
 		}
 		const day = 24 * 60
 		for _, item := range s.Items {
-			if item.Title == "" || item.Duration < 0 || item.Duration > day || item.Start < -4*day || item.Start > 5*day {
+			if item.Title == "" || item.Duration < 0 || item.Duration > day || item.Start < -8*day || item.Start > 9*day {
 				t.Errorf("invalid item %+v", item)
 			}
 		}

@@ -28,7 +28,7 @@ func minutes(c table.Clock) int { return int(c.Since / time.Minute) }
 
 var (
 	until    = regexp.MustCompile(`(?i) ?[-–—] ?| (?:to|until|till|bis|à|a) `)
-	roughly  = regexp.MustCompile(`(?i)^(?:~|approx\.?|around|from|ca\.?|ab|vers) ?`)
+	roughly  = regexp.MustCompile(`(?i)^(?:~ ?|(?:approx\.?|around|at|from|ca\.?|ab|um|von|vers|à|de|a las|alle) )`)
 	military = regexp.MustCompile(`^([01]\d|2[0-3])([0-5]\d)$`)
 
 	durationForm = regexp.MustCompile(`^(?:(\d{1,2}(?:[.,]\d+)?) ?(?:hours?|hrs?|h|std|stunden?|heures?|horas?|or[ae])\.? ?)?` +
@@ -118,19 +118,42 @@ func (r *reader) readDay(text string) (day int, ok bool) {
 	if r.Date.IsZero() {
 		return 0, false
 	}
-	first, _, _ := strings.Cut(text, " ")
-	for _, day := range []int{0, -1, 1, -2, 2, -3, 3} {
-		date := r.Date.AddDate(0, 0, day)
-		if listed(weekdays[date.Weekday()], first) {
+	words := strings.Fields(text)
+	if len(words) == 0 || len(words) > dayWords || strings.Contains(text, ":") && !strings.HasSuffix(text, ":") {
+		return 0, false
+	}
+	for distance := range 2*maxDays + 1 { // the nearest day first
+		day := (distance + 1) / 2 * (1 - distance%2*2)
+		if namesDate(r.Date.AddDate(0, 0, day), words) {
 			return day, true
-		}
-		for _, layout := range []string{time.DateOnly, "02.01.2006", "2.1.2006", "02/01/2006", "1/2/2006", "01/02/2006", "01-02-06", "1/2/06", "2 January 2006", "January 2, 2006"} {
-			if strings.EqualFold(date.Format(layout), text) {
-				return day, true
-			}
 		}
 	}
 	return 0, false
+}
+
+const (
+	maxDays  = 7 // between an item and its wedding
+	dayWords = 4 // as in "Friday 11 June 2027"
+)
+
+var (
+	dateLayouts = []string{time.DateOnly, "02.01.2006", "2.1.2006", "02/01/2006", "1/2/2006", "01/02/2006", "01-02-06", "1/2/06", "2 January 2006", "January 2, 2006"}
+	dayOfMonth  = regexp.MustCompile(`^(\d{1,2})(?:st|nd|rd|th|er|\.|\.\d\d?\.\d*)?[,:]?$`)
+)
+
+// namesDate reports whether some words are a date, or its weekday with perhaps its day of the month and its year.
+func namesDate(date time.Time, words []string) bool {
+	if slices.ContainsFunc(dateLayouts, func(layout string) bool { return strings.EqualFold(date.Format(layout), strings.Join(words, " ")) }) {
+		return true
+	}
+	for _, word := range words[1:] {
+		m := dayOfMonth.FindStringSubmatch(word)
+		otherDay := m != nil && strings.TrimLeft(m[1], "0") != strconv.Itoa(date.Day())
+		if otherDay || m == nil && strings.ContainsAny(word, "0123456789") && table.Plain(word) != date.Format("2006") {
+			return false
+		}
+	}
+	return listed(weekdays[date.Weekday()], words[0])
 }
 
 // placed returns the entries' items with their starts and durations. Unless the sheet has a 24-hour clock, the order of its
@@ -164,7 +187,7 @@ func place(entries []entry, guess bool, dawn int) (items []Item, doubts int) {
 			if start, likely = e.span.guess(previous, dawn); !likely {
 				doubts++
 			}
-		case start < 6*hour && afterEvening, start < 4*hour && !e.dated:
+		case start < 6*hour && afterEvening, start < 4*hour && (!e.dated || previous >= halfDay):
 			start += fullDay
 		}
 		previous, e.Start = start, e.day*fullDay+start
