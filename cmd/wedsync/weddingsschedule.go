@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	api "github.com/wedsync/wedsync/edge/client"
@@ -68,8 +69,15 @@ func printRunSheet(p printer, s api.RunSheet) error {
 			if item.Late != 0 {
 				timing += ", " + delayText(item.Late)
 			}
-			return []string{item.ID, item.Start, item.End, short(item.Title, 40), timing, short(item.Place, 30), cmp.Or(strings.Join(item.Participants, ", "), "everybody")}
+			return []string{item.ID, item.Start, item.End, short(item.Title, 40), timing, short(item.Place, 30), whoOf(item)}
 		}),
 		section(p, s.Warnings, []string{"warning", "item", "detail"}, func(w api.ScheduleWarning) []string { return []string{w.Kind, w.Item, w.Message} }),
 	)
+}
+
+func whoOf(item api.Item) string {
+	if item.Info {
+		return "for information"
+	}
+	return cmp.Or(strings.Join(slices.Concat(item.Participants, item.Roles), ", "), "everybody")
 }

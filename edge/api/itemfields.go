@@ -102,6 +102,11 @@ func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial 
 	if partial {
 		item = old.Item
 	}
+	var participants []string
+	_ = json.Unmarshal(f["participants"], &participants) // a mistake is reported below
+	if f["roles"] == nil && f["info"] == nil && slices.Equal(participants, old.Participants) {
+		item.Roles, item.Info = old.Roles, old.Info // a client that does not know them must not give the item to everybody
+	}
 	var id, start string
 	targets := map[string]any{
 		"title": &item.Title, "time": &item.Time, "day": &item.Day, "after": &item.After, "offset": &item.Offset, "duration": &item.Duration,

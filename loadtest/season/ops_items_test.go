@@ -25,7 +25,7 @@ func (t *turn) setItems(count int) {
 }
 
 func (t *turn) someItem(title string) (entry object, phrase string) {
-	entry = object{"title": title, "duration": pick(t.dice, 30, 60)}
+	entry = object{"title": title, "duration": pick(t.dice, 30, 60), "roles": nil}
 	when := fmt.Sprintf("%02d:30", t.between(9, 20))
 	if t.oneIn(2) {
 		entry["time"] = when

@@ -32,6 +32,18 @@ func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
 	}
 }
 
+func TestAClientThatKnowsNoRolesKeepsThem(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t, withManualClock)
+	const harp = "PUT /api/weddings/w1/schedule/harp"
+	for _, step := range []struct{ fields, want string }{{`,"roles":["Harpist"]`, "Harpist"}, {`,"note":"Outside"`, "Harpist"}, {`,"roles":[]`, ""}} {
+		a.call(harp, `{"title":"Harp","time":"13:00"%s}`, step.fields)
+		if item, _ := a.wedding().Item("harp"); strings.Join(item.Roles, " ") != step.want {
+			t.Errorf("after %s, the roles are %q, want %q", step.fields, item.Roles, step.want)
+		}
+	}
+}
+
 func TestWithoutAnAddressThePlannersAreNotified(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t, withManualClock)

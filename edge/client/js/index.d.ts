@@ -265,8 +265,14 @@ export interface Item {
   duration?: number
   place?: string
   note?: string
-  /** The IDs of the participants whom it concerns. None means everybody. A supplier sees the others as *. */
+  /** The IDs of the participants whom it concerns. Without these, roles and info, it concerns everybody. A supplier sees the others as *. */
   participants?: string[]
+  /** It also concerns every participant who has one of these roles. */
+  roles?: string[]
+  /** It is for information only. */
+  info?: boolean
+  /** The IDs of the participants who have one of its roles. */
+  readonly hired?: string[]
   /** A time with its UTC offset. It is only a time of day while the wedding has no date. */
   start?: string
   readonly end?: string
