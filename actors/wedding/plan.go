@@ -285,6 +285,30 @@ func (p *plan) sort() {
 		keys[s] = last
 	}
 	slices.SortStableFunc(p.slots, func(a, b *slot) int { return keys[a].Compare(keys[b]) })
+	if p.itemized && !p.hasTime() {
+		p.sortByDistance()
+	}
+}
+
+// sortByDistance orders the items that lack a start only because the ceremony does. The others keep their positions.
+func (p *plan) sortByDistance() {
+	var positions []int
+	var followers []*slot
+	distances := map[*slot]int{}
+	for i, s := range p.slots {
+		chain, _ := p.chain(s)
+		if s.timed || chain[len(chain)-1] != Ceremony {
+			continue
+		}
+		for _, id := range chain {
+			distances[s] += p.find(id).Offset
+		}
+		positions, followers = append(positions, i), append(followers, s)
+	}
+	slices.SortStableFunc(followers, func(a, b *slot) int { return distances[a] - distances[b] })
+	for i, at := range positions {
+		p.slots[at] = followers[i]
+	}
 }
 
 func (s *slot) end() time.Time { return s.at.Add(time.Duration(s.Duration) * time.Minute) }

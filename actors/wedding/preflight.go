@@ -61,7 +61,6 @@ type Readiness struct {
 	Start     string    `json:"start" doc:"A local time with its UTC offset, or a date."`
 	MovedFrom string    `json:"movedFrom,omitempty" doc:"The former start, if the wedding is listed under that date because somebody may still expect it then."`
 	FirstDay  string    `json:"firstDay,omitempty" doc:"The first date on which somebody works, if that is before the wedding's."`
-	TimeZone  string    `json:"timeZone,omitempty"`
 	Place     string    `json:"place,omitempty"`
 	Status    string    `json:"status" enum:"planned,cancelled"`
 	Postponed bool      `json:"postponed,omitempty"`
@@ -137,7 +136,6 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 		ID: w.ID, Couple: w.Facts[FactCouple].Current().Value, Start: w.Start().Text, Place: w.Location(),
 		Status: w.Status(), Postponed: w.Postponed(), Version: w.Version, Problems: w.Recovery.findings(), dates: map[string][]string{},
 	}
-	r.TimeZone = w.value(FactTimeZone)
 	if w.Sheets != nil && len(w.Sheets.Days) > 0 && slices.Min(w.Sheets.Days) < r.Day() {
 		r.FirstDay = slices.Min(w.Sheets.Days)
 	}

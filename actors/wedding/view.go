@@ -30,9 +30,12 @@ type View struct {
 	Schedule   json.RawMessage `json:"schedule,omitempty" doc:"A list, as it was published and as vendors get it. Changes of single items are applied to it."`
 	Status     string          `json:"status" enum:"planned,cancelled"`
 	Postponed  bool            `json:"postponed,omitempty" doc:"The wedding has had a date, and has no new one yet."`
-	Cleared    []string        `json:"cleared,omitempty" doc:"The facts that have had a value, and now have none."`
-	Bookings   []Booking       `json:"bookings,omitempty"`
-	RunSheet   RunSheet        `json:"runSheet,omitzero" doc:"The schedule's items. Lists of weddings leave it out."`
+
+	PostponedFrom string `json:"postponedFrom,omitempty" doc:"The last start of a postponed wedding."`
+
+	Cleared  []string  `json:"cleared,omitempty" doc:"The facts that have had a value, and now have none."`
+	Bookings []Booking `json:"bookings,omitempty"`
+	RunSheet RunSheet  `json:"runSheet,omitzero" doc:"The schedule's items. Lists of weddings leave it out."`
 
 	Facts     map[string]FactView `json:"facts,omitempty" doc:"The origin and the previous value of each fact."`
 	Unread    int                 `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for callers that are not bound to an owner."`
@@ -65,7 +68,7 @@ func (w *Wedding) outline(values map[string]string) *View {
 		ID: PublicID(w.ID), Aliases: w.Aliases, WeddingID: w.WeddingID, CoupleIDs: w.CoupleIDs, Version: w.Version, ChangedAt: w.Changed, Couple: values[FactCouple],
 		Start: values[FactStart], End: values[FactEnd], TimeZone: values[FactTimeZone], Place: values[FactPlace], Room: values[FactRoom],
 		GuestCount: count(values[FactGuestCount]), Capacity: count(values[FactCapacity]), Schedule: json.RawMessage(values[FactSchedule]),
-		Address: values[FactAddress], Status: values[FactStatus], Postponed: w.Postponed(), Agency: w.Agency,
+		Address: values[FactAddress], Status: values[FactStatus], Postponed: w.Postponed(), PostponedFrom: w.postponedFrom(), Agency: w.Agency,
 	}
 }
 

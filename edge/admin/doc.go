@@ -23,6 +23,8 @@
 //  5. Add a file to loadtest/js/admin that lists the URLs to check and the flows that must work.
 //     TestLongAdminTour in loadtest/e2e runs it. With WEDSYNC_SHOTS=1, it saves screenshots in coverage/admin.
 //
+// The editor is the one page that its own script renders. It is in static/editor, typed with JSDoc, and "make lint-js" checks it.
+//
 // If a page needs an API operation that [api.Local] lacks, add a method there.
 //
 // # Goroutines

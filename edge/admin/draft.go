@@ -110,23 +110,24 @@ func (v *visit) draftState(x *weddingView, d *wedding.DraftView) (*draftState, e
 }
 
 func (x *weddingView) draftConflict(c wedding.DraftConflict, d *wedding.DraftView) draftConflict {
-	const since = " since you changed it in this draft."
+	const since = " in the wedding since the draft changed it."
 	id, isItem := strings.CutPrefix(c.Fact, wedding.ItemPrefix)
 	switch {
 	case isItem && c.Item != nil:
 		now := joinWords(" · ", c.Item.Time, lengthWords(c.Item.Duration), x.whoOf(&c.Item.Item), c.Item.Place, c.Item.Note)
-		return draftConflict{DraftConflict: c, Text: "Someone else has changed “" + c.Item.Title + "”" + since + " Theirs is " + now + "."}
+		return draftConflict{DraftConflict: c, Text: "“" + c.Item.Title + "” has changed" + since + " It is now " + now + "."}
 	case isItem:
 		at := slices.IndexFunc(d.Items, func(item wedding.DraftItem) bool { return item.ID == id })
-		return draftConflict{DraftConflict: c, Text: "Someone else has removed “" + d.Items[at].Title + "”" + since}
+		return draftConflict{DraftConflict: c, Text: "“" + d.Items[at].Title + "” has been removed" + since}
 	}
-	current := x.inputs()
+	current, label := x.inputs(), "“"+factLabel(c.Fact)+"”"
 	inputs := map[string]string{c.Fact: current.Get(c.Fact)}
 	if c.Fact == wedding.FactStart {
-		inputs[clockInput] = current.Get(clockInput)
+		label, inputs[clockInput] = "The date or the ceremony’s time", current.Get(clockInput)
 	}
-	now := cmp.Or(x.value(c.Fact, c.Value, ""), "empty")
-	return draftConflict{DraftConflict: c, Inputs: inputs, Text: "Someone else has changed “" + factLabel(c.Fact) + "”" + since + " Theirs is " + now + "."}
+	words := func(value string) string { return cmp.Or(x.value(c.Fact, value, ""), "empty") }
+	values := " It is now " + words(c.Value) + ", and the draft has " + words(factText(d.Facts[c.Fact])) + "."
+	return draftConflict{DraftConflict: c, Inputs: inputs, Text: label + " has changed" + since + values}
 }
 
 // saveDraft saves what the script sends. If a detail is wrong, it keeps the draft's details, so that the items are saved all the same.

@@ -84,6 +84,9 @@ func (v *visit) readChanges(x *weddingView, form url.Values) (api.WeddingChanges
 			e.inputs[name], e.edited[name] = form[name], true
 		}
 	}
+	if e.edited[wedding.FactStart] && e.text(clockInput) == "" { // the schedule of a postponed wedding gets its times back
+		e.inputs.Set(clockInput, timeOfDay(x.PostponedFrom))
+	}
 	if e.text(clockInput) != "" && e.zone() == nil && e.text(wedding.FactTimeZone) == "" {
 		setup, _ := v.Setup(v.Context()) // without it, the planner is asked for the zone
 		e.inputs.Set(wedding.FactTimeZone, setup.TimeZone)

@@ -114,7 +114,7 @@ func (c *lanes) room(l *lane, index int) int {
 	if (until-b.from)*25 < c.to-c.from {
 		return 0
 	}
-	return until - b.from
+	return until - b.from - (c.to-c.from)/200 // a gap parts it from the next title
 }
 
 // share returns a length as a percentage of the chart's width.

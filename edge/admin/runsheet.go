@@ -128,7 +128,11 @@ func (x *weddingView) dayTitle(day int) string {
 // callTimes says when a supplier's work begins on each of her days.
 func (x *weddingView) callTimes(r *wedding.Row) (all []string) {
 	for _, start := range r.CallTimes {
-		all = append(all, x.value(wedding.FactStart, start, x.Start))
+		day := x.Start
+		if len(all) > 0 {
+			day = "" // it would seem to be on the day before it
+		}
+		all = append(all, x.value(wedding.FactStart, start, day))
 	}
 	return all
 }

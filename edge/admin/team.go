@@ -28,7 +28,7 @@ func (a *Admin) routeTeam(s *site) {
 	s.part(weddingPath+"{id}/couple", about(pathWedding, a.coupleForm))
 	s.act(weddingPath+"{id}/couple", about(pathWedding, a.saveCouple))
 	s.part(row+"/rename", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) {
-		return renameDialog(x.person(x.row), x.row), nil
+		return renameDialog(x, x.person(x.row), x.row), nil
 	}))
 	s.act(row+"/rename", about(pathWedding, a.renameSupplier))
 	s.part(row+"/remove", about(pathWedding, func(_ *visit, x *weddingView) (templ.Component, error) {

@@ -67,7 +67,7 @@ export const confirmations = {
     await book(t);
     await t.open('/admin/weddings');
     await t.page.evaluate(() => { window.neverReloaded = true; });
-    const card = t.page.getByRole('article').filter({ hasText: 'Amélie & Jonas' });
+    const card = t.page.getByRole('article').filter({ hasText: 'Amélie & Jonas' }).first(); // while it needs her, it is also above the days
     const shows = (...texts) => t.eventually(`the Weddings page to show ${texts.join(' and ')}`, async () => {
       const shown = await card.innerText();
       return texts.every((text) => shown.includes(text));

@@ -104,6 +104,8 @@ export const editor = {
     await act(dialog(page).getByLabel('Your note').fill('Please use the <north> gate.'));
     await dialog(page).locator('.message[open]', { hasText: 'Please use the <north> gate.' }).waitFor();
     await t.look('editor-review');
+    await act(button(page, 'Cancel').click());
+    await act(button(page, 'Review and send').click()); // the note is still there
     await act(Promise.all([page.waitForEvent('load'), button(page, 'Save and send').click()]));
     t.must(actions <= 15, `it took ${actions} actions`);
 
@@ -185,12 +187,12 @@ export const editor = {
 
     await retype(cell(page, 'Speeches', 'Where'), 'Hall');
     await page.getByText('Their change of “Speeches” has replaced yours').waitFor();
-    await page.getByText('Someone else has changed “Coffee”').waitFor();
+    await page.getByText('“Coffee” has changed in the wedding').waitFor();
     t.must(await page.getByLabel('Guests', { exact: true }).inputValue() === '90', 'the colleague’s guest count is not shown');
     await t.look('editor-conflict');
     await button(page, 'Restore mine').click();
     await button(page, 'Review and send').click();
-    await page.locator('#conflicts button:focus').press('Enter'); // Use theirs
+    await page.locator('#conflicts button:focus').press('Enter'); // Use the wedding’s
     await page.locator('#conflicts').waitFor({ state: 'hidden' });
     await send(page);
     const places = (await schedule(t, 'w1')).filter((item) => ['Speeches', 'Coffee'].includes(item.title)).map((item) => `${item.place} ${item.duration}`).join();
@@ -254,6 +256,19 @@ export const editor = {
     t.must(reply.startsWith('mailto:harp@suppliers.test?') && reply.includes('shade'), `the reply goes to ${reply}`);
     await page.locator('#attention').getByText('Basile Roux').first().waitFor();
     await page.locator('#undated').getByText('Mei & Olu').waitFor();
+  },
+
+  'a postponed day keeps its order, and gets its times back': async (t) => {
+    const { page } = t;
+    await t.api('PATCH', '/api/weddings/w2', { status: 'postponed' });
+    await t.open('/admin/wedding/w2/edit');
+    await row(page, 'Dinner').waitFor();
+    const titles = await page.locator('[data-cell="title"]').evaluateAll((all) => all.map((input) => input.value).join());
+    t.must(titles === day.map((cells) => cells[2]).join(), `the rows are ${titles}`);
+    await page.getByLabel('Date', { exact: true }).fill(`${year}-09-04`);
+    await t.eventually('the times', async () => await cell(page, 'Dinner', 'Time').inputValue() === '18:00');
+    await send(page);
+    await sameDay(t, 'w2', `${year}-09-04`);
   },
 
   'a call sheet leaves a frozen node': async (t) => {

@@ -22,6 +22,7 @@ function whenChanged(name, value, draw) {
 function statusText() {
   if (store.trouble) return `Not saved. ${store.trouble}`;
   if (store.dirty) return 'Saving…';
+  if (form.querySelector(':is([data-cell="start"], [data-cell="duration"])[data-typing]')) return 'It is saved when you leave the cell.';
   if (store.state.wrong) return 'The details need another look. The schedule is saved.';
   return store.state.unsent ? 'Draft saved. Nobody sees it until you send it.' : 'No changes. Nobody is told until you send some.';
 }
@@ -58,7 +59,7 @@ function conflictNotice({ fact, text, inputs, item }) {
     if (!inputs) replaceRow(store.sheet, fact.replace('item:', ''), item && rowOf(item));
     keep();
   };
-  return element('div', { className: 'notice warn' }, element('p', {}, text), button('Use theirs', take), button('Keep mine', keep));
+  return element('div', { className: 'notice warn' }, element('p', {}, text), button('Use the wedding’s', take), button('Keep the draft’s', keep));
 }
 
 store.addEventListener('change', render);
@@ -133,6 +134,13 @@ document.addEventListener('submit', async (e) => {
 });
 
 // ---- sending and leaving ----
+const noteKey = `note ${form.dataset.url}`; // the note outlasts a cancelled review
+if (!store.state.unsent) sessionStorage.removeItem(noteKey);
+document.addEventListener('input', ({ target }) => { if (target instanceof HTMLTextAreaElement && target.name === 'note') sessionStorage.setItem(noteKey, target.value); });
+document.addEventListener('htmx:beforeOnLoad', (e) => {
+  if (/** @type {CustomEvent} */ (e).detail.xhr.getResponseHeader('HX-Redirect')) sessionStorage.removeItem(noteKey); // it is sent or discarded
+});
+
 async function review() {
   const send = one(form, '#review', HTMLButtonElement);
   send.focus(); // the cell that she was in is read
@@ -140,7 +148,7 @@ async function review() {
   const wrong = details.find((field) => store.state.wrong?.[field.name]) ?? grid.check()
     ?? form.querySelector(store.state.wrong ? '.ceremony input' : '#conflicts button');
   if (wrong instanceof HTMLElement) wrong.focus();
-  else await htmx.ajax('POST', form.dataset.preview ?? '', { source: send, target: '#prompt', values: { draft: String(store.state.revision) } });
+  else await htmx.ajax('POST', form.dataset.preview ?? '', { source: send, target: '#prompt', values: { draft: String(store.state.revision), note: sessionStorage.getItem(noteKey) ?? '' } });
 }
 
 one(form, '#review', HTMLButtonElement).addEventListener('click', review);
@@ -153,8 +161,15 @@ document.addEventListener('click', async (e) => {
   await store.flush();
   location.href = link.href;
 });
-addEventListener('beforeunload', (e) => { if (store.dirty) e.preventDefault(); });
-document.addEventListener('visibilitychange', () => (document.hidden ? store.flush() : store.refresh()));
+addEventListener('beforeunload', (e) => {
+  grid.commit();
+  if (store.dirty) e.preventDefault();
+});
+document.addEventListener('visibilitychange', () => {
+  grid.commit();
+  if (document.hidden) store.flush();
+  else store.refresh();
+});
 addEventListener('focus', () => store.refresh());
 
 render();

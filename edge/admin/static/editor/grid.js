@@ -83,10 +83,17 @@ class Grid {
   /** Gives a row a new start, and offers to move the others by as much. @param {RowView} view @param {number | null} start */
   move(view, start) {
     const from = this.#moved?.view === view ? this.#moved.from : view.row.start;
+    if (view.row.id === CEREMONY && view.row.start === null) this.#unpinNewRows();
     const isNew = view.suggested !== null || isBlank(view.row);
     setStart(view.row, view.row.id === CEREMONY && start !== null ? start % DAY : start);
     view.suggested = null;
     if (!isNew) this.#moved = from === null ? null : { view, from };
+  }
+
+  /** While the ceremony has no time, nothing can move with it. The draft's own rows do so once it has one. */
+  #unpinNewRows() {
+    const drafted = this.store.sheet.rows.filter((row) => this.store.state.changed?.includes(row.id));
+    for (const row of drafted) if (isPinned(row) && onTheDay(Number(row.start))) row.after = CEREMONY;
   }
 
   /** A row that is named like the ceremony takes its place, because a wedding has one. @param {RowView} view */
@@ -99,6 +106,11 @@ class Grid {
     Object.assign(row, { id: CEREMONY, after: '', start, duration: row.duration || old.duration, place: row.place || old.place, note: row.note || old.note });
     if (namesNobody(row.who)) row.who = old.who;
     view.suggested = null;
+  }
+
+  /** Reads a time or a length that is still being typed. */
+  commit() {
+    this.#focused()?.commit();
   }
 
   /** Returns the first cell that keeps the draft from being sent. */
