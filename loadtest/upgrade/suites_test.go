@@ -16,6 +16,10 @@ func excludedTests(r *release) []string {
 		"TestRollingUpgrade", // It needs the repository. This package has its own.
 		"TestEventLogFull",   // It expects a log of delivered events to reject new ones, which was a bug.
 	}
+	if r == latestRelease || r == thirdRelease {
+		// They fill in the form that the editor has replaced, or expect a wedding only once on the planner's list.
+		excluded = append(excluded, "TestFirstDayInTheBrowser", "TestDateChangeIsConfirmedInTheBrowser")
+	}
 	if r == firstRelease {
 		// It expects deliveries to stop while the record log is full, which was a bug.
 		excluded = append(excluded, "TestRecordLogFull")
