@@ -46,7 +46,11 @@ func (s *scene) isFromAgency() {
 	s.arrives()
 	m := s.parts()[0]
 	s.require(m.sender == sceneAgency, "the sender is %q", m.sender)
-	s.require(strings.Contains(m.replyTo, s.office()), "replies go to %q", m.replyTo)
+	replyTo := s.office()
+	if s.kind.toPlanner {
+		replyTo = "@supplier.test"
+	}
+	s.require(strings.Contains(m.replyTo, replyTo), "replies go to %q", m.replyTo)
 }
 
 func (s *scene) hasWorkingLinks() {

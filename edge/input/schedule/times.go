@@ -122,7 +122,7 @@ func (r *reader) readDay(text string) (day int, ok bool) {
 	if len(words) == 0 || len(words) > dayWords || strings.Contains(text, ":") && !strings.HasSuffix(text, ":") {
 		return 0, false
 	}
-	for distance := range 2*maxDays + 1 { // the nearest day first
+	for distance := range 2*daysAround + 1 { // the nearest day first
 		day := (distance + 1) / 2 * (1 - distance%2*2)
 		if namesDate(r.Date.AddDate(0, 0, day), words) {
 			return day, true
@@ -132,8 +132,8 @@ func (r *reader) readDay(text string) (day int, ok bool) {
 }
 
 const (
-	maxDays  = 7 // between an item and its wedding
-	dayWords = 4 // as in "Friday 11 June 2027"
+	daysAround = 7 // the wedding, among which a named day is sought
+	dayWords   = 4 // as in "Friday 11 June 2027"
 )
 
 var (
