@@ -35,8 +35,10 @@ type addDraftItemsInput struct {
 	Body ItemSource
 }
 
-// skippedShown limits the skipped lines that a note quotes.
-const skippedShown = 10
+const (
+	skippedShown = 10 // the skipped lines that a note quotes
+	namesRead    = 30 // in one line
+)
 
 func (a *API) addDraftItems(ctx context.Context, in *addDraftItemsInput) (_ *body[FilledDraft], err error) {
 	if err := requirePlanner(ctx, draftsArePlanners); err != nil {
@@ -117,7 +119,7 @@ func (f *draftFiller) read(source ItemSource) error {
 	}
 	day, _, _ := strings.Cut(f.fact(wedding.FactStart), "T")
 	date, _ := time.Parse(time.DateOnly, day) // zero if there is none
-	sheet, err := schedule.Read(raw, schedule.Options{Date: date, Knows: func(name string) bool { return f.role(name)+f.participant(name) != "" }})
+	sheet, err := schedule.Read(raw, schedule.Options{Date: date, Knows: f.knownNames()})
 	switch {
 	case err != nil:
 		return &event.FieldError{Field: field, Reason: err.Error()}
@@ -127,6 +129,9 @@ func (f *draftFiller) read(source ItemSource) error {
 		return &event.FieldError{Field: field, Reason: fmt.Sprintf("has %d items; a schedule can have %d", len(sheet.Items), wedding.MaxItems)}
 	}
 	for _, read := range sheet.Items {
+		if len(read.Who) > namesRead {
+			return &event.FieldError{Field: field, Reason: fmt.Sprintf("in line %d, there are %d names; use at most %d, or Everybody", read.Line, len(read.Who), namesRead)}
+		}
 		item := f.itemOf(read)
 		if invalid := item.CheckLimits(); invalid != nil {
 			return &event.FieldError{Field: field, Reason: fmt.Sprintf("in line %d, %s %s", read.Line, invalid.Field, invalid.Reason)}
@@ -142,6 +147,19 @@ func (f *draftFiller) read(source ItemSource) error {
 		f.notes = append(f.notes, "Left out for lack of a time or a title: "+quoted+".")
 	}
 	return nil
+}
+
+// knownNames returns a function that reports whether a participant has a name, a first name or a role. It is called for every word that
+// may be one, so it does not search.
+func (f *draftFiller) knownNames() func(string) bool {
+	known := map[string]bool{}
+	for _, p := range f.w.Active() {
+		first, _, _ := strings.Cut(p.Name, " ")
+		for _, name := range []string{p.Name, first, p.Role} {
+			known[wedding.Fold(name)] = name != ""
+		}
+	}
+	return func(name string) bool { return known[wedding.Fold(name)] }
 }
 
 // noteOtherCeremony points out an item such as "Church ceremony", unless the items have the ceremony itself.

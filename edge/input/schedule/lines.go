@@ -15,8 +15,10 @@ var (
 	and       = regexp.MustCompile(`(?i)\s*[/&+]\s*| (?:and|und|et|y|e) `)
 )
 
-// spanWords is the most words in a span, as in "3:30 p. m. to 4:15 p. m.".
-const spanWords = 7
+const (
+	spanWords = 7 // the most words in a span, as in "3:30 p. m. to 4:15 p. m."
+	dayWithin = 6 // the words of a line among which its day is sought
+)
 
 // readLine reads a line such as "3:30pm Ceremony (45 min) - Officiant @ Chapel". The time may also come last.
 func (r *reader) readLine(line int, text string) entry {
@@ -48,7 +50,7 @@ func (r *reader) readLine(line int, text string) entry {
 // cutDay gives an entry the day that its line names. It returns the other words, or all if the day may be a part of the title, as
 // in "Sunday brunch at 11am".
 func (r *reader) cutDay(e *entry, words []string) []string {
-	for i, word := range words {
+	for i, word := range words[:min(len(words), dayWithin)] {
 		day, ok := r.readDay(word)
 		if !ok || i > 0 && len(word) <= 4 { // "sun" and "sat" are words too
 			continue
@@ -117,7 +119,8 @@ const (
 		"fotograf fotografin floristin standesamt brautpaar gaste photographe fleuriste traiteur maries fotografo florista fiorista"
 )
 
-func listed(list, word string) bool { return slices.Contains(strings.Fields(list), table.Plain(word)) }
+// listed reports whether a list of words with spaces between them has a word.
+func listed(list, word string) bool { return strings.Contains(" "+list+" ", " "+table.Plain(word)+" ") }
 
 func (r *reader) recognizes(name string) bool {
 	return listed(everybody, name) || listed(usualRoles, name) || r.Knows != nil && r.Knows(name)

@@ -15,8 +15,10 @@ import (
 
 // Limits on the input.
 const (
-	MaxBytes = 2 << 20
-	maxRows  = 2000 // that are not empty
+	MaxBytes     = 2 << 20
+	maxRows      = 2000      // that are not empty
+	maxTextBytes = 256 << 10 // in the cells that are read
+	columnsRead  = 30
 )
 
 // Options describes the wedding.
@@ -64,6 +66,13 @@ func Read(raw []byte, o Options) (*Sheet, error) {
 	if len(rows) > maxRows {
 		return nil, fmt.Errorf("it has %d lines, but the limit is %d; copy only the schedule's rows", len(rows), maxRows)
 	}
+	size := 0
+	for _, row := range rows {
+		size += len(strings.Join(filled(row), " "))
+	}
+	if size > maxTextBytes {
+		return nil, fmt.Errorf("it has %d KiB of text, but the limit is %d KiB; copy only the schedule's rows", size>>10, maxTextBytes>>10)
+	}
 	r := reader{Options: o}
 	r.readRows(rows)
 	return r.sheet(), nil
@@ -74,6 +83,9 @@ func Read(raw []byte, o Options) (*Sheet, error) {
 func bestReading(readings [][]table.Row) (best []table.Row) {
 	most := 0
 	for _, rows := range readings {
+		for i := range rows {
+			rows[i].Cells = rows[i].Cells[:min(len(rows[i].Cells), columnsRead)]
+		}
 		rows = slices.DeleteFunc(rows, func(r table.Row) bool { return len(filled(r)) == 0 })
 		timed := 0
 		for _, r := range rows[:min(len(rows), maxRows)] {

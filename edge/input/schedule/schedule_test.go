@@ -130,6 +130,7 @@ func TestLimits(t *testing.T) {
 	t.Parallel()
 	for want, text := range map[string]string{
 		"the limit is 2048 KiB": strings.Repeat("x", schedule.MaxBytes+1),
+		"the limit is 256 KiB":  strings.Repeat("09:00 "+strings.Repeat("x", 200)+"\n", 1500),
 		"it has 2001 lines":     strings.Repeat("09:00 Set-up\n", 2001),
 		"workbook":              "PK\x03\x04 and no more",
 	} {

@@ -148,7 +148,7 @@ func namesDate(date time.Time, words []string) bool {
 	}
 	for _, word := range words[1:] {
 		m := dayOfMonth.FindStringSubmatch(word)
-		otherDay := m != nil && strings.TrimLeft(m[1], "0") != strconv.Itoa(date.Day())
+		otherDay := len(m) > 1 && strings.TrimLeft(m[1], "0") != strconv.Itoa(date.Day())
 		if otherDay || m == nil && strings.ContainsAny(word, "0123456789") && table.Plain(word) != date.Format("2006") {
 			return false
 		}
