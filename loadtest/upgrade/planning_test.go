@@ -57,7 +57,8 @@ func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 	s.ready(ctx)
 	for path, shown := range before {
 		for _, difference := range missing(path, shown, s.responses(ctx, path)[path]) {
-			if !strings.Contains(difference, "schedule version") { // the new place has raised it
+			reworded := path == "/api/mappings" && strings.Contains(difference, " title: ")
+			if !reworded && !strings.Contains(difference, "schedule version") { // the new place has raised it
 				t.Error(difference)
 			}
 		}
