@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
@@ -174,3 +175,13 @@ func NewRounds() func(time.Time, time.Duration) time.Duration { return new(round
 
 // BytesRead returns the bytes that the journal has received in response to its queries and reads.
 func (j *Journal) BytesRead() uint64 { return j.query.Stats().InBytes + j.read.Stats().InBytes }
+
+// ScanDuringElection returns the sequences of a channel's events. It reports a new leader as soon as it has read the first.
+func (j *Journal) ScanDuringElection(ctx context.Context, channel string) (all []uint64, err error) {
+	err = j.jet.Scan(ctx, streamEvents, j.eventSubject(channel), 0, math.MaxInt32, func(m *jetstream.RawStreamMsg) {
+		if all = append(all, m.Sequence); len(all) == 1 {
+			j.retrier.Moved()
+		}
+	})
+	return all, err
+}

@@ -360,3 +360,15 @@ func TestAcknowledgementLost(t *testing.T) {
 		t.Errorf("the next one is %d, want 3", at.Seq)
 	}
 }
+
+func TestAScanOutlastsAnElection(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	var want []uint64
+	for range 5 {
+		want = append(want, mustAppend(t, j, newEvent("a:1")).Seq)
+	}
+	if got, err := j.ScanDuringElection(t.Context(), "a:1"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got the events %v and error %v, want %v", got, err, want)
+	}
+}

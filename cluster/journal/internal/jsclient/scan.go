@@ -1,7 +1,6 @@
 package jsclient
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -130,14 +129,17 @@ type Position struct{ Seq, Pending uint64 }
 // Page makes one request of a scan, and retries while the log is unavailable. It returns the last sequence read
 // and the number of messages that follow.
 func (c *Client) Page(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) (n int, last Position, err error) {
-	var begun error // an error after fn has received messages, which must not be retried
-	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) (err error) {
-		if n, last, err = c.pageOnce(ctx, name, subject, after, limit, fn); n > 0 {
-			begun, err = err, nil
+	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) error {
+		some, end, err := c.pageOnce(ctx, name, subject, max(after, last.Seq), limit-n, fn) // a retry continues after what fn has
+		if some > 0 || err == nil {
+			n, last = n+some, Position{Seq: max(last.Seq, end.Seq), Pending: end.Pending}
+		}
+		if some > 0 && n == limit {
+			return nil
 		}
 		return err
 	})
-	if err = cmp.Or(err, begun); err == nil && name == c.Main {
+	if err == nil && name == c.Main {
 		err = c.Sync(ctx, last.Seq)
 	}
 	return n, last, err
