@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
@@ -75,6 +76,24 @@ func (w *Wedding) ceremonyFor(p *plan, s *slot) (minutes int, ok bool) {
 		minutes, ok = start, true
 	}
 	return minutes, ok
+}
+
+// placements returns the stamps at which ceremonyFor may ask for a fact, oldest first. It returns none unless the fact is the start, and
+// is about to lose a claim.
+func (w *Wedding) placements(name string) (all []event.Stamp) {
+	if name != FactStart || len(w.Facts[name].Claims) <= decisiveKept {
+		return nil
+	}
+	for other, f := range w.Facts {
+		if !strings.HasPrefix(other, ItemPrefix) || f.Current().Value == "" {
+			continue
+		}
+		for _, c := range f.Claims {
+			all = append(all, c.Stamp, event.Stamp{At: c.Stamp.At - 1})
+		}
+	}
+	slices.SortFunc(all, event.Stamp.Compare)
+	return all
 }
 
 // startsAt reports whether an item is fixed at some minutes, or follows a ceremony that begins at start to them.

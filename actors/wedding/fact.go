@@ -73,7 +73,7 @@ func (w *Wedding) add(name string, c Claim) {
 	f.Claims = slices.Insert(f.Claims, at, c)
 	oldest := f.Claims[len(f.Claims)-1]
 	if isDecisive(name) || name == FactDelay {
-		f.trim(w.Facts[FactEnd].Current().Stamp, w.Facts[FactSchedule].Current().Stamp)
+		f.trim(w.Facts[FactEnd].Current().Stamp, w.Facts[FactSchedule].Current().Stamp, w.placements(name))
 	} else if previous := f.previous(name); previous != (Claim{}) {
 		f.Claims = append(f.Claims[:1], previous)
 	} else {
@@ -110,15 +110,22 @@ func (w *Wedding) heldFacts() []string {
 
 // trim removes the claims of a decisive fact that matter least: the copies of one publish and, if there are too many,
 // a restatement or an old claim. It keeps the planner's last claim, and the one that the newest list was published for. end
-// and list are the stamps of the wedding's end and of that list.
-func (f *Fact) trim(end, list event.Stamp) {
+// and list are the stamps of the wedding's end and of that list. The claims that were current at the stamps in placed are kept
+// in addition.
+func (f *Fact) trim(end, list event.Stamp, placed []event.Stamp) {
 	for i := len(f.Claims) - 1; i > 0; i-- {
 		if samePublish(f.Claims[i].Stamp, f.Claims[i-1].Stamp) && f.Claims[i].Value == f.Claims[i-1].Value {
 			f.Claims = slices.Delete(f.Claims, i, i+1)
 		}
 	}
 	last := len(f.Claims) - 1
-	if last < decisiveKept {
+	var needed []int
+	for _, stamp := range placed {
+		if at := f.indexAt(stamp); at >= decisiveKept && len(needed) < 2*decisiveKept {
+			needed = collect.AppendNew(needed, at)
+		}
+	}
+	if last < decisiveKept+len(needed) {
 		return
 	}
 	drop := last
@@ -126,7 +133,7 @@ func (f *Fact) trim(end, list event.Stamp) {
 		drop = last - 1
 	}
 	planners := slices.IndexFunc(f.Claims, byPlanner)
-	for drop == planners || drop == f.indexAt(list) {
+	for drop == planners || drop == f.indexAt(list) || slices.Contains(needed, drop) {
 		drop--
 	}
 	for i := last - 1; i > 0; i-- {

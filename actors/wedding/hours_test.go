@@ -1,6 +1,7 @@
 package wedding_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -66,6 +67,17 @@ func TestAWarningLastsUntilItIsSettled(t *testing.T) {
 			t.Errorf("after %s, the warnings are %q", name, s.warnings(nil))
 		}
 		s.set(`{"start":"2027-06-12T14:00:00+02:00"}`)
+	}
+}
+
+func TestAWarningOutlastsManyMoves(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{"flowers": {Title: "Flowers", Time: "13:00"}})
+	for minute := range 40 {
+		s.set(fmt.Sprintf(`{"start":"2027-06-12T11:%02d:00+02:00"}`, minute))
+	}
+	if got, kept := s.warnings(nil), len(s.Facts[wedding.FactStart].Claims); !strings.HasPrefix(got, "crossed: Flowers") || kept > 20 {
+		t.Errorf("the warnings are %q, and the start has %d claims", got, kept)
 	}
 }
 
