@@ -156,21 +156,23 @@ func TestReversedRemovalIsNotSentWhileItsWeddingIsUnavailable(t *testing.T) {
 
 func TestIntroductionAtANewAddressTakesTheWaitingNotes(t *testing.T) {
 	t.Parallel()
-	c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
-	id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
-	c.advance(2 * time.Hour)
-	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
-	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Barn","notes":"Gloves"`})
-	c.advance(time.Minute)
-	w, err := c.Weddings().Get(t.Context(), id)
-	c.check(err)
-	c.check(c.Contacts().Correct(t.Context(), actors.ContactEditor{}, w, w.Active()[0], actors.ContactCorrection{Address: "rosa@blooms.test", Integration: "mail"}))
-	c.advance(9 * time.Hour)
-	c.wantMails(2)
-	text, _ := c.mailed(2)
-	for _, part := range []string{"rosa@blooms.test", "Barn", "Boots", "Gloves"} {
-		if !strings.Contains(text, part) {
-			t.Errorf("the second mail lacks %q:\n%s", part, text)
+	for want, last := range map[string]string{"Barn": `"venue":"Barn"`, "Wedding details": `"cleared":["venue"]`} {
+		c := newChasingAt(t, beforeTheNight, wedding.Reminders{})
+		id := c.bookQuietly(1, event.Target{QuietHours: night})[0]
+		c.advance(2 * time.Hour)
+		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill","notes":"Boots"`})
+		c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0",` + last + `,"notes":"Gloves"`})
+		c.advance(time.Minute)
+		w, err := c.Weddings().Get(t.Context(), id)
+		c.check(err)
+		c.check(c.Contacts().Correct(t.Context(), actors.ContactEditor{}, w, w.Active()[0], actors.ContactCorrection{Address: "rosa@blooms.test", Integration: "mail"}))
+		c.advance(9 * time.Hour)
+		c.wantMails(2)
+		text, _ := c.mailed(2)
+		for _, part := range []string{"rosa@blooms.test", want, "Boots", "Gloves"} {
+			if !strings.Contains(text, part) {
+				t.Errorf("after %s, the second mail lacks %q:\n%s", last, part, text)
+			}
 		}
 	}
 }

@@ -175,7 +175,8 @@ func settles(l *weddings.Letter, stated event.Fact) bool {
 	if !isField {
 		return false
 	}
-	return stated.Value == "" || !l.Ended.IsZero() || readFields(l.Payload)[f.Field] != nil
+	empty := stated.Value == "" || l.Summary != nil && slices.Contains(l.Summary.Cleared, stated.Name)
+	return empty || !l.Ended.IsZero() || readFields(l.Payload)[f.Field] != nil
 }
 
 // fits reports whether one message can show all the text of some events. It has one value of each field but the notes.
