@@ -37,7 +37,8 @@ func (s *slot) side(start, duration int) side {
 
 // crossing warns if the ceremony has moved past an item, into it or out of it. A conflict or a misfit may say so instead.
 func (w *Wedding) crossing(p *plan, s *slot) []ScheduleWarning {
-	if !p.hasTime() || !s.timed || s.id == Ceremony || p.clash != nil || s.late != 0 {
+	bothTimed := p.hasTime() && s.timed && s.id != Ceremony
+	if !bothTimed || p.clash != nil || s.late != 0 {
 		return nil
 	}
 	then, ok := w.ceremonyFor(p, s)

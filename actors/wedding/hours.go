@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A supplier's hours cover every item that is listed as hers: those that name her or her role, and those for everybody.
+// A supplier's hours cover the items that name her or her role, and the items for everybody.
 
 // openEnd is how long an item without a duration counts as lasting, if it is her last.
 const openEnd = time.Hour

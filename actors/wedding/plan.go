@@ -38,7 +38,7 @@ type slot struct {
 	listID string   // the ID that it would have if no other supplier had an item with its title
 
 	assigned bool // its scopes count as its participants, because the planner assigns items
-	widened  bool // it is for everybody, and was not before its last edit
+	widened  bool // its last edit made it an item for everybody
 
 	timed   bool
 	at      time.Time

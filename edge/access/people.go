@@ -88,7 +88,10 @@ func (r *Keyring) Planners(agency string) []string {
 	byRole := map[string][]string{}
 	for _, cached := range r.all() {
 		key := &cached.key
-		belongs := agency == "" && len(key.Owner) == 0 || isAgency(key.Owner) && key.Owner[event.AgencyVar] == agency
+		belongs := isAgency(key.Owner) && key.Owner[event.AgencyVar] == agency
+		if len(key.Owner) == 0 {
+			belongs = agency == ""
+		}
 		if belongs && key.Email != "" && !key.expired(r.cfg.Now()) {
 			byRole[key.Role] = append(byRole[key.Role], key.Email)
 		}

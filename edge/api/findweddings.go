@@ -95,10 +95,18 @@ func firstEntries(all []*wedding.Entry, limit int) (_ []*wedding.Entry, next str
 	return all[:limit], base64.RawURLEncoding.EncodeToString([]byte(all[limit-1].Start + " " + all[limit-1].ID))
 }
 
+// matches applies the filters that a [wedding.Query] lacks.
+func (in *WeddingsSought) matches(e *wedding.Entry) bool {
+	if in.Undated && e.Start != "" {
+		return false
+	}
+	return e.Drafted || !in.Drafted
+}
+
 // query validates the input. The query asks for one more entry than fits on the page.
 func (in *WeddingsSought) query() (wedding.Query, error) {
 	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Agency: in.Agency, Limit: in.Limit + 1}
-	q.Match = func(e *wedding.Entry) bool { return (!in.Undated || e.Start == "") && (!in.Drafted || e.Drafted) }
+	q.Match = in.matches
 	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
 		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
 			return q, problem.New(problem.FieldInvalid, "%s %.60q must be a date such as 2027-06-12", f[0], f[1])

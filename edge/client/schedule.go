@@ -18,9 +18,9 @@ type Item struct {
 	Duration     int      `json:"duration,omitempty"` // in minutes
 	Place        string   `json:"place,omitempty"`
 	Note         string   `json:"note,omitempty"`
-	Participants []string `json:"participants,omitempty"` // without these, Roles and Info, it concerns everybody; a supplier sees the others as "*"
+	Participants []string `json:"participants,omitempty"` // a supplier sees the others as "*"
 	Roles        []string `json:"roles,omitzero"`         // it also concerns whoever has one; if nil, it stays as it is, unless Participants change
-	Info         bool     `json:"info,omitempty"`         // it is for information only
+	Info         bool     `json:"info,omitempty"`         // it is for information only; if Participants, Roles and Info are all unset, it concerns everybody
 	Hired        []string `json:"hired,omitempty"`        // read-only; the participants who have one of Roles
 	Start        string   `json:"start,omitempty"`        // a time with its UTC offset, or a time of day if the wedding has no date
 	End          string   `json:"end,omitempty"`          // read-only

@@ -162,8 +162,8 @@ func (d describer) dateOf(t time.Time) string {
 
 func (d describer) weddingDate() string { return d.dateOf(d.read(d.current.Start).Time) }
 
-// calls returns a supplier's first item on each day that she works, without the days that have passed unless all have. It may
-// be one for everybody.
+// calls returns a supplier's first item on each day that she works, which may be an item for everybody. It leaves out the days
+// that have passed, unless all have.
 func (q *question) calls() (all []call) {
 	if !q.hasLines() || !q.supplier {
 		return nil

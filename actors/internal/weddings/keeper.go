@@ -173,7 +173,8 @@ func (k *Keeper) load(ctx context.Context) error {
 	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
 		w.Doubt()
 	}
-	if !k.doubtful && !w.HasOldComments() && !k.Index.lacksSize(k.id) && !k.Index.lacksAttention(k.id, w) { // the entry of an earlier release must be replaced
+	oldEntry := k.Index.lacksSize(k.id) || k.Index.lacksAttention(k.id, w) // the entry of an earlier release must be replaced
+	if !k.doubtful && !w.HasOldComments() && !oldEntry {
 		k.entry, err = encodeEntry(w, stored.Data)
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Clock is a time of day as somebody has written it.
+// Clock is a time of day from a cell or a line of text.
 type Clock struct {
 	Since    time.Duration // since midnight, as the wall clock shows it
 	Unmarked bool          // it has no am or pm and no leading zero, and its hour is at most 12
