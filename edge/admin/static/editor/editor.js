@@ -42,7 +42,6 @@ function render() {
   whenChanged('status', statusText(), () => { one(form, '#saved', HTMLElement).textContent = statusText(); });
   one(form, '#saved', HTMLElement).classList.toggle('wrong', Boolean(store.trouble));
   Object.assign(one(form, '#undo', HTMLButtonElement), { hidden: !grid.undoable, textContent: `Undo ${grid.undoable}` });
-  one(form, '#discard', HTMLButtonElement).hidden = !state.unsent;
 }
 
 /** Asks the planner about a value that has changed in the wedding since she changed it. @param {Conflict} conflict */
