@@ -63,8 +63,6 @@ func (r *record) readNames() names {
 		n.couple = weddingOf.ReplaceAllString(paired[0], "")
 		if last := plain[len(plain)-1]; last != paired[0] && namesVenue(last) {
 			n.venue = last
-		} else if last != paired[0] && len(wordsOf(last).without(weddingWords)) > 0 {
-			r.table.Note("line %d: %.40q is left out, because it is neither a name nor clearly a venue", r.Line, last)
 		}
 	}
 	return n
@@ -136,7 +134,7 @@ func (r *record) coupleAddresses(couple string) []string {
 		stranger := aboutOther && !c.Chosen || r.hasOtherOwner(c, wordsOf(couple))
 		for _, part := range partsOf(r.At(c.index)) {
 			if stranger || namesStranger(part, wordsOf(couple)) {
-				r.table.Note("line %d: %.60q is left out, because the address may not be the couple's; to take it, enter it on the wedding's page", r.Line, part)
+				r.leaveOut(part, "the address may not be the couple's; to take it, enter it on the wedding's page")
 				continue
 			}
 			all = append(all, r.addressesIn(part)...)
@@ -212,7 +210,7 @@ func (r *record) addressesIn(text string) (all []string) {
 		}
 	}
 	if text != "" && len(all) == 0 {
-		r.table.Note("line %d: %.40q is not an email address, so it is left out", r.Line, text)
+		r.leaveOut(text, "it is not an email address")
 	}
 	return all
 }

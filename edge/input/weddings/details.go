@@ -33,7 +33,7 @@ func (l *layout) confirmUnpacking(c *column) bool {
 	if len(labels) == 0 {
 		return false
 	}
-	subject := fmt.Sprintf("The column %.40q has several details in each cell (%s)", c.Title, listOf(labels))
+	subject := fmt.Sprintf("The column %.40q has several details in each cell (%s)", c.Title, table.List(labels))
 	answer := l.askForGood(Question{
 		ID: "column." + c.id, Text: subject + ". Import them?", subject: subject, guess: details,
 		Choices: []Choice{{details, "Import these details"}, {answerSkip, "Leave the column out"}},

@@ -19,8 +19,9 @@
 // Fifth, the questions that have a guess are combined into one, so that the planner can confirm them at once. An answer can raise
 // further questions, so the file is read once as if all guesses were right, and then again with the actual answers (questions.go).
 //
-// Last, [Table.Notes] names the columns that are not imported, and quotes the remarks that have raised no question (notes.go). No list
-// of words is complete, so these notes let the planner find a cancellation that the import has missed.
+// Last, [Table.Notes] names the columns that are not imported, and quotes the remarks that have raised no question (notes.go). It also
+// quotes the words of a row that are missing from its result (audit.go). No list of words is complete, so these notes let the planner
+// find what the import has missed.
 //
 // The package starts no goroutine and holds no state.
 package weddings

@@ -86,14 +86,14 @@ func describeDoubted(d doubtful, all []candidate) string {
 	var names []string
 	for _, s := range all {
 		lines = append(lines, s.line)
-		if name := fmt.Sprintf("%.40s", s.Name); len(names) <= listed && !slices.Contains(names, name) {
+		if name := fmt.Sprintf("%.40s", s.Name); len(names) <= table.Listed && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
-	if d.text == all[0].Name || len(names) > listed {
+	if d.text == all[0].Name || len(names) > table.Listed {
 		return fmt.Sprintf("%.80q in %s", d.text, linesIn(lines))
 	}
-	return fmt.Sprintf("%.80q about %s in %s", d.text, listOf(names), linesIn(lines))
+	return fmt.Sprintf("%.80q about %s in %s", d.text, table.List(names), linesIn(lines))
 }
 
 // askIfBooked completes weddingQuestion or supplierQuestion, and asks it.

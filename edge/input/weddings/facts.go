@@ -20,7 +20,6 @@ func (r *record) readInto(w *wedding, first bool) {
 		row.Facts.Place = cmp.Or(row.Facts.Place, found.venue())
 	}
 	if first {
-		r.findUnusedNames()
 		r.identify(w, len(found.partners) > 0 || r.rowParty() != nil && len(r.nameColumns) == 0)
 	}
 	if r.options.Basic {
@@ -51,7 +50,11 @@ func (r *record) readInto(w *wedding, first bool) {
 	w.rows = append(w.rows, row)
 	w.suppliers = append(w.suppliers, found.suppliers...)
 	w.partners = append(w.partners, found.partners...)
-	w.addresses = slices.Concat(w.addresses, found.addresses, r.coupleAddresses(w.rows[0].Facts.Couple))
+	addresses := append(found.addresses, r.coupleAddresses(w.rows[0].Facts.Couple)...)
+	w.addresses = append(w.addresses, addresses...)
+	r.account(row.Facts.Couple, row.Facts.Place, w.doubt.text)
+	r.account(slices.Concat(found.partners, addresses)...)
+	w.remarks = append(w.remarks, r.audit()...)
 }
 
 // identify gives a wedding the ID in its first row. One that has none needs a couple, unless other rows name it.

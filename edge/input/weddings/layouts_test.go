@@ -82,17 +82,6 @@ func TestUnknownTitlesAreReturnedWithTheError(t *testing.T) {
 	}
 }
 
-func TestTheRestOfAProjectsNameIsReported(t *testing.T) {
-	t.Parallel()
-	table, err := weddings.Inspect([]byte("Card name,Date\nIda & Bo - The Old Dairy,2027-05-08\nKim & Lu - Wedding,2027-05-15\n"), untidy)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(table.Notes) != 1 || !strings.Contains(table.Notes[0], `line 2: "The Old Dairy"`) {
-		t.Errorf("got the notes %q", table.Notes)
-	}
-}
-
 func TestStruckOutCellsAreLeftOut(t *testing.T) {
 	t.Parallel()
 	f := excelize.NewFile()

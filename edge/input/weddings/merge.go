@@ -41,8 +41,11 @@ func (r *reader) merge(w *wedding) {
 		r.mergeRows(w)
 	}
 	partners := slices.DeleteFunc(w.partners, func(name string) bool { return name == "" })
-	if names := strings.Join(partners, " & "); w.Facts.Couple == "" || len(partners) == 2 && abbreviates(w.Facts.Couple, names) {
+	names := strings.Join(partners, " & ")
+	if w.Facts.Couple == "" || len(partners) == 2 && abbreviates(w.Facts.Couple, names) {
 		w.Facts.Couple = names
+	} else if w.skipped == "" && !abbreviates(names, w.Facts.Couple) {
+		r.table.Note("line %d: the couple is stored as %.60q, and not as %.80q", w.Line, w.Facts.Couple, names)
 	}
 	if w.Facts.Couple == "" && w.ID == "" && len(w.mistakes) == 0 {
 		w.mistakes = append(w.mistakes, fmt.Errorf("line %d: couple: %w", w.Line, errNoCouple))

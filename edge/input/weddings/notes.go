@@ -3,6 +3,8 @@ package weddings
 import (
 	"fmt"
 	"strings"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
 // remark is text that is neither imported nor asked about.
@@ -18,39 +20,30 @@ func (r *reader) noteUnread() {
 	for _, w := range r.weddings {
 		for _, m := range w.remarks {
 			if w.takesPlace() {
-				quoted[m.column] = append(quoted[m.column], fmt.Sprintf("%.80q in line %d", m.text, m.line))
+				quoted[m.column] = append(quoted[m.column], table.Quote(m.text, m.line))
 			}
 		}
 	}
 	var titles []string
 	for _, c := range r.columns {
 		switch {
+		case len(quoted[c]) > 0 && c.isTakenApart():
+			r.table.Note("these parts of the column %.40q are not imported: %s", c.Title, table.List(quoted[c]))
 		case len(quoted[c]) > 0:
-			r.table.Note("the remarks in the column %.40q are not imported; if one says that a wedding or a supplier is off, leave that line out: %s", c.Title, listOf(quoted[c]))
+			r.table.Note("the remarks in the column %.40q are not imported; if one says that a wedding or a supplier is off, leave that line out: %s", c.Title, table.List(quoted[c]))
 		case c.dismissed, c.noted:
-		case len(r.unusedNames[c]) > 0:
-			r.table.Note("the names in the column %.40q are left out in %s, because another column names the couple", c.Title, linesIn(r.unusedNames[c]))
 		case c.Field == "" && c.kind != empty:
 			titles = append(titles, c.brief())
 		}
 	}
-	if r.table.Caption != "" {
-		r.table.Note("the heading %.120q is not imported", r.table.Caption)
+	if len(r.margin) > 0 {
+		r.table.Note("the text beside the table is not imported: %s", table.List(r.margin))
 	}
 	if !r.options.Basic && r.lacksDates() && r.waiting == "" {
 		r.table.Note("no column has the date, so new weddings get none")
 	}
 	if len(titles) > 0 {
 		r.table.Note("these columns are not imported: %s", strings.Join(titles, ", "))
-	}
-}
-
-// findUnusedNames marks the columns that have a part of the couple's names which the wedding does not get.
-func (r *record) findUnusedNames() {
-	for _, c := range r.nameColumns {
-		if c.Field != "couple" && !abbreviates(withoutEmails(r.At(c.index)), r.names.couple) {
-			r.unusedNames[c] = append(r.unusedNames[c], r.Line)
-		}
 	}
 }
 

@@ -16,6 +16,11 @@ type party struct {
 	refusal                                    *column // a flag such as "Declined", beside her status
 }
 
+// columns returns the party's columns, some of which may be nil.
+func (p *party) columns() []*column {
+	return []*column{p.name, p.surname, p.roles, p.kinds, p.company, p.refusal, p.email, p.phone, p.status}
+}
+
 // slot returns the party's column for a field.
 func (p *party) slot(field string) **column {
 	return map[string]**column{supplierRole: &p.roles, supplierEmail: &p.email, supplierPhone: &p.phone, supplierStatus: &p.status}[field]
@@ -80,7 +85,7 @@ func (l *layout) partyAbout(subject words) *party {
 // owner returns the party that has a column, or nil.
 func (l *layout) owner(c *column) *party {
 	for _, p := range l.parties {
-		if slices.Contains([]*column{p.name, p.surname, p.roles, p.kinds, p.company, p.refusal, p.email, p.phone, p.status}, c) {
+		if slices.Contains(p.columns(), c) {
 			return p
 		}
 	}

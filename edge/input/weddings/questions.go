@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
 // Question is something that only the planner can decide. Until she has, its doubtful part is left out.
@@ -145,21 +147,11 @@ func confirmation(guessed []Question) Question {
 	return q
 }
 
-// listed limits the items that one sentence names.
-const listed = 12
-
-func listOf(items []string) string {
-	if len(items) > listed {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:listed], ", "), len(items)-listed)
-	}
-	return strings.Join(items, ", ")
-}
-
 // linesIn names some lines of the file.
 func linesIn(lines []int) string {
 	lines = slices.Compact(lines)
 	if len(lines) == 1 {
 		return fmt.Sprint("line ", lines[0])
 	}
-	return "lines " + listOf(strings.Fields(strings.Trim(fmt.Sprint(lines), "[]")))
+	return "lines " + table.List(strings.Fields(strings.Trim(fmt.Sprint(lines), "[]")))
 }

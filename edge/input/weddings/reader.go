@@ -13,7 +13,7 @@ type reader struct {
 	options Options
 
 	nameColumns, addressColumns                  []*column
-	adviceColumns, remarkColumns                 []*column
+	adviceColumns, remarkColumns, auditedColumns []*column
 	statusColumns, flagColumns, suspectedColumns []*column
 	ownerColumns                                 map[*column][]*column // the names that belong to each of addressColumns
 
@@ -32,14 +32,14 @@ type reader struct {
 	month    string   // the latest value in a column of months
 	forgiven []error
 
-	statusHeadings bool              // a heading so far has been a status
-	unusedNames    map[*column][]int // see findUnusedNames
+	margin []string // see noteMargin
+
+	statusHeadings bool // a heading so far has been a status
 }
 
 func newReader(l *layout, o Options, calendar bool) *reader {
 	r := &reader{layout: l, options: o, byKey: map[string]*wedding{}}
 	r.nameColumns = l.coupleColumns()
-	r.unusedNames = map[*column][]int{}
 	r.addressColumns = l.with(coupleEmail)
 	r.ownerColumns = map[*column][]*column{}
 	for _, email := range r.addressColumns {
@@ -57,6 +57,7 @@ func newReader(l *layout, o Options, calendar bool) *reader {
 	r.severalRows = len(l.parties)+len(r.addressColumns)+len(l.with(personName)) > 0
 	r.couplesRepeat = slices.ContainsFunc(r.addressColumns, l.variesWithinWeddings)
 	if !o.Basic {
+		r.auditedColumns = l.where((*column).isTakenApart)
 		r.mixed = calendar || l.rowParty() == nil && l.mayListOtherThings()
 	}
 	return r

@@ -19,6 +19,7 @@ type record struct {
 	dayRange    string             // the date cell, if it had a start and an end
 	hours12     bool               // the row uses the 12-hour clock, whatever the others do
 	timeless    bool               // the time of day is left out
+	accounted   []string           // see account
 	waiting     string             // why the row is left out until a question is answered
 }
 
@@ -42,6 +43,7 @@ func (r *reader) add(row *record) {
 		r.addRemarks(row)
 		return
 	}
+	row.noteMargin()
 	row.names = row.readNames()
 	w, first := r.weddingOf(row)
 	r.last = w

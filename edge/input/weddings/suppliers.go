@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
@@ -98,9 +99,11 @@ func (r *record) readPerson(p *party, all *people) {
 	switch {
 	case p.roles != nil && isCoupleRole(role) && !r.export:
 		all.partners = append(all.partners, r.personIn(p))
+		r.account(role, r.at(p.kinds), r.at(p.status), r.at(p.phone)) // the couple has no use for these
 		all.addresses = append(all.addresses, r.addressesIn(r.at(p.email))...)
 	case anybody && bystander:
-		r.table.Note("line %d: %.40q is left out, because %.40q is not a supplier's role", r.Line, r.personIn(p), role)
+		r.leaveOut(r.personIn(p), fmt.Sprintf("%.40q is not a supplier's role", role))
+		r.accountFor(p)
 	default:
 		s, ok := r.readSupplier(p, role)
 		bystanderAsSupplier := p.roles != nil && bystander
@@ -115,6 +118,13 @@ func (r *record) readPerson(p *party, all *people) {
 		if ok {
 			all.suppliers = append(all.suppliers, s)
 		}
+	}
+}
+
+// accountFor is like account, for all cells of a person.
+func (r *record) accountFor(p *party) {
+	for _, c := range p.columns() {
+		r.account(r.at(c))
 	}
 }
 
@@ -157,12 +167,18 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	if unrated && s.Email != "" && s.isHired() {
 		r.table.Note("line %d: %.40s is added, although the column %.40q is empty", r.Line, s.Name, p.status.Title)
 	}
-	return s, s.Name != "" && (!p.venue || s.Email != "")
+	if s.Name == "" || p.venue && s.Email == "" {
+		return s, false
+	}
+	r.account(s.Name, s.Role, s.Email, s.Phone, r.at(p.status))
+	r.account(remarks...)
+	return s, true
 }
 
 // readEntry takes a supplier's cell apart. It reports false if the cell is left out.
 func (r *record) readEntry(cell string, p *party) (entry, bool) {
 	if len(emailInText.FindAllString(cell, 2)) > 1 || isCode(cell) {
+		r.account(cell)
 		r.table.Doubt(r.Line, "%.60q is not one supplier's name and address, so it is left out; give each supplier a column or a row", cell)
 		return entry{}, false
 	}
@@ -171,7 +187,7 @@ func (r *record) readEntry(cell string, p *party) (entry, bool) {
 		e.name = ""
 	}
 	if e.email+e.phone+r.at(p.email) == "" && deniesSupplier(e.name) {
-		r.table.Note("line %d: %.60q is left out, because it does not name a supplier", r.Line, cell)
+		r.leaveOut(cell, "it does not name a supplier")
 		return entry{}, false
 	}
 	return e, true
@@ -239,6 +255,9 @@ func (r *record) readAddresses(p *party, s *Supplier) (remarks []string) {
 			s.Phone = cmp.Or(s.Phone, e.phone)
 			remarks = e.remarks
 		}
+		if err != nil {
+			r.account(text)
+		}
 		r.forgive(func() { r.CheckAt(p.email.index, err) })
 		s.Email = parsed.Value
 		s.Name = cmp.Or(s.Name, parsed.Name)
@@ -246,6 +265,7 @@ func (r *record) readAddresses(p *party, s *Supplier) (remarks []string) {
 	if text := r.at(p.phone); address.ResemblesPhone(text) && !isDateText(text) {
 		s.Phone = text
 	} else if text != "" {
+		r.account(text)
 		r.table.Doubt(r.Line, "%.40q is not a phone number, so it is left out", text)
 	}
 	return remarks

@@ -154,6 +154,9 @@ func (r *record) readStart() (start when, field string, ok bool) {
 	dateField := "date"
 	if r.Text(newDate) != "" {
 		dateField = newDate
+		if old := r.Text("date"); old != "" && !isDate(r.Cell("date")) {
+			r.leaveOut(old, "the row has a new date")
+		}
 	}
 	date, dateErr := r.readWhen(dateField)
 	start, startErr := r.readWhen("start")

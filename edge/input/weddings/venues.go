@@ -115,10 +115,11 @@ func (r *record) readPlace() string {
 	}
 	v := readVenue(text)
 	if v.email != "" {
-		r.table.Note("line %d: the address %.60s is left out; to notify the venue, add a column \"Venue email\"", r.Line, v.email)
+		r.leaveOut(v.email, `a venue is notified only at an address in a column such as "Venue email"`)
 	}
 	if v.clock != "" && !r.table.Has("start") && clockIn(r.Text("date")) == "" {
 		r.Replace("start", v.clock)
+		r.account(v.clock)
 		r.table.Doubt(r.Line, "%s in %.60q is read as the time of the ceremony", v.clock, text)
 	} else if v.clock != "" {
 		return text

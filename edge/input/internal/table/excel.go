@@ -81,7 +81,7 @@ func (t *Table) readExcel(raw []byte) (_ []Row, err error) {
 			return nil, fmt.Errorf("sheet %s: %w", name, err)
 		}
 		if t.arranged(s.rows) != nil {
-			t.dropStruck(w.File, name, w.size, s.rows)
+			t.readMarks(w, name, joined.lines(), s.rows)
 			if err := joined.add(name, s.rows); err != nil {
 				return nil, err
 			}
@@ -107,7 +107,7 @@ func (t *Table) readExcel(raw []byte) (_ []Row, err error) {
 		return nil, fmt.Errorf("there is no sheet %q; the sheets are %s", o.Sheet, strings.Join(w.GetSheetList(), ", "))
 	case len(found) == 1 && t.schema.Untidy:
 		t.noteOtherSheets(w, found)
-		t.dropStruck(w.File, found[0], w.size, chosen.rows)
+		t.readMarks(w, found[0], 0, chosen.rows)
 		if _, turned := t.upright(chosen.rows); turned {
 			chosen.merged = turnedBlocks(chosen)
 		}
@@ -128,11 +128,16 @@ type joinedSheets struct {
 	names, starts []string
 }
 
-func (j *joinedSheets) add(name string, rows []Row) error {
-	above := 0
-	if len(j.rows) > 0 {
-		above = j.rows[len(j.rows)-1].Line + 1 // with an empty line between them
+// lines returns the number of lines above the next sheet, including an empty one between them.
+func (j *joinedSheets) lines() int {
+	if len(j.rows) == 0 {
+		return 0
 	}
+	return j.rows[len(j.rows)-1].Line + 1
+}
+
+func (j *joinedSheets) add(name string, rows []Row) error {
+	above := j.lines()
 	j.names = append(j.names, name)
 	j.starts = append(j.starts, fmt.Sprintf("%.40q begins with line %d", name, above+1))
 	for _, r := range rows {

@@ -32,13 +32,15 @@ func (t *Table) Each(read func(*Record)) (wrong []error) {
 	return wrong
 }
 
-// Records yields the rows below the header in which a field has a value. A row whose cells are misplaced has an error.
+// Records yields the rows below the header in which a field has a value, and in an untidy table all that have text. A row whose
+// cells are misplaced has an error.
 func (t *Table) Records() iter.Seq[*Record] {
 	padded := !slices.ContainsFunc(t.rows, func(r Row) bool { return len(r.Cells) > 0 && r.width == t.header.width })
 	return func(yield func(*Record) bool) {
 		for _, row := range t.rows {
 			r := t.record(row)
-			if len(r.column) == 0 && !t.mayBeHeading(row) || t.repeatsHeader(row) {
+			mayBeRemark := t.schema.Untidy && firstText(row.Cells) != ""
+			if len(r.column) == 0 && !mayBeRemark || t.repeatsHeader(row) {
 				continue
 			}
 			if err := t.checkWidth(row, padded); err != nil {
@@ -148,13 +150,29 @@ func (r *Record) Written(column int) string {
 func (r *Record) Heading() string { return onlyText(r.cells) }
 
 // FirstText returns the words in the row's first cell that has any.
-func (r *Record) FirstText() string {
-	for _, c := range r.cells {
+func (r *Record) FirstText() string { return firstText(r.cells) }
+
+func firstText(cells []Cell) string {
+	for _, c := range cells {
 		if text := c.Words(); text != "" {
 			return text
 		}
 	}
 	return ""
+}
+
+// Margin returns the words in the row's cells beyond the last column. Call it before [Record.Replace].
+func (r *Record) Margin() string { return allText(r.cells[min(len(r.table.Columns), len(r.cells)):]) }
+
+// allText returns the words in some cells. A merged cell counts once.
+func allText(cells []Cell) string {
+	var texts []string
+	for _, c := range cells {
+		if text := c.Words(); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	return strings.Join(slices.Compact(texts), ", ")
 }
 
 // IsBlank reports whether none of the row's fields has a value.
@@ -163,7 +181,8 @@ func (r *Record) IsBlank() bool { return len(r.column) == 0 }
 // Replace puts other text in the cell of a field, or gives the field a cell.
 func (r *Record) Replace(field, text string) {
 	if _, ok := r.column[field]; !ok {
-		r.column[field], r.cells = len(r.cells), append(slices.Clip(r.cells), Cell{})
+		r.column[field] = max(len(r.cells), len(r.table.Columns)) // a short row's next cell would belong to a column
+		r.cells = padded(slices.Clip(r.cells), r.column[field]+1)
 	}
 	r.cells[r.column[field]] = Cell{text, text}
 }

@@ -62,9 +62,6 @@ func onlyText(cells []Cell) (text string) {
 	return text
 }
 
-// mayBeHeading reports whether a row may name a group of the following rows.
-func (t *Table) mayBeHeading(r Row) bool { return t.schema.Untidy && onlyText(r.Cells) != "" }
-
 // repeatsHeader reports whether a row has the titles again, as at the top of each month.
 func (t *Table) repeatsHeader(r Row) bool {
 	titles := t.header.Cells
@@ -75,14 +72,16 @@ func (t *Table) repeatsHeader(r Row) bool {
 }
 
 // joinGroupTitles makes one header of two rows, if the upper row names groups of columns whose titles repeat in the
-// lower row. "Florist" above "Name" and "Email" gives "Florist Name" and "Florist Email".
-func (t *Table) joinGroupTitles(above []Row) {
+// lower row. "Florist" above "Name" and "Email" gives "Florist Name" and "Florist Email". It returns the rows that remain above.
+func (t *Table) joinGroupTitles(above []Row) []Row {
 	switch {
 	case len(above) > 0 && t.namesGroups(above[len(above)-1], t.header):
 		t.header = t.joined(above[len(above)-1], t.header)
+		return above[:len(above)-1]
 	case len(t.rows) > 0 && t.namesGroups(t.header, t.rows[0]):
 		t.header, t.rows = t.joined(t.header, t.rows[0]), t.rows[1:]
 	}
+	return above
 }
 
 func (t *Table) namesGroups(upper, lower Row) bool {

@@ -6,6 +6,7 @@
 package table
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -171,12 +172,13 @@ func (t *Table) findRows(rows []Row) error {
 		return fmt.Errorf("no header row found with titles such as %s; add one, or specify the field for each column", t.schema.Example)
 	}
 	t.header, t.rows = rows[at], rows[at+1:]
-	t.setCaption(rows[:at])
+	above := rows[:at]
 	if t.schema.Suggest != nil {
-		t.joinGroupTitles(rows[:at])
+		above = t.joinGroupTitles(above)
 		t.fillDittos()
 		t.addUntitled()
 	}
+	t.readAbove(above)
 	return nil
 }
 
@@ -187,17 +189,18 @@ func (t *Table) arranged(rows []Row) []Row {
 	return t.schema.Arrange(rows)
 }
 
-func (t *Table) setCaption(above []Row) {
-	for _, r := range above {
-		if text := onlyText(r.Cells); t.Caption == "" {
-			t.Caption = text
+// readAbove finds the caption among the rows above the header. In an untidy table, a note quotes them.
+func (t *Table) readAbove(rows []Row) {
+	var quoted []string
+	for _, r := range rows {
+		t.Caption = cmp.Or(t.Caption, onlyText(r.Cells))
+		if text := allText(r.Cells); text != "" {
+			quoted = append(quoted, Quote(text, r.Line))
 		}
 	}
-}
-
-// Note adds a sentence to the notes.
-func (t *Table) Note(format string, args ...any) {
-	t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
+	if len(quoted) > 0 && t.schema.Untidy {
+		t.Note("the text above the titles is not imported: %s", List(quoted))
+	}
 }
 
 func (s Schema) check(raw []byte, o Options) error {
