@@ -84,7 +84,7 @@ func (c *column) namesSupplier() bool {
 	case t == nil:
 		isList := slices.ContainsFunc(w, pluralWords.has) && c.share(func(text string) bool { return strings.ContainsAny(text, ",;") }) > 0
 		numbered := w.has(companyWords) && hasDigit(c.name) // as in Role 1, Company 1, Email 1
-		return w.has(supplierWords) && !isList || numbered
+		return w.has(supplierWords) && !w.has(staffWords) && !isList || numbered
 	}
 	saysMore := slices.ContainsFunc(c.subject(), func(word string) bool { return !isTradeWord(word) && !businessWords.has(word) })
 	return w.has(t.people) || !saysMore
@@ -99,6 +99,5 @@ func (c *column) qualifiesTrade() bool {
 	if c.doubtsItsSuppliers() {
 		return true
 	}
-	rest := c.subject().without(businessWords, teamWords, ceremonyWords, receptionWords, weddingWords, coupleWords, firstPartnerWords)
-	return len(c.words) <= 4 && slices.ContainsFunc(rest, func(word string) bool { return isWord(word) && !isTradeWord(word) })
+	return len(c.words) <= 4 && saysMoreThanTrade(c.subject())
 }

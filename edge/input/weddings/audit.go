@@ -10,9 +10,9 @@ import (
 // The rules that take cells apart cannot foresee every way of writing. Each row is therefore compared with what was read from it, and
 // a note quotes any words that are missing. Dates, counts and flags need no such check, because they are read whole or are a mistake.
 
-// isTakenApart reports whether a column's cells are read as names and addresses.
+// isTakenApart reports whether a column's cells are read word by word.
 func (c *column) isTakenApart() bool {
-	return isName(c.Field) || strings.HasPrefix(c.Field, supplierName) || slices.Contains([]string{"place", personName, coupleEmail}, c.Field)
+	return isName(c.Field) || strings.HasPrefix(c.Field, supplierName) || slices.Contains([]string{"place", personName, coupleEmail, eventType}, c.Field)
 }
 
 // account records texts of the row that are imported, understood, or named in a question or a note.
@@ -55,7 +55,7 @@ func unknownPart(text string, known words) string {
 	unknown := func(text string) words {
 		return slices.DeleteFunc(wordsOf(strings.ToLower(text)), func(word string) bool { return slices.Contains(known, word) })
 	}
-	if unknown(text).only(weddingWords, supplierWords, nameParticles, nobodyWords) {
+	if unknown(text).only(weddingWords, ceremonyWords, receptionWords, supplierWords, nameParticles, nobodyWords) {
 		return ""
 	}
 	parts := strings.Fields(text)

@@ -99,7 +99,7 @@ func (l *layout) attachBareEmail(c *column, neighbour *party) {
 	followsSupplier := neighbour == p && couple == 0
 	switch {
 	case best != nil:
-		best.attach(c, supplierEmail)
+		l.attachByNames(best, c)
 	case hasRoles && (followsSupplier || p.roles.share(isCoupleRole) > 0):
 		p.attach(c, supplierEmail)
 	case couple >= 0.5 && rivals <= couple/2:

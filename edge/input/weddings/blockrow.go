@@ -1,6 +1,7 @@
 package weddings
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -62,13 +63,14 @@ func (b *blockRow) addFact(label words, text string) bool {
 	about := func(in ...*vocabulary) bool {
 		return len(label.without()) == 0 || label.has(in...) && !label.has(asideWords)
 	}
-	aboutStart := about(ceremonyWords, timeWords, startWords) && !label.has(arrivalWords)
-	day, clock := splitClock(text)
+	aboutStart := about(ceremonyWords, timeWords, startWords, dateWords) && !label.has(arrivalWords)
+	d := parseDateCell(text)
+	startsWithDay := d.day != "" && strings.HasPrefix(text, d.day) // unlike "updated 12 May"
 	switch {
 	case b.couple == "":
 		b.couple = text
-	case b.date == "" && about(dateWords, weddingWords) && kindOf(table.Cell{Text: day, Raw: day}) == dates:
-		b.date = strings.TrimSpace(day + " " + clock)
+	case b.date == "" && about(dateWords, weddingWords) && (startsWithDay || isDateText(text)):
+		b.addDate(text, d)
 	case b.clock == "" && aboutStart && isCeremonyTime(text):
 		b.clock = clockIn(text)
 	case b.venue == "" && about(venueWords, receptionWords) && isPlainName(text):
@@ -84,10 +86,22 @@ func (b *blockRow) addFact(label words, text string) bool {
 	return true
 }
 
+// addDate takes the date from a text, and also the time. The rest of the text is a remark.
+func (b *blockRow) addDate(text string, d dateCell) {
+	if isDateText(text) {
+		b.date = text
+		return
+	}
+	b.date = d.day
+	b.clock = cmp.Or(b.clock, d.clock)
+	for _, s := range append(d.segments, d.emails...) {
+		b.note = joinRemarks(b.note, s)
+	}
+}
+
 // isCeremonyTime reports whether a text has a time, and names nothing but the ceremony.
 func isCeremonyTime(text string) bool {
-	clock := clockIn(text)
-	return clock != "" && wordsOf(strings.Replace(text, clock, "", 1)).only(ceremonyWords, startWords, timeWords)
+	return clockIn(text) != "" && withoutClock(text) == ""
 }
 
 // person returns the row about a person of this wedding. The venue's row can complete the wedding's.
@@ -101,7 +115,7 @@ func (b *blockRow) person(l line) *blockRow {
 	role := wordsOf(p.role)
 	for _, text := range texts {
 		switch {
-		case emailInText.FindString(text) == text:
+		case emailInText.MatchString(text) && wordsOf(withoutAddresses(text)).only():
 			p.email = strings.TrimPrefix(p.email+", "+text, ", ")
 		case isPhone(text) && p.phone == "":
 			p.phone = text
@@ -116,10 +130,14 @@ func (b *blockRow) person(l line) *blockRow {
 		b.addFact(nil, parseEntry(p.name).name)
 	}
 	unnamed := p.name == "" && !isRole(p.role) && !role.has(bystanderWords)
-	if isCoupleRole(p.role) || unnamed && sharesName(p.email, b.couple) {
+	onlyAddresses := p.name == "" && role.without(mobileWords).are(emailWords, contactWords, phoneWords)
+	if isCoupleRole(p.role) || onlyAddresses || unnamed && sharesName(p.email, b.couple) {
 		p.role = "Couple"
 	}
 	return p
 }
+
+// mobileWords would otherwise mean the mother of the bride.
+var mobileWords = vocabularyOf("mob")
 
 func joinRemarks(first, second string) string { return strings.TrimPrefix(first+"; "+second, "; ") }

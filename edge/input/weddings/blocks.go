@@ -29,7 +29,7 @@ func arrangeBlocks(rows []table.Row) []table.Row {
 		afterGap := i == 0 || l.number > lines[i-1].number+1
 		beforeBlock := i+1 < len(lines) && startsBlock(lines[i+1:])
 		switch {
-		case startsBlock(lines[i:]):
+		case startsBlock(lines[i:]), head != nil && afterGap && l.namesCouple(): // its people must not join the wedding above
 			head = &blockRow{line: l.number}
 			head.addFacts(l.texts)
 			all = append(all, head)
@@ -102,9 +102,9 @@ func linesOf(rows []table.Row) (all []line) {
 // dateWithin is the number of lines, from a block's heading on, among which its date is. Those about the couple's family do not count.
 const dateWithin = 4
 
-// startsBlock reports whether the first line has a couple's names, perhaps after a label such as "Couple:", and a date follows.
-func startsBlock(lines []line) bool {
-	texts := lines[0].texts
+// namesCouple reports whether a line begins with a couple's names, perhaps after a label such as "Couple:".
+func (l line) namesCouple() bool {
+	texts := l.texts
 	if len(texts) > 1 && wordsOf(texts[0]).are(coupleWords, weddingWords, nameWords) {
 		texts = texts[1:]
 		if slices.ContainsFunc(texts[1:], twoNames.MatchString) { // each column is a wedding
@@ -112,7 +112,12 @@ func startsBlock(lines []line) bool {
 		}
 	}
 	names := factEnd.Split(texts[0], 2)[0]
-	if !twoNames.MatchString(names) || isLabel(wordsOf(names)) || slices.ContainsFunc(texts, emailInText.MatchString) {
+	return twoNames.MatchString(names) && !isLabel(wordsOf(names)) && !slices.ContainsFunc(texts, emailInText.MatchString)
+}
+
+// startsBlock reports whether the first line names a couple, and a date follows.
+func startsBlock(lines []line) bool {
+	if !lines[0].namesCouple() {
 		return false
 	}
 	var head blockRow

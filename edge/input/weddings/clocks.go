@@ -87,37 +87,8 @@ func isClock(text string) bool {
 	return ok && !amount.MatchString(text) || hours.MatchString(text)
 }
 
-// clockInText matches what can only be a time of day.
-var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d\d?[:.h]\d\d[hu]?|\d\d?h|noon)\b`)
-
-// clockIn returns the time of day in a text that has exactly one and no other number, and "" otherwise.
-func clockIn(text string) string {
-	clock := clockInText.FindString(text)
-	if _, ok := table.ReadClock(clock); !ok || hasDigit(strings.Replace(text, clock, "", 1)) {
-		return ""
-	}
-	return clock
-}
-
-// clockAfter matches the end of "12 June 2027, ceremony at 2pm".
-var clockAfter = regexp.MustCompile(`(?i)^(.*\d)[ ,(/-]+(\pL[\pL .]* \d[\d:.]* ?\pL*)\)?$`)
-
-// splitClock separates a date from a time that some words introduce. It returns any other text as the date.
-func splitClock(text string) (day, clock string) {
-	m := clockAfter.FindStringSubmatch(text)
-	if len(m) > 2 && clockIn(m[2]) != "" && isDate(table.Cell{Text: m[1], Raw: m[1]}) {
-		return m[1], clockIn(m[2])
-	}
-	return text, ""
-}
-
-func hasClockAfter(text string) bool {
-	_, clock := splitClock(text)
-	return clock != ""
-}
-
 var (
-	beforeClock = regexp.MustCompile(`(?i)^(?:at|from|um|ab|à|dès|a las|alle(?: ore)?|ore|om|vanaf) +(\d\d?(?:[:.]\d\d)?)`)
+	beforeClock = regexp.MustCompile(`(?i)^(?:at|from|um|ab|à|dès|(?:a )?las|alle(?: ore)?|ore|h|om|vanaf) +(\d\d?(?:[:.]\d\d)?)`)
 	halfMarker  = regexp.MustCompile(`(?i)^\d\d?(?::\d\d)? ?[ap]$`)
 )
 
@@ -125,7 +96,7 @@ var (
 func bareClock(text string) string {
 	if m := beforeClock.FindStringSubmatch(text); m != nil {
 		text = m[1] + text[len(m[0]):]
-		if amount.MatchString(text) {
+		if strings.Trim(text, "0123456789") == "" {
 			text += "h"
 		}
 	}

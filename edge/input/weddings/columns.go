@@ -12,6 +12,7 @@ import (
 type column struct {
 	table.Column // Field is the result; a known title has preset it
 	index        int
+	source       *column        // the one from which it was unpacked; nil for one of the file's own
 	id           string         // for questions; it is unique in the table
 	name         string         // its title, without what says nothing about it
 	words        words          // of its name

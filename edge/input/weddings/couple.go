@@ -38,10 +38,8 @@ func (r *record) readNames() names {
 		text = first + " & " + second
 	}
 	n := names{emails: emailInText.FindAllString(text, -1)}
-	if len(n.emails) > 0 {
-		text = cmp.Or(trimmed(withoutEmails(text)), text)
-	}
-	if couple, venue, found := strings.Cut(text, " @ "); found && r.projectNames {
+	text = cmp.Or(withoutAddresses(text), text)
+	if couple, venue, found := strings.Cut(text, " @ "); found && (r.projectNames || !r.table.Has("id")) {
 		text = couple
 		n.venue = venue
 	}

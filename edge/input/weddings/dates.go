@@ -180,24 +180,13 @@ func isDate(c table.Cell) bool {
 	if from, _, isRange := strings.Cut(c.Text, rangeArrow); isRange {
 		c = table.Cell{Text: from, Raw: from}
 	}
-	c, _ = withoutOffset(withoutWeekday(c))
+	c, _ = withoutOffset(c)
 	return table.DayIn(c, "dmy") != "" || table.DayIn(c, "mdy") != ""
 }
 
 // lacksYear reports whether a text is a day with the name of its month, such as "Sat 12 June".
 func lacksYear(text string) bool {
 	return strings.ContainsFunc(text, unicode.IsLetter) && isDate(inYear(text, "2028"))
-}
-
-// weekdayAfter matches the end of "12/06/2027 (Sat)".
-var weekdayAfter = regexp.MustCompile(`(?i) ?\((?:mo|tu|we|th|fr|sa|su|so|di|mi|do|lu|ma|me|je|ve|ju|vi|gi|sá)\pL*\.?\)$`)
-
-func withoutWeekday(c table.Cell) table.Cell {
-	if c.Raw != c.Text || !strings.HasSuffix(c.Text, ")") {
-		return c
-	}
-	text := weekdayAfter.ReplaceAllString(c.Text, "")
-	return table.Cell{Text: text, Raw: text}
 }
 
 // inYear returns a cell with a day and a month, followed by a year.
@@ -272,6 +261,9 @@ func (r *record) askForOrder(text string) string {
 	}
 	if _, asked := r.asked[q.ID]; !asked {
 		q.guess = r.mostlySaturdays(q.Choices, table.DayIn)
+		if strings.Contains(text, ".") { // hardly anyone who writes dots puts the month first
+			q.guess = cmp.Or(q.guess, "dmy")
+		}
 	}
 	order := r.ask(q)
 	if order == "" {

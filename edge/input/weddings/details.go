@@ -15,7 +15,13 @@ import (
 
 // unpack adds the columns for the details in the file's own.
 func (l *layout) unpack() {
+	if !l.exact && !l.export && !l.table.Arranged {
+		l.unpackDates()
+	}
 	for _, c := range slices.Clone(l.columns) {
+		if c.index == l.dateCells {
+			continue
+		}
 		if c.Field != details && !l.confirmUnpacking(c) {
 			continue
 		}
@@ -92,9 +98,10 @@ func (c *column) splitter() func(string) (string, []table.Detail) {
 				rest = append(rest, part)
 				continue
 			}
-			count[d.Label]++
-			if count[d.Label] > 1 {
-				d.Label = fmt.Sprint(d.Label, " ", count[d.Label])
+			key := table.Plain(d.Label)
+			count[key]++
+			if count[key] > 1 {
+				d.Label = fmt.Sprint(d.Label, " ", count[key])
 			}
 			found = append(found, d)
 		}
@@ -123,7 +130,7 @@ func partsOf(text string) (all []string) {
 			all = append(all, strings.TrimRight(line[:at[1]], ",./ "))
 			line = line[at[1]:]
 		}
-		if !strings.Contains(line, "@") && !labelBefore.MatchString(line) || clockLabel.MatchString(line) {
+		if !strings.Contains(line, "@") && !labelBefore.MatchString(line) || labeledClock.MatchString(line) {
 			all = append(all, strings.Split(line, ", ")...)
 		} else {
 			all = append(all, line)
@@ -135,10 +142,10 @@ func partsOf(text string) (all []string) {
 // labelsNoMore reports whether a text has nothing but addresses, which then belong to the label before it.
 func labelsNoMore(text string) bool { return table.Plain(withoutEmails(text)) == "" }
 
-var clockLabel = regexp.MustCompile(`^[^@:]*: \d\d?\D[^@]*$`)
+var labeledClock = regexp.MustCompile(`^[^@:]*: \d\d?\D[^@]*$`)
 
 // connectors stand between a label and its value, as in "Cake from Bea".
-var connectors = vocabularyOf("is at from by ist um von est a par es de e da om van")
+var connectors = vocabularyOf("is at from by ist um von est a à par es de en e da om van")
 
 // readDetail returns the label and the value in a part of a cell. It reports false for a remark.
 func readDetail(part string, ofSuppliers bool) (table.Detail, bool) {

@@ -5,8 +5,10 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // doubtful is a reason to ask whether a wedding or a supplier is booked. The zero value means that there is none.
@@ -32,26 +34,77 @@ func (r *record) doubt(about, text, guess string) doubtful {
 	return doubtful{id: fmt.Sprint(r.Line, ".", about), text: text, guess: guess}
 }
 
+// doubts holds the reasons to ask about one wedding or supplier. It is imported only if each of them is settled, so the answer to a
+// harmless one cannot hide a graver one. The gravest come first.
+type doubts []doubtful
+
+// add adds the doubts that are not the zero value. Two with the same ID become one question.
+func (all *doubts) add(more ...doubtful) {
+	for _, d := range more {
+		at := slices.IndexFunc(*all, func(other doubtful) bool { return other.id == d.id })
+		switch {
+		case d.id == "":
+		case at < 0:
+			*all = append(*all, d)
+		case (*all)[at].guess == planned && d.guess != planned:
+			(*all)[at] = d
+		case (*all)[at].guess == planned && !strings.Contains((*all)[at].text, d.text):
+			(*all)[at].text += "; " + d.text
+		}
+	}
+	slices.SortStableFunc(*all, func(a, b doubtful) int { return cmp.Compare(a.mildness(), b.mildness()) })
+}
+
+func (d doubtful) mildness() int {
+	if d.guess == planned {
+		return 1
+	}
+	return 0
+}
+
+func (all doubts) texts() []string {
+	return lists.Map(all, func(d doubtful) string { return d.text })
+}
+
 // settleWeddings asks which of the doubtful weddings are booked, and applies the answers.
 func (r *reader) settleWeddings() {
-	doubted := slices.DeleteFunc(slices.Clone(r.weddings), func(w *wedding) bool { return w.skipped != "" || w.doubt.id == "" })
+	doubted := slices.DeleteFunc(slices.Clone(r.weddings), func(w *wedding) bool { return w.skipped != "" })
 	lines := map[string][]int{}
 	for _, w := range doubted {
-		lines[w.doubt.id] = append(lines[w.doubt.id], w.Line)
+		for _, d := range w.doubts {
+			lines[d.id] = append(lines[d.id], w.Line)
+		}
 	}
 	answers := map[string]string{}
 	for _, w := range doubted {
-		d := w.doubt
-		if _, asked := answers[d.id]; !asked {
-			answers[d.id] = r.askIfBooked(d, fmt.Sprintf("%.80q in %s", d.text, linesIn(lines[d.id])), weddingQuestion)
+		w.settle(func(d doubtful) string {
+			if _, asked := answers[d.id]; !asked {
+				answers[d.id] = r.askIfBooked(d, fmt.Sprintf("%.80q in %s", d.text, linesIn(lines[d.id])), weddingQuestion)
+			}
+			return answers[d.id]
+		})
+	}
+}
+
+// settle asks about a wedding's doubts until an answer keeps it from taking place.
+func (w *wedding) settle(ask func(doubtful) string) {
+	for _, d := range w.doubts {
+		isOff := w.Facts.Status == cancelled || w.Facts.Status == postponed
+		if isOff && d.guess == planned {
+			return
 		}
-		if answer := answers[d.id]; answer == "" || answer == answerSkip {
+		switch answer := ask(d); answer {
+		case planned:
+			w.Facts.Status = cmp.Or(w.Facts.Status, planned)
+		case cancelled, postponed:
+			w.Facts.Status = answer
+			return
+		default:
 			w.skipped = fmt.Sprintf("the file says %.80q", d.text)
 			if d.text == w.Facts.Couple {
 				w.skipped = "it may not be a wedding that is booked"
 			}
-		} else {
-			w.Facts.Status = answer
+			return
 		}
 	}
 }
@@ -61,20 +114,22 @@ func (r *reader) settleSuppliers() {
 	doubted := map[string][]candidate{}
 	for _, w := range r.weddings {
 		for _, s := range w.suppliers {
-			if s.doubt.id != "" && w.takesPlace() {
-				doubted[s.doubt.id] = append(doubted[s.doubt.id], s)
+			for _, d := range s.doubts {
+				if w.takesPlace() && !s.Cancelled {
+					doubted[d.id] = append(doubted[d.id], s)
+				}
 			}
 		}
 	}
 	answers := map[string]string{}
+	isUnconfirmed := func(d doubtful) bool {
+		if _, asked := answers[d.id]; !asked && len(doubted[d.id]) > 0 {
+			answers[d.id] = r.askIfBooked(d, describeDoubted(d, doubted[d.id]), supplierQuestion)
+		}
+		return answers[d.id] != planned
+	}
 	for _, w := range r.weddings {
-		w.suppliers = slices.DeleteFunc(w.suppliers, func(s candidate) bool {
-			d := s.doubt
-			if _, asked := answers[d.id]; !asked && len(doubted[d.id]) > 0 {
-				answers[d.id] = r.askIfBooked(d, describeDoubted(d, doubted[d.id]), supplierQuestion)
-			}
-			return d.id != "" && answers[d.id] != planned
-		})
+		w.suppliers = slices.DeleteFunc(w.suppliers, func(s candidate) bool { return !s.Cancelled && slices.ContainsFunc(s.doubts, isUnconfirmed) })
 	}
 }
 

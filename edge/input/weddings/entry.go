@@ -40,6 +40,7 @@ func parseEntry(text string) (e entry) {
 	if e.name == "" && isProperName(after) {
 		e.name, after = after, ""
 	}
+	e.add(cutLabel(&e.name))
 	e.add(after)
 	e.add(cutRemark(&e.name))
 	return e
@@ -50,7 +51,7 @@ func hasName(text string) bool { return parseEntry(text).name != "" }
 // add sorts the parts of a remark into the role and the other remarks.
 func (e *entry) add(remark string) {
 	first, rest, _ := strings.Cut(remark, ", ")
-	if isTrade(first) && leaning(first) == "" {
+	if isTrade(first) && leaning(first) == "" && !mayBeSubstitute(wordsOf(first)) {
 		e.role = first
 		remark = rest
 	}
@@ -91,6 +92,25 @@ var (
 	remarkAfter = regexp.MustCompile(`\s*(?:\(([^()]*)\)|\s[-–]\s([^-–]*)|(\?+))$`)
 )
 
+// labelOfName matches what precedes a name in "Band: Rosa", "backup DJ - Kit", "Photo=Lumen", "Yes! Rosa", "✓ Rosa" and "1. Rosa".
+var labelOfName = regexp.MustCompile(`^(?:\d\d?[.)] |([✓✔✅✗✘❌]) ?|([\pL/ ]{1,30}?)(?: ?[:=!] ?| [-–] ))`)
+
+// cutLabel removes and returns the label before a name. It leaves the first of two names, as in "Bloom - Rosa".
+func cutLabel(name *string) string {
+	m := labelOfName.FindStringSubmatch(*name)
+	if m == nil || m[0] == *name {
+		return ""
+	}
+	label := m[1] + m[2]
+	w := wordsOf(label)
+	isRole := isTrade(label) && (len(w) == 1 || !isProperName(label))
+	if isProperName(label) && !isRole && !isKnownStatus(label) && !mayBeSubstitute(w) {
+		return ""
+	}
+	*name = (*name)[len(m[0]):]
+	return label
+}
+
 // cutRemark removes and returns the remark after a name. It leaves a further name, such as a contact person or a town.
 func cutRemark(name *string) string {
 	m := remarkAfter.FindStringSubmatch(*name)
@@ -98,13 +118,16 @@ func cutRemark(name *string) string {
 		return ""
 	}
 	text := m[1] + m[2] + m[3]
-	shouted := len(text) > len("GmbH") && text == strings.ToUpper(text) && *name != strings.ToUpper(*name)
+	shouted := isShouted(text) && !isShouted(*name)
 	if isPlainName(text) && !shouted && !isRole(text) {
 		return ""
 	}
 	*name = strings.TrimSuffix(*name, m[0])
 	return text
 }
+
+// isShouted reports whether a text is in capitals, and longer than an abbreviation.
+func isShouted(text string) bool { return len(text) > len("GmbH") && text == strings.ToUpper(text) }
 
 // smallWords returns the number of words that begin in lower case, other than those within names.
 func smallWords(text string) (n int) {

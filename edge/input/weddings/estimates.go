@@ -69,11 +69,6 @@ func (r *record) interpretDate() {
 		r.Replace("date", from)
 		r.Replace("end", to)
 	}
-	if text := r.Text("date"); !isDate(r.Cell("date")) && hasClockAfter(text) {
-		day, clock := splitClock(text)
-		r.Replace("date", day+" "+clock)
-		r.table.Doubt(r.Line, "%.60q is read as %s", text, r.Text("date"))
-	}
 }
 
 func (r *record) interpretClocks() {
@@ -97,7 +92,7 @@ func (r *record) interpretClocks() {
 	} else if sure := unconfirmed.ReplaceAllString(text, ""); sure != text {
 		r.Replace("start", sure)
 		r.table.Doubt(r.Line, "%.40q is read as %s, although it is not confirmed", text, sure)
-	} else if clock := clockIn(text); clock != "" && clock != text && kindOf(r.Cell("start")) == texts {
+	} else if clock := clockIn(ceremonySegment(text)); clock != "" && clock != text && kindOf(r.Cell("start")) == texts {
 		r.Replace("start", clock)
 		r.table.Doubt(r.Line, "%.40q is read as %s", text, clock)
 	}

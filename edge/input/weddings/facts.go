@@ -40,7 +40,7 @@ func (r *record) readInto(w *wedding, first bool) {
 		r.readTimes(&row.Facts)
 	}
 	r.readDeclared(&row)
-	unexplained := w.doubt.id == "" && len(r.Errors) == 0 && len(found.partners)+len(found.suppliers) == 0
+	unexplained := len(w.doubts) == 0 && len(r.Errors) == 0 && len(found.partners)+len(found.suppliers) == 0
 	if first && unexplained && len(row.Changes()) == 0 {
 		r.Check("id", fmt.Errorf("%.40q has no facts; enter at least the couple or the date, or delete the row", w.ID))
 	}
@@ -52,8 +52,8 @@ func (r *record) readInto(w *wedding, first bool) {
 	w.partners = append(w.partners, found.partners...)
 	addresses := append(found.addresses, r.coupleAddresses(w.rows[0].Facts.Couple)...)
 	w.addresses = append(w.addresses, addresses...)
-	r.account(row.Facts.Couple, row.Facts.Place, w.doubt.text)
-	r.account(slices.Concat(found.partners, addresses)...)
+	r.account(row.Facts.Couple, row.Facts.Place)
+	r.account(slices.Concat(found.partners, addresses, w.doubts.texts())...)
 	w.remarks = append(w.remarks, r.audit()...)
 }
 

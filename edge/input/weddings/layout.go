@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // layout is what the columns of a table mean.
@@ -16,7 +17,8 @@ type layout struct {
 	columns []*column
 	parties []*party
 
-	packed map[int]bool // the columns with several details in each cell, by index
+	packed    map[int]bool // the columns with several details in each cell, by index
+	dateCells int          // the index of the column whose dates are separated from other text, or -1
 
 	exact      bool   // see Options.Exact
 	withoutIDs bool   // see Options.WithoutIDs
@@ -30,12 +32,13 @@ type layout struct {
 func (l *layout) recognize(t *table.Table) {
 	l.table = t
 	l.packed = map[int]bool{}
+	l.dateCells = -1
 	l.examine()
 	if t.Arranged {
 		l.confirmBlocks()
 	}
 	l.unpack()
-	if len(t.Columns) > len(l.columns) {
+	if len(t.Columns) > len(l.columns) || l.dateCells >= 0 {
 		l.examine()
 	}
 	for _, c := range l.columns {
@@ -56,6 +59,7 @@ func (l *layout) recognize(t *table.Table) {
 	l.chooseAmongRivals()
 	l.askForCouple()
 	l.askAboutUnused()
+	l.askToNotifyVenue()
 	for _, c := range l.columns {
 		t.Assign(c.index, c.Field)
 		c.prose = c.isProse()
@@ -65,6 +69,7 @@ func (l *layout) recognize(t *table.Table) {
 
 // examine collects the evidence about each column.
 func (l *layout) examine() {
+	capitalized := lists.Map(l.columns, func(c *column) bool { return c.capitalized }) // before they were unpacked
 	l.columns = nil
 	titles, ids := map[string]int{}, map[string]int{}
 	prefix := commonPrefix(l.table.Columns)
@@ -87,6 +92,11 @@ func (l *layout) examine() {
 	}
 	for _, c := range l.columns {
 		c.repeated = titles[table.Plain(c.Title)] > 1
+		if source, ok := l.table.Source(c.index); ok {
+			c.source = l.columns[source]
+			c.capitalized = c.capitalized || capitalized[source]
+			c.Title = fmt.Sprintf("%s (in %.20s)", c.Title, c.source.Title)
+		}
 	}
 	l.export = !slices.ContainsFunc(ExportTitles(), func(title string) bool { return titles[table.Plain(title)] == 0 })
 }

@@ -22,7 +22,7 @@ type wedding struct {
 	addresses []string // the couple's
 	remarks   []remark
 
-	doubt    doubtful
+	doubts   doubts
 	skipped  string // the reason
 	mistakes []error
 }

@@ -64,6 +64,9 @@ func (l *layout) isFilled(c *column) bool { return c.kind != empty || c.Chosen |
 // partOfName returns the field for a title such as "What is your partner's first name?", or "".
 func (c *column) partOfName() string {
 	w := c.words
+	if c.kind == emails { // the names are followed by addresses
+		w = w.without(emailWords, phoneWords)
+	}
 	if w.has(companyWords) || !w.only(coupleWords, firstPartnerWords, secondPartnerWords, partnerWords, nameWords, firstNameWords, lastNameWords, contactWords, ordinals) {
 		return ""
 	}
@@ -127,7 +130,14 @@ func (c *column) mayHaveNames() bool {
 
 // canHoldNames reports whether a column has text, or couples' names that are followed by their addresses.
 func (c *column) canHoldNames() bool {
-	return c.kind == texts || c.kind == emails && c.share(func(text string) bool { return looksLikeCouple(parseEntry(text).name) }) > 0.5
+	if c.kind != emails {
+		return c.kind == texts
+	}
+	isTitled := c.words.has(coupleWords, firstPartnerWords, secondPartnerWords, partnerWords, nameWords) && !c.words.has(contactWords)
+	return c.share(func(text string) bool {
+		name := withoutAddresses(text)
+		return looksLikeCouple(name) || isTitled && isProperName(name) && len(wordsOf(name)) > 1
+	}) > 0.5
 }
 
 // mayNamePeople is like mayHaveNames, for a column that has another person in each row.

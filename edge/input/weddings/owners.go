@@ -37,6 +37,14 @@ func (l *layout) bestOwner(c *column) (best *party) {
 	return best
 }
 
+// attachByNames gives a supplier the column whose addresses resemble her names. A note says so, unless it follows her own columns.
+func (l *layout) attachByNames(p *party, c *column) {
+	if p != l.rowParty() && c.index != p.name.index+1 && l.neighbourOf(c, supplierEmail) != p {
+		l.table.Note("the column %.40q is read as the email of the supplier in %.40q, because its addresses resemble those names", c.Title, p.name.Title)
+	}
+	p.attach(c, supplierEmail)
+}
+
 // strangersBefore returns the column just before another if it names people who are not the couple, such as parents, or nil.
 func (l *layout) strangersBefore(c *column) *column {
 	if c.index == 0 {

@@ -39,8 +39,8 @@ func (c *column) hasOwnSubject() bool {
 	return listsPeople || c.isAside() && !c.words.has(noteWords)
 }
 
-// readRemarks adds the doubts in a row's remarks to its suppliers, and returns the first about its wedding.
-func (r *record) readRemarks(w *wedding, suppliers []candidate) (doubt doubtful) {
+// readRemarks adds the doubts in a row's remarks to its suppliers, and returns those about its wedding.
+func (r *record) readRemarks(w *wedding, suppliers []candidate) (all doubts) {
 	for _, c := range r.remarkColumns {
 		text := r.At(c.index)
 		if !strings.ContainsFunc(text, unicode.IsLetter) || !table.IsName(text) {
@@ -51,15 +51,15 @@ func (r *record) readRemarks(w *wedding, suppliers []candidate) (doubt doubtful)
 			continue
 		}
 		guess, doubted := r.weigh(c, text, w.Line == r.Line, suppliers)
+		if guess == "" && r.qualifiesDate(c) {
+			guess = guessHired(!strings.Contains(text, "?"))
+		}
 		for s, guess := range doubted {
-			isGraver := s.doubt.guess == planned && guess != planned
-			if !s.Cancelled && (s.doubt.id == "" || isGraver) {
-				s.doubt = r.doubt(s.id, text, guess)
-			}
+			s.doubts.add(r.doubt(s.id, text, guess))
 		}
 		switch {
-		case guess != "" && doubt.guess != answerSkip:
-			doubt = r.doubt("booked", text, guess)
+		case guess != "":
+			all.add(r.doubt("booked", text, guess))
 		case len(doubted) == 0 && !isFlag && c.isQuoted():
 			w.remarks = append(w.remarks, remark{c, r.Line, text})
 			if r.rowParty() != nil && len(suppliers) > 0 && leaning(text) != planned {
@@ -67,7 +67,7 @@ func (r *record) readRemarks(w *wedding, suppliers []candidate) (doubt doubtful)
 			}
 		}
 	}
-	return doubt
+	return all
 }
 
 // isQuoted reports whether a column's remarks are quoted in a note, if they raise no doubt.

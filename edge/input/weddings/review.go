@@ -25,16 +25,15 @@ func (r *reader) reviewSuppliers(w *wedding) {
 		s := &w.suppliers[i]
 		id := fmt.Sprint(s.line, ".", s.id)
 		switch {
-		case !s.isHired():
 		case w.hasInCouple(s.Supplier):
-			s.doubt = doubtful{id: id, text: s.Email, guess: answerSkip}
+			s.doubts.add(doubtful{id: id, text: s.Email, guess: answerSkip})
 		case s.remark != "" && s.trade() != nil && unremarked[s.trade()]: // whatever its words, it may say which of the two is booked
-			s.doubt = doubtful{id: id, text: s.remark, guess: guessHired(isDetail(s.remark))}
+			s.doubts.add(doubtful{id: id, text: s.remark, guess: guessHired(isDetail(s.remark))})
 		}
 	}
 }
 
-func (s *candidate) isHired() bool { return s.doubt.id == "" && !s.Cancelled }
+func (s *candidate) isHired() bool { return len(s.doubts) == 0 && !s.Cancelled }
 
 func (s *candidate) trade() *trade { return tradeOf(wordsOf(s.Role)) }
 
@@ -78,6 +77,12 @@ func (r *reader) noteOddities() {
 		}
 		if w.Facts.Status == "" && slices.ContainsFunc(r.statusColumns, func(c *column) bool { return c.filled }) && len(w.suppliers) > 0 {
 			r.table.Note("line %d has no status, unlike most others; leave it out if the wedding is not booked", w.Line)
+		}
+		if w.ID == "" && w.Facts.Start == "" && w.Facts.Status != postponed && !r.lacksDates() {
+			r.table.Note("line %d: %.40q gets no date from this file", w.Line, w.Facts.Couple)
+		}
+		if r.listsCouples && w.ID == "" && !namesWedding(w.Facts.Couple) {
+			r.table.Note("line %d: %.40q is taken as a couple, although it does not have two names", w.Line, w.Facts.Couple)
 		}
 		r.noteRivals(w)
 	}

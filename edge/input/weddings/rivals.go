@@ -31,7 +31,7 @@ func (l *layout) chooseAmongRivals() {
 		}
 		for _, c := range rivals {
 			isTied := slices.Contains(tied, c)
-			complements := isTied && best != nil && best.isComplementedBy(c)
+			complements := best != nil && best.isComplementedBy(c, isTied)
 			if c == best || complements {
 				continue
 			}
@@ -45,9 +45,11 @@ func (l *layout) chooseAmongRivals() {
 	}
 }
 
-// isComplementedBy reports whether two columns can be read as one: their titles rank alike, and no row has different values in them.
-func (c *column) isComplementedBy(other *column) bool {
-	return !c.contradicts(other) && c.Rank() == other.Rank()
+// isComplementedBy reports whether two columns can be read as one. No row may have different values in them. Their titles must also
+// rank alike, unless the other has been taken out of some cells.
+func (c *column) isComplementedBy(other *column, tied bool) bool {
+	alike := tied && c.Rank() == other.Rank()
+	return !c.contradicts(other) && (alike || other.source != nil && other.Field != "status")
 }
 
 // decisive names the fields that are worth a question if two columns may have them.

@@ -1,6 +1,9 @@
 package weddings
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // tradeOf returns the first trade that the words name, or nil.
 func tradeOf(w words) *trade {
@@ -71,6 +74,12 @@ func isCoupleRole(text string) bool {
 }
 
 var futureWords = vocabularyOf("futur")
+
+// saysMoreThanTrade reports whether a title or a role has a word beyond what a supplier does, and at which part of the day.
+func saysMoreThanTrade(w words) bool {
+	rest := w.without(businessWords, teamWords, ceremonyWords, receptionWords, weddingWords, coupleWords, firstPartnerWords, venueWords, supplierWords)
+	return slices.ContainsFunc(rest, func(word string) bool { return isWord(word) && !isTradeWord(word) })
+}
 
 // mayBeSubstitute reports whether a title or a role may mean a supplier who is not booked, as "Backup florist" does.
 func mayBeSubstitute(w words) bool {

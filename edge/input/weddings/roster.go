@@ -28,6 +28,9 @@ func (l *layout) findPeopleInRows() {
 		return isName(c.Field) && c.Field != "lastName" && !slices.Contains(people, c)
 	})
 	listsCouple := roles[0].share(isCoupleRole) > 0
+	if len(people) == 0 {
+		people = l.where((*column).hasEntries)
+	}
 	if len(people) == 0 && listsCouple {
 		people = l.where((*column).hasUnclaimedNames)
 	}
@@ -100,6 +103,11 @@ func (l *layout) namesRowsPerson(c *column) bool {
 	}
 	titled := len(c.words) > 0 && c.words.only(nameWords, contactWords, firstNameWords)
 	return titled || c.isFree() && l.namesMailboxes(c)
+}
+
+// hasEntries reports whether a free column has names that are followed by their addresses.
+func (c *column) hasEntries() bool {
+	return c.isFree() && c.kind == emails && !c.isProse() && c.share(hasName) >= 0.75
 }
 
 // hasUnclaimedNames reports whether a free column has mostly names, no usual value, and no other use for a supplier.

@@ -68,7 +68,7 @@ func (r *reader) add(row *record) {
 // addRemarks reads a row that has only a remark, which is about the wedding above it.
 func (r *reader) addRemarks(row *record) {
 	if w := r.last; w != nil && w.skipped == "" && r.rowParty() == nil {
-		w.doubt = cmp.Or(w.doubt, row.readRemarks(w, w.suppliers))
+		w.doubts.add(row.readRemarks(w, w.suppliers)...)
 	} else if text := row.FirstText(); text != "" {
 		r.table.Note("line %d: %.80q is not imported", row.Line, text)
 	}

@@ -123,17 +123,34 @@ func (r *record) readBookedFlags() (status string, _ doubtful) {
 	return status, doubtful{}
 }
 
-// headingDoubt returns the reason to ask about the weddings below a heading such as "Enquiries". Once a heading has been a
-// status, an unknown one is likely to be another.
+// headingDoubt returns the reason to ask about the weddings below a heading such as "Enquiries". Only a period of time or a known
+// status is certain. Once a heading has been a status, an unknown one is likely to be another.
 func (r *reader) headingDoubt() doubtful {
 	guess := leaning(r.heading)
-	if guess == "" && r.statusHeadings && !hasDigit(r.heading) {
+	switch {
+	case guess == planned, guess == "" && isPeriod(r.heading):
+		return doubtful{}
+	case guess != "":
+	case r.table.Arranged && (hasDigit(r.heading) || mentionsWedding(r.heading)): // the caption of the file
+		return doubtful{}
+	case r.statusHeadings:
 		guess = answerSkip
-	}
-	if guess == "" || guess == planned {
+	case r.severalRows:
+		guess = planned
+	default: // the table has nobody to notify
 		return doubtful{}
 	}
 	return unknownValue("status", r.heading, guess)
+}
+
+var seasonWords = vocabularyOf(`spring summer autumn fall winter fruhling fruhjahr sommer herbst printemps ete automne hiver primavera verano otono
+	invierno estate autunno inverno lente voorjaar zomer herfst najaar q quarter quartal trimestre temporada stagione seizoen`)
+
+// isPeriod reports whether a heading says no more than "June 2027" or "Summer weddings". It also holds for an empty one.
+func isPeriod(heading string) bool {
+	return !slices.ContainsFunc(wordsOf(heading).without(seasonWords, yearWords, weddingWords, eventWords), func(word string) bool {
+		return isWord(word) && !table.IsMonth(word)
+	})
 }
 
 // guessStatus returns the likeliest answer about a value. Most weddings and suppliers in a planner's list are booked, so the usual value
@@ -164,15 +181,15 @@ func (r *record) strayStatus() doubtful {
 // readBooking returns the wedding's status in this row, and notes the row's doubts about the wedding and its suppliers.
 func (r *record) readBooking(w *wedding, found *people, first bool) string {
 	status, doubt := r.readStatus()
-	if status != cancelled && status != postponed {
-		warning := cmp.Or(r.nameDoubt(), r.strayStatus(), r.readRemarks(w, found.suppliers))
-		if doubt.id == "" || doubt.guess == planned && warning.id != "" {
-			doubt = warning
-		}
-	}
-	w.doubt = cmp.Or(w.doubt, r.otherThing(w, first), doubt)
-	if doubt.id != "" && doubt.text != w.doubt.text { // the question about the wedding does not show it
+	differs := len(w.doubts) > 0 && doubt.id != "" && !slices.Contains(w.doubts.texts(), doubt.text)
+	if differs && len(found.suppliers) > 0 { // another status in a further row is likely to be that of its suppliers
 		found.question(doubt)
+		doubt = doubtful{}
+	}
+	w.doubts.add(r.otherThing(w, first), doubt)
+	if status != cancelled && status != postponed {
+		w.doubts.add(r.nameDoubt(), r.strayStatus())
+		w.doubts.add(r.readRemarks(w, found.suppliers)...)
 	}
 	return status
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // Supplier is someone who works on a row's wedding.
@@ -19,7 +21,7 @@ type candidate struct {
 	Supplier
 	id     string // of her column, for questions
 	line   int
-	doubt  doubtful
+	doubts doubts
 	remark string // in her row, if it has raised no doubt
 }
 
@@ -41,11 +43,11 @@ type people struct {
 	addresses []string // and their addresses
 }
 
-// question applies a doubt about a row to each of its suppliers who has none yet.
+// question applies a doubt about a row to each of its suppliers.
 func (all *people) question(d doubtful) {
 	d.id = "row." + d.id
 	for i := range all.suppliers {
-		all.suppliers[i].doubt = cmp.Or(all.suppliers[i].doubt, d)
+		all.suppliers[i].doubts.add(d)
 	}
 }
 
@@ -74,6 +76,9 @@ func (r *record) readPeople() (all people) {
 func (r *record) itemsOf(p *party) []map[*column]string {
 	split := func(c *column) []string { return strings.Split(r.at(c), ",") }
 	r.item = nil
+	if entries := entriesIn(r.cellOf(p.name)); p.email == nil && !p.venue && len(entries) > 1 && !isCoupleRole(r.at(p.roles)) {
+		return lists.Map(entries, func(text string) map[*column]string { return map[*column]string{p.name: text} })
+	}
 	n := len(split(p.email))
 	if n == 1 || n != strings.Count(r.at(p.email), "@") || n != len(split(p.name)) {
 		return []map[*column]string{nil}
@@ -90,6 +95,33 @@ func (r *record) itemsOf(p *party) []map[*column]string {
 	return items
 }
 
+// cellOf is like at, but keeps the cell's lines.
+func (r *record) cellOf(c *column) string {
+	if r.at(c) == "" || r.export {
+		return ""
+	}
+	return r.Lines(c.index)
+}
+
+// entriesIn splits a cell into parts that each end with an address and its remark. It returns nil unless there are several.
+func entriesIn(cell string) (all []string) {
+	if strings.Count(cell, "@") < 2 || isCode(cell) {
+		return nil
+	}
+	pending := ""
+	for _, part := range partsOf(cell) {
+		pending = strings.TrimSpace(pending + " " + part)
+		if emailInText.MatchString(part) {
+			all = append(all, pending)
+			pending = ""
+		}
+	}
+	if len(all) > 0 && pending != "" {
+		all[len(all)-1] += ", " + pending
+	}
+	return all
+}
+
 // readPerson adds a party's person to the couple or to the suppliers, or says why she is left out.
 func (r *record) readPerson(p *party, all *people) {
 	role := cmp.Or(r.at(p.roles), r.at(p.kinds), p.role)
@@ -98,7 +130,11 @@ func (r *record) readPerson(p *party, all *people) {
 	bystander := w.has(bystanderWords) && !w.has(venueWords) && tradeOf(w) == nil
 	switch {
 	case p.roles != nil && isCoupleRole(role) && !r.export:
-		all.partners = append(all.partners, r.personIn(p))
+		cell := r.personIn(p)
+		all.partners = append(all.partners, withoutAddresses(cell))
+		if r.at(p.email) == "" {
+			all.addresses = append(all.addresses, r.addressesIn(strings.Join(emailInText.FindAllString(cell, -1), " "))...)
+		}
 		r.account(role, r.at(p.kinds), r.at(p.status), r.at(p.phone)) // the couple has no use for these
 		all.addresses = append(all.addresses, r.addressesIn(r.at(p.email))...)
 	case anybody && bystander:
@@ -109,11 +145,13 @@ func (r *record) readPerson(p *party, all *people) {
 		bystanderAsSupplier := p.roles != nil && bystander
 		unknownRole := anybody && !isTrade(s.Role) || bystanderAsSupplier
 		switch {
-		case !s.isHired() || r.export:
+		case r.export:
 		case p.roles != nil && mayBeSubstitute(wordsOf(s.Role)):
-			s.doubt = unknownValue(supplierRole, s.Role, answerSkip)
+			s.doubts.add(unknownValue(supplierRole, s.Role, answerSkip))
+		case p.roles != nil && isTrade(s.Role) && saysMoreThanTrade(wordsOf(s.Role)):
+			s.doubts.add(unknownValue(supplierRole, s.Role, planned))
 		case unknownRole:
-			s.doubt = unknownValue(supplierRole, cmp.Or(s.Role, "no role"), guessHired(looksLikeBusiness(s.Name, s.Email)))
+			s.doubts.add(unknownValue(supplierRole, cmp.Or(s.Role, "no role"), guessHired(looksLikeBusiness(s.Name, s.Email))))
 		}
 		if ok {
 			all.suppliers = append(all.suppliers, s)
@@ -137,11 +175,16 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	s := candidate{Supplier: Supplier{Role: role}, id: cmp.Or(p.name, p.email).id, line: r.Line}
 	cell := cmp.Or(r.at(p.company), r.personIn(p))
 	var remarks []string
+	shared := false // she shares her cell with others, and it does not say what she does
 	switch {
 	case r.export: // it has nothing but the name
 		s.Name = cell
 	case p.venue:
-		s.Name = readVenue(cell).name
+		v := readVenue(cell)
+		s.Name = v.name
+		if p.email == nil {
+			s.Email = parseEntry(v.email).email
+		}
 	default:
 		e, ok := r.readEntry(cell, p)
 		if !ok {
@@ -149,8 +192,19 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 		}
 		s.Name, s.Email, s.Phone = e.name, e.email, e.phone
 		s.Role = cmp.Or(role, e.role)
+		if r.item != nil && p.email == nil { // the title cannot be the role of each entry
+			s.Role = cmp.Or(e.role, role)
+			s.id += "." + table.Plain(e.email)
+			shared = e.role == ""
+		}
+		r.account(e.role)
 		remarks = append(remarks, e.remarks...)
-		remarks = append(remarks, cutRemark(&s.Role))
+		if remark := cutRemark(&s.Role); isTrade(remark) && !isTrade(s.Role) { // "Vendor - Florist"
+			r.account(s.Role)
+			s.Role = remark
+		} else {
+			remarks = append(remarks, remark)
+		}
 		if e.name+e.email+e.phone == "" && len(e.remarks) == 0 { // "TBC" beside an address is not a booking
 			remarks = append(remarks, r.openStatus(p.name))
 		}
@@ -158,9 +212,11 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	remarks = append(remarks, r.readAddresses(p, &s.Supplier)...)
 	r.readSupplierStatus(p, &s, remarks)
 	typed := !r.export && !p.venue
-	mayBeAdded := s.doubt.guess != answerSkip && !s.Cancelled
-	if typed && mayBeAdded && !isSuppliersName(s.Supplier, p) {
-		s.doubt = r.doubt(s.id, s.Name, answerSkip)
+	if typed && !isSuppliersName(s.Supplier, p) {
+		s.doubts.add(r.doubt(s.id, s.Name, answerSkip))
+	}
+	if shared {
+		s.doubts.add(r.doubt(s.id, cell, guessHired(s.Name != "")))
 	}
 	s.Name = cmp.Or(s.Name, s.Email)
 	unrated := p.status != nil && r.openStatus(p.status) == "" && p.status.filled
@@ -203,12 +259,12 @@ func (r *record) readSupplierStatus(p *party, s *candidate, remarks []string) {
 			s.Cancelled = true
 			return
 		case i == 0:
-			doubt = unknownValue(supplierStatus, text, guessStatus(text, p.status))
-		case doubt.guess != answerSkip:
-			doubt = unknownValue(supplierStatus, text, guessHired(isDetail(text)))
+			s.doubts.add(unknownValue(supplierStatus, text, guessStatus(text, p.status)))
+		default:
+			s.doubts.add(unknownValue(supplierStatus, text, guessHired(isDetail(text))))
 		}
 	}
-	s.doubt = cmp.Or(doubt, p.doubt)
+	s.doubts.add(doubt, p.doubt)
 }
 
 // isDetail reports whether a remark after a supplier's name is likely to be about her work, and not about her booking.
@@ -259,7 +315,7 @@ func (r *record) readAddresses(p *party, s *Supplier) (remarks []string) {
 			r.account(text)
 		}
 		r.forgive(func() { r.CheckAt(p.email.index, err) })
-		s.Email = parsed.Value
+		s.Email = cmp.Or(parsed.Value, s.Email)
 		s.Name = cmp.Or(s.Name, parsed.Name)
 	}
 	if text := r.at(p.phone); address.ResemblesPhone(text) && !isDateText(text) {

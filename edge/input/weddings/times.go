@@ -37,7 +37,7 @@ func readClock(text string) (when, bool) {
 func (r *record) readWhen(field string) (w when, err error) {
 	c := r.Cell(field)
 	if !r.options.Basic {
-		bare, offset := withoutOffset(withoutWeekday(c))
+		bare, offset := withoutOffset(c)
 		c = r.withYear(field, bare)
 		r.namedOffset = cmp.Or(offset, r.namedOffset)
 	}

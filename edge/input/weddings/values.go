@@ -54,7 +54,7 @@ func kindOf(c table.Cell) kind {
 		return texts
 	case isClock(text):
 		return clocks
-	case isDate(c), lacksYear(text), hasClockAfter(text):
+	case isDate(c), lacksYear(text):
 		return dates
 	case isPhone(text):
 		return phones
@@ -106,6 +106,9 @@ func mentionsWedding(text string) bool { return wordsOf(text).has(weddingWords) 
 
 // twoNames matches a joiner between capitalized words.
 var twoNames = regexp.MustCompile(`\p{Lu}[\pL'’.-]*(?: ?[&+/] ?| (?i:and|und|et|y|e|en|x|u\.|weds) )\p{Lu}`)
+
+// hyphenated matches two surnames that begin a text, as in "Berg-Falk".
+var hyphenated = regexp.MustCompile(`^\p{Lu}\pL+-\p{Lu}`)
 
 // looksLikeCouple is like namesWedding, but stricter: it finds the couple's column whatever its title.
 func looksLikeCouple(text string) bool {

@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -78,6 +79,26 @@ func (l *layout) askForVenue() {
 	}
 }
 
+// askToNotifyVenue asks whether the addresses in the venue's cells make the venue a supplier.
+func (l *layout) askToNotifyVenue() {
+	c := l.bestPlace()
+	if c == nil || c.share(emailInText.MatchString) == 0 || l.exact || l.export {
+		return
+	}
+	if l.rowParty() != nil || slices.ContainsFunc(l.parties, func(p *party) bool { return p.venue }) {
+		return
+	}
+	subject := fmt.Sprintf("The column %.40q has email addresses", c.Title)
+	answer := l.askForGood(Question{
+		ID: "notify." + c.id, Text: subject + ". Send the venues the details there?", subject: subject, guess: answerYes,
+		Choices: []Choice{{answerYes, "Add each venue as a supplier with its address"}, {answerSkip, "Leave the addresses out"}},
+		Later:   fmt.Sprintf("the addresses in the column %.40q are left out", c.Title),
+	})
+	if answer == answerYes {
+		l.parties = append(l.parties, &party{subject: c.subject(), role: "Venue", venue: true, name: c})
+	}
+}
+
 func namesVenue(text string) bool { return wordsOf(text).has(buildingWords) && !isSentence(text) }
 
 // venue is a cell that names a place.
@@ -88,15 +109,12 @@ func readVenue(text string) venue {
 	v := venue{name: linkAfter.ReplaceAllString(text, "")}
 	if at := emailInText.FindStringIndex(v.name); at != nil {
 		v.email = v.name[at[0]:at[1]]
-		v.name = trimmed(v.name[:at[0]])
+		v.name = trimmed(withoutPhones(v.name[:at[0]]))
 	}
-	at := strings.LastIndexAny(v.name, ",(")
-	hasShortEnding := at > 0 && len(wordsOf(v.name[at:])) <= 5
-	if hasShortEnding && !clockInText.MatchString(v.name[:at]) {
-		v.clock = clockIn(v.name[at:])
-		if v.clock != "" {
-			v.name = trimmed(v.name[:at])
-		}
+	if timed := ceremonySegment(v.name); timed != "" {
+		before, after, _ := strings.Cut(v.name, timed)
+		v.clock = clockIn(timed)
+		v.name = cmp.Or(trimmed(before), withoutClock(timed), trimmed(after))
 	}
 	if w := wordsOf(v.name); w.has(venueWords) && w.has(nobodyWords) && w.only(venueWords, nobodyWords) { // "venue tbc"
 		v.name = ""
@@ -111,15 +129,12 @@ func (r *record) readPlace() string {
 		return text
 	}
 	if !r.table.Has("place") {
-		return r.names.venue
+		text = r.names.venue
 	}
 	v := readVenue(text)
-	if v.email != "" {
-		r.leaveOut(v.email, `a venue is notified only at an address in a column such as "Venue email"`)
-	}
-	if v.clock != "" && !r.table.Has("start") && clockIn(r.Text("date")) == "" {
+	if v.clock != "" && r.Text("start") == "" && clockIn(r.Text("date")) == "" {
 		r.Replace("start", v.clock)
-		r.account(v.clock)
+		r.account(ceremonySegment(withoutEmails(text)))
 		r.table.Doubt(r.Line, "%s in %.60q is read as the time of the ceremony", v.clock, text)
 	} else if v.clock != "" {
 		return text

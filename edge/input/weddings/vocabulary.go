@@ -84,7 +84,7 @@ var (
 		etapa esito`)
 	typeWords = vocabularyOf(`type kind category role roles service services trade relationship art typ kategorie rolle gewerk leistung branche
 		funktion categorie metier poste tipo categoria rol servicio ruolo servizio soort dienst occasion anlass`)
-	noteWords = vocabularyOf(`note notes comment* remark* instructions anything memo misc description beschreibung descripcion descrizione obs bem
+	noteWords = vocabularyOf(`note notes comment* remark* instructions anything memo misc todo to_do description beschreibung descripcion descrizione obs bem
 		anm appunti bijz* notiz* bemerkung* anmerkung* hinweis* kommentar* remarque* consignes notas comentario* observaci* annotazioni opmerking*
 		notitie*`)
 	// adviceWords mark notes that are written for suppliers, as in "Good to know".

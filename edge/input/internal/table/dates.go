@@ -45,6 +45,12 @@ var weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday
 	"lunes martes miercoles jueves viernes sabado domingo lunedi martedi mercoledi giovedi venerdi sabato domenica " +
 	"maandag dinsdag woensdag donderdag vrijdag zaterdag zondag lun mer jeu ven sam dim mie jue vie sab dom gio ma wo vr za zo")
 
+// IsMonth reports whether a word is the name of a month, or its abbreviation.
+func IsMonth(word string) bool { return months[Plain(word)] > 0 }
+
+// IsWeekday is like IsMonth, for a day of the week.
+func IsWeekday(word string) bool { return slices.Contains(weekdays, Plain(word)) }
+
 // ErrNotDate means that a cell has none of the forms of a date.
 var ErrNotDate = errors.New("is not a date")
 
@@ -91,7 +97,7 @@ func (r *Record) Date(field string, c Cell) (string, error) {
 	if stored, _, _ := strings.Cut(c.Raw, "T"); c.Raw != c.Text && yearFirst.MatchString(stored) { // strict workbooks store ISO 8601
 		day = stored
 	}
-	if m := weekday.FindStringSubmatch(day); len(m) > 1 && slices.Contains(weekdays, Plain(m[1])) {
+	if m := weekday.FindStringSubmatch(day); len(m) > 1 && IsWeekday(m[1]) {
 		day = day[len(m[0]):]
 	}
 	if m := yearFirst.FindStringSubmatch(day); m != nil {

@@ -1,6 +1,11 @@
 package table
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
 
 // upright returns the rows, or their columns as rows if the first column has more titles than any row.
 func (t *Table) upright(rows []Row) (_ []Row, turned bool) {
@@ -21,6 +26,24 @@ func (t *Table) upright(rows []Row) (_ []Row, turned bool) {
 		return columns, true
 	}
 	return rows, false
+}
+
+// lacksTitles reports whether the row that would be the header has a date, and also an address or a couple, so that it is an item.
+func lacksTitles(first Row) bool {
+	return slices.ContainsFunc(first.Cells, func(c Cell) bool { return DayIn(c, "dmy")+DayIn(c, "mdy") != "" }) &&
+		slices.ContainsFunc(first.Cells, func(c Cell) bool { return strings.ContainsAny(c.Text, "@&") })
+}
+
+// letterTitles returns a header that names the columns of some rows as a spreadsheet does.
+func letterTitles(rows []Row) Row {
+	header := Row{Line: rows[0].Line, width: rows[0].width}
+	for _, r := range rows {
+		for len(header.Cells) < len(r.Cells) {
+			letter, _ := excelize.ColumnNumberToName(len(header.Cells) + 1) // maxColumns is within its range
+			header.Cells = append(header.Cells, Cell{"Column " + letter, "Column " + letter})
+		}
+	}
+	return header
 }
 
 // unescaped removes the apostrophe with which an export keeps text from being a formula.

@@ -138,6 +138,18 @@ func (r *Record) At(column int) string {
 	return r.cells[column].Words()
 }
 
+// Lines is like At, but keeps the line breaks in the cell.
+func (r *Record) Lines(column int) string {
+	if r.At(column) == "" {
+		return ""
+	}
+	var lines []string
+	for line := range strings.Lines(r.cells[column].Text) {
+		lines = append(lines, Cell{Text: line}.Words())
+	}
+	return strings.Join(lines, "\n")
+}
+
 // Written is like At, but also returns a placeholder that says that something is open, such as TBD.
 func (r *Record) Written(column int) string {
 	if column >= len(r.cells) || slices.Contains(blanks, strings.ToLower(r.cells[column].Words())) {

@@ -101,6 +101,7 @@ type Table struct {
 	rows      []Row                // below the header
 	merged    []block              // in a workbook
 	used      []int                // the columns that are read, by rank
+	sources   map[int]int          // see Source
 	best      map[string]Column    // the most specific column of each field
 	paired    bool                 // a column such as Name is read as half of a name
 	orders    map[dateStyle]string // the results of orderOf
@@ -109,7 +110,7 @@ type Table struct {
 
 // Read finds a file's header and assigns its columns to fields.
 func (s Schema) Read(raw []byte, o Options) (*Table, error) {
-	t := &Table{options: o, nameParts: nameTitles(), orders: map[dateStyle]string{}, idLines: map[string]int{}}
+	t := &Table{options: o, nameParts: nameTitles(), orders: map[dateStyle]string{}, idLines: map[string]int{}, sources: map[int]int{}}
 	s.Titles = maps.Clone(s.Titles)
 	maps.Copy(s.Titles, t.nameParts)
 	s.Titles[s.Name] = wholeNames
@@ -172,6 +173,10 @@ func (t *Table) findRows(rows []Row) error {
 		return fmt.Errorf("no header row found with titles such as %s; add one, or specify the field for each column", t.schema.Example)
 	}
 	t.header, t.rows = rows[at], rows[at+1:]
+	if t.schema.Suggest != nil && lacksTitles(rows[at]) {
+		t.header, t.rows = letterTitles(rows[at:]), rows[at:]
+		t.Note("the file has no titles, so its columns are named by their letters")
+	}
 	above := rows[:at]
 	if t.schema.Suggest != nil {
 		above = t.joinGroupTitles(above)

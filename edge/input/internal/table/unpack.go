@@ -12,14 +12,14 @@ type Detail struct{ Label, Value string }
 const maxDetails = 40
 
 // Unpack adds a column for each label that split finds in the cells of a column, which keep the rest of their text. Details beyond
-// the limits stay in their cell. Only [Schema.Refine] may call it.
+// the limits stay in their cell, and so does a second one with the same label. Only [Schema.Refine] may call it.
 func (t *Table) Unpack(column int, split func(text string) (rest string, found []Detail)) {
 	width := len(t.Columns)
 	room := min(maxDetails, maxCells/max(len(t.rows), 1)-width)
 	var titles []Cell
 	added := make([][]Cell, len(t.rows))
 	for i, row := range t.rows {
-		if row.cell(column).Text == "" || t.repeatsHeader(row) {
+		if c := row.cell(column); c.Text == "" || c.Raw != c.Text || t.repeatsHeader(row) { // Excel's own dates and numbers have no details
 			continue
 		}
 		rest, found := split(row.Cells[column].Text)
@@ -29,7 +29,7 @@ func (t *Table) Unpack(column int, split func(text string) (rest string, found [
 			if at < 0 && len(titles) < room {
 				at, titles = len(titles), append(titles, Cell{d.Label, d.Label})
 			}
-			if at < 0 {
+			if at < 0 || at < len(added[i]) && added[i][at].Text != "" {
 				kept = append(kept, d.Label+": "+d.Value)
 				continue
 			}
@@ -44,7 +44,16 @@ func (t *Table) Unpack(column int, split func(text string) (rest string, found [
 			row.Cells = slices.Insert(padded(row.Cells, width), width, padded(added[i], len(titles))...)
 		}
 	}
-	t.Columns = append(t.Columns, t.columns(Row{Cells: titles})...)
+	for _, c := range t.columns(Row{Cells: titles}) {
+		t.sources[len(t.Columns)] = column
+		t.Columns = append(t.Columns, c)
+	}
+}
+
+// Source returns the column from which [Table.Unpack] has taken another, and reports false for one of the file's own.
+func (t *Table) Source(column int) (int, bool) {
+	source, ok := t.sources[column]
+	return source, ok
 }
 
 // padded returns at least n cells.

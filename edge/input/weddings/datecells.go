@@ -1,0 +1,145 @@
+package weddings
+
+import (
+	"strings"
+
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+// A date often shares its cell with the time, the venue, the couple or a remark. Such a column keeps the couple, or else the date. The
+// other parts become columns of their own, as details do.
+
+// The labels of the parts of a date's cell.
+const (
+	dayLabel    = "Wedding date"
+	clockLabel  = "Time"
+	venueLabel  = "Venue"
+	emailLabel  = "Couple email"
+	remarkLabel = "Remarks"
+)
+
+// dateCell holds the parts of a cell with a date.
+type dateCell struct {
+	day, clock string
+	emails     []string
+	segments   []string // the others, in their order
+}
+
+// parseDateCell takes a cell apart. Its day is "" if it does not have exactly one date.
+func parseDateCell(text string) (d dateCell) {
+	if hasDigit(text) {
+		d.day = findDay(text)
+	}
+	d.emails = emailInText.FindAllString(text, -1)
+	rest := withoutEmails(text)
+	if d.day != "" {
+		rest = strings.Replace(rest, d.day, "|", 1)
+	}
+	rest = withoutPhones(rest)
+	timed := ceremonySegment(rest)
+	d.clock = clockIn(timed)
+	for _, s := range segmentsOf(rest) {
+		if s == timed {
+			s = withoutClock(s)
+		}
+		if word, after, _ := strings.Cut(s, " "); connectors.has(word) {
+			s = after
+		}
+		if s != "" && !table.IsWeekday(s) {
+			d.segments = append(d.segments, s)
+		}
+	}
+	if strings.HasSuffix(text, "?") {
+		d.segments = append(d.segments, "date?")
+	}
+	return d
+}
+
+// hasDayAmong reports whether a text has a date and something else.
+func hasDayAmong(text string) bool {
+	if !hasDigit(text) || isDateText(text) || lacksYear(text) {
+		return false
+	}
+	day := findDay(text)
+	return day != "" && day != text
+}
+
+// unpackDates takes apart the cells of the first column that has the weddings' dates among other things.
+func (l *layout) unpackDates() {
+	for _, c := range l.columns {
+		withCouple := l.mixesCoupleAndDate(c)
+		if !withCouple && !c.mixesDate() {
+			continue
+		}
+		wantsVenue := len(l.where((*column).asksWhere)) == 0 || c.asksWhere()
+		l.table.Unpack(c.index, dateSplitter(withCouple, wantsVenue))
+		l.dateCells = c.index
+		l.table.Assign(c.index, "date")
+		if withCouple {
+			l.table.Assign(c.index, "couple")
+		}
+		l.table.Note("the dates in the column %.40q are separated from the other text in their cells", c.Title)
+		return
+	}
+}
+
+// mixesCoupleAndDate reports whether a column has couples with their dates, and no other column is titled as the date.
+func (l *layout) mixesCoupleAndDate(c *column) bool {
+	if !c.isTextOrEmails() || c.Chosen || c.isAside() || c.isAboutSupplier() || c.words.has(noteWords) {
+		return false
+	}
+	if len(l.where(func(other *column) bool { return other.kind == dates && other.known != "" })) > 0 {
+		return false
+	}
+	return c.share(func(text string) bool {
+		return (twoNames.MatchString(text) || hyphenated.MatchString(text)) && hasDayAmong(text) && !strings.HasPrefix(text, findDay(text))
+	}) >= 0.5
+}
+
+// mixesDate reports whether a column is titled as the wedding's date, and some of its cells have more than that.
+func (c *column) mixesDate() bool {
+	titled := c.known == "date" || c.words.has(dateWords, weddingWords, eventWords) && !c.isAside() && !c.words.has(noteWords, oldWords, newWords)
+	if !titled || c.isAboutSupplier() || c.Chosen && c.Field != "date" {
+		return false
+	}
+	isOdd := func(text string) bool {
+		return !strings.Contains(text, rangeArrow) && hasDayAmong(text) && strings.HasPrefix(text, findDay(text))
+	}
+	return c.share(isOdd) > 0 && (c.kind == dates || c.share(func(text string) bool { return findDay(text) != "" }) >= 0.5)
+}
+
+// dateSplitter returns the function that takes a date's cell apart. The cell keeps the couple if withCouple is set, and otherwise the date.
+func dateSplitter(withCouple, wantsVenue bool) func(string) (string, []table.Detail) {
+	return func(text string) (kept string, found []table.Detail) {
+		d := parseDateCell(text)
+		if !hasDayAmong(text) || !withCouple && !strings.HasPrefix(text, d.day) { // "held until 31 May" is not the wedding's date
+			return text, nil
+		}
+		add := func(label, value string) {
+			if value != "" {
+				found = append(found, table.Detail{Label: label, Value: value})
+			}
+		}
+		kept = d.day
+		if withCouple && len(d.segments) > 0 {
+			kept, d.segments = d.segments[0], d.segments[1:]
+			add(dayLabel, d.day)
+		}
+		if wantsVenue && len(d.segments) > 0 && isPlainName(d.segments[0]) && !isShouted(d.segments[0]) {
+			add(venueLabel, d.segments[0])
+			d.segments = d.segments[1:]
+		}
+		add(clockLabel, d.clock)
+		if withCouple && len(d.segments) == 0 {
+			add(emailLabel, strings.Join(d.emails, ", "))
+			d.emails = nil
+		}
+		add(remarkLabel, strings.Join(append(d.segments, d.emails...), ", "))
+		return kept, found
+	}
+}
+
+// qualifiesDate reports whether a column has the remarks from the cells of the date. Whatever their words, they may change its meaning.
+func (l *layout) qualifiesDate(c *column) bool {
+	return c.source != nil && c.source.index == l.dateCells && c.name == remarkLabel
+}
