@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	server "github.com/wedsync/wedsync/edge/api"
 )
@@ -129,9 +130,32 @@ func questionLines(q server.ImportQuestion) []string {
 func withChoices(q server.ImportQuestion) []string {
 	lines := questionLines(q)
 	for _, c := range q.Choices {
-		lines = append(lines, fmt.Sprintf("  --answer %s=%s   %s", q.ID, c.Value, c.Label))
+		lines = append(lines, fmt.Sprintf("  --answer %s   %s", quotedForShell(q.ID+"="+c.Value), c.Label))
 	}
 	return lines
+}
+
+// quotedForShell returns an argument so that it can be pasted into a shell. A sheet's name can have any character.
+func quotedForShell(argument string) string {
+	isSpecial := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("=._-", r)
+	}
+	if !strings.ContainsFunc(argument, isSpecial) {
+		return argument
+	}
+	return "'" + strings.ReplaceAll(argument, "'", `'\''`) + "'"
+}
+
+// unusedAnswers returns a note for each --answer whose question the file has not raised. It may have a typing mistake.
+func (r importRun) unusedAnswers(report *server.ImportReport) (notes []string) {
+	for _, id := range slices.Sorted(maps.Keys(r.Answer)) {
+		asked := slices.ContainsFunc(report.Questions, func(q server.ImportQuestion) bool { return q.ID == id })
+		appliesUnasked := id == "guesses" || id == "mistakes" || id == "dates"
+		if !asked && !appliesUnasked {
+			notes = append(notes, plain(fmt.Sprintf("--answer %.60s is ignored, because the file raises no question with that ID", id)))
+		}
+	}
+	return notes
 }
 
 // leftOut returns notes on what an import leaves out, and on the answers that would change that.
@@ -150,7 +174,7 @@ func leftOut(report *server.ImportReport) (notes []string) {
 		case q.Answer == answerLater:
 			notes = append(notes, fmt.Sprintf("%s; to decide, pass --answer %s=%s", q.Later, q.ID, values))
 			notes = append(notes, convert(q.Details, func(detail string) string { return "guess: " + detail })...)
-		case at >= 0:
+		case at >= 0 && len(q.Choices) > 1:
 			notes = append(notes, fmt.Sprintf("%s → %s (to change that, pass --answer %s=%s)", q.Text, q.Choices[at].Label, q.ID, values))
 		}
 	}

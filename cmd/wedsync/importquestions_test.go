@@ -30,6 +30,7 @@ func TestAScriptLeavesOutWhatIsDoubtful(t *testing.T) {
 	o.expect(file, imports, exitOK, "1 created", "1 left out", "--answer status.pencilledin=planned|postponed|cancelled|skip")
 	o.has(o.send("", "GET", "/api/weddings/w2", ""), "refused")
 	o.expect(file, imports+" --answer status.pencilledin=perhaps", exitUsage, `"perhaps" is not an answer`)
+	o.expect(file, imports+" --answer status.penciled=planned", exitOK, "0 created", "--answer status.penciled is ignored")
 	o.expect(file, imports+" --answer status.pencilledin=planned", exitOK, "1 created")
 	o.has(o.send("", "GET", "/api/weddings/w2/participants", ""), "duo@example.com")
 
@@ -44,6 +45,23 @@ func TestAScriptLeavesOutWhatIsDoubtful(t *testing.T) {
 
 	// Earlier releases ignored the venue's address, and so needed no confirmation.
 	o.expect("Couple,Date,Venue,Venue email\nGil & Hal,YEAR-09-04,Barn,barn@example.com\n", "weddings import -", exitOK, "1 created", "--exact", "deliveries to send: 0")
+}
+
+func TestSuppliersJoinAPostponedWeddingOnceItHasADate(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	o.withMail()
+	const imports, head = "weddings import - --yes", "ID,Couple,Date,Status,Band,Band email\n"
+	const postponed = head + "w1,Ida & Bo,YEAR-06-19,Postponed,Trio,trio@example.com\n"
+	if r := o.imports(postponed, server.Import{DryRun: true}); r.Weddings[0].Status != "planned" || r.Weddings[0].Start != "" {
+		t.Errorf("the preview does not show what is stored: %+v", r.Weddings[0])
+	}
+	o.expect(postponed, imports, exitOK, "1 created", "Trio is not added", "deliveries to send: 0")
+	o.expect(postponed, imports, exitOK, "1 unchanged", "Trio is not added")
+	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), `"items":[]`)
+
+	o.expect(head+"w1,Ida & Bo,YEAR-09-18,Booked,Trio,trio@example.com\n", imports, exitOK, "1 updated")
+	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), "trio@example.com")
 }
 
 func TestOneAnswerConfirmsAllGuesses(t *testing.T) {

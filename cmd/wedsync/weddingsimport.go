@@ -109,7 +109,7 @@ func (r importRun) finish(ctx context.Context, plan importPlan) (err error) {
 		}
 		notes = p.out
 	}
-	showNotes(notes, slices.Concat(report.Notes, report.Doubts, leftOut(report)))
+	showNotes(notes, slices.Concat(report.Notes, report.Doubts, leftOut(report), r.unusedAnswers(report)))
 	if err := importBlocker(report); err != nil {
 		return err
 	}

@@ -18,7 +18,10 @@ import (
 func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *wedding.View) {
 	dated := []string{wedding.FactStart, wedding.FactEnd}
 	if r.Status == wedding.Postponed && !im.endsPostponement(r, view) {
-		if !view.Postponed && r.Start != "" && w.Imported[wedding.FactStatus] != checksum(r.Status) {
+		switch {
+		case w.Version == 0:
+			r.doubt("the wedding is postponed, so it is stored as planned, with its date to be announced")
+		case !view.Postponed && r.Start != "" && w.Imported[wedding.FactStatus] != checksum(r.Status):
 			r.doubt("the wedding is postponed, so %s is read as its old date and left out; suppliers read that the date is to be announced", r.day())
 		}
 		maps.DeleteFunc(r.cells, func(name string, _ json.RawMessage) bool { return slices.Contains(dated, name) })
@@ -142,9 +145,12 @@ func (r *ImportedRow) showResult(before, after *wedding.View) {
 	}
 	if r.Status == wedding.Postponed && after.Start == "" {
 		r.Start, r.End = "", ""
+		r.Status = valueIn(after, wedding.FactStatus) // a wedding that has never had a date cannot be postponed
 	}
-	for _, c := range r.Changes {
+	for i, c := range r.Changes {
 		switch c.Field {
+		case wedding.FactStatus:
+			r.Changes[i].New = r.Status
 		case wedding.FactStart:
 			r.Start = c.New
 		case wedding.FactEnd:

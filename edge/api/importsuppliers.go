@@ -124,6 +124,9 @@ func (im *importer) compareSupplier(local Local, r *ImportedRow, t *team, s wedd
 		r.leaves, r.Changes = append(r.leaves, p.ID), append(r.Changes, ImportChange{Field: c.Field, Old: c.Old})
 	case s.Cancelled:
 		r.notes = append(r.notes, fmt.Sprintf("%s is not booked for the wedding in line %d, and is not added", s.Name, r.Line))
+	case at < 0 && r.Status == wedding.Postponed && !im.export: // she was booked for the old date
+		r.note("%s is not added, because the file says that the wedding is postponed; import it again once it has the new date", s.Name)
+		delete(r.imported, key)
 	case at >= 0 && upToDate && !unfinished:
 	case readdressed && im.Answers[r.questionID(p.ID)] == answerLater:
 		r.imported[key] = last
@@ -158,6 +161,7 @@ func (l Local) lacksFirstContact(w *wedding.Wedding, p Participant) bool {
 // countIntroduction counts the message to a supplier who joins, or says that she has no address.
 func (im *importer) countIntroduction(r *ImportedRow, p *Participant, s weddings.Supplier) {
 	if r.Status == wedding.Cancelled {
+		r.note("%s is added, but is not notified, because the wedding is cancelled", s.Name)
 		return
 	}
 	if p.Email+p.Mobile != "" || im.known.reachable[wedding.Owner(p.Owner).String()] {
