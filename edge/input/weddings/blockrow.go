@@ -73,7 +73,7 @@ func (b *blockRow) addFact(label words, text string) bool {
 		b.addDate(text, d)
 	case b.clock == "" && aboutStart && isCeremonyTime(text):
 		b.clock = clockIn(text)
-	case b.venue == "" && about(venueWords, receptionWords) && isPlainName(text):
+	case b.venue == "" && label.are(venueWords), b.venue == "" && about(venueWords, receptionWords) && mayBeVenue(text):
 		b.venue = text
 		b.venueGuessed = len(label) == 0
 	case b.venueGuessed && label.are(venueWords) && isPlainName(text): // the heading had something else
@@ -85,6 +85,9 @@ func (b *blockRow) addFact(label words, text string) bool {
 	}
 	return true
 }
+
+// mayBeVenue reports whether a text without a label is written as a name, and is not a heading such as "Suppliers".
+func mayBeVenue(text string) bool { return isPlainName(text) && !wordsOf(text).has(supplierWords) }
 
 // addDate takes the date from a text, and also the time. The rest of the text is a remark.
 func (b *blockRow) addDate(text string, d dateCell) {

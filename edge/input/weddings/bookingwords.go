@@ -52,7 +52,7 @@ var (
 
 	// openWords say that something is not settled.
 	openWords = vocabularyOf(`tentative tent prov provisional pending lead leads prospect* inquir* enquir* inq hold option* pencil* quoted
-		proposal maybe possibl* might await* waiting requested asked contacted shortlist* backup considering deciding undecided unconfirmed
+		proposal maybe possibl* might await* waiting requested asked contacted shortlist* backup considering valutazione valutando deciding undecided unconfirmed
 		rescheduled archived inactive deleted tbc tbd negotiat* consult* angefr* anfrage* angebot offen vorlaufig* reserviert vielleicht evtl
 		attente provisoire pressenti* hesite* pendiente provisoria provvisori* attesa opzione trattativa aperto optie aangevraagd`)
 	// tentativeWords say that a booking is not settled, even within a sentence.
@@ -67,7 +67,7 @@ var (
 	hedgeWords   = vocabularyOf(`still so far hot warm cold noch`)
 
 	// commitmentWords are what a remark says is lacking if a booking is.
-	commitmentWords = vocabularyOf(`contract* sign signed booked booking confirm* final decided committed reply replied heard hear answer yes
+	commitmentWords = vocabularyOf(`contract* sign signed signature booked booking confirm* final decided committed reply replied heard hear answer yes
 		using available definite vertrag* unterschr* gebucht bestatigt zusage zugesagt genommen fix contrat signe* retenu* dispo* reponse contrato
 		firm* respuesta contratto conferm* risposta getekend bevestig* geboekt`)
 	missingWords = vocabularyOf(`unless missing chasing fehlt ausstehend ohne manque sans falta manca ontbreekt zonder`)

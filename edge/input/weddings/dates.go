@@ -51,7 +51,7 @@ func (l *layout) lacksDates() bool {
 		if c.Field == "id" {
 			return true
 		}
-		return c.kind != empty && (c.Field == "date" || c.kind != clocks)
+		return c.kind != empty && (c.Field == "date" || c.kind != clocks && !c.hasClocksInText())
 	}
 	return !slices.ContainsFunc(l.with("id", "date", "start"), isDated)
 }
@@ -260,7 +260,9 @@ func (r *record) askForOrder(text string) string {
 		subject: fmt.Sprintf("What comes first in dates such as %.40s", text),
 	}
 	if _, asked := r.asked[q.ID]; !asked {
-		q.guess = r.mostlySaturdays(q.Choices, table.DayIn)
+		q.guess = r.mostlySaturdays(q.Choices, func(c table.Cell, order string) string {
+			return cmp.Or(table.DayIn(c, order), table.DayIn(inYear(c.Words(), anyYear.FindString(text)), order))
+		})
 		if strings.Contains(text, ".") { // hardly anyone who writes dots puts the month first
 			q.guess = cmp.Or(q.guess, "dmy")
 		}

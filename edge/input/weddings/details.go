@@ -114,6 +114,8 @@ var (
 	markup  = regexp.MustCompile(`\*\*|^\s*(?:[-*•]|#+) `)
 	// afterAddress matches an address and its remark, up to the punctuation that ends them.
 	afterAddress = regexp.MustCompile(`@[^\s,]*[^\s,.](?: \([^()@]*\))?[^,@/()]*?(?:, |\. | / )`)
+	// afterClock matches a first clause that has a time, up to the punctuation that ends it.
+	afterClock = regexp.MustCompile(`(?i)^[^@,.]*?` + clockInText.String() + `[^@,.]*[,.] `)
 	// labelBefore matches "Venue: ", and "Role: " in "Role: DJ, Name: Kit".
 	labelBefore = regexp.MustCompile(`(?:^|, )([\pL/&'’ .-]{1,30}): +`)
 )
@@ -122,6 +124,10 @@ var (
 func partsOf(text string) (all []string) {
 	for _, line := range partEnd.Split(text, maxWords) {
 		line = strings.TrimSpace(markup.ReplaceAllString(line, ""))
+		if at := afterClock.FindStringIndex(line); at != nil && strings.Contains(line, "@") {
+			all = append(all, strings.TrimRight(line[:at[1]], ",. "))
+			line = line[at[1]:]
+		}
 		for strings.Count(line, "@") > 1 && len(all) < maxWords {
 			at := afterAddress.FindStringIndex(line)
 			if len(at) < 2 || labelsNoMore(line[at[1]:]) {

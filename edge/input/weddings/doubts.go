@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/internal/table"
-	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // doubtful is a reason to ask whether a wedding or a supplier is booked. The zero value means that there is none.
@@ -62,8 +61,11 @@ func (d doubtful) mildness() int {
 	return 0
 }
 
-func (all doubts) texts() []string {
-	return lists.Map(all, func(d doubtful) string { return d.text })
+func (all *doubts) texts() (texts []string) {
+	for _, d := range *all {
+		texts = append(texts, d.text)
+	}
+	return texts
 }
 
 // settleWeddings asks which of the doubtful weddings are booked, and applies the answers.

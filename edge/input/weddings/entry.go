@@ -93,15 +93,15 @@ var (
 )
 
 // labelOfName matches what precedes a name in "Band: Rosa", "backup DJ - Kit", "Photo=Lumen", "Yes! Rosa", "✓ Rosa" and "1. Rosa".
-var labelOfName = regexp.MustCompile(`^(?:\d\d?[.)] |([✓✔✅✗✘❌]) ?|([\pL/ ]{1,30}?)(?: ?[:=!] ?| [-–] ))`)
+var labelOfName = regexp.MustCompile(`^(?:\d\d?[.)] |([✓✔✅✗✘❌]) ?|([\pL/ ]{1,30}?)(?: ?[:=!] ?| [-–] )|(?i:(yes|ja|oui|s[iíì]), ))`)
 
 // cutLabel removes and returns the label before a name. It leaves the first of two names, as in "Bloom - Rosa".
 func cutLabel(name *string) string {
 	m := labelOfName.FindStringSubmatch(*name)
-	if m == nil || m[0] == *name {
+	if len(m) < 4 || m[0] == *name {
 		return ""
 	}
-	label := m[1] + m[2]
+	label := m[1] + m[2] + m[3]
 	w := wordsOf(label)
 	isRole := isTrade(label) && (len(w) == 1 || !isProperName(label))
 	if isProperName(label) && !isRole && !isKnownStatus(label) && !mayBeSubstitute(w) {
@@ -142,7 +142,7 @@ func smallWords(text string) (n int) {
 }
 
 var nameParticles = vocabularyOf(`and the of by on at und u. von zu am an im van den der ter de du des la le les et y del di da della dei e en x
-	weds el al`)
+	weds el al aux au do dos das`)
 
 // isProperName reports whether a text is written as names are.
 func isProperName(text string) bool {

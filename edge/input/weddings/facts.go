@@ -50,7 +50,7 @@ func (r *record) readInto(w *wedding, first bool) {
 	w.rows = append(w.rows, row)
 	w.suppliers = append(w.suppliers, found.suppliers...)
 	w.partners = append(w.partners, found.partners...)
-	addresses := append(found.addresses, r.coupleAddresses(w.rows[0].Facts.Couple)...)
+	addresses := slices.Concat(found.addresses, r.coupleAddresses(w.rows[0].Facts.Couple))
 	w.addresses = append(w.addresses, addresses...)
 	r.account(row.Facts.Couple, row.Facts.Place)
 	r.account(slices.Concat(found.partners, addresses, w.doubts.texts())...)

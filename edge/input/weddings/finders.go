@@ -17,6 +17,8 @@ var (
 	bracketed = regexp.MustCompile(`\([^()]*\)`)
 	// numericDay matches a date in digits alone. Without a year, only the form 23.04. differs from a time or a fraction.
 	numericDay = regexp.MustCompile(`(?:^| )(?:\d+[./-]\d\d?[./-]\d{2,4}\.?|\d\d?\.\d\d?\.)$`)
+	// shortDay matches a date such as 6/12, which counts only at the beginning of a cell.
+	shortDay = regexp.MustCompile(`^[0-3]?\d/[0-3]?\d$`)
 	// endsDay matches the end of a date that names its month. A year needs four digits there, or it could be an hour.
 	endsDay = regexp.MustCompile(`\d{4}$|^\D*\d\d?\D*$`)
 )
@@ -31,7 +33,7 @@ func findDay(text string) (found string) {
 	for i := 0; i < len(tokens); i++ {
 		for last := min(i+dayTokens, len(tokens)) - 1; last >= i; last-- {
 			day := text[tokens[i][0]:tokens[last][1]]
-			if !isBareDay(day) {
+			if !isBareDay(day) && (i > 0 || !shortDay.MatchString(day)) {
 				continue
 			}
 			if found != "" {
@@ -56,7 +58,7 @@ func isBareDay(text string) bool {
 }
 
 // clockInText matches what can only be a time of day.
-var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d\d?:\d\d[ap]|\d\d?[:.h]\d\d[hu]?|\d\d? ?h|(?:ore|alle|las|um|om|h) \d\d?(?:[:.]\d\d)?(?: uhr| uur)?|noon)\b`)
+var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d\d?:\d\d[ap]|\d\d?[:.h]\d\d(?: ?h|u)?|\d\d? ?h|(?:ore|alle|las|um|om|h) \d\d?(?:[:.]\d\d)?(?: uhr| uur)?|noon)\b`)
 
 // clockIn returns the time of day in a text that has exactly one and no other number, and "" otherwise.
 func clockIn(text string) string {

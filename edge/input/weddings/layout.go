@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/internal/table"
-	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // layout is what the columns of a table mean.
@@ -69,7 +68,7 @@ func (l *layout) recognize(t *table.Table) {
 
 // examine collects the evidence about each column.
 func (l *layout) examine() {
-	capitalized := lists.Map(l.columns, func(c *column) bool { return c.capitalized }) // before they were unpacked
+	packed := l.columns // as they were before they were unpacked
 	l.columns = nil
 	titles, ids := map[string]int{}, map[string]int{}
 	prefix := commonPrefix(l.table.Columns)
@@ -94,7 +93,7 @@ func (l *layout) examine() {
 		c.repeated = titles[table.Plain(c.Title)] > 1
 		if source, ok := l.table.Source(c.index); ok {
 			c.source = l.columns[source]
-			c.capitalized = c.capitalized || capitalized[source]
+			c.capitalized = c.capitalized || packed[source].capitalized
 			c.Title = fmt.Sprintf("%s (in %.20s)", c.Title, c.source.Title)
 		}
 	}

@@ -48,12 +48,23 @@ func (l *layout) findParties() {
 			c.Field = supplierName
 		}
 	}
+	l.findListedSuppliers()
 	l.findPeopleInRows()
 	for _, field := range []string{supplierRole, supplierEmail, supplierPhone, supplierStatus} {
 		l.attachAll(field)
 	}
 	l.findRolesByValues()
 	l.dropRowIDs()
+}
+
+// findListedSuppliers takes a column such as "Vendors" for lists of names, if another column lists their addresses.
+func (l *layout) findListedSuppliers() {
+	for _, c := range l.where((*column).isFreeText) {
+		hasAddresses := func(other *column) bool { return other.kind == emails && c.namesOwnersOf(other) }
+		if c.words.are(pluralWords) && slices.ContainsFunc(l.columns, hasAddresses) {
+			l.addParty(c)
+		}
+	}
 }
 
 // attachAll gives the parties the columns that can have one of their fields.

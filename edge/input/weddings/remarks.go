@@ -89,7 +89,8 @@ func (r *record) weigh(c *column, text string, firstRow bool, suppliers []candid
 	outdated := wordsOf(text).has(movedHereWords) || c.hasOwnSubject() && stateOf(r.Text("status")) == planned
 	for _, w := range clausesOf(text) {
 		named, namesOthers := mentioned(w, suppliers)
-		if namesOthers {
+		namesOnlyKind := len(named) == 0 && r.rowParty() != nil && w.are(supplierWords) // the row's supplier is "the vendor"
+		if namesOthers && !namesOnlyKind {
 			about, aboutOthers = named, true
 		}
 		rescheduled := w.has(movedWords, postponedWords) && r.Text(newDate) != ""

@@ -30,6 +30,11 @@ func readBasicStatus(text string) (string, error) {
 
 // readStatus returns the status of a row's wedding, or the reason to ask for it.
 func (r *record) readStatus() (string, doubtful) {
+	for _, c := range slices.Concat(r.statusColumns, r.flagColumns) {
+		if cell := r.At(c.index); c.isWeakMark(cell) {
+			return "", unknownValue("status", c.Title+": "+cell, answerSkip)
+		}
+	}
 	if off, doubt := r.flaggedOff(); off != "" || doubt.id != "" {
 		return off, doubt
 	}
@@ -58,7 +63,7 @@ func (r *record) readStatus() (string, doubtful) {
 func (r *record) objector() *column {
 	for _, c := range r.suspectedColumns {
 		cell := r.At(c.index)
-		saysYes := cell == "1" || guessStatus(cell, c) == planned
+		saysYes := cell == "1" || c.kind == dates || guessStatus(cell, c) == planned
 		if cell != "" && saysYes == (c.suspected == cancelledFlag) {
 			return c
 		}

@@ -11,7 +11,7 @@ import (
 func checkSubject(file *table.Table, o Options) error {
 	insisted := slices.ContainsFunc(file.Columns, func(c table.Column) bool { return c.Chosen && c.Field == "couple" })
 	identified := file.Has("id") || o.IDFrom != "" // scripts import such files, and their rows need not name a couple
-	if insisted || identified {
+	if insisted || identified || file.Has("partner2") {
 		return nil
 	}
 	const otherwise = `; if it does list weddings, give the column of their names the title "Couple"`

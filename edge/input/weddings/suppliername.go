@@ -20,7 +20,12 @@ func isSuppliersName(s Supplier, p *party) bool {
 	if w.has(providerWords) || w.has(bystanderWords) && !isProperName(s.Name) {
 		return false
 	}
-	return !p.name.capitalized || smallWords(s.Name) == 0
+	if first, _, _ := strings.Cut(s.Name, " "); smallWords(first) > 0 && s.Name != strings.ToLower(s.Name) { // "asked Rosa"
+		return false
+	}
+	uncapitalized := p.name.capitalized && s.Name == strings.ToLower(s.Name)
+	mayBeFullName := len(w) == 2 && len(w.without(remarkWords)) == 2
+	return !uncapitalized || mayBeFullName
 }
 
 // hasPreamble reports whether a supplier's name has ordinary words before the part that her address has, as in "Hoping for Rosa".
@@ -32,6 +37,10 @@ func hasPreamble(s Supplier) bool {
 	}
 	return smallWords(strings.Join(parts[:at], " ")) > 0
 }
+
+// remarkWords occur in short remarks, such as "still looking", and not in people's names.
+var remarkWords = vocabularyOf(`via by through from to still yet own noch uber durch eigen* encore par chez a todavia por sin propi* ancora da
+	tramite nog door zelf`)
 
 // providerWords say that the venue or the couple do a supplier's work.
 var providerWords = vocabularyOf("venue in_house inhouse included diy family friend")

@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
-	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
 // Supplier is someone who works on a row's wedding.
@@ -69,56 +68,6 @@ func (r *record) readPeople() (all people) {
 		}
 	}
 	r.item = nil
-	return all
-}
-
-// itemsOf returns the cells of each supplier, if a party's cells are lists of the same length. Otherwise it returns one nil item.
-func (r *record) itemsOf(p *party) []map[*column]string {
-	split := func(c *column) []string { return strings.Split(r.at(c), ",") }
-	r.item = nil
-	if entries := entriesIn(r.cellOf(p.name)); p.email == nil && !p.venue && len(entries) > 1 && !isCoupleRole(r.at(p.roles)) {
-		return lists.Map(entries, func(text string) map[*column]string { return map[*column]string{p.name: text} })
-	}
-	n := len(split(p.email))
-	if n == 1 || n != strings.Count(r.at(p.email), "@") || n != len(split(p.name)) {
-		return []map[*column]string{nil}
-	}
-	items := make([]map[*column]string, n)
-	for i := range items {
-		items[i] = map[*column]string{p.phone: ""}
-		for _, c := range []*column{p.name, p.email, p.roles, p.phone, p.status} {
-			if list := split(c); len(list) == n {
-				items[i][c] = strings.TrimSpace(list[i])
-			}
-		}
-	}
-	return items
-}
-
-// cellOf is like at, but keeps the cell's lines.
-func (r *record) cellOf(c *column) string {
-	if r.at(c) == "" || r.export {
-		return ""
-	}
-	return r.Lines(c.index)
-}
-
-// entriesIn splits a cell into parts that each end with an address and its remark. It returns nil unless there are several.
-func entriesIn(cell string) (all []string) {
-	if strings.Count(cell, "@") < 2 || isCode(cell) {
-		return nil
-	}
-	pending := ""
-	for _, part := range partsOf(cell) {
-		pending = strings.TrimSpace(pending + " " + part)
-		if emailInText.MatchString(part) {
-			all = append(all, pending)
-			pending = ""
-		}
-	}
-	if len(all) > 0 && pending != "" {
-		all[len(all)-1] += ", " + pending
-	}
 	return all
 }
 
@@ -281,6 +230,9 @@ func (r *record) statusOf(p *party) (string, doubtful) {
 		return cancelled, doubtful{}
 	}
 	text := cmp.Or(r.at(p.status), r.openStatus(p.status))
+	if p.status.isWeakMark(text) {
+		return "", unknownValue(supplierStatus, p.status.Title+": "+text, answerSkip)
+	}
 	if p.status == nil || p.status.kind != flags {
 		return text, doubtful{}
 	}

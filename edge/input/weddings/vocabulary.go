@@ -28,7 +28,7 @@ var (
 	partnerWords       = vocabularyOf(`partner partners partnerin fiance fiancee fiances spouse verlobte* moitie conjoint* partenaire prometid*
 		fidanzat*`)
 	venueWords = vocabularyOf(`venue* *location loc site property resort locale where ort wo veranstaltungsort hochzeitsort trauort
-		feierort lieu domaine lugar sede sitio donde finca luogo struttura dove *locatie waar`)
+		feierort lieu domaine lugar espacio sede sitio donde finca luogo struttura dove *locatie waar`)
 	supplierWords = vocabularyOf(`supplier* vendor* provider* contractor* dienstleister* lieferant* anbieter* prestataire* fournisseur* proveedor*
 		fornitor* leverancier*`)
 
@@ -181,7 +181,7 @@ var trades = []trade{
 		goods:  vocabularyOf(`decor decoration deco deko* decoraci* rental* lighting marquee`),
 	},
 	{
-		people: vocabularyOf(`bartender* photobooth booth fotobox fotomaton`),
+		people: vocabularyOf(`bartender* toastmaster emcee photobooth booth fotobox fotomaton`),
 		goods:  vocabularyOf(``),
 	},
 }

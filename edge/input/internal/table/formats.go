@@ -2,6 +2,7 @@ package table
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -27,13 +28,18 @@ func (t *Table) readCSV(raw []byte) ([]Row, error) {
 	return parse(text, t.bestSeparator(text, separators, skipped), skipped, math.MaxInt)
 }
 
+// clearHeader is the score at which a separator yields a table beyond doubt.
+const clearHeader = 4
+
 // bestSeparator returns the separator with which the most titles are recognized.
 func (t *Table) bestSeparator(text []byte, separators string, skipped int) rune {
 	best, most, widest := ';', -1, 0
+	var arranging rune // the first with which the file is not a table
 	for _, separator := range separators {
 		rows, _ := parse(text, separator, skipped, headerWithin) // the full parse reports errors
 		if slices.ContainsFunc(rows, func(r Row) bool { return len(r.Cells) > 2 }) && t.arranged(rows) != nil {
-			return separator
+			arranging = cmp.Or(arranging, separator)
+			continue
 		}
 		width := 0
 		if len(rows) > 0 && t.schema.Untidy {
@@ -47,6 +53,9 @@ func (t *Table) bestSeparator(text []byte, separators string, skipped int) rune 
 		if known > most || known == most && width > widest {
 			best, most, widest = separator, known, width
 		}
+	}
+	if arranging != 0 && most < clearHeader {
+		return arranging
 	}
 	return best
 }

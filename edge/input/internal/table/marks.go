@@ -177,12 +177,13 @@ func (t *Table) noteComments(s markedSheet) {
 	}
 	var quoted []string
 	for _, c := range comments {
-		text := c.Text
+		var text strings.Builder
+		text.WriteString(c.Text)
 		for _, run := range c.Paragraph {
-			text += run.Text
+			text.WriteString(run.Text)
 		}
 		_, line, _ := excelize.CellNameToCoordinates(c.Cell)
-		quoted = append(quoted, Quote(Cell{Text: text}.Words(), s.above+line))
+		quoted = append(quoted, Quote(Cell{Text: text.String()}.Words(), s.above+line))
 	}
 	if len(quoted) > 0 {
 		t.Note("comments on cells are not imported; if one says that a wedding or a supplier is off, leave that line out: %s", List(quoted))
