@@ -21,7 +21,7 @@ var internalLimits = strings.Fields(`
 	peers.MaxBody persist.MaxPause pool.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
 	compose.maxEvents notice.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
-	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows table.maxStyledBytes
+	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows
 	icalendar.maxZoneParts
 	table.maxTextBytes table.MaxUnpacked table.maxXMLDepth webhook.maxSecretBytes weddings.MaxBytes weddings.maxUnpacked
 	email.maxPassages weddings.maxWords weddings.maxYesBytes window.maxWindows ws.maxJoin ws.maxReady

@@ -179,7 +179,7 @@ func (w *workbook) readSheet(name string) (_ sheet, err error) {
 			return sheet{}, err
 		}
 	}
-	return sheet{g.rows, w.mergedIn(name)}, nil
+	return sheet{g.rows, w.formattingOf(name).merged}, nil
 }
 
 // readCells returns the cells of the current row, or none if it has only formulas without a result.
@@ -202,14 +202,14 @@ func readCells(shown, stored *excelize.Rows, since1904 bool) ([]Cell, error) {
 	return cells, nil
 }
 
-// mergedIn returns a sheet's merged cells. Package excelize would load the whole sheet to find them.
-func (w *workbook) mergedIn(name string) []block {
+// formattingOf returns the formatting of the sheet that has a name.
+func (w *workbook) formattingOf(name string) *formatting {
 	for _, s := range w.WorkBook.Sheets.Sheet {
-		if s.Name == name {
-			return w.merged[w.sheetParts[s.ID]]
+		if f := w.formatting[w.sheetParts[s.ID]]; s.Name == name && f != nil {
+			return f
 		}
 	}
-	return nil
+	return &formatting{}
 }
 
 // excelCell returns a cell of a workbook. It undoes the scientific notation that Excel uses for long numbers, such as phone

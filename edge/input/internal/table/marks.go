@@ -10,9 +10,6 @@ import (
 // People also say things in a workbook by striking out, coloring, hiding and commenting. Only the first has a certain meaning.
 // The other marks are reported.
 
-// maxStyledBytes limits the workbooks in which marks are examined, because excelize then loads the whole sheet.
-const maxStyledBytes = 8 << 20
-
 // mark is what the style of a cell may mean.
 type mark struct {
 	struck bool
@@ -49,18 +46,15 @@ func markOf(style *excelize.Style) (m mark) {
 // markedSheet reads the marks of one sheet.
 type markedSheet struct {
 	*workbook
-	name  string
-	above int // the lines of the sheets that precede it, if they are read as one
-	marks map[int]mark
+	formats *formatting
+	name    string
+	above   int // the lines of the sheets that precede it, if they are read as one
+	marks   map[int]mark
 }
 
 // readMarks empties the struck-out cells in a sheet's rows, and reports its other marks.
 func (t *Table) readMarks(w *workbook, name string, above int, rows []Row) {
-	s := markedSheet{w, name, above, w.marksByStyle()}
-	if w.size > maxStyledBytes {
-		t.noteUnreadMarks(s)
-		return
-	}
+	s := markedSheet{w, w.formattingOf(name), name, above, w.marksByStyle()}
 	for i := range rows {
 		t.dropStruck(s, &rows[i])
 	}
@@ -71,23 +65,8 @@ func (t *Table) readMarks(w *workbook, name string, above int, rows []Row) {
 	t.noteComments(s)
 }
 
-func (t *Table) noteUnreadMarks(s markedSheet) {
-	for _, m := range s.marks {
-		if m.struck {
-			t.Doubt(1, "the workbook is too large to tell which cells are struck out, so they are read like the others")
-			return
-		}
-	}
-	t.Note("the workbook is too large to report its colors, comments and hidden rows")
-}
-
 func (s markedSheet) markAt(r *Row, column int) mark {
-	if len(s.marks) == 0 {
-		return mark{}
-	}
-	name, _ := excelize.CoordinatesToCellName(column+1, r.Line) // the sheet has this cell
-	id, _ := s.GetCellStyle(s.name, name)
-	return s.marks[id]
+	return s.marks[s.formats.styleAt(r.Line, column)]
 }
 
 // dropStruck empties a row's struck-out cells. It empties the whole row if its first value is struck out, or most of them are.
@@ -159,8 +138,7 @@ func (s markedSheet) usualColors(rows []Row) map[int]string {
 func (t *Table) noteHidden(s markedSheet, rows []Row) {
 	var hidden []string
 	for _, r := range rows {
-		visible, err := s.GetRowVisible(s.name, r.Line)
-		if text := firstText(r.Cells); err == nil && !visible && text != "" {
+		if text := firstText(r.Cells); s.formats.hidden[r.Line] && text != "" {
 			hidden = append(hidden, Quote(text, s.above+r.Line))
 		}
 	}

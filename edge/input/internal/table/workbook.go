@@ -28,14 +28,13 @@ var errTooComplex = errors.New("the workbook is too complex to read; copy the va
 
 // outline is what checking a workbook finds out about it. The names of its parts are in lower case.
 type outline struct {
-	size       uint64             // uncompressed
-	sheetParts map[string]string  // by the ID of the workbook's relationship
-	merged     map[string][]block // by part
+	sheetParts map[string]string      // by the ID of the workbook's relationship
+	formatting map[string]*formatting // by part
 }
 
 // checkWorkbook returns an error if a file is not a workbook, or if reading it would take too much memory.
 func checkWorkbook(raw []byte) (outline, error) {
-	o := outline{sheetParts: map[string]string{}, merged: map[string][]block{}}
+	o := outline{sheetParts: map[string]string{}, formatting: map[string]*formatting{}}
 	archive, err := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
 	if err != nil {
 		return o, damagedWorkbook(err)
@@ -43,11 +42,12 @@ func checkWorkbook(raw []byte) (outline, error) {
 	if err := checkArchive(archive); err != nil {
 		return o, err
 	}
+	var unpacked uint64
 	for _, f := range archive.File { // package zip fails if a file is larger than it declares
-		if f.UncompressedSize64 > MaxUnpacked-o.size {
+		if f.UncompressedSize64 > MaxUnpacked-unpacked {
 			return o, fmt.Errorf("the workbook is larger than %d MiB uncompressed; split it", MaxUnpacked>>20)
 		}
-		o.size += f.UncompressedSize64
+		unpacked += f.UncompressedSize64
 	}
 	for _, f := range archive.File { // any file can be a sheet, whatever its name
 		if err := o.checkPart(f); err != nil {
@@ -57,20 +57,16 @@ func checkWorkbook(raw []byte) (outline, error) {
 	return o, nil
 }
 
-// note records an element that merges cells or locates a sheet.
-func (o *outline) note(part string, e xml.StartElement) {
-	switch {
-	case e.Name.Local == "mergeCell":
-		if b, ok := readBlock(attribute(e, "ref")); ok {
-			o.merged[part] = append(o.merged[part], b)
-		}
-	case e.Name.Local == "Relationship" && strings.HasSuffix(attribute(e, "Type"), "/worksheet"):
-		target := partName(attribute(e, "Target"))
-		if !path.IsAbs(attribute(e, "Target")) {
-			target = path.Join(part, "../..", target) // the part is in the folder _rels beside the workbook
-		}
-		o.sheetParts[attribute(e, "Id")] = target
+// locateSheet records an element that says in which part a sheet is.
+func (o *outline) locateSheet(part string, e xml.StartElement) {
+	if e.Name.Local != "Relationship" || !strings.HasSuffix(attribute(e, "Type"), "/worksheet") {
+		return
 	}
+	target := partName(attribute(e, "Target"))
+	if !path.IsAbs(attribute(e, "Target")) {
+		target = path.Join(part, "../..", target) // the part is in the folder _rels beside the workbook
+	}
+	o.sheetParts[attribute(e, "Id")] = target
 }
 
 func partName(name string) string {
@@ -103,6 +99,8 @@ func (o *outline) checkPart(f *zip.File) error {
 	}
 	var p part
 	name := partName(f.Name)
+	formats := &formatting{hidden: map[int]bool{}}
+	o.formatting[name] = formats
 	for {
 		token, err := d.RawToken()
 		if errors.Is(err, errTooComplex) {
@@ -115,7 +113,8 @@ func (o *outline) checkPart(f *zip.File) error {
 			return err
 		}
 		if e, ok := token.(xml.StartElement); ok {
-			o.note(name, e)
+			o.locateSheet(name, e)
+			formats.add(e, p.line)
 		}
 	}
 }
@@ -226,7 +225,7 @@ func (p *part) tooManyElements() bool {
 	switch p.root {
 	case "sst", "calcChain":
 		return p.elements > maxListed
-	case "workbook", "styleSheet", "theme", "Relationships", "Types":
+	case "workbook", "styleSheet", "theme", "Relationships", "Types", "comments":
 		return p.elements > maxDefinitions
 	}
 	return false
