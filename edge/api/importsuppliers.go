@@ -136,6 +136,9 @@ func (im *importer) compareSupplier(local Local, r *ImportedRow, t *team, s wedd
 		r.joins, r.Changes, t.present, t.listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(t.present, p), true
 		r.begun[key] = joining
 		im.countIntroduction(r, &p, s)
+		if t.wedding.Version > 0 && t.wedding.Start().IsZero() && r.Start == "" && at < 0 {
+			r.note("%s is added to a wedding that has no date", s.Name)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package weddings
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,23 +19,27 @@ func (c *column) isTakenApart() bool {
 // account records texts of the row that are imported, understood, or named in a question or a note.
 func (r *record) account(texts ...string) { r.accounted = append(r.accounted, texts...) }
 
+// note adds a note on the row. It is shown only if its wedding is imported.
+func (r *record) note(format string, args ...any) {
+	r.notes = append(r.notes, fmt.Sprintf("line %d: ", r.Line)+fmt.Sprintf(format, args...))
+}
+
 // leaveOut adds a note on why a text of the row is not imported.
 func (r *record) leaveOut(text, reason string) {
 	r.account(text)
-	r.table.Note("line %d: %.60q is left out, because %s", r.Line, text, reason)
+	r.note("%.60q is left out, because %s", text, reason)
 }
 
 // audit returns the parts of the row's cells that have not been accounted for.
 func (r *record) audit() (missing []remark) {
-	accounted := strings.Join(r.accounted, "\n")
 	var known words
 	for _, c := range r.auditedColumns {
 		cell := linkAfter.ReplaceAllString(r.At(c.index), "")
-		if _, isFlag := readFlag(cell); isFlag || strings.Contains(accounted, cell) {
+		if _, isFlag := readFlag(cell); isFlag || cell == "" || slices.Contains(r.accounted, cell) {
 			continue
 		}
 		if known == nil {
-			known = r.accountedWords()
+			known = termsOf(strings.Join(r.accounted, " "))
 		}
 		if text := unknownPart(cell, known); text != "" {
 			missing = append(missing, remark{c, r.Line, text})
@@ -43,9 +48,14 @@ func (r *record) audit() (missing []remark) {
 	return missing
 }
 
-func (r *record) accountedWords() (all words) {
-	for _, text := range r.accounted {
-		all = append(all, wordsOf(strings.ToLower(text))...)
+// termsOf returns the words and the email addresses in a text. An address stays whole, so it cannot account for the name in it.
+func termsOf(text string) (all words) {
+	for part := range strings.FieldsSeq(strings.ToLower(text)) {
+		if strings.Contains(part, "@") {
+			all = append(all, emailInText.FindAllString(part, -1)...)
+			part = withoutEmails(part)
+		}
+		all = append(all, wordsOf(part)...)
 	}
 	return all
 }
@@ -53,7 +63,7 @@ func (r *record) accountedWords() (all words) {
 // unknownPart returns a text without the known words at its ends, or "" if no other word says anything.
 func unknownPart(text string, known words) string {
 	unknown := func(text string) words {
-		return slices.DeleteFunc(wordsOf(strings.ToLower(text)), func(word string) bool { return slices.Contains(known, word) })
+		return slices.DeleteFunc(termsOf(text), func(word string) bool { return slices.Contains(known, word) })
 	}
 	if unknown(text).only(weddingWords, ceremonyWords, receptionWords, supplierWords, nameParticles, nobodyWords) {
 		return ""
@@ -71,6 +81,6 @@ func unknownPart(text string, known words) string {
 // noteMargin reports the text beside the table, which may be a legend or a remark on the row.
 func (r *record) noteMargin() {
 	if text := r.Margin(); text != "" {
-		r.margin = append(r.margin, table.Quote(text, r.Line))
+		r.strays = append(r.strays, table.Quote(text, r.Line))
 	}
 }

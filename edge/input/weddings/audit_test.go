@@ -1,6 +1,7 @@
 package weddings_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/csv"
 	"encoding/json"
@@ -38,11 +39,7 @@ func TestNoWordIsDroppedSilently(t *testing.T) {
 			}
 			column := random.IntN(len(row))
 			row[column] = fmt.Sprintf(forms[random.IntN(len(forms))], row[column])
-			var file strings.Builder
-			if err := csv.NewWriter(&file).WriteAll(rows); err != nil {
-				t.Fatal(err)
-			}
-			table, err := weddings.Inspect([]byte(file.String()), o)
+			table, err := weddings.Inspect(writeCSV(t, rows), o)
 			if err != nil || leavesOut(table, line, column) {
 				continue
 			}
@@ -55,6 +52,45 @@ func TestNoWordIsDroppedSilently(t *testing.T) {
 	if checked < 200 {
 		t.Errorf("only %d edits were in a part that is imported", checked)
 	}
+}
+
+// A row with a single text is a heading, a remark or a wedding. Whichever it is, and even if it looks like a placeholder, it is shown.
+func TestNoRowIsDroppedSilently(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(3, 4))
+	o := untidy
+	o.Answers, o.Lenient = map[string]string{"guesses": "yes"}, true
+	for _, s := range readSamples(t) {
+		for _, text := range slices.Repeat([]string{"Zorblax", "To be confirmed"}, 3) {
+			rows := readCSV(s.file)
+			if len(rows) < 2 {
+				break
+			}
+			row := make([]string, len(rows[0]))
+			column := random.IntN(len(row))
+			if text != "Zorblax" { // in any other column, it only says that a value is not known
+				column = 0
+			}
+			row[column] = text
+			file := writeCSV(t, slices.Insert(rows, 1+random.IntN(len(rows)), row))
+			table, err := weddings.Inspect(file, o)
+			if err != nil || len(table.Skipped) > 0 && column > 0 { // the row may belong to a wedding that is left out
+				continue
+			}
+			if !strings.Contains(everythingIn(t, table), text) {
+				t.Errorf("%s: the row %q is neither imported nor reported", s.name, row)
+			}
+		}
+	}
+}
+
+func writeCSV(t *testing.T, rows [][]string) []byte {
+	t.Helper()
+	var file bytes.Buffer
+	if err := csv.NewWriter(&file).WriteAll(rows); err != nil {
+		t.Fatal(err)
+	}
+	return file.Bytes()
 }
 
 // readCSV returns the rows of a file whose cells are separated by commas, and nil for any other file.
@@ -113,9 +149,13 @@ func TestNotesQuoteWhatIsNotImported(t *testing.T) {
 		"nothing about the missing cells of a short row": {
 			"Couple,Date,Venue,Florist\nIda & Bo,2027-05-08,\"Oak Barn, 2pm\"\n", "",
 		},
+		"a surname that is only in an address": {
+			"Project,Date,First name,Last name,Client email\nIda & Bo,2027-05-08,Ida,Berg,ida.berg@example.com\n",
+			`these parts of the column "Last name" are not imported: "Berg" in line 2`,
+		},
 		"the margin": {
 			"Couple,Date,,,\nIda & Bo,2027-05-08,,,ask Mia\n",
-			`the text beside the table is not imported: "ask Mia" in line 2`,
+			`the text beside or between the weddings is not imported: "ask Mia" in line 2`,
 		},
 		"nothing in a file that is read whole": {
 			"Couple,Date,Venue,Florist\nIda & Bo,2027-05-08,Oak Barn,Rosa <rosa@example.com> - deposit paid\n", "",

@@ -188,6 +188,7 @@ func (l *layout) confirmBlocks() {
 	if answer == "" {
 		l.waiting = "it is not clear how the file is arranged"
 	}
+	l.table.Note("the cells are sorted into columns such as %q and %q; amounts, and the titles within a wedding, are not imported", blockTitles.name, blockTitles.note)
 	for _, c := range l.columns {
 		if field := blockFields[c.Title]; field != "" && !c.Chosen {
 			c.Field, c.Chosen = field, true

@@ -70,7 +70,7 @@ func (c *column) examples() string {
 	}
 	var some []string
 	for _, cell := range c.cells {
-		if text := fmt.Sprintf("%.30s", cell.Words()); text != "" && !slices.Contains(some, text) {
+		if text := table.Shorten(cell.Words(), 30); text != "" && !slices.Contains(some, text) {
 			some = append(some, text)
 		}
 		if len(some) == limit {

@@ -140,7 +140,7 @@ func (r *record) coupleAddresses(couple string) []string {
 	}
 	for _, email := range all {
 		if mayBeRelatives(email, wordsOf(couple)) {
-			r.table.Note("line %d: %.60s is taken as the couple's address, although it has another first name", r.Line, email)
+			r.note("%.60s is taken as the couple's address, although it has another first name", email)
 		}
 	}
 	return all

@@ -55,6 +55,7 @@ func (r *record) readInto(w *wedding, first bool) {
 	r.account(row.Facts.Couple, row.Facts.Place)
 	r.account(slices.Concat(found.partners, addresses, w.doubts.texts())...)
 	w.remarks = append(w.remarks, r.audit()...)
+	w.notes = append(w.notes, r.notes...)
 }
 
 // identify gives a wedding the ID in its first row. One that has none needs a couple, unless other rows name it.

@@ -36,8 +36,8 @@ func (r *reader) noteUnread() {
 			titles = append(titles, c.brief())
 		}
 	}
-	if len(r.margin) > 0 {
-		r.table.Note("the text beside the table is not imported: %s", table.List(r.margin))
+	if len(r.strays) > 0 {
+		r.table.Note("the text beside or between the weddings is not imported: %s", table.List(r.strays))
 	}
 	if !r.options.Basic && r.lacksDates() && r.waiting == "" {
 		r.table.Note("no column has the date, so new weddings get none")

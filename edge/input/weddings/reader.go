@@ -32,7 +32,7 @@ type reader struct {
 	month    string   // the latest value in a column of months
 	forgiven []error
 
-	margin []string // see noteMargin
+	strays []string // the quoted text beside the table, and in rows without a wedding
 
 	statusHeadings bool // a heading so far has been a status
 }
@@ -103,6 +103,7 @@ func (r *reader) readInto(t *Table) (wrong []error) {
 
 func (r *reader) keep(w *wedding, t *Table) {
 	t.Rows = append(t.Rows, w.Row)
+	r.table.Notes = append(r.table.Notes, w.notes...)
 	if r.withheld {
 		return
 	}

@@ -43,7 +43,10 @@ func (c *column) hasOwnSubject() bool {
 func (r *record) readRemarks(w *wedding, suppliers []candidate) (all doubts) {
 	for _, c := range r.remarkColumns {
 		text := r.At(c.index)
-		if !strings.ContainsFunc(text, unicode.IsLetter) || !table.IsName(text) {
+		if c.prose { // "TBC" can be a whole remark
+			text = r.Written(c.index)
+		}
+		if !strings.ContainsFunc(text, unicode.IsLetter) || !c.prose && !table.IsName(text) {
 			continue
 		}
 		_, isFlag := readFlag(text)

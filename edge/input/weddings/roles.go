@@ -34,6 +34,12 @@ func roleIn(title string) string {
 	if w := wordsOf(title); len(parts) > 4 && tradeOf(w) != nil {
 		says = func(part string) bool { return tradeOf(wordsOf(part)) != nil }
 	}
+	for i, part := range slices.Backward(parts) {
+		if wordsOf(part).are(supplierWords, groupWords) && isTrade(strings.Join(parts[i+1:], " ")) { // "Vendor team" above "Florist"
+			parts = parts[i+1:]
+			break
+		}
+	}
 	for len(parts) > 0 && !says(parts[0]) {
 		parts = parts[1:]
 	}
@@ -45,6 +51,8 @@ func roleIn(title string) string {
 	}
 	return ""
 }
+
+var groupWords = vocabularyOf("team")
 
 // isRole reports whether a cell says what someone does at a wedding.
 func isRole(text string) bool {

@@ -20,6 +20,7 @@ type record struct {
 	hours12     bool               // the row uses the 12-hour clock, whatever the others do
 	timeless    bool               // the time of day is left out
 	accounted   []string           // see account
+	notes       []string           // see note
 	waiting     string             // why the row is left out until a question is answered
 }
 
@@ -31,7 +32,9 @@ func (r *reader) add(row *record) {
 		return
 	}
 	if heading := row.asHeading(); heading != "" {
-		if !row.IsBlank() {
+		if row.IsBlank() {
+			r.strays = append(r.strays, table.Quote(heading, row.Line))
+		} else {
 			r.table.Doubt(row.Line, "%.40q has no details, so it is read as a heading and skipped", heading)
 		}
 		r.heading = heading
@@ -65,12 +68,13 @@ func (r *reader) add(row *record) {
 	w.mistakes = append(w.mistakes, row.Errors...)
 }
 
-// addRemarks reads a row that has only a remark, which is about the wedding above it.
+// addRemarks reads a row that has only remarks, which are about the wedding above it.
 func (r *reader) addRemarks(row *record) {
 	if w := r.last; w != nil && w.skipped == "" && r.rowParty() == nil {
 		w.doubts.add(row.readRemarks(w, w.suppliers)...)
-	} else if text := row.FirstText(); text != "" {
-		r.table.Note("line %d: %.80q is not imported", row.Line, text)
+	}
+	if text := row.AllText(); table.IsName(text) {
+		r.strays = append(r.strays, table.Quote(text, row.Line))
 	}
 }
 
@@ -123,7 +127,7 @@ func (r *record) isTotal() bool {
 	}
 	w := wordsOf(cmp.Or(label, r.FirstText()))
 	sums := slices.ContainsFunc(w, func(word string) bool { return slices.Contains(totals, word) }) || slices.Contains(totals, table.Plain(label))
-	return sums && !isDate(r.Cell("date")) && r.Text("start") == ""
+	return sums && !isDate(r.Cell("date")) && (label == "" || r.Text("start") == "")
 }
 
 // asHeading returns the text of a row that only names a group of the others, such as a month, and "" for other rows.
@@ -134,7 +138,7 @@ func (r *record) asHeading() string {
 	case r.options.Basic || text == "":
 		return ""
 	case r.IsBlank():
-		if r.At(0) != text { // a remark on the row above
+		if r.Written(0) != text && !r.startsTable(text) { // a remark on the row above
 			return ""
 		}
 		return text
@@ -147,6 +151,12 @@ func (r *record) asHeading() string {
 		return text
 	}
 	return ""
+}
+
+// startsTable reports whether a text is in the first column that has a title. A sheet may leave an empty margin before it.
+func (r *record) startsTable(text string) bool {
+	first := slices.IndexFunc(r.columns, func(c *column) bool { return c.Title != "" })
+	return first >= 0 && r.Written(first) == text
 }
 
 // forgive runs a check of a cell that its row can do without. If the options allow it, the cell is left out.

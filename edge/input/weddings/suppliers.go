@@ -170,7 +170,7 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	s.Name = cmp.Or(s.Name, s.Email)
 	unrated := p.status != nil && r.openStatus(p.status) == "" && p.status.filled
 	if unrated && s.Email != "" && s.isHired() {
-		r.table.Note("line %d: %.40s is added, although the column %.40q is empty", r.Line, s.Name, p.status.Title)
+		r.note("%.40s is added, although the column %.40q is empty", s.Name, p.status.Title)
 	}
 	if s.Name == "" || p.venue && s.Email == "" {
 		return s, false

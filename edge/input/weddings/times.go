@@ -130,7 +130,8 @@ func (r *record) readEnd(start when, from time.Time, zone *time.Location) string
 		value, to, err = r.withNamedOffset(end, zone).in(zone)
 	}
 	endsAtStart := start.hasClock && to.Equal(from)
-	if err == nil && endsAtStart && !r.options.Basic { // how programs export a missing end
+	allDay := !start.hasClock && end.clock == 0 && end.hasClock && end.offset == nil
+	if err == nil && (endsAtStart || allDay) && !r.options.Basic { // how programs export a missing end
 		return ""
 	}
 	earlierTime := start.hasClock && end.hasClock && !to.After(from)

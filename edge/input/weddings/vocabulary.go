@@ -39,7 +39,7 @@ var (
 		inhaber* eigenaar madre padre padres hermana hermano padrino madrina testigo* testimon* genitori mamma sorella fratello moeder vader
 		ouders zus broer familie getuige* ceremoniemeester`)
 	// asideWords name things that are not the wedding, and that decide nothing about it.
-	asideWords = vocabularyOf(`pay* paid unpaid deposit* retainer balance invoic* bill* fee fees feedback price* cost* budget* total amount due tax
+	asideWords = vocabularyOf(`pay* paid unpaid pif deposit* retainer balance invoic* bill* fee fees feedback price* cost* budget* total amount due tax
 		commission quote package* inquir* enquir* created creation added updated modified edited timestamp submit submitted submission received sent
 		source hear last_activity last_contact* last_seen last_login last_touch* last_spoke* next follow birth* dob anniversary engagement rehearsal
 		meeting consult* call tasting trial fitting visit tour walkthrough deadline reminder expir* close closed rsvp marital newsletter marketing

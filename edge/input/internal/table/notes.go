@@ -16,7 +16,17 @@ func (t *Table) Doubt(line int, format string, args ...any) {
 }
 
 // Quote names a text and its line, as an item of a [List].
-func Quote(text string, line int) string { return fmt.Sprintf("%.80q in line %d", text, line) }
+func Quote(text string, line int) string {
+	return fmt.Sprintf("%q in line %d", Shorten(text, 80), line)
+}
+
+// Shorten cuts a text after some characters, and marks the cut with an ellipsis.
+func Shorten(text string, characters int) string {
+	if short := fmt.Sprintf("%.*s", characters, text); short != text {
+		return short + "…"
+	}
+	return text
+}
 
 // Listed limits the items that one sentence names.
 const Listed = 12
