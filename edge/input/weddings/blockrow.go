@@ -64,13 +64,13 @@ func (b *blockRow) addFact(label words, text string) bool {
 		return len(label.without()) == 0 || label.has(in...) && !label.has(asideWords)
 	}
 	aboutStart := about(ceremonyWords, timeWords, startWords, dateWords) && !label.has(arrivalWords)
-	d := parseDateCell(text)
-	startsWithDay := d.day != "" && strings.HasPrefix(text, d.day) // unlike "updated 12 May"
+	day := findDay(text)
+	startsWithDay := day != "" && strings.HasPrefix(text, day) // unlike "updated 12 May"
 	switch {
 	case b.couple == "":
 		b.couple = text
 	case b.date == "" && about(dateWords, weddingWords) && (startsWithDay || isDateText(text)):
-		b.addDate(text, d)
+		b.addDate(text, day)
 	case b.clock == "" && aboutStart && isCeremonyTime(text):
 		b.clock = clockIn(text)
 	case b.venue == "" && label.are(venueWords), b.venue == "" && about(venueWords, receptionWords) && mayBeVenue(text):
@@ -90,12 +90,13 @@ func (b *blockRow) addFact(label words, text string) bool {
 func mayBeVenue(text string) bool { return isPlainName(text) && !wordsOf(text).has(supplierWords) }
 
 // addDate takes the date from a text, and also the time. The rest of the text is a remark.
-func (b *blockRow) addDate(text string, d dateCell) {
+func (b *blockRow) addDate(text, day string) {
 	if isDateText(text) {
 		b.date = text
 		return
 	}
-	b.date = d.day
+	d := parseDateCell(text, day)
+	b.date = day
 	b.clock = cmp.Or(b.clock, d.clock)
 	for _, s := range append(d.segments, d.emails...) {
 		b.note = joinRemarks(b.note, s)
@@ -132,15 +133,12 @@ func (b *blockRow) person(l line) *blockRow {
 	if role.are(venueWords) {
 		b.addFact(nil, parseEntry(p.name).name)
 	}
-	unnamed := p.name == "" && !isRole(p.role) && !role.has(bystanderWords)
-	onlyAddresses := p.name == "" && role.without(mobileWords).are(emailWords, contactWords, phoneWords)
-	if isCoupleRole(p.role) || onlyAddresses || unnamed && sharesName(p.email, b.couple) {
+	bystander := role.has(bystanderWords) && !role.has(emailWords) // in "Email / mob", it is not the mother of the bride
+	unnamed := p.name == "" && !isRole(p.role) && !bystander
+	if isCoupleRole(p.role) || unnamed && sharesName(p.email, b.couple) {
 		p.role = "Couple"
 	}
 	return p
 }
-
-// mobileWords would otherwise mean the mother of the bride.
-var mobileWords = vocabularyOf("mob")
 
 func joinRemarks(first, second string) string { return strings.TrimPrefix(first+"; "+second, "; ") }

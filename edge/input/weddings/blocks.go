@@ -34,7 +34,7 @@ func arrangeBlocks(rows []table.Row) []table.Row {
 			head.addFacts(l.texts)
 			all = append(all, head)
 			blocks++
-		case head == nil, afterGap && beforeBlock: // it may say that the following weddings are off
+		case head == nil, afterGap && beforeBlock && !isPersonRow(l.texts): // it may say that the following weddings are off
 			all = append(all, &blockRow{line: l.number, couple: strings.Join(l.texts, " ")})
 		case isTitleRow(l.texts):
 		case isPersonRow(l.texts):

@@ -34,8 +34,8 @@ var (
 	movedWords = vocabularyOf(`resched* moved_to moving_to pushed_to pushed_back new_date date_change* verlegt neuer_termin neues_datum decale
 		decalee nouvelle_date nueva_fecha fecha_nueva nuova_data spostat* verplaatst nieuwe_datum`)
 	// movedHereWords say that the row already has the new date.
-	movedHereWords = vocabularyOf(`moved_from rescheduled_from postponed_from originally verschoben_vo* verlegt_vo* ursprung* initialement
-		aplazada_de* rinviato_da* rinviata_da* verplaatst_van`)
+	movedHereWords = vocabularyOf(`moved_from rescheduled_from postponed_from originally verschoben_von verschoben_vom verlegt_von verlegt_vom ursprung* initialement
+		aplazada_de aplazada_del aplazada_desde rinviato_da rinviato_dal rinviata_da rinviata_dal verplaatst_van`)
 	marryWords = vocabularyOf(`married marrying heiraten marient casan sposano trouwen`)
 	// policyWords show that a text speaks of cancelling, and not of a wedding that is cancelled.
 	policyWords = vocabularyOf(`policy insurance request* risk pending terms gratis free kostenlos kostenfrei *frist *versicherung`)

@@ -25,17 +25,11 @@ type dateCell struct {
 	segments   []string // the others, in their order
 }
 
-// parseDateCell takes a cell apart. Its day is "" if it does not have exactly one date.
-func parseDateCell(text string) (d dateCell) {
-	if hasDigit(text) {
-		d.day = findDay(text)
-	}
+// parseDateCell takes apart a cell in which a date has been found.
+func parseDateCell(text, day string) dateCell {
+	d := dateCell{day: day}
 	d.emails = emailInText.FindAllString(text, -1)
-	rest := withoutEmails(text)
-	if d.day != "" {
-		rest = strings.Replace(rest, d.day, "|", 1)
-	}
-	rest = withoutPhones(rest)
+	rest := withoutPhones(strings.Replace(withoutEmails(text), day, "|", 1))
 	timed := ceremonySegment(rest)
 	d.clock = clockIn(timed)
 	for _, s := range segmentsOf(rest) {
@@ -55,14 +49,18 @@ func parseDateCell(text string) (d dateCell) {
 	return d
 }
 
-// hasDayAmong reports whether a text has a date and something else.
-func hasDayAmong(text string) bool {
-	if !hasDigit(text) || isDateText(text) || lacksYear(text) {
-		return false
+// dayAmong returns the date in a text that also has something else, and "" for any other text.
+func dayAmong(text string) string {
+	if !hasDigit(text) || strings.Contains(text, rangeArrow) || isWholeDate(text) {
+		return ""
 	}
-	day := findDay(text)
-	return day != "" && day != text
+	if day := findDay(text); day != text {
+		return day
+	}
+	return ""
 }
+
+func isWholeDate(text string) bool { return isDateText(text) || lacksYear(text) }
 
 // unpackDates takes apart the cells of the first column that has the weddings' dates among other things.
 func (l *layout) unpackDates() {
@@ -92,7 +90,8 @@ func (l *layout) mixesCoupleAndDate(c *column) bool {
 		return false
 	}
 	return c.share(func(text string) bool {
-		return (twoNames.MatchString(text) || hyphenated.MatchString(text)) && hasDayAmong(text) && !strings.HasPrefix(text, findDay(text))
+		namesTwo := twoNames.MatchString(text) || hyphenated.MatchString(text)
+		return namesTwo && !strings.HasPrefix(text, dayAmong(text))
 	}) >= 0.5
 }
 
@@ -102,19 +101,21 @@ func (c *column) mixesDate() bool {
 	if !titled || c.isAboutSupplier() || c.Chosen && c.Field != "date" {
 		return false
 	}
-	isOdd := func(text string) bool {
-		return !strings.Contains(text, rangeArrow) && hasDayAmong(text) && strings.HasPrefix(text, findDay(text))
-	}
-	return c.share(isOdd) > 0 && (c.kind == dates || c.share(func(text string) bool { return findDay(text) != "" }) >= 0.5)
+	odd := c.share(func(text string) bool {
+		day := dayAmong(text)
+		return day != "" && strings.HasPrefix(text, day)
+	})
+	return odd > 0 && (c.kind == dates || c.known == "date" || odd+c.share(isWholeDate) >= 0.5)
 }
 
 // dateSplitter returns the function that takes a date's cell apart. The cell keeps the couple if withCouple is set, and otherwise the date.
 func dateSplitter(withCouple, wantsVenue bool) func(string) (string, []table.Detail) {
 	return func(text string) (kept string, found []table.Detail) {
-		d := parseDateCell(text)
-		if !hasDayAmong(text) || !withCouple && !strings.HasPrefix(text, d.day) { // "held until 31 May" is not the wedding's date
+		day := dayAmong(text)
+		if day == "" || !withCouple && !strings.HasPrefix(text, day) { // "held until 31 May" is not the wedding's date
 			return text, nil
 		}
+		d := parseDateCell(text, day)
 		add := func(label, value string) {
 			if value != "" {
 				found = append(found, table.Detail{Label: label, Value: value})

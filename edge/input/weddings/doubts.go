@@ -158,7 +158,7 @@ func (r *reader) askIfBooked(d doubtful, subject string, q Question) string {
 	q.ID = d.id
 	q.subject = subject
 	q.Text = "The file says " + subject + ". " + q.Text
-	q.Later += ", because the file says " + subject
+	q.Later = "the file says " + subject + ", so " + q.Later
 	q.guess = d.guess
 	if !q.accepts(q.guess) {
 		q.guess = answerSkip
@@ -171,7 +171,7 @@ func (r *reader) askIfBooked(d doubtful, subject string, q Question) string {
 
 var (
 	weddingQuestion = Question{
-		Text: "Is this a wedding that takes place?", Later: "a wedding is left out",
+		Text: "Is this a wedding that takes place?", Later: "such a row is left out",
 		Choices: []Choice{
 			{planned, "The wedding is booked"},
 			{postponed, "The wedding is postponed"},
@@ -180,7 +180,7 @@ var (
 		},
 	}
 	supplierQuestion = Question{
-		Text: "Is this supplier booked?", Later: "a supplier is left out",
+		Text: "Is this supplier booked?", Later: "such a supplier is left out",
 		Choices: []Choice{{planned, "The supplier is booked; send the details"}, {answerSkip, "Leave the supplier out"}},
 	}
 )

@@ -28,6 +28,9 @@ const dayTokens = 6
 
 // findDay returns the only date that a text has outside of brackets, or "".
 func findDay(text string) (found string) {
+	if !hasDigit(text) {
+		return ""
+	}
 	text = bracketed.ReplaceAllString(withoutEmails(text), "|")
 	tokens := token.FindAllStringIndex(text, maxWords)
 	for i := 0; i < len(tokens); i++ {
@@ -58,7 +61,7 @@ func isBareDay(text string) bool {
 }
 
 // clockInText matches what can only be a time of day.
-var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d\d?:\d\d[ap]|\d\d?[:.h]\d\d(?: ?h|u)?|\d\d? ?h|(?:ore|alle|las|um|om|h) \d\d?(?:[:.]\d\d)?(?: uhr| uur)?|noon)\b`)
+var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d\d?:\d\d[ap]|\d\d?[:.h]\d\d(?: ?h|u)?|\d\d? ?h|(?-i:ore|alle|las|um|om|h) \d\d?(?:[:.]\d\d)?(?: uhr| uur)?|noon)\b`)
 
 // clockIn returns the time of day in a text that has exactly one and no other number, and "" otherwise.
 func clockIn(text string) string {

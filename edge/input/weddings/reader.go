@@ -31,8 +31,7 @@ type reader struct {
 	heading  string   // the latest heading, such as "Enquiries"
 	month    string   // the latest value in a column of months
 	forgiven []error
-
-	strays []string // the quoted text beside the table, and in rows without a wedding
+	strays   []string // the quoted text beside the table, and in rows without a wedding
 
 	statusHeadings bool // a heading so far has been a status
 }

@@ -89,7 +89,7 @@ func (r *record) weigh(c *column, text string, firstRow bool, suppliers []candid
 	}
 	doubted = map[*candidate]string{}
 	// The row may already say what the remark does: the new date, or that the wedding is booked whatever became of an invoice.
-	outdated := wordsOf(text).has(movedHereWords) || c.hasOwnSubject() && stateOf(r.Text("status")) == planned
+	outdated := namesOldDate(text) || c.hasOwnSubject() && stateOf(r.Text("status")) == planned
 	for _, w := range clausesOf(text) {
 		named, namesOthers := mentioned(w, suppliers)
 		namesOnlyKind := len(named) == 0 && r.rowParty() != nil && w.are(supplierWords) // the row's supplier is "the vendor"
@@ -115,6 +115,12 @@ func (r *record) weigh(c *column, text string, firstRow bool, suppliers []candid
 		}
 	}
 	return wedding, doubted
+}
+
+// namesOldDate reports whether a remark says from which date a wedding has moved.
+func namesOldDate(text string) bool {
+	w := wordsOf(text)
+	return w.has(movedHereWords) && (hasDigit(text) || slices.ContainsFunc(w, table.IsMonth))
 }
 
 // graver returns the more cautious of two guesses. The first may be "".

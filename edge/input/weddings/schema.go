@@ -70,6 +70,7 @@ func schemaFor(o Options, refine func(*table.Table)) table.Schema {
 	s.Refine = refine
 	if !o.Exact {
 		s.Suggest = suggestFields
+		s.NamesPerson = isTrade
 		s.Arrange = arrangeBlocks
 	}
 	s.Several = []string{supplierName, supplierRole, supplierEmail, supplierPhone, supplierStatus, coupleEmail, bookedFlag, cancelledFlag, postponedFlag, advice, details}

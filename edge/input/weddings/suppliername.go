@@ -20,12 +20,11 @@ func isSuppliersName(s Supplier, p *party) bool {
 	if w.has(providerWords) || w.has(bystanderWords) && !isProperName(s.Name) {
 		return false
 	}
-	if first, _, _ := strings.Cut(s.Name, " "); smallWords(first) > 0 && s.Name != strings.ToLower(s.Name) { // "asked Rosa"
-		return false
+	if s.Name != strings.ToLower(s.Name) { // "asked Rosa" and "Her own"
+		return hasDigit(s.Name) || smallWords(s.Name) == 0
 	}
-	uncapitalized := p.name.capitalized && s.Name == strings.ToLower(s.Name)
-	mayBeFullName := len(w) == 2 && len(w.without(remarkWords)) == 2
-	return !uncapitalized || mayBeFullName
+	mayBeFullName := len(w) == 2 && len(w.without(remarkWords)) == 2 && tradeOf(w) == nil
+	return !p.name.capitalized || mayBeFullName
 }
 
 // hasPreamble reports whether a supplier's name has ordinary words before the part that her address has, as in "Hoping for Rosa".

@@ -124,7 +124,6 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	s := candidate{Supplier: Supplier{Role: role}, id: cmp.Or(p.name, p.email).id, line: r.Line}
 	cell := cmp.Or(r.at(p.company), r.personIn(p))
 	var remarks []string
-	shared := false // she shares her cell with others, and it does not say what she does
 	switch {
 	case r.export: // it has nothing but the name
 		s.Name = cell
@@ -139,24 +138,7 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 		if !ok {
 			return s, false
 		}
-		s.Name, s.Email, s.Phone = e.name, e.email, e.phone
-		s.Role = cmp.Or(role, e.role)
-		if r.item != nil && p.email == nil { // the title cannot be the role of each entry
-			s.Role = cmp.Or(e.role, role)
-			s.id += "." + table.Plain(e.email)
-			shared = e.role == ""
-		}
-		r.account(e.role)
-		remarks = append(remarks, e.remarks...)
-		if remark := cutRemark(&s.Role); isTrade(remark) && !isTrade(s.Role) { // "Vendor - Florist"
-			r.account(s.Role)
-			s.Role = remark
-		} else {
-			remarks = append(remarks, remark)
-		}
-		if e.name+e.email+e.phone == "" && len(e.remarks) == 0 { // "TBC" beside an address is not a booking
-			remarks = append(remarks, r.openStatus(p.name))
-		}
+		remarks = r.takeEntry(&s, e, p)
 	}
 	remarks = append(remarks, r.readAddresses(p, &s.Supplier)...)
 	r.readSupplierStatus(p, &s, remarks)
@@ -164,8 +146,8 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	if typed && !isSuppliersName(s.Supplier, p) {
 		s.doubts.add(r.doubt(s.id, s.Name, answerSkip))
 	}
-	if shared {
-		s.doubts.add(r.doubt(s.id, cell, guessHired(s.Name != "")))
+	if s.Name == "" && s.Email != "" && s.isHired() {
+		r.note("%.60s is added without a name", s.Email)
 	}
 	s.Name = cmp.Or(s.Name, s.Email)
 	unrated := p.status != nil && r.openStatus(p.status) == "" && p.status.filled
@@ -178,6 +160,31 @@ func (r *record) readSupplier(p *party, role string) (candidate, bool) {
 	r.account(s.Name, s.Role, s.Email, s.Phone, r.at(p.status))
 	r.account(remarks...)
 	return s, true
+}
+
+// takeEntry gives a supplier what her cell says, and returns its remarks.
+func (r *record) takeEntry(s *candidate, e entry, p *party) (remarks []string) {
+	s.Name, s.Email, s.Phone = e.name, e.email, e.phone
+	r.account(e.role)
+	s.Role = cmp.Or(s.Role, e.role)
+	if sharesCell := r.item != nil && p.email == nil; sharesCell { // the title cannot be the role of each entry
+		s.Role = cmp.Or(e.role, s.Role)
+		s.id += "." + table.Plain(e.email)
+		if e.role == "" {
+			s.doubts.add(r.doubt(s.id, r.at(p.name), guessHired(e.name != "")))
+		}
+	}
+	remarks = e.remarks
+	if remark := cutRemark(&s.Role); isTrade(remark) && !isTrade(s.Role) { // "Vendor - Florist"
+		r.account(s.Role)
+		s.Role = remark
+	} else {
+		remarks = append(remarks, remark)
+	}
+	if e.name+e.email+e.phone == "" && len(e.remarks) == 0 { // "TBC" beside an address is not a booking
+		remarks = append(remarks, r.openStatus(p.name))
+	}
+	return remarks
 }
 
 // readEntry takes a supplier's cell apart. It reports false if the cell is left out.

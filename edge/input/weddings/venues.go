@@ -111,10 +111,12 @@ func readVenue(text string) venue {
 		v.email = v.name[at[0]:at[1]]
 		v.name = trimmed(withoutPhones(v.name[:at[0]]))
 	}
-	if timed := ceremonySegment(v.name); timed != "" {
+	timed := ceremonySegment(v.name)
+	mayBeHouseNumber := withoutClock(timed) != "" && !strings.ContainsAny(strings.ToLower(clockIn(timed)), ":mu")
+	if timed != "" && !mayBeHouseNumber {
 		before, after, _ := strings.Cut(v.name, timed)
 		v.clock = clockIn(timed)
-		v.name = cmp.Or(trimmed(before), withoutClock(timed), trimmed(after))
+		v.name = cmp.Or(trimmed(before+withoutClock(timed)), trimmed(after))
 	}
 	if w := wordsOf(v.name); w.has(venueWords) && w.has(nobodyWords) && w.only(venueWords, nobodyWords) { // "venue tbc"
 		v.name = ""

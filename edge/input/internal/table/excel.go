@@ -118,7 +118,7 @@ func (t *Table) readExcel(raw []byte) (_ []Row, err error) {
 
 func (t *Table) noteOtherSheets(w *workbook, read []string) {
 	if others := slices.DeleteFunc(w.GetSheetList(), func(name string) bool { return slices.Contains(read, name) }); len(others) > 0 {
-		t.Note("these sheets are not imported: %.200s; to import one, give its name as the sheet", strings.Join(others, ", "))
+		t.Note("these sheets are not imported: %.200s; to import one, give its name as the sheet, or import it on the Suppliers page if it only lists suppliers", strings.Join(others, ", "))
 	}
 }
 

@@ -105,10 +105,11 @@ func (t *Table) namesGroups(upper, lower Row) bool {
 	return false
 }
 
-// joined returns the header of two rows. A group ends with its merged cell, or else where the next one begins.
+// joined returns the header of two rows. A group ends with its merged cell, or else where the next one begins. An address that
+// follows a title such as "Florist" is about that florist, and not about the whole group.
 func (t *Table) joined(upper, lower Row) Row {
 	header := Row{Line: lower.Line, Cells: make([]Cell, max(len(upper.Cells), len(lower.Cells))), width: lower.width}
-	group := ""
+	group, previous := "", ""
 	afterMerged := map[int]bool{}
 	for _, b := range t.merged {
 		if b.top == upper.Line {
@@ -125,8 +126,14 @@ func (t *Table) joined(upper, lower Row) Row {
 		}
 		if i < len(upper.Cells) && upper.Cells[i].Words() != "" {
 			group = upper.Cells[i].Words()
+			previous = ""
 		} else if title == "" {
 			continue
+		}
+		if !isAddressTitle(title) {
+			previous = title
+		} else if group != "" && t.schema.NamesPerson(previous) {
+			title = previous + " " + title
 		}
 		if title != group {
 			title = strings.TrimSpace(group + " " + title)
@@ -134,6 +141,10 @@ func (t *Table) joined(upper, lower Row) Row {
 		header.Cells[i] = Cell{title, title}
 	}
 	return header
+}
+
+func isAddressTitle(title string) bool {
+	return slices.Contains(strings.Fields(EmailTitles+" "+MobileTitles), Plain(title))
 }
 
 // addUntitled extends the header over a last column that has no title. In CSV, all rows must have as many fields as the header, or

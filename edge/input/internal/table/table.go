@@ -44,6 +44,8 @@ type Schema struct {
 	// Suggest returns the fields that a row's cells may mean as titles, besides those in Titles. It only helps to find
 	// the header. It is optional.
 	Suggest func([]Cell) []string
+	// NamesPerson reports whether a title says who someone is, as "Florist" does and "Name" does not. Suggest requires it.
+	NamesPerson func(title string) bool
 	// Arrange returns a header and the rows below it for a file that is not a table, and nil for any other. It is optional.
 	Arrange func([]Row) []Row
 }
