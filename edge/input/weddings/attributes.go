@@ -91,7 +91,7 @@ func (c *column) namesSupplier() bool {
 }
 
 // doubtsItsSuppliers reports whether a title may mean suppliers who are not booked.
-func (c *column) doubtsItsSuppliers() bool { return mayBeSubstitute(c.words) }
+func (c *column) doubtsItsSuppliers() bool { return mayBeSubstitute(c.name) }
 
 // qualifiesTrade reports whether a title says more about a supplier than what she does, and at which part of the day.
 // In a whole question, only the words that express a doubt count.

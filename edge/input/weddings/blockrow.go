@@ -3,6 +3,7 @@ package weddings
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/input/internal/table"
@@ -10,20 +11,21 @@ import (
 
 // blockRow is a row of the table that a file of blocks becomes.
 type blockRow struct {
-	line                           int
-	couple, date, clock, venue     string
-	role, name, email, phone, note string
-	venueGuessed                   bool // the venue had no label
+	line                       int
+	couple, date, clock, venue string
+	role, name, email, phone   string
+	status, note               string
+	venueGuessed               bool // the venue had no label
 }
 
 var (
-	blockTitles = blockRow{0, "Couple", "Date", "Ceremony time", "Venue", "Role", "Name", "Email", "Phone", "Notes", false}
-	blockFields = map[string]string{"Role": supplierRole, "Name": personName, "Email": supplierEmail, "Phone": supplierPhone}
+	blockTitles = blockRow{0, "Couple", "Date", "Ceremony time", "Venue", "Role", "Name", "Email", "Phone", "Supplier status", "Notes", false}
+	blockFields = map[string]string{"Role": supplierRole, "Name": personName, "Email": supplierEmail, "Phone": supplierPhone, "Supplier status": supplierStatus}
 )
 
 func (b blockRow) row() table.Row {
 	row := table.Row{Line: b.line}
-	for _, text := range []string{b.couple, b.date, b.clock, b.venue, b.role, b.name, b.email, b.phone, b.note} {
+	for _, text := range []string{b.couple, b.date, b.clock, b.venue, b.role, b.name, b.email, b.phone, b.status, b.note} {
 		row.Cells = append(row.Cells, table.Cell{Text: text, Raw: text})
 	}
 	return row
@@ -42,12 +44,17 @@ func (b *blockRow) addFacts(texts []string) {
 	for _, text := range texts {
 		for _, part := range factEnd.Split(text, -1) {
 			part = strings.TrimSpace(part)
-			if part != "" && !b.addFact(wordsOf(label), part) {
+			if part != "" && (!b.addFact(wordsOf(label), part) || !isPlainLabel(label)) {
 				b.note = joinRemarks(b.note, strings.TrimSpace(label+" "+part))
 			}
 		}
 		label = ""
 	}
+}
+
+// isPlainLabel reports whether a label has no word that could qualify its fact, as "Backup venue" has.
+func isPlainLabel(label string) bool {
+	return wordsOf(label).only(coupleWords, nameWords, weddingWords, dateWords, timeWords, startWords, ceremonyWords, riteWords, receptionWords, venueWords)
 }
 
 // mayBeLabel reports whether a cell may be the label of the next, rather than a date, a venue or the couple.
@@ -108,10 +115,17 @@ func isCeremonyTime(text string) bool {
 	return clockIn(text) != "" && withoutClock(text) == ""
 }
 
-// person returns the row about a person of this wedding. The venue's row can complete the wedding's.
-func (b *blockRow) person(l line) *blockRow {
+// person returns the row about a person of this wedding. The venue's row can complete the wedding's. statusAt is the index of
+// the cell with her status, or -1.
+func (b *blockRow) person(l line, statusAt int) *blockRow {
 	p := &blockRow{line: l.number}
 	texts := l.texts
+	if at := slices.Index(l.cells, statusAt); at > 0 {
+		p.status = texts[at]
+		texts = slices.Delete(slices.Clone(texts), at, at+1)
+	} else if statusAt < 0 { // an empty cell would read as a missing tick
+		p.status = answerYes
+	}
 	if !emailInText.MatchString(texts[0]) {
 		p.role = strings.TrimSuffix(texts[0], ":")
 		texts = texts[1:]

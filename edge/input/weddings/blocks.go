@@ -14,17 +14,23 @@ import (
 type line struct {
 	number int
 	texts  []string // without the empty cells
+	cells  []int    // the index of each text's cell
 }
 
 // arrangeBlocks returns a table with a row for each wedding and each of its people, or nil if the file does not consist of blocks.
 func arrangeBlocks(rows []table.Row) []table.Row {
-	if !beginsWithBlock(linesOf(rows[:min(len(rows), blockWithin)])) {
+	read := linesOf
+	if !beginsWithBlock(read(rows[:min(len(rows), blockWithin)])) {
+		read = linesWithHeadings
+	}
+	if !beginsWithBlock(read(rows[:min(len(rows), blockWithin)])) {
 		return nil
 	}
-	lines := linesOf(rows)
+	lines := read(rows)
 	var all []*blockRow
 	var head *blockRow
 	var blocks, people int
+	statusAt := -1
 	for i, l := range lines {
 		afterGap := i == 0 || l.number > lines[i-1].number+1
 		beforeBlock := i+1 < len(lines) && startsBlock(lines[i+1:])
@@ -34,11 +40,13 @@ func arrangeBlocks(rows []table.Row) []table.Row {
 			head.addFacts(l.texts)
 			all = append(all, head)
 			blocks++
+			statusAt = -1
 		case head == nil, afterGap && beforeBlock && !isPersonRow(l.texts): // it may say that the following weddings are off
 			all = append(all, &blockRow{line: l.number, couple: strings.Join(l.texts, " ")})
 		case isTitleRow(l.texts):
+			statusAt = l.statusCell()
 		case isPersonRow(l.texts):
-			all = append(all, head.person(l))
+			all = append(all, head.person(l, statusAt))
 			people++
 		default:
 			head.addFacts(l.texts)
@@ -83,13 +91,14 @@ func (l line) mayBeCaption() bool {
 func linesOf(rows []table.Row) (all []line) {
 	for _, row := range rows {
 		l := line{number: row.Line}
-		for _, c := range row.Cells {
+		for i, c := range row.Cells {
 			text := c.Words()
 			if c.Raw != c.Text && isDate(c) {
 				text = table.DayIn(c, "dmy")
 			}
 			if table.IsName(text) && !slices.Contains(l.texts, text) { // a merged cell repeats its text
 				l.texts = append(l.texts, text)
+				l.cells = append(l.cells, i)
 			}
 		}
 		if len(l.texts) > 0 {
@@ -97,6 +106,33 @@ func linesOf(rows []table.Row) (all []line) {
 		}
 	}
 	return all
+}
+
+// linesWithHeadings is like linesOf, but makes a heading of two lines such as "Bride: Ida" and "Groom: Bo". A line with an address stays too.
+func linesWithHeadings(rows []table.Row) (all []line) {
+	lines := linesOf(rows)
+	for i := 0; i < len(lines); i++ {
+		if i+1 == len(lines) || !lines[i].namesPartner() || !lines[i+1].namesPartner() {
+			all = append(all, lines[i])
+			continue
+		}
+		all = append(all, line{number: lines[i].number, texts: []string{lines[i].texts[1] + " & " + lines[i+1].texts[1]}})
+		for _, partner := range lines[i : i+2] {
+			if len(partner.texts) > 2 {
+				all = append(all, partner)
+			}
+		}
+		i++
+	}
+	return all
+}
+
+// namesPartner reports whether a line has a role such as "Bride", one name, and otherwise only addresses.
+func (l line) namesPartner() bool {
+	if len(l.texts) < 2 || !isCoupleRole(l.texts[0]) || !isProperName(l.texts[1]) || twoNames.MatchString(l.texts[1]) {
+		return false
+	}
+	return !slices.ContainsFunc(l.texts[2:], func(text string) bool { return withoutAddresses(text) != "" })
 }
 
 // dateWithin is the number of lines, from a block's heading on, among which its date is. Those about the couple's family do not count.
@@ -176,6 +212,16 @@ func isTitleRow(texts []string) bool {
 		return wordsOf(text).are(typeWords, nameWords, contactWords, emailWords, phoneWords, statusWords, supplierWords)
 	}
 	return len(texts) > 2 && slices.ContainsFunc(texts[1:], isTitle) && !slices.ContainsFunc(texts, emailInText.MatchString)
+}
+
+// statusCell returns the index of the cell in a row of titles that says whether each person is booked, or -1.
+func (l line) statusCell() int {
+	for i, text := range l.texts {
+		if w := wordsOf(text); w.has(statusWords, plannedWords, hiredWords) && !w.has(asideWords) {
+			return l.cells[i]
+		}
+	}
+	return -1
 }
 
 // confirmBlocks asks whether the file is to be read as blocks, and assigns the columns about its people.

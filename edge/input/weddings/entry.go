@@ -51,7 +51,7 @@ func hasName(text string) bool { return parseEntry(text).name != "" }
 // add sorts the parts of a remark into the role and the other remarks.
 func (e *entry) add(remark string) {
 	first, rest, _ := strings.Cut(remark, ", ")
-	if isTrade(first) && leaning(first) == "" && !mayBeSubstitute(wordsOf(first)) {
+	if isTrade(first) && leaning(first) == "" && !mayBeSubstitute(first) {
 		e.role = first
 		remark = rest
 	}
@@ -104,7 +104,7 @@ func cutLabel(name *string) string {
 	label := m[1] + m[2] + m[3]
 	w := wordsOf(label)
 	isRole := isTrade(label) && (len(w) == 1 || !isProperName(label))
-	if isProperName(label) && !isRole && !isKnownStatus(label) && !mayBeSubstitute(w) {
+	if isProperName(label) && !isRole && !isKnownStatus(label) && !mayBeSubstitute(label) {
 		return ""
 	}
 	*name = (*name)[len(m[0]):]

@@ -68,7 +68,7 @@ func (l *layout) strangersBefore(c *column) *column {
 // proposeOwner returns whose the addresses in a free column may be.
 func (l *layout) proposeOwner(c *column) proposal {
 	p := proposal{choices: l.ownersFor(c, supplierEmail)}
-	p.choices = append(p.choices, Choice{coupleEmail, "The couple’s email"}, Choice{"venue", "The venue’s email"}, Choice{supplierName, "The email of another supplier"})
+	p.choices = append(p.choices, Choice{coupleEmail, "The couple’s email"}, Choice{"venue", "The venue’s email"}, Choice{supplierName, "The email of another booked supplier, who is sent the details"})
 	couple := c.likeness(l.coupleColumns()...)
 	stranger := l.strangersBefore(c)
 	resemblesStranger := stranger != nil && c.likeness(stranger) >= 0.5

@@ -46,7 +46,7 @@ func roleIn(title string) string {
 	for len(parts) > 0 && !says(parts[len(parts)-1]) && parts[len(parts)-1] != "van" { // in English, it is no filler
 		parts = parts[:len(parts)-1]
 	}
-	if role := strings.Join(parts, " "); strings.Trim(role, "#0123456789") != "" {
+	if role := strings.Join(parts, " "); strings.Trim(role, "#0123456789") != "" && !wordsOf(role).are(teamWords) {
 		return role
 	}
 	return ""
@@ -90,6 +90,7 @@ func saysMoreThanTrade(w words) bool {
 }
 
 // mayBeSubstitute reports whether a title or a role may mean a supplier who is not booked, as "Backup florist" does.
-func mayBeSubstitute(w words) bool {
-	return w.has(candidateWords, refusedWords, passedOverWords) || w.without(teamWords).has(openWords, oldWords, spareWords)
+func mayBeSubstitute(text string) bool {
+	w := wordsOf(text)
+	return isReserve(text) || w.has(candidateWords, refusedWords, passedOverWords) || w.without(teamWords).has(openWords, oldWords, spareWords)
 }

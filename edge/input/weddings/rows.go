@@ -111,8 +111,12 @@ func (r *reader) weddingOf(row *record) (w *wedding, first bool) {
 	return w, true
 }
 
-// continuesLast reports whether a row may continue the previous wedding: it has the same couple, or none.
+// continuesLast reports whether a row may continue the previous wedding: it has the same couple, or none. In a table with
+// a column for each wedding, a column without a couple belongs to another table below it.
 func (r *reader) continuesLast(couple string) bool {
+	if r.table.Turned && couple == "" {
+		return false
+	}
 	return r.last != nil && (couple == "" || couple == r.last.rows[0].Facts.Couple)
 }
 

@@ -95,7 +95,7 @@ func (r *record) readPerson(p *party, all *people) {
 		unknownRole := anybody && !isTrade(s.Role) || bystanderAsSupplier
 		switch {
 		case r.export:
-		case p.roles != nil && mayBeSubstitute(wordsOf(s.Role)):
+		case p.roles != nil && mayBeSubstitute(s.Role):
 			s.doubts.add(unknownValue(supplierRole, s.Role, answerSkip))
 		case p.roles != nil && isTrade(s.Role) && saysMoreThanTrade(wordsOf(s.Role)):
 			s.doubts.add(unknownValue(supplierRole, s.Role, planned))

@@ -116,7 +116,7 @@ var (
 	// businessWords may accompany a trade, as in "Make-up artist".
 	businessWords = vocabularyOf(`up artist by team maker designer wedding supplier vendor provider 1 2`)
 	// teamWords say which of several booked suppliers is meant, as in "Lead photographer".
-	teamWords = vocabularyOf(`from ext external outside lead head second 2nd nd assistant associate live string evening day bridal freie freier zweit* principal*
+	teamWords = vocabularyOf(`from ext extern* estern* outside lead head second 2nd nd assistant associate live string evening day bridal freie freier zweit* principal*
 		segund* secondo`)
 	// candidateWords mark a supplier who may not be booked.
 	candidateWords = vocabularyOf(`preferred potential suggested recommended favourite favorite choice wahl choix opcion scelta keuze wunsch*

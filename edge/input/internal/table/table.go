@@ -91,6 +91,7 @@ type Table struct {
 	Doubts          []string // like Notes, for values that were left out or interpreted
 	AssumedEncoding bool     // the file was read as Windows-1252 because of Options.Preview
 	Arranged        bool     // the rows are those that [Schema.Arrange] has returned
+	Turned          bool     // the file has its titles in the first column
 	Caption         string   // the text above the header
 	// UsualOrder is dmy or mdy for the dates whose column does not settle their order. [Schema.Refine] may set it.
 	UsualOrder string
@@ -163,8 +164,8 @@ func (t *Table) findRows(rows []Row) error {
 		t.header, t.rows, t.merged, t.Arranged = arranged[0], arranged[1:], nil, true
 		return nil
 	}
-	rows, turned := t.upright(rows)
-	if turned {
+	rows, t.Turned = t.upright(rows)
+	if t.Turned {
 		t.Note("the titles are in the first column, so each further column is read as a line")
 	}
 	at, _ := t.findHeader(rows)
