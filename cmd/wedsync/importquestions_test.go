@@ -51,12 +51,12 @@ func TestSuppliersJoinAPostponedWeddingOnceItHasADate(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	o.withMail()
-	const imports, head = "weddings import - --yes", "ID,Couple,Date,Status,Band,Band email\n"
-	const postponed = head + "w1,Ida & Bo,YEAR-06-19,Postponed,Trio,trio@example.com\n"
+	const imports, head = "weddings import - --yes", "ID,Couple,Date,Status,Band,Band email,Couple email\n"
+	const postponed = head + "w1,Ida & Bo,YEAR-06-19,Postponed,Trio,trio@example.com,ida@example.com\n"
 	if r := o.imports(postponed, server.Import{DryRun: true}); r.Weddings[0].Status != "planned" || r.Weddings[0].Start != "" {
 		t.Errorf("the preview does not show what is stored: %+v", r.Weddings[0])
 	}
-	o.expect(postponed, imports, exitOK, "1 created", "Trio is not added", "deliveries to send: 0")
+	o.expect(postponed, imports, exitOK, "1 created", "Trio is not added", "ida@example.com is left out", "deliveries to send: 0")
 	o.expect(postponed, imports, exitOK, "1 unchanged", "Trio is not added")
 	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), `"items":[]`)
 

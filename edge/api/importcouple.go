@@ -20,8 +20,11 @@ func (im *importer) compareCouple(ctx context.Context, r *ImportedRow, w *weddin
 	wanted := r.addresses
 	r.addresses = nil
 	cell := strings.Join(wanted, ", ")
-	calledOff := r.Status == wedding.Cancelled || r.Status == wedding.Postponed // the import's own change would reach them as news
-	if cell == "" || calledOff || !im.planner || r.imported[coupleCell] == checksum(cell) {
+	if cell == "" || !im.planner || r.imported[coupleCell] == checksum(cell) {
+		return
+	}
+	if r.Status == wedding.Cancelled || r.Status == wedding.Postponed { // the import's own change would reach them as news
+		r.note("the couple's address %s is left out, because the wedding is %s", cell, r.Status)
 		return
 	}
 	if !(Local{im.API, callerOf(ctx)}).reaches(adapter.AddressEmail) {

@@ -77,7 +77,7 @@ func (c *column) examples() string {
 			break
 		}
 	}
-	return fmt.Sprintf("%.60q (%s)", c.Title, strings.Join(some, ", "))
+	return fmt.Sprintf("%q (%s)", table.Shorten(c.Title, 60), strings.Join(some, ", "))
 }
 
 // isFree reports whether the column may still be given a field.

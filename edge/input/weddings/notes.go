@@ -50,7 +50,7 @@ func (r *reader) noteUnread() {
 // brief names a column. It adds some values if the title does not show that they are harmless.
 func (c *column) brief() string {
 	if c.isAside() || c.kind == numbers || c.kind == phones {
-		return fmt.Sprintf("%.40q", c.Title)
+		return fmt.Sprintf("%q", table.Shorten(c.Title, 60))
 	}
 	return c.examples()
 }

@@ -129,9 +129,20 @@ func (r *record) isTotal() bool {
 	if r.options.Basic {
 		return slices.Contains(totals, table.Plain(label)) && r.Text("date")+r.Text("start") == ""
 	}
+	if label == "" && !r.export && r.hasOnlySums() {
+		return true
+	}
 	w := wordsOf(cmp.Or(label, r.FirstText()))
 	sums := slices.ContainsFunc(w, func(word string) bool { return slices.Contains(totals, word) }) || slices.Contains(totals, table.Plain(label))
 	return sums && !isDate(r.Cell("date")) && (label == "" || r.Text("start") == "")
+}
+
+// hasOnlySums reports whether all of the row's values are numbers in columns of numbers.
+func (r *record) hasOnlySums() bool {
+	return r.Text("date")+r.Text("start") == "" && !slices.ContainsFunc(r.columns, func(c *column) bool {
+		text := r.Written(c.index)
+		return text != "" && (c.kind != numbers || !amount.MatchString(text))
+	})
 }
 
 // asHeading returns the text of a row that only names a group of the others, such as a month, and "" for other rows.
@@ -147,7 +158,7 @@ func (r *record) asHeading() string {
 		}
 		return text
 	case r.table.Has("id"):
-		if r.Text("id") == text && (strings.Contains(text, " ") || r.Name() == text) {
+		if r.Text("id") == text && (strings.Contains(text, " ") || r.Name() == text || isMonthName(text)) {
 			return text
 		}
 		return ""
@@ -156,6 +167,9 @@ func (r *record) asHeading() string {
 	}
 	return ""
 }
+
+// isMonthName reports whether a text is a month and nothing else. IDs such as "May-1" have more.
+func isMonthName(text string) bool { return !hasDigit(text) && table.IsMonth(text) }
 
 // startsTable reports whether a text is in the first column that has a title. A sheet may leave an empty margin before it.
 func (r *record) startsTable(text string) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -130,7 +131,8 @@ func (r *record) readEnd(start when, from time.Time, zone *time.Location) string
 		value, to, err = r.withNamedOffset(end, zone).in(zone)
 	}
 	endsAtStart := start.hasClock && to.Equal(from)
-	allDay := !start.hasClock && end.clock == 0 && end.hasClock && end.offset == nil
+	atMidnight := end.hasClock && end.clock%(2*halfDay) == 0 && end.offset == nil
+	allDay := atMidnight && r.isAllDay()
 	if err == nil && (endsAtStart || allDay) && !r.options.Basic { // how programs export a missing end
 		return ""
 	}
@@ -145,6 +147,14 @@ func (r *record) readEnd(start when, from time.Time, zone *time.Location) string
 		return ""
 	}
 	return value
+}
+
+// isAllDay reports whether a calendar's export marks the row as lasting all day, whatever other columns say about the ceremony.
+func (r *record) isAllDay() bool {
+	return slices.ContainsFunc(r.columns, func(c *column) bool {
+		yes, _ := readFlag(r.At(c.index))
+		return yes && c.words.has(wholeDayWords)
+	})
 }
 
 // isDeadline reports whether the dates are a task's due dates. Their time of day is not the ceremony's, if another column has that.
