@@ -156,6 +156,10 @@ func importBlocker(report *server.ImportReport) error {
 	if len(lines) == 0 {
 		return nil
 	}
+	guessesPutOff := slices.ContainsFunc(report.Questions, func(q server.ImportQuestion) bool { return q.ID == "guesses" && q.Answer == answerLater })
+	if guessesPutOff && len(report.Mistakes) == 0 {
+		lines = append(lines, "or pass --answer guesses=yes, if all of the guesses in the notes are right")
+	}
 	return usageError{errors.New(strings.Join(convert(lines, plain), "\n") + nothingChanged)}
 }
 

@@ -163,6 +163,8 @@ func readDetail(part string, ofSuppliers bool) (table.Detail, bool) {
 		switch {
 		case labelsNoMore(value) && tradeIn(label) != "" && tradeIn(label) != label: // the label is her name
 			return table.Detail{Label: tradeIn(label), Value: part}, true
+		case isTrade(label) && !wordsOf(label).has(venueWords) && !hasAddress && !isPlainName(parseEntry(value).name):
+			return table.Detail{}, false // a remark on that supplier, who may have a column of her own
 		case isLabel(wordsOf(label)):
 			return table.Detail{Label: label, Value: value}, true
 		case ofSuppliers && hasAddress:

@@ -15,6 +15,7 @@ func (r *reader) reviewSuppliers(w *wedding) {
 	if r.export {
 		return
 	}
+	shareDoubts(w.suppliers)
 	unremarked := map[*trade]bool{}
 	for _, s := range w.suppliers {
 		if s.isHired() && s.remark == "" {
@@ -30,6 +31,32 @@ func (r *reader) reviewSuppliers(w *wedding) {
 		case s.remark != "" && s.trade() != nil && unremarked[s.trade()]: // whatever its words, it may say which of the two is booked
 			s.doubts.add(doubtful{id: id, text: s.remark, guess: guessHired(isDetail(s.remark))})
 		}
+	}
+}
+
+// shareDoubts applies what one cell says about a supplier to the other cells of its row that name her too.
+func shareDoubts(all []candidate) {
+	for i := range all {
+		s := &all[i]
+		for k := i + 1; k < len(all) && all[k].line == s.line; k++ {
+			if other := &all[k]; s.isSameAs(other) {
+				s.inherit(other)
+				other.inherit(s)
+			}
+		}
+	}
+}
+
+// isSameAs reports whether two suppliers are one person in one trade.
+func (s *candidate) isSameAs(other *candidate) bool {
+	samePerson := s.Email != "" && s.Email == other.Email || table.Plain(s.Name) == table.Plain(other.Name)
+	return samePerson && s.trade() == other.trade()
+}
+
+func (s *candidate) inherit(other *candidate) {
+	s.doubts.add(other.doubts...)
+	if other.Cancelled && !s.Cancelled {
+		s.doubts.add(doubtful{id: fmt.Sprint(s.line, ".", s.id), text: other.Name + " is not booked", guess: answerSkip})
 	}
 }
 

@@ -13,15 +13,16 @@ import (
 type record struct {
 	*table.Record
 	*reader
-	names       names
-	item        map[*column]string // see itemsOf
-	namedOffset *time.Location     // see withoutOffset
-	dayRange    string             // the date cell, if it had a start and an end
-	hours12     bool               // the row uses the 12-hour clock, whatever the others do
-	timeless    bool               // the time of day is left out
-	accounted   []string           // see account
-	notes       []string           // see note
-	waiting     string             // why the row is left out until a question is answered
+	names        names
+	item         map[*column]string // see itemsOf
+	namedOffset  *time.Location     // see withoutOffset
+	dayRange     string             // the date cell, if it had a start and an end
+	hours12      bool               // the row uses the 12-hour clock, whatever the others do
+	fromMidnight bool               // its start at midnight is read as a date
+	timeless     bool               // the time of day is left out
+	accounted    []string           // see account
+	notes        []string           // see note
+	waiting      string             // why the row is left out until a question is answered
 }
 
 // add adds a row to its wedding.

@@ -132,7 +132,7 @@ func (r *record) readEnd(start when, from time.Time, zone *time.Location) string
 	}
 	endsAtStart := start.hasClock && to.Equal(from)
 	atMidnight := end.hasClock && end.clock%(2*halfDay) == 0 && end.offset == nil
-	allDay := atMidnight && r.isAllDay()
+	allDay := atMidnight && (r.fromMidnight || r.isAllDay())
 	if err == nil && (endsAtStart || allDay) && !r.options.Basic { // how programs export a missing end
 		return ""
 	}
@@ -192,6 +192,7 @@ func (r *record) readStart() (start when, field string, ok bool) {
 	}
 	midnight := start.clock == 0 && (start.day != "" || !r.options.Basic)
 	if midnight && (start.offset == nil || field == dateField) { // how programs export a date
+		r.fromMidnight = start.hasClock
 		start = when{}
 	}
 	start.day = day
