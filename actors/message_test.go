@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -420,6 +422,22 @@ func TestMessagesAreStoredWithBodiesWhileAnEarlierReleaseRuns(t *testing.T) {
 	c.advance(9 * time.Hour)
 	c.allIn(wedding.Delivered, ids)
 	c.converged(ids[0], "Mill")
+}
+
+// Another writer has stored its index entry, which says that the wedding is due, and is about to store its record. A visit replaces that
+// entry, so the writer must be made to start again.
+func TestVisitThatRewritesTheIndexEntryConflictsWithAnotherWriter(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	id := c.book(1, false)[0]
+	c.settle()
+	read, err := c.journal.Weddings().Get(t.Context(), id)
+	c.check(err)
+	_, err = c.AskWedding(t.Context(), id, &weddings.Wake{})
+	c.check(err)
+	if _, err := c.journal.Weddings().Save(t.Context(), id, read.Data, read.Revision); !errors.Is(err, journal.ErrConflict) {
+		t.Errorf("the other writer's record: %v, want a conflict", err)
+	}
 }
 
 func TestMessageIsWrittenLocallyForTheActorOfAnEarlierRelease(t *testing.T) {

@@ -195,6 +195,9 @@ func (k *Keeper) verify(ctx context.Context) error {
 
 // save stores the record if it has changed. The index entry comes first, because a repeated command would find the
 // record complete and write nothing.
+//
+// Only the write of the record detects another Keeper's. It therefore follows every write of the entry, which may have replaced
+// that Keeper's newer one.
 func (k *Keeper) save(ctx context.Context) error {
 	if k.exists() && k.w.AliasOf == "" {
 		k.w.Epoch = k.epoch
@@ -202,10 +205,11 @@ func (k *Keeper) save(ctx context.Context) error {
 		data, err1 := encode(k.w)
 		entry, err2 := encodeEntry(k.w, data)
 		err := errors.Join(err1, err2, k.checkGrowth(data))
-		if err == nil && !bytes.Equal(entry, k.entry) {
+		newEntry := !bytes.Equal(entry, k.entry)
+		if err == nil && newEntry {
 			err = k.Journal.Weddings().SaveEntry(ctx, k.id, entry)
 		}
-		if err == nil && !bytes.Equal(data, k.stored) {
+		if err == nil && (newEntry || !bytes.Equal(data, k.stored)) {
 			k.revision, err = k.Journal.Weddings().Save(ctx, k.id, data, k.revision)
 		}
 		if err != nil {
