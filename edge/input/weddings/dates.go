@@ -15,7 +15,10 @@ import (
 
 // proposeDate returns what a free column of dates may be.
 func (l *layout) proposeDate(c *column) proposal {
-	const label = "The wedding’s date"
+	label := "The wedding’s date"
+	if !l.has("start") && c.share(func(text string) bool { return strings.Contains(text, ":") }) > 0 {
+		label += ", and the time of the ceremony"
+	}
 	switch {
 	case l.lacksDates() && (c.words.has(weddingWords, eventWords) || l.hasLatestDates(c)):
 		return propose("date", label, l.hasLatestDates(c))
