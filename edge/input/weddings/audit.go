@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
-// The rules that take cells apart cannot foresee every way of writing. Each row is therefore compared with what was read from it, and
+// The rules that take cells apart cannot foresee every way of writing. Each row is therefore compared with its result, and
 // a note quotes any words that are missing. Dates, counts and flags need no such check, because they are read whole or are a mistake.
 
 // isTakenApart reports whether a column's cells are read word by word.

@@ -73,10 +73,11 @@ func (b *blockRow) addFact(label words, text string) bool {
 	aboutStart := about(ceremonyWords, timeWords, startWords, dateWords) && !label.has(arrivalWords)
 	day := findDay(text)
 	startsWithDay := day != "" && strings.HasPrefix(text, day) // unlike "updated 12 May"
+	hasDate := startsWithDay || isDateText(text)
 	switch {
 	case b.couple == "":
 		b.couple = text
-	case b.date == "" && about(dateWords, weddingWords) && (startsWithDay || isDateText(text)):
+	case b.date == "" && about(dateWords, weddingWords) && hasDate:
 		b.addDate(text, day)
 	case b.clock == "" && aboutStart && isCeremonyTime(text):
 		b.clock = clockIn(text)

@@ -18,17 +18,16 @@ const (
 	remarkLabel = "Remarks"
 )
 
-// dateCell holds the parts of a cell with a date.
+// dateCell holds the parts of a cell other than its date.
 type dateCell struct {
-	day, clock string
-	emails     []string
-	segments   []string // the others, in their order
+	clock    string
+	emails   []string
+	segments []string // the others, in their order
 }
 
 // parseDateCell takes apart a cell in which a date has been found.
 func parseDateCell(text, day string) dateCell {
-	d := dateCell{day: day}
-	d.emails = emailInText.FindAllString(text, -1)
+	d := dateCell{emails: emailInText.FindAllString(text, -1)}
 	rest := withoutPhones(strings.Replace(withoutEmails(text), day, "|", 1))
 	timed := ceremonySegment(rest)
 	d.clock = clockIn(timed)
@@ -47,6 +46,11 @@ func parseDateCell(text, day string) dateCell {
 		d.segments = append(d.segments, "date?")
 	}
 	return d
+}
+
+// startsWithName reports whether the first segment is written as a name, and is not a remark in capitals.
+func (d dateCell) startsWithName() bool {
+	return len(d.segments) > 0 && isPlainName(d.segments[0]) && !isShouted(d.segments[0])
 }
 
 // dayAmong returns the date in a text that also has something else, and "" for any other text.
@@ -97,15 +101,27 @@ func (l *layout) mixesCoupleAndDate(c *column) bool {
 
 // mixesDate reports whether a column is titled as the wedding's date, and some of its cells have more than that.
 func (c *column) mixesDate() bool {
-	titled := c.known == "date" || c.words.has(dateWords, weddingWords, eventWords) && !c.isAside() && !c.words.has(noteWords, oldWords, newWords)
-	if !titled || c.isAboutSupplier() || c.Chosen && c.Field != "date" {
+	chosenOtherwise := c.Chosen && c.Field != "date"
+	if chosenOtherwise || !c.isTitledAsDate() {
 		return false
 	}
 	odd := c.share(func(text string) bool {
 		day := dayAmong(text)
 		return day != "" && strings.HasPrefix(text, day)
 	})
-	return odd > 0 && (c.kind == dates || c.known == "date" || odd+c.share(isWholeDate) >= 0.5)
+	if odd == 0 {
+		return false
+	}
+	return c.kind == dates || c.known == "date" || odd+c.share(isWholeDate) >= 0.5
+}
+
+// isTitledAsDate reports whether a column's title may mean the wedding's date.
+func (c *column) isTitledAsDate() bool {
+	if c.isAboutSupplier() {
+		return false
+	}
+	aboutOtherThings := c.isAside() || c.words.has(noteWords, oldWords, newWords)
+	return c.known == "date" || c.words.has(dateWords, weddingWords, eventWords) && !aboutOtherThings
 }
 
 // dateSplitter returns the function that takes a date's cell apart. The cell keeps the couple if withCouple is set, and otherwise the date.
@@ -121,12 +137,12 @@ func dateSplitter(withCouple, wantsVenue bool) func(string) (string, []table.Det
 				found = append(found, table.Detail{Label: label, Value: value})
 			}
 		}
-		kept = d.day
+		kept = day
 		if withCouple && len(d.segments) > 0 {
 			kept, d.segments = d.segments[0], d.segments[1:]
-			add(dayLabel, d.day)
+			add(dayLabel, day)
 		}
-		if wantsVenue && len(d.segments) > 0 && isPlainName(d.segments[0]) && !isShouted(d.segments[0]) {
+		if wantsVenue && d.startsWithName() {
 			add(venueLabel, d.segments[0])
 			d.segments = d.segments[1:]
 		}

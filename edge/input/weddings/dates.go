@@ -54,7 +54,8 @@ func (l *layout) lacksDates() bool {
 		if c.Field == "id" {
 			return true
 		}
-		return c.kind != empty && (c.Field == "date" || c.kind != clocks && !c.hasClocksInText())
+		onlyTimes := c.kind == clocks || c.hasClocksInText()
+		return c.kind != empty && (c.Field == "date" || !onlyTimes)
 	}
 	return !slices.ContainsFunc(l.with("id", "date", "start"), isDated)
 }

@@ -73,7 +73,7 @@ func (r *record) mayBeAnybody(w *wedding) bool {
 	return taken
 }
 
-// mayBeTemplate reports whether a text in a list of couples names nobody, as in "New wedding template".
+// mayBeTemplate reports whether a text in a list of couples contains no name, as in "New wedding template".
 func (r *record) mayBeTemplate(name string) bool {
 	return r.listsCouples && !joiner.MatchString(name) && !isProperName(name)
 }

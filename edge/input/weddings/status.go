@@ -142,7 +142,7 @@ func (r *reader) headingDoubt() doubtful {
 		guess = answerSkip
 	case r.severalRows:
 		guess = planned
-	default: // the table has nobody to notify
+	default: // the table has no suppliers or addresses
 		return doubtful{}
 	}
 	return unknownValue("status", r.heading, guess)
@@ -187,7 +187,7 @@ func (r *record) strayStatus() doubtful {
 func (r *record) readBooking(w *wedding, found *people, first bool) string {
 	status, doubt := r.readStatus()
 	differs := len(w.doubts) > 0 && doubt.id != "" && !slices.Contains(w.doubts.texts(), doubt.text)
-	if differs && len(found.suppliers) > 0 { // another status in a further row is likely to be that of its suppliers
+	if differs && len(found.suppliers) > 0 { // a different status in a later row probably belongs to that row's suppliers
 		found.question(doubt)
 		doubt = doubtful{}
 	}

@@ -81,8 +81,11 @@ func (l *layout) askForVenue() {
 
 // askToNotifyVenue asks whether the addresses in the venue's cells make the venue a supplier.
 func (l *layout) askToNotifyVenue() {
+	if l.exact || l.export {
+		return
+	}
 	c := l.bestPlace()
-	if c == nil || c.share(emailInText.MatchString) == 0 || l.exact || l.export {
+	if c == nil || c.share(emailInText.MatchString) == 0 {
 		return
 	}
 	if l.rowParty() != nil || slices.ContainsFunc(l.parties, func(p *party) bool { return p.venue }) {

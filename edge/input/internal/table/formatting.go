@@ -25,7 +25,7 @@ type styledCell struct {
 	column, style uint16
 }
 
-// add records what an element of the sheet says. line is that of the current row.
+// add records the formatting in one XML element. line is the current row's number.
 func (f *formatting) add(e xml.StartElement, line int) {
 	switch e.Name.Local {
 	case "mergeCell":
