@@ -7,9 +7,9 @@ SHELL := bash
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
 # Builds and tests use the same compiler flags, so that they share Go's build cache.
-# GOGC=400 makes the compiler about 20 % faster and costs a few hundred MB.
+# GOGC=400 makes the compiler about 20 % faster and costs a few hundred MB. Tests need no debug information.
 export CGO_ENABLED ?= 0
-export GOFLAGS := $(strip $(GOFLAGS) -trimpath '-toolexec=env GOGC=400')
+export GOFLAGS := $(strip $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400')
 
 APIDIFF    := v0.0.0-20260908205506-85c1c2202aba
 GOLANGCI   := v2.15.0
