@@ -6,7 +6,7 @@
 //
 //   pages = [{name, path, ready}]            // checked at both widths; path may be async (t) => path
 //   flows = {'description': async (t) => {}} // run before the pages are checked
-//   journey = {…}                            // the few flows of "make test"; they need no ClickHouse
+//   journey = {…}                            // flows that need no ClickHouse
 //   trio = {…}                               // flows that get three nodes and kill some of them
 //   callSheets = {…}                         // flows that callsheet_test.go starts, with its wedding
 //   firstDay = {…}                           // flows that begin on an empty node
@@ -15,19 +15,18 @@
 //   people = {…}                             // flows that get a node with a mail account and OpenID Connect
 //   google, googleInFrame = {…}              // flows that google_test.go starts, with Google's simulator
 //   agencies = {…}                           // flows that get an empty node with a mail account
-//   confirmations = {…}                      // flows that get a node with reminders on
+//   confirmations = {…}                      // flows that get a node with reminders on; "make test" runs only these
 //
 // The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
 //
 // A page must pass axe, log no console errors, violate no policy and fit the screen's width. "ready" is a selector
-// to wait for. A flow fails by throwing. It receives t, which has:
+// to wait for. A flow fails by throwing. Its actions wait for the page (see actions.mjs). It receives t, which has:
 //
 //   page, url, key              a signed-in page, the node's address and its admin key
 //   api(method, path, body)     calls the API
 //   vendor(name)                controls a simulator
 //   open(path)                  opens a page
-//   follow(locator)             clicks a link or a submit button, and waits for the new page and its scripts
-//   eventually(what, check)     polls; on timeout, it reports the page's text
+//   eventually(what, check)     polls for what the server does later; on timeout, it reports the page's text
 //   check(page, {name, path, ready})  opens a page and checks it like one of "pages"
 //   look(name)                  checks the page as it is now, such as with an open dialog
 //   shot(name, options)         saves a screenshot if WEDSYNC_SHOTS is set
@@ -37,6 +36,7 @@
 //   issuer                      in people, the URL at which the node expects its OpenID provider
 //
 // The output is one line of JSON for each page or flow: {"name", "error"?, "took"}.
+import { newContext, patience } from './actions.mjs';
 import { launch } from './browser.mjs';
 import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
@@ -47,7 +47,6 @@ const suite = config.suite || 'flows';
 const axe = readFileSync(new URL('./node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 const home = '/admin/integrations/channels';
 const allShots = Boolean(process.env.WEDSYNC_SHOTS); // otherwise only failures get a screenshot
-const patience = 60000; // only a failure waits this long
 mkdirSync(config.shots, { recursive: true });
 
 const browser = await launch();
@@ -66,21 +65,7 @@ function watch(page) {
   return wrong;
 }
 
-// holdClicks runs in each new document. A page is visible before its deferred scripts have run, and a click would then be lost.
-// Playwright waits until an element can receive its click.
-function holdClicks() {
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync('body { pointer-events: none }');
-  document.adoptedStyleSheets = [sheet];
-  addEventListener('DOMContentLoaded', () => { document.adoptedStyleSheets = []; });
-}
-
-async function context(options = {}) {
-  const c = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
-  c.setDefaultTimeout(patience);
-  if (options.javaScriptEnabled !== false) await c.addInitScript(holdClicks);
-  return c;
-}
+const context = (options) => newContext(browser, { viewport: { width: 1440, height: 900 }, ...options });
 
 // signIn signs in without the form, which admin/session.mjs tests.
 async function signIn(page, key = config.key, to = home) {
@@ -109,9 +94,7 @@ async function checkPage(page, wrong, { name, path, ready }) {
 
 // inspect returns the problems of a page as it is now. Screenshots show it at both widths in both themes.
 async function inspect(page, wrong, name) {
-  await page.waitForLoadState();
-  await page.waitForFunction(() => !document.querySelector('.htmx-request'));
-  await page.evaluate(axe);
+  if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe);
   for (const { width, theme, rules } of allShots ? [...moreViews, ...views] : views) {
     await page.setViewportSize({ width, height: 900 });
     await page.emulateMedia({ colorScheme: theme });
@@ -126,12 +109,8 @@ async function inspect(page, wrong, name) {
 
 function tools(page) {
   const t = {
-    page, url: config.url, key: config.key, home, browser, context, signIn, watch,
+    page, url: config.url, key: config.key, home, context, signIn, watch,
     open: (path) => page.goto(config.url + path),
-    async follow(locator) {
-      await locator.click(); // returns as soon as the new page starts to arrive
-      await locator.page().waitForLoadState();
-    },
     async api(method, path, body) {
       const r = await fetch(config.url + path, {
         method, headers: { Authorization: `Bearer ${config.key}`, 'Content-Type': 'application/json' }, body: body && JSON.stringify(body),
@@ -169,10 +148,10 @@ function tools(page) {
     },
     async eventually(what, holds) {
       const end = Date.now() + patience;
-      for (;;) {
+      for (let pause = 50; ; pause = Math.min(2 * pause, 400)) {
         if (await holds()) return;
         if (Date.now() > end) throw new Error(`timed out waiting for ${what}; ${page.url()} shows:\n${await page.locator('body').innerText()}`);
-        await new Promise((done) => { setTimeout(done, 50); });
+        await new Promise((done) => { setTimeout(done, pause); });
       }
     },
     must(ok, what) { if (!ok) throw new Error(what); },
@@ -196,22 +175,22 @@ async function report(name, run, always = false) {
 const files = [];
 for (const file of readdirSync(new URL('./admin/', import.meta.url)).sort()) files.push(await import(`./admin/${file}`));
 
-// The flows and checks share one page, because starting a renderer costs more than most flows do.
+// The flows and checks share one page, because starting a renderer costs more than most flows do. Each opens its own address.
 const page = await (await context()).newPage();
 const wrong = watch(page);
+await signIn(page);
 
 for (const file of files) {
   for (const [name, run] of Object.entries(file[suite] || {})) {
     const failed = await report(name, async () => {
-      wrong.length = 0;
       try {
-        await signIn(page);
         await run({ ...tools(page), wrong });
         if (wrong.length) throw new Error(wrong.join('\n'));
       } catch (e) {
         await page.screenshot({ path: `${config.shots}/failed-${name.replace(/\W+/g, '-')}.png` }).catch(() => {});
         // A fault that is left behind would make the later flows time out too.
         for (const vendor of Object.keys(config.vendors)) await tools(page).vendor(vendor).recover().catch(() => {});
+        wrong.length = 0;
         throw e;
       }
     });

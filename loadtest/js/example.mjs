@@ -1,11 +1,11 @@
 // The browser of loadtest/example. It opens the page at $1, and carries out one command for each line of its input:
 // "press BUTTON" or "see TEXT". It prints "ok" after each.
 import { createInterface } from 'node:readline';
+import { newContext } from './actions.mjs';
 import { launch } from './browser.mjs';
 
 const browser = await launch();
-const page = await browser.newPage();
-page.setDefaultTimeout(60000); // only a failure waits this long
+const page = await (await newContext(browser)).newPage();
 page.on('pageerror', (e) => console.error(`script: ${e.message}`));
 
 try {

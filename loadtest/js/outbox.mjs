@@ -2,12 +2,12 @@
 // then opens their page at $2, and the script prints the page's text whenever it changes, until its input ends.
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { newContext } from './actions.mjs';
 import { launch } from './browser.mjs';
 
 const [portal, product] = process.argv.slice(2);
 const browser = await launch();
-const page = await browser.newPage();
-page.setDefaultTimeout(60000); // only a failure waits this long
+const page = await (await newContext(browser)).newPage();
 page.on('pageerror', (e) => console.error(`script: ${e.message}`));
 
 await page.goto(portal);

@@ -1,7 +1,8 @@
 // Two agencies work side by side on one node, and share a supplier of the product. The flows build on each other.
+import { inDays } from '../dates.mjs';
 import { mails, mailWith } from './callsheet.mjs';
 
-const day = new Date(Date.now() + 3 * 86400e3).toISOString().slice(0, 10);
+const day = inDays(3);
 const planners = {}; // by agency, a signed-in page
 const keyIds = {}; // by agency, the random ID of its key, which every page shows
 const weddings = {}; // by agency, the ID of its wedding
@@ -13,10 +14,6 @@ async function fill(root, values) {
   for (const [label, value] of Object.entries(values)) await root.getByLabel(label, { exact: true }).filter({ visible: true }).fill(value);
 }
 
-async function reloadedBy(page, control) {
-  await Promise.all([page.waitForEvent('load'), control.click()]);
-}
-
 export const agencies = {
   'an admin adds two agencies': async (t) => {
     const { integration, secrets } = await (await fetch(`${t.vendor('email').url}/_sim/settings`)).json();
@@ -25,7 +22,7 @@ export const agencies = {
     await t.open('/admin/agencies');
     for (const [id, name] of [['rose', 'Rose Weddings'], ['lily', 'Lily Events']]) {
       await fill(t.page, { Name: name, ID: id });
-      await reloadedBy(t.page, button(t.page, 'Add agency'));
+      await button(t.page, 'Add agency').click();
       const scopes = ['weddings:read', 'weddings:write', 'contacts:read', 'contacts:write', 'settings:write', 'integrations:read', 'integrations:write', 'secrets:write'];
       const { key, id: keyId } = await t.api('POST', '/api/keys', { name: id, scopes, owner: { agencyId: id } });
       keyIds[id] = keyId;
@@ -39,7 +36,7 @@ export const agencies = {
     for (const [id, page] of Object.entries(planners)) {
       await button(page, 'Add a wedding').click();
       await fill(dialog(page), { Couple: 'Anna & Jonas', Date: day, Ceremony: '15:00', Venue: `${id} barn` });
-      await reloadedBy(page, button(page, 'Add wedding'));
+      await button(page, 'Add wedding').click();
       weddings[id] = new URL(page.url()).pathname.split('/').pop();
       await button(page, 'Add a supplier').click();
       await fill(dialog(page), { Name: 'Ida Berg', Role: 'Florist', Email: 'ida@suppliers.test' });
@@ -75,7 +72,7 @@ export const agencies = {
     for (const name of ['host', 'port', 'username']) await form.locator(`[name$=".${name}"]`).fill(String(settings[name]));
     await form.getByLabel('Encryption').selectOption(settings.tls === 'starttls' ? '' : settings.tls);
     await fill(form, { From: 'office@lily.test', Password: secrets.password, 'Send the test to': 'uma@suppliers.test' });
-    await reloadedBy(page, button(page, 'Save and send a test'));
+    await button(page, 'Save and send a test').click();
     await page.goto(`${t.url}/admin/wedding/${weddings.lily}`);
     await button(page, 'Add a supplier').click();
     await fill(dialog(page), { Name: 'Ole Sound', Email: 'ole@suppliers.test' });

@@ -1,14 +1,11 @@
 // The suppliers' call sheets, on the day of a wedding with 30 items. The node must have the account agency-mail and a planner.mobile.
+import { today } from '../dates.mjs';
+
 const wedding = '/api/weddings/cpl_today';
 const team = { florist: 'Flora', baker: 'Basile', stylist: 'Stella', rentals: 'Remo', photographer: 'Pia', caterer: 'Carl', dj: 'Dino', driver: 'Dora' };
 
-// The wedding is today, in a time zone where it is now between 13:00 and 14:00.
-const hours = 13 - new Date().getUTCHours();
-const timeZone = `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
-const date = new Date(Date.now() + hours * 3600000).toISOString().slice(0, 10);
-const offset = `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
+const { date, offset, timeZone } = today;
 const at = (clock) => `${date}T${clock}:00${offset}`;
-export const today = { hours, timeZone, offset };
 
 // Each row has a title, a fixed time or the minutes after the ceremony, a duration, the participants and further fields.
 const items = Object.fromEntries([
@@ -148,7 +145,7 @@ export const callSheets = {
       t.must(await page.evaluate(() => window.neverReloaded), `the page of the ${id} was loaded again`);
     }
     await photographer.keyboard.type(' a ladder');
-    await t.follow(photographer.getByRole('button', { name: 'Got it' }));
+    await photographer.getByRole('button', { name: 'Got it' }).click();
     await photographer.getByRole('status').filter({ hasText: 'you have confirmed' }).getByText('I will bring a ladder').waitFor();
     for (const id of Object.keys(affected)) await mailWith(t, id, '20 minutes late');
     t.must(await count() === before, `the numbers of mails to ${unaffected} have gone from ${before} to ${await count()}`);
@@ -183,7 +180,7 @@ export const callSheets = {
 
     const plain = await (await t.context({ javaScriptEnabled: false })).newPage();
     await plain.goto(t.url + links.dj);
-    await t.follow(plain.getByRole('button', { name: 'Got it' }));
+    await plain.getByRole('button', { name: 'Got it' }).click();
     await plain.getByText('Thank you, you have confirmed.').waitFor();
   },
 };

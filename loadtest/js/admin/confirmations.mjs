@@ -1,8 +1,10 @@
 // A date change, from the couple's click to the last answer. The node must send reminders after a few seconds.
+import { inDays } from '../dates.mjs';
+
 const wedding = 'cpl_moving';
 const channel = `journey:milestone:${wedding}`;
 const team = { florist: 'Flora', baker: 'Basile', dj: 'Dino', band: 'Billie' };
-const inDays = (days) => `${new Date(Date.now() + days * 86400000).toISOString().slice(0, 10)}T15:00:00+02:00`;
+const afternoonIn = (days) => `${inDays(days)}T15:00:00+02:00`;
 
 // connect adds an integration that sends to a simulator.
 async function connect(t, vendor, id, settings, owner) {
@@ -21,15 +23,15 @@ async function book(t) {
   await map('texts', 'journey:milestone:{coupleId}', ['wedding.cancelled'], [await connect(t, 'sms', 'baker-sms', {}, { supplierId: 'baker' })]);
   await map('planner', 'wedsync:planner:*', ['wedding.declined'], [await connect(t, 'email', 'planner-email', { to: 'planner@office.test' })]);
   await t.api('POST', `/api/channels/${channel}/publish?wait=30s`, {
-    type: 'timeline.updated', payload: { coupleId: wedding, coupleName: 'Amélie & Jonas', venue: 'Old Mill', ceremonyTime: inDays(4) },
-    occurredAt: inDays(-30), // two recent values from different sources would be a conflict
+    type: 'timeline.updated', payload: { coupleId: wedding, coupleName: 'Amélie & Jonas', venue: 'Old Mill', ceremonyTime: afternoonIn(4) },
+    occurredAt: afternoonIn(-30), // two recent values from different sources would be a conflict
   });
   for (const [id, name] of Object.entries(team)) await t.api('PUT', `/api/weddings/${wedding}/participants/${id}`, { name, role: id });
 }
 
 // moveDate presses the button on the couple's page.
 async function moveDate(t, page) {
-  const ceremonyTime = inDays(5);
+  const ceremonyTime = afternoonIn(5);
   const event = JSON.stringify({ type: 'wedding.date_changed', payload: { coupleId: wedding, ceremonyTime } });
   await page.goto(`${t.couplePage}?${new URLSearchParams({ node: t.url.replace('http', 'ws'), channel, event })}`);
   await page.getByRole('button').click();
@@ -57,7 +59,7 @@ async function link(t, vendor, id, nth = 1) {
 async function confirm(t, phone, path) {
   await phone.goto(t.url + path);
   await phone.getByRole('heading', { name: 'What has changed' }).waitFor();
-  await t.follow(phone.getByRole('button', { name: 'Got it' }));
+  await phone.getByRole('button', { name: 'Got it' }).click();
   await phone.getByText('Thank you, you have confirmed.').waitFor();
 }
 
@@ -93,7 +95,7 @@ export const confirmations = {
     await phone.goto(t.url + declined);
     await phone.getByText('Add a comment').click();
     await phone.getByLabel('Your comment').fill('On tour <b>that week</b>');
-    await t.follow(phone.getByRole('button', { name: 'I can’t make it' }));
+    await phone.getByRole('button', { name: 'I can’t make it' }).click();
     await t.check(phone, { name: 'confirmation-declined', path: declined, ready: '[role=status]' });
     await t.eventually('the planner\'s mail', async () => (await messages(t, 'email', 'planner@')).some((text) => text.includes('On tour')));
 

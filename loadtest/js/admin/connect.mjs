@@ -1,4 +1,6 @@
 // The wizard that connects a vendor.
+import { year } from '../dates.mjs';
+
 export const pages = [
   { name: 'connect', path: '/admin/connect' },
   { name: 'connect-slack', path: '/admin/connect?vendor=slack' },
@@ -7,9 +9,10 @@ export const pages = [
 
 export const journey = {
   'an admin connects a vendor with the wizard': async (t) => {
-    await t.api('POST', '/api/channels/supplier:dashboard:77/publish', { type: 'timeline.updated', payload: { coupleId: 'c7', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
-    await t.follow(t.page.getByRole('link', { name: 'Connect', exact: true }));
-    await t.follow(t.page.getByRole('link', { name: 'Signed webhook' }));
+    await t.api('POST', '/api/channels/supplier:dashboard:77/publish', { type: 'timeline.updated', payload: { coupleId: 'c7', ceremonyTime: `${year}-06-12T16:00:00+02:00` } });
+    await t.open(t.home);
+    await t.page.getByRole('link', { name: 'Connect', exact: true }).click();
+    await t.page.getByRole('link', { name: 'Signed webhook' }).click();
     await t.page.getByLabel('Name', { exact: true }).fill('By the form');
     await t.page.getByLabel('Webhook address').fill('nowhere');
     await t.page.locator('[id="settings.url-wrong"]').getByText('https').waitFor();
@@ -22,9 +25,9 @@ export const journey = {
     await t.page.getByRole('heading', { name: 'By the form' }).waitFor();
     const steps = t.page.url();
     await t.page.goBack();
-    await t.eventually('going back to lead to the steps', () => t.page.url() === steps);
-    await t.follow(t.page.getByRole('link', { name: 'Connect', exact: true }));
-    await t.follow(t.page.getByRole('link', { name: 'By the form' })); // listed under unfinished setups
+    t.must(t.page.url() === steps, 'going back does not lead to the steps');
+    await t.page.getByRole('link', { name: 'Connect', exact: true }).click();
+    await t.page.getByRole('link', { name: 'By the form' }).click(); // listed under unfinished setups
     t.must(t.page.url() === steps, 'the setup does not resume where it stopped');
     await t.page.getByRole('button', { name: 'Test integration' }).click();
     await t.page.getByText('The vendor accepted the sample').waitFor();
@@ -32,7 +35,7 @@ export const journey = {
     await t.page.locator('#preview').getByText('timeline.updated').first().waitFor();
     await t.page.getByRole('button', { name: 'Map these channels' }).click();
     await t.page.getByText('Mapped: All events to By the form').waitFor();
-    await t.api('POST', '/api/channels/supplier:dashboard:77/publish', { type: 'timeline.updated', payload: { coupleId: 'c7', venue: 'The Wizard Barn', ceremonyTime: '2027-06-12T17:00:00+02:00' } });
+    await t.api('POST', '/api/channels/supplier:dashboard:77/publish', { type: 'timeline.updated', payload: { coupleId: 'c7', venue: 'The Wizard Barn', ceremonyTime: `${year}-06-12T17:00:00+02:00` } });
     await t.page.getByLabel('Channels', { exact: true }).fill('supplier:dashboard:78'); // switching on saves this mapping too
     await t.page.getByRole('button', { name: 'Switch on' }).click();
     await t.page.locator('#health').getByText('Healthy').waitFor();

@@ -1,4 +1,6 @@
 // Finding, inspecting, replaying and discarding failed deliveries.
+import { year } from '../dates.mjs';
+
 const dead = async (t, query = '') => (await t.api('GET', `/api/dead-letters?${query}`)).items;
 
 // die publishes count events that the vendor rejects permanently.
@@ -8,7 +10,7 @@ async function die(t, vendor, channel, count) {
   const sim = t.vendor(vendor);
   await sim.fail({ status: 422 });
   for (let i = 0; i < count; i++) {
-    await t.api('POST', `/api/channels/${channel}/publish`, { type: 'timeline.updated', payload: { coupleId: `c${i}`, ceremonyTime: '2027-06-12T16:00:00+02:00' } });
+    await t.api('POST', `/api/channels/${channel}/publish`, { type: 'timeline.updated', payload: { coupleId: `c${i}`, ceremonyTime: `${year}-06-12T16:00:00+02:00` } });
   }
   await t.eventually('the dead letters', async () => (await dead(t, `integration=${integration}`)).length >= before + count);
   await sim.recover();
@@ -28,11 +30,12 @@ export const flows = {
   'a dead letter is inspected and replayed, and the vendor gets it': async (t) => {
     await die(t, 'webhook', 'supplier:dashboard:90', 1);
     const before = (await t.vendor('webhook').received()).length;
-    await t.follow(t.page.getByRole('link', { name: 'Failed deliveries' }));
+    await t.open(t.home);
+    await t.page.getByRole('link', { name: 'Failed deliveries' }).click();
     await t.page.getByLabel('Channel').fill('supplier:dashboard:90');
-    await t.page.waitForURL(/channel=supplier/); // the unfiltered list may have one row too
-    await t.eventually('one row', async () => (await t.page.locator('#letters tbody tr').count()) === 1);
-    await t.follow(t.page.locator('#letters tbody a.title'));
+    t.must(t.page.url().includes('channel=supplier'), `the address is ${t.page.url()}`);
+    t.must((await t.page.locator('#letters tbody tr').count()) === 1, 'the filter does not leave one row');
+    await t.page.locator('#letters tbody a.title').click();
     await t.page.getByText('The vendor responded with HTTP 422').waitFor();
     await t.page.getByRole('button', { name: 'Replay…' }).click();
     const dialog = t.page.locator('dialog#replay');
@@ -68,7 +71,6 @@ export const flows = {
     await t.page.getByRole('button', { name: 'Replay selected…' }).click();
     await t.page.getByRole('heading', { name: 'Replay 3 failed deliveries?' }).waitFor();
     await t.page.getByRole('button', { name: 'Replay all matching…' }).click();
-    await t.page.locator('#plan [name=seq]').first().waitFor({ state: 'detached' }); // the selection's plan has the same text
     await t.page.locator('#plan').getByText(/3 to Any system.*, which/).waitFor();
     await t.shot('replay-plan', { fullPage: true });
     await t.page.locator('#plan').getByRole('button', { name: 'Replay 3' }).click();

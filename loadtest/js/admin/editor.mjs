@@ -1,7 +1,8 @@
 // The run sheet's editor and the pages around it, with a day of 30 items for 10 suppliers. The flows build on each other.
-import { mails, mailWith, today } from './callsheet.mjs';
+import { act } from '../actions.mjs';
+import { today, year } from '../dates.mjs';
+import { mails, mailWith } from './callsheet.mjs';
 
-const year = new Date().getFullYear() + 1;
 const team = {
   stylist: 'Stella Marr', florist: 'Bloom & Wild', photographer: 'Pia Roth', videographer: 'Vito Conti', caterer: 'Carl Huber',
   baker: 'Basile Roux', officiant: 'Olga Meier', driver: 'Dora Kranz', dj: 'Dino Beat', rentals: 'Remo Tents',
@@ -45,7 +46,6 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 const dialog = (page) => page.locator('dialog[open]');
 const row = (page, title) => page.getByRole('group', { name: title, exact: true });
 const cell = (page, title, name) => row(page, title).getByLabel(name, { exact: true });
-const saved = (page) => page.getByText('Draft saved').waitFor();
 const schedule = async (t, id) => (await t.api('GET', `/api/weddings/${id}/schedule`)).items;
 
 async function hire(t, id, start, fields = {}) {
@@ -57,7 +57,7 @@ async function hire(t, id, start, fields = {}) {
 
 async function send(page) {
   await button(page, 'Review and send').click();
-  await Promise.all([page.waitForEvent('load'), dialog(page).getByRole('button', { name: /^Save/ }).click()]);
+  await dialog(page).getByRole('button', { name: /^Save/ }).click();
 }
 
 async function retype(field, text) {
@@ -90,23 +90,23 @@ export const editor = {
     await page.evaluate((text) => navigator.clipboard.writeText(text), day.map((cells) => cells.join('\t')).join('\r\n'));
 
     let actions = 0;
-    const act = (action) => { actions++; return action; };
-    await act(t.follow(page.getByRole('link', { name: 'Edit Schedule' })));
+    const counted = (action) => { actions++; return action; };
+    await counted(page.getByRole('link', { name: 'Edit Schedule' }).click());
     await page.locator('[data-cell="start"]:focus').waitFor();
-    await act(page.keyboard.press('Control+V'));
+    await counted(page.keyboard.press('Control+V'));
     await page.getByText('Added 29 items.').waitFor();
-    await act(page.reload());
+    await counted(page.reload());
     await row(page, 'Car to hotel').getByText(new Date(`${year}-06-13`).toLocaleDateString('en', { weekday: 'short', timeZone: 'UTC' })).waitFor();
     await t.look('editor');
     t.must((await schedule(t, 'w1')).length === 0 && (await mails(t, 'driver')).length === 1, 'the draft has left the editor');
-    await act(button(page, 'Review and send').click());
+    await counted(button(page, 'Review and send').click());
     await dialog(page).getByText('Nobody is hired as Harpist').waitFor();
-    await act(dialog(page).getByLabel('Your note').fill('Please use the <north> gate.'));
+    await counted(dialog(page).getByLabel('Your note').fill('Please use the <north> gate.'));
     await dialog(page).locator('.message[open]', { hasText: 'Please use the <north> gate.' }).waitFor();
     await t.look('editor-review');
-    await act(button(page, 'Cancel').click());
-    await act(button(page, 'Review and send').click()); // the note is still there
-    await act(Promise.all([page.waitForEvent('load'), button(page, 'Save and send').click()]));
+    await counted(button(page, 'Cancel').click());
+    await counted(button(page, 'Review and send').click()); // the note is still there
+    await counted(button(page, 'Save and send').click());
     t.must(actions <= 15, `it took ${actions} actions`);
 
     await sameDay(t, 'w1', `${year}-06-12`);
@@ -128,24 +128,26 @@ export const editor = {
     await hire(t, 'w2', `${year}-06-19T15:00:00+02:00`);
     await t.open('/admin/wedding/w2/edit#schedule');
     await page.locator('[data-cell="start"]:focus').waitFor();
-    for (const [time, length, title, who, place] of day) {
-      for (const text of [time.replace(/ .M/, ''), length, title]) { // the order says which are in the afternoon
-        await keyboard.insertText(text);
+    await act(page, async () => { // the typing continues while the draft is saved
+      for (const [time, length, title, who, place] of day) {
+        for (const text of [time.replace(/ .M/, ''), length, title]) { // the order says which are in the afternoon
+          await keyboard.insertText(text);
+          await keyboard.press('Tab');
+        }
+        for (const name of who.split(', ').filter(Boolean)) {
+          await keyboard.insertText(name === 'Harpist' ? name : name.slice(0, 5));
+          await keyboard.press('Enter');
+        }
         await keyboard.press('Tab');
-      }
-      for (const name of who.split(', ').filter(Boolean)) {
-        await keyboard.insertText(name === 'Harpist' ? name : name.slice(0, 5));
+        await keyboard.insertText(place);
         await keyboard.press('Enter');
       }
-      await keyboard.press('Tab');
-      await keyboard.insertText(place);
-      await keyboard.press('Enter');
-    }
-    await keyboard.press('Control+Enter');
+      await keyboard.press('Control+Enter');
+    });
     await dialog(page).waitFor();
     await keyboard.press('Shift+Tab'); // the focus may pass through the browser's own controls
     for (let i = 0; i < 40 && !await page.locator('#prompt-submit:focus').count(); i++) await keyboard.press('Tab');
-    await Promise.all([page.waitForEvent('load'), keyboard.press('Enter')]);
+    await keyboard.press('Enter');
     await sameDay(t, 'w2', `${year}-06-19`);
   },
 
@@ -159,7 +161,7 @@ export const editor = {
     await t.look('editor-offer');
     await button(page, 'Shift 28 items too').click();
     await button(page, 'Undo shifting').click();
-    await t.eventually('the undoing', async () => await cell(page, 'Confetti', 'Time').inputValue() === '15:45');
+    t.must(await cell(page, 'Confetti', 'Time').inputValue() === '15:45', 'the shift is not undone');
     await retype(cell(page, 'Ceremony', 'Time'), '15:00');
     await button(page, 'Leave them').click();
     await retype(cell(page, 'Dinner', 'Time'), '18:20');
@@ -178,7 +180,6 @@ export const editor = {
     const { page } = t;
     await t.open('/admin/wedding/w1/edit');
     await retype(cell(page, 'Coffee', 'Where'), 'Terrace');
-    await saved(page);
     const coffee = (await schedule(t, 'w1')).find((item) => item.title === 'Coffee');
     await t.api('PATCH', `/api/weddings/w1/schedule/${coffee.id}`, { duration: 45 }); // the product changes the wedding
     const draft = await t.api('GET', '/api/weddings/w1/draft'); // and a colleague the draft
@@ -206,18 +207,20 @@ export const editor = {
     await cell(page, 'Dinner', 'What').fill('Supper');
     await page.getByText('Not saved').waitFor();
     await page.unroute('**/draft');
-    await saved(page);
+    await page.getByText('Draft saved').waitFor();
     await page.getByLabel('Guests', { exact: true }).fill('many');
     await retype(cell(page, 'Supper', 'Where'), 'Tent');
     await page.getByLabel('Guests', { exact: true }).blur();
     await page.getByText('Enter a whole number').waitFor();
-    await page.getByLabel('Guests', { exact: true }).fill('70');
-    await page.locator('#nav').getByRole('link', { name: 'Weddings' }).click();
-    await t.follow(page.locator('#drafts').getByRole('link', { name: 'Anna & Jonas w2' }));
-    await t.eventually('the draft', async () => await cell(page, 'Supper', 'Where').inputValue() === 'Tent');
+    await act(page, async () => { // the link is clicked before the draft is saved
+      await page.getByLabel('Guests', { exact: true }).fill('70');
+      await page.locator('#nav').getByRole('link', { name: 'Weddings' }).click();
+    });
+    await page.locator('#drafts').getByRole('link', { name: 'Anna & Jonas w2' }).click();
+    t.must(await cell(page, 'Supper', 'Where').inputValue() === 'Tent', 'the draft is lost');
     t.must(await page.getByLabel('Guests', { exact: true }).inputValue() === '70', 'the last keystrokes are lost');
     await button(page, 'Discard draft').click();
-    await Promise.all([page.waitForEvent('load'), button(page, 'Discard').click()]);
+    await button(page, 'Discard').click();
     t.must(!(await t.api('GET', '/api/weddings/w2/draft')).unsent, 'the draft is still there');
   },
 
@@ -240,10 +243,10 @@ export const editor = {
     await phone.goto(t.url + link);
     await phone.getByText('Ask a question').click();
     await phone.getByLabel('Your question').fill('Is there shade on the terrace?');
-    await t.follow(button(phone, 'Send question'));
+    await button(phone, 'Send question').click();
     await phone.getByText('The planner has your question').waitFor();
     await t.check(phone, { name: 'editor-call-sheet', path: link, ready: '.sheet' });
-    await t.follow(button(phone, 'Email me all my weddings'));
+    await button(phone, 'Email me all my weddings').click();
     await mailWith(t, 'harp', 'All your weddings');
     await phone.context().close();
     const notice = await mailWith(t, 'katrin', 'shade on the terrace');
@@ -262,11 +265,10 @@ export const editor = {
     const { page } = t;
     await t.api('PATCH', '/api/weddings/w2', { status: 'postponed' });
     await t.open('/admin/wedding/w2/edit');
-    await row(page, 'Dinner').waitFor();
     const titles = await page.locator('[data-cell="title"]').evaluateAll((all) => all.map((input) => input.value).join());
     t.must(titles === day.map((cells) => cells[2]).join(), `the rows are ${titles}`);
     await page.getByLabel('Date', { exact: true }).fill(`${year}-09-04`);
-    await t.eventually('the times', async () => await cell(page, 'Dinner', 'Time').inputValue() === '18:00');
+    t.must(await cell(page, 'Dinner', 'Time').inputValue() === '18:00', 'the times have not come back');
     await send(page);
     await sameDay(t, 'w2', `${year}-09-04`);
   },

@@ -1,7 +1,8 @@
 // A planner's first day on an empty node, without a terminal. The flows build on each other.
+import { act } from '../actions.mjs';
+import { year } from '../dates.mjs';
 import { mails, mailWith } from './callsheet.mjs';
 
-const year = new Date().getFullYear() + 1;
 let wedding; // the path of its page
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
@@ -26,10 +27,6 @@ async function refused(t, submit, text) {
   t.wrong.splice(0, t.wrong.length, ...t.wrong.filter((line) => !line.includes('status of 422')));
 }
 
-async function reloadedBy(page, control) {
-  await Promise.all([page.waitForEvent('load'), control.click()]);
-}
-
 async function addSupplier(t, values) {
   await button(t.page, 'Add a supplier').click();
   await fill(dialog(t.page), values);
@@ -52,8 +49,8 @@ export const firstDay = {
     await fill(page, { Name: 'Lindenhof Weddings', 'Time zone': 'Berlin' });
     await refused(t, button(page, 'Save'), 'is not a time zone');
     await fill(page, { 'Time zone': 'Europe/Berlin' });
-    await reloadedBy(page, button(page, 'Save'));
-    await reloadedBy(page, button(page, 'Save')); // the suggested address
+    await button(page, 'Save').click();
+    await button(page, 'Save').click(); // the suggested address
 
     const form = page.locator('details[open] form');
     for (const name of ['from', 'host', 'port', 'username']) await form.locator(`[name$=".${name}"]`).fill(String(settings[name]));
@@ -63,7 +60,7 @@ export const firstDay = {
     await look(t, 'mail-failed');
     t.must((await t.api('GET', '/api/settings')).failedTests, 'the failed test is not remembered');
     await fill(form, { Password: secrets.password });
-    await reloadedBy(page, button(page, 'Save and send a test'));
+    await button(page, 'Save and send a test').click();
     await mailWith(t, 'katrin', 'Lindenhof Weddings');
     await look(t, 'set-up');
 
@@ -72,7 +69,7 @@ export const firstDay = {
     await refused(t, button(page, 'Add wedding'), 'Enter the wedding’s date too');
     await fill(dialog(page), { Date: `${year}-06-12` });
     await look(t, 'new-wedding');
-    await reloadedBy(page, button(page, 'Add wedding'));
+    await button(page, 'Add wedding').click();
     wedding = new URL(page.url()).pathname;
     await page.getByText('which suppliers cannot open').waitFor();
     await look(t, 'no-suppliers');
@@ -87,7 +84,7 @@ export const firstDay = {
     const [link] = (await mailWith(t, 'rosa', 'Gut Sonnenhausen')).match(/\/c\/[\w-]+\.[\w-]+/);
     const phone = await (await t.context()).newPage();
     await phone.goto(t.url + link);
-    await t.follow(button(phone, 'Got it'));
+    await button(phone, 'Got it').click();
     await phone.context().close();
     await page.getByText('Everyone confirmed').waitFor();
   },
@@ -97,7 +94,7 @@ export const firstDay = {
     await t.open(wedding);
     await addSupplier(t, { Name: 'Ben Okafor', Role: 'Photographer', Email: 'ben@suppliers.test' });
     await mailWith(t, 'ben', 'Gut Sonnenhausen');
-    await t.follow(page.getByRole('link', { name: 'Edit', exact: true }));
+    await page.getByRole('link', { name: 'Edit', exact: true }).click();
     await fill(page, { Guests: '120' });
     await fill(page.getByRole('group', { name: 'Ceremony' }), { Time: '16:00' });
     await fill(page.getByRole('group', { name: 'New item' }), { Time: '09:00', Length: '120', Who: 'Rosa', What: 'Set-up' });
@@ -111,7 +108,7 @@ export const firstDay = {
     const shown = await dialog(page).locator('.message', { hasText: 'Rosa Lang' }).locator('summary .dim').innerText();
     await look(t, 'preview');
     const before = (await mails(t, 'rosa')).length;
-    await reloadedBy(page, button(page, 'Save and send'));
+    await button(page, 'Save and send').click();
     const mail = await mailWith(t, 'rosa', '09:00');
     t.must(mail.includes('120') && mail.includes('16:00'), `the mail lacks one of the edits: ${mail}`);
     t.must(mail.replace(/\s+/g, ' ').includes(shown.slice(0, 40)), `the preview said "${shown}", but the mail is: ${mail}`);
@@ -126,14 +123,16 @@ export const firstDay = {
   'a small change asks only those whom the planner ticks': async (t) => {
     const { page } = t;
     await t.open(`${wedding}/edit`);
-    await fill(page, { Guests: '121' });
-    await button(page, 'Review and send').click();
+    await act(page, async () => { // the review must save the draft first
+      await fill(page, { Guests: '121' });
+      await button(page, 'Review and send').click();
+    });
     await dialog(page).getByText('Nobody gets a message').waitFor();
     await dialog(page).getByRole('checkbox', { name: 'Ben Okafor' }).check();
     await dialog(page).locator('.message', { hasText: 'Ben Okafor' }).waitFor();
     await look(t, 'who-is-asked');
     const before = (await mails(t, 'rosa')).length;
-    await reloadedBy(page, button(page, 'Save and send'));
+    await button(page, 'Save and send').click();
     await mailWith(t, 'ben', '121 guests');
     await row(page, 'Rosa Lang').getByText('No answer yet').waitFor();
     t.must((await mails(t, 'rosa')).length === before, 'Rosa got a mail');
@@ -143,7 +142,7 @@ export const firstDay = {
     const { page } = t;
     await t.open(wedding);
     await page.getByRole('button', { name: 'Undo Room set to Orangerie' }).click();
-    await reloadedBy(page, dialog(page).getByRole('button', { name: /^Save/ }));
+    await dialog(page).getByRole('button', { name: /^Save/ }).click();
     await page.getByText('Room removed (was Orangerie)').first().waitFor();
   },
 
@@ -165,11 +164,10 @@ export const firstDay = {
     const sheet = `Couple,The day,Time,Venue,Size,Florist,Florist email\nJUNE\nAnna and Jonas K.,12.06.${year},16:00,Gut Sonnenhausen,,Petal Studio,petal@suppliers.test\n`
       + `Mei & Olu,19.06.${year},14:00,Alte Mühle,~85,Rosa Lang,rosa@suppliers.test\n`;
     await t.open('/admin/weddings');
-    await t.follow(page.getByRole('link', { name: 'Import a spreadsheet' }));
+    await page.getByRole('link', { name: 'Import a spreadsheet' }).click();
     await upload(page, sheet);
     await page.getByLabel('Size', { exact: true }).selectOption('guestCount');
     await page.getByText('is read as 85').waitFor();
-    await page.locator('#import:not(.htmx-request)').waitFor(); // the response resets the answers
     await page.getByLabel(/^Yes, Anna & Jonas/).check();
     await page.getByText('1 new, 1 changed').waitFor();
     await look(t, 'import');
@@ -177,13 +175,13 @@ export const firstDay = {
     await page.getByText('Imported: 1 new').waitFor();
     await mailWith(t, 'rosa', 'Alte Mühle');
 
-    await t.follow(page.getByRole('link', { name: 'Show the weddings' }));
+    await page.getByRole('link', { name: 'Show the weddings' }).click();
     await look(t, 'weddings');
-    await t.follow(page.getByRole('link', { name: 'Mei & Olu', exact: true }));
+    await page.getByRole('link', { name: 'Mei & Olu', exact: true }).click();
     await page.getByLabel('More actions for the wedding').click();
     await button(page, 'Postpone').click();
     await button(page, 'Review messages').click();
-    await reloadedBy(page, button(page, 'Save and send'));
+    await button(page, 'Save and send').click();
     await t.open('/admin/import');
     await upload(page, sheet);
     await page.getByText('0 new, 0 changed, 2 unchanged').waitFor();
@@ -197,19 +195,19 @@ export const firstDay = {
     await t.open('/admin/wedding/twice1/edit');
     await button(page, 'Copy another wedding’s').click();
     await dialog(page).getByLabel('Anna and Jonas').check(); // the choice outlasts a search
-    await Promise.all([page.waitForResponse(/q=jonas/), dialog(page).getByLabel('Find a couple').fill('jonas')]);
+    await dialog(page).getByLabel('Find a couple').fill('jonas');
     await look(t, 'copy');
     await button(page, 'Copy').click();
     await page.getByRole('img', { name: 'DJ Kit: 04:00–06:00 Set-up' }).waitFor(); // it is the florist’s, seven hours before the ceremony
     await button(page, 'Review and send').click();
-    await reloadedBy(page, button(page, 'Save and send'));
+    await button(page, 'Save and send').click();
 
     await t.open(wedding);
     await page.getByLabel('More actions for the wedding').click();
     await button(page, 'Merge a duplicate').click();
     await dialog(page).getByRole('radio').check();
     await look(t, 'merge');
-    await reloadedBy(page, button(page, 'Merge'));
+    await button(page, 'Merge').click();
     await row(page, 'DJ Kit').waitFor();
     const merged = await t.api('GET', '/api/weddings/twice1');
     t.must(merged.start.includes('T16:00') && merged.capacity === 150, `the merged wedding is ${JSON.stringify(merged)}`);
@@ -217,7 +215,7 @@ export const firstDay = {
 
     await page.getByLabel('More actions for the wedding').click();
     await button(page, 'Delete').click();
-    await reloadedBy(page, button(page, 'Delete wedding'));
+    await button(page, 'Delete wedding').click();
     await mailWith(t, 'petal', 'no longer');
     t.must((await t.api('GET', '/api/weddings')).items.length === 1, 'the wedding is still listed');
   },
@@ -233,7 +231,7 @@ Crumb,Cake,,`) };
     await page.getByText('import suppliers on the Suppliers page').waitFor();
 
     await t.open('/admin/suppliers');
-    await t.follow(page.getByRole('link', { name: 'Import a list' }));
+    await page.getByRole('link', { name: 'Import a list' }).click();
     await page.getByLabel('Excel, CSV or vCard file').setInputFiles(list);
     await page.getByLabel('What they do').selectOption('role');
     await page.locator('#imported li', { hasText: 'Fern & <Moss>' }).getByText('Florist').waitFor();
@@ -241,7 +239,7 @@ Crumb,Cake,,`) };
     await look(t, 'suppliers-import');
     await button(page, 'Import').click();
     await page.getByText('Imported: 2 new').waitFor();
-    await t.follow(page.getByRole('link', { name: 'Show the suppliers' }));
+    await page.getByRole('link', { name: 'Show the suppliers' }).click();
     await page.locator('#suppliers tr', { hasText: 'Fern & <Moss>' }).getByText('fern@suppliers.test').waitFor();
     await t.look('first-day-suppliers');
   },
@@ -251,7 +249,6 @@ Crumb,Cake,,`) };
     const choose = async (label, result) => {
       await page.getByLabel(label, { exact: true }).click();
       await page.getByText(result).first().waitFor();
-      await page.locator('#import:not(.htmx-request)').waitFor();
     };
     await t.open('/admin/import');
     await upload(page, `Clients,When is the big day?,Booking status,Photographer,Email

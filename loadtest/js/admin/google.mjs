@@ -1,6 +1,9 @@
 // A supplier connects Google Calendar. The node must have portal.google, with the simulator on another site.
+import { openTab } from '../actions.mjs';
+import { inDays } from '../dates.mjs';
+
 const owner = { supplierId: 'pia' };
-const day = new Date(Date.now() + 30 * 864e5).toISOString().slice(0, 10);
+const day = inDays(30);
 const at = (clock) => `${day}T${clock}:00+02:00`;
 const connect = { name: /Connect Google Calendar|Google Kalender verbinden/ };
 
@@ -22,13 +25,13 @@ export const google = {
   'a supplier connects Google Calendar, loses the access, connects again and disconnects': async (t) => {
     const { page } = t;
     const consent = async (button, before) => {
-      await t.follow(page.getByRole('link', connect));
+      await page.getByRole('link', connect).click();
       await before?.();
-      await t.follow(page.getByRole('button', { name: button }));
+      await page.getByRole('button', { name: button }).click();
     };
     await book(t);
     await page.goto(await portalLink(t));
-    await t.follow(page.getByRole('link', { name: 'Calendar', exact: true }));
+    await page.getByRole('link', { name: 'Calendar', exact: true }).click();
     await t.look('portal-google-offer');
 
     await consent('Cancel');
@@ -54,7 +57,7 @@ export const google = {
     await page.goto(await portalLink(t, { language: 'de' }));
     await page.getByRole('alert').waitFor();
     await t.look('portal-google-home');
-    await t.follow(page.getByRole('alert').getByRole('link'));
+    await page.getByRole('alert').getByRole('link').click();
     await page.getByRole('alert').getByText('Bitte verbinden Sie ihn erneut').waitFor();
     await page.locator('summary').first().click();
     await t.look('portal-google-lost');
@@ -62,7 +65,7 @@ export const google = {
     await calendarHas(t, `Amélie & Jonas ${at('17:00')}`);
 
     await page.locator('summary').first().click();
-    await t.follow(page.locator('button.danger').first());
+    await page.locator('button.danger').first().click();
     await page.getByRole('link', connect).waitFor();
     await calendarHas(t, '');
   },
@@ -75,7 +78,7 @@ export const googleInFrame = {
     const portal = t.page.frameLocator('iframe');
     const calendar = portal.getByRole('link', { name: 'Calendar', exact: true });
     await calendar.click();
-    const [tab] = await Promise.all([t.page.context().waitForEvent('page'), portal.getByRole('link', connect).click()]);
+    const tab = await openTab(portal.getByRole('link', connect));
     await tab.getByRole('button', { name: 'Continue' }).click();
     await tab.getByText(/Connected\..*close this tab/).waitFor();
     await t.shot('portal-google-tab', {}, tab);

@@ -1,4 +1,7 @@
 // The pages of one integration and of one delivery.
+import { act } from '../actions.mjs';
+import { year } from '../dates.mjs';
+
 export const pages = [
   { name: 'integration', path: '/admin/integration/sim-webhook', ready: '#deliveries table' },
   { name: 'integration-events', path: '/admin/integration/sim-webhook?tab=events', ready: '#gets-title' },
@@ -12,7 +15,7 @@ const path = '/admin/integration/sim-irisworks';
 export const flows = {
   'adding a mapping from an integration page preselects that integration': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=events');
-    await t.follow(t.page.getByRole('link', { name: 'Add mapping' }));
+    await t.page.getByRole('link', { name: 'Add mapping' }).click();
     await t.page.getByLabel('Integration or category').waitFor();
     t.must((await t.page.getByLabel('Integration or category').inputValue()).startsWith('Any system'), 'the target is not preselected');
   },
@@ -51,13 +54,15 @@ export const flows = {
     await t.page.locator('[id="settings.url-wrong"]').getByText('https').waitFor();
     t.must(await url.getAttribute('aria-invalid') === 'true', 'the field is not marked');
     await t.page.getByRole('button', { name: 'Save settings' }).click();
-    await t.eventually('the field to have the focus', async () => await url.evaluate((el) => el === document.activeElement));
+    t.must(await url.evaluate((el) => el === document.activeElement), 'the field does not have the focus');
     t.must(await t.page.locator('#notices .notice').count() === 0, 'the error is not shown next to its field');
     t.wrong.length = 0; // the browser logs the 422 response
     await url.fill(was);
-    await t.eventually('the error to clear', async () => await url.getAttribute('aria-invalid') === 'false');
-    await t.page.getByLabel('Name', { exact: true }).fill('Any system, renamed');
-    await t.page.getByRole('button', { name: 'Save settings' }).click();
+    t.must(await url.getAttribute('aria-invalid') === 'false', 'the error has stayed');
+    await act(t.page, async () => { // the form is saved before its check has run
+      await t.page.getByLabel('Name', { exact: true }).fill('Any system, renamed');
+      await t.page.getByRole('button', { name: 'Save settings' }).click();
+    });
     await t.page.getByText('Saved. The next delivery').waitFor();
     await t.page.getByRole('button', { name: 'Save settings' }).click(); // with the new revision
     await t.page.getByText('Saved. The next delivery').waitFor();
@@ -68,7 +73,7 @@ export const flows = {
 
   'an event that arrives is seen without a reload': async (t) => {
     await t.open('/admin/integration/sim-webhook');
-    await t.api('POST', '/api/channels/supplier:dashboard:arrives/publish', { type: 'timeline.updated', payload: { coupleId: 'c1', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
+    await t.api('POST', '/api/channels/supplier:dashboard:arrives/publish', { type: 'timeline.updated', payload: { coupleId: 'c1', ceremonyTime: `${year}-06-12T16:00:00+02:00` } });
     await t.page.locator('#deliveries').getByText('supplier:dashboard:arrives').waitFor();
   },
 
@@ -81,7 +86,7 @@ export const flows = {
     await c.request.post(`${t.url}/admin/sign-out`, { maxRedirects: 0 });
     await page.locator('dialog#session').getByLabel('API key').fill(t.key);
     await page.locator('dialog#session').getByRole('button', { name: 'Sign in' }).click();
-    await t.eventually('the dialog to close', async () => !(await page.locator('dialog#session').isVisible()));
+    t.must(!(await page.locator('dialog#session').isVisible()), 'the dialog is still open');
     t.must(await name.inputValue() === 'Typed before', 'it is lost');
     await c.close();
   },

@@ -1,8 +1,10 @@
 // An event's path from a vendor to a channel, and from a channel to vendors, as the admin page shows it.
+import { year } from '../dates.mjs';
+
 export const flows = {
   'a CRM webhook appears on the couple\'s channel only if its signature is valid': async (t) => {
     const crm = t.vendor('studiocloud');
-    const booking = (location) => ({ type: 'booking.updated', data: { client_id: 'cpl_journey', booking_id: 'bkg_1', shoot_date: '2027-06-12T14:30:00+02:00', location, status: 'rescheduled' } });
+    const booking = (location) => ({ type: 'booking.updated', data: { client_id: 'cpl_journey', booking_id: 'bkg_1', shoot_date: `${year}-06-12T14:30:00+02:00`, location, status: 'rescheduled' } });
     await t.open('/admin/channel/couple:updates:cpl_journey');
     await t.eventually('the tail to be live', async () => (await t.page.locator('#tail-state').innerText()) === 'Live');
     await crm.spoil({ wrongSignature: true });
@@ -20,7 +22,7 @@ export const flows = {
   'a timeline that changes reaches every vendor, WhatsApp and the photographer\'s CRM among them': async (t) => {
     const before = (await t.vendor('whatsapp').received()).length;
     await t.api('POST', '/api/channels/supplier:dashboard:journey/publish', {
-      type: 'timeline.updated', payload: { coupleId: 'cpl_journey', ceremonyTime: '2027-06-12T16:00:00+02:00', venue: 'The Journey Barn' },
+      type: 'timeline.updated', payload: { coupleId: 'cpl_journey', ceremonyTime: `${year}-06-12T16:00:00+02:00`, venue: 'The Journey Barn' },
     });
     const rows = t.page.locator('table.deliveries tbody tr');
     await t.eventually('a delivery to each vendor', async () => {

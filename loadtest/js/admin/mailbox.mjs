@@ -1,4 +1,5 @@
 // A planner connects her own mailbox. The node is empty.
+import { year } from '../dates.mjs';
 import { mailWith } from './callsheet.mjs';
 
 const wedding = '/admin/wedding/w1';
@@ -20,7 +21,6 @@ async function openAccount(t) {
 async function choose(form, provider, advice) {
   await form.getByLabel('Mail provider').selectOption(provider);
   await form.getByText(advice).waitFor();
-  await form.page().locator('.htmx-settling').waitFor({ state: 'detached' });
 }
 
 const save = (form) => form.getByRole('button', { name: 'Save and send a test' }).click();
@@ -59,7 +59,7 @@ export const mailbox = {
     await save(form);
     await page.getByText(notConnected).waitFor();
 
-    await t.api('PATCH', '/api/weddings/w1', { couple: 'Anna & Jonas', start: `${new Date().getFullYear() + 1}-06-12T15:00:00+02:00`, place: 'Gut Sonnenhausen' });
+    await t.api('PATCH', '/api/weddings/w1', { couple: 'Anna & Jonas', start: `${year}-06-12T15:00:00+02:00`, place: 'Gut Sonnenhausen' });
     for (const [id, name] of Object.entries(team)) await t.api('PUT', `/api/weddings/w1/participants/${id}`, { name, email: `${id}@suppliers.test` });
     for (const id of Object.keys(team)) await mailWith(t, id, 'Gut Sonnenhausen');
     await t.open(wedding);

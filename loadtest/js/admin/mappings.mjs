@@ -9,8 +9,9 @@ export const pages = [
 export const flows = {
   'a mapping is previewed on real events, saved, changed and deleted': async (t) => {
     await t.api('POST', '/api/channels/supplier:dashboard:95/publish', { type: 'guest.added', payload: { coupleId: 'c9', guestCount: 7 } });
-    await t.follow(t.page.getByRole('link', { name: 'Mappings' }));
-    await t.follow(t.page.getByRole('link', { name: 'Add mapping' }));
+    await t.open(t.home);
+    await t.page.getByRole('link', { name: 'Mappings' }).click();
+    await t.page.getByRole('link', { name: 'Add mapping' }).click();
     await t.page.getByText('Advanced').click();
     await t.page.getByLabel('ID', { exact: true }).fill('guests');
     await t.page.getByLabel('Name', { exact: true }).fill('Guests of the Mill');
@@ -28,7 +29,7 @@ export const flows = {
     await t.page.getByText('Condition: payload.guestCount > 10 (was none)').waitFor();
     t.must((await t.api('GET', '/api/mappings/guests')).when === 'payload.guestCount > 10', 'it is not stored');
     await t.page.getByRole('button', { name: 'Add target' }).click();
-    await t.eventually('two targets', async () => (await t.page.locator('#targets fieldset').count()) === 2);
+    t.must((await t.page.locator('#targets fieldset').count()) === 2, 'no target is added');
     await t.page.getByRole('button', { name: 'Remove target' }).last().click();
     t.must((await t.page.locator('#targets fieldset').count()) === 1, 'the target is there still');
     await t.page.getByRole('button', { name: 'Delete…' }).click();
@@ -61,11 +62,12 @@ export const flows = {
     await t.api('PUT', '/api/mappings/audited', { pattern: 'a:b', targets: [{ integration: 'sim-webhook' }] });
     await t.api('DELETE', '/api/mappings/audited');
     await t.eventually('the records', async () => (await t.api('GET', '/api/audit?target=audited')).items.length === 2);
-    await t.follow(t.page.getByRole('link', { name: 'Audit' }));
+    await t.open(t.home);
+    await t.page.getByRole('link', { name: 'Audit' }).click();
     await t.page.getByLabel('Target').fill('audited');
-    await t.eventually('two rows', async () => (await t.page.locator('#records tbody tr').count()) === 2);
+    t.must((await t.page.locator('#records tbody tr').count()) === 2, 'the target does not have two records');
     await t.page.getByLabel('Action').fill('mapping.delete');
-    await t.eventually('one row', async () => (await t.page.locator('#records tbody tr').count()) === 1);
+    t.must((await t.page.locator('#records tbody tr').count()) === 1, 'the action does not have one record');
     t.must((await t.page.locator('#records').innerText()).includes('admin:admin'), 'it does not say who');
     await t.page.getByLabel('Since').fill('noon');
     await t.page.locator('#content .notice').getByText('noon').waitFor();

@@ -1,17 +1,19 @@
 // The overview.
+import { year } from '../dates.mjs';
 import { openPortal } from './portal.mjs';
 
 export const pages = [{ name: 'overview', path: '/admin/integrations/channels', ready: '#fleet' }];
 
 export const flows = {
   'the overview is searched and filtered with the keyboard': async (t) => {
+    await t.open(t.home);
     const rows = t.page.locator('#fleet tbody tr');
     const all = await rows.count();
     await t.page.keyboard.press('Tab');
     t.must(await t.page.evaluate(() => document.activeElement.className === 'skip'), 'the first tab stop is not the skip link');
     await t.page.keyboard.press('/');
     await t.page.keyboard.insertText('slack'); // a pause between keys would search for a prefix
-    await t.eventually('one row', async () => (await rows.count()) < all && (await rows.first().innerText()).includes('Slack'));
+    t.must((await rows.count()) < all && (await rows.first().innerText()).includes('Slack'), 'the search does not find Slack');
     t.must(await t.page.evaluate(() => document.activeElement.id === 'q' && document.activeElement.value === 'slack'), 'the field lost its focus or its text');
     t.must(t.page.url().includes('q=slack'), `the address is ${t.page.url()}`);
     await t.page.reload();
@@ -23,7 +25,6 @@ export const flows = {
       const c = await t.context();
       const page = await c.newPage();
       await t.signIn(page, t.key, path);
-      await page.waitForLoadState('load');
       const bytes = await page.evaluate(() => performance.getEntries().reduce((n, e) => n + (e.encodedBodySize || 0), 0));
       t.must(bytes > 10_000 && bytes < 150_000, `${path} takes ${bytes} bytes`);
       await c.close();
@@ -31,6 +32,7 @@ export const flows = {
   },
 
   'an admin and the affected supplier both see an outage and its recovery': async (t) => {
+    await t.open(t.home);
     const crm = t.vendor('webhook');
     const { integration, secrets } = await (await fetch(`${crm.url}/_sim/settings`)).json();
     const id = 'outage-crm';
@@ -43,16 +45,16 @@ export const flows = {
     const turnTo = async (name) => {
       const link = supplier.getByRole('link', { name });
       await link.click();
-      await link.and(supplier.locator('[aria-current]')).waitFor(); // Chromium refuses to reload a page during a navigation
+      await link.and(supplier.locator('[aria-current]')).waitFor();
     };
-    const says = async (text) => { await supplier.goto(supplier.url()); return (await supplier.locator('main').innerText()).includes(text); };
+    const says = async (text) => { await supplier.reload(); return (await supplier.locator('main').innerText()).includes(text); };
 
     const row = t.page.locator(`#row-${id}`);
     await row.waitFor();
     await crm.fail({ status: 503 });
     for (let day = 12; day < 18; day++) {
       await t.api('POST', '/api/channels/supplier:dashboard:outage/publish', {
-        type: 'booking.confirmed', payload: { coupleId: `o${day}`, coupleName: `Ada & Bo ${day}`, ceremonyTime: `2027-06-${day}T16:00:00+02:00` },
+        type: 'booking.confirmed', payload: { coupleId: `o${day}`, coupleName: `Ada & Bo ${day}`, ceremonyTime: `${year}-06-${day}T16:00:00+02:00` },
       });
     }
     await t.eventually('the row to say so', async () => (await row.innerText()).includes('Down'));
@@ -61,7 +63,7 @@ export const flows = {
     const incident = t.page.locator('#incident');
     await incident.getByText('Alice’s CRM has been down').waitFor();
     await t.shot('incident');
-    await t.follow(incident.getByRole('link', { name: 'Show affected weddings' }));
+    await incident.getByRole('link', { name: 'Show affected weddings' }).click();
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
     await turnTo('Updates');
     await t.eventually('the supplier to see the pending updates', () => says('Not sent yet'));
@@ -69,7 +71,7 @@ export const flows = {
     await turnTo('My systems');
     await t.eventually('the system to need attention', () => says('Needs attention'));
 
-    await t.follow(t.page.getByRole('link', { name: 'Overview' }));
+    await t.page.getByRole('link', { name: 'Overview' }).click();
     await crm.recover();
     await t.eventually('the row to recover', async () => /Healthy|Failing/.test(await row.innerText()));
     await t.eventually('the incident to close', async () => !(await incident.innerText()).includes('has been down'));

@@ -1,6 +1,8 @@
 // People sign in with a code, a link and OpenID Connect. The flows build on each other.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { act, openTab } from '../actions.mjs';
+import { year } from '../dates.mjs';
 import { mails, mailWith } from './callsheet.mjs';
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
@@ -79,12 +81,9 @@ async function hold(page, pattern) {
   return release;
 }
 
-// waitForLive waits until a page's live stream has connected. It must be called before the page opens.
-const waitForLive = (page, path) => page.waitForResponse((r) => r.url().includes(`${path}/live`) && r.ok());
-
 export const people = {
   'an admin invites a planner, who signs in with a code': async (t) => {
-    await t.api('PATCH', '/api/weddings/w1', { couple: 'Noor & Sam', start: `${new Date().getFullYear() + 1}-06-12T14:00:00Z` });
+    await t.api('PATCH', '/api/weddings/w1', { couple: 'Noor & Sam', start: `${year}-06-12T14:00:00Z` });
     await t.open('/admin/people');
     const form = t.page.locator('section', { hasText: 'Invite a colleague' });
     await form.getByLabel('Name').fill('Katrin Berg');
@@ -98,10 +97,10 @@ export const people = {
       await page.goto(signIn);
       await enterCode(t, page, 'katrin', async () => {
         await page.getByLabel('Email address').fill(address('katrin'));
-        await t.follow(button(page, 'Send me a code'));
+        await button(page, 'Send me a code').click();
         await t.check(page, { name: 'people-code', path: '/admin/sign-in/code' });
         await page.getByLabel('Code').fill('1');
-        await t.follow(button(page, 'Sign in'));
+        await button(page, 'Sign in').click();
         await page.getByText('This code is wrong').waitFor();
       });
       await page.waitForURL('**/admin/weddings');
@@ -113,7 +112,7 @@ export const people = {
       await page.request.post(`${t.url}/admin/wedding/w1/save`, { form: { version, changes: '{"place":"Barn"}' } });
       await t.check(page, { name: 'people-history', path: '/admin/wedding/w1' });
       t.must((await page.content()).includes('By Katrin Berg'), 'the history does not name her');
-      await Promise.all([waitForLive(page, '/admin/people'), page.goto(`${t.url}/admin/people`)]);
+      await page.goto(`${t.url}/admin/people`);
 
       const row = t.page.locator('#staff tr', { hasText: 'Katrin Berg' });
       await button(row, 'Change…').click();
@@ -149,14 +148,16 @@ export const people = {
     await page.goto(`${t.url}/admin/people`);
     await signInByCode(t, page, 'lena');
     await page.waitForURL('**/admin/people');
-    const loadScripts = await hold(page, /\.js\b/); // she types, and the session ends, before the page is live
-    await page.reload({ waitUntil: 'commit' });
-    await page.getByLabel('Email address').fill('half@typed');
-    await c.request.post(`${t.url}/admin/sign-out`);
-    loadScripts();
+    const loadScripts = await hold(page, /\.js\b/);
+    await act(page, async () => { // she types, and the session ends, before the page is live
+      await page.reload({ waitUntil: 'commit' });
+      await page.getByLabel('Email address').fill('half@typed');
+      await c.request.post(`${t.url}/admin/sign-out`);
+      loadScripts();
+    });
     await button(page, 'Continue').click();
     await page.getByText('You are not signed in yet').waitFor();
-    const [tab] = await Promise.all([c.waitForEvent('page'), page.getByRole('link', { name: 'Sign in in a new tab' }).click()]);
+    const tab = await openTab(page.getByRole('link', { name: 'Sign in in a new tab' }));
     await signInByCode(t, tab, 'lena');
     await tab.waitForSelector('#nav');
     await button(page, 'Continue').click();
@@ -182,7 +183,6 @@ export const people = {
       await page.getByRole('link', { name: 'All weddings, as viewer' }).waitFor();
       await t.shot('people-choice', {}, page);
       await page.getByRole('link', { name: 'Rose Weddings, as planner' }).click();
-      await page.waitForSelector('#nav'); // the link's page only forwards
       await t.check(page, { name: 'people-agency', path: '/admin/people', ready: '#staff' });
       await page.evaluate(() => { window.notReloaded = true; });
       await invite(t, 'noa', 'viewer', { owner: { agencyId: 'rose' } });

@@ -1,6 +1,7 @@
 // The portal, which suppliers and couples open with a link instead of a key.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { inDays, year } from '../dates.mjs';
 
 const planner = { name: 'Our Planner', color: '#8a3b62', accounts: ['sim-email'] };
 
@@ -25,9 +26,9 @@ const furnish = (t) => (furnished ||= (async () => {
     await t.api('PUT', `/api/mappings/${integration}`, { pattern: 'supplier:dashboard:portal2', targets: [{ integration }] });
   }
   for (const [type, payload] of [
-    ['booking.confirmed', { coupleId: 'p2', coupleName: 'Amélie & Jonas', venue: 'Château de Vaux, Orangerie', ceremonyTime: '2027-06-12T16:00:00+02:00' }],
-    ['timeline.updated', { coupleId: 'p2', ceremonyTime: '2027-06-12T17:00:00+02:00' }],
-    ['wedding.cancelled', { coupleId: 'p3', coupleName: 'Ada & Bo', ceremonyTime: '2027-07-03T14:00:00+02:00' }],
+    ['booking.confirmed', { coupleId: 'p2', coupleName: 'Amélie & Jonas', venue: 'Château de Vaux, Orangerie', ceremonyTime: `${year}-06-12T16:00:00+02:00` }],
+    ['timeline.updated', { coupleId: 'p2', ceremonyTime: `${year}-06-12T17:00:00+02:00` }],
+    ['wedding.cancelled', { coupleId: 'p3', coupleName: 'Ada & Bo', ceremonyTime: `${year}-07-03T14:00:00+02:00` }],
   ]) await t.api('POST', '/api/channels/supplier:dashboard:portal2/publish', { type, payload });
   await t.eventually('the deliveries to be in ClickHouse', async () => (await t.api('GET', '/api/deliveries?integration=portal-mail')).items.length === 3);
 })());
@@ -45,7 +46,7 @@ const page = (name, path, ready) => ({
 // confirmationLink changes a wedding a month from now, and returns the path of the link in the mail about it.
 async function confirmationLink(t) {
   await furnish(t);
-  const day = new Date(Date.now() + 30 * 864e5).toISOString().slice(0, 10);
+  const day = inDays(30);
   for (const time of ['15:00', '16:00']) {
     const payload = { coupleId: 'p4', coupleName: 'Cleo & Dan', venue: 'Old Mill', ceremonyTime: `${day}T${time}:00+02:00` };
     await t.api('POST', '/api/channels/supplier:dashboard:portal2/publish', { type: 'timeline.updated', payload });
@@ -76,10 +77,10 @@ export const pages = [
 export const journey = {
   'a supplier sets up notifications, subscribes to the calendar and connects a CRM': async (t) => {
     const publish = (body) => t.api('POST', '/api/channels/supplier:dashboard:portal1/publish', body);
-    await publish({ type: 'booking.confirmed', payload: { coupleId: 'p1', coupleName: 'Ada & Bo', venue: 'Old Mill', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
+    await publish({ type: 'booking.confirmed', payload: { coupleId: 'p1', coupleName: 'Ada & Bo', venue: 'Old Mill', ceremonyTime: `${year}-06-12T16:00:00+02:00` } });
     await openPortal(t, { supplierId: 'portal1' });
 
-    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
     await t.page.getByLabel('Email address or phone number').fill('alice@portal.test');
     await t.page.getByLabel('Quiet hours: do not notify me').check();
     await t.page.getByLabel('From', { exact: true }).fill('07:00');
@@ -93,18 +94,18 @@ export const journey = {
     await t.page.getByRole('button', { name: 'Confirm' }).click();
     await t.page.getByText('Quiet hours 07:00–22:00').waitFor();
 
-    await t.follow(t.page.getByRole('link', { name: 'Calendar' }));
+    await t.page.getByRole('link', { name: 'Calendar' }).click();
     await t.page.getByText('Ada & Bo').waitFor();
     const address = await t.page.getByLabel('Calendar link').inputValue();
     const follow = async () => (await fetch(address)).text();
-    await t.eventually('the calendar to have the wedding', async () => (await follow()).includes('DTSTART:20270612T140000Z'));
-    await publish({ type: 'timeline.updated', payload: { coupleId: 'p1', ceremonyTime: '2027-06-12T17:00:00+02:00' } });
-    await t.eventually('the calendar to follow', async () => (await follow()).includes('DTSTART:20270612T150000Z'));
+    await t.eventually('the calendar to have the wedding', async () => (await follow()).includes(`DTSTART:${year}0612T140000Z`));
+    await publish({ type: 'timeline.updated', payload: { coupleId: 'p1', ceremonyTime: `${year}-06-12T17:00:00+02:00` } });
+    await t.eventually('the calendar to follow', async () => (await follow()).includes(`DTSTART:${year}0612T150000Z`));
 
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
     const right = settings.integration.settings.url;
-    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
-    await t.follow(t.page.getByRole('link', { name: 'Signed webhook' }));
+    await t.page.getByRole('link', { name: 'My systems' }).click();
+    await t.page.getByRole('link', { name: 'Signed webhook' }).click();
     const broken = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1').unref(); // drops every connection
     await once(broken, 'listening');
     await t.page.getByLabel('Webhook address').fill(`http://127.0.0.1:${broken.address().port}/hooks`);
@@ -131,7 +132,7 @@ export const flows = {
   'form input survives an expired session, and a double click connects one system': async (t) => {
     const owner = { supplierId: 'portal3' };
     await openPortal(t, owner);
-    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
     await t.page.getByLabel('Email address or phone number').fill('bea@portal.test');
     await t.page.locator('summary', { hasText: 'What do you want to hear about?' }).click();
     await t.page.getByLabel('Booking changed').uncheck();
@@ -140,12 +141,12 @@ export const flows = {
     await t.page.getByText('We have kept what you entered').waitFor();
     t.wrong.length = 0; // the browser logs the 401 response
     await openPortal(t, owner);
-    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
     t.must(await t.page.getByLabel('Email address or phone number').inputValue() === 'bea@portal.test', 'the address is lost');
     t.must(!(await t.page.getByLabel('Booking changed').isChecked()), 'the selection is lost');
 
-    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
-    await t.follow(t.page.getByRole('link', { name: 'Iris Works' }));
+    await t.page.getByRole('link', { name: 'My systems' }).click();
+    await t.page.getByRole('link', { name: 'Iris Works' }).click();
     const form = t.page.url();
     await t.page.getByLabel('Webhook address').fill('https://crm.example.com/hooks');
     await t.page.getByRole('button', { name: 'Connect', exact: true }).dblclick();
@@ -153,7 +154,7 @@ export const flows = {
     const system = new URL(t.page.url()).pathname;
     await t.page.goto(form); // as the back button does
     t.must(new URL(t.page.url()).pathname === system, `going back leads to ${t.page.url()}`);
-    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
+    await t.page.getByRole('link', { name: 'My systems' }).click();
     t.must(await t.page.getByRole('link', { name: 'Open: Iris Works' }).count() === 1, 'there are two of it');
   },
 };

@@ -37,13 +37,14 @@ export const flows = {
   },
 
   'the theme switches between light, dark and system': async (t) => {
+    await t.open(t.home);
     const background = () => t.page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     const system = await background();
-    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
+    await t.page.locator('form[action="/admin/theme"] button').click();
     t.must(await background() === system, 'light is not as a light system');
-    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
+    await t.page.locator('form[action="/admin/theme"] button').click();
     t.must(await background() !== system, 'dark is as light');
-    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
+    await t.page.locator('form[action="/admin/theme"] button').click();
     t.must(await background() === system, 'the system is not what it was');
   },
 };

@@ -1,4 +1,6 @@
 // The SLO page and the deliveries behind its figures.
+import { year } from '../dates.mjs';
+
 export const pages = [
   { name: 'slo', path: '/admin/slo', ready: '#chart-success-720h0m0s canvas' },
   { name: 'slo-vendors', path: '/admin/slo?by=vendor&key=webhook&since=1h0m0s', ready: '#chart-success-1h0m0s canvas' },
@@ -12,7 +14,7 @@ export const flows = {
     await any.fail({ status: 422 });
     for (let i = 0; i < 3; i++) {
       await t.api('POST', `/api/channels/supplier:dashboard:burn/publish`, {
-        type: 'timeline.updated', weddingId: 'burnt-wedding', payload: { coupleId: 'burnt-wedding', ceremonyTime: `2027-06-12T1${i}:00:00+02:00` },
+        type: 'timeline.updated', weddingId: 'burnt-wedding', payload: { coupleId: 'burnt-wedding', ceremonyTime: `${year}-06-12T1${i}:00:00+02:00` },
       });
     }
     await t.eventually('the failures to be recorded', async () => (await t.api('GET', '/api/deliveries?reason=http_422&weddingId=burnt-wedding')).items.length === 3);
@@ -20,14 +22,14 @@ export const flows = {
     await t.open('/admin/slo?by=wedding&key=burnt-wedding');
     await t.page.getByText('Investigate now').first().waitFor();
     await t.open('/admin/slo');
-    await t.follow(t.page.getByRole('link', { name: 'Show causes' }).first());
+    await t.page.getByRole('link', { name: 'Show causes' }).first().click();
     const causes = t.page.locator('#causes');
     await causes.getByRole('link', { name: 'webhook' }).waitFor();
     await t.eventually('the wedding among the causes', async () => (await causes.innerText()).includes('burnt-wedding'));
-    await t.follow(causes.getByRole('link', { name: 'HTTP 422' }));
+    await causes.getByRole('link', { name: 'HTTP 422' }).click();
     await t.page.waitForSelector('table.deliveries');
     await t.eventually('all to be listed', async () => await t.page.locator('table.deliveries tbody tr').count() >= 3);
-    await t.follow(t.page.locator('table.deliveries a').first());
+    await t.page.locator('table.deliveries a').first().click();
     await t.page.waitForSelector('#attempts-title');
     t.must((await t.page.locator('#content').innerText()).includes('422'), 'the delivery does not say what the vendor answered');
   },
@@ -44,8 +46,8 @@ export const flows = {
     await t.page.fill('#q', 'slack');
     await t.page.keyboard.press('Enter');
     const rows = t.page.locator('#objectives table tbody tr');
-    await t.eventually('one row', async () => (await rows.count()) === 1);
-    await t.follow(t.page.getByRole('link', { name: 'Slack' }));
+    t.must((await rows.count()) === 1, 'the search does not leave one row');
+    await t.page.getByRole('link', { name: 'Slack' }).click();
     await t.page.locator('#burn-title').getByText('Slack').waitFor();
     await t.page.waitForSelector('#chart-latency-720h0m0s canvas');
   },

@@ -1,5 +1,7 @@
 // The planner's pages, and Suppliers.
-const day = new Date(Date.now() + 3 * 86400e3).toISOString().slice(0, 10);
+import { inDays } from '../dates.mjs';
+
+const day = inDays(3);
 const publish = (t, channel, payload) => t.api('POST', `/api/channels/${channel}/publish`, { type: 'timeline.updated', payload });
 
 // book creates a wedding with a florist, who gets mail, and a DJ, whom nothing reaches.
@@ -30,7 +32,7 @@ export const flows = {
     await t.signIn(page, made.key);
     t.must(page.url().endsWith('/admin/weddings'), `signing in led to ${page.url()}`);
     await page.getByRole('searchbox').fill('ida paul');
-    await page.waitForURL(/q=ida/);
+    t.must(page.url().includes('q=ida'), `the address is ${page.url()}`);
 
     await page.getByLabel('More actions for Rosa Klein').press('Enter');
     const ask = page.getByRole('button', { name: 'Ask again Rosa Klein' });
@@ -50,7 +52,7 @@ export const flows = {
     await page.getByText('The wedding changed during your call').waitFor();
     await page.getByRole('button', { name: 'Save answer' }).click();
     await page.getByText('1 of 2 confirmed').waitFor();
-    await t.follow(page.getByRole('link', { name: 'Ida & Paul' }));
+    await page.getByRole('link', { name: 'Ida & Paul' }).click();
     await page.getByText('Arrives at noon').waitFor();
     await page.locator('.history p', { hasText: 'Ceremony 15:00 → 16:00' }).first().waitFor();
     t.must(wrong.length === 0, wrong.join('\n'));
