@@ -37,8 +37,8 @@ const couplePage = `<!doctype html>
   client.connect();
 </script>`
 
-// TestACommitReachesABrowserAndGoogleCalendar changes a row of the product's own table, which has the example trigger.
-func TestACommitReachesABrowserAndGoogleCalendar(t *testing.T) {
+// TestLongACommitReachesABrowserAndGoogleCalendar changes a row of the product's own table, which has the example trigger.
+func TestLongACommitReachesABrowserAndGoogleCalendar(t *testing.T) {
 	t.Parallel()
 	db := startOutbox(t)
 	must := func(err error) {

@@ -65,7 +65,7 @@ func TestApplicationAuthorizesClients(t *testing.T) {
 }
 
 // A page of another origin signs in by cookie or by the SDK's headers option.
-func TestSignInOnEveryTransport(t *testing.T) {
+func TestLongSignInOnEveryTransport(t *testing.T) {
 	t.Parallel()
 	app := newBackend(t)
 	page := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<!doctype html>") }))

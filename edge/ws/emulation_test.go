@@ -49,52 +49,55 @@ func startProxy(t *testing.T, streams, messages *node) *httptest.Server {
 // a different node than its stream.
 func TestSDKWithoutWebSocket(t *testing.T) {
 	t.Parallel()
-	for name, how := range map[string]struct {
-		transport, path string
-		browser         bool
-	}{
-		"http_stream":             {"http_stream", ws.PathTwoWayStream, false},
-		"http_stream in Chromium": {"http_stream", ws.PathTwoWayStream, true},
-		"sse in Chromium":         {"sse", ws.PathTwoWaySSE, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			_, nodes := startCluster(t, []string{"n1", "n2"})
-			proxy := startProxy(t, nodes[0], nodes[1])
-			var s *sdk
-			if how.browser {
-				s = startBrowser(t, proxy.URL+"/")
-			} else {
-				s = startSDK(t)
-			}
-			s.do("connect", "token", all(t), "emulation", proxy.URL+ws.PathEmulation, "url", []map[string]string{
-				{"transport": "websocket", "endpoint": strings.Replace(proxy.URL, "http", "ws", 1) + ws.Path},
-				{"transport": how.transport, "endpoint": proxy.URL + how.path},
-			})
-			if e := s.want("connected", "connecting", "error"); e.Transport != how.transport {
-				t.Errorf("connected by %s", e.Transport)
-			}
-			s.subscribe(channel)
-			s.ref++
-			s.do("publish", "ref", s.ref, "channel", channel, "data", map[string]any{"type": "a.b", "payload": map[string]int{"n": 1}})
-			if e := s.want("publication", "done"); number(t, e.Data) != 1 || e.Info.User != "couple-7" {
-				t.Errorf("got %+v", e)
-			}
-			if e := s.call("presence", "channel", channel); !strings.Contains(string(e.Result), "couple-7") {
-				t.Errorf("presence: %+v", e)
-			}
-			if e := s.call("history", "channel", channel, "limit", 1); !strings.Contains(string(e.Result), `"n":1`) {
-				t.Errorf("history: %s", e.Result)
-			}
+	testFallback(t, "http_stream", ws.PathTwoWayStream, false)
+}
 
-			proxy.CloseClientConnections()
-			publishN(nodes[1], channel, 2, 20)
-			for want := 2; want <= 20; want++ {
-				if e := s.want("publication", "connecting", "connected", "subscribing", "subscribed", "error"); number(t, e.Data) != want {
-					t.Fatalf("got %s, want %d", e.Data, want)
-				}
-			}
+func TestLongBrowserWithoutWebSocket(t *testing.T) {
+	t.Parallel()
+	for transport, path := range map[string]string{"http_stream": ws.PathTwoWayStream, "sse": ws.PathTwoWaySSE} {
+		t.Run(transport, func(t *testing.T) {
+			t.Parallel()
+			testFallback(t, transport, path, true)
 		})
+	}
+}
+
+func testFallback(t *testing.T, transport, path string, browser bool) {
+	t.Helper()
+	_, nodes := startCluster(t, []string{"n1", "n2"})
+	proxy := startProxy(t, nodes[0], nodes[1])
+	var s *sdk
+	if browser {
+		s = startBrowser(t, proxy.URL+"/")
+	} else {
+		s = startSDK(t)
+	}
+	s.do("connect", "token", all(t), "emulation", proxy.URL+ws.PathEmulation, "url", []map[string]string{
+		{"transport": "websocket", "endpoint": strings.Replace(proxy.URL, "http", "ws", 1) + ws.Path},
+		{"transport": transport, "endpoint": proxy.URL + path},
+	})
+	if e := s.want("connected", "connecting", "error"); e.Transport != transport {
+		t.Errorf("connected by %s", e.Transport)
+	}
+	s.subscribe(channel)
+	s.ref++
+	s.do("publish", "ref", s.ref, "channel", channel, "data", map[string]any{"type": "a.b", "payload": map[string]int{"n": 1}})
+	if e := s.want("publication", "done"); number(t, e.Data) != 1 || e.Info.User != "couple-7" {
+		t.Errorf("got %+v", e)
+	}
+	if e := s.call("presence", "channel", channel); !strings.Contains(string(e.Result), "couple-7") {
+		t.Errorf("presence: %+v", e)
+	}
+	if e := s.call("history", "channel", channel, "limit", 1); !strings.Contains(string(e.Result), `"n":1`) {
+		t.Errorf("history: %s", e.Result)
+	}
+
+	proxy.CloseClientConnections()
+	publishN(nodes[1], channel, 2, 20)
+	for want := 2; want <= 20; want++ {
+		if e := s.want("publication", "connecting", "connected", "subscribing", "subscribed", "error"); number(t, e.Data) != want {
+			t.Fatalf("got %s, want %d", e.Data, want)
+		}
 	}
 }
 

@@ -24,33 +24,43 @@ func plannerToken(t *testing.T, lifetime time.Duration, channels ...string) stri
 
 func TestSDKFollowsTheSubsOfARenewedToken(t *testing.T) {
 	t.Parallel()
-	for _, transport := range transports {
+	for _, transport := range []string{"websocket", "http_stream"} {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
-			n := startNode(t, openJournal(t), frozenClock)
-			publishN(n, "couple:new", 1, 1)
-			first := plannerToken(t, 2*time.Second, "couple:old")
-			var s *sdk
-			if transport == "sse" {
-				s = startBrowser(t, "http://"+n.addr+"/")
-			} else {
-				s = startSDK(t)
-			}
-			s.connectBy(n, transport, "renew", true, "token", first)
-			s.want("token_wanted", "server_subscribed")
-			s.do("token", "token", plannerToken(t, time.Hour, "couple:new"))
-			if e := s.want("server_unsubscribed"); e.Channel != "couple:old" {
-				t.Errorf("unsubscribed from %s", e.Channel)
-			}
-			s.want("server_subscribed")
-			publishN(n, "couple:old", 7, 7)
-			publishN(n, "couple:new", 2, 2)
-			for want := 1; want <= 2; want++ {
-				if e := s.want("server_publication"); e.Channel != "couple:new" || number(t, e.Data) != want {
-					t.Errorf("got %s on %s, want %d on couple:new", e.Data, e.Channel, want)
-				}
-			}
+			testRenewedSubs(t, transport)
 		})
+	}
+}
+
+func TestLongBrowserFollowsTheSubsOfARenewedToken(t *testing.T) {
+	t.Parallel()
+	testRenewedSubs(t, "sse")
+}
+
+func testRenewedSubs(t *testing.T, transport string) {
+	t.Helper()
+	n := startNode(t, openJournal(t), frozenClock)
+	publishN(n, "couple:new", 1, 1)
+	first := plannerToken(t, 2*time.Second, "couple:old")
+	var s *sdk
+	if transport == "sse" {
+		s = startBrowser(t, "http://"+n.addr+"/")
+	} else {
+		s = startSDK(t)
+	}
+	s.connectBy(n, transport, "renew", true, "token", first)
+	s.want("token_wanted", "server_subscribed")
+	s.do("token", "token", plannerToken(t, time.Hour, "couple:new"))
+	if e := s.want("server_unsubscribed"); e.Channel != "couple:old" {
+		t.Errorf("unsubscribed from %s", e.Channel)
+	}
+	s.want("server_subscribed")
+	publishN(n, "couple:old", 7, 7)
+	publishN(n, "couple:new", 2, 2)
+	for want := 1; want <= 2; want++ {
+		if e := s.want("server_publication"); e.Channel != "couple:new" || number(t, e.Data) != want {
+			t.Errorf("got %s on %s, want %d on couple:new", e.Data, e.Channel, want)
+		}
 	}
 }
 

@@ -20,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestAdminAndPortalJourney is the short browser test: an admin connects a vendor, and a supplier uses the portal.
-func TestAdminAndPortalJourney(t *testing.T) {
+// TestLongAdminAndPortalJourney runs two flows: an admin connects a vendor, and a supplier uses the portal.
+func TestLongAdminAndPortalJourney(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)
@@ -42,9 +42,10 @@ func TestLongAdminTour(t *testing.T) {
 	)
 	node.start(ctx)
 	addresses := connectAll(ctx, t, node)
+	year := strconv.Itoa(time.Now().Year() + 1)
 	for _, body := range []string{
-		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}}`,
-		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"2027-06-19T15:00:00+02:00"}}`,
+		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"` + year + `-06-12T16:00:00+02:00"}}`,
+		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"` + year + `-06-19T15:00:00+02:00"}}`,
 	} {
 		if err := node.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
 			t.Fatal(err)

@@ -139,10 +139,10 @@ func awaitReports(ctx context.Context, t *testing.T, reports <-chan pageReport, 
 	return heard
 }
 
-// TestBrowserReceivesPublishedEvents checks that an event from "wedsync publish" reaches a web page, both over a
+// TestLongBrowserReceivesPublishedEvents checks that an event from "wedsync publish" reaches a web page, both over a
 // compressed WebSocket and as a server-sent event, before and after a restart. A page from an origin that is not
 // allowed receives nothing.
-func TestBrowserReceivesPublishedEvents(t *testing.T) {
+func TestLongBrowserReceivesPublishedEvents(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)

@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestCallSheetsInTheBrowser runs loadtest/js/admin/callsheet.mjs. The ceremony of a wedding with 30 items and 8 suppliers
+// TestLongCallSheetsInTheBrowser runs loadtest/js/admin/callsheet.mjs. The ceremony of a wedding with 30 items and 8 suppliers
 // moves, and then the day runs late.
-func TestCallSheetsInTheBrowser(t *testing.T) {
+func TestLongCallSheetsInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)
@@ -21,9 +21,9 @@ func TestCallSheetsInTheBrowser(t *testing.T) {
 	runWithMail(ctx, t, node, "callSheets")
 }
 
-// TestFirstDayInTheBrowser runs loadtest/js/admin/firstday.mjs. A planner sets up an empty node, gets her first confirmation,
+// TestLongFirstDayInTheBrowser runs loadtest/js/admin/firstday.mjs. A planner sets up an empty node, gets her first confirmation,
 // changes a wedding, replaces a supplier and imports a spreadsheet.
-func TestFirstDayInTheBrowser(t *testing.T) {
+func TestLongFirstDayInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)
@@ -32,8 +32,8 @@ func TestFirstDayInTheBrowser(t *testing.T) {
 	runWithMail(ctx, t, node, "firstDay")
 }
 
-// TestEditorInTheBrowser runs loadtest/js/admin/editor.mjs. A planner pastes, types, shifts and sends a day of 30 items.
-func TestEditorInTheBrowser(t *testing.T) {
+// TestLongEditorInTheBrowser runs loadtest/js/admin/editor.mjs. A planner pastes, types, shifts and sends a day of 30 items.
+func TestLongEditorInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)
@@ -42,8 +42,8 @@ func TestEditorInTheBrowser(t *testing.T) {
 	runWithMail(ctx, t, node, "editor")
 }
 
-// TestAgenciesInTheBrowser runs loadtest/js/admin/agencies.mjs. Two agencies work side by side, and share a supplier.
-func TestAgenciesInTheBrowser(t *testing.T) {
+// TestLongAgenciesInTheBrowser runs loadtest/js/admin/agencies.mjs. Two agencies work side by side, and share a supplier.
+func TestLongAgenciesInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)

@@ -26,7 +26,7 @@ const couplePage = `<!doctype html>
 `
 
 // TestDateChangeIsConfirmedInTheBrowser runs loadtest/js/admin/confirmations.mjs. One supplier confirms, one is reached by
-// SMS after a bounce, one declines, and one answers only the reminder.
+// SMS after a bounce, one declines, and one answers only the reminder. It is the only browser test in "make test".
 func TestDateChangeIsConfirmedInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()

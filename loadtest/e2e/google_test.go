@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestGoogleConsentInTheBrowser runs loadtest/js/admin/google.mjs, with the portal in its own tab and in a product's frame.
-func TestGoogleConsentInTheBrowser(t *testing.T) {
+// TestLongGoogleConsentInTheBrowser runs loadtest/js/admin/google.mjs, with the portal in its own tab and in a product's frame.
+func TestLongGoogleConsentInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	for _, suite := range []string{"google", "googleInFrame"} {

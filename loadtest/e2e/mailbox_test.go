@@ -16,9 +16,9 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestMailboxInTheBrowser runs loadtest/js/admin/mailbox.mjs. A planner connects her mailbox, and a reply, a calendar decline and
+// TestLongMailboxInTheBrowser runs loadtest/js/admin/mailbox.mjs. A planner connects her mailbox, and a reply, a calendar decline and
 // a bounce each reach their row.
-func TestMailboxInTheBrowser(t *testing.T) {
+func TestLongMailboxInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)

@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// TestPeopleSignInInTheBrowser runs loadtest/js/admin/people.mjs, which starts a real OpenID provider on another site.
-func TestPeopleSignInInTheBrowser(t *testing.T) {
+// TestLongPeopleSignInInTheBrowser runs loadtest/js/admin/people.mjs, which starts a real OpenID provider on another site.
+func TestLongPeopleSignInInTheBrowser(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, browserTimeout)

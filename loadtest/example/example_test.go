@@ -99,7 +99,7 @@ func (b *browser) do(verb, text string) {
 	}
 }
 
-func TestTheExampleAsDocumented(t *testing.T) {
+func TestLongTheExampleAsDocumented(t *testing.T) {
 	t.Parallel()
 	play(t, func(s *stack) {
 		awaitAnswers := func(want string) {
