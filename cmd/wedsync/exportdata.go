@@ -68,7 +68,7 @@ var dataPageText string
 
 // dataKinds lists the sections of the page, in order.
 var dataKinds = []struct{ Kind, Title, About string }{
-	{"weddings", "Weddings", "The facts of your wedding, its history, who works on it and who was notified; or where a wedding mentions you."},
+	{"weddings", "Weddings", "The facts of your wedding, its history and unsent changes, who works on it and who was notified; or where a wedding mentions you."},
 	{"events", "Messages and changes", "Updates about you, such as timelines, guest counts and messages."},
 	{"deliveries", "Waiting to be sent", "Updates that have not been sent to suppliers yet."},
 	{"deadLetters", "Not delivered", "Updates that could not be delivered. We keep them so that we can try again."},

@@ -119,6 +119,7 @@ type exported struct {
 	Channels     []string               `json:"channels,omitempty"`
 	Participants []*wedding.Participant `json:"participants,omitempty"`
 	Recipients   []*wedding.Recipient   `json:"recipients,omitempty"`
+	Draft        *wedding.DraftView     `json:"draft,omitempty"`
 }
 
 type exportedChange struct {
@@ -129,7 +130,11 @@ type exportedChange struct {
 
 func export(w *wedding.Wedding) *exported {
 	history := collect.Map(w.History, func(c wedding.Change) exportedChange { return exportedChange{c.FactChange, c.Source, c.Stamp.Time()} })
-	return &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
+	out := &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
+	if len(w.Draft.Values) > 0 {
+		out.Draft = w.ViewDraft()
+	}
+	return out
 }
 
 // exportedToAgency is a wedding in the export of its agency, which has the suppliers' answers too.
