@@ -75,6 +75,9 @@ func (a *API) checkIntegration(ctx context.Context, in event.Integration, secret
 	if err := a.admit(c, &in); err != nil {
 		return err
 	}
+	if err := a.checkSecretsRedirect(c, in.ID, secrets); err != nil {
+		return err
+	}
 	return a.cfg.Mappings.Check(in, secrets)
 }
 

@@ -50,6 +50,9 @@ type Overlap struct {
 
 // replaceSecrets stores new values. It retires the previous ones now, or schedules that for the end of the overlap.
 func (a *API) replaceSecrets(ctx context.Context, id string, values map[string]event.Secret, o Overlap) error {
+	if err := a.checkSecretsRedirect(callerOf(ctx), id, values); err != nil {
+		return err
+	}
 	var at time.Time // zero schedules no end
 	if o.Overlap != "" && o.Overlap != "now" {
 		d, err := event.ParseSpan(o.Overlap)

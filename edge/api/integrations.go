@@ -256,7 +256,7 @@ func (a *API) admit(c caller, in *event.Integration) error {
 		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
 	}
 	a.chargeIntegration(c, in)
-	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in))
+	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in), a.checkRedirect(c, *in))
 }
 
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no

@@ -131,7 +131,7 @@ func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	if hidden || mayNotCreate {
 		return noMapping(id)
 	}
-	return nil
+	return a.checkUnmapping(c, id)
 }
 
 // admitMapping sets the tenant of a mapping, and returns an error if the caller may not use its pattern or targets.
@@ -178,6 +178,9 @@ func (a *API) storeMapping(ctx context.Context, id string, b *mapping) (*tagged[
 func (a *API) deleteMapping(ctx context.Context, in *mappingInput) (_ *struct{}, err error) {
 	defer a.onMapping(ctx, "mapping.delete", in.ID)("", &err)
 	if _, err := a.mapping(ctx, in.ID); err != nil {
+		return nil, err
+	}
+	if err := a.checkUnmapping(callerOf(ctx), in.ID); err != nil {
 		return nil, err
 	}
 	if err = a.configWriter(ctx).DeleteMapping(ctx, in.ID); errors.Is(err, registry.ErrNotFound) {

@@ -164,7 +164,8 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 	}
 	patch, _ := json.Marshal(change) // it has been validated as JSON
 	return a.changeStored(ctx, agency, func(r *registry.Stored) error {
-		s := &r.Settings
+		s, before := &r.Settings, r.Settings
+		before.Accounts = slices.Clone(s.Accounts) // decoding overwrites them
 		if _, replaced := change["factOwners"]; replaced {
 			s.FactOwners = nil
 		}
@@ -190,7 +191,10 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 		if change["plannerMobile"] != nil && s.Country == "" { // the number may need it
 			s.Country = a.Settings().Country
 		}
-		return s.Check()
+		if err := s.Check(); err != nil {
+			return err
+		}
+		return a.checkSettingsRedirect(callerOf(ctx), agency, &before, s)
 	})
 }
 
