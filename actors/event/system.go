@@ -44,10 +44,7 @@ const ParticipantChanged = "wedding.participant_changed"
 
 // IsPlannerType reports whether events of a type are published on the planner's channels.
 func IsPlannerType(eventType string) bool {
-	return slices.Contains([]string{
-		WeddingConfirmed, WeddingDeclined, WeddingCallNeeded, WeddingConflict, WeddingReplied, WeddingPreflight, WeddingReminder, WeddingUpdate,
-		ParticipantChanged,
-	}, eventType)
+	return slices.Contains(systemTypes[PlannerChannel], eventType) || slices.Contains(systemTypes[RemindersChannel], eventType)
 }
 
 // PlannerNotice notifies the planner that a person has answered or replied, must be called, or has caused a conflict.

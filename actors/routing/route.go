@@ -120,5 +120,8 @@ func EncodeFor(agency string, match registry.Match, ev *event.Event) (body []byt
 	if err != nil {
 		return nil, err
 	}
+	if err := checkForwarded(&match.Entry.Integration, ev, mapped); err != nil {
+		return nil, err
+	}
 	return conn.Encode(mapped)
 }

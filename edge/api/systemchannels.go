@@ -18,14 +18,11 @@ type systemChannel struct {
 // systemChannels returns the families whose events mappings can route.
 func systemChannels() []systemChannel {
 	return []systemChannel{
-		{event.PlannerChannel + "**", []string{
-			event.WeddingConfirmed, event.WeddingDeclined, event.WeddingReplied, event.WeddingCallNeeded, event.WeddingConflict,
-			event.WeddingPreflight, event.ParticipantChanged,
-		}},
-		{event.HealthChannel + "*", []string{event.HealthChanged, event.DeliveriesFailed, event.OutageStarted, event.OutageEnded}},
-		{event.BurnChannel + "*", []string{event.BurnStarted, event.BurnEnded}},
-		{event.IncidentsChannel, []string{event.IncidentStarted, event.IncidentEnded}},
-		{event.ErasedChannel, []string{event.WeddingErased}},
+		{event.PlannerChannel + "**", event.SystemTypes(event.PlannerChannel)},
+		{event.HealthChannel + "*", event.SystemTypes(event.HealthChannel)},
+		{event.BurnChannel + "*", event.SystemTypes(event.BurnChannel)},
+		{event.IncidentsChannel, event.SystemTypes(event.IncidentsChannel)},
+		{event.ErasedChannel, event.SystemTypes(event.ErasedChannel)},
 	}
 }
 

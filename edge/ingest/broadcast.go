@@ -67,7 +67,7 @@ func (in *Ingest) acceptFor(b Broadcast) (accepted, *Reject) {
 		if rej := checkChannel(channel); rej != nil {
 			return accepted{}, rej
 		}
-		if rej := checkReserved(channel, b.Source); rej != nil {
+		if rej := b.checkReserved(channel); rej != nil {
 			return accepted{}, rej
 		}
 	}

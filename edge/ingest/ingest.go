@@ -103,7 +103,7 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej != nil {
 		return Receipt{}, rej
 	}
-	if rej := checkReserved(d.Channel, d.Source); rej != nil {
+	if rej := d.checkReserved(d.Channel); rej != nil {
 		return Receipt{}, rej
 	}
 	ev, start := a.on(d.Channel), time.Now()
@@ -115,12 +115,24 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate}, nil
 }
 
-// checkReserved rejects events on system channels unless they come from the system.
-func checkReserved(channel, source string) *Reject {
-	if err := event.CheckNotSystem(channel); err != nil && source != event.SystemSource {
+// checkReserved rejects events on system channels unless they come from the system. It also rejects the system's types,
+// unless they come from the product, which may have events of its own with those names.
+func (d *Draft) checkReserved(channel string) *Reject {
+	if err := event.CheckNotSystem(channel); err != nil && d.Source != event.SystemSource {
 		return reject(problem.ChannelReserved, "%v", err)
 	}
+	if event.IsSystemType(d.Type) && d.fromThirdParty(channel) {
+		return reject(problem.TypeInvalid, "the type %s is reserved for wedsync's own events; choose another name", d.Type)
+	}
 	return nil
+}
+
+// fromThirdParty reports whether the sender is a client, a vendor, or an API key that does not speak for the product.
+func (d *Draft) fromThirdParty(channel string) bool {
+	if strings.HasPrefix(d.Source, "client:") || strings.HasPrefix(d.Source, event.WebhookSource) {
+		return true
+	}
+	return d.Author != nil && len(d.Author.Author(channel, nil)) > 0
 }
 
 // Prepare returns the event that Publish would append, without appending it. Every error is a [*Reject].

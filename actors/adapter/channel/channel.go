@@ -65,6 +65,9 @@ func connect(f *settings.Form, in *event.Integration) contract.Connection {
 		}
 	}
 	c.eventType = f.Checked("type", event.CheckType)
+	if event.IsSystemType(c.eventType) {
+		f.Problem("settings.type", c.eventType+" is reserved for wedsync's own events; choose another name, or leave it empty")
+	}
 	return c
 }
 
