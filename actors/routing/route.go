@@ -40,7 +40,7 @@ func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (
 	d = NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
 	d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
 	if d.Agency == "" && r.AgencyOf != nil {
-		d.Agency = r.AgencyOf(d.WeddingID)
+		d.Agency = r.agencyOfEvent(ev, d)
 	}
 	if reason := r.PassOver(match, ev); reason != "" {
 		return d, reason, nil
@@ -50,6 +50,19 @@ func (r *Router) Address(match registry.Match, ev *event.Event, now time.Time) (
 		_, err = match.Event(ev)
 	}
 	return d, "", err
+}
+
+// agencyOfEvent returns the agency of a delivery's wedding. The delivery has a bare ID, so the event decides if its kind matters.
+func (r *Router) agencyOfEvent(ev *event.Event, d *event.Delivery) string {
+	agency := r.AgencyOf(d.WeddingID)
+	couple := event.WeddingName{Kind: event.CoupleID, ID: d.WeddingID}
+	if !couple.IsNumber() {
+		return agency
+	}
+	if theirs := r.AgencyOf(couple.String()); theirs != agency && slices.Index(ev.WeddingNames(d.Vars), couple) == 0 {
+		return theirs
+	}
+	return agency
 }
 
 func requiresStart(err error) bool {

@@ -972,7 +972,7 @@ func ownerLink(v *visit, owner wedding.Owner) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		if id := owner.Couple(); id == "" {
+		if id := unambiguousID(owner.Name()); id == "" {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 90, "<a href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

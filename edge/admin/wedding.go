@@ -30,9 +30,20 @@ func (v *visit) weddingLink(id string) string {
 // weddingOfChannel returns the ID in a couple's channel, or "".
 func weddingOfChannel(channel string) string {
 	if id, ok := strings.CutPrefix(channel, "couple:updates:"); ok {
-		return id
+		return unambiguousID(event.WeddingName{Kind: event.CoupleID, ID: id})
 	}
-	return event.CoupleOf(channel)
+	if names := (&event.Event{Channel: channel}).WeddingNames(nil); len(names) > 0 {
+		return unambiguousID(names[0])
+	}
+	return ""
+}
+
+// unambiguousID returns a name's ID. A number includes its kind, because weddings and couples may be numbered separately.
+func unambiguousID(n event.WeddingName) string {
+	if n.IsNumber() {
+		return n.String()
+	}
+	return n.ID
 }
 
 // weddingView is the view model of a wedding's page.

@@ -40,6 +40,7 @@ type ImportedRow struct {
 	Pending    bool           `json:"pending,omitempty" doc:"The change is published, but not saved yet."`
 
 	cells     WeddingChanges // after compare, only those to apply
+	kind      event.IDKind   // of the ID in the file
 	suppliers []weddings.Supplier
 	uid       string   // of a calendar's entry
 	addresses []string // the couple's; after compare, those to store, or nil
@@ -96,7 +97,7 @@ func plainValue(raw json.RawMessage) (text string) {
 // compare finds out what importing a row would do.
 func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 	r.Action = ImportNone
-	if err := im.resolveWedding(ctx, &r.ID, itsOwn); err != nil {
+	if err := im.resolveRow(ctx, r); err != nil {
 		return err
 	}
 	w, viewer, err := im.readWedding(ctx, r.ID)
@@ -116,6 +117,9 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 		return err
 	}
 	r.wedding, r.version, r.imported = w.ID, w.Version, maps.Collect(maps.All(w.Imported))
+	if !exists {
+		r.wedding = r.ID // its bare form may be another wedding's
+	}
 	r.noteUID()
 	before := w.View(viewer)
 	im.compareFacts(r, w, before)

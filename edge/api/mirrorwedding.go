@@ -24,6 +24,9 @@ const (
 // changeWedding carries out the writes to a wedding. Those who leave or join get none of the events for its facts and items, and those who
 // stay get them together. So everybody gets one message.
 func (m *mirror) changeWedding(ctx context.Context) error {
+	if err := m.resolveKey(ctx); err != nil {
+		return m.judge(m.unrefused(), err)
+	}
 	if gone, err := m.removeWedding(ctx); gone || err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ const (
 // DeleteVersion is like Delete, but changes nothing and returns wedding.ErrChanged unless the wedding has a version.
 // Notifying the participants takes a moment, during which patches wait.
 func (c *Client) DeleteVersion(ctx context.Context, w *wedding.Wedding, version uint64) error {
-	if err := c.commandAt(ctx, w.Key(), &version, &Close{}); err != nil {
+	if err := c.commandAt(ctx, w.Name().String(), &version, &Close{}); err != nil {
 		return err
 	}
 	return c.Delete(ctx, w)

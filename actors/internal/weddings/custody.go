@@ -28,6 +28,9 @@ func (c Custody) HasEvent(ev *event.Event) bool {
 		return true
 	}
 	weddingID, author := ev.Wedding(nil), event.AgencyOf(ev.Author)
+	if names := ev.WeddingNames(nil); len(names) > 0 && names[0].IsNumber() { // the bare number may be another wedding's
+		weddingID = names[0].String()
+	}
 	if author == "" && ev.OwnIntent().Wedding != "" { // a planner's change has no author, and the agency sees it in the history
 		author = c.s.Index.AgencyOf(weddingID)
 	}

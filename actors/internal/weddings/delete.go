@@ -42,26 +42,27 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 // Delete removes a wedding after its participants have been told that they no longer work on it. Those whom a twin needs hear
 // from that twin instead. The wedding's events stay in the log.
 func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
+	id := w.Name().String() // its key may be another wedding's ID
 	if err := c.s.awaitRouted(ctx, w); err != nil {
 		return err
 	}
-	if w, err = c.Get(ctx, w.Key()); err != nil {
+	if w, err = c.Get(ctx, id); err != nil {
 		return err
 	}
 	if err := c.bequeath(ctx, w); err != nil {
 		return err
 	}
 	for _, p := range w.Active() {
-		if err := c.Dismiss(ctx, w.Key(), p.ID, nil); err != nil && !errors.Is(err, wedding.ErrNotFound) {
+		if err := c.Dismiss(ctx, id, p.ID, nil); err != nil && !errors.Is(err, wedding.ErrNotFound) {
 			return err
 		}
 	}
 	for {
-		if w, err = c.Get(ctx, w.Key()); err != nil {
+		if w, err = c.Get(ctx, id); err != nil {
 			return err
 		}
 		if len(w.Notices) == 0 {
-			return c.command(ctx, w.Key(), &Delete{})
+			return c.command(ctx, id, &Delete{})
 		}
 		if !waits.Pause(ctx, deletionPoll) {
 			return ctx.Err()

@@ -51,7 +51,8 @@ type Draft struct {
 // ErrNoChannel.
 func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 	named := *w
-	named.Strict = w.Strict && !c.s.mayAssumeCouple(w)
+	isNew := w.V == 0 && w.WeddingID != ""
+	named.Strict = (w.Strict || isNew) && !c.s.mayAssumeCouple(w)
 	named.ID, d.Channels = named.CoupleChannels(cmp.Or(e.Author.Couple(), e.ID))
 	for _, p := range w.Active() {
 		if !slices.Contains(e.Joining, p.ID) {

@@ -32,7 +32,7 @@ func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 			continue
 		}
 		legacy := &Inherit{Duplicate: w.Key(), People: people, Doubtful: w.Entry().Likeness(twin) != wedding.SameCouple}
-		switch err := c.handOver(ctx, twin.Key, legacy); {
+		switch err := c.handOver(ctx, w.Name().String(), twin.ID, legacy); {
 		case err == nil && legacy.Doubtful: // she may take it for any of the similar weddings
 		case err == nil:
 			left = slices.DeleteFunc(left, works)
@@ -44,14 +44,14 @@ func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 }
 
 // handOver moves what some people were told from one record to another. If it is interrupted, both have it.
-func (c *Client) handOver(ctx context.Context, to string, legacy *Inherit) error {
-	if err := c.command(ctx, legacy.Duplicate, &Flush{}); err != nil {
+func (c *Client) handOver(ctx context.Context, from, to string, legacy *Inherit) error {
+	if err := c.command(ctx, from, &Flush{}); err != nil {
 		return err
 	}
 	if err := c.command(ctx, to, legacy); err != nil || legacy.Doubtful {
 		return err
 	}
-	return c.command(ctx, legacy.Duplicate, &Relinquish{People: legacy.People})
+	return c.command(ctx, from, &Relinquish{People: legacy.People})
 }
 
 // Inherit is the command for [wedding.Wedding.Inherit].

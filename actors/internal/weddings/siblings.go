@@ -25,7 +25,7 @@ func (s *Service) siblings(ctx context.Context, st *wedding.Statement, key strin
 	if st.ForSibling(event.WeddingName{}) == nil || key != wedding.PublicID(key) {
 		return nil, nil
 	}
-	couple, now, agency := st.Named()[0].ID, s.Now(), s.Index.AgencyOf(key)
+	couple, now, agency := st.Named()[0].ID, s.Now(), s.Index.AgencyOf(st.Named()[0].String())
 	return NewClient(s).Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
 		other := e.Key != key && e.Private == "" && e.Agency == agency
 		return other && slices.Contains(e.CoupleIDs, couple) && e.OnOrAfter(now)
