@@ -47,13 +47,11 @@ func (w *Wedding) absorbAnswers(other *Wedding) {
 	w.Secrets = append(w.Secrets, other.Secrets...)
 	for key, p := range other.People {
 		own := w.person(key)
-		revoked := own.Revoked
+		revoked := mergeRevocations(own.Revoked, p.Revoked)
 		if own.Answer == nil || p.Answer != nil && p.Answer.At.After(own.Answer.At) {
 			*own = *p
 		}
-		if len(revoked) > len(own.Revoked) { // the links that went to a wrong address must not work again
-			own.Revoked = revoked
-		}
+		own.Revoked = revoked
 	}
 	for _, r := range other.Remarks {
 		w.keepRemark(r)

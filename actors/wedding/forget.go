@@ -127,7 +127,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 		if !slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.PersonKey() == m.Key }) {
 			delete(w.People, m.Key) // the links have ended with the recipient
 		} else if len(s.found) > before {
-			w.person(m.Key).Revoked = append(w.person(m.Key).Revoked, revoked...)
+			w.revokeLinks(m.Key, revoked...)
 		}
 	}
 	return s.found

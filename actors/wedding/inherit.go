@@ -49,7 +49,9 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 		own := func(r *Recipient) bool { return r.Personal && p.Owner.Includes(r.Owner) }
 		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return own(w.Peek(n.To)) })
 		w.Recipients = slices.DeleteFunc(w.Recipients, own)
-		delete(w.People, key)
+		if person := w.People[key]; person != nil {
+			*person = Person{Revoked: person.Revoked}
+		}
 		if p.Removed.IsZero() {
 			w.RemoveParticipant(p.ID, now)
 		}

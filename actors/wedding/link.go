@@ -85,6 +85,24 @@ func signature(secret, key string, version uint64) []byte {
 // everyMailbox stands for all of a person's tokens in Person.Revoked.
 const everyMailbox = 1 << versionBits
 
+// revokeLinks invalidates the tokens with the given tags that a person has been issued so far. Tokens are signed with the number of
+// their tag's revocations, so that number must never fall.
+func (w *Wedding) revokeLinks(key string, tags ...uint64) {
+	p := w.person(key)
+	p.Revoked = append(p.Revoked, tags...)
+}
+
+// mergeRevocations gives each tag the higher of its counts in two records, so that a token that either has revoked stays invalid.
+func mergeRevocations(own, other []uint64) []uint64 {
+	missing := slices.Clone(other)
+	for _, tag := range own {
+		if at := slices.Index(missing, tag); at >= 0 {
+			missing = slices.Delete(missing, at, at+1)
+		}
+	}
+	return slices.Concat(own, missing)
+}
+
 func (w *Wedding) sign(id, secret, key string, version uint64) string {
 	if p := w.People[key]; p != nil {
 		times := slices.DeleteFunc(slices.Clone(p.Revoked), func(tag uint64) bool { return tag != everyMailbox && tag != version>>versionBits })

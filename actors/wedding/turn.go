@@ -32,6 +32,7 @@ func (w *Wedding) Route(dir Directory, to []Address, owner Owner, s *Statement, 
 		v := w.surveyFor(dir, r, verdict.Content.Facts, now)
 		if verdict.Skip = v.route(r, s, verdict.Content, now); verdict.Skip == "" {
 			verdict.Deadline = v.deadline(r, now)
+			w.distrustReplaced(dir, v.brief.roles, v.methods, now) // once this message has arrived, its address is no longer new
 			w.expectRouted(to, owner, s, verdict.Content)
 			break
 		}

@@ -60,9 +60,7 @@ func (w *Wedding) updatePerson(dir Directory, p *Participant, now time.Time) (ag
 	roles := w.ParticipantsOf(key)
 	methods := w.methodsOf(dir, roles)
 	w.completeLoad(roles, methods)
-	if w.keeps(roles...) {
-		w.distrustReplaced(dir, key, methods)
-	}
+	w.distrustReplaced(dir, roles, methods, now)
 	if recipients := w.recipientsAt(roles, methods); len(recipients) > 0 {
 		again = w.writeTo(w.Brief(key), recipients, methods, now)
 	}

@@ -68,12 +68,8 @@ func dials(phone, number string) bool {
 
 // readdress runs a Readdress. A corrected mobile number also replaces whatever number the planner was to call.
 func (k *Keeper) readdress(cmd *Readdress) error {
-	if p := k.w.ParticipantOf(cmd.Owner); len(cmd.Owner) > 0 && p != nil {
-		for _, m := range k.directory().Methods(k.w, p) {
-			if m.Address == cmd.Right {
-				k.w.Follow(cmd.Owner, k.wrongAddress(cmd, p), m, k.Now())
-			}
-		}
+	if len(cmd.Owner) > 0 {
+		k.followCorrection(cmd)
 		return nil
 	}
 	wrong := k.wrongAddress(cmd, k.w.ParticipantByID(cmd.Participant))
@@ -88,6 +84,21 @@ func (k *Keeper) readdress(cmd *Readdress) error {
 		}
 	}
 	return nil
+}
+
+// followCorrection runs a Readdress that comes from another wedding.
+func (k *Keeper) followCorrection(cmd *Readdress) {
+	p := k.w.ParticipantOf(cmd.Owner)
+	if p == nil { // the old links would work again if the supplier returned
+		right, _ := k.directory().Describe(cmd.Right)
+		k.w.Follow(cmd.Owner, cmd.Wrong, right, k.Now())
+		return
+	}
+	for _, m := range k.directory().Methods(k.w, p) {
+		if m.Address == cmd.Right {
+			k.w.Follow(cmd.Owner, k.wrongAddress(cmd, p), m, k.Now())
+		}
+	}
 }
 
 // wrongAddress returns the address that a correction replaces. The repeat of an interrupted request does not know it,

@@ -52,14 +52,15 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.P
 // followers is the number of weddings that follow a corrected address at a time.
 const followers = 8
 
-// follow runs a Readdress in the owner's upcoming weddings, except the one with the given key.
+// follow runs a Readdress in every wedding that the owner works or has worked on, except the one with the given key.
 func (c *Client) follow(ctx context.Context, except string, cmd *Readdress) error {
 	if err := c.s.Index.Await(ctx); err != nil {
 		return err
 	}
 	var all errgroup.Group
 	all.SetLimit(followers)
-	for _, e := range c.s.Upcoming(cmd.Owner) {
+	employed := func(e *wedding.Entry) bool { return e.HasHad(cmd.Owner) }
+	for _, e := range c.s.Index.Find(wedding.Query{Match: employed}) {
 		if e.Key != except {
 			all.Go(func() error {
 				_, err := c.s.do(ctx, e.Key, cmd)
