@@ -22,3 +22,16 @@ func TestBounceThatOvertakesTheResponse(t *testing.T) {
 		t.Errorf("after sending it again: %+v", r)
 	}
 }
+
+func TestARetryOutlastsTheResponseToItsLostAttempt(t *testing.T) {
+	t.Parallel()
+	n := newNight(t, "sms")
+	n.change("place", "Barn")
+	turn := n.turns[0]
+	l := n.begin(turn.to, turn.content)
+	n.Peek(turn.to).Lost(turn.content)
+	n.Peek(turn.to).Expect(turn.content)
+	n.Report(&wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{turn.to}, Content: turn.content, Said: &l.Said}, n.now)
+	n.wantState("florist", wedding.StatePending)
+	n.want(wedding.Delivered, "sms1 change start place Mill>Barn") // the lost message had restated the start
+}

@@ -72,22 +72,29 @@ func (p *Pending) belongsTo(c event.Content) bool {
 // Routed is like Expect, but ignores an event that may have finished already. After a takeover, events are routed
 // again, and the integration discards the repeats without a report.
 func (r *Recipient) Routed(c event.Content) {
-	if newest(c).Seq > r.Finished {
+	if newest(c).Seq > r.Finished && r.entry(c) == nil {
 		r.Expect(c)
 	}
 }
 
-// Expect notes that a delivery is pending.
+// Expect notes that a delivery is pending. The retry of a lost attempt gets an entry of its own.
 func (r *Recipient) Expect(c event.Content) {
-	if r.entry(c) == nil && r.makeRoom() {
+	if r.liveEntry(c) == nil && r.makeRoom() {
 		r.add(c)
 	}
 }
 
 func (r *Recipient) entry(c event.Content) *Pending {
-	return collect.First(r.Pending, func(p *Pending) bool {
-		return p.Correction == c.Correction && (p.Kind != outreach.Nothing || p.Stamp.Seq == newest(c).Seq)
-	})
+	return collect.First(r.Pending, func(p *Pending) bool { return p.isEntryOf(c) })
+}
+
+// liveEntry returns a delivery's entry that has not been reported as lost, or nil.
+func (r *Recipient) liveEntry(c event.Content) *Pending {
+	return collect.First(r.Pending, func(p *Pending) bool { return p.isEntryOf(c) && !p.Lost })
+}
+
+func (p *Pending) isEntryOf(c event.Content) bool {
+	return p.Correction == c.Correction && (p.Kind != outreach.Nothing || p.Stamp.Seq == newest(c).Seq)
 }
 
 // makeRoom forgets the oldest entry that is not open, if there are too many. The wedding's own turns go last, because nothing else
@@ -184,6 +191,16 @@ func (r *Recipient) finish(c event.Content) (state Pending, found bool) {
 	return state, found
 }
 
+// finishAccepted finishes a delivery that the vendor has accepted. If its failure was reported first, its retry stays pending.
+func (r *Recipient) finishAccepted(c event.Content) (state Pending, found bool) {
+	attempt, retry := r.entry(c), r.liveEntry(c)
+	state, found = r.finish(c)
+	if retry != nil && retry != attempt {
+		r.Pending = append(r.Pending, retry)
+	}
+	return state, found
+}
+
 // Skip finishes a superseded delivery. If an earlier attempt may have arrived after the newer values, they are owed.
 func (r *Recipient) Skip(c event.Content) {
 	state, _ := r.finish(c)
@@ -195,7 +212,7 @@ func (r *Recipient) Skip(c event.Content) {
 
 // Delivered finishes a delivery that the vendor has accepted.
 func (r *Recipient) Delivered(c event.Content, now time.Time) {
-	state, found := r.finish(c)
+	state, found := r.finishAccepted(c)
 	if state.Lost {
 		return
 	}

@@ -244,7 +244,10 @@ func (r *Recipient) trimDetails() {
 // Lost forgets the values of a delivery that the vendor accepted, but later reported as failed.
 func (r *Recipient) Lost(c event.Content) {
 	for _, p := range r.Pending {
-		p.Lost = p.Lost || p.Open && slices.Contains(c.Events, p.Stamp.Seq)
+		ownEvent := p.Event != 0 && slices.Contains(c.Events, p.Event)
+		if p.Open && (ownEvent || slices.Contains(c.Events, p.Stamp.Seq)) {
+			r.loseAttempt(p)
+		}
 	}
 	maps.DeleteFunc(r.Holds, func(name string, held Held) bool {
 		_, owed := r.Owed[name]
@@ -252,6 +255,17 @@ func (r *Recipient) Lost(c event.Content) {
 		return !owed && (repeated || slices.Contains(c.Events, cmp.Or(held.By, held.Stamp.Seq)))
 	})
 	r.Calendar = ""
+}
+
+// loseAttempt handles a report of failure that has overtaken the vendor's response. It forgets the values that the attempt has
+// restated, as a later report would, so that the retry has something to say.
+func (r *Recipient) loseAttempt(p *Pending) {
+	p.Lost = true
+	for i, name := range p.Facts {
+		if _, owed := r.Owed[name]; !owed && r.holdsHash(name, p.Values[i]) {
+			delete(r.Holds, name)
+		}
+	}
 }
 
 // Holding reports whether the recipient holds the wedding's current value of a fact.

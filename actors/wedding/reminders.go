@@ -95,16 +95,29 @@ func (w *Wedding) Undelivered(key string, a Address) {
 // ReminderLost notes that the vendor has reported the failure of a reminder that it had accepted.
 func (w *Wedding) ReminderLost(to Address, reason string, _ time.Time) {
 	r := w.Peek(to)
+	inFlight := r.loseOpenNotices()
 	if !w.Admits(r.Owner) && r.Farewell != nil {
 		r.Farewell = &Farewell{State: Failed, Reason: reason}
 		return
 	}
 	key := w.PersonKey(r)
-	c := w.contentOf(r, w.remindedFacts(key))
+	c := w.contentOf(r, collect.AppendNew(w.remindedFacts(key), inFlight...))
 	c.Correction = NoticeReminder // no pending delivery has finished
 	r.Lost(c)
 	r.Fail(c, event.Dead, reason)
 	w.Undelivered(key, to)
+}
+
+// loseOpenNotices marks the update, reminder or removal in flight as lost, because a report can overtake the vendor's response. It
+// returns the facts in that message.
+func (r *Recipient) loseOpenNotices() (facts []string) {
+	for _, p := range r.Pending {
+		if p.Open && !p.Doubted && p.Correction != "" {
+			p.Lost = true
+			facts = append(facts, p.Facts...)
+		}
+	}
+	return slices.DeleteFunc(facts, isDetail)
 }
 
 // Remind takes the steps that are due for the participants who have not answered, and returns when the next one is.

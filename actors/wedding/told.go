@@ -187,7 +187,7 @@ func (r *Recipient) doubtFact(name string) {
 
 // letterArrived finishes a turn whose message the vendor has accepted.
 func (w *Wedding) letterArrived(r *Recipient, c event.Content, said *Said, now time.Time) {
-	state, _ := r.finish(c)
+	state, _ := r.finishAccepted(c)
 	if state.Lost {
 		return
 	}
