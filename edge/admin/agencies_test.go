@@ -30,8 +30,9 @@ func TestPagesKeepAgenciesApart(t *testing.T) {
 		s.send("PUT", "/api/weddings/"+id+"/participants/own", `{"name":"`+couple+` Florist","owner":{"supplierId":"agency.`+agency+`.1"}}`)
 		planners[agency] = s.signedIn(t, s.key(t, access.Key{Name: agency, Scopes: scopes, Owner: event.AgencyOwner(agency)}))
 	}
-	one, two, all, pages := planners["one"], planners["two"], routeCases(1, 1, "http://127.0.0.1:1", "none", "none"), s.admin.Pages()
-	for _, endpoint := range slices.Concat(pages, s.admin.Endpoints()) {
+	one, two, all := planners["one"], planners["two"], routeCases(1, 1, "http://127.0.0.1:1", "none", "none")
+	pages, endpoints := routesOf(s.admin)
+	for _, endpoint := range endpoints {
 		p, known := all[endpoint]
 		if !known {
 			t.Errorf("%s: unknown route; add it to routeCases", endpoint)

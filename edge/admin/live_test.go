@@ -15,7 +15,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -182,7 +181,8 @@ func TestOpenLiveViewsAreLimited(t *testing.T) {
 	n := start(t)
 	ctx := timeout(t)
 	b := n.signedIn(t, adminKey)
-	for i := range admin.MaxViews {
+	const maxViews = 200 // as in docs/limits.md
+	for i := range maxViews {
 		b.listen(ctx, home+"/live?q="+strconv.Itoa(i))
 	}
 	if got := b.get(home + "/live?q=more"); got.status != http.StatusServiceUnavailable || !strings.Contains(got.body, "close some") {

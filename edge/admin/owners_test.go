@@ -333,8 +333,7 @@ func TestPagesKeepOwnersApart(t *testing.T) {
 	person, _, err := n.people.Invite(t.Context(), access.Everybody("x"), access.Key{Name: "alpha", Email: "alpha@example.com", Role: access.RoleViewer, Owner: e.Integration.Owner})
 	must(t, err)
 	all, before := routeCases(1, e.Revision, settings.URL, n.spare, person.ID), n.alphas(t)
-	pages := n.admin.Pages()
-	endpoints := slices.Concat(pages, n.admin.Endpoints())
+	pages, endpoints := routesOf(n.admin)
 	for _, endpoint := range endpoints {
 		p, known := all[endpoint]
 		if !known {

@@ -1,0 +1,22 @@
+package admin_test
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/wedsync/wedsync/edge/admin"
+)
+
+// routesOf returns the patterns of the pages, and of all routes that need a session. It uses reflection because a test file inside the
+// package would make Go compile the generated templates a second time.
+func routesOf(a *admin.Admin) (pages, all []string) {
+	site := reflect.ValueOf(a).Elem().FieldByName("site")
+	for _, page := range site.FieldByName("pages").Seq2() {
+		pages = append(pages, "GET "+page.Elem().FieldByName("path").String())
+	}
+	all = slices.Clone(pages)
+	for _, pattern := range site.FieldByName("endpoints").Seq2() {
+		all = append(all, pattern.String())
+	}
+	return pages, all
+}
