@@ -71,6 +71,7 @@ func (v *visit) postedChanges(x *weddingView) (changes api.WeddingChanges, err e
 			return api.WeddingChanges{name: strconv.AppendUint(nil, n, 10)}, nil
 		}
 	}
+	x.followVenue(v.PostForm, x.inputs())
 	return v.readChanges(x, v.PostForm)
 }
 

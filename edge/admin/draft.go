@@ -58,6 +58,8 @@ type draftState struct {
 	Wrong map[string]string `json:"wrong,omitempty"` // by input; only the items were saved
 	Added int               `json:"added,omitempty"`
 	Notes []string          `json:"notes,omitempty"`
+
+	Emptied []string `json:"emptied,omitempty"` // the inputs that a new venue has just cleared
 }
 
 type draftSupplier struct {
@@ -151,6 +153,7 @@ func saveDraft(v *visit, x *weddingView) (*draftState, error) {
 		form.Set(clockInput, sent.Items[at].Time)
 		sent.Items[at].Time = ""
 	}
+	emptied := x.followVenue(form, x.inputsWith(old.Facts))
 	var d *wedding.DraftView
 	if sent.Facts, err = v.readChanges(x, form); err == nil {
 		d, err = v.SaveDraft(v.Context(), x.ID, sent.DraftEdit)
@@ -168,6 +171,9 @@ func saveDraft(v *visit, x *weddingView) (*draftState, error) {
 	}
 	state, err := v.draftState(x, d)
 	state.Wrong = wrong
+	if wrong == nil {
+		state.Emptied = emptied
+	}
 	return state, err
 }
 

@@ -48,10 +48,50 @@ func (x *weddingView) inputs() url.Values {
 // inputsWith is like inputs, after some changes.
 func (x *weddingView) inputsWith(changes map[string]json.RawMessage) url.Values {
 	all := x.inputs()
+	if changes[wedding.FactPlace] != nil {
+		for _, name := range venueDetails() {
+			all.Set(name, "")
+		}
+	}
 	for name, raw := range changes {
 		setInput(all, name, factText(raw))
 	}
 	return all
+}
+
+// venueDetails returns the facts that a new venue drops, such as its address.
+func venueDetails() (names []string) {
+	for _, d := range fact.All() {
+		if d.Within == wedding.FactPlace {
+			names = append(names, d.Name)
+		}
+	}
+	return names
+}
+
+// followVenue empties the venue's details in a form that leaves the wedding's venue, and restores them in one that returns to it.
+// Details that the planner has typed stay. shown has the form's previous values. It returns the names of the emptied inputs.
+func (x *weddingView) followVenue(form, shown url.Values) (emptied []string) {
+	venue := x.current(wedding.FactPlace)
+	if venue == "" || !form.Has(wedding.FactPlace) {
+		return nil
+	}
+	has := func(values url.Values, name string) bool {
+		return strings.TrimSpace(values.Get(name)) == strings.TrimSpace(x.current(name))
+	}
+	wasThere, isThere := has(shown, wedding.FactPlace), has(form, wedding.FactPlace)
+	for _, name := range venueDetails() {
+		untouched := !form.Has(name) || has(form, name)
+		switch {
+		case wasThere == isThere, x.current(name) == "":
+		case wasThere && untouched:
+			form.Set(name, "")
+			emptied = append(emptied, name)
+		case isThere && form.Get(name) == "":
+			form.Set(name, x.current(name))
+		}
+	}
+	return emptied
 }
 
 func setInput(all url.Values, name, value string) {
@@ -147,7 +187,8 @@ func (e *edit) readFacts(moved bool) {
 		switch text := e.text(d.Name); {
 		case d.Type == fact.Time && text != "" && (e.edited[d.Name] || followsStart):
 			e.set(d.Name, e.moment(d.Name))
-		case !e.edited[d.Name] && (!withinNewVenue || text == ""):
+		case e.edited[d.Within] && text == "": // the new venue drops it, unless that venue is only proposed
+		case !e.edited[d.Name] && !withinNewVenue:
 		case d.Type == fact.Count && text != "":
 			n, err := strconv.Atoi(text)
 			if e.set(d.Name, n); err != nil {

@@ -19,6 +19,11 @@ function whenChanged(name, value, draw) {
   if (rendered[name] !== (rendered[name] = JSON.stringify(value) ?? '')) draw();
 }
 
+/** @param {string} name */
+function labelOf(name) {
+  return details.find((field) => field.name === name)?.labels?.[0].textContent ?? name;
+}
+
 function statusText() {
   if (store.trouble) return `Not saved. ${store.trouble}`;
   if (store.dirty) return 'Saving…';
@@ -63,9 +68,13 @@ function conflictNotice({ fact, text, inputs, item }) {
 
 store.addEventListener('change', render);
 store.addEventListener('signed-out', () => one(document, '#session', HTMLDialogElement).open || one(document, '#session', HTMLDialogElement).showModal());
+store.addEventListener('emptied', () => {
+  const names = (store.state.emptied ?? []).map((name) => labelOf(name).toLowerCase());
+  say(`The old venue’s ${names.join(' and ')} ${names.length > 1 ? 'were' : 'was'} cleared.`, 'warn');
+});
 store.addEventListener('foreign', (e) => {
   const { changed, clashes } = /** @type {CustomEvent<ReturnType<typeof merge>>} */ (e).detail;
-  const names = changed.map((name) => details.find((field) => field.name === name)?.labels?.[0].textContent ?? name);
+  const names = changed.map(labelOf);
   for (const field of form.querySelectorAll('input')) if (clashes.length > 0) delete field.dataset.typing; // it must show their value
   say(`Someone else has changed ${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}.`, 'warn');
   for (const clash of clashes) {

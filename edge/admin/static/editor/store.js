@@ -103,6 +103,7 @@ class Store extends EventTarget {
     if (!foreign) merge(base, this.sheet, typing); // the server has only tidied what she sent, so her later keystrokes win
     this.state = state;
     this.#base = saved(theirs);
+    if (state.emptied) this.dispatchEvent(new Event('emptied'));
     if (foreign && detail.changed.length > 0) this.dispatchEvent(new CustomEvent('foreign', { detail }));
   }
 

@@ -79,6 +79,7 @@ interface State {
   wrong?: Record<string, string>;
   added?: number;
   notes?: string[];
+  emptied?: string[];
 }
 
 declare const htmx: {
