@@ -99,7 +99,8 @@ func (w *Wedding) needsAnswer(key, name string) bool {
 }
 
 // hostingRoles has parts of the names of the roles that feed or seat the guests, as [Fold] returns them.
-const hostingRoles = "cater traiteur banquet restaura ristora venue location lieu finca rental verleih cake torte gateau"
+const hostingRoles = "cater traiteur banquet restaura ristora venue location lieu finca rental verleih " +
+	"cake torte gateau baker backer konditor patiss pasteler pasticc"
 
 // changesWork guesses whether the change of a fact alters what a person has to do.
 func (w *Wedding) changesWork(o *outlook, name string) bool {
@@ -121,7 +122,7 @@ func (w *Wedding) changesWork(o *outlook, name string) bool {
 	case FactSchedule:
 		return o.facts[name].Value == "" || slices.ContainsFunc(lines, func(l event.SheetLine) bool { return changesDay(l, own) })
 	}
-	return len(own) == 0 || slices.ContainsFunc(own, func(l event.SheetLine) bool { return l.Place == "" }) // she works at the venue
+	return true
 }
 
 // hosts reports whether one of a person's roles depends on the number of guests.
