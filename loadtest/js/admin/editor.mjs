@@ -224,6 +224,19 @@ export const editor = {
     t.must(!(await t.api('GET', '/api/weddings/w2/draft')).unsent, 'the draft is still there');
   },
 
+  'a new venue clears the address, and the old one brings it back': async (t) => {
+    const { page } = t;
+    const { place } = await t.api('PATCH', '/api/weddings/w2', { place: 'Alte Mühle', address: 'Mühlweg 3' });
+    await t.open('/admin/wedding/w2/edit');
+    const [venue, address] = ['Venue', 'Address'].map((label) => page.getByLabel(label, { exact: true }));
+    await venue.fill('Kloster');
+    await page.getByText('The old venue’s address was cleared.').waitFor();
+    t.must(await address.inputValue() === '', 'the new venue has the old address');
+    await venue.fill(place);
+    await page.getByText('No changes.').waitFor();
+    t.must(await address.inputValue() === 'Mühlweg 3', 'the old venue has lost its address');
+  },
+
   'whoever is hired for a role gets its items': async (t) => {
     const { page } = t;
     await t.open('/admin/wedding/w1');
