@@ -129,6 +129,8 @@ type Intent struct {
 	Covering bool `json:"covering,omitempty"`
 	// Silent is set if the event is no news to people, as in a first load. Only systems get it.
 	Silent bool `json:"silent,omitempty"`
+	// ChangedBy is the kind of sender if the source and the author do not show it: "outbox", "planner", or "wedsync" for a correction.
+	ChangedBy string `json:"changedBy,omitempty"`
 }
 
 // Audience is some of a wedding's people, or none of them.

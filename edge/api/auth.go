@@ -30,8 +30,15 @@ func public() []map[string][]string { return []map[string][]string{} }
 // caller is the identity and address behind a request.
 type caller struct {
 	*access.Caller
-	from netip.Addr
+	from      netip.Addr
+	changedBy string // for the caller's edits; see event.Intent
 }
+
+// The values of caller.changedBy. It is empty for an HTTP request.
+const (
+	byOutbox  = "outbox"
+	byPlanner = "planner"
+)
 
 type callerKey struct{}
 
@@ -107,7 +114,7 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), limit)
 		defer cancel()
-		ctx = context.WithValue(ctx, callerKey{}, caller{who, a.cfg.Source(r)})
+		ctx = context.WithValue(ctx, callerKey{}, caller{Caller: who, from: a.cfg.Source(r)})
 		if err := allowOperation(who, op); err != nil {
 			a.audit(ctx, nil, "access.refuse", op.OperationID, "", err)
 			problem.Write(w, r, err)

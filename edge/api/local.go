@@ -36,7 +36,11 @@ type Delivered = traced
 // As returns the API for a caller. The request supplies the client address for audit records. Mount must have
 // been called.
 func (a *API) As(who *access.Caller, r *http.Request) Local {
-	return Local{a, caller{a.empower(who), a.cfg.Source(r)}}
+	c := caller{Caller: a.empower(who), from: a.cfg.Source(r)}
+	if c.Plans() {
+		c.changedBy = byPlanner
+	}
+	return Local{a, c}
 }
 
 // Caller returns the caller that l acts for.

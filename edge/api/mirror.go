@@ -60,7 +60,8 @@ func (a *API) Mirror(ctx context.Context, writes Writes) (refusals []error, err 
 	if err := a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "a write from the outbox"); err != nil {
 		return nil, err
 	}
-	m := &mirror{api: a, local: Local{a, caller{Caller: access.Everybody("outbox")}}, Writes: writes, refusals: make([]error, len(writes.List))}
+	who := caller{Caller: access.Everybody("outbox"), changedBy: byOutbox}
+	m := &mirror{api: a, local: Local{a, who}, Writes: writes, refusals: make([]error, len(writes.List))}
 	m.List, m.invalid = slices.Clone(m.List), map[int][]string{}
 	ctx = context.WithValue(ctx, callerKey{}, m.local.who)
 	for i, w := range m.List {

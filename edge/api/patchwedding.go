@@ -162,6 +162,7 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, fill func(*w
 	}
 	for _, ev := range p.Events {
 		ev.Intent.Person = p.who.PersonID()
+		ev.Intent.ChangedBy = callerOf(ctx).changedBy
 		ev.Intent.Confirm = audience
 	}
 	return p, err

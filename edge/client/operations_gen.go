@@ -1168,7 +1168,7 @@ type Incident struct {
 	// Integrations The number of affected integrations.
 	Integrations int `json:"integrations"`
 
-	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly.
+	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back.
 	Kind string `json:"kind"`
 
 	// Next The day of the next affected wedding, according to its events: a date, or a time with its UTC offset.
@@ -1268,19 +1268,20 @@ type IntegrationSummary struct {
 
 // Intent defines model for Intent.
 type Intent struct {
-	Approved bool              `json:"approved,omitzero"`
-	Combine  bool              `json:"combine,omitzero"`
-	Confirm  *Audience         `json:"confirm,omitzero"`
-	Covering bool              `json:"covering,omitzero"`
-	Derived  bool              `json:"derived,omitzero"`
-	Items    map[string]string `json:"items,omitzero"`
-	Person   string            `json:"person,omitzero"`
-	Proposes map[string]string `json:"proposes,omitzero"`
-	Relay    *Relay            `json:"relay,omitzero"`
-	Repeats  map[string]string `json:"repeats,omitzero"`
-	Silent   bool              `json:"silent,omitzero"`
-	Together bool              `json:"together,omitzero"`
-	Wedding  string            `json:"wedding,omitzero"`
+	Approved  bool              `json:"approved,omitzero"`
+	ChangedBy string            `json:"changedBy,omitzero"`
+	Combine   bool              `json:"combine,omitzero"`
+	Confirm   *Audience         `json:"confirm,omitzero"`
+	Covering  bool              `json:"covering,omitzero"`
+	Derived   bool              `json:"derived,omitzero"`
+	Items     map[string]string `json:"items,omitzero"`
+	Person    string            `json:"person,omitzero"`
+	Proposes  map[string]string `json:"proposes,omitzero"`
+	Relay     *Relay            `json:"relay,omitzero"`
+	Repeats   map[string]string `json:"repeats,omitzero"`
+	Silent    bool              `json:"silent,omitzero"`
+	Together  bool              `json:"together,omitzero"`
+	Wedding   string            `json:"wedding,omitzero"`
 }
 
 // InvitedPerson defines model for InvitedPerson.

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 )
 
 func init() {
@@ -192,7 +193,7 @@ func (handshaker) Handshake(query url.Values) (string, error) {
 }
 
 // standardEvent is a webhookBody with additional fields, which the specification allows. It deliberately omits
-// the event's source.
+// the event's source, which can identify a user.
 type standardEvent struct {
 	Type          string          `json:"type"`
 	Timestamp     string          `json:"timestamp"` // RFC 3339
@@ -200,18 +201,19 @@ type standardEvent struct {
 	Channel       string          `json:"channel"`
 	WeddingID     string          `json:"weddingId,omitempty"`
 	CorrelationID string          `json:"correlationId,omitempty"`
+	ChangedBy     string          `json:"changedBy,omitempty"`
 	Data          json.RawMessage `json:"data"`
 }
 
 func encodeStandard(ev *event.Event) (json.RawMessage, error) {
 	return encodeWhole(ev, standardEvent{
 		Type: ev.Type, Timestamp: ev.OccurredAt.Format(time.RFC3339Nano), ID: ev.ID, Channel: ev.Channel,
-		WeddingID: ev.WeddingID, CorrelationID: ev.CorrelationID, Data: ev.Payload,
+		WeddingID: ev.WeddingID, CorrelationID: ev.CorrelationID, ChangedBy: origin.ChangedBy(ev), Data: ev.Payload,
 	})
 }
 
 // cloudEvent is an event in the JSON format of CloudEvents 1.0 (cloudevents/formats/json-format.md). traceparent
-// is the distributed tracing extension; weddingid and correlationid are wedsync's own. SpecVersion must stay
+// is the distributed tracing extension; weddingid, correlationid and changedby are wedsync's own. SpecVersion must stay
 // first, because Call recognizes a stored body by it.
 type cloudEvent struct {
 	SpecVersion     string          `json:"specversion"`
@@ -223,6 +225,7 @@ type cloudEvent struct {
 	TraceParent     string          `json:"traceparent,omitempty"`
 	WeddingID       string          `json:"weddingid,omitempty"`
 	CorrelationID   string          `json:"correlationid,omitempty"`
+	ChangedBy       string          `json:"changedby,omitempty"`
 	Data            json.RawMessage `json:"data"`
 }
 
@@ -235,7 +238,7 @@ func encodeCloudEvent(ev *event.Event) (json.RawMessage, error) {
 	return encodeWhole(ev, cloudEvent{
 		SpecVersion: "1.0", ID: ev.ID, Source: "/channels/" + ev.Channel, Type: ev.Type,
 		Time: ev.OccurredAt.Format(time.RFC3339Nano), DataContentType: "application/json",
-		TraceParent: ev.TraceParent, WeddingID: ev.WeddingID, CorrelationID: ev.CorrelationID, Data: ev.Payload,
+		TraceParent: ev.TraceParent, WeddingID: ev.WeddingID, CorrelationID: ev.CorrelationID, ChangedBy: origin.ChangedBy(ev), Data: ev.Payload,
 	})
 }
 

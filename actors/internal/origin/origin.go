@@ -1,5 +1,5 @@
-// Package origin records and proves how a delivery came about. It has the keys that sign delivery references, and the
-// mark of a delivery that needs no mapping. The adapters, the registry and the actors share it.
+// Package origin records and proves how a delivery came about. It has the keys that sign delivery references, the
+// mark of a delivery that needs no mapping, and the kinds of senders. The adapters, the registry and the actors share it.
 package origin
 
 import (

@@ -90,8 +90,8 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	d.ID = event.AddressedID(d.ID, c.Key(cause))
 	content.Correction = d.ID
 	d.Run, d.Replay, d.Critical, d.Contents = correctionRun, 1, true, []event.Content{content}
-	renamed := *ev // a receiver that deduplicates by event ID must not discard it
-	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_")
+	renamed := origin.AsCorrection(*ev)
+	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_") // a receiver that deduplicates by event ID must not discard it
 	d.EventID = renamed.ID
 	d.Agency = s.Weddings.AgencyFor(c.Wedding, match, ev.Channel)
 	if d.Body, err = routing.EncodeFor(d.Agency, match, &renamed); err != nil {

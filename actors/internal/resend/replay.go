@@ -105,6 +105,9 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 		d.Event = &ev
 	}
 	ev.Seq = letter.EventSeq
+	if d.Run == correctionRun {
+		ev = origin.AsCorrection(ev)
+	}
 	match, err := s.Admission.AdmitTo(entry, d, &ev)
 	if err == nil {
 		err = s.Composer.Draft(ctx, d)

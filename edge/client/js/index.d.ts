@@ -80,6 +80,23 @@ export interface ReceivedEvent<Payload = Record<string, unknown>> {
   author?: Record<string, string>
 }
 
+/** The kind of sender of a webhook's event. The node sets it. */
+export type ChangedBy = 'outbox' | 'api' | 'planner' | 'agency' | 'couple' | 'supplier' | 'client' | 'vendor' | 'wedsync'
+
+/** The body of a signed webhook in the standard format. Verify its signature before you parse it. */
+export interface WebhookBody<Payload = Record<string, unknown>> {
+  type: string
+  timestamp: string
+  /** Unique within the channel. */
+  id: string
+  channel: string
+  weddingId?: string
+  correlationId?: string
+  /** It may be missing if the event names no wedding. */
+  changedBy?: ChangedBy
+  data: Payload
+}
+
 /** An event's position on one channel. */
 export type Place = Schemas['Place']
 

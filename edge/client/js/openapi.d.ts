@@ -3465,10 +3465,10 @@ export interface components {
              */
             integrations: number;
             /**
-             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly.
+             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back.
              * @enum {string}
              */
-            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs";
+            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop";
             /** @description The day of the next affected wedding, according to its events: a date, or a time with its UTC offset. */
             next?: string;
             /** Format: date-time */
@@ -3565,6 +3565,7 @@ export interface components {
         };
         Intent: {
             approved?: boolean;
+            changedBy?: string;
             combine?: boolean;
             confirm?: components["schemas"]["Audience"];
             covering?: boolean;
