@@ -227,6 +227,7 @@ linters:
             - github.com/wedsync/wedsync/actors/address
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/internal/collect
+            - github.com/wedsync/wedsync/actors/internal/loop
             - github.com/wedsync/wedsync/actors/internal/outreach
             - github.com/wedsync/wedsync/actors/fact
         outreach:

@@ -44,7 +44,7 @@ type Delivery struct {
 	Sequenced     bool              `json:"sequenced,omitempty"` // it was routed in the order of the log, so EventSeq identifies duplicates in its lane
 	Contents      []Content         `json:"contents,omitempty"`  // the facts that it states; a digest can cover several weddings
 	Origin        *Origin           `json:"origin,omitempty"`    // for a delivery to another channel: the origin of the new event
-	Author        string            `json:"author,omitempty"`    // a hash of the supplier, couple or user who caused it; empty for the product
+	Author        string            `json:"author,omitempty"`    // a hash of the supplier, couple or user who caused it; empty for the product, except in a loop
 	Paced         bool              `json:"paced,omitempty"`     // it is held for a digest because its author has sent too many in a row
 	News          *News             `json:"news,omitempty"`      // set if an update or a reminder counts toward the SLO
 	DigestID      string            `json:"-"`                   // ID of the delivery that has replaced it with a digest

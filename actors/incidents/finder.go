@@ -57,6 +57,8 @@ type Config struct {
 	Engine       Engine
 	// Wedding returns a wedding's index entry, or nil. Optional.
 	Wedding func(id string) *wedding.Entry
+	// FindWeddings searches the index of weddings. Optional.
+	FindWeddings func(context.Context, wedding.Query) ([]*wedding.Entry, error)
 	// Troubles returns why components are unhealthy, by node and component.
 	Troubles func(ctx context.Context) map[string]map[string]string
 	// Filling returns the parts of the log that are nearly full.

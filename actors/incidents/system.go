@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -69,6 +70,7 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		}
 		f.Began, _ = x.cfg.Began(ctx) // on error, incidents start now
 		x.addUnapplied(ctx, f)
+		x.addLoops(ctx, f)
 	}
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {
@@ -156,5 +158,17 @@ func (x *Finder) addUnapplied(ctx context.Context, f *alerts.Facts) {
 		backlog, _ := x.cfg.Backlog(ctx)
 		f.Stuck.Count, f.Stuck.First = backlog.Count(progress.Stuck)
 		f.Dropped.Count, f.Dropped.First = backlog.Count(progress.Lost)
+	}
+}
+
+// addLoops adds the weddings that change in a loop. The next call retries after an error.
+func (x *Finder) addLoops(ctx context.Context, f *alerts.Facts) {
+	if x.cfg.FindWeddings == nil {
+		return
+	}
+	now := f.Now.Unix()
+	entries, _ := x.cfg.FindWeddings(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.LoopEnd > now }})
+	for _, e := range entries {
+		f.Looping = append(f.Looping, e.ID)
 	}
 }

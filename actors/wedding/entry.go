@@ -40,6 +40,7 @@ type Entry struct {
 	Early     bool     `json:"early,omitempty"`    // it has questions to record, which a node may do before Due
 	Planned   bool     `json:"planned,omitempty"`  // see Wedding.Planned
 	Settled   int      `json:"settled,omitempty"`  // the wedding may await review if the log has more gaps than this
+	LoopEnd   int64    `json:"loopEnd,omitempty"`  // until when it counts as changing in a loop, in Unix seconds
 
 	// SentAway says, by person, when a supplier last read that she is not needed. It is for the wedding's twins.
 	SentAway map[string]time.Time `json:"sentAway,omitempty"`
@@ -56,6 +57,7 @@ func (w *Wedding) Entry() *Entry {
 		Start: w.Start().Text, Cancelled: w.Status() == Cancelled, Channels: slices.Clone(w.Channels), Ways: w.Ways, Agency: w.Agency,
 	}
 	e.Settled = w.Recovery.settled()
+	e.LoopEnd = w.Loop.End()
 	e.Postponed = w.Postponed()
 	e.Unread = w.unread()
 	e.Attention = w.MayNeedPlanner()

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/loop"
 )
 
 // Errors that operations on a wedding return.
@@ -71,6 +72,9 @@ type Wedding struct {
 
 	// ClosedUntil holds back patches while a deletion that requires the current version is in progress.
 	ClosedUntil time.Time `json:"closedUntil,omitzero"`
+
+	// Loop has the latest changes that a webhook has returned to the product.
+	Loop loop.Detector `json:"loop,omitzero"`
 
 	Recovery Recovery `json:"recovery,omitzero"`
 	// Imported has a checksum of each value that the last import of a spreadsheet has read.

@@ -26,13 +26,14 @@ const (
 	Unapplied Kind = "unapplied" // accepted events are missing from their weddings
 	Outbox    Kind = "outbox"    // rows of the outbox in the product's database are delayed or invalid
 	Jobs      Kind = "jobs"      // background jobs of a node panic repeatedly
+	Loop      Kind = "loop"      // the product writes its own changes of weddings back
 )
 
 // Incident is an active problem. The admin page, the API, the command line and alerts all report the same
 // incidents with the same text. Each vendor has at most one.
 type Incident struct {
 	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
-	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly."`
+	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back."`
 	Vendor       string    `json:"vendor,omitempty" doc:"The affected vendor."`
 	Text         string    `json:"text" doc:"A one-sentence description of the incident."`
 	What         string    `json:"what" doc:"The part of text before the start time."`
@@ -65,6 +66,7 @@ type Facts struct {
 	Spending       []Spending
 	Outbox         OutboxHealth
 	Jobs           []FailingJobs
+	Looping        []string             // the IDs of the weddings that change in a loop
 	Stuck, Dropped Events               // the events that their weddings cannot take, and those that have left the log before they were applied
 	Began          map[string]time.Time // incident start times recorded by a Watch, by id
 }
@@ -150,6 +152,9 @@ func (f *Facts) system() (all []Incident) {
 	}
 	all = append(all, f.unapplied()...)
 	all = append(all, f.Outbox.incidents()...)
+	if len(f.Looping) > 0 {
+		all = append(all, loopIncident(f.Looping))
+	}
 	for _, j := range f.Jobs {
 		all = append(all, j.incident())
 	}
@@ -197,7 +202,7 @@ func Incidents(f Facts) []Incident {
 			all[i].Text += ": " + all[i].Effect
 		}
 	}
-	order := []Kind{LogDown, Down, Refused, Failing, Late, Outbox, Unapplied, Jobs, Ceiling, NodeDown, Full}
+	order := []Kind{LogDown, Down, Refused, Failing, Late, Outbox, Unapplied, Loop, Jobs, Ceiling, NodeDown, Full}
 	slices.SortFunc(all, func(a, b Incident) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.ID, b.ID))
 	})

@@ -86,6 +86,8 @@ func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	switch {
 	case i.Kind == alerts.Jobs:
 		return jobsURL, "Show jobs"
+	case i.Kind == alerts.Loop:
+		return weddingsPath, "Show weddings"
 	case slices.Contains([]alerts.Kind{alerts.LogDown, alerts.NodeDown, alerts.Full, alerts.Unapplied, alerts.Outbox}, i.Kind):
 		return clusterPath, "Show nodes"
 	case i.Kind == alerts.Refused:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/loop"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -32,7 +33,7 @@ type series struct {
 type paces map[string]series
 
 // add returns until when an event must wait, or the zero time, and reports whether the paces have changed.
-func (all paces) add(name string, seq uint64, now time.Time, urgent bool) (until time.Time, changed bool) {
+func (all paces) add(name string, seq uint64, burst int, now time.Time, urgent bool) (until time.Time, changed bool) {
 	maps.DeleteFunc(all, func(_ string, s series) bool { return s.Level(now) == 0 })
 	s, known := all[name]
 	switch {
@@ -44,12 +45,12 @@ func (all paces) add(name string, seq uint64, now time.Time, urgent bool) (until
 		name = ""
 		s = all[name]
 	}
-	burst, level := wedding.PaceBurst, 0
+	level := 0
 	for _, other := range all {
 		level += other.Level(now)
 	}
 	if level >= busyLevel {
-		burst = 1
+		burst = min(burst, 1)
 	}
 	if changed = s.Add(now, burst, urgent); changed {
 		s.Seq = seq
@@ -62,11 +63,15 @@ func (all paces) add(name string, seq uint64, now time.Time, urgent bool) (until
 // the wedding is near.
 func (a *Accounts) Pace(ctx context.Context, d *event.Delivery, urgent bool) (until time.Time, err error) {
 	key := pacePrefix + shorthash.Of(d.Author+"\x00"+d.Integration+"\x00"+d.Recipient, 16)
+	burst := wedding.PaceBurst
+	if d.Author == loop.Author { // its first messages were sent before it was detected
+		burst = 0
+	}
 	err = updateCounter(ctx, a, key, func(all *paces) (changed bool) {
 		if *all == nil {
 			*all = paces{}
 		}
-		until, changed = all.add(shortHash(d.Channel+"\x00"+d.WeddingID), d.EventSeq, a.Now(), urgent)
+		until, changed = all.add(shortHash(d.Channel+"\x00"+d.WeddingID), d.EventSeq, burst, a.Now(), urgent)
 		return changed
 	})
 	return until, err

@@ -3,12 +3,14 @@ package reminders
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/compose"
+	"github.com/wedsync/wedsync/actors/internal/loop"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -81,6 +83,9 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 	if n.Kind == wedding.NoticeReminder {
 		dl.AcceptedAt = n.At // see wedding.Turn.Reminder
 	}
+	if m.toPerson() && continuesLoop(n.Update, w.Loop.Facts(d.Now())) {
+		dl.Author = loop.Author
+	}
 	if timing := d.timingOf(n, m); d.Composer.Hold(dl, timing) {
 		if err := d.Composer.Prepare(ctx, dl, timing); err != nil {
 			return err
@@ -96,6 +101,18 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 		err = d.Composer.Draft(ctx, dl)
 	}
 	return d.commit(ctx, ev, dl, err)
+}
+
+// continuesLoop reports whether an update, which may be nil, passes on a fact that is in a loop. An introduction, a removal
+// or a cancellation does not wait because of such a fact.
+func continuesLoop(u *wedding.Update, looping []string) bool {
+	if u == nil || u.Occasion == event.Introduction || u.Removed != nil {
+		return false
+	}
+	if slices.Contains(u.Facts, wedding.FactStatus) {
+		return slices.Contains(looping, wedding.FactStatus)
+	}
+	return slices.ContainsFunc(u.Facts, func(name string) bool { return slices.Contains(looping, name) })
 }
 
 // appendEvent stores the event of a notice's delivery.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/loop"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -23,6 +24,8 @@ type Apply struct {
 	Turns bool `json:"turns,omitempty"`
 	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
 	Replay progress.Cause `json:"replay,omitempty"`
+	// Returned is set if a webhook returns the event to its author.
+	Returned *loop.Change `json:"returned,omitempty"`
 }
 
 // Copy is what distinguishes an event on one channel from the first copy in its Apply.
@@ -126,6 +129,7 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
 	result.Summary = k.w.Summary(s)
+	result.Looping = a.detectLoop(k)
 	dir := k.directory()
 	result.Dues = a.registerAll(k, dir, s, a.Dues, &result)
 	for i, c := range a.Others {

@@ -24,7 +24,8 @@ type Result struct {
 	Unsaved     bool                  `json:"unsaved,omitempty"` // a patch has published events, but the record lacks them for now
 	Summary     *event.WeddingSummary `json:"summary,omitempty"`
 	Dues        []DueResult           `json:"dues,omitempty"`
-	Others      [][]DueResult         `json:"others,omitempty"` // like Dues, for each of Apply.Others
+	Others      [][]DueResult         `json:"others,omitempty"`  // like Dues, for each of Apply.Others
+	Looping     []string              `json:"looping,omitempty"` // the facts that are in a loop
 	Letter      *Letter               `json:"letter,omitempty"`
 	Superseded  bool                  `json:"superseded,omitempty"`
 	Deferred    bool                  `json:"deferred,omitempty"` // a report is only in memory

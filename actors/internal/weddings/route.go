@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/loop"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -145,7 +146,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 
 // track sends the copies of an event to their wedding in one command, and completes the deliveries that it has registered.
 func (s *Service) track(ctx context.Context, copies []Routing, resend *Resend) (Result, error) {
-	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Turns: true}
+	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Turns: true, Returned: returnedChange(copies)}
 	for _, r := range copies[1:] {
 		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: s.dues(r, resend)})
 	}
@@ -180,6 +181,7 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 	ev, st, routed := to.Event, to.Statement, to.Routed
 	contents := []event.Content{st.Content(result.ID)}
 	deadline := wedding.Deadline(result.Summary, s.Now())
+	inLoop := to.inLoop(result.Looping)
 	for i, r := range routed {
 		d := r.Delivery
 		d.WeddingID = cmp.Or(result.Renamed, d.WeddingID)
@@ -187,6 +189,9 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 		isTurn := r.Outcome == "" && IsPersonal(d.Category) && due.Admitted
 		if isTurn {
 			d.Unencoded, d.Event = true, ev
+		}
+		if isTurn && inLoop {
+			d.Author = loop.Author
 		}
 		if len(st.Facts) > 0 || isTurn {
 			d.Contents = contents

@@ -44,7 +44,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 	n.incidents = incidents.New(incidents.Config{
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
 		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
-		Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
+		FindWeddings: n.System.Weddings().Find, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{

@@ -1,0 +1,22 @@
+package alerts
+
+import "strings"
+
+// loopsNamed is the number of weddings that the incident names. One faulty handler can affect all weddings.
+const loopsNamed = 5
+
+// loopIncident returns the incident about some weddings that change in a loop.
+func loopIncident(weddings []string) Incident {
+	names := strings.Join(weddings[:min(len(weddings), loopsNamed)], ", ")
+	if more := len(weddings) - loopsNamed; more > 0 {
+		names += " and " + number(uint64(more)) + " more"
+	}
+	subject := "The wedding " + names + " has"
+	if len(weddings) > 1 {
+		subject = "The weddings " + names + " have"
+	}
+	return Incident{
+		ID: string(Loop), Kind: Loop, What: subject + " been changing in a loop", was: "weddings were changing in a loop",
+		Effect: "messages about those changes are paced; make your webhook handler skip its own changes (see changedBy), and then check the current facts",
+	}
+}
