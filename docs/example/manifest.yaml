@@ -1,4 +1,4 @@
-# Sends the participants' states to the product. Apply it with: wedsync apply -f manifest.yaml
+# Sends the participants' states and the changes of facts to the product. Apply it with: wedsync apply -f manifest.yaml
 integrations:
   - id: product
     vendor: webhook
@@ -10,4 +10,7 @@ mappings:
   - id: answers
     pattern: wedsync:planner:**
     types: [wedding.participant_changed]
+    targets: [{integration: product}]
+  - id: facts
+    pattern: couple:updates:*
     targets: [{integration: product}]

@@ -6,7 +6,9 @@ GRANT USAGE ON SCHEMA wedsync TO wedsync;
 GRANT SELECT, UPDATE, DELETE ON wedsync.outbox TO wedsync;
 
 -- In: each trigger names the column for each of wedsync's fields.
-CREATE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON weddings FOR EACH ROW EXECUTE FUNCTION wedsync.mirror('wedding',
+CREATE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON weddings FOR EACH ROW
+WHEN (current_setting('app.from_wedsync', true) IS DISTINCT FROM 'true') -- what the webhook handler writes is not sent back
+EXECUTE FUNCTION wedsync.mirror('wedding',
   '{"id": "id", "couple": "couple", "start": "ceremony_time", "timeZone": "time_zone", "place": "venue", "status": "status"}');
 
 CREATE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON suppliers FOR EACH ROW EXECUTE FUNCTION wedsync.mirror('contact',

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { json, text } from 'node:stream/consumers'
-import { clientToken } from '@wedsync/client'
+import { clientToken, Wedsync } from '@wedsync/client'
 import pg from 'pg'
 import { handleWebhook } from './webhook.js'
 
@@ -18,8 +18,10 @@ const wedsyncURL = setting('WEDSYNC_URL')
 const tokenKey = setting('WEDSYNC_TOKEN_KEY')
 const webhookSecret = setting('WEDSYNC_WEBHOOK_SECRET')
 
+const wedsync = new Wedsync({ url: wedsyncURL, key: setting('WEDSYNC_KEY'), retryFor: 0, timeout: 5000 }) // a row is locked during its calls
 const db = new pg.Pool({ connectionString: setting('DATABASE_URL') })
 db.on('error', (err) => console.error(`database: ${err.message}`)) // an idle connection has ended, and the pool opens another
+db.on('connect', (connection) => connection.on('error', () => {})) // if it ends during a transaction, the next query fails
 
 /** @typedef {{ status?: number, type?: string, body?: string | Buffer }} Reply */
 
@@ -47,7 +49,7 @@ const routes = {
 
   'POST /hooks/wedsync': async (request) => {
     const headers = /** @type {Record<string, string>} */ (request.headers)
-    return { status: await handleWebhook(db, webhookSecret, await text(request), headers) }
+    return { status: await handleWebhook(db, wedsync, webhookSecret, await text(request), headers) }
   },
 }
 

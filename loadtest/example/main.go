@@ -50,6 +50,7 @@ The product's rows are loaded, and nobody has been sent a message.
 
 Move the ceremony on the page, or change a row. The suppliers' mails appear here. Open a link to answer
 for a supplier, and then run: SELECT * FROM answers;
+Change the venue in wedsync, and then run: SELECT * FROM weddings;
 
 Press Ctrl-C to stop. Nothing is kept.
 `

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,6 +38,7 @@ type stack struct {
 	nodeAddr      string
 	productAddr   string
 	webhookSecret string
+	productKey    string
 
 	db      *pgtest.Database
 	mail    *vendors.Email
@@ -56,6 +58,7 @@ func (s *stack) start(ctx context.Context) {
 
 	s.startNode(ctx)
 	s.connectMail(ctx)
+	s.productKey = s.createKey(ctx, map[string]any{"name": "product", "scopes": []string{"weddings:read"}})
 	s.startProduct(ctx)
 	manifest := strings.NewReplacer("https://app.example.com", s.productURL(), "whsec_...", s.webhookSecret).Replace(s.file("manifest.yaml"))
 	s.wedsync(ctx, manifest, "apply", "--yes", "-f", "-")
@@ -111,6 +114,13 @@ func (s *stack) connectMail(ctx context.Context) {
 	must.Do(s.api.Connect(ctx, account, secrets))
 }
 
+// createKey creates an API key, and returns its secret.
+func (s *stack) createKey(ctx context.Context, fields map[string]any) string {
+	var created struct{ Key string }
+	must.Do(s.api.Call(ctx, http.MethodPost, "/api/keys", fields, &created))
+	return created.Key
+}
+
 func (s *stack) productURL() string { return "http://" + s.productAddr }
 
 // startProduct starts the product's backend, and waits until it listens.
@@ -119,7 +129,7 @@ func (s *stack) startProduct(ctx context.Context) {
 	tokenKey := must.Get(os.ReadFile(filepath.Join(s.dir, "ws.key")))
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), "node", "server.js")
 	cmd.Dir, cmd.Stderr = filepath.Join(s.repository, "docs", "example"), os.Stderr
-	cmd.Env = append(os.Environ(), "PORT="+port, "DATABASE_URL="+s.db.DSN("postgres", pgtest.ServerPort),
+	cmd.Env = append(os.Environ(), "PORT="+port, "DATABASE_URL="+s.db.DSN("postgres", pgtest.ServerPort), "WEDSYNC_KEY="+s.productKey,
 		"WEDSYNC_URL="+s.node.URL(), "WEDSYNC_TOKEN_KEY="+string(bytes.TrimSpace(tokenKey)), "WEDSYNC_WEBHOOK_SECRET="+s.webhookSecret)
 	s.product = must.Get(nodeproc.StartProcess(cmd))
 	await(ctx, "the product to listen", func() bool {
