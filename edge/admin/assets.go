@@ -11,6 +11,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -50,13 +51,13 @@ type asset struct {
 	name   string // contains the content's hash, so browsers can cache it forever
 	kind   string // content type
 	plain  []byte
-	zipped []byte
+	zipped func() []byte // compresses on first use, which would otherwise delay the start of a node
 }
 
 // assets holds the bundles by their plain and by their hashed names.
 type assets map[string]*asset
 
-// loadAssets builds and compresses every bundle.
+// loadAssets builds every bundle.
 func loadAssets() assets {
 	all := assets{}
 	for name, files := range bundles {
@@ -68,7 +69,8 @@ func loadAssets() assets {
 		hash := sha256.Sum256(b.Bytes())
 		ext := path.Ext(name)
 		hashed := strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(hash[:6]) + ext
-		all[name] = &asset{hashed, mime.TypeByExtension(ext), b.Bytes(), zip(b.Bytes(), gzip.BestCompression)}
+		zipped := sync.OnceValue(func() []byte { return zip(b.Bytes(), gzip.BestCompression) })
+		all[name] = &asset{hashed, mime.TypeByExtension(ext), b.Bytes(), zipped}
 		all[hashed] = all[name]
 	}
 	return all
@@ -95,7 +97,7 @@ func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Type", one.kind)
 	h.Set("Cache-Control", "public, max-age=31536000, immutable")
-	sendZipped(w, r, http.StatusOK, one.plain, one.zipped)
+	sendZipped(w, r, http.StatusOK, one.plain, one.zipped())
 }
 
 // sendZipped sends the compressed body if the client accepts gzip, and the plain body otherwise.
