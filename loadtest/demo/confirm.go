@@ -31,7 +31,8 @@ func (s *stage) confirmations() {
 
 	s.story.begin("Amélie moves the wedding to 9 September. Four suppliers get a mail")
 	// Nobody can answer about a wedding that is over, so this date must lie ahead.
-	s.publish(milestone, "wedding.date_changed", id, strings.ReplaceAll(moved(6), "2027", strconv.Itoa(time.Now().Year()+1)))
+	year := strconv.Itoa(time.Now().Year() + 1)
+	s.publish(milestone, "wedding.date_changed", id, strings.ReplaceAll(moved(6), "2027", year))
 	reply := func(who supplier, message func(vendors.Receipt) bool, nth int, button, state, story string) {
 		s.answer(s.Receipts.await(s.Ctx, who.name+" gets a message", nth, message)[nth-1], button)
 		s.checkRow(who, "to be "+state, func(r row) bool { return r.State == state })
@@ -46,7 +47,26 @@ func (s *stage) confirmations() {
 		s.delivered(to, id)
 	}
 	s.story.step("The planner sees it live: 3 of 4 have confirmed, and the band must be replaced")
+	s.awaitLastNotice(year + "-09-09")
 	s.replyInWords(baker)
+}
+
+// awaitLastNotice waits until the planner's notices about a date have been routed. The studio never answers, so she is asked to
+// call it at about the time of Dino's reminder. If her account were connected before that, she would get a further mail.
+func (s *stage) awaitLastNotice(date string) {
+	s.notices.await(s.Ctx, "the planner is asked to call the studio", 1, func(e event.Event) bool {
+		var n event.PlannerNotice
+		if e.Type != event.WeddingCallNeeded || json.Unmarshal(e.Payload, &n) != nil {
+			return false
+		}
+		return n.Participant == studioOwner && strings.HasPrefix(n.CeremonyTime, date)
+	})
+	s.Until("the planner's notices are routed", 100*time.Millisecond, func() bool {
+		type shard struct{ RouteLag int }
+		var status struct{ Log struct{ Shards []shard } }
+		s.call(http.MethodGet, "/api/status", nil, &status)
+		return !slices.ContainsFunc(status.Log.Shards, func(one shard) bool { return one.RouteLag > 0 })
+	})
 }
 
 // replyInWords has a supplier who has confirmed send an SMS, and follows it to the planner.
@@ -83,7 +103,6 @@ func (s *stage) book(team ...supplier) {
 	for _, p := range team {
 		in, secrets := s.mailbox(p)
 		s.connect(in, secrets)
-		s.call(http.MethodPut, "/api/weddings/"+coupleID+"/participants/"+p.id, map[string]string{"name": p.name, "role": p.id}, nil)
 		mailboxes = append(mailboxes, in.ID)
 	}
 	sms, secrets := s.Vendors.SMS.Integration(team[0].id + "-sms")
@@ -91,6 +110,9 @@ func (s *stage) book(team ...supplier) {
 	s.connect(sms, secrets)
 	s.route("team", "journey:milestone:{coupleId}", "wedding.date_changed", mailboxes...)
 	s.route("team-sms", "journey:milestone:{coupleId}", "wedding.cancelled", sms.ID)
+	for _, p := range team { // last, because a newcomer who waits for the change until a reminder is due gets an introduction too
+		s.call(http.MethodPut, "/api/weddings/"+coupleID+"/participants/"+p.id, map[string]string{"name": p.name, "role": p.id}, nil)
+	}
 }
 
 // mailbox returns the integration that sends mail to a supplier.

@@ -23,9 +23,10 @@ const (
 	whatsapp = "couple-whatsapp"
 	email    = "guests-email"
 
-	dashboard = "supplier:dashboard:42"
-	updates   = "couple:updates:" + coupleID
-	milestone = "journey:milestone:" + coupleID
+	studioOwner = "42"
+	dashboard   = "supplier:dashboard:" + studioOwner
+	updates     = "couple:updates:" + coupleID
+	milestone   = "journey:milestone:" + coupleID
 )
 
 // system is an integration, its vendor, and its name in the story.
@@ -123,7 +124,7 @@ func (s *stage) connectVendors() {
 		in.Limits.Unpaced = true // the scenes compress days into seconds
 		switch to {
 		case crm:
-			in.Owner = map[string]string{"supplierId": "42"}
+			in.Owner = map[string]string{"supplierId": studioOwner}
 		case location:
 			in.Channel = "couple:updates:{coupleId}"
 		case phone:
