@@ -24,7 +24,7 @@ func TestAnAgencySeesOnlyItsAnalytics(t *testing.T) {
 	t.Parallel()
 	const product = "the-products-key-of-more-than-32-bytes"
 	dsn := newDatabase(t)
-	o := newWeddingOffice(t, func(c *node.Config) { c.ClickHouse.DSN, c.API.Key = dsn, event.SecretOf(product) })
+	o := newWeddingOffice(t, clickHouseTime, func(c *node.Config) { c.ClickHouse.DSN, c.API.Key = dsn, event.SecretOf(product) })
 	waitComponent(t, o.node.URL(), "clickhouse", "")
 	rows := rowsIn(t, dsn)
 	vendor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnprocessableEntity) }))

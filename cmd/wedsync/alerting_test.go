@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -30,16 +31,18 @@ mappings:
 // soon is a short time after which an alert resolves.
 const soon = 100 * time.Millisecond
 
+func resolveAfter(d time.Duration) func(*node.Config) {
+	return func(c *node.Config) { c.Alerts.ResolveAfter = d }
+}
+
 // alarm is a desk whose CRM rejects events with an ID that starts with "bad-".
 type alarm struct{ *desk }
 
-func newAlarm(t *testing.T, dsn string, resolveAfter time.Duration) *alarm {
+func newAlarm(t *testing.T, change ...func(*node.Config)) *alarm {
 	t.Helper()
-	d := newDesk(t, func(c *node.Config) {
-		c.ClickHouse.DSN = dsn
-		c.Alerts = node.AlertsConfig{Every: 100 * time.Millisecond, ResolveAfter: resolveAfter, MinFailures: 2}
-		c.Delivery.BreakerWait, c.Delivery.BreakerMaxWait = soon, soon
-	})
+	d := newDesk(t, append(change, func(c *node.Config) {
+		c.Alerts.Every, c.Alerts.MinFailures = 100*time.Millisecond, 2
+	})...)
 	d.do("apply", "--yes", "-f", d.manifest(burnRules))
 	d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "bad-"})
 	return &alarm{d}
@@ -63,7 +66,7 @@ func (a *alarm) alerts(times int) map[string]string {
 	a.t.Helper()
 	texts := map[string]string{}
 	for _, v := range []vendors.Vendor{a.sims.Slack, a.sims.Email, a.sims.WhatsApp, a.sims.SMS} {
-		c := testkit.Eventually(a.t, fmt.Sprintf("%d alerts at %s", times, v.Name()), func() (vendors.Counts, bool) {
+		c := testnode.ExpectAfter(a.node, time.Second, fmt.Sprintf("%d alerts at %s", times, v.Name()), func() (vendors.Counts, bool) {
 			c := v.Counts()
 			return c, c.Distinct >= times
 		})
@@ -83,7 +86,7 @@ func (a *alarm) alerts(times int) map[string]string {
 
 var burnLooks = regexp.MustCompile(`wedsync_burn_evaluations_total{outcome="ok"} (\d+)`)
 
-// look waits for three more evaluations of the burn rates.
+// look waits for three more evaluations of the burn rates. Its steps are short, so that failures stay in the windows.
 func (a *alarm) look() {
 	a.t.Helper()
 	looks := func() int {
@@ -94,11 +97,13 @@ func (a *alarm) look() {
 		}
 		return n
 	}
-	want := looks() + 3
-	testkit.Eventually(a.t, fmt.Sprint("burn rate evaluation number ", want), func() (int, bool) {
-		n := looks()
-		return n, n >= want
-	})
+	for range 3 {
+		before := looks()
+		testnode.ExpectAfter(a.node, 10*time.Second, "another evaluation of the burn rates", func() (int, bool) {
+			n := looks()
+			return n, n > before
+		})
+	}
 }
 
 // burns fails a tenth of the CRM's deliveries and waits for the alert.
@@ -124,6 +129,7 @@ func (a *alarm) burns() {
 func (a *alarm) ends() {
 	a.t.Helper()
 	a.publish("more", 0, 420)
+	a.look()
 	for vendor, text := range a.alerts(2) {
 		if !strings.Contains(text, "Deliveries to Studio Cloud have been on time again since ") {
 			a.t.Errorf("%s received the resolution %s", vendor, text)
@@ -137,7 +143,7 @@ func (a *alarm) ends() {
 // failures.
 func TestBurnAlertWithoutClickHouse(t *testing.T) {
 	t.Parallel()
-	a := newAlarm(t, node.ClickHouseOff, soon)
+	a := newAlarm(t, resolveAfter(soon))
 	a.burns()
 	node, err := nodeFlags{Addr: a.node.URL(), Data: a.node.Config().Data}.client()
 	if err != nil {
@@ -160,7 +166,7 @@ func TestBurnAlertWithoutClickHouse(t *testing.T) {
 func TestBurnAlertSurvivesRestart(t *testing.T) {
 	t.Parallel()
 	// The alert must not resolve before the failures have reached ClickHouse.
-	a := newAlarm(t, newDatabase(t), time.Hour)
+	a := newAlarm(t, recordingTo(newDatabase(t)), resolveAfter(time.Hour))
 	waitComponent(t, a.node.URL(), "clickhouse", "")
 	a.burns()
 	testkit.Eventually(t, "20 deliveries in the rollups", func() (string, bool) {
@@ -173,7 +179,6 @@ func TestBurnAlertSurvivesRestart(t *testing.T) {
 	cfg := a.node.Config()
 	cfg.Alerts.ResolveAfter = soon
 	a.node = startNode(t, cfg)
-	waitReady(t, a.node.URL())
 	waitComponent(t, a.node.URL(), "clickhouse", "")
 	a.look()
 	a.alerts(1)
@@ -183,7 +188,7 @@ func TestBurnAlertSurvivesRestart(t *testing.T) {
 // One pending delivery is enough for an alert. When it has arrived, the incident ends with an all-clear.
 func TestOutageAlertAndAllClear(t *testing.T) {
 	t.Parallel()
-	a := newAlarm(t, node.ClickHouseOff, soon)
+	a := newAlarm(t, resolveAfter(soon))
 	a.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
 	a.publish("good", 0, 1)
 	a.waitAlert("HTTP 503, 1 event waiting")
@@ -191,6 +196,8 @@ func TestOutageAlertAndAllClear(t *testing.T) {
 		t.Errorf("the alert is %s", text)
 	}
 	a.sims.StudioCloud.Faults().Clear()
+	a.node.AdvanceTo(a.node.Now().Add(10 * time.Minute)) // until the circuit breaker has closed
+	a.look()
 	a.waitAlert("the pending event arrived")
 	a.waitOutput("No active incidents.\n", "incidents")
 	a.look()

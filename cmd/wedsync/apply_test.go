@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 // applyManifest has two integrations and two mappings, with strings that YAML could mistake for other types.
@@ -43,11 +44,9 @@ mappings:
 `
 
 // newBench returns a desk without vendor simulators.
-func newBench(t *testing.T) *desk {
+func newBench(t *testing.T, change ...func(*node.Config)) *desk {
 	t.Helper()
-	d := &desk{t: t, node: startNode(t, testConfig(t))}
-	waitReady(t, d.node.URL())
-	return d
+	return &desk{t: t, node: startNode(t, testConfig(t, change...))}
 }
 
 // manifest writes text to a temporary file and returns its path.
@@ -81,7 +80,7 @@ func (d *desk) plan(file string, args ...string) map[string]planStep {
 // answering runs a command with the given standard input.
 func (d *desk) answering(stdin io.Reader, args ...string) result {
 	d.t.Helper()
-	return wedsyncWith(d.t.Context(), nil, stdin, append(args, "--addr", d.node.URL(), "--data", d.node.Config().Data)...)
+	return wedsyncOn(d.t, d.node, stdin, args...)
 }
 
 func TestApplyCreatesAndUpdatesResources(t *testing.T) {

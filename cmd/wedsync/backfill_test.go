@@ -25,12 +25,10 @@ func TestBackfillByCommand(t *testing.T) {
 	c := testConfig(t)
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	d := &desk{t: t, node: startNode(t, c)}
-	waitReady(t, d.node.URL())
 	for _, note := range []string{"one", "two"} {
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", `{"coupleId":"c1","notes":"`+note+`"}`)
 	}
 	d.do("publish", "supplier:dashboard:77", "timeline.updated", `{"coupleId":"c2","notes":"another's"}`)
-	d.waitRouted() // otherwise the new mapping could route these events too
 	d.do("apply", "-y", "-f", d.manifest(`
 integrations:
   - id: new
@@ -54,6 +52,10 @@ mappings:
 		}
 	}
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", `{"coupleId":"c1","notes":"three"}`)
+	d.node.Flush()
+	if len(got) != 3 {
+		t.Fatalf("%d events have arrived, want 3", len(got))
+	}
 	for _, want := range []string{"one", "two", "three"} {
 		if note := <-got; note != want {
 			t.Errorf("sent was %q, want %q", note, want)

@@ -30,7 +30,7 @@ func copyKeys(t *testing.T, from, to string) {
 // A backup of a running node can be restored on another node.
 func TestBackupOfARunningNode(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, testConfig(t))
+	n := startNode(t, testConfig(t, defaultShards))
 	seq := publishOn(t, n, "a:b", `{"n":1}`)
 	backup := filepath.Join(t.TempDir(), "backup")
 	var told struct {
@@ -49,7 +49,7 @@ func TestBackupOfARunningNode(t *testing.T) {
 		!strings.Contains(got.errors, journal.ErrLocked.Error()) || !strings.Contains(got.errors, "does not contain a usable backup") {
 		t.Errorf("offline, beside the node: %+v", got)
 	}
-	other := testConfig(t)
+	other := testConfig(t, defaultShards)
 	copyKeys(t, n.Config().Data, other.Data)
 	restore := []string{"log", "restore", "--from", backup, "--data", other.Data, "--log-level=error"}
 	if got := wedsync(t, append(restore, "--set", "log.shards=4")...); got.code != exitFailed || !strings.Contains(got.errors, "set the shard count to 8") {

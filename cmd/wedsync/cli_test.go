@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
@@ -32,6 +33,14 @@ func wedsyncWith(ctx context.Context, environ []string, stdin io.Reader, args ..
 	var out, errors bytes.Buffer
 	code := command(ctx, args, world{stdin: stdin, stdout: &out, stderr: &errors, environ: environ})
 	return result{code, out.String(), errors.String()}
+}
+
+// wedsyncOn runs a command against a node, and lets the node settle.
+func wedsyncOn(t *testing.T, n *testnode.Node, stdin io.Reader, args ...string) (got result) {
+	t.Helper()
+	args = append(args, "--addr", n.URL(), "--data", n.Config().Data)
+	n.Do(func() { got = wedsyncWith(t.Context(), nil, stdin, args...) })
+	return got
 }
 
 // apiCall is a request that a standIn received.

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -20,11 +21,11 @@ import (
 )
 
 // startAll starts nodes concurrently and stops them when the test ends.
-func startAll(t *testing.T, all ...node.Config) []*node.Node {
+func startAll(t *testing.T, all ...node.Config) []*testnode.Node {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout) // a node would wait forever for another that failed to start
 	defer cancel()
-	nodes := make([]*node.Node, len(all))
+	nodes := make([]*testnode.Node, len(all))
 	var starting sync.WaitGroup
 	for i, c := range all {
 		starting.Go(func() {
@@ -34,7 +35,7 @@ func startAll(t *testing.T, all ...node.Config) []*node.Node {
 				t.Errorf("%s: %v", c.Node.Name, err)
 				return
 			}
-			nodes[i] = n
+			nodes[i] = testnode.Wrap(t, n)
 		})
 	}
 	starting.Wait()
@@ -45,7 +46,7 @@ func startAll(t *testing.T, all ...node.Config) []*node.Node {
 	return nodes
 }
 
-func stopAll(t *testing.T, nodes []*node.Node) {
+func stopAll(t *testing.T, nodes []*testnode.Node) {
 	t.Helper()
 	var stopping sync.WaitGroup
 	for _, n := range nodes {
@@ -87,7 +88,7 @@ func taken(v received) []string {
 // offline backup is as complete.
 func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t)
+	d := newDesk(t, clusterTime, defaultShards)
 	crm := d.sims.StudioCloud
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=sent")
 	d.waitTaken(crm, "sent")
@@ -163,7 +164,7 @@ func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	stopAll(t, nodes[1:2]) // so that one replica lacks the newest event
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=newest")
 	stopAll(t, nodes)
-	single := testConfig(t)
+	single := testConfig(t, clusterTime, defaultShards)
 	copyKeys(t, all[0].Data, single.Data)
 	if got := wedsync(t, "log", "restore", "--from", backUpStopped(t, all), "--data", single.Data, "--set", "log.shards=64"); got.code != exitOK {
 		t.Fatalf("%+v", got)

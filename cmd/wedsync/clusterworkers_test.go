@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -29,7 +30,7 @@ func TestClusterWorkersJoinAndLeave(t *testing.T) {
 		t.Fatal(err)
 	}
 	d.do("apply", "--yes", "-f", d.manifest(string(season)))
-	startWorker := func(name string) *node.Node {
+	startWorker := func(name string) *testnode.Node {
 		c := all[0]
 		c.Data, c.Node.Name, c.Cluster.Bind, c.Cluster.Roles = t.TempDir(), name, threePorts(t), []string{"worker"}
 		return startAll(t, c)[0]
@@ -42,7 +43,7 @@ func TestClusterWorkersJoinAndLeave(t *testing.T) {
 		}
 	}
 	// ownedBy publishes while the shards move, and again when the given nodes own them all.
-	ownedBy := func(owners ...*node.Node) {
+	ownedBy := func(owners ...*testnode.Node) {
 		t.Helper()
 		publish()
 		testkit.Eventually(t, "the shards to move", func() (int, bool) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -33,7 +33,7 @@ func (o *weddingOffice) hire(wedding string) *api.Client {
 	if err := errors.Join(json.NewDecoder(resp.Body).Decode(&created), resp.Body.Close()); err != nil {
 		o.t.Fatal(err)
 	}
-	c, err := api.New(api.Config{URL: o.node.URL(), Key: created.Key})
+	c, err := api.New(api.Config{URL: o.node.URL(), Key: created.Key, HTTP: o.node.Client()})
 	if err != nil {
 		o.t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func (o *weddingOffice) patch(c *api.Client, id string, changes api.WeddingChang
 func TestWeddingsUndoAndDismiss(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
-	day := time.Now().UTC().AddDate(0, 0, 4)
+	day := o.node.Now().UTC().AddDate(0, 0, 4)
 	far := day.AddDate(9, 0, 0)
 	start := day.Format(time.DateOnly) + "T14:30:00Z"
 	o.patch(o.Client, "wedding:8", api.WeddingChanges{Couple: "Mei & Olu", Start: start})
@@ -115,7 +115,7 @@ func TestConflictsGoClient(t *testing.T) {
 		}
 	}
 	for id, want := range map[string]string{"8": "8", "wedding:8": "8", "couple:8": "5", "wedding:5": "5"} {
-		testkit.Eventually(t, id+" to name wedding "+want, func() (api.Wedding, bool) {
+		testnode.Expect(o.node, id+" to name wedding "+want, func() (api.Wedding, bool) {
 			w, err := o.Wedding(ctx, id)
 			return w, err == nil && w.WeddingID == want
 		})
@@ -138,5 +138,5 @@ func TestConflictsGoClient(t *testing.T) {
 func TestConflictsJavaScriptClient(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	runJavaScriptTest(t, nodetest.Start(t, venueOwnsPlace), "conflicts.test.js")
+	runJavaScriptTest(t, testnode.Start(t, javaScriptTime, venueOwnsPlace), "conflicts.test.js")
 }

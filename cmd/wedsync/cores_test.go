@@ -21,6 +21,9 @@ func threePorts(t *testing.T) string {
 	return addr
 }
 
+// defaultShards leaves the number of shards to the log.
+func defaultShards(c *node.Config) { c.Log.Shards = 0 }
+
 // cores returns the configurations of a three-node cluster.
 func cores(t *testing.T, change ...func(*node.Config)) [3]node.Config {
 	t.Helper()
@@ -29,7 +32,7 @@ func cores(t *testing.T, change ...func(*node.Config)) [3]node.Config {
 	key := event.SecretOf(cluster.GenerateKey().Reveal())
 	join := []string{threePorts(t), threePorts(t), threePorts(t)}
 	for i := range all {
-		all[i] = testConfig(t)
+		all[i] = testConfig(t, clusterTime, defaultShards)
 		all[i].Node.Name = fmt.Sprint("n", i+1)
 		all[i].Cluster.Bind, all[i].Cluster.Join, all[i].Cluster.Key = join[i], join, key
 		for _, c := range change {

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/live"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 )
 
 // ruleFile is a file of Prometheus rules.
@@ -42,7 +42,7 @@ type rule struct {
 type series map[string]map[string][]string
 
 // seriesOf returns the series that Prometheus would scrape from a node.
-func seriesOf(t *testing.T, n *node.Node) series {
+func seriesOf(t *testing.T, n *testnode.Node) series {
 	t.Helper()
 	families, err := n.Metrics.Gather()
 	if err != nil {

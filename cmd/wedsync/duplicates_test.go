@@ -11,7 +11,7 @@ func TestWeddingsMergeDeleteAndTold(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	for _, id := range []string{"w5", "w6", "w7"} {
-		o.patch(o.Client, id, api.WeddingChanges{Couple: "Uma & Kai", Start: time.Now().UTC().AddDate(0, 0, 4).Format(time.DateOnly)})
+		o.patch(o.Client, id, api.WeddingChanges{Couple: "Uma & Kai", Start: o.node.Now().UTC().AddDate(0, 0, 4).Format(time.DateOnly)})
 	}
 	o.expect("", "weddings add w6 9 --name Pau --role cellist", exitOK)
 	o.expect("", "weddings confirm w6 9", exitOK)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -28,7 +29,7 @@ mappings:
 `)
 	d.do("apply", "--yes", "-f", season)
 	d.do("publish", "couple:updates:c1", "no.such.type", `{"coupleId":"c1"}`) // the delivery is skipped, which creates a record
-	testkit.Eventually(t, "the delivery's record", func() (string, bool) {
+	testnode.ExpectAfter(d.node, 0, "the delivery's record", func() (string, bool) {
 		entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Millisecond)
 		return fmt.Sprintf("%d records, %v", len(entries), err), slices.ContainsFunc(entries, func(e event.RecordEntry) bool { return e.Record.Delivery != nil })
 	})
@@ -111,7 +112,7 @@ mappings:
 	} {
 		d.do("publish", e.channel, "timeline.updated", e.payload)
 	}
-	testkit.Eventually(t, "one event and its pending delivery", func() (dataCounts, bool) {
+	testnode.ExpectAfter(d.node, 0, "one event and its pending delivery", func() (dataCounts, bool) {
 		var e eraseResult
 		d.read(&e, "erase", "--person", "ada@venue.example", "--dry-run")
 		return e.Left, e.Left.Events == 1 && e.Left.Deliveries == 1
@@ -162,7 +163,7 @@ mappings:
 		d.do("publish", "planner:"+couple, "timeline.updated", `{"coupleName":"`+couple+`","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	}
 	for _, couple := range []string{"maja-7", "maja-70"} {
-		testkit.EventuallyEqual(t, "one event and one held delivery of "+couple, [2]int{1, 1}, func() [2]int {
+		testnode.ExpectEqual(d.node, "one event and one held delivery of "+couple, [2]int{1, 1}, func() [2]int {
 			var got struct{ Data map[string][]json.RawMessage }
 			d.read(&got, "export-data", couple)
 			return [2]int{len(got.Data["events"]), len(got.Data["deliveries"])}

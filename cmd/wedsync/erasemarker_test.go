@@ -247,7 +247,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 			if name == "ClickHouse" {
 				stores.dsn = newDatabase(t)
 			}
-			d := newDesk(t, func(c *node.Config) {
+			d := newDesk(t, clickHouseTime, func(c *node.Config) {
 				c.Log.URL, c.Portal.Accounts = log.URL(), []string{"sim-email"}
 				if stores.dsn != "" {
 					c.ClickHouse.DSN = stores.dsn

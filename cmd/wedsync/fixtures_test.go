@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -25,12 +27,22 @@ import (
 // responses checks every API response against the OpenAPI document.
 var responses apitest.Checker
 
+// These are the common reasons for a node to use the real time.
+var (
+	clickHouseTime = testnode.RealTime("ClickHouse's views and expiry use now()")
+	postgresTime   = testnode.RealTime("PostgreSQL dates the outbox's events, and Settle does not wait for its reader")
+	javaScriptTime = testnode.RealTime("Node.js makes its own dates and tokens, and waits for deliveries")
+	clusterTime    = testnode.RealTime("elections and takeovers take real time")
+	brokenLogTime  = testnode.RealTime("a node does not settle while its log is full or unreachable")
+)
+
 func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		main()
 	}
 	embedded.MaybeRunChild()
 	code := responses.Main(m).Run()
+	http.DefaultClient.CloseIdleConnections()
 	err := sharedClickHouse.stop()
 	if code == 0 && err == nil {
 		// A clustered NATS server leaks these goroutines if it stops while it is still opening a stream's replica.
@@ -105,11 +117,18 @@ func newDatabase(t *testing.T) string {
 	return dsn.String()
 }
 
+// recordingTo makes a node record to a database, in real time.
+func recordingTo(dsn string) func(*node.Config) {
+	return func(c *node.Config) {
+		clickHouseTime(c)
+		c.ClickHouse.DSN = dsn
+	}
+}
+
 // newRecordingDesk is like newDesk, for a node that records to its own database on the shared ClickHouse.
 func newRecordingDesk(t *testing.T) *desk {
 	t.Helper()
-	dsn := newDatabase(t)
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = dsn })
+	d := newDesk(t, recordingTo(newDatabase(t)))
 	waitComponent(t, d.node.URL(), "clickhouse", "")
 	return d
 }

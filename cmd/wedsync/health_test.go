@@ -42,7 +42,7 @@ func (d *desk) publisher(channel string) func() error {
 // /readyz, "wedsync members" and the metrics all report a part of the log that is nearly full.
 func TestNodeReportsAFullLog(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, stallRouting)
+	d := newDesk(t, brokenLogTime, stallRouting)
 	n, publish := d.node, d.holdBack()
 	var err error
 	for i := 0; err == nil; i++ {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
@@ -20,7 +19,6 @@ func TestRejectedWebhookDegradesHealth(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	d := &desk{t: t, node: startNode(t, c)}
-	waitReady(t, d.node.URL())
 	secret := adapter.NewSecret().Reveal()
 	d.do("apply", "-y", "-f", d.manifest(`
 integrations:
@@ -36,7 +34,7 @@ integrations:
 		if err != nil {
 			t.Fatal(err)
 		}
-		now := time.Now()
+		now := d.node.Now()
 		signature, err := wh.Sign(id, now, []byte(body))
 		if err != nil {
 			t.Fatal(err)
@@ -46,7 +44,7 @@ integrations:
 			t.Fatal(err)
 		}
 		req.Header = http.Header{"Webhook-Id": {id}, "Webhook-Timestamp": {strconv.FormatInt(now.Unix(), 10)}, "Webhook-Signature": {signature}}
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := d.node.Client().Do(req)
 		if err != nil {
 			t.Fatal(err)
 		}

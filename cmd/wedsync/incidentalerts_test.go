@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -25,7 +26,7 @@ mappings:
 func (d *desk) waitAlert(text string) {
 	d.t.Helper()
 	for _, v := range []vendors.Vendor{d.sims.Slack, d.sims.Email, d.sims.WhatsApp, d.sims.SMS} {
-		testkit.Eventually(d.t, v.Name()+" to receive "+strconv.Quote(text), func() (bodies []string, ok bool) {
+		testnode.Expect(d.node, v.Name()+" to receive "+strconv.Quote(text), func() (bodies []string, ok bool) {
 			times := 0
 			for _, r := range v.Received() {
 				body := strings.ReplaceAll(string(r.Body), "=\r\n", "") // undo the soft line breaks of quoted-printable email
@@ -53,7 +54,7 @@ func quickAlerts(c *node.Config) {
 // with more space, the node remembers both alerts and resolves them.
 func TestFullLogAlerts(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, quickAlerts, stallRouting)
+	d := newDesk(t, brokenLogTime, quickAlerts, stallRouting)
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
 	n, publish := 0, d.holdBack()
 	fill := func(most int) (err error) {

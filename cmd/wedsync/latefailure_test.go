@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -14,7 +15,7 @@ import (
 // response.
 func TestWhatsAppFailsLater(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t)
+	d := newDesk(t, testnode.RealTime("the simulator reports failures in the background"))
 	in, _ := d.node.Registry.Lookup("sim-whatsapp")
 	changed := in.Copy()
 	changed.Channel = "status:whatsapp"

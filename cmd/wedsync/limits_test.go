@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -39,7 +39,6 @@ func TestLimitsAreEnforced(t *testing.T) {
 	c := testConfig(t)
 	c.HTTP.PublishRate = 1
 	n := startNode(t, c)
-	waitReady(t, n.URL())
 	const publish = "POST /api/channels/a:b/publish"
 	event := func(payload string) string { return `{"type":"a.b","payload":` + payload + `}` }
 	wide := func(keys int) string {
@@ -121,7 +120,7 @@ func TestLimitsAreEnforced(t *testing.T) {
 }
 
 // tell sends a request to the node, with the admin key unless header sets another.
-func tell(t *testing.T, n *node.Node, request, body string, header http.Header) (status int, answer string) {
+func tell(t *testing.T, n *testnode.Node, request, body string, header http.Header) (status int, answer string) {
 	t.Helper()
 	method, path, _ := strings.Cut(request, " ")
 	r, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, bufio.NewReader(strings.NewReader(body)))

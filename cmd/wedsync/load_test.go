@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/loadtest/load"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -136,10 +137,9 @@ func TestLongLoadReportsPendingDeliveries(t *testing.T) {
 //nolint:paralleltest // the load runs in real time
 func TestLoadAgainstAnExistingNode(t *testing.T) {
 	testkit.Integration(t)
-	c := testConfig(t)
+	c := testConfig(t, testnode.RealTime("the load test measures latency"))
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	n := startNode(t, c)
-	waitReady(t, n.URL())
 	dir := t.TempDir()
 	profile, out := filepath.Join(dir, "afternoon.yaml"), filepath.Join(dir, "report")
 	if err := os.WriteFile(profile, []byte(afternoon), 0o600); err != nil {

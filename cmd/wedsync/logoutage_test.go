@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -33,7 +34,7 @@ func TestPublishersWaitThroughLogOutage(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	log := natstest.Serve(t)
-	d := newDesk(t, func(c *node.Config) {
+	d := newDesk(t, brokenLogTime, func(c *node.Config) {
 		c.Log.URL, c.WS.Insecure, c.Delivery.WebhooksPerHour = log.URL(), true, 1_000_000
 	})
 	client := dial(t, d.node)
@@ -103,7 +104,7 @@ func TestShutdownServesWaitingRequests(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	log := natstest.Serve(t)
-	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, time.Minute })
+	d := newDesk(t, brokenLogTime, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, time.Minute })
 	client := dial(t, d.node)
 	log.Stop()
 	answer := make(chan error, 1)
@@ -125,7 +126,7 @@ func TestLongShutdownRejectsWaitingRequests(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	log := natstest.Serve(t)
-	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, 30*time.Second })
+	d := newDesk(t, brokenLogTime, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, 30*time.Second })
 	client := dial(t, d.node)
 	log.Stop()
 	ctx, leave := context.WithCancel(t.Context())
@@ -170,7 +171,7 @@ func (d *desk) post(channel, body string, header http.Header) error {
 	return nil
 }
 
-func dial(t *testing.T, n *node.Node) *wsclient.Client {
+func dial(t *testing.T, n *testnode.Node) *wsclient.Client {
 	t.Helper()
 	client, err := wsclient.Config{URL: "ws" + strings.TrimPrefix(n.URL(), "http") + "/connection/websocket", CommandTimeout: time.Minute}.Dial(t.Context())
 	if err != nil {

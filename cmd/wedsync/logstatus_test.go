@@ -12,7 +12,7 @@ import (
 // A log that makes room accepts every event, reports its shorter retention, and is healthy.
 func TestLogStatusShowsEarlyRemoval(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.Log.EventBytes = 16 << 20 })
+	d := newDesk(t, brokenLogTime, func(c *node.Config) { c.Log.EventBytes = 16 << 20 })
 	const early = "Routed events are removed early"
 	if out := d.do("log", "status"); !strings.Contains(out, "log.eventAge is 72h0m0s") || !strings.Contains(out, "16.0 MiB") || strings.Contains(out, early) {
 		t.Errorf("with room left: %s", out)

@@ -12,6 +12,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	nodeclock "github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
@@ -58,7 +61,7 @@ func readDocument(t *testing.T, name string) document {
 func TestMappingsDocument(t *testing.T) {
 	t.Parallel()
 	doc := readDocument(t, "mappings.md")
-	d := newBench(t)
+	d := newBench(t, func(c *node.Config) { c.Clock = nodeclock.NewManual(testnode.Monday().AddDate(2, 0, 0)) }) // after the examples occurred
 	file := d.manifest(doc.blocks["yaml"][0])
 	d.do("apply", "-y", "-f", file)
 	var given struct {

@@ -8,10 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rs/zerolog"
-
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
@@ -19,16 +18,7 @@ import (
 func TestMasterKeyRotation(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
-	start := func() *node.Node {
-		t.Helper()
-		c.Logger = zerolog.New(zerolog.NewTestWriter(t))
-		n, err := node.Start(t.Context(), c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return n
-	}
-	n := start()
+	n := startNode(t, c)
 	on := func(args ...string) result {
 		t.Helper()
 		return wedsync(t, append(args, "--data", c.Data, "--addr", n.URL())...)
@@ -44,7 +34,7 @@ func TestMasterKeyRotation(t *testing.T) {
 		if err := n.Close(); err != nil {
 			t.Fatal(err)
 		}
-		n = start()
+		n = startNode(t, c)
 	}
 	defer func() { _ = n.Close() }()
 	season := filepath.Join(t.TempDir(), "season.yaml")
@@ -100,7 +90,7 @@ func TestMasterKeyRotation(t *testing.T) {
 
 // sealWithAnother stores a secret encrypted with a key that no node has, and returns a function that removes
 // it.
-func sealWithAnother(t *testing.T, n *node.Node, id string) (remove func()) {
+func sealWithAnother(t *testing.T, n *testnode.Node, id string) (remove func()) {
 	t.Helper()
 	key, err := registry.GenerateKey()
 	if err != nil {

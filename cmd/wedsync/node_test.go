@@ -18,34 +18,28 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// testConfig returns the configuration of a node with a free port, a temporary folder and no ClickHouse.
-func testConfig(t *testing.T) node.Config {
+// testConfig returns the configuration of a node with the manual clock, a free port, a temporary folder and no ClickHouse.
+func testConfig(t *testing.T, change ...func(*node.Config)) node.Config {
 	t.Helper()
-	c := node.Config{}.WithDefaults()
+	c := node.Config{Logger: zerolog.New(zerolog.NewTestWriter(t))}.WithDefaults()
 	c.Node.Name, c.Data, c.HTTP.Addr, c.ClickHouse.DSN = "test", t.TempDir(), "127.0.0.1:0", node.ClickHouseOff
+	testnode.Defaults(&c)
+	for _, f := range change {
+		f(&c)
+	}
 	return c
 }
 
-func startNode(t *testing.T, c node.Config) *node.Node {
+func startNode(t *testing.T, cfg node.Config) *testnode.Node {
 	t.Helper()
-	c.Logger = zerolog.New(zerolog.NewTestWriter(t))
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := n.Close(); err != nil {
-			t.Error(err)
-		}
-		http.DefaultClient.CloseIdleConnections()
-	})
-	return n
+	return testnode.Start(t, func(c *node.Config) { *c = cfg })
 }
 
 func get(t *testing.T, url string) (int, string) {
@@ -112,10 +106,7 @@ func TestNodeKeepsItsKeysAndItsLog(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	c.HTTP.Addr = "127.0.0.1:0"
-	first, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := startNode(t, c)
 	receipt, err := first.Ingest.Publish(t.Context(), ingest.Draft{Channel: "a:b", Type: "x.y", Payload: []byte(`{"n":1}`), Source: "api"})
 	if err != nil {
 		t.Fatal(err)
@@ -274,7 +265,7 @@ func TestReadyFile(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-func publishOn(t *testing.T, n *node.Node, channel, payload string) uint64 {
+func publishOn(t *testing.T, n *testnode.Node, channel, payload string) uint64 {
 	t.Helper()
 	receipt, err := n.Ingest.Publish(t.Context(), ingest.Draft{Channel: channel, Type: "timeline.updated", Payload: []byte(payload), Source: "api"})
 	if err != nil {

@@ -8,18 +8,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // lossyTransport loses every other response to a write, after the node has sent it. It is not safe for concurrent use.
-type lossyTransport struct{ writes int }
+type lossyTransport struct {
+	next   http.RoundTripper
+	writes int
+}
 
 func (l *lossyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	resp, err := http.DefaultTransport.RoundTrip(r)
+	resp, err := l.next.RoundTrip(r)
 	if err != nil || r.Method == http.MethodGet {
 		return resp, err
 	}
@@ -31,9 +34,9 @@ func (l *lossyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func lossyClient(t *testing.T) *api.Client {
 	t.Helper()
-	n := nodetest.Start(t)
+	n := testnode.Start(t)
 	key := readKey(filepath.Join(n.Config().Data, node.APIKeyFile))
-	return succeeded(api.New(api.Config{URL: n.URL(), Key: key, RetryFor: testkit.Timeout, HTTP: &http.Client{Transport: &lossyTransport{}}}))(t)
+	return succeeded(api.New(api.Config{URL: n.URL(), Key: key, RetryFor: testkit.Timeout, HTTP: &http.Client{Transport: &lossyTransport{next: n.Client().Transport}}}))(t)
 }
 
 // succeeded returns a function that fails the test if a call has returned an error.
@@ -158,5 +161,5 @@ func TestErasureRemovesStoredResponses(t *testing.T) {
 func TestJavaScriptOperations(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	runJavaScriptTest(t, nodetest.Start(t), "operations.test.js")
+	runJavaScriptTest(t, testnode.Start(t, javaScriptTime), "operations.test.js")
 }

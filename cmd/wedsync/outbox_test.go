@@ -16,8 +16,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/loadtest/pgtest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -31,7 +31,7 @@ func numberedEvent(n int, channels ...string) string {
 }
 
 // numbersOn returns the numbers of a channel's events.
-func numbersOn(t *testing.T, n *node.Node, channel string) (numbers []int) {
+func numbersOn(t *testing.T, n *testnode.Node, channel string) (numbers []int) {
 	t.Helper()
 	entries, err := n.Journal.History(t.Context(), channel, 0, 1<<30)
 	if err != nil {
@@ -47,15 +47,15 @@ func numbersOn(t *testing.T, n *node.Node, channel string) (numbers []int) {
 	return numbers
 }
 
-func startOutboxNode(t *testing.T, dsn string) *node.Node {
+func startOutboxNode(t *testing.T, dsn string) *testnode.Node {
 	t.Helper()
-	c := testConfig(t)
+	c := testConfig(t, postgresTime)
 	c.Outbox.DSN = node.Credential(dsn)
 	return startNode(t, c)
 }
 
 // waitOutboxIncident waits until "wedsync incidents" prints text or, if text is empty, nothing about the outbox.
-func waitOutboxIncident(t *testing.T, n *node.Node, text string) {
+func waitOutboxIncident(t *testing.T, n *testnode.Node, text string) {
 	t.Helper()
 	testkit.Eventually(t, "the incident "+strconv.Quote(text), func() (result, bool) {
 		got := wedsync(t, "incidents", "--addr", n.URL(), "--data", n.Config().Data)
@@ -136,7 +136,7 @@ func TestOutboxIsPublishedAfterAPanic(t *testing.T) {
 	db := startOutbox(t)
 	db.exec(insertEvent, numberedEvent(1, "a:1"))
 	var panicked atomic.Bool
-	n := nodetest.Start(t, func(c *node.Config) {
+	n := testnode.Start(t, postgresTime, func(c *node.Config) {
 		c.Outbox.DSN, c.Logging.Level = node.Credential(db.nodeDSN()), "info"
 		c.Logger = c.Logger.Hook(zerolog.HookFunc(func(_ *zerolog.Event, _ zerolog.Level, message string) {
 			if message == "reading the outbox" && !panicked.Swap(true) {

@@ -54,12 +54,11 @@ func TestLongACommitReachesABrowserAndGoogleCalendar(t *testing.T) {
 	t.Cleanup(product.Close)
 
 	tokenKey := strings.Repeat("k", 32)
-	c := testConfig(t)
+	c := testConfig(t, postgresTime)
 	c.Outbox.DSN, c.WS.TokenKeys = node.Credential(db.nodeDSN()), []event.Secret{event.SecretOf(tokenKey)}
 	c.Delivery.AllowPrivate = []string{"127.0.0.1/32"}
 	c.Portal.Google = node.GoogleConfig{ClientID: vendors.GoogleClientID, ClientSecret: event.SecretOf(vendors.GoogleClientSecret), URL: google.URL()}
 	n := startNode(t, c)
-	waitReady(t, n.URL())
 	admin := nodeproc.NewClient(n.URL(), n.APIKey().Reveal())
 	t.Cleanup(admin.Close)
 

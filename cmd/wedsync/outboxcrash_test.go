@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
@@ -249,7 +250,7 @@ func (c *counters) waitPublishing() {
 }
 
 // check stops the product, and verifies that each channel has every value of its counter once and in order.
-func (c *counters) check(n *node.Node) {
+func (c *counters) check(n *testnode.Node) {
 	c.t.Helper()
 	c.stop()
 	c.db.waitDrained()
@@ -294,7 +295,7 @@ func serveOutboxNode(t *testing.T, c node.Config, db *postgres) *childNode {
 
 func TestCrashOfEitherSideOfTheOutbox(t *testing.T) {
 	t.Parallel()
-	db, cfg := startOutbox(t), testConfig(t)
+	db, cfg := startOutbox(t), testConfig(t, postgresTime)
 	product, child := startCounters(t, db), serveOutboxNode(t, cfg, db)
 	for range 3 {
 		product.waitPublishing()

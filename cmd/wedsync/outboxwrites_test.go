@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -43,8 +43,7 @@ func startMirroredProduct(t *testing.T, change ...func(*node.Config)) *mirroredP
 		apply(&p.cfg)
 	}
 	p.node = startNode(t, p.cfg)
-	waitReady(t, p.node.URL())
-	c := demoClient(p.node)
+	c := demoClient(p.node.Node)
 	defer c.Close()
 	account, secrets := server.Integration("post")
 	if err := c.Connect(t.Context(), account, secrets); err != nil {
@@ -70,18 +69,18 @@ func (p *mirroredProduct) receive(r vendors.Receipt) {
 // commit runs statements in one transaction, and waits until the node has carried out their rows.
 func (p *mirroredProduct) commit(sql string) {
 	p.t.Helper()
-	p.db.exec(nextYearIn(sql))
-	p.db.waitDrained()
+	p.db.exec(p.dated(sql))
+	p.node.Do(p.db.waitDrained)
 }
 
 // wantMails waits until no wedding has anything left to send. Exactly the given people must then have one new mail each, with a text in its subject.
 func (p *mirroredProduct) wantMails(want map[string]string) {
 	p.t.Helper()
-	testkit.Eventually(p.t, "the messages to settle", func() (string, bool) {
+	testnode.Expect(p.node, "the messages to settle", func() (string, bool) {
 		weddings := p.node.System.Weddings()
 		entries, err := weddings.Find(p.t.Context(), wedding.Query{})
 		for _, e := range entries {
-			if w, err := weddings.Get(p.t.Context(), e.Key); err != nil || owesMessages(w) {
+			if w, err := weddings.Get(p.t.Context(), e.Key); err != nil || p.owesMessages(w) {
 				return e.Key, false
 			}
 		}
@@ -97,8 +96,8 @@ func (p *mirroredProduct) wantMails(want map[string]string) {
 	clear(p.subjects)
 }
 
-func owesMessages(w *wedding.Wedding) bool {
-	due := !w.Due.IsZero() && time.Until(w.Due) < 10*time.Second
+func (p *mirroredProduct) owesMessages(w *wedding.Wedding) bool {
+	due := !w.Due.IsZero() && w.Due.Sub(p.node.Now()) < 10*time.Second
 	return due || len(w.Notices) > 0 || slices.ContainsFunc(w.Recipients, func(r *wedding.Recipient) bool { return len(r.Pending) > 0 })
 }
 
@@ -210,7 +209,7 @@ func TestOutboxLoadsQuietly(t *testing.T) {
 
 func TestOutboxSetsOnlyTheInvalidWritesAside(t *testing.T) {
 	t.Parallel()
-	p := startMirroredProduct(t)
+	p := startMirroredProduct(t, postgresTime)
 	p.has(p.send("", "PATCH", "/api/agencies/7", `{"name":"Rose"}`), "Rose")
 	p.commit(`INSERT INTO suppliers VALUES (1, 'Rosa Lang', 'rosa at example.org');
 		INSERT INTO weddings VALUES ('c1', 'YEAR-06-12T15:00:00Z', 'Berlin', 'Zoë & Ben', 'Old Mill')`)
@@ -263,7 +262,7 @@ func TestOutboxOrdersChangesByTheirLocks(t *testing.T) {
 
 func TestOutboxRepeatsNoWrite(t *testing.T) {
 	t.Parallel()
-	p := startMirroredProduct(t)
+	p := startMirroredProduct(t, postgresTime)
 	p.commit(threeSuppliers + juneWedding)
 	p.wantMails(map[string]string{"rosa": "", "theo": ""})
 
@@ -301,7 +300,7 @@ func TestOutboxRepeatsNoWrite(t *testing.T) {
 
 func TestOutboxKeepsACoupleErased(t *testing.T) {
 	t.Parallel()
-	p := startMirroredProduct(t)
+	p := startMirroredProduct(t, postgresTime)
 	p.commit(juneWedding + `INSERT INTO weddings (id, couple) VALUES ('c2', 'Eva & Max')`)
 	slow := p.db.connect()
 	if _, err := slow.Exec(t.Context(), `BEGIN; UPDATE weddings SET couple = couple || ' Roth'; INSERT INTO wedsync.outbox (event)
@@ -328,7 +327,7 @@ func TestOutboxKeepsACoupleErased(t *testing.T) {
 
 func TestOutboxEventWithALongScheduleReachesItsParticipants(t *testing.T) {
 	t.Parallel()
-	p := startMirroredProduct(t)
+	p := startMirroredProduct(t, postgresTime)
 	p.commit(threeSuppliers + juneWedding + `DELETE FROM items`)
 	p.wantMails(map[string]string{"rosa": "", "theo": ""})
 	publish := func(first, last string) {

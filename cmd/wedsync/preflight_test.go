@@ -18,7 +18,7 @@ func TestPreflightAndConfirmations(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	o.expect("", "preflight", exitOK, "no upcoming weddings")
-	day := time.Now().UTC().AddDate(0, 0, 3)
+	day := o.node.Now().UTC().AddDate(0, 0, 3)
 	_, err1 := o.PatchWedding(t.Context(), "w1", api.WeddingChanges{Couple: "Ida & Ben", Start: day.Format(time.DateOnly) + "T15:00:00Z"}, api.PatchOptions{})
 	_, err2 := o.SetParticipant(t.Context(), "w1", api.Participant{ID: "42", Name: "=Rosa", Phone: "+49 171 555"})
 	if err := errors.Join(err1, err2); err != nil {

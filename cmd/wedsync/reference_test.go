@@ -18,7 +18,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 )
 
 var updateReference = flag.Bool("update", false, "regenerate the pages in docs/reference")
@@ -213,7 +213,7 @@ type metricDescription struct{ help, labels string }
 var metricDesc = regexp.MustCompile(`fqName: "(wedsync_\w+)", help: (".*?[^\\]"), .*variableLabels: (\{[^}]*\})`)
 
 // describeMetrics returns the node's and the recorder's metrics by name, including those with no samples yet.
-func describeMetrics(t *testing.T, n *node.Node) map[string]metricDescription {
+func describeMetrics(t *testing.T, n *testnode.Node) map[string]metricDescription {
 	t.Helper()
 	if _, err := analytics.NewRecorder(&analytics.Store{}, nil, analytics.RecorderConfig{Registerer: n.Metrics}); err != nil {
 		t.Fatal(err)

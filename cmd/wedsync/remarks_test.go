@@ -11,13 +11,13 @@ import (
 func TestWeddingsRemarksAndDeclines(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
-	o.patch(o.Client, "w5", api.WeddingChanges{Couple: "Uma & Kai", Start: time.Now().UTC().AddDate(0, 0, 4).Format(time.DateOnly), Place: "Boathouse"})
+	o.patch(o.Client, "w5", api.WeddingChanges{Couple: "Uma & Kai", Start: o.node.Now().UTC().AddDate(0, 0, 4).Format(time.DateOnly), Place: "Boathouse"})
 	o.expect("", "preflight", exitFailed, "no_participants")
 	o.expect("", "weddings add w5 9 --name Pau --role cellist", exitOK, "Pau is a participant")
 	o.expect("", "weddings add w5 9 --role violinist --no-notify", exitOK, "Pau is a participant")
 	o.expect("", "weddings confirm w5 9", exitOK, "confirmed")
 	for _, text := range []string{"Is there\na socket?", "And a chair, please"} {
-		reply := wedding.Remark{Person: "supplierId=9", ID: text, Kind: wedding.RemarkReply, Via: "sms", Text: text, At: time.Now(), Unclear: true}
+		reply := wedding.Remark{Person: "supplierId=9", ID: text, Kind: wedding.RemarkReply, Via: "sms", Text: text, At: o.node.Now(), Unclear: true}
 		if err := o.node.System.Weddings().AddRemark(t.Context(), "w5", reply); err != nil {
 			t.Fatal(err)
 		}

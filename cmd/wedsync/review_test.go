@@ -10,28 +10,27 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/edge/api"
 )
+
+var backupTime = testnode.RealTime("a restore dates its gap by the real time")
 
 // restored restores a backup into a new node, and returns that node and the command's output.
 func (o *weddingOffice) restored(backup string, flags ...string) (*weddingOffice, string) {
 	o.t.Helper()
-	cfg := testConfig(o.t)
+	cfg := testConfig(o.t, backupTime)
 	copyKeys(o.t, o.node.Config().Data, cfg.Data)
 	got := wedsync(o.t, append([]string{"log", "restore", "--from", backup, "--data", cfg.Data, "--log-level=error"}, flags...)...)
 	if got.code != exitOK {
 		o.t.Fatalf("%+v", got)
 	}
-	n := startNode(o.t, cfg)
-	if err := n.Ready(o.t.Context()); err != nil {
-		o.t.Fatal(err)
-	}
-	return &weddingOffice{t: o.t, node: n}, got.out
+	return &weddingOffice{t: o.t, node: startNode(o.t, cfg)}, got.out
 }
 
 func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 	t.Parallel()
-	old := newWeddingOffice(t)
+	old := newWeddingOffice(t, backupTime)
 	day := func(days int) string { return time.Now().AddDate(0, 0, days).Format(time.DateOnly) }
 	const imports = "weddings import - --time-zone Europe/Lisbon --yes"
 	old.expect("ID,Couple,Date\nsoon,Inês & Rui,"+day(4)+"\nlater,Bo & Kai,"+day(200)+"\nreview,Eve & Ada,"+day(300), imports, exitOK)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/export"
@@ -24,7 +24,7 @@ import (
 // desk is an operator's view of a system under test: a node, the vendor simulators, and the command line.
 type desk struct {
 	t    *testing.T
-	node *node.Node
+	node *testnode.Node
 	sims *vendors.Set
 }
 
@@ -38,18 +38,9 @@ func newDesk(t *testing.T, change ...func(*node.Config)) *desk {
 	for _, f := range change {
 		f(&c)
 	}
-	sims, err := vendors.StartAll(t.Context(), vendors.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := sims.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	d := &desk{t, startNode(t, c), sims}
-	waitReady(t, d.node.URL())
-	text, err := simSeason(sims)
+	d := &desk{t: t, node: startNode(t, c)}
+	d.sims = d.node.StartVendors()
+	text, err := simSeason(d.sims)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +60,7 @@ func newDesk(t *testing.T, change ...func(*node.Config)) *desk {
 // run runs a command against the node.
 func (d *desk) run(args ...string) result {
 	d.t.Helper()
-	return wedsyncWith(d.t.Context(), nil, strings.NewReader("0123456789abcdef0123456789abcdef\n"), append(args, "--addr", d.node.URL(), "--data", d.node.Config().Data)...)
+	return d.answering(strings.NewReader("0123456789abcdef0123456789abcdef\n"), args...)
 }
 
 // do runs a command that must succeed and returns what it printed.
@@ -91,10 +82,10 @@ func (d *desk) read(into any, args ...string) {
 	}
 }
 
-// waitOutput repeats a command until its output contains want.
+// waitOutput expects a command's output to contain want.
 func (d *desk) waitOutput(want string, args ...string) {
 	d.t.Helper()
-	testkit.Eventually(d.t, fmt.Sprintf("%q to print %q", args, want), func() (string, bool) {
+	testnode.Expect(d.node, fmt.Sprintf("%q to print %q", args, want), func() (string, bool) {
 		out := d.do(args...)
 		return out, strings.Contains(out, want)
 	})
@@ -112,6 +103,12 @@ func (d *desk) waitRouted() {
 		}
 		return fmt.Sprintf("%+v, %v", status.Shards, err), err == nil && lag == 0
 	})
+}
+
+// wantAccepted expects a vendor to have accepted exactly count requests.
+func (d *desk) wantAccepted(v vendors.Vendor, count int) {
+	d.t.Helper()
+	testnode.ExpectEqual(d.node, "the requests that "+v.Name()+" has accepted", count, func() int { return len(taken(v)) })
 }
 
 // gauge returns the value of a metric without labels, as /metrics prints it.
@@ -138,12 +135,8 @@ func TestPublishedEventIsDeliveredSigned(t *testing.T) {
 	if receipt.ID != "evt-1" || receipt.Seq == 0 {
 		t.Errorf("receipt %+v", receipt)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-	defer cancel()
 	// The simulator accepts only correctly signed requests.
-	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil {
-		t.Fatal(err)
-	}
+	d.wantAccepted(d.sims.StudioCloud, 1)
 	if out := d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=evt-1"); !strings.Contains(out, "already") {
 		t.Errorf("the second time: %s", out)
 	}
@@ -273,11 +266,7 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 	if out := d.do("dead", "replay", seq); out != "dead letter "+seq+" replayed\n" {
 		t.Errorf("replay: %s", out)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-	defer cancel()
-	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil {
-		t.Fatal(err)
-	}
+	d.wantAccepted(d.sims.StudioCloud, 1)
 	if got := d.run("dead", "replay", seq, "--json"); got.code != exitFailed || !strings.Contains(got.errors, "dead letter "+seq+": ") {
 		t.Errorf("replayed twice: %+v", got)
 	}
@@ -293,12 +282,12 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 	}
 }
 
-// waitDead waits until there are at least count dead letters.
+// waitDead expects exactly count dead letters.
 func (d *desk) waitDead(count int) page[export.DeadLetter] {
 	d.t.Helper()
-	return testkit.Eventually(d.t, fmt.Sprint(count, " dead letters"), func() (page page[export.DeadLetter], ok bool) {
+	return testnode.Expect(d.node, fmt.Sprint(count, " dead letters"), func() (page page[export.DeadLetter], ok bool) {
 		d.read(&page, "dead")
-		return page, len(page.Items) >= count
+		return page, len(page.Items) == count
 	})
 }
 
@@ -341,11 +330,7 @@ func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	if d.read(&found, "dead", "replay", "--all"); len(found.Items) != 3 || found.Items[0].Problem != "" {
 		t.Errorf("replayed: %+v", found)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-	defer cancel()
-	if err := d.sims.StudioCloud.Wait(ctx, 4); err != nil { // three replays and the test event
-		t.Fatal(err)
-	}
+	d.wantAccepted(d.sims.StudioCloud, 4) // three replays and the test event
 	var order []string
 	for _, r := range d.sims.StudioCloud.Received() {
 		if r.Taken && strings.HasPrefix(r.EventID, "refused-") {

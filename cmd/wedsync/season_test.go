@@ -15,9 +15,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	nodeclock "github.com/wedsync/wedsync/cluster/clock"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -28,9 +27,8 @@ import (
 func (o *weddingOffice) send(key, method, path, body string) string {
 	o.t.Helper()
 	c := nodeproc.NewClient(o.node.URL(), cmp.Or(key, readKey(filepath.Join(o.node.Config().Data, node.APIKeyFile))))
-	defer c.Close()
-	responses.Watch(c.HTTP.Transport)
-	text, err := c.Send(o.t.Context(), method, path, []byte(nextYearIn(body)))
+	c.HTTP = o.node.Client()
+	text, err := c.Send(o.t.Context(), method, path, []byte(o.dated(body)))
 	if err != nil {
 		return "refused: " + err.Error()
 	}
@@ -40,7 +38,7 @@ func (o *weddingOffice) send(key, method, path, body string) string {
 // has checks that a response has each wanted text, and is a refusal only if one is wanted.
 func (o *weddingOffice) has(got string, wanted ...string) {
 	o.t.Helper()
-	if strings.HasPrefix(got, "refused") != slices.Contains(wanted, "refused") || slices.ContainsFunc(wanted, func(want string) bool { return !strings.Contains(got, nextYearIn(want)) }) {
+	if strings.HasPrefix(got, "refused") != slices.Contains(wanted, "refused") || slices.ContainsFunc(wanted, func(want string) bool { return !strings.Contains(got, o.dated(want)) }) {
 		o.t.Errorf("got %s\nwant %q", got, wanted)
 	}
 }
@@ -59,7 +57,7 @@ func (o *weddingOffice) withMail() <-chan string {
 		o.t.Fatal(err)
 	}
 	o.t.Cleanup(func() { _ = mail.Close() })
-	c := demoClient(o.node)
+	c := demoClient(o.node.Node)
 	defer c.Close()
 	account, secrets := mail.Integration("post")
 	if err := c.Connect(o.t.Context(), account, secrets); err != nil {
@@ -98,7 +96,7 @@ func TestSettingsApplyWithoutARestart(t *testing.T) {
 	if got := o.send(rosa, "PATCH", "/api/weddings/w1?dryRun=true&messages=true", `{"place":"Barn"}`); strings.Contains(got, `"messages"`) {
 		t.Errorf("a supplier sees the messages: %s", got)
 	}
-	testkit.EventuallyEqual(t, "a planned reminder", true, func() bool {
+	testnode.ExpectEqual(o.node, "a planned reminder", true, func() bool {
 		return strings.Contains(o.send("", "GET", "/api/weddings/w1/recipients", ""), `"nextReminder"`)
 	})
 }
@@ -256,15 +254,13 @@ func TestDemoServesASeasonAndItsMail(t *testing.T) {
 
 func TestTheCoupleIsNotOfferedToDecline(t *testing.T) {
 	t.Parallel()
-	manual := nodeclock.NewManual(time.Now())
-	o := newWeddingOffice(t, func(c *node.Config) { c.Clock = manual })
+	o := newWeddingOffice(t)
 	mails := o.withMail()
 	onlyMail := func() string {
 		t.Helper()
-		ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-		defer cancel()
-		if err := manual.Advance(ctx, time.Minute); err != nil || len(mails) != 1 {
-			t.Fatalf("%d mails have arrived, want 1: %v", len(mails), err)
+		o.node.Flush()
+		if len(mails) != 1 {
+			t.Fatalf("%d mails have arrived, want 1", len(mails))
 		}
 		return <-mails
 	}

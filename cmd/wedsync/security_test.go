@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -55,7 +56,7 @@ func (d *desk) webhook(id, secret, from string) (status int, answer string) {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	now := time.Now()
+	now := d.node.Now()
 	signature, err := signer.Sign(id, now, []byte(body))
 	if err != nil {
 		d.t.Fatal(err)
@@ -72,7 +73,7 @@ integrations:
 // Rotation revokes the old secret unless an overlap is set, and disconnect closes a user's connections.
 func TestLeakedSecretsAndTokensCanBeRevoked(t *testing.T) {
 	t.Parallel()
-	d := newBench(t)
+	d := newBench(t, testnode.RealTime("Claims.Token dates a token by the real time"))
 	d.do("apply", "--yes", "-f", d.manifest(barn))
 	var secrets []string
 	for i, overlap := range []string{"now", "7d", "", "now"} {
@@ -132,7 +133,6 @@ func TestAuditRecordsHaveTheCallersAddress(t *testing.T) {
 	c := testConfig(t)
 	c.WS.TrustedProxies = []string{"127.0.0.0/8"}
 	d := &desk{t: t, node: startNode(t, c)}
-	waitReady(t, d.node.URL())
 	d.do("apply", "--yes", "-f", d.manifest(barn))
 	d.asks(http.MethodGet, "/api/mappings", "198.51.100.7, 192.0.2.1", "", "", http.Header{"Authorization": {"Bearer wsk_0123456789_guess"}})
 	d.asks(http.MethodPost, "/admin/sign-in", "192.0.2.2", "application/x-www-form-urlencoded", url.Values{"key": {"wsk_abcdefghij_guess"}}.Encode(), nil)
@@ -193,18 +193,8 @@ func TestUnencryptedIntegrationIsReported(t *testing.T) {
 	log := &logWatcher{has: `"to":["http://10.1.2.3"]`, ch: make(chan struct{})}
 	c := testConfig(t)
 	c.Logger = zerolog.New(log)
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := n.Close(); err != nil {
-			t.Error(err)
-		}
-		http.DefaultClient.CloseIdleConnections()
-	}()
+	n := startNode(t, c)
 	d := &desk{t: t, node: n}
-	waitReady(t, n.URL())
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
   - {id: plans, vendor: eventplanning, everybody: true, paused: {reason: x}, settings: {url: "http://10.1.2.3/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
@@ -231,7 +221,6 @@ func TestStricterSettings(t *testing.T) {
 	c := testConfig(t)
 	c.API.RequireOwner, c.API.SessionIdle, c.WS.MaxTokenAge, c.Delivery.RequireTLS = true, time.Nanosecond, time.Hour, true
 	d := &desk{t: t, node: startNode(t, c)}
-	waitReady(t, d.node.URL())
 	key := readKey(c.Data + "/" + node.APIKeyFile)
 	header := func() http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
 	if status, answer := d.asks(http.MethodPut, "/api/integrations/chat", "", "application/json", `{"vendor":"slack"}`, header()); status != http.StatusUnprocessableEntity || !strings.Contains(answer, "integration_invalid") {
@@ -249,7 +238,7 @@ integrations:
 		t.Errorf("an idle session: %d", status)
 	}
 	for made, want := range map[time.Duration]bool{0: true, 2 * time.Hour: false} {
-		token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "u", "iat": time.Now().Add(-made).Unix()}).SignedString([]byte(readKey(c.Data + "/" + node.TokenKeyFile)))
+		token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "u", "iat": d.node.Now().Add(-made).Unix()}).SignedString([]byte(readKey(c.Data + "/" + node.TokenKeyFile)))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -25,7 +25,7 @@ func TestLongEveryDisplayAgreesOnAnOutage(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	dsn := newDatabase(t)
-	d := newDesk(t, func(c *node.Config) {
+	d := newDesk(t, clickHouseTime, func(c *node.Config) {
 		c.ClickHouse.DSN = dsn
 		c.Delivery.BreakerWait, c.Delivery.BreakerMaxWait = time.Second, time.Second
 		c.Delivery.RetryWaits = slices.Repeat([]time.Duration{time.Second}, 20)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -104,7 +105,7 @@ func (w *twoLines) Write(p []byte) (int, error) {
 
 // recount computes the report from the records in the log, independently of ClickHouse and the analytics
 // package. It assumes that all records are recent.
-func recount(t *testing.T, n *node.Node, by func(*event.DeliveryRecord) string) map[string]analytics.Tally {
+func recount(t *testing.T, n *testnode.Node, by func(*event.DeliveryRecord) string) map[string]analytics.Tally {
 	t.Helper()
 	sums := map[string]analytics.Tally{}
 	for after := uint64(0); ; {
@@ -226,7 +227,7 @@ func TestAnOutageCountsWhileItLasts(t *testing.T) {
 	for i := range events {
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, fmt.Sprint("--id=late-", i))
 	}
-	testkit.Eventually(t, "the outage to count", func() (any, bool) {
+	testnode.Expect(d.node, "the outage to count", func() (any, bool) {
 		var report analytics.SLOReport
 		d.read(&report, "slo", "--by=vendor")
 		for _, row := range report.Rows {
@@ -243,7 +244,7 @@ func TestAnOutageCountsWhileItLasts(t *testing.T) {
 	if line := `wedsync_integrations{state="healthy",vendor="studiocloud"} 1`; strings.Contains(told, "\n"+line+"\n") {
 		t.Errorf("metrics contain %s", line)
 	}
-	testkit.Eventually(t, "a burn alert", func() (string, bool) {
+	testnode.Expect(d.node, "a burn alert", func() (string, bool) {
 		last, err := d.node.Journal.Last(t.Context(), "slo:burn:studiocloud")
 		return fmt.Sprintf("sequence %d, %v", last, err), err == nil && last > 0
 	})

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -33,6 +34,10 @@ func TestSMSBothWays(t *testing.T) {
 	}
 	d.sims.SMS.Faults().Add(vendors.Fault{Code: "30005", LaterTo: hook, Times: 1})
 	d.do("publish", "couple:texts:7", "timeline.updated", timeline)
+	testkit.Eventually(t, "Twilio's report", func() (error, bool) { // the simulator sends it in the background
+		reports, err := d.node.Journal.History(t.Context(), in.Channel, 0, 1)
+		return err, len(reports) > 0
+	})
 	if l := d.waitDead(1).Items[0].Letter; l.Reason != "30005" || l.Delivery.Recipient != "+33687654321" {
 		t.Errorf("%s of %s is dead: %s", l.Delivery.EventID, l.Delivery.Recipient, l.Reason)
 	}

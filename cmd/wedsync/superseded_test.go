@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -18,12 +16,10 @@ import (
 func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-	defer cancel()
-	begun := time.Now().Add(-time.Hour)
+	begun := d.node.Now().Add(-time.Hour)
 	publish := func(id string, minute int) {
 		t.Helper()
-		_, err := d.node.Ingest.Publish(ctx, ingest.Draft{
+		_, err := d.node.Ingest.Publish(t.Context(), ingest.Draft{
 			ID: id, Channel: "supplier:dashboard:42", Type: "timeline.updated", OccurredAt: begun.Add(time.Duration(minute) * time.Minute), Source: "api",
 			Payload: fmt.Appendf(nil, `{"coupleId":%q,"ceremonyTime":"2027-06-12T%d:00:00+02:00"}`, id[:1], 10+minute),
 		})
@@ -41,9 +37,7 @@ func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 	if !strings.HasSuffix(out, "2 replayed, 2 superseded\n") || strings.Count(out, supersededText) != 2 {
 		t.Errorf("a replay of all says\n%s", out)
 	}
-	if err := d.sims.StudioCloud.Wait(ctx, 2); err != nil {
-		t.Fatal(err)
-	}
+	d.wantAccepted(d.sims.StudioCloud, 2)
 	var sent []string
 	for _, r := range d.sims.StudioCloud.Received() {
 		if r.Taken {

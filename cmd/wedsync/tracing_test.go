@@ -150,7 +150,7 @@ const (
 func TestOneEventIsOneTrace(t *testing.T) {
 	t.Parallel()
 	dsn, sink := newDatabase(t), newOTLP(t)
-	d := newDesk(t, func(c *node.Config) {
+	d := newDesk(t, clickHouseTime, func(c *node.Config) {
 		c.Tracing.Endpoint = sink.URL
 		c.Delivery.RetryWaits = []time.Duration{time.Hour} // the node restarts before this retry is due
 	})
@@ -279,10 +279,7 @@ func TestFailingCollectorOnlyLosesSpans(t *testing.T) {
 	c.Tracing.Endpoint = sink.URL
 	var lines strings.Builder
 	c.Logger = zerolog.New(zerolog.SyncWriter(&lines))
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := startNode(t, c)
 	for range 2 {
 		get(t, n.URL()+"/api/integrations")
 	}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -13,7 +12,7 @@ import (
 // A delivery that cannot be encoded counts against its integration's health, and every report names the field.
 func TestEncodingFailuresAreExplained(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = newDatabase(t) })
+	d := newDesk(t, recordingTo(newDatabase(t)))
 	d.do("apply", "--yes", "-f", d.manifest(burnRules))
 	waitComponent(t, d.node.URL(), "clickhouse", "")
 	_, err := d.node.Ingest.Publish(t.Context(), ingest.Draft{

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"maps"
 	"net"
@@ -12,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/adapter"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // Changing a vendor's address must not send its secrets to the new address, in a test or in a delivery.
@@ -68,17 +66,11 @@ func TestSecretsAreNotSentToAChangedAddress(t *testing.T) {
 		t.Errorf("only %d vendors are sent secrets", len(before))
 	}
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
-	defer cancel()
-	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil { // this vendor is unaffected
-		t.Fatal(err)
-	}
+	d.wantAccepted(d.sims.StudioCloud, 1) // this vendor is unaffected
 	for id, settings := range before {
 		put(id, settings)
 	}
-	if err := d.sims.WhatsApp.Wait(ctx, 1); err != nil {
-		t.Errorf("the pending delivery did not arrive: %v", err)
-	}
+	d.wantAccepted(d.sims.WhatsApp, 1)
 	if n := calls.Load(); n != 0 {
 		t.Errorf("%d calls went elsewhere", n)
 	}

@@ -50,7 +50,6 @@ func TestWebhookDocument(t *testing.T) {
 	c := testConfig(t)
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	d := &desk{t: t, node: startNode(t, c)}
-	waitReady(t, d.node.URL())
 	tried := 0
 	for _, text := range readDocument(t, "vendors/webhook.md").blocks["yaml"] {
 		id := regexp.MustCompile(`id: (\S+)`).FindStringSubmatch(text)[1]

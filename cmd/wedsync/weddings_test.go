@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -21,36 +21,47 @@ import (
 type weddingOffice struct {
 	*api.Client
 	t    *testing.T
-	node *node.Node
+	node *testnode.Node
 }
 
 func newWeddingOffice(t *testing.T, change ...func(*node.Config)) *weddingOffice {
 	t.Helper()
-	n := nodetest.Start(t, change...)
-	c, err := nodeFlags{Addr: n.URL(), Data: n.Config().Data}.client()
+	n := testnode.Start(t, change...)
+	c, err := api.New(api.Config{URL: n.URL(), Key: n.APIKey().Reveal(), HTTP: n.Client(), RetryFor: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &weddingOffice{c.api, t, n}
+	return &weddingOffice{c, t, n}
 }
 
-// nextYear is read once, so that a test can span New Year's Eve.
-var nextYear = strconv.Itoa(time.Now().Year() + 1)
+var (
+	nextYear = strconv.Itoa(testnode.Monday().Year() + 1)
+	// realNextYear is read once, so that a test can span New Year's Eve.
+	realNextYear = strconv.Itoa(time.Now().Year() + 1)
+)
 
+// nextYearIn replaces YEAR for a node with the manual clock.
 func nextYearIn(text string) string {
 	return strings.ReplaceAll(text, "YEAR", nextYear)
+}
+
+// dated replaces YEAR by the next year on the node's clock.
+func (o *weddingOffice) dated(text string) string {
+	if o.node.Config().Clock.Manual() {
+		return nextYearIn(text)
+	}
+	return strings.ReplaceAll(text, "YEAR", realNextYear)
 }
 
 // expect runs a command with the given input. It checks the exit code, and that the output has each wanted text.
 func (o *weddingOffice) expect(stdin, args string, code int, wanted ...string) {
 	o.t.Helper()
-	all := append(strings.Fields(nextYearIn(args)), "--addr", o.node.URL(), "--data", o.node.Config().Data)
-	got := wedsyncWith(o.t.Context(), nil, strings.NewReader(nextYearIn(stdin)), all...)
+	got := wedsyncOn(o.t, o.node, strings.NewReader(o.dated(stdin)), strings.Fields(o.dated(args))...)
 	if got.code != code {
 		o.t.Fatalf("%s: got %+v, want exit code %d", args, got, code)
 	}
 	for _, want := range wanted {
-		if !strings.Contains(strings.Join(strings.Fields(got.out+got.errors), " "), nextYearIn(want)) {
+		if !strings.Contains(strings.Join(strings.Fields(got.out+got.errors), " "), o.dated(want)) {
 			o.t.Errorf("%s: got\n%s%swant %q", args, got.out, got.errors, want)
 		}
 	}
@@ -152,11 +163,11 @@ func TestWeddingsGoClient(t *testing.T) {
 func TestWeddingsJavaScriptClient(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	runJavaScriptTest(t, nodetest.Start(t), "weddings.test.js")
+	runJavaScriptTest(t, testnode.Start(t, javaScriptTime), "weddings.test.js")
 }
 
 // runJavaScriptTest runs a test file of the JavaScript client against a node.
-func runJavaScriptTest(t *testing.T, n *node.Node, test string) {
+func runJavaScriptTest(t *testing.T, n *testnode.Node, test string) {
 	t.Helper()
 	key := func(file string) string { return readKey(filepath.Join(n.Config().Data, file)) }
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "--test-timeout=120000", test)

@@ -45,14 +45,14 @@ func TestViewsOfWeddings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	o := newWeddingOffice(t, func(c *node.Config) { c.Data = data })
+	o := newWeddingOffice(t, clickHouseTime, func(c *node.Config) { c.Data = data })
 	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n).Format(time.DateOnly) + "T15:00:00Z" }
 	must(o.PatchWedding(t.Context(), "wed_1", api.WeddingChanges{Couple: "Ida & Ben", Start: day(3), Place: "Orangery"}, api.PatchOptions{}))
 	for id, name := range map[string]string{"41": "Rosa", "42": "Uwe", "43": "Gone"} {
 		must(o.SetParticipant(t.Context(), "wed_1", api.Participant{ID: id, Name: name}))
 	}
 	must(nil, o.node.Close())
-	o = newWeddingOffice(t, func(c *node.Config) { c.Data, c.ClickHouse.DSN = data, dsn })
+	o = newWeddingOffice(t, clickHouseTime, func(c *node.Config) { c.Data, c.ClickHouse.DSN = data, dsn })
 	waitComponent(t, o.node.URL(), "clickhouse", "")
 
 	rows := rowsIn(t, dsn)

@@ -76,7 +76,7 @@ func (a agency) moveByWebhook(owner, place string, weddings ...string) {
 		a.must(err)
 		req.Header.Set("Content-Type", "application/json")
 		req.Header.Set("X-Signature", hex.EncodeToString(mac.Sum(nil)))
-		res, err := http.DefaultClient.Do(req)
+		res, err := a.Client().Do(req)
 		a.must(err)
 		a.must(res.Body.Close())
 	}
@@ -110,7 +110,6 @@ func TestAFurtherOwnerVariableOnlyNarrowsAccess(t *testing.T) {
 		seen["portal"] = page
 		_, seen["calendar"] = product.visitor()(feed)
 		creator.moveByWebhook(c.owner, place, "h1", "h2", "h3")
-		product.emit("desk:news", "note.added", 0, "") // the webhooks precede it
 		seen["webhook"], seen["patch"] = "", ""
 		for _, id := range []string{"h1", "h2", "h3"} {
 			if w := product.get("weddings/" + id); w.Place == place {

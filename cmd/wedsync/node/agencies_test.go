@@ -14,9 +14,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ws"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
@@ -49,8 +49,7 @@ func (a agency) mailsTo(address string) (all []string) {
 // awaitMail returns the first mail to an address that has a text.
 func (a agency) awaitMail(address, text string) string {
 	a.t.Helper()
-	a.flush()
-	return testkit.Eventually(a.t, "a mail to "+address+" with "+text, func() (string, bool) {
+	return testnode.Expect(a.Node, "a mail to "+address+" with "+text, func() (string, bool) {
 		all := a.mailsTo(address)
 		if at := slices.IndexFunc(all, func(m string) bool { return strings.Contains(m, text) }); at >= 0 {
 			return all[at], true
@@ -61,8 +60,7 @@ func (a agency) awaitMail(address, text string) string {
 
 func (a agency) awaitRowOf(id string, state wedding.State) (*wedding.Wedding, wedding.Row) {
 	a.t.Helper()
-	a.flush()
-	row := testkit.Eventually(a.t, fmt.Sprint(state, " in ", id), func() (wedding.Row, bool) { row := a.onlyRow(id); return row, row.State == state })
+	row := testnode.Expect(a.Node, fmt.Sprint(state, " in ", id), func() (wedding.Row, bool) { row := a.onlyRow(id); return row, row.State == state })
 	w, err := a.System.Weddings().Get(a.t.Context(), id)
 	a.must(err)
 	return w, row
@@ -70,7 +68,7 @@ func (a agency) awaitRowOf(id string, state wedding.State) (*wedding.Wedding, we
 
 func TestASharedSupplierHearsFromEachAgency(t *testing.T) {
 	t.Parallel()
-	product, rose, lily := openAgencies(t, withManualClock)
+	product, rose, lily := openAgencies(t)
 	product.call("PUT /api/weddings/r1/participants/42", `{"name":"Kim","email":"kim@cakes.test"}`)
 	product.call("PUT /api/weddings/l1/participants/42", `{"email":"kim@cakes.test"}`)
 	for couple, texts := range map[string][]string{
@@ -123,7 +121,7 @@ func TestAReplyGoesToTheAgencyThatWroteLast(t *testing.T) {
 	}
 	product.text(rosaPhone, "Which door?")
 	rose.call("PATCH /api/weddings/r1", `{"start":%q}`, rose.day(31))
-	testkit.Eventually(t, "the new date", func() (wedding.Row, bool) {
+	testnode.Expect(product.Node, "the new date", func() (wedding.Row, bool) {
 		row := product.onlyRow("r1")
 		return row, row.Holds["start"] == rose.day(31)
 	})

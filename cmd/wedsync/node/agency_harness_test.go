@@ -17,10 +17,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/edge/ws"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -35,10 +34,10 @@ type agency struct {
 
 func openAgency(t *testing.T, change ...func(*node.Config)) agency {
 	t.Helper()
-	n := nodetest.Start(t, append(change, func(c *node.Config) {
+	n := testnode.Start(t, append(change, func(c *node.Config) {
 		c.API.Key, c.WS.TokenKeys = event.SecretOf(agencyKey), []event.Secret{event.SecretOf(agencyKey)}
 	})...)
-	a := agency{&office{Node: n, t: t, start: n.Config().Clock.Now().UTC().Truncate(24 * time.Hour)}, agencyKey}
+	a := agency{&office{Node: n, t: t, start: n.Now().UTC().Truncate(24 * time.Hour)}, agencyKey}
 	a.ledger("archive", "**").setOpen() // a publish waits for routing only if the event has a delivery
 	return a
 }
@@ -48,8 +47,18 @@ func (a agency) day(days int) string {
 	return a.start.AddDate(0, 0, days).Add(14 * time.Hour).Format(time.RFC3339)
 }
 
-// try sends a request such as "GET /api/weddings". The body is a format.
+// try sends a request such as "GET /api/weddings", and lets the node settle. The body is a format.
 func (a agency) try(request, body string, args ...any) (status int, response string) {
+	a.t.Helper()
+	if strings.HasPrefix(request, "GET /api/") { // it starts no work
+		return a.tryUnsettled(request, body, args...)
+	}
+	a.Do(func() { status, response = a.tryUnsettled(request, body, args...) })
+	return status, response
+}
+
+// tryUnsettled returns as soon as it has the response, for a test that acts while the node is busy.
+func (a agency) tryUnsettled(request, body string, args ...any) (status int, response string) {
 	a.t.Helper()
 	method, path, _ := strings.Cut(request, " ")
 	req, err := http.NewRequestWithContext(a.t.Context(), method, a.URL()+path, strings.NewReader(fmt.Sprintf(body, args...)))
@@ -109,19 +118,13 @@ func (a agency) asSupplier(id string) agency {
 	return a.withKey("channels:publish weddings:write weddings:read deliveries:read", `,"owner":{"supplierId":"`+id+`"},"channels":["supplier:dashboard:{supplierId}"]`)
 }
 
-// emit publishes an event that occurred some time ago, and returns once it has been routed and delivered.
+// emit publishes an event that occurred some time ago, and lets its messages arrive.
 func (a agency) emit(channel, eventType string, ago time.Duration, fields string, args ...any) reply {
 	a.t.Helper()
 	publish := "POST /api/channels/" + channel + "/publish"
 	body := fmt.Sprintf(`{"type":%q,"occurredAt":%q,"payload":{%s}}`, eventType, a.now().Add(-ago).Format(time.RFC3339Nano), fmt.Sprintf(fields, args...))
-	if a.Config().Clock != nil {
-		defer a.flush()
-		return a.call(publish, "%s", body)
-	}
-	r := a.call(publish+"?wait=30s", "%s", body)
-	if a.key != agencyKey { // a key waits only for the deliveries that it can see
-		agency{a.office, agencyKey}.try("GET /api/events/"+r.ID+"?wait=30s&channel="+channel, "") // a proposal is not on the channel
-	}
+	r := a.call(publish, "%s", body)
+	a.flush()
 	return r
 }
 
@@ -134,6 +137,7 @@ func (a agency) emitAsClient(pattern, channel, eventType, fields string) {
 	a.must(err)
 	defer c.Close()
 	a.must(c.Publish(a.t.Context(), channel, wsclient.Event{Type: eventType, Payload: []byte("{" + fields + "}")}))
+	a.Settle()
 }
 
 // book creates a wedding in 40 days, with the suppliers cake and band.
@@ -147,7 +151,7 @@ func (a agency) book(id string) {
 
 func (a agency) awaitWedding(id string, want func(reply) bool) (r reply) {
 	a.t.Helper()
-	testkit.Eventually(a.t, "the expected wedding "+id, func() (string, bool) {
+	testnode.Expect(a.Node, "the expected wedding "+id, func() (string, bool) {
 		r = reply{}
 		r.status, r.text = a.try("GET /api/weddings/"+id, "")
 		return r.text, r.status == http.StatusOK && json.Unmarshal([]byte(r.text), &r) == nil && want(r)
@@ -171,7 +175,7 @@ func (a agency) published(id string) (all []string) {
 // awaitNotice returns the planner's first notice of a type about a wedding.
 func (a agency) awaitNotice(id, eventType string) (n event.PlannerNotice, seq uint64) {
 	a.t.Helper()
-	ev := testkit.Eventually(a.t, eventType+" about "+id, func() (*event.Event, bool) {
+	ev := testnode.Expect(a.Node, eventType+" about "+id, func() (*event.Event, bool) {
 		all := a.events(event.PlannerChannel + id)
 		if at := slices.IndexFunc(all, func(ev *event.Event) bool { return ev.Type == eventType }); at >= 0 {
 			return all[at], true

@@ -110,7 +110,7 @@ func TestAMovedWeddingLeavesTheFormerAgencysIntegrations(t *testing.T) {
 		t.Error("a delivery without a mapping was accepted")
 	}
 	for id, want := range map[string]string{"former": `"sent":0`, "next": `"sent":6`} {
-		got := product.call("POST /api/integrations/"+id+"/backfill", `{"since":%q,"dryRun":true}`, time.Now().Add(-time.Hour).Format(time.RFC3339))
+		got := product.call("POST /api/integrations/"+id+"/backfill", `{"since":%q,"dryRun":true}`, product.now().Add(-time.Hour).Format(time.RFC3339))
 		if !strings.Contains(got.text, want) {
 			t.Errorf("the backfill of %s is %s, want %s", id, got.text, want)
 		}
@@ -123,7 +123,7 @@ func TestAMovedWeddingLeavesTheFormerAgencysIntegrations(t *testing.T) {
 func TestALateNoteIsSentWithCurrentFactsInTheAgencysName(t *testing.T) {
 	t.Parallel()
 	const address, fields = "kim@cakes.test", `"coupleId":"r1","ceremonyTime":%q,"venue":%q,"notes":%q`
-	product, _, _ := openAgencies(t, withManualClock)
+	product, _, _ := openAgencies(t)
 	product.call("PUT /api/weddings/r1/participants/31", `{"name":"Kim","email":%q}`, address)
 	product.awaitRowOf("r1", wedding.Delivered)
 	product.emit("supplier:dashboard:31", "timeline.updated", 0, fields, product.day(30), "Quarry", "")

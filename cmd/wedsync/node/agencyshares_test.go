@@ -8,8 +8,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func (a agency) limitMail(limits event.Limits) {
@@ -23,7 +23,7 @@ func (a agency) limitMail(limits event.Limits) {
 
 func (a agency) awaitDeadLetters(count int, text string) {
 	a.t.Helper()
-	testkit.EventuallyEqual(a.t, "the dead letters with "+text, count, func() int { return strings.Count(a.get("dead-letters").text, text) })
+	testnode.ExpectEqual(a.Node, "the dead letters with "+text, count, func() int { return strings.Count(a.get("dead-letters").text, text) })
 }
 
 func TestAnAgencyUsesOnlyItsShareOfACeiling(t *testing.T) {
@@ -56,7 +56,7 @@ func TestAnAgencyUsesOnlyItsShareOfACeiling(t *testing.T) {
 	product.colleague("uma", "planner", "lily")
 	for _, address := range []string{"pia@lindenhof.test", "uma@lindenhof.test"} {
 		product.visitor()("/admin/sign-in/email", "email", address)
-		product.awaitMail(address, "Code: ")
+		product.nthCode(address, 1)
 	}
 }
 
@@ -84,7 +84,6 @@ func TestAnAgencyUsesOnlyItsShareOfTheWeddings(t *testing.T) {
 	product, rose, lily := openAgencies(t, withSmallShares)
 	for i := range 16 {
 		rose.call(fmt.Sprint("PATCH /api/weddings/", i), `{"couple":"Ola & Per"}`)
-		rose.get("weddings?limit=1") // it waits for the index
 	}
 	rose.wantError(weddingShare, "PATCH /api/weddings/extra", `{"couple":"Ola & Per"}`)
 	rose.wantError(weddingShare, "PUT /api/weddings/extra/participants/1", `{}`)
@@ -99,7 +98,6 @@ func TestAnAgencyUsesOnlyItsShareOfTheWeddings(t *testing.T) {
 		}
 	}
 	rose.call("DELETE /api/weddings/0", "")
-	rose.get("weddings?limit=1")
 	rose.call("PATCH /api/weddings/extra", `{"couple":"Ola & Per"}`)
 }
 
@@ -109,7 +107,6 @@ func TestAnAgencysEventsCannotExceedItsShareOfTheWeddings(t *testing.T) {
 	supplier := product.asSupplier("agency.rose.4")
 	for i := range 25 { // each starts a private record
 		supplier.emit("supplier:dashboard:agency.rose.4", "timeline.updated", 0, `"coupleId":"x%d","ceremonyTime":%q`, i, rose.day(9))
-		rose.get("weddings?limit=1") // it waits for the index
 	}
 	private, err := product.System.Weddings().Find(t.Context(), wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Private != "" }})
 	if len(private) != 20 || err != nil {

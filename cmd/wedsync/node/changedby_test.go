@@ -76,7 +76,7 @@ func (a agency) saveOnPage(changes string) {
 
 func TestAWebhookSaysWhoMadeTheChange(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/cake", `{}`)
 	product := a.connectProduct()
 	wantSenders := func(want string) {

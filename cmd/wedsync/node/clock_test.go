@@ -12,7 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -39,13 +38,13 @@ func (a agency) wantMailAt(at time.Time, address, text string) {
 func (o *office) restart() {
 	o.t.Helper()
 	o.must(o.Close())
-	o.Node = nodetest.Start(o.t, func(c *node.Config) { *c = o.Config() })
+	o.StartAgain()
 }
 
 func TestWeeksOfPlanning(t *testing.T) {
 	t.Parallel()
 	const bandMail, plannerMail = "ole@band.test", "pia@planner.test"
-	a := openStudio(t, withManualClock, withReminders, func(c *node.Config) {
+	a := openStudio(t, withReminders, func(c *node.Config) {
 		c.Planner.Email = plannerMail
 		c.Preflight = node.PreflightConfig{At: "08:00", TimeZone: "UTC", Days: 7}
 	})
@@ -87,7 +86,7 @@ func TestWeeksOfPlanning(t *testing.T) {
 
 func TestExpiryFollowsTheClock(t *testing.T) {
 	t.Parallel()
-	p := openPhotographer(t, withManualClock)
+	p := openPhotographer(t)
 	reader := p.withKey("weddings:read", fmt.Sprintf(`,"expiresAt":%q`, p.day(7)))
 
 	p.wantText(p.calendarPage(), "Google")
@@ -108,7 +107,7 @@ func TestExpiryFollowsTheClock(t *testing.T) {
 
 func TestANodeSettlesWhileAVendorIsDown(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	fix := a.sims.Email.Faults().Add(vendors.Fault{Status: 421})
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"email":%q}`, rosaMail)
 	a.advanceTo(a.now().Add(5 * time.Second))
@@ -120,10 +119,11 @@ func TestANodeSettlesWhileAVendorIsDown(t *testing.T) {
 
 func TestANodeDoesNotSettleDuringACall(t *testing.T) {
 	t.Parallel()
-	o := openOffice(t, withManualClock)
-	defer o.sims.Email.Faults().Add(vendors.Fault{Hang: true})()
+	o := openStudio(t)
+	o.call("DELETE /api/mappings/archive", "")
 	o.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}})
-	o.move("rosa", 15)
+	defer o.sims.Email.Faults().Add(vendors.Fault{Hang: true})()
+	o.tryUnsettled("POST /api/channels/supplier:dashboard:rosa/publish", `{"type":"wedding.cancelled","payload":{"coupleId":"w1"}}`)
 	testkit.EventuallyEqual(t, "the calls in progress", 1, o.System.InFlight)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()

@@ -7,7 +7,7 @@ import (
 
 func TestDraftsAreExportedAndErased(t *testing.T) {
 	t.Parallel()
-	product, rose, _ := openAgencies(t, withManualClock)
+	product, rose, _ := openAgencies(t)
 	rose.call("PATCH /api/weddings/own2", `{"couple":"Oda & Remi","start":%q}`, rose.day(60))
 	rose.call("POST /api/weddings/own2/draft/items", `{"text":"8pm Lanterns"}`)
 	rose.call("POST /api/weddings/r1/draft/items", `{"text":"9pm Fireworks\n10pm Write to juno@boats.test"}`)

@@ -9,7 +9,7 @@ import (
 
 func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	for id, role := range map[string]string{"7": "Florist", "8": "Band"} {
 		a.call("PUT /api/weddings/w1/participants/"+id, `{"name":%q,"role":%[1]q,"email":"%s@crew.test"}`, role, strings.ToLower(role))
 	}
@@ -34,7 +34,7 @@ func TestADraftIsSentWithItsNoteToThoseWhomItConcerns(t *testing.T) {
 
 func TestAClientThatKnowsNoRolesKeepsThem(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	const harp = "PUT /api/weddings/w1/schedule/harp"
 	for _, step := range []struct{ fields, want string }{{`,"roles":["Harpist"]`, "Harpist"}, {`,"note":"Outside"`, "Harpist"}, {`,"roles":[]`, ""}} {
 		a.call(harp, `{"title":"Harp","time":"13:00"%s}`, step.fields)
@@ -46,7 +46,7 @@ func TestAClientThatKnowsNoRolesKeepsThem(t *testing.T) {
 
 func TestWithoutAnAddressThePlannersAreNotified(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("POST /api/people", `{"name":"Elise","email":"elise@agency.test","role":"planner","quiet":true}`)
 	a.call("PUT /api/weddings/w1/participants/7", `{"name":"Ivy","email":"ivy@crew.test"}`)
 	a.flush()

@@ -4,29 +4,19 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // step sends a request about a wedding, and waits for the messages that follow from it.
 func (a agency) step(request, body string, args ...any) {
 	a.t.Helper()
-	var responded atomic.Bool
-	go func() {
-		defer responded.Store(true)
-		if status, text := a.try(strings.Replace(request, " ", " /api/weddings/", 1), body, args...); status >= 300 {
-			a.t.Errorf("%s: %d %s", request, status, text)
-		}
-	}()
-	testkit.EventuallyEqual(a.t, "the response to "+request, true, func() bool {
-		a.advanceTo(a.now()) // a deletion waits for a job, which runs only while the clock settles
-		return responded.Load()
-	})
+	if status, text := a.try(strings.Replace(request, " ", " /api/weddings/", 1), body, args...); status >= 300 {
+		a.t.Errorf("%s: %d %s", request, status, text)
+	}
 	a.advanceTo(a.now().Add(10 * time.Minute))
 }
 
@@ -41,7 +31,7 @@ func (a agency) mailCount() int { return len(a.sims.Email.Received()) }
 // openTwins returns a studio whose baker has confirmed w1, and has since been added to its duplicate w2.
 func openTwins(t *testing.T, day int) agency {
 	t.Helper()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.engage("w1", "baker", "tuva")
 	a.answer("tuva", wedding.Answer{Via: "link"})
 	a.step("PATCH w2", `{"couple":"Noor & Sam","start":%q,"place":"Boathouse"}`, a.day(day))
@@ -217,7 +207,7 @@ func TestAGoogleCalendarLosesTheDuplicate(t *testing.T) {
 		t.Run(request, func(t *testing.T) {
 			t.Parallel()
 			const entry = "Noor & Sam, 40, 14:00-22:00, Boathouse, Deck"
-			p := openPhotographer(t, withManualClock)
+			p := openPhotographer(t)
 			p.connect("pia")
 			p.step("PATCH w2", `{"couple":"Noor & Sam","start":%q,"place":"Granary"}`, p.day(41))
 			p.step("PUT w2/participants/pia", `{}`)

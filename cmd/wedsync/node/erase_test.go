@@ -11,11 +11,10 @@ import (
 
 func TestAnUpdateThatFallsDueDuringAnErasureIsErased(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("tuva", inState(wedding.Delivered))
 	a.call("POST /api/channels/couple:updates:w1/publish", `{"type":"timeline.updated","payload":{"venue":"Orangery"}}`)
-	a.advanceTo(a.now())
 
 	_, left, err := a.System.Erase(t.Context(), actors.Erase{Wedding: "w1", Records: true, Finish: func(context.Context) error {
 		a.flush()

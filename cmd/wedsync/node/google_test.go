@@ -1,13 +1,11 @@
 package node_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"html"
 	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"net/url"
 	"regexp"
 	"slices"
@@ -17,8 +15,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -53,8 +51,7 @@ func openPhotographer(t *testing.T, change ...func(*node.Config)) photographer {
 // signIn returns p with a new browser, which has a supplier's session.
 func (p photographer) signIn(supplier string) photographer {
 	p.t.Helper()
-	jar, _ := cookiejar.New(nil)
-	p.browser = &http.Client{Jar: jar}
+	p.browser = p.Client()
 	var link struct{ URL string }
 	p.must(json.Unmarshal([]byte(p.call("POST /api/portal-links", `{"owner":{"supplierId":%q}}`, supplier).text), &link))
 	u, err := url.Parse(link.URL)
@@ -110,10 +107,10 @@ func (p photographer) integration() event.Integration {
 	return e.Integration
 }
 
-// wantEntries waits for exactly the given entries, each written as "title, day from today, start-end, place".
+// wantEntries checks for exactly the given entries, each written as "title, day from today, start-end, place".
 func (p photographer) wantEntries(want ...string) {
 	p.t.Helper()
-	testkit.EventuallyEqual(p.t, "the calendar's entries", strings.Join(want, "\n"), func() string {
+	testnode.ExpectEqual(p.Node, "the calendar's entries", strings.Join(want, "\n"), func() string {
 		var all []string
 		for _, e := range p.google.Entries() {
 			start, _ := time.Parse(time.RFC3339, e.Start.DateTime)
@@ -125,10 +122,10 @@ func (p photographer) wantEntries(want ...string) {
 	})
 }
 
-// wantCalendarRow waits for the state of pia's calendar in the planner's table of a wedding.
+// wantCalendarRow checks the state of pia's calendar in the planner's table of a wedding.
 func (a agency) wantCalendarRow(id string, want wedding.State) {
 	a.t.Helper()
-	testkit.Eventually(a.t, "the calendar's row to be "+string(want), func() (string, bool) {
+	testnode.Expect(a.Node, "the calendar's row to be "+string(want), func() (string, bool) {
 		var table struct{ Items []wedding.Row }
 		text := a.get("weddings/" + id + "/recipients").text
 		a.must(json.Unmarshal([]byte(text), &table))
@@ -147,17 +144,10 @@ func (p photographer) eraseAgency(id string) {
 
 func (p photographer) awaitPause(reason string) {
 	p.t.Helper()
-	testkit.Eventually(p.t, "a pause for "+reason, func() (*event.Pause, bool) {
+	testnode.Expect(p.Node, "a pause for "+reason, func() (*event.Pause, bool) {
 		pause := p.integration().Paused
 		return pause, pause != nil && strings.HasPrefix(pause.Reason, reason)
 	})
-}
-
-// run runs one of the node's periodic tasks until the test ends, so that its first pass is now.
-func (p photographer) run(task func(context.Context) error) {
-	done := make(chan error, 1)
-	go func() { done <- task(p.t.Context()) }()
-	p.t.Cleanup(func() { p.must(<-done) })
 }
 
 const (
@@ -228,7 +218,7 @@ func TestAGoogleCalendarCountsTowardTheObjectives(t *testing.T) {
 	p.connect(piasAccount)
 	p.wantCalendarRow("w1", wedding.Delivered)
 	p.emit("supplier:dashboard:pia", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(41))
-	testkit.Eventually(t, "the two events of the introduction and the change", func() (string, bool) {
+	testnode.Expect(p.Node, "the two events of the introduction and the change", func() (string, bool) {
 		text := p.get("live?by=vendor").text
 		return text, strings.Contains(text, `"key":"google-calendar","total":3,"delivered":3,`)
 	})
@@ -239,12 +229,13 @@ func TestAGoogleCalendarOutlastsARateLimit(t *testing.T) {
 	p := openPhotographer(t)
 	limited := p.google.Faults().Add(vendors.Fault{Code: "rateLimitExceeded"})
 	p.connect(piasAccount)
-	testkit.Eventually(t, "a second attempt", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 1 })
+	testnode.Expect(p.Node, "a second attempt", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 1 })
 	p.wantCalendarRow("w1", wedding.StatePending)
 	if pause := p.integration().Paused; pause != nil {
 		t.Errorf("it is paused: %+v", pause)
 	}
 	limited()
+	p.advanceTo(p.now().Add(time.Hour))
 	p.wantEntries(firstEntry)
 }
 
@@ -256,7 +247,8 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p.wantCalendarRow("w1", wedding.Delivered)
 	before := p.integration()
 	p.google.Revoke()
-	p.run(p.System.WatchCalendars) // nothing needs to change for it to be noticed
+	p.advanceTo(p.now().Add(day)) // nothing needs to change for it to be noticed
+	p = p.signIn("pia")           // her session has expired
 	p.awaitPause(event.ReasonRevoked)
 	p.wantText(p.calendarPage(), "Please connect it again")
 	p.wantText(p.page(p.browser.Get(p.URL()+"/portal")), "Please connect it again")
@@ -264,7 +256,7 @@ func TestRevokedGoogleAccessIsReportedToBoth(t *testing.T) {
 	p.wantCalendarRow("w1", wedding.Unreachable)
 	_, preflight := p.try("GET /api/preflight?days=60", "")
 	p.wantText(preflight, "Ask the supplier to connect it again")
-	p.run(p.System.TellOutages)
+	p.advanceTo(p.now().Add(time.Hour))
 	p.wantMail(1, "Google Calendar", "connect it again")
 
 	p.call("PATCH /api/weddings/w1", `{"start":%q}`, p.day(41))
@@ -328,8 +320,9 @@ func TestAnErasureReachesTheGoogleCalendarAfterAnOutage(t *testing.T) {
 	for range 2 { // a repeat must not erase the removal
 		p.call("POST /api/weddings/w1/erase", "{}")
 	}
-	testkit.Eventually(t, "a failed removal", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 0 })
+	testnode.Expect(p.Node, "a failed removal", func() (vendors.Counts, bool) { c := p.google.Counts(); return c, c.Refused > 0 })
 	recovered()
+	p.advanceTo(p.now().Add(time.Hour))
 	p.wantEntries("Ada & Bo, 50, 14:00-15:00, ")
 }
 

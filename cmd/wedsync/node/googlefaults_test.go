@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -13,7 +14,7 @@ func TestABlockedGoogleAccountCanBeReplaced(t *testing.T) {
 	for code, reason := range map[string]string{"policy_enforced": event.ReasonRevoked, "notACalendarUser": event.ReasonRevoked, "unauthorized_client": "unauthorized_client"} {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()
-			p := openPhotographer(t)
+			p := openPhotographer(t, testnode.RealTime("a refusal whose Date header differs from the node's time counts as a wrong clock"))
 			p.connect(piasAccount)
 			p.wantEntries(firstEntry)
 			p.google.Refuse(piasAccount, code, 0)

@@ -62,7 +62,7 @@ func TestATablesKeyMeansItsWedding(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, own, others := openStudio(t, withManualClock), "wedding:"+c.key, "couple:"+c.key
+			a, own, others := openStudio(t), "wedding:"+c.key, "couple:"+c.key
 			for _, id := range c.weddingIDs {
 				a.announceCouple(c.key, id, "Imke & Tariq")
 			}
@@ -96,7 +96,7 @@ func TestATablesKeyMeansItsWedding(t *testing.T) {
 
 func TestATableMayShareItsKeysWithCouples(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.announceCouple("31", "", "Imke & Tariq")
 	a.writeRow("31", "set_wedding", "", `"couple":"Tariq and Imke","place":"Pier"`)
 	a.writeRow("32", "set_participant", "cars", "")
@@ -106,7 +106,7 @@ func TestATableMayShareItsKeysWithCouples(t *testing.T) {
 
 func TestAColumnsTitleSaysTheKindOfItsIDs(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.announceCouple("73", "12", "Imke & Tariq")
 	for _, file := range []string{"Wedding number,Couple,Venue\n73,Yuna & Pavel,Pier\n", "Client ID,Couple,Venue\n73,Imke & Tariq,Vineyard\n12,Oda & Remi,Chapel\n"} {
 		report := a.call("POST /api/imports", `{"file":%q,"overwrite":true}`, base64.StdEncoding.EncodeToString([]byte(file))).text
@@ -120,7 +120,7 @@ func TestAColumnsTitleSaysTheKindOfItsIDs(t *testing.T) {
 
 func TestACouplesNumberDoesNotChooseAnotherAgency(t *testing.T) {
 	t.Parallel()
-	a, _, _ := openAgencies(t, withManualClock)
+	a, _, _ := openAgencies(t)
 	for _, id := range []string{"", "12", "13"} {
 		a.announceCouple("73", id, "Imke & Tariq")
 	}

@@ -18,7 +18,7 @@ func (a agency) tryIf(ifMatch, request, body string) (status int, etag string) {
 	req, err := http.NewRequestWithContext(a.t.Context(), method, a.URL()+path, strings.NewReader(body))
 	a.must(err)
 	req.Header = http.Header{"Authorization": {"Bearer " + a.key}, "Content-Type": {"application/json"}, "If-Match": {ifMatch}}
-	res, err := http.DefaultClient.Do(req)
+	res, err := a.Client().Do(req)
 	a.must(err)
 	defer res.Body.Close()
 	return res.StatusCode, res.Header.Get("ETag")

@@ -10,8 +10,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -24,7 +24,7 @@ const (
 
 // office is a node with one account of the planner for each kind of message, named after its vendor. Its wedding is w1.
 type office struct {
-	*node.Node
+	*testnode.Node
 	t     *testing.T
 	sims  *vendors.Set
 	start time.Time
@@ -32,12 +32,8 @@ type office struct {
 
 func openOffice(t *testing.T, change ...func(*node.Config)) *office {
 	t.Helper()
-	sims, err := vendors.StartAll(t.Context(), vendors.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sims.Close() })
-	o := &office{Node: nodetest.Start(t, change...), t: t, sims: sims}
+	o := &office{Node: testnode.Start(t, change...), t: t}
+	o.sims = o.StartVendors()
 	o.start = o.now().UTC().AddDate(0, 2, 0).Truncate(24 * time.Hour)
 	for _, vendor := range []string{"email", "sms", "whatsapp", "slack"} {
 		o.account(vendor, vendor, "")
@@ -107,6 +103,7 @@ func (o *office) publish(supplier, eventType, fields string) {
 		Channel: "supplier:dashboard:" + supplier, Type: eventType, Source: "api", Payload: []byte(`{"coupleId":"w1",` + fields + `}`),
 	})
 	o.must(err)
+	o.Settle()
 }
 
 // move tells a supplier that the ceremony is at an hour.
@@ -135,8 +132,7 @@ func (o *office) row(id string) wedding.Row {
 
 func (o *office) awaitRow(id string, want func(wedding.Row) bool) wedding.Row {
 	o.t.Helper()
-	o.flush()
-	return testkit.Eventually(o.t, "the expected row of "+id, func() (wedding.Row, bool) {
+	return testnode.Expect(o.Node, "the expected row of "+id, func() (wedding.Row, bool) {
 		row := o.row(id)
 		return row, want(row)
 	})
@@ -155,11 +151,10 @@ func (o *office) wantState(id string, want wedding.State) wedding.Row {
 	return row
 }
 
-// received waits for a vendor's nth message, counting from 1.
+// received returns a vendor's nth message, counting from 1.
 func (o *office) received(v vendors.Vendor, n int) vendors.Receipt {
 	o.t.Helper()
-	o.flush()
-	return testkit.Eventually(o.t, fmt.Sprint("message ", n, " at ", v.Name()), func() (vendors.Receipt, bool) {
+	return testnode.Expect(o.Node, fmt.Sprint("message ", n, " at ", v.Name()), func() (vendors.Receipt, bool) {
 		if all := v.Received(); len(all) >= n {
 			return all[n-1], true
 		}
@@ -176,9 +171,18 @@ func (o *office) post(from vendors.Sender, id string, w vendors.Webhook) {
 	o.t.Helper()
 	sent, err := from.Send(o.t.Context(), o.hook(from.Name(), id), w)
 	o.must(err)
+	o.Settle()
 	if sent[0].Status != http.StatusOK {
 		o.t.Fatalf("%s: %d %s", w.Type, sent[0].Status, sent[0].Body)
 	}
+}
+
+// awaitReports waits until an account has a number of events. A simulator sends the report of a late failure in the
+// background, so the node can settle before it arrives.
+func (o *office) awaitReports(account string, count int) {
+	o.t.Helper()
+	o.flush()
+	testkit.EventuallyEqual(o.t, "the reports to "+account, count, func() int { return len(o.events("inbox:" + account)) })
 }
 
 // events returns the events on a channel.

@@ -62,14 +62,15 @@ func TestBounceOfOneRecipientAndOfAReminder(t *testing.T) {
 	})
 	o.sims.Email.Faults().Add(vendors.Fault{LaterTo: o.hook("email", "email"), Code: "postmark"})
 	o.must(o.System.Weddings().AskAgain(t.Context(), "w1", "rosa"))
+	o.awaitReports("email", 2)
 	o.awaitRow("rosa", inState(wedding.Unreachable))
 	o.must(o.System.Weddings().MarkReachable(t.Context(), "email", "Rosa <ROSA@florist.test>"))
-	o.awaitRow("rosa", inState(wedding.Failed)) // the address is marked before the wedding is told
+	o.awaitRow("rosa", inState(wedding.Failed))
 }
 
 func TestBounceOfADigest(t *testing.T) {
 	t.Parallel()
-	o := openOffice(t, withManualClock)
+	o := openOffice(t)
 	o.route("rosa", event.Target{Integration: "email", Recipients: []string{rosaMail}, Digest: &event.Digest{Window: event.Duration(time.Second)}})
 	o.move("rosa", 15)
 	o.publish("rosa", "guest_count.changed", `"guestCount":80`)
@@ -102,7 +103,7 @@ func TestForgedBouncesMarkNobodyElse(t *testing.T) {
 	bounce("own", mails[0], rosaMail)   // about the planner's mail
 	bounce("own", mails[2], rosaMail)
 	o.awaitRow("eve", inState(wedding.Unreachable))
-	bounce("email", mails[1], "max@dj.test") // each channel is handled in order
+	bounce("email", mails[1], "max@dj.test")
 	o.awaitRow("max", inState(wedding.Unreachable))
 	o.wantState("rosa", wedding.Delivered)
 
@@ -171,6 +172,7 @@ func TestLateFailureThroughASharedAccount(t *testing.T) {
 			o.share("rosa", vendor, rosaPhone)
 			o.sims.Lookup(vendor).Faults().Add(vendors.Fault{LaterTo: o.hook(vendor, vendor), Code: code})
 			o.move("rosa", 15)
+			o.awaitReports(vendor, 1)
 			if row := o.awaitRow("rosa", inState(wedding.Failed)); row.Reason != code || len(row.Holds) > 0 {
 				t.Errorf("%+v", row)
 			}
@@ -185,6 +187,7 @@ func TestLateFailureThroughASharedAccountIsRetried(t *testing.T) {
 	texts := o.sims.Lookup("sms")
 	texts.Faults().Add(vendors.Fault{LaterTo: o.hook("sms", "sms"), Code: "20503", Times: 1})
 	o.move("rosa", 15)
+	o.awaitReports("sms", 1)
 	if again := o.received(texts, 2); !again.Taken || !strings.Contains(string(again.Body), rosaPhone[1:]) {
 		t.Errorf("the second message: %s", again.Body)
 	}

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 )
 
 var agencySeeds = flag.Uint64("agency.seeds", 2, "the number of sequences that TestAnAgencyHasNoEffectOnAnother runs")
@@ -39,7 +39,7 @@ func TestAnAgencyHasNoEffectOnAnother(t *testing.T) {
 					return // the output ends with the step that failed
 				}
 			}
-			n.product.awaitRouting()
+			n.product.flush()
 			n.wantLilysView("after rose's steps", before)
 			n.wantLilyServed(52)
 			n.product.wantTexts("rose's system", n.roseSystem.received(), "Thorn", "!Pond", "!Noor")
@@ -97,29 +97,16 @@ func openNeighbors(t *testing.T, seed uint64) *neighbors {
 	return n
 }
 
-// awaitRouting returns once the events so far have been routed. Their deliveries are then pending or have arrived.
-func (a agency) awaitRouting() {
-	t, log := a.t, a.Journal
-	t.Helper()
-	_, last, err := log.Bounds(t.Context())
-	a.must(err)
-	testkit.Eventually(t, fmt.Sprint("the routing of event ", last), func() (uint64, bool) {
-		routed, err := log.RoutedUpTo(t.Context())
-		return routed, err == nil && routed >= last
-	})
-}
-
 // wantLilyServed moves one of lily's weddings, and checks that her supplier, her system and her sign-in codes are reached.
 func (n *neighbors) wantLilyServed(days int) {
-	t, place := n.lily.t, fmt.Sprint("Pond ", days)
-	t.Helper()
+	n.lily.t.Helper()
+	place := fmt.Sprint("Pond ", days)
 	n.lily.call("PATCH /api/weddings/l1", `{"start":%q,"place":%q}`, n.lily.day(days), place)
 	n.product.awaitMail("kim@cakes.test", place)
 	n.product.visitor()("/admin/sign-in/email", "email", "jo@lindenhof.test")
 	n.codes++
 	n.product.nthCode("jo@lindenhof.test", n.codes)
-	n.product.awaitRouting()
-	testkit.Eventually(t, "the end of lily's deliveries", func() (string, bool) {
+	testnode.Expect(n.product.Node, "the end of lily's deliveries", func() (string, bool) {
 		rows := n.lily.get("weddings/l1/recipients").text + n.lily.get("weddings/7/recipients").text
 		waiting := n.lily.get("deliveries/waiting").text // a spare delivery leaves no row pending
 		finished := !strings.Contains(rows, `"pending"`) && !strings.Contains(waiting, `"weddingId"`)

@@ -82,7 +82,7 @@ func (a agency) actors(query string) (list actors.ActorList) {
 func (a agency) awaitResponse(path, want string) {
 	a.t.Helper()
 	testkit.Eventually(a.t, want+" at "+path, func() (string, bool) {
-		_, text := a.try("GET "+path, "")
+		_, text := a.tryUnsettled("GET "+path, "")
 		return text, strings.Contains(text, want)
 	})
 }

@@ -25,7 +25,7 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	testkit.Integration(t)
 	const plannerMail = "pia@planner.test"
 	faults := &jobFaults{atStart: true}
-	a := openStudio(t, withManualClock, withReminders, faults.install, func(c *node.Config) {
+	a := openStudio(t, withReminders, faults.install, func(c *node.Config) {
 		c.Log.Shards, c.ClickHouse.DSN, c.Planner.Email = 1, node.ClickHouseEmbedded, plannerMail
 		c.Preflight = node.PreflightConfig{At: "08:00", TimeZone: "UTC", Days: 36} // from day 4
 	})
@@ -77,7 +77,7 @@ func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 func TestWeddingsExpireAfterAPanicInMaintenance(t *testing.T) {
 	t.Parallel()
 	var faults jobFaults
-	a := openAgency(t, withManualClock, faults.install)
+	a := openAgency(t, faults.install)
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(40))
 	a.breakJob(&faults, "test", "maintenance")
 	a.advanceTo(monday.Add(42*day + wedding.KeptFor))
@@ -87,7 +87,7 @@ func TestWeddingsExpireAfterAPanicInMaintenance(t *testing.T) {
 func TestRestartedIndexDropsTheWeddingsThatWereRemovedMeanwhile(t *testing.T) {
 	t.Parallel()
 	var faults jobFaults
-	a := openAgency(t, withManualClock, faults.install)
+	a := openAgency(t, faults.install)
 	for _, id := range []string{"w1", "w2"} {
 		a.call("PATCH /api/weddings/"+id, `{"start":%q}`, a.day(40))
 	}

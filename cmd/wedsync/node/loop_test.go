@@ -12,7 +12,7 @@ import (
 // openMirrored returns a studio whose florist has had her introduction, and whose product gets its own changes.
 func openMirrored(t *testing.T) (agency, *productHooks) {
 	t.Helper()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"email":%q}`, rosaMail)
 	a.flush()
 	return a, a.connectProduct()

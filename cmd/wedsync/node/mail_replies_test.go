@@ -23,7 +23,7 @@ func (o *office) invite(n, hour int) vendors.Invitation {
 // rsvp posts a calendar reply, after making the given pairs of replacements in the mail.
 func (o *office) rsvp(i vendors.Invitation, from, status string, replacements ...string) {
 	o.t.Helper()
-	w := vendors.CalendarReply(i, from, status, time.Now().Add(time.Second)) // the stamp is rounded down
+	w := vendors.CalendarReply(i, from, status, o.now().Add(time.Second)) // the stamp is rounded down
 	w.Data["raw"] = strings.NewReplacer(replacements...).Replace(w.Data["raw"].(string))
 	o.post(o.sims.Email, "email", w)
 }
@@ -43,7 +43,7 @@ func TestCalendarReplies(t *testing.T) {
 	o.share("rosa", "email", rosaMail)
 	o.account("own", "email", "eve")
 	old, current := o.invite(1, 15), o.invite(2, 16)
-	o.post(o.sims.Email, "own", vendors.CalendarReply(current, rosaMail, "ACCEPTED", time.Now()))
+	o.post(o.sims.Email, "own", vendors.CalendarReply(current, rosaMail, "ACCEPTED", o.now()))
 	o.rsvp(old, rosaMail, "ACCEPTED")
 	o.received(o.sims.Email, 3) // she is asked again
 	o.awaitRow("rosa", inState(wedding.Delivered))
@@ -51,7 +51,7 @@ func TestCalendarReplies(t *testing.T) {
 	o.publish("nobody", "guest_count.changed", `"guestCount":80`) // she is not asked about it
 	o.awaitRow("rosa", func(wedding.Row) bool { return o.wedding().Sequence > current.Sequence })
 	o.rsvp(current, rosaMail, "ACCEPTED")
-	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "TENTATIVE", time.Now().Add(-time.Hour))) // it was overtaken
+	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "TENTATIVE", o.now().Add(-time.Hour))) // it was overtaken
 	o.wantState("rosa", wedding.Confirmed)
 	o.rsvp(current, rosaMail, "TENTATIVE")
 	if o.wantState("rosa", wedding.Delivered); o.lastRemark("rosa").Kind != wedding.RemarkMaybe {
@@ -59,7 +59,7 @@ func TestCalendarReplies(t *testing.T) {
 	}
 
 	o.rsvp(vendors.Invitation{UID: old.UID, Sequence: 1}, rosaMail, "DECLINED", "END:VEVENT", "COMMENT:"+strings.Repeat("Ask Léo. ", 500)+"\r\nEND:VEVENT")
-	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "ACCEPTED", time.Now().Add(-time.Hour)))
+	o.post(o.sims.Email, "email", vendors.CalendarReply(current, rosaMail, "ACCEPTED", o.now().Add(-time.Hour)))
 	if a := o.wantState("rosa", wedding.Declined).Decline; a.Via != "calendar" || a.By != rosaMail || !strings.HasPrefix(a.Comment, "Ask Léo.") {
 		t.Errorf("%+v", a)
 	}
@@ -104,7 +104,7 @@ func TestDoubtfulCalendarRepliesBecomeRemarks(t *testing.T) {
 // reply posts a reply to a mail, after making the given pairs of replacements in it.
 func (o *office) reply(to vendors.Receipt, from, text string, replacements ...string) {
 	o.t.Helper()
-	w := vendors.MailReply(to, from, text, time.Now())
+	w := vendors.MailReply(to, from, text, o.now())
 	w.Data["raw"] = strings.NewReplacer(replacements...).Replace(w.Data["raw"].(string))
 	o.post(o.sims.Email, "email", w)
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/loadtest/imaptest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -26,26 +26,22 @@ type mailroom struct {
 	agency
 	provider *imaptest.Provider
 	wire     *wiretap
-	data     string
 	sent     map[string]vendors.Receipt // by supplier
 	markers  int
 }
 
 func openMailroom(t *testing.T) *mailroom {
 	t.Helper()
-	m := &mailroom{provider: imaptest.StartProvider(t), data: t.TempDir(), sent: map[string]vendors.Receipt{}}
+	m := &mailroom{provider: imaptest.StartProvider(t), sent: map[string]vendors.Receipt{}}
 	m.wire = tap(t, m.provider.Server)
-	m.startNode(t)
+	n := testnode.Start(t, testnode.RealTime("the IMAP server dates mail by the real time, and Settle does not wait for its reader"), func(c *node.Config) {
+		c.Log.Shards, c.API.Key = 1, event.SecretOf(agencyKey)
+	})
+	m.agency = agency{&office{Node: n, t: t, start: n.Now()}, agencyKey}
 	m.setAccount("imap_host", "")
 	m.call("PATCH /api/settings", `{"accounts":["mail"]}`)
 	m.call("PATCH /api/weddings/w1", `{"couple":"Noor & Kim","start":%q}`, m.day(5))
 	return m
-}
-
-func (m *mailroom) startNode(t *testing.T) {
-	t.Helper()
-	n := nodetest.Start(t, func(c *node.Config) { c.Data, c.Log.Shards, c.API.Key = m.data, 1, event.SecretOf(agencyKey) })
-	m.agency = agency{&office{Node: n, t: t, start: n.Config().Clock.Now()}, agencyKey}
 }
 
 // setAccount stores the account with some other settings, given as pairs.

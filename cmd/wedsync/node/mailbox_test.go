@@ -90,7 +90,7 @@ func TestMailboxMissesAndDoublesNothing(t *testing.T) {
 	t.Log("a restart")
 	m.must(m.Close())
 	box.Put(imaptest.Inbox, imaptest.Reply(m.sent["rosa"], "B: while the node was down"))
-	m.startNode(t)
+	m.StartAgain()
 	m.settle()
 	m.wantRemarks("rosa", "A: first", "B: while the node was down")
 	if n := strings.Count(m.wire.responses.String(), "A: first"); n != 1 {
@@ -104,7 +104,7 @@ func TestMailboxMissesAndDoublesNothing(t *testing.T) {
 	box.Renumber("Kunden", imaptest.Reply(m.sent["rosa"], "C: renumbered"), migrated)
 	box.MoveAll(imaptest.Inbox, imaptest.Archive)
 	m.must(box.Deliver(imaptest.Archive, []byte(imaptest.Reply(m.sent["rosa"], "read long ago, and archived")), longAgo))
-	m.startNode(t)
+	m.StartAgain()
 	m.settle()
 	m.wantRemarks("rosa", "A: first", "B: while the node was down", "C: renumbered")
 	if reports := m.events("mailbox:mail"); len(reports) != 1 {
@@ -142,7 +142,7 @@ func TestPlannersAreToldWhileRepliesCannotArrive(t *testing.T) {
 	m.call("PUT /api/integrations/mail/secrets", `{"imap_password":"outdated"}`)
 	m.awaitUnheard(wedding.UnheardRefused)
 	m.must(m.Close())
-	m.startNode(t)
+	m.StartAgain()
 	m.awaitResponse("/api/actors?kind=job", `"mailbox:mail"`)
 	m.wantTest("refused")
 	if n := strings.Count(m.wire.responses.String(), "AUTHENTICATIONFAILED"); n != 2 {

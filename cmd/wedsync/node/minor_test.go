@@ -6,7 +6,6 @@ import (
 	"html"
 	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"net/url"
 	"regexp"
 	"slices"
@@ -19,8 +18,7 @@ import (
 
 // plannerPages returns a function that opens one of the planner's pages, or posts a form to it.
 func (a agency) plannerPages() func(path string, form url.Values) string {
-	jar, _ := cookiejar.New(nil) // never fails
-	client := &http.Client{Jar: jar}
+	client := a.Client()
 	visit := func(path string, form url.Values) string {
 		a.t.Helper()
 		method := http.MethodPost
@@ -91,7 +89,7 @@ func (a agency) formFor(edit string) url.Values {
 
 func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock, withReminders)
+	a := openStudio(t, withReminders)
 	visit := a.plannerPages()
 	var ids []any
 	for i, role := range []string{"Hair", "Flowers", "Film", "Catering", "Band"} {
@@ -141,7 +139,7 @@ func TestAWeekWithThePagesChoicesIsQuiet(t *testing.T) {
 
 func TestMinorFactsReachSystemsAndKeepTheirNotes(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/7", `{"email":"ivy@crew.test"}`)
 	a.answerAll()
 	crm := a.ledger("crm", "supplier:dashboard:7")
@@ -170,7 +168,7 @@ func TestMinorFactsReachSystemsAndKeepTheirNotes(t *testing.T) {
 
 func TestTheCoupleCanBeSparedOrNamed(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("POST /api/contacts", `{"owner":{"coupleId":"w1"},"addresses":[{"address":"noor@couple.test"}]}`)
 	a.call("PATCH /api/weddings/w1", `{"guestCount":65}`)
 	a.flush()
@@ -187,7 +185,7 @@ func TestTheCoupleCanBeSparedOrNamed(t *testing.T) {
 
 func TestAnAgencyHasItsOwnMinorFacts(t *testing.T) {
 	t.Parallel()
-	product, rose, _ := openAgencies(t, withManualClock)
+	product, rose, _ := openAgencies(t)
 	rose.call("PUT /api/weddings/r1/participants/7", `{"email":"ivy@crew.test"}`)
 	product.call("PATCH /api/settings", `{"minorFacts":["guestCount"]}`)
 	for own, asked := range map[string]int{`null`: 0, `[]`: 1, `["room"]`: 1, `["room","guestCount"]`: 0} {
@@ -200,7 +198,7 @@ func TestAnAgencyHasItsOwnMinorFacts(t *testing.T) {
 
 func TestQuietChoicesAreChecked(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/7", `{"email":"ivy@crew.test"}`)
 	const patch = "PATCH /api/weddings/w1"
 	for _, c := range []struct{ request, body, want string }{
@@ -223,7 +221,7 @@ func TestQuietChoicesAreChecked(t *testing.T) {
 
 func TestASupplierChoosesHerMethod(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	const join = `{"email":"ivy@crew.test","mobile":"+491715550100","prefers":"email"}`
 	a.call("PUT /api/weddings/w1/participants/7", join)
 	a.answerAll()

@@ -72,7 +72,7 @@ func openTab(visit browser) func(jwt.MapClaims) (page string) {
 	}
 }
 
-// nthCode waits for the nth mail to an address, and returns its sign-in code.
+// nthCode waits for the nth mail to an address, and returns its sign-in code. Settle does not wait for such a mail.
 func (a agency) nthCode(address string, n int) string {
 	a.t.Helper()
 	testkit.EventuallyEqual(a.t, "the mails to "+address, n, func() int { return len(a.mailsTo(address)) })

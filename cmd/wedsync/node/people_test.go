@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"net/url"
 	"regexp"
 	"slices"
@@ -30,8 +29,7 @@ func openWithMail(t *testing.T) agency {
 
 // visitor returns a function that acts like a browser. It posts the pairs, if there are any.
 func (a agency) visitor() func(path string, pairs ...string) (status int, page string) {
-	jar, _ := cookiejar.New(nil) // never fails
-	client := &http.Client{Jar: jar}
+	client := a.Client()
 	return func(path string, pairs ...string) (int, string) {
 		a.t.Helper()
 		method, form := http.MethodGet, url.Values{}
@@ -107,7 +105,7 @@ func TestPersonIsNamedUntilSheIsErased(t *testing.T) {
 	}
 	visit := a.visitor()
 	visit("/admin/sign-in/email", "email", katrinMail)
-	code := regexp.MustCompile(`Code: (\d{8})`).FindStringSubmatch(string(a.received(a.sims.Email, 2).Body))[1]
+	code := a.nthCode(katrinMail, 2)
 	visit("/admin/sign-in/code", "code", code)
 	a.call("PATCH /api/weddings/w1", `{"couple":"Noor & Sam","start":%q}`, a.day(40))
 	version := strconv.FormatUint(a.get("weddings/w1").Version, 10)
@@ -258,7 +256,7 @@ func TestAnAgencysAccountSendsNoCodes(t *testing.T) {
 	product.awaitMail(katrinMail, "as viewer")
 	visit := product.visitor()
 	visit("/admin/sign-in/email", "email", katrinMail)
-	code := regexp.MustCompile(`Code: (\d{8})`).FindStringSubmatch(product.awaitMail(katrinMail, "Code: "))[1]
+	code := product.nthCode(katrinMail, 2)
 	if _, page := visit("/admin/sign-in/code", "code", code); !strings.Contains(page, "Couple of rose") || len(own.Received()) > 0 {
 		t.Errorf("the agency's account has sent %d mails, and she sees %s", len(own.Received()), page)
 	}

@@ -37,7 +37,7 @@ func TestRedirectingRequiresTheRightToRead(t *testing.T) {
 		t.Run(c.needs, func(t *testing.T) {
 			t.Parallel()
 			const put, desk, spare = "PUT /api/integrations/", `"everybody":true,"category":"desk"`, `"everybody":true,"category":"spare"`
-			product := openAgency(t, withManualClock)
+			product := openAgency(t)
 			atHome, home := countingHook(t)
 			elsewhere, other := countingHook(t)
 			wantCalls := func(want string) {
@@ -81,7 +81,7 @@ func TestRedirectingRequiresTheRightToRead(t *testing.T) {
 
 func TestOwnersRedirectOnlyWhatTheyMayRead(t *testing.T) {
 	t.Parallel()
-	product, _, _ := openAgencies(t, withManualClock)
+	product, _, _ := openAgencies(t)
 	_, home := countingHook(t)
 	calls, other := countingHook(t)
 	connect := func(id, owner, pattern string) agency {
@@ -102,7 +102,7 @@ func TestOwnersRedirectOnlyWhatTheyMayRead(t *testing.T) {
 func TestRedirectingInSeveralSteps(t *testing.T) {
 	t.Parallel()
 	const desk = `"everybody":true,"category":"desk"`
-	product := openAgency(t, withManualClock)
+	product := openAgency(t)
 	_, home := countingHook(t)
 	calls, other := countingHook(t)
 	product.call("PUT /api/integrations/crm", "%s", home(desk))
@@ -125,7 +125,7 @@ func TestRedirectingInSeveralSteps(t *testing.T) {
 
 func TestRedirectingThePlannersMail(t *testing.T) {
 	t.Parallel()
-	product := openStudio(t, withManualClock)
+	product := openStudio(t)
 	key := product.withKey("integrations:write settings:write channels:read", "")
 	reader := product.withKey("integrations:write settings:write weddings:read", "")
 	key.call("PATCH /api/settings", `{"name":"Harbor Weddings"}`)

@@ -6,14 +6,14 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 )
 
 func TestReloadChangesTheLogLevel(t *testing.T) {
 	t.Parallel()
 	var lines strings.Builder
-	n := nodetest.Start(t, func(c *node.Config) {
+	n := testnode.Start(t, func(c *node.Config) {
 		c.Logger, c.Logging.Level = zerolog.New(zerolog.SyncWriter(&lines)), "info"
 	})
 	c := n.Config()

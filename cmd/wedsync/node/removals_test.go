@@ -34,7 +34,7 @@ func (a agency) refuseMail(supplier string, status int) {
 
 func TestARemovedSupplierIsListedUntilSheKnows(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.engage("w1", "music", "maeve")
 	a.refuseMail("maeve", 451)
 	a.step("DELETE w1/participants/music", "")
@@ -62,7 +62,7 @@ func TestARemovedSupplierIsListedUntilSheKnows(t *testing.T) {
 
 func TestARemovedSuppliersDetailsCanBeErased(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.step("PUT w1/participants/17", `{"name":"Tuva Lind","phone":"+47 400 00 017","email":"tuva@cakes.test"}`)
 	a.step("DELETE w1/participants/17?notify=false", "")
 	if row := a.removedRow(); row.State != wedding.NotNotified || row.Phone == "" {
@@ -80,7 +80,7 @@ func TestARemovedSuppliersDetailsCanBeErased(t *testing.T) {
 
 func TestAVacantRoleIsListedUntilItIsSettled(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.engage("w1", "baker", "tuva")
 	for _, step := range []struct {
 		request, body string

@@ -95,7 +95,7 @@ func TestAReportOfFailureMayPrecedeTheResponse(t *testing.T) {
 		for _, early := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s %s from 11 to %d early=%t", c.vendor, c.code, c.hour, early), func(t *testing.T) {
 				t.Parallel()
-				o := openOffice(t, withManualClock)
+				o := openOffice(t)
 				o.share("rosa", c.vendor, c.to)
 				o.move("rosa", 11)
 				o.flush()
@@ -118,7 +118,7 @@ func TestAFailedRemovalIsShownInEitherOrder(t *testing.T) {
 	for _, early := range []bool{false, true} {
 		t.Run(fmt.Sprint("early=", early), func(t *testing.T) {
 			t.Parallel()
-			a := openStudio(t, withManualClock)
+			a := openStudio(t)
 			a.call("PUT /api/weddings/w1/participants/rosa", `{"mobile":%q}`, rosaPhone)
 			a.flush()
 			a.failNext(a.sims.SMS, "30005", early, func() { a.try("DELETE /api/weddings/w1/participants/rosa", "") })

@@ -1,17 +1,18 @@
 package node_test
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // openCancelled returns a studio that has just cancelled w1. The event stays open until its refused mail is spilled.
 func openCancelled(t *testing.T) agency {
 	t.Helper()
-	a := openStudio(t)
+	a := openStudio(t, testnode.RealTime("settling would close the event before the crash"))
 	a.call("PATCH /api/weddings/w2", `{"couple":"Ola & Per","start":%q}`, a.day(41))
 	a.call("PUT /api/weddings/w1/participants/baker", `{"owner":{"supplierId":"tuva"},"email":"tuva@studio.test"}`)
 	a.wantMail(1, "Boathouse")
@@ -24,7 +25,7 @@ func openCancelled(t *testing.T) agency {
 func (a agency) crash() {
 	a.t.Helper()
 	a.Kill()
-	a.Node = nodetest.Start(a.t, func(c *node.Config) { *c = a.Config() })
+	a.StartAgain()
 	a.awaitRouting()
 }
 
@@ -46,4 +47,16 @@ func TestACrashDoesNotPassOnTheCancellationOfAMergedDuplicate(t *testing.T) {
 	a.wantStatus(http.StatusNoContent, "", "POST /api/weddings/w2/merge", `{"duplicate":"w1"}`)
 	a.crash()
 	a.wantStatus(http.StatusOK, `"status":"planned"`, "GET /api/weddings/w2", "")
+}
+
+// awaitRouting returns once the events so far have been routed. Their deliveries are then pending or have arrived.
+func (a agency) awaitRouting() {
+	t, log := a.t, a.Journal
+	t.Helper()
+	_, last, err := log.Bounds(t.Context())
+	a.must(err)
+	testkit.Eventually(t, fmt.Sprint("the routing of event ", last), func() (uint64, bool) {
+		routed, err := log.RoutedUpTo(t.Context())
+		return routed, err == nil && routed >= last
+	})
 }

@@ -17,7 +17,7 @@ var sentToken = regexp.MustCompile(`/c/([\w-]+\.[\w-]+)`)
 
 func openStudioWithLinks(t *testing.T) agency {
 	t.Helper()
-	return openStudio(t, withManualClock, func(c *node.Config) { c.Portal.URL = "https://sync.test" })
+	return openStudio(t, func(c *node.Config) { c.Portal.URL = "https://sync.test" })
 }
 
 // tokensAt returns, by wedding, the token of the last link that has arrived at an address.

@@ -41,7 +41,7 @@ var longNote = strings.Repeat("Use the side door. ", 18)
 
 func TestOKConfirmsOnlyWhatTextsHaveSaid(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planItem("Hair", "07:00", "")
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"name":"Rosa","mobile":%q}`, rosaPhone)
 	a.wantSMS(1, "07:00 UTC Hair, Hotel Post", "!More details")
@@ -67,7 +67,7 @@ func TestOKConfirmsOnlyWhatTextsHaveSaid(t *testing.T) {
 
 func TestOKCoversSeveralTexts(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"name":"Rosa","mobile":%q}`, rosaPhone)
 	a.planItem("Hair", "07:00", "")
 	a.flush()
@@ -85,7 +85,7 @@ func TestOKCoversSeveralTexts(t *testing.T) {
 
 func TestOKCoversWhatAMailHasSaid(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planItem("Portraits", "12:00", longNote)
 	a.call("PUT /api/weddings/w1/participants/rosa", `{"name":"Rosa","mobile":%q,"email":%q}`, rosaPhone, rosaMail)
 	a.wantSMS(1, "!side door")
@@ -95,7 +95,7 @@ func TestOKCoversWhatAMailHasSaid(t *testing.T) {
 
 func TestAButtonConfirmsOnlyWhatWasShown(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.account("whatsapp", "whatsapp", "")
 	for _, title := range []string{"Portraits", "Toasts", "Cake", "Dance"} { // a template has room for one
 		a.planItem(title, "16:00", longNote)
@@ -121,7 +121,7 @@ func TestAButtonConfirmsOnlyWhatWasShown(t *testing.T) {
 
 func TestAReplyForTwoAgenciesConfirmsNothing(t *testing.T) {
 	t.Parallel()
-	product, rose, lily := openAgencies(t, withManualClock)
+	product, rose, lily := openAgencies(t)
 	for _, id := range []string{"r1", "l1"} {
 		product.call("PUT /api/weddings/"+id+"/participants/42", `{"name":"Kim","mobile":%q}`, rosaPhone)
 		product.awaitRowOf(id, wedding.Delivered)

@@ -104,7 +104,7 @@ func notified(s api.ChangedSchedule) string {
 
 func TestOnlyAffectedSuppliersHearOfTheirNewTimes(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	mails := a.planDay()
 	const moved = "rig 08:15, ceremony 13:30, photos 14:15, toast 15:15, ferry 16:00"
 	preview := a.edit("PATCH"+scheduleURL+"/ceremony?dryRun=true", `{"time":"13:30"}`)
@@ -137,7 +137,7 @@ func TestOnlyAffectedSuppliersHearOfTheirNewTimes(t *testing.T) {
 
 func TestTheLiveChannelHasTheItems(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	const channel = "wedsync:wedding:w1"
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
@@ -161,7 +161,7 @@ func TestTheLiveChannelHasTheItems(t *testing.T) {
 
 func TestItemEdits(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	if text := a.get("weddings/w1/schedule").text; !strings.Contains(text, `"items":[],"delay":0,"warnings":[]`) {
 		t.Errorf("an empty schedule is %s", text)
 	}
@@ -196,7 +196,7 @@ func TestItemEdits(t *testing.T) {
 
 func TestBadScheduleInputChangesNothing(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	before := a.get("weddings/w1/schedule").text
 	for _, c := range []struct{ method, path, body, want string }{
@@ -235,7 +235,7 @@ func TestBadScheduleInputChangesNothing(t *testing.T) {
 
 func TestALongScheduleAndItsList(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	add := func(from, to int) string {
 		items := map[string]wedding.Item{}
@@ -275,7 +275,7 @@ func TestALongScheduleAndItsList(t *testing.T) {
 
 func TestAPublishedListCanBeEditedByItem(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	const list = `[{"time":"13:30","title":"Ceremony"},{"time":"after dark","title":"Fireworks"},{"time":"18:00","title":"Dinner","table":4}]`
 	a.emit("couple:updates:w1", "timeline.updated", 0, `"schedule":%s`, list)
 	if w := a.get("weddings/w1"); string(w.Schedule) != list || len(w.Conflicts) != 1 || w.Conflicts[0].Kind != wedding.Contradicts {
@@ -298,7 +298,7 @@ func TestAPublishedListCanBeEditedByItem(t *testing.T) {
 
 func TestASupplierChangesOnlyHerOwnItems(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	a.edit("PATCH"+scheduleURL+"/rig", `{"participants":["band","cake"]}`)
 	band := a.asSupplier("band")
@@ -327,7 +327,7 @@ func TestASupplierChangesOnlyHerOwnItems(t *testing.T) {
 
 func TestThePlannerAcceptsAProposedItem(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock, func(c *node.Config) { c.Weddings.FactOwners.Schedule = "webhook:hall" })
+	a := openStudio(t, func(c *node.Config) { c.Weddings.FactOwners.Schedule = "webhook:hall" })
 	if s := a.edit("PUT"+scheduleURL+"/set-up", `{"title":"Set-up","time":"09:00"}`); len(s.Items) > 0 || !slices.Contains(s.Proposed, "item:set-up") {
 		t.Errorf("got %+v, and proposed %q", s.Items, s.Proposed)
 	}
@@ -343,7 +343,7 @@ func TestThePlannerAcceptsAProposedItem(t *testing.T) {
 
 func TestADryRunFindsAClashOnAnotherDay(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	a.call("PATCH /api/weddings/w2", `{"couple":"Ida & Ben","start":%q}`, a.day(39))
 	a.call("PUT /api/weddings/w2/participants/band", `{}`)
@@ -375,7 +375,7 @@ func TestADryRunListsOnlyAffectedSuppliersAsUnreached(t *testing.T) {
 
 func TestADelayThatIsAdjustedIsOneTextMessage(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.planDay()
 	for i, id := range crew {
 		a.call("PUT /api/weddings/w1/participants/"+id, `{"mobile":"+49160555000%d"}`, i)

@@ -8,10 +8,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
+
+var waitsInRealTime = testnode.RealTime("a request with ?wait= stays open until timers have fired")
 
 // mailStatus returns whether an event is settled, followed by the outcomes of the mails that carry it.
 func (a agency) mailStatus(id, wait string) string {
@@ -37,7 +40,7 @@ func (a agency) wantMailStatus(id, wait, want string) {
 
 func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, waitsInRealTime)
 	for _, name := range []string{"tuva", "odd"} {
 		a.call("PUT /api/weddings/w1/participants/"+name, `{"email":"%s@cakes.test"}`, name)
 		a.awaitRow(name, inState(wedding.Delivered))
@@ -63,9 +66,10 @@ func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
 
 func TestACancellationWaitsForAllOfTheCouplesWeddings(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, waitsInRealTime)
 	for i, id := range []string{"civil1", "party1"} {
 		a.emit("couple:updates:c7", "timeline.updated", 0, `"weddingId":%q,"coupleId":"c7","ceremonyTime":%q`, id, a.day(50+i))
+		a.awaitRouting()
 	}
 	a.call("PUT /api/weddings/civil1/participants/ann", `{"email":"ann@photo.test"}`)
 	a.call("PUT /api/weddings/party1/participants/bo", `{"email":"bo@band.test"}`)
@@ -82,7 +86,7 @@ func TestACancellationWaitsForAllOfTheCouplesWeddings(t *testing.T) {
 
 func TestAnEventFollowsItsDigest(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, waitsInRealTime)
 	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("tuva", inState(wedding.Delivered))
 	a.sims.Email.Faults().Add(vendors.Fault{Status: 554})

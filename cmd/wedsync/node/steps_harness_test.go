@@ -23,8 +23,8 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -90,7 +90,7 @@ func (f *fuse) during(writes int, do func()) string {
 
 // twoNodes is a cluster whose writes pass a fuse.
 type twoNodes struct {
-	nodes [2]*node.Node
+	nodes [2]*testnode.Node
 	sims  *vendors.Set
 	fuse  *fuse
 }
@@ -109,16 +109,13 @@ func startTwoNodes(t *testing.T, change ...func(*node.Config)) *twoNodes {
 	o.must(err)
 	relay := natstest.Between(t, server.Addr())
 	relay.Reroute(c.fuse.route)
-	c.sims, err = vendors.StartAll(t.Context(), vendors.Config{})
-	o.must(err)
-	t.Cleanup(func() { _ = c.sims.Close() })
 	key := event.SecretOf(cluster.GenerateKey().Reveal())
 	var join []string
 	for i, roles := range [][]string{{"worker", "edge"}, {"edge"}} {
 		bind, err := nodeproc.FreeBind()
 		o.must(err)
 		join = append(join, bind)
-		c.nodes[i] = nodetest.Start(t, func(cfg *node.Config) {
+		c.nodes[i] = testnode.Start(t, testnode.RealTime("a node does not settle while its writes or jobs fail"), func(cfg *node.Config) {
 			cfg.Node.Name, cfg.Logger = fmt.Sprint("n", i), zerolog.Nop() // every cut is logged as an error
 			cfg.Cluster = node.ClusterConfig{Bind: bind, Join: join[:1], Key: key, Roles: roles, ProbeInterval: 5 * time.Second}
 			cfg.Log.URL, cfg.Log.Replicas, cfg.Log.Shards = relay.URL(), 1, 2
@@ -129,6 +126,7 @@ func startTwoNodes(t *testing.T, change ...func(*node.Config)) *twoNodes {
 			}
 		})
 	}
+	c.sims = c.nodes[0].StartVendors()
 	o.Node, o.sims = c.nodes[0], c.sims
 	for _, id := range []string{"email", "sms"} {
 		o.account(id, id, "")

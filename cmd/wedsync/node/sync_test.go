@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestNodeSyncsBeforeEachResponseByDefault(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	n := nodetest.Start(t)
+	n := testnode.Start(t)
 	for i := range 100 {
 		before := eventSyncs(t, n)
 		publishNote(t, n)
@@ -27,7 +27,7 @@ func TestNodeSyncsBeforeEachResponseByDefault(t *testing.T) {
 func TestNodeDoesNotSyncEventsWithoutSyncAlways(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	n := nodetest.Start(t, func(c *node.Config) {
+	n := testnode.Start(t, func(c *node.Config) {
 		*c = c.WithDefaults()
 		c.Log.SyncAlways = false
 	})
@@ -52,7 +52,7 @@ func TestConfiguredSyncAlwaysSurvivesTheDefaults(t *testing.T) {
 	}
 }
 
-func publishNote(t *testing.T, n *node.Node) {
+func publishNote(t *testing.T, n *testnode.Node) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, n.URL()+"/api/channels/couple:updates:1/publish",
 		strings.NewReader(`{"type":"note.added","payload":{}}`))
@@ -71,7 +71,7 @@ func publishNote(t *testing.T, n *node.Node) {
 }
 
 // eventSyncs returns the number of times that the node has synced the event log on demand.
-func eventSyncs(t *testing.T, n *node.Node) float64 {
+func eventSyncs(t *testing.T, n *testnode.Node) float64 {
 	t.Helper()
 	families, err := n.Metrics.Gather()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 func TestThirdPartiesCannotPublishSystemTypes(t *testing.T) {
 	t.Parallel()
 	const channel = "supplier:dashboard:cake"
-	product := openAgency(t, withManualClock)
+	product := openAgency(t)
 	keys := []agency{product.asSupplier("cake"), product.withKey("channels:publish", `,"channels":["`+channel+`"]`)}
 	for _, name := range []string{
 		event.ParticipantChanged, event.WeddingDeclined, event.WeddingReminder, event.WeddingChanged, event.WeddingErased, event.OutageEnded,
@@ -46,7 +46,7 @@ func TestThirdPartiesCannotPublishSystemTypes(t *testing.T) {
 
 func TestAnOwnerForwardsSystemEventsOnlyUnchanged(t *testing.T) {
 	t.Parallel()
-	product, _, _ := openAgencies(t, withManualClock)
+	product, _, _ := openAgencies(t)
 	rose := product.withKey("weddings:read weddings:write integrations:write mappings:write", `,"owner":{"agencyId":"rose"},"channels":["board:rose:*"]`)
 	cases := []struct {
 		channel, newType, fields string

@@ -13,30 +13,23 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/loadtest/testkit"
-	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 // openStudio returns an agency with accounts for mail and SMS, and the wedding w1, which has no participants.
 func openStudio(t *testing.T, change ...func(*node.Config)) agency {
 	t.Helper()
 	a := openAgency(t, append(change, func(c *node.Config) { c.Portal.Accounts = []string{"email", "sms"} })...)
-	sims, err := vendors.StartAll(t.Context(), vendors.Config{})
-	a.must(err)
-	t.Cleanup(func() { _ = sims.Close() })
-	a.sims = sims
+	a.sims = a.StartVendors()
 	a.account("email", "email", "")
 	a.account("sms", "sms", "")
 	a.call("PATCH /api/weddings/w1", `{"couple":"Noor & Sam","start":%q,"end":%q,"place":"Boathouse","room":"Deck","guestCount":64}`,
 		a.day(40), strings.Replace(a.day(40), "T14", "T22", 1))
-	if a.Config().Clock != nil { // until the edit is routed, it would also reach a couple whose address the test adds
-		a.advanceTo(a.now())
-	}
 	return a
 }
 
-// wantMail waits for the nth mail, and checks that its subject or its source has each text, and none that begins with "!".
+// wantMail checks that the subject or the source of the nth mail has each text, and none that begins with "!".
 func (a agency) wantMail(n int, texts ...string) {
 	a.t.Helper()
 	raw := a.received(a.sims.Email, n).Body
@@ -55,6 +48,7 @@ func (a agency) wantMail(n int, texts ...string) {
 func (a agency) answer(supplier string, answer wedding.Answer) {
 	a.t.Helper()
 	a.must(a.System.Weddings().Answer(a.t.Context(), "w1", "supplierId="+supplier, a.wedding().Version, answer))
+	a.Settle()
 }
 
 // findings returns the kinds of the findings of all weddings, after the number of confirmations.
@@ -75,13 +69,12 @@ func (a agency) findings() string {
 
 func (a agency) wantFindings(want string) {
 	a.t.Helper()
-	a.flush()
-	testkit.Eventually(a.t, "the findings "+want, func() (string, bool) { got := a.findings(); return got, got == want })
+	testnode.Expect(a.Node, "the findings "+want, func() (string, bool) { got := a.findings(); return got, got == want })
 }
 
 func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.wantFindings("0/0 no_participants")
 	a.call("PUT /api/weddings/w1/participants/17", `{"name":"Tuva","email":"tuva@cakes.test"}`)
 	a.wantMail(1, "Boathouse", "64", "method=REQUEST", "!Reminder", "!(was")
@@ -109,7 +102,7 @@ func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 
 func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	for supplier, types := range map[string][]string{"silent": nil, "picky": {"timeline.updated"}} {
 		_, err := a.Registry.PutMapping(t.Context(), event.Mapping{
 			ID: supplier, Pattern: "supplier:dashboard:" + supplier, Types: types, Targets: []event.Target{{Integration: "email", Recipients: []string{supplier + "@band.test"}}},
@@ -131,7 +124,7 @@ func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
 
 func TestAPostponementAndALostVenueAreAnnounced(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	a.answer("17", wedding.Answer{Via: "link"})
@@ -155,7 +148,7 @@ func TestAPostponementAndALostVenueAreAnnounced(t *testing.T) {
 
 func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	crm := a.ledger("crm", "supplier:dashboard:23")
 	crm.setOpen()
 	last := func(field string) (value any) {
@@ -170,8 +163,7 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 	}
 	await := func(field, prefix string) {
 		t.Helper()
-		a.flush()
-		testkit.Eventually(t, field+" "+prefix, func() (any, bool) { return last(field), strings.HasPrefix(fmt.Sprint(last(field)), prefix) })
+		testnode.Expect(a.Node, field+" "+prefix, func() (any, bool) { return last(field), strings.HasPrefix(fmt.Sprint(last(field)), prefix) })
 		a.awaitRow("crm", inState(wedding.Delivered))
 	}
 	a.call("PUT /api/weddings/w1/participants/23", `{}`)
@@ -187,7 +179,7 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 
 func TestADeclineAndItsCommentLast(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	a.answer("17", wedding.Answer{Declined: true, Comment: "My oven is broken", Via: "link"})
@@ -216,7 +208,7 @@ func TestADeclineAndItsCommentLast(t *testing.T) {
 
 func TestACouplesCancellationCoversAllTheirWeddings(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	for i, id := range []string{"civil-5", "party-5", "other-6"} {
 		a.emit("couple:updates:p"+id[len(id)-1:], "timeline.updated", 0, `"weddingId":%q,"coupleId":"p%s","ceremonyTime":%q`, id, id[len(id)-1:], a.day(20+i))
 	}
@@ -232,7 +224,7 @@ func TestACouplesCancellationCoversAllTheirWeddings(t *testing.T) {
 
 func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuve@cakes.test"}`)
 	a.awaitRow("17", inState(wedding.Delivered))
 	stranger := a.wedding().TokenAt("supplierId=17", "tuve@cakes.test")
@@ -247,7 +239,7 @@ func TestAYesFromAMistypedAddressDoesNotCount(t *testing.T) {
 
 func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/17", `{}`)
 	a.call("PATCH /api/weddings/w1", `{"start":%q}`, a.day(55))
 	a.answer("17", wedding.Answer{Via: wedding.ViaPhone})
@@ -260,7 +252,7 @@ func TestAPostponedWeddingIsListedUnderTheDateThatPeopleExpect(t *testing.T) {
 
 func TestErasureCoversAContactsOtherAddresses(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock, func(c *node.Config) { c.Contacts.Country = "DE" })
+	a := openStudio(t, func(c *node.Config) { c.Contacts.Country = "DE" })
 	a.call("PUT /api/weddings/w1/participants/17", `{"email":"tuva@cakes.test","mobile":"0160 5550001"}`)
 	a.call("PUT /api/weddings/w1/participants/17", `{"mobile":"0160 5550002"}`)
 	a.call("PUT /api/weddings/w1/participants/18", `{"email":"ole@band.test","mobile":"0160 5550001"}`)

@@ -7,7 +7,7 @@ import (
 
 func TestASupplierInAnyRoomIsAskedAboutTheVenuesDetails(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, withManualClock)
+	a := openStudio(t)
 	a.call("PUT /api/weddings/w1/participants/1", `{"name":"Ada","role":"Bakery","email":"ada@crew.test"}`)
 	a.call("PUT /api/weddings/w1/participants/2", `{"name":"Ben","role":"Pianist","email":"ben@crew.test"}`)
 	a.edit("PATCH"+scheduleURL, `{"items":{

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -21,12 +21,10 @@ type supplierChange struct{ fact, value, previous, eventType, fields string }
 // eachSupplierChange books a wedding for each way in which cake can cancel or move it, makes the change and calls check.
 func (a agency) eachSupplierChange(check func(id string, c supplierChange)) {
 	a.t.Helper()
-	sims, err := vendors.StartAll(a.t.Context(), vendors.Config{})
-	a.must(err)
-	a.t.Cleanup(func() { _ = sims.Close() })
+	sims := a.StartVendors()
 	system, secrets := sims.AnySystem.Integration("oven")
 	system.Owner, system.Channel = map[string]string{"supplierId": "cake"}, "supplier:dashboard:cake"
-	_, err = a.Registry.Put(a.t.Context(), system)
+	_, err := a.Registry.Put(a.t.Context(), system)
 	a.must(err)
 	for name := range secrets {
 		a.must(a.Registry.SetSecrets(a.t.Context(), "oven", map[string]event.Secret{name: secrets.Current(name)}))
@@ -173,7 +171,6 @@ func TestPatternsGrantTheSameWithAndWithoutDigits(t *testing.T) {
 			a.book(id)
 			if strings.HasPrefix(sender, "token") {
 				a.emitAsClient(pattern, channel, "wedding.cancelled", fields)
-				a.emit(channel, "note.added", 0, "") // the client's event precedes it
 			} else {
 				key := a.withKey("channels:publish weddings:read deliveries:read", `,"channels":["`+pattern+`"]`)
 				key.emit(channel, "wedding.cancelled", 0, "%s", fields)
@@ -196,7 +193,7 @@ func TestAnswersRequireTheScopeForWeddings(t *testing.T) {
 	a.book("p1")
 	a.call("POST /api/weddings/p1/recipients/band/confirm", "{}")
 	_, seq := a.awaitNotice("p1", event.WeddingConfirmed)
-	dead := testkit.Eventually(t, "a dead letter", func() (reply, bool) {
+	dead := testnode.Expect(a.Node, "a dead letter", func() (reply, bool) {
 		r := a.get("dead-letters")
 		return r, len(r.Items) > 0
 	})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/progress"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -39,31 +40,36 @@ func TestNumberedWeddingsNeverMix(t *testing.T) {
 		}
 		r.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
 		for _, e := range events {
-			a.call("POST /api/channels/"+e[0]+"/publish"+[]string{"?wait=30s", ""}[seed%2], `{"type":"timeline.updated","payload":{%s}}`, e[1])
+			status, text := a.tryUnsettled("POST /api/channels/"+e[0]+"/publish", `{"type":"timeline.updated","payload":{%s}}`, e[1])
+			if status != http.StatusAccepted {
+				t.Fatalf("publishing %v: %d %s", e, status, text)
+			}
+			if seed%2 == 0 {
+				a.Settle()
+			}
 		}
+		a.flush()
 		expect := func(name string, i, guests int) {
 			t.Helper()
 			want := fmt.Sprintf("%s [%s] Pair%d Hall %[3]d %d %d [s%[1]s]", id(ws[i]), id(cs[i]), i, guests, 50+i)
-			testkit.EventuallyEqual(t, fmt.Sprintf("seed %d: %s after %v", seed, name, events), want, func() string {
-				w, err := a.System.Weddings().Get(t.Context(), name)
-				if err != nil {
-					return err.Error()
-				}
-				v, suppliers := w.View(nil), []string{}
-				for _, p := range w.Active() {
-					suppliers = append(suppliers, p.ID)
-				}
-				return fmt.Sprintf("%s %v %s %s %s %s %v", v.WeddingID, v.CoupleIDs, v.Couple, v.Place, v.Facts["guestCount"].Value, v.Facts["capacity"].Value, suppliers)
-			})
+			w, err := a.System.Weddings().Get(t.Context(), name)
+			if err != nil {
+				t.Fatalf("seed %d: %s after %v: %v", seed, name, events, err)
+			}
+			v, suppliers := w.View(nil), []string{}
+			for _, p := range w.Active() {
+				suppliers = append(suppliers, p.ID)
+			}
+			got := fmt.Sprintf("%s %v %s %s %s %s %v", v.WeddingID, v.CoupleIDs, v.Couple, v.Place, v.Facts["guestCount"].Value, v.Facts["capacity"].Value, suppliers)
+			if got != want {
+				t.Fatalf("seed %d: %s is %s after %v, want %s", seed, name, got, events, want)
+			}
 		}
 		for i := range weddings {
 			expect("wedding:"+id(ws[i]), i, 10+i)
 		}
 		for i := range weddings {
 			a.call("PATCH /api/weddings/"+[]string{"couple:" + id(cs[i]), id(ws[i])}[r.IntN(2)], `{"guestCount":%d}`, 20+i)
-		}
-		for i := range weddings {
-			a.emit("couple:updates:"+id(cs[i]), "note.added", 0, "") // the patch's events precede it
 		}
 		for i := range weddings {
 			expect(id(ws[i]), i, 20+i)
@@ -73,7 +79,7 @@ func TestNumberedWeddingsNeverMix(t *testing.T) {
 			}
 		}
 		day := a.day(10 + seed)[:len(time.DateOnly)]
-		testkit.EventuallyEqual(t, fmt.Sprint("the weddings of seed ", seed), weddings, func() int { return len(a.get("weddings?from=" + day + "&to=" + day).Items) })
+		testnode.ExpectEqual(a.Node, fmt.Sprint("the weddings of seed ", seed), weddings, func() int { return len(a.get("weddings?from=" + day + "&to=" + day).Items) })
 	}
 }
 
@@ -141,6 +147,16 @@ func (a agency) fillWeddingStore() (fillers int) {
 	return fillers
 }
 
+// awaitBacklog waits until the weddings have the events that they missed. The pauses between attempts take real time.
+func (a agency) awaitBacklog() {
+	a.t.Helper()
+	testkit.Eventually(a.t, "an empty backlog", func() (progress.Backlog, bool) {
+		a.flush()
+		backlog, err := a.Journal.Weddings().Backlog(a.t.Context())
+		return backlog, err == nil && len(backlog) == 0
+	})
+}
+
 func TestPatchWithAFullStore(t *testing.T) {
 	t.Parallel()
 	a := openAgency(t, func(c *node.Config) { c.Log.WeddingBytes = 16 << 20 })
@@ -162,11 +178,11 @@ func TestPatchWithAFullStore(t *testing.T) {
 		if events := len(a.published(c.id)) - before; status != c.status || events != c.events || strings.Contains(text, `"pending":true`) != (status == http.StatusAccepted) {
 			t.Errorf("%s %s published %d events: %d %s", c.id, c.change, events, status, text)
 		}
-		a.emit("couple:updates:"+c.id, "note.added", 0, "") // the patch's events precede it
 	}
 	for i := range fillers {
 		a.must(store.Delete(t.Context(), fmt.Sprint("filler", i)))
 	}
+	a.awaitBacklog()
 	a.awaitWedding("f1", func(w reply) bool { return w.Place == "Boathouse" && w.GuestCount != nil })
 	a.awaitWedding("f2", func(w reply) bool { return w.Couple == "Ola & Per" })
 }
@@ -176,7 +192,7 @@ func TestUnappliedEventsRaiseAnIncident(t *testing.T) {
 	a := openAgency(t)
 	awaitIncidents := func(want string) {
 		t.Helper()
-		testkit.EventuallyEqual(t, "the incidents", want, func() (ids string) {
+		testnode.ExpectEqual(a.Node, "the incidents", want, func() (ids string) {
 			for _, incident := range a.get("incidents").Items {
 				if kind, ok := strings.CutPrefix(incident.ID, "unapplied:"); ok {
 					ids += kind
@@ -193,6 +209,7 @@ func TestUnappliedEventsRaiseAnIncident(t *testing.T) {
 	a.emit("couple:updates:u1", "wedding.cancelled", 0, "")
 	awaitIncidents("stuck")
 	a.must(errors.Join(store.Delete(t.Context(), "u2"), store.Delete(t.Context(), "u1")))
+	a.awaitBacklog()
 	a.awaitWedding("u1", func(w reply) bool { return w.Status == "cancelled" })
 	awaitIncidents("")
 
@@ -229,7 +246,7 @@ func TestReplayLosesNoField(t *testing.T) {
 				t.Errorf("the replay returned %s", r.text)
 			}
 			want := strings.Fields(c.want)
-			testkit.Eventually(t, c.want, func() (string, bool) { // a correction may also follow each of the replays
+			testnode.Expect(a.Node, c.want, func() (string, bool) { // a correction may also follow each of the replays
 				got := strings.Fields(l.entries())
 				distinct := func(all []string) []string { return slices.Compact(slices.Sorted(slices.Values(all))) }
 				return l.entries(), slices.Equal(distinct(got), distinct(want)) && got[len(got)-1] == want[len(want)-1]

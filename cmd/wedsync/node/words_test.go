@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/edge/ingest"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -29,7 +29,7 @@ func (o *office) tell(channel, id string, days int) {
 		Channel: channel, Type: "timeline.updated", Source: "api", Payload: fmt.Appendf(nil, `{"coupleId":%q,"ceremonyTime":%q}`, id, start),
 	})
 	o.must(err)
-	testkit.Eventually(o.t, "the start of "+id, func() (wedding.Row, bool) {
+	testnode.Expect(o.Node, "the start of "+id, func() (wedding.Row, bool) {
 		row := o.onlyRow(id)
 		return row, row.Holds[wedding.FactStart] == start
 	})
@@ -112,7 +112,7 @@ func TestOnlyATimelyPlainYesConfirms(t *testing.T) {
 		{Text: "ok 👎"},
 		{Text: "Ja", Unverified: true},
 		{Text: "OK", Automatic: true},
-		{Text: "vale", At: time.Now().Add(-time.Hour)},
+		{Text: "vale", At: o.now().Add(-time.Hour)},
 	} {
 		write(s)
 		said = append(said, s.Text)
@@ -160,7 +160,7 @@ func TestSlackThreadsAndCertificateChecks(t *testing.T) {
 	o.route("rosa", event.Target{Integration: "slack"}) // an incoming webhook, whose channel is not known
 	o.tell("supplier:dashboard:rosa", "w1", 0)
 	_, err := o.sims.Slack.Send(t.Context(), o.hook("slack", "slack"), vendors.Webhook{Type: "message", Data: map[string]any{
-		"user": "U7", "channel": "C77", "ts": fmt.Sprint(time.Now().Unix()+1, ".1"), "thread_ts": "1.1", "text": "ok",
+		"user": "U7", "channel": "C77", "ts": fmt.Sprint(o.now().Unix()+1, ".1"), "thread_ts": "1.1", "text": "ok",
 	}})
 	o.must(err)
 	o.wantWords("w1", wedding.Delivered, "ok")
