@@ -70,7 +70,12 @@ func (p *mirroredProduct) receive(r vendors.Receipt) {
 func (p *mirroredProduct) commit(sql string) {
 	p.t.Helper()
 	p.db.exec(p.dated(sql))
-	p.node.Do(p.db.waitDrained)
+	if strings.Contains(sql, "DELETE FROM weddings") { // a deletion waits for jobs
+		p.node.Do(p.db.waitDrained)
+		return
+	}
+	p.db.waitDrained() // settling between two rows would skip the pause that combines their messages
+	p.node.Settle()
 }
 
 // wantMails waits until no wedding has anything left to send. Exactly the given people must then have one new mail each, with a text in its subject.
