@@ -9,11 +9,11 @@ jobs:
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
-      matrix: {target: [test, verify]}
+      matrix: {target: [lint, test, verify]}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-        with: {fetch-depth: 0} # "make verify" builds the earlier releases from the history
+        with: {fetch-depth: 0} # the latest release is built from the history
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4

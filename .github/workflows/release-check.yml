@@ -7,7 +7,7 @@ permissions: {contents: read}
 jobs:
   release-check:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # the earlier releases are built from the history

@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# Installs one dependency of the build or the tests, or says how to install it. The first argument names a function below.
+set -euo pipefail
+
+fail() {
+	echo "make: $*" >&2
+	exit 1
+}
+
+has() { command -v "$1" >/dev/null; }
+has_browser() { has chromium-headless-shell || has chromium; }
+may_install() { [ "$(id -u)" = 0 ] && has apt-get; }
+
+apt_install() {
+	may_install || return
+	echo "installing $*"
+	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# needs lists every missing program that this script cannot install.
+needs() {
+	local missing=()
+	has go || missing+=('go (https://go.dev/dl; go.mod says which version)')
+	has npm || missing+=('npm 10 or newer, with Node.js 20 or newer')
+	has_browser || may_install || missing+=('Chromium (apt-get install chromium-headless-shell)')
+	if [ ${#missing[@]} != 0 ]; then
+		printf 'make: missing: %s\n' "${missing[@]}" >&2
+		exit 1
+	fi
+}
+
+go_modules() {
+	has go || fail 'the go command is missing; install Go (go.mod says which version)'
+	go mod download || fail 'could not download the Go modules; is the module proxy reachable (go env GOPROXY)?'
+}
+
+# npm_modules FOLDER installs the packages in the folder's lock file.
+npm_modules() {
+	has npm || fail 'npm is missing; install Node.js 20 or newer with npm 10 or newer, or, for the demo alone, a clickhouse binary'
+	npm --prefix "$1" ci --no-audit --no-fund --loglevel=error ||
+		fail 'could not install the npm packages; is the npm registry reachable (npm ping)?'
+}
+
+# browser prefers the headless shell, which needs a third of the CPU time of the full browser.
+browser() {
+	has chromium-headless-shell || apt_install chromium-headless-shell || has chromium ||
+		fail 'Chromium is missing; as root, run: apt-get install chromium-headless-shell'
+}
+
+# packages PROGRAM PACKAGE... installs Debian packages if the program is missing.
+packages() {
+	local program=$1
+	shift
+	has "$program" || apt_install "$@" || fail "$program is missing; as root, run: apt-get install $*"
+}
+
+# unpacked FOLDER PROGRAM... unpacks the Debian package of each missing program in the folder.
+unpacked() {
+	local download=(apt-get download -qq -o APT::Sandbox::User=root) program
+	mkdir -p "$1"
+	cd "$1"
+	shift
+	for program; do
+		has "$program" && continue
+		"${download[@]}" "$program" || { apt-get update -qq && "${download[@]}" "$program"; } ||
+			fail "$program is missing and could not be downloaded; run: apt-get install $program"
+		dpkg-deb -x "$program"_*.deb .
+		rm "$program"_*.deb
+	done
+}
+
+# go_tool FILE PACKAGE@VERSION builds a program outside go.mod.
+go_tool() {
+	echo "installing $2"
+	GOBIN=$1.new go install "$2" || fail "$2 could not be installed; is the module proxy reachable?"
+	mv "$1".new/* "$1"
+	rmdir "$1.new"
+}
+
+# npm_tool FOLDER PACKAGE@VERSION...
+npm_tool() {
+	local folder=$1
+	shift
+	npm install --prefix "$folder.new" --no-audit --no-fund --loglevel=error "$@"
+	mv "$folder.new" "$folder"
+}
+
+# kubernetes FOLDER installs the API server and its clients with micromamba. Without micromamba, they must be on the PATH.
+kubernetes() {
+	if [ ! -x "$1/bin/kubectl" ] && has micromamba; then
+		micromamba create -qy -p "$1" --override-channels -c conda-forge etcd kubernetes-server kubernetes-client docker-compose
+	fi
+}
+
+"$@"

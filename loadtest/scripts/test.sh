@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# Runs the Go tests of the make target $1, and reports the results. Package loadtest/testkit describes the tiers.
+#   PKG, RUN   select packages and tests in place of the target's own
+#   TESTFLAGS  further flags for "go test"
+# shellcheck disable=SC2046,SC2086 # lists of packages and flags are split into words
+set -euo pipefail
+target=$1
+shift
+extra_flags=("$@")
+export WEDSYNC_BINARY=${WEDSYNC_BINARY:-$PWD/bin/wedsync} # the program that end-to-end tests start
+
+slow='^Test(Cluster|Crash|Long)'
+mutants='FindsMutations$'
+
+# The race detector runs on these packages' ordinary tests,
+concurrent=(
+	./actors ./actors/delivery ./actors/internal/{exchange,observer,tree/...} ./actors/registry
+	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,api,audit,ingest,portal,webhook,ws}
+)
+# and on these tests in cmd/wedsync: a whole node with its outbox reader, and a cluster.
+whole_nodes='^(TestOutboxAsDocumented|TestClusterCountsUpdatesEverywhere)$'
+
+# all_packages lists every package except the upgrade tests. The longest start first, so that they do not finish alone.
+all_packages() {
+	echo ./analytics ./cmd/wedsync ./cmd/wedsync/node ./loadtest/e2e ./cluster/journal ./actors ./edge/ws
+	go list ./... | grep -v '/loadtest/upgrade$'
+}
+
+slow_packages() {
+	git grep --untracked -lE "^func ${slow#^}" -- '*_test.go' | sed 's,^,./,; s,/[^/]*$,,' | sort -u
+}
+
+# use_memory puts temporary files in memory if there is room, which makes syncs cheap. The path is fixed because it is
+# part of the key of Go's test cache.
+use_memory() {
+	local folder=/dev/shm/wedsync-test-$UID free_kb
+	free_kb=$(df -Pk /dev/shm 2>/dev/null | awk 'END { print $4 + 0 }') || return 0
+	if [ -n "${TMPDIR:-}" ] || [ "$free_kb" -lt 4000000 ]; then
+		return
+	fi
+	if mkdir -p -m 700 "$folder" && [ -O "$folder" ]; then
+		export TMPDIR=$folder
+	fi
+}
+
+# go_test PACKAGES TESTS SKIPPED-TESTS FLAG... prints JSON. It leaves vet to the linter.
+go_test() {
+	local packages=${PKG:-$1} selection=(-run "$2" -skip "$3")
+	shift 3
+	if [ -n "${RUN:-}" ]; then
+		selection=(-run "^$RUN\$")
+	fi
+	go test -json -vet=off -ldflags=-w $packages "${selection[@]}" "$@" ${TESTFLAGS:-} ${extra_flags+"${extra_flags[@]}"}
+}
+
+run_target() {
+	case $target in
+	check)
+		use_memory
+		edited=$(loadtest/scripts/edited-packages.sh)
+		go_test "${edited:-$(all_packages)}" . "$slow" -short -p 4 -timeout=10m
+		;;
+	package-test)
+		use_memory
+		go_test "$(all_packages)" . "$slow" -shuffle=on -p 4 -timeout=25m
+		;;
+	slow-test)
+		go_test "$(slow_packages)" "$slow" "$mutants" -shuffle=on -p 2 -timeout=30m
+		;;
+	race)
+		use_memory
+		CGO_ENABLED=1 go_test "${concurrent[*]}" . "$slow" -race -shuffle=on -p 3 -timeout=30m
+		;;
+	race-nodes)
+		use_memory
+		CGO_ENABLED=1 go_test ./cmd/wedsync "$whole_nodes" '' -race -count=1 -parallel 1 -timeout=20m
+		;;
+	race-all)
+		CGO_ENABLED=1 go_test "$(all_packages)" . "$mutants" -race -shuffle=on -p 2 -timeout=60m
+		;;
+	upgrade)
+		go_test ./loadtest/upgrade . '' -count=1 -timeout=20m -latest
+		;;
+	released-test)
+		go_test ./loadtest/upgrade . '' -count=1 -timeout=120m
+		;;
+	cover)
+		go_test "$(all_packages)" . "$mutants" -shuffle=on -p 3 -timeout=60m
+		;;
+	*)
+		echo "$0: unknown target $target" >&2
+		exit 2
+		;;
+	esac
+}
+
+run_target | go run ./loadtest/internal/testreport -target "$target"
