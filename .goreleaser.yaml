@@ -28,7 +28,7 @@ archives:
     builds_info: { owner: root, group: root, mode: 0755, mtime: '{{ .CommitDate }}' }
     files:
       - { src: '{LICENSE,README.md,SECURITY.md}', info: &file { owner: root, group: root, mode: 0644, mtime: '{{ .CommitDate }}' } }
-      - { src: docs, info: *file }
+      - { src: '{{ .Env.WORK }}/docs', dst: docs, info: *file }
       - { src: cmd/wedsync/wedsync.example.yaml, strip_parent: true, info: *file }
 
 nfpms:

@@ -39,6 +39,12 @@ pack() { # tar with reproducible output
   tar --sort=name --owner=0 --group=0 --numeric-owner --mode='u+rw,go+r,go-w,a+X' --mtime="@$SOURCE_DATE_EPOCH" "$@"
 }
 
+# copy_tracked copies a folder without the files that git does not track, such as installed npm packages.
+copy_tracked() { # source, destination
+  mkdir -p "$2"
+  git -C "$1" ls-files -z | tar -C "$1" --null --files-from=- -c | tar -C "$2" -x
+}
+
 # programs runs goreleaser for the platforms in PLATFORMS.
 programs() {
   local config target
@@ -86,7 +92,7 @@ export WORK
 trap 'rm -rf "$WORK"' EXIT
 
 go run -trimpath -buildvcs=false ./cmd/wedsync man "$WORK/man"
-cp -r docs "$WORK/docs"
+copy_tracked docs "$WORK/docs"
 chmod -R u=rwX,go=rX "$WORK/docs" "$WORK/man"
 find "$WORK/docs" "$WORK/man" -exec touch -d "$COMMITTED" {} +
 programs
@@ -104,8 +110,7 @@ if [ ${#images[@]} != 0 ]; then
   "$REGCTL" image export --name "wedsync/wedsync:$tag" "ocidir://$WORK/image:all" "$DIST/wedsync_${VERSION#v}_image.tar"
 fi
 
-mkdir "$WORK/chart"
-cp -r deploy/chart "$WORK/chart/wedsync"
+copy_tracked deploy/chart "$WORK/chart/wedsync"
 sed -i -e "s/^version: .*/version: ${VERSION#v}/" -e "s/^appVersion: .*/appVersion: \"$tag\"/" "$WORK/chart/wedsync/Chart.yaml"
 pack -C "$WORK/chart" -c wedsync | gzip -n >"$DIST/wedsync_${VERSION#v}_chart.tgz"
 
