@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-func TestLongRemarksAreKeptOrSayThatTheyWereShortened(t *testing.T) {
+func TestRemarksAreKeptOrSayThatTheyWereShortened(t *testing.T) {
 	t.Parallel()
 	const shortened = "[the rest is only in the original message]"
 	w := &wedding.Wedding{Participants: []*wedding.Participant{{ID: "zoe", Owner: wedding.Owner{"supplierId": "zoe"}}}}

@@ -19,7 +19,7 @@ func TestExponentsAreBounded(t *testing.T) {
 	}
 }
 
-func TestLongWeddingIDsAreRefused(t *testing.T) {
+func TestOversizedWeddingIDsAreRefused(t *testing.T) {
 	t.Parallel()
 	in, long := newIngest(t, ingest.Config{Log: &memoryLog{}}), strings.Repeat("ü", 65)
 	for _, key := range []string{"weddingId", "coupleId", "CoupleID", `c\u006fupleId`, "<b>weddingId</b>"} {

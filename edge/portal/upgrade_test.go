@@ -269,7 +269,7 @@ func TestErasureFindsOldEntryByWeddingsAlias(t *testing.T) {
 	}
 }
 
-func TestLongCalendarListsLatestThousand(t *testing.T) {
+func TestCalendarListsLatestThousand(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	entries := []string{`"first":{"couple":"Earliest","start":"2027-02-01T12:00:00Z","changed":"2026-12-01T00:00:00Z"}`}

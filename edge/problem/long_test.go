@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-func TestLongInputIsShortened(t *testing.T) {
+func TestOversizedInputIsShortened(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("é", 100_000)
 	p := problem.New(problem.FieldInvalid, "unknown field %s; remove it", long)

@@ -113,7 +113,7 @@ func (w shortLines) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestLongClientStringsAreNotRepeated(t *testing.T) {
+func TestOversizedClientStringsAreNotRepeated(t *testing.T) {
 	t.Parallel()
 	app, _ := newEchoApplication(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.RPC, c.Logger = app, zerolog.New(shortLines{t}) })

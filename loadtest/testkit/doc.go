@@ -2,12 +2,13 @@
 //
 // # Tiers
 //
-// A test belongs to one of three tiers:
+// A test belongs to one of four tiers:
 //
 //   - By default it runs in "make check" and "make test".
 //   - If it calls [Integration], directly or through a fixture, it runs in "make test" but not in "make check".
-//   - If its name begins with TestCluster, TestCrash or TestLong, it runs only in "make verify". These tests
+//   - If its name begins with TestCluster, TestCrash or TestLong, it runs in "make verify" instead. These tests
 //     call [Integration] too, so that "go test -short" leaves them out.
+//   - If its name also ends with FindsMutations, it runs only in "make release-check".
 //
-// A plain "go test" runs all three.
+// A plain "go test" runs all four.
 package testkit

@@ -151,7 +151,7 @@ func TestMailMarksChangedLines(t *testing.T) {
 	adaptertest.Has(t, adaptertest.MailOf(t, connectIn(t, "email", "de"), ev).Text, "\n09:00–10:30\u00a0Uhr  Set-up", "Uhr  Trauung\n", "!Ceremony")
 }
 
-func TestLongSheetKeepsHerLines(t *testing.T) {
+func TestALongSheetKeepsHerLines(t *testing.T) {
 	t.Parallel()
 	var lines []event.SheetLine
 	for i := range 150 {
