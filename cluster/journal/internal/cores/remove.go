@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -70,17 +72,46 @@ func (a *Admin) Remove(ctx context.Context, name string) error {
 		return a.Fail(doing, err)
 	}
 	defer nc.Close()
-	var answer struct{ Success bool }
-	err = jsclient.Call(ctx, nc, server.JSApiRemoveServer, server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)}, &answer)
-	switch refused, ok := errors.AsType[*jetstream.APIError](err); {
-	case ok && refused.ErrorCode == jetstream.ErrorCode(server.JSClusterServerNotMemberErr):
+	err = a.removeMember(ctx, nc, name)
+	if refusedWith(err, server.JSClusterServerNotMemberErr) {
 		return fmt.Errorf("%s: %w", doing, stream.ErrNotFound)
-	case ok:
-		return fmt.Errorf("%s: %s", doing, refused.Description)
-	case err == nil && !answer.Success:
-		return errors.New(doing + ": the server refused without giving a reason")
 	}
 	return a.Fail(doing, err)
+}
+
+const (
+	removalAttempts = 3
+	removalPause    = time.Second // long enough for another change of membership, or for a new leader
+	removalTimeout  = removalAttempts * (jsclient.Timeout + stream.TryTimeout + removalPause)
+)
+
+// removeMember asks the meta leader to remove a node, and repeats a request that was lost or met another change.
+//
+// The leader silently drops a removal that it has accepted just as another node joins. It then refuses all removals
+// for as long as it leads (nats-server 2.15.3), so the last attempt goes to a new leader.
+func (a *Admin) removeMember(ctx context.Context, nc *nats.Conn, name string) error {
+	request := server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)}
+	wasMember := slices.ContainsFunc(a.allCores(), func(n Node) bool { return peerID(n.Name) == request.Peer })
+	for attempt := 1; ; attempt++ {
+		err := jsclient.Call(ctx, nc, server.JSApiRemoveServer, request, new(struct{}))
+		if attempt > 1 && wasMember && refusedWith(err, server.JSClusterServerNotMemberErr) {
+			return nil // an earlier attempt has succeeded, but its response was lost
+		}
+		blocked := refusedWith(err, server.JSClusterServerMemberChangeInflightErr)
+		unanswered := errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil
+		if retry := blocked || unanswered; !retry || attempt == removalAttempts {
+			return err
+		}
+		if blocked && attempt == removalAttempts-1 {
+			a.stepDown(ctx, nc, server.JSApiLeaderStepDown, "")
+		}
+		signal.Sleep(ctx.Done(), removalPause)
+	}
+}
+
+func refusedWith(err error, code server.ErrorIdentifier) bool {
+	refusal, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && refusal.ErrorCode == jetstream.ErrorCode(code)
 }
 
 // removeSubject is the subject on which an edge node, which lacks the permission itself, asks a core node to
@@ -104,7 +135,7 @@ func (a *Admin) removeFor(name []byte) any {
 // requestRemoval asks a core node to remove another one.
 func (a *Admin) requestRemoval(ctx context.Context, name string) error {
 	var result removal
-	switch err := ask(ctx, a.Client.Query, jsclient.Timeout, removeSubject, name, &result); {
+	switch err := ask(ctx, a.Client.Query, removalTimeout, removeSubject, name, &result); {
 	case errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", stream.ErrUnavailable)
 	case err != nil:
