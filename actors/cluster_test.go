@@ -232,7 +232,7 @@ func (c *nodes) epochs() map[string]int {
 
 func (c *nodes) jetStream() jetstream.JetStream {
 	c.t.Helper()
-	nc, err := nats.Connect(c.server.URL())
+	nc, err := nats.Connect(c.server.URL(), nats.Timeout(testkit.Timeout))
 	if err != nil {
 		c.t.Fatal(err)
 	}

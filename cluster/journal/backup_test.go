@@ -459,7 +459,7 @@ func TestClusterRestoreWaitsForAllNodes(t *testing.T) {
 		})
 	}
 	awaitSuccess(t, "the nodes to elect a leader", func() error {
-		nc, err := nats.Connect("nats://" + n.cfgs[1].Cluster.Clients)
+		nc, err := nats.Connect("nats://"+n.cfgs[1].Cluster.Clients, nats.Timeout(testkit.Timeout))
 		if err != nil {
 			return err
 		}

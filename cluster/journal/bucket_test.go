@@ -178,7 +178,7 @@ func TestEveryStreamHasASizeLimit(t *testing.T) {
 func TestOpenDropsOldBucketRevisions(t *testing.T) {
 	t.Parallel()
 	srv := startNATS(t)
-	nc, err := nats.Connect(srv.url())
+	nc, err := nats.Connect(srv.url(), nats.Timeout(testkit.Timeout))
 	must(t, err)
 	defer nc.Close()
 	js, err := jetstream.New(nc)

@@ -102,7 +102,7 @@ func (n *trio) leader() int {
 // client connects to one node's NATS server.
 func (n *trio) client(i int) *nats.Conn {
 	n.tb.Helper()
-	nc, err := nats.Connect("nats://" + n.cfgs[i].Cluster.Clients)
+	nc, err := nats.Connect("nats://"+n.cfgs[i].Cluster.Clients, nats.Timeout(testkit.Timeout))
 	must(n.tb, err)
 	n.tb.Cleanup(nc.Close)
 	return nc

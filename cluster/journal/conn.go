@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -24,6 +25,9 @@ const (
 	dialTimeout = 3 * time.Second
 	pingEvery   = 2 * time.Second
 )
+
+// dialAttempts limits the attempts at a first connection that time out.
+const dialAttempts = 5
 
 // connect opens the NATS connections and sets up the publisher and the retrier.
 func (j *Journal) connect() error {
@@ -129,7 +133,19 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 			opts = append(opts, nats.Secure(c.TLS))
 		}
 	}
-	return nats.Connect(urls, append(opts, more...)...)
+	return connectPatiently(urls, append(opts, more...))
+}
+
+// connectPatiently repeats a first connection that times out. The timeout is short so that a failover is quick, but a
+// server that is busy for a moment must not keep a node from starting.
+func connectPatiently(urls string, opts []nats.Option) (nc *nats.Conn, err error) {
+	for range dialAttempts {
+		nc, err = nats.Connect(urls, opts...)
+		if failure, ok := errors.AsType[net.Error](err); !ok || !failure.Timeout() {
+			break
+		}
+	}
+	return nc, err
 }
 
 // makeMarkerBucket creates the marker of a shared log if it does not exist, and reads it.

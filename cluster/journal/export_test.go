@@ -17,6 +17,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
+// DialTimeout limits one attempt to connect.
+const DialTimeout = dialTimeout
+
 // Redact removes the credentials from a URL.
 var Redact = redact
 

@@ -59,7 +59,7 @@ func TestExternalMarker(t *testing.T) {
 
 func (n *natsServer) jetStream() jetstream.JetStream {
 	n.tb.Helper()
-	nc, err := nats.Connect(n.url())
+	nc, err := nats.Connect(n.url(), nats.Timeout(testkit.Timeout))
 	if err != nil {
 		n.tb.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func (q *quintet) start(which ...int) {
 func (q *quintet) eachStream(do func(context.Context, jetstream.JetStream, jetstream.StreamConfig) error) error {
 	ctx, cancel := context.WithTimeout(q.t.Context(), 20*time.Second)
 	defer cancel()
-	nc, err := nats.Connect("nats://" + q.cfgs[0].Cluster.Clients)
+	nc, err := nats.Connect("nats://"+q.cfgs[0].Cluster.Clients, nats.Timeout(testkit.Timeout))
 	if err != nil {
 		return err
 	}

@@ -102,7 +102,7 @@ func (n *natsServer) url() string { return n.URL() }
 // put publishes raw bytes to a stream, bypassing the journal.
 func (n *natsServer) put(subject, data string) {
 	n.tb.Helper()
-	nc, err := nats.Connect(n.url())
+	nc, err := nats.Connect(n.url(), nats.Timeout(testkit.Timeout))
 	if err != nil {
 		n.tb.Fatal(err)
 	}

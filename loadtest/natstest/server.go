@@ -85,7 +85,7 @@ func (s *Server) Addr() string { return s.srv.Addr().String() }
 // Connect returns a new connection that does not reconnect. It is closed when the test ends.
 func (s *Server) Connect(tb testing.TB) *nats.Conn {
 	tb.Helper()
-	nc, err := nats.Connect(s.URL(), nats.MaxReconnects(0), nats.DisconnectErrHandler(func(*nats.Conn, error) {}))
+	nc, err := nats.Connect(s.URL(), nats.Timeout(startWithin), nats.MaxReconnects(0), nats.DisconnectErrHandler(func(*nats.Conn, error) {}))
 	check(tb, err)
 	tb.Cleanup(nc.Close)
 	return nc
