@@ -20,6 +20,7 @@ import (
 // TestCalendarsOutliveTheirEvents checks that the current program knows a wedding that a release has stored only in a
 // calendar, and serves it at the same address with the same UID.
 func TestCalendarsOutliveTheirEvents(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	log := natstest.Serve(t)

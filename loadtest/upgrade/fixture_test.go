@@ -32,6 +32,9 @@ const (
 	deliveredCount  = 5
 )
 
+// parkLimit keeps the pending deliveries in an archive for fifty years.
+const parkLimit = "438000h"
+
 // digestWindow is usually longer than a restart takes, but the test does not depend on that.
 const digestWindow = 20 * time.Second
 
@@ -46,7 +49,12 @@ type fixture struct {
 
 func newFixture(ctx context.Context, t *testing.T) *fixture {
 	t.Helper()
-	sims, err := vendors.StartAll(ctx, vendors.Config{})
+	return newFixtureWith(ctx, t, vendors.Config{})
+}
+
+func newFixtureWith(ctx context.Context, t *testing.T, simulators vendors.Config) *fixture {
+	t.Helper()
+	sims, err := vendors.StartAll(ctx, simulators)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +79,7 @@ func (s *fixture) call(ctx context.Context, method, path, body string) string {
 func (s *fixture) publish(ctx context.Context, channel, kind, id string) {
 	s.t.Helper()
 	s.call(ctx, http.MethodPost, "/api/channels/"+channel+"/publish", fmt.Sprintf(`{"id":%q,"type":%q,"payload":{"coupleId":"c1",
-		"coupleName":"Amélie & Jonas","venue":"Old Mill","guestCount":120,"ceremonyTime":"2027-06-12T16:00:00+02:00"}}`, id, kind))
+		"coupleName":"Amélie & Jonas","venue":"Old Mill","guestCount":120,"ceremonyTime":"2091-06-12T16:00:00+02:00"}}`, id, kind))
 }
 
 // health waits until an integration's health satisfies wanted.
@@ -189,7 +197,7 @@ func (s *fixture) connect(ctx context.Context) {
 			s.t.Fatal(err)
 		}
 		s.call(ctx, http.MethodPut, "/api/integrations/"+in.ID, fmt.Sprintf(`{"vendor":%q,"category":%q,"name":"Alice's","owner":{"supplierId":"42"},"settings":%s,
-			"channel":"couple:updates:{coupleId}"}`, in.Vendor, in.Category, in.Settings))
+			"channel":"couple:updates:{coupleId}","limits":{"parkLimit":%q}}`, in.Vendor, in.Category, in.Settings, parkLimit))
 		s.call(ctx, http.MethodPut, "/api/integrations/"+in.ID+"/secrets", string(entered))
 		s.connected = append(s.connected, v)
 	}

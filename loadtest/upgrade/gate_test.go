@@ -118,6 +118,7 @@ var (
 // TestNewRequestsWaitForTheUpgrade checks that one node of the third release is enough to refuse them, without any effect.
 // TestRollingUpgrade checks that they work beside the latest release.
 func TestNewRequestsWaitForTheUpgrade(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	c := startCluster(ctx, t, thirdRelease)
@@ -148,8 +149,16 @@ func TestNewRequestsWaitForTheUpgrade(t *testing.T) {
 	upgraded.send(ctx, sinceFourth...)
 }
 
-// checkBesideLatest checks that what the latest release could do still works during its upgrade, and that the rest is refused.
-func (c *cluster) checkBesideLatest(ctx context.Context, upgraded, old *place) {
+// sinceFifth has requests that the fourth release would carry out only in part.
+var sinceFifth = []request{
+	{http.MethodPost, "/api/keys", `{"name":"vest","scopes":["weddings:erase"],"owner":{"agencyId":"vest"}}`},
+	{http.MethodPatch, "/api/weddings/skog", `{"guestCount":41,"confirm":[]}`},
+	{http.MethodPatch, "/api/settings", `{"minorFacts":["guestCount"]}`},
+	{http.MethodPost, "/api/agencies/vest/erase", `{}`},
+}
+
+// checkBesideFourth checks that what the fourth release could do still works during its upgrade, and that the rest is refused.
+func (c *cluster) checkBesideFourth(ctx context.Context, upgraded, old *place) {
 	c.t.Helper()
 	upgraded.send(ctx, slices.Concat(sinceThird, sinceFourth)...)
 	for _, node := range []*place{upgraded, old} {
@@ -158,13 +167,9 @@ func (c *cluster) checkBesideLatest(ctx context.Context, upgraded, old *place) {
 		}
 	}
 	old.wantUnfinishedCommand("import", seasonFile(c.t), "--yes", "--overwrite")
-	upgraded.wantUnfinished(ctx, request{http.MethodPost, "/api/keys", `{"name":"vest","scopes":["weddings:erase"],"owner":{"agencyId":"vest"}}`})
-	upgraded.wantUnfinished(ctx, request{http.MethodPost, "/api/agencies/vest/erase", `{}`})
+	upgraded.wantUnfinished(ctx, sinceFifth...)
 	upgraded.wantUnfinished(ctx, request{
 		http.MethodPut, "/api/integrations/inbox",
 		`{"vendor":"email","settings":{"host":"127.0.0.1","from":"post@fjord.test","to":"siv@fjord.test","imap_host":"127.0.0.1"}}`,
 	})
-	upgraded.wantUnfinished(ctx,
-		request{http.MethodPatch, "/api/weddings/skog", `{"guestCount":41,"confirm":[]}`},
-		request{http.MethodPatch, "/api/settings", `{"minorFacts":["guestCount"]}`})
 }

@@ -1,7 +1,10 @@
 // Package upgrade tests compatibility with the released commits: the current program must open their data, offer their
 // commands, settings, routes and metrics, run in a cluster with the latest one, and pass their end-to-end tests.
 //
-// The releases are built from the repository's history. WEDSYNC_BINARY names the current program, which is built if
+// The releases are built from the repository's history. CI passes -latest, and opens the older releases' data from the
+// archives in testdata.
+//
+// WEDSYNC_BINARY names the current program, which is built if
 // the variable is not set. The tests compare what programs read, and not sentences for people.
 package upgrade_test
 

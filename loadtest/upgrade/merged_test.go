@@ -86,6 +86,7 @@ func (s *fixture) listed(ctx context.Context) int {
 // TestMergedWeddingsAreSeparated checks the weddings that the latest release merged because one's ID was the ID of
 // another's couple. Weddings that it kept apart must stay as they are.
 func TestMergedWeddingsAreSeparated(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
@@ -184,6 +185,7 @@ func TestMergedWeddingsAreSeparated(t *testing.T) {
 
 // TestMergedWeddingsWithoutEventsAreFlagged checks a merged wedding whose events have expired.
 func TestMergedWeddingsWithoutEventsAreFlagged(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	log := natstest.Serve(t)

@@ -11,6 +11,7 @@ import (
 // TestOldListsAndCommentsAreConverted checks a wedding that comes directly from the third release, and one that the fourth has
 // changed in between.
 func TestOldListsAndCommentsAreConverted(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
@@ -34,7 +35,7 @@ func TestOldListsAndCommentsAreConverted(t *testing.T) {
 	s.routed(ctx)
 	s.stop(ctx)
 
-	start(latestRelease.program)
+	start(fourthRelease.program)
 	list("through", "Tango")
 	s.routed(ctx)
 	s.stop(ctx)

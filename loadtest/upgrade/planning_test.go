@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// season is an agency's wedding on the latest release, with what its users keep across an upgrade.
+// season is an agency's wedding on a release, with what its users keep across an upgrade.
 type season struct {
 	*fixture
 	agency   *place       // calls the API with the agency's key
@@ -30,14 +30,26 @@ type season struct {
 }
 
 // TestPlanningOutlivesTheUpgrade checks that the contacts, run sheets, agencies, people, held messages and calendar tokens of
-// the latest release work in the current program.
+// a release work in the current program.
 func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
+	for _, r := range builtReleases() {
+		if r.since(fourthRelease) {
+			t.Run(r.name(), func(t *testing.T) {
+				t.Parallel()
+				testPlanning(t, r)
+			})
+		}
+	}
+}
+
+func testPlanning(t *testing.T, r *release) {
+	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "portal.url=http://"+s.cfg.Addr, "--set", "portal.google.url="+s.sims.Google.URL(),
 		"--set", "portal.google.clientId="+vendors.GoogleClientID, "--set", "portal.google.clientSecret="+vendors.GoogleClientSecret)
-	s.begin(latestRelease.program)
+	s.begin(r.program)
 	s.ready(ctx)
 	s.storeAgency(ctx)
 	s.storeWedding(ctx)

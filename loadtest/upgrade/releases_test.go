@@ -2,10 +2,12 @@ package upgrade_test
 
 import (
 	"bytes"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -19,12 +21,18 @@ type release struct {
 
 func (r *release) name() string { return r.commit[:7] }
 
+// since reports whether r is the other release or a later one.
+func (r *release) since(other *release) bool {
+	return slices.Index(releases, r) >= slices.Index(releases, other)
+}
+
 var (
 	firstRelease  = &release{commit: "c77197bcaf2ec403193110a5666e42d3284a7591"}
 	secondRelease = &release{commit: "5b36841a1f0b654a4623d6c91d06de806bf3b339"}
 	thirdRelease  = &release{commit: "6fb8f1f3af028820310f7850ca8c606353ba4418"} // the first with weddings and workers
-	latestRelease = &release{commit: "84fabde1cdee31c4c4a16f5efde2e76425eaf96e"} // the first with contacts, run sheets and agencies
-	releases      = []*release{firstRelease, secondRelease, thirdRelease, latestRelease}
+	fourthRelease = &release{commit: "84fabde1cdee31c4c4a16f5efde2e76425eaf96e"} // the first with contacts, run sheets and agencies
+	latestRelease = &release{commit: "7d8ab4b2d2908e401101171da2dc4047f4309d61"} // the first with drafts, mailboxes and mirrored tables
+	releases      = []*release{firstRelease, secondRelease, thirdRelease, fourthRelease, latestRelease}
 
 	// current is the program under test.
 	current string
@@ -33,10 +41,28 @@ var (
 // root is the root of the repository.
 const root = "../.."
 
-// forEachRelease runs a parallel subtest for each release.
+var onlyLatest = flag.Bool("latest", false, "build only the latest release, and skip the tests that run older ones")
+
+// builtReleases returns the releases whose programs the tests can run.
+func builtReleases() []*release {
+	if *onlyLatest {
+		return []*release{latestRelease}
+	}
+	return releases
+}
+
+// needOlderReleases skips the test if only the latest release is built.
+func needOlderReleases(t *testing.T) {
+	t.Helper()
+	if *onlyLatest {
+		t.Skip(`needs an older release: run it with "make released-test"`) //nolint:forbidigo // A later tier runs it.
+	}
+}
+
+// forEachRelease runs a parallel subtest for each release that is built.
 func forEachRelease(t *testing.T, test func(*testing.T, *release)) {
 	t.Helper()
-	for _, r := range releases {
+	for _, r := range builtReleases() {
 		t.Run(r.name(), func(t *testing.T) {
 			t.Parallel()
 			test(t, r)
@@ -53,7 +79,7 @@ func buildPrograms(dir string) error {
 	if err != nil {
 		return fmt.Errorf("ClickHouse and the SDKs are not installed (%w); run: make deps", err)
 	}
-	for _, r := range releases {
+	for _, r := range builtReleases() {
 		r.source, r.program = filepath.Join(dir, r.name()), filepath.Join(dir, "wedsync-"+r.name())
 		if err := r.extract(modules); err != nil {
 			return err

@@ -75,8 +75,11 @@ func testRollingUpgrade(t *testing.T, r *release) {
 	for i, node := range c.nodes {
 		begun := time.Now()
 		c.upgrade(ctx, node)
+		if r == fourthRelease && i == 0 {
+			c.checkBesideFourth(ctx, node, c.nodes[1])
+		}
 		if r == latestRelease && i == 0 {
-			c.checkBesideLatest(ctx, node, c.nodes[1])
+			node.send(ctx, slices.Concat(sinceThird, sinceFourth, sinceFifth)...)
 		}
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
 		if old {

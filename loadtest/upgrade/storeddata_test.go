@@ -53,23 +53,36 @@ func testStoredData(t *testing.T, r *release, clickhouse string, end func(contex
 
 	s.begin(current, "--clickhouse", "embedded")
 	s.ready(ctx)
-	now := s.shown(ctx)
-	for path, shown := range before {
-		for _, difference := range missing(path, shown, now[path]) {
-			t.Error(difference)
-		}
-	}
+	s.checkResponses(ctx, before)
 	s.health(ctx, couple, func(h event.Health) bool { return h.Held == held.Held && h.HeldUntil.Equal(held.HeldUntil) })
 	s.checkWeddings(ctx)
 	s.checkAnswers(ctx)
+	s.checkKey(ctx)
 	s.checkSecrets(ctx)
 	s.checkWaiting(ctx)
+	s.synced(ctx, "night-2", `"pending":0,"created":1`)
 	s.checkDead(ctx)
 	s.checkRecords(ctx)
-	if got, want := s.taken(s.sims.Slack, "digest-", 2), []string{eventID("digest", 1), eventID("digest", 2)}; !slices.Equal(got, want) {
-		t.Errorf("the digest and the next event arrived as %q, want %q", got, want)
-	}
+	s.checkDigest()
 	s.stop(ctx)
+}
+
+// checkDigest waits for the digest that the release was collecting.
+func (s *fixture) checkDigest() {
+	s.t.Helper()
+	if got, want := s.taken(s.sims.Slack, "digest-", 2), []string{eventID("digest", 1), eventID("digest", 2)}; !slices.Equal(got, want) {
+		s.t.Errorf("the digest and the next event arrived as %q, want %q", got, want)
+	}
+}
+
+// checkResponses checks that the API still shows everything in a release's responses.
+func (s *fixture) checkResponses(ctx context.Context, before map[string]any) {
+	s.t.Helper()
+	for path, shown := range before {
+		for _, difference := range missing(path, shown, s.responses(ctx, path)[path]) {
+			s.t.Error(difference)
+		}
+	}
 }
 
 // shown returns the API's responses about the stored data, by path.
@@ -125,13 +138,18 @@ func missing(path string, before, now any) (all []string) {
 	return all
 }
 
-// checkAnswers repeats an idempotent request and a webhook, and uses the API key that the release created.
+// checkAnswers repeats an idempotent request and a webhook.
 func (s *fixture) checkAnswers(ctx context.Context) {
 	s.t.Helper()
 	if answer, replayed := s.pause(ctx); answer != s.paused || !replayed {
 		s.t.Errorf("pausing again returned %s, replayed: %t; want %s", answer, replayed, s.paused)
 	}
 	s.webhook(ctx, true)
+}
+
+// checkKey uses the API key that the release created.
+func (s *fixture) checkKey(ctx context.Context) {
+	s.t.Helper()
 	team := nodeproc.NewClient(s.URL(), s.key)
 	defer team.Close()
 	if _, err := team.Send(ctx, http.MethodGet, "/api/channels/told:c1/history", nil); err != nil {
@@ -170,7 +188,6 @@ func (s *fixture) checkWaiting(ctx context.Context) {
 			s.t.Errorf("the pending deliveries arrived as %q", got)
 		}
 	}
-	s.synced(ctx, "night-2", `"pending":0,"created":1`)
 }
 
 // checkDead replays the dead letter.

@@ -11,12 +11,15 @@ import (
 
 // excludedTests returns the release's tests that the current program need not pass.
 func excludedTests(r *release) []string {
+	if r == latestRelease {
+		return nil
+	}
 	excluded := []string{
 		"TestAdminPage", "TestClusterPage", // They find elements by their labels, which are text for people.
 		"TestRollingUpgrade", // It needs the repository. This package has its own.
 		"TestEventLogFull",   // It expects a log of delivered events to reject new ones, which was a bug.
 	}
-	if r == latestRelease || r == thirdRelease {
+	if r == fourthRelease || r == thirdRelease {
 		// They fill in the form that the editor has replaced, or expect a wedding only once on the planner's list.
 		excluded = append(excluded, "TestFirstDayInTheBrowser", "TestDateChangeIsConfirmedInTheBrowser")
 	}
@@ -74,9 +77,10 @@ func init() {
 `
 
 // TestReleasedSuites runs the releases' own tests against the current program: the end-to-end tests, the commands in
-// their documents, and the search for leaked secrets. It also runs the rolling upgrades from the second and third releases.
+// their documents, and the search for leaked secrets. It also runs the rolling upgrades from the older releases.
 func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keeps the machine busy.
-	for _, r := range []*release{secondRelease, thirdRelease} {
+	needOlderReleases(t)
+	for _, r := range []*release{secondRelease, thirdRelease, fourthRelease} {
 		t.Run(r.name()+"/rolling upgrade", func(t *testing.T) { testRollingUpgrade(t, r) })
 	}
 	path := os.Getenv("PATH")
@@ -112,6 +116,9 @@ func prepareSuites(t *testing.T, r *release) {
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
 	switch r {
 	case latestRelease:
+		linkServers(t, r)
+		return
+	case fourthRelease:
 		return
 	case thirdRelease:
 		prepareThirdRelease(t)
@@ -124,12 +131,24 @@ func prepareSuites(t *testing.T, r *release) {
 	applyPatches(t, r, sentencePatches)
 }
 
+// linkServers lets a release's tests find the servers that "make deps" has unpacked.
+func linkServers(t *testing.T, r *release) {
+	t.Helper()
+	tools, err := filepath.Abs(filepath.Join(root, ".tools"))
+	if err == nil {
+		err = os.Symlink(tools, filepath.Join(r.source, ".tools"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // prepareThirdRelease allows for what the following release changed: the wording of a remedy, and the position of two
 // buttons. It also installs the database of the release's outbox example, which the current tests do not use.
 func prepareThirdRelease(t *testing.T) {
 	t.Helper()
 	applyPatches(t, thirdRelease, []patch{{"cluster/journal/errors.go", `, or start with an empty store`, ``}})
-	replaceFiles(t, thirdRelease, latestRelease.commit, "loadtest/js/admin/weddings.mjs")
+	replaceFiles(t, thirdRelease, fourthRelease.commit, "loadtest/js/admin/weddings.mjs")
 	dir := filepath.Join(thirdRelease.source, "loadtest") // js/node_modules is a link to the current tests' modules
 	if _, err := command(dir, nil, "npm", "install", "--prefix", ".", "--ignore-scripts", "@electric-sql/pglite@0.6.4"); err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ func TestReleasedNamesRemain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			now := list(t, current, root)
-			for _, r := range releases {
+			for _, r := range builtReleases() {
 				before := list(t, r.program, r.source)
 				if len(before) < 50 {
 					t.Fatalf("found only %d names in %s", len(before), r.name())

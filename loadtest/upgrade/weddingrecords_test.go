@@ -20,6 +20,7 @@ import (
 // TestWeddingsOutliveTheUpgrade checks that the weddings, answers, links and timers of the third release work in the
 // current program.
 func TestWeddingsOutliveTheUpgrade(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
@@ -49,11 +50,7 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.ready(ctx)
 	s.await(ctx, "/api/weddings/quinta/remarks", "Três andares", "on tour", "by phone")
 	s.call(ctx, http.MethodPost, "/api/weddings/quinta/remarks/read", `{"upTo":3}`) // rows with unread remarks come first
-	for path, shown := range before {
-		for _, difference := range missing(path, shown, s.responses(ctx, path)[path]) {
-			t.Error(difference)
-		}
-	}
+	s.checkResponses(ctx, before)
 	if page := s.fetch(ctx, http.DefaultClient, http.MethodGet, links["baker"], nil); !strings.Contains(page, "Quinta") {
 		t.Errorf("the baker's link shows %s", page)
 	}
