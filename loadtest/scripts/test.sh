@@ -8,6 +8,7 @@ target=$1
 shift
 extra_flags=("$@")
 export WEDSYNC_BINARY=${WEDSYNC_BINARY:-$PWD/bin/wedsync} # the program that end-to-end tests start
+export GOGC=${GOGC:-400}                                  # tests have small heaps, which would be collected very often
 
 slow='^Test(Cluster|Crash|Long)'
 mutants='FindsMutations$'
