@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -38,6 +39,9 @@ func (c *Composer) gatherNotices(ctx context.Context, m *draft, letters letterSo
 			continue
 		case !Reaches(m.entry, l.Owner):
 			return &origin.RefusalError{Reason: event.ReasonOther, Detail: "the integration is disabled or no longer belongs to the participant"}
+		case l.FormerAddress: // it may be a stranger's, who must not get a new link
+			m.Told.Covered = slices.Clone(d.Contents)
+			return admission.ErrSuperseded
 		}
 		m.sections = append(m.sections, &section{content: content, letter: l, parts: []part{c.noticePart(m, l)}})
 	}

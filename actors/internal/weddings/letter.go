@@ -22,6 +22,8 @@ type Letter struct {
 	Owner     wedding.Owner `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
 	Channels  []string      `json:"channels,omitempty"` // those whose mappings may apply to it
 
+	// FormerAddress is set if it has a token, but goes to an address that has since been corrected or removed.
+	FormerAddress bool `json:"formerAddress,omitempty"`
 	// Drafted is set if it was written from the stored record. Its wedding may then learn only the facts in the delivery's content.
 	Drafted bool `json:"-"`
 }
@@ -115,7 +117,24 @@ func (s *Service) envelop(w *wedding.Wedding, text *wedding.Letter, to []wedding
 		l.Channels = collect.AppendNew(l.Channels, role.ChannelsOrDefault()...)
 	}
 	l.Channels = append(l.Channels, w.Channels...)
+	l.FormerAddress = l.Token != "" && !s.inUse(to[0], l.Channels)
 	return l
+}
+
+// inUse reports whether an address is in its integration's settings, or in a mapping for one of the channels.
+func (s *Service) inUse(a wedding.Address, channels []string) bool {
+	if a.To == "" || slices.Contains(s.addresses(&event.Delivery{Integration: a.Integration}), a) {
+		return true
+	}
+	dir := s.directory()
+	for _, channel := range channels {
+		for _, match := range dir.matchesOn(channel) {
+			if match.Entry.Integration.ID == a.Integration && match.Recipient == a.To {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // tokenFor returns the token for a message, or "" if an answer could not be attributed to one person.

@@ -114,6 +114,47 @@ func TestAWaitingMailBringsTheWrongMailboxNoNewLink(t *testing.T) {
 	a.wantLinks(rosaPhone, http.StatusOK, "w1")
 }
 
+func TestWaitingIntroductionsGoOnlyToTheCorrectedAddress(t *testing.T) {
+	t.Parallel()
+	const wrong, right = "tnets@hire.test", "tents@hire.test"
+	for name, c := range map[string]struct {
+		ids    []string
+		outage bool
+	}{
+		"retried":          {ids: []string{"oak", "elm"}, outage: true},
+		"held for a batch": {ids: strings.Fields("oak elm ash yew fir box bay fig")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := openStudioWithLinks(t)
+			if c.outage {
+				a.sims.Email.Faults().Add(vendors.Fault{Status: 421})
+			}
+			for i, id := range c.ids {
+				a.call("PATCH /api/weddings/"+id, `{"couple":%q,"start":%q}`, id, a.day(60+7*i))
+				a.call("PUT /api/weddings/"+id+"/participants/tents", `{"email":%q}`, wrong)
+				a.advanceTo(a.now().Add(time.Second))
+			}
+			a.advanceTo(a.now().Add(3 * time.Second))
+			before := len(a.mailsTo(wrong))
+			if !c.outage && before >= len(c.ids) {
+				t.Fatal("no introduction is waiting")
+			}
+
+			a.call("PUT /api/weddings/oak/recipients/tents/address", `{"address":%q}`, right)
+			a.sims.Email.Faults().Clear()
+			a.advanceTo(a.now().Add(time.Hour))
+			if late := len(a.mailsTo(wrong)) - before; late > 0 {
+				t.Errorf("the wrong mailbox got %d mails after the correction", late)
+			}
+			a.wantLinks(right, http.StatusOK, c.ids...)
+			for _, id := range c.ids {
+				a.awaitResponse("/api/weddings/"+id+"/recipients", `"state":"delivered"`)
+			}
+		})
+	}
+}
+
 func TestACorrectionRevokesALinkThatMailboxesShare(t *testing.T) {
 	t.Parallel()
 	const wrong, right = "mxa@florist.test", "max@florist.test"
