@@ -46,11 +46,14 @@ func (a *API) asCoupleID(key, couple string, found *wedding.Wedding) string {
 	return key
 }
 
-// areStrangers reports whether a couple has no name in common with a wedding's couple. It returns false if either has no names.
+// areStrangers reports whether a couple and a wedding's couple each have a name that the other lacks.
 func areStrangers(couple string, w *wedding.Wedding) bool {
 	given, stored := namesIn(couple), namesIn(w.Entry().Couple)
-	shared := slices.ContainsFunc(given, func(name string) bool { return slices.Contains(stored, name) })
-	return len(given) > 0 && len(stored) > 0 && !shared
+	return !includesAll(given, stored) && !includesAll(stored, given)
+}
+
+func includesAll(names, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(name string) bool { return !slices.Contains(names, name) })
 }
 
 // resolveKey makes m.Wedding lead to the wedding with that key, and to no other.

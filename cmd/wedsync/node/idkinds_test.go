@@ -18,15 +18,10 @@ func (a agency) writeRow(key, operation, id, fields string, args ...any) {
 	a.t.Helper()
 	w := api.Write{Operation: operation, ID: id}
 	a.must(json.Unmarshal(fmt.Appendf(nil, "{"+fields+"}", args...), &w.Fields))
-	result := make(chan error, 1)
-	go func() {
+	a.Do(func() {
 		refusals, err := a.Mirror(a.t.Context(), api.Writes{Wedding: key, List: []api.Write{w}})
-		result <- errors.Join(append(refusals, err)...)
-	}()
-	for len(result) == 0 { // a deletion waits for jobs, which run only while the node settles
-		a.advanceTo(a.now())
-	}
-	a.must(<-result)
+		a.must(errors.Join(append(refusals, err)...))
+	})
 	a.flush()
 }
 
@@ -68,7 +63,7 @@ func TestATablesKeyMeansItsWedding(t *testing.T) {
 			}
 			a.writeRow(others, "set_participant", "harp", `"email":"harp@music.test"`)
 
-			a.writeRow(c.key, "set_wedding", "", `"couple":"Yuna & Pavel","place":"Pier","start":%q`, a.day(70))
+			a.writeRow(c.key, "set_wedding", "", `"couple":"Yuna & Tariq","place":"Pier","start":%q`, a.day(70))
 			a.writeRow(c.key, "set_participant", "cars", `"email":"cars@hire.test"`)
 			a.writeRow(c.key, "set_wedding", "", `"place":"Lighthouse"`)
 			a.awaitMail("cars@hire.test", "Lighthouse")
@@ -98,7 +93,7 @@ func TestATableMayShareItsKeysWithCouples(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	a.announceCouple("31", "", "Imke & Tariq")
-	a.writeRow("31", "set_wedding", "", `"couple":"Tariq and Imke","place":"Pier"`)
+	a.writeRow("31", "set_wedding", "", `"couple":"Tariq Aziz and Imke","place":"Pier"`)
 	a.writeRow("32", "set_participant", "cars", "")
 	a.announceCouple("32", "", "Yuna & Pavel")
 	a.wantPlaces(map[string]string{"couple:31": "Pier", "wedding:32": "Granary"})
