@@ -14,3 +14,6 @@ mappings:
   - id: facts
     pattern: couple:updates:*
     targets: [{integration: product}]
+  - id: facts-by-wedding
+    pattern: wedding:updates:*
+    targets: [{integration: product}]

@@ -16,7 +16,8 @@ const saveFacts = `
 
 const unsentChanges = `SELECT FROM wedsync.outbox WHERE error IS NULL AND event ->> 'wedding' = $1 LIMIT 1`
 
-const coupleChannel = 'couple:updates:'
+// A wedding whose number is another wedding's couple's has a channel of the second kind.
+const factsChannel = /^(couple|wedding):updates:/
 
 /**
  * Handles a webhook from wedsync, and returns the HTTP status. If it throws, respond with 500, and wedsync retries.
@@ -40,8 +41,8 @@ export async function handleWebhook(db, wedsync, secret, body, headers) {
   if (channel.startsWith('wedsync:planner:') && type === 'wedding.participant_changed') {
     await db.query(saveAnswer, [data.weddingId, data.participant, data.state, data.need, data.unread, data.comment, data.sequence])
   }
-  if (channel.startsWith(coupleChannel) && changedBy !== 'outbox') {
-    return copyFacts(db, wedsync, weddingId ?? channel.slice(coupleChannel.length))
+  if (factsChannel.test(channel) && changedBy !== 'outbox') {
+    return copyFacts(db, wedsync, weddingId ?? channel.replace(factsChannel, ''))
   }
   return 204
 }

@@ -72,5 +72,8 @@ func TestFactsComeBackWithoutAnEcho(t *testing.T) {
 		must.Do(s.db.Exec(ctx, pgtest.ServerPort, "UPDATE weddings SET status = 'planned', venue = 'Pier' WHERE id = 'w1'"))
 		edit("couple", "Amélie & Jo", "Pier, 00:00, planned") // usually before the node has read that row
 		s.awaitAgreement(t)
+
+		deliver(s.api, "wedding:updates:w1", `{"type":"timeline.updated","weddingId":"w1","payload":{"venue":"Jetty"}}`)
+		testkit.EventuallyEqual(t, "a change on the wedding's own channel", "Jetty, 00:00, planned", row)
 	})
 }
