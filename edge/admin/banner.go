@@ -87,7 +87,7 @@ func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	case i.Kind == alerts.Jobs:
 		return jobsURL, "Show jobs"
 	case i.Kind == alerts.Loop:
-		return weddingsPath, "Show weddings"
+		return address(home, map[string]string{"vendor": "webhook"}), "Show webhooks"
 	case slices.Contains([]alerts.Kind{alerts.LogDown, alerts.NodeDown, alerts.Full, alerts.Unapplied, alerts.Outbox}, i.Kind):
 		return clusterPath, "Show nodes"
 	case i.Kind == alerts.Refused:
