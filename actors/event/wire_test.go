@@ -123,14 +123,14 @@ const (
 	eventJSON = `{"v":1,"id":"ev1","channel":"supplier:dashboard:42","type":"timeline.updated",` +
 		`"payload":{"coupleId":"7"},"occurredAt":"2026-06-20T12:59:59.123456789Z","acceptedAt":"2026-06-20T13:00:00.123456789Z",` +
 		`"source":"client:anna","client":"5e1d","correlationId":"c1","traceparent":"00-a-b-01","weddingId":"7",` +
-		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true}},"sender":"s1","copies":2,"undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true}}`
+		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox"}},"sender":"s1","copies":2,"undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox"}}`
 	deliveryJSON = `{"v":1,"id":"dlv_1","eventId":"ev1","eventSeq":99,"eventType":"timeline.updated",` +
 		`"channel":"supplier:dashboard:42","integration":"studiocloud-42","vendor":"studiocloud","category":"photography-crm",` +
 		`"weddingId":"7","agency":"rose","correlationId":"c1","traceparent":"00-a-b-01","recipient":"+33612345678","vars":{"supplierId":"42"},"acceptedAt":"2026-06-20T13:00:00.123456789Z",` +
 		`"routedAt":"2026-06-20T13:00:00.125456789Z","notBefore":"2026-06-20T14:00:00.123456789Z",` +
 		`"quiet":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"critical":true,"replay":1,"run":"r1","died":"2026-06-20T13:00:00.123456789Z","queued":12,"digest":[98,99],"window":"1m0s","profile":"a.b","failed":{"code":"131000","detail":"d","times":1},"unencoded":true,"sequenced":true,` +
 		`"contents":[{"wedding":"w7","events":[99],"facts":[{"n":"guestCount","v":"80","s":"10.2.2r"}],"keep":true}],` +
-		`"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true}},"author":"a1","paced":true,"news":` + newsJSON + `,"body":{"client_id":"7"}}`
+		`"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true,"together":true,"items":{"delay":""},"derived":true,"person":"p1","relay":` + relayJSON + `,"confirm":{"people":["p2"]},"covering":true,"silent":true,"changedBy":"outbox"}},"author":"a1","paced":true,"news":` + newsJSON + `,"body":{"client_id":"7"}}`
 	attemptJSON = `{"number":1,"startedAt":"2026-06-20T13:00:00.125456789Z","duration":"1.5ms","status":503,` +
 		`"verdict":"retry","reason":"throttled","detail":"busy","probe":true}`
 	deliveryRecordJSON = `{"id":"dlv_1","replay":1,"eventId":"ev1","eventType":"timeline.updated",` +
@@ -304,7 +304,7 @@ func TestRecordOf(t *testing.T) {
 
 func sampleOrigin() *event.Origin {
 	return &event.Origin{Source: "api", Author: map[string]string{"coupleId": "c7"}, AcceptedAt: time.Date(2026, 6, 20, 12, 0, 0, 0, time.UTC), Intent: &event.Intent{
-		Wedding: "wedding:7", Repeats: map[string]event.Stamp{"start": {At: 36, Accepted: 38, Seq: 9}}, Proposes: map[string]string{"place": "Barn"}, Approved: true, Combine: true, Together: true, Covering: true, Silent: true, Items: map[string]string{"delay": ""}, Derived: true, Person: "p1",
+		Wedding: "wedding:7", Repeats: map[string]event.Stamp{"start": {At: 36, Accepted: 38, Seq: 9}}, Proposes: map[string]string{"place": "Barn"}, Approved: true, Combine: true, Together: true, Covering: true, Silent: true, ChangedBy: "outbox", Items: map[string]string{"delay": ""}, Derived: true, Person: "p1",
 		Relay:   &event.Relay{Causes: sampleNews().Causes, Integration: "mail-42", Delivery: "dlv_2"},
 		Confirm: &event.Audience{People: []string{"p2"}},
 	}}
