@@ -39,6 +39,7 @@ const couplePage = `<!doctype html>
 
 // TestLongACommitReachesABrowserAndGoogleCalendar changes a row of the product's own table, which has the example trigger.
 func TestLongACommitReachesABrowserAndGoogleCalendar(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	db := startOutbox(t)
 	must := func(err error) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // newBackend starts an application that accepts one session cookie, and one invitation to a further channel.
@@ -66,6 +67,7 @@ func TestApplicationAuthorizesClients(t *testing.T) {
 
 // A page of another origin signs in by cookie or by the SDK's headers option.
 func TestLongSignInOnEveryTransport(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	app := newBackend(t)
 	page := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<!doctype html>") }))

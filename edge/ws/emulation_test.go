@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // startProxy starts a proxy that blocks WebSockets. It sends streams to one node and client messages to another.
@@ -53,6 +54,7 @@ func TestSDKWithoutWebSocket(t *testing.T) {
 }
 
 func TestLongBrowserWithoutWebSocket(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	for transport, path := range map[string]string{"http_stream": ws.PathTwoWayStream, "sse": ws.PathTwoWaySSE} {
 		t.Run(transport, func(t *testing.T) {

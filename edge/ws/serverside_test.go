@@ -10,6 +10,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // plannerToken covers all couples, and subscribes to the latest event and the later events of some channels.
@@ -33,6 +34,7 @@ func TestSDKFollowsTheSubsOfARenewedToken(t *testing.T) {
 }
 
 func TestLongBrowserFollowsTheSubsOfARenewedToken(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	testRenewedSubs(t, "sse")
 }

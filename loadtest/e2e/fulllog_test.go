@@ -144,6 +144,7 @@ func TestMailboxesFull(t *testing.T) {
 // TestLongRecordLogFull runs a node without ClickHouse, and sends several times as many deliveries as its record
 // stream can store. The node must drop the oldest records and nothing else.
 func TestLongRecordLogFull(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
 	// The other streams share what these limits leave of log.maxStore, which gives records half a MiB.

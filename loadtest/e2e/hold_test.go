@@ -76,6 +76,7 @@ func (l *externalLog) delayHolds(ctx context.Context) (awaitWrite, release func(
 // TestLongHeldDeliveryIsNotOvertaken routes other channels' events while a hold is being written, so that the
 // node sees a log in which nothing is held. The next event of the held lane must still wait.
 func TestLongHeldDeliveryIsNotOvertaken(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	log, crm := newExternalLog(t), newSink(t, "crm")
@@ -117,6 +118,7 @@ func TestLongHeldDeliveryIsNotOvertaken(t *testing.T) {
 // TestLongHoldAffectsOnlyItsLane checks that a held delivery does not send other channels' deliveries through the
 // work queue, whether they go to the same integration or to another.
 func TestLongHoldAffectsOnlyItsLane(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	log, crm, venue := newExternalLog(t), newSink(t, "crm"), newSink(t, "venue")

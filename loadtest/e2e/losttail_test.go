@@ -14,6 +14,7 @@ import (
 // TestLongNewEventsArriveAfterALostTail simulates a power cut in which some streams lose their last writes and
 // the others do not. New events can then get the sequences of lost events, and must still be delivered.
 func TestLongNewEventsArriveAfterALostTail(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	const lastKept, lastLost, last = 3, 8, 20 // event numbers
 	for name, c := range map[string]struct {

@@ -6,11 +6,14 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // TestLongRepeatsAreASuffix gives a node the log that it finds after a slow takeover: a lane's events are not
 // marked as routed, and only the last one has a recent record. The node may repeat any suffix of the lane.
 func TestLongRepeatsAreASuffix(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	const unrecorded = 8

@@ -24,6 +24,7 @@ func awaitInFlight(ctx context.Context, t *testing.T, node *testNode, s *sink, c
 // TestLongShutdownUnderLoad repeatedly shuts the node down while calls are in flight. Those calls must finish and
 // must not be repeated, and the restarted node must send all other deliveries.
 func TestLongShutdownUnderLoad(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "shutdown=45s")

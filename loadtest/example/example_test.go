@@ -100,6 +100,7 @@ func (b *browser) do(verb, text string) {
 }
 
 func TestLongTheExampleAsDocumented(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	play(t, func(s *stack) {
 		awaitAnswers := func(want string) {
