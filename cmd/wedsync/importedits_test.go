@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	server "github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // exported is the rows of one wedding in an export, below its header.
@@ -96,7 +97,8 @@ func answerFor(q server.ImportQuestion, value string) string {
 	return q.Choices[0].Value
 }
 
-func TestAnyEditOfAnExportIsAppliedOrAskedAbout(t *testing.T) {
+func TestLongAnyEditOfAnExportIsAppliedOrAskedAbout(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	o := newWeddingOffice(t)
 	o.withMail()

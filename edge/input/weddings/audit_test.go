@@ -15,10 +15,12 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/wedsync/wedsync/edge/input/weddings"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A word that is added to any cell is imported or reported, whatever the layout. Otherwise its row or its column is.
-func TestNoWordIsDroppedSilently(t *testing.T) {
+func TestLongNoWordIsDroppedSilently(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	const word = "Zorblax"
 	random := rand.New(rand.NewPCG(1, 2))
@@ -55,7 +57,8 @@ func TestNoWordIsDroppedSilently(t *testing.T) {
 }
 
 // A row with a single text is a heading, a remark or a wedding. Whichever it is, and even if it looks like a placeholder, it is shown.
-func TestNoRowIsDroppedSilently(t *testing.T) {
+func TestLongNoRowIsDroppedSilently(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(3, 4))
 	o := untidy
