@@ -295,7 +295,7 @@ func serveOutboxNode(t *testing.T, c node.Config, db *postgres) *childNode {
 
 func TestCrashOfEitherSideOfTheOutbox(t *testing.T) {
 	t.Parallel()
-	db, cfg := startOutbox(t), testConfig(t, postgresTime)
+	db, cfg := startOutbox(t), testConfig(t, postgresTime, defaultShards)
 	product, child := startCounters(t, db), serveOutboxNode(t, cfg, db)
 	for range 3 {
 		product.waitPublishing()
