@@ -98,8 +98,7 @@ func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	inOrder(t, s.wait(t, 10))
 }
 
-func TestGracefulStopSendsNoDuplicates(t *testing.T) {
-	t.Parallel()
+func TestGracefulStopSendsNoDuplicates(t *testing.T) { //nolint:paralleltest // A handover may repeat what it cannot store within 5 s.
 	testkit.Integration(t) // too slow for -short
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
