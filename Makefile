@@ -109,7 +109,7 @@ api-check: deps-go $(APIDIFF) ## Compare the exported Go names with those of the
 
 package-test: ## Run the ordinary tests of every package
 slow-test: deps-slow ## Run the tests whose names begin with TestCluster, TestCrash or TestLong
-race: deps-race ## Run the concurrent packages' tests with the race detector
+race: deps-race ## Run the concurrent packages' short tests with the race detector
 race-nodes: deps-race ## Run a whole node and a cluster with the race detector
 race-all: deps-race deps-slow ## Run all tests with the race detector
 upgrade: ## Upgrade from the latest release, and open the archived data of every release

@@ -13,7 +13,7 @@ export GOGC=${GOGC:-400}                                  # tests have small hea
 slow='^Test(Cluster|Crash|Long)'
 mutants='FindsMutations$'
 
-# The race detector runs on these packages' ordinary tests,
+# The race detector runs on these packages' short tests,
 concurrent=(
 	./actors ./actors/delivery ./actors/internal/{exchange,observer,tree/...} ./actors/registry
 	./analytics/{alerts,live,recording} ./cluster/... ./edge ./edge/{access,api,audit,ingest,portal,webhook,ws}
@@ -70,7 +70,7 @@ run_target() {
 		;;
 	race)
 		use_memory
-		CGO_ENABLED=1 go_test "${concurrent[*]}" . "$slow" -race -shuffle=on -p 3 -timeout=30m
+		CGO_ENABLED=1 go_test "${concurrent[*]}" . "$slow" -race -short -shuffle=on -p 3 -timeout=30m
 		;;
 	race-nodes)
 		use_memory
