@@ -28,7 +28,7 @@ archives:
     builds_info: { owner: root, group: root, mode: 0755, mtime: '{{ .CommitDate }}' }
     files:
       - { src: '{LICENSE,README.md,SECURITY.md}', info: &file { owner: root, group: root, mode: 0644, mtime: '{{ .CommitDate }}' } }
-      - { src: '{{ .Env.WORK }}/docs', dst: docs, info: *file }
+      - { src: '{{ .Env.DOCS }}', dst: docs, info: *file }
       - { src: cmd/wedsync/wedsync.example.yaml, strip_parent: true, info: *file }
 
 nfpms:
@@ -53,7 +53,7 @@ nfpms:
       - { src: cmd/wedsync/completion/wedsync.fish, dst: /usr/share/fish/vendor_completions.d/wedsync.fish, file_info: *plain }
       - { src: LICENSE, dst: /usr/share/doc/wedsync/copyright, file_info: *plain }
       - { src: cmd/wedsync/wedsync.example.yaml, dst: /usr/share/doc/wedsync/wedsync.example.yaml, file_info: *plain }
-      - { src: '{{ .Env.WORK }}/docs', dst: /usr/share/doc/wedsync/docs, type: tree }
+      - { src: '{{ .Env.DOCS }}', dst: /usr/share/doc/wedsync/docs, type: tree }
     scripts:
       postinstall: deploy/package/postinstall.sh
       preremove: deploy/package/preremove.sh

@@ -10,6 +10,7 @@
 #   VERSION     for example v1.2.3-rc.1; defaults to the version in the source
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+repository=$PWD
 : "${DIST:=dist}" "${GORELEASER:=goreleaser}" "${REGCTL:=regctl}" "${VERSION:=}"
 : "${PLATFORMS:=linux/amd64 linux/arm64 darwin/amd64 darwin/arm64}"
 
@@ -88,13 +89,15 @@ sbom() { # program, file
 rm -rf "$DIST"
 mkdir -p "$DIST"
 WORK=$(mktemp -d)
-export WORK
-trap 'rm -rf "$WORK"' EXIT
+mkdir -p bin
+DOCS=$(mktemp -d bin/docs.XXXXXX) # goreleaser's archives accept only relative paths
+export WORK DOCS
+trap 'rm -rf "$WORK" "$repository/$DOCS"' EXIT
 
 go run -trimpath -buildvcs=false ./cmd/wedsync man "$WORK/man"
-copy_tracked docs "$WORK/docs"
-chmod -R u=rwX,go=rX "$WORK/docs" "$WORK/man"
-find "$WORK/docs" "$WORK/man" -exec touch -d "$COMMITTED" {} +
+copy_tracked docs "$DOCS"
+chmod -R u=rwX,go=rX "$DOCS" "$WORK/man"
+find "$DOCS" "$WORK/man" -exec touch -d "$COMMITTED" {} +
 programs
 mv bin/goreleaser/*.{tar.gz,deb,rpm} "$DIST"
 
