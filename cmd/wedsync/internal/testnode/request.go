@@ -59,7 +59,7 @@ type settlingTransport struct{ node *Node }
 func (s settlingTransport) RoundTrip(req *http.Request) (res *http.Response, err error) {
 	var body []byte
 	s.node.Do(func() {
-		res, err = http.DefaultTransport.RoundTrip(req)
+		res, err = http.DefaultTransport.RoundTrip(req) //nolint:bodyclose // It is closed below.
 		if err == nil {
 			body, err = io.ReadAll(res.Body)
 			err = errors.Join(err, res.Body.Close())

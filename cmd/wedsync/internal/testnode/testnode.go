@@ -6,7 +6,7 @@ package testnode
 
 import (
 	"sync"
-	"testing"
+	"testing" //nolint:depguard // Only tests import this package.
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/clock"
