@@ -83,6 +83,7 @@ type Journal struct {
 
 	republishing   republishing
 	listEvery      time.Duration
+	isUpgraded     atomic.Bool // see upgraded
 	undecodable    atomic.Uint64
 	recorded       signal.Signal // this node has stored a record
 	failed         atomic.Bool   // this node's replica has failed; clusters only
@@ -124,6 +125,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.ensureAssets(ctx, size)
 	}
 	if err == nil {
+		j.isUpgraded.Store(true)
 		err = j.adoptShardCount()
 	}
 	if err == nil {

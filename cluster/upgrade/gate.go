@@ -22,9 +22,10 @@ const (
 	Earliest                   // 6fb8f1f3 or earlier
 	After6fb8f1f3              // has contacts, run sheets, remarks, agencies and people
 	After84fabde1              // announces its level
+	After7d8ab4b2              // reads format 2 of the log
 
 	// Current is the level of this program.
-	Current = After84fabde1
+	Current = After7d8ab4b2
 )
 
 // Node is a running node.

@@ -23,6 +23,8 @@ fi
 
 # An alias of a moved type is compatible, although apidiff reports it. movedtypes checks such types instead.
 report=$("$apidiff" -m -incompatible "$released_api" "$module" 2> >(grep -v '^Ignoring internal package' >&2))
+# upgrade.Current is defined as the level of the program, so its value rises with each new level.
+report=$(sed '\|^- \./cluster/upgrade\.Current: value changed from [0-9]* to [0-9]*$|d' <<<"$report")
 broken=$(go run ./loadtest/internal/movedtypes "$module" "$source" <<<"$report")
 [ -z "$broken" ] || fail "these changes break the Go API of $release:" "$broken"
 
