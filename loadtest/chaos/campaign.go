@@ -88,12 +88,14 @@ func (s *stage) round(what string, broken func()) {
 	s.results = append(s.results, r)
 	defer r.load.close()
 	r.load.listen()
+	earlier := len(s.windows)
 	r.load.publishDuring(func() {
 		s.Sleep(time.Duration(2000+s.rng.IntN(2000)) * time.Millisecond)
 		broken()
 		s.Sleep(6 * time.Second)
 	})
 	r.load.settle()
+	r.faults = s.windows[earlier:]
 	r.whole = true
 }
 
@@ -115,6 +117,8 @@ func (s *stage) judge(finished bool) (err error) {
 		if r.whole {
 			r.history.Lenient = s.lenient
 			r.Report = checker.Check(r.history)
+			r.Waits = waitMeter{history: r.history, faults: r.faults, nodeOf: r.load.nodeOf, nodes: s.size()}.longest()
+			r.Limited = s.limitsWaits(r.faults)
 		}
 	}
 	return err

@@ -19,6 +19,7 @@ type fault struct {
 	serving  bool
 	frozen   bool
 	unsynced bool
+	oneNode  bool // one node fails, leaves or joins, so waitLimit applies
 }
 
 // faultFunc fails through package must if it cannot inject or repair its fault.
@@ -32,15 +33,15 @@ func (s *stage) seconds(least, most int) time.Duration {
 // faults apply to three core nodes. The other topologies start from this list.
 var faults = []fault{
 	{name: "none", run: nothing},
-	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} })},
-	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} })},
-	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} })},
+	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} }), oneNode: true},
+	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} }), oneNode: true},
+	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} }), oneNode: true},
 	{name: "kill all", run: killNodes(roles.all)},
-	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} })},
+	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} }), oneNode: true},
 	{name: "power cut all", run: cutPower(roles.all)},
-	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true},
-	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true},
-	{name: "cut off one", run: cutOffOne},
+	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true, oneNode: true},
+	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true, oneNode: true},
+	{name: "cut off one", run: cutOffOne, oneNode: true},
 	{name: "cut one way", run: cutOneWay},
 	{name: "lose 30 %", run: dropPackets},
 	{name: "cut a route", run: cutRoute, serving: true},
@@ -48,13 +49,13 @@ var faults = []fault{
 	{name: "delay 200 ms", run: delayLog, serving: true},
 	{name: "slow disk", run: slowDisk, serving: true},
 	{name: "full disk", run: fillDisk},
-	{name: "empty disk", run: emptyDisk},
+	{name: "empty disk", run: emptyDisk, oneNode: true},
 	{name: "full queue", run: fillQueue},
 	{name: "ClickHouse away", run: killDatabase},
 	{name: jumpClock, run: jumpNodeClock},
 	{name: "upgrade", run: upgrade, inOrder: true},
-	{name: "join", run: joinAndLeave},
-	{name: "drain one", run: drainOne, inOrder: true},
+	{name: "join", run: joinAndLeave, oneNode: true},
+	{name: "drain one", run: drainOne, inOrder: true, oneNode: true},
 	{name: "roll all", run: rollAll, inOrder: true},
 }
 

@@ -28,7 +28,8 @@ type load struct {
 	s        *stage
 	round    string
 	clients  []*wsclient.Client
-	watchers []string // the names of the clients
+	watchers []string          // the names of the clients
+	nodeOf   map[string]string // the node of each client, by its name
 	logs     map[string][]checker.Entry
 
 	mu        sync.Mutex
@@ -42,11 +43,13 @@ func (l *load) channel(i int) string { return channelName(l.round, i) }
 
 // listen subscribes on every node to every channel.
 func (l *load) listen() {
+	l.nodeOf = map[string]string{}
 	for i := range l.s.size() {
 		for k := range subscribers {
 			who := fmt.Sprintf("subscriber %d of %s", k+1, nodeName(i))
 			c := must.Get(wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(l.s.Ctx))
 			l.clients, l.watchers = append(l.clients, c), append(l.watchers, who)
+			l.nodeOf[who] = nodeName(i)
 			for ch := range channels {
 				must.Do(c.Subscribe(l.s.Ctx, wsclient.Subscribe{
 					Channel:     l.channel(ch),
