@@ -21,6 +21,7 @@ type campaign struct {
 	chosen              []fault
 	rounds              int
 	soak                time.Duration
+	pace                time.Duration // between two events of a channel
 	lenient             bool
 	seed                uint64
 	progress            io.Writer

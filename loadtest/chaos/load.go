@@ -16,8 +16,7 @@ import (
 
 const (
 	channels    = 12
-	subscribers = 2 // on each node
-	pace        = 150 * time.Millisecond
+	subscribers = 2               // on each node
 	fewEnough   = 500             // once a history read returns more events than this, later reads start after them
 	settleFor   = 3 * time.Minute // how long accepted events may take to arrive; a fifth retry waits for two
 	quiet       = 3 * time.Second // this long without an arrival means that no more will come
@@ -87,7 +86,7 @@ func (l *load) saw(who string, p wsclient.Publication) {
 // read reads the channels' histories in turn until ctx is done. Failed reads are ignored.
 func (l *load) read(ctx context.Context) {
 	var after [channels]uint64
-	for n := range ticks(ctx, 2*pace) {
+	for n := range ticks(ctx, 2*l.s.pace) {
 		ch := n % channels
 		node := n / channels % l.s.size()
 		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels + planners, After: after[ch], Start: time.Now()}

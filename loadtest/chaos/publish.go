@@ -45,7 +45,7 @@ func (l *load) publishDuring(do func()) {
 	for ch := range l.s.channels() {
 		all.Go(func() {
 			node := ch % l.s.size()
-			for n := range ticks(ctx, pace) {
+			for n := range ticks(ctx, l.s.pace) {
 				op := l.one(ch, n, &node)
 				l.mu.Lock()
 				l.ops = append(l.ops, op)
