@@ -103,7 +103,7 @@ func TestGossipLog(t *testing.T) {
 			t.Fatalf("%d, %v", n, err)
 		}
 	}
-	want := `{"level":"warn","message":"Refuting a suspect message (from: a)"}` + "\n" + `{"level":"error","message":"Conflicting [address]"}` + "\n"
+	want := `{"level":"warn","message":"Refuting a suspect message (from: a)"}` + "\n" + `{"level":"warn","message":"Conflicting [address]"}` + "\n"
 	if out.String() != want {
 		t.Errorf("the log is\n%swant\n%s", out.String(), want)
 	}
