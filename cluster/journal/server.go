@@ -48,6 +48,7 @@ func startServer(cfg Config, d *datadir.Dir) (*server.Server, error) {
 	}
 	auth.Server = srv
 	log := &natsserver.Log{Logger: cfg.Logger.With().Str("component", "log").Logger()}
+	natsserver.WarnIfUnreviewed(log.Logger, server.VERSION)
 	srv.SetLoggerV2(log, false, false, false)
 	srv.Start() // returns when the streams are recovered, or with a fatal message
 	if reason := log.Fatal(); reason != "" || !srv.JetStreamEnabled() || !srv.ReadyForConnections(startTimeout) {

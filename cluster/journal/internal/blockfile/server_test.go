@@ -26,6 +26,8 @@ var reviewed = []struct{ file, name, hash, reliedOn string }{
 	{"filestore.go", "fileStore.removeMsgBlock", "e3dedd7cf72d035a", "revisions and lastseq: an emptied block is deleted, and its tombstones are kept"},
 	{"filestore.go", "msgBlock.rebuildStateFromBufLocked", "90b1d77a0b0e6622", "lastseq: what is truncated, and which tombstones count"},
 	{"filestore.go", "fileStore.recoverMsgs", "9e5581acf9e97528", "lastseq: how the last sequence is recovered"},
+	{"filestore.go", "fileStore.syncBlocks", "dcf4826e9c6f81ae", "disksync and revisions: the periodic sync never compacts the highest block"},
+	{"filestore.go", "fileStore.removeMsgFromBlock", "e1e2a4724f707409", "revisions and lastseq: which removals write a tombstone, and only an erasure overwrites a record"},
 	{"raft.go", "raft.encodeSnapshot", "f10ef9099d167972", "blockfile: the layout of a snapshot"},
 }
 
