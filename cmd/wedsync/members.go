@@ -67,6 +67,9 @@ func (membersRemoveCmd) Help() string {
 must stay up. After the removal, the log is replicated to a core node that has no replica yet, such as a
 replacement node. A cluster of five that is reduced to three keeps three replicas.
 
+If a removed node returns, it is listed as joining, and gets no replica until about five minutes after its
+removal.
+
 Example:
 
     wedsync members remove n3`

@@ -97,6 +97,9 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[Member]]
 		byName[m.Name] = memberOf(m)
 		if m.Roles.Has(cluster.Core) {
 			byName[m.Name].Log = log
+			if err == nil && waitsForLog(m, peers) {
+				byName[m.Name].State = cluster.Joining.String()
+			}
 		}
 	}
 	if self := byName[a.cfg.Node]; self != nil {
@@ -128,6 +131,14 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[Member]]
 		}
 	}
 	return listed(lists.Map(slices.Sorted(maps.Keys(byName)), func(name string) Member { return *byName[name] }), ""), nil
+}
+
+// waitsForLog reports whether a core node is up but does not belong to the log's cluster yet, as after its removal.
+func waitsForLog(m cluster.Member, peers []journal.CoreNode) bool {
+	if m.State != cluster.Up || m.Failed || peers == nil {
+		return false
+	}
+	return !slices.ContainsFunc(peers, func(p journal.CoreNode) bool { return p.Name == m.Name })
 }
 
 func memberOf(m cluster.Member) *Member {

@@ -69,6 +69,7 @@ func TestMembers(t *testing.T) {
 		{Name: "e", Roles: cluster.Edge, State: cluster.Up, Addr: "e:1", Incarnation: 5000},
 		{Name: "f", Roles: cluster.Core, State: cluster.Up, Addr: "f:1", Incarnation: 6000, Failed: true},
 		{Name: "h", Roles: cluster.Core, State: cluster.Up, Addr: "h:1", Incarnation: 7000},
+		{Name: "i", Roles: cluster.Core, State: cluster.Up, Addr: "i:1", Incarnation: 8000}, // has returned after its removal
 	}
 	held := manyHeld{shards: 6, peers: []journal.CoreNode{
 		{Name: "a", Copy: true, Leader: true, Online: true, Current: true},
@@ -94,6 +95,7 @@ func TestMembers(t *testing.T) {
 		"f [core] failed shards [] log none lag 0 version  since 6 at map[gossip:f:1]",
 		"g [core] missing shards [] log offline lag 0 version  since -62135596800 at map[]",
 		"h [core] missing shards " + fmt.Sprint(owned["h"]) + " log offline lag 0 version  since 7 at map[gossip:h:1]",
+		"i [core] joining shards " + fmt.Sprint(owned["i"]) + " log none lag 0 version  since 8 at map[gossip:i:1]",
 	}
 	var got []string
 	for _, m := range into[list[member]](t, n.do(t, "GET", "/api/cluster/members", "")).Items {
@@ -108,7 +110,7 @@ func TestMembers(t *testing.T) {
 	for _, m := range into[list[member]](t, n.do(t, "GET", "/api/cluster/members", "")).Items {
 		got = append(got, m.Name+" "+m.State+" "+m.Log)
 	}
-	if !slices.Equal(got, []string{"a missing offline", "b up unknown", "c joining unknown", "e up none", "f failed unknown", "h up unknown"}) {
+	if !slices.Equal(got, []string{"a missing offline", "b up unknown", "c joining unknown", "e up none", "f failed unknown", "h up unknown", "i up unknown"}) {
 		t.Errorf("while the log does not respond: %s", got)
 	}
 }

@@ -89,10 +89,11 @@ func decodeCores(data []byte) ([]Node, error) {
 	return nodes, nil
 }
 
-// allCores is like ownCores, but includes this node, and marks the nodes that store any stream as Partial.
+// allCores is like ownCores, but includes this node unless it was removed, and marks the nodes that store any stream as
+// Partial.
 func (a *Admin) allCores() []Node {
 	nodes := a.ownCores()
-	if nodes != nil && !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.Node }) {
+	if nodes != nil && !a.removed() && !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.Node }) {
 		nodes = append(nodes, Node{Name: a.Node, Online: true})
 	}
 	if s := a.surveyed.Load(); s != nil {
@@ -111,17 +112,38 @@ func (a *Admin) ownCores() []Node {
 	if err != nil || info.Meta == nil {
 		return nil
 	}
-	routes, err := a.Server.Routez(&server.RoutezOptions{})
-	if err != nil {
-		return nil
-	}
-	connected := map[string]bool{a.Node: true}
-	for _, r := range routes.Routes {
-		connected[r.RemoteName] = true
-	}
+	connected := a.connectedCores()
 	nodes := make([]Node, len(info.Meta.Replicas))
 	for i, r := range info.Meta.Replicas {
 		nodes[i] = Node{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
 	}
 	return nodes
+}
+
+// connectedCores returns the names of this node and of the core nodes to which it has a route.
+func (a *Admin) connectedCores() map[string]bool {
+	connected := map[string]bool{a.Node: true}
+	if routes, err := a.Server.Routez(&server.RoutezOptions{}); err == nil {
+		for _, r := range routes.Routes {
+			connected[r.RemoteName] = true
+		}
+	}
+	return connected
+}
+
+// removed reports whether the meta group is complete without this node. A server never lists itself as a replica.
+func (a *Admin) removed() bool {
+	info, err := a.Server.Jsz(&server.JSzOptions{})
+	return err == nil && info.Meta != nil && len(info.Meta.Replicas) >= info.Meta.Size
+}
+
+// waitingCores returns the connected core nodes that are not among the members, sorted by name.
+func (a *Admin) waitingCores(members []string) (waiting []string) {
+	for name := range a.connectedCores() {
+		if !slices.ContainsFunc(members, func(member string) bool { return peerID(member) == peerID(name) }) {
+			waiting = append(waiting, name)
+		}
+	}
+	slices.Sort(waiting)
+	return waiting
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // A cluster has three or five core nodes, and each of them stores a replica of every stream.
@@ -23,6 +24,7 @@ func ReplicasFor(cores int) int {
 // layout describes where the streams are stored.
 type layout struct {
 	cores   []string    // the members of the log's cluster, sorted
+	waiting []string    // the connected core nodes that are not members yet, sorted
 	streams []placement // the event log is last
 }
 
@@ -74,10 +76,17 @@ func (l layout) describe(fixed int) string {
 	for _, s := range l.streams {
 		needed = max(needed, s.replicas)
 	}
+	var troubles []string
 	if needed > len(l.cores) {
-		return fmt.Sprintf("the log needs %d core nodes for its replicas but has %d; add a core node", needed, len(l.cores))
+		troubles = append(troubles, fmt.Sprintf("the log needs %d core nodes for its replicas but has %d", needed, len(l.cores)))
 	}
-	return ""
+	for _, name := range l.waiting { // the delay is peerRemoveTimeout in nats-server's raft.go
+		troubles = append(troubles, name+" has no replica and waits to join the log, which takes about five minutes after a removal")
+	}
+	if needed > len(l.cores)+len(l.waiting) {
+		troubles = append(troubles, "add a core node")
+	}
+	return strings.Join(troubles, "; ")
 }
 
 // stores reports whether a node is assigned a replica of any stream.

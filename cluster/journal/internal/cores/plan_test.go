@@ -21,6 +21,11 @@ func TestWantedReplicas(t *testing.T) {
 	t.Parallel()
 	copying := layoutOf(5, 5, 5)
 	copying.streams[1].changing = true
+	returned := func(l layout) layout {
+		l.waiting = []string{"n9"}
+		return l
+	}
+	const waits = "n9 has no replica and waits to join the log, which takes about five minutes after a removal"
 	const oneOfTwo = "1 of 2 streams have 5 replicas, so the log cannot survive the loss of two core nodes yet"
 	for name, c := range map[string]struct {
 		layout
@@ -36,6 +41,9 @@ func TestWantedReplicas(t *testing.T) {
 		"five, one removed":         {layoutOf(4, 5, 3), 0, 0, "the log needs 5 core nodes for its replicas but has 4; add a core node"},
 		"five, two removed":         {layoutOf(3, 5, 5), 0, 3, "0 of 2 streams have 3 replicas"},
 		"three, one removed":        {layoutOf(2, 3, 3), 0, 0, "the log needs 3 core nodes for its replicas but has 2; add a core node"},
+		"three, one returned":       {returned(layoutOf(2, 3, 3)), 0, 0, "the log needs 3 core nodes for its replicas but has 2; " + waits},
+		"replaced, then returned":   {returned(layoutOf(3, 3, 3)), 0, 3, waits},
+		"one of two returned":       {returned(layoutOf(3, 5, 5)), 5, 0, "the log needs 5 core nodes for its replicas but has 3; " + waits + "; add a core node"},
 		"three replicas on five":    {layoutOf(5, 3, 3), 3, 3, ""},
 		"five replicas on three":    {layoutOf(3, 3, 3), 5, 0, "the log needs 5 core nodes for its replicas but has 3; add a core node"},
 		"never lowered below three": {layoutOf(3, 3, 3), 1, 0, ""},

@@ -151,6 +151,7 @@ func (a *Admin) readLayout(ctx context.Context) (l layout, err error) {
 		l.cores = append(l.cores, n.Name)
 	}
 	slices.Sort(l.cores)
+	l.waiting = a.waitingCores(l.cores)
 	here, err := a.Server.JszAccount(&server.JSzOptions{Account: Account, Streams: true, Config: true})
 	if err != nil {
 		return l, err
