@@ -58,6 +58,7 @@ var measurements = []measurement{
 	{"admin", onNode(adminPages)},
 	{"cluster", clustered},
 	{"cluster-deliveries", clusterDeliveries},
+	{"traffic", traffic},
 	{"workers", workers},
 	{"season", season},
 	{"roles", roles},

@@ -21,7 +21,8 @@ const (
 func planner(b *bench) []row {
 	var offices []*office
 	for _, build := range b.builds() {
-		offices = append(offices, build.openOffice())
+		sink := build.startMailSink()
+		offices = append(offices, build.withPortal().start().openOffice(sink))
 	}
 	count := b.scaled(plannedWeddings)
 	// The builds work at the same time, so they share the machine's conditions and the waits.
@@ -61,8 +62,14 @@ type office struct {
 	sink *mailSink
 }
 
-func (b *bench) openOffice() *office {
-	o := &office{sink: b.startMailSink(), node: b.with("portal.url=https://weddings.test", "portal.accounts=office").start()}
+// withPortal returns a bench whose nodes can open an office.
+func (b *bench) withPortal() *bench {
+	return b.with("portal.url=https://weddings.test", "portal.accounts=office")
+}
+
+// openOffice adds the mail account, which sends to sink.
+func (n *node) openOffice(sink *mailSink) *office {
+	o := &office{sink: sink, node: n}
 	settings := fmt.Appendf(nil, `{"host":"127.0.0.1","port":%d,"tls":"none","from":"weddings@planner.test","to":"office@planner.test"}`, o.sink.port)
 	o.call(http.MethodPut, "/api/integrations/office", event.Integration{ID: "office", Vendor: "email", Settings: settings}, nil)
 	return o
