@@ -60,7 +60,7 @@ build: deps-go ## Build bin/wedsync
 demo: build deps-clickhouse ## Run the four wedding scenes through a real node and count what arrived
 	exec $(BIN) demo $(ARGS)
 
-demo-cluster: build deps-clickhouse ## Run four nodes and kill one during a change (ARGS=--serve keeps them up)
+demo-cluster: build deps-clickhouse ## Run four nodes and kill the log's leader during a change (ARGS=--serve keeps them up)
 	exec $(BIN) demo --cluster $(ARGS)
 
 example: build deps-example ## Run the example product, with its own PostgreSQL, node and mail server (see docs/backend.md)

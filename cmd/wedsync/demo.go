@@ -19,7 +19,7 @@ import (
 )
 
 type demoCmd struct {
-	Cluster bool          `help:"Run three core nodes and an edge node, and kill a wedding's owner during a change."`
+	Cluster bool          `help:"Run three core nodes and an edge node, and kill the log's leader during a change."`
 	SDK     string        `name:"sdk" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
 	Keep    string        `help:"Keep the node's data in this folder instead of a temporary one." placeholder:"DIR"`
 	Timeout time.Duration `help:"Time limit for the demo." default:"2m"`

@@ -81,7 +81,7 @@ Try this in another terminal:
     wedsync slo --by vendor
     wedsync analytics query 'SELECT integration, state, seconds FROM delivery_states ORDER BY due_at'
 
-The kill command ends the wedding's owner again, and this time it stays down.
+The kill command ends the wedding's owner, and that node stays down.
 With so few deliveries, a single late one uses up the error budget many times over.
 
 Press Ctrl-C to stop the cluster and remove its data.

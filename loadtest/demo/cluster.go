@@ -25,8 +25,8 @@ type ClusterConfig struct {
 
 // ClusterResult is what RunCluster has observed.
 type ClusterResult struct {
-	Killed      string  `json:"killed"`      // the node that owned the wedding
-	Successor   string  `json:"successor"`   // the node that took the wedding over
+	Killed      string  `json:"killed"`      // the node that led the log
+	Successor   string  `json:"successor"`   // the node that owned the wedding after the crash
 	Events      int     `json:"events"`      // seen by the watching client
 	Delivered   uint64  `json:"delivered"`   // according to ClickHouse
 	Duplicates  int     `json:"duplicates"`  // arrived at a vendor again, with the same ID
@@ -45,7 +45,7 @@ type ClusterAccess struct {
 	OwnerPID          int       // the process of the node that owns the wedding
 }
 
-// RunCluster starts three core nodes, an edge node and ClickHouse, and kills a wedding's owner during a change. It returns an
+// RunCluster starts three core nodes, an edge node and ClickHouse, and kills the log's leader during a change. It returns an
 // error unless every change reaches the client, the suppliers and ClickHouse. It leaves no processes or files behind.
 func RunCluster(ctx context.Context, cfg ClusterConfig) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
@@ -69,7 +69,7 @@ func RunCluster(ctx context.Context, cfg ClusterConfig) (err error) {
 		s.join()
 		s.story.scene("2. Actors", "a wedding with three suppliers spreads over the nodes")
 		s.plan()
-		s.story.scene("3. Crash", "the wedding's owner dies in the middle of a change")
+		s.story.scene("3. Crash", "the node that leads the log dies in the middle of a change")
 		s.crash()
 		s.story.scene("4. Return", "the dead node starts again on its old data")
 		s.rejoin()
@@ -99,7 +99,7 @@ func (s *clusterStage) access() ClusterAccess {
 	return ClusterAccess{
 		URL: s.Node.URL, WebSocketURL: s.webSocketURL(), Key: s.Node.Key, Dir: s.cluster.Dir,
 		Wedding: clusterWedding, Channel: clusterChannel, Ceremony: s.changes[len(s.changes)-1].ceremony,
-		OwnerPID: s.owner().PID(),
+		OwnerPID: s.ownerOf(s.shard).PID(),
 	}
 }
 

@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -117,7 +118,7 @@ func (s *clusterStage) awaitMail(c change) vendors.Receipt {
 	})[0]
 }
 
-// crash kills the wedding's owner while a change is on its way to the CRM, and immediately makes another change.
+// crash kills the log's leader while a change is on its way to the CRM, and immediately makes another change.
 func (s *clusterStage) crash() {
 	var calls watchList[string]
 	respond := s.Vendors.StudioCloud.Faults().Add(vendors.Fault{Hang: true, Match: func(r *vendors.Receipt) bool {
@@ -129,28 +130,31 @@ func (s *clusterStage) crash() {
 	calls.await(s.Ctx, "the CRM is called", 1, func(id string) bool { return id == interrupted.id })
 	s.story.note("The photographer's CRM is slow, and has not accepted %s yet", interrupted)
 	s.awaitMail(interrupted) // otherwise she could get only the next change
-	s.killOwner()
+	lost := s.killLeader()
 	respond()
 
-	s.Together(s.awaitTakeover, func() {
+	s.Together(func() { s.awaitTakeover(lost) }, func() {
 		s.setCeremony(17)
 		s.follow()
 	})
 	s.showMembers(len(s.cluster.Nodes) - 1)
 }
 
-func (s *clusterStage) killOwner() {
-	owner := s.owner()
-	leader := s.leadsLog(owner.Name)
-	owner.Kill()
-	s.outcome.Killed = owner.Name
-	s.story.act("%s", s.story.paint(red, fmt.Sprintf("kill -9 %d: %s, which owned the wedding, is dead", owner.PID(), owner.Name)))
-	if leader {
-		s.story.note("It also led the log, so the other two must elect a leader first")
-	}
+// killLeader kills the node that leads the log, and returns the wedding's actors that ran on it.
+func (s *clusterStage) killLeader() (lost []actor) {
+	leader := s.leader()
+	lost = slices.DeleteFunc(s.weddingActors(), func(a actor) bool { return a.Node != leader.Name })
+	leader.Kill()
+	s.outcome.Killed = leader.Name
+	s.story.act("%s", s.story.paint(red, fmt.Sprintf("kill -9 %d: %s, which led the log, is dead", leader.PID(), leader.Name)))
+	s.story.note("The other two must elect a leader, and take over the dead node's shards")
+	return lost
 }
 
-func (s *clusterStage) awaitTakeover() {
-	s.outcome.Successor = s.owner().Name
-	s.story.step("%s has taken over shard %d, and the wedding with it", s.outcome.Successor, s.shard)
+func (s *clusterStage) awaitTakeover(lost []actor) {
+	s.story.step("%s leads the log now", s.leader().Name)
+	for _, a := range lost {
+		s.story.step("%s has taken over shard %d, with the %s %s", s.ownerOf(a.Shard).Name, a.Shard, a.Kind, a.ID)
+	}
+	s.outcome.Successor = s.ownerOf(s.shard).Name
 }

@@ -127,23 +127,37 @@ func (s *clusterStage) showActors() {
 	})
 	s.shard = wedding.Shard
 	rows := []string{"actor\tid\tshard\tnode"}
-	for _, a := range slices.Concat(s.actors("kind=channel&id="+clusterChannel), []actor{wedding}, s.actors("kind=integration")) {
+	for _, a := range s.weddingActors() {
 		rows = append(rows, fmt.Sprintf("%s\t%s\t%d\t%s", a.Kind, a.ID, a.Shard, a.Node))
 	}
 	s.story.table(rows)
 }
 
-// owner waits until a node runs the wedding's shard, and returns that node.
-func (s *clusterStage) owner() *localcluster.Node {
+// weddingActors returns the running actors of the wedding's channel, the wedding and its suppliers.
+func (s *clusterStage) weddingActors() []actor {
+	named := slices.DeleteFunc(s.actors("id="+clusterWedding), func(a actor) bool { return a.Kind != "wedding" })
+	return slices.Concat(s.actors("kind=channel&id="+clusterChannel), named, s.actors("kind=integration"))
+}
+
+// ownerOf waits until a node runs a shard, and returns that node.
+func (s *clusterStage) ownerOf(shard int) *localcluster.Node {
 	var running []actor
-	s.Until("the wedding's shard has an owner", pollInterval, func() bool {
-		running = s.actors(fmt.Sprint("kind=shard&shard=", s.shard))
+	s.Until(fmt.Sprintf("shard %d has an owner", shard), pollInterval, func() bool {
+		running = s.actors(fmt.Sprint("kind=shard&shard=", shard))
 		return len(running) == 1
 	})
 	return s.cluster.Node(running[0].Node)
 }
 
-// leadsLog reports whether a node is the leader of the log.
-func (s *clusterStage) leadsLog(name string) bool {
-	return slices.ContainsFunc(s.members(), func(m member) bool { return m.Name == name && m.Log == "leader" })
+// leader waits until a node other than the killed one leads the log, and returns that node.
+func (s *clusterStage) leader() (leader *localcluster.Node) {
+	s.Until("the log has a leader", pollInterval, func() bool {
+		for _, m := range s.members() {
+			if m.Log == "leader" && m.Name != s.outcome.Killed {
+				leader = s.cluster.Node(m.Name)
+			}
+		}
+		return leader != nil
+	})
+	return leader
 }

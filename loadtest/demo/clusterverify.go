@@ -115,16 +115,13 @@ func (s *clusterStage) awaitRecords() (standing analytics.Standing) {
 	return standing
 }
 
-// showObjectives prints the SLO report. Late deliveries do not fail the demo, because an election can outlast the objective.
+// showObjectives prints the SLO report. Late deliveries do not fail the demo, because a busy machine can cause them.
 func (s *clusterStage) showObjectives() {
 	standing := s.awaitRecords()
 	s.outcome.Delivered = standing.Delivered
 	s.outcome.SuccessRate = standing.Success.Rate
 	s.outcome.InTimeRate = standing.Latency.Rate
 	s.story.step("ClickHouse has recorded %d deliveries, and no dead letter", standing.Total)
-	if !standing.Latency.Met {
-		s.story.note("%d arrived late: the wait for an election or a takeover counts", standing.Bad(analytics.ForLatency))
-	}
 	row := func(name string, good uint64, objective analytics.Objective, sli analytics.SLI) string {
 		verdict := s.story.paint(green, "met")
 		if !sli.Met {
@@ -137,4 +134,10 @@ func (s *clusterStage) showObjectives() {
 		row("delivered", standing.Delivered, analytics.ForSuccess, standing.Success),
 		row(fmt.Sprint("delivered within ", analytics.LatencyLimit), standing.InTime, analytics.ForLatency, standing.Latency),
 	})
+	if standing.Success.Met && standing.Latency.Met {
+		s.story.step("Both objectives are met, although the log's leader was killed")
+		return
+	}
+	late := standing.Bad(analytics.ForLatency)
+	s.story.fail(fmt.Sprintf("An objective is missed: %d of %d deliveries arrived late", late, standing.Of(analytics.ForLatency)))
 }

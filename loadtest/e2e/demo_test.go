@@ -24,16 +24,22 @@ func TestClusterDemo(t *testing.T) {
 	story := startUntil(t, demo, "Press Ctrl-C")
 
 	for _, want := range []string{
-		`(?s)sees 4 nodes up.*kill -9.*has taken over.*sees 3 nodes up.*sees 4 nodes up`,
+		`(?s)sees 4 nodes up.*kill -9.*leads the log now.*sees 3 nodes up.*sees 4 nodes up`,
 		`WebSocket +15:00 → 16:00 → 17:00\n`,
 		`CRM +15:00 .*16:00 .*17:00[^→\n]*\n`,
 		`system +15:00 .*16:00 .*17:00[^→\n]*\n`,
 		`mailbox +15:00 .*16:00 .*17:00[^→\n]*\n`,
 		`delivered +99.5 % +100.0 % .* met\n`,
+		`within 5s .* (met\s+✓.*Both objectives are met|missed\s+✗.*An objective is missed)`, // a busy machine can miss it
 	} {
 		if !regexp.MustCompile(want).MatchString(story) {
 			t.Errorf("the output does not match %s:\n%s", want, story)
 		}
+	}
+
+	leader := regexp.MustCompile(`(node-\d) +up +\S+ +leader`).FindStringSubmatch(story)
+	if leader == nil || !strings.Contains(story, leader[1]+", which led the log, is dead") {
+		t.Errorf("the demo did not kill the node that it first listed as the leader:\n%s", story)
 	}
 
 	suggested := regexp.MustCompile(`(?m)^ +(export|wedsync members|wedsync analytics).*$`).FindAllString(story, -1)
