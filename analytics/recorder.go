@@ -25,6 +25,7 @@ type RecorderConfig struct {
 	// together, so a batch can exceed it slightly. The default and the maximum are 50,000.
 	BatchRecords int
 	// BatchWait is how long the recorder waits for more records after the first one. Default 1 s, at most 10 s.
+	// After ten batches without a pause, it waits three times as long, within the same limit.
 	BatchWait time.Duration
 	// Busy extends that wait to 10 s for as long as it reports true, because small batches cost ClickHouse much CPU. Optional.
 	Busy func() bool
@@ -99,6 +100,7 @@ type Recorder struct {
 	failing bool                           // the current outage has been logged
 	filled  [2]preparedBatch               // used alternately: one is inserted while the other is filled
 	turn    int
+	pace    batchPace
 
 	// State of the current session.
 	at            logID
@@ -217,18 +219,21 @@ func (r *Recorder) session(ctx context.Context) error {
 
 func (r *Recorder) ledger() ledger { return ledger{r.server.conn} }
 
-// collect returns the records that arrive within BatchWait of the first one, or nothing if the log stays idle.
+// collect returns the records that arrive soon after the first one, or nothing if the log stays idle.
 // It sleeps between two reads instead of waking up for every record.
 func (r *Recorder) collect(ctx context.Context) ([]event.RecordEntry, error) {
 	entries, err := r.read(ctx, r.position, r.cfg.BatchRecords, idleWait)
 	if err != nil || len(entries) == 0 {
+		r.pace.idle()
 		return nil, err
 	}
+	wait := r.pace.next(r.cfg.BatchWait)
 	drained := len(entries) < min(r.cfg.BatchRecords, readLimit) // otherwise more records are probably waiting
 	for until := time.Now().Add(maxBatchWait); drained; drained = r.cfg.Busy != nil && r.cfg.Busy() && time.Now().Before(until) {
-		if !sleep(ctx, r.cfg.BatchWait) {
+		if !sleep(ctx, wait) {
 			return nil, ctx.Err()
 		}
+		wait = r.cfg.BatchWait
 	}
 	return r.topUp(ctx, entries, entries[len(entries)-1].Seq)
 }
