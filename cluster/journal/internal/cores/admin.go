@@ -2,8 +2,8 @@
 // every stream, and decides which one leads: one node leads all streams, and hands over when it stops or is partitioned
 // from a peer.
 //
-// On a core node, Start starts five goroutines, which watch the server, the elections, the peers, the quorum and the
-// replicas until Close. The subscriptions that serve other nodes end with the connection.
+// On a core node, Start starts six goroutines, which watch the server, the elections, the leaders, the peers, the quorum
+// and the replicas until Close. The subscriptions that serve other nodes end with the connection.
 package cores
 
 import (
@@ -59,6 +59,7 @@ func (a *Admin) Start(ctx context.Context) error {
 	if err := errors.Join(
 		a.serve(removeSubject, "cores", a.removeFor),
 		a.serve(coresSubject, "cores", func([]byte) any { return a.allCores() }),
+		a.serve(standingsSubject+peerID(a.Node), "", func([]byte) any { return a.standings() }),
 		a.serve(capacitySubject+a.Node, "", func([]byte) any {
 			spare, failed := a.Spare()
 			return capacity{a.FixedReplicas, spare, failed}
@@ -67,8 +68,10 @@ func (a *Admin) Start(ctx context.Context) error {
 		return err
 	}
 	a.asked = map[string]time.Time{}
-	a.awaitOneLeader(ctx)
+	starting := ctx
 	ctx, a.stop = context.WithCancel(context.WithoutCancel(ctx))
+	a.running.Go(func() { a.watchElections(ctx) })
+	a.awaitOneLeader(starting)
 	a.running.Go(func() { a.keepOneLeader(ctx) })
 	a.running.Go(func() { a.watchServer(ctx) })
 	a.running.Go(func() { a.watchPartitions(ctx) })

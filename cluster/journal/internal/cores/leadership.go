@@ -140,7 +140,7 @@ func (a *Admin) awaitOneLeader(ctx context.Context) {
 	}
 }
 
-// keepOneLeader calls releaseIDs and takeLead after each election, until ctx is done. Elections take seconds. If one
+// keepOneLeader calls releaseIDs and takeLead after each election, until ctx is done. If one
 // node leads all streams, only the failure of that node causes an election.
 func (a *Admin) keepOneLeader(ctx context.Context) {
 	elected := a.Client.Elected.Wait()

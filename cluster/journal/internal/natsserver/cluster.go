@@ -63,9 +63,10 @@ func (c Network) Apply(opts *server.Options, auth *Authenticator) error {
 const (
 	clusterName = "wedsync"
 	tlsTimeout  = 5 * time.Second
-	// A route is closed if a ping is still unanswered when the next one is due.
-	routePing     = 2 * time.Second
-	routePingsOut = 1
+	// A route is closed after routePingsOut unanswered pings in a row, which takes 2 to 2.4 s. That is how a frozen
+	// leader is detected. A node whose CPU is full responds sooner.
+	routePing     = 400 * time.Millisecond
+	routePingsOut = 5
 	// An unreachable node is retried every second. One in routeReports failures is logged.
 	routeReports = 60
 )

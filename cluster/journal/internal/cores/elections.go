@@ -1,0 +1,161 @@
+package cores
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+)
+
+// NATS starts an election 4 to 9 s after the leader's last message. A core node starts it as soon as a majority has no
+// leader, or no route to it. Shorter timers and gossip's failure detector would both depose a leader that is only busy.
+
+const (
+	electionPoll = 100 * time.Millisecond
+	// voteWait is how long a candidate waits for votes before it stands again.
+	voteWait = time.Second
+)
+
+// standingsSubject, followed by a peer ID, is the subject on which that core node reports its standings as JSON.
+const standingsSubject = "cores.standings."
+
+// TopologySubject is the subject on which a core node announces that it has lost or gained a route, or that its
+// elections are over. Requests and consumers from before that moment may get no response.
+const TopologySubject = "cores.topology"
+
+// elections starts the elections that this node should win. One goroutine uses it.
+type elections struct {
+	*Admin
+	self      string             // this node's peer ID
+	peers     []string           // the IDs of the nodes to which it has routes
+	vacancies map[string]vacancy // the groups without a leader, by name
+}
+
+// vacancy is the standing of a member without a leader.
+type vacancy struct {
+	standing
+	due time.Time // when this node may start an election, if the standing is still the same
+}
+
+// watchElections starts elections until ctx is done.
+func (a *Admin) watchElections(ctx context.Context) {
+	e := &elections{Admin: a, self: peerID(a.Node), peers: a.routedPeers()}
+	for signal.Sleep(ctx.Done(), electionPoll) {
+		groups, err := natsserver.RaftGroups(a.Server)
+		if err == nil {
+			err = e.fill(ctx, e.findVacancies(groups))
+		}
+		if err != nil {
+			a.Logger.Warn().Err(err).Msg("cannot start elections early with this version of NATS; losing the log's leader will delay events by 4 to 9 s")
+			return
+		}
+	}
+}
+
+// findVacancies returns the groups that have been without a leader for long enough. A handover of leadership is shorter.
+func (e *elections) findVacancies(groups map[string]server.RaftNode) (due []server.RaftNode) {
+	now, peers := time.Now(), e.routedPeers()
+	vacancies := map[string]vacancy{}
+	for name, member := range groups {
+		s := standingOf(member, peers)
+		if s.Leader != "" {
+			continue
+		}
+		v, known := e.vacancies[name]
+		switch {
+		case known && v.standing == s:
+		case s.Candidate:
+			v = vacancy{s, now.Add(voteWait)}
+		default:
+			v = vacancy{s, now}
+		}
+		vacancies[name] = v
+		if now.After(v.due) {
+			due = append(due, member)
+		}
+	}
+	filled := len(e.vacancies) > 0 && len(vacancies) == 0
+	if filled || !slices.Equal(peers, e.peers) {
+		_ = e.Client.Query.Publish(TopologySubject, nil) // fails only when the log is closed
+	}
+	e.peers, e.vacancies = peers, vacancies
+	return due
+}
+
+// fill asks the other nodes about some groups, and starts the elections for which this node is the nominee.
+func (e *elections) fill(ctx context.Context, vacant []server.RaftNode) error {
+	if len(vacant) == 0 {
+		return nil
+	}
+	responses, started := e.askPeers(ctx), 0
+	for _, member := range vacant {
+		group, own := member.Group(), standingOf(member, e.peers)
+		members := map[string]standing{e.self: own}
+		for i, standings := range responses {
+			if s, ok := standings[group]; ok {
+				members[e.peers[i]] = s
+			}
+		}
+		if own != e.vacancies[group].standing || nominee(members, member.QuorumNeeded()) != e.self {
+			continue
+		}
+		if err := natsserver.ExpireElectionTimer(member); err != nil {
+			return err
+		}
+		e.vacancies[group] = vacancy{own, time.Now().Add(voteWait)}
+		started++
+	}
+	if started > 0 {
+		e.Logger.Info().Int("groups", started).Msg("a majority of the core nodes has no leader; starting an election")
+	}
+	return nil
+}
+
+// askPeers returns the standings of each peer. They are nil if it does not respond.
+func (e *elections) askPeers(ctx context.Context) []map[string]standing {
+	responses := make([]map[string]standing, len(e.peers))
+	var asking sync.WaitGroup
+	for i, id := range e.peers {
+		asking.Go(func() { _ = ask(ctx, e.Client.Query, probeTimeout, standingsSubject+id, "", &responses[i]) })
+	}
+	asking.Wait()
+	return responses
+}
+
+// standings returns this node's standing in each Raft group, by the group's name.
+func (a *Admin) standings() map[string]standing {
+	groups, _ := natsserver.RaftGroups(a.Server) // watchElections reports the error
+	peers := a.routedPeers()
+	all := map[string]standing{}
+	for name, member := range groups {
+		all[name] = standingOf(member, peers)
+	}
+	return all
+}
+
+func standingOf(member server.RaftNode, peers []string) standing {
+	s := standing{Term: member.Term(), Candidate: member.State() == server.Candidate}
+	s.Index, _, _ = member.Progress()
+	if leader := member.GroupLeader(); leader == member.ID() || slices.Contains(peers, leader) {
+		s.Leader = leader
+	}
+	return s
+}
+
+// routedPeers returns the sorted IDs of the nodes to which this node has a route.
+func (a *Admin) routedPeers() (ids []string) {
+	routes, err := a.Server.Routez(&server.RoutezOptions{})
+	if err != nil {
+		return nil
+	}
+	for _, r := range routes.Routes {
+		ids = append(ids, peerID(r.RemoteName))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
