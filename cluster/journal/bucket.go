@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
@@ -38,10 +39,13 @@ func (b *Bucket) Patient() *Bucket {
 
 func (b *Bucket) call(ctx context.Context, do func(context.Context) error) error {
 	return b.j.withEviction(ctx, streamOf(b.kv.Bucket()), func(ctx context.Context) error {
-		if !b.patient {
-			return do(ctx)
+		switch {
+		case b.patient:
+			return b.j.retrier.Write(ctx, do)
+		case b.j.jet.Replicated():
+			return b.j.retrier.Try(ctx, apiTimeout, do)
 		}
-		return b.j.retrier.Write(ctx, do)
+		return do(ctx)
 	})
 }
 
@@ -66,16 +70,19 @@ func (b *Bucket) fail(doing, key string, err error) error {
 	return b.j.fail(fmt.Sprintf("%s %s/%s", doing, b.kv.Bucket(), key), err)
 }
 
+// validKey matches the keys that nats.go accepts. Any other could contain a wildcard.
+var validKey = regexp.MustCompile(`^[-/_=a-zA-Z0-9]+(\.[-/_=a-zA-Z0-9]+)*$`)
+
 // Get returns the key's value, or ErrNotFound.
 func (b *Bucket) Get(ctx context.Context, key string) (Value, error) {
+	if b.j.jet.Replicated() && validKey.MatchString(key) { // another replica may be lagging or frozen
+		return b.ofLeader(ctx, key)
+	}
 	var e jetstream.KeyValueEntry
 	err := b.call(ctx, func(ctx context.Context) (err error) {
 		e, err = b.kv.Get(ctx, key)
 		return err
 	})
-	if errors.Is(stream.KindOf(err), ErrNotFound) && b.j.jet.Replicated() { // the replica that responded may be lagging
-		return b.ofLeader(ctx, key)
-	}
 	if err != nil {
 		return Value{}, b.fail("reading", key, err)
 	}

@@ -38,12 +38,6 @@ func (j *Journal) connect() error {
 		}
 	}
 	j.jet.MayReplicate = j.cfg.External.Shared && j.servers.clustered
-	back := j.sub.ReconnectHandler()
-	j.sub.SetReconnectHandler(func(nc *nats.Conn) {
-		back(nc)
-		j.jet.Resumes.Add(1)
-		j.jet.Resumed.Notify()
-	})
 	for nc, js := range map[*nats.Conn]*jetstream.JetStream{j.query: &j.js, j.read: &j.reader, j.pub: &j.batches} {
 		if *js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
 			return err
@@ -75,26 +69,12 @@ func (j *Journal) connect() error {
 	for _, name := range allStreams() {
 		j.jet.Moves[name] = new(atomic.Uint64)
 	}
+	j.followReconnects()
 	if j.cfg.Replicas == 1 && !j.jet.MayReplicate {
 		return nil // there are no elections to watch
 	}
-	_, err = j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) { j.moved(m.Subject[len(streamElected):]) })
-	return err
+	return j.followLeaders()
 }
-
-// moved handles a stream's leader change. It fails requests to the old leader, which may never respond.
-func (j *Journal) moved(name string) {
-	j.writer.Moved(name)
-	j.retrier.Moved()
-	if n := j.jet.Moves[name]; n != nil {
-		n.Add(1)
-	}
-	j.jet.Elected.Notify()
-}
-
-// streamElected, followed by a stream name, is the subject on which JetStream announces a new leader
-// (JSAdvisoryStreamLeaderElectedPre in nats-server's jetstream_api.go).
-const streamElected = "$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED."
 
 func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 	log := j.log.With().Str("component", "log").Str("connection", use).Logger()
@@ -128,7 +108,7 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 	}
 	if c := j.cfg.Cluster; c != nil && j.server == nil {
 		urls = strings.Join(c.Servers, ",")
-		opts = append(opts, nats.RetryOnFailedConnect(true))
+		opts = append(opts, nats.RetryOnFailedConnect(true), nats.SetCustomDialer(j.sockets.dialer(use)))
 		if c.TLS != nil {
 			opts = append(opts, nats.Secure(c.TLS))
 		}

@@ -58,6 +58,7 @@ type Journal struct {
 	sub      *nats.Conn // receives work and live events
 	query    *nats.Conn // API requests and lease renewals
 	read     *nats.Conn // bulk reads
+	sockets  sockets    // of those connections, on a worker or an edge node
 	js       jetstream.JetStream
 	reader   jetstream.JetStream
 	batches  jetstream.JetStream // atomic batch publishes

@@ -52,7 +52,11 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		for _, c := range page {
 			subjects = append(subjects, j.eventSubject(c))
 		}
-		to, err := j.newsOf(ctx, append(subjects, tip.Subject), after, newest)
+		var to uint64
+		err := j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) (err error) {
+			to, err = j.newsOf(ctx, append(subjects, tip.Subject), after, newest)
+			return err
+		})
 		if err != nil {
 			return nil, after, j.fail(doing, err)
 		}
@@ -80,8 +84,6 @@ func (j *Journal) idleSince(ctx context.Context, channel string, after uint64) (
 // nothing is lagging.
 func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, newest map[string]uint64) (upTo uint64, err error) {
 	body, _ := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes}) // numbers and strings always encode
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
 	sub, stop, err := jsclient.Ask(j.read, "$JS.API.DIRECT.GET."+streamEvents, body)
 	if err != nil {
 		return 0, err

@@ -216,8 +216,8 @@ func (l *Leases) failed(ctx context.Context, key string, err error) (again time.
 	return l.ttl / 16
 }
 
-// refresh rereads a key. It uses a short timeout and ignores errors, because the replica that it asks may be
-// down and the watch will deliver the value eventually.
+// refresh rereads a key. It uses a short timeout and ignores errors, because the log may have no leader,
+// and the watch will deliver the value eventually.
 func (l *Leases) refresh(ctx context.Context, key string) {
 	_ = stream.Bounded(ctx, l.ttl/8, func(ctx context.Context) error {
 		v, err := l.store.Get(ctx, key)

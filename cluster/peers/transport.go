@@ -42,6 +42,8 @@ const (
 	// pingEvery is how often a node is pinged while a request to it is outstanding. The log connection gives no
 	// other sign that the node has stopped, restarted or been cut off.
 	pingEvery = time.Second
+	// memberPoll is how often a request checks that its node is still a member.
+	memberPoll = 100 * time.Millisecond
 	// pingTimeout is how long a node has to answer a ping.
 	pingTimeout = 3 * time.Second
 )
@@ -56,6 +58,13 @@ func (p *Peers) roundTrip(ctx context.Context, log Log, node, addr string, reque
 			if err := p.ping(ctx, log, node, addr); err != nil {
 				cancel(fmt.Errorf("%w: %s", ErrUnreachable, err.Error()))
 				return
+			}
+		}
+	}()
+	go func() {
+		for range signal.Ticks(ctx.Done(), memberPoll) {
+			if current, _ := p.cfg.Resolve(node); current != addr {
+				cancel(fmt.Errorf("%w: it has left the cluster", ErrUnreachable))
 			}
 		}
 	}()

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// The delays between attempts to use the log, which double.
+// The delays between attempts to use the log. They grow slowly, so that little time is lost after an election.
 const (
 	minPause = 50 * time.Millisecond
 	MaxPause = 2 * time.Second
@@ -23,16 +23,22 @@ const (
 // describes it in warnings.
 type Func = func(ctx context.Context, what string, request func(context.Context) error) error
 
-// New returns a Func that logs and counts each retry.
+// New returns a Func that counts each retry, and logs some.
 func New(log zerolog.Logger, retries prometheus.Counter) Func {
 	return func(ctx context.Context, what string, request func(context.Context) error) error {
-		for wait := minPause; ; wait = min(2*wait, MaxPause) {
+		var waited, warnAt time.Duration
+		for {
 			err := request(ctx)
 			if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrLost) {
 				return err
 			}
 			retries.Inc()
-			log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
+			wait := min(minPause+waited/8, MaxPause)
+			if waited >= warnAt {
+				warnAt = waited + MaxPause
+				log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
+			}
+			waited += wait
 			if !waits.Pause(ctx, wait) {
 				return ctx.Err()
 			}

@@ -104,6 +104,7 @@ func (n *Node) openJournal(ctx context.Context) (err error) {
 		return nil
 	}
 	n.gossip.SetHolding() // nodes that start empty wait for the nodes that have log data
+	n.leaveFailedCores()
 	return n.peers.UseLog(n.Journal)
 }
 

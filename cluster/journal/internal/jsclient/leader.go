@@ -65,6 +65,7 @@ func (c *Client) GetFromLeader(ctx context.Context, name, which string) (Message
 		if err != nil {
 			return err
 		}
+		a.Error = nil // of the previous attempt
 		if err := json.Unmarshal(answer, &a); err != nil {
 			return err
 		}
