@@ -36,7 +36,9 @@
 //  5. A delivery is a duplicate if its lane has finished an event with the same or a higher sequence number.
 //     Forgetting that number causes repeats, but only of a suffix.
 //  6. A lane goes back to an older event only after the newer queue entries that it has finished are gone for good.
+//  7. An Inbox may finish its calls after its shard has moved, once it has stored all its offers. Its successor is on
+//     standby meanwhile: it appends to the queue, and reads and sends nothing.
 //
-// The rules rely on the shard's lease in one respect: a call or a write that a node starts under a valid lease must
+// The rules rely on leases in one respect: a call or a write that a node starts under a valid lease must
 // take effect before the next owner starts, or never.
 package core

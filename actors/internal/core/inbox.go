@@ -38,8 +38,9 @@ func (c Conditions) apply(in *Inbox) { in.when = c }
 
 // Inbox holds the pending deliveries of one integration, and decides what is sent, stored and acknowledged.
 type Inbox struct {
-	cfg  InboxConfig
-	when Conditions
+	cfg     InboxConfig
+	when    Conditions
+	standby bool // see Synced.Standby
 
 	// Offers (receive.go).
 	sessions map[int]*session // by shard
@@ -97,8 +98,12 @@ func (in *Inbox) Ready() bool { return in.looks.done > 0 }
 // Drained reports whether the log has all that a successor needs, as far as it has room.
 func (in *Inbox) Drained() bool {
 	resultsSaved := in.syncing == nil && len(in.finished)+len(in.removable) == 0 && !in.retriesUnsaved
-	return resultsSaved && (len(in.received)+len(in.deferred)+len(in.volatile) == 0 || in.sweeps.full)
+	return resultsSaved && (in.Acknowledged() || in.sweeps.full)
 }
+
+// Acknowledged reports whether all offers are acknowledged. A closing Inbox then adds nothing to its queue, so its
+// successor may start on standby.
+func (in *Inbox) Acknowledged() bool { return len(in.received)+len(in.deferred)+len(in.volatile) == 0 }
 
 // Idle reports whether the integration has no pending deliveries, except held ones.
 func (in *Inbox) Idle() bool {

@@ -37,7 +37,8 @@ type (
 	RetryNow struct{}
 	// Forgive gives back the attempts that the tasks have spent, because the vendor turned out to be down.
 	Forgive struct{}
-	// Restore passes on the retry state that a previous Inbox saved. It must precede the first Synced.
+	// Restore passes on the retry state that a previous Inbox saved. It must precede the first Synced, unless
+	// that begins a standby. It then ends the standby.
 	Restore struct{ Retries Retries }
 )
 
@@ -259,12 +260,16 @@ func (in *Inbox) changeRetries(change func(*Retry)) {
 		change(&r)
 		in.restored[key] = r
 	}
-	in.retriesUnsaved = true
+	in.retriesUnsaved = !in.standby
 }
 
 func (m Restore) apply(in *Inbox) {
 	r := m.Retries.rebased(later(m.Retries.Saved, in.now), in.now) // a clock that was ahead must not lengthen the waits
 	in.throttled, in.restored = r.Throttled, r.Deliveries
+	if in.standby {
+		in.standby = false
+		in.queue.durable = false // the previous Inbox has removed entries
+	}
 }
 
 // forgetRetryAfter is how long the retry state of a delivery that never reappears is passed on.

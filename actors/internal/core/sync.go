@@ -66,6 +66,9 @@ type (
 		Held   []string    // keys of the lanes that have held deliveries
 		Stored []Placement // for each Write
 		Page   Page
+		// Standby may be set in the first Synced. It means that the previous Inbox is still finishing its calls. This
+		// Inbox then only adds to the queue, until it gets a Restore.
+		Standby bool
 	}
 	// Queued reports that the queue has got an entry at the given position, from any writer.
 	Queued struct{ Position uint64 }
@@ -152,7 +155,7 @@ func (Sweep) apply(in *Inbox) {
 func (in *Inbox) room() int {
 	load := in.load()
 	mayLoad := in.when.Load && !in.when.Closing && !in.crowded()
-	if mayLoad && load <= in.cfg.Hold/2 {
+	if mayLoad && !in.standby && load <= in.cfg.Hold/2 {
 		return in.cfg.Hold - load
 	}
 	return 0
@@ -276,6 +279,10 @@ func (in *Inbox) pickStored(s *syncState) {
 func (m Synced) apply(in *Inbox) {
 	s, q := in.syncing, &in.queue
 	in.syncing = nil
+	if m.Standby {
+		in.standby = true
+		m.Page = Page{More: true, Total: m.Page.Total} // the previous Inbox may yet remove the entries
+	}
 	for _, t := range s.removed {
 		delete(q.loaded, t.position)
 	}

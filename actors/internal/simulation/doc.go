@@ -7,6 +7,7 @@
 //	scenario.go     the parameters, routes and events that a seed selects
 //	faults.go       kills, lease changes, power cuts and other disruptions
 //	owner.go        a shard's actor: lease, routing, Outbox and mark
+//	handover.go     a graceful handover, and the actors that stay behind for their calls
 //	network.go      offers, replies and notices
 //	integration.go  an integration's actor: Inbox and calls to the vendor
 //	wedding.go      a wedding's actor: reports, saves, lost memory and corrections

@@ -82,7 +82,7 @@ func (w *world) crashActor(target *shard) {
 // lapse makes a lease invalid for a while, without another node taking it.
 func (w *world) lapse(target *shard) {
 	o := target.holder
-	if o == nil || !o.valid {
+	if o == nil || !o.valid || o.moved {
 		return
 	}
 	w.disrupt("fault: lease lapsed", o)

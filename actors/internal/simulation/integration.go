@@ -19,7 +19,8 @@ type integration struct {
 	accept                       bool
 	latency                      time.Duration
 	quietHours                   [][2]time.Time
-	paused, slow                 int // numbers of faults in progress
+	paused, slow                 int    // numbers of faults in progress
+	straggler                    *actor // the last actor that stayed behind in a handover
 
 	queue, held entries
 	retries     core.Retries

@@ -26,6 +26,10 @@ const (
 
 var mutations = []mutation{
 	{
+		name: "an Inbox on standby reads its queue", file: coreDir + "sync.go",
+		old: " && !in.standby", bug: "",
+	},
+	{
 		name: "a repeat leaves out later events", file: coreDir + "send.go",
 		old: "in.history.rewind(t)", bug: "", symptom: "lane of",
 	},

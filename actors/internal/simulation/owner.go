@@ -41,7 +41,10 @@ type owner struct {
 	routing *process // stops when a handover begins
 	valid   bool     // the lease
 	closing bool
+	moved   bool     // the shard has gone to its next owner, and the remaining actors have leases of their own
 	stalled []func() // requests that wait for the lease
+
+	busy, writing time.Duration // like shard.busy, for this owner and for its requests to the log
 
 	tracker         *progress.Tracker
 	outbox          *core.Outbox
@@ -132,6 +135,7 @@ func (o *owner) request(p *process, apply, then func()) {
 		w.note("fault: request stalled", o)
 		delay = w.upTo(time.Second)
 	}
+	o.writing = max(o.writing, w.now+delay)
 	o.launch(p, delay, func() {
 		apply()
 		if w.chance(w.LostResponse) {
@@ -146,7 +150,10 @@ func (o *owner) request(p *process, apply, then func()) {
 // launch starts a call or a write that takes effect after a delay. If p stops first, it may or may not take effect.
 func (o *owner) launch(p *process, delay time.Duration, apply func()) {
 	w := o.w
-	o.shard.busy = max(o.shard.busy, w.now+delay)
+	o.busy = max(o.busy, w.now+delay)
+	if !o.moved {
+		o.shard.busy = max(o.shard.busy, o.busy)
+	}
 	w.after(w.power, delay, func() {
 		if !p.alive() {
 			if w.chance(0.5) {
@@ -263,43 +270,4 @@ func (o *owner) refresh() {
 			o.w.after(a.process, o.w.upTo(o.w.Network), func() { a.step(a.conditions()) })
 		}
 	}
-}
-
-// handOver gives up the shard gracefully.
-func (o *owner) handOver() {
-	o.w.note("fault: handover", o)
-	o.closing, o.routing.stopped = true, true
-	o.step(core.Close{})
-	for _, s := range o.slots {
-		if a := s.actor; a != nil {
-			a.step(a.conditions())
-		}
-	}
-	o.awaitDrained()
-}
-
-// refuse turns an offer away during a handover, once the integration has acknowledged all that it can.
-func (o *owner) refuse(in *integration, link core.Link) {
-	if a := o.slots[in.index].actor; a == nil {
-		o.w.note("link: refused", o, in)
-		o.w.reply(in, link, core.Absent{Link: link})
-	} else if !slices.Contains(a.refused, link) {
-		a.refused = append(a.refused, link)
-	}
-}
-
-func (o *owner) awaitDrained() {
-	w := o.w
-	if o.outbox.Pending() > 0 || slices.ContainsFunc(o.slots, func(s slot) bool { return s.actor != nil }) {
-		w.after(o.working, w.upTo(100*ms), o.awaitDrained)
-		return
-	}
-	o.working.stopped = true
-	o.save(func() {
-		w.note("shard: handed over", o)
-		o.process.stopped = true
-		if o.shard.holder == o {
-			w.acquire(o.shard)
-		}
-	})
 }

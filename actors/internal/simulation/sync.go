@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -30,6 +29,7 @@ func (s *syncer) do(needed bool, apply, then func()) {
 func (s *syncer) run() {
 	w := s.w
 	w.note("inbox: sync", s.actor)
+	s.result.Standby = !s.inbox.Ready() && w.hasStraggler(s.integration)
 	s.do(len(s.Results) > 0, func() {
 		for _, r := range s.Results {
 			w.note("state: Finished -> Released", s.actor, r.Delivery)
@@ -134,8 +134,11 @@ func (s *syncer) read() {
 	s.do(s.Read, func() { s.result.Page = w.page(s.integration, s.After, s.Limit) }, func() {
 		// The result is a message, even if no step was needed.
 		w.after(s.process, 0, func() {
-			if !s.inbox.Ready() {
-				s.apply(core.Restore{Retries: core.Retries{Throttled: s.retries.Throttled, Deliveries: maps.Clone(s.retries.Deliveries)}})
+			if s.result.Standby {
+				w.note("inbox: on standby", s.actor)
+				w.after(s.process, 0, s.restore)
+			} else if !s.inbox.Ready() {
+				s.restore()
 			}
 			for _, e := range s.result.Page.Entries {
 				w.note("state: Stored -> Waiting", s.actor, e.Delivery, "from", e.Position)
