@@ -17,6 +17,8 @@ type (
 
 	// Drain ends the handover of a shard. Each child replies with Idle when the log has all that its successor needs.
 	Drain struct{}
+	// Calling is an integration's early reply to Drain. It has stored its offers, and only needs to finish its calls.
+	Calling Idle
 )
 
 // Callback is a function that a worker or a timer asks its actor to run. The actor passes it to [Incarnation.Run],

@@ -25,7 +25,7 @@ type Ownership struct {
 	Epoch   uint64 // the lease's epoch
 	Lease   Lease
 	Workers *Workers     // the workers of all the shard's actors
-	Calls   atomic.Int64 // attempts in progress, for which a handover waits
+	Calls   atomic.Int64 // attempts in progress, for which a handover waits briefly
 
 	runtime  *Runtime
 	worker   string // describes a worker to the clock
@@ -80,7 +80,7 @@ func (o *Ownership) Close() { o.closing.Store(true) }
 // Closing reports whether Close has been called.
 func (o *Ownership) Closing() bool { return o.closing.Load() }
 
-// Drain notes that the last attempt has ended, so that the actors store their work and stop.
+// Drain makes the actors store their work, and stop when their calls have finished.
 func (o *Ownership) Drain() {
 	o.draining.Store(true)
 	o.cancel()

@@ -18,6 +18,7 @@ type host struct {
 	shards   map[int]*shard.Handle
 	busy     map[int]bool               // the shard is being claimed or released
 	claims   map[int]context.CancelFunc // cancels a claim in progress
+	stopping int                        // the number of handovers in progress
 	leaving  bool
 	waiting  *actor.PID // the sender of HandOver, waiting for the reply
 	deadline time.Time
@@ -47,6 +48,8 @@ func (h *host) Receive(c actor.Context) {
 	case released:
 		delete(h.busy, m.number)
 		h.reconcile(self)
+	case stopped:
+		h.stopping--
 		h.maybeHandedOver()
 	case HandOver:
 		h.leaving = true
@@ -80,7 +83,7 @@ func (h *host) reconcile(self *actor.PID) {
 }
 
 func (h *host) maybeHandedOver() {
-	if h.waiting != nil && len(h.shards) == 0 && len(h.busy) == 0 {
+	if h.waiting != nil && len(h.shards)+len(h.busy)+h.stopping == 0 {
 		h.cfg.Runtime.Send(h.waiting, HandedOver{})
 		h.waiting = nil
 	}

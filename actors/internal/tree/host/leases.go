@@ -79,11 +79,16 @@ func (h *host) end(self *actor.PID, owned *shard.Handle, deadline time.Time) {
 	}
 	h.busy[owned.Number] = h.cfg.Workers.Do("handing over a shard", func(ctx context.Context) {
 		stopping, cancel := context.WithDeadline(ctx, deadline)
-		owned.HandOver(stopping)
-		cancel()
-		h.release(owned.Number, owned.Lease)
-		h.cfg.Runtime.Send(self, released{owned.Number})
+		defer cancel()
+		owned.HandOver(stopping, func() {
+			h.release(owned.Number, owned.Lease)
+			h.cfg.Runtime.Send(self, released{owned.Number})
+		})
+		h.cfg.Runtime.Send(self, stopped{})
 	})
+	if h.busy[owned.Number] {
+		h.stopping++
+	}
 }
 
 func (h *host) release(number int, lease *journal.Lease) {

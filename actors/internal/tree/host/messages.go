@@ -28,6 +28,8 @@ type (
 		err    error
 	}
 
-	// released reports that a shard has stopped and its lease has been released.
+	// released reports that a shard's lease has been released.
 	released struct{ number int }
+	// stopped follows released, when the shard's last calls have finished.
+	stopped struct{}
 )

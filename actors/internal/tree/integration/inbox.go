@@ -103,37 +103,26 @@ func (in *integration) step(input core.InboxInput) {
 	}
 }
 
-// sync starts a worker that uses the log for the Inbox. The first one also reads the previous actor's state.
+// sync starts a worker that uses the log for the Inbox.
 func (in *integration) sync(op core.Sync) {
 	if in.store.StartRecording(in.exclusive.ctx, op, func() { in.Call(func() { in.step(core.Synced{}) }) }) {
 		return
 	}
-	first := !in.inbox.Ready()
+	if !in.inbox.Ready() {
+		in.workExclusively(func(ctx context.Context) func() { return in.start(ctx, op) })
+		return
+	}
 	var waiting []func()
 	if op.Look {
 		waiting, in.whenLooked = in.whenLooked, nil
 	}
 	in.workExclusively(func(ctx context.Context) func() {
-		var retries core.Retries
-		var health *event.Health
 		result, err := in.store.Sync(ctx, op)
-		if first && err == nil {
-			health = in.cfg.Healths.Last(ctx, in.id) // without it, the next call shows the vendor's health
-			retries, err = in.store.Retries(ctx)
-		}
 		if err != nil {
 			return nil // the actor is stopping
 		}
 		return func() {
-			if first {
-				in.step(core.Restore{Retries: retries})
-			}
 			in.step(result)
-			if first {
-				in.restoreHealth(health)
-				waiting = append(waiting, in.whenReady...)
-				in.whenReady = nil
-			}
 			for _, do := range waiting {
 				do()
 			}

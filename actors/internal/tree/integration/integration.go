@@ -119,7 +119,7 @@ func (in *integration) Receive(c actor.Context) {
 	case *actor.Stopping, *actor.Restarting:
 		in.closeInbox()
 		in.StopAlarm()
-		in.cfg.Gate.Leave(in.id)
+		in.leaveLine()
 		return
 	case *actor.Stopped:
 		return
@@ -184,8 +184,12 @@ func (in *integration) proceed() {
 	}
 	in.announce()
 	in.observe()
-	if in.Own.Draining() && in.drained() {
+	switch {
+	case !in.Own.Draining():
+	case in.drained():
 		in.Runtime.Send(in.Parent, in.child.Idle())
+	case in.inFlight > 0 && in.inbox.Acknowledged():
+		in.Runtime.Send(in.Parent, tree.Calling{Child: in.child, Seen: in.child.Seen})
 	}
 }
 

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -17,6 +18,8 @@ type child struct {
 	last      time.Time   // when it last got work, or was asked whether it is idle
 	restartAt time.Time   // when it restarts after its last panic
 	refused   []core.Link // links whose offers arrived while the shard was draining
+	calling   bool        // it has replied with tree.Calling
+	stopped   atomic.Bool
 }
 
 func (s *shard) channelActor(name string) *child {
@@ -100,9 +103,16 @@ func (s *shard) stopChild(ch *child) {
 	delete(s.byPID, ch.pid.Id)
 	delete(s.children(ch.Spec), ch.ID)
 	s.ctx.Stop(ch.pid)
+	ch.stopped.Store(true)
+	s.refuseOffers(ch)
+}
+
+// refuseOffers replies to the offers that have arrived for an integration while the shard was draining.
+func (s *shard) refuseOffers(ch *child) {
 	for _, link := range ch.refused {
 		s.handle.refuse(link)
 	}
+	ch.refused = nil
 }
 
 var _ actor.SupervisorStrategy = (*shard)(nil)

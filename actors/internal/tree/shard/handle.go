@@ -21,6 +21,7 @@ type Handle struct {
 
 	cfg     *Config
 	own     *tree.Ownership
+	leases  leaseSet
 	entry   *tree.Entry
 	queue   *journal.Shard
 	events  *credit
@@ -40,11 +41,12 @@ func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*
 		Number: number,
 		Lease:  lease,
 		cfg:    cfg,
-		own:    cfg.Runtime.NewOwnership(number, lease.Epoch, lease),
 		entry:  cfg.Directory.Entry(number),
 		queue:  queue,
 		events: newCredit(maxOpenEvents),
 	}
+	h.leases.set(lease)
+	h.own = cfg.Runtime.NewOwnership(number, lease.Epoch, &h.leases)
 	if err := queue.Listen(ctx, h.receive, h.bounce); err != nil {
 		h.own.Drain()
 		h.own.Workers.Cancel()
@@ -81,7 +83,7 @@ func (h *Handle) Break() {
 func (h *Handle) watch(ctx context.Context) {
 	for {
 		changed := h.Lease.Changed()
-		if h.Lease.Lost() {
+		if h.leases.Lost() {
 			h.onOver()
 			return
 		}

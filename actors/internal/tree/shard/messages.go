@@ -12,7 +12,7 @@ import (
 //   - core.OutboxInput, such as core.Route from its channels and core.Reply from integrations on any node
 //   - core.Offer, integration.Envelope, integration.Survey and wedding.Request, which it passes on to their actors
 //   - tree.Resume and integration.Reload, which it passes on to all children
-//   - tree.Idle from its children, and tree.Callback from its workers and timers
+//   - tree.Idle and tree.Calling from its children, and tree.Callback from its workers and timers
 
 // ConfigChanged makes an integration's actor, if it is running, read its configuration again.
 type ConfigChanged struct{ Integration string }
@@ -28,6 +28,10 @@ type (
 	// bounced reports that no node was listening for an offer on the link.
 	bounced struct{ link core.Link }
 
-	// drain ends the handover. The actor sets done when its children have stopped and its Outbox is empty.
-	drain struct{ done *atomic.Bool }
+	// drain ends the handover. When the Outbox is empty, and all children have stopped or are only finishing their calls, the
+	// actor sets calling to the list of the latter.
+	drain struct {
+		calling  *atomic.Pointer[[]*child]
+		mayLeave bool // otherwise all children must stop
+	}
 )

@@ -12,6 +12,9 @@ import (
 
 // step applies an input to the shard's Outbox and carries out the effects.
 func (s *shard) step(input core.OutboxInput) {
+	if s.finished() { // the entry may belong to the next ownership
+		return
+	}
 	now := time.Now()
 	for _, effect := range s.outbox.Step(input, now) {
 		switch e := effect.(type) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -38,8 +37,8 @@ type shard struct {
 	open    map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
 	bounces map[int][]core.Link             // by shard, the links that are waiting for checkOwner
 
-	drained  *atomic.Bool // not nil once the shard is draining
-	giveUpAt time.Time    // when the handover stops waiting for acknowledgements
+	drained  *drain    // not nil once the shard is draining
+	giveUpAt time.Time // when the handover stops waiting for acknowledgements
 }
 
 func newShard(h *Handle) *shard {
@@ -121,6 +120,8 @@ func (s *shard) manage(message any) {
 		s.beginDrain(m)
 	case tree.Idle:
 		s.idle(m)
+	case tree.Calling:
+		s.noteCalling(m)
 	}
 }
 
@@ -166,7 +167,7 @@ func (s *shard) forward(m core.Offer) {
 	switch ch := s.integrations[m.Link.Integration]; {
 	case s.drained == nil:
 		s.assign(m.Link.Integration, m)
-	case ch == nil:
+	case ch == nil, ch.calling:
 		s.handle.refuse(m.Link)
 	case !slices.Contains(ch.refused, m.Link):
 		ch.refused = append(ch.refused, m.Link)
