@@ -462,20 +462,3 @@ func TestMessageIsWrittenLocallyForTheActorOfAnEarlierRelease(t *testing.T) {
 	}
 	c.converged(id, "Mill")
 }
-
-func TestChannelOfAnEarlierReleaseGetsWhatItsMessageNeeds(t *testing.T) {
-	t.Parallel()
-	f := newFlooded(t, inMay, event.Target{})
-	st := &wedding.Statement{IDs: []string{"lena4"}, Source: "api"}
-	st.Read(&event.Event{Seq: 9000, Channel: lenaUpdates, Type: "timeline.updated", Payload: []byte(`{"venue":"Mill"}`), AcceptedAt: f.now()}, nil)
-	lena := wedding.Owner{"coupleId": "lena4"}
-	due := weddings.Due{To: []wedding.Address{{Integration: "hers"}}, Viewer: lena, Owner: lena, Personal: true}
-	result, err := f.AskWedding(t.Context(), "lena4", &weddings.Apply{Statement: st, Dues: []weddings.Due{due}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := []event.FactChange{{Fact: wedding.FactPlace, Value: "Mill", Previous: "Boathouse"}}
-	if got := result.Dues[0]; got.Token == "" || !got.ToCouple || !slices.Equal(got.Summary.Changes, want) {
-		t.Errorf("the result: %+v with %+v", got, got.Summary)
-	}
-}

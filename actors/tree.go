@@ -47,7 +47,6 @@ func (s *System) shardConfig() shard.Config {
 		Runtime:        s.runtime,
 		Directory:      s.directory,
 		Journal:        s.cfg.Journal,
-		Queues:         s.syncs,
 		Joiner:         s.composer,
 		Remapped:       s.cfg.Registry.Remapped,
 		Routed:         s.metrics.Routed,

@@ -100,27 +100,20 @@ func TestClusterMergesAChangeOnceOnEachNode(t *testing.T) {
 	}
 }
 
-func TestEveryCopyReachesAWeddingThatCannotTakeThemTogether(t *testing.T) {
+func TestEveryCopyReachesAWeddingThatWasUnavailable(t *testing.T) {
 	t.Parallel()
-	for name, failure := range map[string]error{"an earlier release": nil, "an unavailable wedding": errors.New("damaged")} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			n := start(t)
-			n.awaitShards()
-			n.RewriteCommands(func(c weddings.Command) (weddings.Command, error) {
-				if a, ok := c.(*weddings.Apply); ok && len(a.Others) > 0 {
-					first := *a
-					first.Others = nil
-					return &first, failure
-				}
-				return c, nil
-			})
-			d := n.desk(teamPattern)
-			n.announceToTeam("Barn")
-			d.await(forTeam("Barn"))
-			n.record("lena4", func(w *wedding.Wedding) bool { return len(w.Participants) == teamSize })
-		})
-	}
+	n := start(t)
+	n.awaitShards()
+	n.RewriteCommands(func(c weddings.Command) (weddings.Command, error) {
+		if a, ok := c.(*weddings.Apply); ok && len(a.Others) > 0 {
+			return c, errors.New("damaged")
+		}
+		return c, nil
+	})
+	d := n.desk(teamPattern)
+	n.announceToTeam("Barn")
+	d.await(forTeam("Barn"))
+	n.record("lena4", func(w *wedding.Wedding) bool { return len(w.Participants) == teamSize })
 }
 
 func TestSuppliersChangeFollowsTheEventThatAddsHer(t *testing.T) {

@@ -31,17 +31,8 @@ type (
 		Deliveries []*event.Delivery
 		More       bool
 	}
-	// Absent reports that no Inbox was listening for an offer. OldOwner is set if the integration's shard belongs to a
-	// node that reads only the queue.
-	Absent struct {
-		Link     Link
-		OldOwner bool
-	}
-	// StoodIn reports the result of a StandIn, for each of its deliveries.
-	StoodIn struct {
-		Link   Link
-		Stored []Placement
-	}
+	// Absent reports that no Inbox was listening for an offer.
+	Absent struct{ Link Link }
 	// Tick is due at the time that Outbox.Wake returns.
 	Tick struct{}
 	// Close makes the Outbox ask for its remaining acknowledgements, and abandon the links that have no Inbox.
@@ -57,12 +48,6 @@ type (
 	}
 	// Done marks an event as routed.
 	Done struct{ Seq uint64 }
-	// StandIn writes deliveries to the queue of an integration whose node cannot accept offers. If one is not
-	// written, no later one of its lane may be written.
-	StandIn struct {
-		Link       Link
-		Deliveries []*event.Delivery
-	}
 )
 
 // Outbox offers the deliveries of a shard's events to their integrations, until they are acknowledged.
@@ -93,7 +78,6 @@ type link struct {
 	unacked  map[uint64]*event.Delivery // by their number on the link
 	next     uint64
 	replies  uint64
-	standIn  bool // a StandIn is in progress
 	listed   bool // it is in Outbox.busy
 	pingAt   time.Time
 	absences int
@@ -210,7 +194,7 @@ func (o *Outbox) current(id Link) *link {
 
 func (r Reply) applyTo(o *Outbox) {
 	l := o.current(r.Link)
-	if l == nil || l.standIn {
+	if l == nil {
 		return
 	}
 	l.absences, l.pingAt = 0, o.now.Add(pingAfter)
@@ -256,10 +240,7 @@ func (o *Outbox) closeEvent(seq uint64) bool {
 func (a Absent) applyTo(o *Outbox) {
 	l := o.current(a.Link)
 	switch {
-	case l == nil || l.standIn || len(l.unacked) == 0:
-	case a.OldOwner:
-		ds := o.renumber(l, 0)
-		l.standIn, o.effects = true, append(o.effects, StandIn{l.Link, fit(ds)})
+	case l == nil || len(l.unacked) == 0:
 	case o.closing: // the events stay open for the next owner
 		o.pending -= len(l.unacked)
 		clear(l.unacked)
@@ -270,24 +251,6 @@ func (a Absent) applyTo(o *Outbox) {
 	}
 }
 
-func (s StoodIn) applyTo(o *Outbox) {
-	l := o.current(s.Link)
-	if l == nil {
-		return
-	}
-	all := true
-	for number, p := range s.Stored {
-		if all = all && p.Done; p.Done {
-			o.acknowledge(l, uint64(number))
-		}
-	}
-	l.standIn = false
-	o.renumber(l, 0)
-	if o.pingIn(l, pingAfter); all && len(l.unacked) > 0 {
-		o.ping(l)
-	}
-}
-
 func (Tick) applyTo(o *Outbox) {
 	o.wake = time.Time{}
 	o.busy = slices.DeleteFunc(o.busy, func(l *link) bool {
@@ -295,9 +258,8 @@ func (Tick) applyTo(o *Outbox) {
 			return true
 		}
 		if !l.pingAt.After(o.now) {
-			if l.pingAt = o.now.Add(pingAfter); !l.standIn {
-				o.ping(l)
-			}
+			l.pingAt = o.now.Add(pingAfter)
+			o.ping(l)
 		}
 		o.wakeAt(l.pingAt)
 		return false
@@ -314,7 +276,7 @@ func (Tick) applyTo(o *Outbox) {
 func (Close) applyTo(o *Outbox) {
 	o.closing = true
 	for _, l := range o.busy {
-		if len(l.unacked) > 0 && !l.standIn {
+		if len(l.unacked) > 0 {
 			o.ping(l)
 		}
 	}

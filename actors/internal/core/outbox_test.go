@@ -61,43 +61,6 @@ func route(o *core.Outbox, ds ...*event.Delivery) (link core.Link) {
 	return link
 }
 
-func TestOutboxStandsInForAnOldOwner(t *testing.T) {
-	t.Parallel()
-	o, now := core.NewOutbox(0, 1), start()
-	link := route(o, routed("a", 1), routed("a", 2))
-	first := one[core.StandIn](t, o.Step(core.Absent{Link: link, OldOwner: true}, now))
-	wantIDs(t, first.Deliveries, "a1", "a2")
-
-	// Nothing may pass the write in progress.
-	if link := route(o, routed("a", 3)); link != (core.Link{}) {
-		t.Fatal("a Route caused an offer during a StandIn")
-	}
-	now = o.Wake()
-	for _, input := range []core.OutboxInput{core.Tick{}, core.Absent{Link: first.Link, OldOwner: true}, core.Reply{Link: first.Link, Restart: 7}} {
-		if effects := o.Step(input, now); len(effects) > 0 {
-			t.Fatalf("%T caused %+v during a StandIn", input, effects)
-		}
-	}
-
-	// The queue is full after the first delivery, so the Outbox waits before it tries again.
-	effects := o.Step(core.StoodIn{Link: first.Link, Stored: []core.Placement{{Done: true}, {}}}, now)
-	if len(effects) != 1 || one[core.Done](t, effects).Seq != 1 {
-		t.Fatalf("a partial StandIn caused %+v, want only the end of event 1", effects)
-	}
-	now = o.Wake()
-	link = one[core.Offer](t, o.Step(core.Tick{}, now)).Link
-	second := one[core.StandIn](t, o.Step(core.Absent{Link: link, OldOwner: true}, now))
-	wantIDs(t, second.Deliveries, "a2", "a3")
-
-	// After a complete StandIn the Outbox continues immediately, and finds that the node has been upgraded.
-	route(o, routed("a", 4))
-	link = one[core.Offer](t, o.Step(core.StoodIn{Link: second.Link, Stored: []core.Placement{{Done: true}, {Done: true}}}, now)).Link
-	wantIDs(t, one[core.Offer](t, o.Step(core.Reply{Link: link, Restart: 7}, now)).Deliveries, "a4")
-	if o.Pending() != 1 {
-		t.Errorf("Pending() = %d, want 1", o.Pending())
-	}
-}
-
 func TestOutboxSplitsLargeOffers(t *testing.T) {
 	t.Parallel()
 	o := core.NewOutbox(0, 1)

@@ -42,7 +42,6 @@ func (Offer) effect()         {}
 func (Reply) effect()         {}
 func (Settle) effect()        {}
 func (Done) effect()          {}
-func (StandIn) effect()       {}
 func (Sync) effect()          {}
 func (ScheduleSweep) effect() {}
 func (CancelSweep) effect()   {}

@@ -1,4 +1,4 @@
-// Package logsync carries out the effects by which the delivery core uses the log: [core.Sync] and [core.StandIn].
+// Package logsync carries out [core.Sync], the effect by which the delivery core uses the log.
 // Its only goroutine is the one that runs [Recorder.Run].
 package logsync
 

@@ -1,7 +1,6 @@
 package weddings
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -20,7 +19,7 @@ type Apply struct {
 	Dues      []Due              `json:"dues,omitempty"`
 	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
 	Others    []Copy             `json:"others,omitempty"` // the same event on further channels
-	// Turns is set if the sender writes messages to people when they are sent. A node of an earlier release writes them now.
+	// Turns keeps a node of 7d8ab4b2 from writing the messages to people now.
 	Turns bool `json:"turns,omitempty"`
 	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
 	Replay progress.Cause `json:"replay,omitempty"`
@@ -65,13 +64,6 @@ type DueResult struct {
 	Content    *event.Content `json:"content,omitempty"`
 	Unaffected bool           `json:"unaffected,omitempty"`
 	Deadline   time.Time      `json:"deadline,omitzero"`
-
-	// Without Apply.Turns, these describe her message.
-	Summary   *event.WeddingSummary `json:"summary,omitempty"`
-	Withdrawn bool                  `json:"withdrawn,omitempty"`
-	ToCouple  bool                  `json:"toCouple,omitempty"`
-	Token     string                `json:"token,omitempty"`
-	Decline   event.Decline         `json:"decline,omitempty"`
 }
 
 // maxPrivateWeddings limits the weddings about which an owner can keep private records.
@@ -173,24 +165,9 @@ func (a *Apply) registerAll(k *Keeper, dir *directory, s *wedding.Statement, due
 			k.ensureSecret()
 			k.mustSave = true
 		}
-		if isTurn && !a.Turns && a.Replay == "" {
-			k.writeEarly(s, due, *cmp.Or(found.Content, &content), &found)
-		}
 		all = append(all, found)
 	}
 	return all
-}
-
-// writeEarly adds a person's letter to found, in the form that a node of an earlier release reads.
-func (k *Keeper) writeEarly(s *wedding.Statement, due Due, c event.Content, found *DueResult) {
-	turn := wedding.Turn{Owner: due.Owner, Author: s.Author, Again: true}
-	l := k.envelop(k.w, k.w.Letter(due.To, c, turn, k.Now()), due.To, due.Owner)
-	if l == nil || l.Skip != "" {
-		return
-	}
-	found.Summary, found.Token = l.Summary, l.Token
-	found.Summary.Outdated = k.w.Summary(s).Outdated
-	found.Withdrawn, found.ToCouple, found.Decline = l.Summary.Withdrawn, l.Summary.ToCouple, l.Summary.Decline
 }
 
 // merge adds statements to the wedding, and alerts the planner to the conflicts that they cause.

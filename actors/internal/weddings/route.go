@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Routed is a delivery together with the match that produced it.
@@ -91,9 +90,7 @@ func (s *Service) Route(ctx context.Context, copies []Routing) error {
 func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
 	first := copies[0]
 	result, err := s.track(ctx, copies, nil)
-	var ignored []Routing // a node of an earlier release applies only the first copy
 	if err == nil && !result.NotFound {
-		copies, ignored = copies[:1+len(result.Others)], copies[1+len(result.Others):]
 		err = s.cancelSiblings(ctx, first.Statement, result.ID)
 	}
 	if err != nil && ctx.Err() != nil {
@@ -107,14 +104,7 @@ func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
 		}
 		r.encodeRest()
 	}
-	if err := s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections); err != nil {
-		return err
-	}
-	var each job.Group // concurrently, so that they can share writes
-	for _, r := range ignored {
-		each.Go(func() error { return s.routeTogether(ctx, []Routing{r}) })
-	}
-	return each.Wait()
+	return s.Correct(ctx, first.Event.DedupKey(), first.Event.Channel, result.Corrections)
 }
 
 // encodeRest encodes the deliveries to people that have not become turns.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -18,7 +17,6 @@ type Config struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
 	Journal   *journal.Journal
-	Queues    *logsync.Services      // stores deliveries for the nodes of an earlier release
 	Joiner    journal.Joiner         // combines held deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
 	Routed    prometheus.Counter

@@ -82,6 +82,6 @@ func (h *Handle) receive(data []byte) {
 func (h *Handle) bounce(tag string) {
 	link := core.Link{Shard: h.Number}
 	if _, err := fmt.Sscan(strings.Replace(tag, ".", " ", 2), &link.Epoch, &link.Number, &link.Integration); err == nil {
-		h.sendHere(h.Number, bounced{link})
+		h.sendHere(h.Number, core.Absent{Link: link})
 	}
 }

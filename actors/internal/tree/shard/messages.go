@@ -3,7 +3,6 @@ package shard
 import (
 	"sync/atomic"
 
-	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -24,9 +23,6 @@ type (
 
 	// queuedPulled reports new entries in the work queue.
 	queuedPulled struct{ entries []journal.Queued }
-
-	// bounced reports that no node was listening for an offer on the link.
-	bounced struct{ link core.Link }
 
 	// drain ends the handover. When the Outbox is empty, and all children have stopped or are only finishing their calls, the
 	// actor sets calling to the list of the latter.

@@ -33,9 +33,8 @@ type shard struct {
 	listing      bool // a worker is listing the integrations that have pending deliveries
 	relist       recheck
 
-	outbox  *core.Outbox
-	open    map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
-	bounces map[int][]core.Link             // by shard, the links that are waiting for checkOwner
+	outbox *core.Outbox
+	open   map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
 
 	drained  *drain    // not nil once the shard is draining
 	giveUpAt time.Time // when the handover stops waiting for acknowledgements
@@ -52,7 +51,6 @@ func newShard(h *Handle) *shard {
 		byPID:        map[string]*child{},
 		outbox:       core.NewOutbox(h.Number, h.own.Epoch),
 		open:         map[uint64]*journal.RoutedEvent{},
-		bounces:      map[int][]core.Link{},
 	}
 }
 
@@ -85,8 +83,6 @@ func (s *shard) Receive(c actor.Context) {
 		}
 	case core.OutboxInput:
 		s.step(m)
-	case bounced:
-		s.checkOwner(m.link)
 	case tree.Callback:
 		s.Run(m)
 	default:
