@@ -8,7 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -78,8 +80,39 @@ func TestChangeIsMergedOnceForAllItsChannels(t *testing.T) {
 	if w := n.converged("lena4", "Barn"); len(w.Participants) != teamSize || w.Version != 1 {
 		t.Errorf("the wedding has %d participants at version %d", len(w.Participants), w.Version)
 	}
-	if got, want := visits(), map[string]int{"merge": 1, "begin": teamSize, "delivered": teamSize}; !maps.Equal(got, want) {
+	if got := visits(); got["merge"] != 1 || got["delivered"] != teamSize {
+		t.Errorf("the wedding got %v, want one merge and %d successes", got, teamSize)
+	}
+}
+
+func TestOnlyADeliveryThatHasWaitedAsksItsWedding(t *testing.T) {
+	t.Parallel()
+	at := time.Now()
+	n := start(t, func(c *actors.Config) { c.Now = func() time.Time { return at } }) // grants do not age
+	n.awaitShards()
+	visits := n.countVisits()
+	d := n.desk(teamPattern)
+	move := func(venue string) {
+		n.announce(news{channel: "supplier:dashboard:s1", payload: fmt.Sprintf(`"coupleId":"lena4","venue":%q`, venue)})
+	}
+	move("Barn")
+	n.converged("lena4", "Barn")
+	if got, want := visits(), map[string]int{"merge": 1, "delivered": 1}; !maps.Equal(got, want) {
 		t.Errorf("the wedding got %v, want %v", got, want)
+	}
+
+	if err := n.registry.Pause(t.Context(), "desk", event.Pause{Reason: "lunch", By: "admin"}); err != nil {
+		t.Fatal(err)
+	}
+	move("Mill")
+	testkit.EventuallyEqual(t, "the declined grants", 1, func() int { return visits()["declined"] })
+	if err := n.registry.Resume(t.Context(), "desk"); err != nil {
+		t.Fatal(err)
+	}
+	n.converged("lena4", "Mill")
+	d.await("Barn Mill")
+	if got := visits(); got["begin"] != 1 {
+		t.Errorf("the wedding got %v, want one begin", got)
 	}
 }
 

@@ -31,6 +31,8 @@ type Pending struct {
 	Alone   bool          `json:"alone,omitempty"`   // the event is sent whatever she knows, unless it waits and another message covers it
 	Written outreach.Kind `json:"written,omitempty"` // of the letter of its last attempt
 	Invites bool          `json:"invites,omitempty"` // that letter replaces an invitation
+
+	granted bool // it is open only because of a grant
 }
 
 // The number of pending deliveries that a recipient keeps, and the number if all are open. Begin adds a forgotten one
@@ -134,6 +136,7 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 	for _, p := range r.Pending {
 		if p.belongsTo(c) {
 			p.Open = true
+			p.granted = false
 			p.Doubted = false
 			p.Raced = nil
 			p.Lost = false
@@ -155,13 +158,38 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 			p.Values = append(p.Values, hash(f.Value))
 			store = true
 		}
-		held := r.Holds[f.Name]
-		setsBack := held.Stamp.After(f.Stamp) && !Same(f.Name, held.Value, f.Value)
-		if setsBack && !isDetail(f.Name) && !c.Keep {
+		if r.setsBack(f) && !isDetail(f.Name) && !c.Keep {
 			p.Raced, store = append(p.Raced, f.Name), true // the retry may be skipped after this attempt has set it back
 		}
 	}
 	return store
+}
+
+// setsBack reports whether the recipient has a newer and different value of a fact.
+func (r *Recipient) setsBack(f event.Fact) bool {
+	held := r.Holds[f.Name]
+	return held.Stamp.After(f.Stamp) && !Same(f.Name, held.Value, f.Value)
+}
+
+// Grant combines Routed and Begin, if the recipient is a system with nothing pending and no newer values. It reports
+// whether it did. The delivery's first attempt then needs no StepBegin.
+func (r *Recipient) Grant(c event.Content) bool {
+	if r.Personal || len(r.Pending) > 0 {
+		return false
+	}
+	if newest(c).Seq <= r.Finished || slices.ContainsFunc(c.Facts, r.setsBack) {
+		return false
+	}
+	p := r.add(c)
+	p.Open, p.granted = true, true
+	return true
+}
+
+// decline takes back a grant that was not used, unless another attempt has begun since.
+func (r *Recipient) decline(c event.Content) {
+	if p := r.entry(c); p != nil && p.granted {
+		r.Refused(c)
+	}
 }
 
 // Refused notes that the vendor has responded to an attempt without accepting it.

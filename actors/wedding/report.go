@@ -28,7 +28,8 @@ type Step string
 
 // The steps of a delivery.
 const (
-	StepBegin     Step = "begin" // skips the delivery if it is superseded
+	StepBegin     Step = "begin"    // skips the delivery if it is superseded
+	StepDeclined  Step = "declined" // a grant was not used; see Recipient.Grant
 	StepRefused   Step = "refused"
 	StepDelivered Step = "delivered"
 	StepFailed    Step = "failed"
@@ -63,6 +64,9 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 			r.Skip(c)
 		case m.Step == StepBegin:
 			e.Store = r.Begin(c) || e.Store
+			continue
+		case m.Step == StepDeclined:
+			r.decline(c)
 			continue
 		case m.Step == StepRefused:
 			r.Refused(c)

@@ -55,6 +55,7 @@ type Inbox struct {
 	bytes          int
 	count          uint64
 	history        history
+	asked          uint64   // the newest event that was attempted without a grant
 	rewinding      []string // lanes that are waiting to go back
 	throttled      time.Time
 	restored       map[string]Retry // of deliveries that have not been loaded yet

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 const (
@@ -29,6 +30,7 @@ type (
 	Route struct {
 		Seq        uint64
 		Deliveries []*event.Delivery
+		Granted    []string // the IDs of those with a grant
 		More       bool
 	}
 	// Absent reports that no Inbox was listening for an offer.
@@ -76,6 +78,7 @@ type link struct {
 	Link
 	inbox    uint64
 	unacked  map[uint64]*event.Delivery // by their number on the link
+	grants   map[*event.Delivery]bool   // true if the grant is unsent, and false if it was sent on this link
 	next     uint64
 	replies  uint64
 	listed   bool // it is in Outbox.busy
@@ -111,6 +114,9 @@ func (r Route) applyTo(o *Outbox) {
 		o.pending++
 		l.unacked[l.next] = d
 		l.next++
+		if slices.Contains(r.Granted, d.ID) {
+			collect.Put(&l.grants, d, true)
+		}
 		switch {
 		case l.inbox != 0:
 			o.offer(l, []*event.Delivery{d})
@@ -154,6 +160,7 @@ func (o *Outbox) renumber(l *link, inbox uint64) (ds []*event.Delivery) {
 func (o *Outbox) offer(l *link, ds []*event.Delivery) {
 	for len(ds) > 0 {
 		m := Offer{Link: l.Link, Inbox: l.inbox, First: l.next - uint64(len(ds)), Deliveries: fit(ds), Flush: o.closing}
+		m.Granted = l.sendGrants(m.Deliveries)
 		ds, o.effects = ds[len(m.Deliveries):], append(o.effects, m)
 	}
 }
@@ -200,8 +207,10 @@ func (r Reply) applyTo(o *Outbox) {
 	l.absences, l.pingAt = 0, o.now.Add(pingAfter)
 	switch {
 	case r.Restart != 0:
+		l.reclaimGrants(r.Refused)
 		o.offer(l, o.renumber(l, r.Restart))
 	case r.Number > l.replies+1: // a reply was lost
+		l.reclaimGrants(nil)
 		o.offer(l, o.renumber(l, l.inbox))
 	case r.Number == l.replies+1:
 		l.replies++
@@ -218,6 +227,7 @@ func (o *Outbox) acknowledge(l *link, number uint64) {
 		return
 	}
 	delete(l.unacked, number)
+	delete(l.grants, d)
 	o.pending--
 	ev := o.events[d.EventSeq]
 	ev.unsettled--

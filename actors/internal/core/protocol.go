@@ -16,7 +16,7 @@ func (l Link) before(other Link) bool {
 }
 
 // Offer is a message from an Outbox to an Inbox. It is an effect of the first and an input of the second. Messages
-// may be lost, delayed or reordered. An Offer without deliveries only asks for a Reply.
+// may be lost, delayed or reordered, but not duplicated. An Offer without deliveries only asks for a Reply.
 type Offer struct {
 	Link Link `json:"link"`
 	// Inbox is the ID of the Inbox that the offer is for, or 0 if the Outbox does not know it yet. It prevents a
@@ -24,15 +24,17 @@ type Offer struct {
 	Inbox      uint64            `json:"inbox,omitempty"`
 	First      uint64            `json:"first,omitempty"` // the number of deliveries offered earlier on the link
 	Deliveries []*event.Delivery `json:"deliveries,omitempty"`
-	Flush      bool              `json:"flush,omitempty"` // the Outbox is closing and needs its acknowledgements now
+	Granted    []string          `json:"-" cbor:"granted,omitempty"` // the IDs of those with a grant; see grant.go
+	Flush      bool              `json:"flush,omitempty"`            // the Outbox is closing and needs its acknowledgements now
 }
 
 // Reply is a message from an Inbox to an Outbox.
 type Reply struct {
 	Link    Link     `json:"link"`
-	Restart uint64   `json:"restart,omitempty"` // if set, the Outbox must start a new link to the Inbox with this ID
-	Number  uint64   `json:"number,omitempty"`  // counts the replies on the link, from 1
-	Acks    []uint64 `json:"acks,omitempty"`    // numbers of the deliveries that are stored or released, from 0
+	Restart uint64   `json:"restart,omitempty"`          // if set, the Outbox must start a new link to the Inbox with this ID
+	Refused *uint64  `json:"-" cbor:"refused,omitempty"` // with Restart, no Inbox gets the deliveries from this number on
+	Number  uint64   `json:"number,omitempty"`           // counts the replies on the link, from 1
+	Acks    []uint64 `json:"acks,omitempty"`             // numbers of the deliveries that are stored or released, from 0
 }
 
 // Effect is something that the caller of Step must do. The result of Step is valid until the next call.
@@ -42,6 +44,7 @@ func (Offer) effect()         {}
 func (Reply) effect()         {}
 func (Settle) effect()        {}
 func (Done) effect()          {}
+func (Decline) effect()       {}
 func (Sync) effect()          {}
 func (ScheduleSweep) effect() {}
 func (CancelSweep) effect()   {}

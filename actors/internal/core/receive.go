@@ -31,9 +31,7 @@ func (m Offer) apply(in *Inbox) {
 	}
 	switch {
 	case m.Inbox != in.cfg.ID || m.First > s.received:
-		if in.when.Lease {
-			in.effects = append(in.effects, Reply{Link: m.Link, Restart: in.cfg.ID})
-		}
+		in.refuse(m)
 		return
 	case m.First < s.received:
 		return
@@ -43,11 +41,23 @@ func (m Offer) apply(in *Inbox) {
 	for _, d := range m.Deliveries {
 		t := in.newTask(d)
 		t.state, t.session, t.offer, t.look, t.volatile = Received, s, s.received, in.looks.wanted, true
+		t.granted = slices.Contains(m.Granted, d.ID)
 		s.received++
 		in.received = append(in.received, t)
 	}
 	if m.Flush {
 		in.sweeps.spillTo = in.count
+	}
+}
+
+// refuse asks the sender of an offer for a new link.
+func (in *Inbox) refuse(m Offer) {
+	r := Reply{Link: m.Link, Restart: in.cfg.ID}
+	if len(m.Deliveries) > 0 {
+		r.Refused = &m.First
+	}
+	if in.when.Lease {
+		in.effects = append(in.effects, r)
 	}
 }
 

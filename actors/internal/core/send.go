@@ -204,9 +204,13 @@ func (m Postpone) apply(in *Inbox) {
 	in.hurry(t.lane)
 }
 
-func (m Reject) apply(in *Inbox) { in.end(m.Task) }
+func (m Reject) apply(in *Inbox) {
+	in.decline(m.Task)
+	in.end(m.Task)
+}
 
 func (m Finish) apply(in *Inbox) {
+	in.decline(m.Task)
 	if m.Task.state != Ending {
 		in.end(m.Task)
 	}

@@ -259,6 +259,7 @@ func (in *Inbox) pickRemovable(s *syncState, all bool) {
 func (in *Inbox) pickStored(s *syncState) {
 	add := func(t *Task, w Write) {
 		if len(s.Store) < storeBatch {
+			in.decline(t)
 			w.Delivery, w.Number = t.Delivery, t.number
 			s.Store, s.stored = append(s.Store, w), append(s.stored, t)
 		}

@@ -53,6 +53,16 @@ func (pl *Planner) Merge(ctx context.Context, plans ...*Plan) error {
 	return pl.Throttle.Do(ctx, plans[0].Event.Seq, func(ctx context.Context) error { return pl.Weddings.Route(ctx, copies) })
 }
 
+// Granted returns the IDs of the deliveries to which the wedding has given a grant.
+func (p *Plan) Granted() (ids []string) {
+	for _, r := range p.routed {
+		if r.Granted {
+			ids = append(ids, r.Delivery.ID)
+		}
+	}
+	return ids
+}
+
 // SkipUnaffected ends the deliveries that the wedding has found needless.
 func (p *Plan) SkipUnaffected() {
 	for _, r := range p.routed {

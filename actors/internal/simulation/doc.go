@@ -53,6 +53,7 @@
 //   - Repeats are an in-order suffix, and each lane ends on its newest event that was not dead-lettered.
 //   - Handovers alone cause no duplicates.
 //   - Each recipient ends on the newest value of each fact that it was due, unless that was dead-lettered.
+//   - A wedding knows of every attempt that does not ask it.
 //   - No wedding still expects a delivery that was released.
 //   - A delivery is skipped only after equal or newer values of all its facts have arrived.
 //   - Every delivery is recorded, although a power cut may lose the record.

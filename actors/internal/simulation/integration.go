@@ -141,6 +141,8 @@ func (a *actor) apply(input core.InboxInput) {
 			w.reply(a.integration, e.Link, e)
 		case core.Sync:
 			(&syncer{actor: a, Sync: e}).run()
+		case core.Decline:
+			a.report(wedding.StepDeclined, e.Delivery, func(wedding.Effect) {})
 		case core.ScheduleSweep:
 			cancelled := a.cancelledSweeps
 			w.after(a.process, core.SweepEvery, func() {
@@ -207,6 +209,25 @@ func (a *actor) call(t *core.Task) {
 	w.note("state: Waiting -> Sending", a, d)
 	a.checkDue(d)
 	a.calls++
+	if len(d.Contents) == 0 {
+		a.exchange(t)
+		return
+	}
+	switch a.inbox.TakeGrant(t, w.clock()) {
+	case core.ValidGrant:
+		w.note("wedding: grant used", a, d)
+		w.checkGrant(d)
+		a.exchange(t)
+	case core.StaleGrant:
+		a.report(wedding.StepDeclined, d, func(wedding.Effect) { a.consult(t) })
+	case core.NoGrant:
+		a.consult(t)
+	}
+}
+
+// consult asks a task's wedding before the attempt.
+func (a *actor) consult(t *core.Task) {
+	w, d := a.w, t.Delivery
 	a.report(wedding.StepBegin, d, func(effect wedding.Effect) {
 		switch {
 		case effect.Superseded:

@@ -60,6 +60,15 @@ func (w *world) checkSkip(d *event.Delivery) {
 	}
 }
 
+// checkGrant reports an attempt under a grant that its wedding does not count as begun.
+func (w *world) checkGrant(d *event.Delivery) {
+	p := w.parcels[d.ID]
+	isOpen := func(entry *wedding.Pending) bool { return entry.Open && entry.Stamp.Seq == d.EventSeq }
+	if !slices.ContainsFunc(p.event.tale.keeper.record.Peek(p.route.address()).Pending, isOpen) {
+		w.fail("%s was sent under a grant that has ended", d.ID)
+	}
+}
+
 // checkConverged requires each recipient to hold the newest value that it was due. A dead letter was not due, but may
 // have arrived. No correction may still be waiting for a delivery.
 func (w *world) checkConverged() {

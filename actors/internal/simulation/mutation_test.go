@@ -26,6 +26,10 @@ const (
 
 var mutations = []mutation{
 	{
+		name: "a grant is sent twice", file: coreDir + "grant.go",
+		old: "l.grants[d] = false", bug: "", symptom: "under a grant",
+	},
+	{
 		name: "an Inbox on standby reads its queue", file: coreDir + "sync.go",
 		old: " && !in.standby", bug: "",
 	},

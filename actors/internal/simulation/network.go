@@ -26,7 +26,7 @@ func (w *world) transmit(p path, arrive func()) {
 	}
 }
 
-// offer sends an offer to every node that believes it owns the integration's shard.
+// offer sends an offer to a node that believes it owns the integration's shard.
 func (w *world) offer(m *core.Offer) {
 	in := w.integrations[m.Link.Integration[1]-'0']
 	w.transmit(path{m.Link.Shard, in.index, false}, func() {
@@ -34,21 +34,21 @@ func (w *world) offer(m *core.Offer) {
 		if len(owners) == 0 {
 			w.note("link: no owner", in)
 			w.reply(in, m.Link, core.Absent{Link: m.Link})
+			return
 		}
-		for _, o := range owners {
-			if o.closing {
-				o.refuse(in, m.Link)
-				continue
+		o := pick(w, owners...)
+		if o.closing {
+			o.refuse(in, m.Link)
+			return
+		}
+		o.withActor(in, func(a *actor) {
+			if !o.valid && w.chance(0.5) {
+				return
 			}
-			o.withActor(in, func(a *actor) {
-				if !o.valid && w.chance(0.5) {
-					return
-				}
-				w.note("link: offer received", a, m)
-				w.result.Counts["state: Offered -> Received"] += len(m.Deliveries)
-				a.step(*m)
-			})
-		}
+			w.note("link: offer received", a, m)
+			w.result.Counts["state: Offered -> Received"] += len(m.Deliveries)
+			a.step(*m)
+		})
 	})
 }
 

@@ -181,9 +181,10 @@ func (o *owner) read() {
 func (o *owner) route(p *publication, settled []string) {
 	w := o.w
 	early := p.tale != nil && len(settled) == 0 && w.chance(mergedEarly)
+	var granted []string
 	if early {
 		w.note("event: merged by another channel", o, p.id)
-		w.register(p.tale, collect.Map(p.parcels, func(one *parcel) *event.Delivery { return one.delivery(w.clock()) }))
+		granted = w.register(p.tale, collect.Map(p.parcels, func(one *parcel) *event.Delivery { return one.delivery(w.clock()) }))
 	}
 	part := func(parcels []*parcel, more bool) {
 		at := max(o.routed[p.channel], w.now) + w.upTo(w.Routing)
@@ -198,10 +199,10 @@ func (o *owner) route(p *publication, settled []string) {
 				ds = append(ds, one.delivery(w.clock()))
 			}
 			if !early {
-				w.register(p.tale, ds)
+				granted = w.register(p.tale, ds)
 			}
 			w.note("event: routed", o, p.id)
-			o.step(core.Route{Seq: p.seq, Deliveries: ds, More: more})
+			o.step(core.Route{Seq: p.seq, Deliveries: ds, Granted: granted, More: more})
 		})
 	}
 	rest := p.parcels

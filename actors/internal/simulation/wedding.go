@@ -128,22 +128,28 @@ func cloneRecipients(all []*wedding.Recipient) []*wedding.Recipient {
 	return clones
 }
 
-// register adds an event and its deliveries to its wedding, as routing does before it offers them.
-func (w *world) register(t *tale, ds []*event.Delivery) {
+// register adds an event and its deliveries to its wedding, as routing does before it offers them. It returns the IDs
+// of those that got a grant.
+func (w *world) register(t *tale, ds []*event.Delivery) (granted []string) {
 	if t == nil {
-		return
+		return nil
 	}
 	w.command(t.keeper, func(record *wedding.Wedding) bool {
 		record.Merge(w.clock(), &t.statement)
 		for _, d := range ds {
-			if r := record.Recipient(w.parcels[d.ID].route.address()); d.Replay > 0 {
+			switch r := record.Recipient(w.parcels[d.ID].route.address()); {
+			case d.Replay > 0:
 				r.Expect(d.Contents[0])
-			} else {
+			case r.Grant(d.Contents[0]):
+				w.note("wedding: granted", nil, d)
+				granted = append(granted, d.ID)
+			default:
 				r.Routed(d.Contents[0])
 			}
 		}
 		return true
 	})
+	return granted
 }
 
 // report sends a step of a delivery to its wedding, enqueues the corrections, and continues. The report is repeated

@@ -50,13 +50,15 @@ type Due struct {
 	Owner     wedding.Owner     `json:"owner,omitempty"`  // see wedding.Recipient
 	Personal  bool              `json:"personal,omitempty"`
 	FactsOnly bool              `json:"factsOnly,omitempty"` // its body has none of the event's other fields
+	Grant     bool              `json:"grant,omitempty"`     // it can use a grant; see wedding.Recipient.Grant
 	Outcome   event.Outcome     `json:"outcome,omitempty"`   // set if it has already finished
 	Reason    string            `json:"reason,omitempty"`
 }
 
 // DueResult is what the wedding knows about a Due.
 type DueResult struct {
-	Admitted   bool `json:"admitted,omitempty"`   // the viewer may see the wedding
+	Admitted   bool `json:"admitted,omitempty"` // the viewer may see the wedding
+	Granted    bool `json:"granted,omitempty"`
 	Superseded bool `json:"superseded,omitempty"` // only for a Resend
 	Overtaken  bool `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
 
@@ -138,6 +140,7 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 func (a *Apply) registerAll(k *Keeper, dir *directory, s *wedding.Statement, dues []Due, result *Result) (all []DueResult) {
 	whole := s.Content(k.id)
 	for _, due := range dues {
+		due.Grant = due.Grant && k.epoch != 0 && len(result.Summary.Outdated) == 0 // otherwise its content may still change
 		content := whole
 		if due.FactsOnly {
 			content = wedding.FactsOnly(whole)
@@ -237,6 +240,8 @@ func (k *Keeper) register(a *Apply, s *wedding.Statement, due Due, c event.Conte
 			r.Stated(c)
 		case due.Outcome != "":
 			r.Fail(c, due.Outcome, due.Reason)
+		case due.Grant && r.Grant(c):
+			found.Granted = true
 		case a.Resend == nil:
 			r.Routed(c)
 		default:

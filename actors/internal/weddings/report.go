@@ -105,6 +105,12 @@ func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool
 	return result.Superseded, err
 }
 
+// Decline reports that a delivery has not used its grant.
+func (s *Service) Decline(ctx context.Context, d *event.Delivery) error {
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepDeclined, To: s.addresses(d)}, nil, false)
+	return err
+}
+
 // Refused reports that the vendor has not accepted an attempt: it has responded with an error, or was not called after all.
 func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
 	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)}, nil, false)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -22,6 +23,7 @@ type Routed struct {
 	Outcome  event.Outcome // set if the delivery has already finished
 	Reason   string
 	Deadline time.Time // set by Service.Route; see wedding.Verdict
+	Granted  bool      // set by Service.Route; see wedding.Recipient.Grant
 }
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
@@ -162,8 +164,14 @@ func (s *Service) dues(r Routing, resend *Resend) []Due {
 	return collect.Map(r.Routed, func(routed Routed) Due {
 		due := s.due(routed, r.Statement)
 		due.FactsOnly = resend != nil && factsOnly(routed.Match, r.Event, r.Statement)
+		due.Grant = resend == nil && len(due.To) == 1 && s.mayUseGrant(routed.Delivery)
 		return due
 	})
+}
+
+// mayUseGrant reports whether a delivery's attempt needs nothing else from Begin. A node of 7d8ab4b2 would never decline a grant.
+func (s *Service) mayUseGrant(d *event.Delivery) bool {
+	return !d.Unencoded && !strings.HasPrefix(d.Channel, event.RemindersChannel) && s.Journal.Upgraded()
 }
 
 // complete gives the deliveries of one copy what the wedding has returned for them.
@@ -202,6 +210,7 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 		if due.Content != nil {
 			d.Contents = []event.Content{*due.Content}
 		}
+		routed[i].Granted = due.Granted
 		routed[i].Deadline = cmp.Or(due.Deadline, deadline)
 	}
 }

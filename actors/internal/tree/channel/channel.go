@@ -122,7 +122,7 @@ func (ch *channel) hold(p *plan.Plan) {
 
 // offer gives the deliveries of the oldest event to the Outbox, and stores the rest of the plan.
 func (ch *channel) offer(p *plan.Plan) {
-	route := core.Route{Seq: p.Event.Seq, Deliveries: p.Deliveries}
+	route := core.Route{Seq: p.Event.Seq, Deliveries: p.Deliveries, Granted: p.Granted()}
 	p.Deliveries = nil
 	ch.events[0].offered = true
 	route.More = !p.Empty()

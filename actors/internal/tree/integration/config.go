@@ -61,6 +61,7 @@ type Vendors interface {
 type Weddings interface {
 	Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error)
 	Delivered(ctx context.Context, d *event.Delivery, left []string, told weddings.Told) (*weddings.Unsaved, error)
+	Decline(ctx context.Context, d *event.Delivery) error
 	Refused(ctx context.Context, d *event.Delivery) error
 	Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error
 }

@@ -11,23 +11,24 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
-// A delivery with facts consults its wedding before each attempt. It holds no call slot meanwhile, so a slow wedding does
-// not delay other integrations.
+// A delivery with facts consults its wedding before each attempt, unless it has a grant. It holds no call slot meanwhile,
+// so a slow wedding does not delay other integrations.
 
 // mostConsulting is the number of an integration's calls that may be waiting for their wedding, or for a slot after that.
 const mostConsulting = 16
 
 // call is an attempt that is about to start.
 type call struct {
-	task     *core.Task
-	delivery *event.Delivery // the task's, with its body, and without the recipients who must wait
-	covers   []*core.Task    // the other tasks that its message includes
-	told     weddings.Told
-	probe    bool
+	task      *core.Task
+	delivery  *event.Delivery // the task's, with its body, and without the recipients who must wait
+	covers    []*core.Task    // the other tasks that its message includes
+	told      weddings.Told
+	probe     bool
+	unhurried bool // no other delivery was waiting for it when it began
 }
 
 func (in *integration) newCall(t *core.Task) call {
-	c := call{task: t, delivery: t.Delivery, probe: in.breaker.State() == delivery.HalfOpen}
+	c := call{task: t, delivery: t.Delivery, probe: in.breaker.State() == delivery.HalfOpen, unhurried: in.inbox.Len() == 1}
 	if later, _ := in.blockedRecipients(t.Delivery); len(later) > 0 {
 		own := *t.Delivery
 		own.Later = later
@@ -48,13 +49,35 @@ func (in *integration) mayConsult() bool {
 	return in.consulting < mostConsulting && (in.limits.MaxInFlight == 0 || in.consulting < in.limits.MaxInFlight)
 }
 
+// consultUnlessGranted starts a call that has a valid grant. Any other gives up its call slot, and asks its wedding.
+func (in *integration) consultUnlessGranted(c call, now time.Time) {
+	grant := in.inbox.TakeGrant(c.task, now)
+	if grant == core.ValidGrant {
+		c.unhurried = true
+		in.startAttempt(c)
+		return
+	}
+	in.cfg.Gate.Release(in.id)
+	in.consult(c, grant == core.StaleGrant)
+}
+
+// decline returns a grant that will not be used.
+func (in *integration) decline(d *event.Delivery) {
+	in.askWedding("declining a grant", func(ctx context.Context) error { return in.cfg.Weddings.Decline(ctx, d) }, nil)
+}
+
 // consult tells a call's wedding that the attempt is about to start, and then adds the call to those that are cleared. It
 // skips the delivery instead if that is superseded, as an outdated one always is.
-func (in *integration) consult(c call) {
+func (in *integration) consult(c call, decline bool) {
 	superseded := in.inbox.Outdated(c.task)
 	outdated := superseded
 	in.consulting++
 	in.askWedding("asking the wedding", func(ctx context.Context) (err error) {
+		if decline {
+			if err := in.cfg.Weddings.Decline(ctx, c.delivery); err != nil {
+				return err
+			}
+		}
 		if outdated {
 			return in.cfg.Weddings.Failed(ctx, c.delivery, event.Skipped, event.ReasonSuperseded)
 		}

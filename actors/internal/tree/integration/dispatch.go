@@ -73,8 +73,7 @@ func (in *integration) startNext(now time.Time) bool {
 		in.cfg.Gate.Release(in.id)
 		in.write(c, permitted)
 	case c.consults():
-		in.cfg.Gate.Release(in.id)
-		in.consult(c)
+		in.consultUnlessGranted(c, now)
 	default:
 		in.startAttempt(c)
 	}

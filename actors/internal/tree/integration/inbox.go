@@ -84,6 +84,8 @@ func (in *integration) step(input core.InboxInput) {
 			in.reply(e)
 		case core.Sync:
 			in.sync(e)
+		case core.Decline:
+			in.decline(e.Delivery)
 		case core.ScheduleSweep:
 			wait := core.SweepEvery
 			if in.cfg.Busy() { // spilling every delivery would make the node slower still
