@@ -70,6 +70,10 @@ func (r Routing) mergesWith(other Routing) bool {
 // If the wedding is unavailable, the deliveries are sent as they are and the copies join the backlog. After an error,
 // Route must be repeated.
 func (s *Service) Route(ctx context.Context, copies []Routing) error {
+	if len(copies) == 0 {
+		return nil
+	}
+	part := s.partOf(copies)
 	for len(copies) > 0 { // usually once, but a channel can imply another wedding or author
 		alike := []Routing{copies[0]}
 		var others []Routing
@@ -80,18 +84,19 @@ func (s *Service) Route(ctx context.Context, copies []Routing) error {
 				others = append(others, r)
 			}
 		}
-		if err := s.routeTogether(ctx, alike); err != nil {
+		if err := s.routeTogether(ctx, alike, part); err != nil {
 			return err
 		}
 		copies = others
+		part = nil // the first command has counted them all
 	}
 	return nil
 }
 
 // routeTogether is like Route, for copies that share one command.
-func (s *Service) routeTogether(ctx context.Context, copies []Routing) error {
+func (s *Service) routeTogether(ctx context.Context, copies []Routing, part *Part) error {
 	first := copies[0]
-	result, err := s.track(ctx, copies, nil)
+	result, err := s.track(ctx, copies, part, nil)
 	if err == nil && !result.NotFound {
 		err = s.cancelSiblings(ctx, first.Statement, result.ID)
 	}
@@ -126,7 +131,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 		return false
 	}
 	Forward(r, ev, st)
-	result, err := s.track(ctx, []Routing{{ev, st, []Routed{r}}}, &how)
+	result, err := s.track(ctx, []Routing{{ev, st, []Routed{r}}}, nil, &how)
 	if err != nil || len(result.Dues) == 0 {
 		return false
 	}
@@ -137,8 +142,8 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 }
 
 // track sends the copies of an event to their wedding in one command, and completes the deliveries that it has registered.
-func (s *Service) track(ctx context.Context, copies []Routing, resend *Resend) (Result, error) {
-	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Turns: true, Returned: returnedChange(copies)}
+func (s *Service) track(ctx context.Context, copies []Routing, part *Part, resend *Resend) (Result, error) {
+	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Part: part, Turns: true, Returned: returnedChange(copies)}
 	for _, r := range copies[1:] {
 		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: s.dues(r, resend)})
 	}

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/weddings"
@@ -17,12 +18,16 @@ const (
 // queue holds a wedding's requests until they are due.
 type queue struct {
 	due, checkpoints []Request
+	parts            parts
 
 	last, firstCheckpoint time.Time // when those requests arrived
 }
 
 func (q *queue) add(r Request, now time.Time) {
 	q.last = now
+	if q.parts.hold(r, now) {
+		return
+	}
 	if _, isCheckpoint := r.Command.(*weddings.Checkpoint); !isCheckpoint {
 		q.due = append(q.due, r)
 		return
@@ -48,7 +53,8 @@ type recordState interface {
 
 // take removes the requests that are due, or all of them. next is when others will be due, or zero if none is left.
 func (q *queue) take(now time.Time, record recordState, all bool) (requests []Request, next time.Time) {
-	requests, q.due = q.due, nil
+	requests, next = q.parts.take(now, all)
+	requests, q.due = append(requests, q.due...), nil
 	if len(q.checkpoints) == 0 {
 		return requests, next
 	}
@@ -57,7 +63,7 @@ func (q *queue) take(now time.Time, record recordState, all bool) (requests []Re
 		at = quiet
 	}
 	if !all && record.Dirty() && at.After(now) {
-		return requests, at
+		return requests, cmp.Or(next, at) // the checkpoints share the write of a change that is about to be merged
 	}
 	requests = append(requests, q.checkpoints...)
 	q.checkpoints = nil

@@ -113,7 +113,7 @@ func (w *weddingActor) process(requests []Request) {
 	requests = slices.DeleteFunc(requests, func(r Request) bool { return waits.IsClosed(r.Cancelled) })
 	w.busy = true
 	w.Work(func(ctx context.Context) func() {
-		commands := collect.Map(requests, func(r Request) weddings.Request { return r.Request })
+		commands, split := weddings.JoinParts(collect.Map(requests, func(r Request) weddings.Request { return r.Request }))
 		results := make([]weddings.Result, len(commands))
 		err := weddings.ErrNoActor
 		if w.Own.MayAct() {
@@ -123,6 +123,7 @@ func (w *weddingActor) process(requests []Request) {
 		if ctx.Err() != nil && err != nil {
 			err = weddings.ErrNoActor
 		}
+		results = split(results)
 		for i, r := range requests {
 			reply := Reply{Err: err}
 			if err == nil || results[i].Unsaved {
