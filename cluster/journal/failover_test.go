@@ -1,0 +1,65 @@
+package journal_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// A follower of a healthy leader never stands by itself, so a new term shows that its timer was expired.
+func TestClusterElectionTimerCanBeExpired(t *testing.T) {
+	t.Parallel()
+	n := startTrio(t)
+	groups, err := natsserver.RaftGroups(n.nodes[(n.leader()+1)%3].Server())
+	if err != nil || groups["_meta_"] == nil {
+		t.Fatalf("got %d groups and %v; want the meta group among them", len(groups), err)
+	}
+	for name, member := range groups {
+		term := member.Term()
+		testkit.Eventually(t, "an election of "+name, func() (string, bool) {
+			if member.Term() > term || member.State() == server.Leader {
+				return "", true
+			}
+			return fmt.Sprint(natsserver.ExpireElectionTimer(member)), false
+		})
+	}
+	n.leader()
+	if err := natsserver.ExpireElectionTimer(&struct{ server.RaftNode }{}); err == nil {
+		t.Error("a member without the expected fields caused no error")
+	}
+}
+
+func TestClusterEdgeNodeLeavesAFailedServer(t *testing.T) {
+	t.Parallel()
+	n := startTrio(t)
+	edge, err := journal.Open(t.Context(), n.edgeConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer closeJournal(t, edge)
+	links := func(i int) (count int) {
+		list, err := n.nodes[i].Server().Connz(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range list.Conns {
+			if strings.HasPrefix(c.Name, "edge ") {
+				count++
+			}
+		}
+		return count
+	}
+	used := slices.IndexFunc([]int{0, 1, 2}, func(i int) bool { return links(i) > 0 })
+	edge.LeaveServer(n.cfgs[used].Cluster.Clients)
+	testkit.EventuallyEqual(t, "the connections to the other servers", 4, func() int { return links((used+1)%3) + links((used+2)%3) })
+	if _, _, err := edge.Bounds(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
