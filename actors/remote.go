@@ -8,7 +8,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
-	"github.com/wedsync/wedsync/actors/internal/tree/wedding"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -28,7 +27,7 @@ var PeerErrors = map[string]error{"not_owned": ErrNotOwned}
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
 	p.Handle(integration.Kind, s.integrations.Handler())
-	p.Handle(wedding.Kind, s.weddingActors.Serve)
+	s.weddingActors.Serve(p.Handle)
 	p.Handle(health.Kind, s.health.Handler())
 	p.Handle(erasure.Kind, remote.Serve(s.eraser.Serve))
 	p.Handle(status.KindLive, remote.Serve(s.status.ServeLive))
@@ -41,4 +40,12 @@ func (s *System) otherNodes() []string {
 		return nil
 	}
 	return s.directory.OtherNodes()
+}
+
+var _ remote.Batcher = (*peers.Peers)(nil)
+
+// batcher returns Config.Peers if that can send batches, and otherwise nil.
+func (s *System) batcher() remote.Batcher {
+	b, _ := s.cfg.Peers.(remote.Batcher)
+	return b
 }

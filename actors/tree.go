@@ -24,17 +24,19 @@ func (s *System) wireRuntime() {
 	})
 	s.workers = s.runtime.NewWorkers()
 	s.integrations = &integration.Client{Runtime: s.runtime, Directory: s.directory, Registry: cfg.Registry, Peers: cfg.Peers}
-	s.weddingActors = &wedding.Client{Runtime: s.runtime, Directory: s.directory, Peers: cfg.Peers}
+	s.weddingActors = &wedding.Client{Runtime: s.runtime, Directory: s.directory, Peers: cfg.Peers, Batcher: s.batcher()}
 }
 
 // spawnTree gives each kind of actor its dependencies, and starts the host.
 func (s *System) spawnTree() *actor.PID {
+	shards := s.shardConfig()
+	shards.Listen()
 	return host.Spawn(host.Config{
 		Runtime:   s.runtime,
 		Workers:   s.workers,
 		Directory: s.directory,
 		Journal:   s.cfg.Journal,
-		Shard:     s.shardConfig(),
+		Shard:     shards,
 		Timeout:   s.cfg.Timeout,
 
 		AwaitLoaded: s.Weddings().AwaitLoaded,
@@ -47,6 +49,7 @@ func (s *System) shardConfig() shard.Config {
 		Runtime:        s.runtime,
 		Directory:      s.directory,
 		Journal:        s.cfg.Journal,
+		Peers:          s.batcher(),
 		Joiner:         s.composer,
 		Remapped:       s.cfg.Registry.Remapped,
 		Routed:         s.metrics.Routed,

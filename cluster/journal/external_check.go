@@ -206,7 +206,7 @@ func (e unsuitableError) Unwrap() []error {
 // subjects returns the subjects that the nodes publish and subscribe to.
 func (j *Journal) subjects() (publish, subscribe []string) {
 	between := []string{
-		"_INBOX.>", "shard.*", postPrefix + "*", requestPrefix + "*", topicPrefix + ">", weddingstore.ChangedPrefix + "*", held.NoticePrefix + ">",
+		"_INBOX.>", "shard.*", postPrefix + ">", requestPrefix + "*", topicPrefix + ">", weddingstore.ChangedPrefix + "*", held.NoticePrefix + ">",
 		evsubject.LivePrefix + ">", live.ControlPrefix + ">",
 	}
 	publish = append([]string{"$JS.FC.>", "$JS.SNAPSHOT.>", "$JS.API.DIRECT.GET.>", "$JS.API.CONSUMER.CREATE.>", keysOf(bucketMarker)}, between...)

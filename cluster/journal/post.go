@@ -14,9 +14,8 @@ const (
 )
 
 // Post sends a one-way message to the named node over the log connection. The message is not stored. Messages
-// arrive at most once, in the order of the calls.
-//
-// Deprecated: Use Shard.Send or Request.
+// arrive at most once, in the order of the calls. The name may be followed by a dot and a word; such posts have an
+// order of their own.
 func (j *Journal) Post(node string, message []byte) error {
 	return j.fail("posting to node "+node, j.pub.PublishMsg(&nats.Msg{Subject: postPrefix + node, Reply: returnPrefix + j.id + "." + node, Data: message}))
 }
@@ -24,10 +23,12 @@ func (j *Journal) Post(node string, message []byte) error {
 // HandlePosts calls handle for each post to this node, until the log is closed. It calls absent when a post from
 // this node finds no receiver, because the other node is down or runs an earlier release. Neither function may
 // block.
-//
-// Deprecated: Use Shard.Listen.
 func (j *Journal) HandlePosts(handle func(message []byte), absent func(node string)) error {
-	_, err := j.sub.Subscribe(postPrefix+j.cfg.Node, func(m *nats.Msg) { handle(m.Data) })
+	receive := func(m *nats.Msg) { handle(m.Data) }
+	_, err := j.sub.Subscribe(postPrefix+j.cfg.Node, receive)
+	if err == nil {
+		_, err = j.sub.Subscribe(postPrefix+j.cfg.Node+".*", receive)
+	}
 	if err == nil {
 		err = j.sub.FlushTimeout(apiTimeout) // the log's server knows of it now
 	}

@@ -29,8 +29,13 @@ type Peers struct {
 	handlers    map[string]Handler
 	outstanding map[string]int // number of outgoing requests, by the receiver's Addr
 	transport   Log            // nil until UseLog is called
+	posts       poster         // transport, if it carries batches
+	listeners   map[string]func(from string, body []byte)
+	writers     map[string]*writer // by destination
+	calls       map[uint64]*call   // by ID
 	closed      bool
 
+	serving sync.Map            // the IDs of the requests that are being handled
 	slots   *semaphore.Weighted // limits concurrent handlers
 	running sync.WaitGroup
 	stop    context.CancelFunc
@@ -50,15 +55,14 @@ func New(cfg Config) (*Peers, error) {
 	p := &Peers{
 		cfg: cfg, log: cfg.Logger, metrics: m, addr: newAddr(),
 		handlers: map[string]Handler{}, outstanding: map[string]int{}, slots: semaphore.NewWeighted(int64(cfg.MaxHandled)),
+		listeners: map[string]func(string, []byte){}, writers: map[string]*writer{}, calls: map[uint64]*call{},
 	}
 	p.alive, p.stop = context.WithCancel(context.Background())
 	return p, nil
 }
 
-// newAddr returns a value for Addr. It deliberately has no port: nodes of release 5b36841 dial the address if
-// a request over the log fails, and that dial must fail without contacting anything. They then report
-// ErrUnreachable, as they do for a stopped node.
-func newAddr() string { return "log-" + strings.ToLower(rand.Text()[:12]) }
+// newAddr returns a value for Addr. Its prefix shows other nodes that this one reads batches.
+func newAddr() string { return "batch-" + strings.ToLower(rand.Text()[:12]) }
 
 // Addr returns an opaque, non-empty identifier that changes with every start of the node. It is not a network
 // address. Publish it so that Config.Resolve returns it on other nodes, which use it to detect a restart.
@@ -101,15 +105,20 @@ func (p *Peers) ask(ctx context.Context, node, kind string, body []byte) ([]byte
 	if err := checkSize(body); err != nil {
 		return nil, err
 	}
-	request := &frame{From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}
-	response, err := p.roundTrip(ctx, log, node, addr, request.encode())
+	f := &frame{Type: request, From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}
+	var reply *frame
+	if p.Batches(node) {
+		reply, err = p.roundTrip(ctx, node, addr, f)
+	} else {
+		reply, err = p.legacyRoundTrip(ctx, log, node, addr, f.encode())
+	}
 	if err != nil {
 		return nil, err
 	}
-	if response.Code != "" {
-		return nil, p.errorOf(response)
+	if reply.Code != "" {
+		return nil, p.errorOf(reply)
 	}
-	return response.Body, nil
+	return reply.Body, nil
 }
 
 // acquire counts an outgoing request and returns the connection to send it over. The limit applies to each node
@@ -138,12 +147,7 @@ func (p *Peers) release(addr string) {
 }
 
 // dispatch starts the handler for an incoming request. It does not block.
-func (p *Peers) dispatch(data []byte, respond func([]byte)) {
-	f, err := decode(data)
-	if f == nil {
-		p.log.Warn().Err(err).Msg("dropping a malformed request from another node")
-		return
-	}
+func (p *Peers) dispatch(f *frame, respond func(*frame)) {
 	p.mu.Lock()
 	h, closed := p.handlers[f.Kind], p.closed
 	if !closed {
@@ -152,11 +156,8 @@ func (p *Peers) dispatch(data []byte, respond func([]byte)) {
 	}
 	p.mu.Unlock()
 	switch {
-	case closed: // the caller's next ping fails
-	case err != nil:
-		p.reply(respond, f, nil, err)
-	case f.Kind == pingKind:
-		p.reply(respond, f, []byte(p.addr), nil)
+	case closed:
+		respond(unreachableFrame(f.ID, "it is stopping"))
 	case h == nil:
 		p.reply(respond, f, nil, fmt.Errorf("%w: %q", ErrUnsupported, f.Kind))
 	case !p.slots.TryAcquire(1):
@@ -169,7 +170,7 @@ func (p *Peers) dispatch(data []byte, respond func([]byte)) {
 	}
 }
 
-func (p *Peers) handle(respond func([]byte), f *frame, h Handler) {
+func (p *Peers) handle(respond func(*frame), f *frame, h Handler) {
 	ctx, cancel := context.WithTimeout(p.alive, f.Left)
 	defer cancel()
 	defer func() {
@@ -182,12 +183,12 @@ func (p *Peers) handle(respond func([]byte), f *frame, h Handler) {
 	p.reply(respond, f, body, err)
 }
 
-func (p *Peers) reply(respond func([]byte), request *frame, body []byte, err error) {
-	f := &frame{ID: request.ID, From: p.cfg.Node, Body: body}
+func (p *Peers) reply(respond func(*frame), request *frame, body []byte, err error) {
+	f := &frame{Type: response, ID: request.ID, From: p.cfg.Node, Body: body}
 	if err = cmp.Or(err, checkSize(body)); err != nil {
-		f.Code, f.Text, f.Body = p.codeOf(err), err.Error(), nil
+		f.Code, f.Text, f.Body = p.codeOf(err), strings.ToValidUTF8(err.Error(), "?"), nil
 	}
-	respond(f.encode())
+	respond(f)
 }
 
 // Close cancels running handlers and waits for them to return. Outstanding calls of Ask fail with ErrClosed.

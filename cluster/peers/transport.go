@@ -2,14 +2,14 @@ package peers
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"maps"
+	"strings"
+	"sync/atomic"
 	"time"
-
-	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
-// Log is a node's connection to the log. *journal.Journal implements it.
+// Log is a node's connection to the log. *journal.Journal implements it. Messages travel in batches only if it also has
+// that type's methods Post and HandlePosts.
 type Log interface {
 	// Request sends a request to a node and returns the response. If the node is not listening for requests,
 	// there is false.
@@ -18,78 +18,141 @@ type Log interface {
 	HandleRequests(handle func(request []byte, answer func([]byte) error)) error
 }
 
-// UseLog starts sending and receiving requests over the log connection. Until it is called, Ask fails with
-// ErrUnreachable.
+// poster is a Log that carries batches.
+type poster interface {
+	Post(node string, message []byte) error
+	HandlePosts(handle func(message []byte), absent func(node string)) error
+}
+
+// UseLog starts sending and receiving over the log connection. Until it is called, Ask fails with ErrUnreachable.
 func (p *Peers) UseLog(log Log) error {
-	err := log.HandleRequests(func(request []byte, answer func([]byte) error) {
-		p.dispatch(request, func(data []byte) {
-			if err := answer(data); err != nil {
-				p.log.Warn().Err(err).Msg("failed to send a response to another node")
-			}
-		})
-	})
-	if err == nil {
-		p.mu.Lock()
-		p.transport = log
-		p.mu.Unlock()
+	err := log.HandleRequests(p.serveLegacy)
+	posts, ok := log.(poster)
+	if ok && err == nil {
+		err = posts.HandlePosts(p.receive, func(node string) { p.failCalls(node, "it is not connected to the log") })
 	}
-	return err
-}
-
-const (
-	// pingKind is the kind of a request that a node answers immediately with its Addr.
-	pingKind = ""
-	// pingEvery is how often a node is pinged while a request to it is outstanding. The log connection gives no
-	// other sign that the node has stopped, restarted or been cut off.
-	pingEvery = time.Second
-	// memberPoll is how often a request checks that its node is still a member.
-	memberPoll = 100 * time.Millisecond
-	// pingTimeout is how long a node has to answer a ping.
-	pingTimeout = 3 * time.Second
-)
-
-// roundTrip sends a request and waits for the response, for as long as the node answers pings.
-func (p *Peers) roundTrip(ctx context.Context, log Log, node, addr string, request []byte) (*frame, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	defer context.AfterFunc(p.alive, func() { cancel(ErrClosed) })()
-	go func() {
-		for range signal.Ticks(ctx.Done(), pingEvery) {
-			if err := p.ping(ctx, log, node, addr); err != nil {
-				cancel(fmt.Errorf("%w: %s", ErrUnreachable, err.Error()))
-				return
-			}
-		}
-	}()
-	go func() {
-		for range signal.Ticks(ctx.Done(), memberPoll) {
-			if current, _ := p.cfg.Resolve(node); current != addr {
-				cancel(fmt.Errorf("%w: it has left the cluster", ErrUnreachable))
-			}
-		}
-	}()
-	data, there, err := log.Request(ctx, node, request)
-	switch {
-	case err == nil && there:
-		return decode(data)
-	case ctx.Err() != nil:
-		return nil, context.Cause(ctx)
-	case err != nil: // not wrapped: callers would take it for an error of the handler's own use of the log
-		return nil, fmt.Errorf("%w: %s", ErrUnreachable, err.Error())
+	if err != nil {
+		return err
 	}
-	return nil, fmt.Errorf("%w: it is not connected to the log", ErrUnreachable)
-}
-
-// ping returns an error unless the node responds and is still the process that addr identifies.
-func (p *Peers) ping(ctx context.Context, log Log, node, addr string) error {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
-	response, there, err := log.Request(ctx, node, (&frame{From: p.cfg.Node, Kind: pingKind}).encode())
-	if err != nil || !there {
-		return errors.New("it stopped responding to pings")
-	}
-	if f, err := decode(response); err != nil || string(f.Body) != addr {
-		return errors.New("it has restarted")
-	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.transport, p.posts = log, posts
 	return nil
+}
+
+// Batches reports whether messages to a node travel in batches. Those to a node of 7d8ab4b2 do not.
+func (p *Peers) Batches(node string) bool {
+	addr, _ := p.cfg.Resolve(node)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.posts != nil && !strings.HasPrefix(addr, legacyPrefix)
+}
+
+// Tell sends a one-way message, which may wait for others for the given time. It does not block. Messages to one node
+// arrive in order, and at most once. Tell fails with ErrBusy, or with ErrUnsupported unless [Peers.Batches] is true.
+func (p *Peers) Tell(node, kind string, body []byte, within time.Duration) error {
+	if !p.Batches(node) {
+		return ErrUnsupported
+	}
+	return p.writerTo(node).add(&frame{Type: oneWay, Kind: kind, Body: body}, within)
+}
+
+// Listen registers the receiver for one kind of one-way message. receive must not block.
+func (p *Peers) Listen(kind string, receive func(from string, body []byte)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.listeners[kind] = receive
+}
+
+// repliesSuffix follows a node's name in the destination of responses. They have their own batches, so that they do not
+// hurry the messages that are waiting for others.
+const repliesSuffix = ".replies"
+
+// idleWriters is the number of writers at which those of departed nodes are dropped.
+const idleWriters = 1024
+
+func (p *Peers) writerTo(destination string) *writer {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	w := p.writers[destination]
+	if w == nil {
+		if len(p.writers) >= idleWriters {
+			maps.DeleteFunc(p.writers, func(to string, _ *writer) bool {
+				_, member := p.cfg.Resolve(strings.TrimSuffix(to, repliesSuffix))
+				return !member
+			})
+		}
+		w = &writer{send: func(frames []*frame) { p.post(destination, frames) }}
+		p.writers[destination] = w
+	}
+	return w
+}
+
+func (p *Peers) post(destination string, frames []*frame) {
+	p.mu.Lock()
+	posts := p.posts
+	p.mu.Unlock()
+	if posts == nil { // a request has arrived during UseLog; its sender's probe reports the loss
+		return
+	}
+	if err := posts.Post(destination, batch{From: p.cfg.Node, Frames: frames}.encode()); err != nil {
+		p.failCalls(destination, err.Error())
+	}
+}
+
+// receive handles a batch from another node. It does not block.
+func (p *Peers) receive(data []byte) {
+	b, err := decodeBatch(data)
+	if err != nil {
+		p.log.Warn().Err(err).Msg("dropping a malformed message from another node")
+		return
+	}
+	var requests []*frame
+	for _, f := range b.Frames {
+		f.From = b.From
+		switch f.Type {
+		case oneWay:
+			p.mu.Lock()
+			receive := p.listeners[f.Kind]
+			p.mu.Unlock()
+			if receive != nil {
+				receive(f.From, f.Body)
+			}
+		case request:
+			p.serving.Store(f.ID, true)
+			requests = append(requests, f)
+		case probe:
+			p.answerProbe(f)
+		case response, running:
+			p.notifyCall(f)
+		}
+	}
+	p.serve(requests)
+}
+
+// responseWait is how long a response waits for those to the other requests of its batch.
+const responseWait = 3 * time.Millisecond
+
+// serve starts the handlers for the requests of one batch.
+func (p *Peers) serve(requests []*frame) {
+	var answered atomic.Int64
+	for _, f := range requests {
+		p.dispatch(f, func(reply *frame) {
+			within := responseWait
+			if answered.Add(1) == int64(len(requests)) {
+				within = 0
+			}
+			_ = p.writerTo(f.From+repliesSuffix).add(reply, within) // the sender's probe reports a loss
+			p.serving.Delete(f.ID)
+		})
+	}
+}
+
+// answerProbe reports whether a request is being handled. If it has been answered, the response arrives first.
+func (p *Peers) answerProbe(f *frame) {
+	reply := &frame{Type: running, ID: f.ID}
+	if _, ok := p.serving.Load(f.ID); !ok || p.alive.Err() != nil {
+		reply = unreachableFrame(f.ID, "the request or its response was lost")
+	}
+	_ = p.writerTo(f.From+repliesSuffix).add(reply, responseWait) // the probe is repeated
 }

@@ -1,33 +1,76 @@
 package peers
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
-)
 
-// version is the wire format version. Raise it only for a change that older nodes would misread, not for a
-// new field.
-const version = 1
+	"github.com/fxamacker/cbor/v2"
+	"github.com/klauspost/compress/s2"
+)
 
 // MaxBody is the largest body of a request or response, in bytes.
 const MaxBody = 1 << 20
 
-// frame is a request or response. It is sent as JSON.
+// frame is one message. The JSON names are for nodes of 7d8ab4b2.
 type frame struct {
-	V    int    `json:"v"`
-	ID   uint64 `json:"id"` // copied from the request to the response
-	From string `json:"from"`
+	V    int       `json:"v" cbor:"-"`
+	Type frameType `json:"-" cbor:"1,keyasint,omitempty"`
+	ID   uint64    `json:"id" cbor:"2,keyasint,omitempty"` // of the request
+	From string    `json:"from" cbor:"-"`
 
-	Kind string        `json:"kind,omitempty"` // set in requests
-	Left time.Duration `json:"left,omitempty"` // time until the caller's deadline
+	Kind string        `json:"kind,omitempty" cbor:"3,keyasint,omitempty"`
+	Left time.Duration `json:"left,omitempty" cbor:"4,keyasint,omitempty"` // time until the caller's deadline
 
-	Code string `json:"code,omitempty"` // set in error responses
-	Text string `json:"text,omitempty"`
+	Code string `json:"code,omitempty" cbor:"5,keyasint,omitempty"` // set in error responses
+	Text string `json:"text,omitempty" cbor:"6,keyasint,omitempty"`
 
-	Body []byte `json:"body,omitempty"`
+	Body []byte `json:"body,omitempty" cbor:"7,keyasint,omitempty"`
+}
+
+// frameType says what a frame is. Nodes exchange the numbers, and ignore those that they do not know.
+type frameType uint8
+
+const (
+	request frameType = iota
+	response
+	oneWay
+	probe   // asks whether a request is being handled
+	running // answers that it is
+)
+
+// batch is the frames that travel together. It is sent as CBOR (RFC 8949), compressed with S2, so that the payload that
+// a change's deliveries share is sent once.
+type batch struct {
+	From   string   `cbor:"1,keyasint"`
+	Frames []*frame `cbor:"2,keyasint"`
+}
+
+func (b batch) encode() []byte {
+	data, _ := cbor.Marshal(b) // numbers and strings always encode
+	return s2.Encode(nil, data)
+}
+
+func decodeBatch(data []byte) (b batch, err error) {
+	if size, _ := s2.DecodedLen(data); size > maxQueued {
+		return b, fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
+	}
+	if data, err = s2.Decode(nil, data); err == nil {
+		err = cbor.Unmarshal(data, &b)
+	}
+	if err == nil && slices.Contains(b.Frames, nil) {
+		err = errors.New("a frame is null")
+	}
+	return b, err
+}
+
+// codeUnreachable marks a response that stands for a failure of the transport. No handler's error gets it.
+const codeUnreachable = "unreachable"
+
+func unreachableFrame(id uint64, why string) *frame {
+	return &frame{Type: response, ID: id, Code: codeUnreachable, Text: why}
 }
 
 func checkSize(body []byte) error {
@@ -35,23 +78,6 @@ func checkSize(body []byte) error {
 		return fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(body), MaxBody)
 	}
 	return nil
-}
-
-func (f *frame) encode() []byte {
-	f.V = version
-	data, _ := json.Marshal(f) // numbers and strings always encode
-	return data
-}
-
-func decode(data []byte) (*frame, error) {
-	f := &frame{}
-	if err := json.Unmarshal(data, f); err != nil {
-		return nil, fmt.Errorf("malformed message from another node: %w", err)
-	}
-	if f.V != version {
-		return f, fmt.Errorf("%w: the message has version %d, but this node supports version %d", ErrUnsupported, f.V, version)
-	}
-	return f, nil
 }
 
 // Errors returned by Ask.
@@ -80,6 +106,9 @@ func (p *Peers) codeOf(err error) string {
 
 // errorOf converts an error response to an error that wraps the matching sentinel, if there is one.
 func (p *Peers) errorOf(f *frame) error {
+	if f.Code == codeUnreachable {
+		return fmt.Errorf("%w: %s", ErrUnreachable, f.Text)
+	}
 	err, ok := codes[f.Code]
 	if !ok {
 		err, ok = p.cfg.Errors[f.Code]

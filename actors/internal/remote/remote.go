@@ -1,4 +1,4 @@
-// Package remote sends JSON requests to other nodes, and serves theirs.
+// Package remote sends requests and messages to other nodes, and serves theirs.
 package remote
 
 import (

@@ -2,6 +2,7 @@ package weddings
 
 import (
 	"context"
+	"math/rand/v2"
 	"sync"
 	"time"
 )
@@ -9,9 +10,11 @@ import (
 // saveTimeout is how long a Keeper has to store a deferred report. After that, its actor may have stopped.
 const saveTimeout = 5 * time.Second
 
-// nextSave is a Keeper's next write, for which deferred reports on the same node wait. It is safe for concurrent use.
+// nextSave is a Keeper's next write, for which deferred reports wait. It is safe for concurrent use.
 type nextSave struct {
-	timeout *time.Timer
+	id        uint64
+	timeout   *time.Timer
+	announced sync.Map // the nodes that get a SaveNotice
 
 	mu       sync.Mutex
 	finished bool
@@ -22,7 +25,7 @@ type nextSave struct {
 // awaitedSave returns the write that will store the current changes.
 func (k *Keeper) awaitedSave() *nextSave {
 	if k.next == nil {
-		next := new(nextSave)
+		next := &nextSave{id: rand.Uint64()}
 		next.timeout = time.AfterFunc(saveTimeout, func() { next.finish(false) })
 		k.next = next
 	}
@@ -54,17 +57,20 @@ type Unsaved struct {
 	// Checkpoint returns when the wedding has stored the success, and repeats the report if it was lost.
 	Checkpoint func(context.Context) error
 
-	save *nextSave // nil if the wedding is on another node
+	save *nextSave // may be nil
 }
 
 // Then calls notify once, from any goroutine, when the success is stored or this node cannot tell. In that case, the caller
 // must use Checkpoint. notify must not block.
 func (u *Unsaved) Then(notify func(stored bool)) {
-	n := u.save
-	if n == nil {
+	if u.save == nil {
 		notify(false)
 		return
 	}
+	u.save.then(notify)
+}
+
+func (n *nextSave) then(notify func(stored bool)) {
 	n.mu.Lock()
 	finished, stored := n.finished, n.stored
 	if !finished {

@@ -35,7 +35,8 @@ type Result struct {
 	View        *wedding.View         `json:"view,omitempty"`
 	Published   []Published           `json:"published,omitempty"`
 
-	save *nextSave // with Deferred, on the wedding's own node
+	SaveID uint64    `json:"saveId,omitempty"` // with Deferred, a SaveNotice with this ID follows
+	save   *nextSave // with Deferred, unless only a Checkpoint can tell
 }
 
 // Err returns why a command had no effect, or nil.

@@ -40,7 +40,7 @@ func (in *integration) write(c call, permitted bool) {
 	in.permit.asking = takesTurn
 	in.consulting++
 	in.askWedding("writing a message", func(ctx context.Context) (err error) {
-		result, err = in.writeAndCharge(ctx, attempt, request)
+		result, err = in.writeAndCharge(in.sharingBatch(ctx, c, writeWait), attempt, request)
 		return err
 	}, func() {
 		in.consulting--

@@ -5,18 +5,20 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Config has the dependencies of a node's shards. All fields are required.
+// Config has the dependencies of a node's shards. All fields but Peers are required.
 type Config struct {
 	Jobs      *job.Supervisor
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
 	Journal   *journal.Journal
+	Peers     remote.Batcher         // nil if there are no other nodes, or they cannot be reached in batches
 	Joiner    journal.Joiner         // combines held deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
 	Routed    prometheus.Counter

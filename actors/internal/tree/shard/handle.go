@@ -47,7 +47,7 @@ func Open(ctx context.Context, cfg *Config, number int, lease *journal.Lease) (*
 	}
 	h.leases.set(lease)
 	h.own = cfg.Runtime.NewOwnership(number, lease.Epoch, &h.leases)
-	if err := queue.Listen(ctx, h.receive, h.bounce); err != nil {
+	if err := queue.Listen(ctx, h.receiveLegacy, h.bounce); err != nil {
 		h.own.Drain()
 		h.own.Workers.Cancel()
 		queue.Close()

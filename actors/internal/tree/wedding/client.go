@@ -6,15 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/tree"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
-
-// Kind is the kind of the request that carries a command to a wedding's actor on another node.
-const Kind = "actors.wedding"
 
 // remoteTimeout is how long another node has to reply.
 const remoteTimeout = 5 * time.Second
@@ -27,7 +23,10 @@ const localTimeout = 20 * time.Second
 type Client struct {
 	Runtime   *tree.Runtime
 	Directory *tree.Directory
-	Peers     remote.Asker // nil if there are no other nodes
+	Peers     remote.Asker   // nil if there are no other nodes
+	Batcher   remote.Batcher // Peers, if it can send batches
+
+	saves weddings.RemoteSaves
 }
 
 // Ask sends a command to a wedding's actor on any node, and starts the actor if necessary.
@@ -38,14 +37,11 @@ func (c *Client) Ask(ctx context.Context, id string, request weddings.Request) (
 	}
 	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
 	defer cancel()
-	var result weddings.Result
-	body, err := weddings.EncodeRequest(id, request)
-	if err == nil {
-		body, err = c.Peers.Ask(ctx, owner, Kind, body)
+	ask := c.askJSON
+	if c.Batcher != nil && c.Batcher.Batches(owner) && weddings.IsFrequent(request) {
+		ask = c.askBinary
 	}
-	if err == nil {
-		err = event.Decode(body, &result)
-	}
+	result, err := ask(ctx, owner, id, request)
 	if err != nil { // if the fault is in the log, this node finds the same error
 		return result, fmt.Errorf("%w: %w", weddings.ErrNoActor, err)
 	}
@@ -69,17 +65,4 @@ func (c *Client) askHere(ctx context.Context, id string, request weddings.Reques
 	}
 	close(cancelled)
 	return weddings.Result{}, errors.Join(weddings.ErrNoActor, journal.ErrUnavailable)
-}
-
-// Serve handles a request from the Client of another node. An unknown or invalid command reaches no actor.
-func (c *Client) Serve(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	id, request, err := weddings.DecodeRequest(body)
-	if err != nil {
-		return nil, err
-	}
-	result, err := c.askHere(ctx, id, request)
-	if err != nil {
-		return nil, err
-	}
-	return event.Encode(result)
 }

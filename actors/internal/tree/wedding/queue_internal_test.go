@@ -4,7 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
+	rules "github.com/wedsync/wedsync/actors/wedding"
 )
 
 type fixedRecord struct{ dirty, calling bool }
@@ -52,4 +54,25 @@ func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 	if requests, _ := q.take(q.now, busy, true); len(requests) != 2 {
 		t.Errorf("a handover gets %d of 2 requests", len(requests))
 	}
+}
+
+func TestPartsOfAChangeWaitForEachOther(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{t: t, now: time.Unix(1, 0)}
+	add := func(change uint16, copies int) {
+		statement := &rules.Statement{Stamp: event.Stamp{Accepted: int64(change)}}
+		q.add(requestFor(&weddings.Apply{Statement: statement, Part: &weddings.Part{Change: uint64(change), Copies: copies, Of: 15}}), q.now)
+	}
+	add(1, 4)
+	add(1, 6)
+	q.add(requestFor(&weddings.Flush{}), q.now)
+	q.expect(fixedRecord{}, 1, partsWait)
+	add(1, 5)
+	q.expect(fixedRecord{}, 3, 0)
+
+	add(2, 4) // the other nodes are slow
+	q.now = q.now.Add(partsWait)
+	q.expect(fixedRecord{}, 1, 0)
+	add(2, 6)
+	q.expect(fixedRecord{}, 1, 0)
 }
