@@ -88,13 +88,13 @@ func (b *bench) startTrioWithLog() (*server.Server, *node) {
 	return log, nodes[0]
 }
 
-// countTraffic changes one wedding after the other. Replies are counted only if they travel in a batch, on "post.".
+// countTraffic changes one wedding after the other. Replies have other subjects, and are not counted.
 func (b *bench) countTraffic(log *server.Server, change func(wedding int)) trafficCounts {
 	b.Sleep(trafficSettles)
 	conn := must.Get(nats.Connect(log.ClientURL()))
 	defer conn.Close()
 	var betweenNodes []*nats.Subscription
-	for _, subject := range []string{"request.>", "shard.>", "post.>"} {
+	for _, subject := range []string{"request.>", "shard.>", "post.*"} {
 		betweenNodes = append(betweenNodes, must.Get(conn.SubscribeSync(subject)))
 	}
 	weddings := must.Get(conn.SubscribeSync("wed.>"))
