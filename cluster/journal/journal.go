@@ -199,7 +199,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	c.Query, c.Sub, c.Reader, c.Retrier, c.Sync = j.query, j.sub, j.reader, j.retrier, j.syncEvents
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
 	c.Closed, c.AckTimeout, c.Fail, c.Undecodable = j.closed, j.cfg.ackTimeout, j.fail, j.logUndecodable
-	j.weddings.j, j.weddings.weddingRecords = j, weddingstore.New(weddingstore.Config{Log: weddingLog{j}, Client: c, Pub: j.pub, Node: j.id, Logger: j.log})
+	j.weddings.j, j.weddings.weddingRecords = j, weddingstore.New(weddingstore.Config{Log: weddingLog{j}, Client: c, Pub: j.pub, Node: j.id, Logger: j.log, Upgraded: j.upgraded})
 	j.held = &held.Store{Queue: heldQueue{j}, Client: c, Stream: streamWork, Pub: j.pub, ShardOf: j.ShardOf, Decode: decodeDelivery}
 	if j.Alone() {
 		return size, j.repair(ctx)

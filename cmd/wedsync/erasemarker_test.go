@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +19,7 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
+	"github.com/klauspost/compress/s2"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -79,13 +82,26 @@ func (s *markerStores) searchLog(found map[string]string) {
 			if parts := strings.Split(m.Subject, "."); name == "KV_config" || name == "KV_answers" {
 				place += "/" + parts[2]
 			}
-			if text := fmt.Sprint(m.Subject, m.Header, string(m.Data)); markers.MatchString(text) {
+			if text := fmt.Sprint(m.Subject, m.Header, string(s.uncompressed(name, m.Data))); markers.MatchString(text) {
 				found[place] = text
 			}
 			seq = m.Sequence + 1
 		}
 	}
 	s.check(names.Err())
+}
+
+// uncompressed returns a message's body, with the original text if it is a compressed wedding.
+func (s *markerStores) uncompressed(stream string, body []byte) []byte {
+	s.t.Helper()
+	record, compressed := bytes.CutPrefix(body, []byte("\xff\x7f"))
+	if stream != "WED" || !compressed {
+		return body
+	}
+	idBytes, n := binary.Uvarint(record)
+	text, err := s2.Decode(nil, record[n:][idBytes:])
+	s.check(err)
+	return slices.Concat(record[n:][:idBytes], text)
 }
 
 func (s *markerStores) searchTables(found map[string]string) {

@@ -70,7 +70,7 @@ func (w *weddingScan) readTail(ctx context.Context) (end bool, err error) {
 
 func (w *weddingScan) visit(seq uint64, subject string, body []byte) {
 	w.last = seq
-	id, data, err := decodeWedding(body)
+	id, data, err := decodeRecord(body)
 	if err != nil {
 		w.jet.Undecodable(Records, seq, subject, err)
 	} else if w.stopped == nil && !w.visited[id] {

@@ -53,6 +53,8 @@ type Config struct {
 	Pub    *nats.Conn // announces changes
 	Node   string     // distinguishes this node's announcements
 	Logger zerolog.Logger
+	// Upgraded reports whether every node reads compressed records.
+	Upgraded func() bool
 }
 
 // Store stores one record and one index entry for each wedding. Both are opaque to it. An id is any string of up to 300
@@ -76,14 +78,25 @@ func weddingKey(id string) string {
 
 // encodeWedding returns the body of a record or an index entry: the length of the id, the id and the data.
 func encodeWedding(id string, data []byte) ([]byte, error) {
+	if err := checkSizes(id, data); err != nil {
+		return nil, err
+	}
+	return appendBody(nil, id, data), nil
+}
+
+func checkSizes(id string, data []byte) error {
 	if len(id) > maxWeddingID {
-		return nil, fmt.Errorf("%w: its id has %d bytes, and the limit is %d", stream.ErrTooLarge, len(id), maxWeddingID)
+		return fmt.Errorf("%w: its id has %d bytes, and the limit is %d", stream.ErrTooLarge, len(id), maxWeddingID)
 	}
 	if len(data) > maxWeddingBytes {
-		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d", stream.ErrTooLarge, len(data), maxWeddingBytes)
+		return fmt.Errorf("%w: it has %d bytes, and the limit is %d", stream.ErrTooLarge, len(data), maxWeddingBytes)
 	}
-	body := binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen16+len(id)+len(data)), uint64(len(id)))
-	return append(append(body, id...), data...), nil
+	return nil
+}
+
+func appendBody(body []byte, id string, data []byte) []byte {
+	body = binary.AppendUvarint(body, uint64(len(id)))
+	return append(append(body, id...), data...)
 }
 
 // decodeWedding reverses encodeWedding. data is a part of body.
@@ -109,7 +122,7 @@ func (s *Store) Get(ctx context.Context, id string) (stream.Value, error) {
 		err = s.cfg.Log.Sync(ctx, Records, revision)
 	}
 	if err == nil {
-		_, body, err = decodeWedding(body)
+		_, body, err = decodeRecord(body)
 	}
 	if err != nil {
 		return stream.Value{}, s.fail("reading", id, err)
@@ -143,6 +156,10 @@ func (s *Store) Save(ctx context.Context, id string, data []byte, revision uint6
 	if err != nil {
 		return 0, s.fail("saving", id, err)
 	}
+	return s.saveBody(ctx, id, body, revision)
+}
+
+func (s *Store) saveBody(ctx context.Context, id string, body []byte, revision uint64) (uint64, error) {
 	key := weddingKey(id)
 	header := nats.Header{jetstream.ExpectedLastSubjSeqHeader: {strconv.FormatUint(revision, 10)}}
 	seq, repeated, err := s.cfg.Log.Write(ctx, Records, &nats.Msg{Subject: RecordPrefix + key, Header: header, Data: body})
