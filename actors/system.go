@@ -102,6 +102,7 @@ func (s *System) Stop(ctx context.Context) error {
 	}
 	s.workers.Cancel()
 	s.workers.Finish(ctx)
+	s.accounts.Flush(ctx)
 	s.runtime.Stop(s.host)
 	s.runtime.Close()
 	return err

@@ -29,6 +29,7 @@ type Accounts struct {
 	Reached        *prometheus.CounterVec // counts the times that a limit was reached, by setting
 
 	counters counterLocks
+	unsaved  unsavedCharges
 }
 
 // ratePrefix, followed by an account's ID, is the key of its rate counter.

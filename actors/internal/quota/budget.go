@@ -135,12 +135,16 @@ func (a *Accounts) budgetError(tenant, remedy string) *event.OwnerLimitError {
 // types of the events that would say the same as its message.
 func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.Delivery, says ...string) error {
 	charge, spent := chargeOf(d), false
+	addToBatch := func() bool { return a.unsaved.add(tenant, unsavedCharge{charge, d.Author}, a.limitOf(tenant), a.Now()) }
+	if addToBatch() {
+		return nil
+	}
 	count := func(exempt bool) error {
-		return updateCounter(ctx, a, budgetKey(tenant), func(b *budget) bool {
-			if spent = false; b.charged(charge) {
+		return a.updateBudget(ctx, tenant, func(b *budget) bool {
+			spent = false
+			if b.charged(charge) || addToBatch() { // the day's first batch begins once the budget has been read
 				return false
 			}
-			b.today(a.Now())
 			b.add(charge, d.Author)
 			spent = b.exceeds(a.limitOf(tenant), d.Author) && !exempt
 			return !spent
@@ -195,9 +199,8 @@ func (a *Accounts) ChargeTest(ctx context.Context, in *event.Integration, dryRun
 		return nil
 	}
 	var messages, tests int
-	err := updateCounter(ctx, a, budgetKey(in.Tenant()), func(b *budget) bool {
+	err := a.updateBudget(ctx, in.Tenant(), func(b *budget) bool {
 		now := a.Now()
-		b.today(now)
 		messages, tests = b.Messages.add(now, 24*time.Hour), b.Tests.add(now, time.Hour)
 		return !dryRun && messages <= a.limitOf(in.Tenant()) && tests <= maxTestsPerHour
 	})
