@@ -35,7 +35,11 @@ var annotation = regexp.MustCompile(strings.Join([]string{
 // essence returns the characters of a line that survive quoting. It leaves out confirmation links, and does not tell
 // other links apart, because mail filters rewrite them.
 func essence(line string) (kept []rune) {
-	for word := range strings.FieldsSeq(annotation.ReplaceAllString(line, " ")) {
+	if strings.ContainsAny(line, "<[(") { // most lines have no annotation
+		line = annotation.ReplaceAllString(line, " ")
+	}
+	kept = make([]rune, 0, len(line))
+	for word := range strings.FieldsSeq(line) {
 		switch {
 		case !strings.ContainsAny(word, "./"): // most words are no links
 		case protocol.TokenIn(word) != "":
@@ -44,12 +48,19 @@ func essence(line string) (kept []rune) {
 			word = protocol.WithoutLinks(word)
 		}
 		for _, r := range norm.NFKC.String(word) {
-			if !unicode.In(r, unicode.C, unicode.Z, unicode.Variation_Selector) && !strings.ContainsRune(ornaments, r) {
+			if survivesQuoting(r) {
 				kept = append(kept, unicode.ToLower(r))
 			}
 		}
 	}
 	return kept
+}
+
+func survivesQuoting(r rune) bool {
+	if unicode.IsLetter(r) || unicode.IsDigit(r) { // the usual case
+		return true
+	}
+	return !strings.ContainsRune(ornaments, r) && !unicode.In(r, unicode.C, unicode.Z, unicode.Variation_Selector)
 }
 
 // fingerprintOf returns the fingerprint of an essence. That of a longer one than longestPassage matches no passage.

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 
@@ -75,8 +76,8 @@ func htmlAsText(source string) string {
 		}
 		line.Reset()
 	}
-	for tokens := html.NewTokenizer(strings.NewReader(source)); tokens.Next() != html.ErrorToken; {
-		t := tokens.Token()
+	tokens := html.NewTokenizer(strings.NewReader(source))
+	for t := nextToken(tokens); t.Type != html.ErrorToken; t = nextToken(tokens) {
 		starts := t.Type == html.StartTagToken
 		switch {
 		case t.Type == html.TextToken && !hidden:
@@ -113,6 +114,22 @@ func htmlAsText(source string) string {
 	}
 	endLine(false)
 	return text.String()
+}
+
+// nextToken returns the next token. Only a blockquote has its attributes, because copying the others is expensive.
+func nextToken(tokens *html.Tokenizer) html.Token {
+	kind := tokens.Next()
+	if kind != html.StartTagToken {
+		return tokens.Token()
+	}
+	name, more := tokens.TagName()
+	t := html.Token{Type: kind, Data: atom.String(name)}
+	for more && t.Data == "blockquote" {
+		var key, value []byte
+		key, value, more = tokens.TagAttr()
+		t.Attr = append(t.Attr, html.Attribute{Key: string(key), Val: string(value)})
+	}
+	return t
 }
 
 // cites reports whether a blockquote is a quotation. Gmail also uses the element to indent the person's own text.

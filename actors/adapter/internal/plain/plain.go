@@ -30,9 +30,22 @@ func Shorten(s string, n int) string {
 
 // OneLine replaces every run of white space and control characters by one space, and trims.
 func OneLine(s string) string {
-	return strings.Join(strings.FieldsFunc(s, func(r rune) bool {
-		return unicode.IsSpace(r) || IsControl(r)
-	}), " ")
+	var line strings.Builder
+	line.Grow(len(s))
+	for word := range strings.FieldsFuncSeq(s, separatesWords) {
+		if line.Len() > 0 {
+			line.WriteByte(' ')
+		}
+		line.WriteString(word)
+	}
+	return line.String()
+}
+
+func separatesWords(r rune) bool {
+	if r < unicode.MaxASCII { // the usual case
+		return r <= ' '
+	}
+	return unicode.IsSpace(r) || IsControl(r)
 }
 
 // IsControl reports whether r is a control character or stands for invalid UTF-8.
