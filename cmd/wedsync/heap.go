@@ -21,7 +21,7 @@ const burstRoom = 256 << 20 // bytes
 
 // collectEvery is the target time between collections. Collecting less often saves little CPU, so the heap
 // keeps no more garbage than is allocated in this time.
-const collectEvery = 2 * time.Second
+const collectEvery = 6 * time.Second
 
 // Every spareEvery, unused memory is returned to the operating system if it exceeds both leastSpare and the
 // amount allocated since the last check. Otherwise the runtime keeps most of the memory that a burst of events
