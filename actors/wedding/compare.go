@@ -19,6 +19,9 @@ func (v *survey) told(r *Recipient, name string) outreach.Told {
 	if v.to != nil && !v.isAddressee(r) && !slices.ContainsFunc(v.methods, func(m Method) bool { return m.Preferred }) {
 		return t // the turn does not depend on the rest
 	}
+	if v.routing && !v.includes(v.about, name) {
+		return t
+	}
 	failure, failed := r.Failures[name]
 	t.Failed = failed && v.brief.matches(name, failure.Value)
 	t.Named = slices.ContainsFunc(r.Pending, func(p *Pending) bool { return slices.Contains(p.Facts, name) })
@@ -151,7 +154,7 @@ func (v *survey) wanted(r *Recipient, name string) bool {
 	inTurn := hasFact(v.about, name) || v.to != nil && known != ""
 	renamed := name == FactCouple && inTurn // it is no reason for an update, but every message shows it
 	concerns := r.doubts(name) || renamed || v.concerns(r, name, known)
-	return concerns && w.passes(v.senders(), r.Address, name, known)
+	return concerns && (v.unfiltered || w.passes(v.senders(), r.Address, name, known))
 }
 
 // concerns reports whether a fact is of any use at a recipient. A newcomer must learn that the date is open, because a postponed

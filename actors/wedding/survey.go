@@ -22,6 +22,10 @@ type survey struct {
 
 	to    *Recipient   // the address of the turn in question, if any
 	about []event.Fact // the facts of that turn, which need not be in the brief
+
+	// Asking the mappings is the expensive part of a comparison, and these fields avoid it.
+	routing    bool // only the facts of the turn are compared in full
+	unfiltered bool // the mappings are assumed to let every fact through
 }
 
 // survey compares a brief with some of her recipients.
@@ -33,6 +37,13 @@ func (w *Wedding) survey(b *Brief, recipients []*Recipient, methods []Method, no
 
 // surveyFor is like survey, for a turn about some facts. Without a directory, it cannot choose between her addresses.
 func (w *Wedding) surveyFor(dir Directory, to *Recipient, about []event.Fact, now time.Time) *survey {
+	v := w.prepareSurvey(dir, to, about)
+	v.compare(now)
+	return v
+}
+
+// prepareSurvey is like surveyFor, but compares nothing yet.
+func (w *Wedding) prepareSurvey(dir Directory, to *Recipient, about []event.Fact) *survey {
 	v := &survey{w: w, brief: w.briefAt(to), to: to, about: about}
 	if dir == nil {
 		v.recipients = w.recipientsOf(v.brief.key)
@@ -43,7 +54,6 @@ func (w *Wedding) surveyFor(dir Directory, to *Recipient, about []event.Fact, no
 	if !slices.ContainsFunc(v.recipients, v.isAddressee) {
 		v.recipients = append(v.recipients, to)
 	}
-	v.compare(now)
 	return v
 }
 
@@ -119,15 +129,20 @@ func hasFact(facts []event.Fact, name string) bool {
 	return slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name })
 }
 
-// indexes returns the survey's facts that a turn is about. Once she is released, any turn is about that.
+// indexes returns the survey's facts that a turn is about.
 func (v *survey) indexes(about []event.Fact) (facts []int) {
 	for i, f := range v.Facts {
-		givesStart := f.Name == FactDate && hasFact(about, FactStart)
-		if v.Need == outreach.Released || hasFact(about, f.Name) || givesStart {
+		if v.includes(about, f.Name) {
 			facts = append(facts, i)
 		}
 	}
 	return facts
+}
+
+// includes reports whether a turn is about a fact. Once she is released, any turn is about that.
+func (v *survey) includes(about []event.Fact, name string) bool {
+	givesStart := name == FactDate && hasFact(about, FactStart)
+	return v.Need == outreach.Released || hasFact(about, name) || givesStart
 }
 
 func (v *survey) names(facts []int) []string {

@@ -29,7 +29,9 @@ func (w *Wedding) Route(dir Directory, to []Address, owner Owner, s *Statement, 
 	for _, a := range to {
 		r := w.reader(a, owner)
 		verdict.Content, _ = w.routedContent(r, s, s.Content(w.Key()))
-		v := w.surveyFor(dir, r, verdict.Content.Facts, now)
+		v := w.prepareSurvey(dir, r, verdict.Content.Facts)
+		v.routing = true
+		v.compare(now)
 		if verdict.Skip = v.route(r, s, verdict.Content, now); verdict.Skip == "" {
 			verdict.Deadline = v.deadline(r, now)
 			w.distrustReplaced(dir, v.brief.roles, v.methods, now) // once this message has arrived, its address is no longer new
@@ -181,8 +183,12 @@ func (w *Wedding) personLags(r *Recipient) bool {
 		return true
 	}
 	b := w.briefAt(r)
-	drifted := b.entriesCanDrift() && r.Calendar != b.calendarValue()
-	return drifted || w.survey(b, w.recipientsOf(b.key), nil, time.Time{}).Lags()
+	if b.entriesCanDrift() && r.Calendar != b.calendarValue() {
+		return true
+	}
+	v := &survey{w: w, brief: b, recipients: w.recipientsOf(b.key), unfiltered: true} // a filter can only prevent a turn
+	v.compare(time.Time{})
+	return v.Lags() && w.survey(b, v.recipients, nil, time.Time{}).Lags()
 }
 
 // request sends one of a participant's methods what it lacks, and reports whether there is anything.

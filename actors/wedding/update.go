@@ -61,10 +61,15 @@ func (w *Wedding) updatePerson(dir Directory, p *Participant, now time.Time) (ag
 	methods := w.methodsOf(dir, roles)
 	w.completeLoad(roles, methods)
 	w.distrustReplaced(dir, roles, methods, now)
-	if recipients := w.recipientsAt(roles, methods); len(recipients) > 0 {
+	recipients := w.recipientsAt(roles, methods)
+	if len(recipients) > 0 {
 		again = w.writeTo(w.Brief(key), recipients, methods, now)
 	}
 	systems := collect.Filter(methods, func(m Method) bool { return m.Kind == KindSystem && m.Unreachable == "" })
+	unreached := func(r *Recipient) bool { return len(r.Pending) > 0 || r.DeliveredAt.Before(w.Changed) }
+	if len(systems) == 0 && len(recipients) > 0 && !slices.ContainsFunc(recipients, unreached) { // the change has settled for her
+		return again
+	}
 	return w.updateSystems(roles, systems, now) || again
 }
 
