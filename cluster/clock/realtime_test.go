@@ -57,7 +57,9 @@ var technical = []string{
 	"actors/internal/throttle/",
 	"actors/internal/tree/wedding/wedding.go",
 	"actors/internal/weddings/catchup.go",
+	"actors/internal/weddings/keeper.go",
 	"actors/internal/weddings/maintain.go",
+	"actors/internal/weddings/postpone.go",
 	"actors/internal/weddings/repair.go",
 }
 

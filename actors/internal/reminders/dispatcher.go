@@ -148,14 +148,14 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 		d.metrics.errors.Inc()
 		d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
 	}
-	// An entry that has not changed has no record, and must not be visited in a tight loop.
+	// If the entry has not changed, the visit was postponed or there is no record. Neither may cause a tight loop.
 	d.schedule.release(e.Key, err != nil || d.Weddings.Index.At(e.Key) == e, d.Clock.Now())
 }
 
 // visit wakes a wedding and sends its notices, until there are none.
 func (d *Dispatcher) visit(ctx context.Context, id string) error {
 	d.Weddings.AwaitEdit(ctx, id)
-	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{})
+	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{Patient: !d.Clock.Manual()})
 	for w != nil && err == nil {
 		var done weddings.Wake
 		var failure error

@@ -150,7 +150,7 @@ func hasOtherIDs(w *wedding.Wedding) bool {
 func (k *Keeper) savePointer(ctx context.Context, pointer *wedding.Wedding, revision uint64) (uint64, error) {
 	data, err := encode(pointer)
 	if err == nil {
-		revision, err = k.Journal.Weddings().Save(ctx, pointer.Key(), data, revision)
+		revision, err = k.Journal.Weddings().SaveCompressed(ctx, pointer.Key(), data, revision)
 	}
 	if err == nil && !pointer.Changed.IsZero() { // it was a wedding, so the index has it
 		err = k.Journal.Weddings().SaveEntry(ctx, pointer.Key(), []byte(aliasEntry))

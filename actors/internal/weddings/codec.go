@@ -24,12 +24,12 @@ type packedRecord struct {
 	Packed []byte `json:"packed,omitempty"` // the compressed JSON of a Wedding with the remaining fields
 }
 
-func encode(w *wedding.Wedding) ([]byte, error) {
-	data, err := event.Encode(w)
-	if err != nil || len(data) <= packAbove {
-		return data, err
-	}
-	if data, err = event.Encode(&wedding.Wedding{Recipients: w.Recipients, People: w.People, Notices: w.Notices}); err != nil {
+func encode(w *wedding.Wedding) ([]byte, error) { return new(encoder).encode(w) }
+
+// pack returns the stored form of a large record.
+func pack(w *wedding.Wedding) ([]byte, error) {
+	data, err := event.Encode(&wedding.Wedding{Recipients: w.Recipients, People: w.People, Notices: w.Notices})
+	if err != nil {
 		return nil, err
 	}
 	packer, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))

@@ -35,6 +35,7 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 	k.w = &wedding.Wedding{ID: k.id}
 	k.revision = 0
 	k.stored = nil
+	k.encoder = encoder{}
 	k.entry = nil
 	return Result{}, nil
 }

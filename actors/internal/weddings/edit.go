@@ -44,12 +44,14 @@ type Draft struct {
 	Channels []string
 	Proposed []string // the facts that the author may not change, sorted
 
-	sends uint64 // see Patch
+	sends  uint64           // see Patch
+	record *wedding.Wedding // from which it was made, or nil
 }
 
 // Draft returns the events for an edit of w. It fails like [wedding.Wedding.Announce] and Edit.Prepare, or with
 // ErrNoChannel.
 func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
+	d.record = w
 	named := *w
 	isNew := w.V == 0 && w.WeddingID != ""
 	named.Strict = (w.Strict || isNew) && !c.s.mayAssumeCouple(w)

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 )
 
 // The stored form of a record.
@@ -29,3 +30,15 @@ var (
 	ChangeEntry = (*Index).change
 	HasSeveral  = (*Index).hasSeveral
 )
+
+// Encoder encodes the successive states of a record.
+type Encoder = encoder
+
+// EncodeNext encodes the next state.
+var EncodeNext = (*encoder).encode
+
+// StayRecent makes the last change and the last save count as recent, however slow the test is.
+func (k *Keeper) StayRecent() {
+	k.change.at = time.Now().Add(time.Hour)
+	k.savedAt = k.change.at
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -24,6 +25,10 @@ type Keeper struct {
 	doubtful bool             // changes that were only in memory have been lost
 	dirty    bool             // w has changes that need not be stored yet
 	mustSave bool             // w has changes that must be stored before the results are returned
+
+	encoder encoder
+	savedAt time.Time // the real time of the last write of the record
+	change  lastChange
 
 	published map[*Patch]*publication // by the current call of Process, whose next attempt must not publish them again
 	next      *nextSave               // nil unless deferred reports are waiting for it
@@ -107,6 +112,7 @@ func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, e
 		if results[i], err = k.execute(ctx, r); err != nil {
 			return nil, err
 		}
+		k.change.note(r.Command, k.w.Version != version)
 		changed := k.w.Version != version || len(k.w.Active()) != participants
 		if changed || affectsQuestions(r.Command) {
 			k.replan()
@@ -193,6 +199,16 @@ func (k *Keeper) verify(ctx context.Context) error {
 	return err
 }
 
+// verifyUnlessSaved is like verify, for a command that is followed by a write, which detects an outdated record too. It skips
+// the read if the record has just been written and is still listed. The index entry is written first, and must not outlive
+// a wedding that another Keeper has removed.
+func (k *Keeper) verifyUnlessSaved(ctx context.Context) error {
+	if time.Since(k.savedAt) < time.Second && k.Index.At(k.id) != nil {
+		return nil
+	}
+	return k.verify(ctx)
+}
+
 // save stores the record if it has changed. The index entry comes first, because a repeated command would find the
 // record complete and write nothing.
 //
@@ -202,7 +218,7 @@ func (k *Keeper) save(ctx context.Context) error {
 	if k.exists() && k.w.AliasOf == "" {
 		k.w.Epoch = k.epoch
 		k.reportStandings()
-		data, err1 := encode(k.w)
+		data, err1 := k.encoder.encode(k.w)
 		entry, err2 := encodeEntry(k.w, data)
 		err := errors.Join(err1, err2, k.checkGrowth(data))
 		newEntry := !bytes.Equal(entry, k.entry)
@@ -210,7 +226,8 @@ func (k *Keeper) save(ctx context.Context) error {
 			err = k.Journal.Weddings().SaveEntry(ctx, k.id, entry)
 		}
 		if err == nil && (newEntry || !bytes.Equal(data, k.stored)) {
-			k.revision, err = k.Journal.Weddings().Save(ctx, k.id, data, k.revision)
+			k.revision, err = k.Journal.Weddings().SaveCompressed(ctx, k.id, data, k.revision)
+			k.savedAt = time.Now()
 		}
 		if err != nil {
 			return errors.Join(err, k.restoreEntry(ctx, entry, err))

@@ -116,7 +116,11 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 	if len(d.Events) == 0 || len(d.Channels) == 0 {
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
-	result, err := c.s.run(ctx, id, &Patch{Version: version, Events: d.Events, Channels: d.Channels, Sends: d.sends})
+	target := Located{s: c.s, id: id}
+	if w := d.record; version > 0 && w != nil && w.Version == version && w.Private == nil && w.Named(id) {
+		target.at.found = w // the caller has just read it
+	}
+	result, err := target.run(ctx, &Patch{Version: version, Events: d.Events, Channels: d.Channels, Sends: d.sends})
 	if result.Closed && !waits.Pause(ctx, deletionPoll) { // the caller tries again
 		return Patched{}, ctx.Err()
 	}

@@ -44,6 +44,7 @@ func payerOf(e *wedding.Entry) string {
 // encodeEntry returns the index entry of a wedding, given its encoded record.
 func encodeEntry(w *wedding.Wedding, record []byte) ([]byte, error) {
 	e := storedEntry{Entry: *w.Entry()}
+	e.Early = e.Early && e.Due != 1 // it makes no difference to a wedding that is due, and would cost a write
 	data, err := event.Encode(&e)
 	if err != nil || payerOf(&e.Entry) == "" {
 		return data, err

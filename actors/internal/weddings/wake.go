@@ -15,6 +15,8 @@ type Wake struct {
 	Undelivered []wedding.Notice `json:"undelivered,omitempty"`
 	OverBudget  []string         `json:"overBudget,omitempty"` // the people who may get no more reminders today
 	Lost        *Lost            `json:"lost,omitempty"`
+	// Patient lets the wedding do nothing while a change is being delivered. It then stays due. The other fields must be empty.
+	Patient bool `json:"patient,omitempty"`
 }
 
 // Lost is a vendor's report that a reminder which it had accepted did not arrive.
@@ -24,15 +26,28 @@ type Lost struct {
 }
 
 func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
-	if err := k.verify(ctx); err != nil {
+	if m.Patient && k.postponeVisit() {
+		return Result{}, nil
+	}
+	verify := k.verifyUnlessSaved
+	if m.Sent == 0 && k.hasMessages() { // they may be sent without a write
+		verify = k.verify
+	}
+	if err := verify(ctx); err != nil {
 		return Result{}, err
 	}
+	notified := k.w.Notified
 	onlyRecorded := m.Sent > 0 && k.w.OnlyRecording(k.Now()) // the previous Wake has taken every step
 	k.w.Sent(m.Sent)
 	if !onlyRecorded {
 		m.takeSteps(k)
 	}
-	k.mustSave = true
+	allStored := !k.dirty && k.w.Notified == notified && len(k.w.Secrets) > 0
+	if m.Patient && allStored && len(k.w.Notices) > 0 && !k.hasMessages() {
+		k.dirty = true // the Wake that follows the recording stores both
+	} else {
+		k.mustSave = true
+	}
 	if len(k.w.Notices) == 0 { // otherwise another Wake follows
 		k.entry = nil // after a crash, the index may say that the wedding is due although the record does not
 		return Result{}, nil
