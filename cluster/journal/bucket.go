@@ -42,10 +42,12 @@ func (b *Bucket) call(ctx context.Context, do func(context.Context) error) error
 		switch {
 		case b.patient:
 			return b.j.retrier.Write(ctx, do)
-		case b.j.jet.Replicated():
+		case !b.j.jet.Replicated():
+			return do(ctx)
+		case b.kv.Bucket() == bucketShards: // leases are urgent, and their writer repeats them
 			return b.j.retrier.Try(ctx, apiTimeout, do)
 		}
-		return do(ctx)
+		return b.j.untilMoved(ctx, streamOf(b.kv.Bucket()), do)
 	})
 }
 

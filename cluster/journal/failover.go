@@ -1,9 +1,18 @@
 package journal
 
 import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A server that is frozen, cut off or no longer the leader never responds. The journal therefore repeats its requests
@@ -17,7 +26,7 @@ const streamElected = "$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED."
 func (j *Journal) followLeaders() error {
 	_, err := j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) { j.moved(m.Subject[len(streamElected):]) })
 	if err == nil && j.mode == modeCluster {
-		_, err = j.sub.Subscribe(cores.TopologySubject, func(*nats.Msg) { j.movedAll() })
+		_, err = j.sub.Subscribe(cores.TopologySubject, func(*nats.Msg) { j.rerouted() })
 	}
 	return err
 }
@@ -28,6 +37,7 @@ func (j *Journal) followReconnects() {
 		logReconnect := nc.ReconnectHandler()
 		nc.SetReconnectHandler(func(nc *nats.Conn) {
 			logReconnect(nc)
+			j.reconnects.Add(1)
 			j.retrier.Moved()
 			if nc == j.sub {
 				j.jet.Resumes.Add(1)
@@ -47,9 +57,37 @@ func (j *Journal) moved(name string) {
 	j.jet.Elected.Notify()
 }
 
-// movedAll handles a change that may have affected any stream.
-func (j *Journal) movedAll() {
-	for name := range j.jet.Moves {
-		j.moved(name)
+// rerouted handles a change of the routes between core nodes. Writes go on, because only their leader's loss affects them.
+func (j *Journal) rerouted() {
+	j.retrier.RepeatReads()
+	for _, n := range j.jet.Moves {
+		n.Add(1)
 	}
+	j.jet.Elected.Notify()
 }
+
+// untilMoved makes one attempt at a request that its caller does not repeat. After a change of the stream's leader or of
+// the connection, the request has stream.TryTimeout left, because it may still succeed.
+func (j *Journal) untilMoved(ctx context.Context, name string, do func(context.Context) error) error {
+	moves := cmp.Or(j.jet.Moves[name], new(atomic.Uint64))
+	changes := func() uint64 { return moves.Load() + j.reconnects.Load() }
+	before := changes()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		for signal.Sleep(ctx.Done(), movePoll) {
+			if changes() != before && signal.Sleep(ctx.Done(), stream.TryTimeout) {
+				cancel(errMoved)
+			}
+		}
+	}()
+	err := do(ctx)
+	if err != nil && errors.Is(context.Cause(ctx), errMoved) {
+		return errMoved
+	}
+	return err
+}
+
+const movePoll = 100 * time.Millisecond
+
+var errMoved = fmt.Errorf("%w: its leader or the connection has changed", ErrUnavailable)

@@ -85,6 +85,7 @@ type Journal struct {
 	republishing   republishing
 	listEvery      time.Duration
 	isUpgraded     atomic.Bool // see upgraded
+	reconnects     atomic.Uint64
 	undecodable    atomic.Uint64
 	recorded       signal.Signal // this node has stored a record
 	failed         atomic.Bool   // this node's replica has failed; clusters only

@@ -53,7 +53,7 @@ type Retrier struct {
 	over    bool      // stopping is closed
 	count   int       // waiting writes, including those outside the queue
 	bytes   int
-	tries   map[*context.CancelFunc]struct{} // attempts in progress
+	tries   map[*context.CancelFunc]bool // attempts in progress, and whether they are reads
 }
 
 // NewRetrier returns a Retrier that waits up to patience for an unavailable log. It does not wait if lost
@@ -61,7 +61,7 @@ type Retrier struct {
 func NewRetrier(out *Publisher, patience time.Duration, lost func() bool, reg prometheus.Registerer) (*Retrier, error) {
 	metrics, err := newRetryMetrics(reg)
 	return &Retrier{
-		out: out, patience: patience, lost: lost, metrics: metrics, stopping: make(chan struct{}), tries: map[*context.CancelFunc]struct{}{},
+		out: out, patience: patience, lost: lost, metrics: metrics, stopping: make(chan struct{}), tries: map[*context.CancelFunc]bool{},
 	}, err
 }
 
@@ -149,6 +149,7 @@ func (r *Retrier) WriteBatch(ctx context.Context, within time.Duration, size int
 // Read is like Write, but limits each attempt to within. Reads use no memory while they wait, so they do not
 // count toward MaxWaiting.
 func (r *Retrier) Read(ctx context.Context, within time.Duration, do func(context.Context) error) error {
+	ctx = context.WithValue(ctx, reading{}, true)
 	begun := patientSince(ctx)
 	err := r.Try(ctx, within, do)
 	if !r.retryable(ctx, err) {
@@ -175,7 +176,7 @@ func (r *Retrier) Try(ctx context.Context, within time.Duration, do func(context
 	try, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	r.mu.Lock()
-	r.tries[&cancel] = struct{}{}
+	r.tries[&cancel] = ctx.Value(reading{}) != nil
 	r.mu.Unlock()
 	err := do(try)
 	r.mu.Lock()
@@ -193,6 +194,20 @@ func (r *Retrier) Moved() {
 	defer r.mu.Unlock()
 	for cancel := range r.tries {
 		(*cancel)()
+	}
+}
+
+// reading marks the context of a Read.
+type reading struct{}
+
+// RepeatReads cancels the attempts of Read that are in progress. Call it when any replica may have stopped responding.
+func (r *Retrier) RepeatReads() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for cancel, read := range r.tries {
+		if read {
+			(*cancel)()
+		}
 	}
 }
 
