@@ -394,10 +394,12 @@ func (n *node) results(count int) map[string]event.DeliveryRecord {
 			after = e.Seq
 			if d := e.Record.Delivery; d != nil && d.Result != nil {
 				key := event.ResultID(d.ID, d.Replay)
-				if _, twice := found[key]; twice {
+				switch first, repeated := found[key]; {
+				case !repeated:
+					found[key] = *d
+				case n.journal.Alone() || first.Result.FinishedAt.Equal(d.Result.FinishedAt): // a takeover may send it again
 					n.t.Errorf("the result of %s was recorded twice", key)
 				}
-				found[key] = *d
 			}
 		}
 	}

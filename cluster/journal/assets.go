@@ -108,8 +108,7 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 	if j.mode != modeCluster && !j.sharesExternal() || j.marker.Assets >= assetsVersion {
 		return nil
 	}
-	j.marker.Assets = assetsVersion // other nodes can now open the assets
-	return j.writeMarker(ctx)
+	return j.changeMarker(ctx, func(m *marker) { m.Assets = assetsVersion }) // other nodes can now open the assets
 }
 
 // useErasableBuckets opens the buckets that are created as plain streams.
@@ -137,47 +136,20 @@ const epochKey = "wedsync.epoch"
 // clusters must apply. A node applies its definitions if the cluster's marker has a lower version.
 const assetsVersion = 3
 
-// agelessAssets replaces assetsVersion in the marker when the event stream loses its age limit. It is lower than
-// the version of every earlier release, so that their nodes restore the limit and RePublish when they start. Otherwise
-// a cluster would never remove an event again after a rollback, nor send one live.
+// agelessAssets is what the releases from 6fb8f1f3 to 7d8ab4b2 store in a cluster's marker in place of version 3.
 const agelessAssets = 1
 
-// upgradeEventStream converts an event stream with the given configuration from the definition of earlier releases. It is
-// called repeatedly, because a node of such a release restores its definition whenever it starts.
-func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConfig, now time.Time) error {
-	if j.mode == modeCluster {
-		if err := j.lowerAssetsVersion(ctx); err != nil {
-			return err
-		}
-	}
-	republish := j.wantedRePublish(c.RePublish, now)
+// upgradeEventStream converts an event stream with the given configuration from the definition of earlier releases.
+func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConfig) error {
 	appendsReady := c.AllowAtomicPublish || j.Alone()
-	if c.MaxAge == 0 && appendsReady && republish == c.RePublish {
+	if c.MaxAge == 0 && appendsReady && c.RePublish == nil {
 		return nil
 	}
-	c.MaxAge, c.AllowAtomicPublish, c.RePublish = 0, !j.Alone(), republish
+	c.MaxAge, c.AllowAtomicPublish, c.RePublish = 0, !j.Alone(), nil
 	return stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { // concurrent updates may go unanswered
 		_, err := j.js.UpdateStream(ctx, c)
 		return err
 	})
-}
-
-// lowerAssetsVersion replaces assetsVersion with agelessAssets in the cluster's marker.
-func (j *Journal) lowerAssetsVersion(ctx context.Context) error {
-	bucket := j.buckets[bucketMarker]
-	v, err := bucket.Get(ctx, markerKey)
-	if err != nil {
-		return err
-	}
-	m, err := parseMarker(j.path, v.Data)
-	if err != nil || m.Assets != assetsVersion {
-		return err
-	}
-	m.Assets = agelessAssets
-	if _, err = bucket.Update(ctx, markerKey, m.data(), v.Revision); errors.Is(err, ErrConflict) { // another node was faster
-		return nil
-	}
-	return err
 }
 
 // dropStaleMarks deletes the routing progress of an event log that no longer exists. The progress is created after the
@@ -211,9 +183,6 @@ func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) er
 	case err == nil:
 		if c.Name == streamEvents {
 			c.Metadata[epochKey] = cmp.Or(s.CachedInfo().Config.Metadata[epochKey], j.marker.Epoch, c.Metadata[epochKey])
-		}
-		if j.cfg.HasOlderNodes != nil { // upgradeEventStream decides
-			c.RePublish = s.CachedInfo().Config.RePublish
 		}
 		c.MaxBytes, c.Replicas = j.keepBytes(c.Name, c.MaxBytes, s.CachedInfo()), j.keepReplicas(s.CachedInfo())
 		s, err = j.js.UpdateStream(ctx, c)

@@ -40,7 +40,7 @@ type Progress struct {
 // and that work is repeated after a restore.
 func (j *Journal) Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), report func(Progress)) error {
 	m := Manifest{
-		Format: backupFormat, Made: time.Now().UTC().Truncate(time.Second), Node: j.cfg.Node, Mode: j.mode, Epoch: j.epoch,
+		Made: time.Now().UTC().Truncate(time.Second), Node: j.cfg.Node, Mode: j.mode, Epoch: j.epoch,
 		Shards: j.marker.Shards, Online: online, Shared: map[string][]byte{},
 	}
 	for _, name := range backedUp() {
@@ -58,6 +58,10 @@ func (j *Journal) Backup(ctx context.Context, online bool, create func(file stri
 		*list = append(*list, s)
 	}
 	if err := j.readSharedInto(ctx, m.Shared); err != nil {
+		return err
+	}
+	var err error
+	if m.Format, err = j.storedFormat(ctx); err != nil { // last, because the log may have switched during the backup
 		return err
 	}
 	data, err := json.MarshalIndent(m, "", "  ")

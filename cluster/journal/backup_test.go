@@ -276,7 +276,7 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 		"damaged":   {backup.with("EV.snapshot", damaged), journal.ErrForeign, "EV.snapshot"},
 		"cut short": {backup.with("EV.snapshot", damaged[:100]), journal.ErrForeign, "100 bytes"},
 		"no JSON":   {backup.with(journal.ManifestFile, []byte("x")), journal.ErrForeign, "manifest.json"},
-		"newer":     {backup.with(journal.ManifestFile, []byte(`{"format":2,"streams":"elsewhere"}`)), journal.ErrNewer, "format 2"},
+		"newer":     {backup.with(journal.ManifestFile, []byte(`{"format":3,"streams":"elsewhere"}`)), journal.ErrNewer, "format 3"},
 		"no stream": {backup.with(journal.ManifestFile, manifest(func(m map[string]any) { m["streams"] = m["streams"].([]any)[1:] })), journal.ErrForeign, `"KV_seen"`},
 		"twice": {backup.with(journal.ManifestFile, manifest(func(m map[string]any) {
 			m["streams"] = append(m["streams"].([]any), m["streams"].([]any)[0])

@@ -3,11 +3,8 @@ package journal_test
 import (
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -98,38 +95,4 @@ func TestHistoryIsAheadOfBroadcaster(t *testing.T) {
 	if got, _ := news(t, j, []string{"quiet"}, 0); got["quiet"] != at.Seq {
 		t.Errorf("News: %v, want %d", got, at.Seq)
 	}
-}
-
-func TestRePublishIsOnlyForOlderNodes(t *testing.T) {
-	t.Parallel()
-	n := startNATS(t)
-	var older atomic.Bool
-	j, _ := relayed(t, n, "a", func(c *journal.Config) { c.HasOlderNodes = older.Load })
-	now := time.Now()
-	expect := func(when string, want bool) {
-		t.Helper()
-		testkit.Eventually(t, fmt.Sprint("RePublish to be ", want, " ", when), func() (error, bool) {
-			now = now.Add(time.Hour)
-			got, err := j.RePublishesAt(t.Context(), now)
-			return err, err == nil && got == want
-		})
-	}
-	next, republished := expectLive(t, j, "a:*"), natstest.Listen(t, n.Connect(t), "live.a.b")
-	expect("in a new log", false)
-	next(mustAppend(t, j, newEvent("a:b")).Seq, 0)
-
-	older.Store(true)
-	expect("beside an older node", true)
-	expect("an hour later", true)
-	next(mustAppend(t, j, newEvent("a:b")).Seq, 1)
-	if h := receive(t, republished).Header; h.Get("Nats-Sequence") != "2" || h.Get("Nats-Last-Sequence") != "1" {
-		t.Errorf("the older node got the header %v, want event 2 after 1", h)
-	}
-
-	older.Store(false)
-	if on, err := j.RePublishesAt(t.Context(), time.Now()); !on || err != nil {
-		t.Errorf("RePublish is %t (%v) as soon as the older node is missing, want it to stay on", on, err)
-	}
-	expect("after the older node has left", false)
-	next(mustAppend(t, j, newEvent("a:b")).Seq, 2)
 }

@@ -69,9 +69,13 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	// HasOlderNodes reports whether nodes of a release up to 5b36841 use the log too. The log then also sends live
-	// events in the way that they need. It must be safe for concurrent use; nil means that there are none.
+	// HasOlderNodes reports whether nodes of a release up to 7d8ab4b2 are running. A new shared log is then created in
+	// format 1, which they can read. It must be safe for concurrent use; nil means that there are none.
 	HasOlderNodes func() bool
+	// Members returns the names of the nodes that are up and read format 2, of all other running nodes, and of the nodes
+	// that have shut down in an orderly way. A shared log in format 1 uses it to decide when to switch; if it is nil, this
+	// node keeps writing format 1. It must be safe for concurrent use.
+	Members func() (ready, unready, left []string)
 
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests

@@ -10,6 +10,8 @@ import (
 
 // rounds lets several debouncers make their calls at the same moments, so that the log can store their writes together.
 type rounds struct {
+	delay time.Duration // from the first request for a round until that round, at least
+
 	mu   sync.Mutex
 	last time.Time // the latest round, which may be in the future
 }
@@ -19,8 +21,9 @@ func (r *rounds) join(now time.Time, every time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.last.After(now) {
-		if r.last = r.last.Add(every); r.last.Before(now) {
-			r.last = now
+		r.last = r.last.Add(every)
+		if earliest := now.Add(r.delay); r.last.Before(earliest) {
+			r.last = earliest
 		}
 	}
 	return r.last.Sub(now)

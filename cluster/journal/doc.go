@@ -15,7 +15,7 @@
 //	REC   rec                            records, some in batches (recordbatch.go); purged once analytics has them
 //	WED   wed.<hash of the id>           the current record of each wedding (package weddingstore)
 //	WEDIX wedix.<hash of the id>         its index entry, which every node follows
-//	KV    config, secrets, seen, answers, clients, syncs, shards (leases), routed (each shard's routing progress)
+//	KV    config, secrets, seen, answers, clients, syncs, shards (leases), routed (routing progress; marks.go)
 //
 // A shard's owner reads EV and DL (shardreader.go), and every node watches the buckets that it caches (watch.go).
 // Both read from the stream's leader (package jsclient), because other replicas may lag. A single node does not read
@@ -41,6 +41,10 @@
 // The wait is limited in time, in number of writes and in bytes. Waiting events are stored in arrival order. Other
 // writes fail with ErrUnavailable.
 //
+// # Formats
+//
+// The journal reads formats 1 and 2. It writes format 2 once every node that uses the log reads it (format.go).
+//
 // # Backups
 //
 // Backup copies everything except the leases into files. RestoreLog creates a log from them, for a single node or
@@ -65,7 +69,8 @@
 //     one that repairs the weddings at startup;
 //   - with a replicated external log, one that detects a partitioned server;
 //   - one while events are waiting for the log;
-//   - two for each joined topic, and two for each shard, which save acknowledgements;
+//   - two for each joined topic, and two for each shard and one for all shards, which save acknowledgements;
+//   - in a shared log of format 1, one that waits for the switch to format 2;
 //   - two for leases, after the first call of Leases.
 //
 // Close stops them all and waits for them. NextEvents, NextQueued, Release, Records and Watch run on the caller's

@@ -114,12 +114,12 @@ func (j *Journal) recordOthers(ctx context.Context, seq uint64, but []int) error
 			others = append(others, entry.Record)
 		}
 	}
-	if len(others) > 1 && j.Alone() {
+	if len(others) > 1 && j.upgraded() {
 		id, one := inOne(others)
 		return j.record(ctx, id, one, datadir.EraseData)
 	}
 	for _, r := range others {
-		if err := j.record(ctx, r.Delivery.MessageID(), r, datadir.EraseData); err != nil {
+		if err := j.record(ctx, recordID(r), r, datadir.EraseData); err != nil {
 			return err
 		}
 	}

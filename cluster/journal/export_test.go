@@ -59,6 +59,7 @@ func RunDecoders(data []byte) {
 	_, _ = decodeDelivery(data)
 	_, _ = decodeLetter(data)
 	_, _ = decodeMark(data)
+	_ = decodeRecords(data)
 	_, _ = parseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)

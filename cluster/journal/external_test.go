@@ -45,7 +45,7 @@ func TestExternalMarker(t *testing.T) {
 		t.Fatal(err)
 	}
 	for marker, want := range map[string]error{
-		`{"format":2}`: journal.ErrNewer, `x`: journal.ErrForeign,
+		`{"format":3}`: journal.ErrNewer, `x`: journal.ErrForeign,
 		`{"format":1,"mode":"standalone","shards":8,"epoch":"e"}`: journal.ErrForeign,
 	} {
 		if _, err := kv.PutString(t.Context(), "marker", marker); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
@@ -46,8 +47,10 @@ type Journal struct {
 
 	dirMarker marker // the marker in dir; a core node's has no shard count until the node has opened the log
 
-	newEvents, newWork *sharedFeed // unused on a single node
-	markRounds         rounds      // when the shards save their routing progress
+	newEvents, newWork *sharedFeed        // unused on a single node
+	markRounds         rounds             // when the shards write their own keys
+	marks              *markSaver         // written by Open only
+	sealing            singleflight.Group // see sealBundle
 
 	restoring     bool // a backup is being restored into the log
 	fixedReplicas int  // Config.Replicas before the defaults were applied
@@ -82,7 +85,6 @@ type Journal struct {
 	channelOrder channelOrder        // orders the calls of AppendAll on a single node
 	batchSlots   *semaphore.Weighted // limits the calls of AppendAll that write to a shared log
 
-	republishing   republishing
 	listEvery      time.Duration
 	isUpgraded     atomic.Bool // see upgraded
 	reconnects     atomic.Uint64
@@ -127,8 +129,10 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.ensureAssets(ctx, size)
 	}
 	if err == nil {
-		j.isUpgraded.Store(true)
 		err = j.adoptShardCount()
+	}
+	if err == nil {
+		err = j.openFormat(ctx)
 	}
 	if err == nil {
 		err = j.clampMarks(ctx) // before startSyncer, which syncs the result
@@ -156,6 +160,10 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	j.marks = newMarkSaver(j)
+	if !j.upgraded() && j.cfg.Members != nil {
+		j.background.Go(func() { j.cfg.Jobs.Loop(j.life, "log-format", j.switchFormat) })
 	}
 	if j.mode == modeCluster && j.server != nil {
 		j.background.Go(j.repairReplica)
@@ -216,7 +224,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 
 // wanted returns the marker that this journal expects. Its shard count is 0 if any count will do.
 func (j *Journal) wanted() marker {
-	return marker{Format: format, Mode: j.mode, Shards: j.cfg.Shards, Created: time.Now().UTC().Truncate(time.Second), Restoring: j.restoring}
+	return marker{Format: j.newFormat(), Mode: j.mode, Shards: j.cfg.Shards, Created: time.Now().UTC().Truncate(time.Second), Restoring: j.restoring}
 }
 
 // start determines the mode. For an embedded log, it also opens the directory and starts the server.
@@ -296,6 +304,9 @@ func (j *Journal) shut() error {
 		closing.Go(j.shards[i].close) // saves the pending acknowledgements
 	}
 	closing.Wait()
+	if j.marks != nil {
+		j.marks.close(0) // the shards have saved their own marks
+	}
 	j.newEvents.running.Wait()
 	j.newWork.running.Wait()
 	j.mu.Lock()

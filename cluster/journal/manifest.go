@@ -12,12 +12,9 @@ import (
 // ManifestFile is the file that a backup writes last. A folder without it does not contain a complete backup.
 const ManifestFile = "manifest.json"
 
-// backupFormat is the manifest version that this release writes, and the highest that it can read.
-const backupFormat = 1
-
 // Manifest describes the contents of a backup.
 type Manifest struct {
-	Format  int              `json:"format"`
+	Format  int              `json:"format"` // of the log
 	Made    time.Time        `json:"made"`
 	Node    string           `json:"node"`
 	Mode    string           `json:"mode"`
@@ -56,13 +53,13 @@ func ParseManifest(data []byte) (Manifest, error) {
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
 		// In a newer manifest, any field except the format may have changed.
 		var newer struct{ Format int }
-		if json.Unmarshal(data, &newer) != nil || newer.Format <= backupFormat {
+		if json.Unmarshal(data, &newer) != nil || newer.Format <= format {
 			return m, fmt.Errorf("%s: %w: it is not a backup manifest", ManifestFile, ErrForeign)
 		}
 		m.Format = newer.Format
 	}
-	if m.Format > backupFormat {
-		return m, fmt.Errorf("%s: %w (format %d; this release reads up to %d); restore with the newer release", ManifestFile, ErrNewer, m.Format, backupFormat)
+	if m.Format > format {
+		return m, fmt.Errorf("%s: %w (format %d; this release reads up to %d); restore with the newer release", ManifestFile, ErrNewer, m.Format, format)
 	}
 	known, all := backedUp(), m.AllStreams()
 	var lacks []string

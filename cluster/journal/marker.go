@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,9 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
-
-// format is the version of the store's layout that this release writes and reads.
-const format = 1
 
 // The modes of a store. A store cannot be opened in a different mode, because JetStream would lose its data.
 const (
@@ -32,13 +30,23 @@ type marker struct {
 	Epoch   string    `json:"epoch,omitempty"`  // only for event logs created before the epoch moved to the stream metadata
 	// Restoring is true while a restore is in progress, and after an interrupted one.
 	Restoring bool `json:"restoring,omitempty"`
+	// Switching is true while Format already keeps earlier releases out, but no node may write it yet; see format.go.
+	Switching bool `json:"switching,omitempty"`
+}
+
+// dataFormat returns the format that nodes may write.
+func (m marker) dataFormat() int {
+	if m.Switching {
+		return m.Format - 1
+	}
+	return m.Format
 }
 
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
 	err := json.Unmarshal(data, &m)
 	unreadable := err != nil || m.Format < 1
-	if unreadable || m.Format == format && !m.hasValidShards() {
+	if unreadable || m.Format <= format && !m.hasValidShards() {
 		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "keep this directory, and restore a backup into a new one"}
 	}
 	return m, nil
@@ -80,6 +88,8 @@ func (j *Journal) openDirectory() error {
 	if errors.Is(err, os.ErrNotExist) {
 		if j.Alone() {
 			wanted.Shards = j.newShardCount()
+		} else {
+			wanted.Format = firstFormat // until the log's own format is known
 		}
 		j.marker, err = wanted, j.writeMarkerFile(wanted)
 	} else if err == nil {
@@ -92,6 +102,32 @@ func (j *Journal) openDirectory() error {
 	}
 	j.dirMarker = j.marker
 	return j.marker.check(j.path, wanted)
+}
+
+// sharedMarker reads the marker of a shared log from the leader.
+func (j *Journal) sharedMarker(ctx context.Context) (m marker, revision uint64, err error) {
+	v, err := j.buckets[bucketMarker].ofLeader(ctx, markerKey)
+	if err == nil {
+		m, err = parseMarker(j.path, v.Data)
+	}
+	return m, v.Revision, err
+}
+
+// changeMarker changes the marker of a shared log without undoing another node's change. Only Open and RestoreLog call it.
+func (j *Journal) changeMarker(ctx context.Context, change func(*marker)) error {
+	for {
+		m, revision, err := j.sharedMarker(ctx)
+		if err != nil {
+			return err
+		}
+		change(&m)
+		if _, err = j.buckets[bucketMarker].Update(ctx, markerKey, m.data(), revision); err == nil {
+			j.marker = m
+		}
+		if !errors.Is(err, ErrConflict) {
+			return err
+		}
+	}
 }
 
 func (j *Journal) writeMarkerFile(m marker) error { return j.dir.Replace(datadir.MarkerFile, m.encode) }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -16,19 +17,22 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// The records of deliveries that finish at about the same time are written together. A single node puts them in one
-// message. In a shared log, another node may record the same delivery, so each record is a message with its own id.
+// Records that arise at about the same time share a message. The log deduplicates only whole messages, so it has a record
+// twice if the work was repeated after a crash or a takeover. Readers must count only the first one.
+//
+// A message has one event.Record, which may be a batch of deliveries. In format 2, it can also have an array of records.
+// In format 1, a shared log has a message for each record.
 
 // manyPrefix begins the message ids of records that are in one message.
 const manyPrefix = "many:"
 
-// RecordDeliveries is like Record, for a batch of one node's finished deliveries. On error it returns the
-// records that may not have been stored. Retry only those, because the deduplication window of the others may
-// pass in the meantime.
+// RecordDeliveries stores a batch of one node's records, each with a Delivery or a Confirmation, and returns when they
+// are durable. On error it returns the records that may not have been stored. Retry only those, because the
+// deduplication window of the others may pass in the meantime.
 func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (left []*event.Record, err error) {
-	if len(rs) > 1 && j.Alone() {
+	if len(rs) > 1 && j.upgraded() {
 		id, one := inOne(rs)
-		err := j.Record(ctx, id, one)
+		err := j.record(ctx, id, one, datadir.FinishWork)
 		if err == nil {
 			return nil, nil
 		}
@@ -66,15 +70,27 @@ func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (lef
 	return left, j.fail(doing, err)
 }
 
-// inOne combines records into one, and returns a message id that depends only on them.
-func inOne(rs []*event.Record) (id string, one *event.Record) {
-	ids := sha256.New()
-	one = &event.Record{V: rs[0].V, Node: rs[0].Node, Deliveries: make([]*event.DeliveryRecord, len(rs))}
-	for i, r := range rs {
-		one.Deliveries[i] = r.Delivery
-		_, _ = io.WriteString(ids, r.Delivery.MessageID()+"\n")
+// recordID returns the id by which the log deduplicates the record of a delivery or a confirmation.
+func recordID(r *event.Record) string {
+	if r.Confirmation != nil {
+		return r.Confirmation.ID
 	}
-	return manyPrefix + base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:16]), one
+	return r.Delivery.MessageID()
+}
+
+// inOne returns the content of one message with all records, and a message id that depends only on them.
+func inOne(rs []*event.Record) (id string, content any) {
+	ids := sha256.New()
+	deliveries := make([]*event.DeliveryRecord, len(rs))
+	for i, r := range rs {
+		deliveries[i] = r.Delivery
+		_, _ = io.WriteString(ids, recordID(r)+"\n")
+	}
+	id = manyPrefix + base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:16])
+	if slices.Contains(deliveries, nil) {
+		return id, rs
+	}
+	return id, &event.Record{V: rs[0].V, Node: rs[0].Node, Deliveries: deliveries}
 }
 
 func recordMessages(rs []*event.Record) ([]*nats.Msg, error) {
@@ -84,7 +100,7 @@ func recordMessages(rs []*event.Record) ([]*nats.Msg, error) {
 		if err != nil {
 			return nil, err
 		}
-		msgs[i] = stream.NewMessage(recordSubject, r.Delivery.MessageID(), data)
+		msgs[i] = stream.NewMessage(recordSubject, recordID(r), data)
 	}
 	return msgs, nil
 }
@@ -98,14 +114,25 @@ func pick[T any](all []T, indexes []int) []T {
 	return picked
 }
 
+// decodeRecords decodes the content of a message. It returns no records if the content is invalid.
+func decodeRecords(data []byte) (all []*event.Record) {
+	if r, err := event.DecodeRecord(data); err == nil {
+		return r.Each()
+	}
+	invalid := func(r *event.Record) bool { return r == nil || r.Delivery == nil && r.Confirmation == nil }
+	if event.Decode(data, &all) != nil || slices.ContainsFunc(all, invalid) {
+		return nil
+	}
+	return all
+}
+
 // recordsOf returns the records in a message.
 func recordsOf(m *jetstream.RawStreamMsg) []event.RecordEntry {
 	first := event.RecordEntry{Seq: m.Sequence, At: m.Time, Data: m.Data}
-	r, err := event.DecodeRecord(m.Data)
-	if err != nil {
+	all := decodeRecords(m.Data)
+	if len(all) == 0 {
 		return []event.RecordEntry{first} // the reader reports the error
 	}
-	all := r.Each()
 	entries := make([]event.RecordEntry, len(all))
 	entries[0] = first
 	for i, r := range all {

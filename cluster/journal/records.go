@@ -26,8 +26,8 @@ func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) err
 	return j.record(ctx, msgID, r, datadir.FinishWork)
 }
 
-func (j *Journal) record(ctx context.Context, msgID string, r *event.Record, p datadir.Purpose) error {
-	data, err := encode(r)
+func (j *Journal) record(ctx context.Context, msgID string, content any, p datadir.Purpose) error {
+	data, err := encode(content)
 	if err != nil {
 		return err
 	}

@@ -133,8 +133,7 @@ func recordAll(t *testing.T, j *journal.Journal, rs ...*event.Record) {
 	}
 }
 
-// A batch of records is stored once and in order, however often it is written. In a shared log, each record is
-// deduplicated individually.
+// A batch of records is stored once and in order, however often it is written.
 func TestRecordDeliveries(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -145,9 +144,6 @@ func TestRecordDeliveries(t *testing.T) {
 		}
 		for _, part := range [][]*event.Record{nil, rs[:100], rs[:100], rs[100:], rs[100:]} {
 			recordAll(t, j, part...)
-		}
-		if !j.Alone() {
-			recordAll(t, j, rs[50:]...)
 		}
 		big := &event.Record{V: 1, Delivery: &event.DeliveryRecord{ID: "big", Result: &event.Result{Reason: strings.Repeat("x", 5<<20)}}}
 		last := &event.Record{V: 1, Delivery: &event.DeliveryRecord{ID: "last", Result: &event.Result{Outcome: event.Delivered}}}

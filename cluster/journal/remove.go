@@ -65,7 +65,11 @@ func (j *Journal) deleteMessage(ctx context.Context, name string, seq uint64, er
 
 // purgeWork deletes a subject's entries below a position from the work stream, in one atomic step.
 func (j *Journal) purgeWork(ctx context.Context, subject string, below uint64) error {
-	return j.requestRemoval(ctx, streamWork, "PURGE.", fmt.Sprintf(`"filter":%q,"seq":%d`, subject, below), jsclient.Next(subject, 1), below)
+	return j.purgeSubject(ctx, streamWork, subject, below)
+}
+
+func (j *Journal) purgeSubject(ctx context.Context, name, subject string, below uint64) error {
+	return j.requestRemoval(ctx, name, "PURGE.", fmt.Sprintf(`"filter":%q,"seq":%d`, subject, below), jsclient.Next(subject, 1), below)
 }
 
 // How long requestRemoval waits for a response before it checks the result: normally, and after a silent removal.

@@ -210,6 +210,7 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 		}
 	}
 	j.marker.Restoring = false
+	j.marker.Format = max(j.marker.Format, m.Format) // an earlier release may have created the marker
 	return j.writeMarker(ctx)
 }
 

@@ -40,8 +40,7 @@ type thresholds struct {
 	overdue time.Duration // the time since the oldest event expired
 }
 
-// The leader of the event stream acts first. The other core nodes step in if it does not, for example because it
-// runs an earlier release.
+// The leader of the event stream acts first. The other core nodes step in if it does not.
 const (
 	leaderFill, followerFill       = 0.9, 0.95
 	leaderOverdue, followerOverdue = 0, 5 * time.Minute
@@ -77,6 +76,9 @@ func (j *Journal) enforceRetention(ctx context.Context) {
 			err = j.checkEvents(ctx)
 			if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
 				expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)
+				if j.leadsRetention() {
+					err = cmp.Or(err, j.removeUnusedBundles(ctx))
+				}
 			}
 			cancel()
 		}
@@ -111,7 +113,7 @@ func (j *Journal) checkEvents(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = j.upgradeEventStream(ctx, info.Config, time.Now())
+	err = j.upgradeEventStream(ctx, info.Config)
 	if fill := j.thresholds().fill; j.exceeds(info, 0, fill) {
 		err = errors.Join(err, j.makeRoom(ctx, 0, fill, time.Now()))
 	}
@@ -184,8 +186,9 @@ func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed 
 
 // oldestUnrouted returns the oldest unrouted event from first to end-1, or nil if there is none.
 func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest *unroutedError, err error) {
+	bundles := j.cachedBundles()
 	for shard := range j.Shards() {
-		m, revision, err := j.readMark(ctx, shard)
+		m, revision, err := j.readMarkFrom(ctx, shard, bundles)
 		if err != nil {
 			return nil, fmt.Errorf("reading the routing progress of shard %d: %w", shard, err)
 		}

@@ -49,25 +49,3 @@ func (j *Journal) SetAgeLimit(ctx context.Context, age time.Duration) error {
 	_, err = j.js.UpdateStream(ctx, c)
 	return err
 }
-
-// StoredAssets returns the version of the definitions in a cluster's marker.
-func (j *Journal) StoredAssets(ctx context.Context) (int, error) {
-	v, err := j.buckets[bucketMarker].Get(ctx, markerKey)
-	if err != nil {
-		return 0, err
-	}
-	m, err := parseMarker(j.path, v.Data)
-	return m.Assets, err
-}
-
-// RePublishesAt corrects the event stream's definition as of the given time, and reports whether it has RePublish.
-func (j *Journal) RePublishesAt(ctx context.Context, now time.Time) (bool, error) {
-	info, err := j.jet.Info(ctx, streamEvents)
-	if err == nil {
-		err = j.upgradeEventStream(ctx, info.Config, now)
-	}
-	if err == nil {
-		info, err = j.jet.Info(ctx, streamEvents)
-	}
-	return err == nil && info.Config.RePublish != nil, err
-}

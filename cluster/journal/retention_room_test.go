@@ -166,12 +166,10 @@ func TestClusterRetention(t *testing.T) {
 	n := startTrio(t, smallEventLog)
 	core := n.nodes[0]
 
-	// After a rollback, a node of an earlier release must find a version below its own, which is 2 or 3.
 	awaitSuccess(t, "setting the age limit", func() error { return core.SetAgeLimit(t.Context(), 72*time.Hour) })
 	testkit.EventuallyWithin(t, within, "the definition without an age limit", func() (string, bool) {
-		age, err1 := core.AgeLimit(t.Context())
-		assets, err2 := core.StoredAssets(t.Context())
-		return fmt.Sprint(age, assets, err1, err2), age == 0 && assets == 1 && err1 == nil && err2 == nil
+		age, err := core.AgeLimit(t.Context())
+		return fmt.Sprint(age, err), age == 0 && err == nil
 	})
 
 	cfg := n.edgeConfig()

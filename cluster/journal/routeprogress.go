@@ -1,9 +1,7 @@
 package journal
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -12,45 +10,41 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 const (
 	// A shard's routing progress is saved at most once per interval. After a crash, the events since the last save are
-	// routed again. A save costs more in a replicated log. All shards of a node save at the same moments.
+	// routed again. A save costs more in a replicated log.
 	saveEveryAlone  = 50 * time.Millisecond
 	saveEveryShared = 100 * time.Millisecond
 	// saveTimeout limits one attempt to save it.
 	saveTimeout = 2 * time.Second
 )
 
-func decodeMark(data []byte) (progress.Mark, error) {
-	m, err := progress.Decode(data)
-	switch {
-	case m.V > event.Version:
-		err = fmt.Errorf("%w: version %d", ErrNewer, m.V)
-	case errors.Is(err, progress.ErrInvalid):
-		err = fmt.Errorf("%w: %w", ErrForeign, err)
-	}
-	return m, err
-}
-
 // routeProgress tracks and saves how far a shard's events are routed. A durable consumer would cost several Raft
 // entries for each event. This costs one for many events.
 type routeProgress struct {
-	s        *Shard
-	tip      uint64 // the last event at the takeover; no other node has processed later ones
-	revision uint64 // of the last mark that was saved
-	*debouncer
+	s          *Shard
+	tip        uint64    // the last event at the takeover; no other node has processed later ones
+	revision   uint64    // of the shard's key
+	ref        bundleRef // in the shard's key
+	*debouncer           // writes the shard's key
 
 	mu      sync.Mutex
 	tracker *progress.Tracker
 	dirty   bool
+	bundled bool // the markSaver saves the next mark
+}
+
+func (j *Journal) saveEvery() time.Duration {
+	if j.Alone() {
+		return saveEveryAlone
+	}
+	return saveEveryShared
 }
 
 // openProgress reads a shard's progress and saves it under the new lease, which fences off the previous owner.
@@ -60,7 +54,7 @@ func (j *Journal) openProgress(ctx context.Context, s *Shard) (_ *routeProgress,
 		return nil, err
 	}
 	for saved := false; !saved; {
-		m, revision, err := j.readMark(ctx, s.number)
+		m, revision, err := j.readMarkFrom(ctx, s.number, j.sealBundle)
 		if err == nil && revision == 0 {
 			m.Next, err = j.routedBefore(ctx, s.number)
 		}
@@ -71,16 +65,15 @@ func (j *Journal) openProgress(ctx context.Context, s *Shard) (_ *routeProgress,
 			return nil, err
 		}
 		r.tracker = progress.Resume(m)
-		r.revision, err = j.buckets[bucketRouted].Update(ctx, strconv.Itoa(s.number), r.encode(), revision)
+		first := r.takeForKey()
+		r.ref = first.bundleRef
+		r.revision, err = j.buckets[bucketRouted].Update(ctx, strconv.Itoa(s.number), first.encode(), revision)
 		if saved = err == nil; !saved && !errors.Is(err, ErrConflict) { // a conflict is a late save by the previous owner
 			return nil, err
 		}
 	}
-	every := saveEveryShared
-	if j.Alone() {
-		every = saveEveryAlone
-	}
-	r.debouncer = newDebouncer(&j.markRounds, every, r.save)
+	r.debouncer = newDebouncer(&j.markRounds, j.saveEvery(), r.save)
+	j.marks.assign(r, r.ref)
 	return r, nil
 }
 
@@ -90,8 +83,9 @@ func (j *Journal) clampMarks(ctx context.Context) error {
 	if j.jet.Replicated() && j.cfg.Replicas > 1 || j.restoring {
 		return nil
 	}
+	bundles := j.cachedBundles()
 	for shard := range j.Shards() {
-		m, revision, err := j.readMark(ctx, shard)
+		m, revision, err := j.readMarkFrom(ctx, shard, bundles)
 		if err != nil && !errors.Is(stream.KindOf(err), ErrUnavailable) {
 			continue // the takeover reports a mark that cannot be decoded
 		}
@@ -102,8 +96,7 @@ func (j *Journal) clampMarks(ctx context.Context) error {
 		if err == nil && m.Next > last+1 {
 			j.log.Warn().Int("shard", shard).Uint64("routed", m.Next-1).Uint64("last", last).
 				Msg("the log has lost its newest events, probably in a power cut; routing continues after the last one it has")
-			data, _ := json.Marshal(m.Clamp(last)) // numbers and strings always encode
-			_, err = j.buckets[bucketRouted].Update(ctx, strconv.Itoa(shard), data, revision)
+			err = j.clampMark(ctx, shard, last)
 		}
 		if err != nil {
 			return j.storeError(fmt.Errorf("routing progress of shard %d: %w", shard, err))
@@ -112,19 +105,13 @@ func (j *Journal) clampMarks(ctx context.Context) error {
 	return nil
 }
 
-// encodedMark reads a shard's encoded mark from the leader. Its sequence is 0 if there is none.
-func (j *Journal) encodedMark(ctx context.Context, shard int) (jsclient.Message, error) {
-	return j.jet.Find(ctx, streamOf(bucketRouted), jsclient.Last(subjectOf(bucketRouted, strconv.Itoa(shard))))
-}
-
-// readMark returns a shard's mark and its revision. If there is none, the revision is 0.
-func (j *Journal) readMark(ctx context.Context, shard int) (m progress.Mark, revision uint64, err error) {
-	v, err := j.encodedMark(ctx, shard)
-	if err != nil || v.Seq == 0 {
-		return progress.Mark{Next: 1}, 0, err
+// clampMark moves a shard's mark back to the last event. Like a takeover, it fences off the shard's owner.
+func (j *Journal) clampMark(ctx context.Context, shard int, last uint64) error {
+	m, revision, err := j.readMarkFrom(ctx, shard, j.sealBundle)
+	if err == nil {
+		_, err = j.buckets[bucketRouted].Update(ctx, strconv.Itoa(shard), shardMark{Mark: m.Clamp(last)}.encode(), revision)
 	}
-	m, err = decodeMark(v.Data)
-	return m, v.Seq, err
+	return err
 }
 
 // routedBefore returns where routing starts for a shard without a mark. An earlier release kept its progress in a
@@ -156,40 +143,106 @@ func (r *routeProgress) settle(seq uint64, delivery string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.tracker.Settle(seq, delivery)
-	r.dirty = true
-	r.trigger()
+	r.scheduleSave()
 }
 
 func (r *routeProgress) done(seq uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.tracker.Done(seq) {
-		r.dirty = true
+		r.scheduleSave()
+	}
+}
+
+// scheduleSave notes that the mark has changed. The caller must hold mu.
+func (r *routeProgress) scheduleSave() {
+	r.dirty = true
+	if r.bundled {
+		r.s.j.marks.trigger()
+	} else {
 		r.trigger()
 	}
 }
 
-// encode returns the current mark. The caller must hold mu once the shard is in use.
-func (r *routeProgress) encode() []byte {
-	m := r.tracker.Mark()
-	m.V, m.Epoch, m.Offers = event.Version, r.s.lease.Epoch, true
-	data, _ := json.Marshal(m) // numbers and strings always encode
+// joinBundle lets the markSaver save the next marks.
+func (r *routeProgress) joinBundle() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.bundled = true
+	if r.dirty {
+		r.scheduleSave()
+	}
+}
+
+// leaveBundle schedules a write of the shard's key.
+func (r *routeProgress) leaveBundle() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.bundled = false
+	r.scheduleSave()
+}
+
+// mark returns the current mark. The caller must hold mu.
+func (r *routeProgress) mark() shardMark {
+	m := shardMark{Mark: r.tracker.Mark()}
+	m.V, m.Epoch, m.Offers = firstFormat, r.s.lease.Epoch, true
+	if r.s.j.upgraded() {
+		m.V = format
+	}
+	return m
+}
+
+// takeForBundle returns the encoded mark that the markSaver must save, or nil if there is none.
+func (r *routeProgress) takeForBundle() []byte {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.bundled || !r.dirty {
+		return nil
+	}
+	data := r.mark().encode()
+	if !r.s.j.marks.fits(data) {
+		r.bundled = false
+		r.scheduleSave()
+		return nil
+	}
+	r.dirty = false
 	return data
 }
 
-// save writes the mark if it has changed, and retries until the outcome is known. It ends the shard if another node
+// takeForKey returns the next value of the shard's key, which the caller must save.
+func (r *routeProgress) takeForKey() shardMark {
+	r.mu.Lock()
+	r.dirty, r.bundled = false, false
+	m := r.mark()
+	r.mu.Unlock()
+	if saver := r.s.j.marks; m.V == format && r.s.life.Err() == nil && saver.fits(m.encode()) {
+		m.bundleRef = saver.reserve()
+	}
+	return m
+}
+
+// mustWriteKey reports whether the shard's key is outdated. A closed shard's key must not refer to a bundle.
+func (r *routeProgress) mustWriteKey() bool {
+	if r.s.life.Err() != nil && r.ref.Bundle != "" {
+		return true
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.dirty && !r.bundled
+}
+
+// save writes the shard's key if necessary, and retries until the outcome is known. It ends the shard if another node
 // has taken it over.
 func (r *routeProgress) save(ctx context.Context) {
-	r.mu.Lock()
-	var data []byte
-	if r.dirty {
-		r.dirty, data = false, r.encode()
+	if errors.Is(context.Cause(r.s.life), ErrTaken) || !r.mustWriteKey() {
+		return
 	}
-	r.mu.Unlock()
-	for tries := 0; data != nil && ctx.Err() == nil; tries++ {
-		err := stream.Bounded(ctx, saveTimeout, func(ctx context.Context) error { return r.write(ctx, data) })
-		switch {
+	m := r.takeForKey()
+	for tries := 0; ctx.Err() == nil; tries++ {
+		switch err := r.s.j.swapRouted(ctx, strconv.Itoa(r.s.number), m.encode(), &r.revision); {
 		case err == nil:
+			r.ref = m.bundleRef
+			r.s.j.marks.assign(r, r.ref)
 			return
 		case errors.Is(err, ErrLost):
 			r.s.j.log.Warn().Int("shard", r.s.number).Msg("another node has taken over the shard and saved its routing progress")
@@ -198,9 +251,7 @@ func (r *routeProgress) save(ctx context.Context) {
 		case errors.Is(err, ErrTooLarge), errors.Is(err, ErrFull): // a later mark has fewer open events
 			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("the log has no room for the shard's routing progress; retrying")
 			signal.Sleep(ctx.Done(), retryEvery)
-			r.mu.Lock()
-			data = r.encode()
-			r.mu.Unlock()
+			m = r.takeForKey()
 		case tries == 1:
 			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("failed to save the shard's routing progress; retrying")
 		}
@@ -208,24 +259,9 @@ func (r *routeProgress) save(ctx context.Context) {
 	}
 }
 
-func (r *routeProgress) write(ctx context.Context, data []byte) error {
-	revision, err := r.s.j.buckets[bucketRouted].Update(ctx, strconv.Itoa(r.s.number), data, r.revision)
-	if errors.Is(err, ErrConflict) { // an earlier attempt may have succeeded without a response
-		var v jsclient.Message
-		if v, err = r.s.j.encodedMark(ctx, r.s.number); err == nil && !bytes.Equal(v.Data, data) {
-			err = ErrLost
-		}
-		revision = v.Seq
-	}
-	if err == nil {
-		r.revision = revision
-	}
-	return err
-}
-
 // routeLag returns the number of a shard's events that are not routed.
-func (j *Journal) routeLag(ctx context.Context, shard int) (uint64, error) {
-	m, _, err := j.readMark(ctx, shard)
+func (j *Journal) routeLag(ctx context.Context, shard int, bundles bundleSource) (uint64, error) {
+	m, _, err := j.readMarkFrom(ctx, shard, bundles)
 	if err != nil {
 		return 0, err
 	}

@@ -91,11 +91,11 @@ func TestEventsSurviveConsumerLoss(t *testing.T) {
 	expect("after the server was away")
 }
 
-// The new owner controls the routing progress. The old owner gets ErrTaken when it tries to save its own.
+// In format 1, the new owner controls the routing progress. The old owner gets ErrTaken when it tries to save its own.
 func TestNewOwnerFencesRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	a, _ := relayed(t, n, "a")
+	a, _ := relayed(t, n, "a", besideOlderNodes)
 	shard := a.ShardOf("a:b")
 	s := mustShard(t, a, shard)
 	fillChannel(t, a, "a:b", 3)

@@ -59,6 +59,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	if s.Retention, err = j.actualRetention(ctx, time.Now()); err != nil {
 		return Status{}, err
 	}
+	bundles := j.cachedBundles()
 	g, asking := job.WithContext(ctx)
 	g.SetLimit(statusAtOnce)
 	for i := range s.Shards {
@@ -66,7 +67,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 			shard := &s.Shards[i]
 			shard.Shard = i
 			var err error
-			if shard.RouteLag, err = j.routeLag(asking, i); err == nil {
+			if shard.RouteLag, err = j.routeLag(asking, i, bundles); err == nil {
 				shard.DeliveryLag, err = j.countFrom(asking, streamWork, workOf(i), 1)
 			}
 			return err

@@ -152,9 +152,9 @@ func TestForeignStore(t *testing.T) {
 		})
 	}
 	newer := t.TempDir()
-	write(t, filepath.Join(newer, "wedsync.json"), `{"format":2,"something":"else"}`)
+	write(t, filepath.Join(newer, "wedsync.json"), `{"format":3,"something":"else"}`)
 	write(t, filepath.Join(newer, "wedsync.lock"), fmt.Sprintln(os.Getpid()))
-	refused(t, journal.Config{Dir: newer}, journal.ErrNewer, "format 2")
+	refused(t, journal.Config{Dir: newer}, journal.ErrNewer, "format 3")
 }
 
 func write(t *testing.T, path, data string) {
@@ -223,7 +223,7 @@ func TestFirstStartIgnoresLeftovers(t *testing.T) {
 	if err := json.Unmarshal(data, &m); err != nil {
 		t.Fatal(err)
 	}
-	if m.Format != 1 || m.Shards != 8 || m.Mode != "standalone" || time.Since(m.Created) > time.Hour {
+	if m.Format != 2 || m.Shards != 8 || m.Mode != "standalone" || time.Since(m.Created) > time.Hour {
 		t.Errorf("the marker is %s", data)
 	}
 	if _, err := uuid.Parse(j.Epoch()); err != nil {

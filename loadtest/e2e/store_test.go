@@ -110,9 +110,9 @@ func TestStoreRefused(t *testing.T) {
 		ctx := within(t, 2*time.Minute)
 		dir := t.TempDir()
 		marker := filepath.Join(dir, "log", "wedsync.json")
-		write(t, marker, `{"format":2,"mode":"standalone","shards":8,"epoch":"6f2b"}`)
-		refused(t, serve(ctx, t, dir), journal.ErrNewer.Error(), "format 2")
-		if text, err := os.ReadFile(marker); err != nil || !strings.Contains(string(text), `"format":2`) {
+		write(t, marker, `{"format":3,"mode":"standalone","shards":8,"epoch":"6f2b"}`)
+		refused(t, serve(ctx, t, dir), journal.ErrNewer.Error(), "format 3")
+		if text, err := os.ReadFile(marker); err != nil || !strings.Contains(string(text), `"format":3`) {
 			t.Errorf("the newer store was modified: %s, %v", text, err)
 		}
 	})

@@ -10,8 +10,12 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/waits"
 )
 
-// linger is how long the Recorder collects records before it writes them.
-const linger = 10 * time.Millisecond
+// How long the Recorder collects records before it writes them. A write costs more in a shared log. The wait must stay short,
+// because an integration cannot read its queue meanwhile.
+const (
+	lingerAlone  = 10 * time.Millisecond
+	lingerShared = 25 * time.Millisecond
+)
 
 // Recorder writes the records of all of a node's integrations in batches.
 type Recorder struct {
@@ -90,6 +94,10 @@ func (r *Recorder) collect(ctx context.Context) (batch []request) {
 		batch = append(batch, req)
 	case <-ctx.Done():
 		return nil
+	}
+	linger := lingerShared
+	if r.writer.Journal.Alone() {
+		linger = lingerAlone
 	}
 	if len(r.requests) < submit.RecordBatch {
 		select { // not on r.requests, so that each request does not wake this goroutine

@@ -157,6 +157,9 @@ func (d *Dispatcher) visit(ctx context.Context, id string) error {
 	d.Weddings.AwaitEdit(ctx, id)
 	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{Patient: !d.Clock.Manual()})
 	for w != nil && err == nil {
+		if err := d.recordQuestions(ctx, w); err != nil {
+			return err
+		}
 		var done weddings.Wake
 		var failure error
 		for _, n := range w.Notices {
@@ -176,6 +179,8 @@ func (d *Dispatcher) visit(ctx context.Context, id string) error {
 // send sends and records one notice. It notes in done what the wedding must know about it.
 func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Notice, done *weddings.Wake) error {
 	switch n.Kind {
+	case wedding.NoticeAsked: // see recordQuestions
+		return nil
 	case wedding.NoticeReminder:
 		result, err := d.remind(ctx, w, n)
 		if err != nil {

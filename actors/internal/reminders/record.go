@@ -3,17 +3,32 @@ package reminders
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/collect"
+	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// record writes a notice that has been sent to the record log. It may be repeated, and fails only if it must be.
-func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
-	c := confirmationOf(w, n, weddings.NewClient(d.Weddings).Directory())
-	err := d.Journal.Record(ctx, c.ID, c.Record(d.Node))
+// recordQuestions records the questions among a wedding's notices. One change asks many people, so they share a write.
+func (d *Dispatcher) recordQuestions(ctx context.Context, w *wedding.Wedding) error {
+	questions := collect.Filter(w.Notices, func(n wedding.Notice) bool { return n.Kind == wedding.NoticeAsked })
+	for batch := range slices.Chunk(questions, submit.RecordBatch) {
+		if err := d.record(ctx, w, batch...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// record writes notices that have been sent to the record log. It may be repeated, and fails only if it must be.
+func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, notices ...wedding.Notice) error {
+	dir := weddings.NewClient(d.Weddings).Directory()
+	records := collect.Map(notices, func(n wedding.Notice) *event.Record { return confirmationOf(w, n, dir).Record(d.Node) })
+	_, err := d.Journal.RecordDeliveries(ctx, records)
 	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
 		return err
 	}

@@ -72,7 +72,10 @@ const (
 // Progress returns the status of the events' deliveries for which sees returns true, including the updates and digests that
 // carry their changes. It waits up to wait for them to finish.
 func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
-	f := progressTracker{Service: s, sees: sees, events: map[eventKey]*event.Event{}, deliveries: map[string]*Progress{}, replays: map[string]int{}}
+	f := progressTracker{
+		Service: s, sees: sees, events: map[eventKey]*event.Event{},
+		deliveries: map[string]*Progress{}, replays: map[string]int{}, results: map[string]bool{},
+	}
 	until := time.Now().Add(wait)
 	if err := f.begin(ctx, events); err != nil || len(f.events) == 0 {
 		return nil, err
@@ -111,6 +114,7 @@ type progressTracker struct {
 	events     map[eventKey]*event.Event
 	deliveries map[string]*Progress // by delivery ID
 	replays    map[string]int       // the latest replay number, by delivery ID
+	results    map[string]bool      // the event.ResultID of each result that was read
 	due        []Progress           // the updates that have not been created yet
 	oldest     time.Time            // earliest acceptance time of the events
 	newest     time.Time            // latest acceptance time of the events, their updates and their digests
@@ -195,6 +199,13 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 	p := f.progressFor(r)
 	if p == nil || r.Replay < f.replays[r.ID] {
 		return
+	}
+	if r.Result != nil {
+		id := event.ResultID(r.ID, r.Replay)
+		if f.results[id] { // it was repeated after a takeover; as in analytics, the first result counts
+			return
+		}
+		f.results[id] = true
 	}
 	if r.Replay > f.replays[r.ID] { // the delivery was replayed
 		f.replays[r.ID], p.Outcome, p.Reason, p.FinishedAt, p.Attempts = r.Replay, Waiting, "", time.Time{}, 0

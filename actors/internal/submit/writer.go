@@ -157,7 +157,7 @@ func (w *Writer) lineUp(ctx context.Context, b *Batch) error {
 	return nil
 }
 
-// Record appends a delivery's record, anonymized if its subject was erased. The log discards duplicates.
+// Record appends a delivery's record, anonymized if its subject was erased. It may be repeated.
 func (w *Writer) Record(ctx context.Context, r *event.DeliveryRecord) error {
 	w.Erased.Anonymize(r)
 	return w.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: w.Node, Delivery: r})

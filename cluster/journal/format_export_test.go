@@ -1,0 +1,25 @@
+package journal
+
+import "context"
+
+// WritesFormat2 reports whether this node has adopted format 2.
+func (j *Journal) WritesFormat2() bool { return j.upgraded() }
+
+// AwaitedNodes returns the nodes that delay the switch to format 2.
+func (j *Journal) AwaitedNodes(ctx context.Context) ([]string, error) { return j.awaitedNodes(ctx) }
+
+// RemoveUnusedBundles runs the periodic removal, and returns the number of bundles that are left.
+func (j *Journal) RemoveUnusedBundles(ctx context.Context) (int, error) {
+	if err := j.removeUnusedBundles(ctx); err != nil {
+		return 0, err
+	}
+	left, err := j.entriesWithPrefix(ctx, bucketRouted, bundlePrefix)
+	return len(left), err
+}
+
+// WithoutSaving calls do while the node cannot write its bundle.
+func (j *Journal) WithoutSaving(do func()) {
+	j.marks.mu.Lock()
+	defer j.marks.mu.Unlock()
+	do()
+}

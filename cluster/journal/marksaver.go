@@ -1,0 +1,114 @@
+package journal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"sync"
+
+	"github.com/nats-io/nuid"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+)
+
+// bundleBytes limits the marks in a bundle. Each shard has an equal share, and saves a larger mark under its own key.
+const bundleBytes = 128 << 10
+
+// markSaver saves the marks of a node's shards in a bundle (marks.go).
+type markSaver struct {
+	j        *Journal
+	revision uint64 // of the bundle; only save uses it
+	*debouncer
+
+	mu       sync.Mutex // taken before routeProgress.mu
+	id       string     // of the bundle
+	lastSlot uint64
+	// slots has an entry for each shard whose key may refer to the bundle. That includes a closed shard whose final save
+	// has failed, because its next owner needs the mark.
+	slots map[int]*markSlot
+}
+
+type markSlot struct {
+	number uint64
+	of     *routeProgress
+	mark   json.RawMessage // nil while the shard's key has the latest mark
+}
+
+func newMarkSaver(j *Journal) *markSaver {
+	s := &markSaver{j: j, id: nuid.Next(), slots: map[int]*markSlot{}}
+	pace := new(rounds)
+	if !j.Alone() { // a change's acknowledgements come from several nodes
+		pace.delay = saveEveryShared
+	}
+	s.debouncer = newDebouncer(pace, j.saveEvery(), s.save)
+	return s
+}
+
+// fits reports whether an encoded mark is small enough for the bundle.
+func (s *markSaver) fits(mark []byte) bool { return len(mark) <= bundleBytes/s.j.Shards() }
+
+// reserve returns a reference to a new slot.
+func (s *markSaver) reserve() bundleRef {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lastSlot++
+	return bundleRef{s.id, s.lastSlot}
+}
+
+// assign notes the reference that a shard's key has now. If it is to the current bundle, the shard's next marks go there.
+func (s *markSaver) assign(r *routeProgress, ref bundleRef) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.slots, r.s.number)
+	if ref.Bundle == s.id {
+		s.slots[r.s.number] = &markSlot{number: ref.Slot, of: r}
+		r.joinBundle()
+	}
+}
+
+// collect returns the bundle's key and its new value, which is nil if no mark has changed.
+func (s *markSaver) collect() (key string, data []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b, changed := bundle{Marks: map[uint64]json.RawMessage{}}, false
+	for _, slot := range s.slots {
+		if mark := slot.of.takeForBundle(); mark != nil {
+			slot.mark, changed = mark, true
+		}
+		if slot.mark != nil {
+			b.Marks[slot.number] = slot.mark
+		}
+	}
+	if !changed {
+		return "", nil
+	}
+	return bundlePrefix + s.id, b.encode()
+}
+
+// save writes the bundle if a mark has changed, and retries until the outcome is known.
+func (s *markSaver) save(ctx context.Context) {
+	key, data := s.collect()
+	for tries := 0; data != nil && ctx.Err() == nil; tries++ {
+		switch err := s.j.swapRouted(ctx, key, data, &s.revision); {
+		case err == nil:
+			return
+		case errors.Is(err, ErrLost), errors.Is(err, ErrFull), errors.Is(err, ErrTooLarge):
+			s.abandon()
+			return
+		case tries == 1:
+			s.j.log.Warn().Err(err).Msg("failed to save the routing progress; retrying")
+		}
+		signal.Sleep(ctx.Done(), retryEvery)
+	}
+}
+
+// abandon starts a new bundle. Each shard first writes its own key again, which shows whether it has been taken over.
+func (s *markSaver) abandon() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.id, s.revision = nuid.Next(), 0
+	for _, slot := range s.slots {
+		slot.of.leaveBundle()
+	}
+	clear(s.slots)
+}
