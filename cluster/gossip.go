@@ -186,8 +186,8 @@ func (g *Gossip) SetFailed(failed bool) error {
 	return g.change(func(m *meta) { m.Failed = failed })
 }
 
-// SetShards announces the number of shards in the log. Call it before the node is up, because workers get no shards
-// while a node that is up has not announced the number.
+// SetShards announces the number of shards in the log. Call it before the node is up, because the placement of shards
+// on workers needs the number.
 func (g *Gossip) SetShards(shards int) error {
 	return g.change(func(m *meta) { m.Shards = uint16(shards) })
 }

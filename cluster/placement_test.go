@@ -70,18 +70,11 @@ func TestWorkersTakeShardsFromCores(t *testing.T) {
 	}
 }
 
-// An old node sees workers as members without a role.
-func TestOldAndNewNodesAgreeBesideWorkers(t *testing.T) {
+func TestPredatesWorkers(t *testing.T) {
 	t.Parallel()
-	const shards = 64
-	members := slices.Concat(upAs(cluster.Core, "n", 2, shards), upAs(cluster.Core, "old", 1, 0), upAs(cluster.Worker, "w", 4, shards))
-	v := cluster.NewView(members...)
-	for i := range members {
-		members[i].Roles &^= cluster.Worker
-		members[i].Shards = 0
-	}
-	if moved := movedShards(v, cluster.NewView(members...), shards); moved != 0 || !slices.Equal(v.PredatesWorkers(), []string{"old1"}) {
-		t.Errorf("the nodes disagree about %d shards, and %q predate workers", moved, v.PredatesWorkers())
+	v := cluster.NewView(slices.Concat(upAs(cluster.Core, "old", 1, 0), upAs(cluster.Worker, "w", 1, 8))...)
+	if old := v.PredatesWorkers(); !slices.Equal(old, []string{"old1"}) || v.Owner(0) != "w1" {
+		t.Errorf("%q predate workers, and %q owns the first shard", old, v.Owner(0))
 	}
 }
 

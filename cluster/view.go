@@ -21,7 +21,7 @@ func NewView(members ...Member) *View {
 	})
 	v := &View{members: slices.CompactFunc(sorted, func(a, b Member) bool { return a.Name == b.Name })}
 	v.cores = candidates(v.members, Core)
-	if workers := candidates(v.members, Worker); len(workers) > 0 && len(v.PredatesWorkers()) == 0 {
+	if workers := candidates(v.members, Worker); len(workers) > 0 {
 		shards := slices.MaxFunc(v.members, func(a, b Member) int { return cmp.Compare(a.Shards, b.Shards) }).Shards
 		v.owners = sync.OnceValue(func() []string { return spread(workers, shards) })
 	}
@@ -41,8 +41,7 @@ func (v *View) Member(name string) (Member, bool) {
 }
 
 // Owner returns the name of the member that should own a shard, or "" if no member is eligible. Only members that
-// are up and have not failed are eligible. Workers own all shards, unless no worker is eligible or a member
-// [View.PredatesWorkers]. In that case, the core nodes own them.
+// are up and have not failed are eligible. Workers own all shards. If no worker is eligible, the core nodes own them.
 func (v *View) Owner(shard int) string {
 	if v.owners == nil {
 		return heaviest(v.cores, shard)
@@ -53,8 +52,9 @@ func (v *View) Owner(shard int) string {
 	return ""
 }
 
-// PredatesWorkers returns the names of the members whose release does not know the worker role. Such a member
-// assigns all shards to core nodes, so the other members do the same until it is gone.
+// PredatesWorkers returns the names of the members whose release does not know the worker role.
+//
+// Deprecated: Nodes no longer run beside such members, so they do not affect placement.
 func (v *View) PredatesWorkers() (names []string) {
 	for _, m := range v.members {
 		if m.State != Joining && m.Shards == 0 {

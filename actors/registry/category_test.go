@@ -2,11 +2,8 @@ package registry_test
 
 import (
 	"encoding/json"
-	"errors"
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -62,38 +59,5 @@ func TestOwnersInCustomCategoriesAreRecognized(t *testing.T) {
 	}
 	if owner, _ := r.OwnerOf("supplier:dashboard:oldbarn"); owner != nil {
 		t.Errorf("without integrations, the owner is %v", owner)
-	}
-}
-
-func TestCustomCategoriesWaitForOlderNodes(t *testing.T) {
-	t.Parallel()
-	r, _, secrets := inMemory(t)
-	report := func(extra string) {
-		t.Helper()
-		data := fmt.Appendf(nil, `{"v":1,"node":"n2","saidAt":%q%s}`, now.Format(time.RFC3339), extra)
-		if _, err := secrets.Put(t.Context(), "node.n2", data); err != nil {
-			t.Fatal(err)
-		}
-	}
-	save := func(c event.Category) []error {
-		_, integration := r.Put(t.Context(), inCategory("petals", "42", c))
-		_, mapping := r.PutMapping(t.Context(), event.Mapping{ID: "m", Pattern: "a:*", Targets: []event.Target{{Integration: "petals"}, {Category: c}}})
-		return []error{integration, mapping}
-	}
-	report("")
-	for _, err := range save("florist") {
-		if invalid := new(registry.InvalidError); !errors.As(err, &invalid) || !strings.Contains(err.Error(), "n2; upgrade them first") {
-			t.Errorf("beside an older node: %v", err)
-		}
-	}
-	if n := len(r.Integrations()) + len(r.Mappings()); n > 0 {
-		t.Errorf("%d records were stored", n)
-	}
-	if err := errors.Join(save(event.ProjectManagement)...); err != nil {
-		t.Errorf("a built-in category: %v", err)
-	}
-	report(`,"signedReferences":true`)
-	if err := errors.Join(save("florist")...); err != nil {
-		t.Errorf("after the upgrade: %v", err)
 	}
 }

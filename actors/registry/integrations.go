@@ -26,12 +26,6 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	if err := r.check(&in); err != nil {
 		return event.Integration{}, &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
-	if err := r.checkUpgrade(ctx, &in); err != nil {
-		return event.Integration{}, err
-	}
-	if err := r.checkNodesSupport(ctx, in.Category, "integration", in.ID); err != nil {
-		return event.Integration{}, err
-	}
 	if err := r.removeOrphanedSecrets(ctx, in.ID); err != nil { // a crash may have interrupted [Conditional.Delete]
 		return event.Integration{}, err
 	}
@@ -264,24 +258,6 @@ func vendorsIn(c event.Category) []string {
 		return vendorsIn("")
 	}
 	return vendors
-}
-
-// checkNodesSupport returns an *InvalidError if c is a custom category and a node runs an earlier release. Such a node
-// ignores a whole mapping that names the category, and does not recognize the owners of its integrations.
-func (r *Registry) checkNodesSupport(ctx context.Context, c event.Category, what, id string) error {
-	if !c.Custom() || r.config.Sealer.allUpgraded.Load() {
-		return nil
-	}
-	nodes, err := r.olderNodes(ctx)
-	if err != nil || len(nodes) == 0 {
-		return err
-	}
-	err = fmt.Errorf("category %q is not built in, and these nodes run a release without custom categories: %s; upgrade them first, or use one of %v",
-		c, strings.Join(nodes, ", "), event.Categories())
-	if what == "mapping" {
-		err = fmt.Errorf("mapping %s: %w", id, err)
-	}
-	return &InvalidError{What: what, ID: id, Err: err}
 }
 
 // isUnused reports whether c is a custom category that no integration has, which suggests a misspelling.

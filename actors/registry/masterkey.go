@@ -44,7 +44,7 @@ type KeyHolder struct {
 type keyRecord struct {
 	V int `json:"v"`
 	KeyHolder
-	SignedReferences bool `json:"signedReferences,omitempty"` // the node can read signed references
+	SignedReferences bool `json:"signedReferences,omitempty"` // always true; 7d8ab4b2 signs no references without it
 }
 
 // SealedBy counts the integrations whose secrets are encrypted with one key.
@@ -145,9 +145,6 @@ func every(interval time.Duration, do func(context.Context)) func(context.Contex
 func (r *Registry) reportAndReseal(ctx context.Context) {
 	if err := r.reportKeys(ctx); err != nil {
 		r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
-	}
-	if err := r.checkOlderNodes(ctx); err != nil {
-		r.log.Warn().Err(err).Msg("cannot read the other nodes' reports; references stay unsigned until the next attempt")
 	}
 	sealed, err := r.Reseal(ctx)
 	if sealed > 0 {
@@ -250,37 +247,4 @@ func referenceKeys(handle *keyset.Handle) *origin.Keys {
 		}
 	}
 	return origin.NewKeys(all.GetPrimaryKeyId(), material)
-}
-
-// checkOlderNodes withholds signatures while a node that cannot read them is running. It stops reading the nodes'
-// reports once it has found no such node, because that requires listing all secrets.
-func (r *Registry) checkOlderNodes(ctx context.Context) error {
-	s := r.config.Sealer
-	if s.allUpgraded.Load() {
-		return nil
-	}
-	s.references.Withhold(true)
-	if nodes, err := r.olderNodes(ctx); err != nil || len(nodes) > 0 {
-		return err
-	}
-	s.allUpgraded.Store(true)
-	s.references.Withhold(false)
-	return nil
-}
-
-// olderNodes returns the sorted names of the nodes that have recently reported as an earlier release.
-func (r *Registry) olderNodes(ctx context.Context) (nodes []string, err error) {
-	all, err := journal.Listed(ctx, r.config.Store.Secrets.Watch)
-	if err != nil {
-		return nil, err
-	}
-	for _, v := range all {
-		var report keyRecord
-		if name, ok := strings.CutPrefix(v.Key, nodePrefix); ok && decodeRecord(v.Data, &report, &report.V) == nil &&
-			!report.SignedReferences && r.config.Now().Sub(report.SaidAt) < SaidFor {
-			nodes = append(nodes, name)
-		}
-	}
-	slices.Sort(nodes)
-	return nodes, nil
 }

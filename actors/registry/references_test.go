@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
@@ -96,31 +95,5 @@ func TestReferencesSurviveKeyRotation(t *testing.T) {
 	}
 	if !acceptsReference(t, smsNode(t, key, newMemory()), "texts", reference) {
 		t.Errorf("%s is refused after its key was retired", reference)
-	}
-}
-
-func TestReferencesAreUnsignedBesideAnOlderNode(t *testing.T) {
-	t.Parallel()
-	key, err := registry.GenerateKey()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, test := range map[string]struct {
-		age    time.Duration
-		extra  string
-		signed bool
-	}{
-		"older node":    {0, "", false},
-		"node has gone": {registry.SaidFor, "", true},
-		"upgraded node": {0, `,"signedReferences":true`, true},
-	} {
-		secrets := newMemory()
-		report := fmt.Appendf(nil, `{"v":1,"node":"other","saidAt":%q%s}`, now.Add(-test.age).Format(time.RFC3339), test.extra)
-		if _, err := secrets.Put(t.Context(), "node.other", report); err != nil {
-			t.Fatal(err)
-		}
-		if got := smsReference(t, smsNode(t, key, secrets)); strings.HasSuffix(got, ".0.0.12") == test.signed {
-			t.Errorf("%s: the reference is %s", name, got)
-		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/tink-crypto/tink-go/v2/aead"
 	"github.com/tink-crypto/tink-go/v2/insecurecleartextkeyset"
@@ -32,8 +31,7 @@ type Sealer struct {
 	primary uint32   // ID of the key that encrypts
 	keys    []uint32 // IDs of all keys, any of which can decrypt
 
-	references  *origin.Keys // signs the references that are sent to vendors
-	allUpgraded atomic.Bool  // every node can read signed references and custom categories
+	references *origin.Keys // signs the references that are sent to vendors
 }
 
 // GenerateKey returns a new master key for NewSealer: a Tink keyset in JSON with one AES-256-GCM key. Anyone who

@@ -49,11 +49,6 @@ func (r *Registry) secretsOf(id string) secretsSnapshot {
 // an error, so that they can be set one at a time. It returns an *event.OwnerLimitError if the secrets grow and the
 // integration's tenant has no room for them.
 func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
-	if values["imap_password"].Reveal() != "" {
-		if err := r.requireMailboxes(ctx); err != nil {
-			return err
-		}
-	}
 	var to []string // the new addresses, if they have changed
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {

@@ -7,9 +7,7 @@ package upgrade
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -18,7 +16,7 @@ type Level uint8
 
 // The levels, oldest first. A release adds one if its predecessor would ignore or undo part of a request.
 const (
-	Unannounced   Level = iota // 84fabde1 or earlier; a Probe finds out which
+	Unannounced   Level = iota // 84fabde1 or earlier
 	Earliest                   // 6fb8f1f3 or earlier
 	After6fb8f1f3              // has contacts, run sheets, remarks, agencies and people
 	After84fabde1              // announces its level
@@ -36,6 +34,7 @@ type Node struct {
 }
 
 // Probe asks a node that announces no level, and returns Earliest or After6fb8f1f3. ctx has a deadline.
+// wedsync itself passes none, because it does not run beside such nodes.
 type Probe func(ctx context.Context, node string) (Level, error)
 
 // UnfinishedError means that a request was refused, without any effect, because some nodes are too old for it.
@@ -53,24 +52,17 @@ func (e *UnfinishedError) Error() string {
 type Gate struct {
 	nodes func() []Node
 	probe Probe
-
-	mu     sync.Mutex
-	probed map[Node]Level
 }
 
-// NewGate returns a Gate. nodes lists the running nodes, and must not block.
+// NewGate returns a Gate. nodes lists the running nodes, and must not block. probe may be nil.
 func NewGate(nodes func() []Node, probe Probe) *Gate {
-	return &Gate{nodes: nodes, probe: probe, probed: map[Node]Level{}}
+	return &Gate{nodes: nodes, probe: probe}
 }
 
-// A node that does not respond is probed again until gossip has had time to declare it dead.
-const (
-	probeFor   = 5 * time.Second
-	probePause = 100 * time.Millisecond
-)
+const probeTimeout = 5 * time.Second
 
 // Require returns an *UnfinishedError unless every running node has reached a level. A node whose level cannot be
-// determined counts as too old. Require blocks only while it probes a node, which it does once for each start of that node.
+// determined counts as too old. Require blocks only while it probes a node.
 func (g *Gate) Require(ctx context.Context, level Level, feature string) error {
 	if g == nil {
 		return nil
@@ -87,40 +79,13 @@ func (g *Gate) Require(ctx context.Context, level Level, feature string) error {
 	return nil
 }
 
-// blocks reports whether a node is below a level and still running.
+// blocks reports whether a node is below a level.
 func (g *Gate) blocks(ctx context.Context, node Node, level Level) bool {
-	if node.Level != Unannounced || level >= After84fabde1 {
+	if g.probe == nil || node.Level != Unannounced || level >= After84fabde1 {
 		return node.Level < level
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeFor)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	for slices.Contains(g.nodes(), node) {
-		if found, err := g.levelOf(ctx, node); err == nil {
-			return found < level
-		}
-		select {
-		case <-time.After(probePause):
-		case <-ctx.Done():
-			return true
-		}
-	}
-	return false
-}
-
-// levelOf probes a node, unless it has responded before.
-func (g *Gate) levelOf(ctx context.Context, node Node) (Level, error) {
-	g.mu.Lock()
-	level, known := g.probed[node]
-	g.mu.Unlock()
-	if known {
-		return level, nil
-	}
-	level, err := g.probe(ctx, node.Name)
-	if err != nil {
-		return Unannounced, err
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.probed[node] = level
-	return level, nil
+	found, err := g.probe(ctx, node.Name)
+	return err != nil || found < level
 }

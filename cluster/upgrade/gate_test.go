@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
@@ -22,43 +21,21 @@ func wantOlder(t *testing.T, gate *upgrade.Gate, level upgrade.Level, want strin
 	}
 }
 
-func TestGateFollowsUpgradesAndRollbacks(t *testing.T) {
+func TestGateNamesOlderNodes(t *testing.T) {
 	t.Parallel()
 	wantOlder(t, nil, upgrade.Current, "")
-	nodes := []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "oak", Level: upgrade.Current + 1}}
-	runs := map[string]upgrade.Level{"ash": upgrade.Earliest, "elm": upgrade.After6fb8f1f3}
-	gate := upgrade.NewGate(func() []upgrade.Node { return nodes }, func(_ context.Context, node string) (upgrade.Level, error) {
-		level, ok := runs[node]
-		if !ok {
-			t.Errorf("%s was probed needlessly", node)
-		}
-		delete(runs, node)
-		return level, nil
-	})
-	wantOlder(t, gate, upgrade.After84fabde1, "ash elm")
-	wantOlder(t, gate, upgrade.After6fb8f1f3, "ash")
+	nodes := func() []upgrade.Node {
+		return []upgrade.Node{{Name: "ash"}, {Name: "elm"}, {Name: "fir", Level: upgrade.After84fabde1}, {Name: "oak", Level: upgrade.Current + 1}}
+	}
+	wantOlder(t, upgrade.NewGate(nodes, nil), upgrade.After7d8ab4b2, "ash elm fir")
+	wantOlder(t, upgrade.NewGate(nodes, nil), upgrade.After6fb8f1f3, "ash elm")
 
-	nodes[0] = upgrade.Node{Name: "ash", Incarnation: 1, Level: upgrade.Current}
-	wantOlder(t, gate, upgrade.After84fabde1, "elm")
-	wantOlder(t, gate, upgrade.After6fb8f1f3, "")
-
-	nodes[1].Incarnation++
-	runs["elm"] = upgrade.Earliest
-	wantOlder(t, gate, upgrade.After6fb8f1f3, "elm")
-}
-
-func TestSilentNodeBlocksUntilItLeaves(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		nodes, leaves := []upgrade.Node{{Name: "ash"}}, false
-		gate := upgrade.NewGate(func() []upgrade.Node { return nodes }, func(context.Context, string) (upgrade.Level, error) {
-			if leaves {
-				nodes = nil
-			}
+	probing := upgrade.NewGate(nodes, func(_ context.Context, node string) (upgrade.Level, error) {
+		if node == "ash" {
 			return upgrade.Unannounced, errors.New("no response")
-		})
-		wantOlder(t, gate, upgrade.After6fb8f1f3, "ash")
-		leaves = true
-		wantOlder(t, gate, upgrade.After6fb8f1f3, "")
+		}
+		return upgrade.After6fb8f1f3, nil
 	})
+	wantOlder(t, probing, upgrade.After84fabde1, "ash elm")
+	wantOlder(t, probing, upgrade.After6fb8f1f3, "ash")
 }

@@ -34,9 +34,9 @@ func (v *visit) chosenToConfirm(x *weddingView) []string {
 	return chosen
 }
 
-// whoConfirms returns the planner's choice, or else the one that the page proposes. It returns nil during an upgrade.
+// whoConfirms returns the planner's choice, or else the one that the page proposes.
 func (v *visit) whoConfirms(x *weddingView, changes api.WeddingChanges) ([]string, error) {
-	if chosen := v.chosenToConfirm(x); chosen != nil || !v.CanSpare(v.Context()) {
+	if chosen := v.chosenToConfirm(x); chosen != nil {
 		return chosen, nil
 	}
 	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: changes, DryRun: true})

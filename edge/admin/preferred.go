@@ -12,7 +12,7 @@ import (
 // preferredCard returns the form for a contact's preferred method, or nothing if there is no choice to make. It reads the contact
 // again, because the list of suppliers is cached.
 func preferredCard(v *visit, id string) templ.Component {
-	if id == "" || !v.may(access.ContactsWrite) || !v.CanSpare(v.Context()) {
+	if id == "" || !v.may(access.ContactsWrite) {
 		return templ.NopComponent
 	}
 	c, err := v.Contact(v.Context(), id)

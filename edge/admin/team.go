@@ -21,7 +21,7 @@ func (a *Admin) routeTeam(s *site) {
 			if x.row.ID == "" {
 				x.row.Role = v.trimmed("role") // set by the button that fills a vacancy
 			}
-			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds(), v.CanSpare(v.Context())), err
+			return supplierDialog(v.URL.Path, x.row, known, v.AddressKinds()), err
 		}))
 		s.act(path, about(pathWedding, a.addSupplier))
 	}

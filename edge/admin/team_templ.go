@@ -280,7 +280,7 @@ func actionButton(p person, a rowAction, quiet bool) templ.Component {
 }
 
 // supplierDialog adds a supplier, in place of old if that row has an ID. The script fills in a known supplier's details.
-func supplierDialog(action string, old *wedding.Row, known []api.Participant, kinds []string, canPrefer bool) templ.Component {
+func supplierDialog(action string, old *wedding.Row, known []api.Participant, kinds []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -345,7 +345,7 @@ func supplierDialog(action string, old *wedding.Row, known []api.Participant, ki
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if canPrefer && len(kinds) > 1 && slices.Contains(kinds, "email") {
+			if len(kinds) > 1 && slices.Contains(kinds, "email") {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 20, "<div class=\"field\"><label><input type=\"checkbox\" name=\"prefers\" value=\"email\" checked aria-describedby=\"prefers-help\"> Text them only when needed</label><p id=\"prefers-help\" class=\"help\">A new supplier then gets changes by email, and a text if it is urgent, the email fails or they do not answer.</p></div>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

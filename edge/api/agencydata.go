@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -113,10 +112,6 @@ func (a *API) eraseAgency(ctx context.Context, in *eraseAgencyInput) (_ *body[ag
 		return &body[agencyData]{out}, err
 	}
 	defer func() { a.audit(ctx, nil, "agency.erase", in.ID, fmt.Sprint(len(out.WeddingIDs), " weddings"), err) }()
-	// An older node would keep the agency's deliveries that it has in memory, and a finished erasure cannot be repeated.
-	if err := a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "erasing an agency"); err != nil {
-		return nil, err
-	}
 	// The keys go first, so that the agency adds nothing meanwhile. Its integrations identify its data, so they go after that.
 	// The log is searched again for what they have received in between.
 	for _, step := range []func(context.Context, agencyData) error{

@@ -120,10 +120,6 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 			problem.Write(w, r, err)
 			return
 		}
-		if err := a.checkUpgradeFor(ctx, op.OperationID); err != nil {
-			problem.Write(w, r, err)
-			return
-		}
 		r = r.WithContext(ctx)
 		if key, given := idempotencyKey(r); given && once {
 			a.once(w, r, attempt{who: who, key: key, secret: op.Metadata[shownOnce] != nil, maxBody: op.MaxBodyBytes}, h)

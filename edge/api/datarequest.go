@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -32,16 +31,8 @@ func (a *API) personRequest(ctx context.Context, person, agency string) (none ac
 		if _, err := a.agency(agency); err != nil {
 			return none, err
 		}
-		if err := a.requireAgencyErasure(ctx); err != nil {
-			return none, err
-		}
 	}
 	return actors.Erase{Person: person, Agency: agency, Country: a.SettingsOf(agency).Country}, nil
-}
-
-// requireAgencyErasure returns an error while a node would apply an agency's erasure to all agencies.
-func (a *API) requireAgencyErasure(ctx context.Context) error {
-	return a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "erasing and exporting for one agency")
 }
 
 // checkErasable returns a problem if the caller is an agency, and a couple has an ID that it has not chosen. Whatever has one of

@@ -62,11 +62,6 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 		}
 		a.audit(ctx, auditedOwner(made.Owner, callerOf(ctx).Tenant()), "key.create", made.ID, truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
 	}()
-	if len(in.Body.AgencyScopes()) > 0 {
-		if err := a.requireAgencyErasure(ctx); err != nil {
-			return nil, err
-		}
-	}
 	made, text, err := a.cfg.Keys.Create(ctx, callerOf(ctx).Caller, in.Body)
 	if invalid, ok := errors.AsType[*access.InvalidError](err); ok {
 		return nil, problem.New(problem.KeySpecInvalid, "%v", invalid)

@@ -64,9 +64,6 @@ func run[T any](ctx context.Context, l Local, operation string, f func(context.C
 		l.api.audit(ctx, nil, "access.refuse", operation, "", err)
 		return none, err
 	}
-	if err := l.api.checkUpgradeFor(ctx, operation); err != nil {
-		return none, problemOf(err)
-	}
 	out, err := f(ctx)
 	if err != nil {
 		return none, problemOf(err)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -142,11 +141,6 @@ func (a *API) admitMapping(ctx context.Context, m *event.Mapping) error {
 	}
 	if hidesAnswers(c, m.Pattern) { // a mapping forwards the events, so it needs the scope that reads them
 		return allow(c.Caller, access.WeddingsRead)
-	}
-	if c.mapsOwnWeddings(m) { // an older node would send it every wedding
-		if err := a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "a mapping for all of an agency's weddings"); err != nil {
-			return err
-		}
 	}
 	a.chargeMapping(c, m)
 	return a.checkTargetChannels(c, m)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/internal/lists"
 )
 
@@ -51,11 +50,11 @@ func (a *API) audience(ctx context.Context, in *patchWeddingInput, w *wedding.We
 	if err != nil {
 		return nil, &event.FieldError{Field: confirmField, Reason: err.Error()}
 	}
-	return audience, a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "naming who must confirm a change")
+	return audience, nil
 }
 
 // checkMinorFacts returns an error unless the setting can have the given value.
-func (a *API) checkMinorFacts(ctx context.Context, names []string) error {
+func checkMinorFacts(names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
@@ -65,10 +64,5 @@ func (a *API) checkMinorFacts(ctx context.Context, names []string) error {
 	if len(distinct(names)) < len(names) {
 		return &event.FieldError{Field: minorFactsField, Reason: "lists a fact twice; list each once"}
 	}
-	return a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "making facts minor")
-}
-
-// CanSpare reports whether every node knows minor changes and preferred methods. Until then, pages do not propose them.
-func (l Local) CanSpare(ctx context.Context) bool {
-	return l.api.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "") == nil
+	return nil
 }

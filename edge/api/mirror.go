@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -57,9 +56,6 @@ type mirror struct {
 // Mirror carries out some writes as one change, with the handlers of the matching operations. It returns the reason for each
 // write that is wholly or partly invalid, and nil for the others. After an error, it must be called again with the same writes.
 func (a *API) Mirror(ctx context.Context, writes Writes) (refusals []error, err error) {
-	if err := a.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "a write from the outbox"); err != nil {
-		return nil, err
-	}
 	who := caller{Caller: access.Everybody("outbox"), changedBy: byOutbox}
 	m := &mirror{api: a, local: Local{a, who}, Writes: writes, refusals: make([]error, len(writes.List))}
 	m.List, m.invalid = slices.Clone(m.List), map[int][]string{}

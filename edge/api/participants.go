@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -152,9 +151,6 @@ func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p 
 	}
 	if err == nil && callerOf(ctx).Agency() != "" {
 		err = a.confine(w, &p)
-	}
-	if err == nil && in.Body.Email+in.Body.Mobile != "" {
-		err = a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "adding a supplier with an address")
 	}
 	if err == nil {
 		by := a.editor(ctx, "given with a participant")

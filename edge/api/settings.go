@@ -181,7 +181,7 @@ func (a *API) changeSettings(ctx context.Context, agency string, given SettingsC
 			return &event.FieldError{Field: "factOwners", Reason: err.Error()}
 		}
 		if _, given := change[minorFactsField]; given {
-			if err := a.checkMinorFacts(ctx, s.MinorFacts); err != nil {
+			if err := checkMinorFacts(s.MinorFacts); err != nil {
 				return err
 			}
 		}

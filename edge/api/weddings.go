@@ -12,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -98,9 +97,6 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 	out := erasedWedding{DryRun: what.Only}
 	if !what.Only {
 		defer func() { a.auditErasure(ctx, what, out.Removed, err) }()
-		if err := a.registry.Upgrade().Require(ctx, upgrade.After6fb8f1f3, "erasing data"); err != nil {
-			return nil, err
-		}
 	}
 	if err := checkErasable(ctx, who); err != nil {
 		return nil, err

@@ -420,7 +420,7 @@ func preferredForm(v *visit, own actors.Contact) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		if kinds := own.Kinds(); len(kinds) > 1 && v.CanSpare(v.Context()) {
+		if kinds := own.Kinds(); len(kinds) > 1 {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 37, "<form class=\"card\" method=\"post\" action=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

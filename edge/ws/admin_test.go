@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A token from Server.Token allows subscribing to one channel as the given user, and nothing else.
@@ -59,7 +60,12 @@ func TestPresent(t *testing.T) {
 	if p, err := n.server.Present(t.Context(), "supplier:nobody:1"); err != nil || p.Clients != 0 || p.Items == nil {
 		t.Errorf("of nobody: %+v, %v", p, err)
 	}
-	s, nodes := startCluster(t, []string{"n1", "n2"}, func(c *ws.Config) { c.Upgraded = nil }) // so every node is asked
+	s, nodes := startCluster(t, []string{"n1", "n2"})
+	dialConnected(t, nodes[1], watchToken(t, "guest")).subscribe(channel)
+	testkit.EventuallyEqual(t, "the other node's client", true, func() bool {
+		p, err := nodes[0].server.Present(t.Context(), channel)
+		return err == nil && p.Clients == 1
+	})
 	s.mu.Lock()
 	s.away = "n2"
 	s.mu.Unlock()

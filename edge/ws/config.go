@@ -75,8 +75,9 @@ type Config struct {
 	Publisher Publisher
 	Nodes     Nodes  // nil on a single node
 	Node      string // this node's name in the cluster; empty on a single node
-	// Upgraded reports whether no node runs release 5b36841 any more. Until it does, and if it is nil, joins, leaves
-	// and presence requests go to all nodes, as that release requires.
+	// Upgraded has no effect.
+	//
+	// Deprecated: Nodes no longer run beside release 5b36841, which needed it.
 	Upgraded func() bool
 	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations

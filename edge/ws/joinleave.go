@@ -72,9 +72,6 @@ func newArrivals(h *hub) (*arrivals, error) {
 // roomOf returns a channel's room. Two channels can share a room without harm, because messages name their channel.
 func roomOf(channel string) uint64 { return xxhash.Sum64String(channel) }
 
-// upgraded reports whether all nodes use rooms.
-func (a *arrivals) upgraded() bool { return a.hub.cfg.Upgraded != nil && a.hub.cfg.Upgraded() }
-
 // occupy lets other nodes locate a feed's subscribers, until vacate is called.
 func (a *arrivals) occupy(f *feed) {
 	if a.rooms != nil && !f.pattern {
@@ -91,12 +88,6 @@ func (a *arrivals) vacate(f *feed) {
 // locate calls found with each other node that may have clients on a channel. It returns an error if it may have
 // missed a node.
 func (a *arrivals) locate(ctx context.Context, channel string, found func(node string)) error {
-	if !a.upgraded() {
-		for _, node := range a.hub.others() {
-			found(node)
-		}
-		return nil
-	}
 	return a.rooms.Occupants(ctx, roomOf(channel), func(node string) {
 		if node != a.hub.cfg.Node {
 			found(node)
@@ -136,12 +127,8 @@ func (a *arrivals) note(s *subscription, left bool) {
 	}
 }
 
-// broadcast sends arrivals to their channels' rooms, or to all nodes during an upgrade.
+// broadcast sends arrivals to their channels' rooms.
 func (a *arrivals) broadcast(all []arrival) {
-	if !a.upgraded() {
-		a.sendAll(all, a.topic.Tell)
-		return
-	}
 	byRoom := map[uint64][]arrival{}
 	for _, one := range all {
 		room := roomOf(one.Channel)

@@ -73,8 +73,6 @@ func (n clusterMember) Ask(ctx context.Context, node, kind string, body []byte) 
 	return h(ctx, n.name, body)
 }
 
-func upgraded() bool { return true }
-
 // startCluster starts nodes over one log.
 func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fakeCluster, []*node) {
 	t.Helper()
@@ -90,7 +88,7 @@ func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fa
 				t.Error(err)
 			}
 		})
-		among := func(c *ws.Config) { c.Nodes, c.Node, c.Upgraded = clusterMember{j, s, name}, name, upgraded }
+		among := func(c *ws.Config) { c.Nodes, c.Node = clusterMember{j, s, name}, name }
 		nodes = append(nodes, startNode(t, j, append([]func(*ws.Config){among}, change...)...))
 	}
 	return s, nodes
@@ -126,19 +124,7 @@ func (c *rawConn) wantArrival(user string, left bool) string {
 func TestPresence(t *testing.T) {
 	t.Parallel()
 	// The first sweep would query the nodes that started later, and could report a join ahead of its broadcast.
-	for _, upgraded := range []bool{true, false} {
-		t.Run(fmt.Sprintf("upgraded %t", upgraded), func(t *testing.T) {
-			t.Parallel()
-			_, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) {
-				c.CheckInterval, c.Upgraded = time.Hour, func() bool { return upgraded }
-			})
-			checkPresence(t, nodes)
-		})
-	}
-}
-
-func checkPresence(t *testing.T, nodes []*node) {
-	t.Helper()
+	_, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) { c.CheckInterval = time.Hour })
 	here, there := dialRaw(t, nodes[0].addr), dialRaw(t, nodes[1].addr)
 	id := here.connect(watchToken(t, "bride")).Client
 	here.joinLeave(channel)

@@ -59,9 +59,6 @@ func (s *Service) tryUpdate(ctx context.Context, by Editor, owner map[string]str
 	if err != nil {
 		return err
 	}
-	if err := d.checkUpgrade(ctx); err != nil {
-		return err
-	}
 	return d.commit(ctx)
 }
 

@@ -1,7 +1,6 @@
 package contacts
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // A contact prefers a kind of address rather than one address, so that the choice outlasts a correction.
@@ -32,14 +30,6 @@ func (d *draft) setPreferred(p *plan) error {
 	}
 	return &event.FieldError{Field: "prefers", Reason: fmt.Sprintf(
 		"the contact has no address of the kind %.40q; use %s, or leave it empty", p.after.Prefers, strings.Join(kinds, " or "))}
-}
-
-// checkUpgrade returns an *upgrade.UnfinishedError if a node would ignore a new preference.
-func (d *draft) checkUpgrade(ctx context.Context) error {
-	if d.record.Prefers == "" || d.stored != nil && d.stored.Prefers == d.record.Prefers {
-		return nil
-	}
-	return d.registry.Upgrade().Require(ctx, upgrade.After84fabde1, "preferring a contact method")
 }
 
 // Kinds returns the kinds of the contact's addresses, among which it can prefer one.

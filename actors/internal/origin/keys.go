@@ -7,14 +7,12 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strings"
-	"sync/atomic"
 )
 
 // Keys signs and verifies the references that vendors return in status reports. It is safe for concurrent use.
 type Keys struct {
-	primary  uint32
-	keys     map[uint32][]byte
-	withheld atomic.Bool
+	primary uint32
+	keys    map[uint32][]byte
 }
 
 // NewKeys derives one signing key from each master key. The primary key signs, and all keys verify.
@@ -26,9 +24,6 @@ func NewKeys(primary uint32, masterKeys map[uint32][]byte) *Keys {
 	return k
 }
 
-// Withhold stops or resumes signing. Nodes of an older release cannot resend a delivery from a signed reference.
-func (k *Keys) Withhold(withheld bool) { k.withheld.Store(withheld) }
-
 // Claim is what a signature vouches for.
 type Claim struct {
 	Integration string
@@ -37,10 +32,9 @@ type Claim struct {
 }
 
 // Sign returns the signature of a claim: the key ID and 126 bits of an HMAC-SHA256, as three decimal numbers with
-// dots between them. Older releases accept only such numbers in a reference. Sign returns "" if k is nil or
-// signing is withheld.
+// dots between them. Older releases accept only such numbers in a reference. Sign returns "" if k is nil.
 func (k *Keys) Sign(c Claim) string {
-	if k == nil || k.withheld.Load() {
+	if k == nil {
 		return ""
 	}
 	return k.signature(k.primary, c)

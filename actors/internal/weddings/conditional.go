@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 const (
@@ -35,9 +34,6 @@ func (c *Client) MergeVersion(ctx context.Context, id string, version uint64, du
 func (c *Client) commandAt(ctx context.Context, id string, version *uint64, cmd Command) error {
 	if version == nil {
 		return c.command(ctx, id, cmd)
-	}
-	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting or merging a wedding with If-Match"); err != nil {
-		return err
 	}
 	result, err := c.s.request(ctx, id, Request{Command: cmd, IfVersion: version})
 	return cmp.Or(err, result.Err())

@@ -7,7 +7,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // Merge makes a duplicate a part of a wedding: its ID, participants, answers and links, and the facts that the wedding
@@ -41,8 +40,8 @@ func (c *Client) Duplicate(ctx context.Context, id string, w *wedding.Wedding) (
 		if stored == nil || stored.AliasOf != w.Key() {
 			continue
 		}
-		if !stored.Changed.IsZero() || !slices.Contains(w.Keys(), key) { // an older node could absorb it twice
-			return stored, c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "completing an interrupted merge")
+		if !stored.Changed.IsZero() || !slices.Contains(w.Keys(), key) {
+			return stored, nil
 		}
 	}
 	return w, nil

@@ -8,20 +8,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // bequeath leaves the suppliers of a wedding that is about to be deleted to the twins that still need them, so that they are not
-// sent away. It does nothing while the cluster has nodes that do not know the commands.
+// sent away.
 func (c *Client) bequeath(ctx context.Context, w *wedding.Wedding) error {
 	twins, err := c.Twins(ctx, w)
 	if len(twins) == 0 {
-		return err
-	}
-	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "deleting a twin"); err != nil {
-		if _, unfinished := errors.AsType[*upgrade.UnfinishedError](err); unfinished {
-			return nil
-		}
 		return err
 	}
 	left := collect.Map(w.Participants, (*wedding.Participant).PersonKey)

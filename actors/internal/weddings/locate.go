@@ -92,9 +92,6 @@ func (s *Service) requestAt(ctx context.Context, at search, r Request) (Result, 
 	} else {
 		r.Name = at.name
 	}
-	if err := s.checkUpgrade(ctx, r); err != nil {
-		return Result{}, err
-	}
 	return s.send(ctx, key, r)
 }
 

@@ -1,11 +1,8 @@
 package weddings
 
 import (
-	"context"
-
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/shorthash"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // ChannelOf returns a wedding's channel with the given prefix. An ID that is not a valid segment is replaced by its hash.
@@ -16,11 +13,9 @@ func ChannelOf(prefix, id string) string {
 	return prefix + id
 }
 
-// Mirrors reports whether a mapping asks for the standings of a wedding's participants. It is false while an earlier release
-// runs, because that release would also send them to the mappings that do not ask.
+// Mirrors reports whether a mapping asks for the standings of a wedding's participants.
 func (s *Service) Mirrors(agency, id string) bool {
-	return s.Registry.Asks(ChannelOf(event.PlannerChannelOf(agency), id), event.ParticipantChanged) &&
-		s.Registry.Upgrade().Require(context.Background(), upgrade.After84fabde1, "reporting participants") == nil // this level needs no probe
+	return s.Registry.Asks(ChannelOf(event.PlannerChannelOf(agency), id), event.ParticipantChanged)
 }
 
 // reportStandings adds the notices that a product needs to mirror the participants. They are stored with the change that

@@ -5,7 +5,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // SetParticipant adds or updates a participant.
@@ -57,9 +56,6 @@ func (c *NoteTold) run(_ context.Context, k *Keeper, _ event.WeddingName) (Resul
 
 // NoteTold is like [wedding.Wedding.NoteTold]. It returns wedding.ErrNotFound if the person has never been a participant.
 func (c *Client) NoteTold(ctx context.Context, id, person string) error {
-	if err := c.s.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "noting that a supplier has been told"); err != nil {
-		return err
-	}
 	return c.command(ctx, id, &NoteTold{Person: person})
 }
 

@@ -130,8 +130,11 @@ func (n *Node) checks() []edge.Check {
 	if n.gossip != nil || n.cfg.Log.Replicas > 1 {
 		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
 	}
-	if n.cfg.Cluster.roles().Has(cluster.Worker) {
-		checks = append(checks, edge.Check{Name: "worker", State: n.workerTrouble})
+	if n.gossip != nil {
+		checks = append(checks, edge.Check{Name: "releases", State: n.releaseTrouble})
+	}
+	if n.cfg.Cluster.roles().Has(cluster.Worker) { // this check always passes, but programs may read it
+		checks = append(checks, edge.Check{Name: "worker", State: func(context.Context) string { return "" }})
 	}
 	return append(checks, n.outboxChecks()...)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin"
@@ -77,9 +78,6 @@ func (n *Node) logConfig() journal.Config {
 	if n.ring != nil && c.URL == "" {
 		c.Cluster = n.logCluster()
 	}
-	if n.gossip != nil && c.URL == "" { // a restore has no gossip
-		c.HasOlderNodes = func() bool { return len(n.gossip.View().PredatesWorkers()) > 0 }
-	}
 	if c.URL == "" && (c.Cluster == nil || c.Cluster.Routes != "") {
 		c.Dir = filepath.Join(n.cfg.Data, LogFolder)
 	}
@@ -90,7 +88,10 @@ func (n *Node) logConfig() journal.Config {
 const LogFolder = "log"
 
 func (n *Node) openJournal(ctx context.Context) (err error) {
-	if n.Journal, err = journal.Open(ctx, n.logConfig()); err != nil {
+	cfg := n.logConfig()
+	cfg.HasOlderNodes = func() bool { return len(n.membersBelow(upgrade.After7d8ab4b2)) > 0 }
+	cfg.Members = n.followFormatReaders()
+	if n.Journal, err = journal.Open(ctx, cfg); err != nil {
 		return fmt.Errorf("log: %w", err)
 	}
 	n.onClose(func(ctx context.Context) { n.warn("journal", n.Journal.Close(ctx)) })
@@ -268,8 +269,7 @@ func (n *Node) openClients(ctx context.Context) error {
 		Version: ReadVersion().Version, PingInterval: c.PingInterval, MaxConnections: c.MaxClients,
 		MaxSubscriptions: c.MaxSubscriptions, MaxMessageBytes: int(c.MaxMessage), QueueBytes: int(c.ClientBuffer), Deflate: c.Deflate,
 		MaxPerAddress: c.MaxPerAddress, MaxPerUser: c.MaxPerUser, TrustedProxies: n.proxies, MaxTokenAge: c.MaxTokenAge, DrainTime: min(c.DrainTime, n.cfg.Shutdown/4),
-		Upgraded: func() bool { return len(n.members.View().PredatesWorkers()) == 0 },
-		LogAge:   n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"), Clock: n.cfg.Clock,
+		LogAge: n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"), Clock: n.cfg.Clock,
 	})
 	return n.opened(err, func(ctx context.Context) { n.warn("websocket clients", n.clients.Shutdown(ctx)) })
 }

@@ -3,9 +3,12 @@ package node
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
+	"sync"
 
-	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
@@ -14,7 +17,7 @@ func (n *Node) upgradeGate() *upgrade.Gate {
 	if n.peers == nil {
 		return nil
 	}
-	return upgrade.NewGate(n.runningNodes, n.probeLevel)
+	return upgrade.NewGate(n.runningNodes, nil)
 }
 
 // runningNodes lists the members that have finished starting.
@@ -27,23 +30,78 @@ func (n *Node) runningNodes() (nodes []upgrade.Node) {
 	return nodes
 }
 
-// 6fb8f1f3 and 84fabde1 gossip the same metadata and handle the same kinds of requests, but only 84fabde1 knows the
-// wedding command "merge". Both fields of the probe have the wrong type, so neither release runs it. Each names the
-// first field that it knows in its error.
-const (
-	probeKind = "actors.wedding"
-	probeBody = `{"command":{"merge":0,"prune":0}}`
-)
-
-// probeLevel is an upgrade.Probe.
-func (n *Node) probeLevel(ctx context.Context, node string) (upgrade.Level, error) {
-	_, err := n.peers.Ask(ctx, node, probeKind, []byte(probeBody))
-	rejects := func(field string) bool { return err != nil && strings.Contains(err.Error(), "/command/"+field) }
-	switch {
-	case rejects("merge"):
-		return upgrade.After6fb8f1f3, nil
-	case rejects("prune"), errors.Is(err, peers.ErrUnsupported): // 5b36841 has no weddings
-		return upgrade.Earliest, nil
+// membersBelow returns the names of the cluster's members that have not reached a level, including those that are starting.
+func (n *Node) membersBelow(level upgrade.Level) (names []string) {
+	if n.gossip == nil {
+		return nil
 	}
-	return upgrade.Unannounced, err
+	for _, m := range n.gossip.View().Members() {
+		if upgrade.Level(m.Level) < level {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// releaseTrouble names the members that are too old to run beside this node, or returns "" if there are none.
+func (n *Node) releaseTrouble(context.Context) string {
+	old := n.membersBelow(upgrade.After84fabde1)
+	if len(old) == 0 {
+		return ""
+	}
+	return "this release cannot run beside " + strings.Join(old, ", ") + ", whose release is older than 7d8ab4b2; " +
+		"first upgrade all nodes to 7d8ab4b2 and then to this release, or stop all nodes and start them with this release (docs/upgrade.md)"
+}
+
+// refuseOldMembers fails if a member is too old to run beside this node.
+func (n *Node) refuseOldMembers(ctx context.Context) error {
+	if trouble := n.releaseTrouble(ctx); trouble != "" {
+		return errors.New(trouble)
+	}
+	return nil
+}
+
+// formatReaders reports to the log which nodes read its current format. It is safe for concurrent use.
+type formatReaders struct {
+	members cluster.Membership
+
+	mu      sync.Mutex
+	drained map[string]bool // the nodes that were draining when they were last seen
+}
+
+// followFormatReaders returns a function for journal.Config.Members.
+func (n *Node) followFormatReaders() func() (ready, unready, left []string) {
+	r := &formatReaders{members: n.members, drained: map[string]bool{}}
+	stop := n.members.Subscribe(r.noteStates)
+	n.onClose(func(context.Context) { stop() })
+	r.noteStates()
+	return r.list
+}
+
+func (r *formatReaders) noteStates() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, m := range r.members.View().Members() {
+		if m.State == cluster.Draining {
+			r.drained[m.Name] = true
+		} else {
+			delete(r.drained, m.Name)
+		}
+	}
+}
+
+// list counts a starting node as unready, so that the operator can still roll back if the last node fails to start.
+func (r *formatReaders) list() (ready, unready, left []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	gone := maps.Clone(r.drained)
+	for _, m := range r.members.View().Members() {
+		delete(gone, m.Name)
+		if m.State != cluster.Joining && upgrade.Level(m.Level) >= upgrade.After7d8ab4b2 {
+			ready = append(ready, m.Name)
+		} else {
+			unready = append(unready, m.Name)
+		}
+	}
+	return ready, unready, slices.Collect(maps.Keys(gone))
 }

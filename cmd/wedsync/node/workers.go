@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"strings"
 	"time"
 )
 
@@ -12,15 +11,6 @@ const (
 	leasePollInterval = 500 * time.Millisecond
 	unreachablePolls  = 20
 )
-
-// workerTrouble explains why this worker gets no shards although it is up. It returns "" if nothing prevents it.
-func (n *Node) workerTrouble(context.Context) string {
-	old := n.members.View().PredatesWorkers()
-	if len(old) == 0 {
-		return ""
-	}
-	return "workers own no shards until these nodes are upgraded to a release that knows the worker role: " + strings.Join(old, ", ")
-}
 
 // followLeases announces by gossip when this worker loses or regains access to the log. Otherwise a worker that still
 // gossips would stay assigned to shards that it cannot own. It returns when ctx is done.
