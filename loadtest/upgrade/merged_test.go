@@ -173,10 +173,7 @@ func TestMergedWeddingsAreSeparated(t *testing.T) {
 	s.tellCouple(ctx, 32, `"room":"Loft"`)
 	s.stop(ctx)
 
-	s.begin(thirdRelease.program, "--clickhouse", "off") // a rollback that changes nothing loses nothing
-	s.ready(ctx)
-	s.await(ctx, "/api/weddings/3", chain[0].name)
-	s.stop(ctx)
+	s.wantRefusal(ctx, thirdRelease.program, "format 2")
 	s.begin(current, "--clickhouse", "off")
 	s.ready(ctx)
 	check("Loft")

@@ -43,21 +43,14 @@ type cluster struct {
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced when something arrives
 	history checker.History
-	// ordered is set when no node runs the second release, which does not keep the order of repeated deliveries. Until
-	// then, the history has only first arrivals.
-	ordered bool
 }
 
-// TestRollingUpgrade upgrades the nodes of the latest release one at a time, under load.
+// TestRollingUpgrade upgrades the nodes of the latest release one at a time, under load. The log must switch to format 2
+// after the last node, and not before.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	testRollingUpgrade(t, latestRelease)
-}
-
-func testRollingUpgrade(t *testing.T, r *release) {
-	t.Helper()
 	ctx := within(t, 5*time.Minute)
-	c, old := startCluster(ctx, t, r), r == secondRelease
+	c := startCluster(ctx, t, latestRelease)
 	var publishers sync.WaitGroup
 	publishing, stop := context.WithCancel(ctx)
 	defer publishers.Wait()
@@ -67,56 +60,52 @@ func testRollingUpgrade(t *testing.T, r *release) {
 	}
 	worker := c.startWorker(ctx)
 	c.more(ctx)
-	if !old { // the worker takes all shards, so it must leave for the nodes of both releases to share them
-		c.checkWorker(ctx, worker, true)
-		c.checkWeddings(ctx, "worker")
-		worker.stop(ctx)
-	}
+	c.checkWorker(ctx, worker)
+	c.checkWeddings(ctx, "worker")
+	worker.stop(ctx) // so that the nodes of both releases share the shards
 	for i, node := range c.nodes {
-		begun := time.Now()
-		c.upgrade(ctx, node)
-		if r == fourthRelease && i == 0 {
-			c.checkBesideFourth(ctx, node, c.nodes[1])
+		if i == nodes-1 {
+			c.checkSwitchWaits(ctx, "the last old node runs")
+			c.restart(ctx, i, latestRelease.program, func() { c.checkSwitchWaits(ctx, "the last old node is stopped") })
 		}
-		if r == latestRelease && i == 0 {
+		c.restart(ctx, i, current, func() {})
+		if i == 0 {
 			node.send(ctx, slices.Concat(sinceThird, sinceFourth, sinceFifth)...)
 		}
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
-		if old {
-			c.checkWorker(ctx, worker, i == nodes-1)
-		} else {
-			c.checkWeddings(ctx, nodeName(i))
-		}
+		c.checkWeddings(ctx, nodeName(i))
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
-		err := node.api.Map(ctx, event.Mapping{ID: "flowers", Pattern: "upgrade:flowers", Targets: []event.Target{{Category: "florist"}}})
-		waits := old && i < nodes-1
-		if refused := err != nil && strings.Contains(err.Error(), "upgrade them first"); waits && !refused || !waits && err != nil {
-			t.Errorf("a custom category with %d of %d nodes upgraded: %v", i+1, nodes, err)
-		}
-		c.mu.Lock()
-		c.history.Faults = append(c.history.Faults, checker.Window{Fault: "upgrade", From: begun, To: time.Now(), Nodes: []string{nodeName(i)}, InOrder: true})
-		c.ordered = !waits
-		c.mu.Unlock()
 		c.more(ctx)
 	}
+	c.awaitSwitch()
+	c.more(ctx)
+	worker.wantRefusal(ctx, latestRelease.program, "format 2")
+	c.restart(ctx, 0, current, func() { c.nodes[0].wantRefusal(ctx, latestRelease.program, "format 2") })
+	c.checkWeddings(ctx, "switched")
+	c.more(ctx)
 	stop()
 	publishers.Wait()
 	c.check(ctx)
 }
 
-// upgrade restarts a node with the current program.
-func (c *cluster) upgrade(ctx context.Context, node *place) {
+// restart stops a node, calls meanwhile, and starts the node with a program.
+func (c *cluster) restart(ctx context.Context, i int, program string, meanwhile func()) {
 	c.t.Helper()
+	node, begun := c.nodes[i], time.Now()
 	node.stop(ctx)
-	node.begin(current)
+	meanwhile()
+	node.begin(program)
 	node.ready(ctx)
 	c.agreed(ctx)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.history.Faults = append(c.history.Faults, checker.Window{Fault: "upgrade", From: begun, To: time.Now(), Nodes: []string{nodeName(i)}, InOrder: true})
 }
 
 // startCluster starts three nodes of a release, each with a subscriber, and a vendor that receives every event.
 func startCluster(ctx context.Context, t *testing.T, r *release) *cluster {
 	t.Helper()
-	c := &cluster{t: t, changed: make(chan struct{}), ordered: r != secondRelease}
+	c := &cluster{t: t, changed: make(chan struct{})}
 	c.history = checker.History{Lenient: true, Routes: map[string][]string{}, Watchers: map[string][]string{}}
 	var err error
 	if c.sim, err = vendors.StartStudioCloud(ctx, vendors.Config{Notify: c.received}); err != nil {
@@ -224,9 +213,7 @@ func (c *cluster) received(r vendors.Receipt) {
 	}
 	channel, _, _ := strings.Cut(r.EventID, "-")
 	c.arrived(func(h *checker.History) {
-		if c.ordered || !slices.ContainsFunc(h.Receipts, func(g checker.Receipt) bool { return g.DeliveryID == r.ID }) {
-			h.Receipts = append(h.Receipts, checker.Receipt{Integration: "crm", Channel: channel, EventID: r.EventID, DeliveryID: r.ID, At: r.At})
-		}
+		h.Receipts = append(h.Receipts, checker.Receipt{Integration: "crm", Channel: channel, EventID: r.EventID, DeliveryID: r.ID, At: r.At})
 	})
 }
 

@@ -77,12 +77,9 @@ func init() {
 `
 
 // TestReleasedSuites runs the releases' own tests against the current program: the end-to-end tests, the commands in
-// their documents, and the search for leaked secrets. It also runs the rolling upgrades from the older releases.
+// their documents, and the search for leaked secrets.
 func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keeps the machine busy.
 	needOlderReleases(t)
-	for _, r := range []*release{secondRelease, thirdRelease, fourthRelease} {
-		t.Run(r.name()+"/rolling upgrade", func(t *testing.T) { testRollingUpgrade(t, r) })
-	}
 	path := os.Getenv("PATH")
 	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil { // the first release looks only for chromium
 		dir := t.TempDir()
@@ -114,6 +111,7 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
+	applyPatches(t, r, []patch{{"loadtest/e2e/store_test.go", `("format":|"format )2`, `${1}99`}}) // their example of a future format
 	switch r {
 	case latestRelease:
 		linkServers(t, r)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -26,26 +25,20 @@ func (c *cluster) startWorker(ctx context.Context) *place {
 	return worker
 }
 
-// checkWorker checks that the worker owns all shards if all nodes know about workers. Otherwise it must own none, and say why.
-func (c *cluster) checkWorker(ctx context.Context, worker *place, upgraded bool) {
+// checkWorker checks that the worker owns all shards.
+func (c *cluster) checkWorker(ctx context.Context, worker *place) {
 	c.t.Helper()
-	testkit.Eventually(c.t, fmt.Sprint("the worker to own shards: ", upgraded), func() (string, bool) {
+	testkit.Eventually(c.t, "the worker to own all shards", func() (string, bool) {
 		var members struct {
 			Items []struct {
-				Name     string
-				Shards   []int
-				Troubles []string
+				Name   string
+				Shards []int
 			}
 		}
 		err := worker.api.Call(ctx, http.MethodGet, "/api/cluster/members", nil, &members)
 		right := err == nil && len(members.Items) == nodes+1
 		for _, m := range members.Items {
-			if m.Name == "w1" {
-				waits := strings.Contains(strings.Join(m.Troubles, "\n"), "until these nodes are upgraded")
-				right = right && waits != upgraded && (len(m.Shards) > 0) == upgraded
-			} else {
-				right = right && (len(m.Shards) == 0) == upgraded
-			}
+			right = right && (len(m.Shards) > 0) == (m.Name == "w1")
 		}
 		return fmt.Sprintf("%+v, %v", members, err), right
 	})
