@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/nats-io/nuid"
 
@@ -13,6 +14,10 @@ import (
 
 // bundleBytes limits the marks in a bundle. Each shard has an equal share, and saves a larger mark under its own key.
 const bundleBytes = 128 << 10
+
+// bundleDelay is how long a changed mark waits for others in a shared log, where the acknowledgements for one change come from
+// several nodes.
+const bundleDelay = 200 * time.Millisecond
 
 // markSaver saves the marks of a node's shards in a bundle (marks.go).
 type markSaver struct {
@@ -37,8 +42,8 @@ type markSlot struct {
 func newMarkSaver(j *Journal) *markSaver {
 	s := &markSaver{j: j, id: nuid.Next(), slots: map[int]*markSlot{}}
 	pace := new(rounds)
-	if !j.Alone() { // a change's acknowledgements come from several nodes
-		pace.delay = saveEveryShared
+	if !j.Alone() {
+		pace.delay = bundleDelay
 	}
 	s.debouncer = newDebouncer(pace, j.saveEvery(), s.save)
 	return s

@@ -14,7 +14,7 @@ import (
 // because an integration cannot read its queue meanwhile.
 const (
 	lingerAlone  = 10 * time.Millisecond
-	lingerShared = 25 * time.Millisecond
+	lingerShared = 50 * time.Millisecond
 )
 
 // Recorder writes the records of all of a node's integrations in batches.
