@@ -31,7 +31,7 @@ const (
 	formatPoll = 500 * time.Millisecond
 	// stepAfter is how long nothing must have been in the way before a step is taken.
 	stepAfter = 2 * time.Second
-	// absentFor is how long a node that has disappeared without leaving delays the switch. It may be frozen or cut off.
+	// absentFor is how long an absent node that is not excused delays the switch. It may be frozen or cut off.
 	absentFor = 10 * time.Minute
 )
 
@@ -123,7 +123,12 @@ func (s *formatSwitch) check(ctx context.Context) error {
 	if m.dataFormat() >= format {
 		return j.adoptFormat()
 	}
-	awaited, err := j.awaitedNodes(ctx)
+	if excused := j.excusedNodes(m.Excused); !slices.Equal(excused, m.Excused) { // stored, because this node may restart too
+		m.Excused = excused
+		_, err = j.buckets[bucketMarker].Update(ctx, markerKey, m.data(), revision)
+		return err
+	}
+	awaited, err := j.awaitedNodes(ctx, m.Excused)
 	if err != nil {
 		return err
 	}
@@ -144,9 +149,22 @@ func (s *formatSwitch) check(ctx context.Context) error {
 	return err
 }
 
-// awaitedNodes returns the sorted names of nodes that may use the log without reading format 2.
-func (j *Journal) awaitedNodes(ctx context.Context) ([]string, error) {
+// excusedNodes returns the next value of marker.Excused.
+func (j *Journal) excusedNodes(stored []string) []string {
 	ready, unready, left := j.cfg.Members()
+	return sortedWithout(slices.Concat(stored, ready, left), unready)
+}
+
+// sortedWithout returns the distinct names that are not among others, in order. It modifies names.
+func sortedWithout(names, others []string) []string {
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(others, name) })
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// awaitedNodes returns the sorted names of nodes that may use the log without reading format 2.
+func (j *Journal) awaitedNodes(ctx context.Context, excused []string) ([]string, error) {
+	ready, unready, _ := j.cfg.Members()
 	if len(unready) > 0 {
 		return slices.Sorted(slices.Values(unready)), nil
 	}
@@ -160,13 +178,11 @@ func (j *Journal) awaitedNodes(ctx context.Context) ([]string, error) {
 		users = append(users, core.Name)
 	}
 	for name, silence := range silences {
-		if silence < stepAfter || silence < absentFor && !slices.Contains(left, name) {
+		if silence < stepAfter || silence < absentFor && !slices.Contains(excused, name) {
 			users = append(users, name)
 		}
 	}
-	users = slices.DeleteFunc(users, func(name string) bool { return slices.Contains(ready, name) })
-	slices.Sort(users)
-	return slices.Compact(users), nil
+	return sortedWithout(users, ready), nil
 }
 
 // silences returns for how long each node has not renewed its leases. Every running node renews them, so the result includes

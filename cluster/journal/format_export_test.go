@@ -6,7 +6,13 @@ import "context"
 func (j *Journal) WritesFormat2() bool { return j.upgraded() }
 
 // AwaitedNodes returns the nodes that delay the switch to format 2.
-func (j *Journal) AwaitedNodes(ctx context.Context) ([]string, error) { return j.awaitedNodes(ctx) }
+func (j *Journal) AwaitedNodes(ctx context.Context) ([]string, error) {
+	m, _, err := j.sharedMarker(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return j.awaitedNodes(ctx, m.Excused)
+}
 
 // RemoveUnusedBundles runs the periodic removal, and returns the number of bundles that are left.
 func (j *Journal) RemoveUnusedBundles(ctx context.Context) (int, error) {

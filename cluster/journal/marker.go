@@ -32,6 +32,8 @@ type marker struct {
 	Restoring bool `json:"restoring,omitempty"`
 	// Switching is true while Format already keeps earlier releases out, but no node may write it yet; see format.go.
 	Switching bool `json:"switching,omitempty"`
+	// Excused lists the nodes whose absence does not delay the switch. Each was upgraded or shutting down when it was last seen.
+	Excused []string `json:"excused,omitempty"`
 }
 
 // dataFormat returns the format that nodes may write.

@@ -167,7 +167,7 @@ func (j *Journal) readMarkFrom(ctx context.Context, shard int, bundles bundleSou
 	return m.Mark, revision, err
 }
 
-// removeUnusedBundles removes the bundles to which no shard refers, such as those of nodes that have stopped. It removes only
+// removeUnusedBundles removes the bundles to which no shard refers, for example after a node has stopped. It removes only
 // the revisions from before it read the shards, so it cannot remove a mark that is valid.
 func (j *Journal) removeUnusedBundles(ctx context.Context) error {
 	unused, err := j.entriesWithPrefix(ctx, bucketRouted, bundlePrefix)
