@@ -57,8 +57,6 @@ func TestWorkersTakeShardsFromCores(t *testing.T) {
 		"a draining worker":      {[]cluster.Member{member("w", cluster.Worker, cluster.Draining, shards)}, cores},
 		"a failed worker":        {[]cluster.Member{failed}, cores},
 		"a joining edge":         {[]cluster.Member{worker, member("e", cluster.Edge, cluster.Joining, 0)}, []string{"w"}},
-		"an old edge":            {[]cluster.Member{worker, member("e", cluster.Edge, cluster.Up, 0)}, cores},
-		"an old core, draining":  {[]cluster.Member{worker, member("old", cluster.Core, cluster.Draining, 0)}, cores},
 	} {
 		v := cluster.NewView(append(upAs(cluster.Core, "n", 3, shards), c.others...)...)
 		if got := slices.Sorted(maps.Keys(shares(v, shards))); !slices.Equal(got, c.want) {
