@@ -53,7 +53,16 @@ func (c *Client) Pending(ctx context.Context, id string, deliveries []string) (s
 
 // Wake notifies an integration's actor that a service has added deliveries to the log, so that no later event passes
 // them. If the request fails, the actor is starting elsewhere and will look for them.
-func (c *Client) Wake(ctx context.Context, id string) { _ = c.Do(ctx, id, ReadQueue{}) }
+//
+// Wake does not wait for a shard that is moving, because the handover may be waiting for the caller.
+func (c *Client) Wake(ctx context.Context, id string) {
+	if _, ok := c.Registry.Lookup(id); !ok {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	_, _ = askOnce[any](ctx, c, id, ReadQueue{})
+}
 
 // Handler returns the handler for the requests from the Clients of other nodes.
 func (c *Client) Handler() peers.Handler {
@@ -76,14 +85,20 @@ func ask[T any](ctx context.Context, c *Client, id string, m Command) (answer T,
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	for {
-		answer, err = askHere[T](ctx, c, id, m)
-		if errors.Is(err, ErrNotOwned) && c.Peers != nil {
-			answer, err = askRemote[T](ctx, c, id, m)
-		}
+		answer, err = askOnce[T](ctx, c, id, m)
 		if !errors.Is(err, ErrNotOwned) || c.Peers == nil || !waits.Pause(ctx, movePause) {
 			return answer, err
 		}
 	}
+}
+
+// askOnce sends a command to the current owner of the integration's shard.
+func askOnce[T any](ctx context.Context, c *Client, id string, m Command) (T, error) {
+	answer, err := askHere[T](ctx, c, id, m)
+	if errors.Is(err, ErrNotOwned) && c.Peers != nil {
+		return askRemote[T](ctx, c, id, m)
+	}
+	return answer, err
 }
 
 // askHere is like ask, but returns ErrNotOwned unless this node owns the integration's shard.
