@@ -151,6 +151,7 @@ func (a *Admin) keepOneLeader(ctx context.Context) {
 		select {
 		case <-elected:
 			elected = a.Client.Elected.Wait()
+			a.releaseIDs(terms) // writes are waiting for them
 			look.Reset(leadQuiet)
 			continue
 		case <-look.C:
