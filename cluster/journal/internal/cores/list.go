@@ -131,10 +131,15 @@ func (a *Admin) connectedCores() map[string]bool {
 	return connected
 }
 
-// removed reports whether the meta group is complete without this node. A server never lists itself as a replica.
+// removed reports whether the meta group is complete without this node. A server lists itself as a replica only while
+// it has no leader.
 func (a *Admin) removed() bool {
 	info, err := a.Server.Jsz(&server.JSzOptions{})
-	return err == nil && info.Meta != nil && len(info.Meta.Replicas) >= info.Meta.Size
+	if err != nil || info.Meta == nil {
+		return false
+	}
+	others := slices.DeleteFunc(info.Meta.Replicas, func(r *server.PeerInfo) bool { return r.Name == a.Node })
+	return len(others) >= info.Meta.Size
 }
 
 // waitingCores returns the connected core nodes that are not among the members, sorted by name.
