@@ -41,7 +41,7 @@ FUZZTIME ?= 20s
 BENCH    ?= .
 COVERMIN ?= 90
 
-SHORT_CHAOS := -seed 1 -lenient -faults 'kill leader,kill owner,pause owner,cut off one,drain one,join,power cut'
+SHORT_CHAOS := -seed 1 -lenient -pace 150ms -faults 'kill leader,kill owner,pause owner,cut off one,drain one,join,power cut'
 
 # Servers for the tests are unpacked here rather than installed, because Debian would start them, some on a public address.
 export WEDSYNC_TEST_POSTGRES := $(TOOLS)/postgres

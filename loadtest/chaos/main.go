@@ -39,7 +39,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) {
 	only := flags.String("faults", "", "comma-separated faults to inject; default: all. See docs/chaos.md")
 	flags.IntVar(&c.rounds, "rounds", 1, "how many times to inject each fault")
 	flags.DurationVar(&c.soak, "soak", 0, "inject a random fault every 20 s for this long, instead of running rounds")
-	flags.DurationVar(&c.pace, "pace", 150*time.Millisecond, "the interval between two events of a channel; raise it if the load alone fills the CPU")
+	flags.DurationVar(&c.pace, "pace", 500*time.Millisecond, "the interval between two events of a channel; raise it if the load alone fills the CPU")
 	flags.BoolVar(&c.lenient, "lenient", false, "for slow machines: only report waits above 5 s, and allow publishes and duplicate deliveries that take longer than a node waits for its log")
 	keepAll := flags.Bool("keep", false, "keep node logs and histories even if all rounds pass")
 	asJSON := flags.Bool("json", false, "print JSON")
