@@ -41,7 +41,9 @@ func fillInSteps(t *testing.T, path string, v reflect.Value, changed func(path s
 		fillInSteps(t, path, v.Elem(), changed)
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
-			fillInSteps(t, path+"."+v.Type().Field(i).Name, v.Field(i), changed)
+			if field := v.Type().Field(i); field.IsExported() { // the others are not stored
+				fillInSteps(t, path+"."+field.Name, v.Field(i), changed)
+			}
 		}
 	case kind == reflect.Slice:
 		set(reflect.MakeSlice(v.Type(), 0, 0))
