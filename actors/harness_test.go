@@ -25,7 +25,6 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -111,9 +110,8 @@ type node struct {
 	weddingBytes int64         // size of the wedding store; 0 for the default
 	leaseTTL     time.Duration // 0 for the default
 	now          func() time.Time
-	clock        *clock.Clock  // if it is set, it replaces now
-	upgrade      *upgrade.Gate // nil if no node of an earlier release runs
-	cluster      *nodes        // nil for a single node
+	clock        *clock.Clock // if it is set, it replaces now
+	cluster      *nodes       // nil for a single node
 }
 
 // fast shortens retry and circuit breaker delays to milliseconds.
@@ -178,7 +176,7 @@ func (n *node) boot(options ...func(*actors.Config)) {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	if n.registry, err = registry.Open(ctx, registry.Config{Store: registry.Store{Config: config, Secrets: secrets}, Sealer: sealer, Upgrade: n.upgrade, Logger: log}); err != nil {
+	if n.registry, err = registry.Open(ctx, registry.Config{Store: registry.Store{Config: config, Secrets: secrets}, Sealer: sealer, Logger: log}); err != nil {
 		n.t.Fatal(err)
 	}
 	n.sender = delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})

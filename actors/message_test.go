@@ -21,7 +21,6 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -399,29 +398,6 @@ func TestStoredMessageOfAnEarlierReleaseIsSentAndThenCorrected(t *testing.T) {
 	}
 	f.advance(2 * time.Hour)
 	f.shows(f.sent(3), "Boathouse (was Barn)")
-}
-
-func TestMessagesAreStoredWithBodiesWhileAnEarlierReleaseRuns(t *testing.T) {
-	t.Parallel()
-	c := newChasing(t, wedding.Reminders{})
-	c.upgrade = upgrade.NewGate(func() []upgrade.Node { return []upgrade.Node{{Name: "old", Level: upgrade.After6fb8f1f3}} }, nil)
-	c.restart(c.configure)
-	ids := c.bookQuietly(2, event.Target{QuietHours: night})
-	c.settle()
-	c.announce(news{channel: "supplier:dashboard:1", payload: `"coupleId":"s0","venue":"Mill"`})
-	c.settle()
-	held, err := c.journal.Waiting(t.Context(), 0, 10)
-	if err != nil || len(held) != 3 {
-		t.Fatalf("%d deliveries are held, want two introductions and a change: %v", len(held), err)
-	}
-	for _, p := range held {
-		if d := p.Delivery; d.Unencoded || !bytes.Contains(d.Body, []byte("https://sync.test/c/")) {
-			t.Errorf("%s has no final body with a link: %s", d.EventType, d.Body)
-		}
-	}
-	c.advance(9 * time.Hour)
-	c.allIn(wedding.Delivered, ids)
-	c.converged(ids[0], "Mill")
 }
 
 // Another writer has stored its index entry, which says that the wedding is due, and is about to store its record. A visit replaces that

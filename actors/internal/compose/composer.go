@@ -18,7 +18,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // Composer writes messages. All fields are required. Its methods may be called concurrently.
@@ -118,20 +117,16 @@ func onlyFacts(d *event.Delivery) bool {
 }
 
 // Draft gives a delivery the body that it would have now. A turn is written again at its attempt, and uses this body only if
-// its event or its wedding is gone by then. While a node of an earlier release may get the delivery, the body is final.
+// its event or its wedding is gone by then.
 //
 // Draft returns admission.ErrSuperseded if there is nothing to say, and an *origin.RefusalError if the recipient must not get it.
 func (c *Composer) Draft(ctx context.Context, d *event.Delivery) error {
-	final := c.olderNodes(ctx)
-	m, err := c.write(ctx, Attempt{Delivery: d}, func(ctx context.Context, d *event.Delivery, content event.Content, t wedding.Turn) (*weddings.Letter, error) {
-		t.Again = t.Again || final && !IsNotice(d) // a message ahead of it may still change what she knows
-		return c.Weddings.DraftLetter(ctx, d, content, t)
-	})
+	m, err := c.write(ctx, Attempt{Delivery: d}, c.Weddings.DraftLetter)
 	if err != nil {
 		return err
 	}
 	d.Body, d.Agency = m.Delivery.Body, m.Delivery.Agency
-	if IsTurn(d) && !final {
+	if IsTurn(d) {
 		return nil
 	}
 	d.Unencoded = false
@@ -174,11 +169,6 @@ func withCovered(turn event.Content, covered []event.Content) []uint64 {
 		}
 	}
 	return events
-}
-
-// olderNodes reports whether a running node may be unable to write a message. It does not block.
-func (c *Composer) olderNodes(ctx context.Context) bool {
-	return c.Registry.Upgrade().Require(ctx, upgrade.After84fabde1, "writing messages when they are sent") != nil
 }
 
 // Imagine returns events as a person would get them in one message from w, which has merged them. They have token in place of

@@ -3,7 +3,6 @@ package compose
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Timing has what decides when a delivery is due.
@@ -50,7 +48,7 @@ func (c *Composer) Hold(d *event.Delivery, t Timing) (prepare bool) {
 	if d.News != nil && !d.NotBefore.IsZero() { // creating it sooner would not have sent it sooner
 		d.News = &event.News{Since: d.AcceptedAt, Causes: d.News.Causes}
 	}
-	return paceable(d, t) || IsTurn(d) && c.olderNodes(context.Background())
+	return paceable(d, t)
 }
 
 // collectUntil makes a delivery a member of the digest that is due at a time.
@@ -83,17 +81,6 @@ func (c *Composer) Prepare(ctx context.Context, d *event.Delivery, t Timing) err
 		if !until.IsZero() {
 			d.Paced = true
 			collectUntil(d, until, c.Now())
-		}
-	}
-	return c.DraftForOlderNodes(ctx, d)
-}
-
-// DraftForOlderNodes gives a turn its final body if a node of an earlier release may have to send it. It fails only if it must be
-// repeated. The delivery's attempt finds any other problem again.
-func (c *Composer) DraftForOlderNodes(ctx context.Context, d *event.Delivery) error {
-	if IsTurn(d) && c.olderNodes(ctx) {
-		if err := c.Draft(ctx, d); errors.Is(err, journal.ErrUnavailable) {
-			return err
 		}
 	}
 	return ctx.Err()

@@ -68,7 +68,7 @@ func (c *Composer) join(ctx context.Context, members []*event.Delivery) (joined 
 		return nil, err
 	}
 	if len(joined.Digest) == 1 {
-		return joined, c.DraftForOlderNodes(ctx, joined)
+		return joined, nil
 	}
 	trial := *joined
 	switch err := c.Draft(ctx, &trial); {

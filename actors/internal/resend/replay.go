@@ -123,7 +123,7 @@ func (s *Service) register(ctx context.Context, ev *event.Event, r weddings.Rout
 	if s.Weddings.Resend(ctx, ev, r, how) {
 		return admission.ErrSuperseded
 	}
-	return s.Composer.DraftForOlderNodes(ctx, r.Delivery)
+	return ctx.Err()
 }
 
 // endSuperseded records a dead letter as superseded and removes it.
