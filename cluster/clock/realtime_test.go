@@ -23,6 +23,7 @@ var technical = []string{
 	"actors/internal/tree/integration/survey.go",
 	"actors/internal/tree/wedding/client.go",
 	"actors/internal/weddings/nextsave.go",
+	"actors/internal/weddings/remotesave.go",
 	"edge/api/auth.go",
 	"edge/api/body.go",
 	"edge/api/idempotency.go",

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"bytes"
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -11,18 +12,21 @@ import (
 
 // The kinds of messages between the Clients of different nodes.
 const (
-	kindJSON   = "actors.wedding"          // any command
-	kindBinary = "actors.wedding.delivery" // the commands of routing and delivery
-	kindSaved  = "actors.wedding.saved"    // a weddings.SaveNotice
+	kindCommand = "actors.wedding"       // as JSON, or in binary form if weddings.IsFrequent
+	kindSaved   = "actors.wedding.saved" // a weddings.SaveNotice
 )
 
 // Serve handles the messages from the Clients of other nodes. An unknown or invalid command reaches no actor.
 func (c *Client) Serve(handle func(kind string, h peers.Handler)) {
-	handle(kindJSON, c.serveJSON)
+	handle(kindCommand, func(ctx context.Context, from string, body []byte) ([]byte, error) {
+		if c.Batcher == nil || bytes.HasPrefix(body, []byte("{")) {
+			return c.serveJSON(ctx, body)
+		}
+		return c.serveBinary(ctx, from, body)
+	})
 	if c.Batcher == nil {
 		return
 	}
-	handle(kindBinary, c.serveBinary)
 	c.Batcher.Listen(kindSaved, func(_ string, body []byte) {
 		var notice weddings.SaveNotice
 		if remote.Unmarshal(body, &notice) == nil {
@@ -34,7 +38,7 @@ func (c *Client) Serve(handle func(kind string, h peers.Handler)) {
 func (c *Client) askJSON(ctx context.Context, node, id string, request weddings.Request) (result weddings.Result, err error) {
 	body, err := weddings.EncodeRequest(id, request)
 	if err == nil {
-		body, err = c.Peers.Ask(ctx, node, kindJSON, body)
+		body, err = c.Peers.Ask(ctx, node, kindCommand, body)
 	}
 	if err == nil {
 		err = event.Decode(body, &result)
@@ -42,7 +46,7 @@ func (c *Client) askJSON(ctx context.Context, node, id string, request weddings.
 	return result, err
 }
 
-func (c *Client) serveJSON(ctx context.Context, _ string, body []byte) ([]byte, error) {
+func (c *Client) serveJSON(ctx context.Context, body []byte) ([]byte, error) {
 	id, request, err := weddings.DecodeRequest(body)
 	if err != nil {
 		return nil, err
@@ -57,7 +61,7 @@ func (c *Client) serveJSON(ctx context.Context, _ string, body []byte) ([]byte, 
 func (c *Client) askBinary(ctx context.Context, node, id string, request weddings.Request) (result weddings.Result, err error) {
 	body, err := weddings.MarshalFrequent(id, request)
 	if err == nil {
-		body, err = c.Peers.Ask(ctx, node, kindBinary, body)
+		body, err = c.Peers.Ask(ctx, node, kindCommand, body)
 	}
 	if err == nil {
 		err = remote.Unmarshal(body, &result)
