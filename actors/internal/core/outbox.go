@@ -12,8 +12,9 @@ import (
 const (
 	// pingAfter is how long a link with unacknowledged deliveries may be silent before the Outbox asks for a reply.
 	pingAfter = 500 * time.Millisecond
-	// firstPing replaces pingAfter while the integration's shard has no owner. It doubles up to pingAfter.
-	firstPing = 10 * time.Millisecond
+	// firstPing replaces pingAfter while the integration's shard has no owner. It doubles up to absentPing.
+	firstPing  = 10 * time.Millisecond
+	absentPing = 100 * time.Millisecond
 	// offerBytes is the size at which an offer is split.
 	offerBytes = 256 << 10
 	// idleLinks is the number of idle links at which the Outbox forgets them.
@@ -256,7 +257,7 @@ func (a Absent) applyTo(o *Outbox) {
 		clear(l.unacked)
 		delete(o.links, l.Integration)
 	default:
-		o.pingIn(l, min(firstPing<<min(l.absences, 10), pingAfter))
+		o.pingIn(l, min(firstPing<<min(l.absences, 10), absentPing))
 		l.absences++
 	}
 }
