@@ -29,14 +29,14 @@ func (w *Wedding) Tells(r *Recipient, s *Statement, c event.Content) (_ event.Co
 // Deprecated: Use [Wedding.Route].
 func (w *Wedding) Unaffected(r *Recipient, s *Statement) bool {
 	c, _ := w.routedContent(r, s, s.Content(w.Key()))
-	return r.Personal && len(s.Facts) > 0 && w.surveyFor(nil, r, c.Facts, w.Changed).route(r, s, c, w.Changed) != ""
+	return r.Personal && len(s.Facts) > 0 && w.surveyFor(r, c.Facts, w.Changed).route(r, s, c, w.Changed) != ""
 }
 
 // Address makes a summary one for a recipient, with her own items. listed says whether the message tells them.
 //
 // Deprecated: Use [Wedding.Letter].
 func (w *Wedding) Address(sum *event.WeddingSummary, r *Recipient, listed bool) {
-	v := w.surveyFor(nil, r, nil, w.Changed)
+	v := w.surveyFor(r, nil, w.Changed)
 	known := v.previous(r, FactSchedule)
 	if sum.Sheet = v.brief.Sheet(known); sum.Sheet == nil {
 		return
@@ -70,7 +70,7 @@ func (w *Wedding) Restated(s *Statement, to []Address) []event.FactChange {
 // Deprecated: Use [Wedding.Letter].
 func (w *Wedding) Rebase(changes []event.FactChange, to Address, _ []uint64, since time.Time) {
 	r := w.reader(to, nil)
-	v := w.surveyFor(nil, r, nil, since)
+	v := w.surveyFor(r, nil, since)
 	for i, c := range changes {
 		if told := v.previous(r, c.Fact); told != "" && !slices.Contains([]string{FactSchedule, FactEnd}, c.Fact) {
 			changes[i].Previous = told

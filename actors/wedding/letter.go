@@ -70,7 +70,7 @@ func (w *Wedding) letterTo(r *Recipient, c event.Content, t Turn, now time.Time)
 		}
 		return &Letter{Skip: event.ReasonSuperseded}
 	}
-	v := w.surveyFor(nil, r, c.Facts, now)
+	v := w.surveyFor(r, c.Facts, now)
 	turn, a := v.turn(r, c, t), v.at(r)
 	if turn.Kind == outreach.Calendar {
 		a.Invited, a.StaleCalendar = true, r.Calendar != v.brief.calendarValue()

@@ -208,7 +208,7 @@ func (w *Wedding) farewell(n Notice, r *Recipient, now time.Time) Message {
 	}
 	if r.Personal {
 		m.Content = farewellContent(w.Key(), n.Number)
-		v := w.surveyFor(nil, r, nil, now)
+		v := w.surveyFor(r, nil, now)
 		l := v.write(r, m.Content, outreach.Decision{Kind: outreach.Removal}, now)
 		m.Summary, m.Payload, m.Deadline = l.Summary, l.Payload, v.deadline(r, now)
 	}

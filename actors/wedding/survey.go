@@ -36,8 +36,8 @@ func (w *Wedding) survey(b *Brief, recipients []*Recipient, methods []Method, no
 }
 
 // surveyFor is like survey, for a turn about some facts. Without a directory, it cannot choose between her addresses.
-func (w *Wedding) surveyFor(dir Directory, to *Recipient, about []event.Fact, now time.Time) *survey {
-	v := w.prepareSurvey(dir, to, about)
+func (w *Wedding) surveyFor(to *Recipient, about []event.Fact, now time.Time) *survey {
+	v := w.prepareSurvey(nil, to, about)
 	v.compare(now)
 	return v
 }

@@ -182,7 +182,7 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 	}
 	m.Content.Correction, m.Content.Events = updateKey(n.Number), append(m.Content.Events, u.Seq)
 	if r.Personal {
-		v := w.surveyFor(nil, r, m.Content.Facts, now)
+		v := w.surveyFor(r, m.Content.Facts, now)
 		d := v.Say(v.at(r), outreach.Turn{Kind: kindOf(u.Occasion), Facts: v.indexes(m.Content.Facts), Insists: true})
 		l := v.write(r, m.Content, d, now)
 		m.Summary, m.Payload, m.Deadline = l.Summary, l.Payload, v.deadline(r, now)

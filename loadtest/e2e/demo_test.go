@@ -38,7 +38,7 @@ func TestClusterDemo(t *testing.T) {
 	}
 
 	leader := regexp.MustCompile(`(node-\d) +up +\S+ +leader`).FindStringSubmatch(story)
-	if leader == nil || !strings.Contains(story, leader[1]+", which led the log, is dead") {
+	if len(leader) < 2 || !strings.Contains(story, leader[1]+", which led the log, is dead") {
 		t.Errorf("the demo did not kill the node that it first listed as the leader:\n%s", story)
 	}
 

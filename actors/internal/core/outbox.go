@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/collect"
 )
 
 const (
@@ -116,7 +115,7 @@ func (r Route) applyTo(o *Outbox) {
 		l.unacked[l.next] = d
 		l.next++
 		if slices.Contains(r.Granted, d.ID) {
-			collect.Put(&l.grants, d, true)
+			l.grants[d] = true
 		}
 		switch {
 		case l.inbox != 0:
@@ -136,7 +135,11 @@ func (r Route) applyTo(o *Outbox) {
 func (o *Outbox) linkTo(integration string) *link {
 	l := o.links[integration]
 	if l == nil {
-		l = &link{Link: Link{Integration: integration, Shard: o.shard, Epoch: o.epoch}, unacked: map[uint64]*event.Delivery{}}
+		l = &link{
+			Link:    Link{Integration: integration, Shard: o.shard, Epoch: o.epoch},
+			unacked: map[uint64]*event.Delivery{},
+			grants:  map[*event.Delivery]bool{},
+		}
 		o.links[integration] = l
 		o.renumber(l, 0)
 	}
