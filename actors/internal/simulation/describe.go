@@ -27,6 +27,10 @@ func describe(value any) string {
 			parts = append(parts, describe(d))
 		}
 		return strings.Join(parts, " ")
+	case core.Reply:
+		if v.Refused != nil { // the address would differ between runs
+			return fmt.Sprintf("link %v: restart at inbox %d, refused from %d", v.Link, v.Restart, *v.Refused)
+		}
 	case time.Time:
 		return v.Format(timeLayout)
 	}
