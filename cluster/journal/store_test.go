@@ -82,6 +82,9 @@ func tree(t *testing.T, dir string) string {
 	t.Helper()
 	var b strings.Builder
 	err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
+		if filepath.Base(path) == "__msgs__" { // a stopped server may still be removing these purged files
+			return filepath.SkipDir
+		}
 		if err != nil || e.IsDir() {
 			return err
 		}
