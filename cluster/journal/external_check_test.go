@@ -117,7 +117,7 @@ func TestExternalSingleNodeNeedsLess(t *testing.T) {
 	cfg := journal.Config{URL: strings.Replace(n.url(), "://", "://me:hunter2@", 1), Logger: logger(t)}
 	mustAppend(t, openWith(t, cfg), newEvent("a:b"))
 	cfg.External.Shared, cfg.Replicas = true, 1
-	_ = expectRefusal(t, cfg, "may not publish to post.*;")
+	_ = expectRefusal(t, cfg, "may not publish to post.>;")
 }
 
 func TestExternalWithToken(t *testing.T) {

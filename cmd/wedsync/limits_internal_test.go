@@ -18,7 +18,7 @@ var internalLimits = strings.Fields(`
 	input.maxRepeated journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency main.maxCounts
 	main.maxRatio node.maxSpanValue notice.maxNoticeLines notice.maxNoticeSchedule notice.maxNoticeValue
 	notice.maxSheetLine notices.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause
-	peers.MaxBody persist.MaxPause pool.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
+	peers.maxQueued quota.maxBatch peers.MaxBody persist.MaxPause pool.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
 	compose.maxEvents notice.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows

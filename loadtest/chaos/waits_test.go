@@ -26,7 +26,7 @@ func oneEvent() waitMeter {
 	}
 }
 
-func TestLongestWaits(t *testing.T) {
+func TestWaitsAreMeasuredForEachEvent(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(m waitMeter)
@@ -82,7 +82,7 @@ func TestSupersededChangeArrivesWithItsReplacement(t *testing.T) {
 	}
 }
 
-func TestLongWaitFailsOnlyForOneNode(t *testing.T) {
+func TestWaitLimitAppliesOnlyToOneNode(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		topology, faults         string
