@@ -329,3 +329,24 @@ func TestLead(t *testing.T) {
 		}
 	})
 }
+
+func TestLeaderKeepsItsLeasesThroughAnOutageOfTheLog(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, store *fakeStore) {
+		t.Helper()
+		a, b := store.node(t, "a"), store.node(t, "b")
+		held := mustClaim(t, a.Leases, "recorder")
+		go func() { _ = b.Lead(t.Context(), "recorder", func(context.Context) error { return nil }) }()
+		advance(ttl)
+		a.pause(true, true)
+		b.pause(true, true)
+		advance(2*ttl + ttl/8)
+		b.pause(false, false) // it reaches the new leader of the log first
+		advance(ttl / 8)
+		a.pause(false, false)
+		advance(ttl)
+		if !held.Valid() {
+			t.Fatal("the lease was taken from a node that renewed it a moment later")
+		}
+	})
+}

@@ -22,7 +22,7 @@ func (l *Leases) Held(ctx context.Context, name string) (bool, error) {
 	c := l.view.claims[name]
 	free, own := l.view.free(c, l.node), l.owned[name] != nil
 	l.mu.Unlock()
-	if !free {
+	if !free && l.graceLeft() <= 0 {
 		l.end(ctx, name, c) // the next call sees the result
 	}
 	return own || !free, nil

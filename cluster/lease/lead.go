@@ -10,7 +10,7 @@ import (
 // releases the lease if run panics.
 func (l *Leases) Lead(ctx context.Context, name string, run func(ctx context.Context) error) error {
 	for {
-		lease, err := l.Claim(ctx, name)
+		lease, err := l.claim(ctx, name, true)
 		if err != nil {
 			return err
 		}

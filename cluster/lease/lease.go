@@ -27,6 +27,7 @@ type Leases struct {
 	closed <-chan struct{}
 
 	until   atomic.Int64  // expiry of this node's leases, as now counts
+	grace   atomic.Int64  // see graceLeft
 	changed signal.Signal // a lease may have become free, valid, invalid or lost
 	wake    chan struct{} // wakes renewLoop
 	stop    context.CancelFunc
@@ -91,12 +92,21 @@ func (l *Leases) Close() {
 // left returns the time until the leases expire. It is zero or negative if they have expired.
 func (l *Leases) left() time.Duration { return time.Duration(l.until.Load()) - l.now() }
 
+// graceLeft returns how much longer other nodes get to renew after a failure of this node's own renewal. The log was
+// probably unavailable to them too.
+func (l *Leases) graceLeft() time.Duration { return time.Duration(l.grace.Load()) - l.now() }
+
 // Valid reports whether this node has renewed its leases in time. A node renews only while it owns or claims a lease.
 func (l *Leases) Valid() bool { return l.left() > 0 }
 
 // Claim waits until the named lease is available and takes it. Given a valid name, it fails only with the
 // context's error or stream.ErrClosed. If this node already owns the lease, the earlier Lease is lost.
 func (l *Leases) Claim(ctx context.Context, name string) (*Lease, error) {
+	return l.claim(ctx, name, false)
+}
+
+// claim does the work of Claim. A patient claim has no reason to suspect the owner, and so respects Leases.graceLeft.
+func (l *Leases) claim(ctx context.Context, name string, patient bool) (*Lease, error) {
 	if err := event.CheckID(name); err != nil {
 		return nil, fmt.Errorf("claiming the lease %q: %w", name, err)
 	}
@@ -109,7 +119,7 @@ func (l *Leases) Claim(ctx context.Context, name string) (*Lease, error) {
 			return nil, fmt.Errorf("claiming the lease %s: %w", name, err)
 		}
 		changed := l.changed.Wait()
-		lease, again := l.try(ctx, name)
+		lease, again := l.try(ctx, name, patient)
 		if lease != nil {
 			return lease, nil
 		}
@@ -134,7 +144,7 @@ func (l *Leases) claims(name string, n int) {
 }
 
 // try makes one attempt to claim a lease. On failure it returns the longest time to wait before retrying.
-func (l *Leases) try(ctx context.Context, name string) (lease *Lease, again time.Duration) {
+func (l *Leases) try(ctx context.Context, name string, patient bool) (lease *Lease, again time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, l.ttl/2) // a response may be lost when the log changes leader
 	defer cancel()
 	l.mu.Lock()
@@ -147,6 +157,9 @@ func (l *Leases) try(ctx context.Context, name string) (lease *Lease, again time
 	}
 	if !free {
 		if wait := ends - l.now(); wait > 0 {
+			return nil, wait
+		}
+		if wait := l.graceLeft(); patient && wait > 0 {
 			return nil, wait
 		}
 		return nil, l.end(ctx, name, old)

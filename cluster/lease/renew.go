@@ -92,6 +92,7 @@ func (l *Leases) renew(ctx context.Context) (again time.Duration) {
 	case l.left() > 0 && l.alive() == nil:
 		l.log.Debug().Err(err).Dur("left", l.left()).Msg("failed to renew leases; retrying")
 	}
+	l.grace.Store(int64(l.now() + l.ttl))
 	return l.ttl / 16
 }
 
@@ -125,7 +126,7 @@ func (l *Leases) checkOwnSession() {
 	case seen.Number == l.session:
 		l.revision = max(l.revision, seen.revision)
 	case seen.Number > l.session:
-		l.log.Error().Int("leases", len(l.owned)).Msg("another node revoked this node's leases because they were not renewed; claiming them again")
+		l.log.Warn().Int("leases", len(l.owned)).Msg("another node revoked this node's leases because they were not renewed; claiming them again")
 		l.until.Store(0)
 		l.session, l.revision = 0, 0
 		for _, lease := range l.owned {
