@@ -2,6 +2,7 @@ package natsserver
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -38,11 +39,18 @@ func (l *Log) Warnf(format string, v ...any) {
 	l.Logger.Warn().Msg(text)
 }
 
+// brokenConnection matches the errors of a connection whose other end has stopped or stalled. The server reconnects.
+var brokenConnection = regexp.MustCompile(` - [cr]id:.*(broken pipe|connection reset by peer|closed network connection|EOF|i/o timeout|handshake timeout)$`)
+
 // Errorf drops the first failure to connect to a node, which is normal when nodes start or stop together. A
 // lasting failure is logged later (see routeReports).
 func (l *Log) Errorf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, "connect to route (attempt 1)") {
+		return
+	}
+	if brokenConnection.MatchString(text) {
+		l.Logger.Warn().Msg(text)
 		return
 	}
 	l.Logger.Error().Msg(text)

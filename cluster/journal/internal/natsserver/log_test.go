@@ -19,6 +19,8 @@ func TestServerLog(t *testing.T) {
 	l.Warnf("warning %d", 4)
 	l.Errorf("error %d", 5)
 	want := `{"level":"warn","message":"warning 4"}` + "\n" + `{"level":"error","message":"error 5"}` + "\n"
+	l.Errorf("n2 - rid:7 - Error flushing: write: broken pipe")
+	want += `{"level":"warn","message":"n2 - rid:7 - Error flushing: write: broken pipe"}` + "\n"
 	if out.String() != want {
 		t.Errorf("it wrote\n%swant\n%s", out.String(), want)
 	}
