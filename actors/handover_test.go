@@ -2,12 +2,14 @@ package actors_test
 
 import (
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -45,6 +47,7 @@ func slowHandover(t *testing.T, leaseTTL time.Duration) (c *nodes, slow *sink, a
 	next.publish(neighbor, "l", 0, 5)
 	inOrder(t, quick.waitFirsts(t, 5))
 	next.awaitParked("slow", 6)
+	next.health("slow", func(h event.Health) bool { return strings.Contains(h.Reason, "previous owner") })
 	if got := calls.Load(); got != 1 {
 		t.Fatalf("the slow vendor has got %d calls while its first is in flight", got)
 	}

@@ -87,6 +87,9 @@ func (in *integration) stateNow() (event.State, string) {
 	if p := in.lastProbe; p != nil && !p.OK {
 		return event.Degraded, "the last health probe failed: " + p.Reason
 	}
+	if in.standby {
+		return event.Unknown, "not known yet: deliveries wait for a slow call that the shard's previous owner is finishing"
+	}
 	if in.permit.slow && in.inbox.Len() > 0 {
 		return event.Degraded, "deliveries are waiting for the rate limit of the shared account " + cmp.Or(in.entry.Integration.Account, in.id)
 	}

@@ -67,6 +67,7 @@ type integration struct {
 	exclusive  exclusiveWorkers
 	whenReady  []func() // requests that wait until the previous actor's state has been restored
 	whenLooked []func() // see afterLook
+	standby    bool     // see standby.go
 	nextExpiry time.Time
 
 	breaker    delivery.Breaker
