@@ -132,6 +132,7 @@ func (t *turn) changeOften() {
 		t.advance(time.Second)
 		start = start.Add(5 * time.Minute)
 		t.callAs(key, "PATCH "+t.wedding.path(), object{"start": start}).ok()
+		t.wedding.chosen[instant(start)] = true // an undo can return to it
 	}
 	t.tell("%s has moved the ceremony %d times, finally to %s", t.her.name, changes, start.Format(timeOfDay))
 	t.expect(facts{factStart: instant(start)})
