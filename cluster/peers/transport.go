@@ -68,7 +68,7 @@ func (p *Peers) Listen(kind string, receive func(from string, body []byte)) {
 // hurry the messages that are waiting for others.
 const repliesSuffix = ".replies"
 
-// idleWriters is the number of writers at which those of departed nodes are dropped.
+// idleWriters is the number of writers at which departed nodes' writers are dropped.
 const idleWriters = 1024
 
 func (p *Peers) writerTo(destination string) *writer {

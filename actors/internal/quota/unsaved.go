@@ -32,7 +32,7 @@ type unsavedCharges struct {
 	byTenant map[string]*chargeBatch
 }
 
-// today returns the batches, and drops those of another day. The caller must hold mu.
+// today returns the current day's batches, and drops any others. The caller must hold mu.
 func (u *unsavedCharges) today(now time.Time) map[string]*chargeBatch {
 	if u.day.advance(now, 24*time.Hour) || u.byTenant == nil {
 		u.byTenant = map[string]*chargeBatch{}

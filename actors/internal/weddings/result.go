@@ -36,7 +36,7 @@ type Result struct {
 	Published   []Published           `json:"published,omitempty"`
 
 	SaveID uint64    `json:"saveId,omitempty"` // with Deferred, a SaveNotice with this ID follows
-	save   *nextSave // with Deferred, unless only a Checkpoint can tell
+	save   *nextSave // the write that stores a deferred report; if nil, the sender needs a Checkpoint
 }
 
 // Err returns why a command had no effect, or nil.

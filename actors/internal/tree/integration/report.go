@@ -13,7 +13,7 @@ import (
 // A lane does not wait while a success is reported to its wedding. Only the next delivery about that wedding to the same
 // recipient does, in the task's thread. The task keeps its durable source until the wedding has stored the success.
 
-// How long a request to a wedding on another node waits for those of the change's other deliveries.
+// How long a request to a wedding on another node waits for other requests to share its batch.
 const (
 	writeWait  = 3 * time.Millisecond // for the text of a message, which delays its call
 	reportWait = 50 * time.Millisecond

@@ -57,7 +57,7 @@ func (all stragglers) release() {
 	}
 }
 
-// leaseSet is the tree.Lease of a shard's actors: first the shard's lease, and then those of its stragglers. A node's
+// leaseSet is the tree.Lease of a shard's actors: first the shard's lease, and then its stragglers' leases. A node's
 // leases expire together, so any that has not been released speaks for the others.
 type leaseSet struct {
 	all atomic.Pointer[[]*journal.Lease]

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
-// partsWait is the longest that one node's part of a change waits for those of the other nodes.
+// partsWait is the longest that one node's part of a change waits for the other nodes' parts.
 const partsWait = 30 * time.Millisecond
 
 // parts holds the requests with a weddings.Part until their change is complete.
