@@ -26,8 +26,8 @@ func (s *System) BreakShard(number int) {
 // held waits until this node owns the shard.
 func (s *System) held(number int) *actor.PID {
 	for {
-		if pid := s.directory.Entry(number).Commands.Load(); pid != nil {
-			return pid
+		if shard := s.directory.Entry(number).Commands.Load(); shard != nil {
+			return shard.PID
 		}
 		runtime.Gosched()
 	}

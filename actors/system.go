@@ -72,8 +72,8 @@ func (s *System) Start() {
 	s.host = s.spawnTree()
 	moved := s.cfg.Placement.Subscribe(func() { s.runtime.Send(s.host, host.Reconcile{}) })
 	edited := s.cfg.Registry.Subscribe(func(id string) {
-		if pid := s.directory.Local(id); pid != nil {
-			s.runtime.Send(pid, shard.ConfigChanged{Integration: id})
+		if to := s.directory.Local(id); to != nil {
+			s.runtime.Send(to.PID, shard.ConfigChanged{Integration: id})
 		}
 	})
 	stopCheck := s.cfg.Clock.AddCheck(s.checkSettled)

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"context"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -31,10 +32,17 @@ type Directory struct {
 
 // Entry is the state of one shard on this node. Only that shard writes it. It is zero unless this node owns the shard.
 type Entry struct {
-	Commands atomic.Pointer[actor.PID]     // the shard's actor, until the handover begins
+	Commands atomic.Pointer[Address]       // the shard's actor, until the handover begins
 	Mail     atomic.Pointer[actor.PID]     // the shard's actor, until the handover ends
 	Queue    atomic.Pointer[journal.Shard] // the shard's work, until the handover ends
 	Offered  atomic.Int64                  // the number of deliveries in its Outbox
+}
+
+// Address is where a shard takes commands.
+type Address struct {
+	PID *actor.PID
+	// Running is done when the shard's actors have stopped. Commands that were still queued get no reply.
+	Running context.Context
 }
 
 // NewDirectory returns the Directory of a node that owns no shards yet.
@@ -51,8 +59,8 @@ func (d *Directory) Assigned(shard int) bool { return d.placement.Owner(shard) =
 // Owns reports whether this node owns a shard and is not handing it over.
 func (d *Directory) Owns(shard int) bool { return d.entries[shard].Commands.Load() != nil }
 
-// Local returns the actor of the shard that an ID belongs to, or nil unless this node owns that shard.
-func (d *Directory) Local(id string) *actor.PID { return d.entries[d.ShardOf(id)].Commands.Load() }
+// Local returns the address of the shard that an ID belongs to, or nil unless this node owns that shard.
+func (d *Directory) Local(id string) *Address { return d.entries[d.ShardOf(id)].Commands.Load() }
 
 // Owner returns the node that should own the shard that an ID belongs to, or "" if no node can.
 func (d *Directory) Owner(id string) string { return d.placement.Owner(d.ShardOf(id)) }

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"time"
@@ -94,6 +95,13 @@ func (r *Runtime) Send(to *actor.PID, message any) { r.system.Root.Send(to, mess
 // Ask sends a message to an actor and waits for the reply. An actor must not call it.
 func (r *Runtime) Ask(to *actor.PID, message any, timeout time.Duration) (reply any, err error) {
 	return r.system.Root.RequestFuture(to, message, timeout).Result()
+}
+
+// AskShard sends a command to a shard and waits for the reply. It fails with actor.ErrDeadLetter if the shard stops first.
+func (r *Runtime) AskShard(to *Address, message any, timeout time.Duration) (reply any, err error) {
+	future := r.system.Root.RequestFuture(to.PID, message, timeout)
+	defer context.AfterFunc(to.Running, func() { r.Send(future.PID(), &actor.DeadLetterResponse{}) })()
+	return future.Result()
 }
 
 // Stop stops an actor and its children, and waits for them. An actor must not call it.

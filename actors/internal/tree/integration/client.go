@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/remote"
 	"github.com/wedsync/wedsync/actors/internal/status"
@@ -76,8 +78,8 @@ func (c *Client) Handler() peers.Handler {
 }
 
 // ask sends a command to an integration's actor on any node, and starts the actor if necessary. It waits for the
-// reply until ctx is done or askTimeout has passed, because a message to a stopping actor is lost. It retries while
-// the shard is moving to another node, so commands must be idempotent.
+// reply until ctx is done or askTimeout has passed. It retries while the shard is moving to another node, so commands
+// must be idempotent.
 func ask[T any](ctx context.Context, c *Client, id string, m Command) (answer T, err error) {
 	if _, ok := c.Registry.Lookup(id); !ok {
 		return answer, fmt.Errorf("%w: %q", routing.ErrUnknown, id)
@@ -103,15 +105,18 @@ func askOnce[T any](ctx context.Context, c *Client, id string, m Command) (T, er
 
 // askHere is like ask, but returns ErrNotOwned unless this node owns the integration's shard.
 func askHere[T any](ctx context.Context, c *Client, id string, m Command) (answer T, err error) {
-	pid := c.Directory.Local(id)
-	if pid == nil {
+	shard := c.Directory.Local(id)
+	if shard == nil {
 		return answer, ErrNotOwned
 	}
 	limit := askTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline))
 	}
-	reply, err := c.Runtime.Ask(pid, Envelope{ID: id, Message: m}, limit)
+	reply, err := c.Runtime.AskShard(shard, Envelope{ID: id, Message: m}, limit)
+	if _, refused := reply.(Refused); refused || errors.Is(err, actor.ErrDeadLetter) {
+		return answer, ErrNotOwned
+	}
 	if err != nil {
 		return answer, fmt.Errorf("actors: integration %s did not respond: %w", id, err)
 	}

@@ -44,3 +44,6 @@ type (
 	// Reload makes the actor read its configuration again.
 	Reload struct{}
 )
+
+// Refused is a shard's reply to an Envelope for an actor that has stopped for a handover.
+type Refused struct{}

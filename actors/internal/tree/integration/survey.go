@@ -19,9 +19,9 @@ func (c *Client) Survey(ctx context.Context, ids []string) map[string]event.Heal
 	}
 	collector := &Collector{missing: 1, found: map[string]event.Health{}, full: make(chan struct{})}
 	for i := range c.Directory.Shards() {
-		if pid := c.Directory.Entry(i).Commands.Load(); pid != nil && (ids == nil || byShard[i] != nil) {
+		if shard := c.Directory.Entry(i).Commands.Load(); shard != nil && (ids == nil || byShard[i] != nil) {
 			collector.Expect("")
-			c.Runtime.Send(pid, Survey{To: collector, IDs: byShard[i]})
+			c.Runtime.Send(shard.PID, Survey{To: collector, IDs: byShard[i]})
 		}
 	}
 	collector.Done()

@@ -28,6 +28,7 @@ type Handle struct {
 	readers sync.WaitGroup
 	watcher sync.WaitGroup
 	pid     *actor.PID
+	stopped context.CancelFunc // ends tree.Address.Running
 	onOver  func()
 }
 
@@ -66,7 +67,9 @@ func (h *Handle) Start(host actor.Context, onOver func()) {
 	h.entry.Queue.Store(h.queue)
 	context.AfterFunc(h.own.UntilDrain(), h.cfg.Runtime.Clock.AddCheck(h.checkSettled))
 	h.startJobs()
-	h.entry.Commands.Store(h.pid)
+	address := &tree.Address{PID: h.pid}
+	address.Running, h.stopped = context.WithCancel(context.Background())
+	h.entry.Commands.Store(address)
 	host.Send(h.pid, integration.Reload{}) // an actor that has already started may have missed a change
 }
 

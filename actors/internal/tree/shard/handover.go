@@ -39,6 +39,7 @@ func (h *Handle) HandOver(ctx context.Context, release func()) {
 		h.own.Workers.Cancel()
 	}
 	h.own.Workers.Finish(ctx)
+	h.stopped()
 	h.watcher.Wait()
 }
 

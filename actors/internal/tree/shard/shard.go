@@ -95,9 +95,11 @@ func (s *shard) Receive(c actor.Context) {
 func (s *shard) manage(message any) {
 	switch m := message.(type) {
 	case integration.Envelope:
-		if s.drained == nil || s.integrations[m.ID] != nil {
-			s.ctx.RequestWithCustomSender(s.integrationActor(m.ID).pid, m.Message, s.ctx.Sender())
+		if s.drained != nil && s.integrations[m.ID] == nil {
+			s.ctx.Respond(integration.Refused{})
+			return
 		}
+		s.ctx.RequestWithCustomSender(s.integrationActor(m.ID).pid, m.Message, s.ctx.Sender())
 	case wedding.Request:
 		if s.drained != nil {
 			m.Reply <- wedding.Reply{Err: weddings.ErrNoActor}

@@ -107,3 +107,22 @@ func (s *Shard) Receive(c actor.Context) {
 func (s *Shard) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, pid *actor.PID, rs *actor.RestartStatistics, reason, _ any) {
 	s.runtime.Restart(&s.Child, tree.Failure{Supervisor: supervisor, PID: pid, History: rs, Reason: reason})
 }
+
+// Addressed returns the Runtime, and a Directory in which the actor gets the commands for every ID. stop stops the
+// actor as the loss of its shard would.
+func (s *Shard) Addressed() (_ *tree.Runtime, _ *tree.Directory, stop func()) {
+	running, stopped := context.WithCancel(context.Background())
+	directory := tree.NewDirectory("here", oneShard{}, oneShard{})
+	directory.Entry(0).Commands.Store(&tree.Address{PID: s.pid, Running: running})
+	return s.runtime, directory, func() {
+		s.runtime.Stop(s.pid)
+		stopped()
+		synctest.Wait()
+	}
+}
+
+type oneShard struct{}
+
+func (oneShard) Shards() int        { return 1 }
+func (oneShard) ShardOf(string) int { return 0 }
+func (oneShard) Owner(int) string   { return "here" }

@@ -49,18 +49,23 @@ func (c *Client) Ask(ctx context.Context, id string, request weddings.Request) (
 }
 
 func (c *Client) askHere(ctx context.Context, id string, request weddings.Request) (weddings.Result, error) {
-	pid := c.Directory.Local(id)
-	if pid == nil {
+	shard := c.Directory.Local(id)
+	if shard == nil {
 		return weddings.Result{}, weddings.ErrNoActor
 	}
 	timeout := time.NewTimer(localTimeout)
 	defer timeout.Stop()
 	reply, cancelled := make(chan Reply, 1), make(chan struct{})
-	c.Runtime.Send(pid, Request{Request: request, ID: id, Cancelled: cancelled, Reply: reply})
+	c.Runtime.Send(shard.PID, Request{Request: request, ID: id, Cancelled: cancelled, Reply: reply})
 	select {
 	case r := <-reply:
 		return r.Result, r.Err
-	case <-timeout.C: // a message to a stopping actor is lost
+	case <-shard.Running.Done():
+		if len(reply) > 0 {
+			r := <-reply
+			return r.Result, r.Err
+		}
+	case <-timeout.C: // a panic loses the actor's queue
 	case <-ctx.Done():
 	}
 	close(cancelled)

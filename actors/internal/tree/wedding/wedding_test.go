@@ -116,3 +116,24 @@ func TestUnsavedChangesKeepTheActorUntilAHandover(t *testing.T) {
 		})
 	}
 }
+
+func TestQueuedCommandFailsAsSoonAsItsShardStops(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		shard, k := start(t)
+		runtime, directory, stop := shard.Addressed()
+		client := wedding.Client{Runtime: runtime, Directory: directory}
+		ask(t.Context(), shard)
+		defer func() { <-k.writes }()
+		var err error
+		go func() { _, err = client.Ask(t.Context(), "w1", weddings.Request{Command: &weddings.Review{}}) }()
+		synctest.Wait()
+		if err != nil {
+			t.Fatalf("the command failed while the shard was running: %v", err)
+		}
+		stop()
+		if !errors.Is(err, weddings.ErrNoActor) {
+			t.Errorf("the error is %v, want ErrNoActor", err)
+		}
+	})
+}
