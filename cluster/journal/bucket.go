@@ -44,10 +44,10 @@ func (b *Bucket) call(ctx context.Context, do func(context.Context) error) error
 			return b.j.retrier.Write(ctx, do)
 		case !b.j.jet.Replicated():
 			return do(ctx)
-		case b.kv.Bucket() == bucketShards: // leases are urgent, and their writer repeats them
-			return b.j.retrier.Try(ctx, apiTimeout, do)
+		case b.kv.Bucket() == bucketShards, b.kv.Bucket() == bucketRouted: // shards wait for these writes, and repeat them
+			return b.j.untilMoved(ctx, streamOf(b.kv.Bucket()), 0, do)
 		}
-		return b.j.untilMoved(ctx, streamOf(b.kv.Bucket()), do)
+		return b.j.untilMoved(ctx, streamOf(b.kv.Bucket()), stream.TryTimeout, do)
 	})
 }
 

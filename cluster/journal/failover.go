@@ -12,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // A server that is frozen, cut off or no longer the leader never responds. The journal therefore repeats its requests
@@ -66,9 +65,9 @@ func (j *Journal) rerouted() {
 	j.jet.Elected.Notify()
 }
 
-// untilMoved makes one attempt at a request that its caller does not repeat. After a change of the stream's leader or of
-// the connection, the request has stream.TryTimeout left, because it may still succeed.
-func (j *Journal) untilMoved(ctx context.Context, name string, do func(context.Context) error) error {
+// untilMoved makes one attempt at a request. After a change of the stream's leader or of the connection, the request has
+// the grace period left, because it may still succeed. The elections of other streams do not affect it.
+func (j *Journal) untilMoved(ctx context.Context, name string, grace time.Duration, do func(context.Context) error) error {
 	moves := cmp.Or(j.jet.Moves[name], new(atomic.Uint64))
 	changes := func() uint64 { return moves.Load() + j.reconnects.Load() }
 	before := changes()
@@ -76,7 +75,7 @@ func (j *Journal) untilMoved(ctx context.Context, name string, do func(context.C
 	defer cancel(nil)
 	go func() {
 		for signal.Sleep(ctx.Done(), movePoll) {
-			if changes() != before && signal.Sleep(ctx.Done(), stream.TryTimeout) {
+			if changes() != before && signal.Sleep(ctx.Done(), grace) {
 				cancel(errMoved)
 			}
 		}
