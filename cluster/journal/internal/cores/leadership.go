@@ -124,8 +124,8 @@ const (
 	leadWait  = 5 * time.Second
 	leadPause = 100 * time.Millisecond
 	// The event log's leader checks for streams with other leaders leadQuiet after each election, and every
-	// leadEvery. Each check may take up to leadTimeout.
-	leadQuiet   = time.Second
+	// leadEvery. By then, the takeovers after a failure are over. Each check may take up to leadTimeout.
+	leadQuiet   = 5 * time.Second
 	leadEvery   = 30 * time.Second
 	leadTimeout = 10 * time.Second
 )
