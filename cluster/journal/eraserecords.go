@@ -114,7 +114,7 @@ func (j *Journal) recordOthers(ctx context.Context, seq uint64, but []int) error
 			others = append(others, entry.Record)
 		}
 	}
-	if len(others) > 1 && j.upgraded() {
+	if len(others) > 1 && j.Upgraded() {
 		id, one := inOne(others)
 		return j.record(ctx, id, one, datadir.EraseData)
 	}

@@ -35,9 +35,9 @@ const (
 	absentFor = 10 * time.Minute
 )
 
-// upgraded reports whether the log is in format 2, so that this node may write that format. Once true, it stays true. It
+// Upgraded reports whether the log is in format 2, so that this node may write that format. Once true, it stays true. It
 // does not block. Readers must accept both formats regardless, because another node may learn of the switch first.
-func (j *Journal) upgraded() bool { return j.isUpgraded.Load() }
+func (j *Journal) Upgraded() bool { return j.isUpgraded.Load() }
 
 // newFormat returns the format of a log that this node creates.
 func (j *Journal) newFormat() int {
@@ -77,7 +77,7 @@ func (j *Journal) adoptFormat() error {
 // storedFormat returns the highest format that any node may have written so far.
 func (j *Journal) storedFormat(ctx context.Context) (int, error) {
 	switch {
-	case j.upgraded():
+	case j.Upgraded():
 		return format, nil
 	case j.Alone():
 		return j.marker.dataFormat(), nil
@@ -97,7 +97,7 @@ type formatSwitch struct {
 // switchFormat returns when the log is in format 2, or ctx is done.
 func (j *Journal) switchFormat(ctx context.Context) {
 	s := formatSwitch{j: j}
-	for logged := false; !j.upgraded() && signal.Sleep(ctx.Done(), formatPoll); {
+	for logged := false; !j.Upgraded() && signal.Sleep(ctx.Done(), formatPoll); {
 		err := stream.Bounded(ctx, useTimeout, s.check)
 		if err == nil {
 			continue
@@ -108,7 +108,7 @@ func (j *Journal) switchFormat(ctx context.Context) {
 			j.log.Warn().Err(err).Msg("failed to switch the log to format 2; retrying")
 		}
 	}
-	if j.upgraded() {
+	if j.Upgraded() {
 		j.log.Info().Msg("the log has switched to format 2; earlier releases can no longer open it")
 	}
 }

@@ -2,9 +2,6 @@ package journal
 
 import "context"
 
-// WritesFormat2 reports whether this node has adopted format 2.
-func (j *Journal) WritesFormat2() bool { return j.upgraded() }
-
 // AwaitedNodes returns the nodes that delay the switch to format 2.
 func (j *Journal) AwaitedNodes(ctx context.Context) ([]string, error) {
 	m, _, err := j.sharedMarker(ctx)

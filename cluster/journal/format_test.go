@@ -54,7 +54,7 @@ func TestSingleNodeSwitchesFormatOfExternalLog(t *testing.T) {
 	node, _ := relayed(t, n, "new", func(c *journal.Config) {
 		c.Members = func() (_, _, _ []string) { return nil, nil, nil }
 	})
-	if !node.WritesFormat2() {
+	if !node.Upgraded() {
 		t.Error("the node has not switched")
 	}
 	wantBackupFormat(t, backUp(t, tool, true), 2)
@@ -79,7 +79,7 @@ func TestSharedLogSwitchesFormatAfterTheLastOldNode(t *testing.T) {
 	})
 	wantAwaited := func(when string) {
 		t.Helper()
-		if got, err := j.AwaitedNodes(t.Context()); err != nil || !slices.Equal(got, []string{"elm"}) || j.WritesFormat2() {
+		if got, err := j.AwaitedNodes(t.Context()); err != nil || !slices.Equal(got, []string{"elm"}) || j.Upgraded() {
 			t.Fatalf("%s, the switch waits for %q, %v", when, got, err)
 		}
 	}
@@ -102,7 +102,7 @@ func TestSharedLogSwitchesFormatAfterTheLastOldNode(t *testing.T) {
 	wantAwaited("while the old node is frozen")
 
 	gossip.Store(&members{left: []string{"elm"}})
-	testkit.EventuallyEqual(t, "the switch", true, j.WritesFormat2)
+	testkit.EventuallyEqual(t, "the switch", true, j.Upgraded)
 	for i, ev := range evs[1:] {
 		ev.Ack()
 		awaitRouteLag(t, j, shard, uint64(1-i))

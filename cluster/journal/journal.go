@@ -86,7 +86,7 @@ type Journal struct {
 	batchSlots   *semaphore.Weighted // limits the calls of AppendAll that write to a shared log
 
 	listEvery      time.Duration
-	isUpgraded     atomic.Bool // see upgraded
+	isUpgraded     atomic.Bool // see Upgraded
 	reconnects     atomic.Uint64
 	undecodable    atomic.Uint64
 	recorded       signal.Signal // this node has stored a record
@@ -162,7 +162,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		return nil, err
 	}
 	j.marks = newMarkSaver(j)
-	if !j.upgraded() && j.cfg.Members != nil {
+	if !j.Upgraded() && j.cfg.Members != nil {
 		j.background.Go(func() { j.cfg.Jobs.Loop(j.life, "log-format", j.switchFormat) })
 	}
 	if j.mode == modeCluster && j.server != nil {
@@ -208,7 +208,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	c.Query, c.Sub, c.Reader, c.Retrier, c.Sync = j.query, j.sub, j.reader, j.retrier, j.syncEvents
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
 	c.Closed, c.AckTimeout, c.Fail, c.Undecodable = j.closed, j.cfg.ackTimeout, j.fail, j.logUndecodable
-	j.weddings.j, j.weddings.weddingRecords = j, weddingstore.New(weddingstore.Config{Log: weddingLog{j}, Client: c, Pub: j.pub, Node: j.id, Logger: j.log, Upgraded: j.upgraded})
+	j.weddings.j, j.weddings.weddingRecords = j, weddingstore.New(weddingstore.Config{Log: weddingLog{j}, Client: c, Pub: j.pub, Node: j.id, Logger: j.log, Upgraded: j.Upgraded})
 	j.held = &held.Store{Queue: heldQueue{j}, Client: c, Stream: streamWork, Pub: j.pub, ShardOf: j.ShardOf, Decode: decodeDelivery}
 	if j.Alone() {
 		return size, j.repair(ctx)

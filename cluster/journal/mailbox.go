@@ -65,6 +65,3 @@ func (j *Journal) HasOldOwner(ctx context.Context, shard int) (bool, error) {
 	m, revision, err := j.readMark(ctx, shard)
 	return err == nil && revision > 0 && !m.Offers, j.fail("reading the routing progress of shard "+strconv.Itoa(shard), err)
 }
-
-// Upgraded reports whether no node of 7d8ab4b2 or earlier can use the log any more.
-func (j *Journal) Upgraded() bool { return j.upgraded() }

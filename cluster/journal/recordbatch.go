@@ -30,7 +30,7 @@ const manyPrefix = "many:"
 // are durable. On error it returns the records that may not have been stored. Retry only those, because the
 // deduplication window of the others may pass in the meantime.
 func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (left []*event.Record, err error) {
-	if len(rs) > 1 && j.upgraded() {
+	if len(rs) > 1 && j.Upgraded() {
 		id, one := inOne(rs)
 		err := j.record(ctx, id, one, datadir.FinishWork)
 		if err == nil {

@@ -186,7 +186,7 @@ func (r *routeProgress) leaveBundle() {
 func (r *routeProgress) mark() shardMark {
 	m := shardMark{Mark: r.tracker.Mark()}
 	m.V, m.Epoch, m.Offers = firstFormat, r.s.lease.Epoch, true
-	if r.s.j.upgraded() {
+	if r.s.j.Upgraded() {
 		m.V = format
 	}
 	return m

@@ -117,14 +117,23 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Draft
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
 	target := Located{s: c.s, id: id}
-	if w := d.record; version > 0 && w != nil && w.Version == version && w.Private == nil && w.Named(id) {
-		target.at.found = w // the caller has just read it
+	if d.basedOn(id, version) {
+		target.at.found = d.record // the caller has just read it
 	}
 	result, err := target.run(ctx, &Patch{Version: version, Events: d.Events, Channels: d.Channels, Sends: d.sends})
 	if result.Closed && !waits.Pause(ctx, deletionPoll) { // the caller tries again
 		return Patched{}, ctx.Err()
 	}
 	return Patched{result.View, result.Published, result.Unsaved}, cmp.Or(err, result.Err())
+}
+
+// basedOn reports whether the draft was made from this version of the stored wedding that an ID leads to.
+func (d Draft) basedOn(id string, version uint64) bool {
+	w := d.record
+	if w == nil || version == 0 {
+		return false
+	}
+	return w.Version == version && w.Private == nil && w.Named(id)
 }
 
 // Patch is like Publish, for any events; see [wedding.Wedding.Announce].

@@ -43,7 +43,8 @@ func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 		m.takeSteps(k)
 	}
 	allStored := !k.dirty && k.w.Notified == notified && len(k.w.Secrets) > 0
-	if m.Patient && allStored && len(k.w.Notices) > 0 && !k.hasMessages() {
+	onlyRecords := len(k.w.Notices) > 0 && !k.hasMessages()
+	if m.Patient && allStored && onlyRecords {
 		k.dirty = true // the Wake that follows the recording stores both
 	} else {
 		k.mustSave = true
