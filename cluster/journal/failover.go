@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,9 +25,20 @@ const streamElected = "$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED."
 // followLeaders subscribes to the announcements of new leaders and changed routes.
 func (j *Journal) followLeaders() error {
 	_, err := j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) { j.moved(m.Subject[len(streamElected):]) })
-	if err == nil && j.mode == modeCluster {
-		_, err = j.sub.Subscribe(cores.TopologySubject, func(*nats.Msg) { j.rerouted() })
+	if err != nil || j.mode != modeCluster {
+		return err
 	}
+	return errors.Join(j.followServer(cores.RoutesSubject, j.retrier.RepeatReads), j.followServer(cores.LeadersSubject, j.rerouted))
+}
+
+// followServer calls changed for each announcement of a core node to which this node is connected.
+func (j *Journal) followServer(subject string, changed func()) error {
+	_, err := j.sub.Subscribe(subject, func(m *nats.Msg) {
+		sent := func(nc *nats.Conn) bool { return nc.ConnectedServerName() == string(m.Data) }
+		if slices.ContainsFunc([]*nats.Conn{j.pub, j.sub, j.query, j.read}, sent) {
+			changed()
+		}
+	})
 	return err
 }
 
@@ -56,7 +68,7 @@ func (j *Journal) moved(name string) {
 	j.jet.Elected.Notify()
 }
 
-// rerouted handles a change of the routes between core nodes. Writes go on, because only their leader's loss affects them.
+// rerouted handles a change of the way to any leader, whose election this node may have missed.
 func (j *Journal) rerouted() {
 	j.retrier.RepeatReads()
 	for _, n := range j.jet.Moves {

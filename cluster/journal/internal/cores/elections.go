@@ -24,9 +24,14 @@ const (
 // standingsSubject, followed by a peer ID, is the subject on which that core node reports its standings as JSON.
 const standingsSubject = "cores.standings."
 
-// TopologySubject is the subject on which a core node announces that it has lost or gained a route, or that its
-// elections are over. Requests and consumers from before that moment may get no response.
-const TopologySubject = "cores.topology"
+// A core node announces changes to its own clients on these subjects. The message is the node's name.
+const (
+	// RoutesSubject means that it has lost or gained a route. Earlier reads of a replica may get no response.
+	RoutesSubject = "cores.routes"
+	// LeadersSubject means that it reaches other leaders than before, or has reconnected to them. Earlier consumers may
+	// get no more messages.
+	LeadersSubject = "cores.leaders"
+)
 
 // elections starts the elections that this node should win. One goroutine uses it.
 type elections struct {
@@ -34,6 +39,8 @@ type elections struct {
 	self      string             // this node's peer ID
 	peers     []string           // the IDs of the nodes to which it has routes
 	vacancies map[string]vacancy // the groups without a leader, by name
+	leaders   map[string]string  // the last standing.Leader of each group
+	moved     bool               // a group has a new leader, which has not been announced
 }
 
 // vacancy is the standing of a member without a leader.
@@ -60,10 +67,13 @@ func (a *Admin) watchElections(ctx context.Context) {
 // findVacancies returns the groups that have been without a leader for long enough. A handover of leadership is shorter.
 func (e *elections) findVacancies(groups map[string]server.RaftNode) (due []server.RaftNode) {
 	now, peers := time.Now(), e.routedPeers()
-	vacancies := map[string]vacancy{}
+	vacancies, leaders := map[string]vacancy{}, map[string]string{}
 	for name, member := range groups {
 		s := standingOf(member, peers)
+		leaders[name] = s.Leader
 		if s.Leader != "" {
+			last, known := e.leaders[name]
+			e.moved = e.moved || known && last != s.Leader
 			continue
 		}
 		v, known := e.vacancies[name]
@@ -79,12 +89,25 @@ func (e *elections) findVacancies(groups map[string]server.RaftNode) (due []serv
 			due = append(due, member)
 		}
 	}
-	filled := len(e.vacancies) > 0 && len(vacancies) == 0
-	if filled || !slices.Equal(peers, e.peers) {
-		_ = e.Client.Query.Publish(TopologySubject, nil) // fails only when the log is closed
-	}
-	e.peers, e.vacancies = peers, vacancies
+	rerouted := !slices.Equal(peers, e.peers)
+	e.peers, e.vacancies, e.leaders = peers, vacancies, leaders
+	e.announce(rerouted)
 	return due
+}
+
+// announce notifies this node's clients of changes. It waits for the last of a series of elections, because the clients
+// then replace all their consumers.
+func (e *elections) announce(rerouted bool) {
+	publish := func(subject string) {
+		_ = e.Client.Query.Publish(subject, []byte(e.Node)) // fails only when the log is closed
+	}
+	switch {
+	case e.moved && (rerouted || len(e.vacancies) == 0):
+		e.moved = false
+		publish(LeadersSubject)
+	case rerouted:
+		publish(RoutesSubject)
+	}
 }
 
 // fill asks the other nodes about some groups, and starts the elections for which this node is the nominee.
