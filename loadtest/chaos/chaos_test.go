@@ -24,7 +24,7 @@ func TestWrongArguments(t *testing.T) {
 		{[]string{"-topology", "ring"}, `unknown topology "ring"; use one of cores, `},
 		{[]string{"-topology", "workers", "-before", "old"}, "-before needs a topology without workers"},
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
-		{[]string{"-pace", "0"}, "-pace is 0s; use a positive interval"},
+		{[]string{"-pace", "-1s"}, "-pace is -1s; use a positive interval"},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},
 	} {
 		if err := must.Catch(func() { run(t.Context(), c.args, t.Output(), t.Output()) }); err == nil || !strings.Contains(err.Error(), c.says) {

@@ -39,15 +39,16 @@ func run(ctx context.Context, args []string, out, progress io.Writer) {
 	only := flags.String("faults", "", "comma-separated faults to inject; default: all. See docs/chaos.md")
 	flags.IntVar(&c.rounds, "rounds", 1, "how many times to inject each fault")
 	flags.DurationVar(&c.soak, "soak", 0, "inject a random fault every 20 s for this long, instead of running rounds")
-	flags.DurationVar(&c.pace, "pace", 500*time.Millisecond, "the interval between two events of a channel; raise it if the load alone fills the CPU")
+	flags.DurationVar(&c.pace, "pace", 0, "the interval between two events of a channel; raise it if the load alone fills the CPU. Default: 500ms, or 1s with more than three nodes")
 	flags.BoolVar(&c.lenient, "lenient", false, "for slow machines: only report waits above 5 s, and allow publishes and duplicate deliveries that take longer than a node waits for its log")
 	keepAll := flags.Bool("keep", false, "keep node logs and histories even if all rounds pass")
 	asJSON := flags.Bool("json", false, "print JSON")
 	must.Do(flags.Parse(args))
-	if c.pace <= 0 {
+	if c.pace < 0 {
 		must.Failf("-pace is %v; use a positive interval, such as 500ms", c.pace)
 	}
 	c.topology = topologyNamed(*shape)
+	c.pace = cmp.Or(c.pace, c.defaultPace())
 	if c.before != "" && c.workers > 0 {
 		must.Failf("-before needs a topology without workers, because earlier releases do not know that role")
 	}

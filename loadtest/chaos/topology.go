@@ -3,6 +3,7 @@ package main
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
@@ -78,4 +79,12 @@ func indexes(from, to int) (all []int) {
 		all = append(all, i)
 	}
 	return all
+}
+
+// defaultPace leaves two cores enough time to catch up after a fault. Each further node takes a share of them.
+func (t topology) defaultPace() time.Duration {
+	if t.size() > 3 {
+		return time.Second
+	}
+	return 500 * time.Millisecond
 }
