@@ -143,6 +143,9 @@ func (s *formatSwitch) check(ctx context.Context) error {
 	if time.Since(s.since) < stepAfter {
 		return nil
 	}
+	if err := j.allowOverlays(ctx); err != nil {
+		return err
+	}
 	m.Switching = m.Format == firstFormat
 	m.Format = format
 	_, err = j.buckets[bucketMarker].Update(ctx, markerKey, m.data(), revision)

@@ -101,8 +101,12 @@ func TestSharedLogSwitchesFormatAfterTheLastOldNode(t *testing.T) {
 	testkit.EventuallyEqual(t, "several seconds of renewals", true, func() bool { return stream(t, j, "KV_shards").LastSeq > renewals+6 })
 	wantAwaited("while the old node is frozen")
 
+	must(t, j.ForbidOverlays(t.Context()))
 	gossip.Store(&members{left: []string{"elm"}})
 	testkit.EventuallyEqual(t, "the switch", true, j.Upgraded)
+	facts := incompressible(1, 30_000)
+	saveWithOverlay(t, j, "w", facts, "delivered")
+	expectWeddings(t, old, map[string]string{"w": "delivered" + facts})
 	for i, ev := range evs[1:] {
 		ev.Ack()
 		awaitRouteLag(t, j, shard, uint64(1-i))

@@ -48,7 +48,7 @@ func streamOfSubject(subject string) string {
 		return streamWork
 	case "dead":
 		return streamDead
-	case "wed":
+	case "wed", "wedover":
 		return streamWeddings
 	case "wedix":
 		return streamIndex

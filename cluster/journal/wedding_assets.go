@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -17,6 +18,7 @@ const (
 	streamWeddings = weddingstore.Records
 	streamIndex    = weddingstore.Index
 
+	overlaySubjects = weddingstore.OverlayPrefix + "*"
 	// indexShare is the size of the records' stream divided by the size of the index stream.
 	indexShare = 16
 )
@@ -29,7 +31,7 @@ func weddingStreams() []string { return []string{streamIndex, streamWeddings} }
 func weddingConfigs(base jetstream.StreamConfig, s sizes) (records, index jetstream.StreamConfig) {
 	base.MaxMsgsPerSubject = 1 // the messages have no ids, so the deduplication window stays empty
 	records, index = base, base
-	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingstore.RecordPrefix + "*"}, s[streamWeddings]
+	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingstore.RecordPrefix + "*", overlaySubjects}, s[streamWeddings]
 	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{weddingstore.IndexPrefix + "*"}, s[streamIndex]
 	index.AllowMsgTTL = true // for removal markers
 	return records, index
@@ -41,6 +43,21 @@ func weddingConfigs(base jetstream.StreamConfig, s sizes) (records, index jetstr
 func (j *Journal) addStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
 	c.Replicas = j.streams[streamEvents].CachedInfo().Config.Replicas
 	return j.js.CreateStream(ctx, c)
+}
+
+// allowOverlays adds their subjects to the records' stream, if an earlier release has defined that stream.
+func (j *Journal) allowOverlays(ctx context.Context) error {
+	s, err := j.js.Stream(ctx, streamWeddings)
+	if err != nil {
+		return err
+	}
+	c := s.CachedInfo().Config
+	if slices.Contains(c.Subjects, overlaySubjects) {
+		return nil
+	}
+	c.Subjects = append(c.Subjects, overlaySubjects)
+	_, err = j.js.UpdateStream(ctx, c)
+	return err
 }
 
 // useWeddingStreams opens those streams of the WeddingStore that exist.

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 )
 
@@ -36,4 +37,18 @@ func (j *Journal) NewestRecord(ctx context.Context, id string) (uint64, error) {
 func weddingKey(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return base64.RawURLEncoding.EncodeToString(sum[:16])
+}
+
+// NewestOverlay returns the body of the last overlay of any wedding, or nil.
+func (j *Journal) NewestOverlay(ctx context.Context) ([]byte, error) {
+	m, err := j.jet.Find(ctx, streamWeddings, jsclient.Last(overlaySubjects))
+	return m.Data, err
+}
+
+// ForbidOverlays gives the records' stream the subjects of an earlier release.
+func (j *Journal) ForbidOverlays(ctx context.Context) error {
+	c := j.streams[streamWeddings].CachedInfo().Config
+	c.Subjects = c.Subjects[:1]
+	_, err := j.js.UpdateStream(ctx, c)
+	return err
 }

@@ -97,7 +97,7 @@ func (b *bench) countTraffic(log *server.Server, change func(wedding int)) traff
 	for _, subject := range []string{"request.>", "shard.>", "post.*"} {
 		betweenNodes = append(betweenNodes, must.Get(conn.SubscribeSync(subject)))
 	}
-	weddings := must.Get(conn.SubscribeSync("wed.>"))
+	weddings := []*nats.Subscription{must.Get(conn.SubscribeSync("wed.>")), must.Get(conn.SubscribeSync("wedover.>"))}
 	must.Do(conn.Flush())
 	storedBefore := storedMessages(log)
 
@@ -113,10 +113,12 @@ func (b *bench) countTraffic(log *server.Server, change func(wedding int)) traff
 		must.Do(err)
 		counts.sent += float64(messages) / trafficChanges
 	}
-	_, size, err := weddings.Pending()
-	must.Do(err)
-	counts.weddingKB = float64(size) / 1000 / trafficChanges
-	if counts.sent == 0 || size == 0 {
+	for _, subscription := range weddings {
+		_, size, err := subscription.Pending()
+		must.Do(err)
+		counts.weddingKB += float64(size) / 1000 / trafficChanges
+	}
+	if counts.sent == 0 || counts.weddingKB == 0 {
 		must.Failf("counted %+v; the nodes use subjects that this measurement does not know", counts)
 	}
 	return counts

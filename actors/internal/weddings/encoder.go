@@ -17,6 +17,7 @@ import (
 // to say what it changes. The zero value is ready for use.
 type encoder struct {
 	text  []byte
+	facts []byte               // the end of text: the facts, the history and the run sheet
 	parts map[uint64]textRange // in text, by the hash of the part
 }
 
@@ -39,16 +40,18 @@ func (e *encoder) encode(w *wedding.Wedding) ([]byte, error) {
 	out.parts = make(map[uint64]textRange, len(e.parts))
 	out.text = make([]byte, 0, len(head)+len(e.text)+len(e.text)/8)
 	out.text = append(out.text, head[:len(head)-1]...)
+	writeList(out, "participants", w.Participants)
+	writeList(out, "recipients", w.Recipients)
+	writeMap(out, "people", w.People)
+	beginning := len(out.text)
 	writeMap(out, "facts", w.Facts)
 	writeList(out, "history", w.History)
 	if w.Sheets != nil {
 		out.write(`,"sheets":`)
 		out.writePart(w.Sheets)
 	}
-	writeList(out, "participants", w.Participants)
-	writeList(out, "recipients", w.Recipients)
-	writeMap(out, "people", w.People)
 	out.write("}")
+	out.facts = out.text[beginning:]
 	if out.err != nil {
 		return nil, out.err
 	}

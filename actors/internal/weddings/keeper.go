@@ -120,9 +120,21 @@ func (k *Keeper) attempt(ctx context.Context, requests []Request) (_ []Result, e
 		results[i].ID = k.id
 	}
 	if k.mustSave || k.dirty && k.epoch == 0 {
-		err = k.save(ctx)
+		err = k.write(ctx, onlyProgress(requests))
 	}
 	return results, err
+}
+
+// onlyProgress reports whether the requests only note the progress of deliveries and reminders. Those erase nothing.
+func onlyProgress(requests []Request) bool {
+	for _, r := range requests {
+		switch r.Command.(type) {
+		case *Report, *Checkpoint, *Flush, *Wake:
+		default:
+			return false
+		}
+	}
+	return true
 }
 
 // affectsQuestions reports whether a command can change what people are asked without changing a fact or their number.
@@ -209,12 +221,17 @@ func (k *Keeper) verifyUnlessSaved(ctx context.Context) error {
 	return k.verify(ctx)
 }
 
-// save stores the record if it has changed. The index entry comes first, because a repeated command would find the
+// save stores the whole record if it has changed.
+func (k *Keeper) save(ctx context.Context) error { return k.write(ctx, false) }
+
+// write stores the record if it has changed. The index entry comes first, because a repeated command would find the
 // record complete and write nothing.
 //
 // Only the write of the record detects another Keeper's. It therefore follows every write of the entry, which may have replaced
 // that Keeper's newer one.
-func (k *Keeper) save(ctx context.Context) error {
+//
+// A partial write leaves out the facts, the history and the run sheet, if they have not changed.
+func (k *Keeper) write(ctx context.Context, partial bool) error {
 	if k.exists() && k.w.AliasOf == "" {
 		k.w.Epoch = k.epoch
 		k.reportStandings()
@@ -226,7 +243,11 @@ func (k *Keeper) save(ctx context.Context) error {
 			err = k.Journal.Weddings().SaveEntry(ctx, k.id, entry)
 		}
 		if err == nil && (newEntry || !bytes.Equal(data, k.stored)) {
-			k.revision, err = k.Journal.Weddings().SaveCompressed(ctx, k.id, data, k.revision)
+			kept := 0
+			if partial && bytes.HasSuffix(k.stored, k.encoder.facts) {
+				kept = len(k.encoder.facts)
+			}
+			k.revision, err = k.Journal.Weddings().SaveBeginning(ctx, k.id, data, kept, k.revision)
 			k.savedAt = time.Now()
 		}
 		if err != nil {

@@ -23,6 +23,9 @@ func (s *Store) SaveCompressed(ctx context.Context, id string, data []byte, revi
 	if err := checkSizes(id, data); err != nil {
 		return 0, s.fail("saving", id, err)
 	}
+	if len(data) > overlayAbove {
+		return s.saveBase(ctx, id, data, revision)
+	}
 	return s.saveBody(ctx, id, compressRecord(id, data), revision)
 }
 
@@ -39,10 +42,17 @@ func decodeRecord(body []byte) (id string, data []byte, err error) {
 	if err != nil || !compressed {
 		return id, data, err
 	}
-	if size, err := s2.DecodedLen(data); err == nil && size <= maxWeddingBytes {
-		if original, err := s2.Decode(nil, data); err == nil {
-			return id, original, nil
-		}
+	if original, ok := decompress(data); ok {
+		return id, original, nil
 	}
 	return id, data, nil
+}
+
+// decompress returns false if an S2 block is damaged.
+func decompress(block []byte) (data []byte, ok bool) {
+	if size, err := s2.DecodedLen(block); err != nil || size > maxWeddingBytes {
+		return nil, false
+	}
+	data, err := s2.Decode(nil, block)
+	return data, err == nil
 }

@@ -16,7 +16,7 @@ const tailPage = 64
 // and misses none that exists throughout the call. It keeps the ids in memory, and the records that the server's flow
 // control allows.
 func (s *Store) Each(ctx context.Context, do func(id string, data []byte) error) error {
-	scan := &weddingScan{jet: s.jet, do: do, visited: map[string]bool{}}
+	scan := &weddingScan{Store: s, do: do, visited: map[string]bool{}}
 	var err error
 	for idle := false; !idle && cmp.Or(err, scan.stopped) == nil; {
 		idle, err = scan.consume(ctx)
@@ -29,9 +29,9 @@ func (s *Store) Each(ctx context.Context, do func(id string, data []byte) error)
 
 // weddingScan is the state of one Each call.
 type weddingScan struct {
-	jet     *jsclient.Client
+	*Store
 	do      func(id string, data []byte) error
-	stopped error           // the error that do returned
+	stopped error           // of do, or of reading an overlay
 	visited map[string]bool // a record that is saved meanwhile moves to the end
 	last    uint64
 }
@@ -51,7 +51,7 @@ func (w *weddingScan) consume(ctx context.Context) (idle bool, err error) {
 		if m == nil || !c.Take(m) { // after a heartbeat or a lost message, a new consumer knows whether any records remain
 			return false, err
 		}
-		w.visit(c.Passed, m.Subject, m.Data)
+		w.visit(ctx, c.Passed, m.Subject, m.Data)
 		idle = jsclient.Remaining(m.Reply) == 0
 	}
 	return idle, nil
@@ -63,18 +63,26 @@ func (w *weddingScan) readTail(ctx context.Context) (end bool, err error) {
 	var page []*jetstream.RawStreamMsg
 	err = w.jet.Scan(ctx, Records, RecordPrefix+"*", w.last, tailPage, func(m *jetstream.RawStreamMsg) { page = append(page, m) })
 	for _, m := range page {
-		w.visit(m.Sequence, m.Subject, m.Data)
+		w.visit(ctx, m.Sequence, m.Subject, m.Data)
 	}
 	return len(page) < tailPage, err
 }
 
-func (w *weddingScan) visit(seq uint64, subject string, body []byte) {
+func (w *weddingScan) visit(ctx context.Context, seq uint64, subject string, body []byte) {
 	w.last = seq
-	id, data, err := decodeRecord(body)
+	r, err := recordOf(body, seq)
 	if err != nil {
 		w.jet.Undecodable(Records, seq, subject, err)
-	} else if w.stopped == nil && !w.visited[id] {
-		w.visited[id] = true
-		w.stopped = w.do(id, data)
+		return
 	}
+	id := r.Key
+	if w.stopped != nil || w.visited[id] {
+		return
+	}
+	w.visited[id] = true
+	if r, err = w.withOverlay(ctx, weddingKey(id), r); err != nil {
+		w.stopped = w.fail("reading", id, ignoreMissing(err))
+		return
+	}
+	w.stopped = w.do(id, r.Data)
 }

@@ -24,10 +24,11 @@ import (
 
 // The names of the streams, and the prefixes of their subjects. Each prefix is followed by the key of a wedding.
 const (
-	Records      = "WED"
-	RecordPrefix = "wed."
-	Index        = "WEDIX"
-	IndexPrefix  = "wedix."
+	Records       = "WED"
+	RecordPrefix  = "wed."
+	OverlayPrefix = "wedover." // in Records
+	Index         = "WEDIX"
+	IndexPrefix   = "wedix."
 )
 
 const (
@@ -117,20 +118,17 @@ func (s *Store) fail(doing, id string, err error) error {
 
 // Get returns a wedding's current record, or ErrNotFound. It never reads from a lagging replica.
 func (s *Store) Get(ctx context.Context, id string) (stream.Value, error) {
-	body, revision, err := s.read(ctx, RecordPrefix+weddingKey(id))
+	r, err := s.readRecord(ctx, weddingKey(id))
 	if err == nil { // the caller may act on a record whose Save has not returned yet
-		err = s.cfg.Log.Sync(ctx, Records, revision)
-	}
-	if err == nil {
-		_, body, err = decodeRecord(body)
+		err = s.cfg.Log.Sync(ctx, Records, r.Revision&^layered)
 	}
 	if err != nil {
 		return stream.Value{}, s.fail("reading", id, err)
 	}
-	return stream.Value{Key: id, Data: body, Revision: revision}, nil
+	return r.Value, nil
 }
 
-// read returns the current record with a subject.
+// read returns the current message with a subject.
 func (s *Store) read(ctx context.Context, subject string) (body []byte, seq uint64, err error) {
 	if s.jet.Replicated() {
 		m, err := s.jet.GetFromLeader(ctx, Records, jsclient.Last(subject))
@@ -160,11 +158,24 @@ func (s *Store) Save(ctx context.Context, id string, data []byte, revision uint6
 }
 
 func (s *Store) saveBody(ctx context.Context, id string, body []byte, revision uint64) (uint64, error) {
-	key := weddingKey(id)
-	header := nats.Header{jetstream.ExpectedLastSubjSeqHeader: {strconv.FormatUint(revision, 10)}}
-	seq, repeated, err := s.cfg.Log.Write(ctx, Records, &nats.Msg{Subject: RecordPrefix + key, Header: header, Data: body})
+	seq, err := s.write(ctx, RecordPrefix, weddingKey(id), body, revision)
+	return seq, s.fail("saving", id, err)
+}
+
+// write stores a record or its overlay if the record is at the given revision. It returns the message's sequence once
+// the message is durable.
+func (s *Store) write(ctx context.Context, prefix, key string, body []byte, revision uint64) (uint64, error) {
+	last := revision &^ layered
+	header := nats.Header{jetstream.ExpectedLastSubjSeqHeader: {strconv.FormatUint(last, 10)}}
+	switch {
+	case revision&layered != 0:
+		header.Set(jetstream.ExpectedLastSubjSeqSubjHeader, bothSubjects(key))
+	case prefix != RecordPrefix:
+		header.Set(jetstream.ExpectedLastSubjSeqSubjHeader, RecordPrefix+key)
+	}
+	seq, repeated, err := s.cfg.Log.Write(ctx, Records, &nats.Msg{Subject: prefix + key, Header: header, Data: body})
 	if repeated && errors.Is(stream.KindOf(err), stream.ErrConflict) { // an earlier attempt may have succeeded without a response
-		if stored, at, failed := s.read(ctx, RecordPrefix+key); failed == nil && at > revision && bytes.Equal(stored, body) {
+		if stored, at, failed := s.read(ctx, prefix+key); failed == nil && at > last && bytes.Equal(stored, body) {
 			seq, err = at, nil
 		}
 	}
@@ -172,7 +183,7 @@ func (s *Store) saveBody(ctx context.Context, id string, body []byte, revision u
 		err = s.cfg.Log.Sync(ctx, Records, seq)
 	}
 	if err != nil {
-		return 0, s.fail("saving", id, err)
+		return 0, err
 	}
 	s.notify(key)
 	return seq, nil
@@ -230,7 +241,7 @@ func (s *Store) remove(ctx context.Context, key string, erase bool) error {
 	if err := s.markRemoved(ctx, key); err != nil {
 		return err
 	}
-	if err := empty(Records, RecordPrefix+key); err != nil {
+	if err := empty(Records, bothSubjects(key)); err != nil {
 		return err
 	}
 	s.notify(key)
@@ -258,8 +269,12 @@ func (s *Store) markRemoved(ctx context.Context, key string) error {
 func RemoveRevived(ctx context.Context, s *Store, newest func(subject string) uint64) error {
 	var revived []uint64
 	err := s.jet.Scan(ctx, Index, IndexPrefix+"*", 0, 1<<62, func(m *jetstream.RawStreamMsg) {
-		if last, err := strconv.ParseUint(m.Header.Get(removedHeader), 10, 64); err == nil {
-			if seq := newest(RecordPrefix + strings.TrimPrefix(m.Subject, IndexPrefix)); seq > 0 && seq <= last {
+		last, err := strconv.ParseUint(m.Header.Get(removedHeader), 10, 64)
+		if err != nil {
+			return
+		}
+		for _, prefix := range []string{RecordPrefix, OverlayPrefix} {
+			if seq := newest(prefix + strings.TrimPrefix(m.Subject, IndexPrefix)); seq > 0 && seq <= last {
 				revived = append(revived, seq)
 			}
 		}
@@ -274,5 +289,6 @@ func RemoveRevived(ctx context.Context, s *Store, newest func(subject string) ui
 // cannot overwrite the replaced revisions. As in the buckets, they are unreadable and absent from backups, but stay in
 // their file until JetStream rewrites it.
 func (s *Store) Scrub(ctx context.Context) error {
-	return s.jet.Fail("scrubbing the weddings", cmp.Or(s.cfg.Log.Sync(ctx, Records, disksync.All), s.cfg.Log.Sync(ctx, Index, disksync.All)))
+	err := s.clearOutdatedOverlays(ctx)
+	return s.jet.Fail("scrubbing the weddings", cmp.Or(err, s.cfg.Log.Sync(ctx, Records, disksync.All), s.cfg.Log.Sync(ctx, Index, disksync.All)))
 }

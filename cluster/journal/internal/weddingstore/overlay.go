@@ -1,0 +1,185 @@
+package weddingstore
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/klauspost/compress/s2"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// A large record is stored as a base and an overlay. The base is a complete record. The overlay is a second message that
+// replaces the beginning of the base, so a save need not repeat an end that has not changed. A new base outdates the overlay.
+//
+// Each save writes one of the two messages. The record's revision is the higher of their sequences.
+
+const (
+	// baseMark begins the body of a base. The revision that the base has replaced and a compressed record follow.
+	baseMark = "\xfe\x7f"
+	// overlayAbove is the size up to which an overlay would not repay its extra read.
+	overlayAbove = 16 << 10
+	// layered is set in the revision of a record with a base. All who try to replace one revision then name the same
+	// subjects in their condition, which JetStream needs to detect concurrent writes.
+	layered uint64 = 1 << 62
+)
+
+// overlayHeader precedes the S2 block of an overlay.
+type overlayHeader struct {
+	// Replaces is the revision before the overlay. It orders the overlay and the base. Their own sequences cannot, because
+	// the repair after a power cut stores a message again.
+	Replaces uint64
+	Kept     uint64 // the length of the base's end that stays
+	Checksum uint64 // of that end
+}
+
+// bothSubjects returns the filter for a record and its overlay.
+func bothSubjects(key string) string { return "*." + key }
+
+// SaveBeginning saves a record whose last kept bytes are the same as at its last complete save. It writes only the
+// others, if the record is large enough. Its results are those of Save.
+//
+// The replaced beginning stays in the log until the next complete save, so never use SaveBeginning to erase anything.
+func (s *Store) SaveBeginning(ctx context.Context, id string, data []byte, kept int, revision uint64) (uint64, error) {
+	if revision&layered == 0 || kept == 0 || len(data) > maxWeddingBytes {
+		return s.SaveCompressed(ctx, id, data, revision)
+	}
+	beginning, end := data[:len(data)-kept], data[len(data)-kept:]
+	header := overlayHeader{Replaces: revision &^ layered, Kept: uint64(len(end)), Checksum: xxhash.Sum64(end)}
+	body, _ := binary.Append(nil, binary.BigEndian, header) // it has a fixed size
+	seq, err := s.write(ctx, OverlayPrefix, weddingKey(id), append(body, s2.Encode(nil, beginning)...), revision)
+	switch {
+	case err == nil:
+		return seq | layered, nil
+	case errors.Is(stream.KindOf(err), stream.ErrFull): // a base can reuse its predecessor's room
+		return s.SaveCompressed(ctx, id, data, revision)
+	}
+	return 0, s.fail("saving", id, err)
+}
+
+// saveBase saves a complete record that may get an overlay.
+func (s *Store) saveBase(ctx context.Context, id string, data []byte, revision uint64) (uint64, error) {
+	body := binary.BigEndian.AppendUint64([]byte(baseMark), revision&^layered)
+	seq, err := s.saveBody(ctx, id, append(body, compressRecord(id, data)...), revision)
+	if err != nil {
+		return 0, err
+	}
+	return seq | layered, nil
+}
+
+// record is a wedding's stored value.
+type record struct {
+	stream.Value
+	replaces uint64 // the revision before its base
+	overlaid bool   // Data includes an overlay
+}
+
+// recordOf decodes a message with RecordPrefix.
+func recordOf(body []byte, seq uint64) (r record, err error) {
+	r.Revision = seq
+	if rest, ok := bytes.CutPrefix(body, []byte(baseMark)); ok && len(rest) >= 8 {
+		r.Revision |= layered
+		r.replaces = binary.BigEndian.Uint64(rest)
+		body = rest[8:]
+	}
+	r.Key, r.Data, err = decodeRecord(body)
+	return r, err
+}
+
+// apply adds an overlay to a base, unless the overlay is outdated, empty or made for another base.
+func (r *record) apply(overlay []byte) {
+	var header overlayHeader
+	n, err := binary.Decode(overlay, binary.BigEndian, &header)
+	if err != nil || header.Replaces <= r.replaces || header.Kept > uint64(len(r.Data)) {
+		return
+	}
+	end := r.Data[uint64(len(r.Data))-header.Kept:]
+	if beginning, ok := decompress(overlay[n:]); ok && xxhash.Sum64(end) == header.Checksum {
+		r.Data = slices.Concat(beginning, end)
+		r.overlaid = true
+	}
+}
+
+// readRecord returns the current record with a key.
+func (s *Store) readRecord(ctx context.Context, key string) (record, error) {
+	body, seq, err := s.read(ctx, RecordPrefix+key)
+	if err != nil {
+		return record{}, err
+	}
+	r, err := recordOf(body, seq)
+	if err != nil {
+		return r, err
+	}
+	return s.withOverlay(ctx, key, r)
+}
+
+// withOverlay completes a record that has just been read.
+func (s *Store) withOverlay(ctx context.Context, key string, r record) (record, error) {
+	if r.Revision&layered == 0 {
+		return r, nil
+	}
+	overlay, seq, err := s.read(ctx, OverlayPrefix+key)
+	if err != nil {
+		return r, ignoreMissing(err)
+	}
+	base := r.Revision &^ layered
+	r.Revision = max(base, seq) | layered
+	r.apply(overlay)
+	if r.overlaid || seq < base {
+		return r, nil
+	}
+	newest, err := s.jet.Newest(ctx, Records, RecordPrefix+key)
+	if err != nil || newest == base {
+		return r, err
+	}
+	return s.readRecord(ctx, key) // the base was replaced between the two reads
+}
+
+// clearOutdatedOverlays empties the overlays that no record uses. They may have data that has since been erased.
+func (s *Store) clearOutdatedOverlays(ctx context.Context) error {
+	overlays := map[string]uint64{}
+	err := s.jet.Scan(ctx, Records, OverlayPrefix+"*", 0, 1<<62, func(m *jetstream.RawStreamMsg) {
+		if len(m.Data) > 0 {
+			overlays[strings.TrimPrefix(m.Subject, OverlayPrefix)] = m.Sequence
+		}
+	})
+	if err != nil {
+		return err
+	}
+	for key, seq := range overlays {
+		if err := s.clearIfOutdated(ctx, key, seq); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// clearIfOutdated replaces an overlay with an empty message. If it were deleted, a crash could bring its predecessor back.
+func (s *Store) clearIfOutdated(ctx context.Context, key string, seq uint64) error {
+	for {
+		r, err := s.readRecord(ctx, key)
+		switch {
+		case errors.Is(stream.KindOf(err), stream.ErrNotFound): // its removal was interrupted
+			return s.cfg.Log.Remove(ctx, Records, seq, true)
+		case err != nil, r.overlaid:
+			return err
+		}
+		_, err = s.write(ctx, OverlayPrefix, key, nil, r.Revision)
+		if !errors.Is(stream.KindOf(err), stream.ErrConflict) {
+			return err
+		}
+	}
+}
+
+func ignoreMissing(err error) error {
+	if errors.Is(stream.KindOf(err), stream.ErrNotFound) {
+		return nil
+	}
+	return err
+}

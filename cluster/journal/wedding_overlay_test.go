@@ -1,0 +1,167 @@
+package journal_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// incompressible returns text that stays as it is in a compressed record.
+func incompressible(seed byte, size int) string {
+	data := make([]byte, size)
+	_, _ = rand.NewChaCha8([32]byte{seed}).Read(data) // never fails
+	return string(data)
+}
+
+// saveWithOverlay creates a record, and then replaces its beginning with each of the given texts.
+func saveWithOverlay(t *testing.T, j *journal.Journal, id, end string, beginnings ...string) (revision uint64) {
+	t.Helper()
+	for _, beginning := range append([]string{"created"}, beginnings...) {
+		var err error
+		revision, err = j.Weddings().SaveBeginning(t.Context(), id, []byte(beginning+end), len(end), revision)
+		must(t, err)
+	}
+	return revision
+}
+
+// overlayOf returns the body of the only overlay in a log, if it has one.
+func overlayOf(t *testing.T, j *journal.Journal) string {
+	t.Helper()
+	body, err := j.NewestOverlay(t.Context())
+	must(t, err)
+	return string(body)
+}
+
+func TestOverlayLeavesOutTheUnchangedEnd(t *testing.T) {
+	t.Parallel()
+	ctx, j, facts := t.Context(), open(t), incompressible(1, 30_000)
+	revision := saveWithOverlay(t, j, "w1", facts, "sending", "delivered")
+	if size := len(overlayOf(t, j)); size == 0 || size > 100 {
+		t.Errorf("the overlay has %d bytes", size)
+	}
+	backup := folder{}
+	must(t, j.Backup(ctx, true, backup.create, nil))
+	for _, log := range []*journal.Journal{j, openRestored(t, backup)} {
+		expectWeddings(t, log, map[string]string{"w1": "delivered" + facts})
+	}
+	for _, data := range []string{"edited" + facts, "small", "large again" + facts} {
+		var err error
+		revision, err = j.Weddings().SaveCompressed(ctx, "w1", []byte(data), revision)
+		must(t, err)
+		expectWeddings(t, j, map[string]string{"w1": data})
+	}
+}
+
+func TestErasureCoversOverlaysAlsoAfterACrash(t *testing.T) {
+	t.Parallel()
+	ctx, facts := t.Context(), incompressible(1, 30_000)
+	rewrite := func(data string) func(*journal.WeddingStore, uint64) error {
+		return func(s *journal.WeddingStore, revision uint64) error {
+			_, err := s.SaveCompressed(ctx, "w1", []byte(data), revision)
+			return errors.Join(err, s.Scrub(ctx))
+		}
+	}
+	for name, c := range map[string]struct {
+		erase func(s *journal.WeddingStore, revision uint64) error
+		left  map[string]string
+	}{
+		"a person":          {rewrite("nobody" + facts), map[string]string{"w1": "nobody" + facts}},
+		"most of a wedding": {rewrite("small"), map[string]string{"w1": "small"}},
+		"a wedding":         {func(s *journal.WeddingStore, _ uint64) error { return s.Erase(ctx, "w1") }, map[string]string{}},
+	} {
+		j := open(t)
+		saveWedding(t, j, "neighbor", "keeps the file in use", 0)
+		c.left["neighbor"] = "keeps the file in use"
+		revision := saveWithOverlay(t, j, "w1", facts, "to Rosa", "Rosa has it")
+		must(t, j.Weddings().Scrub(ctx))
+		if !strings.Contains(overlayOf(t, j), "Rosa has it") {
+			t.Fatal("another erasure has removed an overlay that is in use")
+		}
+		must(t, c.erase(j.Weddings(), revision))
+		dir := copyStore(t, j)
+		for _, log := range []*journal.Journal{j, open(t, func(c *journal.Config) { c.Dir = dir })} {
+			expectWeddings(t, log, c.left)
+			if got := overlayOf(t, log); got != "" {
+				t.Errorf("after the erasure of %s, the log has the overlay %q", name, got)
+			}
+		}
+	}
+}
+
+// The repair stores the base again, with a higher sequence than its overlay.
+func TestPowerCutKeepsTheOverlayOfARestoredBase(t *testing.T) {
+	t.Parallel()
+	j, disk := openOnFakeDisk(t, true)
+	must(t, natsserver.TuneForRandomAccess(j.Server(), "WED"))
+	synced, lost := incompressible(1, natsserver.SmallBlock), incompressible(2, natsserver.SmallBlock)
+	revision := saveWithOverlay(t, j, "w1", synced, "delivered")
+	var writes sync.WaitGroup
+	defer writes.Wait()
+	_, release := disk.block(t)
+	defer release()
+	writes.Go(func() { _, _ = j.Weddings().SaveCompressed(t.Context(), "w1", []byte(lost), revision) })
+	testkit.EventuallyEqual(t, "blocks with the synced base", 0, func() int { return len(filesWith(t, journal.DirOf(j), "WED", "msgs", synced[:64])) })
+	dir := copyStore(t, j)
+	must(t, os.Truncate(filesWith(t, dir, "WED", "msgs", lost[:64])[0], 0))
+	expectWeddings(t, open(t, func(c *journal.Config) { c.Dir = dir }), map[string]string{"w1": "delivered" + synced})
+}
+
+func TestOverlaysLoseNoConcurrentSave(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	raceSaves(t, j, j, j)
+}
+
+func TestClusterOverlaysLoseNoConcurrentSave(t *testing.T) {
+	t.Parallel()
+	raceSaves(t, startTrio(t).nodes[:]...)
+}
+
+// raceSaves lets each node add its numbers to one record, in overlays and in bases.
+func raceSaves(t *testing.T, nodes ...*journal.Journal) {
+	t.Helper()
+	const saves = 30
+	facts := strings.Repeat("facts", 5000)
+	saveWithOverlay(t, nodes[0], "w1", facts)
+	var writers sync.WaitGroup
+	for n, j := range nodes {
+		writers.Go(func() {
+			for i := n * saves; i < (n+1)*saves; {
+				v, err := j.Weddings().Get(t.Context(), "w1")
+				data, kept := fmt.Appendf(nil, "<%d>%s", i, v.Data), len(facts)
+				if i%3 == 0 {
+					data, kept = fmt.Appendf(v.Data, "<%d>", i), 0
+				}
+				if err == nil {
+					_, err = j.Weddings().SaveBeginning(t.Context(), "w1", data, kept, v.Revision)
+				}
+				if err == nil {
+					i++
+				} else if !errors.Is(err, journal.ErrConflict) {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	writers.Wait()
+	v, err := nodes[0].Weddings().Get(t.Context(), "w1")
+	must(t, err)
+	for i := range saves * len(nodes) {
+		if !strings.Contains(string(v.Data), "<"+strconv.Itoa(i)+">") {
+			t.Errorf("save %d is lost", i)
+		}
+	}
+	if overlayOf(t, nodes[0]) == "" {
+		t.Error("no save has written an overlay")
+	}
+}
