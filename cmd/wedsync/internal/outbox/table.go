@@ -74,6 +74,7 @@ func (t *table) hasPending(ctx context.Context) (found bool, err error) {
 // oldest returns the first pending rows that meet a condition, whose arguments begin with $4. Claimed rows come first, so that no other
 // row passes one that is partly done.
 func (t *table) oldest(ctx context.Context, limit int, condition string, args ...any) ([]row, error) {
+	asked := time.Now()
 	rows, err := query(ctx, t, pgx.RowToStructByPos[row], `
 		SELECT seq, id::text, (extract(epoch FROM created_at) * 1e6)::bigint, extract(epoch FROM clock_timestamp() - created_at)::float8,
 			log_position, size, CASE WHEN size <= $2 THEN event::text ELSE '' END, event ->> 'operation' IS NOT NULL, event ->> 'change'
@@ -86,9 +87,20 @@ func (t *table) oldest(ctx context.Context, limit int, condition string, args ..
 		) sized
 		WHERE bytes_before < $3 ORDER BY log_position, seq`, append([]any{limit, maxRowBytes, batchBytes}, args...)...)
 	for i := range rows {
-		rows[i].inserted = time.Now().Add(-time.Duration(rows[i].Age * float64(time.Second)))
+		rows[i].inserted = rows[i].insertedAt(asked, time.Now())
 	}
 	return rows, err
+}
+
+// insertedAt returns when a row was inserted, by this node's clock. The database has measured its age at some moment
+// between asked and answered. Its own timestamp is exact, unless that shows that the clocks differ.
+func (r row) insertedAt(asked, answered time.Time) time.Time {
+	age := time.Duration(r.Age * float64(time.Second))
+	earliest, latest := asked.Add(-age), answered.Add(-age)
+	if stated := time.UnixMicro(r.Created); stated.After(earliest) && !stated.After(latest) {
+		return stated
+	}
+	return earliest // in doubt, a row does not undo an erasure
 }
 
 // pending returns the next batch. Of a change with several rows it has only the last, which gives the change its turn: a transaction that has
