@@ -38,13 +38,16 @@ func change(b *bench) []row {
 
 // broadcasting makes a side's publishers send each event to all suppliers of a wedding.
 func broadcasting(s *side, body func(id string, wedding int) string) *side {
-	s.targets[0].path, s.targets[0].body = "/api/events", func(_, id string) string {
+	broadcast := func(_, id string) string {
 		n := numberIn(id) % changeWeddings
 		channels := make([]string, changeSuppliers)
 		for i := range channels { // one of ten suppliers for each role
 			channels[i] = fmt.Sprintf(`"supplier:dashboard:s%d:x"`, 10*i+(n+i*(n/10))%10)
 		}
 		return `{"channels":[` + strings.Join(channels, ",") + "]," + body(id, n)[1:]
+	}
+	for i := range s.targets {
+		s.targets[i].path, s.targets[i].body = "/api/events", broadcast
 	}
 	return s
 }

@@ -63,6 +63,7 @@ var measurements = []measurement{
 	{"season", season},
 	{"roles", roles},
 	{"sizing", sizing},
+	{"quiet-change", quietChange},
 	{"quiet", quiet},
 	{"kills", kills},
 	{"before", before},

@@ -2,59 +2,83 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/internal/latency"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
 )
 
-const (
-	sizingRate    = 20 // changes per second, which six nodes on two cores can sustain
-	sizingChanges = 2 * changeWeddings
-)
-
-// sizing measures what a change costs each role. It has two workers, so that channels, weddings and integrations are
-// often on different nodes.
-func sizing(b *bench) []row {
-	b = b.sharedBy(10 * changeSuppliers)
-	cores := b.startTrio()
-	first, second := b.join(cores[0], "worker-1", "worker"), b.join(cores[0], "worker-2", "worker")
-	edge := b.join(cores[0], "edge", "edge")
-	s := broadcasting(b.webhookSide(10*changeSuppliers, edge), timelineBody)
-	b.offerChanges(s, prefixOf(0), changeWeddings) // to create the weddings
-
-	at := cores.leader()
-	leader, follower := cores[at], cores[(at+1)%len(cores)]
-	before := follower.streamBytes()
-	used := cpuDuring([]int{leader.PID(), follower.PID(), first.PID(), second.PID(), edge.PID()}, func() {
-		b.offerChanges(s, prefixOf(1), sizingChanges)
-	})
-	after := follower.streamBytes()
-	if cores.leader() != at {
-		must.Failf("the log's leader changed during the measurement; repeat it on an idle machine")
+// sizing measures what a change costs the busiest node of each layout, which limits the cluster's rate.
+func sizing(b *bench) (rows []row) {
+	for _, workers := range []int{0, 3, 6} {
+		rows = append(rows, b.layoutCost(workers)...)
 	}
-	cpu := func(role string, used time.Duration) row {
-		return row{"  " + role, fmt.Sprintf("%.1f ms", perThousand(used, sizingChanges)), ""}
-	}
-	disk := func(stream string) float64 { return float64(after[stream]-before[stream]) / sizingChanges / 1000 }
-	return []row{
-		{fmt.Sprintf("CPU time per change with %d webhooks, at %d/s", changeSuppliers, sizingRate), "", ""},
-		cpu("core leader", used[0]),
-		cpu("core follower", used[1]),
-		cpu("both workers", used[2]+used[3]),
-		cpu("edge", used[4]),
-		{"  disk per change on each core node: its events, its records", fmt.Sprintf("%.1f KB, %.1f KB", disk("EV"), disk("REC")), ""},
-	}
+	return rows
 }
 
-// offerChanges publishes changes at sizingRate, and waits until every supplier has them.
-func (b *bench) offerChanges(s *side, prefix string, count int) {
-	calls := s.vendor.taken.Load() + int64(count*changeSuppliers)
-	b.atRate(sizingRate, count, func(i int, _ time.Time) {
-		p := &publisher{target: s.targets[0]}
+// layoutCost lets three core nodes and some workers take turns with a single node.
+func (b *bench) layoutCost(workers int) []row {
+	defer b.Section()()
+	const integrations = 10 * changeSuppliers
+	b = b.sharedBy(integrations)
+	single, cores := b.start(), b.startTrio()
+	var pids []int
+	for _, n := range cores {
+		pids = append(pids, n.PID())
+	}
+	for i := range workers {
+		pids = append(pids, b.join(cores[0], "worker-"+strconv.Itoa(i+1), "worker").PID())
+	}
+	cluster := b.webhookSide(integrations, cores...)
+	sides := []*side{broadcasting(b.webhookSide(integrations, single), timelineBody), broadcasting(cluster, timelineBody)}
+
+	count := b.scaled(changesPerTurn)
+	costs := make([]float64, len(pids)) // in milliseconds for one change
+	alone := per(turns*count, takeTurns(sides, func(i, turn int) {
+		used := cpuDuring(pids, func() { b.flow(sides[i], prefixOf(turn), count, changesInFlight, changeSuppliers) })
+		if sides[i] == cluster && turn > 0 {
+			for k := range used {
+				costs[k] += perThousand(used[k], turns*count)
+			}
+		}
+	})...)[0].cpu
+
+	busiest := func(role string, costs []float64) row {
+		most := slices.Max(costs)
+		return row{"  the busiest " + role, fmt.Sprintf("%.1f ms, %.2f of a single node", most, most/alone), ""}
+	}
+	rows := []row{
+		{fmt.Sprintf("CPU time per change with %d webhooks, on three core nodes and %d workers", changeSuppliers, workers), "", ""},
+		{"  a single node in the same run", fmt.Sprintf("%.1f ms", alone), ""},
+		busiest("core node", costs[:len(cores)]),
+	}
+	if workers > 0 {
+		rows = append(rows, busiest("worker", costs[len(cores):]))
+	}
+	return rows
+}
+
+// quietChange measures one change at a time on three core nodes, where nothing else fills their batches.
+func quietChange(b *bench) []row {
+	const changes, pause = 60, 400 * time.Millisecond
+	var sides []*side
+	for _, build := range b.builds() {
+		sides = append(sides, broadcasting(build.three(10*changeSuppliers), timelineBody))
+	}
+	took := make([]latency.Samples, len(sides))
+	takeRounds(b.scaled(changes), sides, func(i, turn int) {
+		b.Sleep(pause)
+		p := &publisher{target: sides[i].targets[0]}
 		must.Do(p.dial())
 		defer p.close()
-		must.Do(p.publish("", "", prefix+strconv.Itoa(i)))
+		calls := sides[i].vendor.taken.Load() + changeSuppliers
+		took[i] = append(took[i], timed(func() {
+			must.Do(p.publish("", "", prefixOf(turn)+strconv.Itoa(turn*changeWeddings)))
+			must.Do(sides[i].vendor.taken.await(b.Ctx, calls))
+		}))
 	})
-	must.Do(s.vendor.taken.await(b.Ctx, calls))
+	median := func(i int) float64 { return took[i].Milliseconds(50) }
+	return []row{b.compared("one change on a quiet cluster, published to the last delivery: p50, ms", "", median)}
 }
