@@ -43,7 +43,7 @@ type overlayHeader struct {
 func bothSubjects(key string) string { return "*." + key }
 
 // SaveBeginning saves a record whose last kept bytes are the same as at its last complete save. It writes only the
-// others, if the record is large enough. Its results are those of Save.
+// bytes before them, if the record is large enough. It returns the new revision, and can fail like Save.
 //
 // The replaced beginning stays in the log until the next complete save, so never use SaveBeginning to erase anything.
 func (s *Store) SaveBeginning(ctx context.Context, id string, data []byte, kept int, revision uint64) (uint64, error) {
