@@ -68,7 +68,7 @@ func (j *Journal) moved(name string) {
 	j.jet.Elected.Notify()
 }
 
-// rerouted handles a change of the way to any leader, whose election this node may have missed.
+// rerouted repeats all reads and replaces all consumers, because this node may have missed an election.
 func (j *Journal) rerouted() {
 	j.retrier.RepeatReads()
 	for _, n := range j.jet.Moves {
@@ -78,7 +78,7 @@ func (j *Journal) rerouted() {
 }
 
 // untilMoved makes one attempt at a request. After a change of the stream's leader or of the connection, the request has
-// the grace period left, because it may still succeed. The elections of other streams do not affect it.
+// the grace period left, because it may still succeed. A call of rerouted counts as a change for every stream.
 func (j *Journal) untilMoved(ctx context.Context, name string, grace time.Duration, do func(context.Context) error) error {
 	moves := cmp.Or(j.jet.Moves[name], new(atomic.Uint64))
 	changes := func() uint64 { return moves.Load() + j.reconnects.Load() }
