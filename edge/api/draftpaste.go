@@ -135,7 +135,8 @@ func (f *draftFiller) findCeremony(lines []wedding.DraftItem) {
 func (f *draftFiller) ceremonyLine(lines []wedding.DraftItem) int {
 	untimed := !slices.ContainsFunc(lines, func(line wedding.DraftItem) bool { return line.Time != "" })
 	at := slices.IndexFunc(lines, func(line wedding.DraftItem) bool {
-		return wedding.IsCeremony(line.Title) && line.Day == 0 && (line.Time != "" || untimed)
+		isHeading := line.Time == "" && !untimed
+		return wedding.IsCeremony(line.Title) && line.Day == 0 && !isHeading
 	})
 	if at >= 0 {
 		return at

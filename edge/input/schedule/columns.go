@@ -137,10 +137,13 @@ func (cs columns) onlyAligned(rows []table.Row) bool {
 	var ragged, untitled, full bool
 	for _, row := range rows {
 		ragged = ragged || row.Width() != rows[0].Width()
-		untitled = untitled || title >= 0 && title < len(row.Cells) && isEmpty(row.Cells[title])
+		if title >= 0 && title < len(row.Cells) && isEmpty(row.Cells[title]) {
+			untitled = true
+		}
 		full = full || len(filled(row)) == used
 	}
-	return ragged && (untitled || !full && !cs.has(durationColumn))
+	sparse := !full && !cs.has(durationColumn)
+	return ragged && (untitled || sparse)
 }
 
 // byColumn returns the cells of each column that are not empty.

@@ -66,8 +66,12 @@ func (r *record) readRemarks(w *wedding, suppliers []candidate) (all doubts) {
 			d.indirect = !r.qualifiesDate(c)
 			all.add(d)
 		}
-		unread := guess == "" && len(doubted) == 0 && !isFlag && c.prose && (c.Field == "" || c.Field == details)
-		if unread && r.rowParty() != nil && len(suppliers) > 0 && leaning(text) != planned {
+		understood := guess != "" || len(doubted) > 0 || isFlag
+		isRemark := c.prose && (c.Field == "" || c.Field == details)
+		if understood || !isRemark {
+			continue
+		}
+		if r.rowParty() != nil && len(suppliers) > 0 && leaning(text) != planned {
 			suppliers[0].remark = text
 		}
 	}

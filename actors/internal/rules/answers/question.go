@@ -66,7 +66,8 @@ func (bk *Book) Question(key string, now time.Time) Question {
 			change.Previous = before
 		}
 		irrelevantTime := apart && name == facts.Start && facts.DateOf(change.Previous) == facts.DateOf(change.Value)
-		if change.Previous == "" && !redated || facts.Same(name, change.Previous, change.Value) || irrelevantTime {
+		firstValue := change.Previous == "" && !redated
+		if firstValue || facts.Same(name, change.Previous, change.Value) || irrelevantTime {
 			continue
 		}
 		if name == facts.Schedule {

@@ -65,7 +65,9 @@ func dropUnchanged(values, planned map[string]string) {
 	}
 	moved, relocated := differs(facts.Start), differs(facts.Place)
 	maps.DeleteFunc(values, func(name, value string) bool {
-		followsAlong := facts.FollowsStart(name) && moved || facts.Declared(name).Within == facts.Place && relocated
+		goesWithStart := moved && facts.FollowsStart(name)
+		goesWithPlace := relocated && facts.Declared(name).Within == facts.Place
+		followsAlong := goesWithStart || goesWithPlace
 		return !differs(name) && (!followsAlong || value == "")
 	})
 }

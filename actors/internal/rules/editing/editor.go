@@ -48,7 +48,9 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 	place, hasPlace := values[facts.Place]
 	relocated := hasPlace && place != before[facts.Place]
 	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end, or drop a room, that is not stated
-		movesAlong := name == facts.End && !start.Equal(ed.Facts.Start().Time) || name == facts.SetupTime && moved && value != ""
+		endMoves := name == facts.End && !start.Equal(ed.Facts.Start().Time)
+		setupMoves := name == facts.SetupTime && moved && value != ""
+		movesAlong := endMoves || setupMoves
 		goesWithPlace := facts.Declared(name).Within == facts.Place && relocated && value != ""
 		unchanged := !facts.IsSchedulePart(name) && facts.Same(name, value, before[name])
 		return unchanged && !movesAlong && !goesWithPlace

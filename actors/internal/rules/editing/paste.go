@@ -76,7 +76,8 @@ func (e *DraftEdit) match(lines []runsheet.DraftItem) {
 	})
 	pair(func(row, line runsheet.DraftItem) bool { return row.Time == line.Time && row.Place == line.Place })
 	pair(func(row, line runsheet.DraftItem) bool {
-		return row.Time == line.Time && (isRevision || row.Place == "" || line.Place == "")
+		lacksPlace := row.Place == "" || line.Place == ""
+		return row.Time == line.Time && (isRevision || lacksPlace)
 	})
 	for i, line := range lines {
 		ambiguous := len(namesakes[i]) > 1 || len(namesakes[i]) == 1 && !isRevision

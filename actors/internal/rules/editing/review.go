@@ -80,7 +80,8 @@ func (as *Assessor) reviewRow(o *Outlook, p *team.Participant) ReviewRow {
 func (as *Assessor) itemDifferences(o *Outlook, lines []event.SheetLine) (all []Difference) {
 	firstSheet := o.facts[facts.Schedule].Value == "" // its lines are new, but not marked
 	for _, l := range lines {
-		isNew := firstSheet && (l.ID != facts.Ceremony || l.Own || l.End+l.Place+l.Note != "")
+		onlyStart := l.ID == facts.Ceremony && !l.Own && l.End+l.Place+l.Note == ""
+		isNew := firstSheet && !onlyStart
 		if l.Change == "" && !isNew {
 			continue
 		}

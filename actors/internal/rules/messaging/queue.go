@@ -96,7 +96,8 @@ func (q Queue) NotifyRemark(r answers.Remark) {
 // reminding reports whether a reminder to a person has yet to be sent. If to is not zero, only that address counts.
 func (q Queue) reminding(key string, to tracking.Address) bool {
 	return slices.ContainsFunc(*q.List, func(n Notice) bool {
-		return n.Kind == NoticeReminder && n.Person == key && (to == tracking.Address{} || n.To == to)
+		addressMatches := to == tracking.Address{} || n.To == to
+		return n.Kind == NoticeReminder && n.Person == key && addressMatches
 	})
 }
 

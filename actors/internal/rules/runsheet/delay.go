@@ -136,7 +136,8 @@ func (sc *Schedule) firstLate(d Delay, now time.Time) (time.Time, error) {
 // ceremonyOverdue reports whether the ceremony's time has passed, but a delay says that it is still to come. An adjustment
 // concerns the same items, so it leaves a ceremony that the current delay has left.
 func (sc *Schedule) ceremonyOverdue(d Delay, now time.Time) bool {
-	stays := d.KeepCeremony || sc.delayed() && sc.delay.Minutes != 0 && sc.delay.Shifts[facts.Ceremony] == 0
+	hasStayed := sc.delayed() && sc.delay.Minutes != 0 && sc.delay.Shifts[facts.Ceremony] == 0
+	stays := d.KeepCeremony || hasStayed
 	expected := sc.plannedStart().Add(time.Duration(d.Minutes) * time.Minute)
 	return !stays && sc.start.Before(now) && expected.After(now)
 }
@@ -158,13 +159,14 @@ func (sc *Schedule) lateness(d Delay, begun time.Time) map[*slot]int {
 		chain, _ := sc.chain(s)
 		root := sc.find(chain[len(chain)-1])
 		rootIsEarlier := root.at.Before(begun) || s.late != 0 && root.at.Before(from)
+		followsLateItem := d.From != facts.Ceremony && slices.Contains(chain, d.From)
 		switch {
 		case !s.timed:
 		case s.at.Before(from) || !s.at.Before(until):
 			late[s] = s.late
 		case root.id == facts.Ceremony && !d.KeepCeremony:
 			late[s] = d.Minutes
-		case root != s && (rootIsEarlier || d.From != facts.Ceremony && slices.Contains(chain, d.From)):
+		case root != s && (rootIsEarlier || followsLateItem):
 			late[s] = d.Minutes
 		}
 	}

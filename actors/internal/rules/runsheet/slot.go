@@ -38,8 +38,10 @@ func (s *slot) end() time.Time { return s.at.Add(time.Duration(s.Duration) * tim
 // names reports whether an item names one of a person's roles.
 func (s *slot) names(roles []*team.Participant) bool {
 	return slices.ContainsFunc(roles, func(p *team.Participant) bool {
-		named := slices.Contains(s.Participants, p.ID) || slices.Contains(s.hired, p.ID)
-		return named || s.assigned && len(s.scopes) > 0 && slices.Contains(s.scopes, p.PersonKey()) // PersonKey allocates
+		if slices.Contains(s.Participants, p.ID) || slices.Contains(s.hired, p.ID) {
+			return true
+		}
+		return s.assigned && len(s.scopes) > 0 && slices.Contains(s.scopes, p.PersonKey()) // PersonKey allocates
 	})
 }
 

@@ -36,7 +36,9 @@ func (s *session) awaitsFarewell(ctx context.Context, c change) (bool, error) {
 	}
 	w, _ := last.write() // an invalid row removes nothing
 	waited := time.Since(last.inserted)
-	if w.Operation != removeContact && !c.lacksContact() || waited > maxFarewellWait && !before.checkAt.IsZero() {
+	removesContact := w.Operation == removeContact || c.lacksContact()
+	timedOut := waited > maxFarewellWait && !before.checkAt.IsZero()
+	if !removesContact || timedOut {
 		return false, nil
 	}
 	needed, err := s.needsContact(ctx, string(w.ID))

@@ -109,7 +109,10 @@ func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Pr
 	for agreed := request.DryRun; !agreed && err == nil; {
 		var report *server.ContactImportReport
 		report, err = sendContacts(ctx, node, in)
-		if err != nil || len(report.Mistakes) > 0 || report.Layout.Confirmed && len(report.Skipped) == 0 {
+		if err != nil || len(report.Mistakes) > 0 {
+			break
+		}
+		if report.Layout.Confirmed && len(report.Skipped) == 0 { // there is nothing to ask
 			break
 		}
 		for _, c := range report.Contacts {

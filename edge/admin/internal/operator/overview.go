@@ -71,11 +71,17 @@ func (o *overview) find(v *site.Visit) {
 // selects reports whether an integration matches the search and the filters. Folded addresses match only a search or
 // their account.
 func (o *overview) selects(m *site.Member, words []string) bool {
-	if o.account != "" && m.Account != o.account || m.Folded && o.folds() {
+	otherAccount := o.account != "" && m.Account != o.account
+	otherVendor := o.vendor != "" && m.Vendor != o.vendor
+	folded := m.Folded && o.folds()
+	if otherAccount || otherVendor || folded {
 		return false
 	}
-	vendorMatches := o.vendor == "" || m.Vendor == o.vendor
-	return vendorMatches && (len(words) == 0 || site.HasAll(m.ID+" "+m.Name+" "+site.VendorName(m.Vendor)+" "+string(m.Category)+" "+site.OwnerText(m.Owner)+" "+m.Title(), words))
+	if len(words) == 0 {
+		return true
+	}
+	texts := []string{m.ID, m.Name, site.VendorName(m.Vendor), string(m.Category), site.OwnerText(m.Owner), m.Title()}
+	return site.HasAll(strings.Join(texts, " "), words)
 }
 
 // folds reports whether addresses are listed under their accounts.

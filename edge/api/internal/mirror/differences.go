@@ -80,7 +80,10 @@ func compare(ctx context.Context, env Env, name, text, country string) (all []Ou
 	}
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(s.rows)), maps.Keys(s.held))
 	slices.SortFunc(keys, rowKey.compare)
-	if root := s.root(); s.complete[root.kind] && !s.exists() || s.lacks(root) && s.lastRead(root) != nil {
+	root := s.root()
+	notStored := s.complete[root.kind] && !s.exists()
+	rowDeleted := s.lacks(root) && s.lastRead(root) != nil
+	if notStored || rowDeleted {
 		keys = []rowKey{root}
 	}
 	for _, key := range slices.Compact(keys) {
@@ -138,7 +141,9 @@ func (s *subject) counts(key rowKey, name, cause string) bool {
 		return !isDate || !ignoresDate(s.wedding, s.rows[key])
 	case name == wedding.FactEnd:
 		return false
-	case isDate && (s.wedding.Start().IsZero() || ignoresDate(s.wedding, s.rows[weddingRow])), hasDefault && s.rows[key].text(name) == "":
+	case isDate && (s.wedding.Start().IsZero() || ignoresDate(s.wedding, s.rows[weddingRow])):
+		return cause == causeInvalid
+	case hasDefault && s.rows[key].text(name) == "":
 		return cause == causeInvalid
 	}
 	return true

@@ -141,10 +141,11 @@ func (p *plan) judge(key rowKey, name, sum string) string {
 	}
 	same, conditional := last.sum() == sum, p.conditional[key.kind]
 	updated := marked && !p.deleted[key] && last.sum() != "" && !same
+	upToDate := same && !conditional && last.is(applied)
 	switch {
 	case !updated && p.withholds(key, name):
 		return applied
-	case marked && (!same || conditional || !last.is(applied)):
+	case marked && !upToDate:
 		return owed
 	case p.erased, p.vanished():
 		return applied
@@ -208,8 +209,12 @@ func (p *plan) restate(changed Fields) {
 	row, current := p.rows[weddingRow], p.current(weddingRow)
 	for name, value := range row {
 		f, _ := fact.Named(name)
-		follows := f.Within != "" && changed[f.Within] != nil || changed[wedding.FactStart] != nil && f.Type == fact.Time
-		if follows && changed[name] == nil && row.text(name) != "" && canonical(value) == canonical(current[name]) {
+		goesWithPlace := f.Within != "" && changed[f.Within] != nil
+		goesWithStart := f.Type == fact.Time && changed[wedding.FactStart] != nil
+		if !goesWithPlace && !goesWithStart {
+			continue
+		}
+		if changed[name] == nil && row.text(name) != "" && canonical(value) == canonical(current[name]) {
 			changed[name] = value
 		}
 	}

@@ -20,7 +20,10 @@ func personAt(w *wedding.Wedding, r *wedding.Recipient) string {
 
 // hasMessage reports whether a message has been sent to a person's address, or is about to be.
 func hasMessage(r *wedding.Recipient) bool {
-	return r.Personal && (!r.DeliveredAt.IsZero() || len(r.Pending)+len(r.Failures) > 0 || r.Farewell != nil)
+	if !r.Personal {
+		return false
+	}
+	return !r.DeliveredAt.IsZero() || len(r.Pending)+len(r.Failures) > 0 || r.Farewell != nil
 }
 
 func wasTold(w *wedding.Wedding, p *wedding.Participant) bool {
@@ -36,7 +39,8 @@ func (m *mirror) leavesQuietly(w *wedding.Wedding, p *wedding.Participant) bool 
 // noteTold remembers who will have had a message about a wedding once it is deleted.
 func (p *plan) noteTold(quiet bool) {
 	for _, r := range p.wedding.Recipients {
-		if hasMessage(r) || r.Personal && !quiet && p.wedding.ParticipantOf(r.Owner) != nil {
+		getsFarewell := r.Personal && !quiet && p.wedding.ParticipantOf(r.Owner) != nil
+		if hasMessage(r) || getsFarewell {
 			p.next.Told[p.sum(personAt(p.wedding, r))] = true
 		}
 	}
