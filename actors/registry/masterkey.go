@@ -44,7 +44,7 @@ type KeyHolder struct {
 type keyRecord struct {
 	V int `json:"v"`
 	KeyHolder
-	SignedReferences bool `json:"signedReferences,omitempty"` // always true; 7d8ab4b2 signs no references without it
+	SignedReferences bool `json:"signedReferences,omitempty"` // always true; release 1.4 signs no references without it
 }
 
 // SealedBy counts the integrations whose secrets are encrypted with one key.

@@ -12,7 +12,7 @@ const ImportSource = facts.ImportSource
 // Sighting is a retained event that an earlier release has added to a stored wedding.
 type Sighting = facts.Sighting
 
-// AdoptComments adds a remark for each comment that 6fb8f1f3 has stored only with its answer, where the next change would hide it, and
+// AdoptComments adds a remark for each comment that release 1.2 has stored only with its answer, where the next change would hide it, and
 // reports whether there was one. It notifies nobody. The same stored wedding always gets the same remarks, so readers need not store
 // them.
 func (w *Wedding) AdoptComments() (adopted bool) { return w.parts().book.AdoptComments() }

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
-// 6fb8f1f3 stored every list as the whole schedule, even one that was published for one supplier. A supplier's newer list
+// Release 1.2 stored every list as the whole schedule, even one that was published for one supplier. A supplier's newer list
 // only adds to the whole schedule, so it would never remove the old entries. The old list therefore gets its scope once there
 // is such a newer list. Until then, the schedule stays as everybody knows it.
 
@@ -28,7 +28,7 @@ func (w *Wedding) ExtendedList(statements ...*Statement) (Claim, bool) {
 	return whole, slices.ContainsFunc(statements, extends) || slices.ContainsFunc(w.facts().ScheduleParts(), facts.IsList)
 }
 
-// ScopeOfOldList returns the scope of the whole schedule if 6fb8f1f3 has stored it and it was delivered to one supplier
+// ScopeOfOldList returns the scope of the whole schedule if release 1.2 has stored it and it was delivered to one supplier
 // alone. Otherwise it returns "". It is for a list whose event has expired.
 func (w *Wedding) ScopeOfOldList() string {
 	published := w.Facts[FactSchedule].Current().Stamp

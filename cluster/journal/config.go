@@ -69,7 +69,7 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	// HasOlderNodes reports whether nodes of a release up to 7d8ab4b2 are running. A new shared log is then created in
+	// HasOlderNodes reports whether nodes of a release up to 1.4 are running. A new shared log is then created in
 	// format 1, which they can read. It must be safe for concurrent use; nil means that there are none.
 	HasOlderNodes func() bool
 	// Members returns the names of the nodes that are up and read format 2, of all other running nodes, and of the nodes

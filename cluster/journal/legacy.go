@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// agelessAssets is what the releases from 6fb8f1f3 to 7d8ab4b2 store in a cluster's marker in place of version 3.
+// agelessAssets is what the releases from 1.2 to 1.4 store in a cluster's marker in place of version 3.
 const agelessAssets = 1
 
 // upgradeEventStream converts an event stream with the given configuration from the definition of earlier releases.

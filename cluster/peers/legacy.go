@@ -10,10 +10,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 )
 
-// This file serves only nodes of 7d8ab4b2, and a Log without posts. Each request is a JSON message of its own.
+// This file serves only nodes of release 1.4, and a Log without posts. Each request is a JSON message of its own.
 
 const (
-	// legacyPrefix begins the Addr of a node of 7d8ab4b2.
+	// legacyPrefix begins the Addr of a node of release 1.4.
 	legacyPrefix = "log-"
 	// version is the version of the JSON format.
 	version = 1

@@ -314,7 +314,7 @@ func TestCloseFailsRequests(t *testing.T) {
 	})
 }
 
-// Nodes of release 5b36841 send these requests, and expect a ping to return the published Addr.
+// Nodes of release 1.1 send these requests, and expect a ping to return the published Addr.
 func TestWireFormatOfThePreviousRelease(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -40,7 +40,7 @@ func (p *Peers) UseLog(log Log) error {
 	return nil
 }
 
-// Batches reports whether messages to a node travel in batches. Those to a node of 7d8ab4b2 do not.
+// Batches reports whether messages to a node travel in batches. Those to a node of release 1.4 do not.
 func (p *Peers) Batches(node string) bool {
 	addr, _ := p.cfg.Resolve(node)
 	p.mu.Lock()

@@ -14,7 +14,7 @@ import (
 // MaxBody is the largest body of a request or response, in bytes.
 const MaxBody = 1 << 20
 
-// frame is one message. The JSON names are for nodes of 7d8ab4b2.
+// frame is one message. The JSON names are for nodes of release 1.4.
 type frame struct {
 	V    int       `json:"v" cbor:"-"`
 	Type frameType `json:"-" cbor:"1,keyasint,omitempty"`

@@ -16,8 +16,8 @@ type Level uint8
 
 // The levels, oldest first. A release adds one if its predecessor would ignore or undo part of a request.
 const (
-	Unannounced   Level = iota // 84fabde1 or earlier
-	Earliest                   // 6fb8f1f3 or earlier
+	Unannounced   Level = iota // release 1.3 or earlier
+	Earliest                   // release 1.2 or earlier
 	After6fb8f1f3              // has contacts, run sheets, remarks, agencies and people
 	After84fabde1              // announces its level
 	After7d8ab4b2              // reads format 2 of the log

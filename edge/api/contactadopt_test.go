@@ -39,7 +39,7 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	plain := func(*event.Mapping) {}
 	d.join(t, "c1", "1", `{"name":"Fiori Rossi","role":"florist"}`)
 
-	// The portal of 6fb8f1f3, and an admin's addition.
+	// The portal of release 1.2, and an admin's addition.
 	put("int_a", "1", "", "sms", `{"to":"+39 333 1234567"}`)
 	put("int_b", "1", "", "mail", `{"to":"rosa@fiori.example","language":"it","time_zone":"Europe/Rome"}`)
 	put("int_crm", "1", "", "", `{"url":"https://crm.example.com/hook"}`)
@@ -50,7 +50,7 @@ func TestContactsOfEarlierReleasesAreAdopted(t *testing.T) {
 	// The portal of the first releases.
 	put("int_c", "2", "", "mail", `{"to":"dj@musik.example"}`)
 	route("map_c", "2", "int_c", plain)
-	// "Correct address" of 6fb8f1f3 has derived these IDs.
+	// "Correct address" of release 1.2 has derived these IDs.
 	put("int_ztc2hltznzcs6vct", "3", "", "mail", `{"to":"foto@licht.example"}`)
 	route("map_bqwwaqapcu5y5jrp", "3", "int_ztc2hltznzcs6vct", func(m *event.Mapping) { m.Types = nil })
 	// Admins.

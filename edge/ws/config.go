@@ -77,7 +77,7 @@ type Config struct {
 	Node      string // this node's name in the cluster; empty on a single node
 	// Upgraded has no effect.
 	//
-	// Deprecated: Nodes no longer run beside release 5b36841, which needed it.
+	// Deprecated: Nodes no longer run beside release 1.1, which needed it.
 	Upgraded func() bool
 	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations

@@ -16,7 +16,7 @@ const page = 1000
 
 // Behind returns one page of a channel's events after a sequence, and whether more may follow. The id function
 // extracts the ID that the checker uses for an event. The event with sequence 1 is never returned, because
-// nodes of 84fabde1 interpret after=0 as a request for the newest events.
+// nodes of release 1.3 interpret after=0 as a request for the newest events.
 func Behind(ctx context.Context, c *nodeproc.Client, channel string, after uint64, id func(event []byte) string) (entries []checker.Entry, more bool, err error) {
 	var answer struct {
 		Events []struct {

@@ -153,7 +153,7 @@ func (n *node) remove(ctx context.Context, path string, ids []string) int {
 	return int(removed.Load())
 }
 
-// earlierMapping matches the ID of a mapping that the load test of release 7d8ab4b2 created. Such a run has no marker.
+// earlierMapping matches the ID of a mapping that the load test of release 1.4 created. Such a run has no marker.
 var earlierMapping = regexp.MustCompile(`^(l[0-9a-z]{8})-capacity$`)
 
 // warnOfEarlierRuns names what an earlier release may have left. Only the user can know that it is safe to remove.

@@ -32,7 +32,7 @@ func (s *Service) orphaned(r *wedding.Recipient) bool {
 }
 
 // sweep deletes expired weddings, and whatever a deleted integration or an interrupted write has left behind. It also
-// converts the comments and lists of 6fb8f1f3 in the weddings that have not changed since.
+// converts the comments and lists of release 1.2 in the weddings that have not changed since.
 func (s *Service) sweep(ctx context.Context) error {
 	if err := s.Index.Await(ctx); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// This file exists only for nodes of release 7d8ab4b2, which do not know LoseNotice.
+// This file exists only for nodes of release 1.4, which do not know LoseNotice.
 
 // Lost is a vendor's report that one of the wedding's own messages did not arrive. The address counts as failed immediately.
 type Lost struct {

@@ -76,7 +76,7 @@ func (s *Service) authorOf(source string) wedding.Owner {
 // copiesWithin is how far apart two copies of one publish are looked for. They are appended together.
 const copiesWithin = 256
 
-// hasEarlierCopy reports whether an event was published on several channels, which 6fb8f1f3 did not record. A fact has the
+// hasEarlierCopy reports whether an event was published on several channels, which release 1.2 did not record. A fact has the
 // stamp of the last copy.
 func (s *Service) hasEarlierCopy(ctx context.Context, ev *event.Event) (bool, error) {
 	from := max(ev.Seq, copiesWithin+1) - copiesWithin

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// oldWedding builds a wedding as 6fb8f1f3 stores it.
+// oldWedding builds a wedding as release 1.2 stores it.
 type oldWedding struct {
 	*keeper.Service
 	t       *testing.T

@@ -162,7 +162,7 @@ func (s *Service) dues(r Routing, resend *Resend) []Due {
 	})
 }
 
-// mayUseGrant reports whether a delivery's attempt needs nothing else from Begin. A node of 7d8ab4b2 would never decline a grant.
+// mayUseGrant reports whether a delivery's attempt needs nothing else from Begin. A node of release 1.4 would never decline a grant.
 func (s *Service) mayUseGrant(d *event.Delivery) bool {
 	return !d.Unencoded && s.Journal.Upgraded()
 }

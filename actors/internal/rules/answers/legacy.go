@@ -2,7 +2,7 @@ package answers
 
 import "slices"
 
-// AdoptComments adds a remark for each comment that 6fb8f1f3 has stored only with its answer, where the next change would hide it, and
+// AdoptComments adds a remark for each comment that release 1.2 has stored only with its answer, where the next change would hide it, and
 // reports whether there was one. It notifies nobody. The same stored wedding always gets the same remarks, so readers need not store
 // them.
 func (bk *Book) AdoptComments() (adopted bool) {
@@ -18,7 +18,7 @@ func (bk *Book) AdoptComments() (adopted bool) {
 // HasOldComments reports whether AdoptComments may have changed the stored wedding.
 func (bk *Book) HasOldComments() bool { return len(bk.oldCommenters()) > 0 }
 
-// oldCommenters returns the sorted keys of the people whose answer has a comment, and no version, as in 6fb8f1f3.
+// oldCommenters returns the sorted keys of the people whose answer has a comment, and no version, as in release 1.2.
 func (bk *Book) oldCommenters() (keys []string) {
 	for key, p := range *bk.People {
 		if p.Version == 0 && p.Answer != nil && p.Answer.Comment != "" {

@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// This file exists only for deliveries that release 7d8ab4b2 or an earlier one has stored. Those nodes write no kind, and drop it
+// This file exists only for deliveries that release 1.4 or an earlier one has stored. Those nodes write no kind, and drop it
 // when they store a delivery again. They recognize the kinds by the same signs, so new deliveries must keep them.
 
 func legacyKind(d *event.Delivery) string {

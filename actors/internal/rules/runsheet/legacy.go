@@ -6,10 +6,10 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
-// 7d8ab4b2 took only a line's first word for its time, so "1:30 pm Portraits" had the title "pm Portraits". Stored confirmations
+// Release 1.4 took only a line's first word for its time, so "1:30 pm Portraits" had the title "pm Portraits". Stored confirmations
 // depend on those titles, and stored items on the IDs that follow from them.
 
-// formerTitle returns the title that 7d8ab4b2 gave a line, and whether the line had a time.
+// formerTitle returns the title that release 1.4 gave a line, and whether the line had a time.
 func formerTitle(line string) (title string, timed bool) {
 	if first, rest, _ := strings.Cut(line, " "); strings.Contains(first, ":") && isClock(first) {
 		return strings.TrimLeft(rest, " -–"), true

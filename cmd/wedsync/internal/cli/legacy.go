@@ -19,7 +19,7 @@ func lacksEndpoint(p *api.Problem) bool {
 	return strings.HasPrefix(p.Detail, `no endpoint at "/api/`) && !strings.Contains(p.Detail, `/"`)
 }
 
-// lacksImportOption reports whether a node has refused an option of an import that 84fabde1 does not have.
+// lacksImportOption reports whether a node has refused an option of an import that release 1.3 does not have.
 func lacksImportOption(p *api.Problem) bool {
 	return slices.ContainsFunc(p.Errors, func(f api.Field) bool {
 		return f.Reason == "unexpected property" && slices.Contains([]string{"body.basic", "body.overwrite", "body.fresh", "body.exact", "body.skip"}, f.Field)
@@ -41,7 +41,7 @@ func AwaitsUpgrade(err error) bool {
 	return ok && p.Code == problem.UpgradeUnfinished
 }
 
-// RequireImports returns an error if the node runs 6fb8f1f3, which ignores the parameters that it does not know. Later
+// RequireImports returns an error if the node runs release 1.2, which ignores the parameters that it does not know. Later
 // releases have the endpoint for imports, and respond to a GET with 405.
 func (c *Client) RequireImports(ctx context.Context) error {
 	resp, err := c.API.Do(ctx, http.MethodGet, "/api/imports", nil, nil)

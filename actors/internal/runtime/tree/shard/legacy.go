@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 )
 
-// This file serves only nodes of 7d8ab4b2, and programs whose actors.Peers cannot batch. Each message is sent as JSON on
+// This file serves only nodes of release 1.4, and programs whose actors.Peers cannot batch. Each message is sent as JSON on
 // its shard's subject.
 
 // postLegacy sends a message. If no node listens for an offer, bounce gets its tag.
