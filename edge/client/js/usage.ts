@@ -6,7 +6,7 @@ import { startNode } from '@wedsync/client/testing'
 const node = await startNode()
 const wedsync = new Wedsync({ ...node, retryFor: 5000, timeout: 2000 })
 try {
-  const { id } = await wedsync.publish<{ to: string }>({ channels: ['couple:updates:c1'], type: 'ceremony.moved', payload: { to: '16:00' } })
+  const { id } = await wedsync.publish<{ ceremonyTime: string }>({ channels: ['couple:updates:c1'], type: 'timeline.updated', payload: { ceremonyTime: '2030-06-15T16:00:00+02:00' } })
   ;(await wedsync.progress(id, { wait: 1000 })).settled satisfies boolean
 } catch (err) {
   if (err instanceof Problem) err.code satisfies string
@@ -56,7 +56,7 @@ await wedsync.call('PATCH', '/api/weddings/{id}', { path, body: { couple: null }
 // @ts-expect-error An address is an object.
 await wedsync.createContact({ addresses: ['rosa@flowers.example'] })
 // @ts-expect-error The payload must match its type.
-await wedsync.publish<{ to: string }>({ channels: ['couple:updates:c1'], type: 'ceremony.moved', payload: { to: 16 } })
+await wedsync.publish<{ ceremonyTime: string }>({ channels: ['couple:updates:c1'], type: 'timeline.updated', payload: { ceremonyTime: 16 } })
 // @ts-expect-error A timeout is a number.
 new Wedsync({ ...node, timeout: '2s' })
 // @ts-expect-error An expiry is in seconds.
