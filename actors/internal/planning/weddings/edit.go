@@ -45,7 +45,7 @@ type PreparedEdit struct {
 	Proposed []string // the facts that the author may not change, sorted
 
 	sends uint64           // see Patch
-	omits bool             // it leaves out a value, because base has it already
+	omits bool             // it may leave out a value, because base has it already
 	base  *wedding.Wedding // from which it was made, or nil
 }
 
@@ -75,7 +75,7 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	if err != nil {
 		return d, err
 	}
-	d.omits = omitsValue(e.Changes, announcements)
+	d.omits = mayOmitValue(e.Changes, announcements)
 	for _, a := range announcements {
 		ev, err := e.prepare(d.Channels[0], e.withNote(a))
 		if err != nil {
@@ -107,15 +107,15 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	return d, nil
 }
 
-// omitsValue reports whether some announcements state less than an edit has asked for.
-func omitsValue(changes wedding.Changes, announcements []wedding.Announcement) bool {
+// mayOmitValue reports whether some announcements may state less than an edit has asked for. That is so for every edit of items,
+// because the unchanged ones are not among its changes.
+func mayOmitValue(changes wedding.Changes, announcements []wedding.Announcement) bool {
 	for name := range changes {
 		states := func(a wedding.Announcement) bool {
-			_, isItem := a.Items[name]
 			_, repeated := a.Repeats[name]
-			return isItem || slices.Contains(a.Facts, name) && !repeated
+			return slices.Contains(a.Facts, name) && !repeated
 		}
-		if !slices.ContainsFunc(announcements, states) {
+		if strings.HasPrefix(name, wedding.ItemPrefix) || !slices.ContainsFunc(announcements, states) {
 			return true
 		}
 	}
@@ -123,7 +123,7 @@ func omitsValue(changes wedding.Changes, announcements []wedding.Announcement) b
 }
 
 // Unrouted returns the accepted statements that may yet replace a value which an edit has left out as unchanged. The edit must then
-// be prepared again with them, or it would lose to an earlier event. The log is read only if a value was left out.
+// be prepared again with them, or it would lose to an earlier event. The log is read only if a value may have been left out.
 func (c *Client) Unrouted(ctx context.Context, d PreparedEdit) ([]*wedding.Statement, error) {
 	if !d.omits || d.base.V == 0 {
 		return nil, nil
