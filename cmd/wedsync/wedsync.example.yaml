@@ -107,7 +107,7 @@ reminders:
   maxWait: 168h
   # Reminders before the planner is asked to call. Each contact method gets at least one message.
   count: 2
-  # Reminders that one person gets in a UTC day, across all weddings. After that, the planner is asked to call.
+  # Reminders that one person gets in a UTC day, across all weddings. After that, the planner is asked to call if the wedding is near.
   perDay: 6
 
 # WebSocket clients (the Centrifuge protocol).
@@ -261,7 +261,7 @@ delivery:
   # hour.
   breakerWait: 5s
   breakerMaxWait: 1m
-  # A delivery that is pending for longer than this is dead-lettered.
+  # A delivery that is pending for longer than this is dead-lettered. SMS, WhatsApp and Google Calendar have their own limits.
   parkLimit: 48h
   # Host name sent to mail servers in EHLO, such as mail.example.com. Some relays require a fully qualified
   # name. Empty: this machine's fully qualified name, or its address if it has none.

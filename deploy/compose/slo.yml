@@ -1,4 +1,4 @@
-# Burn rate rules and alerts for the SLOs. docs/operate/alerts.md lists the thresholds, and chapter 5 of the Google SRE workbook
+# Burn rate rules and alerts for the SLOs. docs/measure/slo.md lists the thresholds, and chapter 5 of the Google SRE workbook
 # explains them. A dead-lettered delivery counts against both objectives (99.5 % delivered, 99 % within 5 s). A late
 # delivery counts against the latency objective, even while it is still pending. The nodes can send the same alerts
 # themselves; use only one of the two to avoid duplicates.

@@ -325,7 +325,7 @@ export class Wedsync {
   withdrawDecline(wedding: string, recipient: string): Promise<Recipient>
   /** Notes that the planner has told a removed or misinformed supplier whether she is needed. */
   noteTold(wedding: string, recipient: string): Promise<void>
-  /** Returns the weddings with the same agency, the same names and nearly the same date. */
+  /** Returns the weddings with the same agency, similar names and nearly the same date. */
   twins(wedding: string): Promise<Twin[]>
   /** Merges a duplicate into a wedding, which keeps its values. */
   mergeWedding(wedding: string, duplicate: string): Promise<void>

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// These figures are assumptions, not measurements. docs/measure/load.md lists them.
+// These figures are assumptions, not measurements. docs/measure/load.md lists the main ones.
 const (
 	suppliersPerWedding = 8
 	atCeremony          = 5   // of them; their items follow the ceremony, and the others have fixed ones

@@ -34,7 +34,7 @@ type AuditCmd struct {
 
 // Help returns the details that --help prints.
 func (AuditCmd) Help() string {
-	return `Lists the newest records first. The records come from ClickHouse and lag by a second or two.
+	return `Lists the newest records first. The records come from ClickHouse and lag by a few seconds.
 
 Examples:
 
@@ -97,7 +97,7 @@ type deliveriesListCmd struct {
 
 func (deliveriesListCmd) Help() string {
 	return `A replayed delivery appears once for each time it finished. The records come from ClickHouse and lag by a
-second or two.
+few seconds.
 
 Examples:
 

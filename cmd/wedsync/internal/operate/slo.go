@@ -35,7 +35,7 @@ type SLOCmd struct {
 
 // Help returns the details that --help prints.
 func (SLOCmd) Help() string {
-	return `The numbers come from ClickHouse and lag by a second or two. Without ClickHouse the report is marked "live
+	return `The numbers come from ClickHouse and lag by a few seconds. Without ClickHouse the report is marked "live
 only": it covers the last hour from the nodes' memory, and supports only overall, vendor and integration.
 
 A delivery counts with its last known outcome, when it was due; docs/measure/slo.md lists what is excluded. "Budget
