@@ -48,6 +48,9 @@ var sentencePatches = []patch{
 // headlinePatch keeps the released documents from comparing the first line of a message to a person.
 var headlinePatch = patch{"docs/workflows.md", `(\nSubject: |\n\{"text":"|\nNew date: Saturday 25 September)[^"\n]*`, `${1}...`}
 
+// manualPatch updates the page that an error refers to. The released tests expect the text of their own error.
+var manualPatch = patch{"cluster/journal/errors.go", `docs/backup\.md`, `docs/operate/backup.md`}
+
 // correctionPatches correct wrong results in the documents of the first release: null erases a field in a CRM, and an
 // unsigned request must not learn whether an integration exists. The last patch adds a field that is new in a response.
 var correctionPatches = []patch{
@@ -119,9 +122,11 @@ func prepareSuites(t *testing.T, r *release) {
 	case latestRelease:
 		// The choice of the late item repeats the titles under Today.
 		applyPatches(t, r, []patch{{"loadtest/js/admin/editor.mjs", `'\.today'`, `'.today .progress'`}})
+		applyPatches(t, r, []patch{manualPatch})
 		linkServers(t, r)
 		return
 	case fourthRelease:
+		applyPatches(t, r, []patch{manualPatch})
 		return
 	case thirdRelease:
 		prepareThirdRelease(t)
