@@ -51,6 +51,13 @@ var headlinePatch = patch{"docs/workflows.md", `(\nSubject: |\n\{"text":"|\nNew 
 // manualPatch updates the page that an error refers to. The released tests expect the text of their own error.
 var manualPatch = patch{"cluster/journal/errors.go", `docs/backup\.md`, `docs/operate/backup.md`}
 
+// newFieldsPatch lets responses gain fields. The release's OpenAPI document still judges everything else in them.
+var newFieldsPatch = patch{
+	"edge/api/apitest/document.go",
+	`bytes\.NewReader\(text\)`,
+	"strings.NewReader(strings.ReplaceAll(string(text), `\"additionalProperties\":false`, `\"additionalProperties\":true`))",
+}
+
 // correctionPatches correct wrong results in the documents of the first release: null erases a field in a CRM, and an
 // unsigned request must not learn whether an integration exists. The last patch adds a field that is new in a response.
 var correctionPatches = []patch{
@@ -122,7 +129,7 @@ func prepareSuites(t *testing.T, r *release) {
 	case latestRelease:
 		// The choice of the late item repeats the titles under Today.
 		applyPatches(t, r, []patch{{"loadtest/js/admin/editor.mjs", `'\.today'`, `'.today .progress'`}})
-		applyPatches(t, r, []patch{manualPatch})
+		applyPatches(t, r, []patch{manualPatch, newFieldsPatch})
 		linkServers(t, r)
 		return
 	case fourthRelease:
