@@ -97,6 +97,12 @@ func (a *Apply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 	if slices.ContainsFunc(s.Named(), func(n event.WeddingName) bool { return k.erased(s.Stamp, n.String(), "") }) {
 		return Result{NotFound: true}, nil
 	}
+	// A repair changes the stored wedding from outside. If the statement adds nothing to the copy in memory, no write would reveal that.
+	if a.Replay != "" || k.w.Unchecked() {
+		if err := k.verify(ctx); err != nil {
+			return Result{}, err
+		}
+	}
 	key, name, err := k.locate(ctx, s)
 	if key != k.id || err != nil {
 		return Result{Redirect: key}, err
