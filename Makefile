@@ -37,7 +37,7 @@ TSC        := $(TYPESCRIPT)/node_modules/.bin/tsc
 # PKG and RUN select packages and tests. TESTFLAGS passes other flags to "go test".
 export PKG RUN TESTFLAGS
 PACKAGES := $(or $(PKG),./...)
-FUZZTIME ?= 20s
+FUZZTIME ?= 20000x
 BENCH    ?= .
 COVERMIN ?= 90
 
@@ -144,7 +144,7 @@ kubernetes-test: $(HELM) ## Apply the chart to a Kubernetes API server
 simulate-bugs: deps-go ## Put known bugs into the delivery core and the weddings' rules, and check that a seed finds each
 	go test -count=1 -timeout=30m -v -run 'FindsMutations$$' ./actors/internal/runtime/simulation ./actors/wedding/internal/model
 
-fuzz: deps-go ## Run every fuzz target for FUZZTIME
+fuzz: deps-go ## Run every fuzz target for FUZZTIME, which is a number of inputs or a duration
 	$(SCRIPTS)/fuzz.sh $(FUZZTIME) $(PACKAGES)
 
 cover: deps deps-slow ## Run all tests and print the statement coverage; fails below COVERMIN
