@@ -13,6 +13,9 @@ var Encode = encode
 // Sweep is the periodic pass over all stored weddings.
 var Sweep = (*Service).sweep
 
+// CheckFailedWrites is a step of Maintain.
+var CheckFailedWrites = (*Service).checkFailedWrites
+
 // CommandTypes returns the types in the list of commands.
 func CommandTypes() []reflect.Type { return slices.Collect(maps.Keys(commands.byType)) }
 

@@ -263,6 +263,7 @@ func (k *Keeper) write(ctx context.Context, partial bool) error {
 			k.savedAt = time.Now()
 		}
 		if err != nil {
+			k.failedWrites.Store(k.id, nil)
 			return errors.Join(err, k.restoreEntry(ctx, entry, err))
 		}
 		k.stored, k.entry = data, entry
@@ -272,27 +273,4 @@ func (k *Keeper) write(ctx context.Context, partial bool) error {
 	k.mustSave = false
 	k.finishSave(true)
 	return nil
-}
-
-// restoreEntry takes back an index entry if the store has refused its wedding, so that lists do not show unsaved values.
-func (k *Keeper) restoreEntry(ctx context.Context, entry []byte, cause error) error {
-	conflict := errors.Is(cause, journal.ErrConflict)
-	noRoom := errors.Is(cause, journal.ErrFull) || errors.Is(cause, journal.ErrTooLarge)
-	if !conflict && (k.stored == nil || !noRoom) {
-		return nil
-	}
-	w, saved, err := k.Read(ctx, k.id)
-	switch {
-	case w == nil || err != nil:
-		return err
-	case w.AliasOf != "": // another wedding has absorbed this one
-		return k.Journal.Weddings().SaveEntry(ctx, k.id, []byte(index.AliasEntry))
-	case conflict: // the next attempt writes the entry
-		return nil
-	}
-	stored, err := index.EncodeEntry(w, saved.Data)
-	if err != nil || bytes.Equal(stored, entry) {
-		return err
-	}
-	return k.Journal.Weddings().SaveEntry(ctx, k.id, stored)
 }

@@ -1,0 +1,35 @@
+package keeper_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+)
+
+func TestAFailedWriteDoesNotListAMergedWeddingAgain(t *testing.T) {
+	t.Parallel()
+	o, ctx := newOldWedding(t), t.Context()
+	duplicate, kept := o.delivering(), o.NewKeeper("c1", 1)
+	outdatedEntry, err := event.Encode(o.get().Entry())
+	o.must(err)
+	merged := o.process(kept, &keeper.Merge{Duplicate: "k7"})
+	o.must(merged.Err())
+
+	cut, cancel := context.WithCancel(ctx)
+	cancel()
+	for _, k := range []*keeper.Keeper{duplicate, kept} {
+		if _, err := k.ProcessOne(cut, keeper.Request{Command: &keeper.SetImported{Checksums: map[string]string{"place": "1"}}}); err == nil {
+			t.Fatal("the write has not failed")
+		}
+	}
+	o.must(o.Journal.Weddings().SaveEntry(ctx, "k7", outdatedEntry)) // the first half of the duplicate's write
+
+	keeper.CheckFailedWrites(o.Service, cut)
+	keeper.CheckFailedWrites(o.Service, ctx)
+	o.must(o.Index.Await(ctx))
+	if o.Index.At("k7") != nil || o.Index.At("c1") == nil {
+		t.Errorf("the duplicate has the entry %+v, and the wedding %+v; want only the second", o.Index.At("k7"), o.Index.At("c1"))
+	}
+}
