@@ -185,7 +185,7 @@ type SLOWindow struct {
 	Standing
 }
 
-// SLO computes a report from the recorded deliveries, which lag behind by a second or two.
+// SLO computes a report from the recorded deliveries, which lag behind by a few seconds.
 func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {

@@ -32,7 +32,7 @@ func (a *API) routeAudit(r router) {
 		details(lagNote+" Not available to API keys that are restricted to some channels and have no owner."))
 }
 
-const lagNote = "The data comes from ClickHouse and may lag by a second or two."
+const lagNote = "The data comes from ClickHouse and may lag by a few seconds."
 
 // pageOf parses the time range, cursor and limit.
 func (a *API) pageOf(in Paging) (p analytics.Page, err error) {

@@ -51,7 +51,7 @@ func config(version string) huma.Config {
 				{Name: "mappings", Description: "Rules that route events to integrations."},
 				{Name: "dead letters", Description: "Failed deliveries, kept so that they can be replayed."},
 				{Name: "deliveries", Description: "The status of each event at each integration."},
-				{Name: "analytics", Description: "Delivery statistics and SLOs. They lag by a second or two."},
+				{Name: "analytics", Description: "Delivery statistics and SLOs. They lag by a few seconds."},
 				{Name: "audit", Description: "Who did what."},
 				{Name: "keys", Description: "API keys and their scopes."},
 				{Name: "portal", Description: "The self-service page for suppliers and couples."},

@@ -5027,7 +5027,7 @@ func (o Operations) GetAttention(ctx context.Context, params *GetAttentionParams
 
 // FindAudit calls GET /api/audit.
 //
-// Search the audit log, newest first. The data comes from ClickHouse and may lag by a second or two. Not available to API keys that are restricted to some channels and have no owner.
+// Search the audit log, newest first. The data comes from ClickHouse and may lag by a few seconds. Not available to API keys that are restricted to some channels and have no owner.
 func (o Operations) FindAudit(ctx context.Context, params *FindAuditParams) (result PageAuditRow, err error) {
 	r := request{method: "GET", route: "/api/audit", params: params}
 	err = o.perform(ctx, r, &result)
@@ -5259,7 +5259,7 @@ func (o Operations) GoProfile(ctx context.Context, name string, params *GoProfil
 
 // FindDeliveries calls GET /api/deliveries.
 //
-// Search finished deliveries, newest first. The data comes from ClickHouse and may lag by a second or two. A replayed delivery appears once for each outcome.
+// Search finished deliveries, newest first. The data comes from ClickHouse and may lag by a few seconds. A replayed delivery appears once for each outcome.
 func (o Operations) FindDeliveries(ctx context.Context, params *FindDeliveriesParams) (result PageDeliveryRow, err error) {
 	r := request{method: "GET", route: "/api/deliveries", params: params}
 	err = o.perform(ctx, r, &result)
@@ -5280,7 +5280,7 @@ type GetDeliveryParams struct{}
 
 // GetDelivery calls GET /api/deliveries/{id}.
 //
-// Get a delivery with its attempts and receipts. The data comes from ClickHouse and may lag by a second or two.
+// Get a delivery with its attempts and receipts. The data comes from ClickHouse and may lag by a few seconds.
 func (o Operations) GetDelivery(ctx context.Context, id string, params *GetDeliveryParams) (result Traced, err error) {
 	r := request{method: "GET", route: "/api/deliveries/{id}", params: params, ids: []any{id}}
 	err = o.perform(ctx, r, &result)

@@ -131,7 +131,7 @@ export interface paths {
         };
         /**
          * Search the audit log, newest first
-         * @description The data comes from ClickHouse and may lag by a second or two. Not available to API keys that are restricted to some channels and have no owner.
+         * @description The data comes from ClickHouse and may lag by a few seconds. Not available to API keys that are restricted to some channels and have no owner.
          */
         get: operations["find-audit"];
         put?: never;
@@ -519,7 +519,7 @@ export interface paths {
         };
         /**
          * Search finished deliveries, newest first
-         * @description The data comes from ClickHouse and may lag by a second or two. A replayed delivery appears once for each outcome.
+         * @description The data comes from ClickHouse and may lag by a few seconds. A replayed delivery appears once for each outcome.
          */
         get: operations["find-deliveries"];
         put?: never;
@@ -559,7 +559,7 @@ export interface paths {
         };
         /**
          * Get a delivery with its attempts and receipts
-         * @description The data comes from ClickHouse and may lag by a second or two.
+         * @description The data comes from ClickHouse and may lag by a few seconds.
          */
         get: operations["get-delivery"];
         put?: never;
