@@ -78,8 +78,8 @@ func TestLongLoadReportMatchesTheRun(t *testing.T) {
 		t.Errorf("%d of %d events were accepted; clients %+v", c.Accepted, r.Planned, r.Clients)
 	}
 	// Rejected deliveries are dead-lettered, in the report and in ClickHouse. Those that were reset arrive on a
-	// retry.
-	if d.Dead == 0 || d.Delivered+d.Dead != d.Due || d.Success >= 0.999 || d.Calls <= d.Due {
+	// retry. A combined change needs no call of its own.
+	if d.Dead == 0 || d.Delivered+d.Dead != d.Due || d.Success >= 0.999 || d.Calls <= d.Due-d.CombinedLate {
 		t.Errorf("deliveries %+v", d)
 	}
 	k := r.ClickHouse
