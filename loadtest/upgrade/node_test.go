@@ -5,9 +5,12 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // place is a data directory and an address at which different programs run in turn.
@@ -17,6 +20,7 @@ type place struct {
 	t   *testing.T
 	cfg nodeproc.Config
 	api *nodeproc.Client
+	log string // the file with the nodes' standard error
 }
 
 // newPlace returns a place without a running node. The flags go to "wedsync serve".
@@ -26,8 +30,8 @@ func newPlace(t *testing.T, flags ...string) *place {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &place{t: t}
-	stderr, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	p := &place{t: t, log: filepath.Join(t.TempDir(), "stderr")}
+	stderr, err := os.Create(p.log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,6 +52,7 @@ func newPlace(t *testing.T, flags ...string) *place {
 			t.Errorf("a node panicked, or its log cannot be read: %v", err)
 		}
 		if t.Failed() {
+			text, _, _ = bytes.Cut(text, []byte("\nSIGQUIT"))
 			t.Logf("the end of the log of the nodes at %s:\n%s", addr, text[max(0, len(text)-20_000):])
 		}
 	})
@@ -69,12 +74,30 @@ func (p *place) begin(program string, flags ...string) {
 func (p *place) ready(ctx context.Context) {
 	p.t.Helper()
 	err := p.Ready(ctx)
-	if err == nil && p.api == nil {
+	if err != nil {
+		p.t.Fatalf("%v\n%s", err, p.abort(ctx))
+	}
+	if p.api == nil {
 		p.api, err = p.Client()
 	}
 	if err != nil {
 		p.t.Fatal(err)
 	}
+}
+
+// abort ends a node that does not start. It returns the node's last messages and the stack of its main goroutine.
+func (p *place) abort(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), testkit.Timeout)
+	defer cancel()
+	_ = p.StopBy(ctx, syscall.SIGQUIT) // the exit code is never 0
+	text, err := os.ReadFile(p.log)
+	if err != nil {
+		return err.Error()
+	}
+	messages, stacks, _ := strings.Cut(string(text), "\nSIGQUIT")
+	_, stack, _ := strings.Cut(stacks, "\ngoroutine 1 ")
+	stack, _, _ = strings.Cut(stack, "\n\n")
+	return messages[max(0, len(messages)-1000):] + "\n" + stack
 }
 
 // stop shuts the node down gracefully.
