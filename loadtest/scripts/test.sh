@@ -77,6 +77,7 @@ run_target() {
 		CGO_ENABLED=1 go_test ./cmd/wedsync "$whole_nodes" '' -race -count=1 -parallel 1 -timeout=20m
 		;;
 	race-all)
+		GOGC=100 # the race detector multiplies the heap's size
 		CGO_ENABLED=1 go_test "$(all_packages)" . "$mutants" -race -shuffle=on -p 2 -timeout=60m
 		;;
 	upgrade)
