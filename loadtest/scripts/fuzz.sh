@@ -5,9 +5,11 @@
 set -euo pipefail
 limit=$1
 shift
+status=0
 for folder in $(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}' "$@"); do
 	for target in $(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' "$folder"/*_test.go); do
 		echo "== ${folder#"$PWD"/} $target"
-		go test -vet=off -run '^$' -fuzz "^$target\$" -fuzztime "$limit" -fuzzminimizetime 100x "$folder"
+		go test -vet=off -run '^$' -fuzz "^$target\$" -fuzztime "$limit" -fuzzminimizetime 100x "$folder" || status=1
 	done
 done
+exit $status
