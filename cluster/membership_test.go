@@ -78,10 +78,10 @@ func TestClusterRejectsDuplicateName(t *testing.T) {
 	for _, join := range [][]string{{a.Addr()}, {b.Addr()}, {a.Addr(), b.Addr()}} {
 		cfg := nodeConfig(t, "b", key, join...)
 		cfg.NameWait = time.Second
-		g, err := cluster.StartGossip(t.Context(), cfg)
+		_, err := cluster.StartGossip(t.Context(), cfg)
 		var taken *cluster.NameTakenError
 		if !errors.As(err, &taken) || taken.Name != "b" || taken.Theirs != b.Addr() || !strings.Contains(err.Error(), b.Addr()) {
-			t.Fatalf("joining %v as a second b: %v, %v; want a NameTakenError that names %s", join, g, err, b.Addr())
+			t.Fatalf("joining %v as a second b: %v; want a NameTakenError that names %s", join, err, b.Addr())
 		}
 	}
 	awaitAll(t, []string{"a", "b"}, a, b)

@@ -29,8 +29,9 @@ type simulation struct {
 }
 
 // TestLongTwoHundredNodes checks how fast 200 nodes agree after each kind of change, and how many shards it moves.
+//
+//nolint:paralleltest // its goroutines would starve the nodes of the tests that run in real time
 func TestLongTwoHundredNodes(t *testing.T) {
-	t.Parallel()
 	testkit.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := &simulation{t: t, key: cluster.GenerateKey(), view: cluster.NewView(), nodes: map[string]*cluster.Gossip{}}
