@@ -29,7 +29,7 @@ func underMemoryCap(t *testing.T) bool {
 	const marker = "UNDER_MEMORY_CAP"
 	if os.Getenv(marker) == "" {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
-		child.Env = append(os.Environ(), marker+"=1")
+		child.Env = append(os.Environ(), marker+"=1", "GOGC=100") // the test scripts raise GOGC, and garbage counts toward the cap
 		if out, err := child.CombinedOutput(); err != nil || !bytes.Contains(out, []byte("--- PASS: "+t.Name())) {
 			t.Errorf("%v\n%.4000s", err, out)
 		}
