@@ -187,6 +187,9 @@ func FuzzEncode(f *testing.F) {
 		conns[vendor] = adaptertest.Connected(f, vendor)
 	}
 	f.Fuzz(func(t *testing.T, eventType string, payload []byte) {
+		if event.CheckType(eventType) != nil { // such an event cannot be published
+			return
+		}
 		ev := event.Event{ID: "evt", Type: eventType, Payload: payload, WeddingID: "w", OccurredAt: time.Unix(1, 0)}
 		for vendor, conn := range conns {
 			body, err := conn.Encode(&ev)
