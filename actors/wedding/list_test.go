@@ -97,33 +97,45 @@ func TestEarlierStoredWeddingStaysConfirmed(t *testing.T) {
 func FuzzList(f *testing.F) {
 	f.Add(`[{"id":"check","time":"25:00","duration":-1},"9.30pm – Cake",{"title":"Ceremony","time":"0001-01-01T00:00:00Z"},[]]`, false)
 	f.Add(`[{"id":"ceremony","title":"Vows","time":"3pm","date":"9999-12-31"},{"title":"ceremony"},{"name":"Set-up","time":"1:00"}]`, true)
-	f.Add(`[`+strings.Repeat(`"9:00 a",`, 900)+`0]`, true)
+	f.Add(`["9:00 a","9:00 a",0]`, true)
 	f.Fuzz(func(t *testing.T, list string, bySupplier bool) {
 		if list = strings.ToValidUTF8(list, ""); !json.Valid([]byte(list)) { // ingest refuses it
 			return
 		}
-		s := sheetStage(t, saturday, items{
-			"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")},
-			"check": {Title: "Check", After: "setup"},
-		})
-		if bySupplier {
-			s.listFrom("2", list)
-		} else {
-			s.state("timeline.updated", `{"schedule":`+list+`}`)
-		}
-		s.move(ceremony)
-		seen := map[string]bool{}
-		for _, item := range s.RunSheet(nil).Items {
-			if seen[item.ID] || item.ID == "" {
-				t.Errorf("the ID %q is empty or repeated", item.ID)
-			}
-			seen[item.ID] = true
-		}
-		s.Question(dj, s.now)
-		if want := outcome(t, s.Wedding); outcome(t, stored(t, s.Wedding)) != want { // outcome requires valid JSON
-			t.Errorf("saving changed %s", want)
-		}
+		checkAnyList(t, list, bySupplier)
 	})
+}
+
+// This list is not a seed, because its variants would take most of the fuzzer's time.
+func TestAListOfManyEqualEntries(t *testing.T) {
+	t.Parallel()
+	checkAnyList(t, `[`+strings.Repeat(`"9:00 a",`, 900)+`0]`, true)
+}
+
+// checkAnyList checks that a list gives items with distinct IDs, and that saving does not change them.
+func checkAnyList(t *testing.T, list string, bySupplier bool) {
+	t.Helper()
+	s := sheetStage(t, saturday, items{
+		"setup": {Title: "Set-up", Time: "09:00", Participants: only("florist")},
+		"check": {Title: "Check", After: "setup"},
+	})
+	if bySupplier {
+		s.listFrom("2", list)
+	} else {
+		s.state("timeline.updated", `{"schedule":`+list+`}`)
+	}
+	s.move(ceremony)
+	seen := map[string]bool{}
+	for _, item := range s.RunSheet(nil).Items {
+		if seen[item.ID] || item.ID == "" {
+			t.Errorf("the ID %q is empty or repeated", item.ID)
+		}
+		seen[item.ID] = true
+	}
+	s.Question(dj, s.now)
+	if want := outcome(t, s.Wedding); outcome(t, stored(t, s.Wedding)) != want { // outcome requires valid JSON
+		t.Errorf("saving changed %s", want)
+	}
 }
 
 func TestEditsAfterAListDoNotBringItsEntriesBack(t *testing.T) {
