@@ -51,7 +51,7 @@ func parsePlainAck(data []byte) (Ack, bool) {
 		return Ack{}, false
 	}
 	name, rest, ok := bytes.Cut(rest, ackSeq)
-	badName := !ok || bytes.ContainsAny(name, `"\`)
+	badName := !ok || bytes.ContainsFunc(name, needsEscape)
 	badLength := len(rest) < 2 || len(rest) > 20
 	if badName || badLength {
 		return Ack{}, false
@@ -62,3 +62,6 @@ func parsePlainAck(data []byte) (Ack, bool) {
 	seq, err := strconv.ParseUint(string(rest[:len(rest)-1]), 10, 64)
 	return Ack{Seq: seq}, err == nil
 }
+
+// needsEscape reports whether a character must be escaped in a JSON string.
+func needsEscape(r rune) bool { return r < ' ' || r == '"' || r == '\\' }

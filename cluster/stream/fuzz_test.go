@@ -14,6 +14,7 @@ func FuzzParseAck(f *testing.F) {
 		`{"stream":"EV","seq":7,"duplicate": true}`, `{"stream":"EV", "seq":7}`, `{"stream":"EV","seq":0}`, `{"stream":"EV","seq":}`,
 		`{"stream":"E\"V","seq":7}`, `{"stream":"EV","seq":-1}`, `{"stream":"EV","seq":07}`, `{"stream":"EV","domain":"d","seq":7}`,
 		`{"error":{"code":503,"err_code":10077,"description":"maximum bytes exceeded"},"stream":"EV","seq":0}`, ``, `{}`, `{"stream":"`,
+		"{\"stream\":\"\x00\",\"seq\":7}",
 	} {
 		f.Add([]byte(seed))
 	}
