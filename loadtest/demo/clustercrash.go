@@ -2,6 +2,7 @@ package demo
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -130,31 +131,43 @@ func (s *clusterStage) crash() {
 	calls.await(s.Ctx, "the CRM is called", 1, func(id string) bool { return id == interrupted.id })
 	s.story.note("The photographer's CRM is slow, and has not accepted %s yet", interrupted)
 	s.awaitMail(interrupted) // otherwise she could get only the next change
-	lost := s.killLeader()
+	actors := s.weddingActors()
+	shards := s.killLeader()
 	respond()
 
-	s.Together(func() { s.awaitTakeover(lost) }, func() {
+	s.Together(func() { s.awaitTakeover(shards, actors) }, func() {
 		s.setCeremony(17)
 		s.follow()
 	})
 	s.showMembers(len(s.cluster.Nodes) - 1)
 }
 
-// killLeader kills the node that leads the log, and returns the wedding's actors that ran on it.
-func (s *clusterStage) killLeader() (lost []actor) {
+// killLeader kills the node that leads the log, and returns its shards.
+func (s *clusterStage) killLeader() []int {
 	leader := s.leader()
-	lost = slices.DeleteFunc(s.weddingActors(), func(a actor) bool { return a.Node != leader.Name })
-	leader.Kill()
+	process := s.cluster.Node(leader.Name)
+	process.Kill()
 	s.outcome.Killed = leader.Name
-	s.story.act("%s", s.story.paint(red, fmt.Sprintf("kill -9 %d: %s, which led the log, is dead", leader.PID(), leader.Name)))
+	s.story.act("%s", s.story.paint(red, fmt.Sprintf("kill -9 %d: %s, which led the log, is dead", process.PID(), leader.Name)))
 	s.story.note("The other two must elect a leader, and take over the dead node's shards")
-	return lost
+	return leader.Shards
 }
 
-func (s *clusterStage) awaitTakeover(lost []actor) {
+// awaitTakeover reports the new leader, the new owners of the dead node's shards, and the actors that have moved with them.
+func (s *clusterStage) awaitTakeover(shards []int, actors []actor) {
 	s.story.step("%s leads the log now", s.leader().Name)
-	for _, a := range lost {
-		s.story.step("%s has taken over shard %d, with the %s %s", s.ownerOf(a.Shard).Name, a.Shard, a.Kind, a.ID)
+	taken := map[string][]int{}
+	for _, shard := range shards {
+		owner := s.ownerOf(shard).Name
+		taken[owner] = append(taken[owner], shard)
+	}
+	for _, owner := range slices.Sorted(maps.Keys(taken)) {
+		s.story.step("%s has taken over %d of the %d shards", owner, len(taken[owner]), len(shards))
+		for _, a := range actors {
+			if slices.Contains(taken[owner], a.Shard) {
+				s.story.note("The %s %s has moved there with shard %d", a.Kind, a.ID, a.Shard)
+			}
+		}
 	}
 	s.outcome.Successor = s.ownerOf(s.shard).Name
 }

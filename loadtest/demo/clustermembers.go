@@ -150,14 +150,14 @@ func (s *clusterStage) ownerOf(shard int) *localcluster.Node {
 }
 
 // leader waits until a node other than the killed one leads the log, and returns that node.
-func (s *clusterStage) leader() (leader *localcluster.Node) {
+func (s *clusterStage) leader() (leader member) {
 	s.Until("the log has a leader", pollInterval, func() bool {
 		for _, m := range s.members() {
 			if m.Log == "leader" && m.Name != s.outcome.Killed {
-				leader = s.cluster.Node(m.Name)
+				leader = m
 			}
 		}
-		return leader != nil
+		return leader.Name != ""
 	})
 	return leader
 }

@@ -24,7 +24,7 @@ func TestClusterDemo(t *testing.T) {
 	story := startUntil(t, demo, "Press Ctrl-C")
 
 	for _, want := range []string{
-		`(?s)sees 4 nodes up.*kill -9.*leads the log now.*sees 3 nodes up.*sees 4 nodes up`,
+		`(?s)sees 4 nodes up.*kill -9.*leads the log now.*has taken over.*sees 3 nodes up.*sees 4 nodes up`,
 		`WebSocket +15:00 → 16:00 → 17:00\n`,
 		`CRM +15:00 .*16:00 .*17:00[^→\n]*\n`,
 		`system +15:00 .*16:00 .*17:00[^→\n]*\n`,
