@@ -7,8 +7,11 @@ SHELL := bash
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
 # Builds and tests use the same compiler flags, so that they share Go's build cache. The compiler is faster
-# without debug information, and with GOGC=400, which costs a few hundred MB.
-FASTER := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
+# without debug information, and with GOGC=400, which costs a few hundred MB. The generated pages compile in half the
+# time without inlining.
+PAGES  := edge/admin/... edge/portal
+FASTER := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400' \
+	$(foreach p,$(PAGES),'-gcflags=github.com/wedsync/wedsync/$(p)=-dwarf=false -l')
 export GOFLAGS := $(strip $(subst $(FASTER),,$(GOFLAGS)) $(FASTER))
 export CGO_ENABLED ?= 0
 
