@@ -69,12 +69,11 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	// HasOlderNodes reports whether nodes of a release up to 1.4 are running. A new shared log is then created in
-	// format 1, which they can read. It must be safe for concurrent use; nil means that there are none.
+	// HasOlderNodes makes Open create a new shared log in format 1 if it returns true. It may be nil.
 	HasOlderNodes func() bool
-	// Members returns the names of the nodes that are up and read format 2, of all other running nodes, and of the nodes
-	// that have shut down in an orderly way. A shared log in format 1 uses it to decide when to switch; if it is nil, this
-	// node keeps writing format 1. It must be safe for concurrent use.
+	// Members returns the names of the running nodes that read format 2, including this one, and of those that do not; left is
+	// ignored. Open switches a shared log to format 2 if unready is empty, once ready has every node that is using the log.
+	// If Members is nil, as for a backup, the log keeps its format.
 	Members func() (ready, unready, left []string)
 
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests

@@ -43,7 +43,7 @@
 //
 // # Formats
 //
-// The journal reads formats 1 and 2. It writes format 2 once every node that uses the log reads it (format.go).
+// The journal reads formats 1 and 2. Open switches a log to format 2; see Config.Members for the exceptions.
 //
 // # Backups
 //
@@ -70,7 +70,6 @@
 //   - with a replicated external log, one that detects a partitioned server;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard and one for all shards, which save acknowledgements;
-//   - in a shared log of format 1, one that waits for the switch to format 2;
 //   - two for leases, after the first call of Leases.
 //
 // Close stops them all and waits for them. NextEvents, NextQueued, Release, Records and Watch run on the caller's

@@ -2,13 +2,9 @@ package journal
 
 import "context"
 
-// AwaitedNodes returns the nodes that delay the switch to format 2.
-func (j *Journal) AwaitedNodes(ctx context.Context) ([]string, error) {
-	m, _, err := j.sharedMarker(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return j.awaitedNodes(ctx, m.Excused)
+// BeginSwitch takes the first of the two steps in which release 1.5 switches the format.
+func (j *Journal) BeginSwitch(ctx context.Context) error {
+	return j.changeMarker(ctx, func(m *marker) { m.Format, m.Switching = format, true })
 }
 
 // RemoveUnusedBundles runs the periodic removal, and returns the number of bundles that are left.

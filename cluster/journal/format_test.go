@@ -11,10 +11,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// besideOlderNodes makes a node create an external log in format 1.
+// besideOlderNodes makes a node create a shared log in format 1.
 func besideOlderNodes(c *journal.Config) { c.HasOlderNodes = func() bool { return true } }
 
 func wantBackupFormat(t *testing.T, f folder, want int) {
@@ -51,72 +50,120 @@ func TestSingleNodeSwitchesFormatOfExternalLog(t *testing.T) {
 	relayed(t, n, "old", besideOlderNodes)
 	tool, _ := relayed(t, n, "backup")
 	wantBackupFormat(t, backUp(t, tool, true), 1)
-	node, _ := relayed(t, n, "new", func(c *journal.Config) {
-		c.Members = func() (_, _, _ []string) { return nil, nil, nil }
-	})
+	node, _ := relayed(t, n, "new", withMembers("new"))
 	if !node.Upgraded() {
 		t.Error("the node has not switched")
 	}
 	wantBackupFormat(t, backUp(t, tool, true), 2)
 }
 
-func TestSharedLogSwitchesFormatAfterTheLastOldNode(t *testing.T) {
-	t.Parallel()
-	type members struct{ unready, left []string }
-	var gossip atomic.Pointer[members]
-	gossip.Store(&members{unready: []string{"elm"}})
+// withMembers lists the members that a node knows, which all read format 2.
+func withMembers(ready ...string) func(*journal.Config) {
+	return func(c *journal.Config) {
+		c.Members = func() (_, _, _ []string) { return ready, nil, nil }
+	}
+}
+
+// sharingLog makes a node one of several on an external log.
+func sharingLog(c *journal.Config) {
+	c.External.Shared = true
+	c.Replicas = 1
+	c.Shards = 8
+	c.LeaseTTL = 2 * time.Second
+}
+
+// startFirstFormat returns a shared log as release 1.4 creates it, and its node elm.
+func startFirstFormat(t *testing.T) (*natsServer, *journal.Journal) {
+	t.Helper()
 	n := startNATS(t)
 	n.stop()
 	n.Options.MaxPayload = 4 << 20
 	n.start()
-	j, _ := relayed(t, n, "ash", besideOlderNodes, func(c *journal.Config) {
-		c.External.Shared, c.Replicas, c.Shards = true, 1, 8
-		c.LeaseTTL = 4 * time.Second
-		c.Members = func() (_, _, _ []string) {
-			m := gossip.Load()
-			return []string{"ash"}, m.unready, m.left
-		}
-	})
-	wantAwaited := func(when string) {
-		t.Helper()
-		if got, err := j.AwaitedNodes(t.Context()); err != nil || !slices.Equal(got, []string{"elm"}) || j.Upgraded() {
-			t.Fatalf("%s, the switch waits for %q, %v", when, got, err)
-		}
-	}
-	shard := j.ShardOf("a:b")
-	fillChannel(t, j, "a:b", 3)
-	evs := events(t, mustShard(t, j, shard), 3)
+	elm, _ := relayed(t, n, "elm", besideOlderNodes, sharingLog)
+	must(t, elm.ForbidOverlays(t.Context()))
+	return n, elm
+}
+
+func TestSharedLogSwitchesFormatWhenItOpens(t *testing.T) {
+	t.Parallel()
+	n, old := startFirstFormat(t)
+	s, evs := shardWithEvents(t, old, 0, 3)
 	evs[0].Ack()
-	awaitRouteLag(t, j, shard, 2)
-	wantBundles(t, j, 0)
-	recordAll(t, j, questionOf("q1", "w"), questionOf("q2", "w"))
-	wantBackupFormat(t, backUp(t, j, true), 1)
-	wantAwaited("while the old node is starting")
+	awaitRouteLag(t, old, 0, 2)
+	wantBundles(t, old, 0)
+	recordAll(t, old, questionOf("q1", "w"), questionOf("q2", "w"))
+	s.Close()
+	closeJournal(t, old)
 
-	old, _ := relayed(t, n, "elm", besideOlderNodes)
-	mustClaim(t, old, "recorder") // its only renewal
-	gossip.Store(&members{})
-	wantAwaited("while gossip does not reach the old node")
-	renewals := stream(t, j, "KV_shards").LastSeq
-	testkit.EventuallyEqual(t, "several seconds of renewals", true, func() bool { return stream(t, j, "KV_shards").LastSeq > renewals+6 })
-	wantAwaited("while the old node is frozen")
-
-	must(t, j.ForbidOverlays(t.Context()))
-	gossip.Store(&members{left: []string{"elm"}})
-	testkit.EventuallyEqual(t, "the switch", true, j.Upgraded)
+	j, _ := relayed(t, n, "ash", sharingLog, withMembers("ash"))
+	wantBackupFormat(t, backUp(t, j, true), 2)
+	awaitRouteLag(t, j, 0, 2)
 	facts := incompressible(1, 30_000)
 	saveWithOverlay(t, j, "w", facts, "delivered")
-	expectWeddings(t, old, map[string]string{"w": "delivered" + facts})
-	for i, ev := range evs[1:] {
-		ev.Ack()
-		awaitRouteLag(t, j, shard, uint64(1-i))
-	}
-	wantBundles(t, j, 1)
+	expectWeddings(t, j, map[string]string{"w": "delivered" + facts})
 	recordAll(t, j, questionOf("q3", "w"), questionOf("q4", "w"))
-	if all, err := old.Records(t.Context(), 0, 10, 0); err != nil || len(all) != 4 || all[3].Seq != 3 {
+	if all, err := j.Records(t.Context(), 0, 10, 0); err != nil || len(all) != 4 || all[3].Seq != 3 {
 		t.Errorf("the records are %+v, %v; want two alone and two together", all, err)
 	}
-	wantBackupFormat(t, backUp(t, old, true), 2)
+}
+
+func TestInterruptedFormatSwitchIsFinished(t *testing.T) {
+	t.Parallel()
+	n, elm := startFirstFormat(t)
+	mustClaim(t, elm, "recorder")
+	must(t, elm.BeginSwitch(t.Context()))
+	wantBackupFormat(t, backUp(t, elm, true), 1)
+	relayed(t, n, "ash", sharingLog, withMembers("ash", "elm"))
+	wantBackupFormat(t, backUp(t, elm, true), 2)
+}
+
+// withLateGossip makes a node learn of an older member only when it asks for the second time.
+func withLateGossip(old string) func(*journal.Config) {
+	return func(c *journal.Config) {
+		var calls atomic.Int32
+		c.Members = func() (_, unready, _ []string) {
+			if calls.Add(1) > 1 {
+				unready = []string{old}
+			}
+			return []string{c.Node}, unready, nil
+		}
+	}
+}
+
+func TestSharedLogKeepsItsFormatBesideAnOlderNode(t *testing.T) {
+	t.Parallel()
+	n, elm := startFirstFormat(t)
+	mustClaim(t, elm, "recorder")
+	slowly := func(c *journal.Config) { c.LeaseTTL = 5 * time.Second } // elm renews five times meanwhile
+	if j, _ := relayed(t, n, "ash", sharingLog, slowly, withLateGossip("elm")); j.Upgraded() {
+		t.Error("the node writes format 2")
+	}
+	wantBackupFormat(t, backUp(t, elm, true), 1)
+}
+
+func TestClusterSwitchesFormatAfterAFullStop(t *testing.T) {
+	t.Parallel()
+	n := startTrio(t, besideOlderNodes)
+	must(t, n.nodes[0].ForbidOverlays(t.Context()))
+	cfg := n.edgeConfig()
+	withLateGossip("n1")(&cfg)
+	edge := openWith(t, cfg)
+	if edge.Upgraded() {
+		t.Fatal("an edge node has switched the log of older core nodes")
+	}
+	closeJournal(t, edge)
+
+	n.closeAll()
+	for i := range n.cfgs {
+		withMembers("n1", "n2", "n3")(&n.cfgs[i])
+	}
+	n.startAll()
+	for i, j := range n.nodes {
+		if !j.Upgraded() {
+			t.Errorf("node %d has not switched", i+1)
+		}
+	}
+	saveWithOverlay(t, n.nodes[0], "w", incompressible(1, 30_000), "delivered")
 }
 
 func TestEraseQuestionsThatShareAMessage(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -53,25 +52,9 @@ func (j *Journal) routedBefore(ctx context.Context, shard int) (next uint64, err
 	return c.CachedInfo().AckFloor.Stream + 1, nil
 }
 
-// addStream creates a stream in a cluster of an earlier release. It leaves the other streams and the marker's version
-// alone, so the nodes of that release notice nothing. The number of replicas comes from the event stream, because an
-// edge node's configuration does not say.
+// addStream creates a stream in a cluster of an earlier release. The number of replicas comes from the event stream, because
+// an edge node's configuration does not say.
 func (j *Journal) addStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
 	c.Replicas = j.streams[streamEvents].CachedInfo().Config.Replicas
 	return j.js.CreateStream(ctx, c)
-}
-
-// allowOverlays adds their subjects to the records' stream, if an earlier release has defined that stream.
-func (j *Journal) allowOverlays(ctx context.Context) error {
-	s, err := j.js.Stream(ctx, streamWeddings)
-	if err != nil {
-		return err
-	}
-	c := s.CachedInfo().Config
-	if slices.Contains(c.Subjects, overlaySubjects) {
-		return nil
-	}
-	c.Subjects = append(c.Subjects, overlaySubjects)
-	_, err = j.js.UpdateStream(ctx, c)
-	return err
 }

@@ -30,10 +30,8 @@ type marker struct {
 	Epoch   string    `json:"epoch,omitempty"`  // only for event logs created before the epoch moved to the stream metadata
 	// Restoring is true while a restore is in progress, and after an interrupted one.
 	Restoring bool `json:"restoring,omitempty"`
-	// Switching is true while Format already keeps earlier releases out, but no node may write it yet; see format.go.
+	// Switching is true if release 1.5 has raised Format to keep earlier releases out, but no node may write that format yet.
 	Switching bool `json:"switching,omitempty"`
-	// Excused lists the nodes whose absence does not delay the switch. Each was upgraded or shutting down when it was last seen.
-	Excused []string `json:"excused,omitempty"`
 }
 
 // dataFormat returns the format that nodes may write.

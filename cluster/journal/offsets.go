@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
@@ -190,4 +191,19 @@ func (j *Journal) removeUnusedBundles(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// entriesWithPrefix reads from the leader the entries of a bucket whose keys have a prefix, which must end with a dot. It
+// returns them by the rest of their keys.
+func (j *Journal) entriesWithPrefix(ctx context.Context, bucket, prefix string) (map[string]jsclient.Message, error) {
+	prefix = subjectOf(bucket, prefix)
+	entries := map[string]jsclient.Message{}
+	for from := uint64(1); ; {
+		m, err := j.jet.Find(ctx, streamOf(bucket), jsclient.Next(prefix+">", from))
+		if err != nil || m.Seq == 0 {
+			return entries, err
+		}
+		entries[strings.TrimPrefix(m.Subject, prefix)] = m
+		from = m.Seq + 1
+	}
 }

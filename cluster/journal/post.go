@@ -21,8 +21,7 @@ func (j *Journal) Post(node string, message []byte) error {
 }
 
 // HandlePosts calls handle for each post to this node, until the log is closed. It calls absent when a post from
-// this node finds no receiver, because the other node is down or runs an earlier release. Neither function may
-// block.
+// this node finds no receiver, because the other node is down. Neither function may block.
 func (j *Journal) HandlePosts(handle func(message []byte), absent func(node string)) error {
 	receive := func(m *nats.Msg) { handle(m.Data) }
 	_, err := j.sub.Subscribe(postPrefix+j.cfg.Node, receive)

@@ -134,7 +134,6 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	n.deadline = sync.OnceValue(n.shutdownDeadline)
 	for _, open := range []func(context.Context) error{
 		n.openSelf, n.openTracing, n.openCluster, n.refuseOldMembers, n.awaitCores, n.openJournal,
-		n.refuseOldMembers, // again, because opening the log may have waited for them
 		n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
 		n.openActors, n.openIngress, n.openOutbox, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
 	} {

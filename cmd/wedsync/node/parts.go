@@ -17,7 +17,6 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin"
@@ -89,12 +88,18 @@ const LogFolder = "log"
 
 func (n *Node) openJournal(ctx context.Context) (err error) {
 	cfg := n.logConfig()
-	cfg.HasOlderNodes = func() bool { return len(n.membersBelow(upgrade.After7d8ab4b2)) > 0 }
-	cfg.Members = n.followFormatReaders()
+	var old []string // the members that have kept the log in format 1; they may have joined while Open was waiting
+	cfg.Members = func() (supported, _, _ []string) {
+		supported, old = n.membersByRelease()
+		return supported, old, nil
+	}
 	if n.Journal, err = journal.Open(ctx, cfg); err != nil {
 		return fmt.Errorf("log: %w", err)
 	}
 	n.onClose(func(ctx context.Context) { n.warn("journal", n.Journal.Close(ctx)) })
+	if err := oldMembersError(old); err != nil {
+		return err
+	}
 	b := &n.buckets
 	for name, bucket := range map[string]**journal.Bucket{"config": &b.config, "secrets": &b.secrets, "seen": &b.seen, "answers": &b.answers} {
 		if *bucket, err = n.Journal.KV(ctx, name); err != nil {

@@ -2,13 +2,9 @@ package node
 
 import (
 	"context"
-	"errors"
-	"maps"
-	"slices"
+	"fmt"
 	"strings"
-	"sync"
 
-	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
@@ -30,78 +26,41 @@ func (n *Node) runningNodes() (nodes []upgrade.Node) {
 	return nodes
 }
 
-// membersBelow returns the names of the cluster's members that have not reached a level, including those that are starting.
-func (n *Node) membersBelow(level upgrade.Level) (names []string) {
+// membersByRelease returns the members that can run beside this node, and those that are too old. Both include starting nodes.
+func (n *Node) membersByRelease() (supported, old []string) {
 	if n.gossip == nil {
-		return nil
+		return nil, nil
 	}
 	for _, m := range n.gossip.View().Members() {
-		if upgrade.Level(m.Level) < level {
-			names = append(names, m.Name)
+		if upgrade.Level(m.Level) < upgrade.After7d8ab4b2 {
+			old = append(old, m.Name)
+		} else {
+			supported = append(supported, m.Name)
 		}
 	}
-	return names
+	return supported, old
 }
 
-// releaseTrouble names the members that are too old to run beside this node, or returns "" if there are none.
-func (n *Node) releaseTrouble(context.Context) string {
-	old := n.membersBelow(upgrade.After84fabde1)
+// oldMembersError returns the reason why this node cannot run beside some old members, or nil if there are none.
+func oldMembersError(old []string) error {
 	if len(old) == 0 {
-		return ""
+		return nil
 	}
-	return "this release cannot run beside " + strings.Join(old, ", ") + ", whose release is older than 1.4 (commit 7d8ab4b2); " +
-		"first upgrade all nodes to 1.4 and then to this release, or stop all nodes and start them with this release (docs/operate/upgrade.md)"
+	return fmt.Errorf("this release cannot run beside %s, whose release is older than 1.5 (commit a141b95b); "+
+		"first upgrade all nodes to 1.5 and then to this release, or stop all nodes and start them with this release (docs/operate/upgrade.md)",
+		strings.Join(old, ", "))
 }
 
 // refuseOldMembers fails if a member is too old to run beside this node.
-func (n *Node) refuseOldMembers(ctx context.Context) error {
-	if trouble := n.releaseTrouble(ctx); trouble != "" {
-		return errors.New(trouble)
+func (n *Node) refuseOldMembers(context.Context) error {
+	_, old := n.membersByRelease()
+	return oldMembersError(old)
+}
+
+// releaseTrouble names the members that are too old to run beside this node, or returns "" if there are none.
+func (n *Node) releaseTrouble(ctx context.Context) string {
+	if err := n.refuseOldMembers(ctx); err != nil {
+		return err.Error()
 	}
-	return nil
-}
-
-// formatReaders reports to the log which nodes read its current format. It is safe for concurrent use.
-type formatReaders struct {
-	members cluster.Membership
-
-	mu      sync.Mutex
-	drained map[string]bool // the nodes that were draining when they were last seen
-}
-
-// followFormatReaders returns a function for journal.Config.Members.
-func (n *Node) followFormatReaders() func() (ready, unready, left []string) {
-	r := &formatReaders{members: n.members, drained: map[string]bool{}}
-	stop := n.members.Subscribe(r.noteStates)
-	n.onClose(func(context.Context) { stop() })
-	r.noteStates()
-	return r.list
-}
-
-func (r *formatReaders) noteStates() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, m := range r.members.View().Members() {
-		if m.State == cluster.Draining {
-			r.drained[m.Name] = true
-		} else {
-			delete(r.drained, m.Name)
-		}
-	}
-}
-
-// list counts a starting node as unready, so that the operator can still roll back if the last node fails to start.
-func (r *formatReaders) list() (ready, unready, left []string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	gone := maps.Clone(r.drained)
-	for _, m := range r.members.View().Members() {
-		delete(gone, m.Name)
-		if m.State != cluster.Joining && upgrade.Level(m.Level) >= upgrade.After7d8ab4b2 {
-			ready = append(ready, m.Name)
-		} else {
-			unready = append(unready, m.Name)
-		}
-	}
-	return ready, unready, slices.Collect(maps.Keys(gone))
+	return ""
 }

@@ -10,14 +10,25 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/upgrade"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestNodeRefusesToJoinAReleaseWithoutALevel(t *testing.T) {
+func TestNodeRefusesToJoinAnOldRelease(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	for release, level := range map[string]upgrade.Level{"1.3": upgrade.Unannounced, "1.4": upgrade.After84fabde1} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			checkRefusalBeside(t, level)
+		})
+	}
+}
+
+func checkRefusalBeside(t *testing.T, level upgrade.Level) {
+	t.Helper()
 	o := &office{t: t}
 	var binds []string
 	for range 3 {
@@ -28,14 +39,14 @@ func TestNodeRefusesToJoinAReleaseWithoutALevel(t *testing.T) {
 	key := cluster.GenerateKey()
 	ring, err := cluster.NewKeyring(nil, key)
 	o.must(err)
-	old, err := cluster.StartGossip(t.Context(), cluster.GossipConfig{Name: "elm", Bind: binds[0], Roles: cluster.Core, Keyring: ring})
+	old, err := cluster.StartGossip(t.Context(), cluster.GossipConfig{Name: "elm", Bind: binds[0], Roles: cluster.Core, Level: uint8(level), Keyring: ring})
 	o.must(err)
 	defer old.Close()
 
 	cfg := node.Config{Data: t.TempDir(), Cluster: node.ClusterConfig{Bind: binds[1], Join: binds, Key: event.SecretOf(key.Reveal())}}
 	cfg.Node.Name, cfg.ClickHouse.DSN = "ash", "off"
 	_, err = node.Start(t.Context(), cfg)
-	for _, want := range []string{"beside elm", "upgrade all nodes to 1.4", "stop all nodes"} {
+	for _, want := range []string{"beside elm", "upgrade all nodes to 1.5", "stop all nodes"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Start: %v, want an error with %q", err, want)
 		}

@@ -103,13 +103,10 @@ type capacity struct {
 
 // obstacle returns why the numbers of replicas must not change now, or "" if they may. nodes has the responses of the
 // core nodes.
-//
-// A node of an earlier release does not respond. It sets all streams back to three replicas whenever it starts, so
-// copying them would be wasted.
 func (l layout) obstacle(fixed int, nodes map[string]capacity) string {
 	for _, name := range l.cores {
 		if _, ok := nodes[name]; !ok {
-			return name + " is offline or runs an earlier release"
+			return name + " is offline"
 		}
 	}
 	wanted := l.wanted(fixed)

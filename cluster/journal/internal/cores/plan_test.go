@@ -65,7 +65,7 @@ func TestObstacles(t *testing.T) {
 		"just enough room":      {"n5", &capacity{Spare: 20 << 20}, ""},
 		"room for one stream":   {"n5", &capacity{Spare: 15<<20 + 1}, "n5 needs 5 MiB more free disk space"},
 		"nothing to copy":       {"n1", &capacity{Spare: -1}, ""},
-		"no response":           {"n2", nil, "n2 is offline or runs an earlier release"},
+		"no response":           {"n2", nil, "n2 is offline"},
 		"failed":                {"n1", &capacity{Failed: true}, "the replicas on n1 are not working"},
 		"an equivalent setting": {"n1", &capacity{Fixed: 5}, ""},
 		"a conflicting setting": {"n1", &capacity{Fixed: 3}, "n1 is configured for a different number of replicas"},
