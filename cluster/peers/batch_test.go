@@ -127,18 +127,20 @@ func TestLostRequestIsNoticed(t *testing.T) {
 	})
 }
 
-func TestNodeOfThePreviousReleaseGetsNoBatches(t *testing.T) {
+func TestLogWithoutPostsCarriesOneWayMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		o := &postOffice{}
-		a := o.start(t, "a")
-		o.network.start(t, "old")
-		o.addrs.Store("old", "log-0123")
-		if got, err := a.ask(t.Context(), "old", "echo", []byte("hi")); err != nil || string(got) != "a:hi" {
-			t.Errorf("Ask = %q, %v", got, err)
+		n := &network{}
+		a, b := n.start(t, "a"), n.start(t, "b")
+		var notes []byte
+		b.Listen("note", func(_ string, body []byte) { notes = append(notes, body...) })
+		for i := range byte(3) {
+			if err := a.Tell("b", "note", []byte{i}, 0); err != nil {
+				t.Fatal(err)
+			}
 		}
-		if err := a.Tell("old", "note", nil, 0); !errors.Is(err, peers.ErrUnsupported) || o.batches.Load() > 0 {
-			t.Errorf("Tell = %v after %d batches, want ErrUnsupported and none", err, o.batches.Load())
+		if _, err := a.ask(t.Context(), "b", "echo", nil); err != nil || !bytes.Equal(notes, []byte{0, 1, 2}) {
+			t.Errorf("the notes before a request arrived as %v, %v", notes, err)
 		}
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -310,40 +309,6 @@ func TestCloseFailsRequests(t *testing.T) {
 		}
 		if _, err := b.ask(t.Context(), "a", "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
 			t.Errorf("request to a closed node: %v, want ErrUnreachable", err)
-		}
-	})
-}
-
-// Nodes of release 1.1 send these requests, and expect a ping to return the published Addr.
-func TestWireFormatOfThePreviousRelease(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		n := &network{}
-		a := n.start(t, "a")
-		if _, _, err := net.SplitHostPort(a.Addr()); err == nil || a.Addr() == "" {
-			t.Errorf("Addr = %q, want a non-empty value that cannot be dialed", a.Addr())
-		}
-		send := func(request string) ([]byte, error) {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-			defer cancel()
-			data, _, err := link{network: n}.Request(ctx, "a", []byte(request))
-			return data, err
-		}
-		if data, err := send("{"); err == nil {
-			t.Errorf("a malformed request got the response %s", data)
-		}
-		for request, want := range map[string]peers.Frame{
-			`{"v":1,"id":0,"from":"old"}`: {Body: []byte(a.Addr())},
-			`{"v":1,"id":7,"from":"old","kind":"echo","left":1000000000,"body":"aGk="}`: {ID: 7, Body: []byte("old:hi")},
-			`{"v":2,"id":8,"kind":"echo","left":1000000000}`:                            {ID: 8, Code: "unsupported"},
-		} {
-			data, err := send(request)
-			if err != nil {
-				t.Fatalf("%s: %v", request, err)
-			}
-			if got, err := peers.Decode(data); err != nil || got.ID != want.ID || got.Code != want.Code || !bytes.Equal(got.Body, want.Body) {
-				t.Errorf("%s: got %s, %v; want %+v", request, data, err, want)
-			}
 		}
 	})
 }

@@ -14,20 +14,19 @@ import (
 // MaxBody is the largest body of a request or response, in bytes.
 const MaxBody = 1 << 20
 
-// frame is one message. The JSON names are for nodes of release 1.4.
+// frame is one message.
 type frame struct {
-	V    int       `json:"v" cbor:"-"`
-	Type frameType `json:"-" cbor:"1,keyasint,omitempty"`
-	ID   uint64    `json:"id" cbor:"2,keyasint,omitempty"` // of the request
-	From string    `json:"from" cbor:"-"`
+	Type frameType `cbor:"1,keyasint,omitempty"`
+	ID   uint64    `cbor:"2,keyasint,omitempty"` // of the request
+	From string    `cbor:"-"`                    // the receiver copies it from the batch
 
-	Kind string        `json:"kind,omitempty" cbor:"3,keyasint,omitempty"`
-	Left time.Duration `json:"left,omitempty" cbor:"4,keyasint,omitempty"` // time until the caller's deadline
+	Kind string        `cbor:"3,keyasint,omitempty"`
+	Left time.Duration `cbor:"4,keyasint,omitempty"` // time until the caller's deadline
 
-	Code string `json:"code,omitempty" cbor:"5,keyasint,omitempty"` // set in error responses
-	Text string `json:"text,omitempty" cbor:"6,keyasint,omitempty"`
+	Code string `cbor:"5,keyasint,omitempty"` // set in error responses
+	Text string `cbor:"6,keyasint,omitempty"`
 
-	Body []byte `json:"body,omitempty" cbor:"7,keyasint,omitempty"`
+	Body []byte `cbor:"7,keyasint,omitempty"`
 }
 
 // frameType says what a frame is. Nodes exchange the numbers, and ignore those that they do not know.

@@ -18,7 +18,7 @@ const (
 // writer collects the frames for one node, and sends them in order. It is safe for concurrent use.
 type writer struct {
 	send    func([]*frame)
-	sending sync.Mutex
+	sending chan struct{} // has an element during a flush, which may wait for the receiver
 
 	mu     sync.Mutex
 	frames []*frame
@@ -51,8 +51,8 @@ func (w *writer) add(f *frame, within time.Duration) error {
 
 // flush sends the queued frames.
 func (w *writer) flush() {
-	w.sending.Lock()
-	defer w.sending.Unlock()
+	w.sending <- struct{}{}
+	defer func() { <-w.sending }()
 	w.mu.Lock()
 	frames := w.frames
 	w.frames, w.bytes = nil, 0

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -8,11 +9,18 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 )
 
-// This file serves only nodes of release 1.4, and programs whose actors.Peers cannot batch. Each message is sent as JSON on
-// its shard's subject.
+// A program may share a log between Systems that have no actors.Peers, or one that cannot batch. Each message is then sent as
+// JSON on its shard's subject. wedsync's own nodes never use this path.
 
-// postLegacy sends a message. If no node listens for an offer, bounce gets its tag.
-func (h *Handle) postLegacy(shard int, l peerMessage) {
+func (h *Handle) listenUnbatched(ctx context.Context) error {
+	if h.cfg.Peers != nil {
+		return nil
+	}
+	return h.queue.Listen(ctx, h.receiveUnbatched, h.bounce)
+}
+
+// postUnbatched sends a message. If no node listens for an offer, bounce gets its tag.
+func (h *Handle) postUnbatched(shard int, l peerMessage) {
 	tag := ""
 	if l.Offer != nil {
 		link := l.Offer.Link
@@ -27,7 +35,7 @@ func (h *Handle) postLegacy(shard int, l peerMessage) {
 	}
 }
 
-func (h *Handle) receiveLegacy(data []byte) {
+func (h *Handle) receiveUnbatched(data []byte) {
 	var l peerMessage
 	if err := event.Decode(data, &l); err != nil {
 		h.cfg.Runtime.Log.Warn().Err(err).Int("shard", h.Number).Msg("cannot decode a message from another node")
