@@ -8,7 +8,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
 // CheckMapping validates a mapping without looking at the stored integrations. It returns an *InvalidError, which
@@ -80,11 +79,6 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	m.V = event.Version
 	if _, err := checkMapping(m, r.vendorOf); err != nil {
 		return event.Mapping{}, err
-	}
-	if event.LoadRun(m.ID) != "" { // an older node would route real events through it
-		if err := r.Upgrade().Require(ctx, upgrade.After7d8ab4b2, "a load test"); err != nil {
-			return event.Mapping{}, err
-		}
 	}
 	data, err := json.Marshal(m)
 	if err != nil {

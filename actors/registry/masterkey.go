@@ -44,7 +44,6 @@ type KeyHolder struct {
 type keyRecord struct {
 	V int `json:"v"`
 	KeyHolder
-	SignedReferences bool `json:"signedReferences,omitempty"` // always true; release 1.4 signs no references without it
 }
 
 // SealedBy counts the integrations whose secrets are encrypted with one key.
@@ -157,7 +156,7 @@ func (r *Registry) reportAndReseal(ctx context.Context) {
 
 func (r *Registry) reportKeys(ctx context.Context) error {
 	s := r.config.Sealer
-	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}, true})
+	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}})
 	if err != nil {
 		return err
 	}

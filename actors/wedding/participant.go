@@ -133,7 +133,7 @@ func (w *Wedding) NoteRemoved(_ Directory, earlier []Participant, now time.Time)
 		if stays || w.Over(now) {
 			continue
 		}
-		if contacts, ok := w.policy.(team.Contacts); ok && w.ContactRoles == "" { // during a rolling upgrade
+		if contacts, ok := w.policy.(team.Contacts); ok && w.ContactRoles == "" { // it has never been refreshed
 			team.Team{p}.ResolveRoles(contacts)
 		}
 		if p.Role != "" && !w.team().Renamed(p) {

@@ -111,7 +111,7 @@ func (s *stage) judge(finished bool) (err error) {
 		r.history, r.Strange = r.load.history(s.windows), slices.Concat(r.load.strange, s.strange)
 		if rows != nil {
 			r.history.Rows = []checker.Row{}
-			for ch := range s.channels() {
+			for ch := range allChannels {
 				r.history.Rows = append(r.history.Rows, rows[r.load.channel(ch)]...)
 			}
 		}

@@ -22,7 +22,6 @@ func TestWrongArguments(t *testing.T) {
 		{[]string{"-faults", "flood"}, `unknown fault "flood"`},
 		{[]string{"-faults", "kill worker"}, `unknown fault "kill worker" for the topology cores`},
 		{[]string{"-topology", "ring"}, `unknown topology "ring"; use one of cores, `},
-		{[]string{"-topology", "workers", "-before", "old"}, "-before needs a topology without workers"},
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
 		{[]string{"-pace", "-1s"}, "-pace is -1s; use a positive interval"},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},

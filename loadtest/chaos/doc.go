@@ -37,8 +37,7 @@
 //   - "ClickHouse away": Kills ClickHouse.
 //   - "jump clock": Moves one node's wall clock by up to two hours. It needs a patched binary, whose first build takes
 //     several minutes.
-//   - upgrade: Replaces the -before binary with -binary on each node in turn. List it first in -faults, because an earlier
-//     release can reorder repeats after a kill.
+//   - upgrade: Replaces the -before binary with -binary on each node in turn.
 //   - join: Adds a core node and removes it again.
 //   - "drain one", "roll all": Gracefully restarts one node, or each node in turn.
 //

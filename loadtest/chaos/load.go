@@ -115,7 +115,7 @@ func (l *load) read(ctx context.Context) {
 // readLogs reads each channel's complete history.
 func (l *load) readLogs() {
 	logs := map[string][]checker.Entry{}
-	for ch := range l.s.channels() {
+	for ch := range allChannels {
 		logs[l.channel(ch)] = must.Get(history.Log(l.s.Ctx, l.s.clients[ch%l.s.size()], l.channel(ch), markIn))
 	}
 	l.logs = logs
@@ -143,7 +143,7 @@ func (l *load) history(faults []checker.Window) *checker.History {
 		Receipts: l.s.receiptsOf(l.round, l.logs), Values: l.s.valuesOf(l.round), Faults: faults, Unsteady: []string{flakyVendor, digestVendor},
 		Routes: map[string][]string{}, Watchers: map[string][]string{},
 	}
-	for ch := range l.s.channels() {
+	for ch := range allChannels {
 		h.Routes[l.channel(ch)] = l.s.routesOf(ch, l.channel(ch))
 	}
 	for ch := range channels {

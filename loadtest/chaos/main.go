@@ -49,9 +49,6 @@ func run(ctx context.Context, args []string, out, progress io.Writer) {
 	}
 	c.topology = topologyNamed(*shape)
 	c.pace = cmp.Or(c.pace, c.defaultPace())
-	if c.before != "" && c.workers > 0 {
-		must.Failf("-before needs a topology without workers, because earlier releases do not know that role")
-	}
 	c.chosen, c.binary = c.pick(*only), must.Get(filepath.Abs(c.binary))
 	if _, err := os.Stat(c.binary); err != nil {
 		must.Failf("%w; build it with \"make build\" or give its path with -binary", err)

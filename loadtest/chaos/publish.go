@@ -42,7 +42,7 @@ func (l *load) publishDuring(do func()) {
 	defer all.Wait()
 	ctx, stop := context.WithCancel(l.s.Ctx)
 	defer stop()
-	for ch := range l.s.channels() {
+	for ch := range allChannels {
 		all.Go(func() {
 			node := ch % l.s.size()
 			for n := range ticks(ctx, l.s.pace) {

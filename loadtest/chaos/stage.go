@@ -29,7 +29,6 @@ type stage struct {
 	*must.Scope
 	rng          *rand.Rand
 	net          *network
-	bounded      bool     // all nodes check events against integration owners, which the first release does not
 	skewedBinary string   // the binary with an adjustable clock
 	runs         []string // each node's current binary
 	key          string   // the cluster key
@@ -52,7 +51,7 @@ type stage struct {
 // openStage starts the cluster. The scope removes it.
 func openStage(scope *must.Scope, c *campaign) *stage {
 	s := &stage{
-		campaign: c, Scope: scope, rng: rand.New(rand.NewPCG(c.seed, 1)), bounded: c.before == c.binary, values: map[string][]checker.Value{},
+		campaign: c, Scope: scope, rng: rand.New(rand.NewPCG(c.seed, 1)), values: map[string][]checker.Value{},
 		net:  &network{id: fmt.Sprintf("%x", os.Getpid()), subnet: 1 + os.Getpid()%250},
 		runs: slices.Repeat([]string{c.before}, c.size()), nodes: make([]*nodeproc.Node, c.size()),
 	}

@@ -41,7 +41,7 @@ func (s *stage) routesOf(ch int, channel string) []string {
 	if ch >= channels {
 		return plannerRoutes()
 	}
-	if s.bounded && channel == kinds[1].prefix+ownedBy {
+	if channel == kinds[1].prefix+ownedBy {
 		return append(routes(ch%2), owned)
 	}
 	return routes(ch % 2)
@@ -91,7 +91,7 @@ var longText = strings.Repeat("x", 60<<10)
 func (s *stage) connect() {
 	for kind, k := range kinds {
 		var targets []event.Target
-		if s.bounded && kind == 1 {
+		if kind == 1 {
 			in, secrets := s.sims.Lookup(owned).Integration(owned)
 			in.Owner, in.Limits.PerSecond, in.Limits.Burst = map[string]string{"coupleId": ownedBy}, 1000, 1000
 			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))

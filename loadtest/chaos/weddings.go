@@ -22,13 +22,8 @@ const (
 
 func plannerRoutes() []string { return []string{"studiocloud", flakyVendor} }
 
-// channels returns the number of channels, including the planners'. An earlier release may have no weddings.
-func (s *stage) channels() int {
-	if s.bounded {
-		return channels + planners
-	}
-	return channels
-}
+// allChannels is the number of channels, including the planners'.
+const allChannels = channels + planners
 
 func (s *stage) mapPlanners() {
 	m := event.Mapping{ID: "planners", Pattern: plannerPrefix + "*"}

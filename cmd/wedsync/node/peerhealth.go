@@ -37,8 +37,7 @@ func troublesOf(r edge.Readiness) map[string]string {
 	return all
 }
 
-// troubles returns the unhealthy components of each node. It omits nodes that do not respond or that run an
-// older release.
+// troubles returns the unhealthy components of each node. It omits nodes that do not respond.
 func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
 	ctx, cancel := context.WithTimeout(ctx, troublesWait)
 	defer cancel()

@@ -68,8 +68,8 @@ func paceable(d *event.Delivery, t Timing) bool {
 	return combines && keeper.IsPersonal(d.Category) && !t.Match.Entry.Integration.Limits.Unpaced
 }
 
-// Prepare holds a message that follows too many others, and writes it if a node of an earlier release may have to send it. If
-// the log fails, the message is sent as usual. Prepare may be repeated.
+// Prepare holds a message that follows too many others. If the log fails, the message is sent as usual.
+// Prepare may be repeated.
 func (c *Composer) Prepare(ctx context.Context, d *event.Delivery, t Timing) error {
 	if paceable(d, t) {
 		wait := c.pace

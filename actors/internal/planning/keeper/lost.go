@@ -49,10 +49,7 @@ func (c *LoseNotice) run(ctx context.Context, k *Keeper, _ event.WeddingName) (r
 }
 
 // LoseNotice sends its command to the wedding with a key. It returns the notice that must be sent again, or nil.
-func (s *Service) LoseNotice(ctx context.Context, key string, c LoseNotice, reason string) (*wedding.Notice, error) {
-	if !s.Journal.Upgraded() {
-		return nil, s.loseNoticeDuringUpgrade(ctx, key, c.To, reason)
-	}
+func (s *Service) LoseNotice(ctx context.Context, key string, c LoseNotice) (*wedding.Notice, error) {
 	result, err := s.Do(ctx, key, &c)
 	return result.Reopened, err
 }

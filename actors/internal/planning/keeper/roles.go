@@ -19,14 +19,7 @@ func (s *Service) ContactRole(person string) string {
 
 // NeedsRefresh reports whether a wedding must be woken to follow the roles in its participants' contacts. It reads only memory.
 func (s *Service) NeedsRefresh(e *wedding.Entry) bool {
-	return s.Journal.Upgraded() && e.ContactRoles != team.HashRoles(s, e.Owners)
-}
-
-// refresh waits until all nodes are upgraded, because an earlier release would store a contact's role as the participant's own.
-func (k *Keeper) refresh() {
-	if k.Journal.Upgraded() {
-		k.w.Refresh(k.Now())
-	}
+	return e.ContactRoles != team.HashRoles(s, e.Owners)
 }
 
 // ShowRoles resolves the roles in a reader's copy of a wedding that has never been refreshed, such as an earlier release's past wedding.

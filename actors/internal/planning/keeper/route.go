@@ -131,7 +131,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 
 // track sends the copies of an event to their wedding in one command, and completes the deliveries that it has registered.
 func (s *Service) track(ctx context.Context, copies []Routing, part *Part, resend *Resend) (Result, error) {
-	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Part: part, WriteLater: true, Returned: returnedChange(copies)}
+	a := &Apply{Statement: copies[0].Statement, Dues: s.dues(copies[0], resend), Resend: resend, Part: part, Returned: returnedChange(copies)}
 	for _, r := range copies[1:] {
 		a.Others = append(a.Others, Copy{Seq: r.Event.Seq, Channel: r.Event.Channel, ChannelOwner: r.Statement.ChannelOwner, Dues: s.dues(r, resend)})
 	}
@@ -157,14 +157,9 @@ func (s *Service) dues(r Routing, resend *Resend) []Due {
 	return collect.Map(r.Routed, func(routed Routed) Due {
 		due := s.due(routed, r.Statement)
 		due.FactsOnly = resend != nil && factsOnly(routed.Match, r.Event, r.Statement)
-		due.Grant = resend == nil && len(due.To) == 1 && s.mayUseGrant(routed.Delivery)
+		due.Grant = resend == nil && len(due.To) == 1 && !routed.Delivery.Unencoded // an unwritten message needs Begin
 		return due
 	})
-}
-
-// mayUseGrant reports whether a delivery's attempt needs nothing else from Begin. A node of release 1.4 would never decline a grant.
-func (s *Service) mayUseGrant(d *event.Delivery) bool {
-	return !d.Unencoded && s.Journal.Upgraded()
 }
 
 // complete gives the deliveries of one copy what the wedding has returned for them.

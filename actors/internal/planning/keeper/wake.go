@@ -19,6 +19,13 @@ type Wake struct {
 	Patient bool `json:"patient,omitempty"`
 }
 
+// Lost is a vendor's report that one of the wedding's own messages did not arrive. A node of release 1.5 sends it in place of
+// LoseNotice until it learns that the log is in format 2.
+type Lost struct {
+	To     wedding.Address `json:"to"`
+	Reason string          `json:"reason"`
+}
+
 func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	if m.Patient && k.postponeVisit() {
 		return Result{}, nil
@@ -57,7 +64,7 @@ func (m *Wake) takeSteps(k *Keeper) {
 	for _, n := range m.Undelivered {
 		k.w.Undelivered(n.Person, n.To)
 	}
-	k.refresh()
+	k.w.Refresh(k.Now())
 	dir := k.Directory()
 	for _, person := range m.OverBudget {
 		k.w.GiveUp(dir, person, k.Now())

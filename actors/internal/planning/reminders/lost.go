@@ -1,7 +1,6 @@
 package reminders
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -54,7 +53,7 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 		return nil
 	}
 	lost := keeper.LoseNotice{To: wedding.Address{Integration: dl.Integration, To: dl.Recipient}, Number: noticeNumber(ev.ID), By: dl.EventSeq}
-	n, err := d.Weddings.LoseNotice(ctx, w.Key(), lost, cmp.Or(dl.Failed.Code, string(event.ReceiptFailed)))
+	n, err := d.Weddings.LoseNotice(ctx, w.Key(), lost)
 	if n == nil || err != nil {
 		return err
 	}

@@ -58,26 +58,12 @@ func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
 	defer d.Registry.Subscribe(func(string) { waits.Signal(edited) })()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Suppressions.Changed(), time.Now()
-		upgraded := d.Journal.Upgraded()
 		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: d.followsConfiguration}) {
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))
-		if upgraded {
-			loop.Await(ctx, edited, remapped, marked)
-		} else {
-			d.awaitUpgrade(ctx, loop, edited, remapped, marked)
-		}
+		loop.Await(ctx, edited, remapped, marked)
 		if !waits.Pause(ctx, d.Clock.Slack(pause)) || !d.awaitLull(ctx, edited) {
-			return
-		}
-	}
-}
-
-// awaitUpgrade waits for one of some signals, or until all nodes are upgraded, so that the weddings can be refreshed.
-func (d *Dispatcher) awaitUpgrade(ctx context.Context, loop *clock.Loop, signals ...<-chan struct{}) {
-	for !d.Journal.Upgraded() {
-		if received, active := loop.Wait(ctx, time.Second, signals...); received != nil || !active {
 			return
 		}
 	}

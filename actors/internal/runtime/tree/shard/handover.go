@@ -48,8 +48,7 @@ func (h *Handle) HandOver(ctx context.Context, release func()) {
 func (h *Handle) drain(ctx context.Context) (calling []*child, ok bool) {
 	h.own.Close()
 	h.cfg.Runtime.Send(h.pid, tree.Resume{})
-	// A single node has no successor, and a node of release 1.4 would not wait for the calls.
-	mayLeave := !h.cfg.Journal.Alone() && h.cfg.Journal.Upgraded()
+	mayLeave := !h.cfg.Journal.Alone() // a single node has no successor
 	closed := time.Now()
 	ok = h.await(ctx, func() bool { return h.own.Calls.Load() == 0 || mayLeave && time.Since(closed) > callGrace })
 
