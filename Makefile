@@ -16,7 +16,7 @@ export GOFLAGS := $(strip $(subst $(FASTER),,$(GOFLAGS)) $(FASTER))
 export CGO_ENABLED ?= 0
 
 # The latest release. The exported Go API must stay compatible with it.
-RELEASED := 7d8ab4b2
+RELEASED := a141b95b
 
 BIN     := bin/wedsync
 TOOLS   := $(CURDIR)/.tools

@@ -101,7 +101,7 @@ func (a *archive) write(ctx context.Context) {
 			request{http.MethodPut, "/api/weddings/lago/schedule/ritratti", `{"title":"Ritratti","after":"ceremony","offset":70}`})
 		paths = append(paths, "/api/agencies", "/api/contacts", "/api/weddings/lago/schedule")
 	}
-	if a.release.since(latestRelease) {
+	if a.release.since(fifthRelease) {
 		a.call(ctx, http.MethodPost, "/api/weddings/lago/draft/items", `{"text":"21:00 Fuochi"}`)
 		paths = append(paths, "/api/weddings/lago/draft")
 	}

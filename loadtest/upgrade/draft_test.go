@@ -8,14 +8,19 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// TestDraftsAndWaitingMessagesOutliveTheUpgrade checks that the current program writes a message that the latest release
+// TestDraftsAndWaitingMessagesOutliveTheUpgrade checks that the current program writes a message that a release
 // has stored without text, and sends that release's draft only when it is asked to.
 func TestDraftsAndWaitingMessagesOutliveTheUpgrade(t *testing.T) {
 	t.Parallel()
+	forEachReleaseSince(t, fifthRelease, testDraftsAndWaitingMessages)
+}
+
+func testDraftsAndWaitingMessages(t *testing.T, from *release) {
+	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off")
-	s.begin(latestRelease.program)
+	s.begin(from.program)
 	s.ready(ctx)
 	s.invite(ctx, "moor", time.Now().AddDate(0, 5, 0), "piper")
 	s.send(ctx,

@@ -17,9 +17,6 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// switchTime is longer than a cluster needs to switch to format 2, once nothing prevents it.
-const switchTime = 8 * time.Second
-
 // format returns the format in the marker of the node's log.
 func (p *place) format() int {
 	p.t.Helper()
@@ -43,7 +40,7 @@ func (p *place) logFiles() map[string]string {
 		files[path] = string(data)
 		return err
 	})
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a worker has no log
+	if err != nil {
 		p.t.Fatal(err)
 	}
 	return files
@@ -72,28 +69,16 @@ func (p *place) wantRefusal(ctx context.Context, program, reason string) {
 	}
 }
 
-// checkSwitchWaits checks that the cluster keeps delivering in format 1.
-func (c *cluster) checkSwitchWaits(ctx context.Context, while string) {
-	c.t.Helper()
-	for begun := time.Now(); time.Since(begun) < switchTime && ctx.Err() == nil; {
-		c.more(ctx)
-	}
-	if c.nodes[0].format() != 1 {
-		c.t.Fatal("the log has switched while " + while)
+// wantFormat waits until some core nodes have a format.
+func wantFormat(t *testing.T, want int, cores ...*place) {
+	t.Helper()
+	for _, node := range cores {
+		testkit.EventuallyEqual(t, "the format of the node at "+node.cfg.Addr, want, node.format)
 	}
 }
 
-// awaitSwitch waits until every core node has format 2.
-func (c *cluster) awaitSwitch() {
-	c.t.Helper()
-	begun := time.Now()
-	for i, node := range c.nodes {
-		testkit.EventuallyEqual(c.t, "the format of "+nodeName(i), 2, node.format)
-	}
-	c.t.Logf("the switch took %v", time.Since(begun))
-}
-
-func TestRollbackNeedsABackup(t *testing.T) {
+func TestRollbackToFormat1NeedsABackup(t *testing.T) {
+	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	p := newPlace(t, "--clickhouse", "off")
@@ -109,12 +94,12 @@ func TestRollbackNeedsABackup(t *testing.T) {
 		return backup
 	}
 	restore := func(backup string) error {
-		_, err := command("", nil, latestRelease.program, "log", "restore", "--from", backup, "--data", p.cfg.Dir)
+		_, err := command("", nil, fifthRelease.program, "log", "restore", "--from", backup, "--data", p.cfg.Dir)
 		return err
 	}
-	before := changeAndBackUp(latestRelease.program, "Dovecote")
+	before := changeAndBackUp(fifthRelease.program, "Dovecote")
 	after := changeAndBackUp(current, "Maltings")
-	p.wantRefusal(ctx, latestRelease.program, "format 2")
+	p.wantRefusal(ctx, fifthRelease.program, "format 2")
 
 	if err := os.RemoveAll(filepath.Join(p.cfg.Dir, "log")); err != nil {
 		t.Fatal(err)
@@ -125,29 +110,58 @@ func TestRollbackNeedsABackup(t *testing.T) {
 	if err := restore(before); err != nil {
 		t.Fatal(err)
 	}
-	p.begin(latestRelease.program)
+	p.begin(fifthRelease.program)
 	p.ready(ctx)
 	p.await(ctx, "/api/weddings/heath", "Dovecote")
 	p.stop(ctx)
 }
 
-func TestOlderClusterMustStopFirst(t *testing.T) {
+// TestStoppedClusterUpgrades stops all nodes of a release, and starts them with the current program. That program must refuse to
+// start earlier, unless the release is the latest.
+func TestStoppedClusterUpgrades(t *testing.T) {
+	t.Parallel()
+	forEachReleaseSince(t, fourthRelease, func(t *testing.T, r *release) {
+		t.Helper()
+		ctx := within(t, 5*time.Minute)
+		c := startCluster(ctx, t, r)
+		c.nodes[0].send(ctx, sinceThird...)
+		c.nodes[0].stop(ctx)
+		if r != latestRelease {
+			c.nodes[0].wantRefusal(ctx, current, latestRelease.name())
+		}
+		for _, node := range c.nodes[1:] {
+			node.stop(ctx)
+		}
+		for _, node := range c.nodes {
+			node.begin(current)
+		}
+		for _, node := range c.nodes {
+			node.ready(ctx)
+		}
+		wantFormat(t, 2, c.nodes[:]...)
+		c.nodes[0].await(ctx, "/api/weddings/fjord", "Europe/Oslo")
+		c.checkWeddings(ctx, "restart")
+	})
+}
+
+// TestUnswitchedClusterUpgrades begins with a cluster of release 1.5 that is in format 1, because it waits for its last node of 1.4.
+func TestUnswitchedClusterUpgrades(t *testing.T) {
 	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
-	c := startCluster(ctx, t, fourthRelease)
-	c.nodes[0].send(ctx, sinceThird...)
-	c.nodes[0].stop(ctx)
-	c.nodes[0].wantRefusal(ctx, current, "7d8ab4b2")
-	for _, node := range c.nodes[1:] {
-		node.stop(ctx)
-	}
-	for _, node := range c.nodes {
-		node.begin(current)
-	}
-	for _, node := range c.nodes {
-		node.ready(ctx)
-	}
-	c.awaitSwitch()
-	c.nodes[0].await(ctx, "/api/weddings/fjord", "Europe/Oslo")
+	c := startCluster(ctx, t, fifthRelease)
+	stop := c.startPublishers(ctx)
+	defer stop()
+	c.restart(ctx, 0, latestRelease.program)
+	c.restart(ctx, 1, latestRelease.program)
+	c.more(ctx)
+	wantFormat(t, 1, c.nodes[:]...)
+	c.restart(ctx, 2, current)
+	wantFormat(t, 2, c.nodes[:]...)
+	c.checkWeddings(ctx, "switch")
+	c.more(ctx)
+	stop()
+	c.check(ctx)
+	c.nodes[2].stop(ctx)
+	c.nodes[2].wantRefusal(ctx, fifthRelease.program, "format 2")
 }

@@ -30,14 +30,14 @@ CREATE TABLE courses (feast int, id text, dish text, served timestamptz);
 CREATE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON courses FOR EACH ROW
 EXECUTE FUNCTION wedsync.mirror('item', '{"wedding": "feast", "id": "id", "title": "dish", "start": "served"}');`
 
-// A mirroringProduct has run the latest release's migration.
+// A mirroringProduct has run a release's migration.
 type mirroringProduct struct {
 	*place
 	db *pgtest.Database
 }
 
-// startMirroringProduct returns once a node of the latest release has the weddings 12 and 13.
-func startMirroringProduct(ctx context.Context, t *testing.T) *mirroringProduct {
+// startMirroringProduct returns once a node of a release has the weddings 12 and 13.
+func startMirroringProduct(ctx context.Context, t *testing.T, from *release) *mirroringProduct {
 	t.Helper()
 	db, err := pgtest.Start(ctx, root, t.Output())
 	if err != nil {
@@ -46,13 +46,13 @@ func startMirroringProduct(ctx context.Context, t *testing.T) *mirroringProduct 
 	t.Cleanup(func() { _ = db.Close() })
 	p := &mirroringProduct{db: db, place: newPlace(t, "--clickhouse", "off", "--set", "outbox.dsn="+db.DSN("wedsync", pgtest.ServerPort))}
 	p.execute(ctx, "ALTER DATABASE postgres SET TimeZone = 'UTC'")
-	p.installSchema(ctx, latestRelease.program)
+	p.installSchema(ctx, from.program)
 	p.execute(ctx, mirroredTables)
 	p.execute(ctx, `
 		INSERT INTO feasts VALUES (12, 'Granary', '2091-05-19T13:00:00Z'), (13, 'Dovecote', '2091-06-02T13:00:00Z');
 		INSERT INTO hires VALUES (12, 'drums', 'drummer');
 		INSERT INTO courses VALUES (12, 'first', 'Soup', '2091-05-19T18:00:00Z'), (12, 'last', 'Sorbet', '2091-05-19T20:00:00Z')`)
-	p.begin(latestRelease.program)
+	p.begin(from.program)
 	p.ready(ctx)
 	p.awaitOutbox(ctx)
 	p.await(ctx, "/api/weddings", "Granary", "Dovecote")
@@ -112,18 +112,23 @@ SELECT wedsync.set_item('12', 'toast', '{"title": "Toast", "time": "17:00"}');
 INSERT INTO wedsync.outbox (event) VALUES
   ('{"channels": ["couple:updates:12"], "type": "timeline.updated", "weddingId": "12", "payload": {"supplierAdvice": "Use the ferry"}}');`
 
-// TestOutboxOutlivesTheUpgrade queues rows with the latest release's schema, and then upgrades the node and the schema in each order.
+// TestOutboxOutlivesTheUpgrade queues rows with a release's schema, and then upgrades the node and the schema in each order.
 func TestOutboxOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
+	forEachReleaseSince(t, fifthRelease, testOutbox)
+}
+
+func testOutbox(t *testing.T, from *release) {
+	t.Helper()
 	for name, first := range map[string]struct{ node, schema string }{
-		"node first":    {current, latestRelease.program},
-		"schema first":  {latestRelease.program, current},
+		"node first":    {current, from.program},
+		"schema first":  {from.program, current},
 		"both together": {current, current},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx := within(t, 5*time.Minute)
-			p := startMirroringProduct(ctx, t)
+			p := startMirroringProduct(ctx, t, from)
 			p.edit(ctx, http.MethodPatch, "/api/weddings/12/schedule/first", `{"title": "Bisque"}`)
 			p.edit(ctx, http.MethodPut, "/api/weddings/12/participants/harp", `{"role": "harpist"}`)
 			p.stop(ctx)
@@ -147,6 +152,7 @@ func TestOutboxOutlivesTheUpgrade(t *testing.T) {
 			}
 			p.installSchema(ctx, current)
 			p.checkReconciliation(ctx)
+			p.checkEarlierEdit(ctx, from)
 			p.stop(ctx)
 		})
 	}
@@ -161,17 +167,27 @@ func (p *mirroringProduct) checkReconciliation(ctx context.Context) {
 	p.awaitOutbox(ctx)
 	p.await(ctx, "/api/weddings/12/schedule", "2091-05-20T13:00", "2091-05-20T18:00", "2091-05-20T19:00", "Bisque", "Toast")
 	p.await(ctx, "/api/weddings/12/participants", "piper", "harpist")
+}
 
-	// An edit from before the upgrade cannot be told from drift, so it is a difference until a load repairs it.
+// checkEarlierEdit checks that a load keeps a planner's edit from before the upgrade. An edit in the fifth release cannot be told
+// from drift, so it is a difference until a load repairs it.
+func (p *mirroringProduct) checkEarlierEdit(ctx context.Context, from *release) {
+	p.t.Helper()
 	diff := func() ([]byte, error) {
 		return exec.CommandContext(ctx, current, "outbox", "diff", "--ignore-edits", "--addr", p.URL(), "--data", p.cfg.Dir).CombinedOutput()
 	}
-	if output, err := diff(); err == nil || !strings.Contains(string(output), "Bisque") {
-		p.t.Errorf("wedsync outbox diff has not reported the earlier edit: %v\n%s", err, output)
+	title := "Bisque"
+	if output, err := diff(); from == fifthRelease {
+		title = "Soup"
+		if err == nil || !strings.Contains(string(output), "Bisque") {
+			p.t.Errorf("wedsync outbox diff has not reported the earlier edit: %v\n%s", err, output)
+		}
+	} else if err != nil {
+		p.t.Errorf("wedsync outbox diff: %v\n%s", err, output)
 	}
 	p.execute(ctx, "SELECT wedsync.first_load()")
 	p.awaitOutbox(ctx)
-	p.await(ctx, "/api/weddings/12/schedule", "Soup", "Trout")
+	p.await(ctx, "/api/weddings/12/schedule", title, "Trout")
 	if output, err := diff(); err != nil {
 		p.t.Errorf("wedsync outbox diff after a load: %v\n%s", err, output)
 	}

@@ -33,14 +33,7 @@ type season struct {
 // a release work in the current program.
 func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, r := range builtReleases() {
-		if r.since(fourthRelease) {
-			t.Run(r.name(), func(t *testing.T) {
-				t.Parallel()
-				testPlanning(t, r)
-			})
-		}
-	}
+	forEachReleaseSince(t, fourthRelease, testPlanning)
 }
 
 func testPlanning(t *testing.T, r *release) {

@@ -31,8 +31,9 @@ var (
 	secondRelease = &release{commit: "5b36841a1f0b654a4623d6c91d06de806bf3b339"}
 	thirdRelease  = &release{commit: "6fb8f1f3af028820310f7850ca8c606353ba4418"} // the first with weddings and workers
 	fourthRelease = &release{commit: "84fabde1cdee31c4c4a16f5efde2e76425eaf96e"} // the first with contacts, run sheets and agencies
-	latestRelease = &release{commit: "7d8ab4b2d2908e401101171da2dc4047f4309d61"} // the first with drafts, mailboxes and mirrored tables
-	releases      = []*release{firstRelease, secondRelease, thirdRelease, fourthRelease, latestRelease}
+	fifthRelease  = &release{commit: "7d8ab4b2d2908e401101171da2dc4047f4309d61"} // the first with drafts, mailboxes and mirrored tables
+	latestRelease = &release{commit: "a141b95b31f60b36ec271723cbd630657ac80d7a"} // the first with format 2
+	releases      = []*release{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, latestRelease}
 
 	// current is the program under test.
 	current string
@@ -62,7 +63,16 @@ func needOlderReleases(t *testing.T) {
 // forEachRelease runs a parallel subtest for each release that is built.
 func forEachRelease(t *testing.T, test func(*testing.T, *release)) {
 	t.Helper()
+	forEachReleaseSince(t, firstRelease, test)
+}
+
+// forEachReleaseSince runs a parallel subtest for each release that is built, beginning with first.
+func forEachReleaseSince(t *testing.T, first *release, test func(*testing.T, *release)) {
+	t.Helper()
 	for _, r := range builtReleases() {
+		if !r.since(first) {
+			continue
+		}
 		t.Run(r.name(), func(t *testing.T) {
 			t.Parallel()
 			test(t, r)

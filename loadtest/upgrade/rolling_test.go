@@ -45,30 +45,20 @@ type cluster struct {
 	history checker.History
 }
 
-// TestRollingUpgrade upgrades the nodes of the latest release one at a time, under load. The log must switch to format 2
-// after the last node, and not before.
+// TestRollingUpgrade upgrades the nodes of the latest release one at a time, under load. It then rolls one node back.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	c := startCluster(ctx, t, latestRelease)
-	var publishers sync.WaitGroup
-	publishing, stop := context.WithCancel(ctx)
-	defer publishers.Wait()
+	stop := c.startPublishers(ctx)
 	defer stop()
-	for i := range channels {
-		publishers.Go(func() { c.publish(publishing, i) })
-	}
 	worker := c.startWorker(ctx)
 	c.more(ctx)
 	c.checkWorker(ctx, worker)
 	c.checkWeddings(ctx, "worker")
 	worker.stop(ctx) // so that the nodes of both releases share the shards
 	for i, node := range c.nodes {
-		if i == nodes-1 {
-			c.checkSwitchWaits(ctx, "the last old node runs")
-			c.restart(ctx, i, latestRelease.program, func() { c.checkSwitchWaits(ctx, "the last old node is stopped") })
-		}
-		c.restart(ctx, i, current, func() {})
+		c.restart(ctx, i, current)
 		if i == 0 {
 			node.send(ctx, slices.Concat(sinceThird, sinceFourth, sinceFifth)...)
 		}
@@ -77,23 +67,31 @@ func TestRollingUpgrade(t *testing.T) {
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		c.more(ctx)
 	}
-	c.awaitSwitch()
-	c.more(ctx)
-	worker.wantRefusal(ctx, latestRelease.program, "format 2")
-	c.restart(ctx, 0, current, func() { c.nodes[0].wantRefusal(ctx, latestRelease.program, "format 2") })
-	c.checkWeddings(ctx, "switched")
+	c.restart(ctx, 0, latestRelease.program)
+	c.checkWeddings(ctx, "rollback")
 	c.more(ctx)
 	stop()
-	publishers.Wait()
 	c.check(ctx)
 }
 
-// restart stops a node, calls meanwhile, and starts the node with a program.
-func (c *cluster) restart(ctx context.Context, i int, program string, meanwhile func()) {
+// startPublishers publishes on every channel until stop is called, which waits for the last responses.
+func (c *cluster) startPublishers(ctx context.Context) (stop func()) {
+	var publishers sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	for i := range channels {
+		publishers.Go(func() { c.publish(ctx, i) })
+	}
+	return func() {
+		cancel()
+		publishers.Wait()
+	}
+}
+
+// restart stops a node, and starts it with a program.
+func (c *cluster) restart(ctx context.Context, i int, program string) {
 	c.t.Helper()
 	node, begun := c.nodes[i], time.Now()
 	node.stop(ctx)
-	meanwhile()
 	node.begin(program)
 	node.ready(ctx)
 	c.agreed(ctx)

@@ -11,7 +11,10 @@ import (
 
 // excludedTests returns the release's tests that the current program need not pass.
 func excludedTests(r *release) []string {
-	if r == latestRelease {
+	switch r {
+	case latestRelease:
+		return nil
+	case fifthRelease:
 		return []string{"TestFirstDayInTheBrowser"} // It pins the layout of the import page, which had no step for sending.
 	}
 	excluded := []string{
@@ -123,10 +126,15 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
+	if r == latestRelease {
+		applyPatches(t, r, []patch{newFieldsPatch})
+		linkServers(t, r)
+		return
+	}
 	applyPatches(t, r, []patch{{"loadtest/e2e/store_test.go", `("format":|"format )2`, `${1}99`}}) // their example of a future format
 	applyPatches(t, r, []patch{headlinePatch})
 	switch r {
-	case latestRelease:
+	case fifthRelease:
 		// The choice of the late item repeats the titles under Today.
 		applyPatches(t, r, []patch{{"loadtest/js/admin/editor.mjs", `'\.today'`, `'.today .progress'`}})
 		applyPatches(t, r, []patch{manualPatch, newFieldsPatch})
