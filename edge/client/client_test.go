@@ -115,3 +115,33 @@ func TestJavaScriptFailures(t *testing.T) {
 		t.Errorf("%v\n%s", err, output)
 	}
 }
+
+func TestRetryIsNotRefusedBecauseOfItsFirstAttempt(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		first        string // the code of a 503
+		second, want int
+	}{
+		{"log_unavailable", 412, 503},
+		{"log_unavailable", 404, 503},
+		{"log_unavailable", 403, 403},
+		{"shutting_down", 412, 412},
+		{"shutting_down", 404, 404},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			attempts := 0
+			c := newClient(t, client.Config{}, func(*http.Request) (*http.Response, error) {
+				attempts++
+				if attempts > 1 {
+					return &http.Response{StatusCode: test.second, Body: http.NoBody}, nil
+				}
+				body := strings.NewReader(`{"code":"` + test.first + `"}`)
+				return &http.Response{StatusCode: http.StatusServiceUnavailable, Body: io.NopCloser(body)}, nil
+			})
+			err := c.DeleteWedding(t.Context(), "c1")
+			if p := new(client.Problem); !errors.As(err, &p) || p.Status != test.want || attempts != 2 {
+				t.Errorf("%+v: error %v after %d attempts", test, err, attempts)
+			}
+		})
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -69,7 +70,31 @@ func (o Operations) perform(ctx context.Context, r request, result any) error {
 	if err := m.setJSON(r.body); err != nil {
 		return err
 	}
-	return o.client.retry(ctx, func() error { return o.client.exchange(ctx, m, result) })
+	return o.client.exchangeWithRetries(ctx, m, result)
+}
+
+// outcomeUnknown is the code of a problem after which a write may have succeeded.
+const outcomeUnknown = "log_unavailable"
+
+// exchangeWithRetries repeats exchange. If an attempt with an unknown outcome may have caused a later one's refusal, it returns the
+// earlier error.
+func (c *Client) exchangeWithRetries(ctx context.Context, m message, result any) error {
+	var unknown, last *Problem
+	err := c.retry(ctx, func() error {
+		err := c.exchange(ctx, m, result)
+		if errors.As(err, &last) && last.Code == outcomeUnknown {
+			unknown = last
+		}
+		return err
+	})
+	if unknown == nil || !errors.As(err, &last) {
+		return err
+	}
+	deleted := last.Status == http.StatusNotFound && m.method == http.MethodDelete
+	if deleted || last.Status == http.StatusPreconditionFailed {
+		return unknown
+	}
+	return err
 }
 
 // path fills in the route's variables. It refuses an ID that would lead to another resource.

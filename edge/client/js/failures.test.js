@@ -90,3 +90,17 @@ test('there are default timeouts, and waiting for deliveries extends them', asyn
   t.mock.timers.tick(300_000)
   await Promise.all(calls.map(([call, timeout]) => assert.rejects(call, new RegExp(`within ${timeout} ms`))))
 })
+
+test('a retry is not refused because of its first attempt', async () => {
+  for (const [method, code, second, status] of [
+    ['PATCH', 'log_unavailable', 412, 503],
+    ['DELETE', 'log_unavailable', 404, 503],
+    ['GET', 'log_unavailable', 404, 404],
+    ['PATCH', 'shutting_down', 412, 412],
+  ]) {
+    const responses = [Response.json({ code }, { status: 503 }), Response.json({}, { status: second })]
+    const wedsync = new Wedsync({ url, fetch: async () => responses.shift() })
+    await assert.rejects(wedsync.call(method, '/api/weddings/{id}', { path: { id: 'c1' } }), { status })
+    assert.equal(responses.length, 0)
+  }
+})

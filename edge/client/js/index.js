@@ -20,7 +20,8 @@ export class Problem extends Error {
   constructor(status, body) {
     const { code = '', title = '', detail = '', retryAfter = 0, requestId = '', errors = [] } = body
     super([detail || title || `status ${status}`, ...errors.map((e) => `${e.field}: ${e.reason}`)].join('; ') + ` (${status} ${code})`)
-    Object.assign(this, { name: 'Problem', code, title, detail, requestId, errors })
+    Object.assign(this, { name: 'Problem', title, detail, requestId, errors })
+    this.code = code
     this.status = status
     this.retryAfter = retryAfter
   }
@@ -309,10 +310,20 @@ export class Wedsync {
     const mayRepeatWrite = method !== 'GET' && !query.dryRun && this.#retryFor > 0
     const key = mayRepeatWrite && !hasKey ? newID() : undefined
     const request = { ...options, query: texts(query), headers: { ...texts(headers), ...texts({ 'Idempotency-Key': key }) } }
+    /** @type {Problem | undefined} The error of an attempt that may have succeeded, and so caused a later one's refusal. */
+    let unknown
+    const attempt = () =>
+      this.#send(method, target, request).catch((err) => {
+        if (err instanceof Problem && err.code === 'log_unavailable') unknown = err
+        throw err
+      })
     try {
-      return await this.#repeat(() => this.#send(method, target, request))
+      return await this.#repeat(attempt)
     } catch (err) {
-      throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
+      if (!(err instanceof Problem)) throw err
+      const deleted = err.status === 404 && method === 'DELETE'
+      if (unknown && (deleted || err.status === 412)) throw unknown
+      throw err.status === 412 ? new StaleVersion(err.status, err) : err
     }
   }
 
