@@ -5,6 +5,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/profiles"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
 	"github.com/wedsync/wedsync/actors/routing"
 )
@@ -13,6 +14,8 @@ import (
 var (
 	// ErrNotOwned means that no reachable node currently owns the shard that the request needs.
 	ErrNotOwned = integration.ErrNoLeaseholder
+	// ErrOutcomeUnknown means that a change to a wedding was interrupted, and may have been stored. It wraps journal.ErrUnavailable.
+	ErrOutcomeUnknown = keeper.ErrOutcomeUnknown
 	// ErrUnknown means that there is no such integration.
 	ErrUnknown = routing.ErrUnknown
 	// ErrPassedOver means that an event was sent explicitly to an integration that must not receive it.

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/monitoring/status"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/planning/erasure"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
@@ -23,7 +24,7 @@ type Peers interface {
 var _ Peers = (*peers.Peers)(nil)
 
 // PeerErrors lists, by code, the errors that must keep their identity when they are returned from another node.
-var PeerErrors = map[string]error{"not_owned": ErrNotOwned}
+var PeerErrors = map[string]error{"not_owned": ErrNotOwned, "no_actor": keeper.ErrNoActor}
 
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {

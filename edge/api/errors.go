@@ -60,6 +60,8 @@ func problemOf(err error) *problem.Problem {
 		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrFull):
 		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
+	case errors.Is(err, actors.ErrOutcomeUnknown):
+		return problem.New(problem.LogUnavailable, "the change was interrupted, and may or may not have been saved; check the wedding before you try again").After(time.Second).Because(err)
 	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return problem.New(problem.LogUnavailable, "the log did not respond in time; the operation may still have succeeded").After(time.Second).Because(err)
 	}

@@ -10,6 +10,9 @@ import (
 // Encode returns the stored form of a wedding.
 var Encode = encode
 
+// CommandsKept is the most command IDs that a wedding stores.
+const CommandsKept = commandsKept
+
 // Sweep is the periodic pass over all stored weddings.
 var Sweep = (*Service).sweep
 

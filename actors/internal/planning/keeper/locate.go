@@ -92,7 +92,7 @@ func (s *Service) RunAt(ctx context.Context, at Resolution, r Request) (Result, 
 	} else {
 		r.Name = at.name
 	}
-	return s.send(ctx, key, r)
+	return s.send(ctx, key, r, at.Found)
 }
 
 // place looks for the shared wedding that a statement is about, whether or not its author may change that wedding.

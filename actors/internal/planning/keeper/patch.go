@@ -41,8 +41,7 @@ type publication struct {
 // a full store, routing merges them instead. A patch that has appended an event has succeeded, and is in k.published.
 func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
 	if k.published[p] == nil {
-		redrafted := p.Sends != 0 && p.Sends != k.w.Draft.Saves
-		if err := k.verify(ctx); err != nil || k.w.Version != p.Version || redrafted || k.closed() {
+		if err := k.verify(ctx); err != nil || p.outdated(k) {
 			return Result{Changed: true, Closed: k.closed()}, err
 		}
 	}
@@ -50,18 +49,9 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 		return Result{}, err
 	}
 	if k.published[p] == nil {
-		events := k.copies(p)
-		appended, err := k.Journal.AppendAll(ctx, events)
-		if len(appended) == 0 {
+		if err := p.publish(ctx, k, k.copies(p)); err != nil {
 			return Result{}, err
 		}
-		if err != nil {
-			k.Log.Warn().Err(err).Str("wedding", k.w.ID).Msg("a change was published on only some of its channels")
-		}
-		for i, done := range appended {
-			events[i].Seq = done.Seq
-		}
-		collect.Put(&k.published, p, &publication{events: events[:len(appended)]})
 	}
 	var result Result
 	statements := k.admitted(k.w, k.published[p].events)
@@ -81,6 +71,28 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 	result.View = k.w.View(p.Events[0].Author)
 	k.published[p].result = result
 	return result, nil
+}
+
+// outdated reports whether the wedding is no longer the one that the patch was made for.
+func (p *Patch) outdated(k *Keeper) bool {
+	redrafted := p.Sends != 0 && p.Sends != k.w.Draft.Saves
+	return k.w.Version != p.Version || redrafted || k.closed()
+}
+
+// publish appends the copies of the patch's events, and adds them to k.published. It fails only if none was appended.
+func (p *Patch) publish(ctx context.Context, k *Keeper, events []*event.Event) error {
+	appended, err := k.Journal.AppendAll(ctx, events)
+	if len(appended) == 0 {
+		return err
+	}
+	if err != nil {
+		k.Log.Warn().Err(err).Str("wedding", k.w.ID).Msg("a change was published on only some of its channels")
+	}
+	for i, done := range appended {
+		events[i].Seq = done.Seq
+	}
+	collect.Put(&k.published, p, &publication{events: events[:len(appended)]})
+	return nil
 }
 
 // admitted returns the statements of those events whose authors may change a wedding.
@@ -111,7 +123,7 @@ type Published struct {
 
 // copies returns a patch's events for each of its channels. They are newer than every fact, even if another node's
 // clock is ahead.
-func (k *Keeper) copies(p *Patch) (events []*event.Event) {
+func (k *Keeper) copies(p *Patch) []*event.Event {
 	at := k.Now().UTC()
 	for _, f := range k.w.Facts {
 		latest := f.Current().Stamp.Time()
@@ -122,11 +134,21 @@ func (k *Keeper) copies(p *Patch) (events []*event.Event) {
 			at = latest.Add(time.Microsecond)
 		}
 	}
+	return p.copiesAt(at)
+}
+
+// channelsOf returns the channels that get one of the patch's events.
+func (p *Patch) channelsOf(ev *event.Event) []string {
+	if isProposal(ev) {
+		return []string{ev.Channel}
+	}
+	return p.Channels
+}
+
+// copiesAt returns the patch's events for each of its channels. The first has the given time.
+func (p *Patch) copiesAt(at time.Time) (events []*event.Event) {
 	for _, ev := range p.Events {
-		channels := p.Channels
-		if isProposal(ev) {
-			channels = []string{ev.Channel}
-		}
+		channels := p.channelsOf(ev)
 		for _, channel := range channels {
 			own := *ev
 			own.Channel = channel

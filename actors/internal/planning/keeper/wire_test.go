@@ -41,6 +41,7 @@ func examples() map[string]keeper.Request {
 		"set-participant":  {Command: &keeper.SetParticipant{Participant: participant}},
 		"remove":           {Command: &keeper.RemoveParticipant{ID: "ana"}},
 		"remove-quietly":   {Command: &keeper.RemoveParticipant{ID: "ana", Notify: new(false)}, Name: name},
+		"remove-once":      {Command: &keeper.RemoveParticipant{ID: "ana"}, CommandID: "Q7"},
 		"welcome":          {Command: &keeper.Welcome{Notify: map[string]bool{"ana": true}, Loaded: true}},
 		"assign":           {Command: &keeper.Assign{Agency: "rose"}},
 		"assign-none":      {Command: &keeper.Assign{}},

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/remote"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/cluster/peers"
 )
 
 // remoteTimeout is how long another node has to reply.
@@ -29,7 +29,8 @@ type Client struct {
 	saves keeper.RemoteSaves
 }
 
-// Ask sends a command to a wedding's actor on any node, and starts the actor if necessary.
+// Ask sends a command to a wedding's actor on any node, and starts the actor if necessary. It returns keeper.ErrNoActor if the
+// command has certainly not run, and keeper.ErrOutcomeUnknown if it may have.
 func (c *Client) Ask(ctx context.Context, id string, request keeper.Request) (keeper.Result, error) {
 	leaseholder, elsewhere := c.Directory.Remote(id)
 	if c.Peers == nil || !elsewhere {
@@ -42,10 +43,14 @@ func (c *Client) Ask(ctx context.Context, id string, request keeper.Request) (ke
 		ask = c.askBinary
 	}
 	result, err := ask(ctx, leaseholder, id, request)
-	if err != nil { // if the fault is in the log, this node finds the same error
+	switch {
+	case err == nil, errors.Is(err, keeper.ErrNoActor):
+		return result, err
+	case errors.Is(err, peers.ErrBusy), errors.Is(err, peers.ErrUnsupported):
 		return result, fmt.Errorf("%w: %w", keeper.ErrNoActor, err)
 	}
-	return result, nil
+	// An unreachable node may have received the command. If the fault is in the log, the repeat finds the same error.
+	return result, fmt.Errorf("%w: %w", keeper.ErrOutcomeUnknown, err)
 }
 
 func (c *Client) askHere(ctx context.Context, id string, request keeper.Request) (keeper.Result, error) {
@@ -69,5 +74,5 @@ func (c *Client) askHere(ctx context.Context, id string, request keeper.Request)
 	case <-ctx.Done():
 	}
 	close(cancelled)
-	return keeper.Result{}, errors.Join(keeper.ErrNoActor, journal.ErrUnavailable)
+	return keeper.Result{}, keeper.ErrOutcomeUnknown
 }

@@ -119,9 +119,9 @@ func (w *weddingActor) process(requests []Request) {
 		if w.Own.MayAct() {
 			results, err = w.keeper.Process(ctx, commands)
 			w.reportPanic(err)
-		}
-		if ctx.Err() != nil && err != nil {
-			err = keeper.ErrNoActor
+			if ctx.Err() != nil && err != nil { // the actor was stopped, possibly during its write
+				err = keeper.ErrOutcomeUnknown
+			}
 		}
 		results = split(results)
 		for i, r := range requests {

@@ -132,8 +132,8 @@ func TestQueuedCommandFailsAsSoonAsItsShardStops(t *testing.T) {
 			t.Fatalf("the command failed while the shard was running: %v", err)
 		}
 		stop()
-		if !errors.Is(err, keeper.ErrNoActor) {
-			t.Errorf("the error is %v, want ErrNoActor", err)
+		if !errors.Is(err, keeper.ErrOutcomeUnknown) {
+			t.Errorf("the error is %v, want ErrOutcomeUnknown", err)
 		}
 	})
 }
