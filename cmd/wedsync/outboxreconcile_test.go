@@ -104,6 +104,7 @@ func TestOutboxRepairsWithAFirstLoad(t *testing.T) {
 		"c2 wedding - - missing present unread", "c3 wedding - - present missing edited")
 	for range 2 {
 		p.load()
+		p.approve()
 		p.wantDifferences("contact 3", "07:15 edited", "c3 wedding - - present missing edited")
 	}
 	p.lacks("contacts", "ida@")
@@ -165,10 +166,17 @@ func TestOutboxOutlastsRenamedColumns(t *testing.T) {
 
 	p.commit(`ALTER TABLE bookings RENAME wedding_id TO event_id; DELETE FROM bookings WHERE supplier_id = 2`)
 	p.db.exec(`ALTER TABLE bookings RENAME event_id TO wedding_id`)
+	testkit.Eventually(t, "the removal that the trigger has missed", func() (result, bool) {
+		got := p.outboxCommand(nil, "approve", "--dry-run")
+		return got, strings.Contains(got.out, "remove participant 2 (unreported)")
+	})
+	p.approve()
 	p.waitEmpty()
 	p.wantMails(map[string]string{"theo": "no longer"})
 
 	p.commit(`CREATE TRIGGER wedsync_truncate AFTER TRUNCATE ON items EXECUTE FUNCTION wedsync.mirror(); TRUNCATE items`)
+	p.wantWaiting(3, "remove item")
+	p.approve()
 	p.lacks("weddings/c1/schedule", "Dinner")
 	p.wantDifferences()
 	p.db.exec(`DROP TABLE wedsync.outbox CASCADE; UPDATE weddings SET venue = 'Barn'`)
@@ -233,6 +241,7 @@ func TestOutboxLeavesACouplesNumberAlone(t *testing.T) {
 	p.lacks("weddings/couple:62/participants", "driver")
 	p.db.exec(unseen + `INSERT INTO weddings (id) VALUES ('64')`) // it has been written, but never read
 	p.commit(`DELETE FROM weddings WHERE id LIKE '6_'`)
+	p.approve()
 	p.has(p.get("weddings/couple:61"), `"place":"Granary"`)
 	p.has(p.get("weddings/couple:64"), "refused")
 }

@@ -68,6 +68,7 @@ func TestOutboxLoadCorrectsThoseWhoWereTold(t *testing.T) {
 		t.Helper()
 		p.db.exec(unseen + sql)
 		p.load()
+		p.approve()
 		p.wantMails(want)
 	}
 	p.commit(`DELETE FROM bookings WHERE supplier_id = 2`)

@@ -226,6 +226,9 @@ log:
 outbox:
   # The database or its pooler, such as postgres://user:password@host:5432/database. Empty: no table is read.
   dsn: ""
+  # Mass removals, and those that no trigger has reported, wait for "wedsync outbox approve". true turns this
+  # guard off, and also carries out the removals that are waiting.
+  autoApprove: false
 
 # ClickHouse stores attempts, deliveries and audit records for analytics.
 clickhouse:

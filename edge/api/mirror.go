@@ -46,6 +46,15 @@ func (a *API) routeOutbox(r router) {
 	handle(r, "list-outbox-differences", "GET /api/outbox/differences", a.listOutboxDifferences, needs(access.Admin),
 		"Compare the product's mirrored tables with wedsync",
 		details("Each page covers some weddings and contacts, so it can be empty although more follow. The node must have the setting outbox.dsn."))
+	a.routeOutboxApproval(r)
+}
+
+// requireOutbox checks that the caller may see the outbox, and that this node is connected to it.
+func requireOutbox(ctx context.Context, connected bool) error {
+	if err := requireAllOwners(ctx, "the outbox covers all weddings and contacts"); err != nil || connected {
+		return err
+	}
+	return problem.New(problem.Conflict, "this node reads no outbox; ask a node that has the setting outbox.dsn")
 }
 
 type outboxDifferencesInput struct {
@@ -54,11 +63,8 @@ type outboxDifferencesInput struct {
 }
 
 func (a *API) listOutboxDifferences(ctx context.Context, in *outboxDifferencesInput) (*body[page[mirror.OutboxDifference]], error) {
-	if err := requireAllOwners(ctx, "the comparison covers all weddings and contacts"); err != nil {
+	if err := requireOutbox(ctx, a.cfg.Outbox.Inspect != nil); err != nil {
 		return nil, err
-	}
-	if a.cfg.Outbox.Inspect == nil {
-		return nil, problem.New(problem.Conflict, "this node reads no outbox; ask a node that has the setting outbox.dsn")
 	}
 	ctx, env := a.asOutbox(ctx)
 	all, next, err := mirror.Differences(ctx, env, in.After, in.Limit, a.cfg.Country)

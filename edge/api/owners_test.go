@@ -64,6 +64,8 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"status":                  {path: "/api/status", refused: problem.ScopeMissing},
 		"master-key":              {path: "/api/master-key", refused: problem.ScopeMissing},
 		"members":                 {path: "/api/cluster/members", refused: problem.ScopeMissing},
+		"list-outbox-removals":    {path: "/api/outbox/removals", refused: problem.ScopeMissing},
+		"approve-outbox-removals": {path: "/api/outbox/removals/approve", body: `{"ids":["0123456789ab"]}`, refused: problem.ScopeMissing},
 		"list-outbox-differences": {path: "/api/outbox/differences", refused: problem.ScopeMissing},
 
 		"actors":             {path: "/api/actors", refused: problem.ScopeMissing},

@@ -1944,6 +1944,12 @@ type Origin struct {
 	Source     string            `json:"source"`
 }
 
+// OutboxApproval defines model for OutboxApproval.
+type OutboxApproval struct {
+	// Ids IDs from the list of removals that wait.
+	Ids []string `json:"ids"`
+}
+
 // OutboxDifference defines model for OutboxDifference.
 type OutboxDifference struct {
 	// Cause unread: wedsync has not got the value; unless it is still in the outbox, a first load brings it. invalid: it cannot be applied. edited: it has been changed, deleted or erased in wedsync since.
@@ -1952,7 +1958,7 @@ type OutboxDifference struct {
 	// Field Omitted if one side lacks the whole row. The values are then present and missing.
 	Field string `json:"field,omitzero"`
 
-	// ID The key of the participant, item or contact.
+	// ID The key of the participant, item or contact. For a table that has lost its trigger, the kind of its rows.
 	ID   string `json:"id,omitzero"`
 	Kind string `json:"kind"`
 
@@ -1962,6 +1968,40 @@ type OutboxDifference struct {
 	// Wedding The wedding's key in the product.
 	Wedding string `json:"wedding,omitzero"`
 	Wedsync string `json:"wedsync"`
+}
+
+// OutboxRemoval defines model for OutboxRemoval.
+type OutboxRemoval struct {
+	Action string `json:"action"`
+
+	// Field Omitted if the whole row is removed.
+	Field string `json:"field,omitzero"`
+
+	// ID The key of the participant, item or contact.
+	ID   string `json:"id,omitzero"`
+	Kind string `json:"kind"`
+
+	// Reason Why it waits. unreported: no trigger has reported it. many: it is one of many. booked: the removal of the supplier's booking waits.
+	Reason string `json:"reason"`
+}
+
+// OutboxWait defines model for OutboxWait.
+type OutboxWait struct {
+	Couple string `json:"couple,omitzero"`
+
+	// Day The wedding's local date.
+	Day string `json:"day,omitzero"`
+
+	// ID Approves exactly these removals. It changes if they do.
+	ID       string          `json:"id"`
+	Removals []OutboxRemoval `json:"removals"`
+
+	// Seq The row's number in wedsync.outbox.
+	Seq   int       `json:"seq"`
+	Since time.Time `json:"since"`
+
+	// Wedding The wedding's key in the product. Omitted for a contact.
+	Wedding string `json:"wedding,omitzero"`
 }
 
 // Pace defines model for Pace.
@@ -2111,6 +2151,14 @@ type PageNodeKeys struct {
 // PageOutboxDifference defines model for PageOutboxDifference.
 type PageOutboxDifference struct {
 	Items []OutboxDifference `json:"items"`
+
+	// Next Pass this as after to get the next page. Omitted on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// PageOutboxWait defines model for PageOutboxWait.
+type PageOutboxWait struct {
+	Items []OutboxWait `json:"items"`
 
 	// Next Pass this as after to get the next page. Omitted on the last page.
 	Next string `json:"next,omitzero"`
@@ -4465,6 +4513,21 @@ type ListOutboxDifferencesParams struct {
 	Limit int `form:"limit" json:"limit,omitzero"`
 }
 
+// ListOutboxRemovalsParams defines parameters for ListOutboxRemovals.
+type ListOutboxRemovalsParams struct {
+	// After The value of next from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Limit The number of entries on a page.
+	Limit int `form:"limit" json:"limit,omitzero"`
+}
+
+// ApproveOutboxRemovalsParams defines parameters for ApproveOutboxRemovals.
+type ApproveOutboxRemovalsParams struct {
+	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
+	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
+}
+
 // ListPeopleParams defines parameters for ListPeople.
 type ListPeopleParams struct {
 	// After Pagination cursor: the value of next from the previous page.
@@ -5751,6 +5814,24 @@ func (o Operations) MasterKey(ctx context.Context, params *MasterKeyParams) (res
 // Compare the product's mirrored tables with wedsync. Each page covers some weddings and contacts, so it can be empty although more follow. The node must have the setting outbox.dsn.
 func (o Operations) ListOutboxDifferences(ctx context.Context, params *ListOutboxDifferencesParams) (result PageOutboxDifference, err error) {
 	r := request{method: "GET", route: "/api/outbox/differences", params: params}
+	err = o.perform(ctx, r, &result)
+	return result, err
+}
+
+// ListOutboxRemovals calls GET /api/outbox/removals.
+//
+// List the product's removals that wait for approval. The node must have the setting outbox.dsn.
+func (o Operations) ListOutboxRemovals(ctx context.Context, params *ListOutboxRemovalsParams) (result PageOutboxWait, err error) {
+	r := request{method: "GET", route: "/api/outbox/removals", params: params}
+	err = o.perform(ctx, r, &result)
+	return result, err
+}
+
+// ApproveOutboxRemovals calls POST /api/outbox/removals/approve.
+//
+// Approve removals that wait. They take effect shortly afterwards, unless their rows have returned. An ID that no longer waits is left out of the response.
+func (o Operations) ApproveOutboxRemovals(ctx context.Context, body OutboxApproval, params *ApproveOutboxRemovalsParams) (result OutboxApproval, err error) {
+	r := request{method: "POST", route: "/api/outbox/removals/approve", params: params, body: body}
 	err = o.perform(ctx, r, &result)
 	return result, err
 }

@@ -95,7 +95,8 @@ func TestCrashOfEitherSideLeavesBothInAgreement(t *testing.T) {
 			t.Error("no supplier has answered")
 		}
 		t.Logf("%d mails, %d answers and %d facts", len(s.mails()), answers, len(s.inTables(ctx)))
-	}, "--set", "delivery.retryWaits=200ms,500ms,1s,1s,1s,2s,2s,2s,4s,4s,8s,8s,8s", "--set", "delivery.breakerWait=1s", "--set", "delivery.breakerMaxWait=2s")
+	}, "--set", "delivery.retryWaits=200ms,500ms,1s,1s,1s,2s,2s,2s,4s,4s,8s,8s,8s", "--set", "delivery.breakerWait=1s", "--set", "delivery.breakerMaxWait=2s",
+		"--set", "outbox.autoApprove=true") // deleting a supplier can end bookings at all weddings
 }
 
 func (s *stack) awaitAgreement(t *testing.T) {

@@ -20,6 +20,8 @@ const outboxLease = "outbox"
 // OutboxConfig selects the PostgreSQL database whose table wedsync.outbox the node publishes.
 type OutboxConfig struct {
 	DSN Credential `koanf:"dsn"` // postgres://user:password@host:5432/database; if it is empty, the node reads no outbox
+	// AutoApprove carries out mass removals and unreported ones without waiting for an admin.
+	AutoApprove bool `koanf:"autoApprove"`
 }
 
 func (c OutboxConfig) validate(v *validator) {
@@ -35,7 +37,7 @@ func (c OutboxConfig) validate(v *validator) {
 func (n *Node) openOutbox(context.Context) (err error) {
 	c := outbox.Config{
 		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones,
-		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"),
+		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
 	}
 	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
 	c.Marks = outbox.Marks{

@@ -201,6 +201,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 	if n.cfg.Outbox.DSN != "" {
 		c.Outbox.Baselines, c.Outbox.Gaps, c.Outbox.Inspect = n.buckets.config.Patient(), n.Journal.Gaps, n.outbox.Inspect
 		c.Outbox.AwaitMessages = n.outbox.AwaitMessages
+		c.Outbox.Approvals = n.outbox
 	}
 	n.api, err = api.New(c)
 	return err

@@ -1259,6 +1259,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/outbox/removals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the product's removals that wait for approval
+         * @description The node must have the setting outbox.dsn.
+         */
+        get: operations["list-outbox-removals"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/outbox/removals/approve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Approve removals that wait
+         * @description They take effect shortly afterwards, unless their rows have returned. An ID that no longer waits is left out of the response.
+         */
+        post: operations["approve-outbox-removals"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/people": {
         parameters: {
             query?: never;
@@ -4237,6 +4277,10 @@ export interface components {
             intent?: components["schemas"]["Intent"];
             source: string;
         };
+        OutboxApproval: {
+            /** @description IDs from the list of removals that wait. */
+            ids: string[];
+        };
         OutboxDifference: {
             /**
              * @description unread: wedsync has not got the value; unless it is still in the outbox, a first load brings it. invalid: it cannot be applied. edited: it has been changed, deleted or erased in wedsync since.
@@ -4245,7 +4289,7 @@ export interface components {
             cause: "unread" | "invalid" | "edited";
             /** @description Omitted if one side lacks the whole row. The values are then present and missing. */
             field?: string;
-            /** @description The key of the participant, item or contact. */
+            /** @description The key of the participant, item or contact. For a table that has lost its trigger, the kind of its rows. */
             id?: string;
             /** @enum {string} */
             kind: "wedding" | "participant" | "item" | "contact" | "table";
@@ -4254,6 +4298,38 @@ export interface components {
             /** @description The wedding's key in the product. */
             wedding?: string;
             wedsync: string;
+        };
+        OutboxRemoval: {
+            /** @enum {string} */
+            action: "remove" | "cancel" | "postpone" | "clear";
+            /** @description Omitted if the whole row is removed. */
+            field?: string;
+            /** @description The key of the participant, item or contact. */
+            id?: string;
+            /** @enum {string} */
+            kind: "wedding" | "participant" | "item" | "contact";
+            /**
+             * @description Why it waits. unreported: no trigger has reported it. many: it is one of many. booked: the removal of the supplier's booking waits.
+             * @enum {string}
+             */
+            reason: "unreported" | "many" | "booked";
+        };
+        OutboxWait: {
+            couple?: string;
+            /** @description The wedding's local date. */
+            day?: string;
+            /** @description Approves exactly these removals. It changes if they do. */
+            id: string;
+            removals: components["schemas"]["OutboxRemoval"][];
+            /**
+             * Format: int64
+             * @description The row's number in wedsync.outbox.
+             */
+            seq: number;
+            /** Format: date-time */
+            since: string;
+            /** @description The wedding's key in the product. Omitted for a contact. */
+            wedding?: string;
         };
         Pace: {
             /** Format: double */
@@ -4352,6 +4428,11 @@ export interface components {
         };
         PageOutboxDifference: {
             items: components["schemas"]["OutboxDifference"][];
+            /** @description Pass this as after to get the next page. Omitted on the last page. */
+            next?: string;
+        };
+        PageOutboxWait: {
+            items: components["schemas"]["OutboxWait"][];
             /** @description Pass this as after to get the next page. Omitted on the last page. */
             next?: string;
         };
@@ -9237,6 +9318,76 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["PageOutboxDifference"];
+                };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-outbox-removals": {
+        parameters: {
+            query?: {
+                /** @description The value of next from the previous page. */
+                after?: string;
+                /** @description The number of entries on a page. */
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PageOutboxWait"];
+                };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "approve-outbox-removals": {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutboxApproval"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutboxApproval"];
                 };
             };
             /** @description An error */

@@ -13,8 +13,9 @@ import (
 
 // OutboxCmd is "wedsync outbox".
 type OutboxCmd struct {
-	Init outboxInitCmd `cmd:"" help:"Print the SQL for the outbox table and its functions, with example triggers."`
-	Diff outboxDiffCmd `cmd:"" help:"List the differences between your mirrored tables and wedsync."`
+	Init    outboxInitCmd    `cmd:"" help:"Print the SQL for the outbox table and its functions, with example triggers."`
+	Diff    outboxDiffCmd    `cmd:"" help:"List the differences between your mirrored tables and wedsync."`
+	Approve outboxApproveCmd `cmd:"" help:"Show the removals that wait because they may be an accident, and approve them."`
 }
 
 type outboxInitCmd struct{}
@@ -31,7 +32,8 @@ func (outboxInitCmd) Run(p cli.Printer) error {
 
 type outboxDiffCmd struct {
 	cli.NodeFlags
-	IgnoreEdits bool `help:"Leave out what has been changed, deleted or erased in wedsync."`
+	IgnoreEdits bool     `help:"Leave out what has been changed, deleted or erased in wedsync."`
+	Unmirrored  []string `enum:"wedding,participant,item,contact" help:"Kinds of rows whose triggers you have dropped on purpose: ${enum}." placeholder:"KIND"`
 }
 
 func (outboxDiffCmd) Help() string {
@@ -40,6 +42,8 @@ func (outboxDiffCmd) Help() string {
     unread   wedsync has not got the value; if the outbox is empty, run SELECT wedsync.first_load()
     invalid  the value cannot be applied; the error column of wedsync.outbox has the reason
     edited   it has been changed in wedsync, and stays until your product changes that value
+
+A removal that waits for "wedsync outbox approve" is unread. A lost or disabled trigger is invalid.
 
 The exit code is 0 if both sides agree, 1 if they differ, and 3 if the comparison failed.`
 }
@@ -55,7 +59,7 @@ func (c outboxDiffCmd) Run(ctx context.Context, p cli.Printer) error {
 	if err != nil {
 		return cli.Unchecked(err)
 	}
-	all = slices.DeleteFunc(all, func(d api.OutboxDifference) bool { return c.IgnoreEdits && d.Cause == "edited" })
+	all = c.relevant(all)
 	if len(all) == 0 && !p.JSON {
 		p.Say("Your tables and wedsync agree.")
 		return nil
@@ -70,4 +74,17 @@ func (c outboxDiffCmd) Run(ctx context.Context, p cli.Printer) error {
 		return errors.New(`your tables and wedsync differ; "wedsync outbox diff --help" explains the causes`)
 	}
 	return nil
+}
+
+// relevant returns the differences that the flags leave. Each page reports a lost trigger, so it also drops repeats.
+func (c outboxDiffCmd) relevant(all []api.OutboxDifference) []api.OutboxDifference {
+	seen := map[api.OutboxDifference]bool{}
+	return slices.DeleteFunc(all, func(d api.OutboxDifference) bool {
+		if d.Kind != "table" {
+			return c.IgnoreEdits && d.Cause == "edited"
+		}
+		repeated := seen[d]
+		seen[d] = true
+		return repeated || slices.Contains(c.Unmirrored, d.ID)
+	})
 }

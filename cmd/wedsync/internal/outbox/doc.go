@@ -18,6 +18,9 @@
 // API reconciles that subject with them; see marks.go. The mark of a row that cannot be applied is set aside until it can; see
 // retries.go. The removal of a contact waits for the supplier's last message; see farewell.go.
 //
+// A removal that may be an accident waits for approval. guard.go decides that, from a tally (tally.go) of the removals in the whole
+// table (census.go). Its row is set aside with a list of the removals (waiting.go), and joins each later change of its subject.
+//
 // Each query is one statement without session state, so it works through a pooler in transaction mode, and a node that
 // hangs holds no locks. The caller elects one reader with a lease. If two readers overlap during a takeover, both
 // publish the claimed rows in the same order, and the log discards the duplicates.

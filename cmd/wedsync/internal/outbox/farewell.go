@@ -95,7 +95,7 @@ func (r *Reader) AwaitMessages(ctx context.Context, supplier string) {
 func (s *session) needsContact(ctx context.Context, supplier string) (bool, error) {
 	removals, err := s.table.oldest(ctx, 1,
 		`event ->> 'operation' = 'remove_wedding' OR event ->> 'operation' = 'remove_participant' AND event ->> 'id' = $4
-		OR event ->> 'operation' = 'check' AND event ->> 'wedding' IS NOT NULL`, supplier)
+		OR (event ->> 'operation' = 'check' OR event -> 'waiting' IS NOT NULL) AND event ->> 'wedding' IS NOT NULL`, supplier)
 	if err != nil || len(removals) > 0 {
 		return true, err
 	}

@@ -50,7 +50,7 @@ func (s *session) readSubject(ctx context.Context, subject string) (change, erro
 		return change{}, err
 	}
 	c := change{rows: rows, subject: subject, tables: rows[0].Tables}
-	if pending := c.pending(); len(pending) > 0 && pending[0].Quiet && !c.quiet() {
+	if pending := c.pending(); len(pending) > 0 && pending[0].Quiet && pending[0].Waiting == "" && !c.quiet() {
 		first := *pending[0].Change
 		c.rows = slices.DeleteFunc(pending, func(r row) bool { return *r.Change != first })
 		c.outdated = true
@@ -167,5 +167,20 @@ func (r *Reader) Inspect(ctx context.Context, f func(subjects []string, read fun
 		return problem.New(problem.Conflict,
 			`the node cannot read the mirrored tables, and its log says why; check the database, and run the SQL from "wedsync outbox init" again`)
 	}
-	return f(subjects, t.read)
+	return f(subjects, t.inspect)
+}
+
+// inspect returns the committed rows of a subject as JSON. To the description of the tables, it adds a fault for each disabled trigger.
+func (t *table) inspect(ctx context.Context, subject string) (string, error) {
+	if subject != everySubject {
+		return t.read(ctx, subject)
+	}
+	tables, err := query(ctx, t, pgx.RowTo[string], `
+		SELECT (wedsync.node_read('') || coalesce(jsonb_agg(jsonb_build_object('fault',
+			format('%s: its trigger is disabled; enable it, and run SELECT wedsync.first_load()', tgrelid::regclass))), '[]'))::text
+		FROM pg_trigger WHERE tgfoid = 'wedsync.mirror'::regproc AND tgenabled = 'D'`)
+	if err != nil {
+		return "", err
+	}
+	return tables[0], nil
 }

@@ -29,6 +29,7 @@ type Log interface {
 // Weddings is the reader's access to weddings other than through their writes. [*actors.Weddings] implements it.
 type Weddings interface {
 	Lookup(id string) *wedding.Entry
+	Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error)
 	WithOutboxWait(ctx context.Context, waited time.Duration) context.Context
 }
 
@@ -45,6 +46,8 @@ type Config struct {
 	Erased   func(context.Context) (actors.Tombstones, error) // optional
 	Metrics  prometheus.Registerer                            // optional
 	Logger   zerolog.Logger
+
+	AutoApprove bool // no removal waits
 }
 
 const maxLag = 30 * time.Second // a longer lag is unhealthy
@@ -62,6 +65,7 @@ type Reader struct {
 type state struct {
 	oldest  time.Time // when the oldest pending row was inserted; if there was none, when that was last checked
 	invalid int64     // rows that are set aside
+	waiting int64     // invalid rows that wait for approval
 	loading int64     // pending rows of a first load
 	err     error     // of the last attempt
 }
@@ -130,8 +134,12 @@ func (r *Reader) Trouble(context.Context) string {
 
 // Invalid describes the rows that are set aside, or returns "".
 func (r *Reader) Invalid(context.Context) string {
-	if n := r.current().invalid; n > 0 {
-		return fmt.Sprintf("%d set aside; the error column of wedsync.outbox has the reasons", n)
+	switch s := r.current(); {
+	case s.waiting > 0:
+		return fmt.Sprintf(`%d set aside, %d of them with removals that may be an accident; restore the rows, or run "wedsync outbox approve"`,
+			s.invalid, s.waiting)
+	case s.invalid > 0:
+		return fmt.Sprintf("%d set aside; the error column of wedsync.outbox has the reasons", s.invalid)
 	}
 	return ""
 }

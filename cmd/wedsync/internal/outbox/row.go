@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
@@ -35,10 +36,13 @@ type row struct {
 	Quiet    bool    // nobody is notified of the write
 	Mark     string  // "change" or "load" if the row is a mark; see schema.sql
 	Error    string  // why the row is set aside, if it is
+	Waiting  string  // the removals that it keeps, as JSON; see waiting.go
+	Approved bool    // those removals may take effect
 	Tables   string  // the committed rows of its subject; only the first result of [table.subject] has them
 
-	inserted  time.Time // by this node's clock
-	oneOfMany bool      // its transaction changes other weddings too
+	removals  []api.OutboxRemoval // from Waiting
+	inserted  time.Time           // by this node's clock
+	oneOfMany bool                // its transaction changes other weddings too
 }
 
 func (r row) isMark() bool { return r.Mark != "" }
@@ -75,6 +79,12 @@ type write struct {
 	Unchanged map[string]json.RawMessage `json:"unchanged"`
 	Quiet     bool                       `json:"quiet"`
 	Change    id                         `json:"change"`
+	Waiting   json.RawMessage            `json:"waiting"`
+	Approved  bool                       `json:"approved"`
+}
+
+func (w write) forAPI() api.Write {
+	return api.Write{Operation: w.Operation, ID: string(w.ID), Fields: w.Fields, Unchanged: w.Unchanged}
 }
 
 func (r row) write() (w write, _ error) {

@@ -28,6 +28,7 @@ type session struct {
 	purges    []purge             // postponed, oldest first
 	farewells map[string]farewell // by the key of the change that waits
 	retries   retries
+	tally     tally
 	idle      bool      // the last step found no row
 	worked    time.Time // when a step last found one
 	counted   time.Time // the invalid rows
@@ -71,13 +72,7 @@ func (s *session) step(ctx context.Context) error {
 		return err
 	}
 	if time.Since(s.counted) >= pollsPerCount*pollAfter(time.Since(s.worked)) {
-		invalid, err := s.table.countInvalid(ctx)
-		if err != nil {
-			return err
-		}
-		s.counted = time.Now()
-		s.update(func(s *state) { s.invalid = invalid })
-		if err := s.planRetries(ctx, invalid); err != nil {
+		if err := s.checkInvalid(ctx); err != nil {
 			return err
 		}
 	}
@@ -105,6 +100,22 @@ func (s *session) step(ctx context.Context) error {
 		return err
 	}
 	return s.finishPurge(ctx, 0) // one after each batch, so that a busy table is purged too
+}
+
+// checkInvalid counts the rows that are set aside, and arranges for those that may take effect now.
+func (s *session) checkInvalid(ctx context.Context) error {
+	invalid, waiting, err := s.table.countInvalid(ctx)
+	if err != nil {
+		return err
+	}
+	if waiting > 0 && s.cfg.AutoApprove {
+		if err := s.table.approveAll(ctx); err != nil {
+			return err
+		}
+	}
+	s.counted = time.Now()
+	s.update(func(s *state) { s.invalid, s.waiting = invalid, waiting })
+	return s.planRetries(ctx, invalid)
 }
 
 func (s *session) writeOrPostpone(ctx context.Context, last row) error {

@@ -4,10 +4,13 @@ import (
 	"context"
 	_ "embed"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/wedsync/wedsync/edge/api"
 )
 
 // Schema is the SQL that creates the outbox. It ends with example triggers in a comment.
@@ -79,11 +82,11 @@ func (t *table) oldest(ctx context.Context, limit int, condition string, args ..
 	return t.rows(ctx, limit, `''`, `error IS NULL AND (`+condition+`)`, args...)
 }
 
-// subject returns the pending writes of a subject and its marks that are set aside. The same statement reads the product's tables, so
-// the tables show the effect of exactly those transactions.
+// subject returns the pending writes of a subject, its marks that are set aside and its waiting rows. The same statement reads the
+// product's tables, so the tables show the effect of exactly those transactions.
 func (t *table) subject(ctx context.Context, subject string) ([]row, error) {
 	return t.rows(ctx, maxChangeRows, `wedsync.node_read($4)::text`,
-		`event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = md5($4::text) AND (error IS NULL OR mark IS NOT NULL)`, subject)
+		`event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = md5($4::text) AND (error IS NULL OR mark IS NOT NULL OR `+waitsSQL+`)`, subject)
 }
 
 // rows returns the first rows that meet a condition. Claimed rows come first, so that no other row passes one that is partly done.
@@ -95,6 +98,7 @@ func (t *table) rows(ctx context.Context, limit int, tables, condition string, a
 			log_position, size, CASE WHEN size <= $2 THEN event::text ELSE '' END, event ->> 'operation' IS NOT NULL, event ->> 'change',
 			`+subjectSQL+`, coalesce(event ->> 'quiet' = 'true', false),
 			coalesce(CASE WHEN event ->> 'change' IS NOT NULL THEN to_jsonb(sized.*) ->> 'mark' END, ''), coalesce(error, ''),
+			coalesce(event ->> 'waiting', ''), coalesce(event ->> 'approved' = 'true', false),
 			CASE WHEN bytes_before = 0 THEN `+tables+` ELSE '' END
 		FROM (
 			SELECT *, sum(size) OVER (ORDER BY log_position, seq) - size AS bytes_before
@@ -106,6 +110,7 @@ func (t *table) rows(ctx context.Context, limit int, tables, condition string, a
 		WHERE bytes_before < $3 ORDER BY log_position, seq`, append([]any{limit, maxRowBytes, batchBytes}, args...)...)
 	for i := range rows {
 		rows[i].inserted = rows[i].insertedAt(asked, time.Now())
+		rows[i].removals = decodeRemovals(rows[i].Waiting)
 	}
 	return rows, err
 }
@@ -175,13 +180,20 @@ type results struct {
 	published rowKeys
 	invalid   rowKeys
 	reasons   []string // one for each invalid row
+	waiting   []string // for each invalid row, the removals that it keeps
 }
 
 func (r results) empty() bool { return len(r.published.seqs)+len(r.invalid.seqs) == 0 }
 
-func (r *results) setAside(invalid row, reason error) {
+// setAside notes an invalid row. One that is set aside already is left alone if nothing changes, because it may have been approved since.
+func (r *results) setAside(invalid row, reason error, waiting ...api.OutboxRemoval) {
+	text := strings.ToValidUTF8(reason.Error(), "?")
+	if text == invalid.Error && slices.Equal(waiting, invalid.removals) {
+		return
+	}
 	r.invalid.add(invalid)
-	r.reasons = append(r.reasons, strings.ToValidUTF8(reason.Error(), "?"))
+	r.reasons = append(r.reasons, text)
+	r.waiting = append(r.waiting, encodeRemovals(waiting))
 }
 
 // settle deletes the published rows and sets the invalid ones aside. An invalid write loses its claim, because it has had no effect.
@@ -194,24 +206,27 @@ func (t *table) settle(ctx context.Context, r results) error {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(settleGrace, cancel) })()
 	_, err := query(late, t, pgx.RowTo[int64], `
 		WITH published AS (DELETE FROM wedsync.outbox WHERE seq = ANY($1) AND id::text = ($2::text[])[array_position($1, seq)])
-		UPDATE wedsync.outbox o SET error = i.reason, log_position = CASE WHEN event ->> 'operation' IS NULL THEN log_position END
-		FROM unnest($3::bigint[], $4::text[], $5::text[]) i(seq, id, reason)
+		UPDATE wedsync.outbox o SET error = i.reason, log_position = CASE WHEN event ->> 'operation' IS NULL THEN log_position END,
+			event = CASE WHEN event ->> 'change' IS NULL THEN event
+				ELSE (event - 'waiting' - 'approved') || jsonb_strip_nulls(jsonb_build_object('waiting', nullif(i.waiting, '')::jsonb)) END
+		FROM unnest($3::bigint[], $4::text[], $5::text[], $6::text[]) i(seq, id, reason, waiting)
 		WHERE o.seq = i.seq AND o.id::text = i.id`,
-		r.published.seqs, r.published.ids, r.invalid.seqs, r.invalid.ids, r.reasons)
+		r.published.seqs, r.published.ids, r.invalid.seqs, r.invalid.ids, r.reasons, r.waiting)
 	return err
 }
 
 var errRowSecurity = errors.New("row-level security can hide its rows; run ALTER TABLE wedsync.outbox DISABLE ROW LEVEL SECURITY")
 
-// countInvalid returns the number of rows that are set aside. It fails with errRowSecurity if the table may only look empty.
-func (t *table) countInvalid(ctx context.Context) (int64, error) {
-	counts, err := query(ctx, t, pgx.RowTo[int64], `
-		SELECT CASE WHEN row_security_active('wedsync.outbox') THEN -1 ELSE count(*) END FROM wedsync.outbox WHERE error IS NOT NULL`)
-	if err != nil {
-		return 0, err
+// countInvalid returns the number of rows that are set aside, and how many of them wait for approval. It fails with errRowSecurity if
+// the table may only look empty.
+func (t *table) countInvalid(ctx context.Context) (invalid, waiting int64, err error) {
+	var hidden bool
+	err = t.use(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		return conn.QueryRow(ctx, `SELECT row_security_active('wedsync.outbox'), count(*), count(event -> 'waiting')
+			FROM wedsync.outbox WHERE error IS NOT NULL`).Scan(&hidden, &invalid, &waiting)
+	})
+	if hidden {
+		return 0, 0, errRowSecurity
 	}
-	if counts[0] < 0 {
-		return 0, errRowSecurity
-	}
-	return counts[0], nil
+	return invalid, waiting, err
 }

@@ -89,12 +89,17 @@ func (s *session) writeChange(ctx context.Context, last row) error {
 	}
 }
 
-// readChange returns what is left of the change that ends with a row.
+// readChange returns what is left of the change that ends with a row, and the waiting rows of its subject, which it may undo.
 func (s *session) readChange(ctx context.Context, last row) (change, error) {
 	if last.Change == nil {
 		return change{rows: []row{last}}, nil
 	}
 	rows, err := s.table.change(ctx, *last.Change)
+	if reconciles := slices.ContainsFunc(rows, row.isMark) && s.cfg.Marks.enabled(); len(rows) > 0 && !reconciles {
+		var waiting []row
+		waiting, err = s.table.waitingWith(ctx, *last.Change)
+		rows = append(waiting, rows...)
+	}
 	if at := slices.IndexFunc(rows, row.isMark); err == nil && at >= 0 && s.cfg.Marks.enabled() {
 		c, err := s.readSubject(ctx, rows[at].Subject)
 		if err != nil || len(c.pending()) > 0 { // otherwise the mark's key has been edited by hand
@@ -136,10 +141,10 @@ func (s *session) carryOut(ctx context.Context, c change) (done bool, err error)
 }
 
 // writeOnce is like write, but leaves out the rows that have taken effect according to a receipt.
-func (r *Reader) writeOnce(ctx context.Context, c change) (done results, _ error) {
+func (s *session) writeOnce(ctx context.Context, c change) (done results, _ error) {
 	rows := c.rows
 	key := receiptKey(rows)
-	receipt, err := r.cfg.Receipts.Get(ctx, key)
+	receipt, err := s.cfg.Receipts.Get(ctx, key)
 	if err != nil && !errors.Is(err, journal.ErrNotFound) {
 		return done, err
 	}
@@ -153,7 +158,8 @@ func (r *Reader) writeOnce(ctx context.Context, c change) (done results, _ error
 		open = rows
 	}
 	c.rows = open
-	refusals, err := r.write(ctx, c)
+	g := &guard{session: s, kept: map[string][]api.OutboxRemoval{}}
+	refusals, err := s.write(ctx, c, g)
 	if err != nil {
 		return done, fmt.Errorf("carrying out a write: %w", err)
 	}
@@ -161,13 +167,13 @@ func (r *Reader) writeOnce(ctx context.Context, c change) (done results, _ error
 	for i, row := range rows {
 		if reason := refusals[row.ID]; reason != nil {
 			outcomes[i] = wasRefused
-			done.setAside(row, reason)
+			done.setAside(row, reason, g.kept[row.ID]...)
 		} else {
 			done.published.add(row)
 		}
 	}
-	r.published.Add(float64(len(open) - len(refusals)))
-	_, _ = r.cfg.Receipts.Put(ctx, key, outcomes) // without it, a repeat counts as an interrupted attempt
+	s.published.Add(float64(len(open) - len(refusals)))
+	_, _ = s.cfg.Receipts.Put(ctx, key, outcomes) // without it, a repeat counts as an interrupted attempt
 	return done, nil
 }
 
@@ -181,8 +187,8 @@ func receiptKey(rows []row) string {
 
 // write carries out the rows of one change, and returns the reasons for the invalid ones by ID. It drops the rows that were inserted
 // before their wedding was erased.
-func (r *Reader) write(ctx context.Context, c change) (refusals map[string]error, _ error) {
-	erased, err := r.tombstones(ctx)
+func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[string]error, _ error) {
+	erased, err := s.tombstones(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -208,12 +214,12 @@ func (r *Reader) write(ctx context.Context, c change) (refusals map[string]error
 		case string(w.Wedding) != writes.Wedding:
 			refusals[row.ID] = errors.New("an earlier row of its change is about another wedding; leave out the change")
 		case erased.ErasedAfter(name, row.inserted):
-			r.cfg.Logger.Info().Int64("row", row.Seq).Msg("dropping a row of the outbox, because its wedding has been erased since")
+			s.cfg.Logger.Info().Int64("row", row.Seq).Msg("dropping a row of the outbox, because its wedding has been erased since")
 		default:
 			if !reading.Erased.IsZero() { // a later write brings back only what it changes
 				w.Unchanged = nil
 			}
-			writes.List = append(writes.List, api.Write{Operation: w.Operation, ID: string(w.ID), Fields: w.Fields, Unchanged: w.Unchanged})
+			writes.List = append(writes.List, w.forAPI())
 			reading.AddRow(row.Mark, row.Error)
 			sent = append(sent, row)
 		}
@@ -221,10 +227,17 @@ func (r *Reader) write(ctx context.Context, c change) (refusals map[string]error
 	if len(sent) == 0 {
 		return refusals, nil
 	}
-	if !writes.Quiet {
-		ctx = r.cfg.Weddings.WithOutboxWait(ctx, c.waited())
+	if sent[0].Change != nil { // nothing relates a row that was inserted by hand to the one that undoes it
+		g.rows = sent
+		writes.Guard = g
 	}
-	reasons, err := r.cfg.Mirror(ctx, writes)
+	if err := s.countAhead(ctx, sent, writes); err != nil {
+		return nil, err
+	}
+	if !writes.Quiet {
+		ctx = s.cfg.Weddings.WithOutboxWait(ctx, c.waited())
+	}
+	reasons, err := s.cfg.Mirror(ctx, writes)
 	for i, reason := range reasons {
 		if reason != nil {
 			refusals[sent[i].ID] = reason

@@ -7,7 +7,8 @@
 //	baseline.go┘                ^
 //	SQL functions ──────────────┘
 //
-// The writes are carried out as one change, without the rows and fields that are invalid.
+// The writes are carried out as one change, without the rows and fields that are invalid, and without the removals that wait for
+// approval (guard.go).
 package mirror
 
 import (
@@ -33,6 +34,7 @@ type Env struct {
 // Outbox gives access to the product's tables, and to what was last read from them. It is zero on a node without an outbox.
 type Outbox struct {
 	Baselines *journal.Bucket
+	Approvals Approvals
 	Gaps      func(context.Context) ([]journal.Gap, error)
 	// AwaitMessages waits a few seconds at most for a supplier's pending messages to be sent.
 	AwaitMessages func(ctx context.Context, supplier string)

@@ -17,12 +17,15 @@ import (
 type OutboxDifference struct {
 	Wedding string `json:"wedding,omitempty" doc:"The wedding's key in the product."`
 	Kind    string `json:"kind" enum:"wedding,participant,item,contact,table"`
-	ID      string `json:"id,omitempty" doc:"The key of the participant, item or contact."`
+	ID      string `json:"id,omitempty" doc:"The key of the participant, item or contact. For a table that has lost its trigger, the kind of its rows."`
 	Field   string `json:"field,omitempty" doc:"Omitted if one side lacks the whole row. The values are then present and missing."`
 	Product string `json:"product" doc:"The product's value. For a table, why it cannot be compared."`
 	Wedsync string `json:"wedsync"`
 	Cause   string `json:"cause" enum:"unread,invalid,edited" doc:"unread: wedsync has not got the value; unless it is still in the outbox, a first load brings it. invalid: it cannot be applied. edited: it has been changed, deleted or erased in wedsync since."`
 }
+
+// kindTable is the kind of a difference that concerns a whole table.
+const kindTable = "table"
 
 // The causes of a difference.
 const (
@@ -55,7 +58,11 @@ func Differences(ctx context.Context, env Env, after string, limit int, country 
 			if err != nil {
 				return err
 			}
-			all = append(all, found...)
+			for _, d := range found {
+				if d.Kind != kindTable || !slices.Contains(all, d) {
+					all = append(all, d)
+				}
+			}
 		}
 		return nil
 	})
@@ -70,7 +77,7 @@ func compare(ctx context.Context, env Env, name, text, country string) (all []Ou
 	}
 	if name == "" {
 		for _, reason := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.faults, t.obstacles)))) {
-			all = append(all, OutboxDifference{Kind: "table", Product: reason, Cause: causeInvalid})
+			all = append(all, OutboxDifference{Kind: kindTable, Product: reason, Cause: causeInvalid})
 		}
 		return all, nil
 	}
@@ -78,6 +85,7 @@ func compare(ctx context.Context, env Env, name, text, country string) (all []Ou
 	if err != nil {
 		return nil, err
 	}
+	all = s.lostTriggers()
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(s.rows)), maps.Keys(s.held))
 	slices.SortFunc(keys, rowKey.compare)
 	root := s.root()
@@ -96,6 +104,17 @@ func compare(ctx context.Context, env Env, name, text, country string) (all []Ou
 		}
 	}
 	return all, nil
+}
+
+// lostTriggers returns a difference for each kind of row that has been read before, and that no table mirrors now.
+func (s *subject) lostTriggers() (all []OutboxDifference) {
+	for _, kind := range slices.Sorted(maps.Keys(s.base.Kinds)) {
+		if !s.mirrored[kind] {
+			reason := "its table has lost its trigger; create it again, and run SELECT wedsync.first_load()"
+			all = append(all, OutboxDifference{Kind: kindTable, ID: kind, Product: reason, Cause: causeInvalid})
+		}
+	}
+	return all
 }
 
 // differences compares one row.

@@ -30,6 +30,8 @@ type Writes struct {
 	Interrupted *uint64
 	// Reading is set if some of them are marks.
 	Reading Reading
+	// Guard is optional. Without it, no removal waits.
+	Guard Guard
 }
 
 // The operations of a Write. Nothing else can be reached.
@@ -72,6 +74,9 @@ func Apply(ctx context.Context, env Env, writes Writes) (refusals []error, err e
 		if m.Wedding, err = env.resolveKey(ctx, m.Wedding, m.coupleNames(), !m.Quiet); err != nil {
 			return m.refusals, m.refuseIfInvalid(m.unrefused(), err)
 		}
+	}
+	if m.Guard != nil && m.mayRemove() {
+		return m.runGuarded(ctx)
 	}
 	err = m.run(ctx)
 	return m.allRefusals(), err

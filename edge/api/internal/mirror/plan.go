@@ -20,6 +20,8 @@ type plan struct {
 	thorough bool              // triggers may have missed changes
 	erased   bool              // nothing may come back unless the product writes it again
 	created  bool              // a function of the product creates the wedding
+	waited   removalList       // the removals that marks have kept from earlier attempts
+	waiting  removalList       // the removals to leave out
 
 	writes     []Write
 	next       baseline        // after the writes; their fields are owed until they have taken effect
@@ -28,8 +30,10 @@ type plan struct {
 
 func (p *plan) derive() {
 	maps.Copy(p.next.Kinds, p.complete)
+	p.hideWaiting()
 	root := p.root()
 	switch {
+	case p.waiting.removes(root):
 	case p.lacks(root) && p.wasInTables(root):
 		p.remove(root)
 		p.next.Existed = false
@@ -57,7 +61,7 @@ func (p *plan) derive() {
 
 // wasInTables reports whether the product has had a row. The planner, an event or a function has added the others.
 func (p *plan) wasInTables(key rowKey) bool {
-	return p.lastRead(key) != nil || p.deleted[key] || p.marked[key] != nil
+	return p.lastRead(key) != nil || p.deleted[key] || p.marked[key] != nil || p.waited.removes(key)
 }
 
 // forgetAbsent drops the rows that neither side has, so that they are new if they return.
@@ -82,6 +86,10 @@ func (p *plan) state(key rowKey) rowState {
 }
 
 func (p *plan) remove(key rowKey) {
+	if p.waiting.removes(key) {
+		p.state(key) // only its mark may have shown that the product had the row
+		return
+	}
 	if key.kind == kindParticipant {
 		p.next.Former[p.sum(key.String())] = p.lastRead(key)
 	}

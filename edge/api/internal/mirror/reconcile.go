@@ -18,14 +18,15 @@ type reconciliation struct {
 	given    Writes
 	steps    []step
 	lastMark map[rowKey]int // the index in given.List of each row's last mark; the zero key has the last of all
-	reasons  [][]string     // by index in given.List
+	reasons  reasonsByWrite
 }
 
 // step is a write that is carried out.
 type step struct {
 	Write
-	at      int  // the index in the given writes at which it takes effect, and is reported if it is invalid
-	derived bool // it comes from the plan
+	at      int            // the index in the given writes at which it takes effect, and is reported if it is invalid
+	derived bool           // it comes from the plan
+	resumed *OutboxRemoval // set if it has waited
 }
 
 // reconcile is [Apply] for writes with a [Reading]. The baseline is stored before and after the writes. After a crash between the two, it
@@ -42,7 +43,10 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := newReconciliation(s, writes)
+	r, err := planGuarded(ctx, s, writes)
+	if err != nil {
+		return nil, err
+	}
 	m := r.mirror()
 	if len(r.steps) > 0 {
 		r.next.Open = true
@@ -56,39 +60,37 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 	if err := r.finish(ctx, m); err != nil {
 		return nil, err
 	}
-	refusals := make([]error, len(r.reasons))
-	for i, reasons := range r.reasons {
-		if len(reasons) > 0 {
-			refusals[i] = errors.New(strings.Join(reasons, "; "))
-		}
-	}
-	return refusals, nil
+	return r.reasons.refusals(), nil
 }
 
-func newReconciliation(s *subject, writes Writes) *reconciliation {
+// planGuarded plans a change. If some of its removals must wait, it plans the change again without them.
+func planGuarded(ctx context.Context, s *subject, writes Writes) (*reconciliation, error) {
+	base := s.base.clone() // planning can change it
+	first := newReconciliation(s, writes, nil)
+	waiting, err := first.review(ctx, writes, first.steps, first.reasons)
+	if err != nil || len(waiting) == 0 {
+		return first, err
+	}
+	s.base = base
+	second := newReconciliation(s, writes, waiting)
+	second.reasons = first.reasons
+	return second, nil
+}
+
+func newReconciliation(s *subject, writes Writes, waiting removalList) *reconciliation {
 	p := &plan{
-		subject: s, next: s.base.clone(),
+		subject: s, next: s.base.clone(), waiting: waiting,
 		marked: map[rowKey]Fields{}, deleted: map[rowKey]bool{}, unassigned: map[string]bool{},
 	}
 	p.next.At, p.next.Dropped = writes.Reading.At, nil
-	r := &reconciliation{plan: p, given: writes, lastMark: map[rowKey]int{}, reasons: make([][]string, len(writes.List))}
+	r := &reconciliation{plan: p, given: writes, lastMark: map[rowKey]int{}, reasons: make(reasonsByWrite, len(writes.List))}
 	for i, w := range writes.List {
 		r.take(i, w, writes.Reading.origins[i])
 	}
 	p.followErasure(writes.Reading)
 	p.derive()
-	if p.lacks(weddingRow) && p.wasInTables(weddingRow) {
+	if p.lacks(weddingRow) && p.wasInTables(weddingRow) && !waiting.removes(weddingRow) {
 		p.noteTold(writes.Quiet)
-	}
-	for _, s := range r.steps { // the baseline no longer describes the fields that a mark itself has written
-		if r.given.Reading.origins[s.at].mark != "" && p.lastRead(s.row()) != nil {
-			state := p.state(s.row())
-			for name := range state {
-				if s.removes() || s.Fields[name] != nil {
-					state[name] = owed
-				}
-			}
-		}
 	}
 	for _, w := range p.writes {
 		at, marked := r.lastMark[w.row()]
@@ -96,6 +98,17 @@ func newReconciliation(s *subject, writes Writes) *reconciliation {
 			at = r.lastMark[rowKey{}]
 		}
 		r.steps = append(r.steps, step{Write: w, at: at, derived: true})
+	}
+	r.steps = waiting.leaveOut(dropOverridden(r.steps))
+	for _, s := range r.steps { // the baseline no longer describes the fields that a mark itself has written
+		if !s.derived && r.given.Reading.origins[s.at].mark != "" && p.lastRead(s.row()) != nil {
+			state := p.state(s.row())
+			for name := range state {
+				if s.removes() || s.Fields[name] != nil {
+					state[name] = owed
+				}
+			}
+		}
 	}
 	slices.SortStableFunc(r.steps, func(a, b step) int { return a.at - b.at })
 	return r
@@ -106,6 +119,13 @@ func (r *reconciliation) take(i int, w Write, from origin) {
 	key := w.row()
 	inTables := r.complete[key.kind] && (!r.given.Reading.Outdated || from.mark == loadMark)
 	switch {
+	case len(r.given.waitingAt(i)) > 0:
+		r.steps = append(r.steps, r.resume(r.given, i)...)
+		if from.mark != "" {
+			r.lastMark[rowKey{}] = i
+			r.waited = append(r.waited, r.given.waitingAt(i)...)
+			r.thorough = true
+		}
 	case from.mark != "" && (inTables || w.Operation == checkOperation):
 		r.lastMark[key], r.lastMark[rowKey{}] = i, i
 		r.noteMark(w, from)
@@ -136,11 +156,8 @@ func (p *plan) noteMark(w Write, from origin) {
 
 // mirror returns what carries out the steps.
 func (r *reconciliation) mirror() *mirror {
-	writes := r.given
-	writes.Wedding, writes.List = r.id, nil
-	for _, s := range r.steps {
-		writes.List = append(writes.List, s.Write)
-	}
+	writes := r.given.withSteps(r.steps)
+	writes.Wedding = r.id
 	if r.base.Open && writes.Interrupted == nil {
 		writes.Interrupted = new(uint64(math.MaxUint64))
 	}
@@ -157,6 +174,11 @@ func (r *reconciliation) mirror() *mirror {
 // finish notes the results of the steps in the baseline, and shows on the wedding what could not be applied.
 func (r *reconciliation) finish(ctx context.Context, m *mirror) error {
 	problems := slices.Clone(r.faults)
+	for i, reasons := range r.reasons {
+		if len(r.waiting) > 0 && r.given.Reading.origins[i].mark != "" { // a function's write could not end the problem
+			problems = append(problems, reasons...)
+		}
+	}
 	if last, ok := r.lastMark[rowKey{}]; ok {
 		r.reasons[last] = append(r.reasons[last], r.faults...)
 	}

@@ -64,6 +64,7 @@ func (w Write) row() rowKey {
 // tables has the committed rows of a subject.
 type tables struct {
 	rows        map[rowKey]Fields
+	mirrored    map[string]bool // the kinds that have a trigger
 	complete    map[string]bool // the kinds of which rows has every row
 	conditional map[string]bool // the kinds whose triggers leave out some changes on purpose
 	faults      []string        // mistakes in triggers
@@ -79,9 +80,10 @@ func parseTables(text string) (*tables, error) {
 	if err := json.Unmarshal([]byte(text), &sources); err != nil {
 		return nil, fmt.Errorf("decoding the product's rows: %w", err)
 	}
-	t := &tables{rows: map[rowKey]Fields{}, complete: map[string]bool{}, conditional: map[string]bool{}}
+	t := &tables{rows: map[rowKey]Fields{}, mirrored: map[string]bool{}, complete: map[string]bool{}, conditional: map[string]bool{}}
 	unreadable := map[string]bool{}
 	for _, s := range sources {
+		t.mirrored[s.Kind] = true
 		if s.Fault != "" {
 			t.faults = append(t.faults, s.Fault)
 		}

@@ -1,0 +1,94 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/edge/api"
+)
+
+// Removals of one category are many if they concern this number of upcoming weddings, or of their suppliers' contacts.
+const (
+	manyInTransaction = 3
+	manyInWindow      = 5
+	manyPercent       = 2 // of the upcoming weddings; it replaces manyInWindow if that is less
+	manyWindow        = 5 * time.Minute
+)
+
+// sighting says that a transaction has made removals of one category from a subject.
+type sighting struct {
+	Category    string `json:"category"`
+	Subject     string `json:"subject"` // its hash
+	Transaction string `json:"transaction"`
+	At          int64  `json:"at"` // in Unix microseconds by the database's clock, so that a backlog does not look like a burst
+}
+
+// categoryOf returns what the removals of one accident have in common. Lost bookings thus do not delay a real cancellation.
+func categoryOf(r api.OutboxRemoval) string { return r.Action + " " + r.Kind + " " + r.Field }
+
+func (s sighting) isNear(other sighting) bool {
+	return (time.Duration(s.At-other.At) * time.Microsecond).Abs() <= manyWindow
+}
+
+// tally has the removals that count toward many. Those that were approved or undone do not.
+type tally struct {
+	pending  map[string][]sighting // by the key of the change; it has every change that was pending, even without a removal
+	waiting  []sighting
+	admitted []sighting // recently
+	upcoming int        // the number of such weddings
+}
+
+func (t *tally) all(yield func(sighting) bool) {
+	stops := func(s sighting) bool { return !yield(s) }
+	if slices.ContainsFunc(t.admitted, stops) || slices.ContainsFunc(t.waiting, stops) {
+		return
+	}
+	for _, sightings := range t.pending {
+		if slices.ContainsFunc(sightings, stops) {
+			return
+		}
+	}
+}
+
+func (t *tally) isOneOfMany(s sighting) bool {
+	inTransaction, inWindow := map[string]bool{}, map[string]bool{}
+	for other := range t.all {
+		if other.Category != s.Category {
+			continue
+		}
+		if other.Transaction == s.Transaction {
+			inTransaction[other.Subject] = true
+		}
+		if other.isNear(s) {
+			inWindow[other.Subject] = true
+		}
+		if len(inTransaction) >= manyInTransaction || len(inWindow) >= max(manyInWindow, t.upcoming*manyPercent/100) {
+			return true
+		}
+	}
+	return false
+}
+
+// admit notes a removal that takes effect, and forgets those that it makes irrelevant.
+func (t *tally) admit(s sighting) {
+	t.admitted = slices.DeleteFunc(t.admitted, func(old sighting) bool {
+		repeated := old.Subject == s.Subject && old.Category == s.Category
+		return repeated || old.At < s.At && !old.isNear(s)
+	})
+	t.admitted = append(t.admitted, s)
+}
+
+// inherit keeps the sightings of the transactions that are partly done. Their other rows may have returned before they were read.
+func (t *tally) inherit(earlier *tally) {
+	open := map[string]bool{}
+	for _, sightings := range t.pending {
+		if len(sightings) > 0 {
+			open[sightings[0].Transaction] = true
+		}
+	}
+	for change, sightings := range earlier.pending {
+		if len(sightings) > 0 && open[sightings[0].Transaction] {
+			t.pending[change] = sightings
+		}
+	}
+}

@@ -1,0 +1,37 @@
+package outbox
+
+import (
+	"strconv"
+	"testing"
+	"time"
+)
+
+func TestTallyAdmitsAnOrdinaryRate(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		upcoming, weddings int
+		pause              time.Duration
+		want               int // of 100 removals
+	}{
+		"a script":                        {upcoming: 100, weddings: 100, pause: time.Second, want: 4},
+		"a slow script":                   {upcoming: 100, weddings: 100, pause: time.Minute, want: 4},
+		"a busy day":                      {upcoming: 100, weddings: 100, pause: 2 * time.Minute, want: 100},
+		"a planner tidying four weddings": {upcoming: 100, weddings: 4, pause: time.Second, want: 100},
+		"a large product":                 {upcoming: 2000, weddings: 100, pause: 10 * time.Second, want: 100},
+		"a script in a large product":     {upcoming: 2000, weddings: 100, pause: time.Second, want: 39},
+	} {
+		counts := tally{upcoming: c.upcoming}
+		for i := range 100 {
+			seen := sighting{Subject: strconv.Itoa(i % c.weddings), Transaction: strconv.Itoa(i), At: int64(i) * c.pause.Microseconds()}
+			counts.pending = map[string][]sighting{"change": {seen}}
+			if counts.isOneOfMany(seen) {
+				counts.waiting = append(counts.waiting, seen)
+			} else {
+				counts.admit(seen)
+			}
+		}
+		if got := 100 - len(counts.waiting); got != c.want {
+			t.Errorf("%s: %d removals are admitted, want %d", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+// reasonsByWrite says why writes have not taken effect in full, by index in Writes.List.
+type reasonsByWrite [][]string
+
+func (all reasonsByWrite) refusals() []error {
+	refusals := make([]error, len(all))
+	for i, reasons := range all {
+		if len(reasons) > 0 {
+			refusals[i] = errors.New(strings.Join(reasons, "; "))
+		}
+	}
+	return refusals
+}
+
+func (m *mirror) mayRemove() bool {
+	for i, w := range m.List {
+		if len(w.Removals())+len(m.waitingAt(i)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// runGuarded carries out writes that have no [Reading], except for the removals that must wait.
+func (m *mirror) runGuarded(ctx context.Context) ([]error, error) {
+	s := &subject{env: m.Env, tables: &tables{}, id: m.Wedding}
+	if m.Wedding == "" {
+		s.name = kindContact + " " + m.List[0].ID
+	}
+	if err := s.refresh(ctx); err != nil {
+		return nil, err
+	}
+	var steps []step
+	for i, w := range m.List {
+		if len(m.waitingAt(i)) > 0 {
+			steps = append(steps, s.resume(m.Writes, i)...)
+		} else {
+			steps = append(steps, step{Write: w, at: i})
+		}
+	}
+	steps = dropOverridden(steps)
+	reasons := make(reasonsByWrite, len(m.List))
+	waiting, err := (&plan{subject: s}).review(ctx, m.Writes, steps, reasons)
+	if err != nil {
+		return nil, err
+	}
+	steps = waiting.leaveOut(steps)
+	rest := newMirror(m.Env, m.withSteps(steps))
+	if err := rest.run(ctx); err != nil {
+		return nil, err
+	}
+	for i, refusal := range rest.allRefusals() {
+		if at := steps[i].at; refusal != nil {
+			reasons[at] = append(reasons[at], refusal.Error())
+		}
+	}
+	return reasons.refusals(), nil
+}
+
+func (w Writes) withSteps(steps []step) Writes {
+	w.List = nil
+	for _, s := range steps {
+		w.List = append(w.List, s.Write)
+	}
+	return w
+}
