@@ -16,6 +16,9 @@ const saveFacts = `
 
 const unsentChanges = `SELECT FROM wedsync.outbox WHERE error IS NULL AND event ->> 'wedding' = $1 LIMIT 1`
 
+// wedsync lacks a cancellation that waits for approval, so copying its facts would undo that cancellation.
+const waitingChanges = `SELECT FROM wedsync.outbox WHERE event -> 'waiting' @> '[{"kind": "wedding"}]' AND event ->> 'wedding' = $1 LIMIT 1`
+
 // A wedding whose number is another wedding's couple's has a channel of the second kind.
 const factsChannel = /^(couple|wedding):updates:/
 
@@ -63,6 +66,8 @@ async function copyFacts(db, wedsync, id) {
     if (row.rowCount === 0) return 204
     const unsent = await tx.query(unsentChanges, [id])
     if (unsent.rowCount !== 0) return 503 // the row is ahead of wedsync, which retries the webhook
+    const waiting = await tx.query(waitingChanges, [id])
+    if (waiting.rowCount !== 0) return 204 // an approval can take longer than the retries
 
     const { couple, timeZone, place, status, start } = await wedsync.wedding(`wedding:${id}`)
     if (timeZone) await tx.query("SELECT set_config('TimeZone', $1, true)", [timeZone]) // the start may be only a date

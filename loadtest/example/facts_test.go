@@ -82,5 +82,15 @@ func TestFactsComeBackWithoutAnEcho(t *testing.T) {
 		if got := row(); got != "Pier, 00:00, planned" {
 			t.Errorf("the product's change was undone: the row is %q", got)
 		}
+
+		const unreported = "SET session_replication_role = replica; UPDATE weddings SET status = 'cancelled' WHERE id = 'w1'; SELECT wedsync.first_load()"
+		must.Do(s.db.Exec(ctx, pgtest.ServerPort, unreported))
+		testkit.EventuallyEqual(t, "the cancellation to wait", "(0,0,1)", func() string { return value("SELECT p::text FROM wedsync.progress p") })
+		deliver(s.api, "couple:updates:w1", `{"type":"ping","payload":{}}`)
+		if got := row(); got != "Pier, 00:00, cancelled" {
+			t.Errorf("the waiting cancellation was undone: the row is %q", got)
+		}
+		s.wedsync(ctx, "", "outbox", "approve", "--yes")
+		s.awaitAgreement(t)
 	})
 }
