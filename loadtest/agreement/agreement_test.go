@@ -50,7 +50,7 @@ func play(t *testing.T, first, last int) {
 		products = append(products, newProduct(ctx, s, seed))
 	}
 	compare := func() {
-		s.awaitOutbox(ctx, 0)
+		s.drainOutbox(ctx)
 		for _, p := range products {
 			p.logf("the outbox is empty")
 			p.dropReplacedEdits()
@@ -74,6 +74,11 @@ func play(t *testing.T, first, last int) {
 	}
 	compare()
 	products = agreeing(t, products, (*product).mailDifferences)
+	for _, accident := range accidents {
+		s.emptyAndReload(ctx, products, accident)
+		compare()
+	}
+	products = agreeing(t, products, (*product).mailDifferences)
 	if output, err := s.diff(ctx); err != nil {
 		t.Errorf("wedsync outbox diff: %v\n%s", err, output)
 	}
@@ -82,7 +87,7 @@ func play(t *testing.T, first, last int) {
 	for _, p := range products {
 		commits += p.commits
 	}
-	t.Logf("%d seeds agree after %d commits and %d mails", len(products), commits, s.mail.Counts().Taken)
+	t.Logf("%d seeds agree after %d commits, %d approvals and %d mails", len(products), commits, s.approvals, s.mail.Counts().Taken)
 }
 
 func playRound(ctx context.Context, s *stack, products []*product, round int) {

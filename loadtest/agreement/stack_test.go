@@ -30,7 +30,8 @@ type stack struct {
 	configs []nodeproc.Config
 	nodes   []*nodeproc.Node
 	api     *nodeproc.Client
-	kills   int
+
+	kills, approvals int
 }
 
 func startStack(t *testing.T, nodes int) *stack {

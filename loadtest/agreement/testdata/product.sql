@@ -68,3 +68,6 @@ CREATE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON plan.cues FOR EACH RO
 
 -- Truncating the outbox would take a lock, which the sessions do not wait for.
 ALTER TABLE wedsync.outbox SET (vacuum_truncate = false);
+
+-- No seed changes these weddings. They make emptying the table a mass removal, however few weddings the seeds have left.
+INSERT INTO plan.occasions (code, seed, "vowsAt", tz, site) SELECT 'other' || n, -1, '2091-08-04 12:00Z', 'UTC', 'Quay' FROM generate_series(1, 3) n;
