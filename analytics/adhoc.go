@@ -52,7 +52,7 @@ func (s *Store) Query(ctx context.Context, q AdHoc, head func(names []string) er
 }
 
 func (s *Store) stream(ctx context.Context, q AdHoc, cancel func(error), head func([]string) error, row func([]any) error) error {
-	rows, err := s.conn.Query(ctx, q.SQL)
+	rows, err := s.slow.Query(ctx, q.SQL)
 	if err != nil {
 		return err
 	}

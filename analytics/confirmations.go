@@ -73,5 +73,5 @@ func (r *Recorder) adoptConfirmations(ctx context.Context, log logID) error {
 	}
 	id := log.prefix() + "adopt"
 	ctx = with(insertContext(ctx, id, id+"-"+uniqueSuffix()), clickhouse.Parameters{"action": event.ActionConfirmation, "word": event.Erased})
-	return wrap("copy confirmations from the table audit", r.server.conn.Exec(ctx, queries.AdoptConfirmations))
+	return wrap("copy confirmations from the table audit", r.server.slow.Exec(ctx, queries.AdoptConfirmations))
 }

@@ -10,8 +10,16 @@
 // by due time for each key of each dimension, and problem_changes lists those whose news has not arrived. slo_hours also has
 // blocks of 8 hours and 4 days under separate dimensions, so a query must filter it by one dimension.
 //
-// When a result changes an outcome, the recorder subtracts the previous outcome from those tables and adds the new one. If an
-// earlier release has recorded a batch, the recorder rebuilds them from the view.
+// When a result changes an outcome, the recorder subtracts the previous outcome from those tables and adds the new one.
+//
+// # Rebuilding
+//
+// If a release before 1.5 has recorded a batch, the recorder empties those tables, notes where the stored results end, and
+// records as usual. Meanwhile a rebuilder counts the results up to that end, newest first. Both only add to sums, so their
+// order does not matter, even if a new result corrects a delivery that has not been counted yet.
+//
+// Each step of a rebuild is proposed in rebuild_steps, and inserted like an interrupted batch of a log of its own. Repeating
+// a step therefore adds only what is missing. The view rebuild_progress says which period is still incomplete.
 //
 // # Exactly once
 //
@@ -72,6 +80,6 @@
 // # Goroutines
 //
 // [Recorder.Run] runs in the caller's goroutine. For each batch it starts one goroutine per table to insert rows,
-// and one that reads the next batch. It waits for all of them before it continues. Another goroutine loads the
-// Bloom filter; Run stops it and waits for it at the end of a session.
+// and one that reads the next batch. It waits for all of them before it continues. Two more goroutines load the
+// Bloom filter and rebuild the rollups; Run stops them and waits for them at the end of a session.
 package analytics

@@ -125,11 +125,7 @@ func (r *Recorder) storedResults(ctx context.Context, ids []resultID, of batch) 
 	}
 	ctx = clickhouse.Context(with(ctx, of.parameters()), clickhouse.WithExternalTable(hits))
 	var row resultRow
-	dest := []any{
-		&row.id.delivery, &row.id.replay, (*string)(&row.outcome), &row.reason, (*string)(&row.excluded), &row.due, &row.routed, &row.finished,
-		&row.eventType, &row.integration, &row.vendor, &row.category, &row.agency, &row.wedding, &row.otherWeddings,
-	}
-	err = eachRow(ctx, r.server.conn, queries.StoredResults, dest, func() { stored = append(stored, new(row)) })
+	err = eachRow(ctx, r.server.conn, queries.StoredResults, row.fields(), func() { stored = append(stored, new(row)) })
 	return stored, err
 }
 

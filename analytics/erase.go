@@ -34,26 +34,49 @@ var erasures = []string{
 // number that still do because they were recorded during the erasure. ClickHouse keeps the old files for a few
 // minutes (old_parts_lifetime, 8 by default).
 func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left uint64, err error) {
+	if err := s.awaitStep(ctx); err != nil { // it may bring back what an interrupted erasure has removed
+		return 0, 0, err
+	}
 	if rows, err = s.Identified(ctx, who); err != nil || rows == 0 {
 		return 0, 0, err
 	}
-	parameters := mutating(ctx, subjectParameters(who))
-	newer, err := s.ifMigrated(ctx, queries.EraseOutcomes)
-	if err != nil {
-		return 0, 0, err
-	}
-	for _, statement := range slices.Concat(erasures, newer) {
-		err := s.conn.Exec(parameters, subjectQuery(statement, who))
-		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see unlessNoTable
-		if err != nil && (!newTable || !isException(err, unknownTable)) {
-			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
-		}
-	}
-	if err := s.eraseCauses(ctx); err != nil {
+	if err := s.despiteRebuild(ctx, func() error { return s.eraseSubject(ctx, who) }); err != nil {
 		return 0, 0, err
 	}
 	left, err = s.Identified(ctx, who)
 	return rows, left, err
+}
+
+// despiteRebuild calls erase. During a rebuild of the rollups it calls erase a second time, because a step may have read
+// deliveries before their erasure, and inserted its rows afterwards.
+func (s *Store) despiteRebuild(ctx context.Context, erase func() error) error {
+	incomplete, err := s.incompleteBefore(ctx, earliest)
+	if err != nil {
+		return err
+	}
+	if err := erase(); err != nil || incomplete.IsZero() {
+		return err
+	}
+	if err := s.awaitStep(ctx); err != nil {
+		return err
+	}
+	return erase()
+}
+
+func (s *Store) eraseSubject(ctx context.Context, who *event.DataSubject) error {
+	parameters := mutating(ctx, subjectParameters(who))
+	newer, err := s.ifMigrated(ctx, queries.EraseOutcomes)
+	if err != nil {
+		return err
+	}
+	for _, statement := range slices.Concat(erasures, newer) {
+		err := s.slow.Exec(parameters, subjectQuery(statement, who))
+		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see unlessNoTable
+		if err != nil && (!newTable || !isException(err, unknownTable)) {
+			return fmt.Errorf("erase from ClickHouse: %w", err)
+		}
+	}
+	return s.eraseCauses(ctx)
 }
 
 // EraseAgency anonymizes the rows of an agency's deliveries as Erase does, removes the agency from them, and deletes the
@@ -62,13 +85,17 @@ func (s *Store) EraseAgency(ctx context.Context, agency string) error {
 	if missing, err := s.lacksAdditions(ctx); missing || err != nil || agency == "" {
 		return err
 	}
+	return s.despiteRebuild(ctx, func() error { return s.eraseAgencyRows(ctx, agency) })
+}
+
+func (s *Store) eraseAgencyRows(ctx context.Context, agency string) error {
 	newer, err := s.ifMigrated(ctx, queries.EraseAgencyOutcomes)
 	if err != nil {
 		return err
 	}
 	ctx = mutating(ctx, clickhouse.Parameters{"agency": param(agency), "ids": param(idsOfAgency(agency)), "word": event.Erased})
 	for _, statement := range slices.Concat(newer, strings.Split(queries.EraseAgency, ";\n")) {
-		if err := s.conn.Exec(ctx, statement); err != nil {
+		if err := s.slow.Exec(ctx, statement); err != nil {
 			return fmt.Errorf("erase the agency from ClickHouse: %w", err)
 		}
 	}
@@ -88,7 +115,7 @@ func (s *Store) eraseCauses(ctx context.Context) error {
 	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
 	}
-	return wrap("erase from ClickHouse", s.conn.Exec(mutating(ctx, clickhouse.Parameters{"word": event.Erased}), queries.EraseCauses))
+	return wrap("erase from ClickHouse", s.slow.Exec(mutating(ctx, clickhouse.Parameters{"word": event.Erased}), queries.EraseCauses))
 }
 
 // mutating returns the context for statements that remove data, which then wait for every replica.
@@ -130,7 +157,7 @@ func subjectParameters(who *event.DataSubject) clickhouse.Parameters {
 // Identified counts the rows that name a couple or a person, or contain vendor messages about a couple's deliveries.
 func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64, error) {
 	var rows uint64
-	if err := s.conn.QueryRow(with(ctx, subjectParameters(who)), subjectQuery(queries.Identified, who)).Scan(&rows); err != nil {
+	if err := s.slow.QueryRow(with(ctx, subjectParameters(who)), subjectQuery(queries.Identified, who)).Scan(&rows); err != nil {
 		return 0, fmt.Errorf("count the data subject's rows: %w", err)
 	}
 	count := func(string) { rows++ }
@@ -144,7 +171,7 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 // rowsOf calls found with each row of a query about a couple or a person. Its table need not exist.
 func (s *Store) rowsOf(ctx context.Context, who *event.DataSubject, query string, found func(row string)) error {
 	var row string
-	err := eachRow(with(ctx, subjectParameters(who)), s.conn, subjectQuery(query, who), []any{&row}, func() { found(row) })
+	err := eachRow(with(ctx, subjectParameters(who)), s.slow, subjectQuery(query, who), []any{&row}, func() { found(row) })
 	return wrap("read the data subject's rows", unlessNoTable(err))
 }
 
@@ -158,7 +185,7 @@ func (s *Store) DataOf(ctx context.Context, who *event.DataSubject, found func(k
 		return err
 	}
 	var kind, row string
-	err := eachRow(with(ctx, subjectParameters(who)), s.conn, subjectQuery(queries.DataOf, who), []any{&kind, &row}, func() { found(kind, []byte(row)) })
+	err := eachRow(with(ctx, subjectParameters(who)), s.slow, subjectQuery(queries.DataOf, who), []any{&kind, &row}, func() { found(kind, []byte(row)) })
 	return wrap("read the data subject's rows", err)
 }
 

@@ -110,3 +110,18 @@ func (c otherVersion) QueryRow(ctx context.Context, query string, args ...any) d
 	}
 	return c.Conn.QueryRow(ctx, query, args...)
 }
+
+// BeforeQuery makes the store call hook before each query that returns several rows.
+func (s *Store) BeforeQuery(hook func(ctx context.Context, query string)) {
+	s.conn = hookedConn{s.conn, hook}
+}
+
+type hookedConn struct {
+	driver.Conn
+	hook func(ctx context.Context, query string)
+}
+
+func (c hookedConn) Query(ctx context.Context, query string, args ...any) (driver.Rows, error) {
+	c.hook(ctx, query)
+	return c.Conn.Query(ctx, query, args...)
+}

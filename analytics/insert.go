@@ -108,9 +108,14 @@ func repairTable(ctx context.Context, s *Store, b *block, of batch) (int, error)
 
 // awaitInserts waits for inserts that are still running on the server after their connection was lost.
 func awaitInserts(ctx context.Context, conn driver.Conn, log logID) error {
+	return awaitNone(with(ctx, clickhouse.Parameters{"prefix": log.prefix()}), conn, queries.Running)
+}
+
+// awaitNone waits until a query that counts running inserts returns 0.
+func awaitNone(ctx context.Context, conn driver.Conn, query string) error {
 	for {
 		var running uint64
-		err := conn.QueryRow(with(ctx, clickhouse.Parameters{"prefix": log.prefix()}), queries.Running).Scan(&running)
+		err := conn.QueryRow(ctx, query).Scan(&running)
 		if err != nil {
 			return fmt.Errorf("look for running inserts: %w", err)
 		}

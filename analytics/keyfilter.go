@@ -89,17 +89,15 @@ func (r *Recorder) renewFilter(ctx context.Context, loaders *job.Group) error {
 	if f := r.filter.Load(); f != nil && f.room > 0 {
 		return nil
 	}
-	conn := r.server.conn
+	server := r.server
 	var stored uint64
-	if err := conn.QueryRow(ctx, queries.IndexSize).Scan(&stored); err != nil {
+	if err := server.conn.QueryRow(ctx, queries.IndexSize).Scan(&stored); err != nil {
 		return fmt.Errorf("count the rows of result_index: %w", err)
 	}
 	f := newKeyFilter(int(stored))
 	r.filter.Store(f)
 	loaders.Go(func() error {
-		loading, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
-		defer cancel()
-		if err := f.load(loading, conn, stored); err != nil && ctx.Err() == nil {
+		if err := f.load(ctx, server.slow, stored); err != nil && ctx.Err() == nil {
 			r.log.Warn().Err(err).Msg("cannot read result_index; the recorder looks up every result, which is slower")
 		}
 		return nil

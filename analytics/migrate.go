@@ -55,7 +55,7 @@ func (s *Store) Migrate(ctx context.Context) error {
 	}
 	for _, step := range pending {
 		for _, statement := range step.Statements {
-			if err := s.define(ctx, s.conn, statement); err != nil {
+			if err := s.define(ctx, s.slow, statement); err != nil {
 				return fmt.Errorf("schema %s: %w", step.Name, err)
 			}
 		}
@@ -105,7 +105,11 @@ func (s *Store) pending(ctx context.Context) (version int, _ []schema.Step, err 
 	if outcomes || causes || additions {
 		steps = append(steps, schema.Outcomes())
 	}
-	return int(at), steps[at:], errors.Join(err1, err2, err3)
+	rebuilds, err4 := s.lacksView(ctx, "rebuild_progress")
+	if rebuilds {
+		steps = append(steps, schema.Rebuilds())
+	}
+	return int(at), steps[at:], errors.Join(err1, err2, err3, err4)
 }
 
 // lacksAdditions reports whether the last view of schema/additions.sql is known to be missing.

@@ -30,6 +30,14 @@ func resultRowOf(o *origin) resultRow {
 	}
 }
 
+// fields returns the destinations for a row of stored_results.sql.
+func (r *resultRow) fields() []any {
+	return []any{
+		&r.id.delivery, &r.id.replay, (*string)(&r.outcome), &r.reason, (*string)(&r.excluded), &r.due, &r.routed, &r.finished,
+		&r.eventType, &r.integration, &r.vendor, &r.category, &r.agency, &r.wedding, &r.otherWeddings,
+	}
+}
+
 // latency returns the time from due to finished, with the precision of ClickHouse.
 func (r *resultRow) latency() time.Duration {
 	return time.Duration(r.finished.UnixMicro()-r.due.UnixMicro()) * time.Microsecond

@@ -2,6 +2,7 @@ package analytics
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -70,6 +71,15 @@ func (q SLOQuery) start() time.Time {
 		return q.Since.UTC()
 	}
 	return WindowStart(q.Now, q.period())
+}
+
+// reportStart returns the first instant that a report reads from the rollups, for its period, its windows or its comparison.
+func (q SLOQuery) reportStart() time.Time {
+	longest := max(q.period(), slices.Max(SLOWindows()))
+	if q.Compare {
+		longest = max(longest, q.Now.Sub(q.previous().Since))
+	}
+	return WindowStart(q.Now, longest)
 }
 
 // end returns the first instant after those that the query covers.

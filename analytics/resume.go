@@ -147,14 +147,21 @@ func (r *Recorder) startGeneration(ctx context.Context, b batch, first, last uin
 			break
 		}
 	}
-	log := logID{epoch: b.log.epoch, generation: b.log.generation + 1}
-	// An empty batch just before the first record marks the start of the generation.
+	if err := r.nextGeneration(ctx, position); err != nil {
+		return err
+	}
+	r.log.Warn().Uint64("recorded", b.to).Uint64("log", last).Uint64("from", position+1).Uint16("generation", r.at.generation).
+		Msg("the record log was rolled back by a restore or a power failure; resuming after the last batch that still matches")
+	return nil
+}
+
+// nextGeneration continues in a new generation with the records after position. An empty batch marks its start.
+func (r *Recorder) nextGeneration(ctx context.Context, position uint64) error {
+	log := logID{epoch: r.at.epoch, generation: r.at.generation + 1}
 	mark := batch{log: log, from: position, to: position, digest: digest(nil), recorder: r.cfg.Name}
 	if err := r.ledger().propose(ctx, mark, r.cfg.Now()); err != nil {
 		return err
 	}
-	r.log.Warn().Uint64("recorded", b.to).Uint64("log", last).Uint64("from", position+1).Uint16("generation", log.generation).
-		Msg("the record log was rolled back by a restore or a power failure; resuming after the last batch that still matches")
 	r.at, r.position, r.committed = log, position, r.cfg.Now()
 	return nil
 }

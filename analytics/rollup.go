@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ClickHouse/clickhouse-go/v2"
-
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
@@ -93,10 +91,15 @@ func (r *rows) count(log logID, stored []*resultRow) {
 		before := outcomeOf(history...)
 		history = append(history, &res.resultRow)
 		histories[res.id.delivery] = history
-		if after := outcomeOf(history...); after != before {
-			r.addOutcome(from, before, -1)
-			r.addOutcome(from, after, 1)
-		}
+		r.changeOutcome(from, before, outcomeOf(history...))
+	}
+}
+
+// changeOutcome adds the rows that replace one outcome of a delivery with another.
+func (r *rows) changeOutcome(from *origin, before, after outcome) {
+	if after != before {
+		r.addOutcome(from, before, -1)
+		r.addOutcome(from, after, 1)
 	}
 }
 
@@ -138,7 +141,7 @@ func repairRollups(ctx context.Context, s *Store, r *rollupRows, of batch) (int,
 }
 
 // repairProblems inserts the rows of the log's last batch into the partitions of problem_changes that lack it, and returns their
-// number. It cannot look for each row, because a rebuild replaces the changes with their sums.
+// number. It cannot look for each row, because the rows of a rebuild have no positions of their own.
 func repairProblems(ctx context.Context, s *Store, r *problemRows, of batch) (int, error) {
 	return insertMissing(ctx, s.conn, r.block, of, func() error {
 		if err := s.catchUp(ctx, r.table); err != nil {
@@ -170,55 +173,20 @@ func (r *rollupRows) want(have map[uint32]bool) {
 	marked := make([]bool, r.len())
 	for i, at := range r.due.rows {
 		month := monthPartition(at)
-		inMinutes, inHours := have[month*100+uint32(at.UTC().Day())], have[month]
-		r.minutes.rows[i], r.hours.rows[i] = !inMinutes, !inHours
-		marked[i] = !inMinutes || !inHours
+		r.minutes.rows[i] = r.minutes.rows[i] && !have[month*100+uint32(at.UTC().Day())]
+		r.hours.rows[i] = !have[month]
+		marked[i] = r.minutes.rows[i] || r.hours.rows[i]
 	}
 	r.keep(marked)
 }
 
-// rollUpSettings returns settings that bound memory while the rollups are rebuilt. Blocks are as small as a batch,
-// because each block needs an aggregation state for every key.
-func rollUpSettings() clickhouse.Settings {
-	return clickhouse.Settings{
-		"insert_deduplicate": 0, "max_partitions_per_insert_block": 0, "mutations_sync": 2, "alter_sync": 2,
-		"max_block_size": maxBatchRecords, "min_insert_block_size_rows": maxBatchRecords, "max_threads": 1,
-	}
-}
-
-// rollUp rebuilds the tables that derive from deliveries, if an older release has recorded without them or by its own rules.
-func (r *Recorder) rollUp(ctx context.Context) error {
-	var unrolled, unlisted, unindexed uint64
-	if err := r.server.conn.QueryRow(ctx, queries.Unrolled).Scan(&unrolled, &unlisted, &unindexed); err != nil {
-		return fmt.Errorf("look for batches that are not in the rollups: %w", err)
-	}
-	var statements []string
-	if unrolled > 0 {
-		statements = append(statements,
-			// If the previous release takes over before the end, this makes it rebuild the rollups too.
-			"ALTER TABLE recorder_batches UPDATE rolled_up = false WHERE NOT by_outcome",
-			"TRUNCATE TABLE problem_changes", queries.ListProblems,
-			"TRUNCATE TABLE slo_minutes", "TRUNCATE TABLE slo_hours", queries.RollUp)
-	}
-	if unlisted > 0 {
-		statements = append(statements, "TRUNCATE TABLE failures", queries.ListFailures)
-	}
-	if unindexed > 0 {
-		statements = append(statements, "TRUNCATE TABLE result_index", queries.IndexResults)
-	}
-	if len(statements) == 0 {
-		return nil
-	}
-	r.log.Info().Uint64("batches", max(unrolled, unlisted, unindexed)).
-		Msg("rebuilding derived tables for batches that an older release recorded")
-	if err := r.server.catchUp(ctx, "deliveries"); err != nil {
-		return err
-	}
-	ctx = clickhouse.Context(ctx, clickhouse.WithSettings(rollUpSettings()))
-	for _, statement := range append(statements, queries.RolledUp) {
-		if err := r.server.conn.Exec(ctx, statement); err != nil {
-			return fmt.Errorf("build the rollups: %w", err)
+// omitMinutesBefore keeps the rows that were due before a time out of slo_minutes. It also rounds their times to the hour,
+// which spares ClickHouse an aggregation state for each minute.
+func (r *rollupRows) omitMinutesBefore(expired time.Time) {
+	for i, at := range r.due.rows {
+		if at.Before(expired) {
+			r.due.rows[i] = at.Truncate(time.Hour)
+			r.minutes.rows[i] = false
 		}
 	}
-	return nil
 }

@@ -96,7 +96,7 @@ func newRows() *rows {
 			label("reason", func(o *origin) string { return o.Health.Reason }),
 			label("node", node)),
 		// Deliveries that count against the success objective, and the replays that recover them.
-		// Only the previous release and saved queries read it.
+		// Only releases before 1.5 and saved queries read it.
 		failures: newBlock("failures",
 			value("finished_at", finishedAt),
 			value("recovered", func(o *origin) bool { return recovers(o.Delivery) }),

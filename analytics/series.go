@@ -23,6 +23,8 @@ type SLOSeries struct {
 	Now    time.Time      `json:"now"`
 	Step   event.Duration `json:"step"` // from one point to the next
 	Points []SLOPoint     `json:"points" nullable:"false"`
+	// IncompleteBefore is set while the rollups are rebuilt, if that affects the period.
+	IncompleteBefore time.Time `json:"incompleteBefore,omitzero" doc:"Set while an upgrade rebuilds the figures of the period. Deliveries that were due before this time may be missing."`
 }
 
 // SLOPoint is the tally of the deliveries that were due in the step that starts at At. A series omits steps without deliveries.
@@ -53,6 +55,10 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	}
 	window := q.period()
 	out := SLOSeries{By: q.By, Key: key, Since: q.start(), Now: q.Now, Step: event.Duration(seriesStep(window)), Points: []SLOPoint{}}
+	var err error
+	if out.IncompleteBefore, err = s.incompleteBefore(ctx, WindowStart(q.Now, window)); err != nil {
+		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
+	}
 	query := queries.SeriesMinutes
 	if q.hourly || windowStep(window) == time.Hour {
 		query, out.Step = queries.SeriesHours, max(out.Step, event.Duration(time.Hour))

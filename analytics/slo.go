@@ -143,6 +143,8 @@ type SLOReport struct {
 	// Unsent lists the weddings with the most news that could not be sent. UnsentOthers is the number of further ones.
 	Unsent       []UnsentWedding `json:"unsent,omitempty" nullable:"false"`
 	UnsentOthers uint64          `json:"unsentOthers,omitempty"`
+	// IncompleteBefore is set while the rollups are rebuilt, if that affects the period, the previous period or a window.
+	IncompleteBefore time.Time `json:"incompleteBefore,omitzero" doc:"Set while an upgrade rebuilds the figures of the period, the previous period or a window. Deliveries that were due before this time may be missing."`
 	// The API sets these.
 	TimeZone string `json:"timeZone,omitempty" doc:"The time zone of the request."`
 	Past     bool   `json:"past,omitempty" doc:"The period is over, so its burn rates are not current."`
@@ -191,8 +193,12 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	if err := q.Validate(); err != nil {
 		return SLOReport{}, err
 	}
+	incomplete, err := s.incompleteBefore(ctx, q.reportStart())
+	if err != nil {
+		return SLOReport{}, fmt.Errorf("SLO: %w", err)
+	}
 	period := q.period()
-	report := SLOReport{Source: Recorded, By: q.By, Since: q.start(), Now: q.Now, Rows: []SLORow{}}
+	report := SLOReport{Source: Recorded, By: q.By, Since: q.start(), Now: q.Now, Rows: []SLORow{}, IncompleteBefore: incomplete}
 	var g *groups
 	all, asking := job.WithContext(ctx)
 	all.Go(func() (err error) {
@@ -239,11 +245,18 @@ type BurnRow struct {
 }
 
 // Burn returns the burn rates of each group with deliveries in the last three days, ordered by key.
-// q.Since is used only to rank groups for q.Worst.
+// q.Since is used only to rank groups for q.Worst. Burn fails until a rebuild of the rollups has covered those days.
 func (s *Store) Burn(ctx context.Context, q SLOQuery) ([]BurnRow, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {
 		return nil, err
+	}
+	incomplete, err := s.incompleteBefore(ctx, WindowStart(q.Now, slices.Max(burnWindows())))
+	if err != nil {
+		return nil, fmt.Errorf("burn: %w", err)
+	}
+	if !incomplete.IsZero() {
+		return nil, fmt.Errorf("burn: the figures before %s are still being rebuilt", incomplete.Format(time.RFC3339))
 	}
 	q.burnOnly = true
 	g, err := s.count(ctx, q, burnWindows())

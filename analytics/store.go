@@ -22,7 +22,8 @@ const DefaultDatabase = "wedsync"
 
 // Store is a database in ClickHouse with the tables of this package. It is safe for concurrent use.
 type Store struct {
-	conn    driver.Conn
+	conn    driver.Conn // a statement without a deadline must finish within the read timeout
+	slow    driver.Conn // for statements that take longer with more history; only their context limits them
 	options *clickhouse.Options
 	cluster string
 	stale   time.Duration // age at which a schema lock counts as abandoned
@@ -70,19 +71,35 @@ func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 	options.DialTimeout = cmp.Or(options.DialTimeout, 5*time.Second)
 	options.ReadTimeout = cmp.Or(options.ReadTimeout, time.Minute)
 	options.ClientInfo.Products = append(options.ClientInfo.Products, struct{ Name, Version string }{Name: "wedsync"})
-	conn, err := openConn(options)
-	if err != nil {
+	s := &Store{options: options, stale: lockStale}
+	if err := s.openPools(); err != nil {
 		return nil, &DSNError{Reason: err.Error()}
 	}
-	s := &Store{conn: conn, options: options, stale: lockStale}
 	for _, choose := range choices {
 		choose(s)
 	}
 	return s, nil
 }
 
+// noReadTimeout replaces the driver's read timeout, which cannot be turned off. That timeout covers a whole statement, even
+// while the server reports progress, and a deadline does not extend it over HTTP.
+const noReadTimeout = 365 * 24 * time.Hour
+
+// openPools creates the connection pools, which connect on first use.
+func (s *Store) openPools() (err error) {
+	if s.conn, err = openConn(s.options); err != nil {
+		return err
+	}
+	unlimited := *s.options
+	unlimited.ReadTimeout = noReadTimeout
+	if s.slow, err = openConn(&unlimited); err != nil {
+		_ = s.conn.Close()
+	}
+	return err
+}
+
 // Close closes the connections.
-func (s *Store) Close() error { return s.conn.Close() }
+func (s *Store) Close() error { return errors.Join(s.conn.Close(), s.slow.Close()) }
 
 // catchUp waits until this server has all rows that other replicas had in the tables at the time of the call.
 // On a lagging replica, the recorder would otherwise insert rows that already exist elsewhere.
@@ -155,14 +172,14 @@ func (s *Store) oneServer(ctx context.Context) (one *Store, release func(), err 
 	for _, addr := range s.options.Addr {
 		options := *s.options
 		options.Addr = []string{addr}
-		conn, err := openConn(&options)
-		if err != nil {
+		one := &Store{options: &options, cluster: s.cluster, stale: s.stale}
+		if err := one.openPools(); err != nil {
 			return nil, nil, err
 		}
-		if err = conn.Ping(ctx); err == nil || isException(err, unknownDatabase) {
-			return &Store{conn: conn, options: &options, cluster: s.cluster, stale: s.stale}, func() { _ = conn.Close() }, nil
+		if err = one.conn.Ping(ctx); err == nil || isException(err, unknownDatabase) {
+			return one, func() { _ = one.Close() }, nil
 		}
-		_ = conn.Close()
+		_ = one.Close()
 		failed = append(failed, fmt.Errorf("%s: %w", addr, err))
 	}
 	return nil, nil, errors.Join(failed...)

@@ -49,7 +49,7 @@ func TestEveryColumnHasAComment(t *testing.T) {
 	_, conn := newStore(t)
 	checkRows(t, conn, "SELECT table, name FROM system.columns WHERE database = currentDatabase() AND comment = ''", "")
 	checkRows(t, conn, "SELECT name FROM system.tables WHERE database = currentDatabase() AND engine = 'View' AND comment != ''",
-		"('delivery_outcomes') ('delivery_states') ('event_deliveries') ('hourly_figures') ('integrations') ('participants') ('pending_deliveries') ('questions') ('weddings')")
+		"('delivery_outcomes') ('delivery_states') ('event_deliveries') ('hourly_figures') ('integrations') ('participants') ('pending_deliveries') ('questions') ('rebuild_progress') ('weddings')")
 }
 
 func TestReplaysChangeTheState(t *testing.T) {

@@ -143,7 +143,9 @@ func (t Tally) withRecoveries() Tally {
 		return Tally{} // a correction has outlived the rows that it corrects
 	}
 	t.Total = t.Delivered + t.Dead
-	t.Recovered = min(t.Recovered, t.Dead) // the previous release can record two recoveries of one delivery
+	// During a rebuild, a correction can precede the rows that it corrects.
+	t.Recovered = min(t.Recovered, t.Dead)
+	t.InTime = min(t.InTime, t.Delivered)
 	t.Delivered, t.Dead = t.Delivered+t.Recovered, t.Dead-t.Recovered
 	return t
 }

@@ -27,7 +27,6 @@ var (
 	Burnt               = file("burnt.sql")
 	Unsent              = file("unsent.sql")
 	Margin              = file("margin.sql")
-	ListProblems        = file("list_problems.sql")
 	EraseOutcomes       = file("erase_outcomes.sql")        // several statements
 	EraseAgencyOutcomes = file("erase_agency_outcomes.sql") // several statements
 	OutcomesIdentified  = file("outcomes_identified.sql")
@@ -37,7 +36,6 @@ var (
 	MinutesHave         = file("minutes_have.sql")
 	HoursHave           = file("hours_have.sql")
 	Unrolled            = file("unrolled.sql")
-	RollUp              = file("roll_up.sql")
 	ListFailures        = file("list_failures.sql")
 	RolledUp            = file("rolled_up.sql")
 	Attempts            = file("attempts.sql")

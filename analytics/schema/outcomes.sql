@@ -129,7 +129,7 @@ TTL due_at + INTERVAL 400 DAY
 SETTINGS non_replicated_deduplication_window = 1000, fsync_after_insert = 1, fsync_part_directory = 1, ttl_only_drop_parts = 1
 COMMENT 'The deliveries that have a problem, for each of their weddings. Sum the column sign to count them';
 
--- This table replaces slo_feed, which stays for the recorder of the previous release.
+-- This table replaces slo_feed, which stays for a rollback to a release before 1.5.
 CREATE TABLE IF NOT EXISTS outcome_feed
 (
     due_at         DateTime64(6, 'UTC') COMMENT 'As in the view delivery_states',

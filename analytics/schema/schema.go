@@ -30,6 +30,12 @@ var outcomes string
 // Outcomes returns the unnumbered file that is applied after Causes.
 func Outcomes() Step { return Step{Name: "outcomes.sql", Statements: statements(outcomes)} }
 
+//go:embed rebuilds.sql
+var rebuilds string
+
+// Rebuilds returns the unnumbered file that is applied after Outcomes.
+func Rebuilds() Step { return Step{Name: "rebuilds.sql", Statements: statements(rebuilds)} }
+
 func statements(file string) []string {
 	return slices.DeleteFunc(strings.Split(file, ";\n"), func(s string) bool { return strings.TrimSpace(s) == "" })
 }
