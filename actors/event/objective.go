@@ -29,7 +29,7 @@ const (
 	ExcludedOptOut   Exclusion = "opted_out" // the recipient opted out
 	ExcludedPaused   Exclusion = "paused"    // it expired, and an admin had paused the integration for part of that time
 	ExcludedReminder Exclusion = "reminder"  // it repeats a change that was already counted
-	ExcludedLoadTest Exclusion = "load_test" // its integration belongs to a load test
+	ExcludedLoadTest Exclusion = "load_test" // its integration or its wedding belongs to a load test
 )
 
 // Excluded returns why the record does not count toward the SLO, or "" if it counts. A record without a result
@@ -38,7 +38,7 @@ func (r *DeliveryRecord) Excluded() Exclusion {
 	switch {
 	case r.Replay > 0:
 		return ExcludedReplay
-	case LoadRun(r.Integration) != "":
+	case LoadRun(r.Integration) != "", LoadRun(r.WeddingID) != "": // an unreachable participant has no integration
 		return ExcludedLoadTest
 	case r.Result == nil || r.Result.Outcome == Skipped:
 		return ExcludedSkipped

@@ -10,5 +10,6 @@ FROM problem_changes
 WHERE problem IN ('unreachable', 'dropped') AND due_at >= toDateTime({from:UInt32}, 'UTC') AND due_at < toDateTime({until:UInt32}, 'UTC')
   AND ({agency:String} = '' OR agency = {agency:String})
   AND ({all:Bool} OR has({among:Array(String)}, integration))
+  AND NOT match(wedding_id, '^wedsync-load-[0-9]{8}-') -- release 1.5 recorded the clean-up of load tests
 GROUP BY key, wedding_id, further
 HAVING unreachable + dropped > 0

@@ -139,7 +139,11 @@ func (s *search) report(complete bool) *Report {
 	}
 	slices.SortFunc(s.steps, func(a, b CapacityStep) int { return cmp.Compare(a.Rate, b.Rate) })
 	rep.Capacity = &Capacity{Rate: s.held.Rate, Limit: s.missed.Limit, Generator: strings.HasPrefix(s.missed.Limit, generator), Steps: s.steps}
-	rep.Verdicts = append(rep.Verdicts, Verdict{What: "lost or reordered at any rate", Want: "at most 0", Got: strconv.Itoa(s.violations), Met: s.violations == 0})
+	checked := "lost or reordered"
+	if rep.onlyEdits {
+		checked = "lost"
+	}
+	rep.Verdicts = append(rep.Verdicts, Verdict{What: checked + " at any rate", Want: "at most 0", Got: strconv.Itoa(s.violations), Met: s.violations == 0})
 	if !complete {
 		rep.Verdicts = append(rep.Verdicts, Verdict{What: "search completed", Want: "all steps", Got: fmt.Sprint("stopped after step ", len(s.steps))})
 	}

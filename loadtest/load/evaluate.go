@@ -37,6 +37,7 @@ func (r *run) report(ctx context.Context) *Report {
 		Story: [2]string{p.Begins.String(), p.Ends.String()}, Planned: len(r.plan.arrivals), Deaths: r.ledger.deaths,
 		Series: r.ledger.series(r.samples), Missing: r.missing(ctx), Processors: runtime.NumCPU(),
 		stalls: r.ledger.stalls, remote: !slices.ContainsFunc(r.nodes, (*node).isLocal),
+		onlyEdits: len(r.plan.sheets) > 0 && !slices.ContainsFunc(r.plan.arrivals, func(a arrival) bool { return a.edit == nil }),
 		Clients: Clients{
 			Connections: len(r.crowd.clients), Subscriptions: r.crowd.subscriptions, Joined: r.joined.Seconds(),
 			Seen: len(r.ledger.sightings), NotRecovered: int(r.crowd.lost.Load()),
@@ -220,9 +221,13 @@ func (rep *Report) judge(t Thresholds) {
 		allowed := max(0, t.Lost-p.Lost)
 		add("pending at the end", p.Pending <= allowed, fmt.Sprintf("at most %d", allowed), rep.stillPending(), rep.whyLate())
 	}
-	most("reordered", rep.Publishes.Reordered, t.Reordered)
-	most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
-	most("other violations", rep.Publishes.Wrong, t.Wrong)
+	if !rep.onlyEdits {
+		most("reordered", rep.Publishes.Reordered, t.Reordered)
+		most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
+	}
+	if !rep.onlyEdits || rep.Publishes.Wrong > 0 {
+		most("other violations", rep.Publishes.Wrong, t.Wrong)
+	}
 	most("publish failures not explained by a fault", rep.Publishes.NotAllowed, t.NotAllowed)
 	within("publishing, p99", rep.Accept.P99, rep.Accept.Count, t.AcceptP99)
 	within("live at clients, p99", rep.Live.P99, rep.Live.Count, t.LiveP99)

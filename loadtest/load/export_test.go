@@ -139,5 +139,8 @@ var ParseMetrics = parseMetrics
 // Judge compares a report with thresholds.
 func (rep *Report) Judge(t Thresholds) { rep.judge(t) }
 
+// OnlyEdits marks the report as that of a run without events.
+func (rep *Report) OnlyEdits() { rep.onlyEdits = true }
+
 // Compare compares ClickHouse's counts with the observed ones.
 func (c *Compared) Compare(d *Deliveries, pending int) { c.compare(d, pending) }

@@ -47,6 +47,8 @@ type Report struct {
 	delivery Quantiles // of all vendors
 	stalls   []Span    // of the generator and the nodes
 	remote   bool      // no node is on the generator's machine
+
+	onlyEdits bool // the run published no events, so only the arrival of messages was checked
 }
 
 // Verdict is the result of checking one threshold.

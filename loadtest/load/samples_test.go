@@ -31,6 +31,20 @@ func TestAThresholdNeedsSamples(t *testing.T) {
 	}
 }
 
+func TestEditsMeetOnlyWhatIsChecked(t *testing.T) {
+	t.Parallel()
+	r := &load.Report{Publishes: &checker.Report{Accepted: 1}}
+	r.OnlyEdits()
+	r.Judge(load.Thresholds{})
+	var judged []string
+	for _, v := range r.Verdicts {
+		judged = append(judged, v.What)
+	}
+	if !slices.Equal(judged, []string{"lost", "publish failures not explained by a fault"}) || !strings.Contains(r.How(), "not checked for order") {
+		t.Errorf("judged %q: %s", judged, r.How())
+	}
+}
+
 func TestWarningWithoutAThresholdForSuccess(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -95,6 +95,9 @@ func (rep *Report) How() string {
 	if n := rep.Publishes.Combined; n > 0 {
 		said = append(said, fmt.Sprintf("%d changes reached people together with others.", n))
 	}
+	if rep.onlyEdits {
+		said = append(said, "Messages about the planners' edits are not checked for order, duplicates or stale values.")
+	}
 	if c := rep.Confirm; c.Count > 0 {
 		said = append(said, fmt.Sprintf("Suppliers confirmed %d mails, with a p99 of %.0f ms.", c.Count, c.P99))
 	}

@@ -36,9 +36,11 @@
   tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the scheduled time', d.due && d.inTime >= .99 * d.due ? 'good' : 'bad');
   tile(c.lost, 'lost', c.lost ? 'bad' : 'good');
   if (c.pending) tile(c.pending, 'still pending; increase settle');
-  tile(c.reordered, 'reordered', c.reordered ? 'bad' : 'good');
-  tile(c.wrong, 'other violations', c.wrong ? 'bad' : 'good');
-  tile(c.duplicates, 'duplicates near a fault');
+  if (report.verdicts?.some(v => v.what === 'reordered')) { // planners' edits are not checked for these
+    tile(c.reordered, 'reordered', c.reordered ? 'bad' : 'good');
+    tile(c.wrong, 'other violations', c.wrong ? 'bad' : 'good');
+    tile(c.duplicates, 'duplicates near a fault');
+  }
   tile(d.dead.toLocaleString('en'), 'dead letters');
   tile(c.accepted.toLocaleString('en'), 'of ' + report.planned.toLocaleString('en') + ' events accepted');
   tile(ms(report.accept.count ? report.accept.p99 : null), 'to publish, p99');
