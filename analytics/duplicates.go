@@ -44,7 +44,7 @@ func (r *Recorder) deduplicate(ctx context.Context, rows *rows, of batch) (dupli
 		return 0, err
 	}
 	err = r.timed(ctx, rows.index.table, func(ctx context.Context) error {
-		stored, err := r.storedResults(ctx, rows.relatedResults(), of)
+		stored, err := r.server.storedResults(ctx, r.filter.Load(), rows.relatedResults(), of)
 		if err != nil {
 			return fmt.Errorf("look for duplicate results: %w", err)
 		}
@@ -106,9 +106,9 @@ func (r *rows) dropDuplicates(stored []*resultRow) int {
 }
 
 // storedResults returns the results with these IDs that were stored before the batch, and possibly others of the same
-// deliveries. All earlier batches must be complete.
-func (r *Recorder) storedResults(ctx context.Context, ids []resultID, of batch) (stored []*resultRow, err error) {
-	hours, err := r.lookUpIndex(ctx, ids)
+// deliveries. All earlier batches must be complete. filter may be nil.
+func (s *Store) storedResults(ctx context.Context, filter *keyFilter, ids []resultID, of batch) (stored []*resultRow, err error) {
+	hours, err := s.lookUpIndex(ctx, filter, ids)
 	if err != nil || len(hours) == 0 {
 		return nil, err
 	}
@@ -125,14 +125,13 @@ func (r *Recorder) storedResults(ctx context.Context, ids []resultID, of batch) 
 	}
 	ctx = clickhouse.Context(with(ctx, of.parameters()), clickhouse.WithExternalTable(hits))
 	var row resultRow
-	err = eachRow(ctx, r.server.conn, queries.StoredResults, row.fields(), func() { stored = append(stored, new(row)) })
+	err = eachRow(ctx, s.conn, queries.StoredResults, row.fields(), func() { stored = append(stored, new(row)) })
 	return stored, err
 }
 
 // lookUpIndex returns, by key, the hours in which deliveries may have one of the results.
-func (r *Recorder) lookUpIndex(ctx context.Context, ids []resultID) (map[uint64][]time.Time, error) {
+func (s *Store) lookUpIndex(ctx context.Context, filter *keyFilter, ids []resultID) (map[uint64][]time.Time, error) {
 	var keys []uint64
-	filter := r.filter.Load()
 	for _, id := range ids {
 		if key := id.key(); filter.mayHave(key) {
 			keys = append(keys, key)
@@ -141,7 +140,7 @@ func (r *Recorder) lookUpIndex(ctx context.Context, ids []resultID) (map[uint64]
 	hours := map[uint64][]time.Time{}
 	var key uint64
 	var hour time.Time
-	return hours, eachKeyRow(ctx, r.server.conn, queries.IndexLookup, keys, []any{&key, &hour}, func() { hours[key] = append(hours[key], hour) })
+	return hours, eachKeyRow(ctx, s.conn, queries.IndexLookup, keys, []any{&key, &hour}, func() { hours[key] = append(hours[key], hour) })
 }
 
 // eachKeyRow is like eachRow, with the keys in the external table wanted_keys. Without keys it runs no query.

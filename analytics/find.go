@@ -27,6 +27,14 @@ type Page struct {
 	Limit int       // default 100, at most MaxFound
 }
 
+// size returns the maximum number of records in the page.
+func (p Page) size() int {
+	if p.Limit <= 0 {
+		return 100
+	}
+	return min(p.Limit, MaxFound)
+}
+
 // Cursor identifies the record after which the next page starts. The zero Cursor starts at the newest record.
 type Cursor struct {
 	At         int64 // the record's time in Unix microseconds; the other fields are its position in the log
@@ -106,7 +114,7 @@ type DeliveryQuery struct {
 	SlowerThan  time.Duration // matches deliveries with a higher latency
 	Among       []string      // matches deliveries to these integrations; nil means all
 	Agency      string
-	// Counted matches only the results that count toward the objectives, and applies the period to their due times.
+	// Counted matches the last outcome of each delivery that counts toward the objectives, and applies the period to its due time.
 	Counted bool
 }
 
@@ -131,6 +139,7 @@ type DeliveryRow struct {
 	FinishedAt  time.Time      `json:"finishedAt"`
 	Latency     event.Duration `json:"latency"` // from accepting the event until the delivery finished
 	Node        string         `json:"node"`
+	CountsAs    string         `json:"countsAs,omitempty" doc:"How reports count the delivery: delivered, dead or excluded. Only the result with its last known outcome has this field."`
 }
 
 // Audit returns a page of audit records and the cursor of the next page, which is zero on the last page.
@@ -155,6 +164,35 @@ func (s *Store) Audit(ctx context.Context, q AuditQuery) ([]AuditRow, Cursor, er
 
 // Deliveries returns a page of finished deliveries and the cursor of the next page, which is zero on the last page.
 func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow, Cursor, error) {
+	rows, limit := []DeliveryRow{}, q.size()
+	var last Cursor
+	for {
+		listed, next, err := s.listResults(ctx, q)
+		if err == nil {
+			err = s.addOutcomes(ctx, listed)
+		}
+		if err != nil {
+			return nil, Cursor{}, err
+		}
+		for _, l := range listed {
+			if q.Counted && !l.countedIn(q.Page) {
+				continue
+			}
+			if len(rows) == limit {
+				return rows, last, nil
+			}
+			l.CountsAs = l.countsAs()
+			rows, last = append(rows, l.DeliveryRow), l.cursor
+		}
+		if next == (Cursor{}) || len(rows) == limit {
+			return rows, next, nil
+		}
+		q.After, q.Limit = next, MaxFound // to replace the rows that do not count
+	}
+}
+
+// listResults returns a page of deliveries.sql.
+func (s *Store) listResults(ctx context.Context, q DeliveryQuery) ([]listedResult, Cursor, error) {
 	p := clickhouse.Parameters{
 		"delivery": param(q.ID), "channel": param(q.Channel), "integration": param(q.Integration), "event": param(q.EventID),
 		"wedding": param(q.WeddingID), "type": param(q.EventType), "vendor": param(q.Vendor), "category": param(q.Category), "reason": param(q.Reason),
@@ -165,19 +203,20 @@ func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow,
 	if cmp.Or(q.ID, q.EventID, q.WeddingID, q.Channel, q.Integration) != "" || q.Among != nil {
 		ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"optimize_read_in_order": 0}))
 	}
-	var r DeliveryRow
+	var r listedResult
 	var c Cursor
 	var replay, attempts uint16
 	var latency int64
 	dest := []any{
 		&r.FinishedAt, &r.AcceptedAt, &r.RoutedAt, &r.ID, &replay, (*string)(&r.Outcome), &r.Reason, &attempts, &r.EventID, &r.EventType,
 		&r.Channel, &r.Integration, &r.Vendor, &r.Category, &r.WeddingID, &r.Node, &latency, &c.Generation, &c.Seq, &c.Epoch, &c.Pos,
-		&r.Agency, &r.ReceivedAt,
+		&r.Agency, &r.ReceivedAt, (*string)(&r.excluded),
 	}
-	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, dest, func() (DeliveryRow, Cursor) {
+	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, dest, func() (listedResult, Cursor) {
 		r.Replay, r.Attempts = int(replay), int(attempts)
 		r.Latency = event.Duration(latency) * event.Duration(time.Microsecond)
 		c.At = r.FinishedAt.UnixMicro()
+		r.cursor = c
 		return r, c
 	})
 }
@@ -188,10 +227,7 @@ func find[T any](
 	ctx context.Context, s *Store, what, query string, p clickhouse.Parameters, page Page,
 	dest []any, scanned func() (T, Cursor),
 ) ([]T, Cursor, error) {
-	if page.Limit <= 0 {
-		page.Limit = 100
-	}
-	page.Limit = min(page.Limit, MaxFound)
+	page.Limit = page.size()
 	until := latest.Add(time.Hour) // no record is later
 	if !page.Until.IsZero() && page.Until.Before(until) {
 		until = page.Until

@@ -113,6 +113,9 @@ func TestFindDeliveries(t *testing.T) {
 			c.q.Page = p
 			return store.Deliveries(t.Context(), c.q)
 		}, c.q.Page)
+		for i := range got {
+			got[i].CountsAs = "" // see TestListOfDeliveriesAddsUpToTheReport
+		}
 		want := found(all, ended, c.wanted)
 		same(t, name, got, want)
 		if !slices.IsSortedFunc(got, func(a, b analytics.DeliveryRow) int { return b.FinishedAt.Compare(a.FinishedAt) }) {

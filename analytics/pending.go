@@ -191,7 +191,7 @@ func (r *Recorder) pendingStates(ctx context.Context, rows *rows, of batch) (sta
 	for _, key := range ends {
 		delete(starts, key)
 	}
-	finished, err := r.storedResults(ctx, reported, of)
+	finished, err := r.server.storedResults(ctx, r.filter.Load(), reported, of)
 	for _, row := range finished {
 		delete(starts, row.id.key())
 	}

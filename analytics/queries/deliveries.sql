@@ -2,13 +2,13 @@
 -- empty filter matches everything. The page starts after the record ({before}, {generation}, {seq}, {epoch},
 -- {pos}), or at the newest if {before} is 0. Unless {all} is true, only the integrations in {among} match.
 -- The outcome "dead" leaves out the failures that a later replay has fixed. If {counted} is true, the period
--- applies to the due time, and only the rows that count toward the objectives match.
+-- applies to the due time, and excluded deliveries do not match. The caller then decides which replays count.
 --
 -- PREWHERE tests the smallest columns first. ClickHouse's own order would read delivery_id for every row.
 SELECT
     finished_at, accepted_at, routed_at, delivery_id, replay, outcome, reason, attempts, event_id, event_type,
     channel, integration, vendor, category, wedding_id, node, latency_us, log_generation, log_seq, log_epoch, log_pos,
-    agency, received_at
+    agency, received_at, excluded
 FROM deliveries
 PREWHERE ({all:Bool} OR has({among:Array(String)}, integration))
   AND ({integration:String} = '' OR integration = {integration:String})
@@ -30,13 +30,8 @@ PREWHERE ({all:Bool} OR has({among:Array(String)}, integration))
        < ({before:Int64}, {generation:UInt16}, {seq:UInt64}, {epoch:String}, {pos:UInt16}))
 WHERE toStartOfHour(finished_at) >= toStartOfHour(fromUnixTimestamp64Micro({since:Int64}, 'UTC')) -- uses the table's sort key
   AND ({counted:Bool} OR toStartOfHour(finished_at) <= toStartOfHour(fromUnixTimestamp64Micro({until:Int64}, 'UTC')))
-  AND (NOT {counted:Bool} OR if(outcome = 'dead',
-      xxHash64(delivery_id) + replay IN (
-          SELECT result FROM problem_changes
-          WHERE {counted:Bool} AND problem = 'failed'
-            AND due_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC') AND due_at < fromUnixTimestamp64Micro({until:Int64}, 'UTC')
-          GROUP BY result HAVING sum(sign) > 0),
-      excluded = '' AND accepted_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC') AND accepted_at < fromUnixTimestamp64Micro({until:Int64}, 'UTC')))
+  AND (NOT {counted:Bool} OR replay > 0 AND outcome != 'skipped'
+       OR excluded = '' AND accepted_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC') AND accepted_at < fromUnixTimestamp64Micro({until:Int64}, 'UTC'))
   AND ({outcome:String} != 'dead' OR (delivery_id, replay) NOT IN (
       SELECT delivery_id, arrayJoin(range(replay))
       FROM deliveries

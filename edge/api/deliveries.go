@@ -27,7 +27,7 @@ type Sought struct {
 	SlowerThan  string        `query:"slowerThan" doc:"Includes only deliveries with a latency above this duration, such as 5s."`
 	Outcome     event.Outcome `query:"outcome" enum:"delivered,dead,skipped" doc:"Filters by outcome."`
 	Agency      string        `query:"agency" doc:"Filters by agency."`
-	Counted     bool          `query:"counted" doc:"Includes only the results that count toward the objectives. since and until then apply to when a delivery was due."`
+	Counted     bool          `query:"counted" doc:"Includes only the last outcome of each delivery that counts toward the objectives. since and until then apply to when a delivery was due."`
 	Paging
 }
 

@@ -29,6 +29,7 @@ func Deliveries() Table[analytics.DeliveryRow] {
 		{"node", func(r *row) any { return r.Node }},
 		{"agency", func(r *row) any { return r.Agency }},
 		{"received_at", func(r *row) any { return timestamp(r.ReceivedAt) }},
+		{"counts_as", func(r *row) any { return r.CountsAs }},
 	}
 }
 

@@ -93,11 +93,12 @@ type deliveriesListCmd struct {
 	Event       string `help:"Filter by event ID." placeholder:"ID"`
 	Wedding     string `help:"Filter by wedding ID." placeholder:"ID"`
 	Outcome     string `help:"Filter by outcome: delivered, dead or skipped." enum:",delivered,dead,skipped" default:""`
+	Counted     bool   `help:"List each delivery that the SLO report counts once, with its last outcome. The period then applies to its due time."`
 }
 
 func (deliveriesListCmd) Help() string {
 	return `A replayed delivery appears once for each time it finished. The records come from ClickHouse and lag by a
-few seconds.
+few seconds. In a CSV file, the column counts_as adds up to the figures of "wedsync slo".
 
 Examples:
 
@@ -113,7 +114,7 @@ Examples:
 func (c deliveriesListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	find := func(w cli.Window) (any, error) {
 		return node.Raw.FindDeliveries(ctx, &api.FindDeliveriesParams{
-			Channel: c.Channel, Integration: c.Integration, EventID: c.Event, WeddingID: c.Wedding, Outcome: c.Outcome,
+			Channel: c.Channel, Integration: c.Integration, EventID: c.Event, WeddingID: c.Wedding, Outcome: c.Outcome, Counted: c.Counted,
 			Since: w.Since, Until: w.Until, After: w.After, Limit: w.Limit,
 		})
 	}
