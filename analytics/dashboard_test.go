@@ -121,6 +121,7 @@ func TestDashboard(t *testing.T) {
 	r.reaches(t, count, time.Minute)
 	ten, five := now.Add(-10*time.Minute).Format(time.TimeOnly), now.Add(-5*time.Minute).Format(time.TimeOnly)
 	want := map[string][]string{
+		"History":                             {"history=Complete"},
 		"Delivered":                           {"success=0.75"},
 		"Within 5 s":                          {"within_5s=0.583"},
 		"Late pending deliveries":             {"late_pending=0"},

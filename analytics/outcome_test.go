@@ -48,6 +48,7 @@ func troubledDay(due time.Time) (first, following []*event.Record) {
 		of("resent").delivered(time.Second), of("superseded").delivered(time.Second), of("stopped").delivered(time.Second), of("replayed").dies(),
 		nobody.ends(event.Skipped, event.ReasonUnreachable, 0), of("deleted").ends(event.Skipped, event.ReasonDeleted, time.Hour),
 		of("off").ends(event.Skipped, event.ReasonDisabled, 0), of("stuck").pending(),
+		plan("cleaned", event.LoadRunPrefix+"0a1b2c3d-w1", "", due).ends(event.Skipped, event.ReasonUnreachable, 0),
 	}
 	following = []*event.Record{
 		joined.later(1, event.Dead, event.ReasonBounced), joined.later(1, event.Dead, event.ReasonBounced),
@@ -115,6 +116,7 @@ func TestLastOutcomeCountsWhenItWasDue(t *testing.T) {
 			for range 2 {
 				r := run(t, store, log, quick())
 				r.awaitStatus(t, "the recorder to connect", connected)
+				awaitRebuild(t, conn)
 				r.stop()
 			}
 			check()

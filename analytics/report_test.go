@@ -302,6 +302,7 @@ func TestRollupsAreRebuiltAfterUpgrade(t *testing.T) {
 	log.append(records[200:]...)
 	r = run(t, store, log, quick())
 	r.reaches(t, 300, time.Minute)
+	awaitRebuild(t, conn)
 	r.stop()
 	exactly(t, conn, wanted(records))
 	agree(t, conn)

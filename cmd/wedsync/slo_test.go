@@ -19,6 +19,25 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
+func TestSLOSaysThatItIsIncomplete(t *testing.T) {
+	t.Parallel()
+	const rebuilding = `"incompleteBefore":"2026-06-10T00:00:00Z"}`
+	june := answer{200, `{"by":"overall","since":"2026-06-01T00:00:00Z",` + rebuilding}
+	node := newStandIn(t, map[string]answer{
+		"GET /api/slo?by=overall": june, "GET /api/slo?by=overall&limit=-1": june,
+		"GET /api/slo?by=vendor&limit=-1": {200, `{"by":"vendor","since":"2026-06-20T00:00:00Z",` + rebuilding},
+	})
+	if got := wedsync(t, "slo", "--addr", node.URL); !strings.Contains(got.out, "\nINCOMPLETE: ") || strings.Contains(got.out, "no deliveries") {
+		t.Errorf("the report:\n%s", got.out)
+	}
+	if got := wedsync(t, "slo", "--csv", "--addr", node.URL); got.out != "" || !strings.Contains(got.err, "still being rebuilt") {
+		t.Errorf("the export of an incomplete period: %+v", got)
+	}
+	if got := wedsync(t, "slo", "--csv", "--by=vendor", "--addr", node.URL); !strings.Contains(got.out, "vendor,since,") {
+		t.Errorf("the export of a complete period: %+v", got)
+	}
+}
+
 func TestSLOTextOutput(t *testing.T) {
 	t.Parallel()
 	tally := analytics.Tally{Total: 1000, Delivered: 900, Dead: 100, InTime: 890, Recovered: 2, Excluded: 7}

@@ -311,3 +311,13 @@ func TestDeliveryFilters(t *testing.T) {
 	}
 	b.get("/admin/deliveries?slower=quick").shows(t, "&#34;quick&#34;", `value="quick"`)
 }
+
+func TestObjectivesSayThatTheyAreIncomplete(t *testing.T) {
+	t.Parallel()
+	s := fakeAnalytics{asked: &analytics.DeliveryQuery{}}
+	start(t, withAnalytics(s)).signedIn(t, adminKey).get("/admin/slo").hides(t, "Incomplete figures")
+	s.report.IncompleteBefore = time.Date(2026, 6, 10, 8, 30, 0, 0, time.UTC)
+	page := start(t, withAnalytics(s)).signedIn(t, adminKey).get("/admin/slo")
+	page.shows(t, "Incomplete figures", "2026-06-10 08:30 UTC")
+	page.hides(t, "No deliveries in this period", "No deliveries were due")
+}

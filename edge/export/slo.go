@@ -1,19 +1,25 @@
 package export
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"time"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // WriteSLO writes a row for each group of a report. It refuses a live report, which covers at most an hour of the
-// requested period. In a comparison, each group has a second row for the previous period.
+// requested period, and a period that is still being rebuilt. In a comparison, each group has a second row for the previous period.
 func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) error {
 	if report.Source == analytics.Live {
 		return fmt.Errorf("the report cannot be exported without ClickHouse: %s", report.Why)
+	}
+	if report.IncompleteBefore.After(cmp.Or(report.PreviousSince, report.Since)) {
+		return problem.New(problem.UpgradeUnfinished, "the figures before %s are still being rebuilt after an upgrade; export them later, or choose a later period",
+			report.IncompleteBefore.UTC().Format(time.RFC3339))
 	}
 	type row struct {
 		*analytics.Standing

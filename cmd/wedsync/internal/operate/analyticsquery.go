@@ -61,7 +61,11 @@ func (c analyticsQueryCmd) Run(ctx context.Context, cfg node.Config, p cli.Print
 		return cli.Usagef("--timeout is %v and --max-rows is %d; neither may be negative", c.Timeout, c.MaxRows)
 	}
 	return withClickHouse(ctx, cfg, true, func(at clickHouse) error {
-		store, err := analytics.Open(ctx, at.readingDSN())
+		dsn := at.readingDSN()
+		if at.embedded {
+			dsn += "&max_execution_time=3600" // the most that its analyst may choose; the default would cut --timeout short
+		}
+		store, err := analytics.Open(ctx, dsn)
 		if err != nil {
 			return err
 		}

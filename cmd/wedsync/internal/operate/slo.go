@@ -109,11 +109,14 @@ func sayReport(p cli.Printer, report *analytics.SLOReport) error {
 			p.Say("Not included, because they did not respond: %s.", strings.Join(report.Silent, ", "))
 		}
 	}
+	if !report.IncompleteBefore.IsZero() {
+		p.Say("INCOMPLETE: the figures are being rebuilt after an upgrade. Deliveries that were due before %s may be missing.", timestamp(report.IncompleteBefore))
+	}
 	if !report.PreviousSince.IsZero() {
 		p.Say("previous period: %s to %s", timestamp(report.PreviousSince), timestamp(report.Since))
 	}
 	counted := slices.ContainsFunc(report.Rows, func(r analytics.SLORow) bool { return r.Of(analytics.ForLatency) > 0 })
-	if !counted && report.Others == 0 {
+	if !counted && report.Others == 0 && !report.IncompleteBefore.After(report.Since) {
 		p.Say("This period has no deliveries that count toward the objectives.")
 	}
 	head, rows := sloTable(report)

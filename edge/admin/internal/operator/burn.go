@@ -64,6 +64,9 @@ func (o *objectives) lead() string {
 	return site.Sentence(o.met())
 }
 
+// incomplete reports whether some of the figures are still being rebuilt.
+func (o *objectives) incomplete() bool { return !o.report.IncompleteBefore.IsZero() }
+
 func (o *objectives) met() string {
 	if o.row == nil {
 		switch {
