@@ -12,10 +12,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/internal/rebuild"
 )
 
-const (
-	maxStepRetry  = time.Minute
-	progressEvery = 30 * time.Second
-)
+// progressEvery is how often a rebuild logs its progress.
+const progressEvery = 30 * time.Second
 
 // rebuilder adds the stored results to the rollups and to problem_changes, while its recorder adds the new ones.
 type rebuilder struct {
@@ -28,7 +26,7 @@ type rebuilder struct {
 
 // run continues the rebuild until it has finished or ctx is done. Its errors do not interrupt recording.
 func (b *rebuilder) run(ctx context.Context) {
-	for pause := time.Second; ; pause = min(2*pause, maxStepRetry) {
+	for pause := time.Second; ; pause = min(2*pause, time.Minute) {
 		err := b.resume(ctx)
 		if err == nil {
 			b.cfg.Logger.Info().Msg("the rollups have been rebuilt; reports are complete")

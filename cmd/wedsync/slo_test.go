@@ -30,7 +30,7 @@ func TestSLOSaysThatItIsIncomplete(t *testing.T) {
 	if got := wedsync(t, "slo", "--addr", node.URL); !strings.Contains(got.out, "\nINCOMPLETE: ") || strings.Contains(got.out, "no deliveries") {
 		t.Errorf("the report:\n%s", got.out)
 	}
-	if got := wedsync(t, "slo", "--csv", "--addr", node.URL); got.out != "" || !strings.Contains(got.err, "still being rebuilt") {
+	if got := wedsync(t, "slo", "--csv", "--addr", node.URL); got.out != "" || !strings.Contains(got.errors, "still being rebuilt") {
 		t.Errorf("the export of an incomplete period: %+v", got)
 	}
 	if got := wedsync(t, "slo", "--csv", "--by=vendor", "--addr", node.URL); !strings.Contains(got.out, "vendor,since,") {

@@ -657,11 +657,14 @@ type StoredDelivery struct {
 // DeliveryRow defines model for DeliveryRow.
 type DeliveryRow struct {
 	// AcceptedAt When the delivery was due: receivedAt or, if later, the end of quiet hours, a digest or a pause.
-	AcceptedAt  time.Time `json:"acceptedAt"`
-	Agency      string    `json:"agency,omitzero"`
-	Attempts    int       `json:"attempts"`
-	Category    string    `json:"category"`
-	Channel     string    `json:"channel"`
+	AcceptedAt time.Time `json:"acceptedAt"`
+	Agency     string    `json:"agency,omitzero"`
+	Attempts   int       `json:"attempts"`
+	Category   string    `json:"category"`
+	Channel    string    `json:"channel"`
+
+	// CountsAs How reports count the delivery: delivered, dead or excluded. Only the result with its last known outcome has this field.
+	CountsAs    string    `json:"countsAs,omitzero"`
 	EventID     string    `json:"eventId"`
 	EventType   string    `json:"eventType"`
 	FinishedAt  time.Time `json:"finishedAt"`
@@ -2772,10 +2775,13 @@ type SLOPoint struct {
 
 // SLOReport defines model for SLOReport.
 type SLOReport struct {
-	Burnt  Burnt     `json:"burnt"`
-	By     string    `json:"by"`
-	Now    time.Time `json:"now"`
-	Others uint64    `json:"others,omitzero"`
+	Burnt Burnt  `json:"burnt"`
+	By    string `json:"by"`
+
+	// IncompleteBefore Set while an upgrade rebuilds the figures of the period, the previous period or a window. Deliveries that were due before this time may be missing.
+	IncompleteBefore time.Time `json:"incompleteBefore,omitzero"`
+	Now              time.Time `json:"now"`
+	Others           uint64    `json:"others,omitzero"`
 
 	// Past The period is over, so its burn rates are not current.
 	Past          bool      `json:"past,omitzero"`
@@ -2818,12 +2824,15 @@ type SLORow struct {
 
 // SLOSeries defines model for SLOSeries.
 type SLOSeries struct {
-	By     string     `json:"by"`
-	Key    string     `json:"key"`
-	Now    time.Time  `json:"now"`
-	Points []SLOPoint `json:"points"`
-	Since  time.Time  `json:"since"`
-	Step   string     `json:"step"`
+	By string `json:"by"`
+
+	// IncompleteBefore Set while an upgrade rebuilds the figures of the period. Deliveries that were due before this time may be missing.
+	IncompleteBefore time.Time  `json:"incompleteBefore,omitzero"`
+	Key              string     `json:"key"`
+	Now              time.Time  `json:"now"`
+	Points           []SLOPoint `json:"points"`
+	Since            time.Time  `json:"since"`
+	Step             string     `json:"step"`
 }
 
 // SLOWindow defines model for SLOWindow.
@@ -4152,7 +4161,7 @@ type FindDeliveriesParams struct {
 	// Agency Filters by agency.
 	Agency string `form:"agency" json:"agency,omitzero"`
 
-	// Counted Includes only the results that count toward the objectives. since and until then apply to when a delivery was due.
+	// Counted Includes only the last outcome of each delivery that counts toward the objectives. since and until then apply to when a delivery was due.
 	Counted bool `form:"counted" json:"counted,omitzero"`
 
 	// Since An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data.

@@ -3056,6 +3056,8 @@ export interface components {
             attempts: number;
             category: string;
             channel: string;
+            /** @description How reports count the delivery: delivered, dead or excluded. Only the result with its last known outcome has this field. */
+            countsAs?: string;
             eventId: string;
             eventType: string;
             /** Format: date-time */
@@ -5101,6 +5103,11 @@ export interface components {
         SLOReport: {
             burnt: components["schemas"]["Burnt"];
             by: string;
+            /**
+             * Format: date-time
+             * @description Set while an upgrade rebuilds the figures of the period, the previous period or a window. Deliveries that were due before this time may be missing.
+             */
+            incompleteBefore?: string;
             /** Format: date-time */
             now: string;
             /** Format: int64 */
@@ -5157,6 +5164,11 @@ export interface components {
         };
         SLOSeries: {
             by: string;
+            /**
+             * Format: date-time
+             * @description Set while an upgrade rebuilds the figures of the period. Deliveries that were due before this time may be missing.
+             */
+            incompleteBefore?: string;
             key: string;
             /** Format: date-time */
             now: string;
@@ -7307,7 +7319,7 @@ export interface operations {
                 outcome?: "delivered" | "dead" | "skipped";
                 /** @description Filters by agency. */
                 agency?: string;
-                /** @description Includes only the results that count toward the objectives. since and until then apply to when a delivery was due. */
+                /** @description Includes only the last outcome of each delivery that counts toward the objectives. since and until then apply to when a delivery was due. */
                 counted?: boolean;
                 /** @description An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data. */
                 since?: string;
