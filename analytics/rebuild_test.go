@@ -152,6 +152,21 @@ func TestRebuildCountsTheDuplicatesOfTheFirstReleaseAsTheViewDoes(t *testing.T) 
 	agree(t, u.conn)
 }
 
+// A full step of results that share no hour or key would exceed the embedded engine's memory.
+func TestRebuildTakesSmallerStepsThroughASparseHistory(t *testing.T) {
+	t.Parallel()
+	for gap, want := range map[time.Duration]string{time.Millisecond: "(1)", time.Hour: "(4)"} {
+		var records []*event.Record
+		for n := range 400 {
+			records = append(records, plan(fmt.Sprint(n), "c1", "email", seasonEnd.AddDate(0, 0, -30).Add(time.Duration(n)*gap)).dies())
+		}
+		u := newUpgraded(t, records...)
+		u.finish(t)
+		checkRows(t, u.conn, "SELECT least(uniqExact(number), 4) FROM rebuild_steps WHERE from_us < until_us", want)
+		checkRows(t, u.conn, "SELECT sum(dead) FROM slo_hours WHERE dimension = 'overall'", "(400)")
+	}
+}
+
 func TestRebuildWaitsForTheStatementOfAnEarlierRecorder(t *testing.T) {
 	t.Parallel()
 	u := newUpgraded(t, tenWeeks()...)

@@ -63,20 +63,11 @@ func (b *rebuilder) resume(ctx context.Context) error {
 		if b.cfg.Busy != nil && b.cfg.Busy() && !sleep(ctx, time.Since(began)) { // leave the CPU to deliveries half of the time
 			return ctx.Err()
 		}
-		if step, err = step.Next(ctx, b.server.slow, b.sizeAfter(step)); err != nil {
+		if step, err = step.Next(ctx, b.server.slow, uint64(b.cfg.BatchRecords), oldestMinute()); err != nil {
 			return err
 		}
 	}
 	return step.Propose(ctx, b.server.conn)
-}
-
-// sizeAfter returns the number of results in the next step. Large steps spare ClickHouse merges, but counting by the
-// minute takes much memory, which the recorder's batches need too.
-func (b *rebuilder) sizeAfter(step rebuild.Step) int {
-	if step.Until().After(oldestMinute()) {
-		return min(b.cfg.BatchRecords, maxBatchRecords/2)
-	}
-	return b.cfg.BatchRecords
 }
 
 // oldestMinute returns the time before which slo_minutes has expired. It drops only whole days.

@@ -79,24 +79,39 @@ func First(ctx context.Context, conn driver.Conn, last Step) (Step, error) {
 	return s, nil
 }
 
-// Next returns the step with the next older results. It has more than size only if results finished in the same microsecond.
-func (s Step) Next(ctx context.Context, conn driver.Conn, size int) (Step, error) {
-	span := max(2*(s.until-s.from), time.Hour.Microseconds())
+// sumsPerResult bounds a step's sums in relation to its size. Each takes about 1.5 KB of ClickHouse's memory, and a result that
+// shares no hour or key with another makes 13.
+const sumsPerResult = 3
+
+// Next returns the step with the next older results. It has more than size only if results finished in the same microsecond,
+// and fewer if they would take too much memory. Results that were due before oldestMinute are counted only by the hour.
+func (s Step) Next(ctx context.Context, conn driver.Conn, size uint64, oldestMinute time.Time) (Step, error) {
+	span := max(2*(s.until-s.from), time.Hour.Microseconds()) // without a lower bound, each step would read the whole history
+	allowed := max(sumsPerResult*size, 1000)
 	s.Number++
 	s.until = s.from
-	for ; s.from > 0; span *= 16 { // a search without a lower bound would read the whole history for each step
+	for {
 		s.from = max(s.until-span, 0)
 		parameters := s.Parameters()
-		parameters["size"] = strconv.Itoa(size)
-		err := conn.QueryRow(clickhouse.Context(ctx, clickhouse.WithParameters(parameters)), boundary).Scan(&s.from)
-		if err == nil {
-			break
-		}
-		if !errors.Is(err, sql.ErrNoRows) {
+		parameters["size"] = strconv.FormatUint(size, 10)
+		parameters["minutes"] = strconv.FormatInt(oldestMinute.Unix(), 10)
+		var results, sums uint64
+		var earliest int64
+		err := conn.QueryRow(clickhouse.Context(ctx, clickhouse.WithParameters(parameters)), boundary).Scan(&results, &earliest, &sums)
+		switch {
+		case err != nil:
 			return Step{}, fmt.Errorf("find the next deliveries: %w", err)
+		case sums > allowed && results > 1:
+			size = results / 2
+		case results == size:
+			s.from = earliest
+			return s, nil
+		case s.from == 0:
+			return s, nil
+		default:
+			span *= 16
 		}
 	}
-	return s, nil
 }
 
 // Propose records an attempt at the step. It succeeds only if the step is then the latest one.
