@@ -30,6 +30,7 @@ PREWHERE ({all:Bool} OR has({among:Array(String)}, integration))
        < ({before:Int64}, {generation:UInt16}, {seq:UInt64}, {epoch:String}, {pos:UInt16}))
 WHERE toStartOfHour(finished_at) >= toStartOfHour(fromUnixTimestamp64Micro({since:Int64}, 'UTC')) -- uses the table's sort key
   AND ({counted:Bool} OR toStartOfHour(finished_at) <= toStartOfHour(fromUnixTimestamp64Micro({until:Int64}, 'UTC')))
+  AND ({before:Int64} = 0 OR toStartOfHour(finished_at) <= toStartOfHour(fromUnixTimestamp64Micro({before:Int64}, 'UTC')))
   AND (NOT {counted:Bool} OR replay > 0 AND outcome != 'skipped'
        OR excluded = '' AND accepted_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC') AND accepted_at < fromUnixTimestamp64Micro({until:Int64}, 'UTC'))
   AND ({outcome:String} != 'dead' OR (delivery_id, replay) NOT IN (
