@@ -2,6 +2,7 @@ package actors
 
 import (
 	"context"
+	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
@@ -49,7 +50,13 @@ func (s *System) ResetBreaker(ctx context.Context, id string) error {
 	if err := s.circuits.Reset(ctx, id); err != nil {
 		return err
 	}
-	return s.integrations.Do(ctx, id, integration.ResetBreaker{})
+	err := s.integrations.Do(ctx, id, integration.ResetBreaker{})
+	for _, h := range s.health.HealthsOf(ctx, s.cfg.Registry.AccountUsers(id)) {
+		if h.Refusals > 0 || h.State == event.Open {
+			err = errors.Join(err, s.integrations.Do(ctx, h.Integration, integration.ResetBreaker{}))
+		}
+	}
+	return err
 }
 
 // Reinstate resumes a suspended integration.

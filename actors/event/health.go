@@ -58,6 +58,8 @@ type Health struct {
 	Attempts int `json:"attempts,omitempty"`
 	// Unsent is the number of deliveries that failed in the last five minutes because no request could be built.
 	Unsent int `json:"unsent,omitempty"`
+	// Refusals is the number of deliveries that are being retried because a shared account's vendor has refused them.
+	Refusals int `json:"refusals,omitempty"`
 	// StoppedBy is the shared account whose outage is the cause of State. It may be the integration itself.
 	StoppedBy string `json:"stoppedBy,omitempty"`
 	// Shared is set for an account that other integrations share. Its Attempts and SuccessRate include theirs.

@@ -140,7 +140,7 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 			Refused: h.Refused(in.Paused), Health: h,
 		}
 		f.Integrations = append(f.Integrations, s)
-		stuck := s.Refused || h.State == event.Open || h.Late > 0
+		stuck := s.Refused || h.State == event.Open || h.Late > 0 || h.Refusals > 0
 		waits = waits || stuck
 	}
 	if v.Manages == nil && answers {

@@ -180,6 +180,9 @@ func (s *Subject) waiting() uint64 { return s.Health.InLine() + uint64(max(s.Hea
 // fewLate is the number of late deliveries at which a responsive vendor gets an incident.
 const fewLate = DefaultMinFailures
 
+// manyRefusals is the number of refused messages that must be awaiting a retry before their vendor gets an incident.
+const manyRefusals = 5
+
 // manyLapsed is the number of integrations whose access must have ended before that can be an outage.
 const manyLapsed = 5
 
@@ -234,10 +237,14 @@ func (f *Facts) why() string {
 
 // vendor returns a vendor's incident, if it has one.
 func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
-	var down, refused, lapsed, late []Subject
-	works, lates := false, uint64(0)
+	var down, refused, lapsed, retrying, late []Subject
+	works, lates, refusals := false, uint64(0), 0
 	for _, s := range all {
 		h := &s.Health
+		if h.Refusals > 0 && h.State == event.Degraded {
+			retrying = append(retrying, s)
+			refusals += h.Refusals
+		}
 		harmless := s.stuck() && s.waiting() == 0 && !h.NeedsConsent()
 		switch {
 		case h.State == event.Paused && !s.Refused, harmless: // paused on purpose, or no delivery is affected
@@ -273,6 +280,10 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 		f.addImpact(&i, down)
 	case len(refused) > 0:
 		f.describeRefusal(&i, refused)
+	case refusals >= manyRefusals:
+		i.Kind, i.What = Refused, name+" has been refusing some messages"
+		i.Cause = cause(retrying)
+		f.addImpact(&i, retrying)
 	case burns >= 0 && stillBurning(&f.Burning[burns]):
 		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have been failing", f.Burning[burns].Since
 		if f.Burning[burns].Late {

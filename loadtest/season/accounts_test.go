@@ -2,7 +2,6 @@ package season_test
 
 import (
 	"fmt"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -26,22 +25,24 @@ type crowd struct {
 
 const crowdWedding = "/api/weddings/crowd"
 
-// The scenarios leave the account working, so they can share their nodes.
+// All scenarios but the last leave the account working, so they can share their nodes.
 var crowdScenarios = []struct {
 	name     string
 	onlyMail bool
 	play     func(*crowd)
 }{
 	{"healthy deliveries store no state", false, (*crowd).healthy},
-	{"a limit in unknown words", false, func(c *crowd) { c.outage(c.provider.limit, alerts.Refused) }},
-	{"a limit that blames the addresses", false, func(c *crowd) { c.outage(c.provider.typo, alerts.Refused) }},
-	{"a temporary limit", true, func(c *crowd) { c.outage(vendors.Fault{Stage: "rcpt", Status: 452}, alerts.Refused) }},
+	{"a limit in unknown words", false, func(c *crowd) { c.unexplained(c.provider.refusal, "failed") }},
+	{"a temporary limit", true, func(c *crowd) { c.unexplained(vendors.Fault{Stage: "rcpt", Status: 452}, "pending") }},
+	{"a server error", true, func(c *crowd) { c.outage(vendors.Fault{Status: smtpTryLater}, alerts.Down) }},
 	{"the vendor is down", false, func(c *crowd) { c.outage(vendors.Fault{Reset: true}, alerts.Down) }},
 	{"a wrong password", false, (*crowd).wrongPassword},
-	{"refusals that are minutes apart", false, (*crowd).slowRefusals},
-	{"bounces that are minutes apart", true, (*crowd).slowBounces},
+	{"a refused text", false, (*crowd).refusedText},
+	{"a refused note in a lane of two weddings", false, (*crowd).refusedNote},
+	{"retries end", false, (*crowd).retriesEnd},
+	{"a refused event without a wedding", false, (*crowd).refusedEvent},
 	{"one token", true, (*crowd).oneToken},
-	{"mistyped addresses", false, (*crowd).typos},
+	{"bad addresses, a refused text and a rate limit", false, (*crowd).everythingAtOnce},
 }
 
 func TestSharedMailAccount(t *testing.T) {
@@ -101,6 +102,7 @@ func (c *crowd) health() event.Health {
 func (c *crowd) hire() {
 	c.connect(c.provider.Integration(c.provider.account))
 	c.call("PATCH "+crowdWedding, object{"couple": "Noor & Sam", "start": c.now().Add(20 * day).Truncate(time.Hour), "place": "Old Mill"}).ok()
+	c.call("PATCH "+neighborWedding, object{"couple": "Ida & Lev", "start": c.now().Add(30 * day).Truncate(time.Hour), "place": "Quay"}).ok()
 	c.settle()
 	field := "mobile"
 	if c.byMail() {
@@ -109,6 +111,7 @@ func (c *crowd) hire() {
 	for i := range crowdSize {
 		c.call(fmt.Sprint("PUT ", crowdWedding, "/participants/p", i), object{"name": fmt.Sprint("Supplier ", i), field: c.addressOf(i)}).ok()
 	}
+	c.call("PUT "+neighborWedding+"/participants/p0", object{"name": "Supplier 0", field: c.addressOf(0)}).ok()
 }
 
 // move changes the place, which everyone must learn.
@@ -171,7 +174,7 @@ func (c *crowd) healthy() {
 	c.expect(crowdSize, 0)
 	c.expectWorking()
 	seen := must.Get(c.nodes[0].Journal.KV(c.ctx, "seen"))
-	if stored := must.Get(seen.List(c.ctx, "circuit.*")); len(stored) > 0 {
+	if stored := must.Get(seen.List(c.ctx, "breaker.*")); len(stored) > 0 {
 		must.Failf("the log has %s", stored[0].Data)
 	}
 }
@@ -185,7 +188,7 @@ func (c *crowd) outage(fault vendors.Fault, kind alerts.Kind) {
 	revealed := calls.Load()
 	c.expectFew(int(revealed)-passing, crowdSize-passing)
 	c.advance(time.Minute)
-	if probes := calls.Load() - revealed; probes == 0 || probes > 6 {
+	if probes := calls.Load() - revealed; probes == 0 || probes > 3 {
 		must.Failf("%d probes in three rounds", probes)
 	}
 	c.expect(passing, 0)
@@ -213,36 +216,6 @@ func (c *crowd) wrongPassword() {
 	c.expectWorking()
 }
 
-func (c *crowd) slowRefusals() {
-	c.place = "Town Hall"
-	c.provider.Faults().Add(c.provider.limit)
-	for _, dead := range []int{1, 2, 0} {
-		c.writeToStrangers(c.provider, 1)
-		c.advance(10 * time.Minute)
-		c.expect(0, dead)
-	}
-	c.repairVendors()
-	c.call("POST "+c.accountPath()+"/resume", nil).ok()
-	c.settle()
-	c.expect(3, 0)
-}
-
-// slowBounces makes the first addresses count as unreachable, until the eighth shows that the account is at fault.
-func (c *crowd) slowBounces() {
-	c.provider.Faults().Add(c.provider.typo)
-	for i, want := range []int{1, 2, 3, 4, 5, 6, 7, 0} {
-		c.call(fmt.Sprint("POST ", crowdWedding, "/recipients/p", i, "/ask"), nil).ok()
-		c.advance(10 * time.Minute)
-		if rows := filter(c.rows(crowdWedding), func(r row) bool { return r.State == "unreachable" }); len(rows) != want {
-			must.Failf("%d are unreachable after %d bounces, want %d", len(rows), i+1, want)
-		}
-	}
-	c.repairVendors()
-	c.call("POST "+c.accountPath()+"/resume", nil).ok()
-	c.move()
-	c.expect(crowdSize, 0)
-}
-
 func (c *crowd) oneToken() {
 	var grants atomic.Int64
 	defer c.mail.Faults().Add(vendors.Fault{Contains: "grant_type", Match: func(*vendors.Receipt) bool {
@@ -260,19 +233,4 @@ func (c *crowd) oneToken() {
 	c.move()
 	c.expect(crowdSize, 0)
 	c.tell("%d tokens after a revocation", grants.Load())
-}
-
-func (c *crowd) typos() {
-	const mistyped = 5
-	for i := range mistyped {
-		fault := c.provider.typo
-		fault.Contains = c.addressOf(i)
-		if !c.byMail() {
-			fault.Contains = url.QueryEscape(fault.Contains)
-		}
-		c.provider.Faults().Add(fault)
-	}
-	c.move()
-	c.expect(crowdSize-mistyped, mistyped)
-	c.expectWorking()
 }

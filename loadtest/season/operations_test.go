@@ -76,6 +76,7 @@ var operations = []operation{
 	{outages, 2, nil, (*turn).breakVendor},
 	{outages, 1, (*turn).hasEmail, (*turn).loseResponse},
 	{outages, 1, nil, (*turn).refuseAccount},
+	{outages, 1, nil, (*turn).troubleAccount},
 	{refusals, 3, (*turn).hasEmail, (*turn).fillMailbox},
 	{restarts, 2, nil, (*turn).restart},
 	{kills, 1, (*turn).isOn, (*turn).killAfterChange},

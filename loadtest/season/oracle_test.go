@@ -33,6 +33,7 @@ type row struct {
 	ID, Kind, Name, State string
 	Twin                  string // the duplicate that has sent her away
 	NeedsAttention        bool
+	Retrying              bool
 	Remarks               []remark
 	CallTimes             []time.Time
 }

@@ -34,8 +34,10 @@ func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) contract.Verdic
 			v.Detail = ""
 		}
 		return contract.Verdict{Kind: contract.KindDelivered, Left: a.Left, Detail: v.Detail}
-	case s != 421 && c.blamesAccount(text):
+	case s != 421 && refusesAccount(ownWords(text)):
 		v.Kind, v.RetryAfter, v.Detail = contract.KindPause, lockout, text
+	case statesRateLimit(ownWords(v.Detail)):
+		v.Kind, v.RetryAfter, v.Throttled = contract.KindRetry, time.Second, true
 	case s < 500 && (a.General || s == 421):
 		v.Kind, v.Fault = contract.KindRetry, true
 	case s < 500: // the mailbox is full or busy, or the server is greylisting: back off exponentially
@@ -48,13 +50,52 @@ func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) contract.Verdic
 	return v
 }
 
-// BlamesAddress reports whether a refusal says that the recipient's mailbox is unknown or full.
+// BlamesAccount reports whether a reply is about the account, or reports an error of the server itself.
+func (*emailConn) BlamesAccount(v contract.Verdict) bool {
+	if v.Kind == contract.KindPause {
+		return !relayDenied.MatchString(v.Detail)
+	}
+	toRecipient := strings.HasPrefix(v.Detail, "<") // a reply to RCPT TO begins with the address
+	return v.Reason == "smtp_451" && !toRecipient && !aboutMessage.MatchString(v.Detail)
+}
+
+// BlamesAddress reports whether a refusal says that the recipient's mailbox is unknown or full, or cannot be addressed.
 func (*emailConn) BlamesAddress(v contract.Verdict) bool {
-	return protocol.DeadAddress(v.Detail) || fullMailbox.MatchString(v.Detail)
+	return protocol.DeadAddress(v.Detail) || fullMailbox.MatchString(v.Detail) || strings.Contains(v.Detail, "no SMTPUTF8")
 }
 
 // fullMailbox omits the words about rates and quotas, which servers also use for the sender's limits.
 var fullMailbox = regexp.MustCompile(`(?i)(?:^|\s)[45]\.2\.2(?:$|\s)|mailbox (?:is )?full`)
+
+// relayDenied matches a refusal that usually means a missing login, but that a recipient's former mail host sends too.
+var relayDenied = regexp.MustCompile(`(?i)Relay access denied`)
+
+// quotation matches the reply of the recipient's mail host, which a relay that verifies addresses appends to its own.
+var quotation = regexp.MustCompile(`(?i)(?:\bsaid|refused to talk to me|(?:undeliverable|unverified) address|\bResponse|Remote server returned):? .*`)
+
+// ownWords returns a reply without what it quotes from another server.
+func ownWords(text string) string { return quotation.ReplaceAllString(text, "") }
+
+var (
+	// rateLimit matches the replies that state a limit on the rate of mails.
+	rateLimit = regexp.MustCompile(`(?i)` + strings.Join([]string{
+		`too (?:many (?:e-?mails|mails|messages|requests)|much mail)`,
+		`rate[- ]?limit|throttl|slow down|sending too (?:fast|quickly)`,
+		`(?:sending|submission|message) rate`,
+		`(?:mails|messages) per (?:second|minute|hour)`,
+	}, "|"))
+	// aboutRecipient matches the replies whose limit may apply to only one recipient or domain.
+	aboutRecipient = regexp.MustCompile(`(?i)(?:^|\s)[45]\.2\.[12]|recipient|mailbox|receiv|destination|spam|similar|` +
+		`\b(?:to|for) (?:<?@|(?:th(?:e|is|at) )?(?:same )?(?:user|address|domain)|[\w-]+\.[a-z]{2})`)
+	// aboutMessage matches the temporary refusals that may depend on the recipient or the text (RFC 3463, section 3).
+	aboutMessage = regexp.MustCompile(`(?i)(?:^|\s)4\.[1267]\.|gr[ae]ylist|spam|content|recipient|mailbox`)
+)
+
+// statesRateLimit reports whether a reply says that the account is sending too fast.
+func statesRateLimit(text string) bool {
+	text = mailAddress.ReplaceAllString(text, "@") // an address may contain any word
+	return rateLimit.MatchString(text) && !aboutRecipient.MatchString(text)
+}
 
 // accountRefusal matches the replies that concern the account's quota or its sender. Servers send them as late as after
 // the message, and often with a general status code, so the text counts too.
@@ -68,8 +109,8 @@ var accountRefusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`Sender address rejected|Client host rejected|Relay access denied`, // Postfix
 }, "|"))
 
-// blamesAccount reports whether a reply, without its recipients, would be the same for every mail.
-func (c *emailConn) blamesAccount(text string) bool {
+// refusesAccount reports whether a reply, without its recipients, would be the same for every mail.
+func refusesAccount(text string) bool {
 	// In its sandbox, Amazon SES refuses an unverified recipient with the same words as an unverified sender.
 	if _, identities, listed := strings.Cut(text, "failed the check"); listed {
 		return mailAddress.MatchString(identities)

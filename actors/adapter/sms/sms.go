@@ -233,9 +233,17 @@ func (c *smsConn) ClassifyLater(_ *event.Delivery, f *event.Failure) contract.Ve
 	return v
 }
 
+// BlamesAccount reports whether a pause is certain to concern the account. That is unknown for an unlisted error code.
+func (*smsConn) BlamesAccount(v contract.Verdict) bool {
+	if code, err := strconv.Atoi(v.Reason); err == nil {
+		v = smsVerdict(code, contract.Verdict{})
+	}
+	return v.Kind == contract.KindPause
+}
+
 // BlamesAddress reports whether a refusal says that the number is invalid, or cannot be reached from this sender.
 func (*smsConn) BlamesAddress(v contract.Verdict) bool {
-	return slices.Contains([]string{"21211", "21408", "21612", "21614", "30003", "30004", "30005", "30006"}, v.Reason)
+	return slices.Contains([]string{"21211", "21408", "21608", "21612", "21614", "30003", "30004", "30005", "30006"}, v.Reason)
 }
 
 func (c *smsConn) redact(text string) string {

@@ -363,6 +363,13 @@ func (c *whatsAppConn) ClassifyLater(d *event.Delivery, f *event.Failure) contra
 	return c.classifyCode(d, code, f.Detail, contract.Verdict{Kind: contract.KindDead})
 }
 
+// BlamesAccount reports whether a pause is certain to concern the account. That is unknown for an unlisted error code.
+func (*whatsAppConn) BlamesAccount(v contract.Verdict) bool {
+	code, err := strconv.Atoi(v.Reason)
+	unlisted := err == nil && whatsAppVerdict(code, contract.Verdict{}).Kind == contract.KindRetry
+	return v.Kind == contract.KindPause && !unlisted
+}
+
 // BlamesAddress reports whether a refusal says that the number cannot be reached, or has had too many messages.
 func (*whatsAppConn) BlamesAddress(v contract.Verdict) bool {
 	return slices.Contains([]string{"130497", "131026", "131047", "131049", "131056"}, v.Reason)

@@ -1,14 +1,11 @@
 package circuits
 
 import (
-	"context"
-	"errors"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/rules/circuit"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Account is one integration's view of one version of its account. The zero Account, and one that no integration shares,
@@ -16,10 +13,11 @@ import (
 type Account struct {
 	ID string
 
-	service  *Service
-	version  version
-	user     *event.Integration
-	userHash string
+	service   *Service
+	version   version
+	perSecond float64 // its rate limit, or 0
+	user      *event.Integration
+	userHash  string
 }
 
 // hash keeps IDs and addresses out of the stored breaker, so that an erasure need not change it.
@@ -50,9 +48,6 @@ func (a Account) Describe(h *event.Health) {
 		return
 	}
 	o, own := state.Outage, a.user.ID == a.ID
-	if !own && state.Due(a.userHash).IsZero() {
-		return
-	}
 	switch o.Class {
 	case circuit.Fault:
 		h.State, h.Reason = event.Open, "the vendor failed: "+o.Reason
@@ -71,40 +66,5 @@ func (a Account) Describe(h *event.Health) {
 	h.LastError = o.Reason
 	if h.LastErrorAt.Before(h.Since) {
 		h.LastErrorAt = h.Since
-	}
-}
-
-// Requeue makes the deliveries pending again that were dead-lettered before their refusals had revealed an outage. It may be
-// repeated. A dead letter that cannot be requeued is kept.
-func (a Account) Requeue(ctx context.Context, evidence []circuit.Refusal) {
-	cfg := &a.service.cfg
-	ids := map[string]string{hash(a.ID): a.ID}
-	for _, id := range cfg.Registry.AccountUsers(a.ID) {
-		ids[hash(id)] = id
-	}
-	for _, r := range evidence {
-		id, ok := ids[r.Integration]
-		if !ok {
-			continue
-		}
-		if err := a.service.requeue(ctx, id, r); err != nil && ctx.Err() == nil {
-			cfg.Log.Warn().Err(err).Str("integration", id).Msg("cannot requeue a dead letter that the account's outage has caused; replay it")
-		}
-	}
-}
-
-func (s *Service) requeue(ctx context.Context, id string, r circuit.Refusal) (failed error) {
-	query := journal.DeadQuery{Integration: id}
-	for {
-		letters, err := s.cfg.Journal.DeadLetters(ctx, query)
-		if err != nil || len(letters) == 0 {
-			return errors.Join(failed, err)
-		}
-		for _, stored := range letters {
-			query.After = stored.Seq
-			if l := stored.Letter; l.Reason == r.Reason && !l.DiedAt.Before(r.First) {
-				failed = errors.Join(failed, s.cfg.Requeue(ctx, stored.Seq))
-			}
-		}
 	}
 }

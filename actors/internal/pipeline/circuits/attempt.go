@@ -15,10 +15,9 @@ import (
 
 // Attempt is one attempt through an account. One goroutine at a time may use it.
 type Attempt struct {
-	Withheld bool              // the breaker has prevented the call
-	Excused  bool              // the failure belongs to the account, so the delivery stays pending and loses no retry
-	Cause    circuit.Cause     // zero unless the failure may belong to the account
-	Evidence []circuit.Refusal // for Account.Requeue; set if the attempt has revealed or confirmed an outage
+	Withheld bool // the breaker has prevented the call
+	Excused  bool // the failure belongs to the account, so the delivery stays pending and loses no retry
+	Refused  bool // the vendor has refused the message, and blames neither the account nor the address
 
 	account Account // zero if it is not shared
 	who     circuit.Sender
@@ -43,13 +42,13 @@ func (t *Attempt) allow(ctx context.Context) bool {
 	}
 	s, integration := t.account.service, t.who.Integration
 	t.before = t.account.settledState(ctx)
-	if due := t.before.Due(integration); !due.IsZero() && !due.After(s.cfg.Now()) {
+	if t.before.Open() && !t.before.Due(integration).After(s.cfg.Now()) {
 		_, t.before, _ = s.change(ctx, t.account, func(state circuit.State) (circuit.State, bool) {
 			state, t.probe = state.TakeProbe(integration, s.cfg.Breaker, s.cfg.Now())
 			return state, t.probe
 		})
 	}
-	t.Withheld = !t.probe && !t.before.Due(integration).IsZero()
+	t.Withheld = !t.probe && t.before.Open()
 	return !t.Withheld
 }
 
@@ -66,38 +65,33 @@ func (a Account) settledState(ctx context.Context) circuit.State {
 	return a.State()
 }
 
-// Finish passes the verdict to the breaker. heard reports whether it says anything about the vendor's health.
-func (t *Attempt) Finish(ctx context.Context, conn adapter.Connection, v adapter.Verdict, heard bool) {
+// Finish passes the verdict to the breaker. responded reports whether it is based on the vendor's response to this attempt.
+func (t *Attempt) Finish(ctx context.Context, conn adapter.Connection, v adapter.Verdict, responded bool) {
 	if t.account.service == nil {
 		return
 	}
-	if v.Kind == adapter.KindDelivered {
-		t.succeed(ctx)
-		return
-	}
-	if class := classOf(conn, v, heard); class != "" {
-		t.Cause = circuit.Cause{Class: class, Reason: v.Reason}
+	switch class := accountFailure(conn, v, responded); {
+	case class != "":
 		detail := strings.TrimPrefix(addresses.ReplaceAllString(v.Detail, "…"), "<…>: ")
-		t.fail(ctx, circuit.Failure{Cause: t.Cause, Detail: detail, RetryAfter: v.RetryAfter, Permanent: v.Kind == adapter.KindDead})
+		t.fail(ctx, circuit.Failure{Cause: circuit.Cause{Class: class, Reason: v.Reason, Detail: detail}, RetryAfter: v.RetryAfter})
+	case responded:
+		t.succeed(ctx)
 	}
+	t.Refused = responded && !t.Excused && isUnclear(conn, v)
 }
 
 // addresses matches email addresses and phone numbers.
 var addresses = regexp.MustCompile(`[^\s<>]+@[^\s<>]+|\+?\d[\d ()-]{6,}\d`)
 
 func (t *Attempt) succeed(ctx context.Context) {
-	succeed := func(state circuit.State) (circuit.State, bool) { return state.Succeed(t.who, t.before) }
+	succeed := func(state circuit.State) (circuit.State, bool) { return state.Succeed(t.before) }
 	if _, changed := succeed(t.account.State()); !changed {
 		return
 	}
 	s := t.account.service
 	before, after, _ := s.change(ctx, t.account, succeed)
-	if !before.Open() || after.Open() {
-		return
-	}
-	s.cfg.Log.Info().Str("integration", t.account.ID).Msg("the shared account works again; sending pending deliveries")
-	if len(after.Suspects) == 0 { // the node that found the outage may have missed a dead letter, or crashed
-		t.Evidence = before.Evidence()
+	if before.Open() && !after.Open() {
+		s.cfg.Log.Info().Str("integration", t.account.ID).Msg("the shared account works again; sending pending deliveries")
 	}
 }
 
@@ -110,35 +104,10 @@ func (t *Attempt) fail(ctx context.Context, f circuit.Failure) {
 	before, after, _ := s.change(ctx, t.account, func(state circuit.State) (circuit.State, bool) {
 		return state.Fail(t.who, f, s.cfg.Breaker, s.cfg.Now())
 	})
-	t.Excused = after.Explains(f.Cause)
-	if before.Open() || !after.Open() {
-		return
-	}
-	t.Evidence = after.Evidence()
-	if f.Class != circuit.Throttled {
+	t.Excused = after.Open()
+	if !before.Open() && after.Open() && f.Class != circuit.Throttled {
 		s.cfg.Metrics.Breakers.WithLabelValues(t.account.user.Vendor).Inc()
 		s.cfg.Log.Warn().Str("integration", t.account.ID).Str("reason", f.Reason).Time("next_probe", after.Outage.NextProbe).
 			Msg("the shared account's circuit breaker is open; deliveries stay pending")
 	}
-}
-
-// addressBlamer is a connection that recognizes the refusals that concern only their recipient.
-type addressBlamer interface{ BlamesAddress(v adapter.Verdict) bool }
-
-// classOf returns the class of a failure, or "" if it says nothing about the account.
-func classOf(conn adapter.Connection, v adapter.Verdict, heard bool) circuit.Class {
-	switch {
-	case v.Kind == adapter.KindPause:
-		return circuit.Denied
-	case !heard, v.Kind == adapter.KindInstead, v.Reason == event.ReasonOptedOut, v.Reason == event.ReasonUnsupported:
-		return ""
-	case v.Throttled:
-		return circuit.Throttled
-	case v.Fault:
-		return circuit.Fault
-	}
-	if blamer, ok := conn.(addressBlamer); ok && blamer.BlamesAddress(v) {
-		return circuit.Address
-	}
-	return circuit.Unclear
 }

@@ -1,4 +1,5 @@
-// Package circuits shares the circuit breaker of each account between all nodes. Package circuit has its rules.
+// Package circuits decides which failures belong to a shared account, and shares its circuit breaker between all nodes. Package
+// circuit has the breaker's rules.
 //
 // A breaker is one value in the log, which any node changes with compare-and-swap. Every node watches these values, so a
 // call through a working account only reads memory. The package starts no goroutines.
@@ -24,8 +25,9 @@ import (
 )
 
 const (
-	// keyPrefix, followed by an account's ID, is the key of its breaker in the "seen" bucket.
-	keyPrefix = "circuit."
+	// keyPrefix, followed by an account's ID, is the key of its breaker in the "seen" bucket. Release 1.5 has other rules,
+	// and uses "circuit.".
+	keyPrefix = "breaker."
 	// logTimeout limits each wait for the log. After that, the node continues with its own copy of the breaker.
 	logTimeout = 2 * time.Second
 )
@@ -37,14 +39,13 @@ type Config struct {
 	Metrics *metrics.Set
 	// Changed is called when an account's outage begins, changes or ends. It must not block.
 	Changed func(account string)
-	// Requeue makes a dead letter pending again.
-	Requeue func(ctx context.Context, seq uint64) error
 }
 
 // Service is a node's access to the breakers. Its methods may be called concurrently.
 type Service struct {
 	cfg    Config
 	loaded chan struct{}
+	pacer  pacer
 
 	mu       sync.RWMutex
 	replicas map[string]*replica // by account
@@ -201,5 +202,5 @@ func (s *Service) account(id string) Account {
 	if !ok {
 		return Account{}
 	}
-	return Account{ID: id, service: s, version: version{entry.Revision, entry.SecretsRevision}}
+	return Account{ID: id, service: s, version: version{entry.Revision, entry.SecretsRevision}, perSecond: entry.Integration.Limits.PerSecond}
 }

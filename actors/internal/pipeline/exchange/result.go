@@ -38,11 +38,15 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 	a.Unreported = len(d.Contents) > 0 && delivered && len(a.Verdict.Left) == 0
 	if len(d.Contents) > 0 && certain && !a.Unreported {
 		if err := s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
-			if delivered {
+			switch {
+			case delivered:
 				_, err = s.Weddings.Delivered(ctx, d, a.Verdict.Left, a.Told)
-				return err
+			case a.Shared.Refused:
+				err = s.Weddings.Retrying(ctx, d, a.Verdict)
+			default:
+				err = s.Weddings.Refused(ctx, d)
 			}
-			return s.Weddings.Refused(ctx, d)
+			return err
 		}); err != nil {
 			return err
 		}

@@ -17,7 +17,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/reminders"
-	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -38,26 +37,6 @@ type Service struct {
 
 // Replay requeues a dead letter under its original delivery ID, encoded with the current mapping.
 func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
-	return s.replay(ctx, seq, true)
-}
-
-// Requeue replays a dead letter that its account's outage has caused, and takes back the bounce of its address. No person has asked for
-// that, so it respects quiet hours. It succeeds if the dead letter is gone or superseded.
-func (s *Service) Requeue(ctx context.Context, seq uint64) error {
-	d, err := s.replay(ctx, seq, false)
-	if errors.Is(err, submit.ErrSuperseded) || errors.Is(err, journal.ErrNotFound) {
-		err = nil
-	}
-	if d == nil {
-		return err
-	}
-	for _, a := range s.Weddings.SuppressionAddresses(d) {
-		err = errors.Join(err, s.Weddings.Suppressions.RemoveUnless(ctx, a, suppression.IsRefusal))
-	}
-	return err
-}
-
-func (s *Service) replay(ctx context.Context, seq uint64, ignoreQuiet bool) (*event.Delivery, error) {
 	stored, err := s.Journal.DeadLetter(ctx, seq)
 	if err != nil {
 		return nil, fmt.Errorf("actors: dead letter %d: %w", seq, err)
@@ -71,9 +50,7 @@ func (s *Service) replay(ctx context.Context, seq uint64, ignoreQuiet bool) (*ev
 	d.Replay++
 	d.Failed = nil
 	d.RoutedAt, d.NotBefore = s.Now().UTC(), time.Time{}
-	if ignoreQuiet {
-		d.Quiet, d.Critical = nil, true
-	}
+	d.Quiet, d.Critical = nil, true
 	switch err := s.rebuild(ctx, entry, &d, letter); {
 	case errors.Is(err, submit.ErrSuperseded):
 		return &d, s.endSuperseded(ctx, &d, seq)

@@ -10,8 +10,10 @@ import (
 )
 
 const (
-	refusalsKept = 100
-	refusalLife  = 24 * time.Hour // how long a refusal counts while there is no outage
+	// severalParties is the number of parties whose calls must fail before the vendor counts as down. A timeout may be
+	// caused by one recipient's mail host.
+	severalParties = 3
+	sendersKept    = 50
 
 	// deniedWait is the longest wait between probes if the vendor blames the account. It may lock it after many attempts.
 	deniedWait = time.Hour
@@ -19,185 +21,98 @@ const (
 	throttledWait = time.Second
 	// turnGap separates the times at which senders ask for one probe, so that few of them prepare a message in vain.
 	turnGap = 10 * time.Millisecond
-	// headStart is the time between the two probes of a round.
-	headStart = 2 * refusalsKept * turnGap
 )
 
 // State is an account's circuit breaker. The zero State is closed. Methods that return a State also report whether it has
 // changed.
 type State struct {
-	Refusals []Refusal `json:"refusals,omitempty"` // since the last success, the most recent last
-	Suspects []Refusal `json:"suspects,omitempty"`
-	Outage   Outage    `json:"outage,omitzero"`
+	Failures int      `json:"failures,omitempty"` // consecutive
+	Senders  []Sender `json:"senders,omitempty"`  // of those failures, the most recent last
+	Outage   Outage   `json:"outage,omitzero"`
 }
 
 // Outage is a period in which an account does not work. The zero Outage means that it works.
 type Outage struct {
 	Cause
-	Detail    string        `json:"detail"`
 	Since     time.Time     `json:"since"`
-	Total     bool          `json:"total"`
-	Wait      time.Duration `json:"wait"`      // between rounds of probes
-	NextProbe time.Time     `json:"nextProbe"` // by a sender that has been refused
-	NextTrial time.Time     `json:"nextTrial"` // by any other sender
+	Wait      time.Duration `json:"wait"` // between probes
+	NextProbe time.Time     `json:"nextProbe"`
 }
 
 // Open reports whether the account has an outage.
 func (s State) Open() bool { return s.Outage.Class != "" }
 
-// Explains reports whether an outage accounts for a failure, so that its delivery must stay pending.
-func (s State) Explains(c Cause) bool {
-	return s.Open() && (c.Class != Address || c == s.Outage.Cause)
-}
-
-// Evidence returns the refusals that the outage explains.
-func (s State) Evidence() []Refusal {
-	return collect.Filter(s.Refusals, func(r Refusal) bool { return s.Explains(r.Cause) })
-}
-
-// place returns an integration's position among the refused senders, or -1.
-func (s State) place(integration string) int {
-	for i, r := range slices.Backward(s.Refusals) {
-		if r.Integration == integration && s.Explains(r.Cause) {
-			return i
-		}
-	}
-	return -1
-}
-
-// Due returns when an integration may ask for a probe. It returns the zero time if the integration may send freely.
+// Due returns when an integration may ask for a probe, or the zero time if there is no outage. Senders take turns, and those
+// that have not failed come first, so that one message cannot keep the account stopped.
 func (s State) Due(integration string) time.Time {
-	if place := s.place(integration); place >= 0 {
-		return s.Outage.NextProbe.Add(time.Duration(place) * turnGap)
-	}
-	if !s.Outage.Total {
+	if !s.Open() {
 		return time.Time{}
 	}
-	place := crc32.ChecksumIEEE([]byte(integration)) % refusalsKept
-	return s.Outage.NextTrial.Add(time.Duration(place) * turnGap)
+	place := int(crc32.ChecksumIEEE([]byte(integration)) % (sendersKept / 2))
+	for i, failed := range s.Senders {
+		if failed.Integration == integration {
+			place = sendersKept + i
+		}
+	}
+	return s.Outage.NextProbe.Add(time.Duration(place) * turnGap)
 }
 
 // TakeProbe gives an integration the next probe, if that is due. A probe whose result is lost needs no repair, because the
-// next round is already planned.
+// next one is already planned.
 func (s State) TakeProbe(integration string, cfg delivery.BreakerConfig, now time.Time) (State, bool) {
-	if due := s.Due(integration); due.IsZero() || due.After(now) {
+	if !s.Open() || s.Due(integration).After(now) {
 		return s, false
 	}
 	o := &s.Outage
-	if !o.NextProbe.After(now) {
-		longest := cfg.MaxOpenFor
-		if o.Class == Denied {
-			longest = max(longest, deniedWait)
-		}
-		o.Wait = min(2*o.Wait, longest)
-		o.NextProbe = now.Add(o.Wait)
+	longest := cfg.MaxOpenFor
+	if o.Class == Denied {
+		longest = max(longest, deniedWait)
 	}
-	if s.place(integration) < 0 {
-		o.NextTrial = o.NextProbe.Add(headStart)
+	o.Wait = min(2*o.Wait, longest)
+	o.NextProbe = now.Add(o.Wait)
+	return s, true
+}
+
+// Fail records a failure of the account.
+func (s State) Fail(who Sender, f Failure, cfg delivery.BreakerConfig, now time.Time) (State, bool) {
+	senders := append(collect.Filter(s.Senders, func(other Sender) bool { return other != who }), who)
+	s.Senders = senders[max(len(senders)-sendersKept, 0):]
+	s.Failures++
+	down := s.Failures >= cfg.Threshold && s.parties() >= severalParties
+	if down || s.Open() || f.Class != Fault {
+		s.Outage = s.Outage.after(f, cfg, now)
 	}
 	return s, true
 }
 
-// Fail records a failed attempt.
-func (s State) Fail(who Sender, f Failure, cfg delivery.BreakerConfig, now time.Time) (State, bool) {
-	repeats := func(r Refusal) bool { return r.Sender == who && r.same(f.Cause) }
-	if !s.Open() {
-		expired := func(r Refusal) bool { return now.Sub(r.First) > refusalLife }
-		s.Refusals = without(s.Refusals, expired)
-		s.Suspects = without(s.Suspects, expired)
-		counted := f.Class != Fault && slices.ContainsFunc(s.Refusals, repeats)
-		if counted || slices.ContainsFunc(s.Suspects, repeats) {
-			return s, false
-		}
-	}
-	refusal := Refusal{Sender: who, Cause: f.Cause, First: now}
-	if i := slices.IndexFunc(s.Refusals, repeats); i >= 0 {
-		refusal = s.Refusals[i]
-	}
-	refusal.Times++
-	s.Refusals = newest(append(without(s.Refusals, repeats), refusal))
-
-	outage, total := f.Class.thresholds(cfg.Threshold)
-	switch {
-	case s.Count(f.Cause) >= outage:
-		s.Outage = s.Outage.after(f, cfg, now)
-		s.Outage.Total = s.Outage.Total || parties(s.Evidence()) >= total
-	case s.Open() && f.Permanent && !s.Explains(f.Cause): // a bad address has wasted the probe
-		s.Outage.NextTrial = now
-	}
-	return s, true
+func (s State) parties() int {
+	all := collect.Map(s.Senders, func(who Sender) string { return who.Party })
+	slices.Sort(all)
+	return len(slices.Compact(all))
 }
 
 // after starts or continues an outage.
 func (o Outage) after(f Failure, cfg delivery.BreakerConfig, now time.Time) Outage {
-	var wait time.Duration
+	wait := f.RetryAfter
 	if o.Since.IsZero() {
-		wait = cfg.OpenFor
+		o.Since, o.Wait = now, cfg.OpenFor
 		if f.Class == Throttled {
-			wait = min(wait, throttledWait)
+			o.Wait = min(o.Wait, throttledWait)
 		}
-		o.Since, o.Wait = now, wait
+		wait = max(wait, o.Wait)
 	}
-	if f.Class != Unclear && f.Class != Address { // those delays concern one message
-		wait = max(wait, f.RetryAfter)
-	}
-	if next := now.Add(wait); wait > 0 && next.After(o.NextProbe) {
+	if next := now.Add(wait); next.After(o.NextProbe) {
 		o.NextProbe = next
-		trialPending := !o.NextTrial.IsZero() && !o.NextTrial.After(now.Add(headStart))
-		if !trialPending || f.Class == Throttled {
-			o.NextTrial = next.Add(headStart)
-		}
 	}
-	o.Cause, o.Detail = f.Cause, f.Detail
+	o.Cause = f.Cause
 	return o
 }
 
-// Count returns the number of consecutive failures with a cause. Each party counts once, unless the vendor is down.
-func (s State) Count(c Cause) int {
-	same := collect.Filter(s.Refusals, func(r Refusal) bool { return r.same(c) })
-	if c.Class != Fault {
-		return parties(same)
+// Succeed records a response that does not blame the account. before is the state in which its call began. A call that began
+// before the outage does not end it, because it may have been the last one below a limit.
+func (s State) Succeed(before State) (State, bool) {
+	if s.Failures == 0 || s.Open() && !before.Outage.Since.Equal(s.Outage.Since) {
+		return s, false
 	}
-	n := 0
-	for _, r := range same {
-		n += r.Times
-	}
-	return n
+	return State{}, true
 }
-
-// Succeed records a successful attempt. before is the state in which its call began. The success says little about later
-// refusals, because it may have been the last message below a limit.
-func (s State) Succeed(who Sender, before State) (State, bool) {
-	own := func(r Refusal) bool { return r.Sender == who }
-	if s.Open() {
-		if !before.Outage.Since.Equal(s.Outage.Since) {
-			return s, false
-		}
-		if s.Outage.Class == Throttled || slices.ContainsFunc(s.Evidence(), own) {
-			return State{}, true
-		}
-		return State{Suspects: newest(slices.Concat(s.Suspects, s.Evidence()))}, true
-	}
-	known := len(s.Refusals) + len(s.Suspects)
-	s.Refusals = without(s.Refusals, func(r Refusal) bool {
-		return slices.ContainsFunc(before.Refusals, func(b Refusal) bool { return b.Sender == r.Sender })
-	})
-	if slices.ContainsFunc(s.Suspects, own) { // the account was at fault after all
-		s.Suspects = nil
-	}
-	return s, len(s.Refusals)+len(s.Suspects) < known
-}
-
-func parties(all []Refusal) int {
-	seen := map[string]bool{}
-	for _, r := range all {
-		seen[r.Party] = true
-	}
-	return len(seen)
-}
-
-func without(all []Refusal, drop func(Refusal) bool) []Refusal {
-	return slices.DeleteFunc(slices.Clone(all), drop)
-}
-
-func newest(all []Refusal) []Refusal { return all[max(len(all)-refusalsKept, 0):] }

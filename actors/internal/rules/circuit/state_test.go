@@ -37,74 +37,46 @@ func (a *account) refuse(senders int, class circuit.Class) {
 	}
 }
 
-func (a *account) succeed(i int) { a.State, _ = a.Succeed(sender(i), a.State) }
-
 func TestThresholds(t *testing.T) {
 	t.Parallel()
-	for class, want := range map[circuit.Class]struct{ outage, total int }{
-		circuit.Throttled: {1, 1}, circuit.Denied: {1, 2}, circuit.Fault: {5, 5}, circuit.Unclear: {3, 8}, circuit.Address: {8, 8},
-	} {
+	for class, want := range map[circuit.Class]int{circuit.Throttled: 1, circuit.Denied: 1, circuit.Fault: config.Threshold} {
 		a := newAccount()
 		for n := 1; n < 10; n++ {
 			a.fail(sender(n), failure(class))
-			if stopsOthers := !a.Due("other").IsZero(); a.Open() != (n >= want.outage) || stopsOthers != (n >= want.total) {
+			if stopsOthers := !a.Due("other").IsZero(); stopsOthers != (n >= want) {
 				t.Errorf("after %d failures of the class %s: %+v", n, class, a.Outage)
 			}
 		}
 	}
 }
 
-func TestRefusalsThatAreNoEvidence(t *testing.T) {
+func TestFaultsThatStartNoOutage(t *testing.T) {
 	t.Parallel()
-	for name, vary := range map[string]func(*account, *circuit.Sender, *circuit.Failure){
-		"one supplier":         func(_ *account, s *circuit.Sender, _ *circuit.Failure) { s.Party = "same" },
-		"different codes":      func(_ *account, s *circuit.Sender, f *circuit.Failure) { f.Reason = s.Party },
-		"successes in between": func(a *account, _ *circuit.Sender, _ *circuit.Failure) { a.succeed(99) },
-		"days apart":           func(a *account, _ *circuit.Sender, _ *circuit.Failure) { a.now = a.now.Add(25 * time.Hour) },
+	for name, vary := range map[string]func(*account, *circuit.Sender){
+		"one supplier":         func(_ *account, s *circuit.Sender) { s.Party = "same" },
+		"successes in between": func(a *account, _ *circuit.Sender) { a.State, _ = a.Succeed(a.State) },
 	} {
 		a := newAccount()
 		for i := range 20 {
-			who, f := sender(i), failure(circuit.Unclear)
-			vary(a, &who, &f)
-			a.fail(who, f)
+			who := sender(i)
+			vary(a, &who)
+			a.fail(who, failure(circuit.Fault))
 			if a.Open() {
-				t.Fatalf("%s: outage after %d refusals", name, i+1)
+				t.Fatalf("%s: outage after %d failures", name, i+1)
 			}
 		}
 	}
 }
 
-func TestWhoseSuccessEndsTheOutageDecidesTheBlame(t *testing.T) {
+func TestOnlyAProbeEndsAnOutage(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		name      string
-		successes []int
-		reopens   bool
-	}{
-		{"only another address works", []int{99}, false},
-		{"a refused address works", []int{1}, true},
-		{"a refused address works later", []int{99, 1}, true},
-	} {
-		a := newAccount()
-		a.refuse(12, circuit.Unclear)
-		for _, i := range c.successes {
-			a.succeed(i)
-		}
-		a.refuse(12, circuit.Unclear)
-		if a.Open() != c.reopens {
-			t.Errorf("%s: outage = %t", c.name, a.Open())
-		}
+	a := newAccount()
+	a.refuse(3, circuit.Throttled)
+	if after, _ := a.Succeed(circuit.State{}); !after.Open() {
+		t.Error("the last call below the limit has ended the outage")
 	}
-}
-
-func TestLastSuccessBelowALimitEndsNoOutage(t *testing.T) {
-	t.Parallel()
-	for _, class := range []circuit.Class{circuit.Unclear, circuit.Address} {
-		a := newAccount()
-		a.refuse(8, class)
-		if after, _ := a.Succeed(sender(99), circuit.State{}); !after.Open() {
-			t.Errorf("the outage of the class %s has ended", class)
-		}
+	if after, _ := a.Succeed(a.State); after.Open() {
+		t.Error("the probe has not ended the outage")
 	}
 }
 
@@ -118,7 +90,7 @@ func TestSendersTakeTurnsAtProbing(t *testing.T) {
 	a.fail(sender(1), f)
 	var probes []time.Time
 	probed := map[int]bool{}
-	for range 2 * senders {
+	for range senders {
 		first := 0
 		for i := range senders {
 			if a.Due(sender(i).Integration).Before(a.Due(sender(first).Integration)) {
@@ -135,9 +107,9 @@ func TestSendersTakeTurnsAtProbing(t *testing.T) {
 			t.Errorf("sender %d never got a probe", i)
 		}
 	}
-	for i, at := range probes[2:] {
+	for i, at := range probes[1:] {
 		if gap := at.Sub(probes[i]); gap < f.RetryAfter {
-			t.Errorf("three probes within %s", gap)
+			t.Errorf("two probes within %s", gap)
 		}
 	}
 }

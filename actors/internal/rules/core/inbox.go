@@ -57,6 +57,7 @@ type Inbox struct {
 	history        history
 	asked          uint64   // the newest event that was attempted without a grant
 	rewinding      []string // lanes that are waiting to go back
+	refused        []*Task  // see Refused
 	throttled      time.Time
 	restored       map[string]Retry // of deliveries that have not been loaded yet
 	retriesUnsaved bool

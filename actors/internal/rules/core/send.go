@@ -48,6 +48,7 @@ func (in *Inbox) enter(t *Task) {
 		key := retryKey(t.Delivery)
 		t.Retry = in.restored[key]
 		delete(in.restored, key)
+		in.noteRefusal(t)
 	}
 	t.state = Waiting
 	in.bytes += t.size
@@ -199,6 +200,7 @@ func (m Postpone) apply(in *Inbox) {
 	t.state = Waiting
 	if m.Failed {
 		t.Retry.At, in.retriesUnsaved = later(m.Until, in.now), true
+		in.noteRefusal(t)
 	}
 	in.lanes.Pause(t.lane, m.Until)
 	in.hurry(t.lane)

@@ -31,7 +31,7 @@ type Task struct {
 	Replaced string                // the reason for which the vendor has asked for another body, if it has
 	Written  []byte                // the body of the last attempt, if each attempt writes its own
 	Carrier  *event.DeliveryRecord // the delivered message that has included this delivery, if any
-	Refused  bool                  // the vendor's response to this delivery has paused the integration
+	Pausing  bool                  // the vendor's response to this delivery has paused the integration
 
 	state    State
 	lane     string
@@ -84,6 +84,7 @@ type Retry struct {
 	Spent     int       `json:"spent,omitempty"`     // attempts that count against the retry policy
 	Postponed int       `json:"postponed,omitempty"` // times that the vendor asked for a later attempt
 	At        time.Time `json:"at"`                  // earliest time of the next attempt
+	Refusal   Refusal   `json:"refusal,omitzero"`
 }
 
 // Retries is the retry state of an integration, which outlives its actor.

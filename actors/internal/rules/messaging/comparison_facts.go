@@ -24,7 +24,7 @@ func (cp *comparison) factState(r *tracking.Recipient, name string) outreach.Fac
 		return state
 	}
 	failure, failed := r.Failures[name]
-	state.Failed = failed && cp.brief.Matches(name, failure.Value)
+	state.Failed = failed && cp.brief.Matches(name, failure.Value) || cp.refused(r, name)
 	state.Named = slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool { return slices.Contains(p.Facts, name) })
 	state.Waiting = cp.waiting(r, name) || state.State == outreach.Outdated && cp.waiting(r, cp.messenger.Facts.Cause(name))
 	state.Minor = cp.messenger.Book.Minor(cp.brief.Key, name, cp.previous(r, name))
@@ -138,12 +138,24 @@ func (cp *comparison) previous(r *tracking.Recipient, name string) string {
 	return own.Value
 }
 
-// waiting reports whether a recipient has a pending message for the current value of a fact.
+// waiting reports whether a recipient has a pending message for the current value of a fact, which does not count as failed.
 func (cp *comparison) waiting(r *tracking.Recipient, name string) bool {
-	return slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool {
-		at := slices.Index(p.Facts, name)
-		return at >= 0 && p.Values[at] == facts.Hash(cp.current(name).Value)
-	})
+	return slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool { return !cp.countsAsFailed(r, p) && cp.brings(p, name) })
+}
+
+// refused reports whether a recipient has a pending message for the current value of a fact, which counts as failed.
+func (cp *comparison) refused(r *tracking.Recipient, name string) bool {
+	return slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool { return cp.countsAsFailed(r, p) && cp.brings(p, name) })
+}
+
+// countsAsFailed reports whether a message has been refused permanently. That does not change what its own address is sent.
+func (cp *comparison) countsAsFailed(r *tracking.Recipient, p *tracking.Pending) bool {
+	return p.Refusal.Permanent && !cp.isAddressee(r)
+}
+
+func (cp *comparison) brings(p *tracking.Pending, name string) bool {
+	at := slices.Index(p.Facts, name)
+	return at >= 0 && p.Values[at] == facts.Hash(cp.current(name).Value)
 }
 
 // wanted reports whether a fact concerns the person, and the mappings would send its usual event to a recipient.

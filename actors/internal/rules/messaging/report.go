@@ -21,6 +21,8 @@ type Report struct {
 
 	Turn *PendingMessage      `json:"turn,omitempty"` // for StepBegin, asks for the content of a delivery to a person
 	Said *tracking.SentValues `json:"said,omitempty"` // for StepDelivered, if a MessageContent was sent
+
+	Refusal *tracking.Refusal `json:"refusal,omitempty"` // for StepRefused, if the planner must see it
 }
 
 // Step is a stage in the life of a delivery. Package tracking has the diagram.
@@ -72,6 +74,9 @@ func (ms *Messenger) Report(report *Report, now time.Time) (e Effect) {
 			continue
 		case report.Step == StepRefused:
 			r.Refused(c)
+			if report.Refusal != nil && tracking.NoteRefusal(r, c, *report.Refusal) {
+				e.Store = true
+			}
 			continue
 		case report.Step == StepDelivered && report.Said != nil:
 			if ms.Tracker.MessageArrived(r, c, report.Said, now) {

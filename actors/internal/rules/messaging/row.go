@@ -23,10 +23,12 @@ type Row struct {
 	CallTimes []string `json:"callTimes,omitempty" doc:"For a participant, when her work begins on each of her days."`
 
 	State   tracking.State    `json:"state" enum:"unreachable,not_notified,pending,failed,delivered,confirmed,declined"`
-	Reason  string            `json:"reason,omitempty" doc:"The reason code of a failure or a skip, or why the participant is unreachable."`
+	Reason  string            `json:"reason,omitempty" doc:"The reason code of a failure, a refusal or a skip, or why the participant is unreachable."`
 	Holds   map[string]string `json:"holds" doc:"By fact, the value that was last delivered."`
 	Missing []string          `json:"missing,omitempty" doc:"The facts whose current value has not arrived."`
 	Methods []tracking.Method `json:"methods,omitempty"`
+
+	Retrying bool `json:"retrying,omitempty" doc:"The vendor has refused the message, as reason says, and it is being retried."`
 
 	Answer       *answers.Answer `json:"answer,omitempty" doc:"The answer to the current values."`
 	Decline      *answers.Answer `json:"decline,omitempty" doc:"The person's decline, which lasts until it is withdrawn. It may be about earlier values."`

@@ -118,6 +118,7 @@ func (tb *Table) participantRow(dir reach.Directory, p *team.Participant, method
 	}
 	tb.markAssumed(&row, p)
 	tb.addAnswer(&row, tb.Book.Asked(b, index.recipients[key]))
+	tb.markRetrying(&row)
 	return row
 }
 
@@ -162,6 +163,7 @@ func (tb *Table) recipientRow(r *tracking.Recipient, m tracking.Method, p *team.
 	if r.Personal {
 		row.Kind, row.Name = tracking.KindPerson, cmp.Or(m.Contact, m.Name)
 		tb.addAnswer(&row, tb.Book.Asked(b, []*tracking.Recipient{r}))
+		tb.markRetrying(&row)
 	}
 	return row
 }
@@ -175,6 +177,13 @@ func (tb *Table) personRow(dir reach.Directory, p *team.Participant) *Row {
 	methods := reach.MethodsOf(dir, roles)
 	row := tb.participantRow(dir, dir.Complete(&person, methods), methods, tb.rowIndex())
 	return &row
+}
+
+// markRetrying notes whether a row's reason is a refusal that is being retried.
+func (tb *Table) markRetrying(row *Row) {
+	row.Retrying = row.Reason != "" && slices.ContainsFunc(row.Methods, func(m tracking.Method) bool {
+		return tracking.IsRetrying(tb.Recipients.Peek(m.Address), row.Reason)
+	})
 }
 
 // markAssumed corrects the row of a participant who is only assumed to know the current facts.

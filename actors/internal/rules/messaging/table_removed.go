@@ -40,6 +40,7 @@ func (tb *Table) removedRow(dir reach.Directory, removed *team.Participant) Row 
 			row.Reason = methods[0].Unreachable
 		}
 	}
+	tb.markRetrying(&row)
 	return row
 }
 
@@ -52,7 +53,7 @@ func (tb *Table) removalState(p *team.Participant) (state tracking.State, reason
 		case tracking.IsReleased(r, p):
 			return tracking.Delivered, ""
 		case r.Farewell != nil && state != tracking.StatePending:
-			state, reason = r.Farewell.State, r.Farewell.Reason
+			state, reason = tracking.RemovalState(r)
 		}
 	}
 	if state == tracking.NotNotified && !tb.expectsWork(p, recipients) {

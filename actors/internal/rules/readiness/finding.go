@@ -98,6 +98,12 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 		}
 		return participant + ", or call " + row.Phone + " and confirm by phone."
 	}
+	if row.Retrying {
+		return Finding{
+			Kind: FindingFailing, Detail: "The message with " + lacking(row) + " was refused, and is being retried" + aside(spaced(row.Reason)),
+			Remedy: remedy("Check the address and the text", "Pass the change on yourself."),
+		}
+	}
 	switch row.State {
 	case tracking.Declined:
 		if ck.Book.Decline(row.Person) == event.DeclinedOtherDate {

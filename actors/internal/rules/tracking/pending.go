@@ -30,6 +30,8 @@ type Pending struct {
 	// Lost is set if the vendor's report of a failure has overtaken its response to the last attempt.
 	Lost bool `json:"lost,omitempty"`
 
+	Refusal Refusal `json:"refusal,omitzero"`
+
 	// The remaining fields are for a person's pending message.
 	Kind    outreach.Kind `json:"kind,omitempty"`    // what it was created for, unless an event was routed
 	Event   uint64        `json:"event,omitempty"`   // the position of the event that was routed

@@ -16,7 +16,7 @@ type State string
 const (
 	Unreachable    State = "unreachable"  // no mapping reaches the participant, or all their addresses are known to fail
 	Declined       State = "declined"     // the person cannot make it
-	Failed         State = "failed"       // a delivery of a current value was dead-lettered
+	Failed         State = "failed"       // a delivery of a current value was dead-lettered, or has a permanent Refusal
 	NotNotified    State = "not_notified" // a current value was not routed there, or was skipped
 	StatePending   State = "pending"
 	Delivered      State = "delivered"
@@ -54,10 +54,14 @@ func (tr *Tracker) FactState(b *brief.Brief, recipients []*Recipient, name strin
 		causesUpdate := func(p *Pending) bool {
 			return r.Holds[name].Value != "" && !tr.derives(r, name) && slices.Contains(p.Facts, tr.Facts.Cause(name))
 		}
+		pending, refusal := r.pendingState(func(p *Pending) bool { return bringsValue(p) || causesUpdate(p) })
 		switch {
 		case tr.arrived(b, r, name):
 			return Delivered, ""
-		case owed && !failed, slices.ContainsFunc(r.Pending, bringsValue), slices.ContainsFunc(r.Pending, causesUpdate):
+		case pending == Failed && state == StatePending: // another address is getting it
+		case pending != "":
+			state, reason = pending, refusal
+		case owed && !failed:
 			state, reason = StatePending, ""
 		case state != NotNotified || !failed || !isCurrent(failure.Value):
 		case failure.Outcome == event.Dead:

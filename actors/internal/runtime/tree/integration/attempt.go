@@ -19,7 +19,7 @@ func (in *integration) startAttempt(c call) {
 	conn, account := in.conn, in.shared // the worker must not read the fields that the actor changes
 	timeout := time.Duration(in.limits.Timeout)
 	a := exchange.Result{Record: in.record(d), Told: c.told}
-	number := t.Retry.Made + 1
+	number, refusals := t.Retry.Made+1, t.Retry.Refusal.Times
 	lateFailure := reportsLateFailure(t)
 	if lateFailure {
 		t.Retry.Spent = d.Failed.Times - 1
@@ -47,12 +47,12 @@ func (in *integration) startAttempt(c call) {
 			in.cfg.Gate.Heard(in.id, a.Attempt.Status != 0)
 		}
 		in.cfg.Gate.Release(in.id)
-		if ctx.Err() == nil {
-			shared.Finish(ctx, conn, a.Verdict, a.Heard)
+		if ctx.Err() == nil && (a.Heard || a.Verdict.Kind == adapter.KindPause) {
+			shared.Finish(ctx, conn, a.Verdict, a.Attempt.Status != 0)
 		}
 		a.Shared = shared
-		if shared.Excused && a.Verdict.Kind == adapter.KindDead {
-			a.Attempt.Verdict = adapter.KindPause.String()
+		if shared.Refused && in.retriesRefusal(refusals, a.Verdict) {
+			a.Attempt.Verdict = adapter.KindRetry.String()
 		}
 		if span.Recording() {
 			exchange.TraceAttempt(span, d, number, a.Verdict)

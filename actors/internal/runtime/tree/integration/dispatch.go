@@ -15,7 +15,6 @@ import (
 // dispatch starts an attempt for the head of each lane, as far as the circuit breaker, the rate limits, the node's
 // call slots and the lease allow.
 func (in *integration) dispatch() {
-	in.reviewDoubts()
 	in.reviewCleared(in.cfg.Now())
 	if !in.Own.MayCall() {
 		in.leaveLine()
@@ -33,6 +32,7 @@ func (in *integration) dispatch() {
 		in.returnPermit()
 		return
 	}
+	in.makeWay()
 	for in.startNext(in.cfg.Now()) {
 	}
 }
@@ -95,6 +95,10 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 	}
 	if permitted {
 		return t, true
+	}
+	if wait := in.paceWait(t, now); wait > 0 {
+		in.step(core.Postpone{Task: t, Until: now.Add(wait)})
+		return nil, true
 	}
 	if wait := in.recipientWait(t.Delivery, now); wait > 0 {
 		in.step(core.Postpone{Task: t, Until: now.Add(wait)})

@@ -8,8 +8,8 @@
 //	wedding.go   asks the wedding whether the delivery is superseded
 //	message.go   has the composer write a message to a person instead
 //	attempt.go   calls the vendor in a worker
-//	account.go   keeps the delivery pending if its shared account is at fault
 //	verdict.go   finishes, retries or dead-letters the delivery
+//	refusal.go   retries a message that a shared account's vendor has refused
 //
 // The states of an integration:
 //

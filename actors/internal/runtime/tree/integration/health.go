@@ -53,6 +53,7 @@ func (in *integration) ownHealth() event.Health {
 	}
 	h.Queued = in.pending()
 	h.Late = in.countLate(now)
+	h.Refusals = len(in.inbox.Refused())
 	h.AddHeld(in.countQuiet(now))
 	if in.breaker.State() == delivery.Open {
 		h.NextProbe = in.breaker.NextProbe().UTC()
@@ -94,6 +95,9 @@ func (in *integration) stateNow() (event.State, string) {
 	}
 	if until := in.inbox.Throttled(); until.After(in.cfg.Now()) {
 		return event.Degraded, "the vendor accepts no calls until " + until.UTC().Format(time.RFC3339) + ": " + in.lastError
+	}
+	if refused := in.inbox.Refused(); len(refused) > 0 {
+		return event.Degraded, "the vendor has refused a message, which is being retried: " + refused[0].Retry.Refusal.Reason
 	}
 	if in.failing() {
 		return event.Degraded, "last error: " + in.lastError

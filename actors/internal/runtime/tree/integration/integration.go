@@ -13,7 +13,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
-	"github.com/wedsync/wedsync/actors/internal/rules/circuit"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -82,9 +81,7 @@ type integration struct {
 	queued         bool         // waiting for a call slot
 	paused         *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
 
-	shared     circuits.Account // see account.go
-	doubts     []*doubt
-	ownRefusal circuit.Cause // the last refusal that was not the account's; a repeat is dead-lettered immediately
+	shared circuits.Account // its breaker sees each result first, and keeps the failures that belong to the account
 
 	threads  []*thread // see thread.go
 	released time.Time // the deliveries that were held until this time have been read from the log

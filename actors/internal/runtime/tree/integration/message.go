@@ -112,7 +112,7 @@ func (in *integration) written(c call, w writing) {
 // waitingWith returns the other tasks that a task's message may include, oldest first.
 func (in *integration) waitingWith(t *core.Task) (waiting []*core.Task) {
 	for other := range in.inbox.Tasks() {
-		pending := other.State() == core.Waiting && other.Carrier == nil
+		pending := other.State() == core.Waiting && other.Carrier == nil && mayInclude(t, other)
 		if pending && compose.SameThread(t.Delivery, other.Delivery) && !in.cfg.Erased(other.Delivery) {
 			waiting = append(waiting, other)
 		}

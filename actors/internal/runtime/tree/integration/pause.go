@@ -114,7 +114,7 @@ func (in *integration) askAgain() {
 	in.breaker.Reset()
 	in.forgetProbe()
 	for t := range in.inbox.Tasks() {
-		t.Refused = false
+		t.Pausing = false
 	}
 	if in.pausedItself() {
 		in.breaker.Ask(in.cfg.Now())

@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
-	"github.com/wedsync/wedsync/actors/internal/rules/circuit"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/tracing"
 )
@@ -38,20 +37,34 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 			Int("attempt", a.Attempt.Number).Str("verdict", v.Kind.String()).Str("reason", v.Reason).
 			EmbedObject(tracing.Log(d.TraceParent)).Msg("attempt failed")
 	}
-	in.requeue(a.Shared.Evidence)
-	if in.deferToAccount(c, v, a.Shared) {
-		return
+	switch {
+	case a.Shared.Excused:
+		if c.probe {
+			in.breaker.Cancel()
+		}
+		in.step(core.Forgive{})
+		in.retryAt(t, now)
+	case a.Shared.Refused:
+		in.updateBreaker(now, false, c.probe)
+		in.retryRefused(now, t, v)
+	default:
+		in.followVerdict(now, c, a)
 	}
+}
+
+// followVerdict finishes, retries or dead-letters a delivery as its verdict says.
+func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) {
+	t, d, v := c.task, c.task.Delivery, a.Verdict
 	if v.Throttled {
 		in.step(core.Throttle{Until: now.Add(v.RetryAfter)})
 	}
-	if v.Kind == adapter.KindPause && t.Refused && in.breaker.State() == delivery.Closed {
+	if v.Kind == adapter.KindPause && t.Pausing && in.breaker.State() == delivery.Closed {
 		v.Kind = adapter.KindRetry
 		v.Fault = true // other deliveries have succeeded since, so this one is at fault
 	}
 	switch {
 	case v.Kind == adapter.KindPause:
-		t.Refused = true
+		t.Pausing = true
 		in.breaker.Refuse(now, a.Attempt.Probe, v.RetryAfter)
 	case a.Heard:
 		in.updateBreaker(now, v.Fault, a.Attempt.Probe)
@@ -61,7 +74,9 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 
 	switch v.Kind {
 	case adapter.KindDelivered:
-		in.ownRefusal = circuit.Cause{}
+		if t.Retry.Refusal.Times > 0 {
+			in.shared.RetrySucceeded(d.Agency)
+		}
 		in.cfg.Metrics.Deliveries.WithLabelValues(d.Vendor, string(event.Delivered)).Inc()
 		carrier := *a.Record // a worker may anonymize the record
 		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.Record, Profile: v.Kept}, Unsaved: a.Unreported}

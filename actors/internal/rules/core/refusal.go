@@ -1,0 +1,58 @@
+package core
+
+import (
+	"slices"
+	"strconv"
+)
+
+// Refusal describes the attempts that a vendor has refused without blaming the account or the address.
+type Refusal struct {
+	Times     int    `json:"times"`
+	Reason    string `json:"reason"`              // the vendor's last error code
+	Permanent bool   `json:"permanent,omitempty"` // the vendor has not asked for a retry
+}
+
+// StepAside is the input that moves a task for which [Inbox.Behind] is not empty to a lane of its own. The others then
+// pass it, so its body must be written again for each attempt. It does nothing until the task is in the queue, because the
+// offers of a lane must be acknowledged in order.
+type StepAside struct{ Task *Task }
+
+func (m StepAside) apply(in *Inbox) {
+	t := m.Task
+	if t.volatile {
+		in.sweeps.spillTo = max(in.sweeps.spillTo, t.number)
+		return
+	}
+	in.lanes.Expire(func(head **Task) bool { return *head == t })
+	in.history.add(t) // a repeat in the old lane is a duplicate
+	t.lane += "\x00" + strconv.FormatUint(t.number, 10)
+	in.lanes.Push(t.lane, t)
+}
+
+// noteRefusal lists a task for Refused, if it has a Refusal.
+func (in *Inbox) noteRefusal(t *Task) {
+	if t.Retry.Refusal.Times > 0 && !slices.Contains(in.refused, t) {
+		in.refused = append(in.refused, t)
+	}
+}
+
+// Refused returns the pending tasks that have a Refusal. The caller must not modify the result.
+func (in *Inbox) Refused() []*Task {
+	in.refused = slices.DeleteFunc(in.refused, func(t *Task) bool { return t.state > Sending })
+	return in.refused
+}
+
+// Behind returns the other tasks in a task's lane, if it is waiting at the head.
+func (in *Inbox) Behind(t *Task) []*Task {
+	if t.state != Waiting {
+		return nil
+	}
+	var lane []*Task
+	for other := range in.lanes.Lane(t.lane) {
+		if len(lane) == 0 && other != t {
+			return nil
+		}
+		lane = append(lane, other)
+	}
+	return lane[1:]
+}

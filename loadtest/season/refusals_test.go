@@ -1,0 +1,186 @@
+package season_test
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// These scenarios of a crowd refuse some of its messages, which must hold back no other.
+
+const (
+	neighborWedding = "/api/weddings/neighbor" // has only the crowd's first supplier
+	blockedWord     = "Casino"
+)
+
+// filterTexts makes the provider refuse the messages that have blockedWord.
+func (c *crowd) filterTexts() {
+	fault := c.provider.refusal
+	fault.Contains = blockedWord
+	c.provider.Faults().Add(fault)
+}
+
+// closeAddresses makes the addresses of some suppliers unknown.
+func (c *crowd) closeAddresses(from, to int) {
+	for i := from; i < to; i++ {
+		fault := c.provider.typo
+		fault.Contains = c.addressOf(i)
+		if !c.byMail() {
+			fault.Contains = url.QueryEscape(fault.Contains)
+		}
+		c.provider.Faults().Add(fault)
+	}
+}
+
+func (c *crowd) arrived(text string) int {
+	return len(filter(c.messages(), func(m message) bool { return strings.Contains(m.text, text) }))
+}
+
+func (c *crowd) expectArrived(text string, want int) {
+	if got := c.arrived(text); got != want {
+		must.Failf("%d messages have %q, want %d; health: %+v", got, text, want, c.health())
+	}
+}
+
+// expectNeighborServed checks that a change of another wedding does not wait.
+func (c *crowd) expectNeighborServed() {
+	place := c.unique("Chapel ")
+	c.call("PATCH "+neighborWedding, object{"place": place}).ok()
+	c.advance(3 * time.Second)
+	c.expectArrived(place, 1)
+}
+
+func (c *crowd) expectRetrying(state string, want int) {
+	rows := c.rows(crowdWedding)
+	if got := len(filter(rows, func(r row) bool { return r.State == state && r.Retrying })); got != want {
+		must.Failf("%d rows are %s and retrying, want %d: %+v", got, state, want, rows)
+	}
+}
+
+func (c *crowd) failedCalls() int {
+	return len(filter(c.provider.Received(), func(r vendors.Receipt) bool { return !r.Taken && len(r.Body) > 0 }))
+}
+
+func (c *crowd) discardDeadLetters() {
+	for _, letter := range list[struct{ Seq uint64 }](&c.stage, "/api/dead-letters") {
+		c.call(fmt.Sprint("DELETE /api/dead-letters/", letter.Seq), nil).ok()
+	}
+}
+
+// unexplained refuses every message for a while, without a reason. state is what the planner must see meanwhile.
+func (c *crowd) unexplained(fault vendors.Fault, state string) {
+	const seconds, burst = 13, 3
+	before := c.failedCalls()
+	c.provider.Faults().Add(fault)
+	c.move()
+	c.advance(10 * time.Second)
+	if retries := c.failedCalls() - before - crowdSize; retries < 1 || retries > len(c.nodes)*(seconds+burst) {
+		must.Failf("%d retries in %d seconds", retries, seconds)
+	}
+	c.expectRetrying(state, crowdSize)
+	incidents := list[alerts.Incident](&c.stage, "/api/incidents")
+	if len(incidents) != 1 || incidents[0].Kind != alerts.Refused || incidents[0].Waiting != crowdSize {
+		must.Failf("want one incident about the refusals: %+v", incidents)
+	}
+
+	c.repairVendors()
+	c.advance(time.Minute)
+	c.expect(crowdSize, 0)
+	c.expectWorking()
+}
+
+func (c *crowd) refusedText() {
+	c.filterTexts()
+	refused := c.unique(blockedWord)
+	c.call("PATCH "+crowdWedding, object{"place": refused}).ok()
+	c.advance(3 * time.Second)
+	c.expectNeighborServed()
+	c.expectRetrying("failed", crowdSize)
+
+	c.move() // the planner rewords it
+	c.advance(time.Minute)
+	c.expect(crowdSize, 0)
+	c.expectRetrying("failed", 0)
+	c.repairVendors()
+	c.advance(time.Hour)
+	c.expectArrived(refused, 0)
+	c.expectWorking()
+}
+
+// sendNote publishes a note about a wedding on the first supplier's channel, which all her weddings share.
+func (c *crowd) sendNote(wedding, word string) string {
+	note := c.unique(word)
+	payload := object{"weddingId": wedding, "message": note}
+	c.call("POST /api/channels/supplier:dashboard:p0/publish", object{"type": "timeline.updated", "payload": payload}).ok()
+	c.advance(3 * time.Second)
+	return note
+}
+
+func (c *crowd) refusedNote() {
+	c.filterTexts()
+	refused := c.sendNote("crowd", blockedWord)
+	c.advance(20 * time.Minute)
+	c.expectArrived(c.sendNote("neighbor", "Parking"), 1)
+	must.Do(c.stopNode(0))
+	c.reviveNode(0, time.Minute)
+	c.expectArrived(c.sendNote("crowd", "Parking"), 1)
+
+	c.repairVendors()
+	c.call("POST "+c.accountPath()+"/resume", nil).ok()
+	c.advance(3 * time.Second)
+	c.expectArrived(refused, 1)
+}
+
+func (c *crowd) retriesEnd() {
+	c.filterTexts()
+	c.place = c.sendNote("crowd", blockedWord)
+	c.advance(10 * time.Hour)
+	c.expect(0, 0)
+	c.advance(10 * time.Hour)
+	c.expect(0, 1)
+	c.repairVendors()
+	c.discardDeadLetters()
+}
+
+// refusedEvent checks that an event without a wedding neither blocks a later one, nor arrives after it.
+func (c *crowd) refusedEvent() {
+	c.filterTexts()
+	publish := c.addStrangers(c.provider, 1)
+	c.place = c.unique(blockedWord)
+	publish(c.place)
+	c.advance(time.Minute)
+	c.expect(0, 0)
+	later := c.unique("Town Hall ")
+	publish(later)
+	c.advance(3 * time.Second)
+	c.expectArrived(later, 1)
+	c.expect(0, 1)
+	c.repairVendors()
+	c.discardDeadLetters()
+}
+
+// everythingAtOnce has bad addresses, then also a refused text and a rate limit.
+func (c *crowd) everythingAtOnce() {
+	const working, closed = 10, crowdSize - 10
+	c.closeAddresses(working, crowdSize)
+	c.move()
+	c.expect(working, closed)
+	c.expectNeighborServed()
+	c.expectWorking()
+
+	c.filterTexts()
+	c.provider.limitRate(6 * time.Second)
+	c.call("PATCH "+neighborWedding, object{"place": blockedWord}).ok()
+	c.move()
+	c.advance(3 * time.Minute)
+	c.expectArrived(c.place, working)
+	if rows := c.rows(neighborWedding); !slices.ContainsFunc(rows, func(r row) bool { return r.Retrying }) {
+		must.Failf("the planner does not see the refusal: %+v", rows)
+	}
+}
