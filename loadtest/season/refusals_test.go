@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/analytics/alerts"
@@ -182,5 +183,48 @@ func (c *crowd) everythingAtOnce() {
 	c.expectArrived(c.place, working)
 	if rows := c.rows(neighborWedding); !slices.ContainsFunc(rows, func(r row) bool { return r.Retrying }) {
 		must.Failf("the planner does not see the refusal: %+v", rows)
+	}
+}
+
+// Neither a supplier's other address nor the planner waits for the retries of a refused mail.
+func TestRefusedMailCountsAsFailed(t *testing.T) {
+	t.Parallel()
+	for _, features := range []featureSet{nil, {reminders}} {
+		c := &crowd{world: new(world)}
+		err := must.Catch(func() {
+			defer c.close()
+			c.open(t.Context(), 1, features)
+			c.fallBack()
+		})
+		if err != nil {
+			t.Errorf("with %q: %v", features, err)
+		}
+	}
+}
+
+func (c *crowd) fallBack() {
+	c.provider = c.mailProvider()
+	c.connect(c.mail.Integration(mailAccount))
+	c.connect(c.texts.Integration(smsAccount))
+	c.call("PATCH "+crowdWedding, object{"couple": "Noor & Sam", "start": c.now().Add(20 * day), "place": "Old Mill"}).ok()
+	c.settle()
+	c.call("PUT "+crowdWedding+"/participants/both", object{"name": "Bea", "email": c.addressOf(0), "mobile": "+33639980000"}).ok()
+	c.call("PATCH /api/contacts/"+list[struct{ ID string }](&c.stage, "/api/contacts")[0].ID, object{"prefers": "email"}).ok()
+	c.call("PUT "+crowdWedding+"/participants/mail", object{"name": "Max", "email": c.addressOf(1)}).ok()
+	c.move()
+	c.advance(time.Hour)
+
+	c.mail.Faults().Add(c.provider.refusal)
+	c.move()
+	c.advance(5 * time.Second)
+	c.expect(1, 0) // by SMS
+	c.call("DELETE "+crowdWedding+"/participants/mail?notify=true", nil).ok()
+	c.advance(time.Minute)
+	c.expectRetrying("failed", 1)
+
+	c.repairVendors()
+	c.advance(time.Hour)
+	if rows := c.rows(crowdWedding); len(rows) != 1 || rows[0].State != "delivered" {
+		must.Failf("want only the remaining supplier, informed: %+v", rows)
 	}
 }
