@@ -24,6 +24,7 @@ revision=$(git rev-parse HEAD) || fail 'this is not a git repository; a release 
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 COMMITTED=$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)
 export SOURCE_DATE_EPOCH COMMITTED CGO_ENABLED=0
+unset GOFLAGS # the Makefile gives up some optimizations for faster builds
 export SOURCE_DATE_EPOC=$SOURCE_DATE_EPOCH # regctl's spelling
 
 source=$(sed -n 's/^const source = "\(.*\)"$/\1/p' cmd/wedsync/node/version.go)
