@@ -17,12 +17,10 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// countingEnd counts the health reports that other nodes return. If old is set, they seem to run a release that knows
-// only the paging of reports.
+// countingEnd counts the health reports that other nodes return.
 type countingEnd struct {
 	end
 	reports *atomic.Int64
-	old     *atomic.Bool
 }
 
 func (e countingEnd) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
@@ -31,18 +29,12 @@ func (e countingEnd) Ask(ctx context.Context, node, kind string, body []byte) ([
 	}
 	var page struct {
 		Healths []event.Health `json:"healths"`
-		More    bool           `json:"more"`
-	}
-	if e.old.Load() {
-		body = []byte(`{"after":""}`)
 	}
 	answer, err := e.end.Ask(ctx, node, kind, body)
 	if err == nil {
 		err = json.Unmarshal(answer, &page)
 	}
-	if e.reports.Add(int64(len(page.Healths))); err == nil && e.old.Load() {
-		return json.Marshal(page)
-	}
+	e.reports.Add(int64(len(page.Healths)))
 	return answer, err
 }
 
@@ -53,10 +45,9 @@ func TestHealthListsFetchOnlyWhatTheyNeed(t *testing.T) {
 	c.owners("n1")
 	x := &exchange{handlers: map[string]peers.Handler{}, cut: map[string]bool{}}
 	var reports atomic.Int64
-	var old atomic.Bool
 	with := func(name string) *node {
 		return c.join(name, func(cfg *actors.Config) {
-			cfg.Peers, cfg.PassivateAfter = countingEnd{end{x, name}, &reports, &old}, time.Hour
+			cfg.Peers, cfg.PassivateAfter = countingEnd{end{x, name}, &reports}, time.Hour
 			cfg.Breaker.OpenFor, cfg.Breaker.MaxOpenFor = time.Hour, time.Hour
 		})
 	}
@@ -96,6 +87,4 @@ func TestHealthListsFetchOnlyWhatTheyNeed(t *testing.T) {
 			})
 		}
 	}
-	old.Store(true)
-	testkit.Eventually(t, "the same page from an earlier release", func() (bool, bool) { return false, page() })
 }

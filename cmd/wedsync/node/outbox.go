@@ -41,7 +41,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 	}
 	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
 	c.Marks = outbox.Marks{
-		Upgraded: n.Journal.Upgraded, Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
+		Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
 		Subjects: func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) },
 	}
 	if n.cfg.Outbox.DSN != "" {

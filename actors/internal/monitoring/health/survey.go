@@ -19,7 +19,7 @@ const Kind = "actors.healths"
 // healthsPage is the number of integrations in one response. A health report is about 400 bytes.
 const healthsPage = 1000
 
-// healthsRequest selects the reports of a node's actors. Earlier releases know only After, and return all reports.
+// healthsRequest selects the reports of a node's actors.
 type healthsRequest struct {
 	After   string   `json:"after"`             // return the integrations whose IDs sort after this one
 	IDs     []string `json:"ids,omitempty"`     // return only these integrations
@@ -28,11 +28,10 @@ type healthsRequest struct {
 }
 
 type healthsResponse struct {
-	Healths []event.Health `json:"healths"`
-	More    bool           `json:"more"`
-	// Earlier releases do not set the remaining fields.
-	Last string                       `json:"last,omitempty"` // the last ID that the response covers
-	Held map[string]journal.HeldCount `json:"held"`           // never nil
+	Healths []event.Health               `json:"healths"`
+	More    bool                         `json:"more"`
+	Last    string                       `json:"last,omitempty"` // the last ID that the response covers
+	Held    map[string]journal.HeldCount `json:"held"`           // never nil
 }
 
 // surveyResult is what the leaseholders have reported, by integration.
@@ -65,7 +64,6 @@ func (s *Service) survey(ctx context.Context, r healthsRequest) *surveyResult {
 				found.live[h.Integration] = h
 			}
 			maps.Copy(found.held, page.Held)
-			found.lacksHeld = found.lacksHeld || r.Held && page.Held == nil
 		}
 		if err != nil {
 			found.silent[node] = true
@@ -82,9 +80,6 @@ func (s *Service) healthsOf(ctx context.Context, node string, r healthsRequest) 
 		a, err := remote.Ask[healthsResponse](ctx, s.Peers, node, Kind, r)
 		if err != nil {
 			return pages, err
-		}
-		if n := len(a.Healths); a.Last == "" && n > 0 {
-			a.Last = a.Healths[n-1].Integration
 		}
 		pages = append(pages, a)
 		if !a.More || a.Last <= r.After {

@@ -83,6 +83,6 @@ func (s *Service) borrowToken(ctx context.Context, r TokenRequest) []byte {
 	}
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
-	sealed, _ := remote.Ask[[]byte](ctx, s.Peers, node, TokenKind, r) // earlier releases do not know the request
+	sealed, _ := remote.Ask[[]byte](ctx, s.Peers, node, TokenKind, r) // without a reply, this node fetches its own token
 	return sealed
 }

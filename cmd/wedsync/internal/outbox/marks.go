@@ -19,11 +19,8 @@ const (
 	everySubject  = ""
 )
 
-// Marks has what a reader needs to reconcile subjects. With the zero value, it carries out marks as plain writes.
+// Marks has what a reader needs to reconcile subjects. All fields are required.
 type Marks struct {
-	// Upgraded reports whether no node of an earlier release can read the outbox any more. Such a node would change weddings
-	// without their baselines.
-	Upgraded func() bool
 	// Subjects returns the subjects that exist in wedsync and have been reconciled, sorted.
 	Subjects func(context.Context) ([]string, error)
 	// Reconfigured returns a channel that is replaced when the settings or the agencies change.
@@ -31,8 +28,6 @@ type Marks struct {
 	// HasMessages reports whether messages to a supplier have yet to be sent.
 	HasMessages func(ctx context.Context, supplier string) (bool, error)
 }
-
-func (m Marks) enabled() bool { return m.Upgraded != nil && m.Upgraded() }
 
 // checkOf returns the write of a mark that has no values.
 func checkOf(subject string) write {

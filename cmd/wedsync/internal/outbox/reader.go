@@ -41,7 +41,7 @@ type Config struct {
 	Mirror   func(context.Context, api.Writes) (refusals []error, err error) // see [api.API.Mirror]
 	Receipts Receipts
 	Weddings Weddings
-	Marks    Marks                                            // optional
+	Marks    Marks
 	Now      func() time.Time                                 // decides which weddings are past
 	Erased   func(context.Context) (actors.Tombstones, error) // optional
 	Metrics  prometheus.Registerer                            // optional

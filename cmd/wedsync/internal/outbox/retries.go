@@ -38,7 +38,7 @@ type circumstances struct {
 
 // planRetries finds the subjects that are due, given the number of rows that are set aside.
 func (s *session) planRetries(ctx context.Context, invalid int64) error {
-	if invalid == 0 || len(s.retries.due) > 0 || !s.cfg.Marks.enabled() {
+	if invalid == 0 || len(s.retries.due) > 0 {
 		return nil
 	}
 	if err := s.listRetries(ctx); err != nil || len(s.retries.tried) == 0 {

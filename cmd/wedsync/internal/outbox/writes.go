@@ -95,12 +95,12 @@ func (s *session) readChange(ctx context.Context, last row) (change, error) {
 		return change{rows: []row{last}}, nil
 	}
 	rows, err := s.table.change(ctx, *last.Change)
-	if reconciles := slices.ContainsFunc(rows, row.isMark) && s.cfg.Marks.enabled(); len(rows) > 0 && !reconciles {
+	if len(rows) > 0 && !slices.ContainsFunc(rows, row.isMark) {
 		var waiting []row
 		waiting, err = s.table.waitingWith(ctx, *last.Change)
 		rows = append(waiting, rows...)
 	}
-	if at := slices.IndexFunc(rows, row.isMark); err == nil && at >= 0 && s.cfg.Marks.enabled() {
+	if at := slices.IndexFunc(rows, row.isMark); err == nil && at >= 0 {
 		c, err := s.readSubject(ctx, rows[at].Subject)
 		if err != nil || len(c.pending()) > 0 { // otherwise the mark's key has been edited by hand
 			return c, err
