@@ -1012,6 +1012,7 @@ type Health struct {
 	Parked       uint64       `json:"parked"`
 	Queued       uint64       `json:"queued"`
 	Reason       string       `json:"reason,omitzero"`
+	Refusals     int          `json:"refusals,omitzero"`
 	Shared       SharedHealth `json:"shared,omitzero"`
 	Since        time.Time    `json:"since"`
 	State        string       `json:"state"`
@@ -3717,7 +3718,7 @@ type Recipient struct {
 	// Phone The number to call.
 	Phone string `json:"phone,omitzero"`
 
-	// Reason The reason code of a failure or a skip, or why the participant is unreachable.
+	// Reason The reason code of a failure, a refusal or a skip, or why the participant is unreachable.
 	Reason string `json:"reason,omitzero"`
 
 	// Remarks What the person has written, oldest first.
@@ -3726,8 +3727,11 @@ type Recipient struct {
 
 	// Removed When the supplier was removed.
 	Removed time.Time `json:"removed,omitzero"`
-	Role    string    `json:"role,omitzero"`
-	State   string    `json:"state"`
+
+	// Retrying The vendor has refused the message, as reason says, and it is being retried.
+	Retrying bool   `json:"retrying,omitzero"`
+	Role     string `json:"role,omitzero"`
+	State    string `json:"state"`
 
 	// Twin The id of a twin of the wedding that has told the participant not to come, since she last answered.
 	Twin string `json:"twin,omitzero"`

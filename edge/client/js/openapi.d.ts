@@ -3390,6 +3390,8 @@ export interface components {
             /** Format: int64 */
             queued: number;
             reason?: string;
+            /** Format: int64 */
+            refusals?: number;
             shared?: components["schemas"]["SharedHealth"];
             /** Format: date-time */
             since: string;
@@ -5977,7 +5979,7 @@ export interface components {
             participant?: string;
             /** @description The number to call. */
             phone?: string;
-            /** @description The reason code of a failure or a skip, or why the participant is unreachable. */
+            /** @description The reason code of a failure, a refusal or a skip, or why the participant is unreachable. */
             reason?: string;
             /** @description What the person has written, oldest first. */
             remarks?: components["schemas"]["WeddingRemark"][];
@@ -5988,6 +5990,8 @@ export interface components {
              * @description When the supplier was removed.
              */
             removed?: string;
+            /** @description The vendor has refused the message, as reason says, and it is being retried. */
+            retrying?: boolean;
             role?: string;
             /** @enum {string} */
             state: "unreachable" | "not_notified" | "pending" | "failed" | "delivered" | "confirmed" | "declined";
