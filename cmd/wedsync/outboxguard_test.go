@@ -268,6 +268,8 @@ func TestOutboxGuardApprovesOnlyWhatWasShown(t *testing.T) {
 		"nothing was changed": {"approve"},
 		`"f00"`:               {"approve", "--yes", shown[0].ID, "f00"},
 		`"w9"`:                {"approve", "--yes", "--wedding", "w9"},
+		"is empty":            {"approve", "--yes", "--wedding", ""},
+		"not both":            {"approve", "--yes", "--wedding", "w1", shown[0].ID},
 		"pass --yes":          {"approve", "--json"},
 	} {
 		if got := p.outboxCommand(strings.NewReader(""), args...); got.code == 0 || !strings.Contains(got.out+got.errors, want) {
