@@ -180,7 +180,8 @@ func (x *weddingView) problemWords(p *wedding.Problem) string {
 		return mixedWords + " Suppliers may have been sent the other wedding’s details. Check the details and the suppliers, and ask everyone again."
 	}
 	if p.Fact == "outbox" {
-		return "Some details from your planning software could not be used. Check the suppliers and the schedule there. They appear here once they are corrected."
+		return "Some changes in your planning software look like mistakes, so they have not been made here, and nobody has been told. " +
+			"Correct them there. If a removal or cancellation is meant, ask your administrator to approve it."
 	}
 	return "A new value from " + x.source(p.Source) + " could not be read, so nothing changed. Find out what was meant, and enter it again."
 }
