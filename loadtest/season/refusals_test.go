@@ -195,6 +195,8 @@ func TestRefusedMailCountsAsFailed(t *testing.T) {
 			defer c.close()
 			c.open(t.Context(), 1, features)
 			c.fallBack()
+			c.askRepeatedly()
+			c.correctRefusedAddress()
 		})
 		if err != nil {
 			t.Errorf("with %q: %v", features, err)
@@ -227,4 +229,40 @@ func (c *crowd) fallBack() {
 	if rows := c.rows(crowdWedding); len(rows) != 1 || rows[0].State != "delivered" {
 		must.Failf("want only the remaining supplier, informed: %+v", rows)
 	}
+}
+
+// hireRefused adds a supplier whose mail is refused.
+func (c *crowd) hireRefused(id, address string) {
+	fault := c.provider.refusal
+	fault.Match = mailTo(address)
+	c.mail.Faults().Add(fault)
+	c.call("PUT "+crowdWedding+"/participants/"+id+"?notify=true", object{"name": id, "email": address}).ok()
+	c.advance(20 * time.Minute)
+	if len(list[object](&c.stage, "/api/attention")) != 1 {
+		must.Failf("the wedding is not among those that need the planner")
+	}
+}
+
+func (c *crowd) expectOneMail(address string) {
+	if got := filter(c.messages(), func(m message) bool { return m.to == address }); len(got) != 1 {
+		must.Failf("%s got %d mails, want 1", address, len(got))
+	}
+}
+
+func (c *crowd) askRepeatedly() {
+	c.hireRefused("asked", c.addressOf(2))
+	for range 3 {
+		c.call("POST "+crowdWedding+"/recipients/asked/ask", nil).ok()
+		c.advance(10 * time.Minute)
+	}
+	c.repairVendors()
+	c.advance(2 * time.Hour)
+	c.expectOneMail(c.addressOf(2))
+}
+
+func (c *crowd) correctRefusedAddress() {
+	c.hireRefused("moved", c.addressOf(3))
+	c.call("PUT "+crowdWedding+"/recipients/moved/address", object{"address": c.addressOf(4), "kind": "email"}).ok()
+	c.advance(10 * time.Second)
+	c.expectOneMail(c.addressOf(4))
 }

@@ -72,12 +72,17 @@ func (t *Attempt) Finish(ctx context.Context, conn adapter.Connection, v adapter
 	}
 	switch class := accountFailure(conn, v, responded); {
 	case class != "":
-		detail := strings.TrimPrefix(addresses.ReplaceAllString(v.Detail, "…"), "<…>: ")
-		t.fail(ctx, circuit.Failure{Cause: circuit.Cause{Class: class, Reason: v.Reason, Detail: detail}, RetryAfter: v.RetryAfter})
+		cause := circuit.Cause{Class: class, Reason: v.Reason, Detail: WithoutAddresses(v.Detail)}
+		t.fail(ctx, circuit.Failure{Cause: cause, RetryAfter: v.RetryAfter})
 	case responded:
 		t.succeed(ctx)
 	}
 	t.Refused = responded && !t.Excused && isUnclear(conn, v)
+}
+
+// WithoutAddresses returns a vendor's text as a health report may store it.
+func WithoutAddresses(text string) string {
+	return strings.TrimPrefix(addresses.ReplaceAllString(text, "…"), "<…>: ")
 }
 
 // addresses matches email addresses and phone numbers.

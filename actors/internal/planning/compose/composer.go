@@ -34,6 +34,7 @@ type Attempt struct {
 	Waiting  []*event.Delivery // the others for which SameThread is true, oldest first
 	Rejected string            // the reason of an earlier adapter.KindInstead, if any
 	Outdated bool              // a later delivery in its lane replaces it
+	Refused  bool              // see wedding.Turn
 }
 
 // Message is what an attempt sends.

@@ -24,6 +24,7 @@ func (c *Composer) gatherNotices(ctx context.Context, m *messageBuilder, source 
 	var pending wedding.Turn
 	if origin.KindOf(d) == origin.KindReminder {
 		pending.Reminder = d.AcceptedAt
+		pending.Refused = m.attempt.Refused
 	}
 	for _, content := range d.Contents {
 		if slices.ContainsFunc(m.sections, func(s *section) bool { return s.content.Wedding == content.Wedding }) {

@@ -1,8 +1,8 @@
 package core
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 )
 
 // Refusal describes the attempts that a vendor has refused without blaming the account or the address.
@@ -25,7 +25,7 @@ func (m StepAside) apply(in *Inbox) {
 	}
 	in.lanes.Expire(func(head **Task) bool { return *head == t })
 	in.history.add(t) // a repeat in the old lane is a duplicate
-	t.lane += "\x00" + strconv.FormatUint(t.number, 10)
+	t.lane = fmt.Sprintf("%s\x00\x00%d", t.lane, t.number)
 	in.lanes.Push(t.lane, t)
 }
 

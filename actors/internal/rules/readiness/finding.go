@@ -100,8 +100,8 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 	}
 	if row.Retrying {
 		return Finding{
-			Kind: FindingFailing, Detail: "The message with " + lacking(row) + " was refused, and is being retried" + aside(spaced(row.Reason)),
-			Remedy: remedy("Check the address and the text", "Pass the change on yourself."),
+			Kind: FindingFailing, Detail: "The message with " + lacking(row) + " was not accepted, and is being retried" + aside(spaced(row.Reason)),
+			Remedy: remedy("If that lasts, check the address and the text", "Pass the change on yourself."),
 		}
 	}
 	switch row.State {

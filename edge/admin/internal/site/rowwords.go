@@ -43,7 +43,7 @@ func RowWords(r *wedding.Row) string {
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:
 		return "Their system cannot receive this kind of change. Please call."
 	case r.Retrying:
-		return "The provider refused the message. We keep trying; please call if it is urgent."
+		return "The provider has not accepted the message. We keep trying; please call if it is urgent."
 	case r.OverLimit():
 		return OverLimitWords
 	case r.State == wedding.Failed && r.Kind == wedding.KindSystem:

@@ -97,7 +97,7 @@ func (in *integration) stateNow() (event.State, string) {
 		return event.Degraded, "the vendor accepts no calls until " + until.UTC().Format(time.RFC3339) + ": " + in.lastError
 	}
 	if refused := in.inbox.Refused(); len(refused) > 0 {
-		return event.Degraded, "the vendor has refused a message, which is being retried: " + refused[0].Retry.Refusal.Reason
+		return event.Degraded, "the vendor has refused a message, which is being retried: " + describeRefusal(refused[0])
 	}
 	if in.failing() {
 		return event.Degraded, "last error: " + in.lastError

@@ -35,6 +35,7 @@ func (in *integration) write(c call, permitted bool) {
 		Waiting:  collect.Map(waiting, func(t *core.Task) *event.Delivery { return t.Delivery }),
 		Rejected: c.task.Replaced,
 		Outdated: in.inbox.Outdated(c.task),
+		Refused:  c.task.Retry.Refusal.Times > 0,
 	}
 	var result writing
 	in.permit.asking = reserves

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 )
@@ -69,13 +70,22 @@ func (in *integration) makeWay() {
 
 // endRetries dead-letters a refused message that is waiting at the head of its lane.
 func (in *integration) endRetries(t *core.Task) {
-	var detail string
-	if n := len(t.Attempts); n > 0 {
-		detail = t.Attempts[n-1].Detail
-	}
 	for _, ending := range in.inbox.Expire(func(other *core.Task) bool { return other == t }) {
-		in.giveUp(ending, event.Dead, t.Retry.Refusal.Reason, detail)
+		in.giveUp(ending, event.Dead, t.Retry.Refusal.Reason, lastDetail(t))
 	}
+}
+
+// lastDetail returns the vendor's text for a task's last attempt, or "" if that was before the actor started.
+func lastDetail(t *core.Task) string {
+	if len(t.Attempts) == 0 {
+		return ""
+	}
+	return t.Attempts[len(t.Attempts)-1].Detail
+}
+
+// describeRefusal returns the vendor's code and text for a refused message, without addresses.
+func describeRefusal(t *core.Task) string {
+	return describe(adapter.Verdict{Reason: t.Retry.Refusal.Reason, Detail: circuits.WithoutAddresses(lastDetail(t))})
 }
 
 // mayInclude reports whether a task's message may include another's text, which the vendor may have refused.

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
+	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -48,6 +49,9 @@ func (in *integration) configure() {
 	in.warnPlain(entry)
 	in.followPause(before, entry.Integration.Paused)
 	in.setLimits(&entry.Integration)
+	if len(in.inbox.Refused()) > 0 { // the address or the account may have been corrected
+		in.step(core.RetryNow{})
+	}
 }
 
 // warnPlain warns, once per revision, that an integration sends events without TLS.
