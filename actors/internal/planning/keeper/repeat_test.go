@@ -133,6 +133,7 @@ func TestInterruptedCommandHasItsTrueResult(t *testing.T) {
 	} {
 		for _, runs := range []string{"never", "before the repeat", "after the repeat"} {
 			t.Run(name+"/"+runs, func(t *testing.T) {
+				t.Parallel()
 				c := newCrashTest(t)
 				var first keeper.Request
 				_, err := c.interrupted(keeper.Request{Command: test.command, IfVersion: test.ifVersion}, func(r keeper.Request) {
