@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -38,9 +40,12 @@ func (a agency) wantMailStatus(id, wait, want string) {
 	}
 }
 
+// retriesOnce lets a refused message become a dead letter soon.
+func retriesOnce(c *node.Config) { c.Delivery.RetryWaits = []time.Duration{100 * time.Millisecond} }
+
 func TestAnEventIsSettledOnceItsUpdatesAre(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, waitsInRealTime)
+	a := openStudio(t, waitsInRealTime, retriesOnce)
 	for _, name := range []string{"tuva", "odd"} {
 		a.call("PUT /api/weddings/w1/participants/"+name, `{"email":"%s@cakes.test"}`, name)
 		a.awaitRow(name, inState(wedding.Delivered))
@@ -86,7 +91,7 @@ func TestACancellationWaitsForAllOfTheCouplesWeddings(t *testing.T) {
 
 func TestAnEventFollowsItsDigest(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t, waitsInRealTime)
+	a := openStudio(t, waitsInRealTime, retriesOnce)
 	a.call("PUT /api/weddings/w1/participants/tuva", `{"email":"tuva@cakes.test"}`)
 	a.awaitRow("tuva", inState(wedding.Delivered))
 	a.sims.Email.Faults().Add(vendors.Fault{Status: 554})
