@@ -239,7 +239,7 @@ func TestRebuildBringsBackNothingErased(t *testing.T) {
 	checkRows(t, u.conn, "SELECT agency FROM problem_changes WHERE sign = 1", "('')")
 }
 
-func TestLongStatementsHaveNoReadTimeout(t *testing.T) {
+func TestSlowStatementsHaveNoReadTimeout(t *testing.T) {
 	t.Parallel()
 	store := openStore(t, migratedDSN(t)+"&read_timeout=1ns")
 	if _, err := store.Counts(t.Context()); !errors.Is(err, os.ErrDeadlineExceeded) {
