@@ -53,6 +53,7 @@ func TestCrashDumpAndOutputContainNoSecrets(t *testing.T) {
 	}
 	n, logs, crash := serveInChild(t, dir, "--log-level=debug", "--log-format=json", "--clickhouse="+engine.DSN(),
 		"--set=delivery.allowPrivate=127.0.0.0/8", "--set=delivery.retryWaits=1ms", "--set=delivery.breakerWait=100ms")
+	waitComponent(t, n.URL(), "clickhouse", "")
 	s := &secretScenario{secretSearch: p, sims: sims, node: n, data: filepath.Join(dir, "data")}
 	s.ownKeys()
 	s.apply(filepath.Join(dir, "season.yaml"))
