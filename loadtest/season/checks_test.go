@@ -3,6 +3,7 @@ package season_test
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -123,7 +124,7 @@ func (e *evidence) checkBacklog() string {
 		if !separate || previous.unanswered || e.wedding.hadTwin { // a duplicate has its own messages
 			continue
 		}
-		if e.isOvertakenNote(m, previous) {
+		if e.isOvertakenNote(m, previous) || e.isRefusedNote(m) {
 			continue
 		}
 		since := previous.at.Truncate(time.Second)
@@ -140,6 +141,15 @@ func (e *evidence) isOvertakenNote(m, previous message) bool {
 	held := (e.quiet || e.digest) && m.at.Sub(previous.at) > together
 	return held && (strings.Contains(m.text, notePrefix) || strings.Contains(m.text, draftNote))
 }
+
+// isRefusedNote reports whether m has a note that the provider had refused. Later messages leave such a note out.
+func (e *evidence) isRefusedNote(m message) bool {
+	return slices.ContainsFunc(anyNote.FindAllString(m.text, -1), func(note string) bool {
+		return slices.ContainsFunc(e.retried, func(refused message) bool { return refused.to == m.to && strings.Contains(refused.text, note) })
+	})
+}
+
+var anyNote = regexp.MustCompile(notePrefix + `\d+|` + draftNote)
 
 func anyBetween(times []time.Time, from, to time.Time) bool {
 	return slices.ContainsFunc(times, func(t time.Time) bool { return t.After(from) && t.Before(to) })

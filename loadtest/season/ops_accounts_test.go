@@ -2,6 +2,7 @@ package season_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"sync"
 	"time"
@@ -27,6 +28,21 @@ func (t *turn) troubleAccount() {
 	p.Faults().Add(p.onlyForStrangers(p.refusal))
 	t.addStrangers(p, 3)(blockedWord)
 	p.limitRate(6 * time.Second)
+}
+
+// refusedMessages returns the messages that have met a provider's refusal.
+func (w *world) refusedMessages() (all []message) {
+	for _, r := range w.mail.Received() {
+		if r.Status == w.mailProvider().refusal.Status {
+			all = append(all, openMail(r)...)
+		}
+	}
+	for _, r := range w.texts.Received() {
+		if r.Status == http.StatusBadRequest {
+			all = append(all, openText(r)...)
+		}
+	}
+	return all
 }
 
 // A provider is a vendor with a shared account.

@@ -25,6 +25,7 @@ type evidence struct {
 	feedEntries []entry
 	calls       []crmCall
 	refusals    []message // the mails that her mailbox has refused for good
+	retried     []message // the messages, to anybody, that a provider has refused without a reason
 	mayRepeat   bool      // a response may have been lost
 }
 
@@ -140,6 +141,7 @@ func (w *world) received(wed *wedding, b *booking) *evidence {
 		}
 		e.mayRepeat = e.mayRepeat || r.Status == 0
 	}
+	e.retried = w.refusedMessages()
 	for i, m := range e.inbox { // the first copy may have gone to her former address
 		e.inbox[i].repeat = m.repeat && slices.ContainsFunc(e.inbox[:i], func(first message) bool { return first.delivery == m.delivery })
 	}
