@@ -1,0 +1,118 @@
+package record
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// The names of the facts that adapters refer to.
+const (
+	FactCouple     = "couple"
+	FactStart      = "start"
+	FactEnd        = "end"
+	FactTimeZone   = "timeZone"
+	FactPlace      = "place"
+	FactRoom       = "room"
+	FactAddress    = "address"
+	FactGuestCount = "guestCount"
+	FactSetupTime  = "setupTime"
+	FactAdvice     = "advice"
+	FactSchedule   = "schedule"
+	FactStatus     = "status"
+)
+
+// Status says whether a record's owner is needed at the wedding.
+type Status string
+
+// The statuses.
+const (
+	Planned   Status = "planned"
+	Postponed Status = "postponed" // there is no new date yet
+	Cancelled Status = "cancelled" // the wedding, or all the owner's bookings
+	Removed   Status = "removed"   // the owner has left the wedding, or the wedding was deleted or was a duplicate
+)
+
+// The reasons why a record lacks a fact.
+const (
+	ReasonNotLinked = "not_linked" // the wedding is not linked to a record
+	ReasonNoField   = "no_field"   // the record has no field for the value
+	ReasonOwnHours  = "own_hours"  // the booking has other hours than the wedding, and keeps them
+	ReasonOtherDay  = "other_day"  // the booking is on another day than the wedding
+	ReasonCalledOff = "called_off" // a cancelled or postponed booking is only marked
+)
+
+// ErrNotLinked means that nothing was written, because the wedding has no record.
+var ErrNotLinked = errors.New("the wedding is not linked to a record in this system; link it on the wedding's page or in the portal")
+
+// Wedding is what one integration may know about a wedding, for one attempt.
+type Wedding struct {
+	ID     string
+	Keys   []string // identify the wedding and its former duplicates for good, the main one first
+	Status Status
+
+	// Values has the facts of the Format that are known and that the mappings allow, by name. A cleared fact is "". Times are local to
+	// the wedding, and the start may be a date. The schedule is a JSON list. There are none if the status is Removed.
+	Values map[string]string
+	// Rewritten has the facts whose payload fields a mapping sets. The event's own body takes precedence over their Values.
+	Rewritten map[string]bool
+	// PostponedFrom is the former start if the status is Postponed.
+	PostponedFrom string
+	// Sheet has the owner's items. It is nil unless Values has the schedule.
+	Sheet *event.CallSheet
+
+	// Record is the ID of the linked record, or "".
+	Record string
+	// Claim is set if a Booking must first check that Record is on the wedding's day. It links the two, or returns ErrNotLinked.
+	Claim func(context.Context) error
+	// Earlier has, for a Booking, the facts that are due to be written, each with the values that the record may have from the wedding.
+	Earlier map[string][]string
+
+	// Omitted has the reason for each fact that the request has left out. An adapter adds to it.
+	Omitted map[string]string
+	// Untouched has the facts that an adapter has not needed to write, so that no echo follows.
+	Untouched map[string]bool
+}
+
+// Summary returns the wedding in the form from which calendar entries derive, or nil if the status is Removed.
+func (w *Wedding) Summary() *event.WeddingSummary {
+	if w.Status == Removed {
+		return nil
+	}
+	place, room := w.Values[FactPlace], w.Values[FactRoom]
+	if place != "" && !strings.Contains(place, room) {
+		place += ", " + room
+	}
+	sum := &event.WeddingSummary{
+		Couple: w.Values[FactCouple], Start: w.Values[FactStart], End: w.Values[FactEnd], Place: place, Address: w.Values[FactAddress],
+		Cancelled: w.Status == Cancelled, PostponedFrom: w.PostponedFrom,
+	}
+	if w.Sheet.HasHours() {
+		sum.Sheet = w.Sheet
+	}
+	return sum
+}
+
+// Mark returns the text that precedes a record's name while its owner is not needed, or "".
+func (s Status) Mark() string {
+	switch s {
+	case Postponed:
+		return "[Postponed]"
+	case Cancelled:
+		return "[Cancelled]"
+	case Removed:
+		return "[No longer booked]"
+	default:
+		return ""
+	}
+}
+
+// Marked returns a record's name with the status's mark in place of any earlier one.
+func (s Status) Marked(name string) string {
+	for _, earlier := range []Status{Postponed, Cancelled, Removed} {
+		name = strings.TrimPrefix(name, earlier.Mark())
+	}
+	return strings.TrimSpace(s.Mark() + " " + strings.TrimSpace(name))
+}
