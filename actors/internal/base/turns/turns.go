@@ -1,0 +1,33 @@
+// Package turns decides which class of waiting work is served next, so that higher classes go first and none starves.
+package turns
+
+import "github.com/wedsync/wedsync/actors/priority"
+
+// patience is how many times in a row a waiting class may be passed over.
+const patience = 9
+
+// ByClass has one value for each class, such as its queue.
+type ByClass[T any] [3]T
+
+// Of returns the value of a class.
+func (b *ByClass[T]) Of(c priority.Class) *T { return &b[c-priority.Bulk] }
+
+// Turns gives each waiting class about a tenth of the turns, and the highest all others. The zero value is ready for use.
+type Turns struct{ passed ByClass[int] }
+
+// Next returns the class that the caller must serve, or false if none is waiting.
+func (t *Turns) Next(waiting func(priority.Class) bool) (next priority.Class, ok bool) {
+	for c := priority.Urgent; c >= priority.Bulk; c-- {
+		passed := t.passed.Of(c)
+		if !waiting(c) {
+			*passed = 0
+			continue
+		}
+		if !ok || *passed >= patience {
+			next, ok = c, true
+		}
+		*passed++
+	}
+	*t.passed.Of(next) = 0
+	return next, ok
+}
