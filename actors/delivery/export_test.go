@@ -3,6 +3,8 @@ package delivery
 import (
 	"context"
 	"net"
+	"net/http"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -28,8 +30,22 @@ func (s *Sender) ResolveBy(r *net.Resolver) { s.dialer.Resolver = r }
 
 // DialTo makes the sender use conn for its HTTP calls.
 func (s *Sender) DialTo(conn net.Conn) {
-	s.transport.DialContext = func(context.Context, string, string) (net.Conn, error) { return conn, nil }
+	s.hosts.newTransport = func() *http.Transport {
+		transport := s.newTransport()
+		transport.DialContext = func(context.Context, string, string) (net.Conn, error) { return conn, nil }
+		return transport
+	}
 }
+
+// TransportAt returns the transport of a call at the given time that gets the given status.
+func (s *Sender) TransportAt(host string, now time.Time, status int) *http.Transport {
+	pool := s.hosts.acquire(host, now)
+	s.hosts.release(pool, &event.Answer{Status: status})
+	return pool.transport
+}
+
+// Hosts is how many hosts the sender remembers.
+func (s *Sender) Hosts() int { return len(s.hosts.current) }
 
 // HandOver sends a message over an existing connection.
 func (s *Sender) HandOver(ctx context.Context, conn net.Conn, m *event.Mail) *event.Answer {

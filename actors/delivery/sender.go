@@ -22,6 +22,7 @@ import (
 const (
 	maxResponseBytes = 64 << 10 // bytes of a response body that are kept
 	maxDrain         = 64 << 10 // further bytes that are discarded so that the connection can be reused
+	maxTLSSessions   = 4096     // hosts whose TLS session can be resumed
 )
 
 // SenderConfig configures a Sender.
@@ -76,11 +77,11 @@ func (c SenderConfig) Validate() error {
 // Sender makes calls, HTTP and SMTP. Every connection passes the guard; there is no proxy, and
 // redirects are not followed. It is safe for concurrent use.
 type Sender struct {
-	cfg       SenderConfig
-	dialer    net.Dialer
-	tls       *tls.Config
-	transport *http.Transport
-	mail      *mailPool
+	cfg    SenderConfig
+	dialer net.Dialer
+	tls    *tls.Config
+	hosts  *hostPools
+	mail   *mailPool
 }
 
 // NewSender returns a sender. Zero fields of cfg take their defaults.
@@ -89,27 +90,31 @@ func NewSender(cfg SenderConfig) *Sender {
 	s := &Sender{
 		cfg:    cfg,
 		dialer: net.Dialer{Timeout: cfg.DialTimeout, ControlContext: cfg.Guard.Control},
-		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12},
+		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12, ClientSessionCache: tls.NewLRUClientSessionCache(maxTLSSessions)},
 		mail:   &mailPool{limit: cfg.MailConnections, idleFor: min(cfg.IdleTimeout, maxMailIdle), accounts: map[mailLogin]*mailAccount{}},
 	}
-	s.transport = &http.Transport{
+	s.hosts = &hostPools{newTransport: s.newTransport, current: map[string]*hostPool{}}
+	return s
+}
+
+func (s *Sender) newTransport() *http.Transport {
+	return &http.Transport{
 		Proxy:                  nil, // ignore proxy environment variables, because a proxy would bypass the guard
 		DialContext:            s.dialer.DialContext,
 		TLSClientConfig:        s.tls.Clone(),
-		TLSHandshakeTimeout:    cfg.DialTimeout,
+		TLSHandshakeTimeout:    s.cfg.DialTimeout,
 		ForceAttemptHTTP2:      true, // a custom DialContext disables HTTP/2 by default
 		HTTP2:                  &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 10 * time.Second},
-		MaxIdleConnsPerHost:    cfg.MaxIdlePerHost,
-		IdleConnTimeout:        cfg.IdleTimeout,
+		MaxIdleConnsPerHost:    s.cfg.MaxIdlePerHost,
+		IdleConnTimeout:        s.cfg.IdleTimeout,
 		MaxResponseHeaderBytes: maxResponseBytes,
 		DisableCompression:     true, // responses are short, and a compressed one could expand to a large size
 	}
-	return s
 }
 
 // Close closes idle connections. Call it after the last Do has returned.
 func (s *Sender) Close() {
-	s.transport.CloseIdleConnections()
+	s.hosts.close()
 	s.mail.close()
 }
 
@@ -136,8 +141,15 @@ func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	// Use the transport directly, because an http.Client would follow redirects.
-	resp, err := s.transport.RoundTrip(req)
+	pool := s.hosts.acquire(req.URL.Host, time.Now())
+	answer := roundTrip(ctx, pool.transport, req)
+	s.hosts.release(pool, answer)
+	return answer
+}
+
+// roundTrip uses the transport directly, because an http.Client would follow redirects.
+func roundTrip(ctx context.Context, transport *http.Transport, req *http.Request) *event.Answer {
+	resp, err := transport.RoundTrip(req)
 	switch {
 	case err != nil && strings.HasPrefix(err.Error(), "net/http: invalid header"):
 		return &event.Answer{Err: &CallError{Field: "header", Reason: err.Error()}}
