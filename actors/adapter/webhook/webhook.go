@@ -5,6 +5,7 @@ package webhook
 import (
 	"bytes"
 	"encoding/json"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -47,6 +48,8 @@ func describe() contract.Description {
 			"or CloudEvents 1.0 (cloudevents.io) in JSON.",
 		Receives: []string{contract.AnyType},
 		Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), settings.Advanced([]contract.Field{
+			{Name: "method", Label: "Method", Default: http.MethodPost, Help: "the HTTP method of outgoing webhooks: POST, PUT or PATCH; the path of the url setting may contain {weddingId}"},
+			{Name: "redirect", Label: "Redirect", Default: redirectFailure, Help: "what a response with 302 or 303 means: failure, or success for Google Apps Script; a redirect is never followed"},
 			{Name: "format", Label: "Format", Default: formatStandard, Help: "the format of outgoing webhooks: standard, or cloudevents for CloudEvents 1.0"},
 			{
 				Name: "body", Label: "Body", Lines: true, Example: `{"text": payload.coupleName + ": " + type}`,
@@ -86,6 +89,7 @@ const (
 type genericConn struct {
 	*signedConn
 	handshaker
+	endpoint    endpoint
 	credentials credentials
 	scheme      *scheme // nil means Standard Webhooks
 	eventType   string  // the type of incoming events; if empty, the body names it
@@ -99,6 +103,7 @@ var (
 func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.Checked("event_type", event.CheckType)}
 	c.signedConn = &signedConn{encode: encodeStandard, url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
+	c.endpoint = readEndpoint(f, c.url)
 	if strings.Contains(c.url, secretMark) != f.Given("url_secret") {
 		f.Problem("secrets.url_secret", "must be set if the url setting contains "+secretMark+", and must be empty otherwise")
 	}
@@ -145,13 +150,16 @@ func (c *genericConn) Call(d *event.Delivery, now time.Time) (*event.Call, error
 	if len(c.signing) == 0 {
 		delete(call.HTTP.Header, headerSignature)
 	}
+	if err := c.endpoint.address(call.HTTP, d.WeddingID); err != nil {
+		return nil, err
+	}
 	c.credentials.addTo(call.HTTP)
 	return call, nil
 }
 
 // Classify is like signedConn.Classify, and redacts any credentials that the response echoes.
 func (c *genericConn) Classify(d *event.Delivery, a *event.Answer) contract.Verdict {
-	v := c.signedConn.Classify(d, a)
+	v := c.endpoint.revise(c.signedConn.Classify(d, a), a)
 	if v.Detail != "" {
 		v.Detail = protocol.Detail(v.Detail, c.credentials.secrets()...)
 	}

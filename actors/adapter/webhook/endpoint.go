@@ -1,0 +1,80 @@
+package webhook
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// weddingMark is the placeholder for the wedding's ID in the URL.
+const weddingMark = "{weddingId}"
+
+// Values of the redirect setting.
+const (
+	redirectFailure = "failure"
+	redirectSuccess = "success"
+)
+
+var errNoWedding = fmt.Errorf("%w: the event names no wedding", contract.ErrUnsupported)
+
+// endpoint says how a generic webhook calls its URL, and what the responses mean.
+type endpoint struct {
+	method           string
+	perWedding       bool // the URL contains weddingMark
+	redirectSucceeds bool
+}
+
+// readEndpoint reads the settings for a URL. A valid URL has no braces in its host, so an ID cannot choose the server.
+func readEndpoint(f *settings.Form, address string) endpoint {
+	return endpoint{
+		method:           f.OneOf("method", http.MethodPost, http.MethodPut, http.MethodPatch),
+		perWedding:       strings.Contains(address, weddingMark),
+		redirectSucceeds: f.OneOf("redirect", redirectFailure, redirectSuccess) == redirectSuccess,
+	}
+}
+
+// address sets the method of a call, and puts the wedding's ID in its URL.
+func (e endpoint) address(call *event.HTTPCall, weddingID string) error {
+	call.Method = e.method
+	switch {
+	case !e.perWedding:
+		return nil
+	case weddingID == "":
+		return errNoWedding
+	case weddingID == "." || weddingID == "..": // servers resolve these even if they are escaped
+		return fmt.Errorf("the wedding's ID %q cannot be part of a URL; use another ID", weddingID)
+	}
+	escaped := strings.ReplaceAll(url.QueryEscape(weddingID), "+", "%20") // valid in a path and in a query
+	call.URL = strings.ReplaceAll(normalizePath(call.URL), weddingMark, escaped)
+	return nil
+}
+
+// normalizePath escapes the characters that a URL's path must not contain, such as spaces, and keeps its placeholders.
+// Otherwise net/url would encode the whole path again, and turn an ID's escaped slash into a separator.
+func normalizePath(address string) string {
+	u, err := url.Parse(strings.NewReplacer("{", "%7B", "}", "%7D").Replace(address))
+	if err != nil {
+		return address
+	}
+	return strings.NewReplacer(url.PathEscape(weddingMark), weddingMark, url.PathEscape(secretMark), secretMark).Replace(u.String())
+}
+
+// revise corrects the verdict for a response that means something else at this endpoint.
+func (e endpoint) revise(v contract.Verdict, a *event.Answer) contract.Verdict {
+	switch a.Status {
+	case http.StatusFound, http.StatusSeeOther: // the other redirects ask for the request to be repeated elsewhere
+		if e.redirectSucceeds {
+			return contract.Verdict{Kind: contract.KindDelivered}
+		}
+	case http.StatusNotFound, http.StatusGone:
+		if e.perWedding { // one missing record must not hold back the other weddings
+			return contract.Verdict{Kind: contract.KindDead, Reason: v.Reason, Detail: v.Detail}
+		}
+	}
+	return v
+}
