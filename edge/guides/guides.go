@@ -28,30 +28,29 @@ func For(vendor, language string) (Guide, bool) {
 func all(say func(phrase string, args ...any) string) map[string]Guide {
 	pasteURL := say("Paste the address into “Webhook address”.")
 	shareKey := say("Send it to the person or service that gave you the address. They use it to check that a message comes from us.")
-	shoot := say("The test for a schedule change moves %s in %s to 20 June 2026, 16:00, at Château de Vaux.")
 	guests := say("The test for a new guest count sets the number of guests to 118 for %s.")
-	viaWebhook := func(getAddress, works string) Guide {
-		return Guide{Steps: []string{getAddress, pasteURL}, Secret: shareKey, Works: works}
+	viaBridge := func(name string, steps ...string) Guide {
+		works := say("The service receives a sample wedding on 20 June 2026. What then appears in %s depends on that service.", name)
+		return Guide{Steps: append(steps, pasteURL), Secret: shareKey, Works: works}
+	}
+	photoCRM := func(name, advice string) Guide {
+		return viaBridge(name,
+			say("We cannot enter changes in this system ourselves. Instead, open “Calendar” to see your weddings in your own calendar, and “Notifications” to be told of each change."),
+			advice,
+			say("Continue only if you have a service that enters data in this system for you. Ask it for a webhook address."))
 	}
 	return map[string]Guide{
-		"studiocloud": viaWebhook(
-			say("Studio Cloud no longer offers an API. Ask the person or service that enters your data into Studio Cloud for a webhook address."),
-			fmt.Sprintf(shoot, say("a shoot"), say("Studio Cloud"))),
-		"irisworks": viaWebhook(
-			say("As far as we know, Iris Works has no setting for this. Ask Iris Works support, or the automation service you use with it, for a webhook address."),
-			fmt.Sprintf(shoot, say("a session"), say("Iris Works"))),
-		"shootq": viaWebhook(
-			say("Ask ShootQ support, or the service that keeps your jobs up to date, for a webhook address. Do not use the address of the ShootQ contact form, because every change would create a new lead."),
-			fmt.Sprintf(shoot, say("a job"), "ShootQ")),
-		"venuemaster": viaWebhook(
-			say("Ask the person who manages VenueMaster at your venue for a webhook address that accepts changes to events."),
-			fmt.Sprintf(guests, say("the event in VenueMaster"))),
-		"partyrental": viaWebhook(
-			say("Ask the person who manages PartyRental at your company for a webhook address that accepts changes to orders."),
-			fmt.Sprintf(guests, say("the order in PartyRental"))),
-		"eventplanning": viaWebhook(
-			say("Ask EventPlanning.com support, or the person who set up your account, for the account's webhook address."),
-			fmt.Sprintf(guests, say("the event on EventPlanning.com"))),
+		"studiocloud": photoCRM("Studio Cloud",
+			say("Studio Cloud's paid plans sync with one Google calendar, “StudioCloud Calendar”. Ask your planner whether your weddings can be written to that calendar.")),
+		"irisworks": photoCRM("Iris Works", say("Enter each change in Iris Works yourself.")),
+		"shootq": photoCRM("ShootQ",
+			say("Enter each change in ShootQ yourself. Do not use the address of the ShootQ contact form here, because every change would create a new lead.")),
+		"venuemaster": viaBridge("VenueMaster",
+			say("Ask the person who manages VenueMaster at your venue for a webhook address that accepts changes to events.")),
+		"partyrental": viaBridge("PartyRental",
+			say("Ask the person who manages PartyRental at your company for a webhook address that accepts changes to orders.")),
+		"eventplanning": viaBridge("EventPlanning.com",
+			say("Ask EventPlanning.com support, or the person who set up your account, for the account's webhook address.")),
 		"webhook": {
 			Steps: []string{
 				say("In your software, look for “Webhooks”, often under Settings or Integrations, and add an endpoint. It must support Standard Webhooks. If you are not sure, ask the maker of the software."),
