@@ -106,6 +106,24 @@ func TestTemplateGoesInsteadOfTextOnceTheWindowIsClosed(t *testing.T) {
 	}
 }
 
+func TestGeneralTemplateReplacesOneThatIsNotApproved(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	sim := n.whatsapp(func(_ *event.Integration, s map[string]any) { s["mode"] = "text" })
+	sim.Faults().Add(vendors.Fault{Code: "131047", Times: 1})
+	sim.Faults().Add(vendors.Fault{Code: "132001", Times: 1})
+	n.dateChange("e1")
+	if err := sim.Wait(t.Context(), 1); err != nil {
+		t.Fatal(err)
+	}
+	got := sim.Received()
+	for i, want := range []string{`"interactive"`, `"wedding_date_changed"`, `"timeline_updated"`} {
+		if len(got) != 3 || !strings.Contains(string(got[i].Body), want) {
+			t.Fatalf("request %d of %d is not %s", i+1, len(got), want)
+		}
+	}
+}
+
 func TestInsteadIsTriedOnce(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -147,7 +147,7 @@ func (s *stage) outage() {
 // refusal makes WhatsApp reject one message permanently. The message is dead-lettered, and replayed after the
 // fix.
 func (s *stage) refusal() {
-	s.story.begin("WhatsApp no longer knows the message template (error 132001). The date changes again")
+	s.story.begin("WhatsApp no longer knows any message template (error 132001). The date changes again")
 	restore := s.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
 	defer restore()
 	id := s.move(5)
@@ -169,5 +169,5 @@ func (s *stage) refusal() {
 	s.story.note("The WhatsApp delivery moves to the dead letters: %s %s", letter.Reason, letter.Detail)
 	restore()
 	s.call(http.MethodPost, fmt.Sprintf("/api/dead-letters/%d/replay", dead.Items[0].Seq), nil, nil)
-	s.reach([]system{phone.as("The template is restored and the dead letter is replayed: WhatsApp")}, id)
+	s.reach([]system{phone.as("The templates are restored and the dead letter is replayed: WhatsApp")}, id)
 }

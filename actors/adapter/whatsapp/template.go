@@ -45,6 +45,8 @@ type whatsAppTemplate struct {
 	Parameters whatsAppParameters `json:"parameters"` // the body's parameters
 	Header     whatsAppParameters `json:"header"`     // at most one parameter, for a text header
 	Buttons    []string           `json:"buttons"`    // the quick reply or URL suffix of each button; empty if a button has neither
+
+	general bool // it carries any news, so its fixed words do not say what has happened
 }
 
 // whatsAppParameters lists the values of a template's parameters. In JSON it is an array, or an object keyed by
@@ -137,6 +139,7 @@ func (c *whatsAppConn) templateFor(eventType string, n *rendering.Message, p pay
 		t, ok := c.templates[key]
 		misleads := released && !callsOff(key) && t.listsOnlyFacts()
 		if ok && !misleads {
+			t.general = key == anyTemplate
 			return t
 		}
 	}
@@ -145,6 +148,10 @@ func (c *whatsAppConn) templateFor(eventType string, n *rendering.Message, p pay
 			return t
 		}
 	}
+	return defaultTemplate(eventType)
+}
+
+func defaultTemplate(eventType string) whatsAppTemplate {
 	return whatsAppTemplate{
 		Name:       strings.NewReplacer(".", "_", "-", "_").Replace(eventType),
 		Parameters: whatsAppParameters{{value: paramCouple}, {value: paramSummary}},
@@ -204,7 +211,13 @@ func (c *whatsAppConn) template(eventType string, n *rendering.Message, p payloa
 	if eventType == contract.TypeWeddingDateChanged && !p.Has(payload.CeremonyTime) {
 		p.SetText(payload.CeremonyTime, cmp.Or(p.Scalar(payload.WeddingDate), n.Words.Say("to be announced")))
 	}
-	t := c.templateFor(eventType, n, p)
+	return c.render(c.templateFor(eventType, n, p), n, p)
+}
+
+func (c *whatsAppConn) render(t whatsAppTemplate, n *rendering.Message, p payload.Object) (*whatsAppTemplateBody, error) {
+	if t.general && !slices.Concat(t.Header, t.Parameters).has(paramTitle) {
+		n = n.WithTitleInSummary()
+	}
 	components, err := t.components(n, p, c.signature)
 	body := &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{cmp.Or(t.Language, c.language)}, Components: components}
 	body.shown = c.shownText(body, n)

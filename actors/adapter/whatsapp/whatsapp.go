@@ -36,6 +36,7 @@ var (
 	_ contract.Receiver   = (*whatsAppConn)(nil)
 	_ contract.Handshaker = (*whatsAppConn)(nil)
 	_ contract.Prober     = (*whatsAppConn)(nil)
+	_ contract.Warner     = (*whatsAppConn)(nil)
 	_ contract.Reporter   = (*whatsAppConn)(nil)
 )
 
@@ -50,6 +51,12 @@ const (
 	whatsAppMaxParameters = 768
 	whatsAppMaxParamCount = 20
 	whatsAppMaxHeader     = 45 // of 60, with a quarter reserved in the same way
+)
+
+// Meta's error codes after which a message is sent in another form.
+const (
+	codeWindowClosed = 131047 // the recipient last wrote more than 24 hours ago
+	codeNoTemplate   = 132001 // the template is not approved in this language
 )
 
 func describe() contract.Description {
@@ -73,7 +80,8 @@ func describe() contract.Description {
 				Name: "templates", Label: "Templates", Example: `{"timeline.updated":{"name":"timeline_updated","parameters":["$couple","ceremonyTime"]}}`,
 				Help: `the template for each event type, or "*" for all other types. Each template has a name and may set parameters ` +
 					`(for the body, as a list or by name), header and buttons ($confirm, $decline or a URL suffix). A parameter is a payload field, $title, $couple, $summary, $link or $token. ` +
-					`By default the name is the event type with _ instead of dots, and the parameters are $couple and $summary`,
+					`By default the name is the event type with _ instead of dots, and the parameters are $couple and $summary. ` +
+					`If Meta has not approved a template, that of timeline.updated is sent instead`,
 			},
 			{Name: "version", Label: "Graph API version", Default: "v24.0", Help: "the API version to call, such as v24.0"},
 			{Name: "base_url", Label: "Graph API address", Default: "https://graph.facebook.com", Help: "change this only to use a test server"},
@@ -173,6 +181,8 @@ type whatsAppContent struct {
 	Template json.RawMessage `json:"template,omitempty"`
 	// Interactive is the text with reply buttons. It is sent in place of Text, which remains for older nodes.
 	Interactive json.RawMessage `json:"interactive,omitempty"`
+	// General is the message in the general template. It is sent if Meta has not approved Template.
+	General json.RawMessage `json:"general,omitempty"`
 
 	Unsaid         protocol.Unsaid `json:"unsaid,omitempty"`
 	FallbackUnsaid protocol.Unsaid `json:"fallbackUnsaid,omitempty"` // replaces Unsaid if the template replaces the text
@@ -227,6 +237,9 @@ func (c *whatsAppConn) content(eventType string, n *rendering.Message, p payload
 		return nil, err
 	}
 	content := whatsAppContent{Template: payload.MustJSON(template), Unsaid: n.Unsaid(template.shown)}
+	if eventType != contract.TypeAddressCode { // Meta allows codes only in authentication templates
+		content.General = c.generalContent(template, n, p)
+	}
 	if !c.textMode || eventType == contract.TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return payload.WriteJSON(content)
 	}
@@ -382,16 +395,28 @@ func (c *whatsAppConn) classifyCode(d *event.Delivery, code int, words string, b
 		v.Reason = strconv.Itoa(code)
 	}
 	v.Detail = protocol.Detail(words, c.token.Reveal())
-	if v.Kind == contract.KindInstead { // the 24-hour window has closed, so the template replaces the text
-		var content whatsAppContent
-		decoded := d != nil && json.Unmarshal(d.Body, &content) == nil
-		if decoded && content.Text != nil && content.Template != nil {
-			v.Instead = payload.MustJSON(whatsAppContent{Template: content.Template, Unsaid: content.FallbackUnsaid})
-		} else {
+	if v.Kind == contract.KindInstead {
+		v.Instead = replacement(d, code)
+		if v.Instead == nil {
 			v.Kind = contract.KindDead
 		}
 	}
 	return v
+}
+
+// replacement returns the next form of a refused message, or nil if it has none. A text is followed by its template, and
+// a template by the general template.
+func replacement(d *event.Delivery, code int) json.RawMessage {
+	var content whatsAppContent
+	switch {
+	case d == nil || json.Unmarshal(d.Body, &content) != nil:
+		return nil
+	case code == codeNoTemplate:
+		return content.General
+	case content.Text == nil || content.Template == nil:
+		return nil
+	}
+	return payload.MustJSON(whatsAppContent{Template: content.Template, General: content.General, Unsaid: content.FallbackUnsaid})
 }
 
 // whatsAppVerdict classifies Meta's error codes (cloud-api/support/error-codes). Unlisted codes keep the verdict
@@ -410,12 +435,12 @@ func whatsAppVerdict(code int, byStatus contract.Verdict) contract.Verdict {
 		return contract.Verdict{Kind: contract.KindRetry, RetryAfter: time.Hour, Growth: 2}
 	case 0, 3, 10, 33, 190, 368, 131005, 131031, 131037, 131042, 131045, 131048, 133010: // a problem with the account, its number or its display name
 		return contract.Verdict{Kind: contract.KindPause}
-	case 131047: // the recipient last wrote more than 24 hours ago
+	case codeWindowClosed, codeNoTemplate:
 		return contract.Verdict{Kind: contract.KindInstead}
 	case 131050:
 		return contract.Verdict{Kind: contract.KindDead, Reason: event.ReasonOptedOut}
 	case 130497, // the account may not send to this country, which Meta reports with status 403
-		100, 131008, 131009, 131026, 131051, 131062, 132000, 132001, 132005, 132007, 132012:
+		100, 131008, 131009, 131026, 131051, 131062, 132000, 132005, 132007, 132012:
 		return contract.Verdict{Kind: contract.KindDead}
 	}
 	if code >= 200 && code <= 299 { // a permission is missing

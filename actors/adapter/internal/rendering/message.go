@@ -67,6 +67,7 @@ type Message struct {
 	start     time.Time
 	Unchanged bool // the wedding's changes cancel each other out
 	retitled  bool // the title says more than the event's type does
+	titled    bool // see WithTitleInSummary
 	rewritten bool // a mapping has replaced a fact
 }
 

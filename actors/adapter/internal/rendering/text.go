@@ -310,6 +310,16 @@ func (n *Message) Brief(most, limit int) string {
 	return n.fit(n.pieces(), "\n", most, limit)
 }
 
+// WithTitleInSummary returns a message whose Summary says what has happened, even if it would otherwise list only facts.
+func (n *Message) WithTitleInSummary() *Message {
+	if n.Alert && n.Couple == "" { // the title is shown in place of the couple
+		return n
+	}
+	own := *n
+	own.titled = true
+	return &own
+}
+
 // Summary renders the message on one line of at most the given length, for a reader who is told the couple separately.
 func (n *Message) Summary(most int, withLink bool) string {
 	if n.Several {
@@ -327,6 +337,9 @@ func (n *Message) Summary(most int, withLink bool) string {
 			facts = plain.Join("; ", n.Title, facts)
 		}
 		text := cmp.Or(facts, plain.OneLine(n.Notes), n.Title)
+		if n.titled && !strings.HasPrefix(text, n.Title) {
+			text = sentences(strings.TrimPrefix(n.Title, TestMark), text)
+		}
 		request := n.question()
 		if withLink && n.Link != "" {
 			request = n.Request()

@@ -101,7 +101,7 @@ func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Eve
 	}
 	defer s.ReleaseSlot(d.ID)
 	timeout := cmp.Or(time.Duration(in.Limits.Timeout), s.Timeout)
-	attempt, _, _ := s.Exchange(ctx, conn, d, timeout)
+	attempt, _ := s.call(ctx, conn, d, timeout)
 	attempt.Number = 1
 	return attempt, nil
 }
@@ -222,20 +222,33 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 	return errors.Join(failed...)
 }
 
-// sendNow sends one delivery. If the adapter returns a replacement body, it sends that in a second call.
+// sendNow sends one delivery.
 func (s *Sender) sendNow(ctx context.Context, match registry.Match, d *event.Delivery) error {
 	conn, err := match.Entry.Callable()
 	if err != nil {
 		return err
 	}
 	timeout := cmp.Or(time.Duration(match.Entry.Integration.Limits.Timeout), s.Timeout)
-	attempt, verdict, _ := s.Exchange(ctx, conn, d, timeout)
-	if verdict.Kind == adapter.KindInstead {
-		d.Body = verdict.Instead
-		attempt, verdict, _ = s.Exchange(ctx, conn, d, timeout)
-	}
+	attempt, verdict := s.call(ctx, conn, d, timeout)
 	if verdict.Kind != adapter.KindDelivered {
 		return fmt.Errorf("%s: %s", attempt.Reason, attempt.Detail)
 	}
 	return nil
+}
+
+// maxReplacements is enough for WhatsApp, where a template replaces a text, and the general template replaces that.
+const maxReplacements = 2
+
+// call sends a delivery, and then any replacement that the adapter returns. It returns the last attempt.
+func (s *Sender) call(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (event.Attempt, adapter.Verdict) {
+	attempt, verdict, _ := s.Exchange(ctx, conn, d, timeout)
+	for i := 0; i < maxReplacements && verdict.Kind == adapter.KindInstead; i++ {
+		refusal := verdict
+		d.Body = refusal.Instead
+		attempt, verdict, _ = s.Exchange(ctx, conn, d, timeout)
+		if verdict.Kind == adapter.KindDelivered {
+			attempt.Detail = "sent in another form after " + refusal.Reason + ": " + refusal.Detail
+		}
+	}
+	return attempt, verdict
 }

@@ -29,7 +29,9 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 	now := in.cfg.Now()
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
-	in.rate.Add(now, v.Kind == adapter.KindDelivered)
+	if v.Kind != adapter.KindInstead { // the attempt with the other body counts
+		in.rate.Add(now, v.Kind == adapter.KindDelivered)
+	}
 	if v.Kind != adapter.KindDelivered {
 		t.Attempts = append(t.Attempts[max(len(t.Attempts)+1-attemptsKept, 0):], a.Attempt)
 		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
@@ -175,9 +177,10 @@ func describe(v adapter.Verdict) string {
 	return v.Reason + ": " + v.Detail
 }
 
-// replaceBody retries a delivery with the body that the verdict asks for. It does so only once.
+// replaceBody retries a delivery with the body that the verdict asks for. The same reason twice in a row dead-letters it.
 func (in *integration) replaceBody(t *core.Task, v adapter.Verdict) {
-	if t.Replaced != "" {
+	reason := cmp.Or(v.Reason, v.Kind.String())
+	if t.Replaced == reason {
 		in.giveUp(t, event.Dead, v.Reason, v.Detail)
 		return
 	}
@@ -185,7 +188,7 @@ func (in *integration) replaceBody(t *core.Task, v adapter.Verdict) {
 		other.Body = v.Instead
 		t.Delivery = &other
 	}
-	t.Replaced = cmp.Or(v.Reason, v.Kind.String())
+	t.Replaced = reason
 	in.step(core.Postpone{Task: t})
 }
 
