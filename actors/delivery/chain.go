@@ -38,3 +38,6 @@ func (c *chain[T]) remove(l *link[T]) {
 	*l = link[T]{}
 	c.n--
 }
+
+// leave removes a link from the chain that it is in.
+func (l *link[T]) leave() { l.list.remove(l) }

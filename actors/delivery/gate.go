@@ -1,9 +1,11 @@
 package delivery
 
 import (
-	"cmp"
 	"sync"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // reservationTTL is how long a slot stays reserved for a woken integration before it is offered to the next one.
@@ -27,8 +29,9 @@ const ownerReserve = 4
 // The calls through a mail account wait for its few connections, so together they get at most a fifth of the slots that
 // the others leave.
 //
-// An integration that is refused joins its owner's queue. When slots become free, the owners take turns, and
-// eligible integrations are woken in order, each with a slot reserved for it. A woken integration must call
+// An integration that is refused joins its owner's queue. When slots become free, higher classes go first,
+// though none starves, and the owners take turns within a class. The limits above apply to every class. Eligible
+// integrations are woken in order, each with a slot reserved for it. A woken integration must call
 // TryAcquireFor, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
 //
 //	if gate.TryAcquireFor(owner, id, limit) {
@@ -49,18 +52,21 @@ type Gate struct {
 	owners   map[string]*gateOwner
 	hosts    map[string]gateHost // those with calls in flight
 	accounts map[string]int      // slots taken or reserved, by mail account
-	turns    chain[*gateOwner]   // the owners with a queue, in the order in which they are served
-	reserved chain[*gateEntry]   // integrations with a reserved slot, oldest reservation first
-	wakes    []func()            // to call once mu is unlocked
+	classes  turns.Turns
+	turns    turns.ByClass[chain[*gateOwner]] // the owners with a queue, in the order in which they are served
+	reserved chain[*gateEntry]                // integrations with a reserved slot, oldest reservation first
+	calling  chain[*gateEntry]                // integrations with calls in flight
+	ended    recentCount                      // calls
+	wakes    []func()                         // to call once mu is unlocked
 }
 
 // gateOwner is the gate's state for one owner.
 type gateOwner struct {
 	name    string // "" if it stands for one integration without an owner
 	entries int
-	held    int               // slots taken or reserved
-	waiting chain[*gateEntry] // the queue, longest waiting first
-	turn    link[*gateOwner]  // its place in Gate.turns, unless the queue is empty
+	held    int                              // slots taken or reserved
+	waiting turns.ByClass[chain[*gateEntry]] // the queues, longest waiting first
+	turn    turns.ByClass[link[*gateOwner]]  // its place in Gate.turns, unless the queue is empty
 }
 
 // gateHost is the gate's state for one host.
@@ -82,7 +88,10 @@ type gateEntry struct {
 	host             string // "" if it is unknown
 	account          string // "" unless it sends mail
 	inFlight         int
-	limit            int // from the last TryAcquireFor; 0 means no limit
+	limit            int              // from the last TryAcquireFor; 0 means no limit
+	class            priority.Class   // from the last request
+	progressAt       time.Time        // of its last response, or when it began calling
+	calls            link[*gateEntry] // its place in Gate.calling
 	wake             func()
 	reservedAt       time.Time
 	link[*gateEntry] // its place in its owner's queue, or among the reservations
@@ -111,9 +120,14 @@ func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 	return g.TryAcquireThrough(owner, host, "", id, limit)
 }
 
-// TryAcquireThrough tries to take a slot for an owner's integration and reports whether it succeeded. The integration
-// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+// TryAcquireThrough is like TryAcquireAs for a call of the normal class.
 func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) bool {
+	return g.TryAcquireAs(priority.Normal, owner, host, account, id, limit)
+}
+
+// TryAcquireAs tries to take a slot for an owner's integration and reports whether it succeeded. The integration
+// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+func (g *Gate) TryAcquireAs(class priority.Class, owner, host, account, id string, limit int) bool {
 	g.lock()
 	defer g.unlock()
 	v := g.entry(owner, id)
@@ -126,9 +140,10 @@ func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) boo
 		g.adopt(v, owner)
 		g.reserve()
 	}
-	if v.list == &g.reserved {
+	if v.list == &g.reserved || v.class != class {
 		g.unlist(v)
 	}
+	v.class = class
 	if v.inFlight == 0 { // nothing is counted toward its previous account
 		v.account = account
 	}
@@ -141,6 +156,10 @@ func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) boo
 	}
 	g.unlist(v)
 	v.wake = nil
+	if v.inFlight == 0 {
+		v.progressAt = time.Now()
+		g.calling.push(&v.calls, v)
+	}
 	v.inFlight++
 	v.owner.held++
 	g.taken++
@@ -154,7 +173,15 @@ func (g *Gate) TryAcquireThrough(owner, host, account, id string, limit int) boo
 func (g *Gate) Heard(id string, responded bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if v := g.entries[id]; v != nil && v.inFlight > 0 && v.host != "" {
+	v := g.entries[id]
+	if v == nil || v.inFlight == 0 {
+		return
+	}
+	if responded {
+		v.progressAt = time.Now()
+		g.ended.add(v.progressAt)
+	}
+	if v.host != "" {
 		h := g.hosts[v.host]
 		if h.earned = 0; responded {
 			h.earned = h.inFlight + 1
@@ -198,6 +225,9 @@ func (g *Gate) Release(id string) {
 		return
 	}
 	v.inFlight--
+	if v.inFlight == 0 {
+		v.calls.leave()
+	}
 	v.owner.held--
 	g.taken--
 	g.countAt(v.host, -1)
@@ -294,32 +324,6 @@ func (g *Gate) disown(v *gateEntry) {
 	}
 }
 
-// enqueue adds an integration to its owner's queue.
-func (g *Gate) enqueue(v *gateEntry) {
-	o := v.owner
-	o.waiting.push(&v.link, v)
-	g.queued++
-	if o.waiting.n == 1 {
-		g.turns.push(&o.turn, o)
-	}
-}
-
-// unlist removes an integration from its owner's queue or cancels its reservation.
-func (g *Gate) unlist(v *gateEntry) {
-	switch o := v.owner; v.list {
-	case &g.reserved:
-		g.reserved.remove(&v.link)
-		o.held--
-		g.countThrough(v.account, -1)
-	case &o.waiting:
-		o.waiting.remove(&v.link)
-		g.queued--
-		if o.waiting.n == 0 {
-			g.turns.remove(&o.turn)
-		}
-	}
-}
-
 // free returns the number of slots that are neither taken nor reserved.
 func (g *Gate) free() int { return g.capacity - g.taken - g.reserved.n }
 
@@ -342,44 +346,10 @@ func (g *Gate) mayTake(v *gateEntry) bool {
 		return false
 	}
 	slotAvailable := v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight)
-	return slotAvailable && (v.limit <= 0 || v.inFlight < v.limit)
+	return slotAvailable && v.withinLimit()
 }
 
-// firstEligible returns the first integration in an owner's queue that may take a slot, or nil.
-func (g *Gate) firstEligible(o *gateOwner) *gateEntry {
-	if o.held >= g.free() || !g.withinShare(o, 0) {
-		return nil
-	}
-	for l := o.waiting.first; l != nil; l = l.next {
-		if g.mayTake(l.value) {
-			return l.value
-		}
-	}
-	return nil
-}
-
-// reserve reserves slots for eligible integrations and wakes them, one for each owner in turn. While a slot is
-// free, it skips only owners and integrations that hold a slot, and those whose host or account has no room.
-func (g *Gate) reserve() {
-	for turn := g.turns.first; turn != nil && g.free() > 0; {
-		o, next := turn.value, turn.next
-		if v := g.firstEligible(o); v != nil {
-			g.unlist(v)
-			g.reserved.push(&v.link, v)
-			o.held++
-			g.countThrough(v.account, 1)
-			v.reservedAt = time.Now()
-			g.wakes = append(g.wakes, v.wake)
-			v.wake = nil
-			if o.waiting.n > 0 {
-				g.turns.remove(turn)
-				g.turns.push(turn, o)
-				next = cmp.Or(next, turn)
-			}
-		}
-		turn = next
-	}
-}
+func (v *gateEntry) withinLimit() bool { return v.limit <= 0 || v.inFlight < v.limit }
 
 // lock locks the gate, and cancels the reservations that were not used in time.
 func (g *Gate) lock() {

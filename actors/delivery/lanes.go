@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // Lanes is a set of FIFO queues, one per key. Each lane has at most one item in flight, and different lanes
 // proceed concurrently. A lane with nothing in flight is either ready or paused until a given time. Ready lanes
-// are served round-robin.
+// are served by class, and round-robin within a class. A lane has the highest class of its items. No class starves.
 //
 // All operations except All, Expire, Lane, Overtake and Release take at most O(log n) time for n paused lanes. An empty
 // lane uses no memory.
@@ -22,7 +24,8 @@ import (
 type Lanes[T any] struct {
 	lanes       map[string]*lane[T]
 	peak        int // peak number of lanes since the map was allocated
-	ready       chain[*lane[T]]
+	ready       turns.ByClass[chain[*lane[T]]]
+	turns       turns.Turns
 	paused      pausedLanes[T]
 	items       int
 	inFlight    int
@@ -35,7 +38,8 @@ type lane[T any] struct {
 	key        string
 	head, tail *laneItem[T]
 	items      int
-	inFlight   bool // the head is in flight, so the lane is neither ready nor paused
+	classes    turns.ByClass[int] // number of items
+	inFlight   bool               // the head is in flight, so the lane is neither ready nor paused
 	// For a paused lane: the end of the pause, its number, and the lane's heap index. Otherwise index is -1.
 	until time.Time
 	pause uint64
@@ -43,44 +47,90 @@ type lane[T any] struct {
 	place link[*lane[T]] // in the list of ready lanes
 }
 
+func (ln *lane[T]) class() priority.Class { return turns.Highest(ln.classes) }
+
+func (ln *lane[T]) dropHead() {
+	*ln.classes.Of(ln.head.class)--
+	ln.head = ln.head.next
+}
+
 type laneItem[T any] struct {
-	item T
-	next *laneItem[T]
+	item  T
+	class priority.Class
+	next  *laneItem[T]
 }
 
 // maxReusedMap is the largest peak size at which an empty map is reused. Larger maps are dropped, as maps never shrink.
 const maxReusedMap = 64
 
-// Push appends an item to the lane of key.
-func (l *Lanes[T]) Push(key string, item T) {
+// Push appends an item of the normal class to the lane of key.
+func (l *Lanes[T]) Push(key string, item T) { l.PushAs(key, item, priority.Normal) }
+
+// PushAs appends an item of the given class to the lane of key.
+func (l *Lanes[T]) PushAs(key string, item T, class priority.Class) {
 	l.items++
-	one := &laneItem[T]{item: item}
+	one := &laneItem[T]{item: item, class: class}
 	if ln := l.lanes[key]; ln != nil {
 		ln.tail.next = one
 		ln.tail = one
 		ln.items++
+		raised := class > ln.class()
+		*ln.classes.Of(class)++
+		if raised && ln.place.list != nil {
+			ln.place.leave()
+			l.makeReady(ln)
+		}
 		if ln.index >= 0 {
 			l.pausedItems++
 		}
 		return
 	}
 	ln := &lane[T]{key: key, head: one, tail: one, items: 1, index: -1}
+	*ln.classes.Of(class)++
 	collect.Put(&l.lanes, key, ln)
 	l.peak = max(l.peak, len(l.lanes))
-	l.ready.push(&ln.place, ln)
+	l.makeReady(ln)
+}
+
+func (l *Lanes[T]) makeReady(ln *lane[T]) { l.ready.Of(ln.class()).push(&ln.place, ln) }
+
+func (l *Lanes[T]) hasReady(c priority.Class) bool { return l.ready.Of(c).n > 0 }
+
+// resumeDue ends the pauses whose time has come.
+func (l *Lanes[T]) resumeDue(now time.Time) {
+	for len(l.paused) > 0 && !l.paused[0].until.After(now) {
+		l.requeue(l.resume(0))
+	}
+}
+
+// ReadyClass returns the highest class of the ready lanes, or the lowest class if no lane is ready.
+func (l *Lanes[T]) ReadyClass(now time.Time) priority.Class {
+	l.resumeDue(now)
+	class := priority.Urgent
+	for class > priority.Bulk && !l.hasReady(class) {
+		class--
+	}
+	return class
+}
+
+// Class returns the class of the lane of key. That of an empty lane is normal.
+func (l *Lanes[T]) Class(key string) priority.Class {
+	if ln := l.lanes[key]; ln != nil {
+		return ln.class()
+	}
+	return priority.Normal
 }
 
 // Next returns the head of the next ready lane and marks it as in flight. It returns false if no lane is ready.
 // The caller may modify the item through the pointer, which is valid until Done.
 func (l *Lanes[T]) Next(now time.Time) (key string, item *T, ok bool) {
-	for len(l.paused) > 0 && !l.paused[0].until.After(now) {
-		l.requeue(l.resume(0))
-	}
-	if l.ready.first == nil {
+	l.resumeDue(now)
+	class, ok := l.turns.Next(l.hasReady)
+	if !ok {
 		return "", nil, false
 	}
-	ln := l.ready.first.value
-	l.ready.remove(&ln.place)
+	ln := l.ready.Of(class).first.value
+	ln.place.leave()
 	ln.inFlight = true
 	l.inFlight++
 	return ln.key, &ln.head.item, true
@@ -96,7 +146,7 @@ func (l *Lanes[T]) Done(key string) {
 	l.inFlight--
 	l.items--
 	ln.items--
-	ln.head = ln.head.next
+	ln.dropHead()
 	l.requeue(ln)
 }
 
@@ -104,7 +154,7 @@ func (l *Lanes[T]) Done(key string) {
 // paused.
 func (l *Lanes[T]) requeue(ln *lane[T]) {
 	if ln.head != nil {
-		l.ready.push(&ln.place, ln)
+		l.makeReady(ln)
 		return
 	}
 	delete(l.lanes, ln.key)
@@ -129,10 +179,10 @@ func (l *Lanes[T]) Pause(key string, until time.Time) {
 		if until.IsZero() {
 			return // already ready; keep its position
 		}
-		l.ready.remove(&ln.place)
+		ln.place.leave()
 	}
 	if until.IsZero() {
-		l.ready.push(&ln.place, ln)
+		l.makeReady(ln)
 		return
 	}
 	l.pauses++
@@ -184,7 +234,7 @@ func (l *Lanes[T]) Release() {
 // false if no lane is ready or paused.
 func (l *Lanes[T]) Wake(now time.Time) (at time.Time, ok bool) {
 	switch {
-	case l.ready.first != nil:
+	case len(l.lanes) > l.inFlight+len(l.paused):
 		return now, true
 	case len(l.paused) == 0:
 		return time.Time{}, false
@@ -258,7 +308,7 @@ func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 		before := len(out)
 		for ln.head != nil && gone(&ln.head.item) {
 			out = append(out, ln.head.item)
-			ln.head = ln.head.next
+			ln.dropHead()
 		}
 		if len(out) == before {
 			continue
@@ -266,7 +316,7 @@ func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 		if ln.index >= 0 {
 			l.resume(ln.index)
 		} else {
-			l.ready.remove(&ln.place)
+			ln.place.leave()
 		}
 		ln.items -= len(out) - before
 		l.requeue(ln)

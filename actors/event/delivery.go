@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // Delivery is one event to be sent to one integration and recipient. It is immutable once it is in the log.
@@ -33,6 +35,8 @@ type Delivery struct {
 	NotBefore     time.Time         `json:"notBefore,omitzero"`      // the delivery is held until this time; zero if it is not held
 	Quiet         *QuietHours       `json:"quiet,omitempty"`         // no attempt starts during these hours
 	Critical      bool              `json:"critical,omitempty"`      // bypasses quiet hours and digests
+	Urgent        bool              `json:"urgent,omitempty"`        // see Class
+	Bulk          bool              `json:"bulk,omitempty"`          // see Class
 	Replay        int               `json:"replay,omitempty"`        // rises with each replay, late failure and resend
 	Run           string            `json:"run,omitempty"`           // ID of the backfill run that created it
 	Died          time.Time         `json:"died,omitzero"`           // for a replay: when the delivery first failed, if that counts against the SLO
@@ -83,6 +87,17 @@ func (d *Delivery) Due() time.Time {
 // SendNow exempts the delivery from its quiet hours and its digest.
 func (d *Delivery) SendNow() {
 	d.Critical, d.NotBefore, d.Quiet, d.Digest, d.Window = true, time.Time{}, nil, nil, 0
+}
+
+// Class returns the delivery's priority wherever it waits. Bulk work about an imminent wedding is urgent.
+func (d *Delivery) Class() priority.Class {
+	switch {
+	case d.Urgent:
+		return priority.Urgent
+	case d.Bulk:
+		return priority.Bulk
+	}
+	return priority.Normal
 }
 
 // Lane returns the key of the delivery's lane. An integration sends the deliveries that share a channel and a

@@ -49,6 +49,8 @@ type Event struct {
 	Intent  *Intent `json:"intent,omitempty"`
 	// Waited is how long the change was in the product's outbox before it was accepted. That time counts as latency.
 	Waited Duration `json:"waited,omitzero"`
+	// Bulk is set if the event is part of bulk work, such as an import. Its deliveries wait for others, unless they are urgent.
+	Bulk bool `json:"bulk,omitempty"`
 
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
 	Current *WeddingSummary `json:"-"`

@@ -31,3 +31,13 @@ func (t *Turns) Next(waiting func(priority.Class) bool) (next priority.Class, ok
 	*t.passed.Of(next) = 0
 	return next, ok
 }
+
+// Highest returns the highest class whose count is positive, or Normal if there is none.
+func Highest(counts ByClass[int]) priority.Class {
+	for c := priority.Urgent; c >= priority.Bulk; c-- {
+		if *counts.Of(c) > 0 {
+			return c
+		}
+	}
+	return priority.Normal
+}

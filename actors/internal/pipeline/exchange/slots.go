@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // CallSetting is the setting that limits an owner's share of the call slots.
@@ -23,7 +24,7 @@ type Slots struct {
 // false if ctx is done first, together with an *event.OwnerLimitError if the owner's share was the cause.
 func (s *Slots) Await(ctx context.Context, tenant, id string) (bool, error) {
 	free := make(chan struct{}, 1)
-	for !s.Gate.TryAcquireFor(tenant, id, 1) {
+	for !s.Gate.TryAcquireAs(priority.FromContext(ctx), tenant, "", "", id, 1) {
 		s.Gate.Wait(id, func() { free <- struct{}{} })
 		if waits.Await(ctx, free) != nil {
 			limited := s.Gate.OwnerLimited(id)

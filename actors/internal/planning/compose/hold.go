@@ -42,7 +42,9 @@ func (c *Composer) Hold(d *event.Delivery, t Timing) (prepare bool) {
 		collectUntil(d, d.NotBefore, d.RoutedAt)
 	}
 	hasFacts := len(d.Contents) > 0 && len(d.Contents[0].Facts) > 0
-	if t.Now || hasFacts && t.urgentAt(d.Due()) {
+	cannotWait := hasFacts && t.urgentAt(d.Due())
+	d.Urgent = d.Critical || cannotWait || t.urgentAt(d.RoutedAt)
+	if t.Now || cannotWait {
 		d.SendNow()
 	}
 	if d.News != nil && !d.NotBefore.IsZero() { // creating it sooner would not have sent it sooner

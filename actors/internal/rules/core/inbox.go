@@ -6,6 +6,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // InboxConfig configures an Inbox. All fields are required, except CapacityBytes and Reserve.
@@ -40,7 +42,8 @@ func (c Conditions) apply(in *Inbox) { in.when = c }
 type Inbox struct {
 	cfg     InboxConfig
 	when    Conditions
-	standby bool // see Synced.Standby
+	standby bool               // see Synced.Standby
+	classes turns.ByClass[int] // number of pending tasks in memory
 
 	// Offers (receive.go).
 	sessions map[int]*session // by shard
@@ -116,6 +119,15 @@ func (in *Inbox) Idle() bool {
 // Len returns the number of deliveries that Tasks yields.
 func (in *Inbox) Len() int { return in.lanes.Len() + len(in.received) + len(in.deferred) }
 
+// Class returns the highest class of the pending deliveries in memory, or Normal if there are none.
+func (in *Inbox) Class() priority.Class { return turns.Highest(in.classes) }
+
+// ReadyClass returns the highest class of the lanes that are ready for Next, or Bulk if there are none.
+func (in *Inbox) ReadyClass(now time.Time) priority.Class { return in.lanes.ReadyClass(now) }
+
+// LaneClass returns the highest class of the deliveries in a task's lane.
+func (in *Inbox) LaneClass(t *Task) priority.Class { return in.lanes.Class(t.lane) }
+
 // Unrecorded returns the number of deliveries that have left their lanes and whose results are not in the log yet.
 func (in *Inbox) Unrecorded() int {
 	if in.syncing == nil {
@@ -173,8 +185,12 @@ func (in *Inbox) crowded() bool { return len(in.finished) > pausedRoom*in.cfg.Ca
 
 func (in *Inbox) newTask(d *event.Delivery) *Task {
 	in.count++
-	return &Task{Delivery: d, lane: d.Lane(), number: in.count, size: Size(d)}
+	*in.classes.Of(d.Class())++
+	return &Task{Delivery: d, lane: d.Lane(), number: in.count, size: Size(d), class: d.Class()}
 }
+
+// uncount notes that a task is no longer pending in memory.
+func (in *Inbox) uncount(t *Task) { *in.classes.Of(t.class)-- }
 
 func later(a, b time.Time) time.Time {
 	if a.After(b) {

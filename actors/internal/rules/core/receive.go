@@ -98,6 +98,7 @@ func (in *Inbox) admit() {
 		in.received = in.received[1:]
 		switch {
 		case t.session.replaced: // the next link offers it again
+			in.uncount(t)
 		case in.queue.backlog || in.blocked[t.lane] || in.mustLineUp(t) || !in.hasRoom() || !in.reserve(t):
 			in.blocked[t.lane] = true
 			in.deferred = append(in.deferred, t)

@@ -52,7 +52,7 @@ func (in *Inbox) enter(t *Task) {
 	}
 	t.state = Waiting
 	in.bytes += t.size
-	in.lanes.Push(t.lane, t)
+	in.lanes.PushAs(t.lane, t, t.class)
 	if t.Delivery.Critical {
 		in.overtake(t.lane)
 	}
@@ -233,6 +233,7 @@ func (in *Inbox) end(t *Task) {
 func (in *Inbox) finish(t *Task, r Result) {
 	t.state, t.result = Finished, r
 	in.bytes -= t.size
+	in.uncount(t)
 	in.releasable = in.releasable || !t.unsaved
 	in.retriesUnsaved = in.retriesUnsaved || !t.Retry.At.IsZero()
 	if !t.expired {

@@ -315,6 +315,7 @@ func (in *Inbox) placed(s *syncState, results []Placement) (done []*Task) {
 		switch {
 		case !w.Spill:
 			t.state = Stored
+			in.uncount(t)
 		case p.Position != 0:
 			t.position, in.queue.loaded[p.Position] = p.Position, t
 		}

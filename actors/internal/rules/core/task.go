@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 // State is a stage in the life of a delivery. The package documentation has the diagram.
@@ -35,6 +36,7 @@ type Task struct {
 
 	state    State
 	lane     string
+	class    priority.Class
 	number   uint64 // counts the Inbox's tasks in order of arrival
 	size     int
 	expired  bool // it left its lane before it finished

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
@@ -48,25 +49,27 @@ func (in *integration) leaveLine() {
 // startNext tries to start one attempt, and reports whether it is worth trying another. If it is not, the actor is
 // woken when that changes.
 func (in *integration) startNext(now time.Time) bool {
-	if len(in.cleared) == 0 && (!in.mayAskWedding() || !in.startable(now)) {
+	class, fromLanes := in.nextClass(now)
+	if len(in.cleared) == 0 && !fromLanes {
 		in.leaveLine()
 		return false
 	}
-	in.queued = !in.acquireSlot()
+	in.queued = !in.acquireSlot(class)
 	if in.queued {
 		in.cfg.Gate.Wait(in.id, func() { in.Call(func() {}) })
 		return false
 	}
-	if len(in.cleared) > 0 {
-		in.startAttempt(in.cleared[0])
-		in.cleared = slices.Delete(in.cleared, 0, 1)
+	turn, _ := in.turns.Next(func(c priority.Class) bool { return c == class || in.firstCleared(c) >= 0 })
+	if i := in.firstCleared(turn); i >= 0 {
+		in.startAttempt(in.cleared[i])
+		in.cleared = slices.Delete(in.cleared, i, i+1)
 		return true
 	}
 	permitted := in.permit.task != nil
 	t, more := in.nextTask(now)
 	if t == nil {
 		in.cfg.Gate.Release(in.id)
-		return more
+		return more || len(in.cleared) > 0
 	}
 	in.breaker.Allow(now)
 	switch c := in.newCall(t); {
@@ -80,6 +83,29 @@ func (in *integration) startNext(now time.Time) bool {
 	}
 	in.permit.reservation = reservation{}
 	return true
+}
+
+// nextClass returns the highest class that is waiting for a call slot, and whether a task of that class must be taken from the
+// lanes. Within a class, the cleared calls go first.
+func (in *integration) nextClass(now time.Time) (class priority.Class, fromLanes bool) {
+	ready := in.inbox.ReadyClass(now)
+	if t := in.permit.task; t != nil {
+		ready = max(ready, in.inbox.LaneClass(t))
+	}
+	class = priority.Bulk
+	for _, c := range in.cleared {
+		class = max(class, in.inbox.LaneClass(c.task))
+	}
+	passesCleared := len(in.cleared) == 0 || ready > class && len(in.cleared) < 2*mostAskingWeddings
+	if passesCleared && in.mayAskWedding() && in.startable(now) {
+		return ready, true
+	}
+	return class, false
+}
+
+// firstCleared returns the index of the first cleared call of a class, or -1.
+func (in *integration) firstCleared(class priority.Class) int {
+	return slices.IndexFunc(in.cleared, func(c call) bool { return in.inbox.LaneClass(c.task) == class })
 }
 
 // nextTask returns a task that may be sent now. If it returns nil, more reports whether another lane may have one.
@@ -218,12 +244,12 @@ func (in *integration) skipAll(reason string) {
 }
 
 // acquireSlot tries to take a call slot for the integration. If it fails, the integration is in the gate's queue.
-func (in *integration) acquireSlot() bool {
+func (in *integration) acquireSlot(class priority.Class) bool {
 	limit := in.limits.MaxInFlight
 	if limit > 0 && len(in.cleared) == 0 { // the calls that are asking their weddings come first
 		limit -= in.askingWeddings
 	}
-	if in.cfg.Gate.TryAcquireThrough(in.tenant, in.host, in.mailbox, in.id, limit) {
+	if in.cfg.Gate.TryAcquireAs(class, in.tenant, in.host, in.mailbox, in.id, limit) {
 		return true
 	}
 	if !in.queued && in.cfg.Gate.OwnerLimited(in.id) {

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
@@ -77,6 +78,7 @@ type integration struct {
 	permit         permit
 	inFlight       int // includes the calls that are asking their weddings or cleared
 	askingWeddings int
+	turns          turns.Turns  // of the cleared calls
 	cleared        []call       // waiting for a call slot, after their weddings have agreed
 	queued         bool         // waiting for a call slot
 	paused         *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry

@@ -1,0 +1,102 @@
+package delivery
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
+)
+
+// enqueue adds an integration to its owner's queue.
+func (g *Gate) enqueue(v *gateEntry) {
+	o := v.owner
+	o.waiting.Of(v.class).push(&v.link, v)
+	g.queued++
+	if v.list.n == 1 {
+		g.turns.Of(v.class).push(o.turn.Of(v.class), o)
+	}
+}
+
+// unlist removes an integration from its owner's queue or cancels its reservation.
+func (g *Gate) unlist(v *gateEntry) {
+	switch o := v.owner; v.list {
+	case &g.reserved:
+		g.reserved.remove(&v.link)
+		o.held--
+		g.countThrough(v.account, -1)
+	case o.waiting.Of(v.class):
+		v.leave()
+		g.queued--
+		if o.waiting.Of(v.class).n == 0 {
+			o.turn.Of(v.class).leave()
+		}
+	}
+}
+
+// firstEligible returns the first integration of a class that may take a slot, or nil. It starts at an owner's turn.
+func (g *Gate) firstEligible(turn *link[*gateOwner], class priority.Class) *gateEntry {
+	for ; turn != nil; turn = turn.next {
+		o := turn.value
+		if o.held >= g.free() || !g.withinShare(o, 0) {
+			continue
+		}
+		for l := o.waiting.Of(class).first; l != nil; l = l.next {
+			if g.mayTake(l.value) {
+				return l.value
+			}
+		}
+	}
+	return nil
+}
+
+// reserve reserves slots for eligible integrations and wakes them. While a slot is free, it skips only owners and
+// integrations that hold a slot, and those whose host or account has no room.
+func (g *Gate) reserve() {
+	var from turns.ByClass[*link[*gateOwner]] // the owners before these are not eligible
+	for i := range from {
+		from[i] = g.turns[i].first
+	}
+	for g.queued > 0 && g.free() > 0 {
+		v := g.choose(&from)
+		if v == nil {
+			return
+		}
+		o, turn := v.owner, v.owner.turn.Of(v.class)
+		next := turn.next
+		g.unlist(v)
+		if turn.list != nil {
+			turn.leave()
+			g.turns.Of(v.class).push(turn, o)
+			next = cmp.Or(next, turn)
+		}
+		*from.Of(v.class) = next
+		g.reserved.push(&v.link, v)
+		o.held++
+		g.countThrough(v.account, 1)
+		v.reservedAt = time.Now()
+		g.wakes = append(g.wakes, v.wake)
+		v.wake = nil
+	}
+}
+
+// choose returns the integration that gets the next slot, or nil. It advances from to each class's first eligible owner.
+func (g *Gate) choose(from *turns.ByClass[*link[*gateOwner]]) (chosen *gateEntry) {
+	var first turns.ByClass[*gateEntry]
+	contested := false
+	for c := priority.Bulk; c <= priority.Urgent; c++ {
+		v := g.firstEligible(*from.Of(c), c)
+		if v == nil {
+			*from.Of(c) = nil
+			continue
+		}
+		*from.Of(c), *first.Of(c) = v.owner.turn.Of(c), v
+		contested = chosen != nil
+		chosen = v
+	}
+	if !contested { // a class that is seldom eligible keeps the turns that it has waited
+		return chosen
+	}
+	class, _ := g.classes.Next(func(c priority.Class) bool { return *first.Of(c) != nil })
+	return *first.Of(class)
+}
