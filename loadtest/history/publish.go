@@ -49,6 +49,17 @@ func Outcome(err error) checker.Outcome {
 	return checker.Refused
 }
 
+// Retryable reports whether a node asked the publisher to try again later: with 429 or 503 and Retry-After, or with a
+// temporary WebSocket error.
+func Retryable(err error) bool {
+	if status, ok := errors.AsType[*nodeproc.StatusError](err); ok {
+		busy := status.Status == http.StatusTooManyRequests || status.Status == http.StatusServiceUnavailable
+		return busy && status.Header.Get("Retry-After") != ""
+	}
+	reply, ok := errors.AsType[*wsclient.Error](err)
+	return ok && reply.Temporary
+}
+
 // SendWebhook sends a webhook from a simulated vendor, and returns the sequence of the single resulting event.
 func SendWebhook(ctx context.Context, from vendors.Sender, node, path string, w vendors.Webhook) (seq uint64, err error) {
 	sent, err := from.Send(ctx, node+path, w)
