@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -65,5 +66,20 @@ func TestChoose(t *testing.T) {
 	}
 	if err := must.Catch(func() { choose("idle,lost") }); err == nil || !strings.Contains(err.Error(), `"lost"`) {
 		t.Errorf("an unknown name gives %v", err)
+	}
+}
+
+func TestChooseSurgeCases(t *testing.T) {
+	t.Parallel()
+	if got := fmt.Sprint(chooseSurgeCases("kill/0ms,1/3x", false)); got != "[1/300ms/3x 1/0ms/3x 3/0ms/kill]" {
+		t.Errorf("chose %s", got)
+	}
+	if alone, both := chooseSurgeCases("", false), chooseSurgeCases("", true); len(alone) != 10 || len(both) != 14 {
+		t.Errorf("the defaults are %v, and %v with -before", alone, both)
+	}
+	for _, filter := range []string{"1/kill", "5", "before"} {
+		if err := must.Catch(func() { chooseSurgeCases("3x,"+filter, false) }); err == nil || !strings.Contains(err.Error(), `"`+filter+`"`) {
+			t.Errorf("%s gives %v", filter, err)
+		}
 	}
 }

@@ -67,13 +67,14 @@ var measurements = []measurement{
 	{"quiet", quiet},
 	{"kills", kills},
 	{"before", before},
+	{"surge", surges},
 }
 
 // slow lists the measurements that take more than ten minutes or need -before. They run only if -only names them.
-var slow = []string{"lasting", "backlog", "before"}
+var slow = []string{"lasting", "backlog", "before", "surge"}
 
 // longest bounds one measurement.
-const longest = 20 * time.Minute
+const longest = time.Hour
 
 func main() {
 	serveBareIfAsked()
@@ -86,17 +87,23 @@ func main() {
 func run() {
 	var b bench
 	flag.StringVar(&b.binary, "binary", "bin/wedsync", "the wedsync binary to measure")
-	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, planner, quiet, tail and weddings")
+	flag.StringVar(&b.before, "before", "", "an earlier wedsync binary, for -only before, edge-rooms, planner, quiet, surge, tail and weddings")
 	flag.IntVar(&b.rooms, "rooms", 1000, "how many channels to open, for -only edge-rooms")
 	flag.IntVar(&b.weddings, "weddings", 200_000, "how many weddings to store, for -only weddings")
 	flag.Float64Var(&b.size, "size", 1, "a factor for the size of the longer measurements, such as agencies, change, deliveries and season")
 	flag.IntVar(&b.quiet.mb, "quiet-mb", 256, "how many MB of events to store first, for -only quiet")
 	flag.IntVar(&b.quiet.channels, "quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
+	flag.StringVar(&b.surge.cases, "cases", "", "comma-separated cases for -only surge, such as 3/0ms/10x or 1/3x. The parts are the nodes (1, 3), "+
+		"the vendors' latency (0ms, 300ms) and the kind (3x, 10x, kill, before); default: all")
+	flag.StringVar(&b.surge.plots, "plots", "", "a directory for each case's plot, for -only surge")
+	flag.DurationVar(&b.surge.recoverWithin, "recover-within", 3*time.Minute, "how long a backlog may last, for -only surge")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
 	switch _, err := os.Stat(b.binary); {
 	case b.weddings < 1:
 		must.Failf("-weddings is %d; it must be at least 1", b.weddings)
+	case b.surge.recoverWithin <= 0:
+		must.Failf("-recover-within is %v; it must be more than 0", b.surge.recoverWithin)
 	case b.rooms < 1:
 		must.Failf("-rooms is %d; it must be at least 1", b.rooms)
 	case !(b.size > 0 && b.size <= 100):

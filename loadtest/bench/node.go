@@ -29,6 +29,7 @@ type bench struct {
 	rooms    int     // how many channels edge-rooms opens
 	size     float64 // the factor for the size and the load; see -size
 	quiet    quietSize
+	surge    surgeOptions
 	noShares bool // binary has no limits per owner
 }
 
