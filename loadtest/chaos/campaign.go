@@ -61,7 +61,7 @@ func (s *stage) play() {
 // inject runs a fault and records its time window.
 func (s *stage) inject(f fault) {
 	fmt.Fprintf(s.progress, "%s %s ...\n", time.Now().Format(time.TimeOnly), f.name)
-	w := checker.Window{Fault: f.name, InOrder: f.inOrder, Serving: f.serving, Frozen: f.frozen, Unsynced: f.unsynced, From: time.Now()}
+	w := checker.Window{Fault: f.name, InOrder: f.inOrder, Serving: f.serving, Frozen: f.frozen, Unsynced: f.unsynced, Overload: f.overload, From: time.Now()}
 	err := must.Catch(func() {
 		for _, i := range f.run(s) {
 			w.Nodes = append(w.Nodes, nodeName(i))

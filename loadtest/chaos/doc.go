@@ -40,6 +40,8 @@
 //   - upgrade: Replaces the -before binary with -binary on each node in turn.
 //   - join: Adds a core node and removes it again.
 //   - "drain one", "roll all": Gracefully restarts one node, or each node in turn.
+//   - surge: Offers three times the spare capacity for 5 to 10 s, and then half of it. Nodes may refuse publishes with a
+//     retryable error. The campaign ends if the backlog lasts three minutes, or if the surge's own changes fail a check.
 //
 // The other faults depend on the topology:
 //

@@ -19,6 +19,7 @@ type fault struct {
 	serving  bool
 	frozen   bool
 	unsynced bool
+	overload bool // any node may refuse publishes with a retryable error
 	oneNode  bool // one node fails, leaves or joins, so waitLimit applies
 }
 
@@ -57,6 +58,7 @@ var faults = []fault{
 	{name: "join", run: joinAndLeave, oneNode: true},
 	{name: "drain one", run: drainOne, inOrder: true, oneNode: true},
 	{name: "roll all", run: rollAll, inOrder: true},
+	{name: "surge", run: offerSurge, overload: true},
 }
 
 func nothing(s *stage) []int {

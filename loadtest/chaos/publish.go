@@ -74,6 +74,7 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 		*node = (*node + 1) % l.s.size()
 	}
 	op.End, op.Node, op.Outcome = time.Now(), nodeName(*node), history.Outcome(err)
+	op.Retryable = history.Retryable(err)
 	if op.Outcome != checker.Accepted {
 		l.note("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start), err)
 		*node = (*node + 1) % l.s.size()

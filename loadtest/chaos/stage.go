@@ -18,6 +18,7 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/internal/surge"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -34,6 +35,7 @@ type stage struct {
 	key          string   // the cluster key
 	sims         *vendors.Set
 	servers      *natstest.Cluster // nil unless the log is external
+	surge        *surge.Generator  // nil until the first surge
 	database     database
 	guests       int     // the number of extra nodes that have joined
 	disks        []*disk // of the core nodes

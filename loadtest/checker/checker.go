@@ -32,6 +32,7 @@ type Op struct {
 	Start, End  time.Time
 	To          []string   // integrations that must receive the event, in addition to the channel's Routes
 	States      *Statement // if nil, the event is never superseded
+	Retryable   bool       // the node asked the client to try again later
 }
 
 // mayHaveHappened reports whether the event may be seen.
@@ -95,6 +96,8 @@ type Window struct {
 	// Unsynced means that a single node lost its power, and with it the outcomes of its last deliveries. Their records
 	// may be missing, and one that was skipped as superseded may be sent after all, as part of a repeat.
 	Unsynced bool
+	// Overload means that the nodes were offered more than they can deliver. Any node may ask a client to try again later.
+	Overload bool
 }
 
 // History is everything that was recorded during a run.

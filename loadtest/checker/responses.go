@@ -24,12 +24,22 @@ func (c *check) responses() {
 			c.r.Unanswered++
 			how = "not answered"
 		}
+		if took <= c.h.Patience && c.shed(&op) {
+			continue
+		}
 		strict := !c.h.Lenient || took < c.h.Patience
 		if op.Outcome == Refused || !c.excused(&op) && strict {
 			c.r.find(&c.r.NotAllowed, "event %s of %s, published via %s at %s, was %s after %v, and no fault excuses that",
 				op.ID, op.Channel, op.Node, clock(op.Start), how, took)
 		}
 	}
+}
+
+// shed reports whether the publish got a retryable error during an overload.
+func (c *check) shed(op *Op) bool {
+	return op.Retryable && slices.ContainsFunc(c.h.Faults, func(w Window) bool {
+		return w.Overload && op.Start.Before(w.To) && op.End.After(w.From)
+	})
 }
 
 // excused reports whether a fault affected the node during the publish. For unsent events the window is longer,
