@@ -35,6 +35,9 @@ const (
 // Steady returns the profile for [FindCapacity]: the same traffic and vendors, without the curve, storms and faults, and with the
 // objectives as thresholds.
 func (p *Profile) Steady() (*Profile, error) {
+	if p.Surge != nil {
+		return nil, fmt.Errorf("profile %s measures the capacity before its surge; run it without --capacity", p.Name)
+	}
 	if p.Rate <= 0 {
 		return nil, fmt.Errorf("profile %s: rate is %v; set the rate at which the search for the capacity starts", p.Name, p.Rate)
 	}

@@ -196,6 +196,9 @@ func (rep *Report) whyLate() string {
 
 // whySlow says whether a stall or a full CPU can explain slow publishes or clients.
 func (rep *Report) whySlow() string {
+	if rep.Surge != nil {
+		return "overloaded nodes slow their publishers"
+	}
 	lasts := time.Duration(rep.Lasts * float64(time.Second))
 	if what, length := rep.stallBetween(0, lasts); length >= time.Second {
 		return fmt.Sprintf("%s for %.1f s", what, length.Seconds())

@@ -90,6 +90,9 @@ func Compare(a, b *Report) []Difference {
 			return c
 		}
 	}
+	if a.Surge != nil && b.Surge != nil {
+		c.surges(a.Surge, b.Surge)
+	}
 	if n := b.unsampled(); n > 0 {
 		c.add("thresholds without samples", "", a.unsampled(), n, true)
 	}

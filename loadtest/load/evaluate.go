@@ -223,6 +223,8 @@ func (rep *Report) judge(t Thresholds) {
 	}
 	if !rep.onlyEdits {
 		most("reordered", rep.Publishes.Reordered, t.Reordered)
+	}
+	if !rep.onlyEdits && rep.Surge == nil {
 		most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
 	}
 	if !rep.onlyEdits || rep.Publishes.Wrong > 0 {

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"io"
 	"io/fs"
+	"strings"
 )
 
 // page holds the report's template, styles and script. The caller supplies the chart library.
@@ -34,8 +35,16 @@ func (rep *Report) WriteHTML(out io.Writer, charts UPlot) error {
 	if err != nil {
 		return err
 	}
+	good := rep.Held() && rep.Punctual()
+	var plot strings.Builder
+	if rep.Surge != nil {
+		good = rep.Passed             // a surge is expected to delay ordinary changes
+		_ = rep.Surge.WriteSVG(&plot) // a Builder does not fail
+	}
 	return t.Execute(out, map[string]any{
 		"Report": rep,
+		"Good":   good,
+		"Plot":   template.HTML(plot.String()),                    // #nosec G203 -- it has only numbers and fixed labels
 		"Styles": template.CSS(charts.Style + text("report.css")), // #nosec G203 -- trusted, embedded content
 		"Code":   template.JS(charts.Script + text("report.js")),  // #nosec G203 -- trusted, embedded content
 	})

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
+	"github.com/wedsync/wedsync/loadtest/internal/surge"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
@@ -26,6 +27,9 @@ func (p *Profile) CheckFiles() error {
 }
 
 func (p *Profile) fits(files uint64) error {
+	if need := uint64(surge.MaxConnections + otherFiles); p.Surge != nil && need > files {
+		return fmt.Errorf("a surge needs about %d open files, but the limit is %d; raise it (ulimit -n %d)", need, files, need)
+	}
 	if need := p.Population.Clients + otherFiles; uint64(need) > files { // #nosec G115 -- at least 0: see validate
 		return fmt.Errorf("%d clients need about %d open files, but the limit is %d; raise it (ulimit -n %d) or lower --clients",
 			p.Population.Clients, need, files, need)

@@ -41,6 +41,8 @@ type Profile struct {
 
 	Nodes      map[string]string `json:"nodes" yaml:"nodes"` // settings of nodes that are started for the run
 	Thresholds Thresholds        `json:"thresholds" yaml:"thresholds"`
+
+	Surge *Surge `json:"surge,omitempty" yaml:"surge,omitempty"` // replaces the simulated time, the traffic and the vendors
 }
 
 // Point is the multiplier of the base rate at a moment.
@@ -116,6 +118,10 @@ type Thresholds struct {
 	Back       time.Duration `json:"back" yaml:"back"` // time for all clients to reconnect after an edge crash
 
 	HealthyInTime float64 `json:"healthyInTime" yaml:"healthyInTime"` // like InTime, for Deliveries.Healthy
+
+	// These apply to a surge, and are not checked if they are zero.
+	Delivered    float64 `json:"delivered,omitempty" yaml:"delivered,omitempty"`       // the minimum rate until the recovery, relative to the capacity
+	UrgentInTime float64 `json:"urgentInTime,omitempty" yaml:"urgentInTime,omitempty"` // like InTime, for changes to today's weddings
 }
 
 // Profiles returns the names of the built-in profiles.
@@ -181,6 +187,34 @@ const (
 )
 
 func (p *Profile) validate() error {
+	if p.Settle <= 0 {
+		return fmt.Errorf("settle is %v; it must be more than 0", p.Settle)
+	}
+	if p.Surge != nil {
+		return cmp.Or(p.validateSurge(), p.validateThresholds())
+	}
+	return cmp.Or(p.validateSeason(), p.validateThresholds())
+}
+
+func (p *Profile) validateThresholds() error {
+	switch t := p.Thresholds; {
+	case t.Success < 0 || t.Success > 1:
+		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1, such as 0.999 for 99.9%%", t.Success)
+	case t.InTime < 0 || t.InTime > 1:
+		return fmt.Errorf("thresholds: inTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", t.InTime)
+	case t.HealthyInTime < 0 || t.HealthyInTime > 1:
+		return fmt.Errorf("thresholds: healthyInTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", t.HealthyInTime)
+	case t.Delivered < 0 || t.Delivered > 1:
+		return fmt.Errorf("thresholds: delivered is %v; it must be between 0 and 1, such as 0.8 for 80%% of the capacity", t.Delivered)
+	case t.UrgentInTime < 0 || t.UrgentInTime > 1:
+		return fmt.Errorf("thresholds: urgentInTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", t.UrgentInTime)
+	case p.Surge == nil && t.Delivered+t.UrgentInTime > 0:
+		return errors.New("thresholds: delivered and urgentInTime apply only to a surge; remove them")
+	}
+	return nil
+}
+
+func (p *Profile) validateSeason() error {
 	c := p.Population
 	badCouples := c.Couples < 1 || c.Couples > maxPeople
 	badSuppliers := c.Suppliers < 1 || c.Suppliers > maxPeople
@@ -190,20 +224,12 @@ func (p *Profile) validate() error {
 		return fmt.Errorf("ends is %s; it must be after begins, %s", p.Ends, p.Begins)
 	case p.Lasts <= 0 || p.Lasts > maxLasts:
 		return fmt.Errorf("lasts is %v; it must be more than 0, and at most %v", p.Lasts, maxLasts)
-	case p.Settle <= 0:
-		return fmt.Errorf("settle is %v; it must be more than 0", p.Settle)
 	case p.Rate < 0 || p.Rate*p.Lasts.Seconds() > maxArrival:
 		return fmt.Errorf("rate is %v; it must be at least 0, and produce at most %d events", p.Rate, maxArrival)
 	case (badCouples || badSuppliers || badClients) && !p.onlyPlanners():
 		return fmt.Errorf("population: %d couples, %d suppliers, %d clients; there must be couples and suppliers, and at most %d of each", c.Couples, c.Suppliers, c.Clients, maxPeople)
 	case c.Integrations[0] < 0 || c.Integrations[1] < c.Integrations[0] || c.Integrations[1] > len(supplierVendors()):
 		return fmt.Errorf("population: integrations is %v; use [minimum, maximum], with a maximum of at most %d", c.Integrations, len(supplierVendors()))
-	case p.Thresholds.Success < 0 || p.Thresholds.Success > 1:
-		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1, such as 0.999 for 99.9%%", p.Thresholds.Success)
-	case p.Thresholds.InTime < 0 || p.Thresholds.InTime > 1:
-		return fmt.Errorf("thresholds: inTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", p.Thresholds.InTime)
-	case p.Thresholds.HealthyInTime < 0 || p.Thresholds.HealthyInTime > 1:
-		return fmt.Errorf("thresholds: healthyInTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", p.Thresholds.HealthyInTime)
 	}
 	for i, at := range p.Curve {
 		if at.Times < 0 || i > 0 && at.At < p.Curve[i-1].At {

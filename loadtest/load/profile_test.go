@@ -136,3 +136,26 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestInvalidSurges(t *testing.T) {
+	t.Parallel()
+	text, err := load.ProfileText("surge")
+	if err != nil {
+		t.Fatal(err)
+	}
+	edited := func(from, to string) string { return strings.Replace(string(text), from, to, 1) }
+	for want, profile := range map[string]string{
+		"times is 1":            edited("times: 3", "times: 1"),
+		"weddings is 0":         edited("weddings: 600", "weddings: 0"),
+		"latency is 1m":         edited("latency: 0s", "latency: 1m"),
+		"recoverWithin is 0s":   edited("Within: 3m", "Within: 0s"),
+		"lasts is 1h":           edited("lasts: 15s", "lasts: 1h"),
+		"delivered is 80":       edited("delivered: 0.8", "delivered: 80"),
+		"has its own traffic":   edited("settle: 1m", "rate: 5"),
+		"apply only to a surge": strings.Replace(small, "success", "delivered", 1),
+	} {
+		if _, err := load.Parse([]byte(profile)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/internal/latency"
+	"github.com/wedsync/wedsync/loadtest/internal/surge"
 )
 
 // Report is the result of a run. Durations are in milliseconds, and times in seconds since the start of the run.
@@ -23,6 +24,8 @@ type Report struct {
 	Verdicts []Verdict `json:"verdicts"`
 	Warnings []string  `json:"warnings,omitempty"` // what looks wrong, but has no threshold
 	Capacity *Capacity `json:"capacity,omitempty"` // set by FindCapacity
+	// Surge is set if the profile has one. Planned and Publishes then count changes, and there are no figures by vendor, type or client.
+	Surge *surge.Result `json:"surge,omitempty"`
 
 	Planned    int             `json:"planned"`   // events
 	Publishes  *checker.Report `json:"publishes"` // publish outcomes and all violations

@@ -57,6 +57,10 @@ func runOnce(ctx context.Context, cfg Config, cleanUp bool) (rep *Report, err er
 		}
 		r.mark(ctx)
 		r.checkIsolation(ctx, existing)
+		if cfg.Profile.Surge != nil {
+			rep = r.playSurge(ctx)
+			return
+		}
 		r.connectPlanners(ctx)
 		r.connectPopulation(ctx)
 		for vendor, v := range cfg.Profile.Vendors {
@@ -177,6 +181,8 @@ func (p *Profile) step() time.Duration {
 	return max(500*time.Millisecond, (p.Lasts / 120).Round(500*time.Millisecond))
 }
 
+const interrupted = "interrupted: waiting up to %v for accepted events, then writing the report; interrupt again to quit without a report"
+
 // play publishes the events and injects the faults until playing is done. It then waits for the accepted events.
 func (r *run) play(playing context.Context) error {
 	ctx, stop := context.WithCancel(context.WithoutCancel(playing))
@@ -202,7 +208,7 @@ func (r *run) play(playing context.Context) error {
 	end := r.ledger.begun.Add(r.cfg.Profile.Lasts)
 	if playing.Err() != nil {
 		r.cut, end = r.moment(), time.Now()
-		r.announce("interrupted: waiting up to %v for accepted events, then writing the report; interrupt again to quit without a report", r.cfg.Profile.Settle)
+		r.announce(interrupted, r.cfg.Profile.Settle)
 	}
 	err := r.settle(ctx, end)
 	cut()

@@ -34,6 +34,9 @@ func shareOf(part, all int) float64 {
 
 // Summary returns the headline: whether the two objectives were met, and what they leave out.
 func (rep *Report) Summary() string {
+	if rep.Surge != nil {
+		return rep.Surge.Summary()
+	}
 	d, p := rep.Deliveries, cmp.Or(rep.Publishes, &checker.Report{})
 	success, latency := "was missed", "was missed"
 	switch {
@@ -73,6 +76,9 @@ func (rep *Report) stillPending() string {
 
 // How describes the failures that the nodes had to handle.
 func (rep *Report) How() string {
+	if rep.Surge != nil {
+		return rep.Surge.Details()
+	}
 	var open, waiting, longest float64
 	for i := range rep.Series.Seconds {
 		var o, w float64

@@ -38,7 +38,7 @@ func (LoadCmd) Help() string {
 }
 
 type loadRunCmd struct {
-	Profile string        `help:"Load profile: planners, saturday, smoke, soak, storm or a file name." default:"smoke" placeholder:"NAME"`
+	Profile string        `help:"Load profile: planners, saturday, smoke, soak, storm, surge or a file name." default:"smoke" placeholder:"NAME"`
 	Local   int           `help:"Start this many core nodes (1, 3 or 5) and ClickHouse on this machine." placeholder:"N"`
 	Addr    []string      `help:"Node addresses of an existing cluster, instead of --local." placeholder:"URL,..."`
 	Key     string        `help:"API key of the cluster. Default: the contents of api.key in the data folder, if readable." env:"WEDSYNC_KEY,WEDSYNC_API_KEY" placeholder:"KEY"`
@@ -48,7 +48,7 @@ type loadRunCmd struct {
 	Seed    uint64        `help:"Random seed. The same seed produces the same plan." default:"1" placeholder:"N"`
 	Lasts   time.Duration `help:"Override the profile's duration. The scenario is scaled to fit." placeholder:"DURATION"`
 	Clients int           `help:"Override the profile's number of WebSocket clients." default:"-1" placeholder:"N"`
-	Out     string        `short:"o" help:"Base name of the report files, NAME.html and NAME.json." default:"wedsync-load" placeholder:"NAME"`
+	Out     string        `short:"o" help:"Base name of the report files, NAME.html and NAME.json. A surge also writes its plot to NAME.svg." default:"wedsync-load" placeholder:"NAME"`
 	JUnit   bool          `name:"junit" help:"Also write the verdicts as JUnit XML, to NAME.xml."`
 
 	Capacity bool `help:"Find the highest steady rate that meets the objectives, and what limits it. Each step takes --lasts, or 30 seconds."`
@@ -105,6 +105,11 @@ func (c loadRunCmd) Run(ctx context.Context, w cli.World, p cli.Printer) error {
 		return report.WriteHTML(out, load.UPlot{Script: script, Style: style})
 	})); err != nil {
 		return err
+	}
+	if report.Surge != nil {
+		if err := writeReport(c.Out+".svg", report.Surge.WriteSVG); err != nil {
+			return err
+		}
 	}
 	if c.JUnit {
 		if err := writeReport(c.Out+".xml", report.WriteJUnit); err != nil {
@@ -213,6 +218,9 @@ func (c loadRunCmd) printReport(p cli.Printer, r *load.Report) error {
 		p.Say("%s: %d deliveries pending, %d lost, %d dead-lettered: %s", m.Integration, m.Waiting, m.Lost, m.Dead, m.Why)
 	}
 	p.Say("report written to %s.html and %s.json", c.Out, c.Out)
+	if r.Surge != nil {
+		p.Say("plot written to %s.svg", c.Out)
+	}
 	return nil
 }
 
