@@ -3,6 +3,7 @@ package journal
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
@@ -79,6 +80,9 @@ func (j *Journal) firstUnrouted(ctx context.Context, m progress.Mark, filter str
 			continue
 		}
 		next, err := j.jet.Find(ctx, streamEvents, jsclient.Next(filter, seq))
+		for err == nil && slices.Contains(m.Ahead.Routed, next.Seq) {
+			next, err = j.jet.Find(ctx, streamEvents, jsclient.Next(filter, next.Seq+1))
+		}
 		if err != nil || next.Seq == 0 || next.Seq >= end {
 			return jsclient.Message{}, err
 		}

@@ -38,3 +38,11 @@ func (j *Journal) bounds(ctx context.Context, name string) (first, last uint64, 
 	first, last, err = j.jet.Bounds(ctx, name)
 	return first, last, j.fail("reading the bounds of "+name, err)
 }
+
+// LastSeen returns a sequence that the event stream has recently reached, if this node has a shard. It makes no request.
+func (j *Journal) LastSeen() uint64 {
+	if j.Alone() {
+		return j.follower.Cache.Last()
+	}
+	return max(j.newEvents.position(), 1) - 1
+}

@@ -81,6 +81,7 @@ func (j *Journal) divideOffset(ctx context.Context, m progress.Mark, old, before
 	}
 	for shard := old; shard < j.Shards(); shard += before {
 		part := m
+		part.Ahead = progress.Ahead{} // those events are routed again
 		part.Open, part.Settled = open[shard], map[uint64][]string{}
 		for _, seq := range part.Open {
 			if ids := m.Settled[seq]; ids != nil {

@@ -93,8 +93,8 @@ func (j *Journal) clampOffsets(ctx context.Context) error {
 		if err == nil && revision > 0 {
 			_, last, err = j.bounds(ctx, streamEvents)
 		}
-		if err == nil && m.Next > last+1 {
-			j.log.Warn().Int("shard", shard).Uint64("routed", m.Next-1).Uint64("last", last).
+		if err == nil && m.Last() > last {
+			j.log.Warn().Int("shard", shard).Uint64("routed", m.Last()).Uint64("last", last).
 				Msg("the log has lost its newest events, probably in a power cut; routing continues after the last one it has")
 			err = j.clampOffset(ctx, shard, last)
 		}
@@ -123,7 +123,22 @@ func (r *routeProgress) from() uint64 {
 func (r *routeProgress) give(seq uint64) (settled []string, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.tracker.Give(seq)
+	if settled, ok = r.tracker.Give(seq); !ok { // the offset may have passed an event that was routed ahead
+		r.scheduleSave()
+	}
+	return settled, ok
+}
+
+func (r *routeProgress) giveAhead(seq uint64) (settled []string, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.tracker.GiveAhead(seq)
+}
+
+func (r *routeProgress) roomAhead() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.tracker.RoomAhead()
 }
 
 func (r *routeProgress) settle(seq uint64, delivery string) {
@@ -253,7 +268,7 @@ func (j *Journal) routeLag(ctx context.Context, shard int, bundles bundleSource)
 		return 0, err
 	}
 	n, err := j.countFrom(ctx, streamEvents, evsubject.ShardFilter(shard), m.Next)
-	return n + uint64(len(m.Open)), err
+	return n - min(n, uint64(len(m.Ahead.Routed))) + uint64(len(m.Open)), err
 }
 
 // countFrom returns the number of a subject's messages, starting at a sequence.

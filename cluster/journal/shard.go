@@ -26,6 +26,7 @@ type Shard struct {
 	lease  *Lease
 	routed *routeProgress
 	events *reader
+	ahead  lookahead
 	queued *reader // of new entries in the work queue, without their bodies
 	work   *workReader
 	*heldShard
@@ -182,6 +183,9 @@ func (e *RoutedEvent) Settle(delivery string) { e.of.settle(e.Event.Seq, deliver
 // takeover.
 func (e *RoutedEvent) Ended(delivery string) bool { return slices.Contains(e.settled, delivery) }
 
+// Begun reports whether any of the event's deliveries was passed to Settle before the takeover.
+func (e *RoutedEvent) Begun() bool { return len(e.settled) > 0 }
+
 // NextEvents waits for events to route and returns between 1 and limit of them. It keeps waiting while the log
 // is unavailable or the lease is temporarily invalid. It fails with the context's error, ErrClosed, ErrLost or
 // ErrTaken.
@@ -199,22 +203,27 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 		}
 		events := make([]*RoutedEvent, 0, len(msgs))
 		for _, m := range msgs {
-			settled, ok := s.routed.give(m.Seq)
-			if !ok {
-				continue
-			}
-			ev, err := eventOf(m)
-			if err != nil {
-				s.j.logUndecodable(streamEvents, m.Seq, m.Subject, err)
-				s.routed.done(m.Seq)
-				continue
-			}
-			events = append(events, &RoutedEvent{Event: ev, Fresh: m.Seq > s.routed.tip, settled: settled, of: s.routed, publication: m.Publication})
+			events = s.handOut(events, m, s.routed.give)
 		}
 		if len(events) > 0 {
 			return events, nil
 		}
 	}
+}
+
+// handOut appends a message's event, unless give refuses it or it cannot be decoded.
+func (s *Shard) handOut(events []*RoutedEvent, m tap.Message, give func(seq uint64) (settled []string, ok bool)) []*RoutedEvent {
+	settled, ok := give(m.Seq)
+	if !ok {
+		return events
+	}
+	ev, err := eventOf(m)
+	if err != nil {
+		s.j.logUndecodable(streamEvents, m.Seq, m.Subject, err)
+		s.routed.done(m.Seq)
+		return events
+	}
+	return append(events, &RoutedEvent{Event: ev, Fresh: m.Seq > s.routed.tip, settled: settled, of: s.routed, publication: m.Publication})
 }
 
 // eventOf returns a message's event, which it decodes if necessary.

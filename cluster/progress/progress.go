@@ -25,6 +25,7 @@ type Mark struct {
 	Open []uint64 `json:"open,omitempty"`
 	// Settled lists, for open events, the IDs of the deliveries that must not be repeated.
 	Settled map[uint64][]string `json:"settled,omitempty"`
+	Ahead   Ahead               `json:"ahead,omitzero"`
 	// Offers is set if the owner accepts deliveries by message. Otherwise it reads them only from the work queue.
 	Offers bool `json:"offers,omitempty"`
 }
@@ -45,6 +46,7 @@ func Decode(data []byte) (m Mark, err error) {
 // Clamp returns the offset without the events after last, the log's last sequence. An offset can be ahead of the log after
 // a power cut. It must be clamped before the log uses those sequences again, or the new events would count as routed.
 func (m Mark) Clamp(last uint64) Mark {
+	m.Ahead = m.Ahead.clamp(last)
 	if m.Next == 0 || m.Next-1 <= last {
 		return m
 	}
@@ -59,7 +61,8 @@ type Tracker struct {
 	next    uint64
 	again   []uint64 // open at the takeover, and not handed out since
 	given   []item   // handed out, in ascending order
-	done    int      // number of items that are done
+	ahead   []item   // at or above next, in ascending order; see GiveAhead
+	done    int      // number of given items that are done
 	settled map[uint64][]string
 }
 
@@ -68,10 +71,18 @@ type item struct {
 	done bool
 }
 
+func find(items []item, seq uint64) (at int, found bool) {
+	return slices.BinarySearchFunc(items, seq, func(i item, seq uint64) int { return cmp.Compare(i.seq, seq) })
+}
+
 // Resume returns a Tracker that continues from an offset.
 func Resume(m Mark) *Tracker {
 	t := &Tracker{next: m.Next, again: m.Open, settled: map[uint64][]string{}}
 	maps.Copy(t.settled, m.Settled)
+	maps.Copy(t.settled, m.Ahead.Settled)
+	for _, seq := range m.Ahead.Routed {
+		t.ahead = append(t.ahead, item{seq: seq, done: true})
+	}
 	return t
 }
 
@@ -90,6 +101,7 @@ func (t *Tracker) Give(seq uint64) (settled []string, ok bool) {
 		delete(t.settled, t.again[0])
 		t.again = t.again[1:]
 	}
+	t.catchUp(seq)
 	switch {
 	case len(t.again) > 0 && t.again[0] == seq:
 		t.again = t.again[1:]
@@ -107,7 +119,12 @@ func (t *Tracker) Settle(seq uint64, delivery string) {
 
 // Done marks an event as routed, and reports whether it was open.
 func (t *Tracker) Done(seq uint64) bool {
-	i, found := slices.BinarySearchFunc(t.given, seq, func(i item, seq uint64) int { return cmp.Compare(i.seq, seq) })
+	if i, found := find(t.ahead, seq); found && !t.ahead[i].done {
+		delete(t.settled, seq)
+		t.ahead[i].done = true
+		return true
+	}
+	i, found := find(t.given, seq)
 	if !found || t.given[i].done {
 		return false
 	}
@@ -128,5 +145,6 @@ func (t *Tracker) Mark() Mark {
 		}
 	}
 	m.Open = append(m.Open, t.again...)
+	t.markAhead(&m)
 	return m
 }

@@ -56,6 +56,16 @@ func (c *Cache) Open(shard int) *tap.Queue {
 	return c.queues[shard]
 }
 
+// Last returns the sequence of the newest event, or 0 if that is not known yet.
+func (c *Cache) Last() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.last == unknown {
+		return 0
+	}
+	return c.last
+}
+
 // startAfter tells the cache that it will receive every event above seq.
 func (c *Cache) startAfter(seq uint64) {
 	c.mu.Lock()

@@ -4,6 +4,7 @@ package tap
 
 import (
 	"slices"
+	"sort"
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -65,6 +66,24 @@ func (q *Queue) Read(from uint64, limit int) (msgs []Message, complete bool) {
 		msgs = msgs[:at]
 	}
 	return slices.Clone(msgs), true
+}
+
+// Peek returns what Read would, but only the messages with a matching subject. It drops nothing.
+func (q *Queue) Peek(from uint64, limit int, matches func(subject string) bool) (msgs []Message, complete bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if from <= q.floor {
+		return nil, false
+	}
+	for _, m := range q.msgs[sort.Search(len(q.msgs), func(i int) bool { return q.msgs[i].Seq >= from }):] {
+		if len(msgs) == limit || m.awaitsCopies() {
+			break
+		}
+		if matches(m.Subject) {
+			msgs = append(msgs, m)
+		}
+	}
+	return msgs, true
 }
 
 func (q *Queue) dropOldest() {
