@@ -8,6 +8,7 @@ func (s *System) startJobs() {
 		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Loop(ctx, name, run) })
 	}
 	start("delivery-records", s.syncs.Recorder.Run)
+	start("backlog", s.backlogs.Run)
 	start("wedding-index", s.weddings.Index.Follow)
 	start("unreachable-addresses", s.weddings.Suppressions.Follow)
 	start("circuits-watch", s.circuits.Follow)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/throttle"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/host"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
@@ -22,11 +21,11 @@ import (
 // System is the supervision tree of one node. Its methods may be called concurrently.
 type System struct {
 	services
+	overload
 
-	cfg      Config
-	metrics  *metrics.Set
-	gate     *delivery.Gate     // the call slots
-	throttle *throttle.Throttle // limits the events that are being merged into their weddings
+	cfg     Config
+	metrics *metrics.Set
+	gate    *delivery.Gate // the call slots
 
 	runtime       *tree.Runtime
 	workers       *tree.Workers // those that belong to no shard
@@ -53,7 +52,6 @@ func New(cfg Config) (*System, error) {
 		cfg:       cfg,
 		directory: tree.NewDirectory(cfg.Node, cfg.Journal, cfg.Placement),
 		gate:      delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
-		throttle:  throttle.New(),
 	}
 	s.metrics = metrics.New(cfg.Metrics, s.gate, s.directory)
 	s.wireRuntime()

@@ -25,10 +25,7 @@ type Tombstones = privacy.Tombstones
 var ErrNoChannel = weddings.ErrNoChannel
 
 // Weddings returns the weddings that the events have described.
-func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings) }
-
-// Busy reports whether events are waiting for the CPU. Work that is not urgent should then be put off.
-func (s *System) Busy() bool { return s.throttle.Busy() }
+func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings, s.publishers) }
 
 // SetLinkPrefix replaces Config.LinkPrefix, for a server whose address is known only once it listens.
 func (s *System) SetLinkPrefix(prefix string) { s.weddings.SetLinkPrefix(prefix) }

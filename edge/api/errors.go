@@ -28,7 +28,10 @@ func problemOf(err error) *problem.Problem {
 	var field *event.FieldError
 	var settings *adapter.SettingsError
 	var limit *event.OwnerLimitError
+	var overload *event.OverloadError
 	switch {
+	case errors.As(err, &overload):
+		return problem.New(problem.LogUnavailable, "%v", overload).After(overload.RetryAfter).Because(err)
 	case errors.As(err, &limit):
 		return problem.New(problem.OwnerLimited, "%v", limit).Because(err)
 	case errors.As(err, &invalid):

@@ -298,7 +298,10 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 	rej := func(code string, after time.Duration, detail string) *Reject {
 		return &Reject{Code: code, Status: problem.Status(code), Detail: detail, RetryAfter: after, Err: err}
 	}
+	var overload *event.OverloadError
 	switch {
+	case errors.As(err, &overload):
+		return rej(problem.LogUnavailable, overload.RetryAfter, overload.Error())
 	case errors.Is(err, journal.ErrFull):
 		return rej(problem.LogFull, 30*time.Second, "the event log is full")
 	case errors.Is(err, journal.ErrTooLarge):

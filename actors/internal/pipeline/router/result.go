@@ -17,6 +17,7 @@ import (
 // Result is the result of routing one event.
 type Result struct {
 	submit.Batch
+	Queued     bool // see keeper.Routing
 	router     *Router
 	span       tracing.Span
 	statement  *wedding.Statement // nil if the event is not about a wedding
@@ -40,6 +41,14 @@ func (res *Result) NeedsMerge() bool {
 	return res.statement != nil && res.router.Weddings.Needed(res.statement, res.routed)
 }
 
+// Size returns the result's amount of work, in deliveries.
+func (res *Result) Size() int {
+	if res.statement == nil && res.Empty() {
+		return 0
+	}
+	return max(1, len(res.Deliveries))
+}
+
 // NeedsOrder reports whether the event must be merged after the earlier events of its channel.
 func (res *Result) NeedsOrder() bool {
 	return res.statement != nil && res.router.Weddings.InvolvesStranger(res.statement)
@@ -48,17 +57,15 @@ func (res *Result) NeedsOrder() bool {
 // Merge adds an event and its deliveries to the wedding. The results belong to its copies. It may be repeated.
 func (rt *Router) Merge(ctx context.Context, results ...*Result) error {
 	copies := collect.Map(collect.Filter(results, (*Result).NeedsMerge), func(res *Result) keeper.Routing {
-		return keeper.Routing{Event: res.Event, Statement: res.statement, Routed: res.routed}
+		return keeper.Routing{Event: res.Event, Statement: res.statement, Routed: res.routed, Queued: res.Queued}
 	})
-	return rt.Throttle.Do(ctx, results[0].Event.Seq, func(ctx context.Context) error {
-		if err := rt.Weddings.Route(ctx, copies); err != nil {
-			return err
-		}
-		for _, r := range copies {
-			rt.writeRest(r)
-		}
-		return nil
-	})
+	if err := rt.Weddings.Route(ctx, copies); err != nil {
+		return err
+	}
+	for _, r := range copies {
+		rt.writeRest(r)
+	}
+	return nil
 }
 
 // writeRest has the composer write the messages to people that have not become pending messages.

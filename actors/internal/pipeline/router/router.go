@@ -10,7 +10,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
-	"github.com/wedsync/wedsync/actors/internal/pipeline/throttle"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -22,11 +21,12 @@ type Router struct {
 	*deps.Common
 	Weddings *keeper.Service
 	Writer   *submit.Writer
-	Throttle *throttle.Throttle // limits the events that are being merged into their weddings
 	Composer *compose.Composer
 	Tracer   *tracing.Tracer
 	// LateFailure handles a vendor's report that a delivery failed after it was accepted.
 	LateFailure func(context.Context, *event.Receipt, *adapter.Reference) error
+
+	changes changes
 }
 
 // NeedsAgency reports whether an event's matches depend on its wedding's agency. If so, call AwaitAgencies before Route.

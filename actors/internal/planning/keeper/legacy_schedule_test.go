@@ -170,7 +170,7 @@ func TestSweepConvertsWhat84fabde1HasLeft(t *testing.T) {
 	if e := o.Index.At("k7"); e == nil || e.Unread != 1 {
 		t.Errorf("the index has %+v, want one unread remark", e)
 	}
-	o.must(weddings.NewClient(o.Service).ReadRemarks(t.Context(), "k7", "", 2))
+	o.must(weddings.NewClient(o.Service, nil).ReadRemarks(t.Context(), "k7", "", 2))
 	if w := o.get(); len(w.Remarks) != 2 || w.Entry().Unread != 0 || len(w.Notices) != 0 {
 		t.Errorf("after reading, there are the remarks %v and the notices %v", w.Remarks, w.Notices)
 	}

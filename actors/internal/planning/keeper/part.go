@@ -16,6 +16,8 @@ type Part struct {
 	Change uint64 `json:"change"` // a hash that all copies share
 	Copies int    `json:"copies"` // the number that the sender has
 	Of     int    `json:"of"`
+	Queued bool   `json:"queued,omitempty"` // see Routing; the other nodes probably have a backlog too
+	Late   bool   `json:"late,omitempty"`   // it is older than partsFresh
 }
 
 // partsFresh is the age up to which the other nodes are expected to be routing the same change.
@@ -27,14 +29,15 @@ func (s *Service) partOf(copies []Routing) *Part {
 	if s.Journal.Alone() || !hasCopies(ev) || len(copies) >= ev.Copies {
 		return nil
 	}
-	if copies[0].Statement.IsEmpty() || s.Now().Sub(ev.AcceptedAt) > partsFresh { // the others may not need the wedding
+	if copies[0].Statement.IsEmpty() { // the others may not need the wedding
 		return nil
 	}
 	shared, err := event.Encode([]any{ev.ID, ev.Type, ev.WeddingID, ev.OccurredAt, ev.AcceptedAt, ev.Undated, ev.Intent, xxhash.Sum64(ev.Payload)})
 	if err != nil {
 		return nil
 	}
-	return &Part{Change: xxhash.Sum64(shared), Copies: len(copies), Of: ev.Copies}
+	late := s.Now().Sub(ev.AcceptedAt) > partsFresh
+	return &Part{Change: xxhash.Sum64(shared), Copies: len(copies), Of: ev.Copies, Queued: copies[0].Queued, Late: late}
 }
 
 // PartIn returns a request's command if that has a Part, and otherwise nil.

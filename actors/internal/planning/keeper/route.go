@@ -55,6 +55,7 @@ type Routing struct {
 	Event     *event.Event
 	Statement *wedding.Statement
 	Routed    []Routed
+	Queued    bool // it is not urgent, and has waited for admission
 }
 
 // mergesWith reports whether two events say the same about the same wedding.
@@ -119,7 +120,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 		return false
 	}
 	Forward(r, ev, st)
-	result, err := s.track(ctx, []Routing{{ev, st, []Routed{r}}}, nil, &how)
+	result, err := s.track(ctx, []Routing{{Event: ev, Statement: st, Routed: []Routed{r}}}, nil, &how)
 	if err != nil || len(result.Dues) == 0 {
 		return false
 	}

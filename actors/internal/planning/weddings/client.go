@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -15,16 +16,19 @@ import (
 // Client reads and changes weddings, on any node. Wherever it takes an ID, an alias or an explicit form works too. It checks no
 // permissions; see [wedding.Wedding.Admits]. Its methods may be called concurrently.
 type Client struct {
-	s      *keeper.Service
-	agency string
+	s          *keeper.Service
+	publishers *admission.Publishers
+	agency     string
 }
 
-// NewClient returns a Client.
-func NewClient(s *keeper.Service) *Client { return &Client{s: s} }
+// NewClient returns a Client. publishers may be nil if it publishes nothing.
+func NewClient(s *keeper.Service, publishers *admission.Publishers) *Client {
+	return &Client{s: s, publishers: publishers}
+}
 
 // For returns a Client whose lists, preflights and reviews cover only an agency's weddings, or all if agency is empty.
 // An unsubscription through it applies only to that agency.
-func (c *Client) For(agency string) *Client { return &Client{c.s, agency} }
+func (c *Client) For(agency string) *Client { return &Client{c.s, c.publishers, agency} }
 
 // Assign gives a wedding to an agency; see [wedding.Wedding.Assign]. It creates the wedding if necessary.
 func (c *Client) Assign(ctx context.Context, id, agency string) error {

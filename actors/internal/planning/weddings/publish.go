@@ -24,6 +24,11 @@ func (c *Client) Publish(ctx context.Context, id string, version uint64, d Prepa
 	if len(d.Events) == 0 || len(d.Channels) == 0 {
 		return Patched{}, errors.New("a patch needs an event and a channel")
 	}
+	done, err := c.publishers.Admit(ctx, d.Events, len(d.Channels))
+	if err != nil {
+		return Patched{}, err
+	}
+	defer done()
 	for _, ev := range d.Events {
 		ev.Waited = keeper.OutboxWaitOf(ctx)
 	}

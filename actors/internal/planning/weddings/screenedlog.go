@@ -5,19 +5,30 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // ScreenedLog is the log for events from outside. It applies [wedding.Wedding.Screen] before it appends an event, so no
 // subscriber, mapping or replay sees a change that its sender may not make.
-type ScreenedLog struct{ s *keeper.Service }
+//
+// During overload its methods wait, or fail with an *event.OverloadError.
+type ScreenedLog struct {
+	s          *keeper.Service
+	publishers *admission.Publishers
+}
 
 // ScreenedLog returns the log for events from outside.
-func (c *Client) ScreenedLog() ScreenedLog { return ScreenedLog{c.s} }
+func (c *Client) ScreenedLog() ScreenedLog { return ScreenedLog{c.s, c.publishers} }
 
 // Append screens an event and appends it to the log. It may change ev.
 func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appended, error) {
+	done, err := l.publishers.Admit(ctx, []*event.Event{ev}, 1)
+	if err != nil {
+		return journal.Appended{}, err
+	}
+	defer done()
 	proposal := l.s.Screen(ctx, ev)
 	appended, err := l.s.Journal.Append(ctx, ev)
 	if err == nil && proposal != nil {
@@ -28,6 +39,14 @@ func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appen
 
 // AppendAll screens events and appends them to the log together. It may change the events.
 func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	if len(events) == 0 {
+		return nil, nil
+	}
+	done, err := l.publishers.Admit(ctx, events, 1)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
 	proposals := collect.Map(events, func(ev *event.Event) *event.Event { return l.s.Screen(ctx, ev) })
 	appended, err := l.s.Journal.AppendAll(ctx, events)
 	for _, proposal := range proposals[:len(appended)] {

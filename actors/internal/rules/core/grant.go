@@ -1,17 +1,12 @@
 package core
 
 import (
-	"time"
-
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // A wedding gives a delivery a grant if its recipient has nothing else pending. The wedding then counts the first attempt
 // as begun, and need not be asked before it. A grant is used at most once, so Offers sends it only once. A grant
 // that is lost looks like an attempt without a response.
-
-// grantLife is how long after routing a grant is used. An older one is still safe, but its delivery may be superseded.
-const grantLife = time.Second
 
 // Decline is the effect that returns a grant to its wedding, because the delivery has to wait or is not sent.
 type Decline struct{ Delivery *event.Delivery }
@@ -27,7 +22,7 @@ const (
 )
 
 // TakeGrant must be called before each attempt of a delivery with facts.
-func (in *Inbox) TakeGrant(t *Task, now time.Time) Grant {
+func (in *Inbox) TakeGrant(t *Task) Grant {
 	d := t.Delivery
 	if !t.granted {
 		in.asked = max(in.asked, d.EventSeq)
@@ -35,7 +30,7 @@ func (in *Inbox) TakeGrant(t *Task, now time.Time) Grant {
 	}
 	t.granted = false
 	mayBeOvertaken := in.asked >= d.EventSeq // the next delivery to the same recipient never has a grant
-	if mayBeOvertaken || now.Sub(d.RoutedAt) > grantLife {
+	if mayBeOvertaken {
 		return StaleGrant
 	}
 	return ValidGrant

@@ -41,7 +41,7 @@ type (
 	Close struct{}
 )
 
-// The effects of a shard's Offers, besides Offer.
+// The effects of a shard's Offers, besides Offer and Taken.
 type (
 	// Settle marks a delivery of an open event, so that it is not offered again after a takeover.
 	Settle struct {
@@ -80,6 +80,7 @@ type link struct {
 	unacked  map[uint64]*event.Delivery // by their number on the link
 	grants   map[*event.Delivery]bool   // true if the grant is unsent, and false if it was sent on this link
 	next     uint64
+	taken    uint64 // the deliveries below this number are taken
 	replies  uint64
 	listed   bool // it is in Offers.busy
 	pingAt   time.Time
@@ -148,9 +149,12 @@ func (o *Offers) linkTo(integration string) *link {
 
 // renumber starts the next link. It returns the unacknowledged deliveries, in order.
 func (o *Offers) renumber(l *link, inbox uint64) (ds []*event.Delivery) {
-	for _, number := range slices.Sorted(maps.Keys(l.unacked)) {
+	numbers := slices.Sorted(maps.Keys(l.unacked))
+	for _, number := range numbers {
 		ds = append(ds, l.unacked[number])
 	}
+	taken, _ := slices.BinarySearch(numbers, l.taken)
+	l.taken = uint64(max(taken, 0))
 	clear(l.unacked)
 	for number, d := range ds {
 		l.unacked[uint64(number)] = d
@@ -218,6 +222,7 @@ func (r Reply) applyTo(o *Offers) {
 		o.offer(l, o.renumber(l, l.inbox))
 	case r.Number == l.replies+1:
 		l.replies++
+		o.take(l, r.Taken)
 		for _, number := range r.Acks {
 			o.acknowledge(l, number)
 		}
@@ -229,6 +234,9 @@ func (o *Offers) acknowledge(l *link, number uint64) {
 	d := l.unacked[number]
 	if d == nil {
 		return
+	}
+	if number >= l.taken {
+		o.effects = append(o.effects, Taken{d.EventSeq})
 	}
 	delete(l.unacked, number)
 	delete(l.grants, d)
@@ -262,6 +270,7 @@ func (a Absent) applyTo(o *Offers) {
 	default:
 		o.pingIn(l, min(firstPing<<min(l.absences, 10), absentPing))
 		l.absences++
+		o.take(l, l.next)
 	}
 }
 

@@ -35,6 +35,7 @@ type Reply struct {
 	Refused *uint64  `json:"-" cbor:"refused,omitempty"` // with Restart, no Inbox gets the deliveries from this number on
 	Number  uint64   `json:"number,omitempty"`           // counts the replies on the link, from 1
 	Acks    []uint64 `json:"acks,omitempty"`             // numbers of the deliveries that are stored or released, from 0
+	Taken   uint64   `json:"taken,omitempty"`            // the deliveries below this number do not wait for the node; see [Taken]
 }
 
 // Effect is something that the caller of Step must do. The result of Step is valid until the next call.
@@ -43,6 +44,7 @@ type Effect interface{ effect() }
 func (Offer) effect()         {}
 func (Reply) effect()         {}
 func (Settle) effect()        {}
+func (Taken) effect()         {}
 func (Done) effect()          {}
 func (Decline) effect()       {}
 func (Sync) effect()          {}

@@ -6,6 +6,7 @@ import "slices"
 type session struct {
 	Link
 	received uint64
+	taken    uint64 // see Reply.Taken
 	replies  uint64
 	acks     []uint64 // not sent yet
 	replaced bool     // the shard has started a later link
@@ -63,7 +64,7 @@ func (in *Inbox) refuse(m Offer) {
 
 func (in *Inbox) reply(s *session) {
 	s.replies++
-	in.effects = append(in.effects, Reply{Link: s.Link, Number: s.replies, Acks: s.acks})
+	in.effects = append(in.effects, Reply{Link: s.Link, Number: s.replies, Acks: s.acks, Taken: s.taken})
 	s.acks = nil
 }
 
@@ -103,7 +104,6 @@ func (in *Inbox) admit() {
 			in.blocked[t.lane] = true
 			in.deferred = append(in.deferred, t)
 		default:
-			t.sweep = in.sweeps.count
 			in.volatile = append(in.volatile, t)
 			in.enter(t)
 		}

@@ -72,8 +72,8 @@ type (
 	}
 	// Queued reports that the queue has got an entry at the given position, from any writer.
 	Queued struct{ Position uint64 }
-	// Sweep is due SweepEvery after a ScheduleSweep.
-	Sweep struct{}
+	// Sweep is due SweepEvery after a ScheduleSweep. Behind means that the lanes are waiting for the node, and not for the vendor.
+	Sweep struct{ Behind bool }
 )
 
 // ScheduleSweep is the effect that asks for a Sweep.
@@ -86,8 +86,10 @@ const (
 	// SweepEvery is the interval at which an Inbox spills slow deliveries, removes the queue entries that finished out
 	// of turn, and retries writing to a full log.
 	SweepEvery = 100 * time.Millisecond
-	// spillAfter is the number of sweeps for which a delivery may keep its event open.
-	spillAfter = 10
+	// spillAfter is the number of sweeps for which a delivery may keep its event open. It is long, because spilling would slow an
+	// overloaded node further. A sweep in which the delivery waits for its vendor counts vendorWeight times.
+	spillAfter   = 100
+	vendorWeight = 10
 	// storeBatch is the number of deliveries that one Sync stores at most.
 	storeBatch = 256
 )
@@ -104,7 +106,6 @@ type queueState struct {
 }
 
 type sweepState struct {
-	count     uint64
 	scheduled bool
 	spillTo   uint64 // tasks up to this number must be stored
 	remove    bool   // all removable entries must be removed
@@ -140,12 +141,22 @@ func (in *Inbox) scheduleSweep() {
 	s.scheduled = needed
 }
 
-func (Sweep) apply(in *Inbox) {
+func (m Sweep) apply(in *Inbox) {
 	s := &in.sweeps
-	s.count++
+	if !m.Behind {
+		in.take(in.volatile)
+	}
+	if s.full {
+		in.take(in.deferred)
+	}
 	s.scheduled, s.full, s.saved, s.remove = false, false, false, len(in.removable) > 0
 	for _, t := range in.volatile {
-		if s.count-t.sweep >= spillAfter {
+		if m.Behind || t.state >= Finished {
+			t.waited++
+		} else {
+			t.waited += vendorWeight
+		}
+		if t.waited >= spillAfter {
 			s.spillTo = max(s.spillTo, t.number)
 		}
 	}

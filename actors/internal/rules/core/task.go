@@ -49,7 +49,7 @@ type Task struct {
 	session  *session
 	offer    uint64          // its number in the session
 	look     uint64          // the look at the log that must precede it
-	sweep    uint64          // the last sweep before it entered its lane
+	waited   int             // its progress toward spillAfter
 	granted  bool            // it has an unused grant
 	volatile bool            // its only durable source is its open event
 	release  func(used bool) // see InboxConfig.Reserve

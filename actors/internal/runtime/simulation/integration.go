@@ -147,7 +147,7 @@ func (a *actor) apply(input core.InboxInput) {
 			cancelled := a.cancelledSweeps
 			w.after(a.process, core.SweepEvery, func() {
 				if cancelled == a.cancelledSweeps {
-					a.step(core.Sweep{})
+					a.step(core.Sweep{Behind: w.chance(nodeBehind)})
 				}
 			})
 		case core.CancelSweep:
@@ -213,7 +213,7 @@ func (a *actor) call(t *core.Task) {
 		a.exchange(t)
 		return
 	}
-	switch a.inbox.TakeGrant(t, w.clock()) {
+	switch a.inbox.TakeGrant(t) {
 	case core.ValidGrant:
 		w.note("wedding: grant used", a, d)
 		w.checkGrant(d)

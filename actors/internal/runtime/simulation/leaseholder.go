@@ -51,6 +51,8 @@ type leaseholder struct {
 	tick            alarm
 	next            uint64                     // the sequence to read next
 	routed          map[*channel]time.Duration // when each channel has routed the events it was given
+	untaken         map[uint64]int             // by event, the deliveries that count as work in progress
+	behind          bool                       // reading pauses, as if the window were full
 	unsaved, saving bool
 	saved           time.Duration // when the latest routing offset reaches the log
 	slots           []slot        // by integration
@@ -80,7 +82,7 @@ func (w *world) acquire(s *shard) {
 		s.epoch++
 		o := &leaseholder{
 			w: w, shard: s, node: node, epoch: s.epoch, process: w.nodes[node].child(), valid: true,
-			routed: map[*channel]time.Duration{}, slots: make([]slot, len(w.integrations)),
+			routed: map[*channel]time.Duration{}, untaken: map[uint64]int{}, slots: make([]slot, len(w.integrations)),
 		}
 		o.working = o.process.child()
 		o.routing, s.holder = o.working.child(), o
@@ -168,17 +170,6 @@ func (o *leaseholder) launch(p *process, delay time.Duration, apply func()) {
 	})
 }
 
-// read hands the shard's new events to their channels.
-func (o *leaseholder) read() {
-	for ; !o.closing && o.next <= uint64(len(o.w.log.events)); o.next++ {
-		if p := o.w.log.events[o.next-1]; p.channel.shard == o.shard {
-			if settled, ok := o.tracker.Give(p.seq); ok {
-				o.route(p, settled)
-			}
-		}
-	}
-}
-
 // route routes an event after the earlier events of its channel.
 func (o *leaseholder) route(p *publication, settled []string) {
 	w := o.w
@@ -204,6 +195,7 @@ func (o *leaseholder) route(p *publication, settled []string) {
 				granted = w.register(p.tale, ds)
 			}
 			w.note("event: routed", o, p.id)
+			o.untaken[p.seq] += len(ds)
 			o.step(core.Route{Seq: p.seq, Deliveries: ds, Granted: granted, More: more})
 		})
 	}
@@ -227,7 +219,12 @@ func (o *leaseholder) step(input core.OffersInput) {
 		case core.Settle:
 			o.tracker.Settle(e.Seq, e.Delivery)
 			o.scheduleSave()
+		case core.Taken:
+			o.untaken[e.Seq]--
 		case core.Done:
+			if n := o.untaken[e.Seq]; n != 0 {
+				w.fail("%v finished the event with sequence %d, but %d of its deliveries are not taken", o, e.Seq, n)
+			}
 			if !o.tracker.Done(e.Seq) {
 				w.fail("%v finished the event with sequence %d, which was not open", o, e.Seq)
 			}

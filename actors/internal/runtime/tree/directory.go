@@ -6,6 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -43,6 +44,8 @@ type Address struct {
 	PID *actor.PID
 	// Running is done when the shard's actors have stopped. Commands that were still queued get no reply.
 	Running context.Context
+	// Unrouted is the oldest event that the shard has read and not routed, or nil.
+	Unrouted atomic.Pointer[event.Event]
 }
 
 // NewDirectory returns the Directory of a node that owns no shards yet.
@@ -103,6 +106,16 @@ func (d *Directory) Offered() (n int64) {
 		n += d.entries[i].Offered.Load()
 	}
 	return n
+}
+
+// Unrouted returns Address.Unrouted for each of this node's shards.
+func (d *Directory) Unrouted() (oldest []*event.Event) {
+	for i := range d.entries {
+		if address := d.entries[i].Commands.Load(); address != nil {
+			oldest = append(oldest, address.Unrouted.Load())
+		}
+	}
+	return oldest
 }
 
 // Held counts the held deliveries in this node's shards, without asking the log. If ids is not nil, it counts only

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/router"
 )
@@ -12,11 +13,12 @@ import (
 func (ch *channel) routeCopy() {
 	head := &ch.events[0]
 	change := head.change
-	if !change.Claimed() && ch.awaitAgencies(change.Copies...) {
+	copies := change.Unclaimed()
+	if ch.awaitAgencies(copies...) {
 		return
 	}
 	if change.Claim() {
-		ch.lead(change)
+		ch.lead(change, copies)
 	}
 	wake := func() { ch.Call(func() { ch.busy = false }) }
 	switch res, finished := change.Take(head.Event, wake); {
@@ -31,7 +33,7 @@ func (ch *channel) routeCopy() {
 
 // lead routes all copies of a change, and merges them in a worker. It finishes the change even if routing panics or the
 // shard is lost, because other channels are waiting.
-func (ch *channel) lead(change *router.Change) {
+func (ch *channel) lead(change *router.Change, copies []*event.Event) {
 	var ready []*router.Result
 	merging := false
 	defer func() {
@@ -39,7 +41,7 @@ func (ch *channel) lead(change *router.Change) {
 			change.Finish(ready)
 		}
 	}()
-	results := collect.Map(change.Copies, ch.router.Route)
+	results := collect.Map(copies, ch.router.Route)
 	if !slices.ContainsFunc(results, (*router.Result).NeedsMerge) {
 		ready = results
 		return
@@ -47,8 +49,9 @@ func (ch *channel) lead(change *router.Change) {
 	if slices.ContainsFunc(results, (*router.Result).NeedsOrder) {
 		return
 	}
+	merge := ch.merge(results...)
 	merging = ch.Work(func(ctx context.Context) func() {
-		if ch.Own.Persist(ctx, "routing an event", ch.merge(results...)) != nil {
+		if ch.Own.Persist(ctx, "routing an event", merge) != nil {
 			results = nil
 		}
 		change.Finish(results)

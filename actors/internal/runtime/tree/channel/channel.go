@@ -7,6 +7,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/router"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
@@ -14,11 +15,11 @@ import (
 )
 
 // New returns the factory for a node's channel actors.
-func New(r *router.Router) tree.Factory {
+func New(r *router.Router, window *admission.Window) tree.Factory {
 	return func(own *tree.Leasehold, child *tree.Child) actor.Producer {
 		kept := new(backlog)
 		return func() actor.Actor {
-			return &channel{Incarnation: tree.NewIncarnation(own), backlog: kept, router: r, child: child}
+			return &channel{Incarnation: tree.NewIncarnation(own), backlog: kept, router: r, window: window, child: child}
 		}
 	}
 }
@@ -27,6 +28,7 @@ type channel struct {
 	*tree.Incarnation
 	*backlog
 	router *router.Router
+	window *admission.Window
 	child  *tree.Child
 	busy   bool // the oldest event is waiting for a worker, or for another channel
 }
@@ -34,6 +36,7 @@ type channel struct {
 // backlog is the state that outlives the actor's restarts.
 type backlog struct {
 	events []unrouted // oldest first
+	entrance
 }
 
 // unrouted is an event in a channel's actor.
@@ -53,9 +56,12 @@ func (ch *channel) Receive(c actor.Context) {
 	switch m := c.Message().(type) {
 	case *actor.Started:
 		ch.Begin(c)
+	case *actor.Stopping:
+		ch.cancelTicket()
+		return
 	case Route:
 		ch.child.Seen++
-		ch.events = append(ch.events, unrouted{RoutedEvent: m.Event, change: router.ChangeOf(m.Event)})
+		ch.events = append(ch.events, unrouted{RoutedEvent: m.Event, change: ch.router.ChangeOf(m.Event)})
 	case tree.Callback:
 		ch.Run(m)
 	case tree.AskIdle:
@@ -64,7 +70,7 @@ func (ch *channel) Receive(c actor.Context) {
 	default:
 		return
 	}
-	for len(ch.events) > 0 && ch.mayRoute() {
+	for len(ch.events) > 0 && ch.mayRoute() && ch.admitted() {
 		ch.route()
 	}
 	idle := asked && len(ch.events) == 0
@@ -107,6 +113,9 @@ func (ch *channel) awaitAgencies(copies ...*event.Event) bool {
 
 // merge returns the step that merges results into their wedding.
 func (ch *channel) merge(results ...*router.Result) func(context.Context) error {
+	for _, res := range results {
+		res.Queued = ch.queued
+	}
 	return func(ctx context.Context) error { return ch.router.Merge(ctx, results...) }
 }
 
@@ -123,17 +132,18 @@ func (ch *channel) hold(res *router.Result) {
 // offer gives the deliveries of the oldest event to the Offers, and stores the rest of the result.
 func (ch *channel) offer(res *router.Result) {
 	route := core.Route{Seq: res.Event.Seq, Deliveries: res.Deliveries, Granted: res.Granted()}
+	ch.ticket.Resize(res.Size())
 	res.Deliveries = nil
 	ch.events[0].offered = true
 	route.More = !res.Empty()
-	ch.Runtime.Send(ch.Parent, route)
+	ch.Runtime.Send(ch.Parent, Routed{Route: route, Ticket: ch.ticket})
 	if !route.More {
 		ch.next(res)
 		return
 	}
 	ch.persist(res.Commit, func() {
 		res.CountFinished()
-		ch.Runtime.Send(ch.Parent, core.Route{Seq: res.Event.Seq})
+		ch.Runtime.Send(ch.Parent, Routed{Route: core.Route{Seq: res.Event.Seq}, Ticket: ch.ticket})
 		ch.next(res)
 	})
 }
@@ -155,6 +165,7 @@ func (ch *channel) persist(step func(context.Context) error, then func()) {
 
 func (ch *channel) next(res *router.Result) {
 	res.Close()
+	ch.ticket = nil
 	ch.events[0] = unrouted{}
 	ch.events = ch.events[1:]
 }

@@ -4,7 +4,7 @@
 // Each event passes through these steps. Those in brackets run in a worker, and are skipped if the event does not need
 // them. Package router implements them.
 //
-//	[await agency] ──> route ──> [merge into the wedding] ──> [pace] ──> offer ──> [commit]
+//	admit ──> [await agency] ──> route ──> [merge into the wedding] ──> [pace] ──> offer ──> [commit]
 //
 // If several of the node's channels carry an event, the first that reaches it takes all copies through the steps up to the
 // merge (change.go). Each channel still offers its own deliveries, in its own order.

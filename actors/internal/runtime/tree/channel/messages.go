@@ -1,9 +1,19 @@
 package channel
 
-import "github.com/wedsync/wedsync/cluster/journal"
+import (
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
+	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
 
 // Besides Route, the actor receives tree.AskIdle, tree.Resume, tree.Drain and tree.Callback.
 
-// Route adds an event to the channel. The actor sends the event's deliveries to its parent in a core.Route. If that
-// has More set, a second one follows when the rest of the result is stored.
+// Route adds an event to the channel.
 type Route struct{ Event *journal.RoutedEvent }
+
+// Routed passes an event's deliveries to the actor's parent, which must end the ticket. If More is set, another Routed
+// follows when the rest of the result is stored.
+type Routed struct {
+	Route  core.Route
+	Ticket *admission.Ticket
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
@@ -25,6 +26,7 @@ type Config struct {
 	Registry *registry.Registry
 	Queues   *logsync.Services // stores deliveries, their results and dead letters
 	Gate     *delivery.Gate    // the node's call slots
+	Window   *admission.Window // admits requests to the work queue and to weddings
 	Shares   *quota.Shares     // the owners' room in the work queue
 	Accounts *quota.Accounts   // the limits of shared accounts
 	Circuits *circuits.Service // their circuit breakers
@@ -34,7 +36,6 @@ type Config struct {
 	Healths  Healths
 
 	Erased  func(*event.Delivery) bool // reports whether a delivery's data has been erased
-	Busy    func() bool                // reports whether the node's CPU is full
 	Now     func() time.Time
 	Metrics *metrics.Set
 	Tracer  *tracing.Tracer

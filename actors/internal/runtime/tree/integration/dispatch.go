@@ -77,7 +77,7 @@ func (in *integration) startNext(now time.Time) bool {
 		in.cfg.Gate.Release(in.id)
 		in.write(c, permitted)
 	case c.mustAskWedding():
-		in.askUnlessGranted(c, now)
+		in.askUnlessGranted(c)
 	default:
 		in.startAttempt(c)
 	}

@@ -11,9 +11,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// busySweeps is how many times longer sweeps are apart while the CPU is full.
-const busySweeps = 5
-
 // maxMemory limits the size of the deliveries that a node's integrations keep in memory beyond Config.Capacity.
 const maxMemory = 64 << 20
 
@@ -87,14 +84,10 @@ func (in *integration) step(input core.InboxInput) {
 		case core.Decline:
 			in.decline(e.Delivery)
 		case core.ScheduleSweep:
-			wait := core.SweepEvery
-			if in.cfg.Busy() { // spilling every delivery would make the node slower still
-				wait *= busySweeps
-			}
 			if in.sweep != nil {
 				in.sweep.Stop()
 			}
-			in.sweep = in.Linger(wait, func() { in.step(core.Sweep{}) })
+			in.sweep = in.Linger(core.SweepEvery, func() { in.step(core.Sweep{Behind: in.waitsForNode()}) })
 		case core.CancelSweep:
 			in.sweep.Stop()
 		}
@@ -111,14 +104,14 @@ func (in *integration) sync(op core.Sync) {
 		return
 	}
 	if !in.inbox.Ready() {
-		in.workExclusively(func(ctx context.Context) func() { return in.start(ctx, op) })
+		in.workInTurn(syncSize, func(ctx context.Context) func() { return in.start(ctx, op) })
 		return
 	}
 	var waiting []func()
 	if op.Look {
 		waiting, in.whenLooked = in.whenLooked, nil
 	}
-	in.workExclusively(func(ctx context.Context) func() {
+	in.workInTurn(syncSize, func(ctx context.Context) func() {
 		result, err := in.store.Sync(ctx, op)
 		if err != nil {
 			return nil // the actor is stopping

@@ -12,10 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/clock"
 )
@@ -67,9 +69,11 @@ type integration struct {
 	sweep      clock.Timer // nil until the first core.ScheduleSweep
 	bytes      int         // the Inbox's share of nodeState.inMemory
 	exclusive  exclusiveWorkers
-	whenReady  []func() // requests that wait until the previous actor's state has been restored
-	whenLooked []func() // see afterLook
-	standby    bool     // see standby.go
+	tickets    []*admission.Ticket // of the workers that wait for their turn
+	promoted   priority.Class      // the lowest class that those tickets may have
+	whenReady  []func()            // requests that wait until the previous actor's state has been restored
+	whenLooked []func()            // see afterLook
+	standby    bool                // see standby.go
 	nextExpiry time.Time
 
 	breaker        delivery.Breaker
@@ -185,6 +189,7 @@ func (in *integration) proceed() {
 	in.step(in.conditions())
 	in.dispatch()
 	in.step(in.conditions()) // the Inbox reacts to what dispatch took from its lanes
+	in.promoteTickets()
 	in.probe()
 	if _, over := in.over(); in.inbox.Len() > 0 && in.Own.MayCall() && !over {
 		in.PollAt(in.nextExpiry, in.cfg.Now())

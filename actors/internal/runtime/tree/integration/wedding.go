@@ -52,8 +52,8 @@ func (in *integration) mayAskWedding() bool {
 }
 
 // askUnlessGranted starts a call that has a valid grant. Any other gives up its call slot, and asks its wedding.
-func (in *integration) askUnlessGranted(c call, now time.Time) {
-	grant := in.inbox.TakeGrant(c.task, now)
+func (in *integration) askUnlessGranted(c call) {
+	grant := in.inbox.TakeGrant(c.task)
 	if grant == core.ValidGrant {
 		c.unhurried = true
 		in.startAttempt(c)
@@ -98,7 +98,7 @@ func (in *integration) askToBegin(c call, decline bool) {
 
 // askWedding repeats a request in a worker until it succeeds, and then continues in the actor.
 func (in *integration) askWedding(what string, ask func(context.Context) error, then func()) {
-	in.workExclusively(func(ctx context.Context) func() {
+	in.workInTurn(askSize, func(ctx context.Context) func() {
 		if in.Runtime.Persist(ctx, what, ask) != nil {
 			return nil // the actor is stopping, and the delivery stays in the log
 		}

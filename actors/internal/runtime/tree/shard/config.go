@@ -5,7 +5,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/remote"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -21,6 +23,8 @@ type Config struct {
 	Peers     remote.Batcher         // nil if there are no other nodes, or they cannot be reached in batches
 	Joiner    journal.Joiner         // combines held deliveries when they are released
 	Remapped  func() <-chan struct{} // the channel is closed when a mapping next changes
+	Window    *admission.Window      // admits the events to routing
+	IsUrgent  func(*event.Event) bool
 	Routed    prometheus.Counter
 	Now       func() time.Time
 

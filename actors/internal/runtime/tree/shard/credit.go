@@ -1,39 +1,69 @@
 package shard
 
 import (
-	"context"
 	"sync/atomic"
 
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 )
 
-// credit limits the number of items between the log and the actors that process them. Only one goroutine may take
-// credit, but any may give it back.
+const (
+	// pullBatch is the number of events in one read from the log.
+	pullBatch = 128
+	// maxOpenEvents limits the events of a shard that are being routed or have unacknowledged deliveries.
+	maxOpenEvents = 2048
+	// maxUrgentEvents is a separate limit for those that were read before their turn.
+	maxUrgentEvents = 256
+	// readInAdvance is the number of events that all shards together keep ready for a full window. The rest stays in the log.
+	readInAdvance = 4096
+)
+
+// credit limits the events between the log and a shard's actors. Only the reader adds events, and only the actor removes them.
 type credit struct {
-	free  atomic.Int64
-	given chan struct{} // signaled when credit is given back
+	advance int64         // the shard's part of readInAdvance
+	freed   chan struct{} // signaled when the reader may have room again
+
+	open, unrouted atomic.Int64 // of the events that were read in their turn
+	urgent         atomic.Int64 // the other open events
 }
 
-func newCredit(n int) *credit {
-	c := &credit{given: make(chan struct{}, 1)}
-	c.free.Store(int64(n))
-	return c
+func newCredit(shards int) *credit {
+	return &credit{advance: int64(max(readInAdvance/shards, 1)), freed: make(chan struct{}, 1)}
 }
 
-// take waits for credit and takes up to limit. It returns 0 if ctx is done first.
-func (c *credit) take(ctx context.Context, limit int) int {
-	for {
-		if n := min(c.free.Load(), int64(limit)); n > 0 {
-			c.free.Add(-n)
-			return int(n)
-		}
-		if waits.Await(ctx, c.given) != nil {
-			return 0
-		}
+// room returns the number of events that may be read in their turn.
+func (c *credit) room(windowFull bool) int {
+	room := min(maxOpenEvents-c.open.Load(), pullBatch)
+	switch {
+	case !windowFull:
+		return int(room)
+	case c.unrouted.Load() < c.advance:
+		return int(min(room, c.advance))
+	}
+	return 0
+}
+
+func (c *credit) urgentRoom() int { return int(maxUrgentEvents - c.urgent.Load()) }
+
+func (c *credit) pulled(m EventsPulled) {
+	n := int64(len(m.Events))
+	if m.Urgent {
+		c.urgent.Add(n)
+		return
+	}
+	c.open.Add(n)
+	c.unrouted.Add(n)
+}
+
+func (c *credit) routed() {
+	if c.unrouted.Add(-1) == c.advance-1 {
+		waits.Signal(c.freed)
 	}
 }
 
-func (c *credit) give(n int) {
-	c.free.Add(int64(n))
-	waits.Signal(c.given)
+func (c *credit) closed(urgent bool) {
+	if urgent {
+		c.urgent.Add(-1)
+	} else if c.open.Add(-1) == maxOpenEvents-pullBatch {
+		waits.Signal(c.freed)
+	}
 }

@@ -8,7 +8,7 @@ import (
 
 // Besides the messages in this file, the actor receives:
 //
-//   - core.OffersInput, such as core.Route from its channels and core.Reply from integrations on any node
+//   - channel.Routed from its channels, and core.OffersInput, such as core.Reply from integrations on any node
 //   - core.Offer, integration.Envelope, integration.Survey and wedding.Request, which it passes on to their actors
 //   - tree.Resume and integration.Reload, which it passes on to all children
 //   - tree.Idle and tree.Calling from its children, and tree.Callback from its workers and timers
@@ -19,7 +19,10 @@ type ConfigChanged struct{ Integration string }
 // Messages from the shard's Handle.
 type (
 	// EventsPulled carries the next events from the log.
-	EventsPulled struct{ Events []*journal.RoutedEvent }
+	EventsPulled struct {
+		Events []*journal.RoutedEvent
+		Urgent bool // they were read before their turn
+	}
 
 	// queuedPulled reports new entries in the work queue.
 	queuedPulled struct{ entries []journal.Queued }

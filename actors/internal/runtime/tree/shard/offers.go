@@ -18,11 +18,12 @@ func (s *shard) step(input core.OffersInput) {
 			s.handle.offer(e)
 		case core.Settle:
 			s.open[e.Seq].Settle(e.Delivery)
+		case core.Taken:
+			if ev := s.open[e.Seq]; ev != nil {
+				ev.ticket.Advance()
+			}
 		case core.Done:
-			s.open[e.Seq].Ack()
-			delete(s.open, e.Seq)
-			s.handle.events.give(1)
-			s.cfg.Routed.Inc()
+			s.close(s.open[e.Seq])
 		}
 	}
 	s.handle.entry.Offered.Store(int64(s.offers.Pending()))

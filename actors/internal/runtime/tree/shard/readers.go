@@ -9,12 +9,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-const (
-	// pullBatch is the number of events in one read from the log.
-	pullBatch = 128
-	// maxOpenEvents limits the events of a shard that are being routed or have unacknowledged deliveries.
-	maxOpenEvents = 2048
-)
+// urgentEvery is how often a shard without credit looks for urgent events.
+const urgentEvery = 50 * time.Millisecond
 
 // feed sends what pull reads from the log to the shard's actor, until the shard is handed over.
 func (h *Handle) feed(ctx context.Context, pull func(context.Context) (message any, err error)) {
@@ -35,12 +31,37 @@ func (h *Handle) feed(ctx context.Context, pull func(context.Context) (message a
 	}
 }
 
-// pullEvents reads as many events as the shard has credit for.
-func (h *Handle) pullEvents(ctx context.Context) (any, error) {
-	n := h.events.take(ctx, pullBatch)
-	events, err := h.queue.NextEvents(ctx, n)
-	h.events.give(n - len(events))
-	return EventsPulled{events}, err
+// pullEvents reads as many events as the shard has credit for. Without credit, it reads only urgent ones.
+func (h *Handle) pullEvents(ctx context.Context) (_ any, err error) {
+	var m EventsPulled
+	for len(m.Events) == 0 && err == nil {
+		room := h.credit.room(h.cfg.Window.State().Full)
+		m.Urgent = room == 0
+		if m.Urgent {
+			m.Events, err = h.pullUrgent(ctx)
+		} else {
+			m.Events, err = h.queue.NextEvents(ctx, room)
+		}
+	}
+	if len(m.Events) == 0 {
+		return nil, err
+	}
+	h.credit.pulled(m)
+	return m, nil
+}
+
+// pullUrgent returns urgent events, or waits briefly if there are none.
+func (h *Handle) pullUrgent(ctx context.Context) ([]*journal.RoutedEvent, error) {
+	events, err := h.queue.NextUrgent(ctx, h.credit.urgentRoom(), h.cfg.IsUrgent)
+	if len(events) > 0 || err != nil {
+		return events, err
+	}
+	select {
+	case <-h.credit.freed:
+	case <-time.After(urgentEvery):
+	case <-ctx.Done():
+	}
+	return nil, ctx.Err()
 }
 
 func (h *Handle) pullQueued(ctx context.Context) (any, error) {

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"container/list"
 	"context"
 	"maps"
 	"slices"
@@ -15,7 +16,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/integration"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree/wedding"
 	"github.com/wedsync/wedsync/cluster/clock"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 type shard struct {
@@ -34,7 +34,8 @@ type shard struct {
 	relist       recheck
 
 	offers *core.Offers
-	open   map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
+	open   map[uint64]*openEvent // by sequence
+	line   list.List             // of *event.Event: those that wait for their channels, oldest first, except urgent ones
 
 	drained  *drain    // not nil once the shard is draining
 	giveUpAt time.Time // when the handover stops waiting for acknowledgements
@@ -50,7 +51,7 @@ func newShard(h *Handle) *shard {
 		weddings:     map[string]*child{},
 		byPID:        map[string]*child{},
 		offers:       core.NewOffers(h.Number, h.own.Epoch),
-		open:         map[uint64]*journal.RoutedEvent{},
+		open:         map[uint64]*openEvent{},
 	}
 }
 
@@ -67,20 +68,15 @@ func (s *shard) Receive(c actor.Context) {
 		s.stop()
 		s.handle.Break()
 	case EventsPulled:
-		s.route(m.Events)
+		s.route(m)
 	case queuedPulled:
 		for _, e := range m.entries {
 			s.assign(e.Integration, core.Queued{Position: e.Seq})
 		}
 	case core.Offer:
 		s.forward(m)
-	case core.Route:
-		if s.drained != nil && len(m.Deliveries) > 0 {
-			delete(s.open, m.Seq) // the next leaseholder routes it
-		}
-		if s.open[m.Seq] != nil {
-			s.step(m)
-		}
+	case channel.Routed:
+		s.offer(m)
 	case core.OffersInput:
 		s.step(m)
 	case tree.Callback:
@@ -139,17 +135,7 @@ func (s *shard) survey(m integration.Survey) {
 func (s *shard) stop() {
 	s.ticker.Stop()
 	s.StopAlarm()
-}
-
-// route sends events to the actors of their channels.
-func (s *shard) route(events []*journal.RoutedEvent) {
-	if s.drained != nil {
-		return
-	}
-	for _, ev := range events {
-		s.open[ev.Event.Seq] = ev
-		s.send(s.channelActor(ev.Event.Channel), channel.Route{Event: ev})
-	}
+	s.cancelTickets()
 }
 
 // assign sends work to an integration's actor, unless the shard is draining.

@@ -11,6 +11,19 @@ import (
 // partsWait is the longest that one node's part of a change waits for the other nodes' parts.
 const partsWait = 30 * time.Millisecond
 
+// backlogWait replaces partsWait in a backlog. It keeps the nodes in step, because a node that is ahead fills its window.
+const backlogWait = 500 * time.Millisecond
+
+func waitOf(p *keeper.Part) time.Duration {
+	switch {
+	case !p.Late:
+		return partsWait
+	case p.Queued:
+		return backlogWait
+	}
+	return 0 // only its own channel is behind
+}
+
 // parts holds the requests with a keeper.Part until their change is complete.
 type parts struct {
 	changes  []*change
@@ -35,7 +48,7 @@ func (p *parts) delay(r Request, now time.Time) bool {
 	}
 	c := collect.First(p.changes, func(c *change) bool { return c.hash == a.Part.Change })
 	if c == nil {
-		c = &change{hash: a.Part.Change, accepted: a.Statement.Stamp.Accepted, missing: a.Part.Of, due: now.Add(partsWait)}
+		c = &change{hash: a.Part.Change, accepted: a.Statement.Stamp.Accepted, missing: a.Part.Of, due: now.Add(waitOf(a.Part))}
 		if c.accepted <= p.released {
 			return false
 		}
@@ -57,7 +70,7 @@ func (p *parts) take(now time.Time, all bool) (requests []Request, next time.Tim
 		return true
 	})
 	if len(p.changes) > 0 {
-		next = p.changes[0].due
+		next = slices.MinFunc(p.changes, func(a, b *change) int { return a.due.Compare(b.due) }).due
 	}
 	return requests, next
 }

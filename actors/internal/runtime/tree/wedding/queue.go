@@ -1,7 +1,6 @@
 package wedding
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -63,7 +62,10 @@ func (q *queue) take(now time.Time, record keeperState, all bool) (requests []Re
 		at = quiet
 	}
 	if !all && record.Dirty() && at.After(now) {
-		return requests, cmp.Or(next, at) // the checkpoints share the write of a change that is about to be merged
+		if next.IsZero() || next.Sub(at) > partsWait { // otherwise they share the write of a change that is about to be merged
+			next = at
+		}
+		return requests, next
 	}
 	requests = append(requests, q.checkpoints...)
 	q.checkpoints = nil

@@ -1,0 +1,10 @@
+// Package admission keeps a node from starting more work than it finishes, so that overload makes a backlog in the log.
+//
+// A [Window] stands wherever work enters a node:
+//
+//	publishers ──[Publishers]──> EVENT LOG ──[Routing]──> integrations <──[Sending]──> WORK QUEUE, weddings
+//
+// The [Monitor] measures the backlog of events, and shares it with the other nodes. [Publishers] slows and refuses new events by it.
+//
+// The package's only goroutines are those of timers, and the one that runs [Monitor.Run].
+package admission

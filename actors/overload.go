@@ -1,0 +1,28 @@
+package actors
+
+import (
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
+	"github.com/wedsync/wedsync/actors/priority"
+)
+
+// overload has the parts of a System that bound its work in progress.
+type overload struct {
+	publishers *admission.Publishers
+	routing    *admission.Window
+	sending    *admission.Window
+	backlogs   *admission.Monitor
+}
+
+func (s *System) wireOverload() {
+	s.routing = admission.NewRouting()
+	s.sending = admission.NewSending()
+	s.backlogs = &admission.Monitor{Common: s.common, Unrouted: s.directory.Unrouted}
+	s.publishers = admission.NewPublishers(s.backlogs.Longest, s.ClassOf)
+}
+
+// Busy reports whether the node is using more than half of its room for work in progress. Work that can wait should then be put off.
+func (s *System) Busy() bool { return s.routing.State().Loaded }
+
+// ClassOf returns the highest class of some events. It makes no request to the log.
+func (s *System) ClassOf(events ...*event.Event) priority.Class { return s.routes.ClassOf(events...) }

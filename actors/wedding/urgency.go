@@ -1,0 +1,23 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/outreach"
+)
+
+// Urgent reports whether a change to the wedding may be urgent now. The entry lacks the times of the items and of former
+// starts, so each date counts as a whole.
+func (e *Entry) Urgent(now time.Time) bool {
+	zone := facts.ParseMoment(e.Start).Location()
+	imminent := func(day string) bool {
+		midnight, err := time.ParseInLocation(time.DateOnly, day, zone)
+		return err == nil && now.After(midnight.Add(-outreach.LeadTime)) && now.Before(midnight.Add(weddingDay))
+	}
+	return imminent(e.Day()) || slices.ContainsFunc(e.Days, imminent) || slices.ContainsFunc(e.Former, imminent)
+}
+
+// weddingDay includes the party after midnight.
+const weddingDay = 30 * time.Hour
