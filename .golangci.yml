@@ -129,9 +129,9 @@ linters:
         adapter:
           files: ["${config-path}/actors/adapter/**", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/rules/origin, github.com/wedsync/wedsync/actors/wording]
+          allow: [github.com/wedsync/wedsync/actors/adapter, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/fact, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/rules/origin, github.com/wedsync/wedsync/actors/wording, github.com/wedsync/wedsync/actors/internal/rules/record$]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, callhook, event, expression, fact, origin and wording only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "adapters import address, callhook, event, expression, fact, origin, record and wording only" }
             - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
         vendors:
           files: ["${config-path}/actors/adapter/*/**", "!$test"]
@@ -206,7 +206,7 @@ linters:
             - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }
             - { pkg: github.com/asynkron/protoactor-go, desc: "routing decides; it knows no actors" }
         wedding:
-          files: ["${config-path}/actors/wedding/*.go", "${config-path}/actors/internal/rules/{facts,team,runsheet,brief,tracking,reach,answers,messaging,editing,readiness}/*.go", "!$test"]
+          files: ["${config-path}/actors/wedding/*.go", "${config-path}/actors/internal/rules/{facts,team,runsheet,brief,tracking,recordsync,reach,answers,messaging,editing,readiness}/*.go", "!$test"]
           list-mode: strict # plain values: no log, actors or I/O
           allow:
             - bytes
@@ -267,11 +267,21 @@ linters:
           files: ["${config-path}/actors/internal/rules/tracking/*.go", "!$test"]
           list-mode: lax
           allow:
+            - github.com/wedsync/wedsync/actors/internal/rules/record$
             - github.com/wedsync/wedsync/actors/internal/rules/outreach
             - github.com/wedsync/wedsync/actors/internal/rules/facts
             - github.com/wedsync/wedsync/actors/internal/rules/team
             - github.com/wedsync/wedsync/actors/internal/rules/runsheet
             - github.com/wedsync/wedsync/actors/internal/rules/brief
+          deny: *higher-parts
+        wedding-recordsync:
+          files: ["${config-path}/actors/internal/rules/recordsync/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/wedsync/wedsync/actors/internal/rules/record$
+            - github.com/wedsync/wedsync/actors/internal/rules/facts
+            - github.com/wedsync/wedsync/actors/internal/rules/brief
+            - github.com/wedsync/wedsync/actors/internal/rules/tracking
           deny: *higher-parts
         wedding-reach:
           files: ["${config-path}/actors/internal/rules/reach/*.go", "!$test"]
@@ -297,6 +307,7 @@ linters:
           files: ["${config-path}/actors/internal/rules/messaging/*.go", "!$test"]
           list-mode: lax
           allow:
+            - github.com/wedsync/wedsync/actors/internal/rules/record$
             - github.com/wedsync/wedsync/actors/internal/rules/outreach
             - github.com/wedsync/wedsync/actors/internal/rules/facts
             - github.com/wedsync/wedsync/actors/internal/rules/team

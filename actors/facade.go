@@ -213,3 +213,8 @@ func (s *System) TestMailbox(ctx context.Context, id string) (RoundTrip, error) 
 func (s *System) HandleSignal(ctx context.Context, integration string, signal *adapter.Signal) error {
 	return s.replies.Handle(ctx, integration, signal)
 }
+
+// DecodeWebhook decodes an integration's verified webhook, without the echoes of what wedsync has written to its system.
+func (s *System) DecodeWebhook(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
+	return s.records.Decode(ctx, in, receiver, r)
+}

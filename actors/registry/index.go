@@ -317,7 +317,7 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 		out = &evaluation{expressions: r.expressions}
 	}
 	add := func(e *Entry, target int) {
-		if e == nil {
+		if e == nil || r.withholds(eventType, e) {
 			return
 		}
 		if vars == nil && len(r.captures) > 0 {

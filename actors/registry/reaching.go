@@ -2,6 +2,7 @@ package registry
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 	"strings"
 
@@ -96,4 +97,21 @@ func varsOf(group string) []string {
 		}
 	}
 	return pairs
+}
+
+// RewrittenFields returns the payload fields that a mapping may set on the way from any of some channels to an integration.
+func (r *Registry) RewrittenFields(in *event.Integration, channels []string) (fields []string) {
+	reaches := func(t event.Target) bool {
+		return t.Integration == in.ID || t.Category != "" && t.Category == in.Category
+	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	for _, channel := range channels {
+		for _, route := range r.index.match(split(channel, nil), everyType, nil) {
+			if len(route.mapping.Fields) > 0 && slices.ContainsFunc(route.mapping.Targets, reaches) {
+				fields = slices.AppendSeq(fields, maps.Keys(route.mapping.Fields))
+			}
+		}
+	}
+	return fields
 }

@@ -16,6 +16,7 @@ type route struct {
 	captures    []capture           // sorted by name
 	expressions *mappingExpressions // nil if the mapping has no expressions
 	rules       []*rules            // one for each target; nil for a target without rules
+	implied     []string            // see impliedTypes
 	agency      string              // see spanningAgency
 	loadRun     string              // the load test that its ID or its pattern names, if any
 }
@@ -36,7 +37,7 @@ func (r *route) definitions() []capture {
 
 // newRoute compiles a validated mapping. Errors wrap an *ExpressionError or an *event.FieldError.
 func newRoute(m event.Mapping) (*route, error) {
-	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":"), agency: spanningAgency(&m)}
+	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":"), agency: spanningAgency(&m), implied: impliedTypes(&m)}
 	r.loadRun = cmp.Or(event.LoadRun(m.ID), loadRunIn(r.segments))
 	for i, s := range r.segments {
 		if s[0] == '{' {
@@ -57,7 +58,7 @@ func (r *route) types() []string {
 	if len(r.mapping.Types) == 0 {
 		return []string{""}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(r.mapping.Types)))
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.mapping.Types, r.implied))))
 }
 
 // node is a node in the trie of pattern segments. "*" and {name} share one branch, because both match any segment.

@@ -53,10 +53,9 @@ func (w *Wedding) closeJobs(dir Directory, now time.Time) {
 	for _, p := range w.team().FirstRoles() {
 		w.parts().messenger.CloseJobsOf(w.directory(dir), p, now)
 	}
-	job := &messaging.DuplicateJob{Wedding: w.ID, Couple: w.CoupleID(), Start: w.Start().Text}
 	for _, n := range w.Notices {
 		if n.Update != nil && !w.Peek(n.To).Personal {
-			n.Update.Job = job
+			n.Update.Job = &messaging.DuplicateJob{Wedding: w.ID, Couple: w.CoupleID(), Start: w.Start().Text, Record: w.Records[n.To.Integration]}
 		}
 	}
 }

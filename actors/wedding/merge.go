@@ -27,6 +27,7 @@ func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 	w.absorbFacts(other)
 	w.Channels = team.AddChannels(w.Channels, other.Channels...)
 	w.absorbAnswers(other)
+	w.absorbRecords(other)
 	if gap := other.Recovery.Gap; gap != nil {
 		w.awaitReview(*gap)
 	}

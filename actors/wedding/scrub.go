@@ -55,6 +55,9 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 		return who.Is(facts.CoupleName(id)) && !w.Named(facts.CoupleName(id).String()) && s.note("couple", id) // it is their second wedding
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
+	maps.DeleteFunc(w.Records, func(integration, _ string) bool {
+		return !w.recipients().Tracks(w.Peek(Address{Integration: integration}))
+	})
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
 	w.forgetDuplicates(func(id string) bool { return s.finds("couple", id) })
 	w.Vacancies = slices.DeleteFunc(w.Vacancies, s.vacancy)

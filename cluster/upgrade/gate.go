@@ -21,9 +21,10 @@ const (
 	After6fb8f1f3              // has contacts, run sheets, remarks, agencies and people
 	After84fabde1              // announces its level
 	After7d8ab4b2              // reads format 2 of the log
+	AfterA141b95b              // keeps the links between weddings and vendors' records
 
 	// Current is the level of this program.
-	Current = After7d8ab4b2
+	Current = AfterA141b95b
 )
 
 // Node is a running node.

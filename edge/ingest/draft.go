@@ -3,6 +3,8 @@ package ingest
 import (
 	"encoding/json"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Draft is an event as submitted by its sender. Channel, Type and Payload are required. Publish neither
@@ -34,6 +36,8 @@ type Draft struct {
 	WeddingID string
 	// Author determines for whom the sender speaks. It is nil for the product itself.
 	Author Author
+	// Repeats has the facts that the payload includes only for context; see [event.Intent].
+	Repeats map[string]event.Stamp
 }
 
 // Author is the authenticated sender of a draft.

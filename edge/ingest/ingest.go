@@ -199,6 +199,9 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 		V: event.Version, ID: d.ID, Type: d.Type, OccurredAt: d.OccurredAt.UTC(), Waited: event.Duration(max(d.Waited, 0)),
 		AcceptedAt: now.UTC(), Source: d.Source, Client: d.Client, CorrelationID: d.CorrelationID, WeddingID: d.WeddingID,
 	}
+	if len(d.Repeats) > 0 {
+		ev.Intent = &event.Intent{Repeats: d.Repeats}
+	}
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
 	}

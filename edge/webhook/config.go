@@ -93,6 +93,9 @@ type Config struct {
 	Now     func() time.Time      // default time.Now
 	Metrics prometheus.Registerer // optional
 
+	// Decode, if it is set, decodes a verified webhook in place of its receiver, and leaves out the echoes of deliveries.
+	Decode func(context.Context, *event.Integration, adapter.Receiver, *adapter.Inbound) (adapter.Reception, error)
+
 	MaxBytes          int           // maximum body size; default 3 MiB, the largest that any vendor sends
 	PerHour           int           // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000
 	RefusalsPerMinute int           // rejected webhooks per minute and source address that get a full response and audit record; default 60

@@ -51,11 +51,18 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if inbound.Body, err = h.checkedBody(receiver, inbound); err != nil {
 		return nil, err
 	}
-	got, err := receiver.Decode(inbound)
+	got, err := h.decode(ctx, &in, receiver, inbound)
 	if err != nil {
 		return nil, decodeFailed(err)
 	}
 	return h.accept(ctx, c, in, receiver.ReplayWindow(), decoded{id: id, body: inbound.Body, Reception: got})
+}
+
+func (h *Handler) decode(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
+	if h.cfg.Decode == nil {
+		return receiver.Decode(r)
+	}
+	return h.cfg.Decode(ctx, in, receiver, r)
 }
 
 // accept acts on the signals of a decoded webhook or mail, and publishes its messages.
@@ -219,7 +226,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	receipt, err := h.cfg.Publisher.Publish(ctx, ingest.Draft{
 		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt,
 		Source: event.WebhookSource + in.ID, TraceParent: c.traceParent, WeddingID: weddingOf(in, channel, m),
-		Author: owner(in.Principal()),
+		Author: owner(in.Principal()), Repeats: m.Repeats,
 	})
 	if err != nil || window <= logDedupWindow {
 		return receipt, err

@@ -122,6 +122,8 @@ type Message struct {
 	OccurredAt time.Time // zero means now
 	WeddingID  string
 	Err        error // a *DecodeError if this message is unreadable; the other messages are still processed
+
+	Repeats map[string]event.Stamp // see event.Intent; an adapter does not set it
 }
 
 // Description describes a vendor. It is shown to admins and drives forms, validation and tests.

@@ -24,6 +24,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -89,7 +90,10 @@ type conn struct {
 	tokens   *oauth.Tokens
 }
 
-var _ contract.Calendar = (*conn)(nil)
+var (
+	_ contract.Calendar = (*conn)(nil)
+	_ record.Writer     = (*conn)(nil)
+)
 
 // UseClient implements contract.Calendar.
 func (c *conn) UseClient(client contract.OAuthClient) {
@@ -214,6 +218,26 @@ func (c *conn) entry(tag string, w *event.WeddingSummary, day event.CalendarEntr
 	}
 	e.Start.DateTime, e.End.DateTime = new(start.Format(time.RFC3339)), new(end.Format(time.RFC3339))
 	return e
+}
+
+var format = record.Format{Facts: []string{
+	record.FactCouple, record.FactStart, record.FactEnd, record.FactTimeZone, record.FactPlace, record.FactRoom, record.FactAddress,
+	record.FactSchedule, record.FactStatus,
+}}
+
+// Format implements record.Writer.
+func (c *conn) Format() *record.Format { return &format }
+
+// CallFor implements record.Writer. A wedding that the calendar's owner has left loses its entries.
+func (c *conn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (_ *event.Call, err error) {
+	if !w.Sheet.HasHours() {
+		w.Omitted[record.FactSchedule] = record.ReasonNoField
+	}
+	own := *d
+	if own.Body, err = c.EncodeWedding(w.Keys, w.Summary()); err != nil {
+		return nil, err
+	}
+	return c.Call(&own, now)
 }
 
 // Call wraps the stored body, from which Exchange derives the actual requests.

@@ -218,9 +218,10 @@ func TestAGoogleCalendarCountsTowardTheObjectives(t *testing.T) {
 	p.connect(piasAccount)
 	p.wantCalendarRow("w1", wedding.Delivered)
 	p.emit("supplier:dashboard:pia", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(41))
-	testnode.Expect(p.Node, "the two events of the introduction and the change", func() (string, bool) {
+	p.wantEntries("Noor & Sam, 41, 14:00-22:00, Boathouse, Deck")
+	testnode.Expect(p.Node, "the introduction, and the change with the end that has followed it", func() (string, bool) {
 		text := p.get("live?by=vendor").text
-		return text, strings.Contains(text, `"key":"google-calendar","total":3,"delivered":3,`)
+		return text, strings.Contains(text, `"key":"google-calendar","total":2,"delivered":2,`)
 	})
 }
 

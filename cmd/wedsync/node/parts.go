@@ -149,7 +149,7 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: n.buckets.seen.Patient(), Inboxes: registry.Inboxes{Bucket: n.buckets.seen}, Auditor: n.audit,
 		Signals: n.System, Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(n.proxies),
-		Now: n.cfg.Clock.Now,
+		Now: n.cfg.Clock.Now, Decode: n.System.DecodeWebhook,
 	})
 	return n.opened(err, func(context.Context) { n.webhooks.Close() })
 }

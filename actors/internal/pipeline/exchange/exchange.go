@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/logops"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
-	"github.com/wedsync/wedsync/actors/internal/planning/calendars"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/planning/records"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/analytics/live"
 )
@@ -25,21 +25,28 @@ const MaxDetail = 1 << 10
 // Service calls vendors. All fields but Tracer are required. Its methods may be called concurrently.
 type Service struct {
 	*deps.Common
-	Do        func(context.Context, *event.Call) *event.Answer
-	Weddings  *keeper.Service
-	Remote    func(id string) (node string, ok bool) // see tree.Directory.Remote
-	Calendars *calendars.Service
-	Composer  *compose.Composer
-	Writer    *submit.Writer
-	Persist   logops.RetryFunc
-	Live      *live.Book
-	Metrics   *metrics.Set
-	Tracer    *tracing.Tracer
+	Do       func(context.Context, *event.Call) *event.Answer
+	Weddings *keeper.Service
+	Remote   func(id string) (node string, ok bool) // see tree.Directory.Remote
+	Records  *records.Service
+	Composer *compose.Composer
+	Writer   *submit.Writer
+	Persist  logops.RetryFunc
+	Live     *live.Book
+	Metrics  *metrics.Set
+	Tracer   *tracing.Tracer
 }
 
-// Deliver is like Attempt, for a delivery from the log. A calendar receives the wedding as it is now.
-func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
-	return s.Attempt(ctx, s.Calendars.Follow(ctx, conn), d, timeout)
+// Deliver makes an attempt for a delivery from the log, and fills in its result. A system that keeps a record receives the wedding as
+// it is now.
+func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
+	writer := s.Records.Prepare(ctx, conn, d, a.Retry)
+	if writer == nil {
+		a.Attempt, a.Verdict, a.Heard = s.Attempt(ctx, conn, d, timeout)
+		return
+	}
+	a.Attempt, a.Verdict, a.Heard = s.Attempt(ctx, writer, d, timeout)
+	a.Told.Written = writer.Written()
 }
 
 // Attempt makes one call and returns the attempt and its verdict. heard reports whether the result says anything

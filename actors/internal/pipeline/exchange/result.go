@@ -12,12 +12,14 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // Result is the result of one attempt.
 type Result struct {
 	Attempt event.Attempt
 	Verdict adapter.Verdict
+	Retry   bool                  // the delivery has had an earlier attempt
 	Heard   bool                  // the result says something about the vendor's health
 	Shared  *circuits.Attempt     // what the breaker of a shared account made of the result
 	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
@@ -26,9 +28,17 @@ type Result struct {
 	Unreported bool
 }
 
+// Skipped reports whether the adapter has found nothing to send. That is no failure.
+func (a *Result) Skipped() bool {
+	return a.Verdict.Kind == adapter.KindDead && (a.Verdict.Reason == event.ReasonUnsupported || a.Verdict.Reason == record.ReasonNotLinked)
+}
+
 // Store reports a failed or partial attempt to the delivery's wedding, and records a failed one. After a success, it
 // completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error {
+	if a.Skipped() {
+		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Refused(ctx, d) })
+	}
 	delivered := a.Verdict.Kind == adapter.KindDelivered
 	s.Live.Attempted(d.Vendor, d.Integration, delivered)
 	a.Record.Attempts = []event.Attempt{a.Attempt}

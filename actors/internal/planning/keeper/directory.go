@@ -134,7 +134,9 @@ func (d *Directory) Describe(a wedding.Address) (wedding.Method, bool) {
 			m = wedding.Method{Address: a, Kind: KindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
 			m.Calendar, m.Ended = in.Category == event.CalendarSync, in.Paused.NeedsConsent()
 		}
-		if m.Kind != "" && m.Kind != wedding.KindSystem {
+		if m.Kind == wedding.KindSystem {
+			m.Link = linkOf(entry)
+		} else if m.Kind != "" {
 			m.Contact = d.ContactAt(in, a)
 			m.Unreachable = d.Suppressions.Reason(d.SuppressionAddress(in, m.Contact))
 		}

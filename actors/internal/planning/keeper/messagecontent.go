@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -32,6 +33,7 @@ type MessageContent struct {
 type Told struct {
 	Said    map[string]*wedding.Said // by Content.Wedding
 	Covered []event.Content          // of the other deliveries that it includes
+	Written *tracking.Written        // for a system that was sent the current wedding
 }
 
 // PendingMessageOf describes to its wedding the delivery of an event to a person.

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -35,6 +36,7 @@ type Result struct {
 	Wedding     *wedding.Wedding      `json:"record,omitempty"`
 	View        *wedding.View         `json:"view,omitempty"`
 	Published   []Published           `json:"published,omitempty"`
+	Screening   *recordsync.Screening `json:"screening,omitempty"`
 
 	SaveID uint64    `json:"saveId,omitempty"` // with Deferred, a SaveResult with this ID follows
 	save   *nextSave // the write that stores a deferred report; if nil, the sender needs a Checkpoint

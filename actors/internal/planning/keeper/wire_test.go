@@ -11,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -53,6 +54,8 @@ func examples() map[string]keeper.Request {
 		"read-remarks":     {Command: &keeper.ReadRemarks{Person: "ana", UpTo: 2}},
 		"withdraw-decline": {Command: &keeper.WithdrawDecline{Person: "ana"}},
 		"told":             {Command: &keeper.NoteTold{Person: "ana"}},
+		"link-record":      {Command: &keeper.LinkRecord{Integration: "mill", Record: "77"}},
+		"screen-webhook":   {Command: &keeper.ScreenWebhook{Integration: "mill", Webhook: recordsync.Webhook{Values: map[string]string{"guestCount": "84"}}}},
 		"inherit":          {Command: &keeper.Inherit{Duplicate: "c2", People: []string{"ana"}}},
 		"relinquish":       {Command: &keeper.Relinquish{People: []string{"ana"}}},
 		"ask-again":        {Command: &keeper.AskAgain{Participant: "ana"}},

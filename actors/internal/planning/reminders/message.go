@@ -113,6 +113,7 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 	}
 	switch {
 	case !m.toPerson():
+		noteRemoved(dl, w, n)
 		err = m.encode(dl)
 	case dl.Kind == origin.KindRemoval: // the wedding may be about to be deleted
 		err = d.Composer.Render(ctx, dl)

@@ -28,6 +28,17 @@ func (m *message) encode(dl *event.Delivery) (err error) {
 	return err
 }
 
+// noteRemoved tells the delivery of a removal which record it is about.
+func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n wedding.Notice) {
+	switch {
+	case dl.Kind != origin.KindRemoval:
+	case n.Update.Job != nil:
+		origin.NoteRemoved(dl, n.Update.Job.Wedding, n.Update.Job.Record)
+	default:
+		origin.NoteRemoved(dl, "", w.Records[dl.Integration])
+	}
+}
+
 // Renew gives the replay of an update to a system the wedding's current facts. It fails like [compose.Composer.Render].
 func (d *Dispatcher) Renew(ctx context.Context, dl *event.Delivery) error {
 	to := wedding.Address{Integration: dl.Integration, To: dl.Recipient}

@@ -35,6 +35,8 @@ type Snapshot struct {
 	// Duplicates has the calendar entries of absorbed weddings, by the hash of the key of the person who may have them.
 	Duplicates map[string][]event.CalendarEntry
 
+	Records map[string]string // see Wedding.Records
+
 	HasPolicy  bool // without one, people are told only what is routed to them
 	Unreviewed bool // it was restored from a backup, and awaits review
 

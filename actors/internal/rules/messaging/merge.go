@@ -82,6 +82,7 @@ type DuplicateJob struct {
 	Wedding string `json:"wedding"`
 	Couple  string `json:"couple"`
 	Start   string `json:"start,omitempty"`
+	Record  string `json:"record,omitempty"` // the record that the duplicate was linked to
 }
 
 // CloseJobsOf adds a removal for each of a participant's systems that has a job under this wedding's ID. Call it on a duplicate that

@@ -78,6 +78,7 @@ func (ms *Messenger) dismiss(p *team.Participant, m tracking.Method, u *Update, 
 	r := ms.Recipients.Ensure(m.Address)
 	*r = *ms.Recipients.At(m)
 	r.Owner, r.Dismissed = p.Owner, true
+	r.Record.Marked = m.Kind == tracking.KindSystem
 	ms.RaiseSequence(now)
 	ms.Queue.Add(Notice{Kind: NoticeUpdate, Person: p.PersonKey(), To: m.Address, At: now, Update: u, News: news})
 	if m.Kind != tracking.KindSystem {

@@ -23,6 +23,7 @@ type Report struct {
 	Said *tracking.SentValues `json:"said,omitempty"` // for StepDelivered, if a MessageContent was sent
 
 	Refusal *tracking.Refusal `json:"refusal,omitempty"` // for StepRefused, if the planner must see it
+	Written *tracking.Written `json:"written,omitempty"` // for StepDelivered, if the request had the current wedding
 }
 
 // Step is a stage in the life of a delivery. Package tracking has the diagram.
@@ -86,6 +87,8 @@ func (ms *Messenger) Report(report *Report, now time.Time) (e Effect) {
 			ms.Tracker.MessageArrived(r, c, &tracking.SentValues{Removal: true}, now)
 		case report.Step == StepDelivered && r.Farewell != nil && !ms.Snapshot.Admits(r.Owner): // it does not take back the removal
 			tracking.RemovePending(r, c)
+		case report.Step == StepDelivered && report.Written != nil:
+			tracking.RecordWritten(r, c, report.Written, now)
 		case report.Step == StepDelivered:
 			r.Delivered(c, now)
 			ms.Tracker.EventArrived(r, c)

@@ -28,6 +28,10 @@ type Row struct {
 	Missing []string          `json:"missing,omitempty" doc:"The facts whose current value has not arrived."`
 	Methods []tracking.Method `json:"methods,omitempty"`
 
+	Omitted  map[string]string `json:"omitted,omitempty" doc:"By fact, why a system's record does not have it: no_field, own_hours, other_day or called_off."`
+	Record   *RecordLink       `json:"record,omitempty" doc:"Set if the wedding can be linked to one of the system's records."`
+	Unlinked []string          `json:"unlinked,omitempty" doc:"The rows of the participant's systems that get nothing until the wedding is linked to a record."`
+
 	Retrying bool `json:"retrying,omitempty" doc:"The vendor has refused the message, as reason says, and it is being retried."`
 
 	Answer       *answers.Answer `json:"answer,omitempty" doc:"The answer to the current values."`

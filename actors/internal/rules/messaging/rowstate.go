@@ -40,6 +40,9 @@ func (tb *Table) fill(row *Row, b *brief.Brief, names []string, recipients []*tr
 		if state == tracking.Delivered || personal && tb.Book.Minor(row.Person, name, newest.Value) {
 			continue
 		}
+		if state == tracking.NotNotified && tb.omittedAsExpected(recipients, name) {
+			continue
+		}
 		if state == tracking.NotNotified && !tb.essential(name, newest.Value, recipients, bookings, p != nil) {
 			missed := p != nil && reason == "" && tb.Book.Misses([]*team.Participant{p}, recipients, name)
 			if !missed {
@@ -52,7 +55,7 @@ func (tb *Table) fill(row *Row, b *brief.Brief, names []string, recipients []*tr
 		}
 	}
 	informed := func(r *tracking.Recipient) bool {
-		return len(row.Holds) > 0 || tb.Facts.Postponed() && len(r.Holds) > 0
+		return len(row.Holds)+len(r.Record.Baseline) > 0 || tb.Facts.Postponed() && len(r.Holds) > 0
 	}
 	if row.State == tracking.Delivered && !slices.ContainsFunc(recipients, informed) {
 		row.State = tracking.NotNotified

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -116,6 +117,7 @@ func (tb *Table) participantRow(dir reach.Directory, p *team.Participant, method
 			row.Phone = m.Contact
 		}
 	}
+	row.Unlinked = collect.Map(collect.Filter(methods, tb.lacksLink), func(m tracking.Method) string { return m.Integration })
 	tb.markAssumed(&row, p)
 	tb.addAnswer(&row, tb.Book.Asked(b, index.recipients[key]))
 	tb.markRetrying(&row)
@@ -155,6 +157,7 @@ func (tb *Table) recipientRow(r *tracking.Recipient, m tracking.Method, p *team.
 		b = tb.Snapshot.Brief(row.Person)
 	}
 	tb.fill(&row, b, index.facts, []*tracking.Recipient{tb.Recipients.At(m)}, involved)
+	tb.addRecord(&row, r, m)
 	if m.Ended {
 		row.State, row.Reason = tracking.Unreachable, event.ReasonRevoked
 	} else if m.Unreachable != "" {

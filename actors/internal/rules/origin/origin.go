@@ -35,6 +35,27 @@ func Route(d *event.Delivery) (channel, eventType string) {
 	return cmp.Or(d.Vars[channelVar], d.Channel), cmp.Or(d.Vars[typeVar], d.EventType)
 }
 
+// These variables say what a removal marks in a system. The wedding may be gone when it is sent.
+const (
+	duplicateVar = "!duplicate"
+	recordVar    = "!record"
+)
+
+// NoteRemoved notes that d, which has [UnmappedVars], closes a duplicate's job, or marks a linked record. Either ID may be empty.
+func NoteRemoved(d *event.Delivery, duplicate, record string) {
+	if duplicate != "" {
+		d.Vars[duplicateVar] = duplicate
+	}
+	if record != "" {
+		d.Vars[recordVar] = record
+	}
+}
+
+// Removed returns the IDs that were passed to NoteRemoved.
+func Removed(d *event.Delivery) (duplicate, record string) {
+	return d.Vars[duplicateVar], d.Vars[recordVar]
+}
+
 // RefusalError reports that an integration must not receive a stored event.
 type RefusalError struct {
 	Reason string // a reason code, such as event.ReasonOther

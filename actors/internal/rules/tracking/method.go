@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // Method is a way to reach a person or a system.
@@ -21,6 +22,8 @@ type Method struct {
 	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
 	Calendar   bool      `json:"-"` // it is kept up to date even if its owner is not
 	Ended      bool      `json:"-"` // its owner must connect it again; deliveries wait meanwhile
+
+	Link *record.Link `json:"-"` // set if the wedding can be linked to one of the system's records
 }
 
 // Fingerprint identifies the person's address of a method, if its Address does not.

@@ -233,11 +233,15 @@ func (r *Recipient) Skip(c event.Content) {
 }
 
 // Delivered finishes a delivery that the vendor has accepted.
-func (r *Recipient) Delivered(c event.Content, now time.Time) {
+func (r *Recipient) Delivered(c event.Content, now time.Time) { r.deliver(c, c.Facts, now) }
+
+// deliver finishes an accepted delivery whose request had the given values.
+func (r *Recipient) deliver(c event.Content, values []event.Fact, now time.Time) {
 	ended, found := r.finishAccepted(c)
 	if ended.lost {
 		return
 	}
+	c.Facts = values
 	for _, f := range c.Facts {
 		raced := slices.Contains(ended.raced, f.Name)
 		if _, known := r.Holds[f.Name]; raced && !known { // the other attempt got no response

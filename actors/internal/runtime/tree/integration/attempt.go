@@ -18,7 +18,7 @@ func (in *integration) startAttempt(c call) {
 	t, d := c.task, c.delivery
 	conn, account := in.conn, in.shared // the worker must not read the fields that the actor changes
 	timeout := time.Duration(in.limits.Timeout)
-	a := exchange.Result{Record: in.record(d), Told: c.told}
+	a := exchange.Result{Record: in.record(d), Told: c.told, Retry: t.Retry.Made > 0 || d.Replay > 0}
 	number, refusals := t.Retry.Made+1, t.Retry.Refusal.Times
 	lateFailure := reportsLateFailure(t)
 	if lateFailure {
@@ -39,7 +39,7 @@ func (in *integration) startAttempt(c call) {
 		if lateFailure {
 			a.Attempt, a.Verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			a.Attempt, a.Verdict, a.Heard = in.cfg.Vendors.Deliver(guarded, conn, exchange.WithTraceParent(span, d), timeout)
+			in.cfg.Vendors.Deliver(guarded, conn, exchange.WithTraceParent(span, d), timeout, &a)
 			if shared.Withheld {
 				in.cfg.Gate.Release(in.id)
 				return func() { in.withhold(c, time.Time{}) }

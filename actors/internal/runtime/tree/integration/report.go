@@ -33,7 +33,7 @@ func (in *integration) reportSuccess(ctx context.Context, c call, a *exchange.Re
 	in.Call(func() { in.attempted(c, a) })
 	var unsaved *keeper.Unsaved
 	if in.Runtime.Persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
-		unsaved, err = in.cfg.Weddings.Delivered(in.sharingBatch(ctx, c, reportWait), c.delivery, nil, c.told)
+		unsaved, err = in.cfg.Weddings.Delivered(in.sharingBatch(ctx, c, reportWait), c.delivery, nil, a.Told)
 		return err
 	}) != nil {
 		return nil // the actor is stopping, and the delivery stays in the log

@@ -4,12 +4,14 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // A person gets one message about a wedding at a time, whichever channels they come from. Each is therefore written with
-// the knowledge of what the last one said.
+// the knowledge of what the last one said. Likewise, a wedding's record gets one write at a time, so that the newest comes last.
 
 // thread is a message to a person that is in flight, or any success that is being reported.
 type thread struct {
@@ -19,9 +21,13 @@ type thread struct {
 
 // openThread makes the other messages to a task's address about its weddings wait, until closeThread.
 func (in *integration) openThread(t *core.Task) {
-	if d := t.Delivery; len(d.Contents) > 0 && adapter.ReachOf(d.Category).Personal() {
+	if d := t.Delivery; len(d.Contents) > 0 && adapter.ReachOf(d.Category).Personal() || in.writesRecord(d) {
 		in.keepThread(t)
 	}
+}
+
+func (in *integration) writesRecord(d *event.Delivery) bool {
+	return d.WeddingID != "" && record.FormatOf(in.conn) != nil
 }
 
 // keepThread is like openThread, for any recipient. The thread may be open already.
@@ -38,7 +44,10 @@ func (in *integration) threadOf(t *core.Task) int {
 // awaitThread makes a task wait if another message is in flight for its address and wedding, and reports whether it must. The task
 // also waits if a related task is blocked by a message to another address, so that one message can later include both.
 func (in *integration) awaitThread(t *core.Task) bool {
-	related := func(other *core.Task) bool { return compose.SameThread(other.Delivery, t.Delivery) }
+	related := func(other *core.Task) bool {
+		sameRecord := other.Delivery.WeddingID == t.Delivery.WeddingID && in.writesRecord(t.Delivery)
+		return sameRecord || compose.SameThread(other.Delivery, t.Delivery)
+	}
 	for _, open := range in.threads {
 		if related(open.task) || slices.ContainsFunc(open.behind, related) {
 			open.behind = append(open.behind, t)

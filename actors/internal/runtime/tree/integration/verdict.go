@@ -20,6 +20,11 @@ const attemptsKept = 20
 // attempted acts on the verdict of an attempt.
 func (in *integration) attempted(c call, a *exchange.Result) {
 	t := c.task
+	if a.Skipped() {
+		in.cancel(c)
+		in.giveUp(t, event.Skipped, a.Verdict.Reason, a.Verdict.Detail)
+		return
+	}
 	in.inFlight--
 	if a.Unreported {
 		in.keepThread(t)
@@ -91,12 +96,9 @@ func (in *integration) followVerdict(now time.Time, c call, a *exchange.Result) 
 			in.cover(c.covers, &carrier)
 		}
 	case adapter.KindDead:
-		switch {
-		case v.Reason == event.ReasonUnsupported:
-			in.giveUp(t, event.Skipped, v.Reason, v.Detail)
-		case a.Attempt.Status == 0:
+		if a.Attempt.Status == 0 {
 			in.giveUp(t, event.Dead, v.Reason, v.Detail)
-		default:
+		} else {
 			in.reject(c, v)
 		}
 	case adapter.KindPause:

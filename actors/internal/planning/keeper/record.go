@@ -1,0 +1,118 @@
+package keeper
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/upgrade"
+)
+
+// LinkRecord links the wedding to a record in an integration's system. An empty Record removes the link.
+type LinkRecord struct {
+	Integration string `json:"integration"`
+	Record      string `json:"record"`
+	// Implied is set if an attempt takes the record from the settings or from its event. It replaces no link, and sends nothing.
+	Implied bool `json:"implied,omitempty"`
+}
+
+func (c *LinkRecord) validate() error { return requireID("integration", c.Integration) }
+
+func (c *LinkRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	switch linked, decided := k.w.Records[c.Integration]; {
+	case !c.Implied:
+		k.w.LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
+	case decided && linked != c.Record:
+		return Result{Changed: true}, nil
+	default:
+		collect.Put(&k.w.Records, c.Integration, c.Record)
+	}
+	return Result{}, nil
+}
+
+// ScreenWebhook finds the changes in a webhook from a system that keeps a record of the wedding.
+type ScreenWebhook struct {
+	Integration string             `json:"integration"`
+	Webhook     recordsync.Webhook `json:"webhook"`
+}
+
+func (c *ScreenWebhook) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	screening := k.w.ScreenWebhook(c.Integration, c.Webhook, k.Now())
+	if r := k.w.Peek(wedding.Address{Integration: c.Integration}); screening.Echo && k.w.Lags(r) {
+		k.reschedule()
+	}
+	k.alert()
+	return Result{Screening: &screening}, nil
+}
+
+// LinkedTo returns the weddings that are linked to a record. There are several only while two links are racing.
+func (s *Service) LinkedTo(ctx context.Context, integration, id string) ([]*wedding.Entry, error) {
+	return s.Index.FindCurrent(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Records[integration] == id }})
+}
+
+// StoreLink carries out a LinkRecord. It returns an *event.FieldError if the record is another wedding's.
+func (s *Service) StoreLink(ctx context.Context, w *wedding.Wedding, link LinkRecord) error {
+	if err := s.Registry.Upgrade().Require(ctx, upgrade.AfterA141b95b, "linking a wedding to a record"); err != nil {
+		return err
+	}
+	unlock, err := s.lockLinks(ctx, link.Integration)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if err := s.CheckRecordFree(ctx, w.Key(), link.Integration, link.Record); err != nil {
+		return err
+	}
+	result, err := s.Do(ctx, w.Key(), &link)
+	return cmp.Or(err, result.Err())
+}
+
+// lockLinks waits until this node is storing no other link to an integration's records.
+func (s *Service) lockLinks(ctx context.Context, integration string) (unlock func(), err error) {
+	done := make(chan struct{})
+	for {
+		other, busy := s.linking.LoadOrStore(integration, done)
+		if !busy {
+			return func() {
+				s.linking.Delete(integration)
+				close(done)
+			}, nil
+		}
+		ended, _ := other.(chan struct{})
+		select {
+		case <-ended:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// CheckRecordFree returns an *event.FieldError if a record is linked to a wedding other than the one with a key. Two nodes can link a record
+// at the same moment, so each attempt checks this too.
+func (s *Service) CheckRecordFree(ctx context.Context, key, integration, id string) error {
+	if id == "" {
+		return nil
+	}
+	linked, err := s.LinkedTo(ctx, integration, id)
+	other := func(e *wedding.Entry) bool { return wedding.PublicID(e.Key) != wedding.PublicID(key) }
+	if slices.ContainsFunc(linked, other) { // the caller may not be allowed to know which
+		return &event.FieldError{Field: "id", Reason: fmt.Sprintf("%q is linked to another wedding; check the ID, or remove that link first", id)}
+	}
+	return err
+}
+
+// linkOf describes the IDs of an integration's records, or returns nil if weddings cannot be linked to them.
+func linkOf(entry *registry.Entry) *record.Link {
+	conn, _ := entry.Connection() // nil if it is misconfigured
+	if format := record.FormatOf(conn); format != nil {
+		return format.Link
+	}
+	return nil
+}

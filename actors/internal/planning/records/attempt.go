@@ -1,0 +1,101 @@
+// Package records connects the systems that keep a record of each wedding, which are a [record.Writer], to the stored weddings. It gives
+// each attempt the current wedding, and removes the echoes of those attempts from webhooks. It starts no goroutines.
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Service serves all such systems. Its methods may be called concurrently.
+type Service struct {
+	*keeper.Service
+	// Persist repeats a request to the log until it succeeds or ctx is done.
+	Persist func(ctx context.Context, what string, request func(context.Context) error) error
+}
+
+// Attempt is a connection for one attempt, which writes a delivery's wedding as it is now.
+type Attempt struct {
+	record.Writer
+	wedding *record.Wedding // nil if the event is sent as it is
+	written *tracking.Written
+	err     error
+}
+
+// Prepare reads the wedding for an attempt. It returns nil if the delivery needs none.
+func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) *Attempt {
+	writer, ok := conn.(record.Writer)
+	if !ok || writer.Format() == nil || d.WeddingID == "" || origin.KindOf(d) == origin.KindProfile {
+		return nil
+	}
+	entry, ok := s.Registry.Lookup(d.Integration)
+	if !ok {
+		return &Attempt{Writer: writer, err: errors.New("the integration has been deleted")}
+	}
+	p := preparation{Service: s, in: &entry.Integration, delivery: d, retry: retry, attempt: &Attempt{Writer: writer}}
+	p.attempt.err = s.patiently(ctx, "reading a wedding for its record", p.run)
+	return p.attempt
+}
+
+// patiently repeats a request while the log is unavailable.
+func (s *Service) patiently(ctx context.Context, what string, request func(context.Context) error) (err error) {
+	stopped := s.Persist(ctx, what, func(ctx context.Context) error {
+		if err = request(ctx); errors.Is(err, journal.ErrUnavailable) {
+			return err
+		}
+		return nil
+	})
+	return cmp.Or(err, stopped)
+}
+
+// Call builds the request that writes the wedding.
+func (a *Attempt) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+	switch {
+	case errors.Is(a.err, record.ErrNotLinked):
+		return nil, &origin.RefusalError{Reason: record.ReasonNotLinked, Detail: a.err.Error()}
+	case a.err != nil:
+		return nil, a.err
+	case a.wedding == nil:
+		return a.Writer.Call(d, now)
+	}
+	return a.CallFor(d, a.wedding, now)
+}
+
+// Exchange performs the result of Call.
+func (a *Attempt) Exchange(ctx context.Context, call *event.Call, now time.Time, do adapter.Doer) *event.Answer {
+	if booking, ok := a.Writer.(record.Booking); ok && a.wedding != nil {
+		return booking.ExchangeFor(ctx, call, a.wedding, now, do)
+	}
+	return adapter.Exchange(ctx, a.Writer, call, now, do)
+}
+
+// Renewed implements adapter.Renewer.
+func (a *Attempt) Renewed() map[string]event.Secret {
+	if renewer, ok := a.Writer.(adapter.Renewer); ok {
+		return renewer.Renewed()
+	}
+	return nil
+}
+
+// Written returns what the attempt has written, or nil if that is what its delivery states.
+func (a *Attempt) Written() *tracking.Written {
+	if a.written == nil {
+		return nil
+	}
+	a.written.Omitted, a.written.Untouched = a.wedding.Omitted, a.wedding.Untouched
+	if reason := a.written.Omitted[facts.Start]; reason != "" { // the wedding may have only a date
+		a.written.Omitted[facts.Date] = reason
+	}
+	return a.written
+}

@@ -1,0 +1,176 @@
+package records
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// preparation works out what one attempt writes.
+type preparation struct {
+	*Service
+	in       *event.Integration
+	delivery *event.Delivery
+	retry    bool // the delivery has had an earlier attempt
+	attempt  *Attempt
+}
+
+func (p *preparation) address() wedding.Address {
+	return wedding.Address{Integration: p.in.ID, To: p.delivery.Recipient}
+}
+
+// isCalendar reports whether the system has nothing but what wedsync writes. Its entries go when their wedding does.
+func (p *preparation) isCalendar() bool { return p.in.Category == event.CalendarSync }
+
+// run completes the attempt. It may be repeated.
+func (p *preparation) run(ctx context.Context) error {
+	d := p.delivery
+	w, err := p.read(ctx)
+	if _, damaged := errors.AsType[*keeper.UndecodableError](err); damaged && !p.isCalendar() {
+		return p.link(ctx, nil) // the event is sent as it is
+	} else if err != nil {
+		return err
+	}
+	out := &record.Wedding{
+		ID: d.WeddingID, Keys: []string{d.WeddingID}, Status: record.Removed,
+		Values: map[string]string{}, Rewritten: map[string]bool{}, Omitted: map[string]string{}, Untouched: map[string]bool{},
+	}
+	if w != nil {
+		out.ID, out.Keys = wedding.PublicID(w.ID), PublicKeys(w)
+	} else if len(d.Contents) > 0 {
+		out.Keys[0] = wedding.PublicID(d.Contents[0].Wedding)
+	}
+	p.attempt.wedding = out
+	switch duplicate, _ := origin.Removed(d); {
+	case duplicate != "" && !p.isCalendar():
+		out.ID, out.Keys = duplicate, []string{duplicate}
+		return p.link(ctx, nil)
+	case w != nil && w.Admits(p.viewer(w)):
+		p.fill(w)
+	case !p.isRemoval(w):
+		p.attempt.wedding = nil
+	}
+	return p.link(ctx, w)
+}
+
+// isRemoval reports whether the system is to be told that its owner has left a wedding, which may be nil.
+func (p *preparation) isRemoval(w *wedding.Wedding) bool {
+	switch {
+	case p.isCalendar(), origin.KindOf(p.delivery) == origin.KindRemoval:
+		return true
+	case w == nil:
+		return len(p.delivery.Contents) > 0 // it has been deleted since the event
+	}
+	return w.Peek(p.address()).Dismissed
+}
+
+// read returns the delivery's wedding, or nil if there is none.
+func (p *preparation) read(ctx context.Context) (*wedding.Wedding, error) {
+	d := p.delivery
+	if len(d.Contents) > 0 {
+		return p.At(ctx, d.Contents[0].Wedding)
+	}
+	w, err := p.Get(ctx, d.WeddingID)
+	switch {
+	case errors.Is(err, wedding.ErrNotFound) && p.isCalendar():
+		return p.At(ctx, d.WeddingID) // the entries of another wedding with that key must stay
+	case errors.Is(err, wedding.ErrNotFound):
+		return nil, nil
+	case err != nil, origin.IsNotice(d):
+		return w, err
+	}
+	// The event has no facts, or the wedding was unavailable when it was routed and may still lack them.
+	ev, err := p.Journal.EventAt(ctx, d.EventSeq)
+	if errors.Is(err, journal.ErrNotFound) {
+		return w, nil
+	} else if err != nil {
+		return nil, err
+	}
+	st := p.Statement(ev)
+	if st == nil || ev.ID != d.EventID {
+		return w, nil
+	}
+	at, err := p.Resolve(ctx, st.Named()[0].String()) // a couple can have another wedding's number
+	if w = at.Found; w != nil && !st.IsEmpty() && w.AdmitsAuthor(st) {
+		w.Merge(p.Now(), st)
+	}
+	return w, err
+}
+
+// viewer returns the owner who reads the record, or nil if only the product's own people do.
+func (p *preparation) viewer(w *wedding.Wedding) wedding.Owner {
+	if owner := p.in.Principal(); len(owner) > 0 {
+		return owner
+	}
+	if owner := w.Peek(p.address()).Owner; owner != nil || p.isCalendar() {
+		return owner
+	}
+	owner, _ := p.Registry.OwnerOf(p.delivery.Channel)
+	return owner
+}
+
+// fill gives the attempt the values that the system may know.
+func (p *preparation) fill(w *wedding.Wedding) {
+	a, d, owner := p.attempt, p.delivery, p.viewer(w)
+	role := &wedding.Participant{Owner: owner}
+	if !origin.IsNotice(d) {
+		role.Channels = []string{d.Channel}
+	}
+	for _, participant := range w.Active() {
+		if participant.Owner.Includes(owner) {
+			role.Channels = collect.AppendNew(role.Channels, participant.ChannelsOrDefault()...)
+		}
+	}
+	request := recordsync.Request{
+		Format: a.Format(), Owner: owner, Rewritten: p.Registry.RewrittenFields(p.in, slices.Concat(role.Channels, w.Channels)),
+		Route: func(announcement wedding.Announcement) json.RawMessage {
+			match, ev := p.MatchFor(w, role, p.address(), announcement)
+			if ev, err := match.Event(ev); ev != nil && err == nil {
+				return ev.Payload
+			}
+			return nil
+		},
+	}
+	if len(d.Contents) > 0 {
+		request.Content = d.Contents[0]
+	}
+	system := w.System(p.address())
+	a.written = &tracking.Written{Facts: system.Fill(a.wedding, request), TwoWay: p.in.Channel != ""}
+	a.wedding.Marked = system.Recipient.Record.Marked
+	a.written.Marked = a.wedding.Status != record.Planned
+	if p.retry {
+		p.allowForEarlierAttempts(w)
+	}
+	if _, ok := a.Writer.(record.Booking); ok {
+		a.written.Compared = system.Compare(a.wedding, request.Content, d.AcceptedAt)
+	}
+}
+
+// allowForEarlierAttempts handles the changes since a delivery was routed. An attempt may have written the values before them.
+func (p *preparation) allowForEarlierAttempts(w *wedding.Wedding) {
+	a, routed := p.attempt, p.delivery.RoutedAt.UnixMicro()
+	resumed := slices.ContainsFunc(w.History, func(c wedding.Change) bool {
+		calledOff := c.Previous == facts.Cancelled || c.Fact == facts.Start && c.Previous == ""
+		return calledOff && c.Stamp.Accepted > routed
+	})
+	a.wedding.Marked = a.wedding.Marked || resumed
+	if a.Format().DropsRepeats {
+		a.written.Marked = a.written.Marked || resumed
+		a.written.Facts = slices.DeleteFunc(a.written.Facts, func(f event.Fact) bool { return f.Stamp.Accepted > routed })
+	}
+}
+
+// PublicKeys returns a wedding's keys. A private copy has those of the shared one, so that its owner keeps the record after joining.
+func PublicKeys(w *wedding.Wedding) []string { return collect.Map(w.Keys(), wedding.PublicID) }

@@ -1,0 +1,74 @@
+package messaging
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// RecordLink says which of a system's records is the wedding's.
+type RecordLink struct {
+	Label    string `json:"label" doc:"The vendor's name for a record's id, such as Event ID."`
+	ID       string `json:"id,omitempty" doc:"Omitted if the wedding is not linked."`
+	Required bool   `json:"required,omitempty" doc:"The system gets nothing about a wedding that is not linked."`
+}
+
+// addRecord completes the row of a system that keeps a record of the wedding.
+func (tb *Table) addRecord(row *Row, r *tracking.Recipient, m tracking.Method) {
+	for name := range r.Record.Baseline {
+		if failure, ok := r.Failures[name]; ok && failure.Value != "" {
+			collect.Put(&row.Omitted, name, failure.Reason)
+		}
+	}
+	if m.Link != nil {
+		row.Record = &RecordLink{Label: m.Link.Label, ID: tb.Snapshot.Records[m.Integration], Required: m.Link.Required}
+	}
+	if tb.lacksLink(m) {
+		row.State, row.Reason = tracking.NotNotified, record.ReasonNotLinked
+	}
+}
+
+// lacksLink reports whether a system gets nothing until the wedding is linked. The settings or an event may name the record, so that
+// is only known after an attempt.
+func (tb *Table) lacksLink(m tracking.Method) bool {
+	id, decided := tb.Snapshot.Records[m.Integration]
+	if m.Link == nil || !m.Link.Required || id != "" {
+		return false
+	}
+	r := tb.Recipients.Peek(m.Address)
+	for _, failure := range r.Failures {
+		if failure.Reason == record.ReasonNotLinked {
+			return true
+		}
+	}
+	return decided || m.Link.Default == "" && len(r.Holds) == 0
+}
+
+// omittedAsExpected reports whether the systems' records lack a fact for good, and its value has not changed since. A venue's booking
+// does not say where the venue is, for example.
+func (tb *Table) omittedAsExpected(recipients []*tracking.Recipient, name string) bool {
+	return len(recipients) > 0 && !slices.ContainsFunc(recipients, func(r *tracking.Recipient) bool {
+		known, omitted := r.Record.Baseline[name]
+		switch reason := r.Failures[name].Reason; {
+		case !omitted, name == facts.Status, reason == record.ReasonOtherDay:
+			return true
+		case reason == record.ReasonCalledOff, name == facts.End:
+			return false
+		}
+		return known != facts.ValueID(name, tb.Snapshot.Current(name).Value)
+	})
+}
+
+// Relink forgets what a system has, because the wedding has another record there or none. It sends all facts to a new record.
+func (ms *Messenger) Relink(dir Directory, integration string, now time.Time) {
+	r := ms.Recipients.Ensure(tracking.Address{Integration: integration})
+	tracking.ForgetValues(r)
+	r.Record = tracking.RecordState{Compared: &tracking.Comparison{Version: ms.Snapshot.Version}}
+	if ms.Snapshot.Records[integration] != "" {
+		_ = ms.askSystem(dir, integration, now) // the wedding may have nothing to send yet
+	}
+}

@@ -1,0 +1,161 @@
+package recordsync
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// Webhook is what a system reports about its record.
+type Webhook struct {
+	Values  map[string]string `json:"values"`            // by fact
+	Cancels bool              `json:"cancels,omitempty"` // it reports the booking as cancelled
+	Change  *record.Change    `json:"change,omitempty"`  // set for a record.Booking
+}
+
+// Screening says which of a webhook's values are changes. The others are in Repeats if the wedding has the same, and must otherwise be
+// left out.
+type Screening struct {
+	Changes []string               `json:"changes,omitempty"`
+	Repeats map[string]event.Stamp `json:"repeats,omitempty"` // see event.Intent
+	Echo    bool                   `json:"echo,omitempty"`    // the webhook follows from a write
+}
+
+// Screen separates the changes in a webhook from the echoes of writes, and from the values that it only repeats. If a booking with its own
+// hours has moved to another day, Screen proposes that day to the planner. It may be repeated.
+func (s System) Screen(hook Webhook, now time.Time) (result Screening) {
+	for _, d := range fact.All() { // the start precedes the other times
+		name := d.Name
+		value, reported := hook.Values[name]
+		if !reported {
+			continue
+		}
+		changed, current := false, s.current(name)
+		switch {
+		case hook.Change != nil && !slices.Contains(hook.Change.Facts, name):
+		case s.takeEcho(name, value, now):
+			result.Echo = true
+		case hook.Change == nil || s.bookingDecides(name, hook.Change, &result):
+			changed = s.noteValue(name, value)
+		case name == facts.Start:
+			s.noteOwnHours(value, now)
+		}
+		if changed {
+			result.Changes = append(result.Changes, name)
+		} else if facts.Same(name, value, current.Value) {
+			collect.Put(&result.Repeats, name, current.Stamp)
+		}
+	}
+	if hook.Cancels {
+		result.Echo = hook.Change == nil && s.takeEcho(facts.Status, facts.Cancelled, now)
+	}
+	return result
+}
+
+// takeEcho reports whether a value has come from a write, and notes that the system has it. If the wedding has changed since, that is
+// written again, because the system's user may also have returned to the value.
+func (s System) takeEcho(name, value string, now time.Time) bool {
+	r, id := s.Recipient, facts.ValueID(name, value)
+	if !r.Record.TakeEcho(name, id, now) {
+		if !s.mayBeWriting(name, func(v string) bool { return facts.Same(name, v, value) }) {
+			return false
+		}
+		r.Record.ExpectEcho(name, id, now)
+		r.Record.TakeEcho(name, id, now)
+	}
+	if held := r.Holds[s.storedAs(name)]; !facts.Same(name, held.Value, value) {
+		held.Value = value
+		collect.Put(&r.Holds, s.storedAs(name), held)
+		r.Updated = ""
+	}
+	delete(r.Record.Stated, name)
+	return true
+}
+
+// mayBeWriting reports whether an unfinished delivery may have written a wanted value. An echo can overtake the response.
+func (s System) mayBeWriting(name string, wanted func(value string) bool) bool {
+	if len(s.Recipient.Pending) == 0 {
+		return false
+	}
+	for _, change := range slices.Backward(s.Snapshot.History) {
+		switch {
+		case change.Fact != name:
+		case wanted(change.Value):
+			return change.Source != s.source()
+		case !change.Stamp.After(s.Recipient.Holds[s.storedAs(name)].Stamp):
+			return false // it had replaced the earlier values before the last write
+		}
+	}
+	return false
+}
+
+func (s System) source() string { return event.WebhookSource + s.Recipient.Integration }
+
+// noteValue reports whether a value that is no echo has changed in the system.
+func (s System) noteValue(name, value string) bool {
+	state, id := &s.Recipient.Record, facts.ValueID(name, value)
+	stated, ok := state.Stated[name] // the wedding may not have that change yet
+	if facts.Same(name, s.held(name), value) && (!ok || stated == id) {
+		return false
+	}
+	state.NoteStated(name, id)
+	return true
+}
+
+// bookingDecides reports whether a booking's value is also the wedding's.
+func (s System) bookingDecides(name string, change *record.Change, sofar *Screening) bool {
+	fs, isTime := s.Snapshot.Facts, slices.Contains(hours, name)
+	switch {
+	case !fs.Stated(s.storedAs(name)):
+		return name == facts.Start || !isTime || slices.Contains(sofar.Changes, facts.Start)
+	case change.Created:
+		return false
+	case !isTime:
+		return true
+	}
+	_, apart := s.Recipient.Record.Baseline[s.storedAs(name)]
+	return !apart && (s.held(name) != "" || fs.ClaimOf(name).Source == s.source())
+}
+
+// noteOwnHours handles the start of a booking that is not known to begin with the ceremony.
+func (s System) noteOwnHours(value string, now time.Time) {
+	r, fs, current := s.Recipient, s.Snapshot.Facts, s.current(facts.Start)
+	booked, ceremony := fs.Local(value), fs.Start()
+	day := facts.DateOf(booked.Text)
+	_, apart := r.Record.Baseline[current.Name]
+	echo := r.Record.TakeEcho(facts.Date, day, now) || s.mayBeWriting(facts.Start, func(v string) bool { return facts.DateOf(v) == day })
+	switch {
+	case facts.Same(facts.Start, value, current.Value):
+		collect.Put(&r.Holds, current.Name, facts.DeliveredValue{Value: current.Value, Stamp: current.Stamp})
+		delete(r.Record.Baseline, current.Name)
+		delete(r.Failures, current.Name)
+	case apart && day == facts.DateOf(ceremony.Text):
+		tracking.Omit(r, current, record.ReasonOwnHours)
+	case echo:
+	case apart && !ceremony.IsZero():
+		tracking.Omit(r, current, record.ReasonOtherDay)
+		s.propose(onDayOf(booked, ceremony), now)
+	default:
+		s.propose(booked.Text, now)
+	}
+}
+
+func (s System) propose(start string, now time.Time) {
+	stamp := event.Stamp{At: now.UnixMicro(), Accepted: now.UnixMicro()}
+	s.Snapshot.Facts.Dispute(facts.Start, facts.Claim{Value: start, Stamp: stamp, Source: s.source(), Author: s.Recipient.Owner.String()})
+}
+
+// onDayOf returns the ceremony's time of day on a booking's date.
+func onDayOf(booked, ceremony event.Moment) string {
+	if ceremony.AllDay {
+		return facts.DateOf(booked.Text)
+	}
+	year, month, day := booked.Date()
+	return time.Date(year, month, day, ceremony.Hour(), ceremony.Minute(), 0, 0, booked.Location()).Format(time.RFC3339)
+}

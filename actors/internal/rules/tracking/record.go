@@ -1,0 +1,135 @@
+package tracking
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+)
+
+// Written is what a request has written to a system that keeps a record of the wedding.
+type Written struct {
+	Facts     []event.Fact      `json:"facts"`               // the wedding's values at the time, including the omitted ones
+	Omitted   map[string]string `json:"omitted,omitempty"`   // by fact, why the request lacked it
+	Untouched map[string]bool   `json:"untouched,omitempty"` // the facts that the record had already
+	TwoWay    bool              `json:"twoWay,omitempty"`    // the system may echo the values
+	Marked    bool              `json:"marked,omitempty"`    // see RecordState
+	Compared  *Comparison       `json:"compared,omitempty"`
+}
+
+// Comparison has the wedding's times when a booking's hours were last compared with them.
+type Comparison struct {
+	Version uint64            `json:"version"`
+	Times   map[string]string `json:"times,omitempty"` // by fact
+}
+
+// RecordState is what a wedding knows about its record in a system, besides the delivered values. Values are a [facts.ValueID].
+type RecordState struct {
+	Echoes   []Echo            `json:"echoes,omitempty"`   // oldest first
+	Stated   map[string]string `json:"stated,omitempty"`   // by fact, the system's own last change, until a write replaces it
+	Baseline map[string]string `json:"baseline,omitempty"` // by omitted fact, the value that the system's user is assumed to know
+	Marked   bool              `json:"marked,omitempty"`   // the record may say that its owner is not needed
+	Compared *Comparison       `json:"compared,omitempty"`
+}
+
+// Echo is a value that was written to a system, which may report it as a change.
+type Echo struct {
+	Fact    string    `json:"fact"`
+	Value   string    `json:"value"`
+	At      time.Time `json:"at"`
+	Arrived bool      `json:"arrived,omitempty"`
+}
+
+const (
+	// echoWindow is how long a system may take to report a write. No vendor says who has made a change, and some never report a write.
+	echoWindow = 15 * time.Minute
+	echoesKept = 32
+)
+
+// ExpectEcho notes that a value has been written.
+func (s *RecordState) ExpectEcho(fact, value string, now time.Time) {
+	s.forgetEchoes(now)
+	s.Echoes = append(s.Echoes[max(len(s.Echoes)+1-echoesKept, 0):], Echo{Fact: fact, Value: value, At: now.UTC()})
+}
+
+// TakeEcho reports whether a value from the system is the echo of a write. It remains one until the system reports another value.
+func (s *RecordState) TakeEcho(fact, value string, now time.Time) bool {
+	s.forgetEchoes(now)
+	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Arrived && e.Value != value })
+	at := slices.IndexFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Value == value })
+	if at >= 0 {
+		s.Echoes[at].Arrived = true
+	}
+	return at >= 0
+}
+
+// NoteStated notes a change that the system's user has made.
+func (s *RecordState) NoteStated(fact, value string) {
+	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact })
+	collect.Put(&s.Stated, fact, value)
+}
+
+func (s *RecordState) forgetEchoes(now time.Time) {
+	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return now.Sub(e.At) > echoWindow })
+}
+
+// RecordWritten finishes a delivery whose request has written the wedding in place of the delivery's own values.
+func RecordWritten(r *Recipient, c event.Content, w *Written, now time.Time) {
+	values := collect.Filter(c.Facts, func(f event.Fact) bool { return !facts.HasFact(w.Facts, f.Name) })
+	for _, f := range w.Facts {
+		if reason := w.Omitted[f.Name]; reason != "" {
+			Omit(r, f, reason)
+			continue
+		}
+		if w.TwoWay && !w.Untouched[f.Name] {
+			r.noteWrite(f, now)
+		}
+		delete(r.Failures, f.Name)
+		delete(r.Record.Baseline, f.Name)
+		f.Stamp = r.writtenStamp(f, c)
+		values = append(values, f)
+	}
+	if w.Compared != nil {
+		if w.TwoWay && !w.Untouched[facts.Start] {
+			r.Record.ExpectEcho(facts.Date, facts.DateOf(w.Compared.Times[facts.Start]), now)
+		}
+		r.Record.Compared = w.Compared
+	}
+	r.Record.Marked = w.Marked || r.Dismissed
+	r.deliver(c, values, now)
+}
+
+func (r *Recipient) noteWrite(f event.Fact, now time.Time) {
+	id := facts.ValueID(f.Name, f.Value)
+	stated, ok := r.Record.Stated[f.Name]
+	if ok && stated != id || !facts.Same(f.Name, r.Holds[f.Name].Value, f.Value) {
+		r.Record.ExpectEcho(f.Name, id, now)
+		delete(r.Record.Stated, f.Name)
+	}
+}
+
+// writtenStamp returns the stamp under which a written value is noted. It is no later than its delivery, because the deliveries that
+// follow in the lane would otherwise count as superseded. It is never older than the value that it has replaced.
+func (r *Recipient) writtenStamp(f event.Fact, c event.Content) event.Stamp {
+	stamp := f.Stamp
+	if own := facts.NewestStamp(c); stamp.After(own) {
+		stamp = own
+	}
+	if replaced := r.best(f.Name).Stamp; replaced.After(stamp) {
+		return replaced
+	}
+	return stamp
+}
+
+// Omit notes that a system's record lacks the value of a fact, and that sending it again would not help.
+func Omit(r *Recipient, f event.Fact, reason string) {
+	if _, noted := r.Record.Baseline[f.Name]; !noted {
+		collect.Put(&r.Record.Baseline, f.Name, facts.ValueID(f.Name, cmp.Or(r.Holds[f.Name].Value, f.Value)))
+	}
+	delete(r.Holds, f.Name)
+	delete(r.Owed, f.Name)
+	collect.Put(&r.Failures, f.Name, Failure{facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp}, event.Skipped, reason})
+}

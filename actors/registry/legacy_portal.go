@@ -1,0 +1,46 @@
+package registry
+
+import (
+	"crypto/sha256"
+	"encoding/base32"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+)
+
+// Up to release 1.5, the portal mapped a system to the event types that its adapter accepted. That was not a choice of its owner, so
+// those mappings also pass the types that the adapters have accepted since.
+
+var (
+	formerSystemTypes = []string{
+		"timeline.updated wedding.date_changed booking.confirmed",
+		"timeline.updated wedding.date_changed booking.confirmed client.message",
+		"guest_count.changed wedding.date_changed timeline.updated event.details",
+		"guest_count.changed timeline.updated wedding.date_changed setup.changed event.details",
+	}
+	laterSystemTypes = []string{adapter.TypeWeddingCancelled, adapter.TypeBookingCancelled, adapter.TypeBookingConfirmed, adapter.TypeSetupChanged}
+)
+
+// impliedTypes returns the event types that a mapping from the portal may pass to a system without listing them.
+func impliedTypes(m *event.Mapping) []string {
+	if len(m.Targets) != 1 || !slices.Contains(formerSystemTypes, strings.Join(m.Types, " ")) {
+		return nil
+	}
+	sum := sha256.Sum256([]byte(m.Targets[0].Integration + "\n" + m.Pattern))
+	if m.ID != "map_"+strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])) { // an admin has written it
+		return nil
+	}
+	return collect.Filter(laterSystemTypes, func(t string) bool { return !slices.Contains(m.Types, t) })
+}
+
+// withholds reports whether a mapping only implies an event type, and its target is not a system that accepts it.
+func (r *route) withholds(eventType string, e *Entry) bool {
+	if !slices.Contains(r.implied, eventType) {
+		return false
+	}
+	vendor, err := adapter.Lookup(e.Integration.Vendor)
+	return err != nil || adapter.ReachOf(e.Integration.Category).Personal() || !slices.Contains(vendor.Describe().Sends, eventType)
+}

@@ -1,0 +1,43 @@
+package wedding
+
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// RecordLink says which of a system's records is the wedding's.
+type RecordLink = messaging.RecordLink
+
+// System returns the rules for the wedding's record at an address.
+func (w *Wedding) System(a Address) recordsync.System {
+	return recordsync.System{Recipient: w.Peek(a), Snapshot: w.snapshot()}
+}
+
+// LinkRecord links the wedding to a record in an integration's system, and sends it all facts. An empty ID removes the link.
+func (w *Wedding) LinkRecord(dir Directory, integration, id string, now time.Time) {
+	collect.Put(&w.Records, integration, id)
+	w.parts().messenger.Relink(w.directory(dir), integration, now)
+}
+
+// absorbRecords adds another wedding's links to the systems in which the wedding has none.
+func (w *Wedding) absorbRecords(other *Wedding) {
+	for integration, id := range other.Records {
+		if w.Records[integration] != "" || id == "" {
+			continue
+		}
+		collect.Put(&w.Records, integration, id)
+		tracking.ForgetValues(w.Peek(Address{Integration: integration}))
+	}
+}
+
+// ScreenWebhook finds the changes in a webhook from a system that keeps a record of the wedding.
+func (w *Wedding) ScreenWebhook(integration string, hook recordsync.Webhook, now time.Time) recordsync.Screening {
+	before, _ := w.conflict(FactStart)
+	defer w.noteConflicts(map[string]string{FactStart: facts.ConflictKey(before)})
+	return w.System(Address{Integration: integration}).Screen(hook, now)
+}
