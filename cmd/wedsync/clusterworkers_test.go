@@ -18,10 +18,7 @@ import (
 // Workers take all shards from the core nodes and hand them back, and no event is lost or reordered on the way.
 func TestClusterWorkersJoinAndLeave(t *testing.T) {
 	t.Parallel()
-	all := cores(t, func(c *node.Config) {
-		c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
-		c.Log.Shards = 12 // five nodes in one process would overload a slow machine by moving more
-	})
+	all := cores(t, func(c *node.Config) { c.Delivery.AllowPrivate = []string{"127.0.0.0/8"} })
 	nodes := startAll(t, all[:]...)
 	sims, err := vendors.StartAll(t.Context(), vendors.Config{})
 	if err != nil {
