@@ -58,10 +58,11 @@ func (in *integration) promoteTickets() {
 	}
 }
 
-// waitsForNode reports whether the lanes are waiting for the node's call slots or for weddings, and not for the vendor.
+// waitsForNode reports whether the lanes are waiting for weddings or for the node's call slots, and not for the vendor. While
+// the slots are congested, more deliveries could not be sent anyway.
 func (in *integration) waitsForNode() bool {
-	if in.queued {
-		return in.cfg.Gate.Congested()
+	if in.calling() == 0 && !in.queued {
+		return in.askingWeddings > 0
 	}
-	return in.askingWeddings > 0 && in.calling() == 0
+	return in.cfg.Gate.Congested()
 }
