@@ -19,6 +19,8 @@ const (
 	trustAfter = 10 * time.Second
 	// longestWait is how long a publisher waits for its turn. It is longer than an election in the log.
 	longestWait = 10 * time.Second
+	// shortWait is the expected wait up to which a publisher joins the line.
+	shortWait = 3 * time.Second
 	// bulkPause delays each request of bulk work while there is a backlog.
 	bulkPause = time.Second
 	// retryAfter is the least that a refused publisher is asked to wait. A random delay of up to as much spreads the retries.
@@ -28,13 +30,13 @@ const (
 // bound says when a kind of publisher is refused.
 type bound struct {
 	backlog time.Duration // see Backlog.Remaining
-	waiting int           // the requests that wait on this node while there is a backlog
+	waiting int           // the requests that wait on this node, if they need more than shortWait
 }
 
 var (
-	ordinaryBound = bound{time.Minute, 512}
-	urgentBound   = bound{5 * time.Minute, 2048}
-	webhookBound  = bound{15 * time.Minute, 4096} // some vendors never repeat a webhook
+	ordinaryBound = bound{time.Minute, 300}
+	urgentBound   = bound{5 * time.Minute, 1000}
+	webhookBound  = bound{15 * time.Minute, 4000} // some vendors never repeat a webhook
 )
 
 // Publishers admits new events to the log. Its methods may be called concurrently.
@@ -65,7 +67,7 @@ func (p *Publishers) Admit(ctx context.Context, events []*event.Event, channels 
 		}
 	}
 	class, limit := p.rank(events)
-	if limit.exceeded(b, p.Window.State().Waiting) {
+	if limit.exceeded(b, p.Window.State()) {
 		return nil, refusal(b)
 	}
 	if class == priority.Bulk && b.Remaining >= behindAfter {
@@ -99,11 +101,10 @@ func (p *Publishers) rank(events []*event.Event) (priority.Class, bound) {
 	return class, urgentBound // bulk work is slowed instead, so that an import does not fail halfway
 }
 
-func (l bound) exceeded(b Backlog, waiting int) bool {
-	if b.Remaining < behindAfter {
-		return waiting >= stream.MaxWaiting
-	}
-	return waiting >= l.waiting || b.Lag > trustAfter && b.Remaining > l.backlog
+func (l bound) exceeded(b Backlog, line State) bool {
+	longBacklog := b.Lag > trustAfter && b.Remaining > l.backlog
+	longLine := line.Waiting >= l.waiting && line.Wait > shortWait
+	return longBacklog || longLine || line.Waiting >= stream.MaxWaiting
 }
 
 // refusal also wraps journal.ErrUnavailable, which all callers treat as temporary.

@@ -17,7 +17,7 @@ const (
 	stuckAfter = 3 * time.Second
 	// recent is how long Full and Loaded stay true.
 	recent = time.Second
-	// smoothing is about the number of tickets from which a window estimates the size of the next.
+	// smoothing is about the number of tickets from which a window estimates the size and the duration of the next.
 	smoothing = 16
 )
 
@@ -30,11 +30,12 @@ type Window struct {
 	least  int // the smallest limit
 
 	mu       sync.Mutex
-	now      time.Time // when mu was locked
-	finished float64   // decays with the period
-	typical  float64   // the mean size that Ticket.Resize has reported
-	load     int       // the total size of running
-	running  list.List // of *Ticket, oldest first
+	now      time.Time     // when mu was locked
+	finished float64       // decays with the period
+	typical  float64       // the mean size that Ticket.Resize has reported
+	took     time.Duration // the mean time for which a ticket runs
+	load     int           // the total size of running
+	running  list.List     // of *Ticket, oldest first
 	waiting  turns.ByClass[[]*Ticket]
 	turns    turns.Turns
 	retry    *time.Timer // set while tickets wait, in case all running work is stuck
@@ -84,9 +85,10 @@ func (w *Window) TryEnter(size int) *Ticket {
 // State describes a window.
 type State struct {
 	Load, Limit int
-	Waiting     int  // tickets
-	Full        bool // work has had to wait recently
-	Loaded      bool // more than half of the window has been in use recently
+	Waiting     int           // tickets
+	Wait        time.Duration // an estimate for the last of them
+	Full        bool          // work has had to wait recently
+	Loaded      bool          // more than half of the window has been in use recently
 }
 
 // State returns the window's current state.
@@ -97,6 +99,7 @@ func (w *Window) State() State {
 		Load:    w.load,
 		Limit:   w.limit(),
 		Waiting: w.queued(),
+		Wait:    w.took * time.Duration(w.queued()) / time.Duration(max(w.running.Len(), 1)),
 		Full:    w.queued() > 0 || w.now.Sub(w.fullAt) < recent,
 		Loaded:  w.now.Sub(w.loadedAt) < recent,
 	}
@@ -200,6 +203,9 @@ func (w *Window) remove(t *Ticket) {
 		*queue = (*queue)[1:]
 		t.queued = false
 	case t.place != nil:
+		if took := w.now.Sub(t.started); took < stuckAfter {
+			w.took += (took - w.took) / smoothing
+		}
 		w.running.Remove(t.place)
 		w.load -= t.size
 		t.place, t.size = nil, 0
