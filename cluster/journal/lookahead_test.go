@@ -1,0 +1,72 @@
+package journal_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// appendToFirstShard appends events with the given IDs. Those with the same first letter share a channel.
+func appendToFirstShard(t *testing.T, j *journal.Journal, ids string) {
+	t.Helper()
+	for id := range strings.FieldsSeq(ids) {
+		ev := newEvent(id[:1])
+		for i := 0; j.ShardOf(ev.Channel) != 0; i++ {
+			ev.Channel = fmt.Sprint(id[:1], ":", i)
+		}
+		ev.ID = id
+		mustAppend(t, j, ev)
+	}
+}
+
+func joinedIDs(all []*journal.RoutedEvent) string {
+	ids := make([]string, len(all))
+	for i, ev := range all {
+		ids[i] = ev.Event.ID
+	}
+	return strings.Join(ids, " ")
+}
+
+// awaitUrgent reads the events whose IDs end in "!", and those ahead of them. want lists them by channel.
+func awaitUrgent(t *testing.T, s *journal.Shard, want string) (got []*journal.RoutedEvent) {
+	t.Helper()
+	testkit.EventuallyEqual(t, "the urgent events", want, func() string {
+		more, err := s.NextUrgent(t.Context(), 4, func(ev *event.Event) bool { return strings.HasSuffix(ev.ID, "!") })
+		must(t, err)
+		got = append(got, more...)
+		slices.SortStableFunc(got, func(a, b *journal.RoutedEvent) int { return strings.Compare(a.Event.Channel, b.Event.Channel) })
+		return joinedIDs(got)
+	})
+	return got
+}
+
+func TestUrgentEventsPassOtherChannels(t *testing.T) {
+	t.Parallel()
+	eachMode(t, func(t *testing.T, j *journal.Journal) {
+		t.Helper()
+		appendToFirstShard(t, j, "a1 b1 b2 b3 c1! b4! b5") // these are only in the log
+		s := mustShard(t, j, 0)
+		early := awaitUrgent(t, s, "b1 b2 b3 b4! c1!")
+		appendToFirstShard(t, j, "d1 a2 b6! d2! c2") // and these also in memory
+		later := awaitUrgent(t, s, "b5 b6! d1 d2!")
+		if got, want := joinedIDs(events(t, s, 1)), "a1"; got != want {
+			t.Fatalf("the next event is %s, want %s", got, want)
+		}
+		for _, ev := range slices.Concat(early, later[:3]) {
+			ev.Ack()
+		}
+		later[3].Settle("sent")
+		must(t, j.AwaitRouted(t.Context(), []string{early[0].Event.Channel}))
+		awaitRouteLag(t, j, 0, 4)
+
+		rest := events(t, mustShard(t, j, 0), 4)
+		if got, want := joinedIDs(rest), "a1 a2 d2! c2"; got != want || !rest[2].Ended("sent") {
+			t.Errorf("the next leaseholder got %s, want %s with its settled delivery", got, want)
+		}
+	})
+}
