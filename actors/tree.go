@@ -18,7 +18,7 @@ func (s *System) wireRuntime() {
 	s.runtime = tree.NewRuntime(tree.Config{
 		Clock:     cfg.Clock,
 		Log:       cfg.Logger,
-		Persist:   logops.NewRetry(cfg.Logger, s.metrics.Retries),
+		Persist:   logops.NewRetry(cfg.Journal, cfg.Logger, s.metrics.Retries),
 		Restart:   cfg.Restart,
 		Restarted: s.metrics.CountRestart,
 	})

@@ -98,6 +98,11 @@ func Patient(ctx context.Context) context.Context { return stream.PatientSince(c
 // are already waiting. The node calls it during shutdown.
 func (j *Journal) StopWaiting() { j.retrier.Stop() }
 
+// Repeat calls do once, when the node's retry budget allows it. Use it to repeat a call that has failed with ErrUnavailable.
+func (j *Journal) Repeat(ctx context.Context, do func(context.Context) error) error {
+	return j.retrier.Repeat(ctx, do)
+}
+
 // storedAs reports whether the event at seq has exactly these bytes. If so, it was stored by an earlier attempt
 // whose response was lost.
 func (j *Journal) storedAs(ctx context.Context, seq uint64, data []byte) bool {

@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/internal/retrybudget"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -62,7 +63,7 @@ func New(cfg Config) *Leases {
 	if l.now == nil {
 		l.now = Uptime()
 	}
-	ctx, stop := context.WithCancel(context.Background())
+	ctx, stop := context.WithCancel(retrybudget.Exempt(context.Background()))
 	l.stop = stop
 	if l.alive() == nil { // after the log has closed, Close would not be called to stop these goroutines
 		l.tasks.Go(func() { l.watch(ctx) })
@@ -232,7 +233,7 @@ func (l *Leases) failed(ctx context.Context, key string, err error) (again time.
 // refresh rereads a key. It uses a short timeout and ignores errors, because the log may have no leader,
 // and the watch will deliver the value eventually.
 func (l *Leases) refresh(ctx context.Context, key string) {
-	_ = stream.Bounded(ctx, l.ttl/8, func(ctx context.Context) error {
+	_ = stream.Bounded(retrybudget.Exempt(ctx), l.ttl/8, func(ctx context.Context) error {
 		v, err := l.store.Get(ctx, key)
 		if err == nil {
 			l.observe(stream.Change{Value: v})

@@ -12,6 +12,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/cluster/internal/retrybudget"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 	MaxWaiting = 8192
 	// MaxWaitingBytes limits the total size of the waiting writes.
 	MaxWaitingBytes = 64 << 20
-	// TryTimeout limits one attempt while the log is unavailable, because a stopped leader never responds.
+	// TryTimeout is how long an attempt waits before it may be repeated, because a stopped leader never responds.
 	TryTimeout = time.Second
 	// The pause between attempts doubles from minTryPause up to maxTryPause.
 	minTryPause = 50 * time.Millisecond
@@ -36,11 +38,14 @@ var (
 // Events wait in a queue. The first event is retried until the log stores it, and the others then follow in
 // arrival order. New events join the end of the queue. If an attempt succeeded but its response was lost, the
 // message id prevents the retry from storing a duplicate.
+//
+// The retries of all other operations share a budget, so that a slow log does not get more requests.
 type Retrier struct {
 	out      *Publisher
 	patience time.Duration
 	lost     func() bool // reports that the log will not recover without a restart
 	metrics  retryMetrics
+	budget   *retrybudget.Budget
 	turns    atomic.Uint64
 	queued   atomic.Int32 // length of queue
 	stopping chan struct{}
@@ -61,7 +66,8 @@ type Retrier struct {
 func NewRetrier(out *Publisher, patience time.Duration, lost func() bool, reg prometheus.Registerer) (*Retrier, error) {
 	metrics, err := newRetryMetrics(reg)
 	return &Retrier{
-		out: out, patience: patience, lost: lost, metrics: metrics, stopping: make(chan struct{}), tries: map[*context.CancelFunc]bool{},
+		out: out, patience: patience, lost: lost, metrics: metrics, budget: retrybudget.New(),
+		stopping: make(chan struct{}), tries: map[*context.CancelFunc]bool{},
 	}, err
 }
 
@@ -135,39 +141,27 @@ func (r *Retrier) Write(ctx context.Context, do func(context.Context) error) err
 	return r.WriteBatch(ctx, TryTimeout, 0, do)
 }
 
-// WriteBatch is like Write, but limits each attempt to within, and counts size toward MaxWaitingBytes.
+// WriteBatch is like Write, but an attempt is overdue after within, and counts size toward MaxWaitingBytes.
 func (r *Retrier) WriteBatch(ctx context.Context, within time.Duration, size int, do func(context.Context) error) error {
-	begun := patientSince(ctx)
-	err := r.Try(ctx, within, do)
+	a := r.newAttempts(ctx, within)
+	err := a.try(ctx, do)
 	if !r.retryable(ctx, err) {
 		return err
 	}
 	again := func(ctx context.Context) error { return undecided(do(ctx)) }
-	return r.retryWrite(ctx, begun, size, err, r.withBackoff(within, again))
+	return r.retryWrite(ctx, a.begun, size, err, a.repeat(again))
 }
 
-// Read is like Write, but limits each attempt to within. Reads use no memory while they wait, so they do not
+// Read is like Write, but an attempt is overdue after within. Reads use no memory while they wait, so they do not
 // count toward MaxWaiting.
 func (r *Retrier) Read(ctx context.Context, within time.Duration, do func(context.Context) error) error {
 	ctx = context.WithValue(ctx, reading{}, true)
-	begun := patientSince(ctx)
-	err := r.Try(ctx, within, do)
+	a := r.newAttempts(ctx, within)
+	err := a.try(ctx, do)
 	if !r.retryable(ctx, err) {
 		return err
 	}
-	return r.retry(ctx, begun, err, r.withBackoff(within, do))
-}
-
-// withBackoff returns a function that pauses and then calls do. The pause doubles with each call.
-func (r *Retrier) withBackoff(within time.Duration, do func(context.Context) error) func(context.Context, error) error {
-	pause := minTryPause
-	return func(ctx context.Context, _ error) error {
-		if err := r.pause(ctx, pause); err != nil {
-			return err
-		}
-		pause = min(2*pause, maxTryPause)
-		return r.Try(ctx, within, do)
-	}
+	return r.retry(ctx, a.begun, err, a.repeat(do))
 }
 
 // Try calls do once, with the timeout within. It fails with ErrUnavailable as soon as the log elects a new
@@ -190,6 +184,7 @@ func (r *Retrier) Try(ctx context.Context, within time.Duration, do func(context
 
 // Moved cancels the attempts in progress. Call it when the log has elected a new leader.
 func (r *Retrier) Moved() {
+	r.budget.Waive()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for cancel := range r.tries {
@@ -202,6 +197,7 @@ type reading struct{}
 
 // RepeatReads cancels the attempts of Read that are in progress. Call it when any replica may have stopped responding.
 func (r *Retrier) RepeatReads() {
+	r.budget.Waive()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for cancel, read := range r.tries {

@@ -22,12 +22,22 @@ const (
 // describes it in warnings.
 type RetryFunc = func(ctx context.Context, what string, request func(context.Context) error) error
 
-// NewRetry returns a Func that counts each retry, and logs some.
-func NewRetry(log zerolog.Logger, retries prometheus.Counter) RetryFunc {
+// Budget limits a node's retries while the log is unavailable. *journal.Journal implements it.
+type Budget interface {
+	Repeat(ctx context.Context, do func(context.Context) error) error
+}
+
+// NewRetry returns a RetryFunc that counts each retry, and logs some.
+func NewRetry(budget Budget, log zerolog.Logger, retries prometheus.Counter) RetryFunc {
 	return func(ctx context.Context, what string, request func(context.Context) error) error {
 		var waited, warnAt time.Duration
+		var err error
 		for {
-			err := request(ctx)
+			if errors.Is(err, journal.ErrUnavailable) {
+				err = budget.Repeat(ctx, request)
+			} else {
+				err = request(ctx)
+			}
 			if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrLost) {
 				return err
 			}

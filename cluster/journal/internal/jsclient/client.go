@@ -6,7 +6,6 @@ package jsclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"sync/atomic"
@@ -32,6 +31,8 @@ type Client struct {
 	Main     string                      // name of the event stream; its number of replicas applies to all streams
 	Patience time.Duration               // how long a scan waits for a lagging replica
 	Alone    bool                        // the server runs in this process and has no other client
+	// Dedicated has the connections that replace Sub for some streams, by name.
+	Dedicated map[string]*nats.Conn
 	// MayReplicate means that another node can add replicas at any time, so reads must expect them.
 	MayReplicate bool
 	// Sync returns when the Main stream is on disk up to seq, if that is required. Page calls it, because its callers
@@ -60,24 +61,18 @@ func (c *Client) Replicated() bool {
 	return s != nil && (c.MayReplicate || s.CachedInfo().Config.Replicas > 1)
 }
 
-// Info returns the state of a stream, with the requested subjects. A dead leader never responds, but a live one
-// can be slow if there are many subjects, so the timeout doubles after each attempt that times out.
+// Info returns the state of a stream, with the requested subjects.
 //
 // A list of subjects must come from the current leader, because the order of held deliveries depends on it. The Main
 // stream is the exception, so that histories stay readable without a quorum.
 func (c *Client) Info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
-	within := stream.TryTimeout
-	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) error {
-		return stream.Bounded(ctx, within, func(ctx context.Context) (err error) {
-			check := c.freshness.Begin(name, c.Resumes.Load())
-			if info, err = c.Streams[name].Info(ctx, subjects...); errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				within *= 2
-			}
-			if err == nil && len(subjects) > 0 && name != c.Main {
-				return check(info)
-			}
-			return err
-		})
+	err = c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) (err error) {
+		check := c.freshness.Begin(name, c.Resumes.Load())
+		info, err = c.Streams[name].Info(ctx, subjects...)
+		if err == nil && len(subjects) > 0 && name != c.Main {
+			return check(info)
+		}
+		return err
 	})
 	return info, err
 }

@@ -54,14 +54,8 @@ func (c *Client) GetFromLeader(ctx context.Context, name, which string) (Message
 		Error   *jetstream.APIError `json:"error"`
 		Message Message             `json:"message"`
 	}
-	wait := stream.TryTimeout
-	err := c.Retrier.Read(ctx, Timeout/2, func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, wait)
-		defer cancel()
+	err := c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
 		answer, err := c.AskLeader(ctx, "MSG.GET."+name, which)
-		if errors.Is(err, context.DeadlineExceeded) { // a busy server may always need longer for a large message
-			wait += stream.TryTimeout / 2
-		}
 		if err != nil {
 			return err
 		}
