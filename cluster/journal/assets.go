@@ -120,7 +120,7 @@ func (j *Journal) useErasableBuckets(ctx context.Context) error {
 }
 
 func (j *Journal) useBucket(ctx context.Context, name string) error {
-	kv, err := j.js.KeyValue(ctx, name)
+	kv, err := j.clientOf(name).KeyValue(ctx, name)
 	if err != nil {
 		return j.storeError(fmt.Errorf("bucket %s: %w", name, err))
 	}
@@ -203,7 +203,7 @@ func (j *Journal) ensureBucket(ctx context.Context, c jetstream.KeyValueConfig) 
 	} else if !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return err
 	}
-	kv, err := j.js.CreateOrUpdateKeyValue(ctx, c)
+	kv, err := j.clientOf(c.Bucket).CreateOrUpdateKeyValue(ctx, c)
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@
 //
 // # Goroutines
 //
-// Open starts the embedded server and four connections, with the goroutines of their libraries. The journal adds:
+// Open starts the embedded server and five connections, with the goroutines of their libraries. The journal adds:
 //
 //   - one that receives acknowledgements, and one to four that run the callbacks of Live;
 //   - in a shared log, one that broadcasts new events or stands by to do so (package live);

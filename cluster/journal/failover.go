@@ -35,7 +35,7 @@ func (j *Journal) followLeaders() error {
 func (j *Journal) followServer(subject string, changed func()) error {
 	_, err := j.sub.Subscribe(subject, func(m *nats.Msg) {
 		sent := func(nc *nats.Conn) bool { return nc.ConnectedServerName() == string(m.Data) }
-		if slices.ContainsFunc([]*nats.Conn{j.pub, j.sub, j.query, j.read}, sent) {
+		if slices.ContainsFunc(j.connections(), sent) {
 			changed()
 		}
 	})
@@ -44,12 +44,15 @@ func (j *Journal) followServer(subject string, changed func()) error {
 
 // followReconnects repeats the requests whose responses were lost with a connection.
 func (j *Journal) followReconnects() {
-	for _, nc := range []*nats.Conn{j.pub, j.sub, j.query, j.read} {
+	for _, nc := range j.connections() {
 		logReconnect := nc.ReconnectHandler()
 		nc.SetReconnectHandler(func(nc *nats.Conn) {
 			logReconnect(nc)
 			j.reconnects.Add(1)
 			j.retrier.Moved()
+			if nc == j.lease { // its consumer must be replaced
+				j.moved(streamOf(bucketShards))
+			}
 			if nc == j.sub {
 				j.jet.Resumes.Add(1)
 				j.jet.Resumed.Notify()

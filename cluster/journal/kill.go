@@ -1,11 +1,9 @@
 package journal
 
-import "github.com/nats-io/nats.go"
-
 // Disconnect cuts the journal off from the log, for a test that simulates a crash. It saves no pending acknowledgement and
 // releases no lease. Every later call fails. The caller must still call Close.
 func (j *Journal) Disconnect() {
-	for _, nc := range []*nats.Conn{j.pub, j.sub, j.query, j.read} {
+	for _, nc := range j.connections() {
 		nc.Close()
 	}
 	j.markClosed()

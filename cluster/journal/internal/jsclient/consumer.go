@@ -1,6 +1,7 @@
 package jsclient
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"strconv"
@@ -47,8 +48,13 @@ type Consumer struct {
 // "direct", like those that JetStream uses for mirrors. A direct consumer is local to its server, so it works
 // even while the cluster has no meta leader.
 func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[string]any, msgs chan *nats.Msg) (*Consumer, error) {
-	return c.consume(ctx, stream, filter, policy, func(inbox string) (*nats.Subscription, error) { return c.Sub.ChanSubscribe(inbox, msgs) })
+	return c.consume(ctx, stream, filter, policy, func(inbox string) (*nats.Subscription, error) {
+		return c.receiver(stream).ChanSubscribe(inbox, msgs)
+	})
 }
+
+// receiver returns the connection for a stream's consumers.
+func (c *Client) receiver(stream string) *nats.Conn { return cmp.Or(c.Dedicated[stream], c.Sub) }
 
 func (c *Client) consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(inbox string) (*nats.Subscription, error)) (*Consumer, error) {
 	con := &Consumer{client: c, beat: beatEvery, moves: c.Moves[stream]}
@@ -56,7 +62,7 @@ func (c *Client) consume(ctx context.Context, stream, filter string, policy map[
 		con.beat = beatAlone
 	}
 	con.resumes, con.moved = c.Resumes.Load(), con.moves.Load()
-	nc := c.Sub // the same connection as the subscription, so that the server sees the inbox first
+	nc := c.receiver(stream) // the same connection as the subscription, so that the server sees the inbox first
 	inbox := nc.NewInbox()
 	var err error
 	if con.sub, err = receive(inbox); err != nil {
@@ -177,7 +183,7 @@ func (c *Client) Feed(ctx context.Context, name, filter string, policy map[strin
 	}
 	err := c.Retrier.Read(ctx, c.AckTimeout, func(ctx context.Context) (err error) {
 		f.Consumer, err = c.consume(ctx, name, filter, policy, func(inbox string) (*nats.Subscription, error) {
-			sub, err := c.Sub.Subscribe(inbox, receive)
+			sub, err := c.receiver(name).Subscribe(inbox, receive)
 			if err == nil {
 				err = sub.SetPendingLimits(-1, -1) // flow control bounds it
 			}
