@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -74,7 +76,7 @@ func (j *Journal) purgeSubject(ctx context.Context, name, subject string, below 
 
 // How long requestRemoval waits for a response before it checks the result: normally, and after a silent removal.
 const (
-	removalWait       = stream.TryTimeout
+	removalWait       = stream.TryTimeout / 2
 	silentRemovalWait = 20 * time.Millisecond
 )
 
@@ -85,28 +87,49 @@ const (
 // that has replayed its snapshot during startup believes that it is still recovering until it is restarted. That
 // happens if it had to catch up while its stream had no leader.
 func (j *Journal) requestRemoval(ctx context.Context, name, api, body, first string, below uint64) error {
-	return j.retrier.Read(ctx, 2*stream.TryTimeout, func(ctx context.Context) error {
-		wait := removalWait
-		if j.silentRemovals.Load() {
-			wait = silentRemovalWait
+	return j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		ctx, cancel := context.WithCancel(ctx)
+		var checking sync.WaitGroup
+		gone := false
+		if j.jet.Replicated() {
+			checking.Go(func() {
+				gone = j.awaitRemoval(ctx, name, first, below)
+				cancel()
+			})
 		}
-		err := stream.Bounded(ctx, wait, func(ctx context.Context) error {
-			answer, err := j.jet.AskLeader(ctx, api+name, body)
-			if err != nil {
-				return err
-			}
+		answer, err := j.jet.AskLeader(ctx, api+name, body)
+		cancel()
+		checking.Wait()
+		switch {
+		case err == nil: // a leader that responds late is not silent
 			j.silentRemovals.Store(false)
 			return removed(answer)
-		})
-		if !errors.Is(err, context.DeadlineExceeded) || !j.jet.Replicated() {
-			return err
-		}
-		if j.noneBelow(ctx, name, first, below) {
+		case gone:
 			j.silentRemovals.Store(true)
 			return nil
 		}
 		return err
 	})
+}
+
+// awaitRemoval calls noneBelow at growing intervals, within the retry budget. It returns false when ctx is done.
+func (j *Journal) awaitRemoval(ctx context.Context, name, first string, below uint64) bool {
+	wait := removalWait
+	if j.silentRemovals.Load() {
+		wait = silentRemovalWait
+	}
+	check := func(ctx context.Context) error {
+		if !j.noneBelow(ctx, name, first, below) {
+			return ErrUnavailable
+		}
+		return nil
+	}
+	for ; signal.Sleep(ctx.Done(), wait); wait *= 2 {
+		if j.Repeat(ctx, check) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // noneBelow reports whether the leader confirms that the query first finds no message below the given position.
