@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/journal/internal/held"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // Queue is one integration's part of the work queue, for the owner of its shard. Append may be called concurrently,
@@ -24,6 +25,7 @@ type Queue struct {
 	j           *Journal
 	integration string
 
+	atEnd     bool     // the last Read reached the end of the queue, and found no parked deliveries
 	hasParked bool     // the last Read found parked deliveries
 	parked    []Parked // read from the log and not returned yet, by their former position in the queue
 	lastPark  uint64   // sequence of the last parked delivery that was read
@@ -94,6 +96,7 @@ type Page struct {
 // Read returns up to limit entries that follow the cursor, which is 0 at first. They stay in the log until Remove.
 func (q *Queue) Read(ctx context.Context, cursor uint64, limit int) (Page, error) {
 	j, doing := q.j, "reading the pending deliveries of "+q.integration
+	q.atEnd = false
 	info, err := j.jet.Info(ctx, streamWork, jetstream.WithSubjectFilter(fmt.Sprintf("*.%d.%s", j.ShardOf(q.integration), q.integration)))
 	if err != nil {
 		return Page{}, j.fail(doing, err)
@@ -111,7 +114,47 @@ func (q *Queue) Read(ctx context.Context, cursor uint64, limit int) (Page, error
 	} else if n := len(page.Entries); n > 0 {
 		page.Cursor, page.More = page.Entries[n-1].Seq, n == limit
 	}
+	q.atEnd = err == nil && !page.More && !q.hasParked
 	return page, j.fail(doing, err)
+}
+
+// ReadAppended is a cheaper Read for a caller that has just appended the given entries with a new id. If they are all
+// that followed the cursor at that time, it returns copies of them, in a page without a Total.
+func (q *Queue) ReadAppended(ctx context.Context, cursor uint64, limit int, appended []Parked) (Page, error) {
+	if !q.atEnd || len(appended) > limit || !consecutive(appended) {
+		return q.Read(ctx, cursor, limit)
+	}
+	j, doing := q.j, "reading the pending deliveries of "+q.integration
+	next, err := j.jet.Find(ctx, streamWork, jsclient.Next(j.workSubjectOf(q.integration), cursor+1))
+	if err != nil {
+		return Page{}, j.fail(doing, err)
+	}
+	if next.Seq != appended[0].Seq { // another writer came first
+		return q.Read(ctx, cursor, limit)
+	}
+	var page Page
+	for _, e := range appended {
+		data, err := encode(e.Delivery) // drops the fields that the log does not store
+		if err == nil {
+			e.Delivery, err = decodeDelivery(data)
+		}
+		if err != nil {
+			return q.Read(ctx, cursor, limit) // reports and removes the entry
+		}
+		page.Entries = append(page.Entries, e)
+		page.Cursor = e.Seq
+	}
+	return page, nil
+}
+
+// consecutive reports whether there are entries, and no other entry can be between them.
+func consecutive(entries []Parked) bool {
+	for i, e := range entries {
+		if e.Seq != entries[0].Seq+uint64(i) {
+			return false
+		}
+	}
+	return len(entries) > 0
 }
 
 // parkedWindow is the number of parked deliveries that are sorted together. Different lanes may have been parked out

@@ -75,7 +75,7 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 		result.Stored, err = l.Store(ctx, op.Store)
 	}
 	step(op.Read, "reading pending deliveries", func(ctx context.Context) error {
-		page, err := l.queue.Read(ctx, op.After, op.Limit)
+		page, err := l.queue.ReadAppended(ctx, op.After, op.Limit, l.appended(op.Store, result.Stored))
 		result.Page = core.Page{Cursor: page.Cursor, More: page.More, Total: page.Total}
 		for _, e := range page.Entries {
 			result.Page.Entries = append(result.Page.Entries, core.Entry{Position: e.Seq, Delivery: e.Delivery})

@@ -124,10 +124,8 @@ func (l *Log) append(ctx context.Context, writes []write) (bool, error) {
 		return true, nil
 	}
 	ds := collect.Map(writes, func(w write) *event.Delivery { return w.Delivery })
-	// The log must recognize a retry, but not a repeat: it could drop the end of a lane and keep its start. The member of
-	// a digest, which is always written alone, is the exception. A repeat would join a digest with another ID.
 	id := ""
-	if !l.StableIDs && len(ds[0].Digest) == 0 {
+	if l.needsNewID(ds[0]) {
 		id = nuid.Next()
 	}
 	full, err := l.unlessFull(ctx, "storing deliveries", func(ctx context.Context) error {
@@ -145,6 +143,23 @@ func (l *Log) append(ctx context.Context, writes []write) (bool, error) {
 		return err
 	})
 	return !full, err
+}
+
+// needsNewID reports whether a delivery is stored even if it has been stored before. The log must recognize a retry, but
+// not a repeat: it could drop the end of a lane and keep its start. The member of a digest, which is always written alone,
+// is the exception. A repeat would join a digest with another ID.
+func (l *Log) needsNewID(d *event.Delivery) bool { return !l.StableIDs && len(d.Digest) == 0 }
+
+// appended returns the entries that Store has added to the queue. It returns nil unless every delivery has become a new
+// entry without being changed.
+func (l *Log) appended(writes []core.Write, placed []core.Placement) (entries []journal.Parked) {
+	for i, w := range writes {
+		if placed[i].Position == 0 || w.LineUp || !l.needsNewID(w.Delivery) {
+			return nil
+		}
+		entries = append(entries, journal.Parked{Seq: placed[i].Position, Delivery: w.Delivery})
+	}
+	return entries
 }
 
 // lineUp writes the deliveries of one lane, each behind those that are held.

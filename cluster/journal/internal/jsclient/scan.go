@@ -70,11 +70,27 @@ func (c *Client) ScanReplica(ctx context.Context, name, subject string, after ui
 	return n, last, nil
 }
 
+// singleReads is how many messages ScanLeader requests one by one before it creates a consumer. Most scans find fewer,
+// and a consumer costs the servers as much as about eight such requests.
+const singleReads = 4
+
 // ScanLeader is like Scan, but reads from the leader. Use it for pending work: a lagging replica may still have
 // deleted messages, and their work must not be repeated.
 func (c *Client) ScanLeader(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) error {
 	if !c.Replicated() {
 		return c.Scan(ctx, name, subject, after, limit, fn)
+	}
+	for range min(limit, singleReads) {
+		m, err := c.Find(ctx, name, Next(subject, after+1))
+		if err != nil || m.Seq == 0 {
+			return err
+		}
+		fn(&jetstream.RawStreamMsg{Subject: m.Subject, Sequence: m.Seq, Data: m.Data})
+		after = m.Seq
+		limit--
+	}
+	if limit == 0 {
+		return nil
 	}
 	var msgs []*jetstream.RawStreamMsg
 	err := c.Retrier.Read(ctx, Timeout, func(ctx context.Context) (err error) {
