@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"sync/atomic"
 	"time"
 )
 
@@ -14,7 +13,8 @@ const (
 	memberPoll = 100 * time.Millisecond
 	// probePolls is the number of polls between its probes, which ask whether the request is being handled.
 	probePolls = 5
-	// silentPolls is the number of polls without any sign of life after which it fails.
+	// silentPolls is the number of polls after which it fails if the node has responded to nothing. A node that responds
+	// to other requests is only late.
 	silentPolls = 25
 )
 
@@ -28,14 +28,15 @@ func Within(ctx context.Context, wait time.Duration) context.Context {
 // call is an outstanding request.
 type call struct {
 	node     string
-	response chan *frame  // buffered
-	silent   atomic.Int32 // the polls since the last sign of life
+	response chan *frame // buffered
+	out      *writer
 }
 
 // roundTrip sends a request and waits for the response, for as long as the node is working on it.
 func (p *Peers) roundTrip(ctx context.Context, node, addr string, f *frame) (*frame, error) {
 	f.ID = rand.Uint64() // unique among all nodes and their restarts
-	c := &call{node: node, response: make(chan *frame, 1)}
+	out := p.writerTo(node)
+	c := &call{node: node, out: out, response: make(chan *frame, 1)}
 	p.mu.Lock()
 	p.calls[f.ID] = c
 	p.mu.Unlock()
@@ -45,14 +46,14 @@ func (p *Peers) roundTrip(ctx context.Context, node, addr string, f *frame) (*fr
 		delete(p.calls, f.ID)
 	}()
 
-	out := p.writerTo(node)
 	within, _ := ctx.Value(withinKey{}).(time.Duration)
 	if err := out.add(f, within); err != nil {
 		return nil, err
 	}
 	poll := time.NewTicker(memberPoll)
 	defer poll.Stop()
-	for {
+	responses, lastHeard := out.responses.Load(), 0
+	for polls := 1; ; polls++ {
 		select {
 		case reply := <-c.response:
 			return reply, nil
@@ -63,12 +64,15 @@ func (p *Peers) roundTrip(ctx context.Context, node, addr string, f *frame) (*fr
 		case <-poll.C:
 		}
 		current, _ := p.cfg.Resolve(node)
-		switch silent := c.silent.Add(1); {
+		if n := out.responses.Load(); n != responses {
+			responses, lastHeard = n, polls-1
+		}
+		switch {
 		case current != addr:
 			return nil, fmt.Errorf("%w: it has left the cluster or restarted", ErrUnreachable)
-		case silent >= silentPolls:
+		case polls-lastHeard >= silentPolls:
 			return nil, fmt.Errorf("%w: it has stopped responding", ErrUnreachable)
-		case silent%probePolls == 0:
+		case polls%probePolls == 0:
 			_ = out.add(&frame{Type: probe, ID: f.ID}, responseWait) // it is repeated
 		}
 	}
@@ -78,11 +82,12 @@ func (p *Peers) roundTrip(ctx context.Context, node, addr string, f *frame) (*fr
 func (p *Peers) notifyCall(f *frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch c := p.calls[f.ID]; {
-	case c == nil:
-	case f.Type == running:
-		c.silent.Store(0)
-	default:
+	c := p.calls[f.ID]
+	if c == nil {
+		return
+	}
+	c.out.responses.Add(1)
+	if f.Type != running {
 		delete(p.calls, f.ID)
 		c.response <- f
 	}

@@ -264,6 +264,31 @@ func TestOutstandingRequestFailsWhenTheNodeGoesAway(t *testing.T) {
 	})
 }
 
+// laggingLink delivers each batch later than the one before, up to four seconds.
+type laggingLink struct {
+	link
+	since time.Time
+}
+
+func (l laggingLink) Request(_ context.Context, node string, request []byte) ([]byte, bool, error) {
+	time.AfterFunc(min(time.Since(l.since), 4*time.Second), func() { _, _, _ = l.link.Request(context.Background(), node, request) })
+	return nil, true, nil
+}
+
+func TestANodeThatRespondsToOtherRequestsIsReachable(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{}
+		n.start(t, "b")
+		a := n.add(t, "a").use(t, laggingLink{link{network: n, node: "a"}, time.Now()})
+		a.block(t.Context(), "b")
+		<-time.After(5 * time.Second)
+		if _, err := a.ask(t.Context(), "b", "echo", nil); err != nil {
+			t.Errorf("a late request: %v", err)
+		}
+	})
+}
+
 func TestConcurrencyLimits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -3,6 +3,7 @@ package peers
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -17,8 +18,9 @@ const (
 
 // writer collects the frames for one node, and sends them in order. It is safe for concurrent use.
 type writer struct {
-	send    func([]*frame)
-	sending chan struct{} // has an element during a flush, which may wait for the receiver
+	send      func([]*frame)
+	sending   chan struct{} // has an element during a flush, which may wait for the receiver
+	responses atomic.Uint64 // counts the responses to its requests and probes
 
 	mu     sync.Mutex
 	frames []*frame

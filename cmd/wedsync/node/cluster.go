@@ -63,6 +63,7 @@ func (n *Node) openCluster(ctx context.Context) (err error) {
 func (n *Node) openPeers() (err error) {
 	n.peers, err = peers.New(peers.Config{
 		Node: n.cfg.Node.Name, Errors: actors.PeerErrors,
+		MaxAsked: 4096, MaxHandled: 4096, // each delivery in progress can have a request at its wedding
 		Resolve: func(name string) (string, bool) {
 			m, ok := n.members.View().Member(name)
 			return m.Endpoints.Peers, ok

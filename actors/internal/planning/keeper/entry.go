@@ -38,8 +38,12 @@ func (s *Service) checkFailedWrites(ctx context.Context) {
 	for stored := range s.failedWrites.Range {
 		key, _ := stored.(string)
 		s.failedWrites.Delete(key)
-		if s.unlistIfMerged(ctx, key) != nil { // the write's caller has reported the cause
+		err := s.unlistIfMerged(ctx, key)
+		if err != nil { // the write's caller has reported the cause
 			s.failedWrites.Store(key, nil)
+		}
+		if errors.Is(err, journal.ErrUnavailable) {
+			return
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/base/waits"
 )
 
 // saveTimeout is how long a Keeper has to store a deferred report. After that, its actor may have stopped.
@@ -20,6 +22,7 @@ type nextSave struct {
 	finished bool
 	stored   bool
 	waiting  []func(stored bool)
+	checked  chan struct{} // closed when the first checkpoint has ended; nil until it begins
 }
 
 // awaitedSave returns the write that will store the current changes.
@@ -45,7 +48,8 @@ func (n *nextSave) finish(stored bool) {
 	n.mu.Lock()
 	waiting := n.waiting
 	n.waiting = nil
-	n.finished, n.stored = true, stored
+	n.finished = true
+	n.stored = n.stored || stored // the write and its timeout may end in either order
 	n.mu.Unlock()
 	for _, notify := range waiting {
 		notify(stored)
@@ -80,4 +84,40 @@ func (n *nextSave) then(notify func(stored bool)) {
 	if finished {
 		notify(stored)
 	}
+}
+
+// share returns a function that calls checkpoint only if that is necessary. If a write is late, one of its reports asks for
+// a checkpoint. The others wait for that, and ask only if the write has still not succeeded. n may be nil.
+func (n *nextSave) share(checkpoint func(context.Context) error) func(context.Context) error {
+	if n == nil {
+		return checkpoint
+	}
+	return func(ctx context.Context) error {
+		checked, first := n.beginCheck()
+		if first {
+			defer close(checked)
+		} else if err := waits.Await(ctx, checked); err != nil {
+			return err
+		}
+		if n.isStored() {
+			return nil
+		}
+		return checkpoint(ctx)
+	}
+}
+
+func (n *nextSave) beginCheck() (checked chan struct{}, first bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	first = n.checked == nil
+	if first {
+		n.checked = make(chan struct{})
+	}
+	return n.checked, first
+}
+
+func (n *nextSave) isStored() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.stored
 }

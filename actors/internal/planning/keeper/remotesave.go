@@ -9,8 +9,12 @@ import (
 
 // A wedding notifies each node once when it has saved that node's deferred reports, so that no delivery has to ask.
 
-// saveResultTimeout is how long a node waits for a SaveResult. Its deliveries then ask for a checkpoint.
-const saveResultTimeout = time.Second
+const (
+	// saveResultTimeout is how long a node waits for a SaveResult. One of its deliveries then asks for a checkpoint.
+	saveResultTimeout = time.Second
+	// saveKeptFor is how long a late SaveResult is still recognized.
+	saveKeptFor = 20 * time.Second
+)
 
 // SaveResult reports the end of the write that Result.SaveID has named.
 type SaveResult struct {
@@ -55,11 +59,11 @@ func (s *RemoteSaves) find(id uint64) *nextSave {
 	}
 	n := new(nextSave)
 	collect.Put(&s.saves, id, n)
-	time.AfterFunc(saveResultTimeout, func() {
+	time.AfterFunc(saveResultTimeout, func() { n.finish(false) })
+	time.AfterFunc(saveKeptFor, func() {
 		s.mu.Lock()
+		defer s.mu.Unlock()
 		delete(s.saves, id)
-		s.mu.Unlock()
-		n.finish(false)
 	})
 	return n
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/base/remote"
+	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/cluster/peers"
@@ -18,6 +19,23 @@ const remoteTimeout = 5 * time.Second
 // localTimeout is how long a wedding's actor on this node has to reply. It is generous, because a caller that gives up
 // competes with the actor for the wedding.
 const localTimeout = 20 * time.Second
+
+// stuckTimeout replaces both timeouts if keeper.IsPatient. A request to the log gives up much sooner, so an actor that takes
+// this long is not merely late. Package peers detects a dead, frozen or unreachable node without it.
+const stuckTimeout = time.Minute
+
+// The pause before a busy node is asked again doubles from firstBusyPause to longestBusyPause.
+const (
+	firstBusyPause   = 50 * time.Millisecond
+	longestBusyPause = time.Second
+)
+
+func withTimeout(ctx context.Context, request keeper.Request, timeout time.Duration) (context.Context, context.CancelFunc) {
+	if keeper.IsPatient(request) {
+		timeout = stuckTimeout
+	}
+	return context.WithTimeout(ctx, timeout)
+}
 
 // Client sends commands to weddings' actors. Its methods may be called concurrently.
 type Client struct {
@@ -32,11 +50,22 @@ type Client struct {
 // Ask sends a command to a wedding's actor on any node, and starts the actor if necessary. It returns keeper.ErrNoActor if the
 // command has certainly not run, and keeper.ErrOutcomeUnknown if it may have.
 func (c *Client) Ask(ctx context.Context, id string, request keeper.Request) (keeper.Result, error) {
+	began := time.Now()
+	for pause := firstBusyPause; ; pause = min(2*pause, longestBusyPause) {
+		result, err := c.askOnce(ctx, id, request)
+		again := errors.Is(err, peers.ErrBusy) && keeper.IsPatient(request) && time.Since(began) < stuckTimeout
+		if !again || !waits.Pause(ctx, pause) {
+			return result, err
+		}
+	}
+}
+
+func (c *Client) askOnce(ctx context.Context, id string, request keeper.Request) (keeper.Result, error) {
 	leaseholder, elsewhere := c.Directory.Remote(id)
 	if c.Peers == nil || !elsewhere {
 		return c.askHere(ctx, id, request)
 	}
-	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	ctx, cancel := withTimeout(ctx, request, remoteTimeout)
 	defer cancel()
 	ask := c.askJSON
 	if c.Batcher != nil && c.Batcher.Batches(leaseholder) && keeper.IsFrequent(request) {
@@ -54,25 +83,32 @@ func (c *Client) Ask(ctx context.Context, id string, request keeper.Request) (ke
 }
 
 func (c *Client) askHere(ctx context.Context, id string, request keeper.Request) (keeper.Result, error) {
-	shard := c.Directory.Local(id)
-	if shard == nil {
-		return keeper.Result{}, keeper.ErrNoActor
-	}
-	timeout := time.NewTimer(localTimeout)
-	defer timeout.Stop()
-	reply, cancelled := make(chan Reply, 1), make(chan struct{})
-	c.Runtime.Send(shard.PID, Request{Request: request, ID: id, Cancelled: cancelled, Reply: reply})
-	select {
-	case r := <-reply:
-		return r.Result, r.Err
-	case <-shard.Running.Done():
-		if len(reply) > 0 {
-			r := <-reply
+	ctx, cancel := withTimeout(ctx, request, localTimeout) // a panic loses the actor's queue
+	defer cancel()
+	for {
+		r := c.send(ctx, id, request)
+		if r.Lapsed == nil || !keeper.IsPatient(request) || r.Lapsed.Wait(ctx) != nil {
 			return r.Result, r.Err
 		}
-	case <-timeout.C: // a panic loses the actor's queue
+	}
+}
+
+// send passes a request to its shard on this node, and waits for the reply.
+func (c *Client) send(ctx context.Context, id string, request keeper.Request) Reply {
+	shard := c.Directory.Local(id)
+	if shard == nil {
+		return Reply{Err: keeper.ErrNoActor}
+	}
+	reply := make(chan Reply, 1)
+	c.Runtime.Send(shard.PID, Request{Request: request, ID: id, Cancelled: ctx.Done(), Reply: reply})
+	select {
+	case r := <-reply:
+		return r
+	case <-shard.Running.Done():
+		if len(reply) > 0 {
+			return <-reply
+		}
 	case <-ctx.Done():
 	}
-	close(cancelled)
-	return keeper.Result{}, keeper.ErrOutcomeUnknown
+	return Reply{Err: keeper.ErrOutcomeUnknown}
 }

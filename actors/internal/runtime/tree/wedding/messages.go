@@ -1,6 +1,9 @@
 package wedding
 
-import "github.com/wedsync/wedsync/actors/internal/planning/keeper"
+import (
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
+)
 
 // Besides Request, the actor receives tree.AskIdle, tree.Drain and tree.Callback.
 
@@ -17,4 +20,6 @@ type Request struct {
 type Reply struct {
 	Result keeper.Result
 	Err    error
+	// Lapsed is the shard's lease, if the command was refused only because its renewal is late.
+	Lapsed tree.Lease
 }

@@ -116,16 +116,19 @@ func (w *weddingActor) process(requests []Request) {
 		commands, split := keeper.JoinParts(collect.Map(requests, func(r Request) keeper.Request { return r.Request }))
 		results := make([]keeper.Result, len(commands))
 		err := keeper.ErrNoActor
+		var lapsed tree.Lease
 		if w.Own.MayAct() {
 			results, err = w.keeper.Process(ctx, commands)
 			w.reportPanic(err)
 			if ctx.Err() != nil && err != nil { // the actor was stopped, possibly during its write
 				err = keeper.ErrOutcomeUnknown
 			}
+		} else if !w.Own.Over() {
+			lapsed = w.Own.Lease
 		}
 		results = split(results)
 		for i, r := range requests {
-			reply := Reply{Err: err}
+			reply := Reply{Err: err, Lapsed: lapsed}
 			if err == nil || results[i].Unsaved {
 				reply = Reply{Result: results[i]}
 			}
