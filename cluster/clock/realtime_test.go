@@ -18,6 +18,7 @@ var technical = []string{
 	"actors/delivery/mailconn.go",
 	"actors/delivery/mailer.go",
 	"actors/delivery/mailpool.go",
+	"actors/delivery/sender.go",
 	"actors/internal/monitoring/status/",
 	"actors/internal/runtime/tree/integration/client.go",
 	"actors/internal/runtime/tree/integration/survey.go",
