@@ -97,7 +97,7 @@ func TestChangeFromABacklogIsMergedOnce(t *testing.T) {
 
 func TestHangingVendorLeavesTheWindowOpen(t *testing.T) {
 	t.Parallel()
-	const count = 600 // three windows
+	const count = 600 // several windows
 	n, hanging, quick := start(t), newSink(t), newSink(t)
 	release := make(chan struct{})
 	hanging.answers(func(receipt) int {

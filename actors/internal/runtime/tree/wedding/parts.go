@@ -12,7 +12,7 @@ import (
 const partsWait = 30 * time.Millisecond
 
 // backlogWait replaces partsWait in a backlog. It keeps the nodes in step, because a node that is ahead fills its window.
-const backlogWait = 500 * time.Millisecond
+const backlogWait = time.Second
 
 func waitOf(p *keeper.Part) time.Duration {
 	switch {
