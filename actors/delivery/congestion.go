@@ -5,8 +5,9 @@ import "time"
 const (
 	// briskCall is the longest that calls may take on average for the slots, and not the vendors, to count as the limit.
 	briskCall = time.Second
-	// nearlyFull is the divisor of the capacity that gives the most slots that a congested gate has free.
-	nearlyFull = 10
+	// nearlyFull is the divisor of the capacity that gives the most slots that a congested gate has free. It includes those
+	// that a single host leaves.
+	nearlyFull = firstCallFactor + 1
 )
 
 // Congested reports whether the node's call slots limit its deliveries: nearly all are in use, integrations are waiting for

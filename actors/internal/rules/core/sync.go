@@ -86,10 +86,12 @@ const (
 	// SweepEvery is the interval at which an Inbox spills slow deliveries, removes the queue entries that finished out
 	// of turn, and retries writing to a full log.
 	SweepEvery = 100 * time.Millisecond
-	// spillAfter is the number of sweeps for which a delivery may keep its event open. It is long, because spilling would slow an
-	// overloaded node further. A sweep in which the delivery waits for its vendor counts vendorWeight times.
-	spillAfter   = 100
-	vendorWeight = 10
+	// spillAfter is the number of sweeps for which a delivery may keep its event open while it waits for its vendor.
+	spillAfter = 10
+	// spillLatest applies to all other waits, which spilling would only make longer.
+	spillLatest = 100
+	// shortLine is the number of offers that may wait until spillLatest for a vendor that keeps responding.
+	shortLine = 16
 	// storeBatch is the number of deliveries that one Sync stores at most.
 	storeBatch = 256
 )
@@ -107,6 +109,7 @@ type queueState struct {
 
 type sweepState struct {
 	scheduled bool
+	finished  bool   // a task has finished since the last sweep
 	spillTo   uint64 // tasks up to this number must be stored
 	remove    bool   // all removable entries must be removed
 	full      bool   // the log refused the last Store
@@ -150,13 +153,17 @@ func (m Sweep) apply(in *Inbox) {
 		in.take(in.deferred)
 	}
 	s.scheduled, s.full, s.saved, s.remove = false, false, false, len(in.removable) > 0
+	moving := s.finished && len(in.volatile) <= shortLine
+	s.finished = false
 	for _, t := range in.volatile {
-		if m.Behind || t.state >= Finished {
-			t.waited++
-		} else {
-			t.waited += vendorWeight
+		t.sweeps++
+		switch {
+		case moving, t.state >= Finished:
+			t.stalled = 0
+		case !m.Behind:
+			t.stalled++
 		}
-		if t.waited >= spillAfter {
+		if t.stalled >= spillAfter || t.sweeps >= spillLatest {
 			s.spillTo = max(s.spillTo, t.number)
 		}
 	}

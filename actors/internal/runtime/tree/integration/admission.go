@@ -3,6 +3,7 @@ package integration
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/priority"
@@ -58,11 +59,20 @@ func (in *integration) promoteTickets() {
 	}
 }
 
-// waitsForNode reports whether the lanes are waiting for weddings or for the node's call slots, and not for the vendor. While
-// the slots are congested, more deliveries could not be sent anyway.
+// congestionLasts bridges the gaps between waves of calls.
+const congestionLasts = 500 * time.Millisecond
+
+// waitsForNode reports whether the lanes are waiting for the node, and not only for the vendor. While the call slots are
+// congested, more deliveries could not be sent anyway.
 func (in *integration) waitsForNode() bool {
-	if in.calling() == 0 && !in.queued {
+	switch {
+	case len(in.tickets) > 0:
+		return true
+	case in.calling() == 0 && !in.queued:
 		return in.askingWeddings > 0
+	case in.cfg.Gate.Congested():
+		in.node.congestedAt.Store(new(time.Now()))
 	}
-	return in.cfg.Gate.Congested()
+	at := in.node.congestedAt.Load()
+	return at != nil && time.Since(*at) < congestionLasts
 }
