@@ -61,7 +61,7 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 			err = l.persist(ctx, what, do)
 		}
 	}
-	err = l.record(ctx, op.Results, op.Read)
+	err = l.record(ctx, op.Results, readsQueue(op))
 	step(len(op.Remove) > 0, "removing finished deliveries", func(ctx context.Context) error {
 		return l.queue.Remove(ctx, op.RemoveBelow, op.Remove)
 	})
@@ -74,6 +74,10 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 	if len(op.Store) > 0 && err == nil {
 		result.Stored, err = l.Store(ctx, op.Store)
 	}
+	step(len(op.Fetch) > 0, "fetching pending deliveries", func(ctx context.Context) (err error) {
+		result.Fetched, err = l.queue.Fetch(ctx, op.Fetch)
+		return err
+	})
 	step(op.Read, "reading pending deliveries", func(ctx context.Context) error {
 		page, err := l.queue.ReadAppended(ctx, op.After, op.Limit, l.appended(op.Store, result.Stored))
 		result.Page = core.Page{Cursor: page.Cursor, More: page.More, Total: page.Total}
@@ -82,14 +86,23 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 		}
 		return err
 	})
+	step(op.Scan, "scanning pending deliveries", func(ctx context.Context) error {
+		entries, err := l.queue.Peek(ctx, op.ScanAfter, scanPage)
+		result.Scan.Entries = collect.Map(entries, func(e journal.Parked) core.Sighting { return core.Sight(e.Seq, e.Delivery) })
+		result.Scan.More = len(entries) == scanPage
+		return err
+	})
 	return result, err
 }
+
+// scanPage is the number of queue entries that one Sync scans.
+const scanPage = 256
 
 // StartRecording carries out the most common core.Sync, which only records deliveries, without blocking a goroutine.
 // It calls done when they are recorded. If it returns false, it has done nothing, and the caller must use Sync.
 func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) bool {
 	writes := len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil
-	reads := op.Look || op.Read
+	reads := op.Look || readsQueue(op)
 	if len(op.Results) == 0 || writes || reads {
 		return false
 	}
@@ -98,6 +111,8 @@ func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) boo
 	}
 	return l.Recorder.start(ctx, recordsOf(op.Results), done)
 }
+
+func readsQueue(op core.Sync) bool { return op.Read || op.Scan || len(op.Fetch) > 0 }
 
 func isProfile(r core.Result) bool { return r.Delivery.Profile != "" }
 

@@ -29,7 +29,8 @@
 //     new link and offers again everything that is unacknowledged.
 //  2. The Inbox is the only writer of routed deliveries to its queue, and it has one [Sync] in progress at a time.
 //  3. An offer enters its lane only if the queue has been read to its end. Otherwise it is stored behind the queue's
-//     entries, and behind the earlier offers of its lane.
+//     entries, and behind the earlier offers of its lane. An entry is read out of turn only after all earlier entries
+//     of its channel; see lookahead.go.
 //  4. The Inbox releases the sources of a lane in order, and Offers applies its replies in order. What remains
 //     after a crash is therefore a suffix of the lane, and repeating a suffix ends on the newest event. Removals from
 //     the queue reach the disk before a later offer is acknowledged, so the same is true after a power cut.

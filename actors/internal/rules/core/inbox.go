@@ -71,6 +71,7 @@ type Inbox struct {
 	releasable bool    // a task has finished since the last Sync
 	removable  []*Task // Released, and still in the queue
 	queue      queueState
+	ahead      lookahead
 	looks      struct{ wanted, done uint64 }
 	sweeps     sweepState
 
@@ -177,20 +178,29 @@ const pausedRoom = 15
 
 // load returns the number of deliveries that count against InboxConfig.Capacity.
 func (in *Inbox) load() int {
-	return in.lanes.Len() - min(in.lanes.Paused(), pausedRoom*in.cfg.Capacity)
+	early := *in.ahead.early.Of(priority.Normal) + *in.ahead.early.Of(priority.Urgent)
+	return max(in.lanes.Len()-early-min(in.lanes.Paused(), pausedRoom*in.cfg.Capacity), 0)
 }
 
 // crowded reports whether so many results are waiting for the log that the lanes must not be refilled.
 func (in *Inbox) crowded() bool { return len(in.finished) > pausedRoom*in.cfg.Capacity }
 
-func (in *Inbox) newTask(d *event.Delivery) *Task {
+func (in *Inbox) newTask(d *event.Delivery) *Task { return in.newTaskAs(d, d.Class()) }
+
+func (in *Inbox) newTaskAs(d *event.Delivery, class priority.Class) *Task {
 	in.count++
-	*in.classes.Of(d.Class())++
-	return &Task{Delivery: d, lane: d.Lane(), number: in.count, size: Size(d), class: d.Class()}
+	*in.classes.Of(class)++
+	return &Task{Delivery: d, lane: d.Lane(), number: in.count, size: Size(d), class: class}
 }
 
 // uncount notes that a task is no longer pending in memory.
-func (in *Inbox) uncount(t *Task) { *in.classes.Of(t.class)-- }
+func (in *Inbox) uncount(t *Task) {
+	*in.classes.Of(t.class)--
+	if t.early {
+		*in.ahead.early.Of(t.class)--
+		in.ahead.freed = true
+	}
+}
 
 func later(a, b time.Time) time.Time {
 	if a.After(b) {

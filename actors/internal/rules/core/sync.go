@@ -24,10 +24,15 @@ type Sync struct {
 	Look bool
 	// Store lists deliveries to write. If one is not written, no later one of its lane may be written.
 	Store []Write
+	// Fetch asks for the entries at these positions.
+	Fetch []uint64
 	// Read asks for the length of the queue, and for up to Limit entries after the position After.
 	Read  bool
 	After uint64
 	Limit int
+	// Scan asks for the sightings of some entries after the position ScanAfter.
+	Scan      bool
+	ScanAfter uint64
 }
 
 // Write is a delivery to store.
@@ -63,9 +68,11 @@ type Page struct {
 type (
 	// Synced is the result of a Sync.
 	Synced struct {
-		Held   []string    // keys of the lanes that have held deliveries
-		Stored []Placement // for each Write
-		Page   Page
+		Held    []string          // keys of the lanes that have held deliveries
+		Stored  []Placement       // for each Write
+		Fetched []*event.Delivery // for each position; nil if the entry is gone
+		Page    Page
+		Scan    Scan
 		// Standby may be set in the first Synced. It means that the previous Inbox is still finishing its calls. This
 		// Inbox then only adds to the queue, until it gets a Restore.
 		Standby bool
@@ -123,7 +130,8 @@ type syncState struct {
 	recorded      []*Task
 	removed       []*Task
 	stored        []*Task
-	spills        int // number of leading stored tasks that are in their lanes
+	picked        []Sighting // for Fetch
+	spills        int        // number of leading stored tasks that are in their lanes
 }
 
 func (m Queued) apply(in *Inbox) { in.queue.noticed = max(in.queue.noticed, m.Position) }
@@ -134,7 +142,7 @@ func (in *Inbox) mustRead() bool {
 
 func (in *Inbox) scheduleSweep() {
 	s := &in.sweeps
-	needed := len(in.volatile)+len(in.removable) > 0 || s.full || s.saved
+	needed := len(in.volatile)+len(in.removable) > 0 || s.full || s.saved || in.ahead.needsSweep()
 	switch {
 	case needed && !s.scheduled:
 		in.effects = append(in.effects, ScheduleSweep{})
@@ -167,13 +175,19 @@ func (m Sweep) apply(in *Inbox) {
 			s.spillTo = max(s.spillTo, t.number)
 		}
 	}
+	in.ahead.sweep()
+}
+
+// mayLoad reports whether queue entries may enter the lanes.
+func (in *Inbox) mayLoad() bool {
+	running := in.when.Load && !in.when.Closing && !in.standby
+	return running && !in.crowded()
 }
 
 // room returns the number of queue entries that the lanes can take. It is 0 until a read is worthwhile.
 func (in *Inbox) room() int {
 	load := in.load()
-	mayLoad := in.when.Load && !in.when.Closing && !in.crowded()
-	if mayLoad && !in.standby && load <= in.cfg.Capacity/2 {
+	if in.mayLoad() && load <= in.cfg.Capacity/2 {
 		return in.cfg.Capacity - load
 	}
 	return 0
@@ -195,10 +209,16 @@ func (in *Inbox) startSync() {
 	saveDue := !in.sweeps.saved || in.when.Closing
 	save := in.retriesUnsaved && in.Ready() && saveDue
 	write := store || remove || save
-	if !write && !read && !in.releasable {
+	scan, picked := in.mustScan(), in.pickEarly()
+	reads := read || scan || len(picked) > 0
+	if !write && !reads && !in.releasable {
 		return
 	}
-	s := &syncState{look: in.looks.wanted, noticed: in.queue.noticed}
+	s := &syncState{look: in.looks.wanted, noticed: in.queue.noticed, picked: picked}
+	s.Scan, s.ScanAfter = scan, in.ahead.cursor
+	for _, e := range picked {
+		s.Fetch = append(s.Fetch, e.position)
+	}
 	s.Look = in.looks.wanted > in.looks.done
 	in.pickFinished(s)
 	// Released entries must be gone for good before a finished offer is acknowledged, or a crash would repeat them
@@ -313,9 +333,14 @@ func (m Synced) apply(in *Inbox) {
 		}
 	}
 	in.acknowledge(append(s.recorded, in.placed(s, m.Stored)...))
+	in.fetched(s.picked, m.Fetched)
 	if s.Read {
 		in.read(s, m.Page)
 	}
+	if s.Scan {
+		in.scanned(m.Scan)
+	}
+	in.ahead.catchUp(q)
 	in.reconsider()
 	in.resumeRewinding()
 }
@@ -350,9 +375,10 @@ func (in *Inbox) placed(s *syncState, results []Placement) (done []*Task) {
 // read adds a page of the queue to the lanes.
 func (in *Inbox) read(s *syncState, page Page) {
 	q := &in.queue
+	in.ahead.stale = in.ahead.stale || s.Look || s.noticed > q.known
 	q.known = max(q.known, s.noticed)
 	for _, e := range page.Entries {
-		if q.loaded[e.Position] == nil { // otherwise it is the copy of a spilled task
+		if q.loaded[e.Position] == nil { // otherwise it was spilled or fetched early
 			t := in.newTask(e.Delivery)
 			t.position, q.loaded[e.Position] = e.Position, t
 			in.enter(t)

@@ -39,6 +39,7 @@ type Task struct {
 	class    priority.Class
 	number   uint64 // counts the Inbox's tasks in order of arrival
 	size     int
+	early    bool // see lookahead.go
 	expired  bool // it left its lane before it finished
 	unsaved  bool // its wedding has its result only in memory
 	result   Result

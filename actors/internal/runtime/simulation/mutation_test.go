@@ -58,6 +58,14 @@ var mutations = []mutation{
 		old: "case in.queue.backlog || ", bug: "case ",
 	},
 	{
+		name: "an urgent entry is fetched without the earlier ones of its lane", file: coreDir + "lookahead.go",
+		old: "e.position <= *upTo.Of(priority.Urgent)", bug: "e.position == *upTo.Of(priority.Urgent)",
+	},
+	{
+		name: "an entry is fetched past one that had no room", file: coreDir + "lookahead.go",
+		old: "delete(last, e.channel)", bug: "",
+	},
+	{
 		name: "an offer passes a deferred one", file: coreDir + "receive.go",
 		old: "in.blocked[t.lane] || ", bug: "",
 	},

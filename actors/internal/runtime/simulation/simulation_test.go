@@ -14,7 +14,7 @@ import (
 // occurrences lists what the fixed seeds must reach, so that a fault or a transition cannot become idle unnoticed.
 var occurrences = []string{
 	"event: settled delivery left out", "inbox: passivated", "link: no owner", "link: refused",
-	"log: held", "log: hold ended",
+	"inbox: fetched early", "log: held", "log: hold ended",
 	"log: retry state saved", "log: write deduplicated", "log: write refused", "mark: ahead of the log",
 	"run: no duplicates allowed", "shard: handed over", "shard: lease renewed",
 

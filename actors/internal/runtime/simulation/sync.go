@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -78,7 +79,7 @@ func (s *syncer) look() {
 func (s *syncer) store() {
 	w, i := s.w, len(s.result.Stored)
 	if i == len(s.Store) {
-		s.read()
+		s.fetch()
 		return
 	}
 	if i == 0 {
@@ -129,9 +130,31 @@ func (s *syncer) write(write core.Write, due time.Time, p *core.Placement) {
 	}, s.store)
 }
 
+func (s *syncer) fetch() {
+	s.do(len(s.Fetch) > 0, func() {
+		s.result.Fetched = make([]*event.Delivery, len(s.Fetch))
+		for _, e := range s.queue {
+			if i := slices.Index(s.Fetch, e.position); i >= 0 {
+				s.w.note("inbox: fetched early", s.actor, e.delivery, "from", e.position)
+				s.result.Fetched[i] = e.delivery
+			}
+		}
+	}, s.read)
+}
+
 func (s *syncer) read() {
+	s.do(s.Read, func() { s.result.Page = s.w.page(s.integration, s.After, s.Limit) }, s.scan)
+}
+
+func (s *syncer) scan() {
 	w := s.w
-	s.do(s.Read, func() { s.result.Page = w.page(s.integration, s.After, s.Limit) }, func() {
+	s.do(s.Scan, func() {
+		page := w.page(s.integration, s.ScanAfter, pick(w, 2, 16, 256))
+		s.result.Scan = core.Scan{More: page.More}
+		for _, e := range page.Entries {
+			s.result.Scan.Entries = append(s.result.Scan.Entries, core.Sight(e.Position, e.Delivery))
+		}
+	}, func() {
 		// The result is a message, even if no step was needed.
 		w.after(s.process, 0, func() {
 			if s.result.Standby {
