@@ -43,12 +43,12 @@ func (s *Sender) doMail(ctx context.Context, m *event.Mail) *event.Answer {
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	account, c, err := s.mail.acquire(ctx, loginOf(m), partOfCall(ctx, s.cfg.CallTimeout))
+	turn, c, err := s.mail.acquire(ctx, loginOf(m), partOfCall(ctx, s.cfg.CallTimeout))
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
 	var kept *mailConn
-	defer func() { s.mail.release(account, kept) }()
+	defer func() { s.mail.release(turn, kept) }()
 	if err := callhook.Check(ctx); err != nil { // the server may have refused the account while this mail waited
 		kept = c
 		return &event.Answer{Err: err}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
 )
 
 const (
@@ -43,9 +45,8 @@ type mailPool struct {
 
 type mailAccount struct {
 	login mailLogin
-	turns chan struct{} // one element for each turn that is taken
-	users int           // those who have a turn or wait for one
-	idle  []*idleConn   // the most recently used is last
+	line  turns.Line
+	idle  []*idleConn // the most recently used is last
 }
 
 type idleConn struct {
@@ -53,18 +54,30 @@ type idleConn struct {
 	expiry *time.Timer
 }
 
-// acquire waits for a turn, which the caller must release. The connection is nil if none is idle.
-func (p *mailPool) acquire(ctx context.Context, login mailLogin, patience time.Duration) (*mailAccount, *mailConn, error) {
-	a := p.join(login)
-	err := a.awaitTurn(ctx, patience)
+// mailTurn is a turn of an account, or the wait for one.
+type mailTurn struct {
+	account *mailAccount
+	place   *turns.Place
+}
+
+// acquire waits for a turn in the class of ctx. The caller must release it. The connection is nil if none is idle.
+func (p *mailPool) acquire(ctx context.Context, login mailLogin, patience time.Duration) (mailTurn, *mailConn, error) {
+	called := make(chan struct{})
+	turn := p.join(login, priority.FromContext(ctx), func() { close(called) })
+	select {
+	case <-called:
+	case <-time.After(patience):
+	case <-ctx.Done():
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if err != nil {
-		p.leave(a)
-		return nil, nil, err
+	if !turn.place.Called() {
+		p.leave(turn)
+		return mailTurn{}, nil, withContextError(ctx, errAccountBusy)
 	}
+	a := turn.account
 	if len(a.idle) == 0 {
-		return a, nil, nil
+		return turn, nil, nil
 	}
 	last := len(a.idle) - 1
 	idle := a.idle[last]
@@ -72,11 +85,11 @@ func (p *mailPool) acquire(ctx context.Context, login mailLogin, patience time.D
 	if idle.expiry.Stop() {
 		p.expiries.Done()
 	}
-	return a, idle.conn, nil
+	return turn, idle.conn, nil
 }
 
 // release ends a turn. It keeps c for the next one, unless c is nil.
-func (p *mailPool) release(a *mailAccount, c *mailConn) {
+func (p *mailPool) release(turn mailTurn, c *mailConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
@@ -84,13 +97,12 @@ func (p *mailPool) release(a *mailAccount, c *mailConn) {
 	case p.closed:
 		c.close()
 	default:
-		idle := &idleConn{conn: c}
+		a, idle := turn.account, &idleConn{conn: c}
 		p.expiries.Add(1)
 		idle.expiry = time.AfterFunc(p.idleFor, func() { p.expire(a, idle) })
 		a.idle = append(a.idle, idle)
 	}
-	<-a.turns
-	p.leave(a)
+	p.leave(turn)
 }
 
 // expire ends a connection, unless a message has taken it.
@@ -102,17 +114,17 @@ func (p *mailPool) expire(a *mailAccount, idle *idleConn) {
 		p.mu.Unlock()
 		return
 	}
-	if !a.tryTurn() { // a message is about to take a connection, but may find a newer one
+	if a.line.Len() >= p.limit { // a message is about to take a connection, but may find a newer one
 		p.expiries.Add(1)
 		idle.expiry.Reset(mailExpiryRetry)
 		p.mu.Unlock()
 		return
 	}
 	a.idle = slices.Delete(a.idle, i, i+1)
-	a.users++
+	turn := mailTurn{a, a.line.Join(priority.Normal, func() {})}
 	p.mu.Unlock()
 	idle.conn.quit()
-	p.release(a, nil)
+	p.release(turn, nil)
 }
 
 // close ends all idle connections concurrently and waits for them. The pool keeps none afterwards.
@@ -130,43 +142,22 @@ func (p *mailPool) close() {
 	p.expiries.Wait()
 }
 
-func (p *mailPool) join(login mailLogin) *mailAccount {
+func (p *mailPool) join(login mailLogin, class priority.Class, call func()) mailTurn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	a := p.accounts[login]
 	if a == nil {
-		a = &mailAccount{login: login, turns: make(chan struct{}, p.limit)}
+		a = &mailAccount{login: login, line: turns.Line{Limit: p.limit}}
 		p.accounts[login] = a
 	}
-	a.users++
-	return a
+	return mailTurn{a, a.line.Join(class, call)}
 }
 
 // leave undoes join. The caller holds mu.
-func (p *mailPool) leave(a *mailAccount) {
-	if a.users--; a.users == 0 && len(a.idle) == 0 {
+func (p *mailPool) leave(turn mailTurn) {
+	a := turn.account
+	a.line.Leave(turn.place)
+	if a.line.Len() == 0 && len(a.idle) == 0 {
 		delete(p.accounts, a.login)
 	}
-}
-
-func (a *mailAccount) tryTurn() bool {
-	select {
-	case a.turns <- struct{}{}:
-		return true
-	default:
-		return false
-	}
-}
-
-func (a *mailAccount) awaitTurn(ctx context.Context, patience time.Duration) error {
-	if a.tryTurn() {
-		return nil
-	}
-	select {
-	case a.turns <- struct{}{}:
-		return nil
-	case <-time.After(patience):
-	case <-ctx.Done():
-	}
-	return withContextError(ctx, errAccountBusy)
 }

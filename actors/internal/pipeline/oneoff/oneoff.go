@@ -20,6 +20,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -82,6 +83,9 @@ func (s *Sender) TellTo(ctx context.Context, entry *registry.Entry, ev event.Eve
 	ev.Test = !slices.Contains([]string{adapter.TypeAddressCode, adapter.TypeTeamInvitation, adapter.TypeWeddingLinks}, ev.Type)
 	if ev.Test {
 		ctx = delivery.WithNewLogin(ctx)
+	}
+	if ev.Type == adapter.TypeAddressCode {
+		ctx = priority.NewContext(ctx, priority.Urgent)
 	}
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
 	d.Recipient = recipient
@@ -190,7 +194,7 @@ func (s *Sender) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 	now := s.Now().UTC()
 	ev.V, ev.AcceptedAt = event.Version, now
 	var mu sync.Mutex
-	all, ctx := job.WithContext(ctx)
+	all, ctx := job.WithContext(priority.NewContext(ctx, priority.Urgent))
 	defer all.Stop() // after a panic, no goroutine may keep writing to told
 	var failed []error
 	for _, match := range s.Registry.Resolve(&ev) {

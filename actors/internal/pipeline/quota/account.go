@@ -28,8 +28,9 @@ type Accounts struct {
 	CeilingPercent int                    // each agency's share of a ceiling
 	Reached        *prometheus.CounterVec // counts the times that a limit was reached, by setting
 
-	counters counterLocks
-	unsaved  unsavedCharges
+	counters  counterLocks
+	rateLines rateLines
+	unsaved   unsavedCharges
 }
 
 // ratePrefix, followed by an account's ID, is the key of its rate counter.

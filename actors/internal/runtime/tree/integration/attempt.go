@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/tracing"
 )
 
@@ -20,6 +21,7 @@ func (in *integration) startAttempt(c call) {
 	timeout := time.Duration(in.limits.Timeout)
 	a := exchange.Result{Record: in.record(d), Told: c.told, Retry: t.Retry.Made > 0 || d.Replay > 0}
 	number, refusals := t.Retry.Made+1, t.Retry.Refusal.Times
+	class := in.inbox.LaneClass(t)
 	lateFailure := reportsLateFailure(t)
 	if lateFailure {
 		t.Retry.Spent = d.Failed.Times - 1
@@ -35,7 +37,7 @@ func (in *integration) startAttempt(c call) {
 		span := in.cfg.Tracer.Start(d.TraceParent, "deliver", tracing.Consumer)
 		defer span.End()
 		a.Record.TraceParent = span.TraceParent()
-		guarded, shared := account.Begin(ctx, d)
+		guarded, shared := account.Begin(priority.NewContext(ctx, class), d)
 		if lateFailure {
 			a.Attempt, a.Verdict = in.lateFailureVerdict(conn, d)
 		} else {

@@ -19,6 +19,7 @@ func (in *integration) dispatch() {
 	in.reviewCleared(in.cfg.Now())
 	if !in.Own.MayCall() {
 		in.leaveLine()
+		in.leaveRateLine()
 		return
 	}
 	if reason, over := in.over(); over {
@@ -34,6 +35,7 @@ func (in *integration) dispatch() {
 		return
 	}
 	in.makeWay()
+	in.followRateLine(in.cfg.Now())
 	for in.startNext(in.cfg.Now()) {
 	}
 }
@@ -88,10 +90,7 @@ func (in *integration) startNext(now time.Time) bool {
 // nextClass returns the highest class that is waiting for a call slot, and whether a task of that class must be taken from the
 // lanes. Within a class, the cleared calls go first.
 func (in *integration) nextClass(now time.Time) (class priority.Class, fromLanes bool) {
-	ready := in.inbox.ReadyClass(now)
-	if t := in.permit.task; t != nil {
-		ready = max(ready, in.inbox.LaneClass(t))
-	}
+	ready := in.readyClass(now)
 	class = priority.Bulk
 	for _, c := range in.cleared {
 		class = max(class, in.inbox.LaneClass(c.task))
@@ -103,6 +102,14 @@ func (in *integration) nextClass(now time.Time) (class priority.Class, fromLanes
 	return class, false
 }
 
+// readyClass returns the highest class of the lanes that are ready or have the permit.
+func (in *integration) readyClass(now time.Time) priority.Class {
+	if t := in.permit.task; t != nil {
+		return max(in.inbox.ReadyClass(now), in.inbox.LaneClass(t))
+	}
+	return in.inbox.ReadyClass(now)
+}
+
 // firstCleared returns the index of the first cleared call of a class, or -1.
 func (in *integration) firstCleared(class priority.Class) int {
 	return slices.IndexFunc(in.cleared, func(c call) bool { return in.inbox.LaneClass(c.task) == class })
@@ -112,6 +119,7 @@ func (in *integration) firstCleared(class priority.Class) int {
 func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 	t = in.permit.task
 	in.permit.task = nil
+	in.leaveRateLine()
 	permitted := t != nil
 	if !permitted {
 		t = in.inbox.Next(now)
@@ -130,11 +138,7 @@ func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
 		in.step(core.Postpone{Task: t, Until: now.Add(wait)})
 		return nil, true
 	}
-	if wait := in.limiter.Take(now); wait > 0 {
-		in.step(core.Postpone{Task: t})
-		in.wakeAt(now.Add(wait))
-		return nil, false
-	}
+	in.limiter.Take(now) // startable has checked it
 	if !unwritten(t) && in.requestPermit(t) {
 		return nil, false
 	}
@@ -161,13 +165,15 @@ func (in *integration) setAside(t *core.Task, now time.Time) bool {
 	return true
 }
 
-// startable reports whether a lane and the circuit breaker are ready for an attempt. If they will be later, the actor
+// startable reports whether a lane, the rate limits and the circuit breaker are ready for an attempt. If they will be later, the actor
 // is woken then.
 func (in *integration) startable(now time.Time) bool {
 	at, ok := in.inbox.Wake(now)
+	trial := in.limiter // a lane that is chosen too early would lose its turn
+	at = later(at, now.Add(trial.Take(now)))
 	if in.permit.task != nil {
 		at = later(in.permit.reservation.at, in.inbox.Throttled())
-		ok = true
+		ok = !in.permit.reservation.wanted
 	}
 	if in.breaker.State() == delivery.Open {
 		at = later(at, in.breaker.NextProbe())

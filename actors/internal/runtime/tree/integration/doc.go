@@ -5,6 +5,7 @@
 //
 //	dispatch.go  takes the head of a lane, as far as the limits allow
 //	permit.go    charges a shared account
+//	rateline.go  waits for that account's rate limit
 //	wedding.go   asks the wedding whether the delivery is superseded
 //	message.go   has the composer write a message to a person instead
 //	attempt.go   calls the vendor in a worker

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/actors/priority"
@@ -82,7 +83,8 @@ type integration struct {
 	limiter        delivery.Limiter
 	recipients     *delivery.KeyedLimiter // nil if there is no limit
 	permit         permit
-	inFlight       int // includes the calls that are asking their weddings or cleared
+	ratePlace      *quota.RatePlace // see rateline.go
+	inFlight       int              // includes the calls that are asking their weddings or cleared
 	askingWeddings int
 	turns          turns.Turns  // of the cleared calls
 	cleared        []call       // waiting for a call slot, after their weddings have agreed
@@ -133,6 +135,7 @@ func (in *integration) Receive(c actor.Context) {
 		in.closeInbox()
 		in.StopAlarm()
 		in.leaveLine()
+		in.leaveRateLine()
 		return
 	case *actor.Stopped:
 		return

@@ -73,7 +73,7 @@ func (in *integration) writeAndCharge(ctx context.Context, a compose.Attempt, r 
 	switch reserved, refusal := in.obtainPermit(ctx, r, m); {
 	case refusal != nil:
 		w.Ending = refusal
-	case r.account != nil && reserved.at.After(in.cfg.Now()):
+	case r.account != nil && reserved.delays(in.cfg.Now()):
 		w.later = reserved
 	default:
 		return w, nil
@@ -96,7 +96,7 @@ func (in *integration) written(c call, w writing) {
 		in.limiter.Return()
 		in.cancel(c)
 		in.step(core.Postpone{Task: c.task, Until: in.cfg.Now().Add(rewritePause)})
-	case !w.later.at.IsZero():
+	case w.later.exists():
 		in.cancel(c)
 		in.permitted(c.task, w.later)
 	default:

@@ -2,7 +2,6 @@ package integration
 
 import (
 	"context"
-	"math"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -13,8 +12,8 @@ import (
 
 // An attempt through a shared account needs a permit: a charge to the owner's budget and to the account's ceiling, and
 // a reservation under the account's rate limit. These are in the log, so a worker obtains them, without holding a call slot. An
-// integration makes one reservation at a time, so the integrations that share an account take turns. If the log fails, the
-// attempt goes ahead.
+// integration makes one reservation at a time, so the integrations that share an account take turns. If the account has no
+// room now, the integration first waits in a line; see rateline.go. If the log fails, the attempt goes ahead.
 
 // permit is the state of an integration's next attempt through a shared account.
 type permit struct {
@@ -27,8 +26,14 @@ type permit struct {
 // reservation is a reserved call through a rate-limited account. The zero value means that there is none.
 type reservation struct {
 	at       time.Time
+	wanted   bool   // it has yet to be made, so at is zero
 	revision uint64 // the account's revision; a change to the account voids the reservation
 }
+
+func (r reservation) exists() bool { return r.wanted || !r.at.IsZero() }
+
+// delays reports whether the call must still wait.
+func (r reservation) delays(now time.Time) bool { return r.wanted || r.at.After(now) }
 
 // limitedAccount returns the account whose rate limit the integration shares with others, or nil. It may be the
 // integration itself.
@@ -95,14 +100,22 @@ func (in *integration) obtainPermit(ctx context.Context, r permitRequest, m comp
 	if r.account == nil || !r.reserved.at.IsZero() {
 		return r.reserved, nil
 	}
-	wait, err := in.cfg.Accounts.ReserveCall(ctx, r.account, math.MaxInt64)
+	return in.reserveCall(ctx, r.account, 0), nil
+}
+
+// reserveCall makes a reservation, unless the wait for it would exceed patience. It runs in a worker.
+func (in *integration) reserveCall(ctx context.Context, account *event.Integration, patience time.Duration) reservation {
+	wait, err := in.cfg.Accounts.ReserveCall(ctx, account, patience)
 	if err != nil {
 		if ctx.Err() == nil {
 			in.log.Warn().Err(err).Msg("cannot check the shared account's rate limit; sending the delivery anyway")
 		}
-		return reservation{}, nil
+		return reservation{}
 	}
-	return reservation{at: in.cfg.Now().Add(wait), revision: r.account.Revision}, nil
+	if wait > patience {
+		return reservation{wanted: true, revision: account.Revision}
+	}
+	return reservation{at: in.cfg.Now().Add(wait), revision: account.Revision}
 }
 
 // refuse ends a task for which no call is made.
@@ -120,7 +133,7 @@ func (in *integration) permitted(t *core.Task, reserved reservation) {
 
 // checkReservation discards the integration's reservation if the account has changed since it was reserved.
 func (in *integration) checkReservation() {
-	if in.permit.reservation.at.IsZero() {
+	if !in.permit.reservation.exists() {
 		return
 	}
 	if account := in.limitedAccount(); account == nil || account.Revision != in.permit.reservation.revision {
@@ -132,6 +145,7 @@ func (in *integration) checkReservation() {
 
 // returnPermit puts the delivery that has the permit back into its lane.
 func (in *integration) returnPermit() {
+	in.leaveRateLine()
 	if t := in.permit.task; t != nil {
 		in.permit.task = nil
 		in.step(core.Postpone{Task: t})
