@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -315,6 +316,7 @@ func (a *API) replay(ctx context.Context, seq uint64) (replayed, error) {
 }
 
 func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[replayedMany], err error) {
+	ctx = priority.NewContext(ctx, priority.Bulk)
 	out := replayedMany{DryRun: in.Body.DryRun, Items: []ReplayedOne{}}
 	if !out.DryRun {
 		defer func() { a.auditReplays(ctx, in, out.Items, err) }()

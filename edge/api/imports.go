@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api/internal/importer"
 	"github.com/wedsync/wedsync/edge/input/weddings"
@@ -88,11 +89,11 @@ func (a *API) importWeddings(ctx context.Context, in *body[Import]) (*body[*Impo
 	if err := requirePlanner(ctx, "an import in steps names each supplier's messages"); err != nil && in.Body.Step != "" {
 		return nil, err
 	}
-	report, err := importer.Weddings(ctx, a.importEnv(ctx), in.Body)
+	report, err := importer.Weddings(priority.NewContext(ctx, priority.Bulk), a.importEnv(ctx), in.Body)
 	return &body[*ImportReport]{report}, err
 }
 
 func (a *API) importContacts(ctx context.Context, in *body[ContactImport]) (*body[*ContactImportReport], error) {
-	report, err := importer.Contacts(ctx, a.importEnv(ctx), in.Body)
+	report, err := importer.Contacts(priority.NewContext(ctx, priority.Bulk), a.importEnv(ctx), in.Body)
 	return &body[*ContactImportReport]{report}, err
 }

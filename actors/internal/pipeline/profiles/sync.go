@@ -262,7 +262,7 @@ func (q *request) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 		WeddingID: p.ClientID, CorrelationID: q.syncID, AcceptedAt: q.now,
 	}, in, in.Owner, q.now) // a replay compares this owner with the current one
 	d.Kind = origin.KindProfile
-	d.Body = body
+	d.Body, d.Bulk = body, true
 	// Include the settings, because different settings may point to an account that does not have the profile.
 	d.Profile = shorthash.Of(string(in.Settings), 16) + "." + hashOf(p)
 	return d, nil

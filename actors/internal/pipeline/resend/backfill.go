@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/logops"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -51,6 +52,7 @@ const (
 
 // Backfill sends one part of a backfill run to an integration, and returns once the deliveries are durable.
 func (s *Service) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
+	ctx = priority.NewContext(ctx, priority.Bulk)
 	var part BackfillPart
 	entry, ok := s.Registry.Lookup(id)
 	if !ok {
@@ -130,6 +132,7 @@ func (f *backfill) resend(ctx context.Context, ev *event.Event) {
 			continue
 		}
 		d.ID, d.Run, d.Replay, d.Critical = event.AddressedID(d.ID, f.Run), f.Run, 1, true
+		d.Urgent, d.Bulk = f.service.Weddings.Imminent(d), true
 		if err != nil {
 			b.Fail(d, err, now)
 			continue

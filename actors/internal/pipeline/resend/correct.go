@@ -90,6 +90,7 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	d.ID = event.AddressedID(d.ID, c.Key(cause))
 	content.Correction = d.ID
 	d.Kind = origin.KindCorrection
+	d.Urgent, d.Bulk = s.Weddings.Imminent(d), false
 	d.Run, d.Replay, d.Critical, d.Contents = correctionRun, 1, true, []event.Content{content}
 	renamed := origin.AsCorrection(*ev)
 	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_") // a receiver that deduplicates by event ID must not discard it

@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/reminders"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -51,6 +52,7 @@ func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, erro
 	d.Failed = nil
 	d.RoutedAt, d.NotBefore = s.Now().UTC(), time.Time{}
 	d.Quiet, d.Critical = nil, true
+	d.Urgent, d.Bulk = s.Weddings.Imminent(&d), priority.FromContext(ctx) == priority.Bulk
 	switch err := s.rebuild(ctx, entry, &d, letter); {
 	case errors.Is(err, submit.ErrSuperseded):
 		return &d, s.endSuperseded(ctx, &d, seq)
@@ -153,6 +155,7 @@ func (s *Service) Deliver(ctx context.Context, id string, ev *event.Event) (*eve
 		return nil, fmt.Errorf("%w: %q: %w", submit.ErrPassedOver, id, err)
 	}
 	d := routing.NewDelivery(ev, &entry.Integration, origin.UnmappedVars(), s.Now().UTC())
+	d.Urgent = s.Weddings.Imminent(d)
 	var err error
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)

@@ -20,6 +20,7 @@ type timed struct {
 func (res *Result) Hold() (prepare bool) {
 	ev, intent := res.Event, cmp.Or(res.Event.Intent, &event.Intent{})
 	t := compose.Timing{Type: ev.Type, Now: reminders.Urgent(ev), Batch: intent.Combine, FirstWait: quota.LongBatchWait}
+	t.Urgent = t.Now
 	if intent.Together {
 		t.FirstWait = quota.ShortBatchWait
 	}

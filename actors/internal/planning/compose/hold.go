@@ -17,9 +17,10 @@ import (
 
 // Timing has what decides when a delivery is due.
 type Timing struct {
-	Match registry.Match // its target may have quiet hours or a digest
-	Type  string         // the event type to which those apply
-	Now   bool           // it passes them
+	Match  registry.Match // its target may have quiet hours or a digest
+	Type   string         // the event type to which those apply
+	Now    bool           // it passes them
+	Urgent bool           // it has that class, whatever its deadline
 	// Deadline is the time from which a message about its wedding is urgent, or zero.
 	Deadline time.Time
 	// Batch lets it wait for the recipient's messages about other weddings, at first for FirstWait.
@@ -43,7 +44,8 @@ func (c *Composer) Hold(d *event.Delivery, t Timing) (prepare bool) {
 	}
 	hasFacts := len(d.Contents) > 0 && len(d.Contents[0].Facts) > 0
 	cannotWait := hasFacts && t.urgentAt(d.Due())
-	d.Urgent = d.Critical || cannotWait || t.urgentAt(d.RoutedAt)
+	imminent := cannotWait || t.urgentAt(d.RoutedAt)
+	d.Urgent = t.Urgent || d.Critical || imminent
 	if t.Now || cannotWait {
 		d.SendNow()
 	}

@@ -68,6 +68,9 @@ func (c *Composer) join(ctx context.Context, members []*event.Delivery) (joined 
 	} else if joined, err = c.joinEvents(ctx, members); err != nil {
 		return nil, err
 	}
+	for _, d := range members {
+		joined.Urgent, joined.Bulk = joined.Urgent || d.Urgent, joined.Bulk && d.Bulk
+	}
 	if len(joined.Digest) == 1 {
 		return joined, nil
 	}

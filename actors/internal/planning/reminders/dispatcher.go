@@ -22,6 +22,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/job"
 )
@@ -64,7 +65,7 @@ type Dispatcher struct {
 // New returns a Dispatcher. It must be called before the index of weddings is loaded.
 func New(cfg Config) *Dispatcher {
 	d := &Dispatcher{Config: cfg, metrics: newMetrics(cfg.Metrics)}
-	d.schedule = newSchedule(cfg.Journal.Shards(), cfg.Journal.ShardOf, cfg.Weddings.Index.At, d.needsScheduling)
+	d.schedule = newSchedule(cfg.Journal.Shards(), cfg.Journal.ShardOf, cfg.Weddings.Index.At, d.needsScheduling, cfg.Now)
 	cfg.Weddings.Index.Changed = d.schedule.changed
 	return d
 }
@@ -138,7 +139,7 @@ func (d *Dispatcher) hasSpareCPU() bool { return d.Clock.Manual() || !d.Busy() }
 
 // handle visits a wedding that was taken from the schedule, and returns it there.
 func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
-	limited, cancel := context.WithTimeout(ctx, visitTimeout)
+	limited, cancel := context.WithTimeout(priority.NewContext(ctx, classOf(e, d.Now())), visitTimeout)
 	defer cancel()
 	err := job.Try(ctx, func() error { // a panic delays only this wedding
 		if err := d.visit(limited, e.Key); err != nil {

@@ -64,6 +64,7 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 	if !dl.Critical { // one urgent wedding makes the whole message urgent
 		dl.Quiet, dl.Critical = held.Quiet, held.Critical
 	}
+	dl.Urgent = dl.Urgent || held.Urgent
 	dl.Contents = append(dl.Contents, m.Content)
 	return nil
 }

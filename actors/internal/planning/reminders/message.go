@@ -103,7 +103,9 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 	if m.toPerson() && continuesLoop(n.Update, w.Loop.Facts(d.Now())) {
 		dl.Author = loop.Author
 	}
-	if timing := d.timingOf(n, m); d.Composer.Hold(dl, timing) {
+	timing := d.timingOf(n, m)
+	timing.Urgent = d.Weddings.Imminent(dl)
+	if d.Composer.Hold(dl, timing) {
 		if err := d.Composer.Prepare(ctx, dl, timing); err != nil {
 			return err
 		}
@@ -149,6 +151,7 @@ func (d *Dispatcher) appendEvent(ctx context.Context, w *wedding.Wedding, n wedd
 	if n.News != nil {
 		relay.Causes = append(relay.Causes, n.News.Causes...)
 	}
+	ev.Bulk = n.Kind == wedding.NoticeReminder
 	ev.Intent = &event.Intent{Relay: relay}
 	at, err := d.Journal.Append(ctx, ev)
 	ev.Seq = at.Seq

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/turns"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -21,25 +23,42 @@ const (
 // schedule orders the weddings that have a timer, for each shard. It is safe for concurrent use.
 type schedule struct {
 	shardOf         func(id string) int
+	now             func() time.Time
 	lookup          func(id string) *wedding.Entry
 	needsScheduling func(*wedding.Entry) bool
 
 	mu          sync.Mutex
-	due         []queue           // by shard, ordered by Entry.Due
-	early       []queue           // like due, for the weddings that may be visited sooner
-	unscheduled []queue           // by shard, ordered by the start of the wedding
-	queued      map[string]*timer // by key
-	taken       map[string]bool   // the weddings that are being visited or are backing off
-	failures    map[string]int    // consecutive failed visits
+	turns       turns.Turns
+	due         turns.ByClass[[]queue] // by shard, ordered by Entry.Due
+	early       []queue                // like due, for the weddings that may be visited sooner
+	unscheduled []queue                // by shard, ordered by the start of the wedding
+	queued      map[string]*timer      // by key
+	taken       map[string]bool        // the weddings that are being visited or are backing off
+	failures    map[string]int         // consecutive failed visits
 	resting     map[string]time.Time
 }
 
-func newSchedule(shards int, shardOf func(string) int, lookup func(string) *wedding.Entry, needsScheduling func(*wedding.Entry) bool) *schedule {
-	return &schedule{
-		shardOf: shardOf, lookup: lookup, needsScheduling: needsScheduling,
-		due: make([]queue, shards), early: make([]queue, shards), unscheduled: make([]queue, shards),
+func newSchedule(shards int, shardOf func(string) int, lookup func(string) *wedding.Entry, needsScheduling func(*wedding.Entry) bool, now func() time.Time) *schedule {
+	s := &schedule{
+		shardOf: shardOf, lookup: lookup, needsScheduling: needsScheduling, now: now,
+		early: make([]queue, shards), unscheduled: make([]queue, shards),
 		queued: map[string]*timer{}, taken: map[string]bool{}, failures: map[string]int{}, resting: map[string]time.Time{},
 	}
+	for class := range s.due {
+		s.due[class] = make([]queue, shards)
+	}
+	return s
+}
+
+// classOf returns the class of a wedding's next visit. Notices are waiting if it is due at once; otherwise a timer is.
+func classOf(e *wedding.Entry, now time.Time) priority.Class {
+	switch {
+	case e.Urgent(time.Unix(max(e.Due, now.Unix()), 0)):
+		return priority.Urgent
+	case e.Due == 1:
+		return priority.Normal
+	}
+	return priority.Bulk
 }
 
 // changed brings a wedding's timer up to date with its index entry.
@@ -65,7 +84,8 @@ func (s *schedule) place(id string) {
 	case e != nil && e.Early && e.Due != 1:
 		t.queue, t.at = &s.early[s.shardOf(id)], e.Due
 	case e != nil && e.Due != 0:
-		t.queue, t.at = &s.due[s.shardOf(id)], e.Due
+		due := *s.due.Of(classOf(e, s.now()))
+		t.queue, t.at = &due[s.shardOf(id)], e.Due
 	default:
 		delete(s.failures, id)
 		return
@@ -74,28 +94,38 @@ func (s *schedule) place(id string) {
 	heap.Push(t.queue, t)
 }
 
-// takeDue returns the wedding that has been due for longest on an owned shard, or nil. The caller must release it.
+// takeDue returns the wedding that has been due for longest in the next class on an owned shard, or nil. The caller must release it.
 func (s *schedule) takeDue(owns func(shard int) bool, now time.Time) *wedding.Entry {
-	if e := s.take(s.due, owns, now.Unix()); e != nil {
-		return e
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var first turns.ByClass[*timer]
+	for class, queues := range s.due {
+		first[class] = earliest(queues, owns, now.Unix())
 	}
-	return s.take(s.early, owns, now.Unix())
+	if class, ok := s.turns.Next(func(c priority.Class) bool { return *first.Of(c) != nil }); ok {
+		return s.pop(*first.Of(class))
+	}
+	return s.pop(earliest(s.early, owns, now.Unix()))
 }
 
 // takeEarly is like takeDue, for the next wedding that may be visited before it is due.
 func (s *schedule) takeEarly(owns func(shard int) bool) *wedding.Entry {
-	return s.take(s.early, owns, math.MaxInt64)
+	return s.take(s.early, owns)
 }
 
 // takeUnscheduled is like takeDue, for the next wedding that needs its first timer.
 func (s *schedule) takeUnscheduled(owns func(shard int) bool) *wedding.Entry {
-	return s.take(s.unscheduled, owns, math.MaxInt64)
+	return s.take(s.unscheduled, owns)
 }
 
-func (s *schedule) take(queues []queue, owns func(shard int) bool, until int64) *wedding.Entry {
+func (s *schedule) take(queues []queue, owns func(shard int) bool) *wedding.Entry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var first *timer
+	return s.pop(earliest(queues, owns, math.MaxInt64))
+}
+
+// earliest returns the first timer on an owned shard up to a time, or nil.
+func earliest(queues []queue, owns func(shard int) bool, until int64) (first *timer) {
 	for shard, q := range queues {
 		if len(q) == 0 || q[0].at > until {
 			continue
@@ -104,6 +134,11 @@ func (s *schedule) take(queues []queue, owns func(shard int) bool, until int64) 
 			first = q[0]
 		}
 	}
+	return first
+}
+
+// pop takes the wedding of a result of earliest.
+func (s *schedule) pop(first *timer) *wedding.Entry {
 	if first == nil {
 		return nil
 	}
@@ -118,13 +153,14 @@ func (s *schedule) next(owns func(shard int) bool) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	times := slices.Collect(maps.Values(s.resting))
-	for shard, due := range s.due {
-		switch {
-		case !owns(shard):
-		case len(s.early[shard])+len(s.unscheduled[shard]) > 0:
+	for shard, early := range s.early {
+		if len(early)+len(s.unscheduled[shard]) > 0 && owns(shard) {
 			return time.Unix(1, 0) // immediately, as in Entry.Due
-		case len(due) > 0:
-			times = append(times, time.Unix(due[0].at, 0))
+		}
+	}
+	for _, queues := range s.due {
+		if t := earliest(queues, owns, math.MaxInt64); t != nil {
+			times = append(times, time.Unix(t.at, 0))
 		}
 	}
 	if len(times) == 0 {

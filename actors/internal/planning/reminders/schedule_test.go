@@ -1,6 +1,7 @@
 package reminders_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -14,13 +15,15 @@ type index map[string]*wedding.Entry
 
 func (x index) schedule() *reminders.Schedule {
 	shardOf := func(id string) int { return map[bool]int{true: 1}[id[0] == 'x'] }
-	s := reminders.NewSchedule(2, shardOf, func(id string) *wedding.Entry { return x[id] }, func(e *wedding.Entry) bool { return e.Start != "" })
+	s := reminders.NewSchedule(2, shardOf, func(id string) *wedding.Entry { return x[id] }, func(e *wedding.Entry) bool { return e.Start != "" }, epoch)
 	for id, e := range x {
 		e.ID, e.Key = id, id
 		s.Changed(id)
 	}
 	return s
 }
+
+func epoch() time.Time { return time.Unix(0, 0) }
 
 func everyShard(int) bool { return true }
 
@@ -80,4 +83,20 @@ func TestEarlyWeddingsCanBeVisitedBeforeTheyAreDue(t *testing.T) {
 		t.Errorf("got %+v, want the first that may be visited early", e)
 	}
 	wantDue(t, s, everyShard, 40, "timer", "second")
+}
+
+func TestScheduleTakesTodaysWeddingFirstAndStarvesNoTimer(t *testing.T) {
+	t.Parallel()
+	x := index{"today": {Due: 50, Days: []string{"1970-01-01"}}, "timer": {Due: 40}}
+	for i := range 1000 {
+		x[fmt.Sprint("w", i)] = &wedding.Entry{Due: 1}
+	}
+	s := x.schedule()
+	var got []string
+	for range 12 {
+		got = append(got, s.TakeDue(everyShard, time.Unix(60, 0)).ID)
+	}
+	if got[0] != "today" || slices.Index(got, "timer") < 5 {
+		t.Errorf("visited %q; want today's wedding first, and the timer after some updates", got)
+	}
 }
