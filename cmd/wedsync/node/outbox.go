@@ -36,7 +36,7 @@ func (c OutboxConfig) validate(v *validator) {
 // openOutbox creates the outbox's reader. It does not connect, so a node starts while the database is unavailable.
 func (n *Node) openOutbox(context.Context) (err error) {
 	c := outbox.Config{
-		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones,
+		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones, ClassOf: n.System.ClassOf,
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
 	}
 	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later

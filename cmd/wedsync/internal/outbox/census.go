@@ -136,7 +136,7 @@ func (s *session) upcomingSubjects(ctx context.Context) (weddings int, includes 
 	}
 	return len(entries), func(subject string) bool {
 		if supplier, ok := strings.CutPrefix(subject, contactPrefix); ok {
-			return booked[wedding.Owner{wedding.SupplierVar: supplier}.String()]
+			return booked[ownerOf(supplier)]
 		}
 		e := s.entryOf(strings.TrimPrefix(subject, weddingPrefix))
 		return e != nil && !isPast(e, now)

@@ -14,6 +14,9 @@
 // if the deletion fails, and the claim tells the API that an attempt was interrupted. A change that only removes a past wedding waits
 // for the rows about other weddings; see purge.go.
 //
+// A busy reader also looks ahead (lookahead.go). It outlines the pending rows (backlog.go), and lets higher classes pass the rows
+// about other weddings and channels (passing.go).
+//
 // The writes of triggers and first loads are marks. For a mark, the reader reads all committed rows of its wedding or contact, and the
 // API reconciles that subject with them; see marks.go. The mark of a row that cannot be applied is set aside until it can; see
 // retries.go. The removal of a contact waits for the supplier's last message; see farewell.go.

@@ -94,7 +94,7 @@ func withReason(reason string, removals ...api.OutboxRemoval) (all []api.OutboxR
 
 // bookingsOf reports whether a supplier works on an upcoming wedding, and whether the end of such a booking waits.
 func (s *session) bookingsOf(ctx context.Context, supplier string) (booked, leaving bool, _ error) {
-	owner := wedding.Owner{wedding.SupplierVar: supplier}.String()
+	owner := ownerOf(supplier)
 	employs := func(e *wedding.Entry) bool { return slices.Contains(e.Owners, owner) && !isPast(e, s.cfg.Now()) }
 	found, err := s.cfg.Weddings.Find(ctx, wedding.Query{Match: employs, Limit: 1})
 	if err != nil || len(found) == 0 {

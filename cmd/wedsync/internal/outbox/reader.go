@@ -14,6 +14,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
@@ -43,6 +45,7 @@ type Config struct {
 	Weddings Weddings
 	Marks    Marks
 	Now      func() time.Time                                 // decides which weddings are past
+	ClassOf  func(...*event.Event) priority.Class             // optional; without it, all rows keep their order
 	Erased   func(context.Context) (actors.Tombstones, error) // optional
 	Metrics  prometheus.Registerer                            // optional
 	Logger   zerolog.Logger

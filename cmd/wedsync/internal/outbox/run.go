@@ -2,9 +2,12 @@ package outbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 const (
@@ -29,6 +32,7 @@ type session struct {
 	farewells map[string]farewell // by the key of the change that waits
 	retries   retries
 	tally     tally
+	ahead     lookahead
 	idle      bool      // the last step found no row
 	worked    time.Time // when a step last found one
 	counted   time.Time // the invalid rows
@@ -38,6 +42,7 @@ type session struct {
 // Run publishes the outbox until ctx is done, and then returns nil. It retries after every error.
 func (r *Reader) Run(ctx context.Context) error {
 	s := &session{Reader: r, table: &table{config: r.cfg.Database}, farewells: map[string]farewell{}, worked: time.Now()}
+	s.ahead.next = time.Now().Add(lookEvery)
 	defer s.table.close(ctx)
 	r.update(func(s *state) { s.oldest = time.Now() })
 	defer r.update(func(s *state) { *s = state{} })
@@ -50,6 +55,12 @@ func (r *Reader) Run(ctx context.Context) error {
 			return nil
 		}
 		err := s.step(ctx)
+		var overload *event.OverloadError
+		if errors.As(err, &overload) { // nothing is wrong, and urgent rows may still be accepted
+			r.update(func(s *state) { s.err = nil })
+			pause = lookEvery
+			continue
+		}
 		if err != nil && ctx.Err() == nil && fmt.Sprint(r.current().err) != err.Error() {
 			r.cfg.Logger.Error().Err(err).Msg("cannot publish the outbox; retrying")
 		}
@@ -88,18 +99,37 @@ func (s *session) step(ctx context.Context) error {
 		s.noteProgress(0)
 	}
 	postponed := len(s.purges)
-	for len(rows) > 0 && err == nil {
-		if events := leadingEvents(rows); len(events) > 0 {
-			err, rows = s.publishEvents(ctx, events), rows[len(events):]
-		} else {
-			err, rows = s.writeOrPostpone(ctx, rows[0]), rows[1:]
-		}
-	}
+	err = s.handleBatch(ctx, rows)
 	foundMore := len(s.purges) > postponed // an urgent row may be right behind them
 	if err != nil || foundMore || len(s.purges) == 0 {
 		return err
 	}
 	return s.finishPurge(ctx, 0) // one after each batch, so that a busy table is purged too
+}
+
+// handleBatch handles rows in order, and between them those that should pass.
+func (s *session) handleBatch(ctx context.Context, rows []row) error {
+	for len(rows) > 0 {
+		passed, err := s.lookAhead(ctx)
+		rows = slices.DeleteFunc(rows, func(r row) bool { return passed[r.key()] })
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		n, err := s.handleFirst(ctx, rows)
+		if err != nil {
+			return err
+		}
+		rows = rows[n:]
+	}
+	return nil
+}
+
+// handleFirst handles the leading events, or else the first change, and returns how many rows those are.
+func (s *session) handleFirst(ctx context.Context, rows []row) (int, error) {
+	if events := leadingEvents(rows); len(events) > 0 {
+		return len(events), s.publishEvents(ctx, events)
+	}
+	return 1, s.writeOrPostpone(ctx, rows[0])
 }
 
 // checkInvalid counts the rows that are set aside, and arranges for those that may take effect now.
@@ -133,6 +163,7 @@ func (s *session) next(ctx context.Context) ([]row, error) {
 		if found, err := s.table.hasPending(ctx); !found {
 			return nil, err
 		}
+		s.ahead.next = time.Now().Add(lookEvery)
 	}
 	rows, err := s.table.pending(ctx, s.postponedChanges())
 	return arrange(rows), err
@@ -153,6 +184,9 @@ func (s *session) publishEvents(ctx context.Context, rows []row) (err error) {
 }
 
 func (s *session) noteLag(rows []row) {
+	if s.ahead.passing { // older rows are pending
+		return
+	}
 	first := slices.MinFunc(rows, func(a, b row) int { return a.inserted.Compare(b.inserted) })
 	s.update(func(s *state) { s.oldest = first.inserted })
 }

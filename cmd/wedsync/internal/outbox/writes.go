@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -234,7 +235,9 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 	if err := s.countAhead(ctx, sent, writes); err != nil {
 		return nil, err
 	}
-	if !writes.Quiet {
+	if writes.Quiet {
+		ctx = priority.NewContext(ctx, priority.Bulk)
+	} else {
 		ctx = s.cfg.Weddings.WithOutboxWait(ctx, c.waited())
 	}
 	reasons, err := s.cfg.Mirror(ctx, writes)
