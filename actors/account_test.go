@@ -23,6 +23,7 @@ type smsAccount struct {
 	url      string
 	sent     atomic.Int64
 	last     atomic.Pointer[string] // the last text
+	lastTo   atomic.Pointer[string] // its recipient
 	failures atomic.Int64           // number of calls that still fail
 	events   int
 }
@@ -37,6 +38,7 @@ func newSMSAccount(t *testing.T, n *node) *smsAccount {
 				return
 			}
 			a.last.Store(new(r.PostFormValue("Body")))
+			a.lastTo.Store(new(r.PostFormValue("To")))
 			a.sent.Add(1)
 		}
 		_, _ = w.Write([]byte(`{"sid":"SM1","status":"queued"}`))

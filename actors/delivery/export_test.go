@@ -65,3 +65,13 @@ func (s *Sender) MailAccounts() int {
 	defer s.mail.mu.Unlock()
 	return len(s.mail.accounts)
 }
+
+// MailUsers is how many mails have a connection or wait for one.
+func (s *Sender) MailUsers() (n int) {
+	s.mail.mu.Lock()
+	defer s.mail.mu.Unlock()
+	for _, a := range s.mail.accounts {
+		n += a.line.Len()
+	}
+	return n
+}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -217,5 +218,30 @@ func TestMailAccountLeavesCallSlotsToOthers(t *testing.T) {
 	}
 	if n := delivery.Guests(g); n != 0 {
 		t.Errorf("the gate still has %d entries", n)
+	}
+}
+
+func TestMailConnectionServesClassesInOrderAndStarvesNone(t *testing.T) {
+	t.Parallel()
+	m := newMailServer(t, nil, false, func(m *mailServer) { m.hang = make(chan struct{}) })
+	s := newSender(t, delivery.SenderConfig{MailConnections: 1, CallTimeout: time.Minute})
+	classes := map[rune]priority.Class{'b': priority.Bulk, 'n': priority.Normal, 'u': priority.Urgent}
+	var all sync.WaitGroup
+	for i, letter := range "bbbnnuuuuuuuuuuu" {
+		mail := m.mail()
+		mail.To = []string{string(letter) + "@example.org"}
+		all.Go(func() { s.Do(priority.NewContext(within(t, time.Hour), classes[letter]), &event.Call{Mail: mail}) })
+		testkit.EventuallyEqual(t, "the waiting mails", i+1, s.MailUsers)
+	}
+	close(m.hang)
+	all.Wait()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var order []byte
+	for _, mail := range m.got {
+		order = append(order, mail.to[0][0])
+	}
+	if want := "buuuuuuuuubnuunb"; string(order) != want {
+		t.Errorf("the classes arrived in the order %s, want %s", order, want)
 	}
 }
