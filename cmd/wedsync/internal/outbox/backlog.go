@@ -63,12 +63,21 @@ type group struct {
 
 // backlog returns the pending changes and events in their usual order. It is one statement, so nothing is missing between them.
 func (s *session) backlog(ctx context.Context) ([]outline, error) {
+	today := set{} // a wedding's date may be known only from an earlier pending change
 	scan := func(row pgx.CollectableRow) (outline, error) {
 		g, err := pgx.RowToStructByPos[group](row)
+		describe := s.outlineChange
 		if g.Event != "" {
-			return s.outlineEvent(g), err
+			describe = s.outlineEvent
 		}
-		return s.outlineChange(g), err
+		o := describe(g)
+		if today.hasAny(o.names) {
+			o.class = priority.Urgent
+		}
+		if o.class == priority.Urgent && o.kind == aWedding {
+			today.add(o.names...)
+		}
+		return o, err
 	}
 	return query(ctx, s.table, scan, `
 		SELECT coalesce(event ->> 'change', id::text) COLLATE "C", max(seq), max(`+subjectSQL+`),
