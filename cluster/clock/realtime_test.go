@@ -52,7 +52,9 @@ var technical = []string{
 	"edge/api/internal/importer/row.go",
 	"edge/portal/legacy.go",
 	// Sharing the CPU, call slots and writes.
+	"actors/delivery/congestion.go",
 	"actors/delivery/gate.go",
+	"actors/delivery/gatequeue.go",
 	"actors/incidents/pending.go",
 	"actors/internal/pipeline/logsync/recorder.go",
 	"actors/internal/planning/reminders/ways.go",
