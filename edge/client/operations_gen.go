@@ -618,6 +618,7 @@ type StoredDelivery struct {
 	Agency        string            `json:"agency,omitzero"`
 	Author        string            `json:"author,omitzero"`
 	Body          any               `json:"body"`
+	Bulk          bool              `json:"bulk,omitzero"`
 	Category      string            `json:"category"`
 	Channel       string            `json:"channel"`
 	Contents      []Content         `json:"contents,omitzero"`
@@ -647,6 +648,7 @@ type StoredDelivery struct {
 	Sequenced     bool              `json:"sequenced,omitzero"`
 	Traceparent   string            `json:"traceparent,omitzero"`
 	Unencoded     bool              `json:"unencoded,omitzero"`
+	Urgent        bool              `json:"urgent,omitzero"`
 	V             int               `json:"v"`
 	Vars          map[string]string `json:"vars,omitzero"`
 	Vendor        string            `json:"vendor"`
@@ -800,6 +802,7 @@ type ErasedWedding struct {
 type StoredEvent struct {
 	AcceptedAt    time.Time         `json:"acceptedAt"`
 	Author        map[string]string `json:"author,omitzero"`
+	Bulk          bool              `json:"bulk,omitzero"`
 	Channel       string            `json:"channel"`
 	Client        string            `json:"client,omitzero"`
 	Copies        int               `json:"copies,omitzero"`
@@ -3611,6 +3614,18 @@ type Readiness struct {
 	Version    uint64 `json:"version"`
 }
 
+// WeddingRecordLink defines model for WeddingRecordLink.
+type WeddingRecordLink struct {
+	// ID Omitted if the wedding is not linked.
+	ID string `json:"id,omitzero"`
+
+	// Label The vendor's name for a record's id, such as Event ID.
+	Label string `json:"label"`
+
+	// Required The system gets nothing about a wedding that is not linked.
+	Required bool `json:"required,omitzero"`
+}
+
 // WeddingRemark defines model for WeddingRemark.
 type WeddingRemark struct {
 	At time.Time `json:"at"`
@@ -3712,6 +3727,9 @@ type Recipient struct {
 	NeedsAttention bool      `json:"needsAttention,omitzero"`
 	NextReminder   time.Time `json:"nextReminder,omitzero"`
 
+	// Omitted By fact, why a system's record does not have it: no_field, own_hours, other_day or called_off.
+	Omitted map[string]string `json:"omitted,omitzero"`
+
 	// Participant The participant, also for one of their systems.
 	Participant string `json:"participant,omitzero"`
 
@@ -3720,6 +3738,9 @@ type Recipient struct {
 
 	// Reason The reason code of a failure, a refusal or a skip, or why the participant is unreachable.
 	Reason string `json:"reason,omitzero"`
+
+	// Record Set if the wedding can be linked to one of the system's records.
+	Record *WeddingRecordLink `json:"record,omitzero"`
 
 	// Remarks What the person has written, oldest first.
 	Remarks   []Remark `json:"remarks,omitzero"`
@@ -3735,6 +3756,9 @@ type Recipient struct {
 
 	// Twin The id of a twin of the wedding that has told the participant not to come, since she last answered.
 	Twin string `json:"twin,omitzero"`
+
+	// Unlinked The rows of the participant's systems that get nothing until the wedding is linked to a record.
+	Unlinked []string `json:"unlinked,omitzero"`
 
 	// Unread The number of those that the planner has not marked as read.
 	Unread int `json:"unread,omitzero"`

@@ -3001,6 +3001,7 @@ export interface components {
             agency?: string;
             author?: string;
             body: unknown;
+            bulk?: boolean;
             category: string;
             channel: string;
             contents?: components["schemas"]["Content"][];
@@ -3036,6 +3037,7 @@ export interface components {
             sequenced?: boolean;
             traceparent?: string;
             unencoded?: boolean;
+            urgent?: boolean;
             /** Format: int64 */
             v: number;
             vars?: {
@@ -3182,6 +3184,7 @@ export interface components {
             author?: {
                 [key: string]: string;
             };
+            bulk?: boolean;
             channel: string;
             client?: string;
             /** Format: int64 */
@@ -5891,6 +5894,14 @@ export interface components {
             /** Format: int64 */
             version: number;
         };
+        WeddingRecordLink: {
+            /** @description Omitted if the wedding is not linked. */
+            id?: string;
+            /** @description The vendor's name for a record's id, such as Event ID. */
+            label: string;
+            /** @description The system gets nothing about a wedding that is not linked. */
+            required?: boolean;
+        };
         WeddingRemark: {
             /** Format: date-time */
             at: string;
@@ -5975,12 +5986,18 @@ export interface components {
             needsAttention?: boolean;
             /** Format: date-time */
             nextReminder?: string;
+            /** @description By fact, why a system's record does not have it: no_field, own_hours, other_day or called_off. */
+            omitted?: {
+                [key: string]: string;
+            };
             /** @description The participant, also for one of their systems. */
             participant?: string;
             /** @description The number to call. */
             phone?: string;
             /** @description The reason code of a failure, a refusal or a skip, or why the participant is unreachable. */
             reason?: string;
+            /** @description Set if the wedding can be linked to one of the system's records. */
+            record?: components["schemas"]["WeddingRecordLink"];
             /** @description What the person has written, oldest first. */
             remarks?: components["schemas"]["WeddingRemark"][];
             /** Format: int64 */
@@ -5997,6 +6014,8 @@ export interface components {
             state: "unreachable" | "not_notified" | "pending" | "failed" | "delivered" | "confirmed" | "declined";
             /** @description The id of a twin of the wedding that has told the participant not to come, since she last answered. */
             twin?: string;
+            /** @description The rows of the participant's systems that get nothing until the wedding is linked to a record. */
+            unlinked?: string[];
             /**
              * Format: int64
              * @description The number of those that the planner has not marked as read.
