@@ -13,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -182,8 +183,9 @@ func (w *writer) Observe(p *problem.Problem) {
 		return
 	}
 	log, level := &w.s.cfg.Logger, zerolog.DebugLevel
-	known := p.Code == problem.AnalyticsMissing                                             // a configuration choice, already logged at startup
-	if p.Status >= http.StatusInternalServerError && !known && w.r.Context().Err() == nil { // a cancelled context means the client left
+	_, overloaded := errors.AsType[*event.OverloadError](p)                                                // an incident and a metric report it
+	known := p.Code == problem.AnalyticsMissing                                                            // a configuration choice, already logged at startup
+	if p.Status >= http.StatusInternalServerError && !known && !overloaded && w.r.Context().Err() == nil { // a cancelled context means the client left
 		log, level = &w.s.refused, zerolog.ErrorLevel
 	}
 	log.WithLevel(level).Str("code", p.Code).Int("status", p.Status).Str("method", w.r.Method).Str("route", w.r.Pattern).

@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -206,6 +207,20 @@ func TestPanics(t *testing.T) {
 	}
 	if m := ask(t, c, "GET", url+"/metrics", nil).body; !strings.Contains(m, "wedsync_http_panics_total 2") {
 		t.Error("panics are not counted")
+	}
+}
+
+func TestOverloadIsNotLoggedAsAnError(t *testing.T) {
+	t.Parallel()
+	out := &logs{}
+	_, url := start(t, edge.Config{Logger: zerolog.New(out).Level(zerolog.InfoLevel), Mounts: []edge.Mount{func(mux *http.ServeMux) {
+		mux.HandleFunc("POST /publish", func(w http.ResponseWriter, r *http.Request) {
+			problem.Write(w, r, problem.New(problem.LogUnavailable, "behind").Because(&event.OverloadError{}))
+		})
+	}}})
+	got := ask(t, client(t), http.MethodPost, url+"/publish", nil)
+	if got.status != http.StatusServiceUnavailable || strings.Contains(out.String(), problem.LogUnavailable) {
+		t.Errorf("responded with %d and logged %s", got.status, out)
 	}
 }
 

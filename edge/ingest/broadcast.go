@@ -87,6 +87,6 @@ func (in *Ingest) recordOutcome(b *Broadcast, o *Outcome, span tracing.Span) {
 	if o.Refused != nil {
 		o.Receipts = nil
 		span.Fail(o.Refused.Code)
-		in.metrics.refused(o.Refused.Code)
+		in.metrics.refused(o.Refused)
 	}
 }

@@ -89,7 +89,7 @@ func (in *Ingest) Publish(ctx context.Context, d Draft) (Receipt, error) {
 	}
 	if rej != nil {
 		span.Fail(rej.Code)
-		in.metrics.refused(rej.Code)
+		in.metrics.refused(rej)
 		return Receipt{}, rej
 	}
 	return receipt, nil

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 type metrics struct {
@@ -19,7 +21,7 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_ingest_events_total",
-			Help: `Submitted events, by result: "appended", "duplicate", or the error code.`,
+			Help: `Submitted events, by result: "appended", "duplicate", "overloaded", or the error code.`,
 		}, []string{"result"}),
 		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "wedsync_ingest_append_seconds",
@@ -32,7 +34,13 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	return m, errors.Join(reg.Register(m.events), reg.Register(m.latency))
 }
 
-func (m metrics) refused(code string) { m.events.WithLabelValues(code).Inc() }
+func (m metrics) refused(rej *Reject) {
+	result := rej.Code
+	if _, ok := errors.AsType[*event.OverloadError](rej); ok { // its code would suggest that the log has failed
+		result = "overloaded"
+	}
+	m.events.WithLabelValues(result).Inc()
+}
 
 func (m metrics) appended(took time.Duration, duplicate bool) {
 	m.latency.Observe(took.Seconds())

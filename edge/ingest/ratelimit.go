@@ -43,7 +43,7 @@ func (p *rateLimiter) take(sender string, now time.Time, n int) *Reject {
 // itself. It returns a [*Reject] if the sender must wait.
 func (in *Ingest) Throttle(sender string, events int) error {
 	if rej := in.rateLimiter.take(sender, in.cfg.Now(), events); rej != nil {
-		in.metrics.refused(rej.Code)
+		in.metrics.refused(rej)
 		return rej
 	}
 	return nil
