@@ -4,6 +4,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/priority"
+	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
 // overload has the parts of a System that bound its work in progress.
@@ -17,8 +18,10 @@ type overload struct {
 func (s *System) wireOverload() {
 	s.routing = admission.NewRouting()
 	s.sending = admission.NewSending()
-	s.backlogs = &admission.Monitor{Common: s.common, Unrouted: s.directory.Unrouted}
+	s.backlogs = &admission.Monitor{Common: s.common, Unrouted: s.directory.Unrouted, SlotsFull: s.gate.Full, Routing: s.routing, Sending: s.sending}
 	s.publishers = admission.NewPublishers(s.backlogs.Longest, s.ClassOf)
+	s.backlogs.Publishers = s.publishers
+	s.cfg.Metrics.MustRegister(s.backlogs)
 }
 
 // Busy reports whether the node is using more than half of its room for work in progress. Work that can wait should then be put off.
@@ -26,3 +29,6 @@ func (s *System) Busy() bool { return s.routing.State().Loaded }
 
 // ClassOf returns the highest class of some events. It makes no request to the log.
 func (s *System) ClassOf(events ...*event.Event) priority.Class { return s.routes.ClassOf(events...) }
+
+// Delays returns the work on all nodes that is late because of wedsync's own limits. It makes no request.
+func (s *System) Delays() []alerts.Delay { return s.backlogs.Delays() }

@@ -81,6 +81,8 @@ func (s *System) integrationConfig() integration.Config {
 		Queues:   s.syncs,
 		Gate:     s.gate,
 		Window:   s.sending,
+		Waits:    &s.backlogs.Waits,
+		Delayed:  s.backlogs.Delayed,
 		Shares:   s.shares,
 		Accounts: s.accounts,
 		Circuits: s.circuits,

@@ -16,12 +16,21 @@ const (
 func (g *Gate) Congested() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.queued == 0 || g.free() > g.capacity/nearlyFull {
+	if !g.full() {
 		return false
 	}
 	now := time.Now()
 	return g.ended.at(now) >= g.capacity && g.stalled(now) <= g.capacity/2 && g.anyWaitsForNode()
 }
+
+// Full reports whether nearly all slots are in use and integrations are waiting for them, however slow the vendors are.
+func (g *Gate) Full() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.full() && g.anyWaitsForNode()
+}
+
+func (g *Gate) full() bool { return g.queued > 0 && g.free() <= g.capacity/nearlyFull }
 
 // stalled returns the number of slots held by integrations that have had no response lately.
 func (g *Gate) stalled(now time.Time) (slots int) {

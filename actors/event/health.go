@@ -52,6 +52,8 @@ type Health struct {
 	Inbox       *Inbox    `json:"inbox,omitempty"`     // status of recent webhooks; nil if there were none
 	Since       time.Time `json:"since"`               // when the state began
 	Late        uint64    `json:"late,omitempty"`      // pending deliveries that have already missed the latency objective
+	// Behind reports that the deliveries are late because wedsync is behind, and that the vendor is neither failing nor slow.
+	Behind bool `json:"behind,omitempty"`
 	// WaitingSince is when the oldest delivery in memory was routed.
 	WaitingSince time.Time `json:"waitingSince,omitzero"`
 	// Attempts is the number of calls to the vendor in the last five minutes.

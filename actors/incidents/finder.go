@@ -7,6 +7,7 @@ package incidents
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -44,6 +45,9 @@ type healthSelector interface {
 	NotableHealths(ctx context.Context) []event.Health
 }
 
+// follower is implemented by a Log that knows its latest sequence without a request.
+type follower interface{ LastSeen() uint64 }
+
 // spender is implemented by an Engine whose accounts can have daily ceilings.
 type spender interface {
 	Spending(ctx context.Context) ([]alerts.Spending, error)
@@ -65,6 +69,8 @@ type Config struct {
 	Filling func(ctx context.Context) []alerts.Filling
 	// Backlog returns the events that their weddings lack. Optional.
 	Backlog func(ctx context.Context) (progress.Backlog, error)
+	// Delays returns the work that wedsync's own limits make late. Optional.
+	Delays func() []alerts.Delay
 	// Began returns the start time of each incident, by ID, as given in its alert.
 	Began func(ctx context.Context) (map[string]time.Time, error)
 	Now   func() time.Time
@@ -79,6 +85,7 @@ type Finder struct {
 	cfg          Config
 	pending      pendingCache
 	failureTimes failureTimes
+	lastSeen     atomic.Uint64 // see logAdvanced
 }
 
 // New returns a Finder.
@@ -119,6 +126,7 @@ func (x *Finder) System(ctx context.Context) ([]alerts.Incident, error) {
 func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Context) ([]alerts.Burning, error)) []alerts.Incident {
 	f := alerts.Facts{Now: x.cfg.Now()}
 	answers := x.system(ctx, &f)
+	delays := f.Delays
 	if !v.System {
 		f = alerts.Facts{Now: f.Now}
 	}
@@ -140,8 +148,12 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 			Refused: h.Refused(in.Paused), Health: h,
 		}
 		f.Integrations = append(f.Integrations, s)
-		stuck := s.Refused || h.State == event.Open || h.Late > 0 || h.Refusals > 0
+		late := h.Late > 0 && !h.Behind // reading the work queue would add to the overload
+		stuck := s.Refused || h.State == event.Open || late || h.Refusals > 0
 		waits = waits || stuck
+	}
+	if !v.System {
+		f.Delays = x.visibleDelays(v, delays, f.Integrations)
 	}
 	if v.Manages == nil && answers {
 		f.Burning, _ = burning(ctx) // best effort: the other facts are still valid

@@ -42,6 +42,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	})
 	nodes, err := x.cfg.Log.CoreNodes(ctx)
 	_ = asking.Wait() // the goroutine returns no error
+	if x.cfg.Delays != nil {
+		f.Delays = x.cfg.Delays()
+	}
 	view := x.cfg.Members.View()
 	copies, whole, away := 0, 0, 0
 	for _, n := range nodes {
@@ -97,6 +100,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	if away > len(nodes)/2 {
 		grace = 0
 	}
+	if x.logAdvanced() && !answers { // an overloaded log misses checks, but a failure cannot have begun before its last event
+		x.failureTimes.observe(logComponent, true, grace, now)
+	}
 	f.Lost = x.failureTimes.observe(logComponent, answers && f.Why == "", grace, now)
 	for _, m := range view.Members() {
 		held := troubles[m.Name][shardsComponent]
@@ -105,6 +111,16 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		}
 	}
 	return answers
+}
+
+// logAdvanced reports whether the log has stored an event since the last call.
+func (x *Finder) logAdvanced() bool {
+	log, ok := x.cfg.Log.(follower)
+	if !ok {
+		return false
+	}
+	last := log.LastSeen()
+	return x.lastSeen.Swap(last) < last
 }
 
 // The readiness components that incidents are based on.

@@ -43,6 +43,8 @@ type Config struct {
 	// Incidents returns the active incidents, given the burning budgets. A vendor's alert includes the text
 	// of its incident, and a vendor that is down or rejects requests alerts whatever its burn rate. Optional.
 	Incidents func(ctx context.Context, burning []Burning) []Incident
+	// Delays returns the work that wedsync's own limits make late, for which no vendor gets a latency alert. Optional.
+	Delays func() []Delay
 	// Outcomes checks whether everything arrived after an outage. By default, it is assumed to have.
 	Outcomes Outcomes
 	// AdminURL returns the address of the admin page, for links. Optional.
@@ -85,6 +87,9 @@ func New(cfg Config) (*Evaluator, error) {
 	}
 	if cfg.Incidents == nil {
 		cfg.Incidents = func(context.Context, []Burning) []Incident { return nil }
+	}
+	if cfg.Delays == nil {
+		cfg.Delays = func() []Delay { return nil }
 	}
 	if cfg.Outcomes == nil {
 		cfg.Outcomes = noOutcomes{}

@@ -18,6 +18,7 @@ const (
 	Down     Kind = "down"    // a vendor does not respond
 	Refused  Kind = "refused" // a vendor rejects our requests, and an admin must fix that
 	Failing  Kind = "failing" // a vendor's error budget is burning
+	Behind   Kind = "behind"  // wedsync's own limits make events or deliveries late
 	Late     Kind = "late"    // a vendor responds, but deliveries to it are delayed
 	Ceiling  Kind = "ceiling" // an account is near its daily ceiling, or has reached it
 	NodeDown Kind = "node"    // a core node is down, or its log replica is not working
@@ -33,17 +34,19 @@ const (
 // incidents with the same text. Each vendor has at most one.
 type Incident struct {
 	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
-	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back."`
+	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late."`
 	Vendor       string    `json:"vendor,omitempty" doc:"The affected vendor."`
 	Text         string    `json:"text" doc:"A one-sentence description of the incident."`
 	What         string    `json:"what" doc:"The part of text before the start time."`
 	Since        time.Time `json:"since"`
 	Effect       string    `json:"effect,omitempty" doc:"The part of text after the start time, which describes the impact."`
-	Cause        string    `json:"cause,omitempty" doc:"The most common error of the affected integrations, such as HTTP 503."`
+	Cause        string    `json:"cause,omitempty" doc:"The most common error of the affected integrations, such as HTTP 503. For the kind behind, what limits wedsync."`
 	Integrations int       `json:"integrations" doc:"The number of affected integrations."`
 	Waiting      uint64    `json:"waiting" doc:"The number of events pending for the affected integrations."`
 	Weddings     int       `json:"weddings" doc:"The number of weddings with pending events. It may be too low if the backlog is large."`
 	Next         string    `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
+
+	Backlog IncidentBacklog `json:"backlog,omitzero" required:"false" doc:"Set for the kind behind, if the key may see the cause."`
 
 	vendorName string
 	affected   string    // integration IDs, separated by spaces so that Incident stays comparable
@@ -64,6 +67,7 @@ type Facts struct {
 	Idle           []Gone // nodes that are missing some shards; Why says how many they own
 	Filling        []Filling
 	Spending       []Spending
+	Delays         []Delay
 	Outbox         OutboxHealth
 	Jobs           []FailingJobs
 	Looping        []string             // the IDs of the weddings that change in a loop
@@ -150,6 +154,7 @@ func (f *Facts) system() (all []Incident) {
 	for _, s := range f.Spending {
 		all = append(all, s.incidents()...)
 	}
+	all = append(all, behind(f.Delays)...)
 	all = append(all, f.unapplied()...)
 	all = append(all, f.Outbox.incidents()...)
 	if len(f.Looping) > 0 {
@@ -205,7 +210,7 @@ func Incidents(f Facts) []Incident {
 			all[i].Text += ": " + all[i].Effect
 		}
 	}
-	order := []Kind{LogDown, Down, Refused, Failing, Late, Outbox, Unapplied, Loop, Jobs, Ceiling, NodeDown, Full}
+	order := []Kind{LogDown, Down, Refused, Failing, Behind, Late, Outbox, Unapplied, Loop, Jobs, Ceiling, NodeDown, Full}
 	slices.SortFunc(all, func(a, b Incident) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.ID, b.ID))
 	})
@@ -254,7 +259,7 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 			lapsed = append(lapsed, s)
 		case s.Refused:
 			refused = append(refused, s)
-		case h.Late > 0:
+		case h.Late > 0 && !h.Behind:
 			late = append(late, s)
 			lates += h.Late
 		default:

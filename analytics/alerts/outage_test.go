@@ -16,6 +16,7 @@ type fleet struct {
 	*world
 	subjects  []alerts.Subject
 	shortfall alerts.Shortfall
+	delays    []alerts.Delay
 }
 
 func (f *fleet) Mark(context.Context) (uint64, error) { return 0, nil }
@@ -43,9 +44,10 @@ func (f *fleet) run(minutes, notices int, want string) {
 		f.now = f.now.Add(time.Minute)
 		e, err := alerts.New(alerts.Config{
 			Source: f, Ledger: f, Publisher: f, Outcomes: f, Now: func() time.Time { return f.now },
+			Delays:   func() []alerts.Delay { return f.delays },
 			AdminURL: func() string { return "https://sync.example.com/admin" },
 			Incidents: func(_ context.Context, burning []alerts.Burning) []alerts.Incident {
-				return alerts.Incidents(alerts.Facts{Now: f.now, Integrations: f.subjects, Burning: burning})
+				return alerts.Incidents(alerts.Facts{Now: f.now, Integrations: f.subjects, Burning: burning, Delays: f.delays})
 			},
 		})
 		if err != nil {

@@ -25,6 +25,8 @@ type state struct {
 	Outages map[string]outage `json:"outages,omitempty"` // by vendor
 	// Drained is when each vendor's last backlog was gone. Delays before then have been reported and resolved.
 	Drained map[string]time.Time `json:"drained,omitempty"`
+	// Behind is when wedsync was last behind, by the vendor of the limited account. The key "" stands for all vendors.
+	Behind map[string]time.Time `json:"behind,omitempty"`
 }
 
 // alert is an active burn rate alert.
@@ -153,6 +155,8 @@ func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now t
 	maps.Copy(n.Alerts, s.Alerts)
 	maps.Copy(n.Outages, s.Outages)
 	maps.Copy(n.Drained, s.Drained)
+	delays := cfg.Delays()
+	n.Behind = lastBehind(s.Behind, delays, now)
 	found, known := n.incidents(ctx, cfg)
 	if known {
 		if err := n.trackOutages(ctx, found, now, cfg); err != nil {
@@ -166,7 +170,9 @@ func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now t
 	burning := map[string]bool{}
 	begun := map[string]analytics.Burn{} // alerts that are new or have escalated
 	for _, vendor := range slices.Sorted(maps.Keys(burns)) {
-		current := slices.DeleteFunc(slices.Clone(burns[vendor]), func(b analytics.Burn) bool { return n.explains(vendor, b, found[vendor], now) })
+		current := slices.DeleteFunc(slices.Clone(burns[vendor]), func(b analytics.Burn) bool {
+			return n.explains(vendor, b, found[vendor], now) || found[vendor] == nil && n.causedByDelay(vendor, b, delays, now)
+		})
 		for _, o := range objectives() {
 			b, ok := worst(current, o, cfg.MinFailures)
 			if !ok {
@@ -213,6 +219,31 @@ func (s *state) explains(vendor string, b analytics.Burn, i *Incident, now time.
 	a := s.Alerts[s.keyOf(vendor, b.Objective)]
 	nothingPending := i == nil || i.Waiting == 0
 	return a != nil && a.Backlog && nothingPending && window > time.Minute
+}
+
+// lastBehind returns the next value of state.Behind.
+func lastBehind(before map[string]time.Time, delays []Delay, now time.Time) map[string]time.Time {
+	last := map[string]time.Time{}
+	maps.Copy(last, before)
+	for _, d := range delays {
+		if d.Lasting {
+			last[d.Vendor] = now
+		}
+	}
+	return last
+}
+
+// causedByDelay reports whether a burn is that of deliveries which were late while wedsync was behind. A delay that never
+// becomes an incident only postpones the alert.
+func (s *state) causedByDelay(vendor string, b analytics.Burn, delays []Delay, now time.Time) bool {
+	if b.Objective != analytics.ForLatency {
+		return false
+	}
+	since := now.Add(-time.Duration(b.Short.Window) - time.Minute) // windows consist of whole minutes
+	if !s.Behind[""].Before(since) || !s.Behind[vendor].Before(since) {
+		return true
+	}
+	return slices.ContainsFunc(delays, func(d Delay) bool { return d.Vendor == "" || d.Vendor == vendor })
 }
 
 // silence is how long a vendor must have had no deliveries before its alerts are resolved. It is long because

@@ -66,11 +66,7 @@ func (s *watchState) next(found []Incident, now time.Time, cfg *WatchConfig) (wa
 		o.CalmSince = time.Time{}
 		if !o.Told && now.Sub(o.Seen) >= cfg.TellAfter {
 			o.Told = true
-			page := nodesPage
-			if f.Kind == Ceiling {
-				page = ""
-			}
-			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, details(cfg.AdminURL, page)))
+			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, details(cfg.AdminURL, pageOf(f.Kind))))
 		}
 		n.Open[f.ID], seen[f.ID] = o, true
 	}

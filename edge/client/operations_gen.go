@@ -1000,6 +1000,7 @@ type ListedWedding struct {
 // Health defines model for Health.
 type Health struct {
 	Attempts     int          `json:"attempts,omitzero"`
+	Behind       bool         `json:"behind,omitzero"`
 	Condition    string       `json:"condition,omitzero"`
 	DeadLetters  uint64       `json:"deadLetters,omitzero"`
 	Held         uint64       `json:"held"`
@@ -1246,7 +1247,10 @@ type Inbox struct {
 
 // Incident defines model for Incident.
 type Incident struct {
-	// Cause The most common error of the affected integrations, such as HTTP 503.
+	// Backlog Set for the kind behind, if the key may see the cause.
+	Backlog IncidentBacklog `json:"backlog,omitzero"`
+
+	// Cause The most common error of the affected integrations, such as HTTP 503. For the kind behind, what limits wedsync.
 	Cause string `json:"cause,omitzero"`
 
 	// Effect The part of text after the start time, which describes the impact.
@@ -1258,7 +1262,7 @@ type Incident struct {
 	// Integrations The number of affected integrations.
 	Integrations int `json:"integrations"`
 
-	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back.
+	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
 	Kind string `json:"kind"`
 
 	// Next The day of the next affected wedding, according to its events: a date, or a time with its UTC offset.
@@ -1279,6 +1283,36 @@ type Incident struct {
 
 	// What The part of text before the start time.
 	What string `json:"what"`
+}
+
+// IncidentBacklog defines model for IncidentBacklog.
+type IncidentBacklog struct {
+	// Account The account whose rate limit or mail connections are the limit.
+	Account string `json:"account,omitzero"`
+
+	// Deliveries The number of routed deliveries that are waiting.
+	Deliveries uint64 `json:"deliveries"`
+
+	// Events The estimated number of events that have yet to be routed.
+	Events uint64 `json:"events"`
+
+	// LagSeconds The age of the oldest waiting event or delivery.
+	LagSeconds int `json:"lagSeconds"`
+
+	// Limit What keeps wedsync from catching up. The incident's cause describes it.
+	Limit string `json:"limit"`
+
+	// PublishWaitSeconds How long a publisher waits before its event is stored.
+	PublishWaitSeconds int `json:"publishWaitSeconds,omitzero"`
+
+	// Refusing Some publishes are being refused.
+	Refusing bool `json:"refusing,omitzero"`
+
+	// RemainingSeconds The estimated time to route those events or, for an account, to send those deliveries. Absent if unknown.
+	RemainingSeconds int `json:"remainingSeconds,omitzero"`
+
+	// Remedy What to raise or change.
+	Remedy string `json:"remedy"`
 }
 
 // Integration defines model for Integration.

@@ -44,14 +44,14 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 	n.incidents = incidents.New(incidents.Config{
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
 		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
-		FindWeddings: n.System.Weddings().Find, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
+		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n.Ingest},
 		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
 		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
-		Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
+		Delays: n.System.Delays, Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ func troublesOf(r edge.Readiness) map[string]string {
 
 // troubles returns the unhealthy components of each node. It omits nodes that do not respond.
 func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
-	ctx, cancel := context.WithTimeout(ctx, troublesWait)
+	briefly, cancel := context.WithTimeout(ctx, troublesWait) // too short for this node's own checks of a busy log
 	defer cancel()
 	all := map[string]map[string]string{}
 	var mu sync.Mutex
@@ -56,7 +56,7 @@ func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
 	if n.peers != nil {
 		for _, name := range n.others().Others() {
 			asking.Go(func() error {
-				body, err := n.peers.Ask(ctx, name, troublesKind, nil)
+				body, err := n.peers.Ask(briefly, name, troublesKind, nil)
 				var troubles map[string]string
 				if err == nil && json.Unmarshal(body, &troubles) == nil {
 					add(name, troubles)

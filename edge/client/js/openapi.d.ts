@@ -3369,6 +3369,7 @@ export interface components {
         Health: {
             /** Format: int64 */
             attempts?: number;
+            behind?: boolean;
             condition?: string;
             /** Format: int64 */
             deadLetters?: number;
@@ -3600,7 +3601,9 @@ export interface components {
             takenAt?: string;
         };
         Incident: {
-            /** @description The most common error of the affected integrations, such as HTTP 503. */
+            /** @description Set for the kind behind, if the key may see the cause. */
+            backlog?: components["schemas"]["IncidentBacklog"];
+            /** @description The most common error of the affected integrations, such as HTTP 503. For the kind behind, what limits wedsync. */
             cause?: string;
             /** @description The part of text after the start time, which describes the impact. */
             effect?: string;
@@ -3612,10 +3615,10 @@ export interface components {
              */
             integrations: number;
             /**
-             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back.
+             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
              * @enum {string}
              */
-            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop";
+            kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop" | "behind";
             /** @description The day of the next affected wedding, according to its events: a date, or a time with its UTC offset. */
             next?: string;
             /** Format: date-time */
@@ -3636,6 +3639,44 @@ export interface components {
             weddings: number;
             /** @description The part of text before the start time. */
             what: string;
+        };
+        IncidentBacklog: {
+            /** @description The account whose rate limit or mail connections are the limit. */
+            account?: string;
+            /**
+             * Format: int64
+             * @description The number of routed deliveries that are waiting.
+             */
+            deliveries: number;
+            /**
+             * Format: int64
+             * @description The estimated number of events that have yet to be routed.
+             */
+            events: number;
+            /**
+             * Format: int64
+             * @description The age of the oldest waiting event or delivery.
+             */
+            lagSeconds: number;
+            /**
+             * @description What keeps wedsync from catching up. The incident's cause describes it.
+             * @enum {string}
+             */
+            limit: "cpu" | "slots" | "log" | "other_node" | "channel" | "rate" | "connections";
+            /**
+             * Format: int64
+             * @description How long a publisher waits before its event is stored.
+             */
+            publishWaitSeconds?: number;
+            /** @description Some publishes are being refused. */
+            refusing?: boolean;
+            /**
+             * Format: int64
+             * @description The estimated time to route those events or, for an account, to send those deliveries. Absent if unknown.
+             */
+            remainingSeconds?: number;
+            /** @description What to raise or change. */
+            remedy: string;
         };
         Integration: {
             /** @description The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language. */

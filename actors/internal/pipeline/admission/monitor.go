@@ -1,9 +1,11 @@
 package admission
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
 const (
@@ -19,13 +22,21 @@ const (
 	measureEvery = 500 * time.Millisecond
 	// reportLife is how long a report is valid.
 	reportLife = 3 * measureEvery
+	// mostDelays keeps a report within the size of a message.
+	mostDelays = 100
 )
 
-// Monitor knows the backlogs of all nodes. Its methods may be called concurrently.
+// Monitor knows the backlogs and delays of all nodes. Its methods may be called concurrently.
 type Monitor struct {
 	*deps.Common
 	// Unrouted returns the oldest unrouted event of each of this node's shards, or nil for a shard that has none.
 	Unrouted func() []*event.Event
+	// SlotsFull is delivery.Gate.Full.
+	SlotsFull func() bool
+
+	Publishers       *Publishers
+	Routing, Sending *Window
+	Waits            Waits
 
 	mu      sync.Mutex
 	reports map[string]report // by node
@@ -33,7 +44,8 @@ type Monitor struct {
 
 type report struct {
 	Backlog
-	at time.Time
+	Delays []alerts.Delay `json:"delays,omitempty"`
+	at     time.Time
 }
 
 // Run measures this node's backlog and follows the other nodes' reports, until ctx is done.
@@ -53,49 +65,96 @@ func (m *Monitor) Run(ctx context.Context) {
 }
 
 func (m *Monitor) measure(ctx context.Context, broadcast func([]byte) error) {
-	var g gauge
+	var s sensors
 	for waits.Pause(ctx, measureEvery) {
-		b := g.measure(m.Unrouted(), m.Journal.LastSeen(), m.Now())
-		if b.Oldest == 0 {
+		found := m.sense(&s)
+		r := report{Backlog: found.backlog, Delays: s.detector.observe(found, time.Now(), m.Now())}
+		if r.Oldest == 0 && len(r.Delays) == 0 {
 			continue
 		}
-		b.Node = m.Node
-		m.note(b)
-		data, _ := json.Marshal(b) // numbers and strings always encode
+		r.Node = m.Node
+		r.Delays = r.Delays[:min(len(r.Delays), mostDelays)]
+		for i := range r.Delays {
+			r.Delays[i].Node = m.Node
+		}
+		m.note(r)
+		data, _ := json.Marshal(r) // numbers, strings and times always encode
 		_ = broadcast(data)        // the next report follows soon
 	}
 }
 
+// sensors is the state that a Monitor keeps between measurements.
+type sensors struct {
+	gauge     gauge
+	cpu       cpuMeter
+	detector  detector
+	refused   uint64 // the publishes so far
+	refusedAt time.Time
+}
+
+func (m *Monitor) sense(s *sensors) (found measurement) {
+	if refused := m.Publishers.refused.Load(); refused > s.refused {
+		s.refused, s.refusedAt = refused, time.Now()
+	}
+	found.refusing = time.Since(s.refusedAt) < retryAfter
+	found.publishWait = min(m.Publishers.Window.State().Wait, longestWait)
+	found.backlog = s.gauge.measure(m.Unrouted(), m.Journal.LastSeen(), m.Now())
+	found.slots = m.SlotsFull()
+	found.waits = m.Waits.delays(found.slots, m.Now())
+	if found.backlog.Oldest == 0 && len(found.waits) == 0 && !found.slowsPublishers() {
+		return found
+	}
+	found.cpu = s.cpu.full()
+	found.shared = m.Routing.State().Full
+	found.otherNode = slices.ContainsFunc(m.Delays(), func(d alerts.Delay) bool {
+		return d.Node != m.Node && (d.Limit == alerts.LimitCPU || d.Limit == alerts.LimitSlots)
+	})
+	return found
+}
+
 func (m *Monitor) receive(data []byte) {
-	var b Backlog
-	if json.Unmarshal(data, &b) == nil {
-		m.note(b)
+	var r report
+	if json.Unmarshal(data, &r) == nil {
+		m.note(r)
 	}
 }
 
-func (m *Monitor) note(b Backlog) {
+func (m *Monitor) note(r report) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	collect.Put(&m.reports, b.Node, report{b, time.Now()})
+	r.at = time.Now()
+	collect.Put(&m.reports, r.Node, r)
 }
 
-// Backlogs returns the backlogs of the nodes that have one, in no particular order.
-func (m *Monitor) Backlogs() (all []Backlog) {
+// each calls use with every valid report.
+func (m *Monitor) each(use func(report)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	maps.DeleteFunc(m.reports, func(_ string, r report) bool { return time.Since(r.at) > reportLife })
 	for _, r := range m.reports {
-		all = append(all, r.Backlog)
+		use(r)
 	}
-	return all
 }
 
 // Longest returns the backlog that will take longest to work off, or the zero Backlog.
 func (m *Monitor) Longest() (longest Backlog) {
-	for _, b := range m.Backlogs() {
-		if b.Remaining > longest.Remaining {
-			longest = b
+	m.each(func(r report) {
+		if r.Remaining > longest.Remaining {
+			longest = r.Backlog
 		}
-	}
+	})
 	return longest
+}
+
+// Delays returns the delays of all nodes, in no particular order.
+func (m *Monitor) Delays() (all []alerts.Delay) {
+	m.each(func(r report) { all = append(all, r.Delays...) })
+	return all
+}
+
+// Delayed reports whether an integration's account or any node has a delay. Every node may route events to the integration.
+func (m *Monitor) Delayed(in *event.Integration) (delayed bool) {
+	applies := func(d alerts.Delay) bool { return d.Account == "" || d.Account == cmp.Or(in.Account, in.ID) }
+	m.each(func(r report) { delayed = delayed || slices.ContainsFunc(r.Delays, applies) })
+	return delayed
 }

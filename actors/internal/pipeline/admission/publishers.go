@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -44,6 +45,7 @@ type Publishers struct {
 	Window  *Window // its unit is an event on one channel
 	backlog func() Backlog
 	classOf func(...*event.Event) priority.Class
+	refused atomic.Uint64
 }
 
 // NewPublishers returns a node's Publishers. backlog is [Monitor.Longest], and classOf returns the highest class of some events.
@@ -68,7 +70,7 @@ func (p *Publishers) Admit(ctx context.Context, events []*event.Event, channels 
 	}
 	class, limit := p.rank(events)
 	if limit.exceeded(b, p.Window.State()) {
-		return nil, refusal(b)
+		return nil, p.refuse(b)
 	}
 	if class == priority.Bulk && b.Remaining >= behindAfter {
 		waits.Pause(ctx, bulkPause)
@@ -81,7 +83,7 @@ func (p *Publishers) Admit(ctx context.Context, events []*event.Event, channels 
 	case err != nil && ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, refusal(b)
+		return nil, p.refuse(b)
 	case b.Remaining >= behindAfter:
 		return t.Cancel, nil // events that only join a backlog must not widen the window
 	}
@@ -107,8 +109,9 @@ func (l bound) exceeded(b Backlog, line State) bool {
 	return longBacklog || longLine || line.Waiting >= stream.MaxWaiting
 }
 
-// refusal also wraps journal.ErrUnavailable, which all callers treat as temporary.
-func refusal(b Backlog) error {
+// refuse counts a refusal. Its error also wraps journal.ErrUnavailable, which all callers treat as temporary.
+func (p *Publishers) refuse(b Backlog) error {
+	p.refused.Add(1)
 	overload := &event.OverloadError{Backlog: b.Remaining, RetryAfter: retryAfter + rand.N(retryAfter)}
 	return fmt.Errorf("%w: %w", journal.ErrUnavailable, overload)
 }

@@ -12,7 +12,7 @@ type IncidentsCmd struct{ cli.NodeFlags }
 
 // Help returns the details that --help prints.
 func (IncidentsCmd) Help() string {
-	return `Incidents include a vendor that is not responding, deliveries that fail or are delayed, a node that is down,
+	return `Incidents include a vendor that is not responding, deliveries that fail or are delayed, a node that is down or behind,
 and a log that is nearly full or cannot store events. The admin page and alerts use the same descriptions.
 
 Example:

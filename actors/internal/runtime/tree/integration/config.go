@@ -27,6 +27,7 @@ type Config struct {
 	Queues   *logsync.Services // stores deliveries, their results and dead letters
 	Gate     *delivery.Gate    // the node's call slots
 	Window   *admission.Window // admits requests to the work queue and to weddings
+	Waits    *admission.Waits  // what the integrations are waiting for
 	Shares   *quota.Shares     // the owners' room in the work queue
 	Accounts *quota.Accounts   // the limits of shared accounts
 	Circuits *circuits.Service // their circuit breakers
@@ -35,7 +36,8 @@ type Config struct {
 	Weddings Weddings
 	Healths  Healths
 
-	Erased  func(*event.Delivery) bool // reports whether a delivery's data has been erased
+	Erased  func(*event.Delivery) bool    // reports whether a delivery's data has been erased
+	Delayed func(*event.Integration) bool // see admission.Monitor.Delayed
 	Now     func() time.Time
 	Metrics *metrics.Set
 	Tracer  *tracing.Tracer

@@ -53,6 +53,7 @@ func (in *integration) ownHealth() event.Health {
 	}
 	h.Queued = in.pending()
 	h.Late = in.countLate(now)
+	h.Behind = h.Late > 0 && in.delayedByWedsync(now)
 	h.Refusals = len(in.inbox.Refused())
 	h.AddHeld(in.countQuiet(now))
 	if in.breaker.State() == delivery.Open {
@@ -73,7 +74,7 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 		return 0 // they will be skipped
 	}
 	for t := range in.inbox.Tasks() {
-		if r := in.record(t.Delivery); r.Replay == 0 && !r.IsReminder() && now.Sub(r.CountsFrom()) > analytics.LatencyLimit {
+		if from, counts := in.countsFrom(t.Delivery); counts && now.Sub(from) > analytics.LatencyLimit {
 			n++
 		}
 	}
@@ -81,6 +82,12 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 		n += in.inbox.Unread()
 	}
 	return n
+}
+
+// countsFrom returns when a delivery's latency began to count, and whether the latency objective applies to it.
+func (in *integration) countsFrom(d *event.Delivery) (from time.Time, counts bool) {
+	r := in.record(d)
+	return r.CountsFrom(), r.Replay == 0 && !r.IsReminder()
 }
 
 func (in *integration) stateNow() (event.State, string) {
@@ -111,7 +118,8 @@ func (in *integration) stateNow() (event.State, string) {
 	if in.permit.slow && in.inbox.Len() > 0 {
 		return event.Degraded, "deliveries are waiting for the rate limit of the shared account " + cmp.Or(in.entry.Integration.Account, in.id)
 	}
-	if _, tries := in.rate.Rate(in.cfg.Now()); tries == 0 && in.countLate(in.cfg.Now()) > 0 {
+	now := in.cfg.Now()
+	if _, tries := in.rate.Rate(now); tries == 0 && in.countLate(now) > 0 && !in.delayedByWedsync(now) {
 		return event.Unknown, "not known yet: deliveries are late and no call to the vendor has finished"
 	}
 	return event.Healthy, ""

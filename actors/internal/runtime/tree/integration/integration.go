@@ -107,6 +107,7 @@ type integration struct {
 	lastProbe     *event.Probe // nil if there has been no probe since the configuration changed
 
 	rate        delivery.SuccessRate
+	bottleneck  bottleneck
 	state       event.State
 	since       time.Time
 	lastError   string
@@ -133,6 +134,7 @@ func (in *integration) Receive(c actor.Context) {
 		in.configure()
 	case *actor.Stopping, *actor.Restarting:
 		in.closeInbox()
+		in.withdrawWait()
 		in.StopAlarm()
 		in.leaveLine()
 		in.leaveRateLine()
@@ -199,6 +201,7 @@ func (in *integration) proceed() {
 	if _, over := in.over(); in.inbox.Len() > 0 && in.Own.MayCall() && !over {
 		in.PollAt(in.nextExpiry, in.cfg.Now())
 	}
+	in.reportWait()
 	in.announce()
 	in.observe()
 	switch {

@@ -32,6 +32,7 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 		in.closeThread(t)
 	}
 	now := in.cfg.Now()
+	in.noteCall(a, now)
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
 	if v.Kind != adapter.KindInstead { // the attempt with the other body counts
