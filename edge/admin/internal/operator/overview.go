@@ -8,6 +8,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 )
@@ -15,6 +16,7 @@ import (
 // overview is the view model of the overview: the integrations that match the search and filters.
 type overview struct {
 	fleet   *site.Fleet
+	behind  []alerts.Incident // those with a backlog
 	search  string
 	state   string // a group, an event.State, "failing", or ""
 	vendor  string
@@ -31,7 +33,9 @@ func (h *Handler) overview(v *site.Visit) (site.Screen, error) {
 	}
 	o := overview{fleet: f, search: strings.TrimSpace(v.Query("q")), state: v.Query("state"), vendor: v.Query("vendor"), account: v.Query("account")}
 	o.find(v)
-	s := site.Screen{Title: "Overview", Live: []site.Part{{ID: "fleet", Body: fleetTable(v, o)}, {ID: "states", Body: stateFilter(o)}, {ID: "summary", Body: overviewSummary(f)}}}
+	o.behind = backlogsIn(v.Server.Incidents.Peek(v)) // the banner keeps them up to date
+	s := site.Screen{Title: "Overview", Live: []site.Part{{ID: "fleet", Body: fleetTable(v, o)}, {ID: "states", Body: stateFilter(o)}, {ID: "summary", Body: overviewSummary(f, len(o.behind) > 0)}}}
+	s.Live = append(s.Live, site.Part{ID: "backlog", Body: backlogCards(o.behind)})
 	var numbers templ.Component = templ.NopComponent
 	if v.May(access.DeliveriesRead) {
 		numbers = overviewNumbers(h.pace(v), f.Stuck)
@@ -39,6 +43,10 @@ func (h *Handler) overview(v *site.Visit) (site.Screen, error) {
 	}
 	s.Body = overviewBody(v, o, numbers)
 	return s, nil
+}
+
+func backlogsIn(all []alerts.Incident) []alerts.Incident {
+	return slices.DeleteFunc(slices.Clone(all), func(i alerts.Incident) bool { return i.Backlog.Limit == "" })
 }
 
 // find applies the search, the filters and the page number.

@@ -87,6 +87,12 @@ func remedy(v *Visit, i *alerts.Incident) (to, name string) {
 	switch {
 	case i.Kind == alerts.Jobs:
 		return JobsURL, "Show jobs"
+	case i.Kind == alerts.Behind && i.Backlog.Account != "":
+		return IntegrationURL(i.Backlog.Account), "Show the account"
+	case i.Kind == alerts.Behind && i.Backlog.Limit == "": // the visitor may not see the cause
+		return HomePath, "Show integrations"
+	case i.Kind == alerts.Behind:
+		return HomePath + "#backlog", "Show the backlog"
 	case i.Kind == alerts.Loop:
 		return URL(HomePath, map[string]string{"vendor": "webhook"}), "Show webhooks"
 	case slices.Contains([]alerts.Kind{alerts.LogDown, alerts.NodeDown, alerts.Full, alerts.Unapplied, alerts.Outbox}, i.Kind):

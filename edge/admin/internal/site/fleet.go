@@ -180,7 +180,7 @@ func (f *Fleet) fold() {
 			continue
 		}
 		m.Folded = true
-		inherited := m.Health.StoppedBy != "" || account.Incomplete()
+		inherited := m.Health.StoppedBy != "" || m.Health.Behind || account.Incomplete()
 		if m.hasFailures() || !inherited && m.Group() == AttentionGroup {
 			account.Troubled = append(account.Troubled, new(*m)) // a copy, because the members are sorted later
 			f.Troubled++
