@@ -47,6 +47,16 @@ groups:
         for: 5m
         annotations:
           summary: "The log removes events after less than an hour to make room, so clients and calendars may miss some. Raise log.maxStore."
+      - alert: Behind
+        expr: max by (instance) (wedsync_behind) == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} is behind. Run wedsync incidents to see what limits it, and what to raise."
+      - alert: PublishesRefused
+        expr: sum(rate(wedsync_publishes_refused_total[1m])) > 0
+        for: 2m
+        annotations:
+          summary: "Publishes are being refused because of overload. Run wedsync incidents for the reason."
       - alert: JobPanics
         expr: increase(wedsync_job_panics_total[30m]) >= 3
         for: 1m
