@@ -18,7 +18,7 @@ var internalLimits = strings.Fields(`
 	expression.maxReason gcal.maxAgenda gcal.maxLine ingest.Limits.Bytes ingest.maxRounds input.maxDepth
 	input.maxRepeated journal.MaxShards journal.MaxTold jsclient.maxLag live.maxCount live.maxLatency operate.maxCounts
 	operate.maxRatio node.maxSpanValue rendering.maxMessageLines rendering.maxMessageSchedule rendering.maxMessageValue
-	rendering.maxSheetLine sysevents.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxPause
+	rendering.maxSheetLine sysevents.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxOutlineBytes outbox.maxPause
 	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
 	compose.maxEvents rendering.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
