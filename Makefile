@@ -83,7 +83,7 @@ check: deps-go ## Run the short tests of the edited packages and those that impo
 lint: ## Run the linter and the type checkers, and check the generated code and the Go API
 	$(SCRIPTS)/steps.sh lint-go lint-js api-check
 
-test: needs ## Test every package, with real JetStream, ClickHouse, PostgreSQL, Dovecot, SDKs and one browser journey
+test: needs ## Test every package, with real JetStream, ClickHouse, PostgreSQL, Dovecot, Radicale, SDKs and one browser journey
 	$(MAKE) --jobs build deps
 	$(SCRIPTS)/steps.sh package-test
 
@@ -209,7 +209,7 @@ clean: ## Remove built files and installed tools (not ./data)
 ## Dependencies
 .PHONY: deps needs deps-go deps-js deps-example deps-clickhouse deps-browser deps-servers deps-slow deps-net deps-race
 
-deps: needs deps-go deps-js deps-example deps-servers ## Install what "make test" needs: Go modules, npm packages, Chromium, PostgreSQL, Dovecot
+deps: needs deps-go deps-js deps-example deps-servers ## Install what "make test" needs: Go modules, npm packages, Chromium, PostgreSQL, Dovecot, Radicale
 
 needs:
 	$(INSTALL) needs
@@ -228,6 +228,7 @@ deps-browser:
 deps-servers: deps-browser
 	$(SCRIPTS)/unpack-server.sh postgres $(WEDSYNC_TEST_POSTGRES)
 	$(SCRIPTS)/unpack-server.sh dovecot $(TOOLS)/dovecot
+	$(SCRIPTS)/unpack-server.sh radicale $(TOOLS)/radicale
 
 # Tests try the configurations in docs/operate/install.md with nginx and Caddy, and the alert rules with Prometheus.
 deps-slow: deps-net

@@ -40,9 +40,7 @@ func builtIn() map[string]Type {
 			add(sample.Type, sample.Payload)
 		}
 	}
-	for name, example := range bookings() {
-		add(name, []byte(example))
-	}
+	add(adapter.TypeBookingUpdated, []byte(bookingUpdated))
 	return all
 }
 
@@ -55,14 +53,8 @@ func builtInType(name string, schema, example any) Type {
 
 func exampleTime() time.Time { return time.Date(2027, 6, 12, 14, 2, 0, 0, time.UTC) }
 
-// bookings returns an example payload for the types of a booking that no vendor has a sample of.
-func bookings() map[string]string {
-	const booking = `"coupleId": "cpl_7Qm2x", "coupleName": "Amélie & Jonas", "bookingId": "bkg_9931", "supplierId": "42"`
-	return map[string]string{
-		adapter.TypeBookingUpdated:   `{` + booking + `, "notes": "Second photographer from 14:00."}`,
-		adapter.TypeBookingCancelled: `{` + booking + `, "reason": "The couple has chosen another package"}`,
-	}
-}
+// bookingUpdated is an example of the only type of a booking that no vendor has a sample of.
+const bookingUpdated = `{"coupleId": "cpl_7Qm2x", "coupleName": "Amélie & Jonas", "bookingId": "bkg_9931", "supplierId": "42", "notes": "Second photographer from 14:00."}`
 
 // notices returns an example payload for each system event type.
 func notices() map[string]any {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Unpacks one of Debian's servers, postgres or dovecot ($1), in the folder $2, with the libraries that this machine lacks.
+# Unpacks one of Debian's servers, postgres, dovecot or radicale ($1), in the folder $2, with the libraries that this machine lacks.
 # It does nothing if the server's programs are on the PATH, and does not need root.
 set -euo pipefail
 server=$1 folder=$2
@@ -16,8 +16,12 @@ dovecot)
 	programs= # the tests need Debian's layout and version
 	packages() { echo dovecot-core dovecot-imapd; }
 	;;
+radicale)
+	programs= # the tests need Debian's layout
+	packages() { echo python3-radicale; }
+	;;
 *)
-	echo "usage: $0 postgres|dovecot FOLDER" >&2
+	echo "usage: $0 postgres|dovecot|radicale FOLDER" >&2
 	exit 2
 	;;
 esac
@@ -40,7 +44,7 @@ download() {
 	wanted=$(packages "$@") && [ -n "$wanted" ] || return
 	# LLVM is large, and only compiles queries.
 	missing=$(apt-get "$@" install --simulate --no-install-recommends $wanted |
-		awk '$1 == "Inst" && $2 ~ /^lib/ && $2 !~ /llvm|libz3|perl/ { print $2 }') || return
+		awk '$1 == "Inst" && $2 ~ /^(lib|python3)/ && $2 !~ /llvm|libz3|perl/ { print $2 }') || return
 	apt-get "$@" download -qq $wanted $missing
 }
 

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// photoCRM simulates the service in front of a studio's account. It accepts only client profiles and the body
-// {client_id, shoot_date, location, timeline, special_requests}, and it sends booking webhooks.
+// photoCRM simulates the service in front of a studio's account. It accepts only client profiles and the
+// documented fields of a shoot, and it sends booking webhooks.
 type photoCRM struct{ *signedService }
 
 // StudioCloud simulates the service in front of a studio's Studio Cloud account.
@@ -42,25 +41,26 @@ func StartShootQ(ctx context.Context, cfg Config) (*ShootQ, error) {
 func startPhotoCRM[V Sender](ctx context.Context, name, title string, cfg Config, outer func(*photoCRM) V) (V, error) {
 	return startSigned(ctx, name, title, event.PhotographyCRM, cfg, checkShoot, func(s *signedService) V {
 		s.clients = &clients{byID: map[string]map[string]any{}, answers: map[string]int{}}
+		s.records = newBridgeRecords("client_id")
 		return outer(&photoCRM{s})
 	})
 }
 
 func checkShoot(b map[string]any) error {
-	if err := onlyKnown(b, "client_id", "location", "shoot_date", "special_requests", "timeline"); err != nil {
+	if err := onlyKnown(b, "client_id", "location", "shoot_date", "special_requests", "timeline", "client_name", "shoot_end", "room", "address", "status"); err != nil {
 		return err
 	}
 	if _, ok := b["location"].(string); b["location"] != nil && !ok {
 		return errors.New("location must be a string")
 	}
-	if b["shoot_date"] == nil { // a client.message
-		return missing(b, "client_id", "special_requests")
+	if b["shoot_date"] == nil && b["special_requests"] == nil { // a message or a mark needs no date
+		return errors.New("special_requests is missing")
 	}
-	if text, _ := b["shoot_date"].(string); len(text) == len(time.DateOnly) { // a date without a time
-		b["shoot_date"] = text + "T00:00:00Z"
-	}
-	return errors.Join(missing(b, "client_id"), isTime(b, "shoot_date"))
+	return errors.Join(missing(b, "client_id"), isMoment(b, "shoot_date"), isMoment(b, "shoot_end"))
 }
+
+// Record returns the fields of a client's shoot, or nil if there is none.
+func (v *photoCRM) Record(clientID string) map[string]any { return v.records.of(clientID) }
 
 // onlyKnown rejects unknown fields. It allows null values, which nodes of an earlier release send.
 func onlyKnown(b map[string]any, fields ...string) error {

@@ -27,6 +27,7 @@ type signedService struct {
 	category event.Category
 	check    func(body map[string]any) error // validates a request body
 	clients  *clients                        // nil if the vendor does not accept profiles
+	records  *bridgeRecords                  // nil if the vendor keeps none
 	verify   *standardwebhooks.Webhook       // has the key for incoming requests
 }
 
@@ -80,6 +81,8 @@ func (v *signedService) take(req *http.Request, body []byte) reply {
 		return signedError(http.StatusUnprocessableEntity, "invalid_body", err)
 	case profile:
 		return v.clients.take(req.Header.Get("Webhook-Id"), b)
+	case v.records != nil:
+		v.records.enter(b)
 	}
 	return reply{status: http.StatusNoContent, taken: true}
 }
@@ -146,10 +149,10 @@ func missing(data map[string]any, fields ...string) error {
 	return nil
 }
 
-// isTime checks that a field, if present, is an RFC 3339 time.
+// isTime checks that a field, if it has a value, is an RFC 3339 time.
 func isTime(data map[string]any, field string) error {
-	v, given := data[field]
-	if !given {
+	v := data[field]
+	if v == nil {
 		return nil
 	}
 	s, _ := v.(string)
@@ -157,4 +160,13 @@ func isTime(data map[string]any, field string) error {
 		return fmt.Errorf("%s: %v is not an RFC 3339 time", field, v)
 	}
 	return nil
+}
+
+// isMoment is like isTime, and also accepts a date.
+func isMoment(data map[string]any, field string) error {
+	s, _ := data[field].(string)
+	if _, err := time.Parse(time.DateOnly, s); err == nil {
+		return nil
+	}
+	return isTime(data, field)
 }

@@ -258,7 +258,7 @@ func TestSignedRefuses(t *testing.T) {
 		{venue, `{"type":"wedding.date_changed","timestamp":"2026-03-14T09:26:53Z","data":{"client_id":"c","event_date":"x"}}`, "event_date"},
 		{venue, strings.Replace(details, "3}", "-3}", 1), "guest_count"},
 		{venue, strings.Replace(details, "T16:00:00+02:00", "", 1), "event_date"},
-		{venue, `{"type":"setup.changed","timestamp":"2026-03-14T09:26:53Z","data":{"client_id":"c"}}`, "layout is missing"},
+		{venue, `{"type":"setup.changed","timestamp":"2026-03-14T09:26:53Z","data":{"client_id":"c","setup_time":"x"}}`, "setup_time"},
 		{system, `{`, "JSON"},
 		{system, strings.Replace(wrap, `{}`, `[]`, 1), "data must be an object"},
 		{system, strings.Replace(wrap, `"c"`, `""`, 1), "channel is missing"},

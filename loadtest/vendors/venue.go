@@ -65,8 +65,14 @@ func StartEventPlanning(ctx context.Context, cfg Config) (*EventPlanning, error)
 }
 
 func startVenue[V Sender](ctx context.Context, name, title string, cfg Config, words venueWords, outer func(*venue) V) (V, error) {
-	return startSigned(ctx, name, title, event.VenueManagement, cfg, words.check, func(s *signedService) V { return outer(&venue{s, words}) })
+	return startSigned(ctx, name, title, event.VenueManagement, cfg, words.check, func(s *signedService) V {
+		s.records = newBridgeRecords(words.client)
+		return outer(&venue{s, words})
+	})
 }
+
+// Record returns the fields of a client's event, or nil if there is none.
+func (v *venue) Record(clientID string) map[string]any { return v.records.of(clientID) }
 
 // check validates a body {type, timestamp, data}.
 func (w *venueWords) check(b map[string]any) error {
@@ -77,10 +83,14 @@ func (w *venueWords) check(b map[string]any) error {
 	switch b["type"] {
 	case "guest_count.changed":
 		return isCount(data, w.guests)
-	case "timeline.updated", "wedding.date_changed":
-		return errors.Join(missing(data, w.start), isTime(data, w.start), isTime(data, w.previousStart))
+	case "timeline.updated":
+		return errors.Join(missing(data, w.start), isMoment(data, w.start), isMoment(data, w.previousStart))
+	case "wedding.date_changed", "booking.confirmed":
+		return errors.Join(isMoment(data, w.start), isMoment(data, w.previousStart))
+	case "wedding.cancelled", "booking.cancelled":
+		return missing(data, "status")
 	case "setup.changed":
-		return errors.Join(missing(data, w.layout), isTime(data, w.setup))
+		return isMoment(data, w.setup)
 	case "event.details":
 		return errors.Join(missing(data, w.start), isTime(data, w.start), isTime(data, w.end), isTime(data, w.setup), isCount(data, w.guests))
 	}
@@ -88,6 +98,9 @@ func (w *venueWords) check(b map[string]any) error {
 }
 
 func isCount(data map[string]any, field string) error {
+	if value, given := data[field]; given && value == nil { // it has been cleared
+		return nil
+	}
 	if n, ok := data[field].(float64); !ok || n < 0 {
 		return fmt.Errorf("%s must be a number of at least 0", field)
 	}

@@ -25,22 +25,6 @@ type webhookBody struct {
 	Data      json.RawMessage   `json:"data"`
 }
 
-// encodeByRules translates the payload with the rules for the event's type and wraps it in a webhookBody.
-// Fields without a rule are dropped.
-func encodeByRules(ev *event.Event, rules map[string][]convert.Rule) (json.RawMessage, error) {
-	p, err := payload.Read(ev)
-	if err != nil {
-		return nil, err
-	}
-	data := make(map[string]any, len(rules[ev.Type]))
-	for _, f := range rules[ev.Type] {
-		if reason := f.Copy(data, f.Theirs, p[f.Ours]); reason != "" {
-			return nil, &contract.EncodeError{Field: f.Ours, Reason: reason}
-		}
-	}
-	return payload.WriteJSON(webhookBody{Type: ev.Type, Timestamp: payload.LooseText(ev.OccurredAt.Format(time.RFC3339)), Data: payload.MustJSON(data)})
-}
-
 // readStamp parses a timestamp: a date and time, or a Unix time in seconds, milliseconds or a finer unit.
 func readStamp(s string) (time.Time, error) {
 	if since, err := strconv.ParseFloat(s, 64); err == nil && math.Abs(since) <= math.MaxInt64 {

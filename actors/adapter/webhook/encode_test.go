@@ -81,13 +81,13 @@ func TestVenueMasterBody(t *testing.T) {
 		}
 	}
 	moved := adaptertest.SampleOf(t, "venuemaster", contract.TypeWeddingDateChanged)
-	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"ceremonyTime": nil}), "ceremonyTime")
+	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"ceremonyTime": "soon"}), "ceremonyTime")
 	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, moved, map[string]any{"previousCeremonyTime": "then"}), "previousCeremonyTime")
 	details := adaptertest.SampleOf(t, "venuemaster", contract.TypeEventDetails)
 	for field, value := range map[string]any{"coupleId": "", "ceremonyTime": nil, "endTime": "late", "guestCount": "many", "layout": []int{1}, "setupTime": "early"} {
 		adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, details, map[string]any{field: value}), field)
 	}
-	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "venuemaster", contract.TypeSetupChanged), map[string]any{"layout": ""}), "layout")
+	adaptertest.EncodeError(t, conn, adaptertest.WithPayload(t, adaptertest.SampleOf(t, "venuemaster", contract.TypeSetupChanged), map[string]any{"layout": []int{1}}), "layout")
 }
 
 // TestVenueDetails sends and receives the same details under each venue system's field names.

@@ -20,6 +20,12 @@ const (
 	redirectSuccess = "success"
 )
 
+// Values of the removal setting.
+const (
+	removalSend   = "send"
+	removalDelete = "delete"
+)
+
 var errNoWedding = fmt.Errorf("%w: the event names no wedding", contract.ErrUnsupported)
 
 // endpoint says how a generic webhook calls its URL, and what the responses mean.
@@ -27,25 +33,28 @@ type endpoint struct {
 	method           string
 	perWedding       bool // the URL contains weddingMark
 	redirectSucceeds bool
+	deletes          bool // a removal deletes the URL
 }
 
 // readEndpoint reads the settings for a URL. A valid URL has no braces in its host, so an ID cannot choose the server.
-func readEndpoint(f *settings.Form, address string) endpoint {
-	return endpoint{
+func readEndpoint(f *settings.Form, address string, usesWedding bool) endpoint {
+	e := endpoint{
 		method:           f.OneOf("method", http.MethodPost, http.MethodPut, http.MethodPatch),
 		perWedding:       strings.Contains(address, weddingMark),
 		redirectSucceeds: f.OneOf("redirect", redirectFailure, redirectSuccess) == redirectSuccess,
+		deletes:          f.OneOf("removal", removalSend, removalDelete) == removalDelete,
 	}
+	if e.deletes && (!e.perWedding || !usesWedding) {
+		f.Problem("settings.removal", "delete needs "+weddingMark+" in the url setting, and a body that uses wedding")
+	}
+	return e
 }
 
-// address sets the method of a call, and puts the wedding's ID in its URL.
+// address puts the wedding's ID in the URL of a call.
 func (e endpoint) address(call *event.HTTPCall, weddingID string) error {
-	call.Method = e.method
 	switch {
 	case !e.perWedding:
 		return nil
-	case weddingID == "":
-		return errNoWedding
 	case weddingID == "." || weddingID == "..": // servers resolve these even if they are escaped
 		return fmt.Errorf("the wedding's ID %q cannot be part of a URL; use another ID", weddingID)
 	}

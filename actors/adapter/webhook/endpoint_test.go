@@ -40,10 +40,12 @@ func TestWeddingInURL(t *testing.T) {
 func TestInvalidEndpoint(t *testing.T) {
 	t.Parallel()
 	for settings, want := range map[string]string{
-		`"url":"https://{weddingId}.example/"`:          "settings.url",
-		`"url":"https://x.example{weddingId}"`:          "settings.url",
-		`"url":"https://x.example","method":"DELETE"`:   "settings.method",
-		`"url":"https://x.example","redirect":"follow"`: "settings.redirect",
+		`"url":"https://{weddingId}.example/"`:                          "settings.url",
+		`"url":"https://x.example{weddingId}"`:                          "settings.url",
+		`"url":"https://x.example","removal":"delete","body":"wedding"`: "settings.removal",
+		`"url":"https://x.example/{weddingId}","removal":"delete"`:      "settings.removal",
+		`"url":"https://x.example","method":"DELETE"`:                   "settings.method",
+		`"url":"https://x.example","redirect":"follow"`:                 "settings.redirect",
 	} {
 		if got, _ := adaptertest.Problems(t, "webhook", `{"signature":"none",`+settings+`}`, nil); len(got) != 1 || got[0] != want {
 			t.Errorf("%s: %v, want %s", settings, got, want)

@@ -2,12 +2,16 @@ package webhook
 
 import (
 	"encoding/json"
+	"maps"
+	"strconv"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 func init() {
@@ -19,22 +23,40 @@ func init() {
 
 var _ contract.ProfileKeeper = (*photoConn)(nil)
 
+// Values of the fields setting. More fields must be asked for, because a bridge may reject those that it does not know.
+const (
+	fieldsBasic = "basic"
+	fieldsAll   = "all"
+)
+
 // newPhotoCRM returns the adapter for a photography CRM that has no suitable API. It sends generic signed webhooks to a
-// service that the studio runs in front of its account. The body is a photoBody.
+// service that the studio runs in front of its account.
 func newPhotoCRM(vendor, name, color, documented string) contract.Adapter {
-	return signedVendor(contract.Description{
+	incoming := photoRules()
+	dialects := map[string]*dialect{fieldsBasic: basicPhotoDialect(), fieldsAll: fullPhotoDialect()}
+	description := describeBridge(contract.Description{
 		Vendor:     vendor,
 		Name:       name,
 		Icon:       contract.Icon{Color: color, Picture: contract.PictureCamera},
 		Category:   event.PhotographyCRM,
 		Documented: documented + " Requests are signed with Standard Webhooks 1.0, and the body uses field names that are common in photography CRMs.",
-		Sends:      []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed, contract.TypeClientMessage},
-		Profiles:   true,
-	}, "https://studio.example.com/webhooks/wedding", encodePhoto, photoRules())
+		Sends: []string{
+			contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed, contract.TypeClientMessage,
+			contract.TypeWeddingCancelled, contract.TypeBookingCancelled,
+		},
+		Settings: []contract.Field{{
+			Name: "fields", Label: "Fields", Default: fieldsBasic,
+			Help: "basic, or all to also send the couple's name, the end, the room, the address and the status",
+		}},
+		Profiles: true,
+	}, "https://studio.example.com/webhooks/wedding", incoming)
+	return &settings.Vendor{Description: description, Read: func(f *settings.Form, in *event.Integration) contract.Connection {
+		return &photoConn{connectBridge(f, in, dialects[f.OneOf("fields", fieldsBasic, fieldsAll)], incoming)}
+	}}
 }
 
-// photoConn is a signedConn that also encodes profiles.
-type photoConn struct{ *signedConn }
+// photoConn is a bridgeConn that also encodes profiles.
+type photoConn struct{ *bridgeConn }
 
 // photoProfile is the request body for a client profile. Fields are sent in this order.
 type photoProfile struct {
@@ -62,42 +84,71 @@ func (c *photoConn) Classify(d *event.Delivery, a *event.Answer) contract.Verdic
 	return v
 }
 
-// photoBody is the request body for an event. Fields are sent in this order. Fields that the event lacks are
-// omitted, because CRMs erase a field that is null.
-type photoBody struct {
-	ClientID        string          `json:"client_id"`                  // coupleId
-	ShootDate       string          `json:"shoot_date,omitempty"`       // ceremonyTime: RFC 3339 with its offset kept, or a date
-	Location        string          `json:"location,omitempty"`         // venue
-	Timeline        json.RawMessage `json:"timeline,omitempty"`         // schedule, unchanged
-	SpecialRequests json.RawMessage `json:"special_requests,omitempty"` // notes, or the text of a client.message
+func basicPhotoDialect() *dialect {
+	w := words{
+		payload.CoupleID: "client_id", payload.CeremonyTime: "shoot_date", payload.Venue: "location", payload.Schedule: "timeline",
+		payload.Notes: "special_requests", payload.Text: "special_requests",
+	}
+	client, notes := w.need(payload.CoupleID, convert.Text), w.rule(payload.Notes, convert.Any)
+	with := func(start, requests convert.Rule) []convert.Rule {
+		return []convert.Rule{client, requests, start, w.rule(payload.Venue, convert.Text), w.rule(payload.Schedule, convert.Any)}
+	}
+	start, anyStart := w.need(payload.CeremonyTime, convert.Time), w.rule(payload.CeremonyTime, convert.Time)
+	return &dialect{
+		words: w,
+		rules: map[string][]convert.Rule{
+			contract.TypeTimelineUpdated:    with(start, notes),
+			contract.TypeBookingConfirmed:   with(start, notes),
+			contract.TypeWeddingDateChanged: with(anyStart, notes),
+			contract.TypeClientMessage:      with(anyStart, w.need(payload.Text, wholeText)),
+			contract.TypeWeddingCancelled:   {client, notes},
+			contract.TypeBookingCancelled:   {client, notes},
+		},
+		statusTypes: []string{contract.TypeWeddingCancelled, contract.TypeBookingCancelled},
+		format:      &record.Format{DropsRepeats: true, Facts: []string{record.FactStart, record.FactPlace, record.FactSchedule, record.FactStatus}},
+		write:       writePhotoBody,
+		read:        readPhotoBody,
+	}
 }
 
-func encodePhoto(ev *event.Event) (json.RawMessage, error) {
-	p, err := payload.Read(ev)
-	if err != nil {
-		return nil, err
+func fullPhotoDialect() *dialect {
+	d := basicPhotoDialect()
+	maps.Copy(d.words, words{
+		payload.CoupleName: "client_name", payload.EndTime: "shoot_end", payload.Room: "room", fieldAddress: "address", payload.Status: "status",
+	})
+	d.format.Facts = append(d.format.Facts, record.FactCouple, record.FactEnd, record.FactRoom, record.FactAddress)
+	return d
+}
+
+// wholeText accepts a scalar of any length.
+func wholeText(raw json.RawMessage) (any, string) {
+	if _, ok := payload.Scalar(raw); !ok {
+		return nil, "must be a string"
 	}
-	b := photoBody{Timeline: p.Raw(payload.Schedule), SpecialRequests: p.Raw(payload.Notes)}
-	if b.ClientID, err = p.Need(payload.CoupleID); err != nil {
-		return nil, err
-	}
-	if ev.Type == contract.TypeClientMessage {
-		if _, err = p.Need(payload.Text); err != nil {
-			return nil, err
+	return raw, ""
+}
+
+// writePhotoBody encodes only the data, with its fields in a fixed order.
+func writePhotoBody(b *bridgeBody) (json.RawMessage, error) {
+	body := json.RawMessage("{")
+	for _, field := range []string{
+		"client_id", "shoot_date", "location", "timeline", "special_requests", "client_name", "shoot_end", "room", "address", "status",
+	} {
+		if b.Data[field] == nil {
+			continue
 		}
-		b.SpecialRequests = p.Raw(payload.Text)
-	}
-	if ev.Type != contract.TypeClientMessage || p.Has(payload.CeremonyTime) { // ceremonyTime is optional in a client.message
-		date, err := p.NeedMoment(payload.CeremonyTime)
-		if err != nil {
-			return nil, err
+		if len(body) > 1 {
+			body = append(body, ',')
 		}
-		b.ShootDate = date.Text
+		body = append(strconv.AppendQuote(body, field), ':')
+		body = append(body, b.Data[field]...)
 	}
-	if b.Location, err = p.Text(payload.Venue); err != nil {
-		return nil, err
-	}
-	return payload.WriteJSON(b)
+	return payload.WriteJSON(append(body, '}'))
+}
+
+func readPhotoBody(raw json.RawMessage) (*bridgeBody, error) {
+	b := &bridgeBody{}
+	return b, event.Decode(raw, &b.Data)
 }
 
 // photoRules returns the rules for decoding a studio's booking webhooks, by event type.

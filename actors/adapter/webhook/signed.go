@@ -5,12 +5,9 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,8 +15,6 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/contract"
 	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
-	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
-	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -39,25 +34,6 @@ const (
 )
 
 var _ contract.Receiver = (*signedConn)(nil)
-
-// signedVendor returns the adapter for a vendor that publishes no API. It sends generic signed webhooks whose bodies use
-// the vendor's field names, and decodes webhooks with the rules for their event types. example is an example of its URL.
-func signedVendor(d contract.Description, example string, encode encoder, rules map[string][]convert.Rule) contract.Adapter {
-	d.Receives, d.Samples = slices.Sorted(maps.Keys(rules)), sample.Events(d.Sends...)
-	d.Settings, d.Secrets = signedSettings(example), signedSecrets(true)
-	return &settings.Vendor{Description: d, Read: func(f *settings.Form, _ *event.Integration) contract.Connection {
-		c := &signedConn{
-			sends: d.Sends, encode: encode, rules: rules,
-			url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret)), webhook: keys(f.Secret("webhook", checkSecret)),
-		}
-		if d.Profiles {
-			return &photoConn{c}
-		}
-		return c
-	}}
-}
-
-type encoder func(*event.Event) (json.RawMessage, error)
 
 func signedSettings(example string) []contract.Field {
 	return []contract.Field{{
@@ -99,20 +75,10 @@ func keys(secrets []event.Secret) []event.Secret {
 
 // signedConn exchanges signed webhooks for one integration.
 type signedConn struct {
-	sends   []string // nil means every event type
-	encode  encoder
 	rules   map[string][]convert.Rule // for incoming webhooks; nil accepts any type and keeps the data unchanged
 	url     string
 	signing []event.Secret // the current key first; during a rotation, requests are signed with every key
 	webhook []event.Secret
-}
-
-// Encode converts an event to the vendor's body, if the vendor accepts its type.
-func (c *signedConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	if c.sends != nil && !slices.Contains(c.sends, ev.Type) {
-		return nil, contract.ErrUnsupported
-	}
-	return c.encode(ev)
 }
 
 // Call signs the body with the time now. The content type is derived from the body, which may have been encoded

@@ -4,6 +4,7 @@ package webhook
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"net/http"
 	"net/url"
@@ -17,7 +18,9 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/expression"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 func init() {
@@ -50,10 +53,11 @@ func describe() contract.Description {
 		Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), settings.Advanced([]contract.Field{
 			{Name: "method", Label: "Method", Default: http.MethodPost, Help: "the HTTP method of outgoing webhooks: POST, PUT or PATCH; the path of the url setting may contain {weddingId}"},
 			{Name: "redirect", Label: "Redirect", Default: redirectFailure, Help: "what a response with 302 or 303 means: failure, or success for Google Apps Script; a redirect is never followed"},
+			{Name: "removal", Label: "Removal", Default: removalSend, Help: "what happens when the owner leaves a wedding: send the body, or delete the wedding's URL"},
 			{Name: "format", Label: "Format", Default: formatStandard, Help: "the format of outgoing webhooks: standard, or cloudevents for CloudEvents 1.0"},
 			{
-				Name: "body", Label: "Body", Lines: true, Example: `{"text": payload.coupleName + ": " + type}`,
-				Help: "an expression that builds the request body, replacing the format; an object or array is sent as JSON, and a string as plain text",
+				Name: "body", Label: "Body", Lines: true, Example: `{"text": (wedding.couple ?? weddingId) + ": " + type}`,
+				Help: "an expression that builds the request body from the event and the current wedding, replacing the format; an object or array is sent as JSON, and a string as plain text",
 			},
 			{Name: "signature", Label: "Signature", Default: signatureStandard, Help: "how outgoing webhooks are signed: standard or none"},
 			{Name: "event_type", Label: "Event type", Example: "form.submitted", Help: "the event type of incoming webhooks, for senders that include none; the whole body then becomes the payload"},
@@ -89,21 +93,30 @@ const (
 type genericConn struct {
 	*signedConn
 	handshaker
+	encode      encoder
+	body        *expression.Expression // nil if there is none
+	format      *record.Format         // nil unless the body uses the wedding
 	endpoint    endpoint
 	credentials credentials
 	scheme      *scheme // nil means Standard Webhooks
 	eventType   string  // the type of incoming events; if empty, the body names it
 }
 
+// encoder returns what a delivery stores of its event.
+type encoder func(*event.Event) (json.RawMessage, error)
+
 var (
+	_ record.Writer       = (*genericConn)(nil)
+	_ contract.Exchanger  = (*genericConn)(nil)
 	_ contract.Handshaker = (*genericConn)(nil)
 	_ contract.Receiver   = (*genericConn)(nil)
 )
 
 func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.Checked("event_type", event.CheckType)}
-	c.signedConn = &signedConn{encode: encodeStandard, url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
-	c.endpoint = readEndpoint(f, c.url)
+	c.signedConn = &signedConn{url: f.Address("url"), signing: keys(f.Secret("signing", checkSecret))}
+	c.body, c.format = readBody(f)
+	c.endpoint = readEndpoint(f, c.url, c.format != nil)
 	if strings.Contains(c.url, secretMark) != f.Given("url_secret") {
 		f.Problem("secrets.url_secret", "must be set if the url setting contains "+secretMark+", and must be empty otherwise")
 	}
@@ -112,14 +125,18 @@ func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	} else {
 		c.webhook = keys(f.Secret("webhook", checkSecret))
 	}
-	body, cloudEvents := readBody(f), f.OneOf("format", formatStandard, formatCloudEvents) == formatCloudEvents
+	cloudEvents := f.OneOf("format", formatStandard, formatCloudEvents) == formatCloudEvents
 	switch {
-	case cloudEvents && body != nil:
+	case cloudEvents && c.body != nil:
 		f.Problem("settings.format", "cannot be combined with body; remove one of them")
 	case cloudEvents:
 		c.encode = encodeCloudEvent
-	case body != nil:
-		c.encode = encodeBy(body)
+	case c.format != nil:
+		c.encode = storeEvent
+	case c.body != nil:
+		c.encode = func(ev *event.Event) (json.RawMessage, error) { return evaluate(c.body, ev, nil) }
+	default:
+		c.encode = encodeStandard
 	}
 	switch f.OneOf("signature", signatureStandard, signatureNone) {
 	case signatureNone:
@@ -132,9 +149,26 @@ func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	return c
 }
 
-// Call is like signedConn.Call, and adds the configured headers and credentials. It sends a body that is stored as a
-// JSON string as plain text.
+// Encode accepts every event type.
+func (c *genericConn) Encode(ev *event.Event) (json.RawMessage, error) { return c.encode(ev) }
+
+// Call builds a request without a stored wedding.
 func (c *genericConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+	return c.CallFor(d, nil, now)
+}
+
+// Exchange performs a call. A deletion also succeeds if there is nothing to delete, as after a lost response.
+func (c *genericConn) Exchange(ctx context.Context, call *event.Call, _ time.Time, do contract.Doer) *event.Answer {
+	a := do(ctx, call)
+	if call.HTTP.Method == http.MethodDelete && (a.Status == http.StatusNotFound || a.Status == http.StatusGone) {
+		return &event.Answer{Status: http.StatusNoContent}
+	}
+	return a
+}
+
+// request is like signedConn.Call, and adds the configured headers and credentials. It sends a body that is stored as a
+// JSON string as plain text.
+func (c *genericConn) request(method string, d *event.Delivery, now time.Time) (*event.Call, error) {
 	sent, text := *d, ""
 	isText := bytes.HasPrefix(d.Body, []byte(`"`)) && json.Unmarshal(d.Body, &text) == nil
 	if isText {
@@ -150,6 +184,7 @@ func (c *genericConn) Call(d *event.Delivery, now time.Time) (*event.Call, error
 	if len(c.signing) == 0 {
 		delete(call.HTTP.Header, headerSignature)
 	}
+	call.HTTP.Method = method
 	if err := c.endpoint.address(call.HTTP, d.WeddingID); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,218 @@
+package webhook
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/internal/convert"
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
+	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+)
+
+// A bridge is a service that enters signed webhooks in the system of a vendor that publishes no API. An event's fields are
+// stored when it is routed, and each attempt lays the current wedding over them.
+
+// dialect describes the bodies that one vendor's bridge gets.
+type dialect struct {
+	words words
+	// rules has the fields that a body takes from its event, by event type.
+	rules map[string][]convert.Rule
+	// statusTypes are the event types that are sent only if they concern the record's status.
+	statusTypes []string
+	format      *record.Format
+	// write and read convert between a body and its parts.
+	write func(*bridgeBody) (json.RawMessage, error)
+	read  func(json.RawMessage) (*bridgeBody, error)
+}
+
+// words maps the names of payload fields to a vendor's field names.
+type words map[string]string
+
+// fieldAddress is the payload field with the venue's address.
+const fieldAddress = "venueAddress"
+
+// rule returns the rule for an optional field.
+func (w words) rule(ours string, read func(json.RawMessage) (any, string)) convert.Rule {
+	theirs, ok := w[ours]
+	if !ok {
+		panic("adapter: a bridge has no field name for " + ours)
+	}
+	return convert.Rule{Theirs: theirs, Ours: ours, Read: read}
+}
+
+// need returns the rule for a required field.
+func (w words) need(ours string, read func(json.RawMessage) (any, string)) convert.Rule {
+	r := w.rule(ours, read)
+	r.Required = true
+	return r
+}
+
+// bridgeBody has the parts of a request. A dialect may send only the data.
+type bridgeBody struct {
+	Type      string         `json:"type"`
+	Timestamp string         `json:"timestamp"` // RFC 3339
+	Data      payload.Object `json:"data"`      // with the vendor's field names
+}
+
+// describeBridge completes the description of a bridged vendor. example is an example of its URL.
+func describeBridge(d contract.Description, example string, incoming map[string][]convert.Rule) contract.Description {
+	d.Receives = slices.Sorted(maps.Keys(incoming))
+	d.Samples = sample.Events(d.Sends...)
+	d.Settings = append(signedSettings(example), d.Settings...)
+	d.Secrets = signedSecrets(true)
+	return d
+}
+
+// bridgeConn exchanges signed webhooks with one integration's bridge.
+type bridgeConn struct {
+	*signedConn
+	dialect *dialect
+	owner   map[string]string
+}
+
+var _ record.Writer = (*bridgeConn)(nil)
+
+var errSameStatus = fmt.Errorf("%w: the event does not change the record's status", contract.ErrUnsupported)
+
+func connectBridge(f *settings.Form, in *event.Integration, d *dialect, incoming map[string][]convert.Rule) *bridgeConn {
+	signed := &signedConn{
+		rules: incoming, url: f.Address("url"),
+		signing: keys(f.Secret("signing", checkSecret)), webhook: keys(f.Secret("webhook", checkSecret)),
+	}
+	return &bridgeConn{signedConn: signed, dialect: d, owner: in.Owner}
+}
+
+// Format implements record.Writer.
+func (c *bridgeConn) Format() *record.Format { return c.dialect.format }
+
+// Encode translates the payload with the rules for the event's type. Fields without a rule are dropped.
+func (c *bridgeConn) Encode(ev *event.Event) (json.RawMessage, error) {
+	rules, ok := c.dialect.rules[ev.Type]
+	if !ok {
+		return nil, contract.ErrUnsupported
+	}
+	p, err := payload.Read(ev)
+	if err != nil {
+		return nil, err
+	}
+	if ev.Type == contract.TypeBookingCancelled && c.namesOtherSupplier(p) {
+		return nil, errSameStatus
+	}
+	if couple := c.owner[payload.CoupleID]; ev.Test && couple != "" { // the sample must not overwrite the couple's record
+		p.SetText(payload.CoupleID, "test-"+couple)
+	}
+	data, err := translate(p, rules)
+	if err != nil {
+		return nil, err
+	}
+	if status := statusIn(ev, p); status != record.Planned {
+		c.dialect.setStatus(data, status, false)
+	}
+	return c.dialect.write(&bridgeBody{Type: ev.Type, Timestamp: ev.OccurredAt.Format(time.RFC3339), Data: data})
+}
+
+func (c *bridgeConn) namesOtherSupplier(p payload.Object) bool {
+	own, named := c.owner["supplierId"], p.Scalar("supplierId")
+	return own != "" && named != "" && named != own
+}
+
+// translate returns the fields of a payload under the vendor's names.
+func translate(p payload.Object, rules []convert.Rule) (payload.Object, error) {
+	data := make(payload.Object, len(rules))
+	for _, rule := range rules {
+		if !p.Has(rule.Ours) {
+			if rule.Required && !clears(p, rule.Ours) {
+				return nil, &contract.EncodeError{Field: rule.Ours, Reason: "is missing"}
+			}
+			continue
+		}
+		value, reason := rule.Read(p[rule.Ours])
+		if reason != "" {
+			return nil, &contract.EncodeError{Field: rule.Ours, Reason: reason}
+		}
+		var err error
+		if data[rule.Theirs], err = payload.WriteJSON(value); err != nil {
+			return nil, err
+		}
+	}
+	return data, nil
+}
+
+// CallFor implements record.Writer.
+func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
+	calledOff := w.Status == record.Cancelled || w.Status == record.Removed
+	if slices.Contains(c.dialect.statusTypes, d.EventType) && !calledOff && !w.Marked {
+		return nil, errSameStatus
+	}
+	body, err := c.dialect.read(d.Body)
+	if err != nil || body.Data == nil {
+		return nil, fmt.Errorf("the stored body %.40q was not written by this adapter", d.Body)
+	}
+	c.dialect.setFacts(body.Data, w)
+	c.dialect.setStatus(body.Data, w.Status, w.Marked)
+
+	sent := *d
+	if cancels(d.EventType) && !calledOff { // a bridge may act on the type alone
+		sent.EventType = contract.TypeWeddingDateChanged
+	}
+	body.Type = sent.EventType
+	if sent.Body, err = c.dialect.write(body); err != nil {
+		return nil, err
+	}
+	return c.Call(&sent, now)
+}
+
+// setFacts replaces an event's values with the wedding's.
+func (d *dialect) setFacts(data payload.Object, w *record.Wedding) {
+	for _, name := range d.format.Facts {
+		f, declared := fact.Named(name)
+		field := d.words[f.Field]
+		value, known := w.Values[name]
+		switch {
+		case !declared, !known, w.Rewritten[name] && data.Has(field):
+		case value != "":
+			data[field] = f.Type.Encode(value)
+		case name != record.FactStart:
+			data[field] = clearedValue(f)
+		case w.PostponedFrom != "": // bridges require a start, so the marked record stays on its former date
+			data.SetText(field, w.PostponedFrom)
+		}
+	}
+}
+
+// clearedValue returns the value that erases a fact, because a system keeps a field that is left out.
+func clearedValue(f *fact.Declaration) json.RawMessage {
+	switch {
+	case f.Name == record.FactPlace:
+		return json.RawMessage(`"To be announced"`)
+	case f.Type == fact.List:
+		return json.RawMessage(`[]`)
+	}
+	return json.RawMessage(`null`)
+}
+
+// setStatus states the status, and puts its mark before the notes, where it shows even if the bridge knows no status.
+// wasMarked says that the record may have an earlier mark, which empty notes then remove.
+func (d *dialect) setStatus(data payload.Object, status record.Status, wasMarked bool) {
+	if field, ok := d.words[payload.Status]; ok {
+		data.SetText(field, string(status))
+	}
+	field := d.words[payload.Notes]
+	notes := cmp.Or(data.Scalar(field), string(data.Raw(field)))
+	switch marked := status.Marked(notes); {
+	case marked == "" && !wasMarked:
+		delete(data, field)
+	case marked == "" || marked != strings.TrimSpace(notes):
+		data.SetText(field, marked)
+	}
+}

@@ -1,0 +1,160 @@
+package webhook
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+)
+
+// A body expression that uses the wedding is evaluated for each attempt, so its delivery stores the event instead of a body.
+
+// The variable, and those of its fields that are no facts.
+const (
+	weddingVariable    = "wedding"
+	fieldID            = "id"
+	fieldPostponedFrom = "postponedFrom"
+)
+
+// weddingFacts returns the facts that are fields of the variable. A date without a time appears as the start.
+func weddingFacts() []*fact.Declaration {
+	return slices.DeleteFunc(slices.Clone(fact.All()), func(f *fact.Declaration) bool { return f.Field == payload.WeddingDate })
+}
+
+func weddingFields() []string {
+	fields := []string{fieldID, record.FactStatus, fieldPostponedFrom}
+	for _, f := range weddingFacts() {
+		fields = append(fields, f.Name)
+	}
+	return fields
+}
+
+// readFormat returns the facts that an expression reads, or nil if it does not use the wedding.
+func readFormat(form *settings.Form, source string) *record.Format {
+	fields, whole := expression.Reads(source, weddingVariable)
+	if len(fields) == 0 && !whole {
+		return nil
+	}
+	known := weddingFields()
+	for _, field := range fields {
+		if !slices.Contains(known, field) {
+			form.Problem("settings.body", fmt.Sprintf("wedding has no field %.64q; use one of %s", field, strings.Join(known, ", ")))
+		}
+	}
+	format := &record.Format{DropsRepeats: true}
+	if whole || slices.Contains(fields, record.FactStatus) {
+		format.Facts = []string{record.FactStatus}
+	}
+	payloadFields, wholePayload := expression.Reads(source, "payload")
+	for _, f := range weddingFacts() {
+		switch {
+		case whole || slices.Contains(fields, f.Name):
+			format.Facts = append(format.Facts, f.Name)
+		case wholePayload || slices.Contains(payloadFields, f.Field):
+			format.Relayed = append(format.Relayed, f.Name)
+		}
+	}
+	return format
+}
+
+// storedEvent has the parts of an event that its delivery lacks. Payload must stay first; see storedEventStart.
+type storedEvent struct {
+	Payload    json.RawMessage `json:"$payload"`
+	OccurredAt time.Time       `json:"occurredAt"`
+	Source     string          `json:"source,omitempty"`
+}
+
+// storedEventStart tells a storedEvent from a body, which may have been encoded before the settings changed.
+const storedEventStart = `{"$payload":`
+
+func storeEvent(ev *event.Event) (json.RawMessage, error) {
+	return encodeWhole(ev, storedEvent{Payload: ev.Payload, OccurredAt: ev.OccurredAt, Source: ev.Source})
+}
+
+// Format implements record.Writer.
+func (c *genericConn) Format() *record.Format { return c.format }
+
+// CallFor implements record.Writer. If w is nil, the wedding has only what the event states.
+func (c *genericConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (*event.Call, error) {
+	sent := *d
+	if w != nil {
+		sent.WeddingID = w.ID
+	}
+	if c.endpoint.perWedding && sent.WeddingID == "" {
+		return nil, errNoWedding
+	}
+	if c.endpoint.deletes && w != nil && w.Status == record.Removed {
+		sent.Body = nil
+		return c.request(http.MethodDelete, &sent, now)
+	}
+	var err error
+	if sent.Body, err = c.bodyFor(&sent, w); err != nil {
+		return nil, err
+	}
+	return c.request(c.endpoint.method, &sent, now)
+}
+
+// bodyFor returns the body of an attempt.
+func (c *genericConn) bodyFor(d *event.Delivery, w *record.Wedding) (json.RawMessage, error) {
+	if !bytes.HasPrefix(d.Body, []byte(storedEventStart)) {
+		return d.Body, nil
+	}
+	var stored storedEvent
+	if err := event.Decode(d.Body, &stored); err != nil {
+		return nil, fmt.Errorf("the stored body was not written by this adapter: %w", err)
+	}
+	ev := &event.Event{
+		ID: d.EventID, Type: d.EventType, Channel: d.Channel, WeddingID: d.WeddingID, CorrelationID: d.CorrelationID,
+		Payload: stored.Payload, OccurredAt: stored.OccurredAt, Source: stored.Source,
+	}
+	if c.format == nil { // the settings no longer use the wedding
+		return c.encode(ev)
+	}
+	p, err := payload.Read(ev)
+	if err != nil {
+		return nil, err
+	}
+	if w == nil {
+		w = &record.Wedding{ID: d.WeddingID, Status: statusIn(ev, p)}
+	}
+	return evaluate(c.body, ev, weddingValue(w, p))
+}
+
+// weddingValue returns the variable's value. A fact that is unknown or cleared is nil.
+func weddingValue(w *record.Wedding, p payload.Object) map[string]any {
+	fields := map[string]any{fieldID: w.ID, record.FactStatus: string(w.Status), fieldPostponedFrom: typed(fact.Time, w.PostponedFrom)}
+	for _, f := range weddingFacts() {
+		value, known := w.Values[f.Name]
+		if (!known || w.Rewritten[f.Name]) && p.Has(f.Field) {
+			value, _ = f.Type.Read(p[f.Field]) // an invalid value states nothing
+		}
+		fields[f.Name] = typed(f.Type, value)
+	}
+	return fields
+}
+
+// typed converts a fact's value to the type that it has in expressions.
+func typed(t fact.Type, value string) any {
+	switch {
+	case value == "":
+		return nil
+	case t == fact.Count:
+		n, _ := payload.WholeNumber([]byte(value)) // the fact has been validated
+		return n
+	case t == fact.List:
+		var list any
+		_ = json.Unmarshal([]byte(value), &list) // likewise
+		return list
+	}
+	return value
+}
