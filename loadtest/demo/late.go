@@ -3,7 +3,6 @@ package demo
 import (
 	"encoding/json"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -31,20 +30,6 @@ func (s *stage) lateUpdate() {
 		must.Failf("the older change was superseded for %d systems, want %d", s.result.Superseded, systems)
 	}
 	s.story.step("The older change loses: all %d deliveries are skipped as superseded", systems)
-	const newest = "2027-09-08T13:30:00Z"
-	if held := s.lastCeremonyAtCRM(); held != newest {
-		must.Failf("the CRM ends on %s, want %s", held, newest)
-	}
+	s.shootAt("2027-09-08T15:30:00+02:00")
 	s.story.step("Studio Cloud still has the newest date, 8 September")
-}
-
-func (s *stage) lastCeremonyAtCRM() string {
-	receipts, _ := s.Receipts.now()
-	for _, r := range slices.Backward(receipts) {
-		if r.Taken && r.Vendor == "studiocloud" {
-			_, facts := s.Vendors.FactsOf(r)
-			return facts["ceremonyTime"]
-		}
-	}
-	return ""
 }

@@ -16,28 +16,31 @@ import (
 // timeline is scene 1. The couple moves the ceremony, which updates the viewer, the photographer's CRM and the
 // guests. At a wedding with a run sheet, the same move gives the photographer her own time.
 func (s *stage) timeline() {
-	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
-	const id = "demo-timeline-1"
-	s.publish(dashboard, "timeline.updated", id, `{
+	s.story.begin("Amélie books the photographer for her ceremony at 15:00")
+	const booking, id = "demo-booking-1", "demo-timeline-1"
+	s.publish(dashboard, "booking.confirmed", booking, `{
 		"coupleId": "`+coupleID+`", "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie",
+		"ceremonyTime": "2027-06-19T15:00:00+02:00",
+		"schedule": [{"time": "13:30", "title": "First look"}, {"time": "15:00", "title": "Ceremony"}]}`)
+	s.delivered(crm, booking)
+	before := s.shootAt("2027-06-19T15:00:00+02:00")
+	s.story.step("Studio Cloud's simulated bridge has created her record")
+
+	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
+	s.publish(dashboard, "timeline.updated", id, `{
+		"coupleId": "`+coupleID+`",
 		"ceremonyTime": "2027-06-19T16:00:00+02:00", "previousCeremonyTime": "2027-06-19T15:00:00+02:00",
 		"schedule": [{"time": "14:30", "title": "First look"}, {"time": "16:00", "title": "Ceremony"}],
 		"notes": "Grandmother Odile needs step-free access."}`)
 	s.story.step("Jonas sees it live")
-	var body struct {
-		ClientID  string `json:"client_id"`
-		ShootDate string `json:"shoot_date"`
-	}
-	raw := s.delivered(crm, id)[0].Body
-	if json.Unmarshal(raw, &body) != nil || body.ClientID != coupleID || body.ShootDate != "2027-06-19T16:00:00+02:00" {
-		must.Failf("the CRM received the wrong data: %s", raw)
-	}
-	s.story.step("Studio Cloud received it, signature verified: client_id %s, shoot_date %s", body.ClientID, body.ShootDate)
+	s.delivered(crm, id)
+	s.story.step("Studio Cloud received it, signature verified")
 	invitation, ok := vendors.InvitationOf(s.delivered(guests, id)[0])
 	if !ok || invitation.Method != "REQUEST" {
 		must.Failf("the email has no iCalendar invitation")
 	}
 	s.story.step("The guests' email arrived over SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
+	s.compareShoots(before, s.shootAt("2027-06-19T16:00:00+02:00"))
 	s.ownTime()
 }
 

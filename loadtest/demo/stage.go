@@ -125,6 +125,7 @@ func (s *stage) connectVendors() {
 		switch to {
 		case crm:
 			in.Owner = map[string]string{"supplierId": studioOwner}
+			in.Settings = withAllFields(in.Settings)
 		case location:
 			in.Channel = "couple:updates:{coupleId}"
 		case phone:
@@ -133,7 +134,7 @@ func (s *stage) connectVendors() {
 		s.connect(in, secrets)
 	}
 	must.Do(s.Node.Map(s.Ctx, event.Mapping{
-		ID: "timeline", Pattern: "supplier:dashboard:{supplierId}", Types: []string{"timeline.updated"},
+		ID: "timeline", Pattern: "supplier:dashboard:{supplierId}", Types: []string{"booking.confirmed", "timeline.updated"},
 		Targets: []event.Target{{Category: event.PhotographyCRM}},
 	}))
 	s.route("timeline-guests", dashboard, "timeline.updated", email)
