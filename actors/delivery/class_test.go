@@ -107,3 +107,16 @@ func TestGateIsCongestedOnlyIfItsSlotsAreTheLimit(t *testing.T) {
 		})
 	}
 }
+
+func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
+	t.Parallel()
+	for hosts, want := range map[int]bool{1: false, 300: true} {
+		gate := delivery.NewOwnerGate(100, 25)
+		for i := range 300 {
+			gate.TryAcquireAt("", fmt.Sprint("host", i%hosts), fmt.Sprint(i), 0)
+		}
+		if got := gate.Full(); got != want {
+			t.Errorf("full is %t with %d hosts, want %t", got, hosts, want)
+		}
+	}
+}
