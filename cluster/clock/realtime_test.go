@@ -58,7 +58,7 @@ var technical = []string{
 	"actors/incidents/pending.go",
 	"actors/internal/pipeline/logsync/recorder.go",
 	"actors/internal/planning/reminders/ways.go",
-	"actors/internal/pipeline/throttle/",
+	"actors/internal/pipeline/admission/",
 	"actors/internal/runtime/tree/wedding/wedding.go",
 	"actors/internal/planning/keeper/catchup.go",
 	"actors/internal/planning/keeper/keeper.go",
