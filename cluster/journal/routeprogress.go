@@ -135,6 +135,13 @@ func (r *routeProgress) giveAhead(seq uint64) (settled []string, ok bool) {
 	return r.tracker.GiveAhead(seq)
 }
 
+// Routed reports whether one of the shard's events has been acknowledged, by any leaseholder. Any goroutine may call it.
+func (s *Shard) Routed(seq uint64) bool {
+	s.routed.mu.Lock()
+	defer s.routed.mu.Unlock()
+	return s.routed.tracker.Routed(seq)
+}
+
 func (r *routeProgress) roomAhead() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -112,6 +112,16 @@ func (t *Tracker) Give(seq uint64) (settled []string, ok bool) {
 	return slices.Clip(t.settled[seq]), true
 }
 
+// Routed reports whether an event of the shard is routed.
+func (t *Tracker) Routed(seq uint64) bool {
+	for _, items := range [][]item{t.given, t.ahead} {
+		if i, found := find(items, seq); found {
+			return items[i].done
+		}
+	}
+	return seq < t.next && !slices.Contains(t.again, seq)
+}
+
 // Settle notes that a delivery of an open event must not be repeated.
 func (t *Tracker) Settle(seq uint64, delivery string) {
 	t.settled[seq] = append(t.settled[seq], delivery)

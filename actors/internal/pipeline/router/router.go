@@ -23,6 +23,8 @@ type Router struct {
 	Writer   *submit.Writer
 	Composer *compose.Composer
 	Tracer   *tracing.Tracer
+	// Routes reports whether this node has yet to route an event.
+	Routes func(*event.Event) bool
 	// LateFailure handles a vendor's report that a delivery failed after it was accepted.
 	LateFailure func(context.Context, *event.Receipt, *adapter.Reference) error
 

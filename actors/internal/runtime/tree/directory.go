@@ -108,6 +108,12 @@ func (d *Directory) Offered() (n int64) {
 	return n
 }
 
+// Routes reports whether this node has yet to route an event.
+func (d *Directory) Routes(ev *event.Event) bool {
+	queue := d.entries[d.ShardOf(ev.Channel)].Queue.Load()
+	return queue != nil && !queue.Routed(ev.Seq)
+}
+
 // Unrouted returns Address.Unrouted for each of this node's shards.
 func (d *Directory) Unrouted() (oldest []*event.Event) {
 	for i := range d.entries {

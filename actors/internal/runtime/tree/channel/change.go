@@ -13,7 +13,7 @@ import (
 func (ch *channel) routeCopy() {
 	head := &ch.events[0]
 	change := head.change
-	copies := change.Unclaimed()
+	copies := collect.Filter(change.Unclaimed(), ch.router.Routes) // a shard may have moved while the change waited
 	if ch.awaitAgencies(copies...) {
 		return
 	}

@@ -21,4 +21,5 @@ type Keeper interface {
 	Flush(ctx context.Context) error
 	Dirty() bool
 	Calling() bool
+	Newest() int64
 }

@@ -59,10 +59,11 @@ func (p *parts) delay(r Request, now time.Time) bool {
 	return true
 }
 
-// take removes the changes that are complete or overdue, or all of them. next is when another is due, or zero.
-func (p *parts) take(now time.Time, all bool) (requests []Request, next time.Time) {
+// take removes the changes that are complete, overdue or partly merged, or all of them. next is when another is due, or zero.
+func (p *parts) take(now time.Time, record keeperState, all bool) (requests []Request, next time.Time) {
 	p.changes = slices.DeleteFunc(p.changes, func(c *change) bool {
-		if !all && c.missing > 0 && c.due.After(now) {
+		expectsMore := c.missing > 0 && c.accepted != record.Newest()
+		if !all && expectsMore && c.due.After(now) {
 			return false
 		}
 		p.released = max(p.released, c.accepted)

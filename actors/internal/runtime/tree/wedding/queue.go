@@ -23,8 +23,12 @@ type queue struct {
 }
 
 func (q *queue) add(r Request, now time.Time) {
+	first := q.last.IsZero()
 	q.last = now
 	if q.parts.delay(r, now) {
+		if first && keeper.PartIn(r.Request).Part.Late { // a previous actor may have merged the other parts
+			q.due = append(q.due, ownRequest(&keeper.Flush{})) // it reads the wedding
+		}
 		return
 	}
 	if _, isCheckpoint := r.Command.(*keeper.Checkpoint); !isCheckpoint {
@@ -40,19 +44,25 @@ func (q *queue) add(r Request, now time.Time) {
 // ensureCheckpoint makes sure that a deferred report will be stored. A sender on this node waits for that without asking.
 func (q *queue) ensureCheckpoint(now time.Time) {
 	if len(q.checkpoints) == 0 {
-		q.add(Request{Request: keeper.Request{Command: &keeper.Checkpoint{}}, Reply: make(chan Reply, 1)}, now)
+		q.add(ownRequest(&keeper.Checkpoint{}), now)
 	}
+}
+
+// ownRequest returns a request for whose reply no sender waits.
+func ownRequest(c keeper.Command) Request {
+	return Request{Request: keeper.Request{Command: c}, Reply: make(chan Reply, 1)}
 }
 
 // keeperState is the state of a wedding in memory.
 type keeperState interface {
 	Dirty() bool
 	Calling() bool
+	Newest() int64
 }
 
 // take removes the requests that are due, or all of them. next is when others will be due, or zero if none is left.
 func (q *queue) take(now time.Time, record keeperState, all bool) (requests []Request, next time.Time) {
-	requests, next = q.parts.take(now, all)
+	requests, next = q.parts.take(now, record, all)
 	requests, q.due = append(requests, q.due...), nil
 	if len(q.checkpoints) == 0 {
 		return requests, next

@@ -9,10 +9,15 @@ import (
 	rules "github.com/wedsync/wedsync/actors/wedding"
 )
 
-type fixedState struct{ dirty, calling bool }
+type fixedState struct {
+	dirty, calling bool
+	newest         int64
+}
 
 func (r fixedState) Dirty() bool   { return r.dirty }
 func (r fixedState) Calling() bool { return r.calling }
+
+func (r fixedState) Newest() int64 { return r.newest }
 
 func requestFor(cmd keeper.Command) Request {
 	return Request{Request: keeper.Request{Command: cmd}}
@@ -37,7 +42,7 @@ func (q *timedQueue) expect(record fixedState, due int, wait time.Duration) {
 func TestCheckpointsWaitUntilTheWeddingIsQuiet(t *testing.T) {
 	t.Parallel()
 	q := timedQueue{t: t, now: time.Unix(1, 0)}
-	checkpoint, busy := requestFor(&keeper.Checkpoint{}), fixedState{true, true}
+	checkpoint, busy := requestFor(&keeper.Checkpoint{}), fixedState{dirty: true, calling: true}
 	for i := range 50 { // one vendor hangs
 		q.add(checkpoint, q.now)
 		q.expect(busy, 0, checkpointWait-time.Duration(i)*checkpointWait/50)
@@ -75,4 +80,20 @@ func TestPartsOfAChangeWaitForEachOther(t *testing.T) {
 	q.expect(fixedState{}, 1, 0)
 	add(2, 6)
 	q.expect(fixedState{}, 1, 0)
+}
+
+func TestLatePartWaitsOnlyInABacklogAndIfItIsTheFirst(t *testing.T) {
+	t.Parallel()
+	q := timedQueue{t: t, now: time.Unix(1, 0)}
+	add := func(change uint16, queued bool) {
+		part := &keeper.Part{Change: uint64(change), Copies: 5, Of: 15, Late: true, Queued: queued}
+		q.add(requestFor(&keeper.Apply{Statement: &rules.Statement{Stamp: event.Stamp{Accepted: int64(change)}}, Part: part}), q.now)
+	}
+	add(1, true)
+	q.expect(fixedState{}, 1, backlogWait) // the request that reads the wedding
+	q.expect(fixedState{newest: 1}, 1, 0)
+	add(2, false)
+	q.expect(fixedState{newest: 1}, 1, 0)
+	add(3, true)
+	q.expect(fixedState{newest: 2}, 0, backlogWait)
 }

@@ -37,6 +37,7 @@ func (k *fakeKeeper) Flush(context.Context) error {
 
 func (k *fakeKeeper) Dirty() bool   { return k.dirty }
 func (k *fakeKeeper) Calling() bool { return false }
+func (k *fakeKeeper) Newest() int64 { return 0 }
 
 func start(t *testing.T) (*treetest.Shard, *fakeKeeper) {
 	t.Helper()
