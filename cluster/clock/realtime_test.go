@@ -36,6 +36,7 @@ var technical = []string{
 	"actors/internal/runtime/simulation/simulate/",
 	// Handovers, restarts and lost messages.
 	"actors/internal/pipeline/subscription/",
+	"actors/internal/planning/keeper/fallback.go",
 	"actors/internal/runtime/tree/host/",
 	"actors/internal/runtime/tree/shard/handover.go",
 	"actors/internal/runtime/tree/shard/offers.go",
@@ -59,6 +60,8 @@ var technical = []string{
 	"actors/internal/pipeline/logsync/recorder.go",
 	"actors/internal/planning/reminders/ways.go",
 	"actors/internal/pipeline/admission/",
+	"actors/internal/runtime/tree/integration/admission.go",
+	"actors/internal/runtime/tree/shard/readers.go",
 	"actors/internal/runtime/tree/wedding/wedding.go",
 	"actors/internal/planning/keeper/catchup.go",
 	"actors/internal/planning/keeper/keeper.go",

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/router"
+	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -116,7 +117,12 @@ func (ch *channel) merge(results ...*router.Result) func(context.Context) error 
 	for _, res := range results {
 		res.Queued = ch.queued
 	}
-	return func(ctx context.Context) error { return ch.router.Merge(ctx, results...) }
+	return func(ctx context.Context) error {
+		if results[0].Queued { // a handover waits for this step
+			ctx = keeper.Unhurried(ctx, ch.Own.UntilDrain().Done())
+		}
+		return ch.router.Merge(ctx, results...)
+	}
 }
 
 // hold decides when the deliveries of the oldest event are due, and then offers them.
