@@ -52,7 +52,7 @@ type Config struct {
 	Accounts *quota.Accounts
 	Metrics  prometheus.Registerer
 	HasLease func(shard int) bool // reports whether this node has a shard's lease
-	Busy     func() bool          // reports whether events are waiting for the CPU
+	Busy     func() bool          // reports whether the node's window has little room
 }
 
 // Dispatcher sends the notices of weddings. Its methods may be called concurrently.
@@ -116,7 +116,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 				plans--
 				e = d.schedule.takeUnscheduled(d.HasLease)
 			}
-			if e == nil && early > 0 && d.hasSpareCPU() {
+			if e == nil && early > 0 && d.hasRoom() {
 				early--
 				e = d.schedule.takeEarly(d.HasLease)
 			}
@@ -134,8 +134,8 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	}
 }
 
-// hasSpareCPU reports whether weddings may be visited early. With a manual clock, the machine's load must make no difference.
-func (d *Dispatcher) hasSpareCPU() bool { return d.Clock.Manual() || !d.Busy() }
+// hasRoom reports whether weddings may be visited early. With a manual clock, the machine's load must make no difference.
+func (d *Dispatcher) hasRoom() bool { return d.Clock.Manual() || !d.Busy() }
 
 // handle visits a wedding that was taken from the schedule, and returns it there.
 func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
