@@ -51,6 +51,7 @@ func (l *load) change(ch, n int, now time.Time) *checker.Statement {
 func (s *stage) noteValues(r vendors.Receipt, channel, mark string) (correction bool) {
 	wedding, facts := s.sims.FactsOf(r)
 	v := checker.Value{Integration: r.Vendor, Wedding: wedding, At: r.At, Correction: r.ID != event.DeliveryID(channel, mark, r.Vendor)}
+	v.Current = r.Vendor != "webhook"
 	round := marks.FindStringSubmatch(mark)[1]
 	for v.Fact, v.Value = range facts {
 		s.values[round] = append(s.values[round], v)

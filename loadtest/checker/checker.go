@@ -202,6 +202,7 @@ type check struct {
 
 	accepted   map[place]time.Time // from the log
 	first      map[place]*Receipt  // the first arrival of each delivery
+	statements map[subject][]claim // by wedding and fact only
 	claims     map[subject][]claim
 	values     map[subject][]*Value
 	superseded map[place]bool      // deliveries that never arrived, and need not

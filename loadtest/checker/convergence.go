@@ -22,6 +22,8 @@ type Value struct {
 	At                                time.Time
 	// Correction means that the call had a delivery ID of its own. Such a call has no Receipt.
 	Correction bool
+	// Current means that the call wrote the wedding as it was then, so the value may be from an event for other recipients.
+	Current bool
 }
 
 // subject is one fact of one wedding at one integration.
@@ -53,6 +55,7 @@ func (c *check) collectFacts() {
 	for _, claims := range c.claims {
 		slices.SortFunc(claims, func(a, b claim) int { return c.compare(a.op, b.op) })
 	}
+	c.collectStatements()
 	lanes := map[place][]*Receipt{}
 	for _, g := range c.calls {
 		if here, lane := (place{g.Integration, g.Channel, g.EventID}), (place{g.Integration, g.Channel, ""}); c.first[here] == nil {
@@ -105,7 +108,7 @@ func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 			}
 			g := c.first[place{integration, other.op.Channel, other.op.ID}]
 			arrived := g != nil && inTime(g.At)
-			if arrived && slices.ContainsFunc(c.values[s], func(v *Value) bool { return v.Value == other.value && inTime(v.At) }) {
+			if arrived && slices.ContainsFunc(c.values[s], func(v *Value) bool { return inTime(v.At) && c.meets(v, other) }) {
 				covered, setsBack = covered || other.op.States.Type == op.States.Type, setsBack || other.value != own
 			}
 			if covered && setsBack {
@@ -170,7 +173,7 @@ func (c *check) staleness(s subject) string {
 // unmet returns the newest claim that had to arrive, unless the last of the values is as new as that.
 func (c *check) unmet(s subject, values []*Value) *claim {
 	for _, newest := range slices.Backward(c.claims[s]) {
-		if len(values) > 0 && values[len(values)-1].Value == newest.value {
+		if len(values) > 0 && c.meets(values[len(values)-1], newest) {
 			return nil
 		}
 		if here := (place{s.integration, newest.op.Channel, newest.op.ID}); !c.dead[here] && !c.pending[here] {
@@ -200,6 +203,9 @@ func (c *check) corrections() {
 		stating := func(one claim) bool { return one.value == v.Value }
 		claims := c.claims[s]
 		switch {
+		case v.Current && !v.Correction && c.statedSince(v, nil):
+		case v.Current && len(claims) > 1 && c.statedSince(v, claims[1].op):
+			c.r.Corrected++
 		case !slices.ContainsFunc(claims, stating):
 			c.r.find(&c.r.Wrong, "%s got %s for the %s of wedding %s at %s, which no event for it states", v.Integration, v.Value, v.Fact, v.Wedding, clock(v.At))
 		case !v.Correction:

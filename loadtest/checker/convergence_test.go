@@ -47,6 +47,17 @@ func (s *season) correct(value string) {
 	s.Values = append(s.Values, checker.Value{Integration: "crm", Wedding: "w", Fact: "start", Value: value, At: s.tick(), Correction: true})
 }
 
+// recordGets routes only the second of three values to a system that keeps records, and delivers it with the given value.
+func recordGets(value string) func(*season) {
+	return func(s *season) {
+		s.publish("b", "14:00", 0).To = nil
+		s.publish("a", "15:00", 0)
+		s.publish("b", "17:00", 0).To = nil
+		s.deliver("a", "15:00")
+		s.Values[0].Value, s.Values[0].Current = value, true
+	}
+}
+
 // overtake lets 17:00 on one channel arrive before the older 15:00 on another.
 func (s *season) overtake() {
 	s.publish("a", "15:00", 0)
@@ -80,6 +91,9 @@ func TestConvergence(t *testing.T) {
 		"the newest is skipped":     {func(s *season) { s.send("a", "15:00", 0); s.publish("b", "17:00", 0) }, "lost 1, outdated 1"},
 		"the future does not win":   {func(s *season) { s.send("a", "15:00", -time.Hour); s.publish("a", "17:00", 0) }, "lost 1, outdated 1"},
 		"the future is overwritten": {func(s *season) { s.send("a", "15:00", -time.Hour); s.send("a", "17:00", 0) }, ""},
+		"a record is newer":         {recordGets("17:00"), ""},
+		"a record is older":         {recordGets("14:00"), "outdated 1"},
+		"a record is invented":      {recordGets("18:00"), "wrong 1, outdated 1"},
 		"a gap in a lane":           {func(s *season) { s.publish("a", "15:00", 0); s.send("a", "17:00", 0) }, "lost 1"},
 		"skipped before the newer value arrived": {func(s *season) {
 			s.publish("a", "15:00", 0)

@@ -72,7 +72,7 @@ func (t *ledger) noteValues(d *delivery, r vendors.Receipt) {
 	if wedding == "" {
 		wedding, facts = s.Wedding, s.Facts
 	}
-	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At}, facts)
+	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At, Current: r.Vendor != "webhook"}, facts)
 }
 
 // noteCorrection records an accepted call that is not in the plan, and reports whether it can be a correction. Only a
@@ -82,7 +82,7 @@ func (t *ledger) noteCorrection(r vendors.Receipt) bool {
 	if len(facts) == 0 || !slices.Contains(venueVendors(), r.Vendor) {
 		return false
 	}
-	t.addValues(checker.Value{Integration: integrationID(wedding, r.Vendor), Wedding: wedding, At: r.At, Correction: true}, facts)
+	t.addValues(checker.Value{Integration: integrationID(wedding, r.Vendor), Wedding: wedding, At: r.At, Correction: true, Current: true}, facts)
 	return true
 }
 
