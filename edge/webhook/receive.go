@@ -155,6 +155,9 @@ func decodeFailed(err error) error {
 	if bad, ok := errors.AsType[*adapter.DecodeError](err); ok {
 		return problem.New(problem.WebhookUndecodable, "%v", bad).Because(bad)
 	}
+	if errors.Is(err, journal.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) { // its wedding could not be read
+		return logFailed(err)
+	}
 	return fmt.Errorf("webhook: decode: %w", err)
 }
 
@@ -220,7 +223,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	}
 	if window > logDedupWindow { // claim before appending, so that a crash cannot hide a later duplicate
 		if seq, known, err := h.cfg.Seen.Claim(ctx, id, channel); err != nil || known {
-			return ingest.Receipt{ID: id, Seq: seq, Duplicate: known}, dedupFailed(err)
+			return ingest.Receipt{ID: id, Seq: seq, Duplicate: known}, logFailed(err)
 		}
 	}
 	receipt, err := h.cfg.Publisher.Publish(ctx, ingest.Draft{
@@ -232,5 +235,5 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 		return receipt, err
 	}
 	_, err = h.cfg.Seen.Put(ctx, id, strconv.AppendUint(nil, receipt.Seq, 10))
-	return receipt, dedupFailed(err)
+	return receipt, logFailed(err)
 }

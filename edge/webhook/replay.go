@@ -37,9 +37,9 @@ func (b *decoded) messageID(i int) string {
 	return id + "\x00" + strconv.Itoa(i)
 }
 
-// dedupFailed converts an error from Seen to a problem that makes the sender retry. Without Seen, duplicates
+// logFailed converts an error from Seen to a problem that makes the sender retry. Without Seen, duplicates
 // could go undetected.
-func dedupFailed(err error) error {
+func logFailed(err error) error {
 	switch {
 	case err == nil:
 		return nil

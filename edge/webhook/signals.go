@@ -43,7 +43,7 @@ func (h *Handler) handleSignals(ctx context.Context, integration string, signals
 		case errors.As(err, new(*adapter.DecodeError)):
 			return nil, decodeFailed(err)
 		case err != nil:
-			return nil, dedupFailed(err)
+			return nil, logFailed(err)
 		}
 	}
 	return later, nil
