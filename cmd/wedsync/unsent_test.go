@@ -16,7 +16,7 @@ func TestEncodingFailuresAreExplained(t *testing.T) {
 	d.do("apply", "--yes", "-f", d.manifest(burnRules))
 	waitComponent(t, d.node.URL(), "clickhouse", "")
 	_, err := d.node.Ingest.Publish(t.Context(), ingest.Draft{
-		Channel: "burn:test:1", Type: "wedding.date_changed", ID: "no-time", Payload: []byte(`{"coupleId":"c1"}`), Source: "api",
+		Channel: "burn:test:1", Type: "wedding.date_changed", ID: "no-time", Payload: []byte(`{"coupleId":"c1","ceremonyTime":"soon"}`), Source: "api",
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -95,7 +95,7 @@ func connectBridge(f *settings.Form, in *event.Integration, d *dialect, incoming
 // Format implements record.Writer.
 func (c *bridgeConn) Format() *record.Format { return c.dialect.format }
 
-// Encode translates the payload with the rules for the event's type. Fields without a rule are dropped.
+// Encode translates the payload with the rules for the event's type. Other fields are dropped, unless they state a fact.
 func (c *bridgeConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	rules, ok := c.dialect.rules[ev.Type]
 	if !ok {
@@ -115,9 +115,8 @@ func (c *bridgeConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if status := statusIn(ev, p); status != record.Planned {
-		c.dialect.setStatus(data, status, false)
-	}
+	c.dialect.addStatedFacts(data, p)
+	c.dialect.setStatus(data, statusIn(ev, p), false)
 	return c.dialect.write(&bridgeBody{Type: ev.Type, Timestamp: ev.OccurredAt.Format(time.RFC3339), Data: data})
 }
 
@@ -160,6 +159,10 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 	}
 	c.dialect.setFacts(body.Data, w)
 	c.dialect.setStatus(body.Data, w.Status, w.Marked)
+	neverDated := w.Status == record.Planned && !body.Data.Has(c.dialect.words[payload.CeremonyTime])
+	if d.EventType == contract.TypeWeddingDateChanged && neverDated && !w.Marked { // there is nothing to postpone
+		return nil, errSameStatus
+	}
 
 	sent := *d
 	if cancels(d.EventType) && !calledOff { // a bridge may act on the type alone
@@ -170,6 +173,18 @@ func (c *bridgeConn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time
 		return nil, err
 	}
 	return c.Call(&sent, now)
+}
+
+// addStatedFacts adds the facts of a payload that its type has no rule for, so that a preview shows them too.
+func (d *dialect) addStatedFacts(data, p payload.Object) {
+	for _, name := range d.format.Facts {
+		f, declared := fact.Named(name)
+		if field := d.words[f.Field]; declared && p.Has(f.Field) && !data.Has(field) {
+			if value, err := f.Type.Read(p[f.Field]); err == nil && value != "" {
+				data[field] = f.Type.Encode(value)
+			}
+		}
+	}
 }
 
 // setFacts replaces an event's values with the wedding's.
