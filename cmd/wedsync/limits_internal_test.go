@@ -12,6 +12,7 @@ var internalLimits = strings.Fields(`
 	client.maxProblem client.maxWait clients.MaxBytes clients.MaxRows clients.MaxUnpacked cluster.maxKeys
 	contacts.maxReplaced contacts.maxTries convert.maxPeople convert.MaxWebhookText delivery.maxDrain
 	delivery.maxInterval delivery.maxParkPause delivery.maxPostponeDelay delivery.maxRefusalDelay
+	delivery.maxPoolAge delivery.maxTLSSessions oneoff.maxReplacements
 	delivery.maxResponseBytes delivery.maxReusedMap edge.Config.MaxConns email.maxSubject embedded.maxHelloText
 	embedded.maxLine embedded.maxPause embedded.maxRequestHead event.maxRefusals event.maxRefusalText
 	event.MaxRetryAfter eventtypes.maxReasons eventtypes.maxReferences exchange.MaxDetail exchange.maxSkew
