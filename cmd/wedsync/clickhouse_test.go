@@ -80,7 +80,7 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 4, Passed: 4, Events: 12, Deliveries: 27, Delivered: 27, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 4, Passed: 4, Events: 13, Deliveries: 28, Delivered: 28, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}

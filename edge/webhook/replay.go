@@ -37,7 +37,7 @@ func (b *decoded) messageID(i int) string {
 	return id + "\x00" + strconv.Itoa(i)
 }
 
-// logFailed converts an error from Seen to a problem that makes the sender retry. Without Seen, duplicates
+// logFailed converts an error from the log to a problem that makes the sender retry. Without Seen, duplicates
 // could go undetected.
 func logFailed(err error) error {
 	switch {
