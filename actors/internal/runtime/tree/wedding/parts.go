@@ -9,7 +9,7 @@ import (
 )
 
 // partsWait is the longest that one node's part of a change waits for the other nodes' parts.
-const partsWait = 30 * time.Millisecond
+const partsWait = 60 * time.Millisecond
 
 // backlogWait replaces partsWait in a backlog. It keeps the nodes in step, because a node that is ahead fills its window.
 const backlogWait = time.Second
