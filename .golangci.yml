@@ -201,6 +201,7 @@ linters:
             - github.com/wedsync/wedsync/actors/internal/base/collect
             - github.com/wedsync/wedsync/actors/expression
             - github.com/wedsync/wedsync/actors/internal/rules/origin
+            - github.com/wedsync/wedsync/actors/internal/rules/record$
             - github.com/wedsync/wedsync/actors/registry
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }

@@ -110,7 +110,7 @@ func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 		}
 		return
 	}
-	if got.Vendor == "google-calendar" { // it previews all entries, and writes each with a request of its own
+	if got.Vendor == "google-calendar" || got.Vendor == "vsco" { // a preview has the event, and the request the whole wedding
 		if !strings.Contains(p.Request.Body, "Old Mill") || !strings.Contains(string(got.Body), "Old Mill") {
 			t.Errorf("%s: previewed %s\nreceived %s", p.Integration, p.Request.Body, got.Body)
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -21,6 +22,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -190,6 +192,12 @@ func (c *conformance) run(t *testing.T) {
 	samples := a.Describe().Samples
 	for i := range samples {
 		ev := &samples[i]
+		if _, booking := conn.(record.Booking); booking {
+			if _, err := conn.Call(c.delivery(t, conn, ev), time.Now()); errors.Is(err, adapter.ErrUnsupported) {
+				c.report.add(t, c.vendor, c.way.name, "send "+ev.Type, "needs a wedding") // the tests of the node send these
+				continue
+			}
+		}
 		step("golden "+ev.Type, "same bytes", func(t *testing.T) { t.Helper(); c.golden(t, conn, ev) })
 		step("send "+ev.Type, "delivered", func(t *testing.T) { t.Helper(); c.send(t, conn, ev) })
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/adapter/internal/adaptertest"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // fuzzDecode checks that a vendor's decoder returns either a DecodeError or messages that are valid in the log.
@@ -144,7 +145,7 @@ func FuzzConnect(f *testing.F) {
 				if err != nil {
 					continue // a template can ask for a field that the sample lacks
 				}
-				if _, err := conn.Call(&event.Delivery{ID: "dlv_1", Body: body}, time.Unix(1, 0)); err != nil && !noChannel(err) {
+				if _, err := conn.Call(&event.Delivery{ID: "dlv_1", Body: body}, time.Unix(1, 0)); err != nil && !noChannel(err) && !needsWedding(conn, err) {
 					t.Fatal(err)
 				}
 			}
@@ -200,7 +201,7 @@ func FuzzEncode(f *testing.F) {
 			case err != nil && !errors.As(err, &encode) && !errors.Is(err, adapter.ErrUnsupported):
 				t.Fatalf("%s: %T %v", vendor, err, err)
 			case err == nil:
-				if _, err := conn.Call(&event.Delivery{ID: "dlv_1", Body: body}, time.Unix(1, 0)); err != nil && !noChannel(err) {
+				if _, err := conn.Call(&event.Delivery{ID: "dlv_1", Body: body}, time.Unix(1, 0)); err != nil && !noChannel(err) && !needsWedding(conn, err) {
 					t.Fatalf("%s: %v", vendor, err)
 				}
 			}
@@ -261,4 +262,9 @@ func FuzzToken(f *testing.F) {
 			t.Fatalf("answer %d %q: made %v, %+v", status, body, made, v)
 		}
 	})
+}
+
+// needsWedding reports whether a system that keeps records has refused a call because the event alone says too little.
+func needsWedding(conn adapter.Connection, err error) bool {
+	return record.FormatOf(conn) != nil && (errors.As(err, new(*adapter.EncodeError)) || errors.Is(err, adapter.ErrUnsupported))
 }

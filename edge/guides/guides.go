@@ -2,11 +2,7 @@
 // portal show them, and this package's test copies them into docs/vendors.
 package guides
 
-import (
-	"fmt"
-
-	"github.com/wedsync/wedsync/actors/wording"
-)
+import "github.com/wedsync/wedsync/actors/wording"
 
 // Guide explains how to connect one vendor's system.
 type Guide struct {
@@ -28,7 +24,6 @@ func For(vendor, language string) (Guide, bool) {
 func all(say func(phrase string, args ...any) string) map[string]Guide {
 	pasteURL := say("Paste the address into “Webhook address”.")
 	shareKey := say("Send it to the person or service that gave you the address. They use it to check that a message comes from us.")
-	guests := say("The test for a new guest count sets the number of guests to 118 for %s.")
 	viaBridge := func(name string, steps ...string) Guide {
 		works := say("The service receives a sample wedding on 20 June 2026. What then appears in %s depends on that service.", name)
 		return Guide{Steps: append(steps, pasteURL), Secret: shareKey, Works: works}
@@ -74,7 +69,7 @@ func all(say func(phrase string, args ...any) string) map[string]Guide {
 				say("Click “View or Edit Client Applications”, then “+ New Application”. Give the application the scopes events:read and events:write."),
 				say("Save the application. Copy its “UID” and “Secret” into the fields with the same names."),
 			},
-			Works: fmt.Sprintf(guests, say("the event that you entered under “Event ID”")),
+			Works: say("The test only checks the connection, and changes no booking."),
 		},
 		"vsco": {
 			Steps: []string{

@@ -20,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Tripleseat simulates a venue's account at Tripleseat with one event: OAuth 2.0,
-// the Events API and webhooks.
+// Tripleseat simulates a venue's account at Tripleseat: OAuth 2.0, the Events API and webhooks. It starts with one event, which has no
+// times yet, so that it can be any wedding's.
 type Tripleseat struct {
 	*web
 	accessTokens
@@ -31,6 +31,8 @@ type Tripleseat struct {
 	mu         sync.Mutex
 	grants     int    // the total number of grants
 	validGrant string // the single-use code or refresh token that is currently valid
+	events     map[string]TripleseatEvent
+	changes    []Webhook // see TakeChanges
 }
 
 var _ Sender = (*Tripleseat)(nil)
@@ -43,18 +45,21 @@ const (
 
 // StartTripleseat starts the simulator. ctx applies only to startup.
 func StartTripleseat(ctx context.Context, cfg Config) (*Tripleseat, error) {
+	sample := sampleTripleseatEvent()
+	blank := TripleseatEvent{Name: sample.Name, Start: time.Time{}.In(sample.Start.Location())}
 	v := &Tripleseat{
 		web: newWeb("tripleseat", cfg), limits: newRateLimit(cfg, 10, 10, 0, 0),
 		client: secret("tripleseat", "client"), clientSecret: secret("tripleseat", "client_secret"),
-		signing: secret("tripleseat", "signing"),
+		signing: secret("tripleseat", "signing"), events: map[string]TripleseatEvent{tripleseatEvent: blank},
 	}
 	v.route("POST /oauth2/token", endpoint{take: v.grant, fail: tripleseatFailure, probe: true})
 	v.route("GET /v1/sites.json", endpoint{take: v.sites, fail: tripleseatFailure, probe: true})
-	v.route("PUT /v1/events/", endpoint{read: readWedsync, take: v.put, fail: tripleseatFailure})
+	v.direct("GET /v1/events/{file}", func(req *http.Request) reply { return v.serveEvent(req, nil) }) // faults apply to the write
+	v.route("PUT /v1/events/{file}", endpoint{read: readWedsync, take: v.serveEvent, fail: tripleseatFailure})
 	return listen(ctx, v.web, v)
 }
 
-// Integration returns an integration for the simulator's only event, and its secrets.
+// Integration returns an integration for the simulator's first event, and its secrets.
 func (v *Tripleseat) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "Tripleseat", event.VenueManagement, map[string]any{
 		"base_url": v.url, "client_id": v.client, "event_id": tripleseatEvent,
@@ -129,27 +134,6 @@ func (v *Tripleseat) sites(req *http.Request, _ []byte) reply {
 	return jsonReply(http.StatusOK, []any{map[string]any{"site": map[string]any{"id": 4, "name": "Château de Vaux"}}})
 }
 
-func (v *Tripleseat) put(req *http.Request, body []byte) reply {
-	switch {
-	case !v.hasValidToken(req):
-		return tripleseatFailure(http.StatusUnauthorized, "")
-	case v.limits.allow(v.cfg.Now, "") != allowed:
-		return tripleseatFailure(http.StatusTooManyRequests, "")
-	case req.URL.Path != "/v1/events/"+tripleseatEvent+".json":
-		return tripleseatFailure(http.StatusNotFound, "")
-	}
-	var b struct {
-		Event map[string]any `json:"event"`
-	}
-	if err := json.Unmarshal(body, &b); err != nil {
-		return jsonReply(http.StatusBadRequest, map[string]any{"errors": []string{err.Error()}})
-	}
-	if err := checkTripleseat(b.Event); err != nil {
-		return jsonReply(http.StatusUnprocessableEntity, map[string]any{"errors": []string{err.Error()}})
-	}
-	return takenReply(http.StatusOK, map[string]any{"event": b.Event})
-}
-
 // checkTripleseat checks the fields that the Events API documents.
 func checkTripleseat(fields map[string]any) error {
 	if len(fields) == 0 {
@@ -157,6 +141,10 @@ func checkTripleseat(fields map[string]any) error {
 	}
 	for name, value := range fields {
 		switch name {
+		case "name":
+			if text, _ := value.(string); text == "" {
+				return errors.New("name is required")
+			}
 		case "guest_count", "setup_time":
 			if err := isCount(fields, name); err != nil {
 				return err
@@ -193,14 +181,8 @@ func tripleseatRefusal(status int, code, words string) reply {
 
 // Send posts a webhook. w.Type is the trigger, and w.Data overrides the fields of a sample event.
 func (v *Tripleseat) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
-	of := map[string]any{
-		"id": 61680687, "name": "Wedding of Amélie & Jonas", "status": "TENTATIVE", "guest_count": 124, "setup_time": 60,
-		"event_date": "06/20/2026", "event_start": "06/20/2026 04:00 PM", "event_end": "06/20/2026 11:30 PM",
-		"event_start_iso8601": "2026-06-20T16:00:00+02:00", "event_end_iso8601": "2026-06-20T23:30:00+02:00",
-		"location_id": 26059, "location": map[string]any{"id": 26059, "name": "Château de Vaux"},
-		"rooms": []any{map[string]any{"id": 232405, "name": "Orangerie"}}, "grand_total": "12250.5", "event_type_id": nil,
-		"updated_at": v.cfg.Now().Format("1/2/2006 3:04 PM"),
-	}
+	of := sampleTripleseatEvent().fields(tripleseatEvent)
+	of["updated_at"] = v.cfg.Now().Format("1/2/2006 3:04 PM")
 	maps.Copy(of, w.Data)
 	body, err := json.Marshal(map[string]any{"webhook_trigger_type": w.Type, "message": "Event changed", "event": of})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/adapter/internal/protocol"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // Tripleseat retries a webhook up to 5 times until it gets a 200. It does not document over what period.
@@ -64,9 +65,18 @@ func readTripleseatSignature(header string) (stamp string, signatures []string) 
 // ReplayWindow covers Tripleseat's retries.
 func (c *tripleseatConn) ReplayWindow() time.Duration { return tripleseatReplayWindow }
 
-// Decode returns a message if the webhook is relevant to a couple. It sets a reply because Tripleseat treats
-// any status other than 200 as a failure.
+// Decode ignores the venue's other events if the settings name one.
 func (c *tripleseatConn) Decode(r *contract.Inbound) (contract.Reception, error) {
+	got, change, err := c.DecodeChange(r)
+	if c.eventID != "" && change.Record != c.eventID {
+		got.Messages = nil
+	}
+	return got, err
+}
+
+// DecodeChange returns a message if the webhook is relevant to a couple. It sets a reply because Tripleseat treats
+// any status other than 200 as a failure.
+func (c *tripleseatConn) DecodeChange(r *contract.Inbound) (_ contract.Reception, change record.Change, _ error) {
 	var hook struct {
 		Trigger string                     `json:"webhook_trigger_type"`
 		Event   map[string]json.RawMessage `json:"event"`
@@ -76,24 +86,23 @@ func (c *tripleseatConn) Decode(r *contract.Inbound) (contract.Reception, error)
 	kind, rules := tripleseatRules(hook.Trigger)
 	switch {
 	case hook.Trigger != "" && kind == "":
-		return got, nil
+		return got, change, nil
 	case err != nil:
-		return contract.Reception{}, &contract.DecodeError{Reason: "the body is not a Tripleseat webhook: " + payload.JSONReason(err)}
+		return contract.Reception{}, change, &contract.DecodeError{Reason: "the body is not a Tripleseat webhook: " + payload.JSONReason(err)}
 	case hook.Trigger == "":
-		return contract.Reception{}, &contract.DecodeError{Field: "webhook_trigger_type", Reason: "is missing"}
+		return contract.Reception{}, change, &contract.DecodeError{Field: "webhook_trigger_type", Reason: "is missing"}
 	case hook.Event == nil:
-		return contract.Reception{}, &contract.DecodeError{Field: "event", Reason: "is missing"}
+		return contract.Reception{}, change, &contract.DecodeError{Field: "event", Reason: "is missing"}
 	}
 	if !payload.HasValue(hook.Event["guest_count"]) && payload.HasValue(hook.Event["guaranteed_guest_count"]) {
 		hook.Event["guest_count"] = hook.Event["guaranteed_guest_count"]
 	}
 	result, err := convert.Translate(hook.Event, "event.", rules)
 	if err != nil {
-		return contract.Reception{}, err
+		return contract.Reception{}, change, err
 	}
-	if c.eventID != "" && result[payload.VenueEventID] != c.eventID {
-		return got, nil // another wedding at the same venue
-	}
+	change = changeOf(kind)
+	change.Record = fmt.Sprint(result[payload.VenueEventID])
 	if at := tripleseatSetup(hook.Event["setup_time"], result[payload.CeremonyTime]); at != "" {
 		result[payload.SetupTime] = at
 	}
@@ -108,7 +117,21 @@ func (c *tripleseatConn) Decode(r *contract.Inbound) (contract.Reception, error)
 	}
 	stamp, _ := readTripleseatSignature(r.Header.Get(tripleseatSignature))
 	got.Messages = []contract.Message{{Type: kind, WeddingID: c.coupleID, Payload: payload.MustJSON(result), OccurredAt: protocol.SecondsText(stamp)}}
-	return got, nil
+	return got, change, nil
+}
+
+// changeOf says which facts the webhook for an event type may have changed. Every webhook has the whole event.
+func changeOf(kind string) record.Change {
+	hours := []string{record.FactStart, record.FactEnd, record.FactSetupTime}
+	switch kind {
+	case contract.TypeEventDetails:
+		return record.Change{Created: true, Facts: append(hours, record.FactGuestCount, record.FactPlace, record.FactRoom)}
+	case contract.TypeWeddingDateChanged:
+		return record.Change{Facts: hours}
+	case contract.TypeGuestCountChanged:
+		return record.Change{Facts: []string{record.FactGuestCount}}
+	}
+	return record.Change{}
 }
 
 // tripleseatSetup returns the setup time, the given number of minutes before start, or "" if either is unknown.

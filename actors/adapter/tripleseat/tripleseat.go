@@ -8,7 +8,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +21,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 func init() { contract.Register(&settings.Vendor{Description: describe(), Read: connect}) }
@@ -30,8 +34,12 @@ var (
 	_ contract.Renewer   = (*tripleseatConn)(nil)
 )
 
+var sends = []string{
+	contract.TypeGuestCountChanged, contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails,
+	contract.TypeSetupChanged, contract.TypeWeddingCancelled, contract.TypeBookingCancelled, contract.TypeBookingConfirmed,
+}
+
 func describe() contract.Description {
-	sends := []string{contract.TypeGuestCountChanged, contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails}
 	return contract.Description{
 		Vendor:   "tripleseat",
 		Name:     "Tripleseat",
@@ -45,7 +53,7 @@ func describe() contract.Description {
 		},
 		Settings: []contract.Field{
 			{Name: "client_id", Label: "UID", Required: true, Help: "the UID of the OAuth 2.0 client application, shown in Settings > Tripleseat API & Webhooks"},
-			{Name: "event_id", Label: "Event ID", Example: "61680687", Help: "the Tripleseat event, if this integration is for one wedding; otherwise every payload must include venueEventId"},
+			{Name: "event_id", Label: "Event ID", Example: "61680687", Help: "the Tripleseat event, if this integration is for one wedding; otherwise leave it empty, and link each wedding to its event"},
 			{Name: "base_url", Label: "API address", Default: "https://api.tripleseat.com", Help: "change this only to use a test server"},
 		},
 		Secrets: []contract.Field{
@@ -53,7 +61,7 @@ func describe() contract.Description {
 			{Name: "refresh_token", Label: "Authorization", Help: "the full URL that the browser was redirected to after a venue admin granted access, or a refresh token; leave empty to use client credentials"},
 			{Name: "signing_key", Label: "Signing key", Help: "the key that verifies Tripleseat's webhooks, which are rejected without it"},
 		},
-		Limits:  event.Limits{PerSecond: 10}, // on the events endpoint
+		Limits:  event.Limits{PerSecond: 5}, // the events endpoint allows 10, and an attempt makes two requests
 		Samples: sample.Events(sends...),
 	}
 }
@@ -65,11 +73,12 @@ const tripleseatTokenLife = 7200 * time.Second
 func connect(f *settings.Form, in *event.Integration) contract.Connection {
 	client := f.Matching("client_id", `^[!-~]{1,200}$`, "a valid client UID; copy it again")
 	c := &tripleseatConn{
-		eventID:  f.Matching("event_id", `^[0-9]{1,18}$`, "a numeric event ID"),
+		eventID:  f.Matching("event_id", idPattern, "a numeric event ID"),
 		coupleID: in.Owner[payload.CoupleID],
 		base:     strings.TrimSuffix(f.Address("base_url"), "/"),
 		keys:     f.Secret("signing_key", settings.CheckToken),
 	}
+	c.format = newFormat(c.eventID)
 	c.tokens = oauth.New(c.base+"/oauth2/token", client, settings.First(f.Secret("client_secret", settings.CheckToken)), tripleseatTokenLife)
 	c.tokens.Authorize(settings.First(f.Secret("refresh_token", oauth.CheckAuthorization)))
 	return c
@@ -80,7 +89,8 @@ func (c *tripleseatConn) Renewed() map[string]event.Secret { return c.tokens.Tak
 
 // tripleseatConn is Tripleseat bound to one integration.
 type tripleseatConn struct {
-	eventID  string // if empty, each payload names the event
+	eventID  string // from the settings; it may be empty
+	format   *record.Format
 	coupleID string // empty if unknown
 	base     string
 	keys     []event.Secret // webhook signing keys, the current one first
@@ -89,12 +99,15 @@ type tripleseatConn struct {
 
 // tripleseatBody is the stored form of a delivery. Call chooses the URL.
 type tripleseatBody struct {
-	ID    string          `json:"id,omitempty"` // if empty, the event_id setting is used
-	Event tripleseatEvent `json:"event"`
+	ID       string          `json:"id,omitempty"` // if empty, the event_id setting is used
+	Event    tripleseatEvent `json:"event"`
+	Test     bool            `json:"test,omitempty"`
+	Previous string          `json:"previous,omitempty"` // the start before the event, which the wedding may never have had
 }
 
 // tripleseatEvent holds the event fields that wedsync updates ("Events API"). Times are local to the venue.
 type tripleseatEvent struct {
+	Name       string `json:"name,omitempty"`
 	Start      string `json:"event_start,omitempty"` // MM/DD/YYYY hh:mm AM
 	End        string `json:"event_end,omitempty"`
 	GuestCount *int   `json:"guest_count,omitempty"`
@@ -103,22 +116,23 @@ type tripleseatEvent struct {
 
 const tripleseatTime = "01/02/2006 03:04 PM"
 
-// Encode returns the changes to apply to the Tripleseat event.
+// Encode returns the event's own values, which are written only if there is no wedding to write.
 func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	var b tripleseatBody
+	b := tripleseatBody{Test: ev.Test}
 	p, err := payload.Read(ev)
 	if err != nil {
 		return nil, err
 	}
-	switch ev.Type {
-	case contract.TypeGuestCountChanged:
-	case contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails:
-		err = b.Event.times(p)
-	default:
+	if !slices.Contains(sends, ev.Type) {
 		return nil, contract.ErrUnsupported
 	}
-	statesGuests := ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails && p.Has(payload.GuestCount)
-	if err == nil && statesGuests {
+	switch ev.Type {
+	case contract.TypeWeddingDateChanged, contract.TypeTimelineUpdated, contract.TypeEventDetails:
+		err = b.Event.times(p)
+		b.Previous = p.Scalar(payload.PreviousCeremonyTime)
+	}
+	statesGuests := ev.Type == contract.TypeGuestCountChanged || ev.Type == contract.TypeEventDetails
+	if err == nil && statesGuests && p.Has(payload.GuestCount) {
 		b.Event.GuestCount = new(int)
 		*b.Event.GuestCount, err = p.NeedInt(payload.GuestCount)
 	}
@@ -131,61 +145,67 @@ func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 			return nil, &contract.EncodeError{Field: payload.VenueEventID, Reason: reason}
 		}
 		b.ID = id
-	} else if c.eventID == "" {
-		return nil, &contract.EncodeError{Field: payload.VenueEventID, Reason: "is missing, and the integration has no event_id"}
 	}
 	return payload.WriteJSON(b)
 }
 
+// times sets the fields for a payload's times. It leaves out those that Tripleseat cannot hold, such as a date without a time.
 func (e *tripleseatEvent) times(p payload.Object) error {
-	start, err := p.NeedTime(payload.CeremonyTime, "Tripleseat")
-	if err != nil {
-		return err
-	}
-	e.Start = start.Format(tripleseatTime)
-	if p.Has(payload.EndTime) {
-		end, err := p.NeedTime(payload.EndTime, "Tripleseat")
+	given := map[string]time.Time{}
+	for _, field := range []string{payload.CeremonyTime, payload.EndTime, payload.SetupTime} {
+		if !p.Has(field) {
+			continue
+		}
+		m, err := p.NeedMoment(field)
 		if err != nil {
 			return err
 		}
+		if !m.AllDay {
+			given[field] = m.Time
+		}
+	}
+	start, ok := given[payload.CeremonyTime]
+	if !ok {
+		return nil
+	}
+	start = start.In(cmp.Or(fact.Location(p.Scalar("timeZone")), start.Location()))
+	e.Start = start.Format(tripleseatTime)
+	if end, ok := given[payload.EndTime]; ok {
 		e.End = end.In(start.Location()).Format(tripleseatTime)
 	}
-	if p.Has(payload.SetupTime) {
-		setup, err := p.NeedTime(payload.SetupTime, "Tripleseat")
-		if err != nil {
-			return err
-		}
-		minutes := int(start.Sub(setup) / time.Minute)
-		if minutes < 0 || minutes > 24*60 {
-			return &contract.EncodeError{Field: payload.SetupTime, Reason: "must be within the 24 hours before ceremonyTime"}
-		}
-		e.SetupTime = &minutes
+	if ahead := start.Sub(given[payload.SetupTime]); ahead >= 0 && ahead <= day {
+		e.SetupTime = new(int(ahead.Minutes()))
 	}
 	return nil
 }
 
-// Call builds a PUT request that updates the event. The request is idempotent, so it needs no idempotency key.
-// The delivery ID is sent only for logging.
-func (c *tripleseatConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
-	var stored struct {
-		ID    string          `json:"id"`
-		Event json.RawMessage `json:"event"`
-	}
-	if err := json.Unmarshal(d.Body, &stored); err != nil || len(stored.Event) == 0 {
+// Call builds the request for an event's own values. A test only reads, because every event at the venue is a real booking.
+func (c *tripleseatConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+	var stored tripleseatBody
+	if err := json.Unmarshal(d.Body, &stored); err != nil {
 		return nil, errors.New("the stored body is not a Tripleseat event; it was not written by this adapter")
 	}
 	id := cmp.Or(stored.ID, c.eventID)
-	if id == "" {
-		return nil, errors.New("the payload had no venueEventId, and the integration no longer has an event_id")
+	switch {
+	case stored.Test:
+		return c.Probe(now)
+	case stored.Event == tripleseatEvent{}:
+		return nil, fmt.Errorf("%w: the request depends on the wedding and its booking", contract.ErrUnsupported)
+	case id == "":
+		return nil, &contract.EncodeError{Field: payload.VenueEventID, Reason: "is missing, so the event can reach only the booking that its wedding is linked to"}
 	}
-	body := payload.MustJSON(map[string]json.RawMessage{"event": stored.Event})
+	return c.update(d, id, payload.MustJSON(tripleseatBody{Event: stored.Event})), nil
+}
+
+// update builds a PUT request for an event. It is idempotent, so the delivery ID is sent only for logging.
+func (c *tripleseatConn) update(d *event.Delivery, id string, body []byte) *event.Call {
 	return &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodPut, URL: c.base + "/v1/events/" + id + ".json", Body: body,
 		Header: http.Header{
 			"Content-Type": {"application/json"}, "Accept": {"application/json"},
 			protocol.HeaderDeliveryID: {d.ID}, protocol.HeaderEventID: {d.EventID}, protocol.HeaderEventType: {d.EventType},
 		},
-	}}, nil
+	}}
 }
 
 // Probe lists the sites that the token can access.
@@ -205,8 +225,11 @@ func (c *tripleseatConn) Classify(_ *event.Delivery, a *event.Answer) contract.V
 	if errors.Is(a.Err, oauth.ErrNoToken) {
 		return c.tokens.Verdict(a)
 	}
+	if errors.Is(a.Err, record.ErrNotLinked) {
+		return contract.Verdict{Kind: contract.KindDead, Reason: record.ReasonNotLinked, Detail: a.Err.Error()}
+	}
 	v := protocol.ByStatus(a)
-	if v.Kind == contract.KindDelivered && bytes.HasPrefix(bytes.TrimSpace(a.Body), []byte("<")) {
+	if errors.Is(a.Err, errNoEvent) || v.Kind == contract.KindDelivered && bytes.HasPrefix(bytes.TrimSpace(a.Body), []byte("<")) {
 		v = contract.Verdict{Kind: contract.KindRetry, Fault: true, Reason: "unexpected_answer"} // a login page or a proxy's page
 	}
 	if v.Kind != contract.KindDelivered && v.Detail == "" {

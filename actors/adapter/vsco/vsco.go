@@ -28,6 +28,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/sample"
 	"github.com/wedsync/wedsync/actors/adapter/internal/settings"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -38,7 +39,10 @@ var (
 	_ contract.Prober    = (*vscoConn)(nil)
 )
 
-var sends = []string{contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed}
+var sends = []string{
+	contract.TypeTimelineUpdated, contract.TypeWeddingDateChanged, contract.TypeBookingConfirmed,
+	contract.TypeWeddingCancelled, contract.TypeBookingCancelled,
+}
 
 func describe() contract.Description {
 	return contract.Description{
@@ -52,7 +56,7 @@ func describe() contract.Description {
 		Profiles: true,
 		Settings: []contract.Field{
 			{Name: "link", Uncalled: true, Label: "Link", Required: true, Example: "https://weddings.example.com/couples", Help: "the URL of a page where the studio can view its weddings, 12 to 255 characters; Workspace stores it with each entry"},
-			{Name: "job_id", Label: "Job ID", Example: "01h35ccwymj5ctckp8px1azhg6", Help: "the Workspace job, if this integration is for one wedding; otherwise entries are not linked to a job"},
+			{Name: "job_id", Label: "Job ID", Example: "01h35ccwymj5ctckp8px1azhg6", Help: "the Workspace job, if this integration is for one wedding; otherwise leave it empty, and link each wedding to its job"},
 			{Name: "time_zone", Label: "Time zone", Example: "Europe/Paris", Help: "the studio's time zone as set in Workspace; if empty, entries use the wedding's local time"},
 			{Name: "base_url", Label: "API address", Default: "https://workspace.vsco.co/api/v2", Help: "change this only to use a test server"},
 		},
@@ -76,10 +80,11 @@ const (
 func connect(f *settings.Form, _ *event.Integration) contract.Connection {
 	c := &vscoConn{
 		link:  f.Address("link"),
-		jobID: f.Matching("job_id", `^[0-9a-z]{26}$`, "a job ID (26 digits and lowercase letters)"),
+		jobID: f.Matching("job_id", jobPattern, "a job ID (26 digits and lowercase letters)"),
 		base:  strings.TrimSuffix(f.Address("base_url"), "/"),
 		key:   settings.First(f.Secret("api_key", settings.CheckToken)),
 	}
+	c.format = newFormat(c.jobID)
 	if f.Text("time_zone") != "" {
 		c.zone = f.TimeZone("time_zone")
 	}
@@ -94,12 +99,14 @@ type vscoConn struct {
 	link, jobID, base string
 	zone              *time.Location // if nil, each time keeps its own offset
 	key               event.Secret
+	format            *record.Format
 }
 
 // vscoBody is the stored form of a delivery. Call adds the job, the link and the API key.
 type vscoBody struct {
-	CoupleID string    `json:"coupleId"`
-	Event    vscoEvent `json:"event"`
+	CoupleID string         `json:"coupleId"`
+	Event    vscoEvent      `json:"event"`
+	Stated   payload.Object `json:"stated,omitempty"` // for the values that the wedding lacks, or that a mapping has set
 }
 
 // vscoEvent holds the fields of an entry that wedsync writes (Event). Dates and times are separate, and are in
@@ -128,38 +135,58 @@ type vscoMapping struct {
 	URL string `json:"url"`
 }
 
-// Encode converts an event to the wedding's calendar entry.
+// Encode converts an event to a calendar entry. A test gets an entry of its own, because the sample may have a real couple's ID.
 func (c *vscoConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if !slices.Contains(sends, ev.Type) {
 		return nil, contract.ErrUnsupported
 	}
-	n, p, err := rendering.NewBuilder(wording.In("en"), nil).Build(ev)
+	entry, p, err := c.entryOf(ev)
 	if err != nil {
 		return nil, err
 	}
-	var b vscoBody
+	b := vscoBody{Event: entry, Stated: c.statedFields(p)}
 	if b.CoupleID, err = p.Need(payload.CoupleID); err != nil {
 		return nil, err
 	}
 	if utf8.RuneCountInString(b.CoupleID) > vscoMaxMapping {
 		return nil, &contract.EncodeError{Field: payload.CoupleID, Reason: "is longer than the 64 characters that VSCO Workspace can look up"}
 	}
-	if err := b.Event.times(p, c.zone); err != nil {
-		return nil, err
+	if ev.Test {
+		b.CoupleID = testClient
 	}
-	venue, err := p.Text(payload.Venue)
-	if err != nil {
-		return nil, err
-	}
-	if venue != "" {
-		b.Event.Location = &vscoLocation{}
-		b.Event.Location.Address.Street = plain.Shorten(plain.OneLine(venue), vscoMaxStreet)
-	}
-	b.Event.Name = plain.Shorten("Wedding of "+n.Couple, vscoMaxName)
-	b.Event.Description = strings.ReplaceAll(html.EscapeString(plain.Shorten(n.Plain(), vscoMaxText)), "\n", "<br>")
-	b.Event.Confirmed = ev.Type == contract.TypeBookingConfirmed
 	return payload.WriteJSON(b)
 }
+
+// entryOf returns the entry that an event describes, and the event's payload.
+func (c *vscoConn) entryOf(ev *event.Event) (e vscoEvent, _ payload.Object, _ error) {
+	n, p, err := rendering.NewBuilder(wording.In("en"), nil).Build(ev)
+	if err == nil && p.Has(payload.CeremonyTime) {
+		err = e.times(p, c.zone)
+	}
+	if err != nil {
+		return e, nil, err
+	}
+	venue, err := p.Text(payload.Venue)
+	if venue != "" {
+		e.Location = locationAt(venue)
+	}
+	e.Name = namePrefix + n.Couple
+	if ev.Type == contract.TypeWeddingCancelled || ev.Type == contract.TypeBookingCancelled {
+		e.Name = record.Cancelled.Marked(e.Name)
+	}
+	e.Name = plain.Shorten(e.Name, vscoMaxName)
+	e.Description = asHTML(plain.Shorten(n.Plain(), vscoMaxText))
+	e.Confirmed = ev.Type == contract.TypeBookingConfirmed
+	return e, p, err
+}
+
+func locationAt(venue string) *vscoLocation {
+	var l vscoLocation
+	l.Address.Street = plain.Shorten(plain.OneLine(venue), vscoMaxStreet)
+	return &l
+}
+
+func asHTML(text string) string { return strings.ReplaceAll(html.EscapeString(text), "\n", "<br>") }
 
 // times sets the start and end in the given zone. A date without a time covers the whole day.
 func (e *vscoEvent) times(p payload.Object, zone *time.Location) error {
@@ -196,20 +223,36 @@ func (c *vscoConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	if d.EventType == event.TypeClientProfile {
 		return c.profileCall(d)
 	}
-	var stored vscoBody
-	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.CoupleID == "" {
-		return nil, errors.New("the stored body is not a calendar entry; it was not written by this adapter")
+	stored, err := readStored(d)
+	switch {
+	case err != nil:
+		return nil, err
+	case stored.Event.StartDate == "" && !strings.HasPrefix(stored.Event.Name, record.Cancelled.Mark()):
+		return nil, &contract.EncodeError{Field: payload.CeremonyTime, Reason: "is missing"}
+	case stored.CoupleID == testClient:
+		return c.postEntry(d, stored.Event, testClient, ""), nil
 	}
-	stored.Event.JobID = c.jobID
-	stored.Event.Mappings = []vscoMapping{{ID: stored.CoupleID, URL: c.link}}
-	return c.post(d, "/event", stored.Event), nil
+	return c.postEntry(d, stored.Event, stored.CoupleID, c.jobID), nil
 }
 
-func (c *vscoConn) post(d *event.Delivery, path string, record any) *event.Call {
+func readStored(d *event.Delivery) (stored vscoBody, _ error) {
+	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.CoupleID == "" {
+		return stored, errors.New("the stored body is not a calendar entry; it was not written by this adapter")
+	}
+	return stored, nil
+}
+
+func (c *vscoConn) postEntry(d *event.Delivery, e vscoEvent, client, job string) *event.Call {
+	e.JobID = job
+	e.Mappings = []vscoMapping{{ID: client, URL: c.link}}
+	return c.post(d, "/event", e)
+}
+
+func (c *vscoConn) post(d *event.Delivery, path string, item any) *event.Call {
 	h := c.header()
 	h["Content-Type"] = []string{"application/json"}
 	h[protocol.HeaderDeliveryID], h[protocol.HeaderEventID], h[protocol.HeaderEventType] = []string{d.ID}, []string{d.EventID}, []string{d.EventType}
-	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.base + path, Header: h, Body: payload.MustJSON(record)}}
+	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.base + path, Header: h, Body: payload.MustJSON(item)}}
 }
 
 func (c *vscoConn) header() http.Header {
@@ -227,25 +270,28 @@ func (c *vscoConn) Exchange(ctx context.Context, call *event.Call, _ time.Time, 
 	if call.HTTP.Method != http.MethodPost {
 		return do(ctx, call)
 	}
-	var record writable = new(vscoEvent)
+	var item writable = new(vscoEvent)
 	if strings.HasSuffix(call.HTTP.URL, vscoAddressBook) {
-		record = new(vscoPerson)
+		item = new(vscoPerson)
 	}
 	var sent vscoRecord
-	if json.Unmarshal(call.HTTP.Body, record) != nil || json.Unmarshal(call.HTTP.Body, &sent) != nil || len(sent.Mappings) == 0 {
+	if json.Unmarshal(call.HTTP.Body, item) != nil || json.Unmarshal(call.HTTP.Body, &sent) != nil || len(sent.Mappings) == 0 {
 		return &event.Answer{Err: fmt.Errorf("%w: the request contains no calendar entry or contact", errLookup)}
 	}
 	client := sent.Mappings[0].ID
-	found, refused := c.lookUp(ctx, call.HTTP.URL, client, record.search(client), do)
+	found, refused := c.lookUp(ctx, call.HTTP.URL, client, item.search(client), do)
 	if refused != nil {
 		return refused
+	}
+	if entry, ok := item.(*vscoEvent); ok && found == nil && entry.StartDate == "" {
+		return &event.Answer{Status: http.StatusOK} // there is no entry to mark
 	}
 	if found == nil {
 		return do(ctx, call)
 	}
-	record.overwrite(found)
+	item.overwrite(found)
 	update := *call.HTTP
-	update.Method, update.URL, update.Body = http.MethodPut, call.HTTP.URL+"/"+found.ID, payload.MustJSON(record)
+	update.Method, update.URL, update.Body = http.MethodPut, call.HTTP.URL+"/"+found.ID, payload.MustJSON(item)
 	return do(ctx, &event.Call{HTTP: &update, Recipient: call.Recipient})
 }
 
@@ -260,23 +306,21 @@ type writable interface {
 
 // vscoRecord holds the fields that a lookup reads from an entry or a contact.
 type vscoRecord struct {
-	ID        string        `json:"id"`
-	Confirmed bool          `json:"confirmed"`
-	EndDate   string        `json:"endDate"`
-	EndTime   string        `json:"endTime"`
-	Mappings  []vscoMapping `json:"externalMappings"`
+	ID          string        `json:"id"`
+	Name        string        `json:"name"`
+	JobID       string        `json:"jobId"`
+	Description string        `json:"descriptionHtml"`
+	Location    *vscoLocation `json:"location"`
+	Confirmed   bool          `json:"confirmed"`
+	StartDate   string        `json:"startDate"`
+	StartTime   string        `json:"startTime"`
+	EndDate     string        `json:"endDate"`
+	EndTime     string        `json:"endTime"`
+	Mappings    []vscoMapping `json:"externalMappings"`
 }
 
 func (e *vscoEvent) search(client string) url.Values {
 	return url.Values{"externalMappingId": {client}, "pageSize": {"10"}}
-}
-
-func (e *vscoEvent) overwrite(found *vscoRecord) {
-	e.Mappings = nil
-	e.Confirmed = e.Confirmed || found.Confirmed // only a booking sets it, and later events must not clear it
-	if e.EndDate == nil && found.EndDate != "" && found.EndDate+" "+found.EndTime <= e.StartDate+" "+e.StartTime {
-		e.EndDate, e.EndTime = json.RawMessage("null"), json.RawMessage("null") // the old end is not after the new start
-	}
 }
 
 // lookUp returns the record that is mapped to the client, or nil if there is none. If the lookup fails, it

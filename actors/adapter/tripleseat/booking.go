@@ -1,0 +1,99 @@
+package tripleseat
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter/contract"
+	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
+)
+
+var _ record.Booking = (*tripleseatConn)(nil)
+
+const idPattern = `^[0-9]{1,18}$`
+
+func newFormat(eventID string) *record.Format {
+	return &record.Format{
+		Facts: []string{record.FactStart, record.FactEnd, record.FactTimeZone, record.FactSetupTime, record.FactGuestCount, record.FactStatus},
+		Link:  &record.Link{Label: "Event ID", Pattern: idPattern, Example: "61680687", Default: eventID, Required: true},
+	}
+}
+
+// Format implements record.Writer.
+func (c *tripleseatConn) Format() *record.Format { return c.format }
+
+// RecordOf returns the payload's venueEventId.
+func (c *tripleseatConn) RecordOf(d *event.Delivery) string {
+	var stored tripleseatBody
+	_ = json.Unmarshal(d.Body, &stored) // Call reports an invalid body
+	return stored.ID
+}
+
+// CallFor returns an update with the event's own values. ExchangeFor replaces its body.
+func (c *tripleseatConn) CallFor(d *event.Delivery, w *record.Wedding, _ time.Time) (*event.Call, error) {
+	return c.update(d, w.Record, d.Body), nil
+}
+
+// booking holds the fields that wedsync reads from a Tripleseat event.
+type booking struct {
+	ID     payload.LooseText `json:"id"`
+	Name   string            `json:"name"`
+	Start  time.Time         `json:"event_start_iso8601"`
+	End    time.Time         `json:"event_end_iso8601"`
+	Guests payload.LooseText `json:"guest_count"`
+	Setup  payload.LooseText `json:"setup_time"`
+}
+
+var errNoEvent = errors.New("the response is not a Tripleseat event")
+
+// ExchangeFor reads the booking, and then writes the fields that differ from the wedding, if any.
+func (c *tripleseatConn) ExchangeFor(ctx context.Context, call *event.Call, w *record.Wedding, now time.Time, do contract.Doer) *event.Answer {
+	found, answer := c.read(ctx, *call.HTTP, now, do)
+	if found == nil {
+		return answer
+	}
+	var stored tripleseatBody
+	_ = json.Unmarshal(call.HTTP.Body, &stored) // the wedding's values suffice without it
+	if earlier, due := w.Earlier[record.FactStart]; due && stored.Previous != "" {
+		w.Earlier[record.FactStart] = append(earlier, stored.Previous)
+	}
+	e := newEdit(found, w)
+	if w.Claim != nil {
+		if !e.wasOnWeddingDay() {
+			return &event.Answer{Err: record.ErrNotLinked}
+		}
+		if err := w.Claim(ctx); err != nil {
+			return &event.Answer{Err: err}
+		}
+	}
+	changes := e.changes(stored.Event)
+	if changes == (tripleseatEvent{}) {
+		return answer
+	}
+	write := *call.HTTP
+	write.Body = payload.MustJSON(tripleseatBody{Event: changes})
+	return c.Exchange(ctx, &event.Call{HTTP: &write}, now, do)
+}
+
+// read returns the booking that an update is for, or nil if the response is a failure.
+func (c *tripleseatConn) read(ctx context.Context, call event.HTTPCall, now time.Time, do contract.Doer) (*booking, *event.Answer) {
+	call.Method, call.Body = http.MethodGet, nil
+	answer := c.Exchange(ctx, &event.Call{HTTP: &call}, now, do)
+	var found struct{ Event booking }
+	switch {
+	case answer.Err != nil:
+	case answer.Status == http.StatusMethodNotAllowed: // the simulators of earlier releases keep no events
+		return &booking{}, &event.Answer{Status: http.StatusOK}
+	case answer.Status/100 != 2:
+	case json.Unmarshal(answer.Body, &found) != nil, found.Event.ID == "":
+		answer.Err = errNoEvent
+	default:
+		return &found.Event, answer
+	}
+	return nil, answer
+}
