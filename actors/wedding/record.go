@@ -6,8 +6,17 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// The reasons why a system's record lacks a fact; see [Row].
+const (
+	ReasonNotLinked = record.ReasonNotLinked
+	ReasonNoField   = record.ReasonNoField
+	ReasonOwnHours  = record.ReasonOwnHours
+	ReasonOtherDay  = record.ReasonOtherDay
 )
 
 // RecordLink says which of a system's records is the wedding's.

@@ -28,6 +28,9 @@ func (c *LinkRecord) validate() error { return requireID("integration", c.Integr
 func (c *LinkRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	switch linked, decided := k.w.Records[c.Integration]; {
 	case !c.Implied:
+		if entry, ok := k.Registry.Lookup(c.Integration); ok && len(entry.Integration.Principal()) > 0 {
+			k.w.Recipient(wedding.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
+		}
 		k.w.LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
 	case decided && linked != c.Record:
 		return Result{Changed: true}, nil

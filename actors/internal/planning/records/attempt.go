@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
@@ -94,6 +95,13 @@ func (a *Attempt) Written() *tracking.Written {
 		return nil
 	}
 	a.written.Omitted, a.written.Untouched = a.wedding.Omitted, a.wedding.Untouched
+	a.written.Record = a.wedding.Record
+	for _, f := range a.written.Facts {
+		sent := facts.CompactValue(f.Name, a.wedding.Values[f.Name])
+		if a.wedding.Rewritten[f.Name] && !facts.Same(f.Name, sent, f.Value) {
+			collect.Put(&a.written.Mapped, f.Name, facts.ValueID(f.Name, sent))
+		}
+	}
 	if reason := a.written.Omitted[facts.Start]; reason != "" { // the wedding may have only a date
 		a.written.Omitted[facts.Date] = reason
 	}

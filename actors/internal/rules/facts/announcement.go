@@ -101,7 +101,7 @@ func SetField(payload map[string]json.RawMessage, name, value, previous string) 
 	case value != "":
 		payload[f.Field] = f.Type.Encode(value)
 	case name == Place:
-		payload[f.Field] = f.Type.Encode(unknownPlace)
+		payload[f.Field] = f.Type.Encode(UnknownPlace)
 	}
 	SetCleared(payload, f.Field, value == "")
 	if previous != "" && name != Schedule {

@@ -18,8 +18,8 @@ const Postponed = "postponed"
 // programs write one for every field that they do not set.
 const clearedField = "cleared"
 
-// unknownPlace takes the place of a cleared venue, because most systems keep a field that an event leaves out.
-const unknownPlace = "To be announced"
+// UnknownPlace takes the place of a cleared venue, because most systems keep a field that an event leaves out.
+const UnknownPlace = "To be announced"
 
 func clearedFields(payload map[string]json.RawMessage) (fields []string) {
 	if raw := payload[clearedField]; raw != nil && event.Decode(raw, &fields) != nil {

@@ -88,7 +88,7 @@ func (ms *Messenger) Report(report *Report, now time.Time) (e Effect) {
 		case report.Step == StepDelivered && r.Farewell != nil && !ms.Snapshot.Admits(r.Owner): // it does not take back the removal
 			tracking.RemovePending(r, c)
 		case report.Step == StepDelivered && report.Written != nil:
-			tracking.RecordWritten(r, c, report.Written, now)
+			ms.noteWritten(r, c, report.Written, now)
 		case report.Step == StepDelivered:
 			r.Delivered(c, now)
 			ms.Tracker.EventArrived(r, c)

@@ -166,6 +166,7 @@ func (ms *Messenger) askSystem(dir Directory, id string, now time.Time) error {
 		if !ms.Snapshot.HasPolicy || !ms.updateSystem(roles, row.Methods[0], everything, now) {
 			return ErrUnreachable
 		}
+		ms.acceptOmissions(ms.Recipients.Peek(row.Methods[0].Address))
 		return nil
 	}
 	return facts.ErrNotFound

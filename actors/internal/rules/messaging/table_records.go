@@ -2,7 +2,6 @@ package messaging
 
 import (
 	"slices"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -61,14 +60,4 @@ func (tb *Table) omittedAsExpected(recipients []*tracking.Recipient, name string
 		}
 		return known != facts.ValueID(name, tb.Snapshot.Current(name).Value)
 	})
-}
-
-// Relink forgets what a system has, because the wedding has another record there or none. It sends all facts to a new record.
-func (ms *Messenger) Relink(dir Directory, integration string, now time.Time) {
-	r := ms.Recipients.Ensure(tracking.Address{Integration: integration})
-	tracking.ForgetValues(r)
-	r.Record = tracking.RecordState{Compared: &tracking.Comparison{Version: ms.Snapshot.Version}}
-	if ms.Snapshot.Records[integration] != "" {
-		_ = ms.askSystem(dir, integration, now) // the wedding may have nothing to send yet
-	}
 }

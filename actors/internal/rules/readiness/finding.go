@@ -147,6 +147,12 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 			Remedy: remedy("Check the address and ask again", "Have an admin fix the integration and replay its dead letters."),
 		}
 	case tracking.NotNotified:
+		if row.Record != nil && row.Record.Required && row.Record.ID == "" {
+			return Finding{
+				Kind: FindingStale, Detail: "Gets nothing, because the wedding is not linked to a record there.",
+				Remedy: "Link the wedding with its " + row.Record.Label + ", or ask the supplier to do that in the portal.",
+			}
+		}
 		if row.Kind != tracking.KindParticipant && len(row.Missing) == 0 {
 			return Finding{} // it is not meant to get the essential facts
 		}

@@ -1,6 +1,7 @@
 package recordsync
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -39,7 +40,7 @@ func (s System) Screen(hook Webhook, now time.Time) (result Screening) {
 		changed, current := false, s.current(name)
 		switch {
 		case hook.Change != nil && !slices.Contains(hook.Change.Facts, name):
-		case s.takeEcho(name, value, now):
+		case hook.Change == nil && s.isLeftOver(name, value, &result), s.takeEcho(name, value, now):
 			result.Echo = true
 		case hook.Change == nil || s.bookingDecides(name, hook.Change, &result):
 			changed = s.noteValue(name, value)
@@ -62,6 +63,9 @@ func (s System) Screen(hook Webhook, now time.Time) (result Screening) {
 // written again, because the system's user may also have returned to the value.
 func (s System) takeEcho(name, value string, now time.Time) bool {
 	r, id := s.Recipient, facts.ValueID(name, value)
+	if slices.Contains(r.Record.Mapped[name], id) {
+		return true
+	}
 	if !r.Record.TakeEcho(name, id, now) {
 		if !s.mayBeWriting(name, func(v string) bool { return facts.Same(name, v, value) }) {
 			return false
@@ -76,6 +80,23 @@ func (s System) takeEcho(name, value string, now time.Time) bool {
 	}
 	delete(r.Record.Stated, name)
 	return true
+}
+
+// isLeftOver reports whether a value is what a record shows for a fact that the wedding no longer has. A postponed record keeps its date,
+// for example.
+func (s System) isLeftOver(name, value string, sofar *Screening) bool {
+	fs := s.Snapshot.Facts
+	switch {
+	case s.current(name).Value != "":
+		return false
+	case name == facts.Start:
+		return facts.Same(name, value, fs.PostponedFrom())
+	case facts.FollowsStart(name) && fs.Postponed():
+		return !slices.Contains(sofar.Changes, facts.Start)
+	case name == facts.Place:
+		return value == facts.UnknownPlace
+	}
+	return facts.Same(name, value, cmp.Or(fs[name].Current().Value, fs.Previous(name).Value))
 }
 
 // mayBeWriting reports whether an unfinished delivery may have written a wanted value. An echo can overtake the response.

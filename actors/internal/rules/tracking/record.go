@@ -15,6 +15,8 @@ type Written struct {
 	Facts     []event.Fact      `json:"facts"`               // the wedding's values at the time, including the omitted ones
 	Omitted   map[string]string `json:"omitted,omitempty"`   // by fact, why the request lacked it
 	Untouched map[string]bool   `json:"untouched,omitempty"` // the facts that the record had already
+	Mapped    map[string]string `json:"mapped,omitempty"`    // by fact, the ID of another value that a mapping has put in its place
+	Record    string            `json:"record,omitempty"`    // the linked record
 	TwoWay    bool              `json:"twoWay,omitempty"`    // the system may echo the values
 	Marked    bool              `json:"marked,omitempty"`    // see RecordState
 	Compared  *Comparison       `json:"compared,omitempty"`
@@ -28,11 +30,12 @@ type Comparison struct {
 
 // RecordState is what a wedding knows about its record in a system, besides the delivered values. Values are a [facts.ValueID].
 type RecordState struct {
-	Echoes   []Echo            `json:"echoes,omitempty"`   // oldest first
-	Stated   map[string]string `json:"stated,omitempty"`   // by fact, the system's own last change, until a write replaces it
-	Baseline map[string]string `json:"baseline,omitempty"` // by omitted fact, the value that the system's user is assumed to know
-	Marked   bool              `json:"marked,omitempty"`   // the record may say that its owner is not needed
-	Compared *Comparison       `json:"compared,omitempty"`
+	Echoes   []Echo              `json:"echoes,omitempty"`   // oldest first
+	Stated   map[string]string   `json:"stated,omitempty"`   // by fact, the system's own last change, until a write replaces it
+	Mapped   map[string][]string `json:"mapped,omitempty"`   // by fact, the latest values of Written.Mapped, which are never the wedding's
+	Baseline map[string]string   `json:"baseline,omitempty"` // by omitted fact, the value that the system's user is assumed to know
+	Marked   bool                `json:"marked,omitempty"`   // the record may say that its owner is not needed
+	Compared *Comparison         `json:"compared,omitempty"`
 }
 
 // Echo is a value that was written to a system, which may report it as a change.
@@ -47,6 +50,7 @@ const (
 	// echoWindow is how long a system may take to report a write. No vendor says who has made a change, and some never report a write.
 	echoWindow = 15 * time.Minute
 	echoesKept = 32
+	mappedKept = 4
 )
 
 // ExpectEcho notes that a value has been written.
@@ -72,6 +76,18 @@ func (s *RecordState) NoteStated(fact, value string) {
 	collect.Put(&s.Stated, fact, value)
 }
 
+// noteComparison replaces Compared. A booking with its own hours lacks nothing new if only the wedding's date has changed.
+func (s *RecordState) noteComparison(next *Comparison) {
+	old, start := cmp.Or(s.Compared, next).Times[facts.Start], next.Times[facts.Start]
+	sameTime := facts.ParseMoment(old).Format(time.TimeOnly) == facts.ParseMoment(start).Format(time.TimeOnly)
+	for name, known := range s.Baseline {
+		if facts.IsStart(name) && (known == "" || sameTime && known == facts.ValueID(name, old)) {
+			s.Baseline[name] = facts.ValueID(name, start)
+		}
+	}
+	s.Compared = next
+}
+
 func (s *RecordState) forgetEchoes(now time.Time) {
 	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return now.Sub(e.At) > echoWindow })
 }
@@ -92,11 +108,15 @@ func RecordWritten(r *Recipient, c event.Content, w *Written, now time.Time) {
 		f.Stamp = r.writtenStamp(f, c)
 		values = append(values, f)
 	}
+	for name, id := range w.Mapped {
+		all := collect.AppendNew(r.Record.Mapped[name], id)
+		collect.Put(&r.Record.Mapped, name, all[max(len(all)-mappedKept, 0):])
+	}
 	if w.Compared != nil {
 		if w.TwoWay && !w.Untouched[facts.Start] {
 			r.Record.ExpectEcho(facts.Date, facts.DateOf(w.Compared.Times[facts.Start]), now)
 		}
-		r.Record.Compared = w.Compared
+		r.Record.noteComparison(w.Compared)
 	}
 	r.Record.Marked = w.Marked || r.Dismissed
 	r.deliver(c, values, now)

@@ -1,0 +1,35 @@
+package messaging
+
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// noteWritten finishes a delivery that has written the wedding. Its values do not count if the link has changed meanwhile.
+func (ms *Messenger) noteWritten(r *tracking.Recipient, c event.Content, w *tracking.Written, now time.Time) {
+	if linked, decided := ms.Snapshot.Records[r.Integration]; decided && w.Record != "" && w.Record != linked {
+		tracking.RemovePending(r, c)
+		return
+	}
+	tracking.RecordWritten(r, c, w, now)
+}
+
+// acceptOmissions notes that the planner has seen the changes that a system's record cannot take.
+func (ms *Messenger) acceptOmissions(r *tracking.Recipient) {
+	for name := range r.Record.Baseline {
+		r.Record.Baseline[name] = facts.ValueID(name, ms.Snapshot.Current(name).Value)
+	}
+}
+
+// Relink forgets what a system has, because the wedding has another record there or none. It sends all facts to a new record.
+func (ms *Messenger) Relink(dir Directory, integration string, now time.Time) {
+	r := ms.Recipients.Ensure(tracking.Address{Integration: integration})
+	tracking.ForgetValues(r)
+	r.Record = tracking.RecordState{Compared: &tracking.Comparison{Version: ms.Snapshot.Version}}
+	if ms.Snapshot.Records[integration] != "" {
+		_ = ms.askSystem(dir, integration, now) // the wedding may have nothing to send yet
+	}
+}
