@@ -176,6 +176,8 @@ func routeCases(dead, revision uint64, address, key, person string) map[string]r
 		"POST /admin/wedding/{id}/people/{row}/no":              planner("/people/beta/no", "reply", "1"),
 		"POST /admin/wedding/{id}/people/{row}/withdraw":        planner("/people/beta/withdraw"),
 		"POST /admin/wedding/{id}/people/{row}/told":            planner("/people/beta/told"),
+		"GET /admin/wedding/{id}/people/{row}/record":           planner("/people/beta/record"),
+		"POST /admin/wedding/{id}/people/{row}/record":          planner("/people/beta/record", "record", "7"),
 		"GET /admin/wedding/{id}/people/{row}/address":          planner("/people/beta/address"),
 		"POST /admin/wedding/{id}/people/{row}/address":         planner("/people/beta/address", "method", "email", "address", "b@example.com"),
 

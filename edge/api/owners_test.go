@@ -49,6 +49,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 	replay := letter
 	replay.path, replay.own = letter.path+"/replay", 202
 	gone := func(c crossing) crossing { c.own = 204; return c }
+	unlinkable := func(c crossing) crossing { c.own = 422; return c } // alpha's vendor has no records to link
 	accepted := func(c crossing) crossing { c.own = 202; return c }
 	wedding := func(path, body string) crossing {
 		return crossing{path: "/api/weddings/%s" + path, body: body, alpha: "alpha-day", nothing: "gamma-day"}
@@ -170,6 +171,8 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"delete-delay":         {path: "/api/weddings/alpha-day/delay", refused: problem.OwnerBound},
 
 		"get-recipients":       wedding("/recipients", ""),
+		"link-record":          unlinkable(wedding("/recipients/alpha-crm/record", `{"id":"7"}`)),
+		"unlink-record":        unlinkable(wedding("/recipients/alpha-crm/record", "")),
 		"confirm-recipient":    {path: "/api/weddings/alpha-day/recipients/alpha/confirm", body: `{}`, refused: problem.OwnerBound},
 		"get-draft":            {path: "/api/weddings/alpha-day/draft", refused: problem.OwnerBound},
 		"put-draft":            {path: "/api/weddings/alpha-day/draft", body: `{"revision":1,"items":[]}`, refused: problem.OwnerBound},

@@ -75,6 +75,7 @@ func (a *API) routeRecipients(r router) {
 		"Correct or add a participant's address, and ask again",
 		details("Changes the participant's own integration, or the mapping for the participant's channel, so the address applies to all of their weddings. "+
 			"If the participant has no contact method of that kind, it adds one through an account in portal.accounts."+plannersOnlyDoc))
+	a.routeRecords(r)
 	handle(r, "get-wedding-history", "GET /api/weddings/{id}/history", a.weddingHistory, needs(access.WeddingsRead),
 		"List the latest changes of a wedding's facts, newest first",
 		details("A wedding keeps its last 24 changes of items and delays, and its last 24 of other facts."+plannersOnlyDoc))
@@ -99,7 +100,7 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 			}
 			row = wedding.Row{
 				ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
-				State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing,
+				State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
 			}
 		}
 		if p := w.ParticipantByID(row.Participant); p != nil && row.Kind == wedding.KindParticipant {

@@ -1603,6 +1603,12 @@ type Limits struct {
 	WebhooksPerHour int     `json:"webhooksPerHour,omitzero"`
 }
 
+// LinkedRecord defines model for LinkedRecord.
+type LinkedRecord struct {
+	// ID The vendor's id, such as a Tripleseat Event ID or a VSCO Workspace Job ID.
+	ID string `json:"id"`
+}
+
 // Remark is a comment on an answer, or a reply in words.
 type Remark struct {
 	At time.Time `json:"at"`
@@ -5003,6 +5009,24 @@ type WithdrawDeclineParams struct {
 	IfMatch string `json:"If-Match,omitzero"`
 }
 
+// UnlinkRecordParams defines parameters for UnlinkRecord.
+type UnlinkRecordParams struct {
+	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
+	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
+
+	// IfMatch The ETag that the wedding must still have.
+	IfMatch string `json:"If-Match,omitzero"`
+}
+
+// LinkRecordParams defines parameters for LinkRecord.
+type LinkRecordParams struct {
+	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
+	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
+
+	// IfMatch The ETag that the wedding must still have.
+	IfMatch string `json:"If-Match,omitzero"`
+}
+
 // NoteToldParams defines parameters for NoteTold.
 type NoteToldParams struct {
 	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
@@ -6464,6 +6488,22 @@ func (o Operations) WithdrawDecline(ctx context.Context, id string, row string, 
 	r := request{method: "DELETE", route: "/api/weddings/{id}/recipients/{row}/decline", params: params, ids: []any{id, row}}
 	err = o.perform(ctx, r, &result)
 	return result, err
+}
+
+// UnlinkRecord calls DELETE /api/weddings/{id}/recipients/{row}/record.
+//
+// Remove the link between a wedding and a vendor's record. The record stays as it is. A planner can do this for any of the wedding's systems, and a supplier for her own.
+func (o Operations) UnlinkRecord(ctx context.Context, id string, row string, params *UnlinkRecordParams) error {
+	r := request{method: "DELETE", route: "/api/weddings/{id}/recipients/{row}/record", params: params, ids: []any{id, row}}
+	return o.perform(ctx, r, nil)
+}
+
+// LinkRecord calls PUT /api/weddings/{id}/recipients/{row}/record.
+//
+// Link a wedding to its record in a vendor's system. The record then gets the current facts. The response is 422 if it is linked to another wedding. A planner can do this for any of the wedding's systems, and a supplier for her own.
+func (o Operations) LinkRecord(ctx context.Context, id string, row string, body LinkedRecord, params *LinkRecordParams) error {
+	r := request{method: "PUT", route: "/api/weddings/{id}/recipients/{row}/record", params: params, ids: []any{id, row}, body: body}
+	return o.perform(ctx, r, nil)
 }
 
 // NoteTold calls POST /api/weddings/{id}/recipients/{row}/told.

@@ -59,6 +59,7 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		"POST /portal/systems/{id}/secret/{name}": system("/secret/signing"),
 		"POST /portal/systems/{id}/test":          system("/test", "type", "timeline.updated"),
 		"POST /portal/systems/{id}/again":         system("/again"),
+		"POST /portal/systems/{id}/record":        system("/record"),
 		"POST /portal/systems/{id}/delete":        system("/delete"),
 
 		"GET /portal/calendar":            {path: "/portal/calendar"},

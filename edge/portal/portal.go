@@ -123,6 +123,7 @@ func (p *Portal) pages() map[string]handler {
 		"POST " + systemsPath + "/{id}/secret/{name}": withSystem(makeSecret),
 		"POST " + systemsPath + "/{id}/test":          withSystem(testSystem),
 		"POST " + systemsPath + "/{id}/again":         withSystem(tryAgainNow),
+		"POST " + systemsPath + "/{id}/record":        withSystem(linkRecord),
 		"POST " + systemsPath + "/{id}/delete":        p.deleteSystem,
 	}
 }

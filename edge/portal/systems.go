@@ -42,6 +42,7 @@ type system struct {
 	tests    []api.EventType // event types that have a sample
 	fails    bool
 	unmapped bool
+	links    recordLinks
 	form     string        // for a new system, the token that prevents creating it twice
 	values   url.Values    // form values
 	wrong    []api.Problem // validation errors, shown next to their fields
@@ -180,6 +181,9 @@ func withSystem(do func(*visit, *system) error) handler {
 		s, err := v.system()
 		if err == nil {
 			err = do(v, &s)
+		}
+		if err == nil {
+			s.links, err = v.recordLinks(&s)
 		}
 		if err != nil {
 			return nil, err

@@ -35,6 +35,7 @@ func agencyOperations() []agencyOperation {
 		{caller: "rose", request: "PUT weddings/r1/recipients/42/address", body: `{"address":"pia@rose.test"}`, refused: true},
 		{caller: "rose", request: "DELETE weddings/$wedding/participants/$n"},
 		{caller: "rose", request: "POST weddings/$wedding/recipients/$n/told"},
+		{caller: "rose", request: "PUT weddings/$wedding/recipients/$lilySystem/record", body: `{"id":"$n"}`, refused: true},
 		{caller: "rose", request: "POST weddings/$wedding/merge", body: `{"duplicate":"$wedding"}`},
 		{caller: "rose", request: "DELETE weddings/$wedding"},
 		{caller: "rose", request: "DELETE weddings/r1", refused: true},

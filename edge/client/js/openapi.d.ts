@@ -2184,6 +2184,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/weddings/{id}/recipients/{row}/record": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Link a wedding to its record in a vendor's system
+         * @description The record then gets the current facts. The response is 422 if it is linked to another wedding. A planner can do this for any of the wedding's systems, and a supplier for her own.
+         */
+        put: operations["link-record"];
+        post?: never;
+        /**
+         * Remove the link between a wedding and a vendor's record
+         * @description The record stays as it is. A planner can do this for any of the wedding's systems, and a supplier for her own.
+         */
+        delete: operations["unlink-record"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/weddings/{id}/recipients/{row}/told": {
         parameters: {
             query?: never;
@@ -3961,6 +3985,10 @@ export interface components {
             unpaced?: boolean;
             /** Format: int64 */
             webhooksPerHour?: number;
+        };
+        LinkedRecord: {
+            /** @description The vendor's id, such as a Tripleseat Event ID or a VSCO Workspace Job ID. */
+            id: string;
         };
         ListedRemark: {
             /** Format: date-time */
@@ -11781,6 +11809,102 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["WeddingRow"];
                 };
+            };
+            /** @description The precondition failed, and nothing was changed */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "link-record": {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
+                "Idempotency-Key"?: string;
+                /** @description The ETag that the wedding must still have. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The wedding's id, or one of its aliases. */
+                id: string;
+                /** @description The id of the system's row, which is that of its integration. */
+                row: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LinkedRecord"];
+            };
+        };
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The precondition failed, and nothing was changed */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "unlink-record": {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
+                "Idempotency-Key"?: string;
+                /** @description The ETag that the wedding must still have. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The wedding's id, or one of its aliases. */
+                id: string;
+                /** @description The id of the system's row, which is that of its integration. */
+                row: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description The precondition failed, and nothing was changed */
             412: {

@@ -87,6 +87,10 @@ func printRecipients(p cli.Printer, all []api.Recipient) error {
 			note = strings.TrimSpace("removed, but not told yet; call " + r.Phone)
 		case r.Twin != "":
 			note = strings.TrimSpace("told not to come by wedding " + r.Twin + "; call " + r.Phone)
+		case len(r.Unlinked) > 0:
+			note = "not linked in " + strings.Join(r.Unlinked, ", ") + `; see "weddings link"`
+		case r.Record != nil && r.Record.ID != "":
+			note = strings.TrimPrefix(note+"; "+r.Record.Label+" "+r.Record.ID, "; ")
 		case answer != nil:
 			note = strings.TrimSuffix("by "+answer.Via+": "+cli.Short(answer.Comment, 60), ": ")
 		case r.CallNeeded:

@@ -29,6 +29,8 @@ type WeddingsCmd struct {
 	Add      weddingsAddCmd      `cmd:"" help:"Add or update a participant, and send them the details."`
 	Remove   weddingsRemoveCmd   `cmd:"" help:"Remove a participant, and notify them."`
 	Told     weddingsToldCmd     `cmd:"" help:"Note that you have told a removed or misinformed supplier whether they are needed."`
+	Link     weddingsLinkCmd     `cmd:"" help:"Link a wedding to its record in a supplier's system, and write the current facts there."`
+	Unlink   weddingsUnlinkCmd   `cmd:"" help:"Remove a wedding's link to a record, which stays as it is."`
 	Merge    weddingsMergeCmd    `cmd:"" help:"Merge a duplicate into a wedding, which keeps its values."`
 	Delete   weddingsDeleteCmd   `cmd:"" help:"Delete a wedding that was entered by mistake."`
 	Postpone weddingsPostponeCmd `cmd:"" help:"Postpone a wedding without a new date, and notify everyone."`

@@ -143,6 +143,9 @@ func (x *weddingView) stateWords(r *wedding.Row) string {
 	if r.State == wedding.Delivered && hasReplied(r) {
 		return "Has written"
 	}
+	if r.Reason == wedding.ReasonNotLinked && r.Kind == wedding.KindSystem {
+		return "Not linked"
+	}
 	if r.Twin != "" && !x.over() {
 		return "May think it is off"
 	}
@@ -165,7 +168,7 @@ func (x *weddingView) person(r *wedding.Row) person {
 // other values than the current ones.
 func resendable(r *wedding.Row) bool {
 	if r.Kind == wedding.KindSystem {
-		return len(r.Missing) > 0 && r.Reason != event.ReasonUnsupported
+		return len(r.Missing) > 0 && r.Reason != event.ReasonUnsupported && r.Reason != wedding.ReasonNotLinked
 	}
 	declined := r.Kind == wedding.KindParticipant && r.Decline != nil && r.Answer == nil
 	return declined && slices.ContainsFunc(r.Methods, func(m wedding.Method) bool { return m.Unreachable == "" })

@@ -42,6 +42,16 @@ func RowWords(r *wedding.Row) string {
 		return "This system cannot receive this kind of change. Pass it on yourself."
 	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:
 		return "Their system cannot receive this kind of change. Please call."
+	case r.Reason == wedding.ReasonNotLinked:
+		return "Nothing is sent until the wedding is linked to its booking."
+	case r.Reason == wedding.ReasonOtherDay:
+		return "The booking is on another day. Check the link, or call."
+	case r.Reason == wedding.ReasonOwnHours:
+		return "The booking has its own hours, which were not changed. Pass the change on, then ask again."
+	case r.Reason == wedding.ReasonNoField:
+		return "The system has no field for this change. Pass it on, then ask again."
+	case r.Omitted[wedding.FactStart] == wedding.ReasonOwnHours && r.State == wedding.Delivered:
+		return "The booking has its own hours."
 	case r.Retrying:
 		return "The provider has not accepted the message. We keep trying; please call if it is urgent."
 	case r.OverLimit():
