@@ -23,6 +23,7 @@ var checks = []struct {
 	{"calendar", (*evidence).checkCalendar},
 	{"feed", (*evidence).checkFeed},
 	{"crm", (*evidence).checkCRM},
+	{"record", (*evidence).checkRecords},
 	{"row", (*evidence).checkRow},
 	{"preflight", (*evidence).checkPreflight},
 	{"call", (*evidence).checkCallTimes},

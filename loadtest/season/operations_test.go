@@ -77,6 +77,7 @@ var operations = []operation{
 	{outages, 1, (*turn).hasEmail, (*turn).loseResponse},
 	{outages, 1, nil, (*turn).refuseAccount},
 	{outages, 1, nil, (*turn).troubleAccount},
+	{records, 2, (*turn).hasOutages, (*turn).breakSystem},
 	{refusals, 3, (*turn).hasEmail, (*turn).fillMailbox},
 	{restarts, 2, nil, (*turn).restart},
 	{kills, 1, (*turn).isOn, (*turn).killAfterChange},

@@ -24,6 +24,7 @@ type evidence struct {
 	inbox       []message
 	feedEntries []entry
 	calls       []crmCall
+	records     []vendorRecord
 	refusals    []message // the mails that her mailbox has refused for good
 	retried     []message // the messages, to anybody, that a provider has refused without a reason
 	mayRepeat   bool      // a response may have been lost
@@ -89,6 +90,7 @@ func (w *world) gather(wed *wedding) (all []*evidence) {
 	for _, b := range wed.bookings {
 		e := w.received(wed, b)
 		e.preflight = preflight
+		e.records = b.recordsOf(wed)
 		e.row = b.rowIn(rows)
 		w.lookAhead(e)
 		all = append(all, e)

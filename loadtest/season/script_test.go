@@ -81,6 +81,7 @@ func (s script) playRound(w *world, round int) {
 	w.repairVendors()
 	for range 3 { // the notice of a recovery takes two periodic checks, and quiet hours may then hold it
 		w.advance(rest / 3)
+		w.echo()
 	}
 }
 
@@ -95,8 +96,15 @@ func (s script) playStep(w *world, number int) {
 		t := w.newTurn(d, pick(d, w.weddings...))
 		t.choose().play(t)
 		w.observe()
+		w.linkBookings()
 	}
+	if pause < time.Minute && number%stepsPerRound != 0 { // the echoes arrive after the next change
+		w.advance(pause)
+		return
+	}
+	w.echo()
 	w.advance(pause)
+	w.echo()
 }
 
 // worthShrinking reports whether the failure is a finding that has not been shrunk yet, and is cheap to play again.

@@ -25,6 +25,7 @@ type supplier struct {
 	hasCRM  bool
 	trade   string // the role in her contact, once her weddings no longer give her one
 	feed    string // the path of her calendar feed
+	systems
 }
 
 func (s *supplier) owner() object { return object{"supplierId": s.id} }
@@ -66,6 +67,9 @@ func (w *world) newSupplier(d dice) *supplier {
 	}
 	if s.hasCRM {
 		w.connectCRM(s)
+	}
+	if w.features.has(records) {
+		w.connectSystems(s, n)
 	}
 	s.feed = w.subscribe(s)
 	return s

@@ -44,6 +44,10 @@ var tamperings = []struct {
 	{"feed", "a day is missing", func(e *evidence) { e.feedEntries = e.feedEntries[1:] }},
 	{"crm", "the last call is lost", func(e *evidence) { e.calls = e.calls[:len(e.calls)-1] }},
 	{"crm", "a second job is open", func(e *evidence) { e.calls[0].WeddingID = "other" }},
+	{"record", "it is missing", func(e *evidence) { e.records = []vendorRecord{{}} }},
+	{"record", "it has another place", func(e *evidence) {
+		e.records = []vendorRecord{{facts: facts{factStatus: statusOn, factPlace: "Elsewhere"}}}
+	}},
 	{"row", "it stays pending", func(e *evidence) { e.row.State = "pending" }},
 	{"row", "it hides a cancelled duplicate", func(e *evidence) { e.misled = true }},
 	{"row", "it is missing", func(e *evidence) { e.row = row{} }},

@@ -66,6 +66,7 @@ func mistakes(held, truth facts) []string {
 // A view is a wedding as the API shows it.
 type view struct {
 	Version    uint64
+	Couple     string
 	Status     string
 	Start      time.Time
 	SetupTime  time.Time

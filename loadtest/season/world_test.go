@@ -1,12 +1,14 @@
 package season_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 const (
@@ -34,6 +36,7 @@ type world struct {
 	features  featureSet
 	weddings  []*wedding
 	suppliers []*supplier
+	systems   []vendors.Vendor // the suppliers' own
 	post      post
 	story     []string
 	serial    int
@@ -120,11 +123,13 @@ func (w *world) populate(d dice) {
 	if w.features.has(several) {
 		w.addWedding(d, team[:2])
 	}
+	w.linkBookings()
+	w.echo()
 	w.advance(time.Hour)
 }
 
 func (w *world) connect(in event.Integration, secrets event.Secrets) {
-	in.Channel = "inbox:" + in.ID
+	in.Channel = cmp.Or(in.Channel, "inbox:"+in.ID)
 	w.call("PUT /api/integrations/"+in.ID, in).ok()
 	values := object{}
 	for name := range secrets {
@@ -205,7 +210,7 @@ func (w *world) nextWedding() (time.Time, bool) {
 }
 
 func (w *world) repairVendors() {
-	for _, v := range w.vendors() {
+	for _, v := range append(w.vendors(), w.systems...) {
 		if len(v.Faults().List()) > 0 {
 			w.tell("The %s vendor works again", v.Name())
 			v.Faults().Clear()

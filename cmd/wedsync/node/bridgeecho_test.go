@@ -1,0 +1,41 @@
+package node_test
+
+import (
+	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+func TestABridgesEchoChangesNothing(t *testing.T) {
+	t.Parallel()
+	a := openStudio(t)
+	crm := a.sims.ShootQ
+	a.connectSystem(crm, "pia", nil, "")
+	a.engage("w1", "photos", "pia")
+	report := func(eventType string, day int, place string) {
+		a.sendWebhooks(crm, vendors.Webhook{Type: eventType, Data: map[string]any{"client_id": "w1", "booking_id": "b1", "shoot_date": a.day(day), "location": place}})
+	}
+	a.editFacts(`{"start":%q}`, a.day(41))
+	a.editFacts(`{"start":%q,"place":"Granary"}`, a.day(42))
+	a.editFacts(`{"status":"cancelled"}`)
+	a.editFacts(`{"status":"planned"}`)
+	before, mails := a.get("weddings/w1").Version, a.mailCount()
+	report("booking.updated", 41, "Boathouse")
+	report("booking.updated", 42, "Granary")
+	report("booking.cancelled", 42, "Granary")
+	if after := a.get("weddings/w1"); after.Version != before {
+		t.Errorf("the echoes have changed the wedding: %s", after.text)
+	}
+	a.wantMailCount(mails)
+	a.wantRowTexts("w1", "shootq", `"state":"delivered"`)
+
+	report("booking.updated", 41, "Granary")
+	a.wantTexts("the wedding after the studio's own change", a.get("weddings/w1").Start, a.day(41))
+
+	a.step("PATCH w1", `{"status":"postponed","place":null}`)
+	before = a.get("weddings/w1").Version
+	report("booking.updated", 41, "To be announced")
+	if after := a.get("weddings/w1"); after.Version != before {
+		t.Errorf("the echo has changed the postponed wedding: %s", after.text)
+	}
+}
