@@ -71,6 +71,12 @@ func (c *tripleseatConn) ExchangeFor(ctx context.Context, call *event.Call, w *r
 			return &event.Answer{Err: err}
 		}
 	}
+	if enteredByHand := w.Record != c.eventID && stored.ID == ""; enteredByHand && e.isOnOtherDay() { // the ID may be mistyped
+		for _, name := range c.format.Facts {
+			w.Omitted[name], w.Untouched[name] = record.ReasonOtherDay, true
+		}
+		return answer
+	}
 	changes := e.changes(stored.Event)
 	if changes == (tripleseatEvent{}) {
 		return answer

@@ -65,6 +65,11 @@ func (e *edit) wasOnWeddingDay() bool {
 	return e.booking.Start.IsZero() || onDay(e.wedding.Values[record.FactStart]) || slices.ContainsFunc(e.wedding.Earlier[record.FactStart], onDay)
 }
 
+// isOnOtherDay reports whether the start is due, and the booking is not on its date.
+func (e *edit) isOnOtherDay() bool {
+	return len(e.wedding.Earlier[record.FactStart]) > 0 && !e.wasOnWeddingDay()
+}
+
 // changes returns the fields to write, and notes in the wedding what they leave out. stated has the values of the delivery's event.
 func (e *edit) changes(stated tripleseatEvent) (fields tripleseatEvent) {
 	w := e.wedding

@@ -135,8 +135,10 @@ func TestABookingKeepsItsOwnHours(t *testing.T) {
 	v.sendWebhooks(v.sim, v.staff(47, 18, 20, 64)...)
 	v.wantTexts("the wedding", v.get("weddings/w1").text, `"start":"`+v.hour(40, 13).Format(time.RFC3339), `"otherValue":"`+v.hour(47, 13).Format(time.RFC3339))
 	v.editFacts(`{"guestCount":70}`)
-	v.wantBooking("71", "Reception, 47, 18-20, 70")
+	v.wantBooking("71", "Reception, 47, 18-20, 64")
 	v.wantRowTexts("w1", "tripleseat", `"state":"not_notified","reason":"other_day"`)
+	v.sendWebhooks(v.sim, v.staff(40, 18, 20, 64)...)
+	v.wantBooking("71", "Reception, 40, 18-20, 70")
 }
 
 func TestABookingIsMarkedAndNeverDeleted(t *testing.T) {

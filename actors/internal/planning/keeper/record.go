@@ -48,7 +48,7 @@ type ScreenWebhook struct {
 
 func (c *ScreenWebhook) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	screening := k.w.ScreenWebhook(c.Integration, c.Webhook, k.Now())
-	if r := k.w.Peek(wedding.Address{Integration: c.Integration}); screening.Echo && k.w.Lags(r) {
+	if r := k.w.Peek(wedding.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Lags(r) {
 		k.reschedule()
 	}
 	k.alert()

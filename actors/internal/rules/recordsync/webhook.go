@@ -2,6 +2,7 @@ package recordsync
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -135,7 +136,7 @@ func (s System) bookingDecides(name string, change *record.Change, sofar *Screen
 	switch {
 	case !fs.Stated(s.storedAs(name)):
 		return name == facts.Start || !isTime || slices.Contains(sofar.Changes, facts.Start)
-	case change.Created:
+	case change.Created, s.Recipient.Failures[name].Reason == record.ReasonOtherDay:
 		return false
 	case !isTime:
 		return true
@@ -151,6 +152,10 @@ func (s System) noteOwnHours(value string, now time.Time) {
 	day := facts.DateOf(booked.Text)
 	_, apart := r.Record.Baseline[current.Name]
 	echo := r.Record.TakeEcho(facts.Date, day, now) || s.mayBeWriting(facts.Start, func(v string) bool { return facts.DateOf(v) == day })
+	if day == facts.DateOf(ceremony.Text) && r.Failures[current.Name].Reason == record.ReasonOtherDay { // the facts that were held back are due
+		maps.DeleteFunc(r.Failures, func(_ string, f tracking.Failure) bool { return f.Reason == record.ReasonOtherDay })
+		r.Updated = ""
+	}
 	switch {
 	case facts.Same(facts.Start, value, current.Value):
 		collect.Put(&r.Holds, current.Name, facts.DeliveredValue{Value: current.Value, Stamp: current.Stamp})
