@@ -1,10 +1,12 @@
 package tripleseat
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -49,6 +51,18 @@ type booking struct {
 	Setup  payload.LooseText `json:"setup_time"`
 }
 
+// repeatedBy returns those of an event's values that the booking has already. They are sent if nothing must change, so that a repeated
+// event still proves the permission to write.
+func (b *booking) repeatedBy(stated tripleseatEvent) (same tripleseatEvent) {
+	if stated.Start == b.Start.Format(tripleseatTime) {
+		same.Start = stated.Start
+	}
+	if stated.GuestCount != nil && strconv.Itoa(*stated.GuestCount) == string(b.Guests) {
+		same.GuestCount = stated.GuestCount
+	}
+	return same
+}
+
 var errNoEvent = errors.New("the response is not a Tripleseat event")
 
 // ExchangeFor reads the booking, and then writes the fields that differ from the wedding, if any.
@@ -77,7 +91,7 @@ func (c *tripleseatConn) ExchangeFor(ctx context.Context, call *event.Call, w *r
 		}
 		return answer
 	}
-	changes := e.changes(stored.Event)
+	changes := cmp.Or(e.changes(stored.Event), found.repeatedBy(stored.Event))
 	if changes == (tripleseatEvent{}) {
 		return answer
 	}
