@@ -37,16 +37,21 @@ type Service struct {
 	Tracer   *tracing.Tracer
 }
 
-// Deliver makes an attempt for a delivery from the log, and fills in its result. A system that keeps a record receives the wedding as
-// it is now.
-func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
-	writer := s.Records.Prepare(ctx, conn, d, a.Retry)
-	if writer == nil {
-		a.Attempt, a.Verdict, a.Heard = s.Attempt(ctx, conn, d, timeout)
-		return
+// Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as
+// it is now. retry means that the delivery has had an earlier attempt.
+func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) adapter.Connection {
+	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
+		return writer
 	}
-	a.Attempt, a.Verdict, a.Heard = s.Attempt(ctx, writer, d, timeout)
-	a.Told.Written = writer.Written()
+	return conn
+}
+
+// Deliver makes an attempt with the result of Prepare, and fills in a.
+func (s *Service) Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *Result) {
+	a.Attempt, a.Verdict, a.Heard = s.Attempt(ctx, conn, d, timeout)
+	if writer, ok := conn.(*records.Attempt); ok {
+		a.Told.Written = writer.Written()
+	}
 }
 
 // Attempt makes one call and returns the attempt and its verdict. heard reports whether the result says anything

@@ -19,7 +19,6 @@ import (
 type Result struct {
 	Attempt event.Attempt
 	Verdict adapter.Verdict
-	Retry   bool                  // the delivery has had an earlier attempt
 	Heard   bool                  // the result says something about the vendor's health
 	Shared  *circuits.Attempt     // what the breaker of a shared account made of the result
 	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet

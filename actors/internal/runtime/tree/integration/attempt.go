@@ -19,7 +19,7 @@ func (in *integration) startAttempt(c call) {
 	t, d := c.task, c.delivery
 	conn, account := in.conn, in.shared // the worker must not read the fields that the actor changes
 	timeout := time.Duration(in.limits.Timeout)
-	a := exchange.Result{Record: in.record(d), Told: c.told, Retry: t.Retry.Made > 0 || d.Replay > 0}
+	a := exchange.Result{Record: in.record(d), Told: c.told}
 	number, refusals := t.Retry.Made+1, t.Retry.Refusal.Times
 	class := in.inbox.LaneClass(t)
 	lateFailure := reportsLateFailure(t)
@@ -27,10 +27,15 @@ func (in *integration) startAttempt(c call) {
 		t.Retry.Spent = d.Failed.Times - 1
 		t.Retry.Postponed = d.Failed.Times - 1
 	}
+	readsWedding := in.writesRecord(d) && !lateFailure
 	started := in.workExclusively(func(ctx context.Context) func() {
 		in.Own.Calls.Add(1)
 		defer in.Own.Calls.Add(-1)
-		if ctx.Err() != nil || !in.Own.MayCall() { // the process may have been stalled since the last check
+		prepared, ok := conn, true
+		if readsWedding {
+			prepared, ok = in.prepare(ctx, conn, d, number > 1 || d.Replay > 0)
+		}
+		if !ok || ctx.Err() != nil || !in.Own.MayCall() { // the process may have been stalled since the last check
 			in.cfg.Gate.Release(in.id)
 			return func() { in.withhold(c, time.Time{}) }
 		}
@@ -41,7 +46,7 @@ func (in *integration) startAttempt(c call) {
 		if lateFailure {
 			a.Attempt, a.Verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			in.cfg.Vendors.Deliver(guarded, conn, exchange.WithTraceParent(span, d), timeout, &a)
+			in.cfg.Vendors.Deliver(guarded, prepared, exchange.WithTraceParent(span, d), timeout, &a)
 			if shared.Withheld {
 				in.cfg.Gate.Release(in.id)
 				return func() { in.withhold(c, time.Time{}) }
@@ -72,6 +77,14 @@ func (in *integration) startAttempt(c call) {
 	if !started {
 		in.cfg.Gate.Release(in.id)
 	}
+}
+
+// prepare reads the wedding for a record. It returns false if the lease has lapsed meanwhile.
+func (in *integration) prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, ok bool) {
+	leased, end := in.Own.Lease.Context(ctx)
+	defer end()
+	prepared := in.cfg.Vendors.Prepare(leased, conn, d, retry)
+	return prepared, leased.Err() == nil
 }
 
 // reportsLateFailure reports whether a task's next attempt only handles the vendor's late report of a failure, and
