@@ -57,6 +57,9 @@ func TestLongBacklogLetsTodaysWeddingPass(t *testing.T) {
 		n.changeOn("s0", []string{"own"}, "today1", 0, today)
 		n.changeOn("s1", []string{"shared"}, "today2", 1, today)
 	})
+	for i := range each { // each wait has its own timeout
+		s.wait(t, i*lanes)
+	}
 	got := s.wait(t, lanes*each+3)
 	inOrder(t, got)
 	for _, note := range []string{"own/0", "shared/1"} {
