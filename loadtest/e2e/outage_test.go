@@ -24,6 +24,7 @@ func TestCrashOfClickHouse(t *testing.T) {
 	connect(ctx, t, node.api, a, b)
 	const lanes = 8
 	l := newLoad(t, node.api, lanes)
+	l.ownWeddings = true
 	l.begin(ctx, 0, 40*time.Millisecond)
 	defer l.end()
 	node.awaitComponent(ctx, "clickhouse", "ok")
