@@ -140,7 +140,11 @@ func (d *Delay) extent() string {
 		parts = append(parts, counted(d.Events, "event to route", "events to route"))
 	}
 	if d.Remaining >= time.Second && len(parts) > 0 {
-		parts[len(parts)-1] += " (about " + roughly(d.Remaining) + " of work)"
+		work := "of work"
+		if d.Account == "" {
+			work = "for routing alone"
+		}
+		parts[len(parts)-1] += " (about " + roughly(d.Remaining) + " " + work + ")"
 	}
 	if d.PublishWait >= time.Second {
 		parts = append(parts, "publishers waiting "+roughly(d.PublishWait))

@@ -17,7 +17,7 @@ func TestDelaysOfAllNodesAreOneIncident(t *testing.T) {
 		{Node: "n1", Limit: alerts.LimitSlots, Since: now, Lag: 30 * time.Second, Events: 5000, Deliveries: 20, Lasting: true},
 		{Node: "n1", Limit: alerts.LimitRate, Since: now, Account: "office"},
 	}}
-	const want = "wedsync has been behind since 14:00 UTC: delays of up to 40 s, 50 deliveries waiting, 5,200 events to route (about 3 min of work), " +
+	const want = "wedsync has been behind since 14:00 UTC: delays of up to 40 s, 50 deliveries waiting, 5,200 events to route (about 3 min for routing alone), " +
 		"publishers waiting 2 s, some publishes refused; limited by the call slots on n1, n2, so raise delivery.maxConcurrentWebhooks or add a worker"
 	if got := alerts.Incidents(facts); len(got) != 1 || got[0].Text != want {
 		t.Errorf("got %+v, want only %q", got, want)

@@ -303,7 +303,7 @@ var table = map[string]Kind{
 	AnswerNotKept:     {Status: 409, Title: "The request was already processed, but its response was not stored"},
 
 	LogFull:        {Status: 503, Title: "The event log is full"},
-	LogUnavailable: {Status: 503, Title: "The event log is unavailable"},
+	LogUnavailable: {Status: 503, Title: "The service is overloaded, or its event log is unavailable"},
 	ShuttingDown:   {Status: 503, Title: "The node is shutting down"},
 	Internal:       {Status: 500, Title: "Internal server error"},
 }
