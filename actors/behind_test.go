@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -80,6 +81,40 @@ func TestAccountsRateLimitIsReportedAsBehind(t *testing.T) {
 	n.awaitIncidents()
 }
 
+func TestLateIncidentNamesTheIntegrationsOwnLimit(t *testing.T) {
+	t.Parallel()
+	for setting, limits := range map[string]event.Limits{
+		"limits.perSecond":               {PerSecond: 0.001, Burst: 1},
+		"limits.maxInFlight":             {MaxInFlight: 1},
+		"delivery.maxConcurrentWebhooks": {},
+	} {
+		t.Run(setting, func(t *testing.T) {
+			t.Parallel()
+			var seconds atomic.Int64
+			began := time.Now()
+			now := func() time.Time { return began.Add(time.Duration(seconds.Load()) * time.Second) }
+			n := start(t, func(c *actors.Config) { c.Now, c.MaxInFlight, c.Timeout = now, 4, time.Hour })
+			vendor, respond := newSink(t), make(chan struct{})
+			defer close(respond)
+			vendor.answers(func(receipt) int { <-respond; return http.StatusOK })
+			n.connect("band", vendor, func(in *event.Integration) { in.Limits = limits })
+			for i := range 10 {
+				n.publishOwnWedding("band", fmt.Sprint("x", i))
+			}
+			n.health("band", func(h event.Health) bool { return h.InFlight > 0 && h.Waiting+h.InFlight == 10 })
+			seconds.Add(3) // two such steps make the deliveries late, but not the vendor slow
+			respond <- struct{}{}
+			n.health("band", func(h event.Health) bool { return h.Attempts == 1 })
+			seconds.Add(3)
+
+			testkit.Eventually(t, "an incident that names the limit", func() ([]alerts.Incident, bool) {
+				all := n.finder("").All(t.Context(), nil)
+				return all, len(all) == 1 && strings.Contains(all[0].Text, "band is limited") && strings.Contains(all[0].Text, setting)
+			})
+		})
+	}
+}
+
 func TestHangingVendorIsNamedWhileOthersWaitForItsSlot(t *testing.T) {
 	t.Parallel()
 	now, advance := atNoon()
@@ -95,7 +130,7 @@ func TestHangingVendorIsNamedWhileOthersWaitForItsSlot(t *testing.T) {
 	advance(time.Minute)
 
 	n.health("baker", func(h event.Health) bool { return h.Behind && h.State == event.Healthy })
-	n.health("band", func(h event.Health) bool { return h.Late >= 5 && !h.Behind })
+	n.health("band", func(h event.Health) bool { return h.Late >= 5 && !h.Behind && !strings.Contains(h.Reason, "limited") })
 	all := n.finder("").All(t.Context(), nil)
 	if !slices.ContainsFunc(all, func(i alerts.Incident) bool { return i.Kind == alerts.Late && i.Integrations == 1 }) {
 		t.Errorf("got %+v, want an incident of the band's system alone", all)

@@ -37,7 +37,7 @@ type Health struct {
 	Integration string    `json:"integration"`
 	Vendor      string    `json:"vendor"`
 	State       State     `json:"state"`
-	Reason      string    `json:"reason,omitempty"` // why it is not healthy
+	Reason      string    `json:"reason,omitempty"` // why it is not healthy, or what limits it
 	LastError   string    `json:"lastError,omitempty"`
 	LastErrorAt time.Time `json:"lastErrorAt,omitzero"`
 	SuccessRate float64   `json:"successRate"` // over Attempts and Unsent; 1 if there were none

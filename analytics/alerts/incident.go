@@ -306,7 +306,22 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	default:
 		return i, false
 	}
+	if i.Kind == Late {
+		i.Effect += describeOwnLimit(late)
+	}
 	return i, true
+}
+
+// describeOwnLimit returns a clause about the integration whose own limits make the most deliveries late, or "".
+func describeOwnLimit(late []Subject) (clause string) {
+	var most uint64
+	for _, s := range late {
+		if h := &s.Health; h.State == event.Healthy && h.Reason != "" && h.Late > most {
+			most = h.Late
+			clause = "; the integration " + h.Integration + " is " + h.Reason
+		}
+	}
+	return clause
 }
 
 func (f *Facts) describeRefusal(i *Incident, refused []Subject) {

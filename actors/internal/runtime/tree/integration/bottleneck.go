@@ -48,9 +48,8 @@ func (in *integration) currentWait() admission.Wait {
 }
 
 func (in *integration) awaitedResource() admission.Wait {
-	atOwnLimit := in.limits.MaxInFlight > 0 && in.calling() >= in.limits.MaxInFlight
 	switch {
-	case atOwnLimit:
+	case in.atMaxInFlight():
 	case in.queued:
 		return admission.Wait{For: admission.CallSlot, Account: in.mailbox, Vendor: in.entryVendor()}
 	case in.permit.task != nil:
@@ -61,6 +60,35 @@ func (in *integration) awaitedResource() admission.Wait {
 		return admission.Wait{For: admission.SendingWindow}
 	}
 	return admission.Wait{}
+}
+
+func (in *integration) atMaxInFlight() bool {
+	return in.limits.MaxInFlight > 0 && in.calling() >= in.limits.MaxInFlight
+}
+
+// describeOwnLimit says which of the integration's own limits holds up its deliveries, and how to raise it. It returns "" if none does.
+func (in *integration) describeOwnLimit(now time.Time) string {
+	const slots = "limited by its share of the call slots, so raise delivery.maxConcurrentWebhooks"
+	switch {
+	case in.vendorAtFault(now), in.mailbox != "": // mail waits for its account's limits
+		return ""
+	case in.queued && in.atMaxInFlight():
+		return "limited by its number of concurrent calls, so raise its limits.maxInFlight if the vendor allows more"
+	case in.queued && in.cfg.Gate.OwnerLimited(in.id):
+		return slots + " or owners.callPercent"
+	case in.queued:
+		return slots
+	case in.waitsForOwnRate(now):
+		return "limited by its rate limit, so raise its limits.perSecond if the vendor allows more"
+	}
+	return ""
+}
+
+// waitsForOwnRate reports whether a lane is ready, but the integration's rate limit allows no call.
+func (in *integration) waitsForOwnRate(now time.Time) bool {
+	at, ok := in.inbox.Wake(now)
+	trial := in.limiter
+	return ok && !at.After(now) && in.permit.task == nil && trial.Take(now) > 0
 }
 
 // oldestDue returns when the latency of the oldest delivery in memory began to count, or the zero time if none counts toward

@@ -54,6 +54,9 @@ func (in *integration) ownHealth() event.Health {
 	h.Queued = in.pending()
 	h.Late = in.countLate(now)
 	h.Behind = h.Late > 0 && in.delayedByWedsync(now)
+	if state == event.Healthy && h.Late > 0 && !h.Behind {
+		h.Reason = in.describeOwnLimit(now)
+	}
 	h.Refusals = len(in.inbox.Refused())
 	h.AddHeld(in.countQuiet(now))
 	if in.breaker.State() == delivery.Open {
@@ -159,6 +162,9 @@ func (in *integration) announce() {
 	in.state = state
 	in.since = in.cfg.Now()
 	h := in.health()
+	if h.State == event.Healthy {
+		h.Reason = "" // a limit is not the reason for a recovery
+	}
 	byAdmin := state == event.Paused && in.paused.Wanted()
 	in.announcing = in.Work(func(ctx context.Context) func() {
 		in.cfg.Healths.Announce(ctx, h, before, byAdmin)
