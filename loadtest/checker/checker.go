@@ -205,9 +205,10 @@ type check struct {
 	statements map[subject][]claim // by wedding and fact only
 	claims     map[subject][]claim
 	values     map[subject][]*Value
-	superseded map[place]bool      // deliveries that never arrived, and need not
-	combined   map[place]time.Time // deliveries that another message has replaced, with its arrival
-	pending    map[place]bool      // deliveries that have not arrived yet
+	arrivals   map[subject][]*Receipt // by integration and wedding only
+	superseded map[place]bool         // deliveries that never arrived, and need not
+	combined   map[place]time.Time    // deliveries that another message has replaced, with its arrival
+	pending    map[place]bool         // deliveries that have not arrived yet
 }
 
 func (h *History) withDefaults() *History {

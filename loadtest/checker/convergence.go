@@ -56,6 +56,7 @@ func (c *check) collectFacts() {
 		slices.SortFunc(claims, func(a, b claim) int { return c.compare(a.op, b.op) })
 	}
 	c.collectStatements()
+	c.collectArrivals()
 	lanes := map[place][]*Receipt{}
 	for _, g := range c.calls {
 		if here, lane := (place{g.Integration, g.Channel, g.EventID}), (place{g.Integration, g.Channel, ""}); c.first[here] == nil {
@@ -93,12 +94,15 @@ func (c *check) passed(lane []*Receipt, op *Op) time.Time {
 
 // replaced reports whether an event would have set an integration back, and had nothing new for it. Each of its facts
 // must have arrived with a newer event of the same type, because only such an event replaces the rest of the payload.
-// Arrivals from the deadline on do not count, unless it is zero.
+// For the exception, see inRecord. Arrivals from the deadline on do not count, unless it is zero.
 func (c *check) replaced(integration string, op *Op, deadline time.Time) bool {
 	if op == nil || op.States == nil {
 		return false
 	}
 	inTime := func(t time.Time) bool { return deadline.IsZero() || t.Before(deadline) }
+	if c.inRecord(integration, op, inTime) {
+		return true
+	}
 	setsBack := false
 	for fact, own := range op.States.Facts {
 		s, covered := subject{integration, op.States.Wedding, fact}, false

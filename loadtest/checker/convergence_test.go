@@ -64,6 +64,18 @@ func (s *season) overtake() {
 	s.send("b", "17:00", 0)
 }
 
+// dateOvertakes delivers the earlier timeline updates, and lets a date change overtake another, which is skipped.
+func dateOvertakes(record bool, earlier ...string) func(*season) {
+	return func(s *season) {
+		for _, id := range earlier {
+			s.send("a", id, 0)
+		}
+		s.overtake()
+		s.Ops[len(s.Ops)-1].States.Type = "wedding.date_changed"
+		s.Values[len(s.Values)-1].Current = record
+	}
+}
+
 // resendSkipped skips a late event, and sends the given events after a fault.
 func resendSkipped(unsynced bool, ids ...string) func(*season) {
 	return func(s *season) {
@@ -94,6 +106,9 @@ func TestConvergence(t *testing.T) {
 		"a record is newer":         {recordGets("17:00"), ""},
 		"a record is older":         {recordGets("14:00"), "outdated 1"},
 		"a record is invented":      {recordGets("18:00"), "wrong 1, outdated 1"},
+		"a record has everything":   {dateOvertakes(true, "14:00"), "superseded 1"},
+		"a record lacks the notes":  {dateOvertakes(true), "lost 1"},
+		"only events are sent":      {dateOvertakes(false, "14:00"), "lost 1"},
 		"a gap in a lane":           {func(s *season) { s.publish("a", "15:00", 0); s.send("a", "17:00", 0) }, "lost 1"},
 		"skipped before the newer value arrived": {func(s *season) {
 			s.publish("a", "15:00", 0)

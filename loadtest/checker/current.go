@@ -22,6 +22,45 @@ func (c *check) collectStatements() {
 	}
 }
 
+// collectArrivals groups the calls whose events have a statement by integration and wedding.
+func (c *check) collectArrivals() {
+	c.arrivals = map[subject][]*Receipt{}
+	for _, g := range c.calls {
+		if op := c.ops[at(g.Channel, g.EventID)]; op != nil && op.States != nil {
+			s := subject{integration: g.Integration, wedding: op.States.Wedding}
+			c.arrivals[s] = append(c.arrivals[s], g)
+		}
+	}
+}
+
+// inRecord reports whether a timeline update has nothing new for a record, because the call for a newer event of another type has
+// written newer values and the schedule. Its notes must have arrived with another timeline update, which is assumed to have the same.
+func (c *check) inRecord(integration string, op *Op, inTime func(time.Time) bool) bool {
+	if op.States.Type != "timeline.updated" {
+		return false
+	}
+	hasNotes, hasFacts := false, false
+	for _, g := range c.arrivals[subject{integration: integration, wedding: op.States.Wedding}] {
+		if other := c.ops[at(g.Channel, g.EventID)]; other != op && inTime(g.At) {
+			sameType := other.States.Type == op.States.Type
+			hasNotes = hasNotes || sameType
+			hasFacts = hasFacts || !sameType && c.compare(other, op) > 0 && c.wroteNewer(g, op)
+		}
+	}
+	return hasNotes && hasFacts
+}
+
+// wroteNewer reports whether a call has written the wedding with a newer value of each of an event's facts.
+func (c *check) wroteNewer(g *Receipt, op *Op) bool {
+	for fact, own := range op.States.Facts {
+		newer := func(v *Value) bool { return v.Current && v.At.Equal(g.At) && v.Value != own && c.statedSince(v, op) }
+		if !slices.ContainsFunc(c.values[subject{g.Integration, op.States.Wedding, fact}], newer) {
+			return false
+		}
+	}
+	return len(op.States.Facts) > 0
+}
+
 // meets reports whether a value is that of a claim or, in a record, that of a newer one.
 func (c *check) meets(v *Value, due claim) bool {
 	return v.Value == due.value || v.Current && c.statedSince(v, due.op)
