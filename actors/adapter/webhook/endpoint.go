@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter/contract"
@@ -48,6 +49,19 @@ func readEndpoint(f *settings.Form, address string, usesWedding bool) endpoint {
 		f.Problem("settings.removal", "delete needs "+weddingMark+" in the url setting, and a body that uses wedding")
 	}
 	return e
+}
+
+var urlPlaceholder = regexp.MustCompile(`\{[\w.-]{1,40}\}`)
+
+// Warnings reports the unknown placeholders in the URL. They are no error, because an endpoint may expect the braces.
+func (c *genericConn) Warnings() (problems []contract.Problem) {
+	for _, mark := range urlPlaceholder.FindAllString(c.url, -1) {
+		if mark != weddingMark && mark != secretMark {
+			reason := "contains " + mark + ", which is sent as it is; the placeholders are " + weddingMark + " and " + secretMark
+			problems = append(problems, contract.Problem{Field: "settings.url", Reason: reason})
+		}
+	}
+	return problems
 }
 
 // address puts the wedding's ID in the URL of a call.

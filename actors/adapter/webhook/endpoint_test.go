@@ -71,3 +71,13 @@ func TestEndpointResponses(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownPlaceholderIsWarnedAbout(t *testing.T) {
+	t.Parallel()
+	for path, want := range map[string]int{"{weddingID}": 1, "{weddingId}": 0, "hook": 0} {
+		conn := adaptertest.Connect(t, "webhook", `{"url":"https://x.example/`+path+`","signature":"none"}`, nil)
+		if c, ok := conn.(interface{ Warnings() []contract.Problem }); !ok || len(c.Warnings()) != want {
+			t.Errorf("%s: want %d warnings", path, want)
+		}
+	}
+}
