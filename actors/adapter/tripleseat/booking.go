@@ -17,12 +17,15 @@ import (
 
 var _ record.Booking = (*tripleseatConn)(nil)
 
-const idPattern = `^[0-9]{1,18}$`
+const (
+	idPattern   = `^[0-9]{1,18}$`
+	linkPattern = `^[1-9][0-9]{0,17}$` // with leading zeros, two weddings could be linked to one event
+)
 
 func newFormat(eventID string) *record.Format {
 	return &record.Format{
 		Facts: []string{record.FactStart, record.FactEnd, record.FactTimeZone, record.FactSetupTime, record.FactGuestCount, record.FactStatus},
-		Link:  &record.Link{Label: "Event ID", Pattern: idPattern, Example: "61680687", Default: eventID, Required: true},
+		Link:  &record.Link{Label: "Event ID", Pattern: linkPattern, Example: "61680687", Default: eventID, Required: true},
 	}
 }
 

@@ -176,6 +176,7 @@ func TestABookingBelongsToOneWedding(t *testing.T) {
 
 	v.wantError("linked to another wedding", link, `{"id":"71"}`)
 	v.wantError("not a valid Event ID", link, `{"id":"../7"}`)
+	v.wantError("not a valid Event ID", link, `{"id":"071"}`)
 	v.engage("w2", "baker", "tuva")
 	v.asSupplier("tuva").wantError("has no system", link, `{"id":"72"}`)
 	v.sim.SetEvent("72", vendors.TripleseatEvent{Name: "Party", Start: v.hour(90, 16), End: v.hour(90, 20)})
@@ -219,4 +220,35 @@ func TestTripleseatsEchoOfAMappedValueChangesNothing(t *testing.T) {
 	v.editFacts(`{"guestCount":70}`)
 	v.wantBooking("71", "Reception, 40, 14-22, 76")
 	v.wantHarmless(v.sim.TakeChanges())
+}
+
+func TestLinkingACancelledWeddingMarksItsBooking(t *testing.T) {
+	t.Parallel()
+	v := openLinkedVenue(t, 14, 22)
+	v.step("DELETE w1/recipients/tripleseat/record", "")
+	v.editFacts(`{"status":"cancelled"}`)
+	v.sim.SetEvent("72", vendors.TripleseatEvent{Name: "Party", Start: v.hour(90, 16), End: v.hour(90, 20)})
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"72"}`)
+	v.wantBooking("72", "Party, 90, 16-20, 0")
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"71"}`)
+	v.wantBooking("71", "[Cancelled] Reception, 40, 14-22, 64")
+	v.wantRowTexts("w1", "tripleseat", `"state":"delivered"`)
+	v.step("POST w1/recipients/tripleseat/ask", "")
+}
+
+func TestAMovedBookingStatesNoStatus(t *testing.T) {
+	t.Parallel()
+	v := openLinkedVenue(t, 14, 22)
+	v.sendWebhooks(v.sim, v.staff(40, 15, 22, 64)...)
+	v.editFacts(`{"status":"cancelled"}`)
+	v.wantTexts("the wedding", v.get("weddings/w1").text, `"status":"cancelled"`, `!"otherValue":"planned"`)
+}
+
+func TestABookingKeepsAClearedGuestCount(t *testing.T) {
+	t.Parallel()
+	v := openLinkedVenue(t, 14, 22)
+	v.editFacts(`{"guestCount":70}`)
+	v.editFacts(`{"guestCount":null}`)
+	v.wantBooking("71", "Reception, 40, 14-22, 70")
+	v.wantRowTexts("w1", "tripleseat", `"guestCount":"no_field"`)
 }

@@ -134,6 +134,9 @@ func (s *Service) screen(ctx context.Context, integration string, w *wedding.Wed
 	if m.Type == adapter.TypeWeddingDateChanged && !slices.Contains(found.Changes, facts.Start) {
 		m.Type = adapter.TypeTimelineUpdated // a new date would reinstate a cancelled wedding
 	}
+	if status := w.Facts[facts.Status].Current(); m.Type == adapter.TypeWeddingDateChanged && status.Value != facts.Cancelled {
+		collect.Put(&m.Repeats, facts.Status, status.Stamp) // the type implies a status, which the system has not changed
+	}
 	switch {
 	case hook.Cancels:
 		return !found.Echo, nil

@@ -62,7 +62,9 @@ func (ms *Messenger) systemLags(r *tracking.Recipient) bool {
 
 // differences returns the facts that an update to a system must have.
 func (ms *Messenger) differences(roles []*team.Participant, r *tracking.Recipient, how scope) (names []string) {
-	told := tracking.WasSent(r)
+	// A linked record exists although nothing was sent to it, so it needs the mark.
+	needsMark := how == everything && ms.Snapshot.Records[r.Integration] != "" && ms.Facts.Value(facts.Status) == facts.Cancelled
+	told := tracking.WasSent(r) || needsMark
 	if r.Dismissed && how == anyNew {
 		how = everything
 	}

@@ -18,8 +18,9 @@ type RecordLink struct {
 
 // addRecord completes the row of a system that keeps a record of the wedding.
 func (tb *Table) addRecord(row *Row, r *tracking.Recipient, m tracking.Method) {
-	for name := range r.Record.Baseline {
-		if failure, ok := r.Failures[name]; ok && failure.Value != "" {
+	for name, known := range r.Record.Baseline {
+		keepsCount := name == facts.GuestCount && known != facts.ValueID(name, "") // a booking's count cannot be cleared
+		if failure, ok := r.Failures[name]; ok && (failure.Value != "" || keepsCount) {
 			collect.Put(&row.Omitted, name, failure.Reason)
 		}
 	}
