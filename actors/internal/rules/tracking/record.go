@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
 // Written is what a request has written to a system that keeps a record of the wedding.
@@ -152,4 +153,10 @@ func Omit(r *Recipient, f event.Fact, reason string) {
 	delete(r.Holds, f.Name)
 	delete(r.Owed, f.Name)
 	collect.Put(&r.Failures, f.Name, Failure{facts.DeliveredValue{Value: f.Value, Stamp: f.Stamp}, event.Skipped, reason})
+}
+
+// hasNoFieldFor reports whether a value, or a newer one, has been omitted because the system's record cannot hold the fact.
+func (r *Recipient) hasNoFieldFor(f event.Fact) bool {
+	omitted := r.Failures[f.Name]
+	return omitted.Reason == record.ReasonNoField && (facts.Same(f.Name, omitted.Value, f.Value) || omitted.Stamp.After(f.Stamp))
 }
