@@ -75,12 +75,19 @@ func (t *ledger) noteValues(d *delivery, r vendors.Receipt) {
 	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At, Current: r.Vendor != "webhook"}, facts)
 }
 
-// noteCorrection records an accepted call that is not in the plan, and reports whether it can be a correction. Only a
-// venue gets one fact on two channels, so no other recipient needs corrections. The caller must hold t.mu.
+// noteCorrection records an accepted call that is not in the plan, and reports whether it can be a correction. A venue
+// gets one fact on two channels. A CRM can get a late event after one of its deliveries has failed. No other recipient needs
+// corrections. The caller must hold t.mu.
 func (t *ledger) noteCorrection(r vendors.Receipt) bool {
 	wedding, facts := t.factsOf(r)
-	if len(facts) == 0 || !slices.Contains(venueVendors(), r.Vendor) {
+	isVenue := slices.Contains(venueVendors(), r.Vendor)
+	failingCRM := r.Vendor != "webhook" && len(t.plan.profile.Vendors[r.Vendor].Faults) > 0
+	if len(facts) == 0 || !isVenue && !failingCRM {
 		return false
+	}
+	if !isVenue { // the call names no supplier, so its values need only have been published
+		t.addValues(checker.Value{Integration: r.Vendor, Wedding: wedding, At: r.At, Current: true}, facts)
+		return true
 	}
 	t.addValues(checker.Value{Integration: integrationID(wedding, r.Vendor), Wedding: wedding, At: r.At, Correction: true, Current: true}, facts)
 	return true
