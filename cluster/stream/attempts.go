@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/internal/retrybudget"
 )
 
-// After quickRepeats overdue attempts, each further one gets slowTimeout.
+// After quickRepeats overdue attempts, one gets slowTimeout.
 const (
-	quickRepeats = 4
+	quickRepeats = 3
 	slowTimeout  = 8 * time.Second
 )
 
@@ -34,11 +34,11 @@ func (r *Retrier) newAttempts(ctx context.Context, within time.Duration) *attemp
 	return &attempts{retrier: r, begun: patientSince(ctx), within: within, pause: minTryPause}
 }
 
-// timeout returns when the next attempt is overdue. It grows slowly at first, because a lost request must be repeated
-// soon, and then enough for a request that is always slow.
+// timeout returns when the next attempt is overdue. It is usually short, because a lost request must be repeated soon. One
+// attempt is long enough for a request that is always slow. Short ones follow it, in case an election has ended unnoticed.
 func (a *attempts) timeout() time.Duration {
-	if a.overdue < quickRepeats {
-		return a.within + time.Duration(a.overdue)*TryTimeout/2
+	if step := a.overdue % (quickRepeats + 1); step < quickRepeats {
+		return a.within + time.Duration(step)*TryTimeout/2
 	}
 	return max(a.within, slowTimeout)
 }
