@@ -137,6 +137,7 @@ func TestInvalidKeyRequestsAreRejected(t *testing.T) {
 type operation struct {
 	id, method, path string
 	scopes           []string // nil if the operation is public
+	instead          []string // the scopes of the other ways to be allowed
 }
 
 // operations reads the document.
@@ -158,6 +159,9 @@ func (n *node) operations(tb testing.TB) []operation {
 				tb.Errorf("%s does not say who may call it", o.id)
 			case len(*op.Security) > 0:
 				o.scopes = append([]string{}, (*op.Security)[0]["key"]...)
+				for _, alternative := range (*op.Security)[1:] {
+					o.instead = append(o.instead, alternative["key"]...)
+				}
 			}
 			all = append(all, o)
 		}
@@ -202,7 +206,7 @@ func TestEveryOperationRequiresItsScope(t *testing.T) {
 			}
 			var others []access.Scope
 			for _, k := range access.Scopes() {
-				replaces := scope == string(access.WeddingsRead) && k.Scope == access.ChannelsRead
+				replaces := slices.Contains(o.instead, string(k.Scope))
 				if k.Scope != access.Admin && string(k.Scope) != scope && !replaces {
 					others = append(others, k.Scope)
 				}
