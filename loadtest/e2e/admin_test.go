@@ -89,6 +89,8 @@ func connectAll(ctx context.Context, t *testing.T, node *testNode) map[string]st
 			t.Error(err)
 		}
 	})
+	booked := time.Date(time.Now().Year()+1, time.June, 12, 16, 0, 0, 0, time.FixedZone("", 2*60*60))
+	sims.Tripleseat.SetEvent("700", vendors.TripleseatEvent{Name: "The journey's wedding", Start: booked, End: booked.Add(6 * time.Hour)})
 	addresses := map[string]string{}
 	m := event.Mapping{V: event.Version, ID: "timelines", Pattern: "supplier:dashboard:*", Types: []string{"timeline.updated"}}
 	for _, v := range sims.All() {

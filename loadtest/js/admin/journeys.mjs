@@ -22,7 +22,7 @@ export const flows = {
   'a timeline that changes reaches every vendor, WhatsApp and the photographer\'s CRM among them': async (t) => {
     const before = (await t.vendor('whatsapp').received()).length;
     await t.api('POST', '/api/channels/supplier:dashboard:journey/publish', {
-      type: 'timeline.updated', payload: { coupleId: 'cpl_journey', ceremonyTime: `${year}-06-12T16:00:00+02:00`, venue: 'The Journey Barn' },
+      type: 'timeline.updated', payload: { coupleId: 'cpl_journey', ceremonyTime: `${year}-06-12T16:00:00+02:00`, venue: 'The Journey Barn', venueEventId: '700' },
     });
     const rows = t.page.locator('table.deliveries tbody tr');
     await t.eventually('a delivery to each vendor', async () => {
