@@ -24,7 +24,6 @@ func TestCrashOfClickHouse(t *testing.T) {
 	connect(ctx, t, node.api, a, b)
 	const lanes = 8
 	l := newLoad(t, node.api, lanes)
-	l.ownWeddings = true
 	l.begin(ctx, 0, 40*time.Millisecond)
 	defer l.end()
 	node.awaitComponent(ctx, "clickhouse", "ok")
@@ -81,6 +80,7 @@ func TestHangingVendor(t *testing.T) {
 	hanging.Faults().Add(vendors.Fault{Hang: true})
 	const lanes, each = 120, 5
 	l := newLoad(t, node.api, lanes)
+	l.ownWeddings = true
 	l.begin(ctx, each, 0)
 	l.wait()
 	awaitInFlight(ctx, t, node, hanging, 20)
