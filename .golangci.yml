@@ -142,9 +142,9 @@ linters:
         delivery:
           files: ["${config-path}/actors/delivery/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/base/collect]
+          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/internal/base/callhook, github.com/wedsync/wedsync/actors/internal/base/collect, github.com/wedsync/wedsync/actors/priority, github.com/wedsync/wedsync/actors/internal/base/turns]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event, callhook and collect only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "delivery imports event, priority, callhook, collect and turns only" }
         analytics:
           files: ["${config-path}/analytics/**/*.go", "${config-path}/analytics/*.go", "!$test"]
           list-mode: lax
@@ -189,6 +189,7 @@ linters:
         stream:
           files: ["${config-path}/cluster/stream/*.go", "!$test"]
           list-mode: lax
+          allow: [github.com/wedsync/wedsync/cluster/internal/retrybudget]
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "stream knows JetStream only" }
         routing:
@@ -386,6 +387,7 @@ linters:
           files: ["${config-path}/actors/internal/planning/weddings/*.go", "!$test"]
           list-mode: lax
           allow:
+            - github.com/wedsync/wedsync/actors/internal/pipeline/admission
             - github.com/wedsync/wedsync/actors/internal/base
             - github.com/wedsync/wedsync/actors/internal/rules
             - github.com/wedsync/wedsync/actors/internal/planning/index
@@ -438,7 +440,7 @@ linters:
         core:
           files: ["${config-path}/actors/internal/rules/core/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
           list-mode: strict # plain values: no locks, goroutines or I/O
-          allow: [cmp, encoding/json, errors, fmt, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event]
+          allow: [cmp, encoding/json, errors, fmt, hash/crc32, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/priority, github.com/wedsync/wedsync/actors/internal/base/turns]
         actors-internal:
           files: ["${config-path}/actors/internal/**/*.go", "!$test"]
           list-mode: lax

@@ -87,7 +87,7 @@ func TestGateIsCongestedOnlyIfItsSlotsAreTheLimit(t *testing.T) {
 				}
 				var calls []string
 				for range 50 {
-					time.Sleep(c.latency)
+					<-time.After(c.latency)
 					for _, id := range calls {
 						gate.Heard(id, true)
 						gate.Release(id)
@@ -99,7 +99,7 @@ func TestGateIsCongestedOnlyIfItsSlotsAreTheLimit(t *testing.T) {
 						}
 					}
 				}
-				time.Sleep(c.latency / 2)
+				<-time.After(c.latency / 2)
 				if got := gate.Congested(); got != c.want {
 					t.Errorf("congested is %t with %d slots in use, want %t", got, gate.InUse(), c.want)
 				}
