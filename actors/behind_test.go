@@ -94,6 +94,7 @@ func TestLateIncidentNamesTheIntegrationsOwnLimit(t *testing.T) {
 			began := time.Now()
 			now := func() time.Time { return began.Add(time.Duration(seconds.Load()) * time.Second) }
 			n := start(t, func(c *actors.Config) { c.Now, c.MaxInFlight, c.Timeout = now, 4, time.Hour })
+			n.now = now // the events must be as old as the node thinks, however slowly it starts
 			vendor, respond := newSink(t), make(chan struct{})
 			defer close(respond)
 			vendor.answers(func(receipt) int { <-respond; return http.StatusOK })
