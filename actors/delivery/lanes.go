@@ -113,7 +113,7 @@ func (l *Lanes[T]) ReadyClass(now time.Time) priority.Class {
 	return class
 }
 
-// Class returns the class of the lane of key. That of an empty lane is normal.
+// Class returns the class of the lane of key. An empty lane is normal.
 func (l *Lanes[T]) Class(key string) priority.Class {
 	if ln := l.lanes[key]; ln != nil {
 		return ln.class()

@@ -19,7 +19,7 @@ import (
 
 // A body expression that uses the wedding is evaluated for each attempt, so its delivery stores the event instead of a body.
 
-// The variable, and those of its fields that are no facts.
+// The variable, and its fields other than facts.
 const (
 	weddingVariable    = "wedding"
 	fieldID            = "id"
@@ -74,7 +74,7 @@ type storedEvent struct {
 	Source     string          `json:"source,omitempty"`
 }
 
-// storedEventStart tells a storedEvent from a body, which may have been encoded before the settings changed.
+// storedEventStart distinguishes a storedEvent from a body, which may have been encoded before the settings changed.
 const storedEventStart = `{"$payload":`
 
 func storeEvent(ev *event.Event) (json.RawMessage, error) {

@@ -104,7 +104,7 @@ func (t *detector) nodeDelay(m measurement) (_ alerts.Delay, late bool) {
 	return d, true
 }
 
-// limit returns what has held up the node's work lately.
+// limit returns the node's recent bottleneck.
 func (t *detector) limit() alerts.Limit {
 	switch {
 	case t.mostly(func(p pressure) bool { return p.cpu }): // it also makes calls and the log slow

@@ -27,7 +27,7 @@ type outline struct {
 	kind    outlineKind
 	names   []string // of the channels and weddings whose order it keeps
 	guesses []string // the segments of its channels, any of which may name a new wedding
-	booked  []string // the suppliers of its wedding, or that of its contact
+	booked  []string // the suppliers of its wedding, or its contact's supplier
 }
 
 type outlineKind int

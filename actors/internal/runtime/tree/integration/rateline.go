@@ -17,7 +17,7 @@ func (in *integration) followRateLine(now time.Time) {
 		in.leaveRateLine()
 	case !p.reservation.wanted:
 		in.wakeAt(p.reservation.at) // the next sender must not wait for this one's vendor
-	case account == nil: // nobody shares it any more
+	case account == nil: // it is no longer shared
 		in.checkReservation()
 	case p.asking:
 	case in.ratePlace != nil && in.ratePlace.Called():
