@@ -256,12 +256,6 @@ func (n *node) publish(id, lane string, from, count int) {
 	}
 }
 
-// publishOwnWedding publishes one event about a wedding that no other lane has, because a record gets one write at a time.
-func (n *node) publishOwnWedding(id, lane string) {
-	n.t.Helper()
-	n.append(id, lane, id+"-"+lane+"-0", fmt.Sprintf(`{"coupleId":%[1]q,"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"%[1]s/0"}`, lane))
-}
-
 // park publishes to an integration whose vendor is failing. The first event opens the breaker and the rest are parked.
 func (n *node) park(id, lane string, count int) {
 	n.t.Helper()

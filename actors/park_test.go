@@ -29,7 +29,7 @@ func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 			n.health("studio", func(h event.Health) bool { return h.InFlight == hold })
 			c.ways["n1"].Suppress(`"stream":"DL"`)
 		}
-		other.publishOwnWedding("studio", fmt.Sprint("l", i))
+		other.publish("studio", fmt.Sprint("l", i), 0, 1)
 	}
 	other.awaitParked("studio", 1)
 	close(release)

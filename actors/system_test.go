@@ -127,7 +127,7 @@ func TestHangingVendorLeavesOthersAlone(t *testing.T) {
 	release := make(chan struct{})
 	slow.answers(func(receipt) int { <-release; return http.StatusOK })
 	for i := range 50 {
-		n.publishOwnWedding("slow", fmt.Sprint("l", i))
+		n.publish("slow", fmt.Sprint("l", i), 0, 1)
 	}
 	n.health("slow", func(h event.Health) bool { return h.InFlight == 5 }) // half of the slots, never more
 	n.publish("quick", "a", 0, 20)

@@ -56,9 +56,10 @@ func TestClusterEdgeNodeLeavesAFailedServer(t *testing.T) {
 		}
 		return count
 	}
+	all := links(0) + links(1) + links(2)
 	used := slices.IndexFunc([]int{0, 1, 2}, func(i int) bool { return links(i) > 0 })
 	edge.LeaveServer(n.cfgs[used].Cluster.Clients)
-	testkit.EventuallyEqual(t, "the connections to the other servers", 4, func() int { return links((used+1)%3) + links((used+2)%3) })
+	testkit.EventuallyEqual(t, "the connections to the other servers", all, func() int { return links((used+1)%3) + links((used+2)%3) })
 	if _, _, err := edge.Bounds(t.Context()); err != nil {
 		t.Fatal(err)
 	}

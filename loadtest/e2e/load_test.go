@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -20,8 +19,6 @@ import (
 // until it gets a 2xx response, and only then sends the next. The test therefore knows exactly which events were
 // accepted, and in which order.
 type load struct {
-	ownWeddings bool // each channel has one, because a wedding's record gets one call at a time
-
 	t             *testing.T
 	api           *nodeproc.Client
 	channels      []string
@@ -54,9 +51,9 @@ func parseEventID(id string) (channel, number int, ok bool) {
 }
 
 // paddedEvent returns an event that the photography CRM accepts, with the given number of padding bytes.
-func paddedEvent(id string, padding int) []byte {
+func paddedEvent(id string, bytes int) []byte {
 	return fmt.Appendf(nil, `{"id":%q,"type":"timeline.updated","payload":{"coupleId":"cpl_7Qm2x","venue":"Château de Vaux, Orangerie",`+
-		`"ceremonyTime":"2027-06-19T16:00:00+02:00","previousCeremonyTime":"2027-06-19T15:00:00+02:00","notes":"Grandmother Odile needs step-free access.%s"}}`, id, strings.Repeat("x", padding))
+		`"ceremonyTime":"2027-06-19T16:00:00+02:00","previousCeremonyTime":"2027-06-19T15:00:00+02:00","notes":"Grandmother Odile needs step-free access.%s"}}`, id, strings.Repeat("x", bytes))
 }
 
 func newLoad(t *testing.T, api *nodeproc.Client, channels int) *load {
@@ -115,9 +112,6 @@ func (l *load) publishUntilAccepted(ctx context.Context, channel, n int) error {
 	again := time.NewTicker(50 * time.Millisecond)
 	defer again.Stop()
 	event := paddedEvent(eventID(channel, n), l.extra)
-	if l.ownWeddings {
-		event = bytes.Replace(event, []byte("cpl_"), fmt.Append(nil, "cpl", channel, "_"), 1)
-	}
 	for try := 0; ; try++ {
 		api := l.api
 		if len(l.nodes) > 0 {

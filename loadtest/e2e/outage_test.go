@@ -80,7 +80,6 @@ func TestHangingVendor(t *testing.T) {
 	hanging.Faults().Add(vendors.Fault{Hang: true})
 	const lanes, each = 120, 5
 	l := newLoad(t, node.api, lanes)
-	l.ownWeddings = true
 	l.begin(ctx, each, 0)
 	l.wait()
 	awaitInFlight(ctx, t, node, hanging, 20)

@@ -36,7 +36,6 @@ func TestLongShutdownUnderLoad(t *testing.T) {
 	stops := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGTERM}
 	w := watch(ctx, t, node.proc.WebSocketURL(), "watcher", lanes)
 	l := newLoad(t, node.api, lanes)
-	l.ownWeddings = true
 	l.beforePublish = func(ctx context.Context, channel, n int) { slow.awaitCount(ctx, l.stop, channel, n-laneAhead) }
 	l.begin(ctx, 0, 30*time.Millisecond)
 	defer l.end()
@@ -79,7 +78,6 @@ func TestShutdownWithHangingVendor(t *testing.T) {
 	node.start(ctx)
 	connect(ctx, t, node.api, hanging, steady)
 	l := newLoad(t, node.api, 8)
-	l.ownWeddings = true
 	l.begin(ctx, 5, 0)
 	l.wait()
 	awaitInFlight(ctx, t, node, hanging, 8)

@@ -11,19 +11,17 @@ import (
 
 // excludedTests returns the release's tests that the current program need not pass.
 func excludedTests(r *release) []string {
-	// They expect concurrent writes of one wedding to a bridge, of which the older could arrive last.
-	excluded := []string{"TestHangingVendor", "TestShutdownWithHangingVendor"}
 	switch r {
 	case latestRelease:
-		return excluded
+		return nil
 	case fifthRelease:
-		return append(excluded, "TestFirstDayInTheBrowser") // It pins the layout of the import page, which had no step for sending.
+		return []string{"TestFirstDayInTheBrowser"} // It pins the layout of the import page, which had no step for sending.
 	}
-	excluded = append(excluded,
+	excluded := []string{
 		"TestAdminPage", "TestClusterPage", // They find elements by their labels, which are text for people.
 		"TestRollingUpgrade", // It needs the repository. This package has its own.
 		"TestEventLogFull",   // It expects a log of delivered events to reject new ones, which was a bug.
-	)
+	}
 	if r == fourthRelease || r == thirdRelease {
 		// They fill in the form that the editor has replaced, or expect a wedding only once on the planner's list.
 		excluded = append(excluded, "TestFirstDayInTheBrowser", "TestDateChangeIsConfirmedInTheBrowser")
