@@ -26,8 +26,8 @@ func TestClusterDemo(t *testing.T) {
 	for _, want := range []string{
 		`(?s)sees 4 nodes up.*kill -9.*leads the log now.*has taken over.*sees 3 nodes up.*sees 4 nodes up`,
 		`WebSocket +15:00 → 16:00 → 17:00\n`,
-		`CRM +15:00 .*16:00 .*17:00[^→\n]*\n`,
-		`system +15:00 .*16:00 .*17:00[^→\n]*\n`,
+		`CRM +15:00 .*17:00[^→\n]*\n`, // each call writes the current wedding, so a repeated one may skip 16:00
+		`system +15:00 .*17:00[^→\n]*\n`,
 		`mailbox +15:00 .*16:00 .*17:00[^→\n]*\n`,
 		`delivered +99.5 % +100.0 % .* met\n`,
 		`within 5s .* (met\s+✓.*Both objectives are met|missed\s+✗.*An objective is missed)`, // a busy machine can miss it
