@@ -19,6 +19,8 @@ type Draft struct {
 	ID string
 	// OccurredAt is when the event happened. The default is now.
 	OccurredAt time.Time
+	// ReceivedAt is when the node received the event, if the caller may have waited for the log since. The default is now.
+	ReceivedAt time.Time
 	// Waited is how long the event was in the product's outbox. That time counts as latency.
 	Waited time.Duration
 	// Source identifies the sender: "client:<user>", "api", "webhook:<integration>" or [event.SystemSource].

@@ -182,7 +182,7 @@ func (a *accepted) on(channel string) *event.Event {
 
 // accept validates and sanitizes a draft.
 func (in *Ingest) accept(d Draft) (accepted, *Reject) {
-	now := in.cfg.Now()
+	now := cmp.Or(d.ReceivedAt, in.cfg.Now())
 	if rej := checkNames(d); rej != nil {
 		return accepted{}, rej
 	}

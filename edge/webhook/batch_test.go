@@ -247,3 +247,18 @@ type auditing struct {
 }
 
 func (a *auditing) Audit(e event.Audit) { a.last = e }
+
+func TestAWaitForTheLogDoesNotChangeAWebhooksTime(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	n.venue(t, nil)
+	arrived, publish := n.clock.now(), n.publish
+	n.publish = func(ctx context.Context, d ingest.Draft) (ingest.Receipt, error) {
+		n.clock.advance(12 * time.Second)
+		return publish(ctx, d)
+	}
+	got := n.event(t, n.send(t, "msg_1", capacity("")).events(t).Events[0].Seq)
+	if !got.AcceptedAt.Equal(arrived) {
+		t.Errorf("the event is dated %v after its webhook arrived", got.AcceptedAt.Sub(arrived))
+	}
+}

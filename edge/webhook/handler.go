@@ -97,6 +97,8 @@ type call struct {
 	known    bool // the integration exists
 	read     bool // the integration exists and the body was read
 	verified bool // the signature is valid, so the request is attributed to the integration
+
+	admittedAt time.Time // dates its events, so that a wait for the log cannot change their order
 }
 
 // response is the response to an accepted webhook.

@@ -148,6 +148,7 @@ func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 // admit records that a webhook's signature is valid, and counts the webhook against the integration's hourly limit.
 func (h *Handler) admit(c *call, in event.Integration) error {
 	c.markVerified()
+	c.admittedAt = h.cfg.Now()
 	return h.budgets.spend(in.ID, cmp.Or(in.Limits.WebhooksPerHour, h.perHour[in.Vendor], h.cfg.PerHour), c.now)
 }
 
@@ -227,7 +228,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 		}
 	}
 	receipt, err := h.cfg.Publisher.Publish(ctx, ingest.Draft{
-		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt,
+		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt, ReceivedAt: c.admittedAt,
 		Source: event.WebhookSource + in.ID, TraceParent: c.traceParent, WeddingID: weddingOf(in, channel, m),
 		Author: owner(in.Principal()), Repeats: m.Repeats,
 	})
