@@ -50,7 +50,7 @@ func newSchedule(shards int, shardOf func(string) int, lookup func(string) *wedd
 	return s
 }
 
-// classOf returns the class of a wedding's next visit. Notices are waiting if it is due at once; otherwise a timer is.
+// classOf returns the class of a wedding's next visit. A wedding that is due immediately has unsent notices.
 func classOf(e *wedding.Entry, now time.Time) priority.Class {
 	switch {
 	case e.Urgent(time.Unix(max(e.Due, now.Unix()), 0)):

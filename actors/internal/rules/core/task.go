@@ -51,7 +51,7 @@ type Task struct {
 	offer    uint64          // its number in the session
 	look     uint64          // the look at the log that must precede it
 	sweeps   int             // since it entered its lane
-	stalled  int             // those of them that count toward spillAfter
+	stalled  int             // the sweeps that count toward spillAfter
 	granted  bool            // it has an unused grant
 	volatile bool            // its only durable source is its open event
 	release  func(used bool) // see InboxConfig.Reserve
