@@ -100,7 +100,7 @@ func TestLateIncidentNamesTheIntegrationsOwnLimit(t *testing.T) {
 			vendor.answers(func(receipt) int { <-respond; return http.StatusOK })
 			n.connect("band", vendor, func(in *event.Integration) { in.Limits = limits })
 			for i := range 10 {
-				n.publishOwnWedding("band", fmt.Sprint("x", i))
+				n.publish("band", fmt.Sprint("x", i), 0, 1)
 			}
 			n.health("band", func(h event.Health) bool { return h.InFlight > 0 && h.Waiting+h.InFlight == 10 })
 			seconds.Add(3) // two such steps make the deliveries late, but not the vendor slow

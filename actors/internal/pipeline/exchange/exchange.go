@@ -38,12 +38,12 @@ type Service struct {
 }
 
 // Prepare returns the connection for one attempt of a delivery from the log. A system that keeps a record receives the wedding as
-// it is now. retry means that the delivery has had an earlier attempt.
-func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) adapter.Connection {
+// it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
+func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, values string) {
 	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
-		return writer
+		return writer, writer.Values()
 	}
-	return conn
+	return conn, ""
 }
 
 // Deliver makes an attempt with the result of Prepare, and fills in a.

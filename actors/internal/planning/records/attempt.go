@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -58,6 +59,14 @@ func (s *Service) patiently(ctx context.Context, what string, request func(conte
 		return nil
 	})
 	return cmp.Or(err, stopped)
+}
+
+// Values returns a text that is equal for attempts with the same status and facts, or "" if the event is sent as it is.
+func (a *Attempt) Values() string {
+	if a.wedding == nil {
+		return ""
+	}
+	return fmt.Sprintf("%v %q", a.wedding.Status, a.wedding.Values)
 }
 
 // Call builds the request that writes the wedding.

@@ -28,6 +28,8 @@ type Format struct {
 	Facts []string
 	// Relayed names further facts, which a request has only if its event states them.
 	Relayed []string
+	// Concurrent is set if requests with the same values may overlap, because none needs to know whether the record exists.
+	Concurrent bool
 	// DropsRepeats is set if the system may ignore a retry, because it has had an earlier attempt with the same delivery ID.
 	DropsRepeats bool
 	// Link is set if a wedding can be linked to a record that the vendor's user has created.

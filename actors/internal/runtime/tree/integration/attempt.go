@@ -33,7 +33,7 @@ func (in *integration) startAttempt(c call) {
 		defer in.Own.Calls.Add(-1)
 		prepared, ok := conn, true
 		if readsWedding {
-			prepared, ok = in.prepare(ctx, conn, d, number > 1 || d.Replay > 0)
+			prepared, ok = in.prepare(ctx, conn, c, number > 1 || d.Replay > 0)
 		}
 		if !ok || ctx.Err() != nil || !in.Own.MayCall() { // the process may have been stalled since the last check
 			in.cfg.Gate.Release(in.id)
@@ -79,12 +79,13 @@ func (in *integration) startAttempt(c call) {
 	}
 }
 
-// prepare reads the wedding for a record. It returns false if the lease has lapsed meanwhile.
-func (in *integration) prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, ok bool) {
+// prepare reads the wedding for a record. It returns false if the lease has lapsed meanwhile, or if a write
+// with other values is in flight.
+func (in *integration) prepare(ctx context.Context, conn adapter.Connection, c call, retry bool) (_ adapter.Connection, ok bool) {
 	leased, end := in.Own.Lease.Context(ctx)
 	defer end()
-	prepared := in.cfg.Vendors.Prepare(leased, conn, d, retry)
-	return prepared, leased.Err() == nil
+	prepared, values := in.cfg.Vendors.Prepare(leased, conn, c.delivery, retry)
+	return prepared, leased.Err() == nil && c.overlap.admits(values)
 }
 
 // reportsLateFailure reports whether a task's next attempt only handles the vendor's late report of a failure, and

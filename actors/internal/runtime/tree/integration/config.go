@@ -57,7 +57,7 @@ type Settings struct {
 
 // Vendors calls vendors and stores the results. *exchange.Service implements it, and documents the methods.
 type Vendors interface {
-	Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) adapter.Connection
+	Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, values string)
 	Deliver(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration, a *exchange.Result)
 	Store(ctx context.Context, d *event.Delivery, result *exchange.Result) error
 	Probe(ctx context.Context, id string, prober adapter.Prober, conn adapter.Connection) event.Probe

@@ -159,6 +159,6 @@ func (in *integration) awaitRelease(t *core.Task) bool {
 			})
 		}
 	})
-	in.openThread(t)
+	in.openThread(t, nil)
 	return true
 }

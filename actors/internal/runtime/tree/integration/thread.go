@@ -12,17 +12,19 @@ import (
 
 // A person gets one message about a wedding at a time, whichever channels they come from. Each is therefore written with
 // the knowledge of what the last one said. Likewise, a wedding's record gets one write at a time, so that the newest comes last.
+// The exception is an overlap.
 
 // thread is a message to a person that is in flight, or any success that is being reported.
 type thread struct {
-	task   *core.Task
-	behind []*core.Task // the heads of the lanes that wait for it; their lanes count them as in flight
+	overlap *overlap // nil unless other writes may join it
+	task    *core.Task
+	behind  []*core.Task // the heads of the lanes that wait for it; their lanes count them as in flight
 }
 
-// openThread makes the other messages to a task's address about its weddings wait, until closeThread.
-func (in *integration) openThread(t *core.Task) {
+// openThread makes the other messages to a task's address about its weddings wait, until closeThread. o may be nil.
+func (in *integration) openThread(t *core.Task, o *overlap) {
 	if d := t.Delivery; len(d.Contents) > 0 && adapter.ReachOf(d.Category).Personal() || in.writesRecord(d) {
-		in.keepThread(t)
+		in.keepThread(t).overlap = o
 	}
 }
 
@@ -31,10 +33,11 @@ func (in *integration) writesRecord(d *event.Delivery) bool {
 }
 
 // keepThread is like openThread, for any recipient. The thread may be open already.
-func (in *integration) keepThread(t *core.Task) {
+func (in *integration) keepThread(t *core.Task) *thread {
 	if in.threadOf(t) < 0 {
 		in.threads = append(in.threads, &thread{task: t})
 	}
+	return in.threads[in.threadOf(t)]
 }
 
 func (in *integration) threadOf(t *core.Task) int {
@@ -49,7 +52,7 @@ func (in *integration) awaitThread(t *core.Task) bool {
 		return sameRecord || compose.SameThread(other.Delivery, t.Delivery)
 	}
 	for _, open := range in.threads {
-		if related(open.task) || slices.ContainsFunc(open.behind, related) {
+		if related(open.task) && !open.mayOverlap(t) || slices.ContainsFunc(open.behind, related) {
 			open.behind = append(open.behind, t)
 			return true
 		}

@@ -27,7 +27,7 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 	}
 	in.inFlight--
 	if a.Unreported {
-		in.keepThread(t)
+		in.keepThread(t).overlap = nil // the next delivery must know of this success
 	} else {
 		in.closeThread(t)
 	}

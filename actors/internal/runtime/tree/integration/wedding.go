@@ -22,6 +22,7 @@ type call struct {
 	task      *core.Task
 	delivery  *event.Delivery // the task's, with its body, and without the recipients who must wait
 	covers    []*core.Task    // the other tasks that its message includes
+	overlap   *overlap        // may be nil
 	told      keeper.Told
 	probe     bool
 	unhurried bool // no other delivery was waiting for it when it began
@@ -35,7 +36,8 @@ func (in *integration) newCall(t *core.Task) call {
 		c.delivery = &own
 	}
 	in.inFlight++
-	in.openThread(t)
+	c.overlap = in.overlapFor(t)
+	in.openThread(t, c.overlap)
 	return c
 }
 
