@@ -120,3 +120,24 @@ func TestOneHangingHostDoesNotMakeTheGateFull(t *testing.T) {
 		}
 	}
 }
+
+func TestGateWakesOnlyAsManyAsTheirHostHasRoomFor(t *testing.T) {
+	t.Parallel()
+	gate := delivery.NewOwnerGate(100, 25)
+	var woken []string
+	for i := range 300 {
+		if id := fmt.Sprint(i); !gate.TryAcquireAt("", "crm", id, 0) {
+			gate.Wait(id, func() { woken = append(woken, id) })
+		}
+	}
+	gate.Heard("0", true)
+	gate.Release("0")
+	if len(woken) != 2 {
+		t.Errorf("a response woke %d integrations, want one for its slot and one more", len(woken))
+	}
+	for _, id := range woken {
+		if !gate.TryAcquireAt("", "crm", id, 0) {
+			t.Errorf("integration %s was woken in vain", id)
+		}
+	}
+}

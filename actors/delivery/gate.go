@@ -50,7 +50,7 @@ type Gate struct {
 	queued   int // integrations in the owners' queues
 	entries  map[string]*gateEntry
 	owners   map[string]*gateOwner
-	hosts    map[string]gateHost // those with calls in flight
+	hosts    map[string]gateHost // those with slots taken or reserved
 	accounts map[string]int      // slots taken or reserved, by mail account
 	classes  turns.Turns
 	turns    turns.ByClass[chain[*gateOwner]] // the owners with a queue, in the order in which they are served
@@ -72,6 +72,7 @@ type gateOwner struct {
 // gateHost is the gate's state for one host.
 type gateHost struct {
 	inFlight int
+	reserved int
 	earned   int // the calls that it may have in flight, however few slots are free
 }
 
@@ -131,27 +132,28 @@ func (g *Gate) TryAcquireAs(class priority.Class, owner, host, account, id strin
 	g.lock()
 	defer g.unlock()
 	v := g.entry(owner, id)
-	if v.limit = limit; v.inFlight == 0 {
-		v.host = host
-	}
+	v.limit = limit
 	if v.owner.name != owner { // the integration has a new owner, who takes over its calls
 		g.unlist(v)
 		g.disown(v)
 		g.adopt(v, owner)
 		g.reserve()
 	}
-	if v.list == &g.reserved || v.class != class {
+	reserved := v.list == &g.reserved
+	if reserved || v.class != class {
 		g.unlist(v)
 	}
 	v.class = class
-	if v.inFlight == 0 { // nothing is counted toward its previous account
-		v.account = account
+	if v.inFlight == 0 { // nothing is counted toward its previous host and account
+		v.host, v.account = host, account
 	}
 	if !g.mayTake(v) {
 		if v.list == nil {
 			g.enqueue(v)
 		}
-		g.reserve() // any slot reserved for v is free again
+		if reserved { // its slot is free again
+			g.reserve()
+		}
 		return false
 	}
 	g.unlist(v)
@@ -163,7 +165,7 @@ func (g *Gate) TryAcquireAs(class priority.Class, owner, host, account, id strin
 	v.inFlight++
 	v.owner.held++
 	g.taken++
-	g.countAt(v.host, 1)
+	g.countAt(v.host, 1, 0)
 	g.countThrough(v.account, 1)
 	return true
 }
@@ -190,9 +192,11 @@ func (g *Gate) Heard(id string, responded bool) {
 	}
 }
 
-func (g *Gate) countAt(host string, calls int) {
+func (g *Gate) countAt(host string, calls, reservations int) {
 	h := g.hosts[host]
-	if h.inFlight += calls; h.inFlight == 0 || host == "" {
+	h.inFlight += calls
+	h.reserved += reservations
+	if h.inFlight+h.reserved == 0 || host == "" {
 		delete(g.hosts, host)
 	} else {
 		g.hosts[host] = h
@@ -230,7 +234,7 @@ func (g *Gate) Release(id string) {
 	}
 	v.owner.held--
 	g.taken--
-	g.countAt(v.host, -1)
+	g.countAt(v.host, -1, 0)
 	g.countThrough(v.account, -1)
 	g.reserve()
 	g.forget(v)
@@ -338,7 +342,7 @@ func (g *Gate) hostHasRoom(v *gateEntry) bool {
 	if v.inFlight == 0 {
 		room *= firstCallFactor
 	}
-	return h.inFlight < max(room, h.earned)
+	return h.inFlight+h.reserved < max(room, h.earned)
 }
 
 func (g *Gate) mayTake(v *gateEntry) bool {

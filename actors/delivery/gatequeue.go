@@ -24,6 +24,7 @@ func (g *Gate) unlist(v *gateEntry) {
 	case &g.reserved:
 		g.reserved.remove(&v.link)
 		o.held--
+		g.countAt(v.host, 0, -1)
 		g.countThrough(v.account, -1)
 	case o.waiting.Of(v.class):
 		v.leave()
@@ -73,6 +74,7 @@ func (g *Gate) reserve() {
 		*from.Of(v.class) = next
 		g.reserved.push(&v.link, v)
 		o.held++
+		g.countAt(v.host, 0, 1)
 		g.countThrough(v.account, 1)
 		v.reservedAt = time.Now()
 		g.wakes = append(g.wakes, v.wake)
