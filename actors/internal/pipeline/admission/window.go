@@ -44,7 +44,8 @@ type Window struct {
 }
 
 // NewRouting returns the window for a node's events. Its unit is a delivery, which counts until it waits only for its vendor.
-func NewRouting() *Window { return newWindow(500*time.Millisecond, 192) }
+// The period is shorter than a wedding waits for the results of a change, so that they still share one write.
+func NewRouting() *Window { return newWindow(300*time.Millisecond, 192) }
 
 // NewSending returns the window for the requests of a node's integrations to their work queues and to weddings.
 func NewSending() *Window { return newWindow(250*time.Millisecond, 128) }
