@@ -175,6 +175,7 @@ func (s *surgeCluster) report(c surgeCase, res *surge.Result) []row {
 	}
 	return []row{
 		{fmt.Sprintf("%v for %g s: delivered", c, res.Lasts), fmt.Sprintf("%.2f of %.0f changes/s", res.Delivered, res.Capacity), delivered},
+		{"  relative to the capacity afterward", s.relativeToNow(res), ""},
 		{"  backlog", fmt.Sprintf("up to %.0f changes; %s", res.PeakBacklog, res.RecoveryText()), "recovers"},
 		{"  publishes", res.PublishText(), ""},
 		{"  urgent changes", res.Urgent.String(), urgent},
@@ -183,7 +184,16 @@ func (s *surgeCluster) report(c surgeCase, res *surge.Result) []row {
 	}
 }
 
-// besideEarlier compares the capacity and the quiet latency with those of the earlier build. The builds take turns.
+// relativeToNow measures the capacity again, which shows whether the machine's speed has changed during a surge.
+func (s *surgeCluster) relativeToNow(res *surge.Result) string {
+	if s.behind {
+		return "not measured, because there is still a backlog"
+	}
+	now := s.load.Capacity(s.Ctx, s.length(capacityLasts))
+	return fmt.Sprintf("%.2f of %.0f changes/s", res.Delivered*res.Capacity/now, now)
+}
+
+// besideEarlier measures the capacity and the quiet latency of this build and the earlier one. The builds take turns.
 func (s *surgeCluster) besideEarlier(c surgeCase) []row {
 	defer s.Section()()
 	earlier := s.earlier().startSurgeCluster(c.nodes)
