@@ -217,7 +217,9 @@ func (n *Node) addParts() {
 		n.stopOnce.Do(func() { close(n.stop) })
 		// Requests that are waiting for the log, as during a leader election, would wait on any other node too. Give
 		// them some time to succeed before rejecting them.
-		time.AfterFunc(n.cfg.Shutdown*2/5, n.Journal.StopWaiting)
+		grace := time.AfterFunc(n.cfg.Shutdown*2/5, n.Journal.StopWaiting)
+		// The timer would keep a stopped node in memory. It stops last, because closing components may wait for the log too.
+		n.closers = slices.Insert(n.closers, 0, func(context.Context) { grace.Stop() })
 	})
 	n.addShutdown("admin page", n.admin.Shutdown) // before the HTTP server, which would wait for the page's live streams
 	n.addShutdown("clients", n.clients.Shutdown)  // likewise for WebSocket clients
