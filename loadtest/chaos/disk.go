@@ -44,7 +44,7 @@ func (d *disk) mount(ctx context.Context) {
 // remove deletes the disk, ignoring parts that do not exist. The node must have exited.
 func (d *disk) remove() {
 	_ = os.Remove(d.group)
-	_ = syscall.Unmount(d.dir, syscall.MNT_DETACH)
+	_ = detach(d.dir)
 	_ = os.Remove(d.image())
 }
 
@@ -61,7 +61,7 @@ func (d *disk) fill() {
 	defer func() { _ = f.Close() }()
 	var offset int64
 	for size := int64(256 << 20); size >= 4<<10; {
-		if err := syscall.Fallocate(int(f.Fd()), 0, offset, size); err == nil {
+		if err := allocate(f, offset, size); err == nil {
 			offset += size
 		} else if errors.Is(err, syscall.ENOSPC) {
 			size /= 2

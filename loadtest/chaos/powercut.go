@@ -53,7 +53,8 @@ func (d *disk) holds(f *os.File) bool {
 	if unix.Fstat(int(f.Fd()), &st) != nil {
 		return false
 	}
-	name, err := os.ReadFile(fmt.Sprintf("/sys/dev/block/%d:%d/loop/backing_file", unix.Major(st.Dev), unix.Minor(st.Dev)))
+	device := uint64(st.Dev) //nolint:unconvert // It has another type on macOS.
+	name, err := os.ReadFile(fmt.Sprintf("/sys/dev/block/%d:%d/loop/backing_file", unix.Major(device), unix.Minor(device)))
 	if err != nil {
 		return false
 	}
@@ -70,7 +71,7 @@ func (d *disk) holds(f *os.File) bool {
 func (d *disk) powerOn(ctx context.Context) {
 	copied := d.image() + ".copy"
 	must.Do(command(ctx, "cp", "--sparse=always", d.image(), copied))
-	if err := unix.Unmount(d.dir, unix.MNT_DETACH); err != nil {
+	if err := detach(d.dir); err != nil {
 		must.Failf("unmounting %s: %w", d.dir, err)
 	}
 	must.Do(os.Rename(copied, d.image()))
