@@ -520,7 +520,7 @@ linters:
         - pattern: ^os\.(Getenv|LookupEnv|Environ)$
           msg: only cmd reads the environment
         - pattern: ^testing\.\w+\.Skip(f|Now)?$
-          msg: a skipped test looks green; fail if a dependency is missing, or use testkit.Integration
+          msg: a skipped test looks green; use testkit.Need for a dependency, or testkit.Integration
         - pattern: ^os\.Exit$
           msg: only main ends the process
     funlen:

@@ -135,6 +135,7 @@ func startSmall(tb testing.TB, workBytes int64, options ...func(*actors.Config))
 
 func startAs(tb testing.TB, n node, options ...func(*actors.Config)) *node {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	keyset, err := registry.GenerateKey()
 	if err != nil {
 		tb.Fatal(err)

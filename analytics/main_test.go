@@ -49,6 +49,7 @@ type sharedEngine struct {
 func (e *sharedEngine) start(t testing.TB) *embedded.Server {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	e.once.Do(func() {
 		//nolint:usetesting // It outlives the first test that needs it.
 		if e.dir, e.err = os.MkdirTemp("", "wedsync-analytics-"); e.err != nil {
@@ -77,6 +78,7 @@ func (e *sharedEngine) stop() {
 func ownEngine(t *testing.T) *embedded.Server {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	s, err := embedded.Start(ctx, embedded.Config{Dir: filepath.Join(t.TempDir(), "data")})

@@ -19,4 +19,4 @@ jobs:
       - uses: actions/setup-node@v4
         with: {node-version: 22}
       # Root is needed to install packages and to partition the network.
-      - run: sudo --preserve-env=PATH,HOME make ${{ matrix.target }}
+      - run: sudo --preserve-env=PATH,HOME,CI make ${{ matrix.target }}

@@ -17,4 +17,4 @@ jobs:
         with: {node-version: 22}
       - uses: mamba-org/setup-micromamba@v2 # installs the Kubernetes API server
       # Root is needed to install packages and to start a container.
-      - run: sudo --preserve-env=PATH,HOME make release-check
+      - run: sudo --preserve-env=PATH,HOME,CI make release-check

@@ -14,6 +14,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // mailServer is a real SMTP server with replies that can be set.
@@ -63,6 +64,9 @@ func newMailServer(t *testing.T, cert *tls.Certificate, implicit bool, set func(
 	}))
 	srv.Domain, srv.AllowInsecureAuth, srv.EnableSMTPUTF8 = "mail.test", true, m.utf8
 	srv.ErrorLog, srv.Debug = silent{}, m
+	if m.host == "127.0.0.2" {
+		testkit.Need(t, testkit.SecondLoopback)
+	}
 	ln, err := net.Listen("tcp", m.host+":0")
 	if err != nil {
 		t.Fatalf("no such loopback address here: %v", err)

@@ -90,6 +90,7 @@ type stage struct {
 
 func newStage(t *testing.T) *stage {
 	t.Helper()
+	testkit.Need(t, testkit.SecondLoopback)
 	s := &stage{}
 	for range 20 {
 		all, err := listenAll(publicAddress, "127.0.0.1", "::1")

@@ -42,6 +42,7 @@ func TestSharedCases(t *testing.T) {
 func TestSharedCasesInTheEditor(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS)
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "testdata/editor.test.mjs")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, output)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func parsed(t *testing.T, dsn string) (u *url.URL, password string) {
@@ -47,6 +48,8 @@ func post(t *testing.T, address, query string, header http.Header) (status int, 
 
 func TestHTTPInterface(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS)
 	s := start(t, embedded.Config{Dir: t.TempDir()})
 	conn := openAt(t, s.DSN(), "wedsync")
 	for _, statement := range []string{"CREATE TABLE guests (name String) ORDER BY name", "INSERT INTO guests VALUES ('Zoë'), ('Ann')"} {

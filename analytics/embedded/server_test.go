@@ -29,6 +29,7 @@ import (
 func start(t *testing.T, cfg embedded.Config) *embedded.Server {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	s, err := embedded.Start(ctx, cfg)
@@ -206,6 +207,7 @@ func TestCrashThenStopDuringRestart(t *testing.T) {
 func TestCrashOfParentStopsEngine(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse, testkit.Linux)
 	dir := t.TempDir()
 	for range 3 {
 		parent := exec.Command(os.Args[0])
@@ -272,6 +274,7 @@ func TestOneEnginePerDirectory(t *testing.T) {
 func TestPortTaken(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -317,6 +320,7 @@ func TestStopByForce(t *testing.T) {
 func TestStartFails(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	broken := filepath.Join(t.TempDir(), "libchdb.so")
 	if err := os.WriteFile(broken, []byte("not a library"), 0o600); err != nil {
 		t.Fatal(err)
@@ -358,6 +362,7 @@ func TestStartFails(t *testing.T) {
 // An idle engine stays under a generous memory limit.
 func TestMemory(t *testing.T) {
 	t.Parallel()
+	testkit.Need(t, testkit.Linux)
 	s := start(t, embedded.Config{Dir: t.TempDir()})
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.PID()))
 	if err != nil {

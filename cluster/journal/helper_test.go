@@ -50,6 +50,7 @@ func open(tb testing.TB, change ...func(*journal.Config)) *journal.Journal {
 
 func openWith(tb testing.TB, cfg journal.Config) *journal.Journal {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	if cfg.Cluster == nil { // a cluster needs the default timeouts to recover from elections
 		cfg.LeaseTTL = cmp.Or(cfg.LeaseTTL, time.Hour) // a shard with an expired lease saves nothing when it is closed
 		cfg.SetAckTimeout(testkit.Timeout)

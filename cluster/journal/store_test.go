@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestConfigIsChecked(t *testing.T) {
@@ -118,6 +119,7 @@ func TestLockedStore(t *testing.T) {
 // dupDescriptor duplicates an open file's descriptor, as a child process holds it between fork and exec.
 func dupDescriptor(t *testing.T, path string) {
 	t.Helper()
+	testkit.Need(t, testkit.Linux)
 	links, _ := filepath.Glob("/proc/self/fd/*")
 	for _, link := range links {
 		if file, _ := os.Readlink(link); file != path {

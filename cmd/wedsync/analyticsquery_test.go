@@ -15,6 +15,7 @@ import (
 func TestAnalystQueriesAndConnects(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	dir := t.TempDir()
 	data := "--data=" + dir
 	if got := wedsync(t, "analytics", "query", data, "SELECT 1"); got.code != exitUsage || !strings.Contains(got.errors, "has no analytics") {

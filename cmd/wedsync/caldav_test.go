@@ -16,10 +16,8 @@ import (
 // startRadicale runs Debian's CalDAV server with the user of the manual's example, and returns its URL.
 func startRadicale(t *testing.T) string {
 	t.Helper()
+	testkit.Need(t, testkit.Radicale)
 	unpacked, _ := filepath.Abs("../../.tools/radicale")
-	if _, err := os.Stat(unpacked); err != nil {
-		t.Fatalf(`%v; run "make deps", which downloads Radicale`, err)
-	}
 	python := unpacked + "/usr/bin/python3" // it is unpacked only if the machine lacks it
 	if _, err := os.Stat(python); err != nil {
 		python = "/usr/bin/python3"

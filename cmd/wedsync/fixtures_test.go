@@ -92,6 +92,7 @@ func (f *clickHouseFixture) stop() (err error) {
 func newDatabase(t *testing.T) string {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	server, err := sharedClickHouse.start()
 	if err != nil {
 		t.Fatalf("this test needs ClickHouse: %v", err)

@@ -92,6 +92,7 @@ func TestLongACommitReachesABrowserAndGoogleCalendar(t *testing.T) {
 // startBrowser runs loadtest/js/outbox.mjs until the test ends. It returns a function that waits for a text on the product's page.
 func startBrowser(t *testing.T, portal, product string) (waitPage func(text string)) {
 	t.Helper()
+	testkit.Need(t, testkit.NodeJS, testkit.Chromium)
 	output, err := os.Create(filepath.Join(t.TempDir(), "output"))
 	if err != nil {
 		t.Fatal(err)

@@ -25,6 +25,7 @@ type postgres struct {
 func startPostgres(tb testing.TB) *postgres {
 	tb.Helper()
 	testkit.Integration(tb)
+	testkit.Need(tb, testkit.PostgreSQL)
 	var log io.Writer
 	if _, benchmark := tb.(*testing.B); !benchmark {
 		log = tb.Output()

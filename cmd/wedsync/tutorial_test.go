@@ -12,16 +12,26 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // TestDocumentsAsWritten pastes each tutorial into one shell, and compares the output with the page. It changes only the
 // ports, and adds no waits or retries.
 func TestDocumentsAsWritten(t *testing.T) {
 	t.Parallel()
-	for name, path := range map[string]string{"tutorial": "../../docs/start/tutorial.md", "api": "../../docs/build/api.md", "connect": "../../docs/integrate/connect.md"} {
+	for name, page := range map[string]struct {
+		path  string
+		needs []testkit.Part
+	}{
+		"tutorial": {"../../docs/start/tutorial.md", []testkit.Part{"curl", testkit.ClickHouse}},
+		"api":      {"../../docs/build/api.md", []testkit.Part{"curl", "openssl", testkit.ClickHouse}},
+		"connect":  {"../../docs/integrate/connect.md", []testkit.Part{"curl"}},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			commands := readDocCommands(t, path)
+			testkit.Integration(t)
+			testkit.Need(t, page.needs...)
+			commands := readDocCommands(t, page.path)
 			if len(commands) < 10 {
 				t.Fatalf("found only %d commands in the page", len(commands))
 			}

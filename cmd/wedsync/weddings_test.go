@@ -170,6 +170,7 @@ func TestWeddingsJavaScriptClient(t *testing.T) {
 // runJavaScriptTest runs a test file of the JavaScript client against a node.
 func runJavaScriptTest(t *testing.T, n *testnode.Node, test string) {
 	t.Helper()
+	testkit.Need(t, testkit.NodeJS)
 	key := func(file string) string { return cli.ReadKey(filepath.Join(n.Config().Data, file)) }
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "--test-timeout=120000", test)
 	cmd.Dir = filepath.Join("..", "..", "edge", "client", "js")

@@ -95,6 +95,7 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 // startWithOwners is like start, for a node on which some facts have an owner.
 func startWithOwners(t *testing.T, factOwners map[string]string, change ...func(*api.Config)) *node {
 	t.Helper()
+	testkit.ForgetCleanups(t)
 	n := &node{}
 	var err error
 	n.journal, err = journal.Open(t.Context(), journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()})

@@ -107,6 +107,7 @@ func TestGoClientSplitsLargeBatches(t *testing.T) {
 func TestJavaScriptClient(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS)
 	n := start(t, nil)
 	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered}}
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "client.test.js")

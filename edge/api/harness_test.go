@@ -33,6 +33,7 @@ import (
 	"github.com/wedsync/wedsync/edge/api/apitest"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // responses checks every API response against the OpenAPI document.
@@ -342,6 +343,7 @@ func must(tb testing.TB, err error) {
 
 func start(tb testing.TB, change func(*api.Config)) *node {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	n := &node{engine: &engine{book: live.NewBook(live.Config{})}, numbers: &numbers{}, out: &bytes.Buffer{}}
 	var err error
 	n.journal, err = journal.Open(tb.Context(), journal.Config{Dir: tb.TempDir(), Shards: 1, Logger: zerolog.Nop()})

@@ -110,6 +110,7 @@ func TestCopyBuildsAlone(t *testing.T) {
 func TestJavaScriptFailures(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS)
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", filepath.Join("js", "failures.test.js"))
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, output)

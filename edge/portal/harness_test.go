@@ -116,6 +116,7 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 // startLimited is like start, with the given limits per owner.
 func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal.Config)) *node {
 	t.Helper()
+	testkit.ForgetCleanups(t)
 	n := &node{}
 	var err error
 	n.journal, err = journal.Open(t.Context(), journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()})

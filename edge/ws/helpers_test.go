@@ -30,6 +30,7 @@ const (
 // openJournal opens a real log in a directory of its own.
 func openJournal(tb testing.TB, change ...func(*journal.Config)) *journal.Journal {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	cfg := journal.Config{Dir: tb.TempDir(), Logger: zerolog.Nop()}
 	for _, c := range change {
 		c(&cfg)

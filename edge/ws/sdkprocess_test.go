@@ -53,17 +53,12 @@ func startBrowser(t *testing.T, page string) *sdk {
 func startScript(t *testing.T, script string, env ...string) *sdk {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS)
+	if script == "page.mjs" {
+		testkit.Need(t, testkit.Chromium)
+	}
 	dir := filepath.Join("..", "..", "loadtest", "js")
-	for _, module := range []string{"centrifuge", "ws"} {
-		if _, err := os.Stat(filepath.Join(dir, "node_modules", module)); err != nil {
-			t.Fatalf("the npm package %s is not installed (%v); run: make deps", module, err)
-		}
-	}
-	path, err := exec.LookPath("node")
-	if err != nil {
-		t.Fatalf("Node.js is missing (%v); install version 20 or newer, then run: make deps", err)
-	}
-	cmd := exec.Command(path, script)
+	cmd := exec.Command("node", script)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr

@@ -36,6 +36,7 @@ type stack struct {
 
 func startStack(t *testing.T, nodes int) *stack {
 	t.Helper()
+	testkit.Need(t, testkit.PostgreSQL)
 	ctx := t.Context()
 	s := &stack{binary: cmp.Or(os.Getenv("WEDSYNC_BINARY"), "../../bin/wedsync")}
 	s.db = must.Get(pgtest.Start(ctx, "../..", nil))

@@ -132,14 +132,10 @@ const browserTimeout = 12 * time.Minute
 // failed.
 func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config map[string]any) {
 	t.Helper()
+	testkit.Need(t, testkit.NodeJS, testkit.Chromium)
 	config["url"], config["key"] = node.proc.URL(), strings.TrimSpace(readKey(t, node))
 	config["shots"] = filepath.Join("..", "..", "coverage", "admin")
 	dir := filepath.Join("..", "js")
-	for _, module := range []string{"playwright-core", "axe-core"} {
-		if _, err := os.Stat(filepath.Join(dir, "node_modules", module)); err != nil {
-			t.Fatalf("the npm package %s is not installed (%v); run: make deps", module, err)
-		}
-	}
 	input, err := json.Marshal(config)
 	if err != nil {
 		t.Fatal(err)

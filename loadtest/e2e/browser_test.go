@@ -59,10 +59,8 @@ type pageReport struct{ Event, Text string }
 // pageServer serves the page and collects its reports.
 func pageServer(t *testing.T) (*httptest.Server, <-chan pageReport) {
 	t.Helper()
+	testkit.Need(t, testkit.NodeJS, testkit.Chromium)
 	sdk := filepath.Join("..", "js", "node_modules", "centrifuge", "dist", "centrifuge.js")
-	if _, err := os.Stat(sdk); err != nil {
-		t.Fatalf("the npm package centrifuge is not installed (%v); run: make deps", err)
-	}
 	reports := make(chan pageReport, 1000)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {

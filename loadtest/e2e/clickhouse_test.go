@@ -31,6 +31,7 @@ type database struct {
 func newDatabase(t *testing.T) *database {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	d := &database{t: t, cfg: embedded.Config{Dir: t.TempDir()}}
 	d.start()
 	d.dsn = d.server.DSN()

@@ -24,6 +24,7 @@ import (
 func play(t *testing.T, test func(*stack), flags ...string) {
 	t.Helper()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.NodeJS, testkit.PostgreSQL)
 	s := &stack{repository: "../..", binary: cmp.Or(os.Getenv("WEDSYNC_BINARY"), "../../bin/wedsync"), flags: flags}
 	t.Cleanup(func() {
 		if err := s.close(); err != nil {
@@ -79,6 +80,7 @@ type browser struct {
 
 func openBrowser(t *testing.T, address string) *browser {
 	t.Helper()
+	testkit.Need(t, testkit.Chromium)
 	cmd := exec.Command("node", "../js/example.mjs", address)
 	input := must.Get(cmd.StdinPipe())
 	output := must.Get(cmd.StdoutPipe())

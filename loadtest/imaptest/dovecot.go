@@ -104,6 +104,7 @@ var routine = regexp.MustCompile(`(?m)^.*: Info: .*\n`)
 func Start(tb testing.TB, name, password string) *Server {
 	tb.Helper()
 	testkit.Integration(tb)
+	testkit.Need(tb, testkit.Dovecot)
 	s := &Server{User: name, Password: password, tb: tb}
 	address, err := nodeproc.FreeBind()
 	s.check(err)
@@ -139,9 +140,6 @@ const builtIn = "/usr/lib/dovecot"
 // name, which has the same length. The user who runs them may be unable to reach the repository.
 func (s *Server) install() {
 	unpacked := filepath.Join(filepath.Dir(s.run("go", "env", "GOMOD")), ".tools", "dovecot")
-	if _, err := os.Stat(unpacked); err != nil {
-		s.tb.Fatalf(`%v; run "make deps", which downloads Dovecot`, err)
-	}
 	files := []string{unpacked + builtIn + "/.", unpacked + "/usr/bin/doveconf", unpacked + "/usr/sbin/dovecot"}
 	for _, pattern := range []string{"/usr/lib/*-linux-*/*", "/lib/*-linux-*/*"} {
 		libraries, _ := filepath.Glob(unpacked + pattern) // the pattern is valid

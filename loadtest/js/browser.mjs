@@ -4,7 +4,9 @@ import { chromium } from 'playwright-core';
 import { existsSync } from 'node:fs';
 
 export function launch() {
-  const executablePath = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'].find(existsSync);
+  const folders = process.env.PATH.split(':');
+  const candidates = ['chromium-headless-shell', 'chromium'].flatMap((name) => folders.map((folder) => `${folder}/${name}`));
+  const executablePath = candidates.find(existsSync);
   if (!executablePath) throw new Error('Chromium is missing; run: make deps');
   return chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
 }

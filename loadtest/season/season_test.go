@@ -63,6 +63,9 @@ func (c combination) run(t *testing.T, nodes int) {
 	if nodes > 1 || features.has(slo) {
 		testkit.Integration(t)
 	}
+	if features.has(slo) {
+		testkit.Need(t, testkit.ClickHouse)
+	}
 	var played, failed atomic.Int64
 	t.Cleanup(func() { t.Logf("%s: %d of %d seeds clean", c.features, played.Load()-failed.Load(), played.Load()) })
 	for i := range cmp.Or(*seedsFlag, c.seeds) {

@@ -11,4 +11,6 @@
 //   - If its name also ends with FindsMutations, it runs only in "make release-check".
 //
 // A plain "go test" runs all four.
+//
+// A test or fixture that needs more than Go, such as ClickHouse or a browser, also calls [Need].
 package testkit

@@ -23,6 +23,7 @@ const singleNodeJobs = `alerts analytics-recorder analytics-weddings audit backl
 func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
+	testkit.Need(t, testkit.ClickHouse)
 	const plannerMail = "pia@planner.test"
 	faults := &jobFaults{atStart: true}
 	a := openStudio(t, withReminders, faults.install, func(c *node.Config) {

@@ -1,11 +1,11 @@
 // Testreport turns the output of "go test -json" into a progress report. It prints a line for each package, the output
-// of each failed test, and a summary with the commands that rerun the failed tests.
+// of each failed test, and a summary with the commands that rerun the failed tests and the parts that this machine lacks.
 //
 // Usage:
 //
 //	go test -json ./... | go run ./loadtest/internal/testreport [-target test]
 //
-// The exit code is 1 if a test or a package failed, or if no test ran.
+// The exit code is 1 if a test or a package failed, or if no test ran although no part was missing.
 package main
 
 import (

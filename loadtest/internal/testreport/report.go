@@ -9,10 +9,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
 const module = "github.com/wedsync/wedsync/"
+
+// progressInterval is the time between two lines that say what is running.
+const progressInterval = 30 * time.Second
 
 // testEvent is one line of "go test -json". See "go doc test2json".
 type testEvent struct {
@@ -50,6 +54,7 @@ func (f failure) excerpt() string {
 }
 
 type report struct {
+	mu       sync.Mutex // held while a line is processed or progress is printed
 	out      io.Writer
 	target   string // the make target that reruns a test
 	now      func() time.Time
@@ -58,22 +63,23 @@ type report struct {
 	passed   int
 	skipped  int
 	failures []failure
+	missing  missingParts
 }
 
 func newReport(out io.Writer, target string, now func() time.Time) *report {
-	return &report{out: out, target: target, now: now, start: now(), packages: map[string]*testPackage{}}
+	return &report{out: out, target: target, now: now, start: now(), packages: map[string]*testPackage{}, missing: missingParts{}}
 }
 
-// read processes events until the input ends. Lines that are not events are printed as they are.
+// read processes events until the input ends, and prints the progress meanwhile.
 func (r *report) read(in io.Reader) error {
+	done := make(chan struct{})
+	var ticking sync.WaitGroup
+	ticking.Go(func() { r.tick(done) })
+	defer ticking.Wait()
+	defer close(done)
 	for lines := bufio.NewReader(in); ; {
 		line, err := lines.ReadBytes('\n')
-		var e testEvent
-		if json.Unmarshal(line, &e) == nil {
-			r.handle(e)
-		} else {
-			fmt.Fprintf(r.out, "%s", line)
-		}
+		r.handleLine(line)
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -81,6 +87,41 @@ func (r *report) read(in io.Reader) error {
 			return err
 		}
 	}
+}
+
+func (r *report) tick(done <-chan struct{}) {
+	for {
+		select {
+		case <-time.After(progressInterval):
+			r.printProgress()
+		case <-done:
+			return
+		}
+	}
+}
+
+func (r *report) printProgress() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	activity := "compiling"
+	if len(r.packages) > 0 {
+		activity = "running " + strings.Join(slices.Sorted(maps.Keys(r.packages)), ", ")
+	}
+	fmt.Fprintf(r.out, "%7v  ...   %d passed so far; %s\n", r.elapsed(), r.passed, activity)
+}
+
+func (r *report) elapsed() time.Duration { return r.now().Sub(r.start).Round(time.Second) }
+
+// handleLine processes an event. A line that is not an event is printed as it is.
+func (r *report) handleLine(line []byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var e testEvent
+	if json.Unmarshal(line, &e) != nil {
+		fmt.Fprintf(r.out, "%s", line)
+		return
+	}
+	r.handle(e)
 }
 
 func (r *report) handle(e testEvent) {
@@ -98,6 +139,7 @@ func (r *report) handle(e testEvent) {
 	switch {
 	case e.Action == "output":
 		p.write(test, e.Output)
+		r.missing.note(dir, e.Output)
 	case isSubtest:
 	case e.Action == "run":
 		p.running[test] = new(strings.Builder)
@@ -140,7 +182,7 @@ func (r *report) finishTest(dir, test, action string) {
 
 func (r *report) finishPackage(dir string, e testEvent) {
 	p := r.packages[dir]
-	elapsed := r.now().Sub(r.start).Round(time.Second)
+	elapsed := r.elapsed()
 	switch {
 	case e.Action == "fail":
 		// A panic or a timeout leaves tests unfinished.
@@ -174,5 +216,7 @@ func (r *report) summarize() bool {
 		fmt.Fprintf(r.out, "FAIL %s\n%s     rerun: %s\n", name, f.excerpt(), command)
 	}
 	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), r.skipped)
-	return len(r.failures) == 0 && r.passed > 0
+	r.missing.list(r.out)
+	foundTests := r.passed > 0 || len(r.missing) > 0
+	return len(r.failures) == 0 && foundTests
 }

@@ -2,8 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
+	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -91,4 +94,39 @@ func TestRunWithoutTestsFails(t *testing.T) {
 	if newReport(&out, "test", time.Now).summarize() {
 		t.Errorf("a run without tests succeeded:\n%s", &out)
 	}
+}
+
+func TestMissingPartsEndTheSummary(t *testing.T) {
+	t.Parallel()
+	for action, wantOK := range map[string]bool{"skip": true, "fail": false} {
+		var out strings.Builder
+		r := newReport(&out, "test", time.Now)
+		r.handle(testEvent{Action: "run", Package: "edge", Test: "TestSDK"})
+		for _, test := range []string{"TestSDK/case", "TestSDK"} {
+			r.handle(testEvent{Action: "output", Package: "edge", Test: test, Output: "    sdk_test.go:7: missing part: curl; install it\n"})
+			r.handle(testEvent{Action: action, Package: "edge", Test: test})
+		}
+		r.handle(testEvent{Action: "pass", Package: "edge"})
+		const want = "  curl\n    tests:     2 in edge\n    to get it: install it\n"
+		if ok := r.summarize(); ok != wantOK || !strings.HasSuffix(out.String(), want) {
+			t.Errorf("%s: summarize returned %t after:\n%s", action, ok, &out)
+		}
+	}
+}
+
+func TestProgressWhileNoPackageFinishes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		in, events := io.Pipe()
+		time.AfterFunc(progressInterval*3/2, func() { fmt.Fprintln(events, `{"Action":"start","Package":"edge"}`) })
+		time.AfterFunc(progressInterval*5/2, func() { events.Close() })
+		var out strings.Builder
+		if err := newReport(&out, "test", time.Now).read(in); err != nil {
+			t.Fatal(err)
+		}
+		const want = "    30s  ...   0 passed so far; compiling\n   1m0s  ...   0 passed so far; running edge\n"
+		if out.String() != want {
+			t.Errorf("got:\n%swant:\n%s", &out, want)
+		}
+	})
 }

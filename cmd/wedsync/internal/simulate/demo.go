@@ -115,7 +115,8 @@ func printExport(out io.Writer, addr, data, bin string) {
 }
 
 // withoutEngine is printed when ClickHouse is not installed.
-const withoutEngine = "ClickHouse was not found, so the demo uses the node's in-memory counters; to install it, run: " + embedded.InstallCommand
+const withoutEngine = "ClickHouse was not found, so the demo uses the node's in-memory counters. " +
+	"It has no delivery history, SQL queries or reports by wedding. To install ClickHouse, run: " + embedded.InstallCommand
 
 // startWithEngine starts a node with the embedded ClickHouse. If that is not installed, it starts one without, and the store is nil.
 func (c DemoCmd) startWithEngine(ctx context.Context, w cli.World, dir string) (n *node.Node, store demo.ClickHouse, err error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/cmd/wedsync/node/nodetest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -48,6 +49,7 @@ type Node struct {
 // Start starts a node with [Defaults] and the given changes, waits until it has settled, and stops it when the test ends.
 func Start(tb testing.TB, change ...func(*node.Config)) *Node {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	n := &Node{tb: tb}
 	tb.Cleanup(n.closeVendors) // after the node has stopped calling them
 	n.Node = nodetest.Start(tb, append([]func(*node.Config){Defaults}, change...)...)
@@ -59,6 +61,7 @@ func Start(tb testing.TB, change ...func(*node.Config)) *Node {
 // Wrap is for a node that the test starts and stops itself, such as a core node, which cannot start alone.
 func Wrap(tb testing.TB, running *node.Node) *Node {
 	tb.Helper()
+	testkit.ForgetCleanups(tb)
 	n := &Node{Node: running, tb: tb, clock: running.Config().Clock}
 	tb.Cleanup(n.closeVendors)
 	return n
