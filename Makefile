@@ -23,6 +23,10 @@ TOOLS   := $(CURDIR)/.tools
 SCRIPTS := loadtest/scripts
 INSTALL := $(SCRIPTS)/install.sh
 
+# A target that sets OPTIONAL continues if a part other than Go cannot be installed.
+OPTIONAL :=
+OR_CONTINUE = $(if $(OPTIONAL),|| echo 'make: continuing without that part' >&2)
+
 # Each tool's file name ends with its version, so changing the version installs it again.
 APIDIFF    := $(TOOLS)/apidiff@v0.0.0-20260908205506-85c1c2202aba
 GOFUMPT    := $(TOOLS)/gofumpt@v0.12.0
@@ -58,7 +62,9 @@ help:
 .PHONY: build demo demo-cluster example run
 
 build: deps-go ## Build bin/wedsync
-	CGO_ENABLED=0 go build -o $(BIN) ./cmd/wedsync
+	CGO_ENABLED=0 $(SCRIPTS)/build.sh $(BIN) ./cmd/wedsync
+
+demo run: OPTIONAL := yes
 
 demo: build deps-clickhouse ## Run the four wedding scenes through a real node and count what arrived
 	exec $(BIN) demo $(ARGS)
@@ -83,8 +89,7 @@ check: deps-go ## Run the short tests of the edited packages and those that impo
 lint: ## Run the linter and the type checkers, and check the generated code and the Go API
 	$(SCRIPTS)/steps.sh lint-go lint-js api-check
 
-test: needs ## Test every package, with real JetStream, ClickHouse, PostgreSQL, Dovecot, Radicale, SDKs and one browser journey
-	$(MAKE) --jobs build deps
+test: ## Test every package, with real JetStream, ClickHouse, PostgreSQL, Dovecot, Radicale, SDKs and one browser journey
 	$(SCRIPTS)/steps.sh package-test
 
 verify: ## Run the other journeys, and the cluster, crash, race, upgrade and short chaos tests
@@ -111,14 +116,17 @@ lint-js: $(TYPESCRIPT) deps-example ## Check the types of the JavaScript client,
 api-check: deps-go $(APIDIFF) ## Compare the exported Go names with those of the latest release
 	$(SCRIPTS)/api-check.sh $(APIDIFF) $(RELEASED)
 
-package-test: ## Run the ordinary tests of every package
+package-test: ## Run the ordinary tests of every package; unless CI is set, skip and list those that lack a part
+	$(MAKE) --jobs build deps OPTIONAL=$(if $(CI),,yes)
+	$(SCRIPTS)/test.sh $@
+
 slow-test: deps-slow ## Run the tests whose names begin with TestCluster, TestCrash or TestLong
 race: deps-race ## Run the concurrent packages' short tests with the race detector
 race-nodes: deps-race ## Run a whole node and a cluster with the race detector
 race-all: deps-race deps-slow ## Run all tests with the race detector
 upgrade: ## Upgrade from the latest release, and open the archived data of every release
 released-test: deps-net ## Upgrade from every release, and run the releases' own end-to-end tests
-package-test slow-test race race-nodes race-all upgrade released-test: build deps
+slow-test race race-nodes race-all upgrade released-test: build deps
 	$(SCRIPTS)/test.sh $@
 
 short-chaos: build deps-net deps-clickhouse ## Inject seven faults into a cluster
@@ -207,12 +215,9 @@ clean: ## Remove built files and installed tools (not ./data)
 	find . \( -path ./.git -o -path ./data \) -prune -o -type f \( -name '*.test' -o -name '*.prof' \) -exec rm -f {} +
 
 ## Dependencies
-.PHONY: deps needs deps-go deps-js deps-example deps-clickhouse deps-browser deps-servers deps-slow deps-net deps-race
+.PHONY: deps deps-go deps-js deps-example deps-clickhouse deps-browser deps-servers deps-slow deps-net deps-race
 
-deps: needs deps-go deps-js deps-example deps-servers ## Install what "make test" needs: Go modules, npm packages, Chromium, PostgreSQL, Dovecot, Radicale
-
-needs:
-	$(INSTALL) needs
+deps: deps-go deps-js deps-example deps-servers ## Install what "make test" needs: Go modules, npm packages, Chromium, PostgreSQL, Dovecot, Radicale
 
 deps-go: $(TOOLS)/modules.stamp
 deps-js: loadtest/js/node_modules/.installed
@@ -222,13 +227,13 @@ deps-example: docs/example/node_modules/.installed
 deps-clickhouse: $(if $(shell command -v clickhouse),,deps-js)
 
 deps-browser:
-	$(INSTALL) browser
+	$(INSTALL) browser $(OR_CONTINUE)
 
 # This waits for the browser because only one apt-get can run at a time.
 deps-servers: deps-browser
-	$(SCRIPTS)/unpack-server.sh postgres $(WEDSYNC_TEST_POSTGRES)
-	$(SCRIPTS)/unpack-server.sh dovecot $(TOOLS)/dovecot
-	$(SCRIPTS)/unpack-server.sh radicale $(TOOLS)/radicale
+	$(SCRIPTS)/unpack-server.sh postgres $(WEDSYNC_TEST_POSTGRES) $(OR_CONTINUE)
+	$(SCRIPTS)/unpack-server.sh dovecot $(TOOLS)/dovecot $(OR_CONTINUE)
+	$(SCRIPTS)/unpack-server.sh radicale $(TOOLS)/radicale $(OR_CONTINUE)
 
 # Tests try the configurations in docs/operate/install.md with nginx and Caddy, and the alert rules with Prometheus.
 deps-slow: deps-net
@@ -247,8 +252,7 @@ $(TOOLS)/modules.stamp: go.mod go.sum
 	touch $@
 
 %/node_modules/.installed: %/package-lock.json
-	$(INSTALL) npm_modules $*
-	touch $@
+	$(INSTALL) npm_modules $* $(OR_CONTINUE)
 
 $(TOOLS)/apidiff@%:
 	$(INSTALL) go_tool $@ golang.org/x/exp/cmd/apidiff@$*

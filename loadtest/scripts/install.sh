@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Installs one dependency of the build or the tests, or says how to install it. The first argument names a function below.
 set -euo pipefail
+# shellcheck source=loadtest/scripts/progress.sh
+. "$(dirname "$0")/progress.sh"
 
 fail() {
 	echo "make: $*" >&2
@@ -8,43 +10,34 @@ fail() {
 }
 
 has() { command -v "$1" >/dev/null; }
-has_browser() { has chromium-headless-shell || has chromium; }
+has_node() { has npm && has node && node -e 'process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)'; }
+quietly() { "$@" >/dev/null; }
 may_install() { [ "$(id -u)" = 0 ] && has apt-get; }
 
 apt_install() {
 	may_install || return
-	echo "installing $*"
-	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
-}
-
-# needs lists every missing program that this script cannot install.
-needs() {
-	local missing=()
-	has go || missing+=('go (https://go.dev/dl; go.mod says which version)')
-	has npm || missing+=('npm 10 or newer, with Node.js 20 or newer')
-	has_browser || may_install || missing+=('Chromium (apt-get install chromium-headless-shell)')
-	if [ ${#missing[@]} != 0 ]; then
-		printf 'make: missing: %s\n' "${missing[@]}" >&2
-		exit 1
-	fi
+	with_progress "updating apt's package lists" apt-get update -qq || return
+	with_progress "installing $* with apt-get" quietly env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@"
 }
 
 go_modules() {
 	has go || fail 'the go command is missing; install Go (go.mod says which version)'
-	go mod download || fail 'could not download the Go modules; is the module proxy reachable (go env GOPROXY)?'
+	with_progress 'downloading the Go modules' go mod download ||
+		fail 'could not download the Go modules; is the module proxy reachable (go env GOPROXY)?'
 }
 
 # npm_modules FOLDER installs the packages in the folder's lock file.
 npm_modules() {
-	has npm || fail 'npm is missing; install Node.js 20 or newer with npm 10 or newer, or, for the demo alone, a clickhouse binary'
-	npm --prefix "$1" ci --no-audit --no-fund --loglevel=error ||
+	has_node || fail "the npm packages in $1 need Node.js 20 or newer, with npm 10 or newer"
+	with_progress "installing the npm packages in $1" npm --prefix "$1" ci --no-audit --no-fund --loglevel=error ||
 		fail 'could not install the npm packages; is the npm registry reachable (npm ping)?'
+	touch "$1/node_modules/.installed"
 }
 
 # browser prefers the headless shell, which needs a third of the CPU time of the full browser.
 browser() {
 	has chromium-headless-shell || apt_install chromium-headless-shell || has chromium ||
-		fail 'Chromium is missing; as root, run: apt-get install chromium-headless-shell'
+		fail 'Chromium is missing; put chromium on the PATH (Debian: apt-get install chromium-headless-shell)'
 }
 
 # packages PROGRAM PACKAGE... installs Debian packages if the program is missing.

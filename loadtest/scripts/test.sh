@@ -10,6 +10,11 @@ extra_flags=("$@")
 export WEDSYNC_BINARY=${WEDSYNC_BINARY:-$PWD/bin/wedsync} # the program that end-to-end tests start
 export GOGC=${GOGC:-400}                                  # tests have small heaps, which would be collected very often
 
+# GOGC would multiply the few large heaps too. Four test programs run at a time, and must fit in 6 GB with their servers.
+if [ "$target" = check ] || [ "$target" = package-test ]; then
+	export GOMEMLIMIT=${GOMEMLIMIT:-1000MiB}
+fi
+
 slow='^Test(Cluster|Crash|Long)'
 mutants='FindsMutations$'
 
@@ -96,4 +101,5 @@ run_target() {
 	esac
 }
 
+echo 'compiling and running the tests'
 run_target | go run ./loadtest/internal/testreport -target "$target"

@@ -2,6 +2,8 @@
 # Unpacks one of Debian's servers, postgres, dovecot or radicale ($1), in the folder $2, with the libraries that this machine lacks.
 # It does nothing if the server's programs are on the PATH, and does not need root.
 set -euo pipefail
+# shellcheck source=loadtest/scripts/progress.sh
+. "$(dirname "$0")/progress.sh"
 server=$1 folder=$2
 
 # packages prints the server's packages. It passes its arguments to apt.
@@ -14,7 +16,9 @@ postgres)
 	;;
 dovecot)
 	programs= # the tests need Debian's layout and version
-	packages() { echo dovecot-core dovecot-imapd; }
+	packages() {
+		apt-cache "$@" show --no-all-versions dovecot-core | awk '/^Version: 1:2\.3\./ { print "dovecot-core dovecot-imapd" }'
+	}
 	;;
 radicale)
 	programs= # the tests need Debian's layout
@@ -37,6 +41,13 @@ if [ -d "$folder" ] || installed; then
 	exit
 fi
 
+fail() {
+	echo "make: Debian's packages for $server $1${programs:+; install the server, and put these programs on the PATH: $programs}" >&2
+	exit 1
+}
+
+command -v apt-get >/dev/null || fail 'need apt'
+
 # download passes its arguments to apt.
 # shellcheck disable=SC2086 # one word for each package
 download() {
@@ -48,16 +59,19 @@ download() {
 	apt-get "$@" download -qq $wanted $missing
 }
 
+# The machine's package lists may be missing or outdated, and only root can update them, so the second attempt has its own.
+fetch() {
+	local as_is=(-o APT::Sandbox::User="$(id -un)")
+	local own=("${as_is[@]}" -o Dir::State::Lists="$PWD/apt/lists" -o Dir::Cache="$PWD/apt")
+	download "${as_is[@]}" 2>/dev/null || { rm -f ./*.deb && apt-get "${own[@]}" update -qq && download "${own[@]}"; }
+}
+
 rm -rf "$folder.new"
 mkdir -p "$folder.new/apt/lists/partial"
 (
 	cd "$folder.new"
 	export LC_ALL=C
-	# The machine's package lists may be missing or outdated, and only root can update them, so the second attempt has its own.
-	as_is=(-o APT::Sandbox::User="$(id -un)")
-	own=("${as_is[@]}" -o Dir::State::Lists="$PWD/apt/lists" -o Dir::Cache="$PWD/apt")
-	download "${as_is[@]}" 2>/dev/null || { rm -f ./*.deb && apt-get "${own[@]}" update -qq && download "${own[@]}"; } ||
-		{ echo "Debian's packages for $server could not be downloaded${programs:+; install them, and put these programs on the PATH: $programs}" >&2; exit 1; }
+	with_progress "downloading $server to $folder" fetch || fail 'could not be downloaded in a version that the tests support'
 	for package in *.deb; do
 		dpkg-deb -x "$package" .
 	done
