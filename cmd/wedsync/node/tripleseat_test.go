@@ -252,3 +252,26 @@ func TestABookingKeepsAClearedGuestCount(t *testing.T) {
 	v.wantBooking("71", "Reception, 40, 14-22, 70")
 	v.wantRowTexts("w1", "tripleseat", `"guestCount":"no_field"`)
 }
+
+func TestTheLateEchoOfAWriteWithoutAResponseChangesNothing(t *testing.T) {
+	t.Parallel()
+	v := openVenue(t, 14, 22, nil)
+	v.editFacts(`{"guestCount":70}`)
+	v.sim.Faults().Add(vendors.Fault{LoseAnswer: true, Times: 1})
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"71"}`)
+	v.editFacts(`{"guestCount":75}`)
+	v.wantBooking("71", "Reception, 40, 14-22, 75")
+	v.wantHarmless(v.sim.TakeChanges())
+}
+
+func TestATimeThatTripleseatReadsInAnotherZoneIsCorrected(t *testing.T) {
+	t.Parallel()
+	v := openVenue(t, 14, 22, nil)
+	v.sim.SetEvent("72", vendors.TripleseatEvent{Name: "Party", Start: time.Time{}.In(time.FixedZone("", 60*60))})
+	v.sim.TakeChanges()
+	v.editFacts(`{"guestCount":70}`)
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"72"}`)
+	v.wantHarmless(v.sim.TakeChanges())
+	v.wantBooking("72", "Party, 40, 14-22, 70")
+	v.wantHarmless(v.sim.TakeChanges())
+}

@@ -147,7 +147,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 		request.Content = d.Contents[0]
 	}
 	system := w.System(p.address())
-	a.written = &tracking.Written{Facts: system.Fill(a.wedding, request), TwoWay: p.in.Channel != ""}
+	a.written = &tracking.Written{Facts: system.Fill(a.wedding, request), Version: w.Version, TwoWay: p.in.Channel != ""}
 	a.wedding.Marked = system.Recipient.Record.Marked
 	a.written.Marked = a.wedding.Status != record.Planned
 	if p.retry {
@@ -166,8 +166,10 @@ func (p *preparation) allowForEarlierAttempts(w *wedding.Wedding) {
 		return calledOff && c.Stamp.Accepted > routed
 	})
 	a.wedding.Marked = a.wedding.Marked || resumed
+	a.written.Retry = true
 	if a.Format().DropsRepeats {
 		a.written.Marked = a.written.Marked || resumed
+		a.written.Version = 0
 		a.written.Facts = slices.DeleteFunc(a.written.Facts, func(f event.Fact) bool { return f.Stamp.Accepted > routed })
 	}
 }

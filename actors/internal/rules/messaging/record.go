@@ -14,7 +14,7 @@ func (ms *Messenger) noteWritten(r *tracking.Recipient, c event.Content, w *trac
 		tracking.RemovePending(r, c)
 		return
 	}
-	tracking.RecordWritten(r, c, w, now)
+	tracking.RecordWritten(r, c, w, ms.Snapshot.History, now)
 }
 
 // acceptOmissions notes that the planner has seen the changes that a system's record cannot take.

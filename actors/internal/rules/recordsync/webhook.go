@@ -43,6 +43,9 @@ func (s System) Screen(hook Webhook, now time.Time) (result Screening) {
 		case hook.Change != nil && !slices.Contains(hook.Change.Facts, name):
 		case hook.Change == nil && s.isLeftOver(name, value, &result), s.takeEcho(name, value, now):
 			result.Echo = true
+		case hook.Change != nil && s.takeShiftedEcho(name, value, now):
+			result.Echo = true
+		case facts.FollowsStart(name) && s.echoesFormerDate(hook, &result):
 		case hook.Change == nil || s.bookingDecides(name, hook.Change, &result):
 			changed = s.noteValue(name, value)
 		case name == facts.Start:
@@ -81,6 +84,38 @@ func (s System) takeEcho(name, value string, now time.Time) bool {
 	}
 	delete(r.Record.Stated, name)
 	return true
+}
+
+// takeShiftedEcho handles the echo of a time that a booking has stored with another UTC offset than was meant. A booking takes only local
+// times, and its offset on a new date may be unknown. The time is then written again.
+func (s System) takeShiftedEcho(name, value string, now time.Time) bool {
+	if !slices.Contains(hours, name) {
+		return false
+	}
+	zone := s.Snapshot.Facts.Local(s.current(name).Value).Location()
+	t, err := time.ParseInLocation(time.DateTime, facts.ParseMoment(value).Format(time.DateTime), zone)
+	if err != nil {
+		return false
+	}
+	state, meant := &s.Recipient.Record, t.Format(time.RFC3339)
+	isMeant := func(v string) bool { return facts.Same(name, v, meant) }
+	writing := !isMeant(s.held(name)) && s.mayBeWriting(name, isMeant)
+	_, apart := state.Baseline[name]
+	if apart || !writing && !state.AwaitsEcho(name, facts.ValueID(name, meant), now) {
+		return false
+	}
+	state.TakeEcho(name, facts.ValueID(name, meant), now)
+	state.ExpectEcho(name, facts.ValueID(name, value), now)
+	return s.takeEcho(name, value, now)
+}
+
+// echoesFormerDate reports whether a webhook is an echo from before the wedding moved to another day. Its other times are then outdated too.
+func (s System) echoesFormerDate(hook Webhook, sofar *Screening) bool {
+	start, reported := hook.Values[facts.Start]
+	if !reported || !sofar.Echo || slices.Contains(sofar.Changes, facts.Start) {
+		return false
+	}
+	return facts.DateOf(s.local(facts.Start, start)) != facts.DateOf(s.Snapshot.Facts.Start().Text)
 }
 
 // isLeftOver reports whether a value is what a record shows for a fact that the wedding no longer has. A postponed record keeps its date,

@@ -2,7 +2,6 @@ package tracking
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,11 +13,13 @@ import (
 // Written is what a request has written to a system that keeps a record of the wedding.
 type Written struct {
 	Facts     []event.Fact      `json:"facts"`               // the wedding's values at the time, including the omitted ones
+	Version   uint64            `json:"version,omitempty"`   // the wedding's, or 0 if Facts lacks some of its changes
 	Omitted   map[string]string `json:"omitted,omitempty"`   // by fact, why the request lacked it
 	Untouched map[string]bool   `json:"untouched,omitempty"` // the facts that the record had already
 	Mapped    map[string]string `json:"mapped,omitempty"`    // by fact, the ID of another value that a mapping has put in its place
 	Record    string            `json:"record,omitempty"`    // the linked record
 	TwoWay    bool              `json:"twoWay,omitempty"`    // the system may echo the values
+	Retry     bool              `json:"retry,omitempty"`     // an earlier attempt may have written the untouched facts
 	Marked    bool              `json:"marked,omitempty"`    // see RecordState
 	Compared  *Comparison       `json:"compared,omitempty"`
 }
@@ -32,6 +33,7 @@ type Comparison struct {
 // RecordState is what a wedding knows about its record in a system, besides the delivered values. Values are a [facts.ValueID].
 type RecordState struct {
 	Echoes   []Echo              `json:"echoes,omitempty"`   // oldest first
+	Version  uint64              `json:"version,omitempty"`  // Echoes allows for the wedding's changes up to this version
 	Stated   map[string]string   `json:"stated,omitempty"`   // by fact, the system's own last change, until a write replaces it
 	Mapped   map[string][]string `json:"mapped,omitempty"`   // by fact, the latest values of Written.Mapped, which are never the wedding's
 	Baseline map[string]string   `json:"baseline,omitempty"` // by omitted fact, the value that the system's user is assumed to know
@@ -39,43 +41,7 @@ type RecordState struct {
 	Compared *Comparison         `json:"compared,omitempty"`
 }
 
-// Echo is a value that was written to a system, which may report it as a change.
-type Echo struct {
-	Fact    string    `json:"fact"`
-	Value   string    `json:"value"`
-	At      time.Time `json:"at"`
-	Arrived bool      `json:"arrived,omitempty"`
-}
-
-const (
-	// echoWindow is how long a system may take to report a write. No vendor says who has made a change, and some never report a write.
-	echoWindow = 15 * time.Minute
-	echoesKept = 32
-	mappedKept = 4
-)
-
-// ExpectEcho notes that a value has been written.
-func (s *RecordState) ExpectEcho(fact, value string, now time.Time) {
-	s.forgetEchoes(now)
-	s.Echoes = append(s.Echoes[max(len(s.Echoes)+1-echoesKept, 0):], Echo{Fact: fact, Value: value, At: now.UTC()})
-}
-
-// TakeEcho reports whether a value from the system is the echo of a write. It remains one until the system reports another value.
-func (s *RecordState) TakeEcho(fact, value string, now time.Time) bool {
-	s.forgetEchoes(now)
-	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Arrived && e.Value != value })
-	at := slices.IndexFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Value == value })
-	if at >= 0 {
-		s.Echoes[at].Arrived = true
-	}
-	return at >= 0
-}
-
-// NoteStated notes a change that the system's user has made.
-func (s *RecordState) NoteStated(fact, value string) {
-	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact })
-	collect.Put(&s.Stated, fact, value)
-}
+const mappedKept = 4
 
 // noteComparison replaces Compared. A booking with its own hours lacks nothing new if only the wedding's date has changed.
 func (s *RecordState) noteComparison(next *Comparison) {
@@ -89,20 +55,16 @@ func (s *RecordState) noteComparison(next *Comparison) {
 	s.Compared = next
 }
 
-func (s *RecordState) forgetEchoes(now time.Time) {
-	s.Echoes = slices.DeleteFunc(s.Echoes, func(e Echo) bool { return now.Sub(e.At) > echoWindow })
-}
-
 // RecordWritten finishes a delivery whose request has written the wedding in place of the delivery's own values.
-func RecordWritten(r *Recipient, c event.Content, w *Written, now time.Time) {
+func RecordWritten(r *Recipient, c event.Content, w *Written, history facts.History, now time.Time) {
+	if w.TwoWay {
+		r.expectEchoes(c, w, history, now)
+	}
 	values := collect.Filter(c.Facts, func(f event.Fact) bool { return !facts.HasFact(w.Facts, f.Name) })
 	for _, f := range w.Facts {
 		if reason := w.Omitted[f.Name]; reason != "" {
 			Omit(r, f, reason)
 			continue
-		}
-		if w.TwoWay && !w.Untouched[f.Name] {
-			r.noteWrite(f, now)
 		}
 		delete(r.Failures, f.Name)
 		delete(r.Record.Baseline, f.Name)
@@ -114,22 +76,10 @@ func RecordWritten(r *Recipient, c event.Content, w *Written, now time.Time) {
 		collect.Put(&r.Record.Mapped, name, all[max(len(all)-mappedKept, 0):])
 	}
 	if w.Compared != nil {
-		if w.TwoWay && !w.Untouched[facts.Start] {
-			r.Record.ExpectEcho(facts.Date, facts.DateOf(w.Compared.Times[facts.Start]), now)
-		}
 		r.Record.noteComparison(w.Compared)
 	}
 	r.Record.Marked = w.Marked || r.Dismissed
 	r.deliver(c, values, now)
-}
-
-func (r *Recipient) noteWrite(f event.Fact, now time.Time) {
-	id := facts.ValueID(f.Name, f.Value)
-	stated, ok := r.Record.Stated[f.Name]
-	if ok && stated != id || !facts.Same(f.Name, r.Holds[f.Name].Value, f.Value) {
-		r.Record.ExpectEcho(f.Name, id, now)
-		delete(r.Record.Stated, f.Name)
-	}
 }
 
 // writtenStamp returns the stamp under which a written value is noted. It is no later than its delivery, because the deliveries that
