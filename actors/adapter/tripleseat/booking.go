@@ -54,7 +54,7 @@ type booking struct {
 	Setup  payload.LooseText `json:"setup_time"`
 }
 
-// repeatedBy returns those of an event's values that the booking has already. They are sent if nothing must change, so that a repeated
+// repeatedBy returns the event's values that the booking already has. They are sent if nothing must change, so that a repeated
 // event still proves the permission to write.
 func (b *booking) repeatedBy(stated tripleseatEvent) (same tripleseatEvent) {
 	if stated.Start == b.Start.Format(tripleseatTime) {

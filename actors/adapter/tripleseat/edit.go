@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 )
 
-// A booking's hours belong to the venue. Each follows the wedding only while the two are the same. Hours of its own stay as they are,
-// and move to the wedding's new date.
+// A booking's times belong to the venue. A time follows the wedding only while the two are the same. Any other keeps its time of day,
+// and moves only to the wedding's new date.
 
 // edit works out the changes to one booking. Its times are what the venue's clock shows, written as if in UTC.
 type edit struct {
@@ -152,7 +152,7 @@ func (e *edit) setHours(fields *tripleseatEvent) {
 	e.setSetup(fields, start)
 }
 
-// follow returns the new value of one of the booking's times. moved is the number of days by which the wedding has moved.
+// follow returns the new value of one of the booking's times. moved is how far the wedding's date has moved.
 func (e *edit) follow(name string, booked time.Time, moved time.Duration) time.Time {
 	if _, due := e.wedding.Earlier[name]; due {
 		if t, exact := e.atVenue(e.wedding.Values[name]); exact && (booked.IsZero() || e.wasWeddings(name, booked)) {

@@ -57,7 +57,7 @@ func (c *vscoConn) CallFor(d *event.Delivery, w *record.Wedding, _ time.Time) (*
 	return c.postEntry(d, entry, stored.CoupleID, w.Record), nil
 }
 
-// wholeEntry lays the wedding's values over those of the delivery's event.
+// wholeEntry builds the entry from the wedding's values. The delivery's event supplies any that are missing.
 func (c *vscoConn) wholeEntry(stored *vscoBody, w *record.Wedding) (vscoEvent, error) {
 	p := payload.Object{}
 	maps.Copy(p, stored.Stated)

@@ -275,3 +275,20 @@ func TestATimeThatTripleseatReadsInAnotherZoneIsCorrected(t *testing.T) {
 	v.wantBooking("72", "Party, 40, 14-22, 70")
 	v.wantHarmless(v.sim.TakeChanges())
 }
+
+func TestOnlyABookingOnTheWeddingsDayIsMarked(t *testing.T) {
+	t.Parallel()
+	for day, marks := range map[int][2]string{40: {"[Postponed] ", "[No longer booked] "}, 90: {}} {
+		t.Run(fmt.Sprint("day ", day), func(t *testing.T) {
+			t.Parallel()
+			v := openVenue(t, 14, 22, nil)
+			v.staff(day, 16, 20, 64)
+			v.step("PUT w1/recipients/tripleseat/record", `{"id":"71"}`)
+			booking := fmt.Sprintf("Reception, %d, 16-20, 64", day)
+			v.editFacts(`{"status":"postponed"}`)
+			v.wantBooking("71", marks[0]+booking)
+			v.step("DELETE w1/participants/venue", "")
+			v.wantBooking("71", marks[1]+booking)
+		})
+	}
+}

@@ -1,4 +1,4 @@
-// Package records connects the systems that keep a record of each wedding, which are a [record.Writer], to the stored weddings. It gives
+// Package records connects the systems that keep a record of each wedding (see [record.Writer]) to the stored weddings. It gives
 // each attempt the current wedding, and removes the echoes of those attempts from webhooks. It starts no goroutines.
 package records
 

@@ -65,7 +65,7 @@ func (p *preparation) run(ctx context.Context) error {
 	return p.link(ctx, w)
 }
 
-// isRemoval reports whether the system is to be told that its owner has left a wedding, which may be nil.
+// isRemoval reports whether the system must be notified that its owner has left the wedding. w may be nil.
 func (p *preparation) isRemoval(w *wedding.Wedding) bool {
 	switch {
 	case p.isCalendar(), origin.KindOf(p.delivery) == origin.KindRemoval:
@@ -174,5 +174,5 @@ func (p *preparation) allowForEarlierAttempts(w *wedding.Wedding) {
 	}
 }
 
-// PublicKeys returns a wedding's keys. A private copy has those of the shared one, so that its owner keeps the record after joining.
+// PublicKeys returns a wedding's keys. A private copy has the shared wedding's keys, so that its owner keeps the record after joining.
 func PublicKeys(w *wedding.Wedding) []string { return collect.Map(w.Keys(), wedding.PublicID) }

@@ -106,7 +106,7 @@ func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *adapt
 	return at.Found, nil
 }
 
-// screen takes the values out of a message that are neither changes nor current, and reports whether it still has anything to say.
+// screen removes the values that are neither changes nor current from a message, and reports whether to publish it.
 func (s *Service) screen(ctx context.Context, integration string, w *wedding.Wedding, m *adapter.Message, change *record.Change) (bool, error) {
 	var st wedding.Statement
 	st.Read(&event.Event{Type: m.Type, Payload: m.Payload}, nil)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
@@ -22,6 +23,12 @@ func (ms *Messenger) acceptOmissions(r *tracking.Recipient) {
 	for name := range r.Record.Baseline {
 		r.Record.Baseline[name] = facts.ValueID(name, ms.Snapshot.Current(name).Value)
 	}
+}
+
+// mayBeMislinked reports whether a linked booking is on another date. Its ID may be mistyped, unless it is the one in the settings.
+func (ms *Messenger) mayBeMislinked(r *tracking.Recipient, m tracking.Method) bool {
+	enteredByHand := m.Link != nil && ms.Snapshot.Records[m.Integration] != m.Link.Default
+	return enteredByHand && r.Failures[ms.Facts.StartFact()].Reason == record.ReasonOtherDay
 }
 
 // Relink forgets what a system has, because the wedding has another record there or none. It sends all facts to a new record.

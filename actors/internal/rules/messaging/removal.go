@@ -58,7 +58,7 @@ func (ms *Messenger) owesRemoval(p *team.Participant, m tracking.Method, now tim
 	switch {
 	case m.Calendar && ms.Filter.HasCalendar(p): // it loses its entry in any case
 		return tracking.WasSent(r)
-	case !ms.Filter.Keeps(p), ms.Snapshot.Over(now), m.Unreachable != "":
+	case !ms.Filter.Keeps(p), ms.Snapshot.Over(now), m.Unreachable != "", ms.mayBeMislinked(r, m):
 		return false
 	case m.Kind == tracking.KindSystem:
 		return (tracking.WasSent(r) || tracking.HasDeadLetter(r)) && ms.Facts.Status() != facts.Cancelled

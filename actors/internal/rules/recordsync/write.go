@@ -142,10 +142,15 @@ func (s System) Compare(w *record.Wedding, c event.Content, accepted time.Time) 
 		_, owed := s.Recipient.Owed[name]
 		inDoubt := owed || s.Recipient.Holds[name].Unsure
 		restated := !isTime && facts.HasFact(c.Facts, name)
-		if facts.Same(name, s.held(name), value) && !inDoubt && !restated { // the vendor's user may have changed it since
+		_, held := s.Recipient.Holds[s.storedAs(name)]
+		unverified := name == facts.Start && !held // even a postponed wedding's booking must be on the right day
+		if facts.Same(name, s.held(name), value) && !inDoubt && !restated && !unverified { // the vendor's user may have changed it since
 			continue
 		}
 		earlier := []string{value, s.local(name, s.held(name)), last.Times[name]}
+		if unverified {
+			earlier = append(earlier, w.PostponedFrom)
+		}
 		for _, change := range s.Snapshot.History {
 			if change.Fact == name && change.Version > last.Version {
 				earlier = append(earlier, change.Previous)
