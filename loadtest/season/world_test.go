@@ -126,6 +126,7 @@ func (w *world) populate(d dice) {
 	w.linkBookings()
 	w.echo()
 	w.advance(time.Hour)
+	w.echo() // a rate limit may have delayed a write
 }
 
 func (w *world) connect(in event.Integration, secrets event.Secrets) {
