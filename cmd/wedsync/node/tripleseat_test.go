@@ -292,3 +292,24 @@ func TestOnlyABookingOnTheWeddingsDayIsMarked(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEchoIsStillAwaitedAfterAMerge(t *testing.T) {
+	t.Parallel()
+	v := openVenue(t, 14, 22, nil)
+	v.editFacts(`{"guestCount":70}`)
+	v.step("PATCH w2", `{"couple":"Noor & Sam","start":%q,"guestCount":200}`, v.hour(40, 14).Format(time.RFC3339))
+	v.engage("w2", "venue", "mill")
+	v.step("PUT w2/recipients/tripleseat/record", `{"id":"71"}`)
+	v.step("POST w1/merge", `{"duplicate":"w2"}`)
+	v.wantHarmless(v.sim.TakeChanges())
+	v.wantBooking("71", "Reception, 40, 14-22, 70")
+}
+
+func TestAnEchoIsStillAwaitedAfterARepeatedLink(t *testing.T) {
+	t.Parallel()
+	v := openLinkedVenue(t, 14, 22)
+	v.editFacts(`{"guestCount":70}`)
+	v.editFacts(`{"guestCount":75}`)
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"71"}`)
+	v.wantHarmless(v.sim.TakeChanges())
+}

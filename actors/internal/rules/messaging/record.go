@@ -35,7 +35,10 @@ func (ms *Messenger) mayBeMislinked(r *tracking.Recipient, m tracking.Method) bo
 func (ms *Messenger) Relink(dir Directory, integration string, now time.Time) {
 	r := ms.Recipients.Ensure(tracking.Address{Integration: integration})
 	tracking.ForgetValues(r)
-	r.Record = tracking.RecordState{Compared: &tracking.Comparison{Version: ms.Snapshot.Version}}
+	r.Record = tracking.RecordState{
+		Echoes:   r.Record.Echoes, // the link may be to the same record as before
+		Compared: &tracking.Comparison{Version: ms.Snapshot.Version},
+	}
 	if ms.Snapshot.Records[integration] != "" {
 		_ = ms.askSystem(dir, integration, now) // the wedding may have nothing to send yet
 	}

@@ -47,6 +47,12 @@ func (s *RecordState) addEcho(e Echo) {
 	s.Echoes = append(s.Echoes[max(len(s.Echoes)+1-echoesKept, 0):], e)
 }
 
+// inheritEchoes adds the echoes that an absorbed wedding awaits.
+func (s *RecordState) inheritEchoes(other *RecordState) {
+	all := slices.Concat(other.Echoes, s.Echoes)
+	s.Echoes = all[max(len(all)-echoesKept, 0):]
+}
+
 // AwaitsEcho reports whether the echo of a value has yet to arrive.
 func (s *RecordState) AwaitsEcho(fact, value string, now time.Time) bool {
 	return slices.ContainsFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Value == value && !e.Arrived && !e.expired(now) })

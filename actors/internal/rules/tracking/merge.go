@@ -14,6 +14,7 @@ func (rs *Recipients) Absorb(other *Recipient) {
 		*r, *other = *other, *r
 	}
 	r.Finished, r.Setbacks = max(r.Finished, other.Finished), r.Setbacks+other.Setbacks
+	r.Record.inheritEchoes(&other.Record)
 	for name := range other.Holds { // r has had the later delivery
 		best, last := other.best(name), other.Holds[name]
 		if own, ok := r.Holds[name]; ok {
@@ -34,7 +35,15 @@ func (rs *Recipients) Absorb(other *Recipient) {
 // the systems whose job is closed, and those that have a separate one for the wedding.
 func (rs *Recipients) OverruleSystems(other *Recipients) {
 	*other = slices.DeleteFunc(*other, func(r *Recipient) bool {
-		return !r.Personal && (r.Dismissed || WasSent(rs.Peek(r.Address)))
+		dropped := !r.Personal && (r.Dismissed || WasSent(rs.Peek(r.Address)))
+		if dropped && len(r.Record.Echoes) > 0 { // the duplicate's webhooks now reach the wedding
+			own := rs.Ensure(r.Address)
+			if own.Owner == nil {
+				own.Owner = r.Owner
+			}
+			own.Record.inheritEchoes(&r.Record)
+		}
+		return dropped
 	})
 	for _, r := range *other {
 		if r.Personal {
