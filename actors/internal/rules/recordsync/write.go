@@ -143,7 +143,7 @@ func (s System) Compare(w *record.Wedding, c event.Content, accepted time.Time) 
 		inDoubt := owed || s.Recipient.Holds[name].Unsure
 		restated := !isTime && facts.HasFact(c.Facts, name)
 		_, held := s.Recipient.Holds[s.storedAs(name)]
-		unverified := name == facts.Start && !held // even a postponed wedding's booking must be on the right day
+		unverified := name == facts.Start && !held                                         // even a postponed wedding's booking must be on the right day
 		if facts.Same(name, s.held(name), value) && !inDoubt && !restated && !unverified { // the vendor's user may have changed it since
 			continue
 		}
