@@ -41,7 +41,8 @@ type Service struct {
 // it is now, and values identifies that state. retry means that the delivery has had an earlier attempt.
 func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) (_ adapter.Connection, values string) {
 	if writer := s.Records.Prepare(ctx, conn, d, retry); writer != nil {
-		return writer, writer.Values()
+		values = writer.Values()
+		return writer, values
 	}
 	return conn, ""
 }
