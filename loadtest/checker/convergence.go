@@ -207,9 +207,10 @@ func (c *check) corrections() {
 		stating := func(one claim) bool { return one.value == v.Value }
 		claims := c.claims[s]
 		switch {
-		case v.Current && !v.Correction && c.statedSince(v, nil):
-		case v.Current && len(claims) > 1 && c.statedSince(v, claims[1].op):
-			c.r.Corrected++
+		case v.Current && c.statedSince(v, nil): // a record's correction also has the facts that needed none
+			if v.Correction {
+				c.r.Corrected++
+			}
 		case !slices.ContainsFunc(claims, stating):
 			c.r.find(&c.r.Wrong, "%s got %s for the %s of wedding %s at %s, which no event for it states", v.Integration, v.Value, v.Fact, v.Wedding, clock(v.At))
 		case !v.Correction:

@@ -109,6 +109,7 @@ func TestConvergence(t *testing.T) {
 		"a record has everything":   {dateOvertakes(true, "14:00"), "superseded 1"},
 		"a record lacks the notes":  {dateOvertakes(true), "lost 1"},
 		"only events are sent":      {dateOvertakes(false, "14:00"), "lost 1"},
+		"a record is corrected":     {func(s *season) { s.send("a", "15:00", 0); s.correct("15:00"); s.Values[1].Current = true }, "corrected 1"},
 		"a gap in a lane":           {func(s *season) { s.publish("a", "15:00", 0); s.send("a", "17:00", 0) }, "lost 1"},
 		"skipped before the newer value arrived": {func(s *season) {
 			s.publish("a", "15:00", 0)
