@@ -46,7 +46,11 @@ func surges(b *bench) (rows []row) {
 				fmt.Fprintf(os.Stderr, "%s: %s\n", r.what, r.got)
 				rows = append(rows, r)
 			}
+			compared := cases[0].kind == kindBefore
 			cases = cases[1:]
+			if compared { // the earlier build starts with new weddings, which cost less than those with a history
+				break
+			}
 		}
 		end()
 	}
@@ -199,11 +203,11 @@ func (s *surgeCluster) besideEarlier(c surgeCase) []row {
 	earlier := s.earlier().startSurgeCluster(c.nodes)
 	earlier.load.SetLatency(c.latency)
 	loads := []*surge.Generator{s.load, earlier.load}
-	order := []int{0, 1, 1, 0} // a steady drift of the machine's speed affects both alike
+	order := []int{0, 1, 1, 0, 1, 0, 0, 1} // a steady drift of the machine's speed affects both alike
 	var capacity [2]float64
 	var quiet [2]latency.Samples
 	for _, build := range order {
-		capacity[build] += loads[build].Capacity(s.Ctx, s.length(3*time.Second)) / 2
+		capacity[build] += loads[build].Capacity(s.Ctx, s.length(3*time.Second)) / float64(len(order)/2)
 		s.Sleep(time.Second) // the nodes finish their writes
 	}
 	for _, build := range order {
