@@ -131,3 +131,17 @@ func TestOnlyTheFirstMessageIsNews(t *testing.T) {
 	s.publish(time.Minute, "back", "timeline.updated", `{"venue":"Stables"}`)
 	ask("dj", "email2", true) // nothing else has brought it
 }
+
+// A bounce marks its address as unreachable before its delivery is dead-lettered.
+func TestReminderThatOvertakesADeadLetterIsNews(t *testing.T) {
+	t.Parallel()
+	for unreachable, want := range map[string]bool{event.ReasonBounced: true, "": false} {
+		s := confirmedStage(t, 4*week, "email", "sms")
+		s.route(s.move(ceremony.Add(time.Hour)), "email1")
+		s.methods["florist"][0].Unreachable = unreachable
+		s.runUntil(s.now.Add(week))
+		if first := s.reminded()[0]; first.To.Integration != "sms1" || (first.News != nil) != want {
+			t.Errorf("unreachable %q: the first reminder is %+v; want an SMS, with news: %v", unreachable, first, want)
+		}
+	}
+}

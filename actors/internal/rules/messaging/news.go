@@ -40,15 +40,16 @@ func (ms *Messenger) updateNews(r *tracking.Recipient, u *Update, now time.Time)
 }
 
 // reminderNews returns what is new in a reminder, or nil. A reminder is news only if the person lacks a value that has never been sent
-// to this address: the change was not routed, or has failed at the other addresses.
-func (ms *Messenger) reminderNews(key string, to tracking.Address, now time.Time) *event.News {
+// to this address: the change was not routed, or has failed at the other addresses. astray means that a message will not arrive,
+// although it may still be pending.
+func (ms *Messenger) reminderNews(key string, to tracking.Address, astray bool, now time.Time) *event.News {
 	var row Row
 	b, all := ms.Snapshot.Brief(key), ms.Tracker.RecipientsOf(key)
 	ms.Table.fill(&row, b, ms.Facts.Names(), all, ms.Team.ParticipantsOf(key)[0])
 	for _, name := range row.Missing {
 		here, _ := ms.Tracker.FactState(b, []*tracking.Recipient{ms.Recipients.Peek(to)}, name)
 		anywhere, _ := ms.Tracker.FactState(b, all, name)
-		if here == tracking.NotNotified && anywhere != tracking.StatePending {
+		if here == tracking.NotNotified && (astray || anywhere != tracking.StatePending) {
 			return &event.News{Since: now.UTC()}
 		}
 	}

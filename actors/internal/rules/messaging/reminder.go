@@ -135,13 +135,14 @@ func (rm *Reminder) mayRemind(now time.Time) bool {
 }
 
 // send adds the notice for a reminder. The address becomes a recipient, because it may have had no delivery yet.
-func (rm *Reminder) send(key string, to tracking.Address, now time.Time) {
+// astray is the result of wentAstray.
+func (rm *Reminder) send(key string, to tracking.Address, astray bool, now time.Time) {
 	if r := rm.Recipients.Ensure(to); rm.Tracker.PersonKey(r) != key {
 		r.Owner, r.Personal = rm.Team.ParticipantsOf(key)[0].Owner, true
 	}
 	progress := rm.People.Reminders(key)
 	progress.Used = append(progress.Used, to)
-	rm.Queue.Add(Notice{Kind: NoticeReminder, Person: key, To: to, At: now, News: rm.Messenger.reminderNews(key, to, now)})
+	rm.Queue.Add(Notice{Kind: NoticeReminder, Person: key, To: to, At: now, News: rm.Messenger.reminderNews(key, to, astray, now)})
 }
 
 // call ends a person's reminders, and adds the notice that asks the planner to call.
@@ -227,7 +228,7 @@ func (rm *Reminder) restart(key string, to tracking.Address, now time.Time) {
 		introduced = rm.Messenger.request(key, m, now)
 	}
 	if !introduced {
-		rm.send(key, to, now)
+		rm.send(key, to, false, now)
 	}
 }
 

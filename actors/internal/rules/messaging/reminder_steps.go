@@ -51,7 +51,7 @@ func (rm *Reminder) remind(row *Row, policy Reminders, now time.Time) time.Time 
 	case outreach.Call:
 		rm.call(row, now)
 	case outreach.Reminder:
-		rm.send(row.Person, usable[step.Method].Address, now)
+		rm.send(row.Person, usable[step.Method].Address, reminders.Astray, now)
 		progress.Scheduled = true
 	default:
 	}
