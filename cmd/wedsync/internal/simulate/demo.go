@@ -61,18 +61,19 @@ func (c DemoCmd) Run(ctx context.Context, w cli.World, p cli.Printer) (err error
 	if p.JSON {
 		out = io.Discard
 	}
+	receipts := &demo.Receipts{}
+	sims, err := vendors.StartAll(ctx, vendors.Config{Notify: receipts.Add})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, sims.Close()) }() // after the node, whose last call may still be in flight
+
 	n, store, err := c.startWithEngine(ctx, w, dir)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
 
-	receipts := &demo.Receipts{}
-	sims, err := vendors.StartAll(ctx, vendors.Config{Notify: receipts.Add})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, sims.Close()) }()
 	result, err := demo.Run(ctx, demo.Config{
 		Node: DemoClient(n), ClickHouse: store, Vendors: sims, Receipts: receipts, SDK: c.sdk(), Out: out, Colour: colour,
 		Planner: n.Config().Planner.Email,
