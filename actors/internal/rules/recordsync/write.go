@@ -143,8 +143,9 @@ func (s System) Compare(w *record.Wedding, c event.Content, accepted time.Time) 
 		inDoubt := owed || s.Recipient.Holds[name].Unsure
 		restated := !isTime && facts.HasFact(c.Facts, name)
 		_, held := s.Recipient.Holds[s.storedAs(name)]
-		unverified := name == facts.Start && !held                                         // even a postponed wedding's booking must be on the right day
-		if facts.Same(name, s.held(name), value) && !inDoubt && !restated && !unverified { // the vendor's user may have changed it since
+		unverified := name == facts.Start && !held // even a postponed wedding's booking must be on the right day
+		current := facts.Same(name, s.held(name), value) && !inDoubt
+		if current && !restated && !unverified { // the vendor's user may have changed it since
 			continue
 		}
 		earlier := []string{value, s.local(name, s.held(name)), last.Times[name]}
