@@ -119,9 +119,11 @@ func (r *Recipient) expectChange(f event.Fact, w *Written, now time.Time) {
 	held, known := r.Holds[f.Name]
 	stated, ok := r.Record.Stated[f.Name]
 	same := facts.Same(f.Name, held.Value, f.Value) && !r.Record.lastWroteOther(f.Name, id)
+	editedSince := ok && stated != id
+	enteredByUser := stated == id || !known && !w.Retry
 	switch {
-	case same && (untouched || !ok || stated == id):
-	case untouched && (stated == id || !known && !w.Retry): // the system's user has entered it
+	case same && (untouched || !editedSince):
+	case untouched && enteredByUser:
 	default:
 		r.Record.addEcho(Echo{Fact: f.Name, Value: id, At: now.UTC(), Certain: w.Compared != nil && !untouched})
 		delete(r.Record.Stated, f.Name)
