@@ -15,7 +15,7 @@ import (
 
 const module = "github.com/wedsync/wedsync/"
 
-// progressInterval is the time between two lines that say what is running.
+// progressInterval is how often the report lists the running packages.
 const progressInterval = 30 * time.Second
 
 // testEvent is one line of "go test -json". See "go doc test2json".
