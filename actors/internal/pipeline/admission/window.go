@@ -15,6 +15,8 @@ import (
 const (
 	// stuckAfter is the age at which work stops counting, so that a failed node or wedding cannot keep a window closed.
 	stuckAfter = 3 * time.Second
+	// slowAfter is the mean duration of work above which the smallest limit shrinks too.
+	slowAfter = 600 * time.Millisecond
 	// recent is how long Full and Loaded stay true.
 	recent = time.Second
 	// smoothing is about the number of tickets from which a window estimates the size and the duration of the next.
@@ -27,7 +29,7 @@ const (
 // The callers bound the number of waiting tickets. The methods may be called concurrently.
 type Window struct {
 	period time.Duration
-	least  int // the smallest limit
+	least  int // the smallest limit, unless work is slow
 
 	mu       sync.Mutex
 	now      time.Time     // when mu was locked
@@ -106,7 +108,14 @@ func (w *Window) State() State {
 	}
 }
 
-func (w *Window) limit() int { return max(w.least, int(w.finished)) }
+func (w *Window) limit() int { return max(w.floor(), int(w.finished)) }
+
+// floor returns the smallest limit, which lets an idle node start a burst immediately. On a very slow machine, a fixed
+// number would be seconds of work, behind which urgent work waits.
+func (w *Window) floor() int {
+	speed := float64(slowAfter) / float64(max(w.took, slowAfter))
+	return int(float64(w.least) * speed * speed)
+}
 
 func (w *Window) queued() (n int) {
 	for _, queue := range w.waiting {

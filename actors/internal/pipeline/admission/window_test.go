@@ -48,6 +48,41 @@ func TestWindowFitsTheMachine(t *testing.T) {
 	}
 }
 
+// The usual smallest limit would be four seconds of work on this machine.
+func TestWindowShrinksOnAVerySlowMachine(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const size, each, warmUp = 16, 20 * time.Millisecond, 60
+		w, processor := admission.NewRouting(), make(chan struct{}, 1)
+		idle := w.State().Limit
+		var running sync.WaitGroup
+		for i := range 2 * warmUp {
+			ticket := w.Enter(admission.Request{Size: size})
+			if err := ticket.Wait(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			running.Go(func() {
+				defer ticket.Done()
+				admitted := time.Now()
+				processor <- struct{}{}
+				<-time.After(size * each)
+				<-processor
+				if took := time.Since(admitted); i > warmUp && took > 1500*time.Millisecond {
+					t.Errorf("ticket %d took %v", i, took)
+				}
+			})
+		}
+		running.Wait()
+
+		for range 20 {
+			w.TryEnter(1).Done()
+		}
+		if got := w.State().Limit; got != idle {
+			t.Errorf("when work is fast again, the limit is %d, want %d", got, idle)
+		}
+	})
+}
+
 // fill returns a ticket that uses the whole window.
 func fill(w *admission.Window) *admission.Ticket { return w.TryEnter(w.State().Limit) }
 
