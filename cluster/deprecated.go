@@ -11,3 +11,10 @@ func (v *View) PredatesWorkers() (names []string) {
 	}
 	return names
 }
+
+// SetFailed announces whether this node is unfit.
+//
+// Deprecated: Use [Gossip.SetUnfit], which also announces the reason.
+func (g *Gossip) SetFailed(failed bool) error {
+	return g.change(func(m *meta) { m.Failed = failed })
+}

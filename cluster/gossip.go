@@ -180,11 +180,26 @@ func (g *Gossip) SetHolding() {
 	_ = g.change(func(m *meta) { m.Empty = false }) // cannot fail: the metadata does not grow
 }
 
-// SetFailed announces whether this node is unable to use the log. The change spreads as
-// described for SetState.
-func (g *Gossip) SetFailed(failed bool) error {
-	return g.change(func(m *meta) { m.Failed = failed })
+// SetUnfit announces why this node is unfit, or that it is fit if the reason is "". A long reason is shortened. The change
+// spreads as described for SetState.
+func (g *Gossip) SetUnfit(reason string, cutOff bool) {
+	err := g.change(func(m *meta) {
+		m.Failed = reason != ""
+		m.Reason = reason
+		m.CutOff = cutOff
+	})
+	if err != nil {
+		g.log.Error().Err(err).Msg("failed to announce that this node is unfit")
+	}
 }
+
+// Send sends a member a message in one encrypted datagram, which may be lost. Releases before 1.6 ignore it.
+func (g *Gossip) Send(to Member, message []byte) {
+	_ = g.list.SendToAddress(memberlist.Address{Addr: to.Addr, Name: to.Name}, message) // a failure is like a loss
+}
+
+// HandleMessages sets the function that receives the messages of Send. It must not block, or keep the message.
+func (g *Gossip) HandleMessages(handle func(message []byte)) { g.roster.handler.Store(&handle) }
 
 // SetShards announces the number of shards in the log. Call it before the node is up, because the placement of shards
 // on workers needs the number.

@@ -73,7 +73,9 @@ type Member struct {
 	Endpoints   Endpoints
 	Version     string // release of the node
 	Empty       bool   // has no log data on disk
-	Failed      bool   // its replica of the log has failed, or it is a worker that cannot reach the log; it gets no shards
+	Failed      bool   // it is unfit, and gets no shards
+	Reason      string // why it is unfit; "" in releases before 1.6
+	CutOff      bool   // it is unfit, and must have no connection to the other replicas of the log
 	Shards      int    // number of shards in the log; 0 while the node joins, and in releases that predate workers
 	Level       uint8  // see upgrade.Level
 }

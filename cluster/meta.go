@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/memberlist"
 )
@@ -16,6 +17,8 @@ type meta struct {
 	In         bool   `json:"in,omitempty"` // the name is confirmed: other nodes know this node by it
 	Empty      bool   `json:"e,omitempty"`
 	Failed     bool   `json:"f,omitempty"`
+	Reason     string `json:"w,omitempty"`
+	CutOff     bool   `json:"x,omitempty"`
 	Shards     uint16 `json:"n,omitempty"`
 	Log        string `json:"l,omitempty"`
 	LogClients string `json:"c,omitempty"`
@@ -25,8 +28,13 @@ type meta struct {
 	Level      uint8  `json:"u,omitempty"`
 }
 
+// encode shortens the reason as far as necessary.
 func (m meta) encode() ([]byte, error) {
 	data, err := json.Marshal(m)
+	if excess := len(data) - memberlist.MetaMaxSize; excess > 0 && m.Reason != "" {
+		m.Reason = strings.ToValidUTF8(m.Reason[:max(len(m.Reason)-excess, 0)], "")
+		return m.encode()
+	}
 	if err == nil && len(data) > memberlist.MetaMaxSize {
 		err = fmt.Errorf("endpoints and version are too long for gossip: the metadata has %d bytes, the limit is %d", len(data), memberlist.MetaMaxSize)
 	}
@@ -49,7 +57,8 @@ func (m *meta) setEndpoints(e Endpoints) {
 func (m meta) member(name, addr string) Member {
 	return Member{
 		Name: name, Addr: addr, Roles: m.Roles, State: m.State, Incarnation: m.Started,
-		Endpoints: m.endpoints(), Version: m.Version, Level: m.Level, Empty: m.Empty, Failed: m.Failed, Shards: int(m.Shards),
+		Endpoints: m.endpoints(), Version: m.Version, Level: m.Level, Empty: m.Empty, Shards: int(m.Shards),
+		Failed: m.Failed, Reason: m.Reason, CutOff: m.CutOff,
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/memberlist"
 	"github.com/rs/zerolog"
@@ -21,7 +22,8 @@ var (
 type roster struct {
 	name    string
 	log     zerolog.Logger
-	changed chan struct{} // signals a change; buffered
+	changed chan struct{}                // signals a change; buffered
+	handler atomic.Pointer[func([]byte)] // see Gossip.HandleMessages
 
 	mu    sync.Mutex
 	addr  string // this node's address
@@ -140,8 +142,12 @@ func (r *roster) NodeMeta(int) []byte {
 	return r.self
 }
 
-// NotifyMsg does nothing, because wedsync sends no application messages over gossip.
-func (r *roster) NotifyMsg([]byte) {}
+// NotifyMsg passes on a message of Gossip.Send.
+func (r *roster) NotifyMsg(message []byte) {
+	if handle := r.handler.Load(); handle != nil {
+		(*handle)(message)
+	}
+}
 
 // GetBroadcasts returns nil.
 func (r *roster) GetBroadcasts(int, int) [][]byte { return nil }

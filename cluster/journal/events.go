@@ -10,7 +10,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/tap"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -62,7 +61,7 @@ func (j *Journal) prepareEvent(ev *event.Event) (encodedEvent, error) {
 	if err != nil {
 		return encodedEvent{}, err
 	}
-	if err := j.disk.Check(datadir.BeginWork); err != nil {
+	if err := j.checkAppend(); err != nil {
 		return encodedEvent{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
 	}
 	return encodedEvent{Event: ev, data: data}, nil

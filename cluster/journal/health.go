@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
@@ -9,16 +10,14 @@ import (
 // ErrStopped means that the embedded log has shut itself down. It does not recover until the node is restarted.
 var ErrStopped = errors.New("the log stopped itself, most often because the disk is full: free disk space and restart")
 
-// Failed returns why this node's replica of a clustered log has failed, or nil if it works. A replica fails if
-// it shuts itself down or if its disk is too full even to finish pending work.
+// Failed returns why this node of a cluster should not finish its pending work, or nil if it should: its replica has shut
+// itself down, its disk is too full, or it has stepped aside (see Exclude).
 func (j *Journal) Failed() error {
-	if j.lost() {
-		return ErrStopped
+	err := cmp.Or(j.stopped(), j.full())
+	if err == nil && j.watchdog.unfit(j.cfg.Node) {
+		return errSteppedAside
 	}
-	if j.failed.Load() {
-		return j.disk.Check(datadir.BeginWork) // nil if space has just been freed
-	}
-	return nil
+	return err
 }
 
 // Refuses returns why this node cannot store new events, or nil if it can. It reports a full disk earlier than
@@ -26,6 +25,34 @@ func (j *Journal) Failed() error {
 func (j *Journal) Refuses() error {
 	if j.lost() {
 		return ErrStopped
+	}
+	return j.checkAppend()
+}
+
+// checkAppend refuses an event immediately, so that its publisher can try another node.
+func (j *Journal) checkAppend() error {
+	err := j.disk.Check(datadir.BeginWork)
+	if err == nil && j.watchdog.cutOff(j.cfg.Node) {
+		return errSteppedAside
+	}
+	return err
+}
+
+// stopped returns an error if the embedded server has closed all or part of the log.
+func (j *Journal) stopped() error {
+	if err := j.watchdog.writeErr.Load(); err != nil {
+		return *err
+	}
+	if j.lost() {
+		return ErrStopped
+	}
+	return nil
+}
+
+// full returns an error if the replica has failed, and the disk has too little space for it to recover.
+func (j *Journal) full() error {
+	if !j.failed.Load() {
+		return nil
 	}
 	return j.disk.Check(datadir.BeginWork)
 }
@@ -53,7 +80,7 @@ func (j *Journal) updateFailed() {
 	if j.failed.Load() {
 		room = datadir.BeginWork
 	}
-	failed := j.lost() || j.disk.Check(room) != nil
+	failed := j.stopped() != nil || j.disk.Check(room) != nil
 	if j.failed.Swap(failed) != failed {
 		j.failedChanged.Notify()
 	}

@@ -67,13 +67,13 @@ func (j *Journal) measureCoreNodes() error {
 	}})
 }
 
-// syncMetrics counts the syncs that writes on a single node wait for.
+// syncMetrics counts the syncs that writes on a single node wait for, or those of a core node's probe.
 type syncMetrics struct{ count, seconds *prometheus.CounterVec }
 
 func newSyncMetrics(reg prometheus.Registerer) (syncMetrics, error) {
 	m := syncMetrics{
 		count: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "wedsync_log_syncs_total", Help: "Syncs to disk that writes on a single node waited for. Concurrent writes share one sync.",
+			Name: "wedsync_log_syncs_total", Help: "Syncs to disk that writes on a single node waited for. Concurrent writes share one sync. A core node counts the syncs with which it tests its disk, as the part probe.",
 		}, []string{"part"}),
 		seconds: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_log_sync_seconds_total", Help: "Time spent in the syncs that wedsync_log_syncs_total counts.",

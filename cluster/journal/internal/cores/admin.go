@@ -1,6 +1,6 @@
 // Package cores administers the core nodes of a clustered log. It lists and removes them, gives each of them a replica of
-// every stream, and decides which one leads: one node leads all streams, and hands over when it stops or is partitioned
-// from a peer.
+// every stream, and decides which one leads: one node leads all streams, and hands over when it stops, is unfit or is
+// partitioned from a peer.
 //
 // On a core node, Start starts six goroutines, which watch the server, the elections, the leaders, the peers, the quorum
 // and the replicas until Close. The subscriptions that serve other nodes end with the connection.
@@ -18,6 +18,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
@@ -46,7 +47,10 @@ type Admin struct {
 	Moved      func(stream string)                 // called when this node has lost a stream's leadership
 	Poll       func()                              // called regularly, to check the health of the local server
 	Spare      func() (bytes int64, failed bool)   // the disk space for new replicas, and whether this node's have failed
+	Unfit      func(node string) bool              // reports whether a node has stepped aside
 
+	lastPoll  atomic.Pointer[serverPoll]  // nil until the first poll
+	listing   singleflight.Group          // see members
 	lastCheck atomic.Pointer[layoutCheck] // nil until the layout has been read
 	asked     map[string]time.Time        // when takeLead last asked each stream's leader to step down
 	stop      context.CancelFunc

@@ -2,6 +2,7 @@ package cores
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -24,14 +25,33 @@ func (a *Admin) handOver() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
-	next := "" // one successor for all streams, so that none has to move twice
+	a.GiveLead(ctx, a.successor(ctx))
+}
+
+// successor returns a fit node whose replica is current, or "". It takes all streams, so that none has to move twice.
+func (a *Admin) successor(ctx context.Context) (next string) {
 	nodes, _ := a.List(ctx)
 	for _, p := range nodes {
-		if p.Name != a.Node && p.Online && p.Current {
+		current := p.Online && p.Current
+		if current && p.Name != a.Node && !a.Unfit(p.Name) {
 			next = p.Name
 		}
 	}
-	a.GiveLead(ctx, next)
+	return next
+}
+
+// handOverIfUnfit gives this node's leaderships to a fit node, and reports whether it has tried to.
+func (a *Admin) handOverIfUnfit(ctx context.Context) bool {
+	if leads, _ := a.LastPoll(); !leads || !a.Unfit(a.Node) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
+	defer cancel()
+	next := a.successor(ctx)
+	if next != "" {
+		a.GiveLead(ctx, next)
+	}
+	return next != ""
 }
 
 // GiveLead steps down from everything that this node leads, in favor of the preferred node if one is named. The
@@ -107,14 +127,31 @@ func (a *Admin) watchServer(ctx context.Context) {
 	led := map[string]bool{}
 	for range signal.Ticks(ctx.Done(), serverPollInterval) {
 		a.Poll()
+		poll := serverPoll{leads: a.Server.JetStreamIsLeader(), routes: slices.Sorted(maps.Keys(a.connectedCores()))}
 		for name := range a.Client.Moves {
 			leads := a.Server.JetStreamIsStreamLeader(Account, name)
 			if led[name] && !leads {
 				a.Moved(name)
 			}
 			led[name] = leads
+			poll.leads = poll.leads || leads
 		}
+		a.lastPoll.Store(&poll)
 	}
+}
+
+type serverPoll struct {
+	leads  bool
+	routes []string
+}
+
+// LastPoll reports whether this node led any Raft group at the last poll, and returns the core nodes that it was connected
+// to, including itself. It takes none of the server's locks.
+func (a *Admin) LastPoll() (leads bool, routes []string) {
+	if p := a.lastPoll.Load(); p != nil {
+		return p.leads, p.routes
+	}
+	return false, nil
 }
 
 const serverPollInterval = 500 * time.Millisecond

@@ -65,11 +65,20 @@ func (a *Admin) List(ctx context.Context) ([]Node, error) {
 // coresSubject is the subject on which edge nodes request the list of core nodes. The response is JSON.
 const coresSubject = "cores.ask"
 
+// listTimeout limits a question to the local server. It also applies when the request to the log has timed out.
+const listTimeout = 2 * time.Second
+
 // members returns the members of the JetStream meta group, including those without a replica of the event log. On
 // an edge node it returns nil if no core node handles coresSubject.
 func (a *Admin) members(ctx context.Context) ([]Node, error) {
 	if a.Server != nil {
-		return a.allCores(), nil
+		select { // the server does not respond while its disk stalls
+		case r := <-a.listing.DoChan("", func() (any, error) { return a.allCores(), nil }):
+			nodes, _ := r.Val.([]Node)
+			return slices.Clone(nodes), nil
+		case <-time.After(listTimeout):
+			return nil, context.DeadlineExceeded
+		}
 	}
 	m, err := a.Client.Query.RequestWithContext(ctx, coresSubject, nil)
 	if errors.Is(err, nats.ErrNoResponders) {

@@ -61,11 +61,15 @@ func (a *Admin) probe(ctx context.Context, node, other string, within time.Durat
 	return ask(ctx, a.Client.Query, within, probeSubject+node, other, nil) == nil
 }
 
-// watchPartitions hands leadership to a better connected node when necessary, until ctx is done. After a
-// handover it pauses for leadEvery, so that an unstable network does not move leadership constantly.
+// watchPartitions hands leadership to a fit or better connected node when necessary, until ctx is done. After a
+// handover it pauses, so that an unstable network does not move leadership constantly.
 func (a *Admin) watchPartitions(ctx context.Context) {
 	for next := serverPollInterval; signal.Sleep(ctx.Done(), next); {
 		next = serverPollInterval
+		if a.handOverIfUnfit(ctx) {
+			next = leadQuiet
+			continue
+		}
 		if silent, heard := a.splitByActivity(); len(silent) > 0 {
 			ctx, cancel := context.WithTimeout(ctx, leadTimeout)
 			if a.handOverIfPartitioned(ctx, silent, heard) {

@@ -15,6 +15,8 @@ var _ server.Logger = (*Log)(nil)
 // Log forwards the embedded server's warnings and errors, and remembers its first fatal error.
 type Log struct {
 	Logger zerolog.Logger
+	// WriteFailed is called when the server closes a part of the log until its next start. It is optional, and must not block.
+	WriteFailed func(message string)
 
 	mu    sync.Mutex
 	fatal string
@@ -42,11 +44,18 @@ func (l *Log) Warnf(format string, v ...any) {
 // brokenConnection matches the errors of a connection whose other end has stopped or stalled. The server reconnects.
 var brokenConnection = regexp.MustCompile(` - [cr]id:.*(broken pipe|connection reset by peer|closed network connection|EOF|i/o timeout|handshake timeout)$`)
 
+// writeError matches the message with which the server gives up a stream or a Raft group. Asking the server would take
+// the locks that it holds during a write.
+var writeError = regexp.MustCompile(`^(?:RAFT|Filestore|JetStream stream|JetStream cluster meta).* [Cc]ritical write error: (.*)`)
+
 // Errorf drops the first failure to connect to a node, which is normal when nodes start or stop together. A
 // lasting failure is logged later (see routeReports).
 func (l *Log) Errorf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
-	if strings.Contains(text, "connect to route (attempt 1)") {
+	if m := writeError.FindStringSubmatch(text); m != nil && l.WriteFailed != nil {
+		l.WriteFailed(m[1])
+	}
+	if strings.Contains(text, "connect to route (attempt 1)") || strings.Contains(text, errSteppedAside.Error()) {
 		return
 	}
 	if brokenConnection.MatchString(text) {

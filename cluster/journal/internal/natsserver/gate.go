@@ -1,0 +1,105 @@
+package natsserver
+
+import (
+	"crypto/tls"
+	"errors"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+)
+
+var errSteppedAside = errors.New("the node has stepped aside")
+
+// Gate closes and refuses a server's connections without any of its locks, which it holds while it waits for the disk.
+// TLS reveals only the connections that a server accepts, so each node closes its half of the routes.
+//
+// The zero value admits all connections, and is ready for concurrent use.
+type Gate struct {
+	mu       sync.Mutex
+	rules    GateRules
+	accepted map[*net.TCPConn]origin
+}
+
+// GateRules says which connections a Gate refuses. The server's in-process clients are always admitted.
+type GateRules struct {
+	NoClients  bool
+	NoRoutes   bool
+	NoRoutesTo []string // node names
+}
+
+type origin struct {
+	node  string
+	route bool
+}
+
+func (r *GateRules) refuses(o origin) bool {
+	if o.route {
+		return r.NoRoutes || slices.Contains(r.NoRoutesTo, o.node)
+	}
+	return r.NoClients
+}
+
+// Set replaces the rules, and closes the connections that they refuse.
+func (g *Gate) Set(rules GateRules) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.rules = rules
+	for conn, o := range g.accepted {
+		if rules.refuses(o) {
+			_ = conn.Close() // it may be closed already
+			delete(g.accepted, conn)
+		}
+	}
+}
+
+// guard returns a copy of c that applies the rules to each handshake of a route, or of a client.
+func (g *Gate) guard(c *tls.Config, route bool) *tls.Config {
+	guarded := g.verifying(c, nil, route)
+	guarded.GetConfigForClient = func(hello *tls.ClientHelloInfo) (_ *tls.Config, err error) {
+		accepting := c
+		if c.GetConfigForClient != nil {
+			accepting, err = c.GetConfigForClient(hello)
+		}
+		conn, remote := hello.Conn.(*net.TCPConn)
+		if err != nil || !remote {
+			return accepting, err
+		}
+		return g.verifying(accepting, conn, route), nil
+	}
+	return guarded
+}
+
+// verifying adds the rules to the checks of c. conn is nil on the side that dials.
+func (g *Gate) verifying(c *tls.Config, conn *net.TCPConn, route bool) *tls.Config {
+	checked := c.Clone()
+	checked.VerifyConnection = func(s tls.ConnectionState) error {
+		if err := c.VerifyConnection(s); err != nil {
+			return err
+		}
+		return g.admit(conn, origin{node: s.PeerCertificates[0].Subject.CommonName, route: route})
+	}
+	return checked
+}
+
+func (g *Gate) admit(conn *net.TCPConn, o origin) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.rules.refuses(o) {
+		return errSteppedAside
+	}
+	if conn == nil {
+		return nil
+	}
+	if g.accepted == nil {
+		g.accepted = map[*net.TCPConn]origin{}
+	}
+	maps.DeleteFunc(g.accepted, func(c *net.TCPConn, _ origin) bool { return isClosed(c) })
+	g.accepted[conn] = o
+	return nil
+}
+
+func isClosed(conn *net.TCPConn) bool {
+	raw, err := conn.SyscallConn()
+	return err != nil || raw.Control(func(uintptr) {}) != nil
+}
