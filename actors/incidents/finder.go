@@ -59,6 +59,9 @@ type Config struct {
 	Members      Members
 	Integrations Integrations
 	Engine       Engine
+	Node         string // this node's name; optional
+	// Writes reports whether a write to the log has succeeded recently, on any node. Optional.
+	Writes func() bool
 	// Wedding returns a wedding's index entry, or nil. Optional.
 	Wedding func(id string) *wedding.Entry
 	// FindWeddings searches the index of weddings. Optional.
@@ -92,6 +95,9 @@ type Finder struct {
 func New(cfg Config) *Finder {
 	if cfg.Wedding == nil {
 		cfg.Wedding = func(string) *wedding.Entry { return nil }
+	}
+	if cfg.Writes == nil {
+		cfg.Writes = func() bool { return true }
 	}
 	return &Finder{cfg: cfg, failureTimes: failureTimes{since: map[string]time.Time{}}}
 }

@@ -46,14 +46,12 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		f.Delays = x.cfg.Delays()
 	}
 	view := x.cfg.Members.View()
+	f.Gone = unfit(view, troubles)
 	copies, whole, away := 0, 0, 0
 	for _, n := range nodes {
 		m, here := view.Member(n.Name) // gossip notices a dead node before the log does
 		gone := !here || !n.Online
-		switch {
-		case here && m.Failed:
-			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Why: cmp.Or(troubles[n.Name][logComponent], "its log replica is not working")})
-		case gone:
+		if gone && !m.Failed {
 			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Since: f.Now.UTC().Add(-n.Active)})
 		}
 		if gone {
@@ -66,7 +64,8 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 			}
 		}
 	}
-	answers = err == nil && (copies == 0 || whole > copies/2)
+	quorum := copies == 0 || whole > copies/2
+	answers = err == nil && quorum && x.cfg.Writes()
 	if answers {
 		f.Filling = x.cfg.Filling(ctx)
 		if engine, ok := x.cfg.Engine.(spender); ok {
@@ -103,7 +102,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	if x.logAdvanced() && !answers { // an overloaded log misses checks, but a failure cannot have begun before its last event
 		x.failureTimes.observe(logComponent, true, grace, now)
 	}
-	f.Lost = x.failureTimes.observe(logComponent, answers && f.Why == "", grace, now)
+	self, _ := view.Member(x.cfg.Node)
+	worksElsewhere := self.Failed && x.cfg.Writes()
+	f.Lost = x.failureTimes.observe(logComponent, (answers || worksElsewhere) && f.Why == "", grace, now)
 	for _, m := range view.Members() {
 		held := troubles[m.Name][shardsComponent]
 		if since := x.failureTimes.observe(shardsComponent+":"+m.Name, held == "", takeOverTakes, now); since != nil {
@@ -111,6 +112,16 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		}
 	}
 	return answers
+}
+
+// unfit returns the nodes that have stepped aside.
+func unfit(view *cluster.View, troubles map[string]map[string]string) (all []alerts.Gone) {
+	for _, m := range view.Members() {
+		if m.Failed { // release 1.5 gossips no reason
+			all = append(all, alerts.Gone{Name: m.Name, Why: cmp.Or(m.Reason, troubles[m.Name][logComponent], "it cannot use the log")})
+		}
+	}
+	return all
 }
 
 // logAdvanced reports whether the log has stored an event since the last call.
@@ -132,6 +143,7 @@ const (
 	OutboxComponent     = "outbox"      // rows of the database's outbox are delayed
 	OutboxRowsComponent = "outbox-rows" // rows of the database's outbox are set aside
 	JobsComponent       = "jobs"        // background jobs panic repeatedly
+	FitnessComponent    = "fitness"     // the node has stepped aside
 )
 
 // allRefuse returns the reason if every core node rejects events, and "" otherwise.

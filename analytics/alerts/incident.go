@@ -21,7 +21,7 @@ const (
 	Behind   Kind = "behind"  // wedsync's own limits make events or deliveries late
 	Late     Kind = "late"    // a vendor responds, but deliveries to it are delayed
 	Ceiling  Kind = "ceiling" // an account is near its daily ceiling, or has reached it
-	NodeDown Kind = "node"    // a core node is down, or its log replica is not working
+	NodeDown Kind = "node"    // a core node is down, or a node is unfit
 	Full     Kind = "full"    // part of the log, or a node's disk, is nearly full
 
 	Unapplied Kind = "unapplied" // accepted events are missing from their weddings
@@ -34,7 +34,7 @@ const (
 // incidents with the same text. Each vendor has at most one.
 type Incident struct {
 	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
-	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late."`
+	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late."`
 	Vendor       string    `json:"vendor,omitempty" doc:"The affected vendor."`
 	Text         string    `json:"text" doc:"A one-sentence description of the incident."`
 	What         string    `json:"what" doc:"The part of text before the start time."`
@@ -111,11 +111,11 @@ func (b *Burning) numbers(now time.Time) string {
 	return b.Lately
 }
 
-// Gone is a core node that is not serving its part of the log.
+// Gone is a core node that is down, or a node that is unfit.
 type Gone struct {
 	Name  string
 	Since time.Time // zero if unknown
-	Why   string    // why its log replica is not working; "" if the node does not respond
+	Why   string    // why it is unfit; "" if the node does not respond
 }
 
 // Filling is a disk or a part of the log that is nearly full.
@@ -138,7 +138,9 @@ func (f *Facts) system() (all []Incident) {
 	for _, g := range f.Gone {
 		i := Incident{ID: string(NodeDown) + ":" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " has been down", Since: g.Since, Effect: "the other nodes have taken over", was: "the node " + g.Name + " was down"}
 		if g.Why != "" {
-			i.What, i.Effect, i.was = "The node "+g.Name+" has been unable to store data", "the other nodes have taken over; "+g.Why, "the node "+g.Name+" was unable to store data"
+			i.What = "The node " + g.Name + " has been unfit"
+			i.Effect = g.Why + "; the other nodes have taken over"
+			i.was = "the node " + g.Name + " was unfit"
 		}
 		all = append(all, i)
 	}
@@ -225,7 +227,7 @@ func (f *Facts) why() string {
 	var names, all []string
 	for _, g := range f.Gone {
 		if g.Why != "" {
-			all = append(all, "the node "+g.Name+" cannot store data: "+g.Why)
+			all = append(all, "the node "+g.Name+" is unfit: "+g.Why)
 			continue
 		}
 		names = append(names, g.Name)

@@ -79,7 +79,7 @@ func TestIncidents(t *testing.T) {
 			"Studio Cloud has been down since 04:10 UTC: 100 events waiting", "The node n3 has been down since 04:10 UTC: the other nodes have taken over",
 		}},
 		"a node with a full disk": {alerts.Facts{Gone: []alerts.Gone{{Name: "n3", Why: "its disk is full"}}, Began: map[string]time.Time{"node:n3": began}}, []string{
-			"The node n3 has been unable to store data since 04:10 UTC: the other nodes have taken over; its disk is full",
+			"The node n3 has been unfit since 04:10 UTC: its disk is full; the other nodes have taken over",
 		}},
 		"a node that lacks shards": {alerts.Facts{Idle: []alerts.Gone{{Name: "n2", Since: began, Why: "it owns 9 of 12 shards"}}}, []string{
 			"The node n2 has been missing some of its shards since 04:10 UTC: it owns 9 of 12 shards; events and deliveries on the missing shards are delayed",
@@ -89,7 +89,7 @@ func TestIncidents(t *testing.T) {
 		"the log":             {alerts.Facts{Lost: &began}, []string{"The log has been unable to store events since 04:10 UTC: the log does not respond"}},
 		"most of its nodes":   {alerts.Facts{Lost: &began, Gone: []alerts.Gone{{Name: "n2"}, {Name: "n3"}}}, []string{"The log has been unable to store events since 04:10 UTC: the nodes n2 and n3 are down"}},
 		"its nodes, each in its way": {alerts.Facts{Lost: &began, Gone: []alerts.Gone{{Name: "n2", Why: "its disk is full"}, {Name: "n3"}}}, []string{
-			"The log has been unable to store events since 04:10 UTC: the node n2 cannot store data: its disk is full; the node n3 is down",
+			"The log has been unable to store events since 04:10 UTC: the node n2 is unfit: its disk is full; the node n3 is down",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

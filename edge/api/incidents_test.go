@@ -125,8 +125,8 @@ func TestIncidentsReportUnhealthyComponents(t *testing.T) {
 		want    string
 		later   string
 	}{
-		"one":        {says{"n1": {"disk": "900 MiB are left"}, "n2": {"log": "the log is full"}}, nil, "The disk of n1 has been nearly full since", "The node n2 has been unable to store data since"},
-		"an old one": {says{"n1": {}}, nil, "its log replica is not working", "The node n2 has been unable to store data since"},
+		"one":        {says{"n1": {"disk": "900 MiB are left"}, "n2": {"log": "the log is full"}}, nil, "The disk of n1 has been nearly full since", "The node n2 has been unfit since"},
+		"an old one": {says{"n1": {}}, nil, "it cannot use the log", "The node n2 has been unfit since"},
 		"all":        {says{"n1": {"log": "its disk is full"}, "n2": {"log": "the log is full"}, "n3": {}}, nil, `{"items":[`, "The log has been unable to store events since"},
 		"shards":     {says{"n1": {"shards": "it owns 2 of 3 shards"}}, nil, `{"items":[`, "The node n1 has been missing some of its shards since"},
 		"events":     {says{"n1": {}}, []alerts.Filling{{ID: "space:events", What: "the log's part for events", Refuses: true}}, `{"items":[`, "the log's part for events is full"},

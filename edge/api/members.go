@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
@@ -24,7 +25,7 @@ const logWait = 2 * time.Second
 // drainWait is how long a request waits for a handover. It leaves time to respond before the request times out.
 const drainWait = maxWork - 5*time.Second
 
-// stateFailed is the state of a member that cannot use the log. Such a member owns no shards.
+// stateFailed is the state of a member that is unfit. Such a member owns no shards.
 const stateFailed = "failed"
 
 // stateMissing is the state of a node that belongs to the log's cluster but is not a gossip member or not
@@ -47,13 +48,13 @@ const (
 type Member struct {
 	Name      string           `json:"name"`
 	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log, and owns shards while no worker is up. worker: owns shards. edge: serves clients."`
-	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond."`
+	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node is unfit and has stepped aside, for example because its disk has stalled; troubles has the reason. missing: the node belongs to the log's cluster but does not respond."`
 	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
 	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, partial, offline, alone, none, or unknown if the log did not respond. partial: the node stores some of the log's streams, but not the events."`
 	Lag       uint64           `json:"lag" doc:"The number of event log entries that the node has not replicated yet."`
 	Version   string           `json:"version,omitempty"`
 	StartedAt time.Time        `json:"startedAt,omitzero"`
-	Troubles  []string         `json:"troubles,omitempty" doc:"Unhealthy components and the reasons, as reported by the node's /readyz. Omitted for nodes that do not respond."`
+	Troubles  []string         `json:"troubles,omitempty" doc:"Unhealthy components and the reasons, as reported by the node's /readyz. For a node that does not respond, only the reason why it is unfit."`
 	Addresses *memberAddresses `json:"addresses,omitempty" doc:"The node's addresses, each as host:port."`
 }
 
@@ -108,7 +109,9 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[Member]]
 	for name, troubles := range <-asked {
 		if m := byName[name]; m != nil {
 			for _, component := range slices.Sorted(maps.Keys(troubles)) {
-				m.Troubles = append(m.Troubles, component+": "+troubles[component])
+				if component != incidents.FitnessComponent { // gossip has the details
+					m.Troubles = append(m.Troubles, component+": "+troubles[component])
+				}
 			}
 		}
 	}
@@ -148,6 +151,9 @@ func memberOf(m cluster.Member) *Member {
 	}
 	if m.Failed {
 		out.State = stateFailed
+	}
+	if m.Reason != "" {
+		out.Troubles = []string{incidents.FitnessComponent + ": " + m.Reason}
 	}
 	if roles := m.Roles.String(); roles != "" {
 		out.Roles = strings.Split(roles, ",")

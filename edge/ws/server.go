@@ -35,11 +35,12 @@ type Server struct {
 	writers     *writers
 	sessions    sync.Map // session ID to *stream, for clients that emulate a WebSocket
 
-	mu       sync.Mutex
-	clients  map[*client]struct{}
-	slots    slots
-	stopping bool
-	readers  sync.WaitGroup // one per connection slot
+	mu        sync.Mutex
+	clients   map[*client]struct{}
+	slots     slots
+	suspended bool
+	stopping  bool
+	readers   sync.WaitGroup // one per connection slot
 }
 
 var _ http.Handler = (*Server)(nil)
@@ -209,7 +210,7 @@ func (s *Server) register(to transport, speaks wire, from netip.Addr) *client {
 	defer s.mu.Unlock()
 	s.clients[c] = struct{}{}
 	s.metrics.connections.Set(float64(len(s.clients)))
-	if s.stopping {
+	if s.stopping || s.suspended {
 		c.out.close(CloseShutdown)
 	}
 	return c
@@ -222,6 +223,19 @@ func (s *Server) forget(c *client) {
 	delete(s.clients, c)
 	s.untrackUser(c)
 	s.metrics.connections.Set(float64(len(s.clients)))
+}
+
+// Suspend closes all current and new clients with CloseShutdown, until it is called with false. They then reconnect to
+// another node, instead of waiting on one that gets no events.
+func (s *Server) Suspend(suspended bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.suspended = suspended
+	if suspended {
+		for c := range s.clients {
+			c.out.close(CloseShutdown)
+		}
+	}
 }
 
 // drainTick is the interval between groups of clients that are disconnected during shutdown.

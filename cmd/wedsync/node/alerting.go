@@ -45,6 +45,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
 		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
 		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
+		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitnessStatus().ClusterWrites },
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
@@ -85,12 +86,12 @@ func (n *Node) notifyDirectly(ctx context.Context, a alerts.Notice, notified map
 	}, notified)
 }
 
-// isFirst reports whether this node comes first by name among the nodes that are up, preferring core nodes.
+// isFirst reports whether this node comes first by name among the nodes that are up and fit, preferring core nodes.
 func (n *Node) isFirst() bool {
 	first := cluster.Member{Name: n.cfg.Node.Name}
 	for _, m := range n.members.View().Members() { // by name
 		preferred := first.State != cluster.Up || m.Roles.Has(cluster.Core) && !first.Roles.Has(cluster.Core)
-		if m.State == cluster.Up && preferred {
+		if m.State == cluster.Up && !m.Failed && preferred {
 			first = m
 		}
 	}

@@ -188,28 +188,6 @@ func (n *Node) join(context.Context) error {
 	return nil
 }
 
-// followLog announces by gossip when this node's log replica fails or recovers, so that other nodes can take
-// over its shards. It returns when ctx is done.
-func (n *Node) followLog(ctx context.Context) error {
-	for {
-		changed := n.Journal.FailedChanged()
-		why := n.Journal.Failed()
-		if was, _ := n.members.View().Member(n.cfg.Node.Name); was.Failed != (why != nil) {
-			if why != nil {
-				n.log.Error().Err(why).Msg("this node's log replica failed; handing over its shards to other nodes")
-			} else {
-				n.log.Info().Msg("this node's log replica recovered")
-			}
-			n.warn("gossip", n.gossip.SetFailed(why != nil))
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return nil
-		}
-	}
-}
-
 // drain asks the other nodes to take over this node's shards.
 func (n *Node) drain() {
 	if n.gossip != nil {

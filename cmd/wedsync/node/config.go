@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/cluster/clock"
 	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/fitness"
 	"github.com/wedsync/wedsync/edge/admin"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -49,7 +50,9 @@ type Config struct {
 	Logger zerolog.Logger `koanf:"-"` // for embedding; filtered by Logging.Level; the zero value logs nothing
 	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
 
-	jobs job.Config `koanf:"-"` // set by tests that inject panics
+	jobs        job.Config            `koanf:"-"` // set by tests that inject panics
+	alterVitals func(*fitness.Vitals) `koanf:"-"` // set by tests that inject faults
+	judge       *fitness.Judge        `koanf:"-"` // outlives a restart; see ErrRestart
 }
 
 // ClusterConfig makes the node a member of a cluster.

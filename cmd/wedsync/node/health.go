@@ -100,19 +100,24 @@ var partNames = map[string]string{
 	"wedding-index": "the index of weddings",
 }
 
+// logTrouble says why this node cannot write to the log or read it. It returns "" if it can do both.
+func (n *Node) logTrouble(ctx context.Context) string {
+	if err := n.Journal.Refuses(); err != nil {
+		return err.Error()
+	}
+	if s := n.fitnessStatus(); !s.Writes {
+		return "no write has succeeded recently: " + string(s.Cause)
+	}
+	if _, _, err := n.Journal.Bounds(ctx); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
 // checks returns the health checks that /readyz reports.
 func (n *Node) checks() []edge.Check {
 	checks := []edge.Check{
-		{Name: "log", Vital: true, State: func(ctx context.Context) string {
-			err := n.Journal.Refuses()
-			if err == nil {
-				_, _, err = n.Journal.Bounds(ctx)
-			}
-			if err != nil {
-				return err.Error()
-			}
-			return ""
-		}},
+		{Name: "log", Vital: true, State: n.logTrouble},
 		{Name: "shards", Vital: true, State: func(context.Context) string {
 			if held, wanted := n.System.Ready(); held != wanted {
 				return fmt.Sprintf("it owns %d of %d shards", held, wanted)
@@ -131,7 +136,7 @@ func (n *Node) checks() []edge.Check {
 		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
 	}
 	if n.gossip != nil {
-		checks = append(checks, edge.Check{Name: "releases", State: n.releaseTrouble})
+		checks = append(checks, edge.Check{Name: "releases", State: n.releaseTrouble}, n.fitnessCheck())
 	}
 	if n.cfg.Cluster.roles().Has(cluster.Worker) { // this check always passes, but programs may read it
 		checks = append(checks, edge.Check{Name: "worker", State: func(context.Context) string { return "" }})

@@ -27,7 +27,7 @@ func (n *Node) addJob(name string, run job.Func) {
 func (n *Node) addLeaderJob(name string, run job.Func) {
 	supervised := func(ctx context.Context) error { return n.jobs.Run(ctx, name, run) }
 	n.addTask(func(ctx context.Context) error {
-		if err := n.Journal.Leases().Lead(ctx, name, supervised); err != nil && ctx.Err() == nil {
+		if err := n.lead(ctx, name, supervised); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		<-ctx.Done()

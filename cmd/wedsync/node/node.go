@@ -31,6 +31,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/fitness"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -81,6 +82,7 @@ type Node struct {
 	ring      *cluster.Keyring // nil on a single node
 	gossip    *cluster.Gossip  // nil on a single node
 	peers     *peers.Peers     // nil on a single node
+	fitness   *fitness.Monitor // nil on a single node
 	rotation  *cluster.Rotation
 	members   membership
 	buckets   struct{ config, secrets, seen, answers *journal.Bucket } // set by openJournal
@@ -134,7 +136,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	n.deadline = sync.OnceValue(n.shutdownDeadline)
 	for _, open := range []func(context.Context) error{
 		n.openSelf, n.openTracing, n.openCluster, n.refuseOldMembers, n.awaitCores, n.openJournal,
-		n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
+		n.openFitness, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
 		n.openActors, n.openIngress, n.openOutbox, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
 	} {
 		if err := open(ctx); err != nil {
@@ -241,11 +243,7 @@ func (n *Node) addParts() {
 	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {
-		follow := n.followLog
-		if n.cfg.Cluster.roles().Has(cluster.Worker) && n.logConfig().Dir == "" {
-			follow = n.followLeases
-		}
-		n.addJob("log-access", follow)
+		n.addTask(n.runFitness)
 		n.group.Add(n.gossip.Wait, func(error) { n.gossip.Leave(n.deadline()) })
 	}
 }

@@ -97,27 +97,58 @@ func (c ServeCmd) Run(ctx context.Context, cfg node.Config, w cli.World) error {
 	if c.SignIn {
 		fmt.Fprintln(w.Stdout, "Open this link to sign in. It works once:", n.SignInURL())
 	}
-	if c.ReadyFile != "" {
-		defer func() { _ = os.Remove(c.ReadyFile) }()
-		if err := writeReadyFile(ctx, n, c.ReadyFile); err != nil {
+	s := service{ServeCmd: c, world: w, hangup: hangup}
+	for {
+		if err := s.serve(ctx, n); !errors.Is(err, node.ErrRestart) {
+			return err
+		}
+		if n, err = node.Start(ctx, n.Config()); err != nil {
+			return err
+		}
+	}
+}
+
+// service is the state of "wedsync serve" that outlives a restart of its node.
+type service struct {
+	ServeCmd
+	world    cli.World
+	hangup   <-chan os.Signal
+	reloaded *node.Config // nil until the first SIGHUP
+}
+
+// serve returns when the node has stopped.
+func (s *service) serve(ctx context.Context, n *node.Node) error {
+	if s.reloaded != nil {
+		n.Reload(*s.reloaded)
+	}
+	if s.ReadyFile != "" {
+		defer func() { _ = os.Remove(s.ReadyFile) }()
+		if err := writeReadyFile(ctx, n, s.ReadyFile); err != nil {
 			return errors.Join(err, n.Close())
 		}
 	}
 	debug.FreeOSMemory() // an idle node would keep the garbage from its startup for minutes
 	for {
 		select {
-		case <-hangup:
-			if changed, err := c.ProvideConfig(w); err != nil {
-				cfg.Logger.Error().Err(err).Msg("configuration is invalid and was not reloaded")
-			} else {
-				n.Reload(changed)
-			}
+		case <-s.hangup:
+			s.reload(n)
 			continue
 		case <-ctx.Done():
 		case <-n.Done(): // an essential component stopped
 		}
 		return n.Close()
 	}
+}
+
+func (s *service) reload(n *node.Node) {
+	changed, err := s.ProvideConfig(s.world)
+	if err != nil {
+		log := n.Config().Logger
+		log.Error().Err(err).Msg("configuration is invalid and was not reloaded")
+		return
+	}
+	s.reloaded = &changed
+	n.Reload(changed)
 }
 
 // hangups returns a channel that receives each SIGHUP. On a terminal, SIGHUP means that the terminal was

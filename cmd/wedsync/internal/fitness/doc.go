@@ -1,0 +1,12 @@
+// Package fitness decides whether a node of a cluster is fit, or must step aside for a stated reason.
+//
+// Each node judges only itself. It compares its [Vitals] with the reports of the witnesses, which are the core nodes, and
+// steps aside only if they can do better. Reports and verdicts travel by gossip, so they need neither the log nor a disk.
+//
+//	      a lasting fault              a bad disk
+//	Fit ──────────────────> Aside ──────────────────> CutOff
+//	    <──────────────────       <──────────────────
+//	      no fault during a probation, or the others need the node
+//
+// The [Judge] has the rules, and the [Monitor] applies them. No goroutine outlives [Monitor.Run].
+package fitness

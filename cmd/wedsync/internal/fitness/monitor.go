@@ -1,0 +1,149 @@
+package fitness
+
+import (
+	"context"
+	"encoding/json"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Config configures a Monitor. Its functions must not wait for the disk or for the log.
+type Config struct {
+	Node    string
+	Roles   cluster.Roles
+	Cores   int // the configured number of core nodes; 0 if this node is not one
+	Gossip  *cluster.Gossip
+	Judge   *Judge
+	Measure func() Vitals           // leaves Lapsed to the monitor
+	Renewed func() bool             // reports whether the node's leases are valid
+	Exclude func(journal.Exclusion) // called at each step
+	Changed func(Verdict)           // called after a new verdict has been announced
+	Logger  zerolog.Logger
+}
+
+// Status is the result of a Monitor's last step.
+type Status struct {
+	Verdict       Verdict
+	Cause         Cause // of the node's current fault, even if it has not stepped aside
+	Writes        bool  // one of its writes has succeeded recently
+	ClusterWrites bool  // the same is true of this node or of any witness
+}
+
+// Monitor judges a node, and announces the verdict.
+type Monitor struct {
+	cfg    Config
+	inbox  inbox
+	lapsed streak
+	status atomic.Pointer[Status]
+}
+
+// NewMonitor returns the monitor of a fit node.
+func NewMonitor(cfg Config) *Monitor {
+	m := &Monitor{cfg: cfg, inbox: inbox{reports: map[string]datedReport{}}}
+	m.status.Store(&Status{Writes: true, ClusterWrites: true})
+	cfg.Gossip.HandleMessages(m.inbox.receive)
+	return m
+}
+
+// Status returns the current status. It may be called concurrently with Run.
+func (m *Monitor) Status() Status { return *m.status.Load() }
+
+// Run judges the node until ctx is done, or until the node must restart.
+func (m *Monitor) Run(ctx context.Context) error {
+	var logging sync.WaitGroup // the output may be a file on the stalled disk
+	defer logging.Wait()
+	for !m.Status().Verdict.Restart {
+		select {
+		case <-time.After(Tick):
+		case <-ctx.Done():
+			return nil
+		}
+		runtime.Gosched() // on a full CPU, a sync that has returned must not look as if it were still running
+		before := m.Status().Verdict
+		if v := m.step(); v != before {
+			m.cfg.Gossip.SetUnfit(v.Fault.String(), v.Standing == CutOff)
+			m.cfg.Changed(v)
+			logging.Go(func() { m.log(v) })
+		}
+	}
+	return nil
+}
+
+func (m *Monitor) step() Verdict {
+	view := m.cfg.Gossip.View()
+	witnesses := witnessesIn(view)
+	v := m.cfg.Measure()
+	v.Lapsed = m.lapsed.step(!m.cfg.Renewed())
+	c := m.describe(witnesses, v.Routes)
+
+	s := Status{Cause: v.fault(c).Cause, Writes: v.Lapsed < lapseLimit}
+	s.ClusterWrites = s.Writes || c.writes(lapseLimit)
+	if m.cfg.Roles.MayOwnShards() {
+		s.Verdict = m.cfg.Judge.Step(&v, c)
+	}
+	m.status.Store(&s)
+	m.cfg.Exclude(exclusion(c, s.Verdict.Standing))
+	if slices.ContainsFunc(witnesses, named(m.cfg.Node)) {
+		m.report(view, Report{Node: m.cfg.Node, Cause: s.Cause, Sync: v.Sync, Lapsed: v.Lapsed, Unreached: c.Unreached})
+	}
+	return s.Verdict
+}
+
+// describe returns the cluster as this node sees it. routes is nil unless it is a core node.
+func (m *Monitor) describe(witnesses []cluster.Member, routes []string) *Cluster {
+	others := slices.DeleteFunc(slices.Clone(witnesses), named(m.cfg.Node))
+	c := &Cluster{Self: m.cfg.Node, Size: max(m.cfg.Cores, len(witnesses)), Witnesses: m.inbox.describe(others)}
+	for _, w := range others {
+		if routes != nil && !w.CutOff && !slices.Contains(routes, w.Name) {
+			c.Unreached = append(c.Unreached, w.Name)
+		}
+	}
+	return c
+}
+
+func exclusion(c *Cluster, own Standing) (e journal.Exclusion) {
+	add := func(name string, unfit, cutOff bool) {
+		if unfit {
+			e.Unfit = append(e.Unfit, name)
+		}
+		if cutOff {
+			e.CutOff = append(e.CutOff, name)
+		}
+	}
+	add(c.Self, own != Fit, own == CutOff)
+	for _, w := range c.Witnesses {
+		add(w.Name, w.Failed, w.CutOff)
+	}
+	return e
+}
+
+// report sends a report to the other nodes that have a verdict.
+func (m *Monitor) report(view *cluster.View, r Report) {
+	message, _ := json.Marshal(r) // it always encodes
+	for _, to := range view.Members() {
+		if to.Name != m.cfg.Node && to.Roles.MayOwnShards() {
+			m.cfg.Gossip.Send(to, message)
+		}
+	}
+}
+
+func (m *Monitor) log(v Verdict) {
+	switch {
+	case v.Restart:
+		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node must restart to use its replica of the log again")
+	case v.Standing == CutOff:
+		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node is unfit, and has disconnected from the log until its disk works")
+	case v.Standing == Aside:
+		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node is unfit, and leaves its work to the other nodes")
+	default:
+		m.cfg.Logger.Info().Msg("this node takes work again")
+	}
+}

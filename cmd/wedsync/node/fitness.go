@@ -1,0 +1,106 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/wedsync/wedsync/actors/incidents"
+	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/fitness"
+	"github.com/wedsync/wedsync/edge"
+)
+
+// ErrRestart is returned by [Node.Close] if a core node has stopped itself, because only a restart can repair its replica
+// of the log. Pass its [Node.Config] to [Start], as "wedsync serve" does.
+var ErrRestart = errors.New("the node must be started again")
+
+// openFitness creates the monitor that decides whether this node of a cluster is fit. addParts starts it.
+func (n *Node) openFitness(context.Context) error {
+	if n.gossip == nil {
+		return nil
+	}
+	if n.cfg.judge == nil {
+		n.cfg.judge = &fitness.Judge{}
+	}
+	leases := n.Journal.Leases()
+	leases.KeepRenewing()
+	c := fitness.Config{
+		Node: n.cfg.Node.Name, Roles: n.cfg.Cluster.roles(), Gossip: n.gossip, Judge: n.cfg.judge, Logger: n.part("fitness"),
+		Measure: n.vitals, Renewed: leases.Valid, Exclude: n.Journal.Exclude,
+		Changed: func(v fitness.Verdict) { n.clients.Suspend(v.Standing == fitness.CutOff) },
+	}
+	if c.Roles.Has(cluster.Core) {
+		c.Cores = len(n.cfg.Cluster.Join)
+	}
+	n.fitness = fitness.NewMonitor(c)
+	return nil
+}
+
+func (n *Node) vitals() fitness.Vitals {
+	v := fitness.Vitals{Vitals: n.Journal.Vitals()}
+	if n.cfg.alterVitals != nil {
+		n.cfg.alterVitals(&v)
+	}
+	return v
+}
+
+// runFitness runs the monitor until ctx is done. It stops the node with ErrRestart if the verdict demands that.
+func (n *Node) runFitness(ctx context.Context) error {
+	err := n.jobs.Run(ctx, "log-access", n.fitness.Run) // metrics have released the job's name
+	v := n.fitness.Status().Verdict
+	if !v.Restart || ctx.Err() != nil {
+		return err
+	}
+	n.killed.Store(true) // a graceful stop would wait for the log
+	n.Journal.Disconnect()
+	return fmt.Errorf("%w, because %s", ErrRestart, v.Fault)
+}
+
+// fitnessStatus returns the monitor's status. A single node is always fit.
+func (n *Node) fitnessStatus() fitness.Status {
+	if n.fitness == nil {
+		return fitness.Status{Writes: true, ClusterWrites: true}
+	}
+	return n.fitness.Status()
+}
+
+// fitnessCheck reports the verdict without its details, because /readyz is public.
+func (n *Node) fitnessCheck() edge.Check {
+	return edge.Check{Name: incidents.FitnessComponent, Vital: true, State: func(context.Context) string {
+		return string(n.fitnessStatus().Verdict.Fault.Cause)
+	}}
+}
+
+// lead is like Leases.Lead, but competes for the lease only while this node is fit.
+func (n *Node) lead(ctx context.Context, name string, run func(context.Context) error) error {
+	for ctx.Err() == nil {
+		fit := n.isFit()
+		term, end := context.WithCancel(ctx)
+		check := func() {
+			if n.isFit() != fit {
+				end()
+			}
+		}
+		stop := n.members.Subscribe(check)
+		check()
+		var err error
+		if fit {
+			err = n.Journal.Leases().Lead(term, name, run)
+		} else {
+			<-term.Done()
+		}
+		finished := term.Err() == nil
+		stop()
+		end()
+		if finished {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+func (n *Node) isFit() bool {
+	self, _ := n.members.View().Member(n.cfg.Node.Name)
+	return !self.Failed
+}
