@@ -174,7 +174,7 @@ microbench: deps-go ## Run the Go benchmarks of the packages (BENCH=regexp, PKG=
 	go test -run '^$$' -bench '$(BENCH)' -benchmem -timeout=30m $(PACKAGES) | grep -v 'no test files'
 
 chaos: build deps-net deps-clickhouse ## Inject faults into a three-node cluster and check the deliveries (ARGS='-faults "kill leader"'; see docs/develop/testing.md)
-	exec go run ./loadtest/chaos -binary $(BIN) $(ARGS)
+	exec go run ./loadtest/chaos -binary $(BIN) -round-trip 2ms -sync-delay 3ms $(ARGS)
 
 season: deps-go deps-clickhouse ## Play random weeks of planning against a real node (ARGS='-features quiet -from 17 -seeds 1' replays one)
 	go test -count=1 -timeout=0 -v -run '^TestSeason$$' ./loadtest/season -seeds 20 $(ARGS)

@@ -17,14 +17,16 @@ import (
 // campaign holds the settings and the results of one chaos run.
 type campaign struct {
 	topology
-	before, binary, dir string
-	chosen              []fault
-	rounds              int
-	soak                time.Duration
-	pace                time.Duration // between two events of a channel
-	lenient             bool
-	seed                uint64
-	progress            io.Writer
+	before, binary, dir  string
+	chosen               []fault
+	rounds               int
+	soak                 time.Duration
+	pace                 time.Duration // between two events of a channel
+	hold                 time.Duration // the length of a lasting fault
+	roundTrip, syncDelay time.Duration // added throughout the run
+	lenient              bool
+	seed                 uint64
+	progress             io.Writer
 
 	windows []checker.Window // one for each fault so far
 	results []*result        // one for each round so far; after a failure, the last one may have no report
@@ -58,19 +60,51 @@ func (s *stage) play() {
 	}
 }
 
-// inject runs a fault and records its time window.
+func (c *campaign) logf(format string, args ...any) {
+	fmt.Fprintln(c.progress, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
+}
+
+// current returns the result of the round in progress.
+func (c *campaign) current() *result { return c.results[len(c.results)-1] }
+
+// problemf fails the current round, and lets it continue.
+func (s *stage) problemf(format string, args ...any) {
+	problem := fmt.Sprintf(format, args...)
+	s.logf("  failed: %s", problem)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.current()
+	r.Problems = append(r.Problems, problem)
+}
+
+// inject runs a fault and records its time window. If the fault fails, the campaign continues unless the cluster cannot
+// be restored.
 func (s *stage) inject(f fault) {
-	fmt.Fprintf(s.progress, "%s %s ...\n", time.Now().Format(time.TimeOnly), f.name)
+	s.logf("%s ...", f.name)
 	w := checker.Window{Fault: f.name, InOrder: f.inOrder, Serving: f.serving, Frozen: f.frozen, Unsynced: f.unsynced, Overload: f.overload, From: time.Now()}
+	var hit []int
 	err := must.Catch(func() {
-		for _, i := range f.run(s) {
-			w.Nodes = append(w.Nodes, nodeName(i))
-		}
+		s.checkRunning()
+		hit = f.run(s)
+		s.checkRunning()
 	})
-	w.To = time.Now()
+	if err != nil && s.Ctx.Err() == nil {
+		s.problemf("%v", err)
+		err = must.Catch(s.restore)
+		// From here on, the round is judged as if all nodes had been killed.
+		hit = s.all()
+		w.InOrder, w.Serving = false, false
+		f.bound, f.mustReplicate = bound{}, false
+	}
+	w.Nodes, w.To = nodeNames(hit), time.Now()
 	s.windows = append(s.windows, w)
+	r := s.current()
+	r.faults = append(r.faults, injection{Window: w, bound: f.bound})
 	if err != nil {
 		must.Failf("%s: %w", f.name, err)
+	}
+	if f.mustReplicate {
+		s.inject(dependOn(hit[0]))
 	}
 }
 
@@ -89,18 +123,33 @@ func (s *stage) round(what string, broken func()) {
 	s.results = append(s.results, r)
 	defer r.load.close()
 	r.load.listen()
-	earlier := len(s.windows)
 	r.load.publishDuring(func() {
 		s.Sleep(time.Duration(2000+s.rng.IntN(2000)) * time.Millisecond)
 		broken()
 		s.Sleep(6 * time.Second)
 	})
 	r.load.settle()
-	r.faults = s.windows[earlier:]
+	if err := must.Catch(s.checkRunning); err != nil {
+		s.problemf("%v", err)
+		s.restore()
+	}
 	r.whole = true
+	r.history = r.load.history(s.windows)
+	s.assess(r)
+	s.logf("  the longest wait of a vendor was %.1f s", r.Waits.Vendor.Length.Seconds())
+	for _, finding := range r.findings() {
+		s.logf("  %s", finding)
+	}
 }
 
-// judge checks the rounds after the last one is over, so that late arrivals are seen too. If the campaign
+// assess checks the history of a finished round, and measures its waits.
+func (s *stage) assess(r *result) {
+	r.history.Lenient = s.lenient
+	r.Report = checker.Check(r.history)
+	r.measure(waitMeter{history: r.history, faults: r.faults, nodeOf: r.load.nodeOf, nodes: s.size()}, s.topology)
+}
+
+// judge checks the rounds again after the last one is over, so that late arrivals are seen too. If the campaign
 // finished, it also compares ClickHouse's rows.
 func (s *stage) judge(finished bool) (err error) {
 	var rows map[string][]checker.Row
@@ -116,10 +165,7 @@ func (s *stage) judge(finished bool) (err error) {
 			}
 		}
 		if r.whole {
-			r.history.Lenient = s.lenient
-			r.Report = checker.Check(r.history)
-			r.Waits = waitMeter{history: r.history, faults: r.faults, nodeOf: r.load.nodeOf, nodes: s.size()}.longest()
-			r.Limited = s.limitsWaits(r.faults)
+			s.assess(r)
 		}
 	}
 	return err

@@ -24,6 +24,7 @@ func TestWrongArguments(t *testing.T) {
 		{[]string{"-topology", "ring"}, `unknown topology "ring"; use one of cores, `},
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
 		{[]string{"-pace", "-1s"}, "-pace is -1s; use a positive interval"},
+		{[]string{"-sync-delay", "-3ms"}, "-sync-delay is -3ms; use 0 or a positive duration"},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},
 	} {
 		if err := must.Catch(func() { run(t.Context(), c.args, t.Output(), t.Output()) }); err == nil || !strings.Contains(err.Error(), c.says) {
@@ -34,7 +35,7 @@ func TestWrongArguments(t *testing.T) {
 
 func TestRoles(t *testing.T) {
 	t.Parallel()
-	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards} }
+	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards, ""} }
 	for name, c := range map[string]struct {
 		members []member
 		want    [3]int // leader, owner and bystander
@@ -42,9 +43,9 @@ func TestRoles(t *testing.T) {
 	}{
 		"all there":         {[]member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, [3]int{1, 2, 0}, ""},
 		"nobody leads":      {[]member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, [3]int{}, "no node leads the log"},
-		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil}}, [3]int{2, 0, 1}, ""},
+		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil, ""}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil, ""}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil, ""}}, [3]int{2, 0, 1}, ""},
 		"another one leads": {[]member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, [3]int{}, "no node leads the log"},
 	} {
 		got, err := topology{cores: 3}.rolesOf(c.members)
@@ -53,6 +54,31 @@ func TestRoles(t *testing.T) {
 		}
 		if c.says != "" && (err == nil || !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("%s: %v; want %q", name, err, c.says)
+		}
+	}
+}
+
+func TestHealthAndDisturbances(t *testing.T) {
+	t.Parallel()
+	before := []member{{"n1", "up", "replica", []int{1, 2}, "noon"}}
+	for _, c := range []struct {
+		now                member
+		healthy, disturbed bool
+	}{
+		{member{"n1", "up", "leader", []int{1, 2}, "noon"}, true, false},
+		{member{"n1", "up", "behind", []int{1, 2}, "noon"}, false, false},
+		{member{"n1", "failed", "replica", []int{1, 2}, "noon"}, false, true},
+		{member{"n1", "up", "replica", []int{1}, "noon"}, true, true},
+		{member{"n1", "up", "replica", nil, "noon"}, false, true},
+		{member{"n1", "up", "replica", []int{1, 2}, "night"}, true, true},
+		{member{}, false, true},
+	} {
+		now := []member{c.now}
+		if got := (topology{cores: 1}).healthy(now); got != c.healthy {
+			t.Errorf("%v: healthy is %v", c.now, got)
+		}
+		if got := disturbed(before, now); got != c.disturbed {
+			t.Errorf("%v: disturbed is %v", c.now, got)
 		}
 	}
 }
@@ -88,6 +114,7 @@ func TestFilesKeptAfterRun(t *testing.T) {
 	clean := &result{Fault: "none", Report: &checker.Report{Accepted: 1}, history: &checker.History{}}
 	lossy := &result{Fault: "kill all", Report: &checker.Report{Lost: 1, Findings: []string{"crm never got e1"}}, history: &checker.History{}}
 	broken := &result{Fault: "join", history: &checker.History{}}
+	exited := &result{Fault: "surge", Report: &checker.Report{}, Problems: []string{"n1 exited"}, history: &checker.History{}}
 	stopped := errors.New("the cluster did not come back")
 	for name, c := range map[string]struct {
 		results []*result
@@ -101,6 +128,7 @@ func TestFilesKeptAfterRun(t *testing.T) {
 		"not clean":               {results: []*result{clean, lossy}, files: "history-1.json results.json", says: "events were lost"},
 		"not finished":            {results: []*result{clean, broken}, err: stopped, files: "history-1.json results.json", says: stopped.Error()},
 		"not clean, not finished": {results: []*result{lossy, broken}, err: stopped, files: "history-0.json history-1.json results.json", says: "events were lost"},
+		"a fault's check failed":  {results: []*result{exited, clean}, files: "history-0.json results.json", says: "did not react"},
 		"never begun":             {err: stopped, files: "results.json", says: stopped.Error()},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -3,10 +3,8 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"syscall"
 
 	"github.com/wedsync/wedsync/loadtest/internal/must"
@@ -15,13 +13,9 @@ import (
 // diskSize is the size of a node's disk. The image is sparse, so it uses only the space that the node writes.
 const diskSize = 2 << 30
 
-// groups is the root of the cgroup controller that throttles disks.
-const groups = "/sys/fs/cgroup/blkio/"
-
-// disk is one node's file system on a loop device, so that it can be filled or throttled independently.
+// disk is one node's file system on a loop device, so that it can be filled or stopped independently.
 type disk struct {
-	dir   string // the mount point, which is the node's data directory
-	group string // the cgroup that throttles it
+	dir string // the mount point, which is the node's data directory
 }
 
 // create creates and mounts the disk.
@@ -43,7 +37,7 @@ func (d *disk) mount(ctx context.Context) {
 
 // remove deletes the disk, ignoring parts that do not exist. The node must have exited.
 func (d *disk) remove() {
-	_ = os.Remove(d.group)
+	_ = d.control(fsThaw, 0) // a killed run may have left it frozen
 	_ = detach(d.dir)
 	_ = os.Remove(d.image())
 }
@@ -59,7 +53,7 @@ func (d *disk) empty() {
 func (d *disk) fill() {
 	f := must.Get(os.OpenFile(filepath.Join(d.dir, "filler"), os.O_CREATE|os.O_WRONLY, 0o600))
 	defer func() { _ = f.Close() }()
-	var offset int64
+	offset := must.Get(f.Stat()).Size()
 	for size := int64(256 << 20); size >= 4<<10; {
 		if err := allocate(f, offset, size); err == nil {
 			offset += size
@@ -72,20 +66,3 @@ func (d *disk) fill() {
 }
 
 func (d *disk) unfill() { must.Do(os.Remove(filepath.Join(d.dir, "filler"))) }
-
-// slow limits a process to the given number of disk writes a second; 0 removes the limit. It needs the blkio
-// controller of cgroup version 1, because version 2 would require a delegated subtree.
-func (d *disk) slow(pid, writes int) {
-	const missing = "slowing a disk: %w; it needs the blkio controller of cgroup version 1 in /sys/fs/cgroup/blkio"
-	if err := os.MkdirAll(d.group, 0o700); err != nil {
-		must.Failf(missing, err)
-	}
-	var st syscall.Stat_t
-	must.Do(syscall.Stat(d.dir, &st))
-	limit := fmt.Sprintf("%d:%d %d", st.Dev>>8&0xfff, st.Dev&0xff, writes) // the loop device's major:minor
-	for file, line := range map[string]string{"blkio.throttle.write_iops_device": limit, "cgroup.procs": strconv.Itoa(pid)} {
-		if err := os.WriteFile(filepath.Join(d.group, file), []byte(line), 0o600); err != nil {
-			must.Failf(missing, err)
-		}
-	}
-}

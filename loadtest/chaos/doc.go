@@ -25,14 +25,16 @@
 //
 //   - none: Nothing; a baseline for comparison.
 //   - "kill leader", "kill owner", "kill bystander", "kill all": Kills one node or all of them.
+//   - "restart leader": Kills the leader, and restarts it immediately.
 //   - "power cut", "power cut all": Kills the leader or all nodes, and discards every write that they had not synced.
 //   - "pause leader", "pause owner": Pauses one node.
 //   - "cut off one", "cut one way": Cuts off one node, or drops only the packets sent to it.
 //   - "lose 30 %", "delay 200 ms": Drops packets between nodes, or delays log traffic.
-//   - "cut a route", "freeze connections": Cuts the log connections between two nodes, or drops every packet on their
-//     existing connections.
-//   - "slow disk": Limits the leader to 30 disk writes per second. It requires the cgroup v1 blkio controller.
-//   - "full disk", "empty disk": Fills one node's disk, or restarts the node with an empty one.
+//   - "freeze connections": Drops every packet on the existing connections between two nodes.
+//   - "disk errors": Fails one node's syncs for two seconds. Once it has recovered, other nodes stop, so that the quorum
+//     depends on its replica.
+//   - "bad page": Zeroes 4 KiB in an older file of a stopped node, makes that node the leader, and reads the weddings.
+//   - "empty disk": Restarts one node with an empty disk.
 //   - "full queue": Pauses an integration until it fills the work queue.
 //   - "ClickHouse away": Kills ClickHouse.
 //   - "jump clock": Moves one node's wall clock by up to two hours. It needs a patched binary, whose first build takes
@@ -41,7 +43,21 @@
 //   - join: Adds a core node and removes it again.
 //   - "drain one", "roll all": Gracefully restarts one node, or each node in turn.
 //   - surge: Offers three times the spare capacity for 5 to 10 s, and then half of it. Nodes may refuse publishes with a
-//     retryable error. The campaign ends if the backlog lasts three minutes, or if the surge's own changes fail a check.
+//     retryable error. The round fails if the backlog lasts three minutes, or if the surge's own changes fail a check.
+//
+// The following core node faults last for -hold, which is a minute by default. At its end, an incident must name an affected
+// node. After the repair, that node must become current and get shards again without help.
+//
+//   - "stalled disk", "slow disk": Blocks the leader's syncs, or delays each by 500 ms.
+//   - "frozen disk": Blocks all writes to the leader's file system.
+//   - "full disk": Fills one node's disk. Its replica is then tested as after "disk errors".
+//   - "no DNS": Fails the lookups of the node that calls the most vendors, and ends its connections to them.
+//   - "no route to vendors": Drops that node's packets to vendors.
+//   - "split followers", "split leader": Drops the packets between two followers, or between the leader and a follower.
+//   - "cut a route": Cuts only the log's connections between two nodes.
+//
+// "all disks stall" and "all vendors down" also last for -hold. During them and during a surge, no node may step aside or
+// restart, and no shard may move. No fault allows a node to exit.
 //
 // The other faults depend on the topology:
 //
@@ -57,16 +73,28 @@
 // their first Raft snapshot after two to three minutes, so run "power cut all" after other faults to test recovery from a
 // snapshot.
 //
+// # Latency
+//
+// -round-trip delays all packets between nodes in a relay, which needs /dev/net/tun. -sync-delay delays each fsync and
+// fdatasync of a core node, but not its writes to files opened with O_SYNC. Both add to the machine's own times, and work
+// with every fault. Delaying or failing syncs needs Linux 5.19.
+//
 // # Waits
 //
 // No event may wait longer than 5 s while one node fails, returns, drains or joins. For a longer wait, the run prints the
 // event, the node that got it, and who waited. The limit applies to these faults in the topologies cores, five and workers:
 //
 //   - a kill, a pause or a drain of one node
-//   - "power cut", "empty disk", "cut off one" and "cut off worker"
+//   - "restart leader", "power cut", "empty disk", "cut off one" and "cut off worker"
 //   - join and "join worker"
 //
-// The waits of other faults are only reported. A soak has the limit if all its faults have it.
+// The limit is 10 s for "stalled disk", "frozen disk", "disk errors" and "full disk". With the following faults, an event
+// may take longer than 5 s only if it arrives within some time of the fault's start:
+//
+//   - 20 s: "split followers", "split leader" and "cut a route"
+//   - 30 s: "slow disk", "no DNS" and "no route to vendors"
+//
+// The waits of other faults are only reported. A soak has limits if all its faults have them.
 //
 // The clients publish 30 events a second, or 15 if more than three nodes share the machine. "make verify" passes "-pace
 // 150ms" for 100 a second, which fills two slow cores. The waits then measure the backlog instead of the fault.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -13,14 +14,17 @@ import (
 // may only drop connections. With serving, they must keep responding and may only lose log leadership without
 // noticing. With frozen, they are suspended, and the calls that they had begun reach the vendors late.
 type fault struct {
-	name     string
-	run      faultFunc
-	inOrder  bool
-	serving  bool
-	frozen   bool
-	unsynced bool
-	overload bool // any node may refuse publishes with a retryable error
-	oneNode  bool // one node fails, leaves or joins, so waitLimit applies
+	name          string
+	run           faultFunc
+	inOrder       bool
+	serving       bool
+	frozen        bool
+	unsynced      bool
+	overload      bool // any node may refuse publishes with a retryable error
+	mustReplicate bool // other nodes are stopped afterwards, to prove that the affected replica works
+	needsGate     bool // see syncGate
+	needsNames    bool // see nameServer
+	bound         bound
 }
 
 // faultFunc fails through package must if it cannot inject or repair its fault.
@@ -31,34 +35,46 @@ func (s *stage) seconds(least, most int) time.Duration {
 	return time.Duration(least+s.rng.IntN(most-least+1)) * time.Second
 }
 
-// faults apply to three core nodes. The other topologies start from this list.
+// faults apply to three core nodes. The other topologies start from this list. Lasting faults with the same cause are
+// far apart, because a node returns later if its fault recurs.
 var faults = []fault{
 	{name: "none", run: nothing},
-	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} }), oneNode: true},
-	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} }), oneNode: true},
-	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} }), oneNode: true},
+	{name: "stalled disk", run: delayLeaderSyncs(stalled), needsGate: true, bound: tenSeconds},
+	{name: "no DNS", run: failLookups, needsNames: true, serving: true, bound: inTimeAfter(30 * time.Second)},
+	{name: "split followers", run: split(func(r roles) []int { return r.followers()[:2] }), serving: true, bound: inTimeAfter(20 * time.Second)},
+	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} }), bound: inTime},
+	{name: "restart leader", run: restartLeader, bound: inTime},
+	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} }), bound: inTime},
+	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} }), bound: inTime},
 	{name: "kill all", run: killNodes(roles.all)},
-	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} }), oneNode: true},
+	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} }), bound: inTime},
 	{name: "power cut all", run: cutPower(roles.all)},
-	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true, oneNode: true},
-	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true, oneNode: true},
-	{name: "cut off one", run: cutOffOne, oneNode: true},
+	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true, bound: inTime},
+	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true, bound: inTime},
+	{name: "cut off one", run: cutOffOne, bound: inTime},
 	{name: "cut one way", run: cutOneWay},
+	{name: "disk errors", run: failSyncs, needsGate: true, mustReplicate: true, bound: tenSeconds},
 	{name: "lose 30 %", run: dropPackets},
-	{name: "cut a route", run: cutRoute, serving: true},
+	{name: "cut a route", run: cutRoute, serving: true, bound: inTimeAfter(20 * time.Second)},
 	{name: "freeze connections", run: freezeConnections, serving: true},
 	{name: "delay 200 ms", run: delayLog, serving: true},
-	{name: "slow disk", run: slowDisk, serving: true},
-	{name: "full disk", run: fillDisk},
-	{name: "empty disk", run: emptyDisk, oneNode: true},
+	{name: "no route to vendors", run: cutOffVendors, needsNames: true, serving: true, bound: inTimeAfter(30 * time.Second)},
+	{name: "all vendors down", run: undisturbed(stopAllVendors), needsNames: true},
+	{name: "frozen disk", run: freezeDisk, bound: tenSeconds},
+	{name: "full disk", run: fillDisk, mustReplicate: true, bound: tenSeconds},
+	{name: "all disks stall", run: undisturbed(stallAllDisks), needsGate: true},
+	{name: "bad page", run: damagePage, inOrder: true},
+	{name: "empty disk", run: emptyDisk, bound: inTime},
 	{name: "full queue", run: fillQueue},
 	{name: "ClickHouse away", run: killDatabase},
 	{name: jumpClock, run: jumpNodeClock},
 	{name: "upgrade", run: upgrade, inOrder: true},
-	{name: "join", run: joinAndLeave, oneNode: true},
-	{name: "drain one", run: drainOne, inOrder: true, oneNode: true},
+	{name: "join", run: joinAndLeave, bound: inTime},
+	{name: "drain one", run: drainOne, inOrder: true, bound: inTime},
 	{name: "roll all", run: rollAll, inOrder: true},
-	{name: "surge", run: offerSurge, overload: true},
+	{name: "split leader", run: split(func(r roles) []int { return []int{r.leader, r.bystander} }), serving: true, bound: inTimeAfter(20 * time.Second)},
+	{name: "slow disk", run: delayLeaderSyncs(500 * time.Millisecond), needsGate: true, bound: inTimeAfter(30 * time.Second)},
+	{name: "surge", run: undisturbed(offerSurge), overload: true},
 }
 
 func nothing(s *stage) []int {
@@ -85,6 +101,13 @@ func (s *stage) roll(binaries []string, pause time.Duration) []int {
 // killNodes kills nodes, and restarts them a few seconds later.
 func killNodes(whom func(roles) []int) faultFunc {
 	return func(s *stage) []int { return s.restartLater(s.kill(whom(s.roles()))) }
+}
+
+// restartLeader kills the leader, and restarts it immediately.
+func restartLeader(s *stage) []int {
+	hit := s.kill([]int{s.roles().leader})
+	s.start(hit...)
+	return hit
 }
 
 // kill sends SIGKILL to nodes at the same moment, and returns them once they have exited.
@@ -158,8 +181,18 @@ func cutRoute(s *stage) []int {
 	rules := []string{
 		"ip saddr " + s.net.addr(k) + " tcp dport 7947 drop", "ip saddr " + s.net.addr(k) + " tcp sport 7947 drop",
 	}
-	s.filtered([]int{i}, rules, nil, 8*time.Second)
-	return []int{i, k}
+	s.net.filter([]int{i}, rules, nil)
+	return s.holdFault([]int{i, k}, func() { s.net.filter([]int{i}, nil, nil) })
+}
+
+// split drops all packets between two nodes. Both still reach the others.
+func split(pair func(roles) []int) faultFunc {
+	return func(s *stage) []int {
+		hit := pair(s.roles())
+		s.net.filter(hit[:1], s.drop("saddr", hit[1:], nil), nil)
+		s.net.filter(hit[1:], s.drop("saddr", hit[:1], nil), nil)
+		return s.holdFault(hit, func() { s.net.filter(hit, nil, nil) })
+	}
 }
 
 // freezeConnections drops all packets on the existing connections between two nodes, but allows new connections. The
@@ -167,9 +200,10 @@ func cutRoute(s *stage) []int {
 func freezeConnections(s *stage) []int {
 	i := s.rng.IntN(s.size())
 	k := (i + 1) % s.size()
+	mark := strconv.Itoa(1 + len(s.windows)) // connections keep the marks of earlier rounds
 	rules := func(side string) []string {
 		other := "ip " + side + " " + s.net.addr(k)
-		return []string{other + " tcp flags & (syn | ack) == syn ct mark set 1", other + " meta l4proto tcp ct mark != 1 drop"}
+		return []string{other + " tcp flags & (syn | ack) == syn ct mark set " + mark, other + " meta l4proto tcp ct mark != " + mark + " drop"}
 	}
 	s.filtered([]int{i}, rules("saddr"), rules("daddr"), 15*time.Second)
 	return []int{i, k}

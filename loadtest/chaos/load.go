@@ -124,10 +124,16 @@ func (l *load) readLogs() {
 // settle waits until every accepted or stored event has arrived everywhere and arrivals have stopped, or until
 // settleFor has passed. The checker reports anything that is still missing.
 func (l *load) settle() {
-	for end := time.Now().Add(settleFor); time.Until(end) > quiet; {
-		before := l.s.arrivals.Load()
-		l.s.Sleep(quiet)
-		if l.s.arrivals.Load() == before && must.Catch(l.readLogs) == nil && checker.Missing(l.history(nil)) == 0 {
+	seen, since := l.s.arrivals.Load(), time.Now()
+	for end := since.Add(settleFor); time.Now().Before(end); l.s.Sleep(quiet / 10) {
+		if now := l.s.arrivals.Load(); now != seen {
+			seen, since = now, time.Now()
+		}
+		if time.Since(since) < quiet {
+			continue
+		}
+		since = time.Now()
+		if must.Catch(l.readLogs) == nil && checker.Missing(l.history(nil)) == 0 {
 			return
 		}
 	}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -36,22 +38,37 @@ func checkNetworkSupport() {
 	}
 }
 
-// create creates the bridge and the given number of namespaces.
-func (n *network) create(ctx context.Context, places int) {
-	ip := func(format string, args ...any) {
-		if err := command(ctx, "ip", strings.Fields(fmt.Sprintf(format, args...))...); err != nil {
-			must.Failf("creating the network: %w; are network namespaces permitted here?", err)
+// newNetwork chooses names and a subnet that no other run uses.
+func newNetwork() *network {
+	const subnets = 250
+	n := &network{id: fmt.Sprintf("%x", os.Getpid())}
+	taken := must.Get(net.InterfaceAddrs())
+	for i := range subnets {
+		n.subnet = 1 + (os.Getpid()+i)%subnets
+		if !slices.ContainsFunc(taken, func(a net.Addr) bool { return a.String() == n.host()+"/24" }) {
+			break
 		}
 	}
-	ip("link add %s up type bridge", n.bridge())
-	ip("addr add %s/24 dev %s", n.host(), n.bridge())
+	return n
+}
+
+func ip(ctx context.Context, format string, args ...any) {
+	if err := command(ctx, "ip", strings.Fields(fmt.Sprintf(format, args...))...); err != nil {
+		must.Failf("creating the network: %w; are network namespaces permitted here?", err)
+	}
+}
+
+// create creates the bridge and the given number of namespaces.
+func (n *network) create(ctx context.Context, places int) {
+	ip(ctx, "link add %s up type bridge", n.bridge())
+	ip(ctx, "addr add %s/24 dev %s", n.host(), n.bridge())
 	for i := range places {
 		ns, inner := n.namespace(i), fmt.Sprintf("ws%sp%d", n.id, i)
-		ip("netns add %s", ns)
-		ip("link add ws%sv%d up master %s type veth peer name %s netns %s", n.id, i, n.bridge(), inner, ns)
-		ip("-n %s addr add %s/24 dev %s", ns, n.addr(i), inner)
-		ip("-n %s link set %s up", ns, inner)
-		ip("-n %s link set lo up", ns)
+		ip(ctx, "netns add %s", ns)
+		ip(ctx, "link add ws%sv%d up master %s type veth peer name %s netns %s", n.id, i, n.bridge(), inner, ns)
+		ip(ctx, "-n %s addr add %s/24 dev %s", ns, n.addr(i), inner)
+		ip(ctx, "-n %s link set %s up", ns, inner)
+		ip(ctx, "-n %s link set lo up", ns)
 	}
 }
 
@@ -60,10 +77,17 @@ func (n *network) namespace(i int) string { return fmt.Sprintf("ws%sn%d", n.id, 
 func (n *network) host() string           { return fmt.Sprintf("10.77.%d.1", n.subnet) }
 func (n *network) addr(i int) string      { return fmt.Sprintf("10.77.%d.%d", n.subnet, 11+i) }
 
+// vendors returns the range of the addresses that nameServer gives to vendors.
+func (n *network) vendors() string { return fmt.Sprintf("10.77.%d.128/26", n.subnet) }
+
+// etc returns the directory whose files replace those of /etc in a namespace; see ip-netns(8).
+func (n *network) etc(i int) string { return "/etc/netns/" + n.namespace(i) }
+
 // remove deletes the network, ignoring parts that do not exist.
 func (n *network) remove() {
 	ctx := context.Background()
 	for i := range mostPlaces {
+		_ = os.RemoveAll(n.etc(i))
 		_ = command(ctx, "ip", "netns", "del", n.namespace(i))
 		_ = command(ctx, "ip", "link", "del", fmt.Sprintf("ws%sv%d", n.id, i))
 	}
@@ -98,7 +122,7 @@ func sweep(ctx context.Context) {
 	for _, image := range left {
 		if found := images.FindStringSubmatch(image); len(found) > 1 && gone(found[1]) {
 			dir := strings.TrimSuffix(image, ".img")
-			(&disk{dir: dir, group: groups + "ws" + found[1] + filepath.Base(dir)}).remove()
+			(&disk{dir: dir}).remove()
 		}
 	}
 }

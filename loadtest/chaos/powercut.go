@@ -18,6 +18,12 @@ const (
 	ext4NoLogFlush = 2          // EXT4_GOING_FLAGS_NOLOGFLUSH: write neither data nor the journal
 )
 
+// The requests that block and resume all writes to a file system, from include/uapi/linux/fs.h.
+const (
+	fsFreeze = 0xc0045877 // FIFREEZE
+	fsThaw   = 0xc0045878 // FITHAW
+)
+
 // cutPower kills nodes, discards the writes that they had not synced, and restarts them a few seconds later.
 func cutPower(whom func(roles) []int) faultFunc {
 	return func(s *stage) []int {
@@ -36,17 +42,25 @@ func cutPower(whom func(roles) []int) faultFunc {
 
 // powerOff shuts the file system down without writing what it has cached.
 func (d *disk) powerOff() {
-	root := must.Get(os.Open(d.dir))
-	defer func() { _ = root.Close() }()
-	if !d.holds(root) {
-		must.Failf("cutting the power: %s is not mounted from %s, so its file system is left running", d.dir, d.image())
-	}
-	if err := unix.IoctlSetPointerInt(int(root.Fd()), ext4Shutdown, ext4NoLogFlush); err != nil {
+	if err := d.control(ext4Shutdown, ext4NoLogFlush); err != nil {
 		must.Failf("cutting the power of %s: %w; it needs root and the ext4 shutdown ioctl", d.dir, err)
 	}
 }
 
-// holds reports whether an open file is on this disk's loop device. A shutdown applies to the whole file system
+// control sends a request to the disk's file system.
+func (d *disk) control(request uint, argument int) error {
+	root, err := os.Open(d.dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = root.Close() }()
+	if !d.holds(root) {
+		return fmt.Errorf("%s is not mounted from %s, so its file system is left running", d.dir, d.image())
+	}
+	return unix.IoctlSetPointerInt(int(root.Fd()), request, argument)
+}
+
+// holds reports whether an open file is on this disk's loop device. A request applies to the whole file system
 // of a file, so it must never be sent to any other.
 func (d *disk) holds(f *os.File) bool {
 	var st unix.Stat_t

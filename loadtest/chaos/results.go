@@ -15,29 +15,44 @@ import (
 
 // result is the outcome of one round.
 type result struct {
-	Fault   string          `json:"fault"`
-	Report  *checker.Report `json:"report"` // nil: the round was not finished
-	Waits   waits           `json:"waits"`
-	Limited bool            `json:"limited"` // waitLimit applies
-	Strange []string        `json:"strange,omitempty"`
+	Fault    string          `json:"fault"`
+	Report   *checker.Report `json:"report"` // nil: the round was not finished
+	Waits    waits           `json:"waits"`
+	Limited  bool            `json:"limited"` // the waits are judged
+	Late     []*wait         `json:"late,omitempty"`
+	Problems []string        `json:"problems,omitempty"` // the failed checks of the faults themselves
+	Strange  []string        `json:"strange,omitempty"`
 
 	load    *load
 	whole   bool // the round was finished
-	faults  []checker.Window
+	faults  []injection
 	history *checker.History
 }
 
-// overLimit returns the round's longest waits that exceed waitLimit, if the limit applies.
-func (r *result) overLimit() []*wait {
-	if !r.Limited {
-		return nil
+// measure records the round's waits.
+func (r *result) measure(m waitMeter, t topology) {
+	r.Waits = m.longest()
+	r.Limited = t.limitsWaits(m.faults)
+	if r.Limited {
+		r.Late = m.overLimit()
 	}
-	longest := []*wait{&r.Waits.Publisher, &r.Waits.Subscriber, &r.Waits.Vendor}
-	return slices.DeleteFunc(longest, func(w *wait) bool { return w.Length <= waitLimit })
 }
 
+// findings describes the checker's first findings, and the late events.
+func (r *result) findings() (lines []string) {
+	if r.Report != nil && !r.Report.Clean() {
+		lines = append(lines, r.Report.Findings[:min(3, len(r.Report.Findings))]...)
+	}
+	for _, late := range r.Late {
+		lines = append(lines, fmt.Sprintf("%s; the limit is %.1f s", late, late.Limit.Seconds()))
+	}
+	return lines
+}
+
+func (r *result) hasProblems() bool { return len(r.Problems) > 0 }
+
 // tooSlow reports whether a round's waits fail the campaign.
-func (c *campaign) tooSlow(r *result) bool { return !c.lenient && len(r.overLimit()) > 0 }
+func (c *campaign) tooSlow(r *result) bool { return !c.lenient && len(r.Late) > 0 }
 
 func writeJSON(out io.Writer, results []*result) error {
 	e := json.NewEncoder(out)
@@ -61,13 +76,8 @@ func writeTable(out io.Writer, results []*result) error {
 	}
 	err := w.Flush()
 	for _, r := range results {
-		if r.Report != nil && !r.Report.Clean() {
-			for _, f := range r.Report.Findings[:min(3, len(r.Report.Findings))] {
-				fmt.Fprintf(out, "%s: %s\n", r.Fault, f)
-			}
-		}
-		for _, late := range r.overLimit() {
-			fmt.Fprintf(out, "%s: %s; the limit is %.0f s\n", r.Fault, late, waitLimit.Seconds())
+		for _, line := range slices.Concat(r.Problems, r.findings()) {
+			fmt.Fprintf(out, "%s: %s\n", r.Fault, line)
 		}
 	}
 	return err
@@ -80,14 +90,17 @@ func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 		err = errors.Join(err, errors.New("events were lost, reordered or wrong, a vendor ended on a stale value, or publishes failed in a way that no fault allows"))
 	}
 	if slices.ContainsFunc(results, c.tooSlow) {
-		err = errors.Join(err, fmt.Errorf("the fault of one node delayed an event by more than %.0f s; on a busy machine, use -lenient", waitLimit.Seconds()))
+		err = errors.Join(err, errors.New("an event waited longer than its fault allows; on a busy machine, use -lenient"))
+	}
+	if slices.ContainsFunc(results, (*result).hasProblems) {
+		err = errors.Join(err, errors.New("the nodes did not react to a fault as they must"))
 	}
 	if err == nil && !keepAll {
 		return os.RemoveAll(c.dir)
 	}
 	kept := keep(filepath.Join(c.dir, "results.json"), results)
 	for i, r := range results {
-		if keepAll || r.Report == nil || !r.Report.Clean() || c.tooSlow(r) {
+		if keepAll || r.Report == nil || !r.Report.Clean() || c.tooSlow(r) || r.hasProblems() {
 			kept = errors.Join(kept, keep(filepath.Join(c.dir, fmt.Sprintf("history-%d.json", i)), r.history))
 		}
 	}

@@ -17,10 +17,13 @@ type roles struct {
 	bystander int // a core node that is neither
 }
 
+func (r roles) followers() []int { return without(r.allCores(), r.leader) }
+
 // member is a node as the cluster API describes it.
 type member struct {
 	Name, State, Log string
 	Shards           []int
+	StartedAt        string
 }
 
 // members returns node i's list of cluster members.

@@ -42,11 +42,19 @@ type register struct {
 // fill writes versions until a write fails or ctx is done.
 func (r *register) fill(ctx context.Context) error {
 	for {
-		if err := r.write(ctx, r.acknowledged+1); err != nil {
-			return fmt.Errorf("writing %s: %w", r.name, err)
+		if err := r.advance(ctx); err != nil {
+			return err
 		}
-		r.acknowledged++
 	}
+}
+
+// advance writes the next version.
+func (r *register) advance(ctx context.Context) error {
+	if err := r.write(ctx, r.acknowledged+1); err != nil {
+		return fmt.Errorf("writing %s: %w", r.name, err)
+	}
+	r.acknowledged++
+	return nil
 }
 
 // check verifies that the stored version is the last acknowledged one, or the one that was being written.

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -37,8 +38,10 @@ type stage struct {
 	servers      *natstest.Cluster // nil unless the log is external
 	surge        *surge.Generator  // nil until the first surge
 	database     database
-	guests       int     // the number of extra nodes that have joined
-	disks        []*disk // of the core nodes
+	guests       int         // the number of extra nodes that have joined
+	disks        []*disk     // of the core nodes
+	gates        []*syncGate // of the core nodes; nil unless syncs are delayed or a fault needs them
+	names        *nameServer // nil unless a fault needs it
 	nodes        []*nodeproc.Node
 	clients      []*nodeproc.Client // they outlast restarts
 	arrivals     atomic.Int64       // counts the events that vendors and subscribers have received
@@ -54,16 +57,17 @@ type stage struct {
 func openStage(scope *must.Scope, c *campaign) *stage {
 	s := &stage{
 		campaign: c, Scope: scope, rng: rand.New(rand.NewPCG(c.seed, 1)), values: map[string][]checker.Value{},
-		net:  &network{id: fmt.Sprintf("%x", os.Getpid()), subnet: 1 + os.Getpid()%250},
+		net:  newNetwork(),
 		runs: slices.Repeat([]string{c.before}, c.size()), nodes: make([]*nodeproc.Node, c.size()),
 	}
 	if slices.ContainsFunc(c.chosen, func(f fault) bool { return f.name == jumpClock }) {
 		fmt.Fprintln(c.progress, "building a node with an adjustable clock; the first build takes a few minutes ...")
 		s.skewedBinary = buildSkewedNode(s.Ctx, c.dir)
 	}
+	// The relay and each gate block in system calls, during which other goroutines would wait for their processors.
+	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 1 + c.cores)
 	sweep(s.Ctx)
-	s.Cleanup(s.net.remove)
-	s.net.create(s.Ctx, s.size()+1+len(s.serverPlaces())) // one place is for a node that joins and leaves
+	s.openNetwork()
 	raw := make([]byte, 32)
 	for i := range raw {
 		raw[i] = byte(s.rng.IntN(256))
@@ -75,11 +79,7 @@ func openStage(scope *must.Scope, c *campaign) *stage {
 	if s.external {
 		s.startServers()
 	}
-	for i := range s.cores {
-		s.disks = append(s.disks, &disk{dir: filepath.Join(s.dir, nodeName(i)), group: groups + s.net.namespace(i)})
-		s.Cleanup(s.disks[i].remove)
-		s.disks[i].create(s.Ctx)
-	}
+	s.openDisks()
 	s.start(s.all()...)
 	for _, n := range s.nodes {
 		client := must.Get(n.Client())
@@ -90,6 +90,41 @@ func openStage(scope *must.Scope, c *campaign) *stage {
 	}
 	s.connect()
 	return s
+}
+
+func (s *stage) openNetwork() {
+	places := indexes(0, s.size()+1+len(s.serverPlaces())) // one place is for a node that joins and leaves
+	s.Cleanup(s.net.remove)
+	s.net.create(s.Ctx, len(places))
+	if s.roundTrip > 0 {
+		s.net.addLatency(s.Scope, places, s.roundTrip)
+	}
+	if slices.ContainsFunc(s.chosen, func(f fault) bool { return f.needsNames }) {
+		s.nameVendors(places)
+	}
+}
+
+func (s *stage) openDisks() {
+	for i := range s.cores {
+		s.disks = append(s.disks, &disk{dir: filepath.Join(s.dir, nodeName(i))})
+		s.Cleanup(s.disks[i].remove)
+		s.disks[i].create(s.Ctx)
+	}
+	if s.syncDelay == 0 && !slices.ContainsFunc(s.chosen, func(f fault) bool { return f.needsGate }) {
+		return
+	}
+	for i, d := range s.disks {
+		s.gates = append(s.gates, &syncGate{socket: d.dir + ".sock"})
+		s.gates[i].open(s.Scope)
+	}
+	s.delaySyncs(s.allCores(), s.syncDelay)
+}
+
+func nodeNames(nodes []int) (names []string) {
+	for _, i := range nodes {
+		names = append(names, nodeName(i))
+	}
+	return names
 }
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
@@ -106,10 +141,14 @@ func (s *stage) start(nodes ...int) {
 
 // launch starts a node in the given network namespace.
 func (s *stage) launch(place int, name, binary string) *nodeproc.Node {
+	prefix := []string{"ip", "netns", "exec", s.net.namespace(place)}
+	if place < len(s.gates) {
+		prefix = append(prefix, must.Get(os.Executable()), gateCommand, s.gates[place].socket)
+	}
 	log := must.Get(os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600))
 	defer func() { _ = log.Close() }() // the process has its own descriptor
 	n := must.Get(nodeproc.Start(nodeproc.Config{
-		Prefix: []string{"ip", "netns", "exec", s.net.namespace(place)}, Binary: binary,
+		Prefix: prefix, Binary: binary,
 		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
 		Env: []string{clockEnv + "=" + s.clock(name)}, Flags: s.flags(place, name),
 	}))

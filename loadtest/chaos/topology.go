@@ -81,6 +81,10 @@ func indexes(from, to int) (all []int) {
 	return all
 }
 
+func without(all []int, exceptions ...int) []int {
+	return slices.DeleteFunc(slices.Clone(all), func(i int) bool { return slices.Contains(exceptions, i) })
+}
+
 // defaultPace leaves two cores enough time to catch up after a fault. Each further node takes a share of them.
 func (t topology) defaultPace() time.Duration {
 	if t.size() > 3 {

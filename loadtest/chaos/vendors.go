@@ -92,13 +92,13 @@ func (s *stage) connect() {
 	for kind, k := range kinds {
 		var targets []event.Target
 		if kind == 1 {
-			in, secrets := s.sims.Lookup(owned).Integration(owned)
+			in, secrets := s.integration(owned)
 			in.Owner, in.Limits.PerSecond, in.Limits.Burst = map[string]string{"coupleId": ownedBy}, 1000, 1000
 			must.Do(s.clients[0].Connect(s.Ctx, in, secrets))
 			targets = append(targets, event.Target{Integration: owned})
 		}
 		for _, name := range routes(kind) {
-			in, secrets := s.sims.Lookup(name).Integration(name)
+			in, secrets := s.integration(name)
 			in.Limits.PerSecond, in.Limits.Burst = 1000, 1000 // Slack's own is one a second
 			if name == inbound {
 				in.Channel, in.Limits.WebhooksPerHour = kinds[1].pattern, 1_000_000

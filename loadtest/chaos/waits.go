@@ -8,16 +8,13 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-const (
-	// waitLimit is the delivery objective. It also holds while one node fails, leaves or joins.
-	waitLimit = 5 * time.Second
-	// recoveryTime is how long after a fault the clients of the affected nodes are still left out.
-	recoveryTime = 15 * time.Second
-)
+// recoveryTime is how long after a fault the clients of the affected nodes are still left out.
+const recoveryTime = 15 * time.Second
 
 // wait is the time that one event took to reach a subscriber or a vendor, or that its publisher waited for a response.
 type wait struct {
 	Length  time.Duration `json:"length"`
+	Limit   time.Duration `json:"limit,omitempty"`
 	Who     string        `json:"who"` // "the publisher", a subscriber or an integration
 	Event   string        `json:"event"`
 	Channel string        `json:"channel"`
@@ -30,12 +27,7 @@ func (w *wait) String() string {
 		w.Who, w.Length.Seconds(), w.From.UTC().Format("15:04:05.000"), w.Event, w.Channel, w.Node)
 }
 
-// keepLonger replaces w with the given wait if that is longer.
-func (w *wait) keepLonger(who string, op *checker.Op, from, to time.Time) {
-	if length := to.Sub(from); length > w.Length {
-		*w = wait{Length: length, Who: who, Event: op.ID, Channel: op.Channel, Node: op.Node, From: from}
-	}
-}
+func (w *wait) excess() time.Duration { return w.Length - w.Limit }
 
 // waits holds the longest waits of a round.
 type waits struct {
@@ -50,22 +42,37 @@ type arrival struct{ who, event string }
 // waitMeter measures the waits of one round.
 type waitMeter struct {
 	history *checker.History
-	faults  []checker.Window  // only the round's own
+	faults  []injection       // only the round's own
 	nodeOf  map[string]string // the node of each subscriber
 	nodes   int               // the size of the cluster
 }
 
-// longest returns the longest waits. It leaves out the unsteady integrations, whose lanes wait for their own retries
-// and digests, and events that never arrived, which the checker reports as lost.
-func (m waitMeter) longest() waits {
-	var longest waits
+// longest returns the longest waits.
+func (m waitMeter) longest() waits { return m.worst(func(time.Time) time.Duration { return 0 }) }
+
+// overLimit returns the waits of a publisher, a subscriber and a vendor that exceed their limits the most, if any do.
+func (m waitMeter) overLimit() []*wait {
+	w := m.worst(func(from time.Time) time.Duration { return limitAt(from, m.faults) })
+	return slices.DeleteFunc([]*wait{&w.Publisher, &w.Subscriber, &w.Vendor}, func(w *wait) bool { return w.excess() == 0 })
+}
+
+// worst returns the waits that exceed a limit the most. It leaves out the unsteady integrations, whose lanes wait for
+// their own retries and digests, and events that never arrived, which the checker reports as lost.
+func (m waitMeter) worst(limit func(from time.Time) time.Duration) waits {
+	var worst waits
+	keepWorse := func(kept *wait, who string, op *checker.Op, from, to time.Time) {
+		w := wait{Length: to.Sub(from), Limit: limit(from), Who: who, Event: op.ID, Channel: op.Channel, Node: op.Node, From: from}
+		if w.excess() > kept.excess() {
+			*kept = w
+		}
+	}
 	arrived := m.arrivals()
 	for i := range m.history.Ops {
 		op := &m.history.Ops[i]
 		from := op.Start
 		switch {
 		case !m.unavailable(op.Node, op.Start, op.End):
-			longest.Publisher.keepLonger("the publisher", op, from, op.End)
+			keepWorse(&worst.Publisher, "the publisher", op, from, op.End)
 		case op.Outcome == checker.Accepted:
 			from = op.End
 		default:
@@ -73,22 +80,22 @@ func (m waitMeter) longest() waits {
 		}
 		for _, who := range m.history.Watchers[op.Channel] {
 			if at, ok := arrived[arrival{who, op.ID}]; ok && !m.unavailable(m.nodeOf[who], from, at) {
-				longest.Subscriber.keepLonger(who, op, from, at)
+				keepWorse(&worst.Subscriber, who, op, from, at)
 			}
 		}
 		for _, who := range m.history.Routes[op.Channel] {
 			if at, ok := arrived[arrival{who, op.ID}]; ok && !slices.Contains(m.history.Unsteady, who) {
-				longest.Vendor.keepLonger(who, op, from, at)
+				keepWorse(&worst.Vendor, who, op, from, at)
 			}
 		}
 	}
-	return longest
+	return worst
 }
 
 // unavailable reports whether a fault took a node out of service during a period, while its clients could have used
 // another node.
 func (m waitMeter) unavailable(node string, from, to time.Time) bool {
-	return slices.ContainsFunc(m.faults, func(w checker.Window) bool {
+	return slices.ContainsFunc(m.faults, func(w injection) bool {
 		affected := slices.Contains(w.Nodes, node) && !w.Serving
 		overlaps := to.After(w.From) && from.Before(w.To.Add(recoveryTime))
 		return affected && overlaps && len(w.Nodes) < m.nodes
@@ -128,13 +135,4 @@ func (m waitMeter) arrivals() map[arrival]time.Time {
 		}
 	}
 	return first
-}
-
-// limitsWaits reports whether waitLimit applies to a round with the given faults. An external log has its own
-// election times.
-func (t topology) limitsWaits(injected []checker.Window) bool {
-	if t.external || t.alone() {
-		return false
-	}
-	return !slices.ContainsFunc(injected, func(w checker.Window) bool { return !t.pick(w.Fault)[0].oneNode })
 }

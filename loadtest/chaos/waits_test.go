@@ -15,7 +15,7 @@ func second(n int) time.Time { return time.Date(2027, time.May, 1, 12, 0, n, 0, 
 func oneEvent() waitMeter {
 	return waitMeter{
 		nodes: 3, nodeOf: map[string]string{"browser": "n2"},
-		faults: []checker.Window{{From: second(0), To: second(20), Nodes: []string{"n3"}}},
+		faults: []injection{{Window: checker.Window{From: second(0), To: second(20), Nodes: []string{"n3"}}}},
 		history: &checker.History{
 			Ops:       []checker.Op{{Channel: "a", ID: "e1", Node: "n1", Seq: 1, Start: second(10), End: second(11)}},
 			Sightings: []checker.Sighting{{Subscriber: "browser", Channel: "a", EventID: "e1", Seq: 1, At: second(12)}},
@@ -42,7 +42,7 @@ func TestWaitsAreMeasuredForEachEvent(t *testing.T) {
 			m.faults[0].Serving = true
 		}, [3]float64{1, 2, 3}},
 		"the nodes have long recovered": {func(m waitMeter) {
-			m.faults[0] = checker.Window{From: second(-30), To: second(-20), Nodes: []string{"n1", "n2"}}
+			m.faults[0].Window = checker.Window{From: second(-30), To: second(-20), Nodes: []string{"n1", "n2"}}
 		}, [3]float64{1, 2, 3}},
 		"the lost node never responded": {func(m waitMeter) {
 			m.history.Ops[0].Node = "n3"
@@ -82,7 +82,20 @@ func TestSupersededChangeArrivesWithItsReplacement(t *testing.T) {
 	}
 }
 
-func TestWaitLimitAppliesOnlyToOneNode(t *testing.T) {
+func TestAllowedWaitDoesNotHideAShorterLateOne(t *testing.T) {
+	t.Parallel()
+	m := oneEvent()
+	m.faults[0].To = second(60)
+	m.faults[0].bound = inTimeAfter(30 * time.Second)
+	m.history.Receipts[0].At = second(29)
+	m.history.Ops = append(m.history.Ops, checker.Op{Channel: "a", ID: "e2", Node: "n1", Seq: 2, Start: second(50), End: second(50)})
+	m.history.Receipts = append(m.history.Receipts, checker.Receipt{Integration: "crm", Channel: "a", EventID: "e2", At: second(56)})
+	if late := m.overLimit(); len(late) != 1 || late[0].Event != "e2" || late[0].Limit != waitLimit {
+		t.Errorf("the late waits are %v, want that of e2", late)
+	}
+}
+
+func TestWaitLimitDependsOnTheFault(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		topology, faults         string
@@ -93,19 +106,26 @@ func TestWaitLimitAppliesOnlyToOneNode(t *testing.T) {
 		{topology: "cores", faults: "kill leader", seconds: 6, reported: true, fails: true},
 		{topology: "cores", faults: "kill leader", seconds: 6, lenient: true, reported: true},
 		{topology: "cores", faults: "join,kill all", seconds: 6},
+		{topology: "cores", faults: "stalled disk", seconds: 10},
+		{topology: "cores", faults: "stalled disk", seconds: 11, reported: true, fails: true},
+		{topology: "cores", faults: "no DNS", seconds: 20}, // the event is published 10 s into the fault
+		{topology: "cores", faults: "no DNS", seconds: 21, reported: true, fails: true},
+		{topology: "cores", faults: "cut a route", seconds: 11, reported: true, fails: true},
 		{topology: "five", faults: "join,cut off one", seconds: 6, reported: true, fails: true},
 		{topology: "five", faults: "cut off two", seconds: 6},
 		{topology: "workers", faults: "pause worker", seconds: 6, reported: true, fails: true},
 		{topology: "external", faults: "kill NATS leader", seconds: 6},
 		{topology: "single", faults: "power cut", seconds: 6},
 	} {
-		var injected []checker.Window
-		for name := range strings.SplitSeq(c.faults, ",") {
-			injected = append(injected, checker.Window{Fault: name})
+		m, shape := oneEvent(), topologyNamed(c.topology)
+		period := m.faults[0].Window
+		m.faults = nil
+		for _, f := range shape.pick(c.faults) {
+			m.faults = append(m.faults, injection{Window: period, bound: f.bound})
 		}
-		m := oneEvent()
 		m.history.Receipts[0].At = second(10 + c.seconds)
-		results := []*result{{Report: &checker.Report{}, Waits: m.longest(), Limited: topologyNamed(c.topology).limitsWaits(injected)}}
+		results := []*result{{Report: &checker.Report{}}}
+		results[0].measure(m, shape)
 		var out strings.Builder
 		err := writeTable(&out, results)
 		if err != nil || strings.Contains(out.String(), "from 12:00:10.000 for event e1 of a, published via n1") != c.reported {

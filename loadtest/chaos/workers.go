@@ -4,14 +4,14 @@ import "time"
 
 // workerFaults apply to a topology with workers, in which a worker has the most shards.
 var workerFaults = []fault{
-	{name: "kill worker", run: killNodes(func(r roles) []int { return []int{r.owner} }), oneNode: true},
+	{name: "kill worker", run: killNodes(func(r roles) []int { return []int{r.owner} }), bound: inTime},
 	{name: "kill all workers", run: killNodes(func(r roles) []int { return r.allWorkers() })},
-	{name: "pause worker", run: pauseNode(func(r roles) int { return r.owner }), frozen: true, oneNode: true},
-	{name: "cut off worker", run: cutOffWorker, oneNode: true},
+	{name: "pause worker", run: pauseNode(func(r roles) int { return r.owner }), frozen: true, bound: inTime},
+	{name: "cut off worker", run: cutOffWorker, bound: inTime},
 	{name: "worker without log", run: cutLogOffWorker},
 	{name: "cut off core", run: cutOffCore},
-	{name: "drain worker", run: drainWorker, inOrder: true, oneNode: true},
-	{name: "join worker", run: joinWorker, oneNode: true},
+	{name: "drain worker", run: drainWorker, inOrder: true, bound: inTime},
+	{name: "join worker", run: joinWorker, bound: inTime},
 }
 
 func (s *stage) anyWorker() int { return s.cores + s.rng.IntN(s.workers) }
