@@ -93,5 +93,6 @@ func (j *Journal) streamStatuses(ctx context.Context) ([]StreamStatus, error) {
 		return nil, j.fail("reading the log's status", err)
 	}
 	slices.SortFunc(all, func(a, b StreamStatus) int { return strings.Compare(a.Name, b.Name) })
-	return all, nil
+	// Every replica of a stream without a leader lists it.
+	return slices.CompactFunc(all, func(a, b StreamStatus) bool { return a.Name == b.Name }), nil
 }
