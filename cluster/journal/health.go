@@ -23,8 +23,11 @@ func (j *Journal) Failed() error {
 // Refuses returns why this node cannot store new events, or nil if it can. It reports a full disk earlier than
 // Failed does, and also applies to a single node.
 func (j *Journal) Refuses() error {
-	if j.lost() {
+	if j.stopped() != nil {
 		return ErrStopped
+	}
+	if j.watchdog.stalledSyncs.Load() > 0 {
+		return errStalled
 	}
 	return j.checkAppend()
 }

@@ -14,10 +14,17 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 )
 
-// probeEvery is the pause between the syncs with which a core node measures its disk.
-const probeEvery = 250 * time.Millisecond
+const (
+	// probeEvery is the pause between the syncs with which a core node measures its disk.
+	probeEvery = 250 * time.Millisecond
+	// stalledAfter is the age of a sync at which a node stops being ready.
+	stalledAfter = 5 * time.Second
+)
 
-var errSteppedAside = fmt.Errorf("%w: this node has stepped aside; use another node", ErrUnavailable)
+var (
+	errSteppedAside = fmt.Errorf("%w: this node has stepped aside; use another node", ErrUnavailable)
+	errStalled      = fmt.Errorf("%w: the disk has stalled", ErrUnavailable)
+)
 
 // Vitals describes the disk and the replica of a core node.
 type Vitals struct {
@@ -37,10 +44,11 @@ type Exclusion struct {
 
 // watchdog is the part of a journal that keeps working while the embedded server waits for its disk.
 type watchdog struct {
-	probe     datadir.Probe
-	gate      natsserver.Gate
-	writeErr  atomic.Pointer[error] // the server's first write error; clusters only
-	exclusion atomic.Pointer[Exclusion]
+	probe        datadir.Probe
+	gate         natsserver.Gate
+	writeErr     atomic.Pointer[error] // the server's first write error; clusters only
+	exclusion    atomic.Pointer[Exclusion]
+	stalledSyncs atomic.Int32
 }
 
 func (w *watchdog) excluded() Exclusion {
@@ -82,20 +90,31 @@ func (j *Journal) Exclude(e Exclusion) {
 	}
 }
 
+// fsync syncs a file, and counts the sync while it is stalled.
+func (j *Journal) fsync(f *os.File) error {
+	stalled := time.AfterFunc(stalledAfter, func() { j.watchdog.stalledSyncs.Add(1) })
+	defer func() {
+		if !stalled.Stop() {
+			j.watchdog.stalledSyncs.Add(-1)
+		}
+	}()
+	if j.cfg.fsync != nil {
+		return j.cfg.fsync(f)
+	}
+	return f.Sync()
+}
+
 // startProbe makes a core node measure its disk until the journal is closed.
 func (j *Journal) startProbe() error {
 	metrics, err := newSyncMetrics(j.cfg.Metrics)
 	if err != nil {
 		return err
 	}
-	fsync, synced := j.cfg.fsync, metrics.observer("probe")
-	if fsync == nil {
-		fsync = (*os.File).Sync
-	}
+	synced := metrics.observer("probe")
 	j.background.Go(func() {
 		j.cfg.Jobs.Loop(j.life, "disk-probe", func(ctx context.Context) {
 			for signal.Sleep(ctx.Done(), probeEvery) {
-				synced(j.watchdog.probe.Sync(j.dir, fsync))
+				synced(j.watchdog.probe.Sync(j.dir, j.fsync))
 			}
 		})
 	})
