@@ -55,7 +55,7 @@ func (l *Log) Errorf(format string, v ...any) {
 	if m := writeError.FindStringSubmatch(text); m != nil && l.WriteFailed != nil {
 		l.WriteFailed(m[1])
 	}
-	if strings.Contains(text, "connect to route (attempt 1)") || strings.Contains(text, errSteppedAside.Error()) {
+	if strings.Contains(text, "connect to route (attempt 1)") || isRefusal(text) {
 		return
 	}
 	if brokenConnection.MatchString(text) {
@@ -63,6 +63,12 @@ func (l *Log) Errorf(format string, v ...any) {
 		return
 	}
 	l.Logger.Error().Msg(text)
+}
+
+// isRefusal reports whether a message is about a handshake that a Gate has refused, which recurs every second. A node that
+// refuses a route for another reason logs that reason itself.
+func isRefusal(text string) bool {
+	return strings.Contains(text, errSteppedAside.Error()) || strings.Contains(text, "route handshake error: remote error: tls: bad certificate")
 }
 
 // Fatalf records the error. The server then shuts down, but the process keeps running.

@@ -16,6 +16,11 @@ type Report struct {
 	Unreached []string      `json:"unreached,omitempty"`
 }
 
+// Report returns the report of a node with these vitals.
+func (v *Vitals) Report(c *Cluster) Report {
+	return Report{Node: c.Self, Cause: v.fault(c).Cause, Sync: v.Sync, Lapsed: v.Lapsed, Unreached: c.Unreached}
+}
+
 // Witness is another node with which a node compares itself.
 type Witness struct {
 	cluster.Member

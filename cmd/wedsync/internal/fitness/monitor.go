@@ -71,7 +71,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 		if v := m.step(); v != before {
 			m.cfg.Gossip.SetUnfit(v.Fault.String(), v.Standing == CutOff)
 			m.cfg.Changed(v)
-			logging.Go(func() { m.log(v) })
+			logging.Go(func() { m.log(before.Standing, v) })
 		}
 	}
 	return nil
@@ -84,7 +84,8 @@ func (m *Monitor) step() Verdict {
 	v.Lapsed = m.lapsed.step(!m.cfg.Renewed())
 	c := m.describe(witnesses, v.Routes)
 
-	s := Status{Cause: v.fault(c).Cause, Writes: v.Lapsed < lapseLimit}
+	report := v.Report(c)
+	s := Status{Cause: report.Cause, Writes: v.Lapsed < lapseLimit}
 	s.ClusterWrites = s.Writes || c.writes(lapseLimit)
 	if m.cfg.Roles.MayOwnShards() {
 		s.Verdict = m.cfg.Judge.Step(&v, c)
@@ -92,7 +93,7 @@ func (m *Monitor) step() Verdict {
 	m.status.Store(&s)
 	m.cfg.Exclude(exclusion(c, s.Verdict.Standing))
 	if slices.ContainsFunc(witnesses, named(m.cfg.Node)) {
-		m.report(view, Report{Node: m.cfg.Node, Cause: s.Cause, Sync: v.Sync, Lapsed: v.Lapsed, Unreached: c.Unreached})
+		m.send(view, report)
 	}
 	return s.Verdict
 }
@@ -125,8 +126,8 @@ func exclusion(c *Cluster, own Standing) (e journal.Exclusion) {
 	return e
 }
 
-// report sends a report to the other nodes that have a verdict.
-func (m *Monitor) report(view *cluster.View, r Report) {
+// send sends a report to the other nodes that have a verdict.
+func (m *Monitor) send(view *cluster.View, r Report) {
 	message, _ := json.Marshal(r) // it always encodes
 	for _, to := range view.Members() {
 		if to.Name != m.cfg.Node && to.Roles.MayOwnShards() {
@@ -135,12 +136,14 @@ func (m *Monitor) report(view *cluster.View, r Report) {
 	}
 }
 
-func (m *Monitor) log(v Verdict) {
+func (m *Monitor) log(before Standing, v Verdict) {
 	switch {
 	case v.Restart:
 		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node must restart to use its replica of the log again")
 	case v.Standing == CutOff:
 		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node is unfit, and has disconnected from the log until its disk works")
+	case v.Standing == Aside && before == CutOff:
+		m.cfg.Logger.Info().Msg("this node is reconnecting to the log")
 	case v.Standing == Aside:
 		m.cfg.Logger.Error().Stringer("because", v.Fault).Msg("this node is unfit, and leaves its work to the other nodes")
 	default:
