@@ -32,19 +32,23 @@ func TestClusterNodesSeeEachOther(t *testing.T) {
 	}
 }
 
-// A node whose replica has failed stays a member but owns no shards.
+// An unfit node stays a member but owns no shards.
 func TestClusterFailedNodeOwnsNoShards(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
 	a, b := startPair(t, key)
 	for _, failed := range []bool{true, false} {
-		if err := a.SetFailed(failed); err != nil {
-			t.Fatal(err)
+		reason := ""
+		if failed {
+			reason = strings.Repeat("ä", 1000) // too long for gossip
 		}
+		a.SetUnfit(reason, failed)
 		for _, g := range []*cluster.Gossip{a, b} {
 			await(t, g, fmt.Sprintf("a, failed %t", failed), func(v *cluster.View) bool {
 				m, ok := v.Member("a")
-				return ok && m.State == cluster.Up && m.Failed == failed
+				explained := m.Reason != "" && strings.HasPrefix(reason, m.Reason)
+				verdict := [3]bool{m.Failed, m.CutOff, explained}
+				return ok && m.State == cluster.Up && verdict == [3]bool{failed, failed, failed}
 			})
 			owned := 0
 			for shard := range 8 {

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/simulate"
@@ -71,13 +73,17 @@ func TestClusterWorkersJoinAndLeave(t *testing.T) {
 	w2 := startWorker("w2")
 	ownedBy(w1, w2)
 
-	// Workers that cannot reach the log give up their shards, and take them again when it returns.
+	// Without a quorum, the workers are not ready. They keep their shards, because no node could do better.
 	stopAll(t, nodes[1:])
-	testkit.Eventually(t, "the workers to give up their shards", func() (int, bool) {
-		_, first := w1.System.Ready()
-		_, second := w2.System.Ready()
-		return first + second, first+second == 0
+	testkit.Eventually(t, "the worker to report its failed writes", func() (string, bool) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		trouble := fmt.Sprint(w1.Ready(ctx))
+		return trouble, strings.Contains(trouble, "no write has succeeded recently")
 	})
+	if _, wanted := w1.System.Ready(); wanted == 0 {
+		t.Error("the worker has given up its shards")
+	}
 	copy(nodes[1:], startAll(t, all[1:]...))
 	ownedBy(w1, w2)
 

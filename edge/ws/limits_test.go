@@ -334,6 +334,17 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
+func TestSuspend(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, openJournal(t))
+	c := dialConnected(t, n, all(t))
+	n.server.Suspend(true)
+	c.wantClose(ws.CloseShutdown)
+	dialRaw(t, n.addr).wantClose(ws.CloseShutdown)
+	n.server.Suspend(false)
+	dialConnected(t, n, all(t)).subscribe(channel)
+}
+
 // Shutdown drops clients that have not closed their side when its context expires.
 func TestShutdownDeadline(t *testing.T) {
 	t.Parallel()
