@@ -48,6 +48,11 @@ type Config struct {
 	Placement Placement          // assigns shards to nodes
 	Peers     Peers              // the other nodes; nil if there are none
 
+	// Connect and Successors are optional, and enable [System.EgressFault]. Connect is like [delivery.Sender.Connect], and must use the
+	// same network as Caller. Successors returns the nodes that would take over this node's shards.
+	Connect    func(ctx context.Context, address string) error
+	Successors func() []string
+
 	// Guard restricts the addresses of the mail servers whose mailboxes are read. The default allows only public ones.
 	Guard *delivery.Guard
 

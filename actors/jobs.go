@@ -17,4 +17,7 @@ func (s *System) startJobs() {
 	start("reminders", s.reminders.Run)
 	start("contact-adoption", s.contactUpkeep.Adopt)
 	start("contact-repair", s.contactUpkeep.Repair)
+	if s.egress.Enabled() {
+		start("egress", s.egress.Run)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/remote"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/health"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/status"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/egress"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/planning/erasure"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
@@ -35,6 +36,9 @@ func (s *System) serve(p Peers) {
 	p.Handle(erasure.Kind, remote.Serve(s.eraser.Serve))
 	p.Handle(status.KindLive, remote.Serve(s.status.ServeLive))
 	p.Handle(kindActors, remote.Serve(func(ctx context.Context, q ActorQuery) (ActorList, error) { return s.actorsOf(ctx, s.cfg.Node, q) }))
+	if s.egress.Enabled() {
+		p.Handle(egress.Kind, remote.Serve(s.egress.Serve))
+	}
 }
 
 // otherNodes returns the other nodes that currently have shards assigned.

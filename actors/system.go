@@ -126,5 +126,9 @@ func (s *System) Ready() (held, wanted int) {
 	return s.directory.Count()
 }
 
+// EgressFault returns an error while this node cannot connect to the hosts of several owners, or of a shared account, that one of
+// Config.Successors reaches. It does not block.
+func (s *System) EgressFault() error { return s.egress.Fault() }
+
 // InFlight returns the number of calls to vendors in progress on this node.
 func (s *System) InFlight() int { return s.gate.InUse() }

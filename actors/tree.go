@@ -86,6 +86,7 @@ func (s *System) integrationConfig() integration.Config {
 		Shares:   s.shares,
 		Accounts: s.accounts,
 		Circuits: s.circuits,
+		Egress:   s.egress,
 		Composer: s.composer,
 		Vendors:  s.exchange,
 		Weddings: s.weddings,

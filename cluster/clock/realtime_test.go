@@ -15,11 +15,13 @@ var realTime = regexp.MustCompile(`\btime\.(Now|Since|Until|After|AfterFunc|NewT
 var technical = []string{
 	// Timeouts of connections and requests.
 	"actors/adapter/gcal/exchange.go",
+	"actors/delivery/connect.go",
 	"actors/delivery/mailconn.go",
 	"actors/delivery/mailer.go",
 	"actors/delivery/mailpool.go",
 	"actors/delivery/sender.go",
 	"actors/internal/monitoring/status/",
+	"actors/internal/pipeline/egress/",
 	"actors/internal/runtime/tree/integration/client.go",
 	"actors/internal/runtime/tree/integration/survey.go",
 	"actors/internal/runtime/tree/wedding/client.go",

@@ -50,9 +50,10 @@ type Config struct {
 	Logger zerolog.Logger `koanf:"-"` // for embedding; filtered by Logging.Level; the zero value logs nothing
 	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
 
-	jobs        job.Config            `koanf:"-"` // set by tests that inject panics
-	alterVitals func(*fitness.Vitals) `koanf:"-"` // set by tests that inject faults
-	judge       *fitness.Judge        `koanf:"-"` // outlives a restart; see ErrRestart
+	jobs        job.Config                        `koanf:"-"` // set by tests that inject panics
+	alterVitals func(*fitness.Vitals)             `koanf:"-"` // set by tests that inject faults
+	judge       *fitness.Judge                    `koanf:"-"` // outlives a restart; see ErrRestart
+	wrapNetwork func(vendorNetwork) vendorNetwork `koanf:"-"` // set by tests that cut a node off from the vendors
 }
 
 // ClusterConfig makes the node a member of a cluster.

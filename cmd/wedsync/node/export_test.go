@@ -30,5 +30,11 @@ const (
 // Keep exposes keep to the external tests.
 func (k sharedKeys) Keep(dir string, differs func(string)) error { return k.keep(dir, differs) }
 
+// VendorNetwork is the node's way to the vendors.
+type VendorNetwork = vendorNetwork
+
+// WrapNetwork replaces the node's way to the vendors.
+func (c *Config) WrapNetwork(wrap func(VendorNetwork) VendorNetwork) { c.wrapNetwork = wrap }
+
 // SetJobs configures the supervisor of jobs.
 func (c *Config) SetJobs(jobs job.Config) { c.jobs = jobs }

@@ -233,7 +233,11 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 		Guard: guard, UserAgent: "wedsync/" + ReadVersion().Version, MaxIdlePerHost: d.MaxConcurrentWebhooks,
 		Hostname: cmp.Or(d.Hostname, fullHostname()), MailConnections: d.MailConnections, CallTimeout: d.Timeout, Now: n.cfg.Clock.Now,
 	})
-	n.sender = killableCaller{next: sender, killed: &n.killed}
+	var network vendorNetwork = sender
+	if n.cfg.wrapNetwork != nil {
+		network = n.cfg.wrapNetwork(sender)
+	}
+	n.sender = killableCaller{next: network, killed: &n.killed}
 	n.onClose(func(context.Context) { sender.Close() })
 	config := actors.Config{
 		Direct: true,
@@ -250,6 +254,8 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 	n.checkPlanner()
 	if n.peers != nil {
 		config.Peers = n.peers
+		config.Connect = network.Connect
+		config.Successors = n.successors
 	}
 	if n.System, err = actors.New(config); err != nil {
 		return err

@@ -35,6 +35,9 @@ func (a Account) Begin(ctx context.Context, d *event.Delivery) (context.Context,
 	return callhook.WithGuard(ctx, t.allow), t
 }
 
+// HasAccount reports whether the attempt goes through a shared account.
+func (t *Attempt) HasAccount() bool { return t.account.service != nil }
+
 // allow reports whether a request may start. During an outage, it tries to take the next probe.
 func (t *Attempt) allow(ctx context.Context) bool {
 	if t.probe {
@@ -67,7 +70,7 @@ func (a Account) settledState(ctx context.Context) circuit.State {
 
 // Finish passes the verdict to the breaker. responded reports whether it is based on the vendor's response to this attempt.
 func (t *Attempt) Finish(ctx context.Context, conn adapter.Connection, v adapter.Verdict, responded bool) {
-	if t.account.service == nil {
+	if !t.HasAccount() {
 		return
 	}
 	switch class := accountFailure(conn, v, responded); {

@@ -20,6 +20,7 @@ type Result struct {
 	Attempt event.Attempt
 	Verdict adapter.Verdict
 	Heard   bool                  // the result says something about the vendor's health
+	Blocked error                 // see egress.Attempt
 	Shared  *circuits.Attempt     // what the breaker of a shared account made of the result
 	Record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
 	Told    keeper.Told           // what a message to a person has said
@@ -39,7 +40,9 @@ func (s *Service) Store(ctx context.Context, d *event.Delivery, a *Result) error
 		return s.Persist(ctx, "reporting to the wedding", func(ctx context.Context) error { return s.Weddings.Refused(ctx, d) })
 	}
 	delivered := a.Verdict.Kind == adapter.KindDelivered
-	s.Live.Attempted(d.Vendor, d.Integration, delivered)
+	if a.Blocked == nil {
+		s.Live.Attempted(d.Vendor, d.Integration, delivered)
+	}
 	a.Record.Attempts = []event.Attempt{a.Attempt}
 	// Without a response from the vendor itself, the attempt may have arrived.
 	answered := a.Attempt.Status != 0 && a.Attempt.Status != http.StatusBadGateway && a.Attempt.Status != http.StatusGatewayTimeout

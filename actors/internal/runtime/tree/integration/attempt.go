@@ -1,12 +1,14 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/egress"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
 	"github.com/wedsync/wedsync/actors/priority"
@@ -18,6 +20,7 @@ import (
 func (in *integration) startAttempt(c call) {
 	t, d := c.task, c.delivery
 	conn, account := in.conn, in.shared // the worker must not read the fields that the actor changes
+	owner := cmp.Or(in.tenant, in.id)
 	timeout := time.Duration(in.limits.Timeout)
 	a := exchange.Result{Record: in.record(d), Told: c.told}
 	number, refusals := t.Retry.Made+1, t.Retry.Refusal.Times
@@ -46,7 +49,12 @@ func (in *integration) startAttempt(c call) {
 		if lateFailure {
 			a.Attempt, a.Verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			in.cfg.Vendors.Deliver(guarded, prepared, exchange.WithTraceParent(span, d), timeout, &a)
+			watched, network := in.cfg.Egress.Begin(guarded, egress.Origin{Owner: owner, Shared: shared.HasAccount()})
+			in.cfg.Vendors.Deliver(watched, prepared, exchange.WithTraceParent(span, d), timeout, &a)
+			if network.Blocked != nil && a.Verdict.Kind == adapter.KindRetry {
+				a.Blocked = network.Blocked
+				a.Heard = false
+			}
 			if shared.Withheld {
 				in.cfg.Gate.Release(in.id)
 				return func() { in.withhold(c, time.Time{}) }

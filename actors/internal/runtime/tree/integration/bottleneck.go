@@ -136,7 +136,10 @@ func (in *integration) vendorAtFault(now time.Time) bool {
 	return (b.slow || hangs) && !in.cfg.Waits.LacksConnections(in.mailbox, now) // a mail's call includes its wait for a connection
 }
 
-// delayedByWedsync reports whether wedsync's own limits explain the late deliveries.
+// delayedByWedsync reports whether wedsync's own limits or this node's network explain the late deliveries.
 func (in *integration) delayedByWedsync(now time.Time) bool {
+	if unanswered := in.blockage.cause != nil || in.calling() > 0; unanswered && in.cfg.Egress.Fault() != nil {
+		return true
+	}
 	return in.entry != nil && in.cfg.Delayed(&in.entry.Integration) && !in.vendorAtFault(now)
 }

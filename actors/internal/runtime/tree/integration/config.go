@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/circuits"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/egress"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/logsync"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
@@ -31,6 +32,7 @@ type Config struct {
 	Shares   *quota.Shares     // the owners' room in the work queue
 	Accounts *quota.Accounts   // the limits of shared accounts
 	Circuits *circuits.Service // their circuit breakers
+	Egress   *egress.Monitor   // finds the failures that are this node's own
 	Composer *compose.Composer // writes messages, and charges their budgets
 	Vendors  Vendors
 	Weddings Weddings

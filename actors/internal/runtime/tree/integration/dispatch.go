@@ -178,6 +178,10 @@ func (in *integration) startable(now time.Time) bool {
 	if in.breaker.State() == delivery.Open {
 		at = later(at, in.breaker.NextProbe())
 	}
+	if in.blockage.cause != nil {
+		at = later(at, in.blockage.until)
+		ok = ok && in.inFlight == 0
+	}
 	if due := in.shared.Due(); !due.IsZero() {
 		at = later(at, due)
 		ok = ok && in.inFlight == 0 // only one call can get the probe

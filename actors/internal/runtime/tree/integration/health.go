@@ -100,6 +100,13 @@ func (in *integration) stateNow() (event.State, string) {
 	if why := in.cfg.Healths.LogFull(in.id); why != "" {
 		return event.Degraded, "the log cannot store delivery results: " + why
 	}
+	if cause := in.blockage.cause; cause != nil && in.inbox.Len() > 0 {
+		state := event.Degraded
+		if in.breaker.State() != delivery.Closed {
+			state = event.Open
+		}
+		return state, cause.Error()
+	}
 	if in.breaker.State() != delivery.Closed {
 		return event.Open, "the vendor failed: " + in.lastError
 	}
@@ -175,6 +182,7 @@ func (in *integration) announce() {
 // pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
 func (in *integration) pendingStatus(deliveries []string) status.Pending {
 	a := status.Pending{Next: later(in.inbox.Throttled(), in.shared.Due()), Waiting: in.pending(), Deliveries: map[string]time.Time{}}
+	a.Next = later(a.Next, in.blockage.until)
 	a.Waiting += uint64(max(in.inbox.Unrecorded(), 0)) // otherwise their records would seem to have expired
 	if h := in.summary(); h.State != event.Healthy && h.State != event.Idle {
 		a.Reason = h.Reason

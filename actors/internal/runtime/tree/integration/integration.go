@@ -80,6 +80,7 @@ type integration struct {
 	nextExpiry time.Time
 
 	breaker        delivery.Breaker
+	blockage       blockage
 	limiter        delivery.Limiter
 	recipients     *delivery.KeyedLimiter // nil if there is no limit
 	permit         permit

@@ -112,6 +112,7 @@ func (in *integration) pausedItself() bool {
 // askAgain forgets the vendor's responses after an admin has changed something, so that it is called immediately.
 func (in *integration) askAgain() {
 	in.breaker.Reset()
+	in.blockage = blockage{}
 	in.forgetProbe()
 	for t := range in.inbox.Tasks() {
 		t.Pausing = false

@@ -35,16 +35,18 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 	in.noteCall(a, now)
 	d, v := t.Delivery, a.Verdict
 	t.Retry.Made++
-	if v.Kind != adapter.KindInstead { // the attempt with the other body counts
-		in.rate.Add(now, v.Kind == adapter.KindDelivered)
-	}
 	if v.Kind != adapter.KindDelivered {
 		t.Attempts = append(t.Attempts[max(len(t.Attempts)+1-attemptsKept, 0):], a.Attempt)
-		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
 		in.log.Debug().Str("event_id", d.EventID).Str("channel", d.Channel).Str("vendor", d.Vendor).
 			Int("attempt", a.Attempt.Number).Str("verdict", v.Kind.String()).Str("reason", v.Reason).
 			EmbedObject(tracing.Log(d.TraceParent)).Msg("attempt failed")
 	}
+	if a.Blocked != nil {
+		in.retryBlocked(now, c, a)
+		return
+	}
+	in.blockage = blockage{}
+	in.countInHealth(now, a)
 	switch {
 	case a.Shared.Excused:
 		if c.probe {
@@ -57,6 +59,17 @@ func (in *integration) attempted(c call, a *exchange.Result) {
 		in.retryRefused(now, t, v)
 	default:
 		in.followVerdict(now, c, a)
+	}
+}
+
+// countInHealth updates the success rate and the last error.
+func (in *integration) countInHealth(now time.Time, a *exchange.Result) {
+	v := a.Verdict
+	if v.Kind != adapter.KindInstead { // the attempt with the other body counts
+		in.rate.Add(now, v.Kind == adapter.KindDelivered)
+	}
+	if v.Kind != adapter.KindDelivered {
+		in.lastError, in.lastErrorAt = v.Reason, a.Attempt.StartedAt
 	}
 }
 

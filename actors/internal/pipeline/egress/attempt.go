@@ -1,0 +1,131 @@
+package egress
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/callhook"
+)
+
+// findingTimeout limits a failed call's wait for the check of its host.
+const findingTimeout = 8 * time.Second
+
+// errCutOff names no host, because the one in the fault may be another owner's.
+var errCutOff = errors.New("cannot connect to vendors that other nodes reach")
+
+// Origin describes the integration that makes an attempt.
+type Origin struct {
+	Owner  string // identifies its owner, or the integration if it has none
+	Shared bool   // it sends through a shared account
+}
+
+// Attempt is one attempt of a delivery. Its calls must not overlap.
+type Attempt struct {
+	// Blocked is set if the last call has failed because this node cannot connect to a host that another node reaches.
+	Blocked error
+
+	origin  Origin
+	stopped <-chan struct{} // unlike a call's context, it has no timeout
+}
+
+type attemptKey struct{}
+
+// Begin starts an attempt. Do watches only the calls that use the returned context.
+func (m *Monitor) Begin(ctx context.Context, origin Origin) (context.Context, *Attempt) {
+	if !m.Enabled() {
+		return ctx, &Attempt{}
+	}
+	a := &Attempt{origin: origin, stopped: ctx.Done()}
+	return context.WithValue(ctx, attemptKey{}, a), a
+}
+
+// Do makes a call. If that gets no response, Do may wait for a check of its host, even beyond the call's deadline.
+func (m *Monitor) Do(ctx context.Context, request *event.Call) *event.Answer {
+	a, watched := ctx.Value(attemptKey{}).(*Attempt)
+	if !watched {
+		return m.cfg.Do(ctx, request)
+	}
+	a.Blocked = nil
+	address := delivery.Address(request)
+	if address == "" {
+		return m.cfg.Do(ctx, request)
+	}
+	h := m.enter(address, a)
+	answer := m.perform(ctx, h, a, request)
+	if answer.Status != 0 || !isNetworkError(answer.Err) {
+		return answer
+	}
+	if blocked := m.explain(h, answer.Err, a.stopped); blocked != nil {
+		a.Blocked = fmt.Errorf("the node %s %w", m.cfg.Node, blocked)
+		answer.Err = fmt.Errorf("%w; %w", answer.Err, a.Blocked)
+	}
+	return answer
+}
+
+// enter adds a call to its host.
+func (m *Monitor) enter(address string, a *Attempt) *host {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	h := m.hosts[address]
+	if h == nil {
+		h = &host{address: address, calls: map[*Attempt]time.Time{}}
+		m.hosts[address] = h
+	}
+	h.add(a)
+	if h.blocked != nil {
+		m.judge() // the call may be another owner's
+	}
+	return h
+}
+
+// perform makes a call, and then removes it from its host.
+func (m *Monitor) perform(ctx context.Context, h *host, a *Attempt, request *event.Call) (answer *event.Answer) {
+	defer func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		delete(h.calls, a)
+		h.called = time.Now()
+		if answer != nil && answer.Status != 0 {
+			h.responded = h.called
+		}
+	}()
+	return m.cfg.Do(ctx, request)
+}
+
+// explain returns an error if a call has failed because its host is blocked. It waits for a check, unless a recent one applies.
+func (m *Monitor) explain(h *host, failure error, stopped <-chan struct{}) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	outdated := time.Since(h.checked) >= findingLasts || h.reachable && isDialError(failure)
+	if h.blocked != nil || !outdated {
+		return h.blocked
+	}
+	checked := h.requestCheck()
+	m.mu.Unlock()
+	select {
+	case <-checked:
+	case <-stopped:
+	case <-time.After(findingTimeout):
+	}
+	m.mu.Lock()
+	if h.wanted == checked && m.Fault() != nil { // too many hosts are waiting for their checks
+		return errCutOff
+	}
+	return h.blocked
+}
+
+func isNetworkError(err error) bool {
+	reason := delivery.Reason(err)
+	network := reason == event.ReasonConnection || reason == event.ReasonTimeout || reason == delivery.ReasonDNS
+	return network && !errors.Is(err, callhook.ErrWithheld)
+}
+
+func isDialError(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "dial"
+}

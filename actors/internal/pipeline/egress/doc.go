@@ -1,0 +1,15 @@
+// Package egress finds out whether a call has failed because of its vendor, or because this node cannot reach it.
+//
+// When a call fails or hangs without a response, the [Monitor] checks its host. It connects from this node and, if that fails,
+// asks the nodes that would take over its shards to do the same. These connections carry no data.
+//
+//	this node   another node   the host is
+//	connects                   reachable
+//	fails       fails          down
+//	fails       connects       blocked
+//
+// A failed call waits for that finding, so a blocked host never causes a stored retry wait or an account's outage. The node has a
+// fault while the blocked hosts serve a shared account or several owners. Blocked hosts are checked again without any call.
+//
+// [Monitor.Run] starts a goroutine for each check, and waits for them.
+package egress

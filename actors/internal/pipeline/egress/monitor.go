@@ -1,0 +1,186 @@
+package egress
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/remote"
+	"github.com/wedsync/wedsync/cluster/job"
+)
+
+const (
+	// severalOwners is the number of owners whose hosts must be blocked before that is the node's fault. A supplier's firewall may
+	// admit only some nodes.
+	severalOwners = 3
+	// sampleSize is the number of recently called hosts that are checked when one is blocked. A quiet node may not call them soon.
+	sampleSize = 8
+
+	sweepEvery       = 250 * time.Millisecond
+	checksPerSweep   = 8
+	concurrentChecks = 32
+
+	// A host is forgotten after forgetAfter without a call, because its integration may be gone. Beyond hostsKept hosts, those that
+	// are not blocked are forgotten sooner.
+	forgetAfter = 24 * time.Hour
+	hostsKept   = 256
+)
+
+// Config has the dependencies of a Monitor. Without Connect, Peers or Successors, the Monitor only passes calls on.
+type Config struct {
+	Node       string
+	Do         func(context.Context, *event.Call) *event.Answer
+	Connect    func(ctx context.Context, address string) error // see delivery.Sender.Connect
+	Peers      remote.Asker
+	Successors func() []string // returns the nodes that would take over this node's shards
+}
+
+// Monitor watches a node's calls to vendors. Its methods may be called concurrently.
+type Monitor struct {
+	cfg     Config
+	fault   atomic.Pointer[error]
+	serving chan struct{} // has an element for each running Serve
+
+	mu      sync.Mutex
+	hosts   map[string]*host // by address
+	checks  int              // in progress
+	culprit *host            // the host that the fault names, or nil
+}
+
+// New returns a Monitor. If it is enabled, the caller must run Run, and pass the other nodes' requests to Serve.
+func New(cfg Config) *Monitor {
+	return &Monitor{cfg: cfg, hosts: map[string]*host{}, serving: make(chan struct{}, concurrentChecks)}
+}
+
+// Enabled reports whether the Monitor can compare this node with others.
+func (m *Monitor) Enabled() bool {
+	return m.cfg.Connect != nil && m.cfg.Peers != nil && m.cfg.Successors != nil
+}
+
+// Fault returns an error while this node cannot connect to the hosts of several owners, or of a shared account, that another
+// node reaches. It does not block.
+func (m *Monitor) Fault() error {
+	if err := m.fault.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Run checks hosts until ctx is done.
+func (m *Monitor) Run(ctx context.Context) {
+	checks, ctx := job.WithContext(ctx)
+	defer checks.Stop()
+	ticks := time.Tick(sweepEvery)
+	for {
+		select {
+		case <-ticks:
+		case <-ctx.Done():
+			return
+		}
+		for _, h := range m.sweep(time.Now()) {
+			checks.Go(func() error {
+				next := h.finding // only this goroutine changes it
+				defer func() { m.record(h, next) }()
+				next = m.check(ctx, h.address, next)
+				return nil
+			})
+		}
+	}
+}
+
+// sweep forgets unused hosts, and returns those that the caller must check.
+func (m *Monitor) sweep(now time.Time) (due []*host) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for address, h := range m.hosts {
+		if m.forgettable(h, now) {
+			h.finding = finding{}
+			delete(m.hosts, address)
+		} else if h.due(now, m.culprit != nil) {
+			due = append(due, h)
+		}
+	}
+	if m.culprit != nil {
+		m.judge()
+	}
+	slices.SortFunc(due, byUrgency)
+	due = due[:min(len(due), checksPerSweep, concurrentChecks-m.checks)]
+	for _, h := range due {
+		h.checking = true
+	}
+	m.checks += len(due)
+	return due
+}
+
+func (m *Monitor) forgettable(h *host, now time.Time) bool {
+	keep := forgetAfter
+	if len(m.hosts) > hostsKept && h.blocked == nil {
+		keep = 2 * findingLasts
+	}
+	return h.idle() && now.Sub(h.called) > keep
+}
+
+// byUrgency puts the hosts of shared accounts first, and then those with the oldest findings.
+func byUrgency(a, b *host) int {
+	switch {
+	case a.shared == b.shared:
+		return a.checked.Compare(b.checked)
+	case a.shared:
+		return -1
+	}
+	return 1
+}
+
+// record ends a check.
+func (m *Monitor) record(h *host, next finding) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	newlyBlocked := h.blocked == nil && next.blocked != nil
+	h.finding = next
+	h.checked = time.Now()
+	h.checking = false
+	m.checks--
+	m.judge()
+	if newlyBlocked && m.culprit == nil {
+		m.requestSample()
+	}
+	if h.wanted != nil {
+		close(h.wanted)
+		h.wanted = nil
+	}
+}
+
+// requestSample requests checks of the hosts that have responded most recently. The caller holds mu.
+func (m *Monitor) requestSample() {
+	recent := slices.SortedFunc(maps.Values(m.hosts), func(a, b *host) int { return b.responded.Compare(a.responded) })
+	for _, h := range recent[:min(len(recent), sampleSize)] {
+		h.requestCheck()
+	}
+}
+
+// judge derives the fault from the findings. The fault keeps naming one host while that is blocked. The caller holds mu.
+func (m *Monitor) judge() {
+	owners, shared := map[string]bool{}, false
+	for _, h := range m.hosts {
+		if h.blocked == nil {
+			continue
+		}
+		if m.culprit == nil || m.culprit.blocked == nil {
+			m.culprit = h
+		}
+		shared = shared || h.shared
+		for _, owner := range h.owners {
+			owners[owner] = true
+		}
+	}
+	if shared || len(owners) >= severalOwners {
+		m.fault.Store(new(m.culprit.blocked))
+		return
+	}
+	m.culprit = nil
+	m.fault.Store(nil)
+}

@@ -1,0 +1,187 @@
+package egress_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/pipeline/egress"
+)
+
+func TestFaultLastsUntilTheRepairWithoutFurtherCalls(t *testing.T) {
+	t.Parallel()
+	for cause, broken := range map[string]route{"DNS: server misbehaving": noDNS, "no response": drops} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, network{own: broken, peer: works})
+			go c.call("rosa", "mail")
+			c.wantFaultAfter(5*time.Second, true)
+			if want := "cannot connect to mail.test:443, which n2 reaches: " + cause; c.Fault().Error() != want {
+				t.Errorf("the fault is %q, want %q", c.Fault(), want)
+			}
+			c.wantFaultAfter(10*time.Minute, true)
+			if own, peer := c.probes(); own > 610 || peer > 12 {
+				t.Errorf("in ten minutes, this node probed %d times and its peer %d times", own, peer)
+			}
+			c.set(network{own: works, peer: works})
+			c.wantFaultAfter(3*time.Second, false)
+		})
+	}
+}
+
+func TestFaultEndsWhenNoOtherNodeDoesBetter(t *testing.T) {
+	t.Parallel()
+	for _, next := range []network{{own: noDNS, peer: noDNS}, {own: noDNS, alone: true}} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, network{own: noDNS, peer: works})
+			c.call("rosa", "mail")
+			c.wantFaultAfter(0, true)
+			c.set(next)
+			c.wantFaultAfter(65*time.Second, false)
+		})
+	}
+}
+
+func TestFaultNeedsSeveralOwners(t *testing.T) {
+	t.Parallel()
+	for calls, want := range map[string]bool{
+		"rosa@a":                      false,
+		"rosa@a rosa@b rosa@c rosa@d": false,
+		"rosa@a kim@b":                false,
+		"rosa@a kim@b noor@c":         true,
+		"rosa@a kim@a noor@a":         true,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, network{own: noDNS, peer: works})
+			for call := range strings.FieldsSeq(calls) {
+				owner, host, _ := strings.Cut(call, "@")
+				if _, blocked := c.call(owner, host); blocked == nil {
+					t.Errorf("%s: the call %s is blamed on its vendor", calls, call)
+				}
+			}
+			c.wantFaultAfter(time.Minute, want)
+		})
+	}
+}
+
+func TestOneBlockedCallChecksTheEarlierHosts(t *testing.T) {
+	t.Parallel()
+	firewall := func(ctx context.Context, address string) error {
+		if address == "rosa.test:443" {
+			return drops(ctx, address)
+		}
+		return nil
+	}
+	for want, broken := range map[bool]route{true: noDNS, false: firewall} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, network{own: works, peer: works})
+			for _, name := range []string{"rosa", "kim", "noor"} {
+				c.call(name, name)
+			}
+			c.wantFaultAfter(time.Hour, false)
+			if own, peer := c.probes(); own+peer > 0 {
+				t.Errorf("successful calls caused %d probes", own+peer)
+			}
+			c.set(network{own: broken, peer: works})
+			c.call("rosa", "rosa")
+			c.wantFaultAfter(time.Second, want)
+		})
+	}
+}
+
+// failsFirst returns a route that works after the given number of connections.
+func failsFirst(count int64, broken route) route {
+	var made atomic.Int64
+	return func(ctx context.Context, address string) error {
+		if made.Add(1) <= count {
+			return broken(ctx, address)
+		}
+		return nil
+	}
+}
+
+func TestNoFault(t *testing.T) {
+	t.Parallel()
+	starved := func(context.Context, string) error { // it has connected, but runs only after its timeout
+		<-time.After(4 * time.Second)
+		return nil
+	}
+	for name, n := range map[string]network{
+		"the vendor is down":                 {own: drops, peer: drops},
+		"no node has DNS":                    {own: noDNS, peer: noDNS},
+		"the vendor recovers during a check": {own: failsFirst(2, noDNS), peer: works},
+		"the vendor responds slowly":         {own: works, peer: works, latency: 20 * time.Second},
+		"the vendor never responds":          {own: works, peer: works, latency: time.Hour},
+		"the vendor accepts slowly":          {own: takes(1600 * time.Millisecond), peer: takes(1400 * time.Millisecond)},
+		"a full CPU delays every probe":      {own: starved, peer: works},
+		"a full CPU makes a probe time out":  {own: failsFirst(2, drops), peer: works},
+		"the node is alone":                  {own: noDNS, alone: true},
+		"the peer runs an earlier release":   {own: noDNS, peer: works, oldPeer: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t, n)
+				go func() {
+					for _, host := range []string{"mail", "a", "b", "c"} {
+						if _, blocked := c.call(host, host); blocked != nil {
+							t.Errorf("the call to %s is blamed on the node: %v", host, blocked)
+						}
+					}
+				}()
+				for range 600 {
+					c.wantFaultAfter(250*time.Millisecond, false)
+				}
+			})
+		})
+	}
+}
+
+func TestFaultStopsNoCall(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		slowLookups := network{own: takes(10 * time.Second), peer: works}
+		c := newCluster(t, slowLookups)
+		if answer, _ := c.call("rosa", "mail"); answer.Status != http.StatusOK {
+			t.Errorf("the call ended with %v", answer.Err)
+		}
+		c.wantFaultAfter(0, true)
+	})
+}
+
+func TestProbesAreBounded(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, network{own: noDNS, peer: works})
+		var blamed atomic.Int64
+		for i := range 1000 {
+			go func() {
+				if _, blocked := c.call(fmt.Sprint("s", i), fmt.Sprint("h", i)); blocked != nil {
+					blamed.Add(1)
+				}
+			}()
+		}
+		c.wantFaultAfter(10*time.Second, true)
+		if own, peer := c.probes(); max(own, peer) > 330 || blamed.Load() != 1000 {
+			t.Errorf("%d and %d probes in ten seconds, and %d failures blamed on the node", own, peer, blamed.Load())
+		}
+	})
+}
+
+func BenchmarkSuccessfulCall(b *testing.B) {
+	ok, c := &event.Answer{Status: http.StatusOK}, new(cluster)
+	m := egress.New(egress.Config{
+		Do: func(context.Context, *event.Call) *event.Answer { return ok }, Connect: works, Peers: c, Successors: c.successors,
+	})
+	call := &event.Call{HTTP: &event.HTTPCall{URL: "https://crm.test/hook"}}
+	b.ReportAllocs()
+	for b.Loop() {
+		ctx, _ := m.Begin(b.Context(), egress.Origin{Owner: "rosa"})
+		m.Do(ctx, call)
+	}
+}

@@ -1,0 +1,35 @@
+package integration
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/pipeline/exchange"
+)
+
+// blockage is a period in which this node cannot connect to a vendor that another node reaches. The integration then makes
+// one call at a time, at growing intervals. None of this is stored, so the shard's next leaseholder sends immediately.
+type blockage struct {
+	cause  error // nil if there is no blockage
+	rounds int   // calls that fail together count once
+	until  time.Time
+}
+
+// retryBlocked retries a delivery whose host is blocked. That uses up no attempt.
+func (in *integration) retryBlocked(now time.Time, c call, a *exchange.Result) {
+	b := &in.blockage
+	b.cause = a.Blocked
+	newRound := !now.Before(b.until)
+	if newRound {
+		b.rounds++
+		b.until = now.Add(in.cfg.Retry.PutOff(b.rounds, 0, rand.Float64()))
+	}
+	// If the node still has no fault after the first round, this vendor has shut it out. No shard moves, so an incident must follow.
+	if newRound && b.rounds > 1 && in.cfg.Egress.Fault() == nil {
+		in.lastError, in.lastErrorAt = a.Verdict.Reason, a.Attempt.StartedAt
+		in.updateBreaker(now, true, c.probe)
+	} else if c.probe {
+		in.breaker.Cancel()
+	}
+	in.retryAt(c.task, now)
+}
