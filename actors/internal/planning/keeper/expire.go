@@ -79,16 +79,20 @@ func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (exp
 	case s.expired(w):
 		result, err := s.Do(ctx, id, &Delete{IfExpired: true})
 		return result.Err() == nil, err
-	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, id, w):
+	case slices.ContainsFunc(w.Recipients, s.orphaned), s.outdated(ctx, id, w), s.Index.At(id) == nil:
 		_, err = s.Do(ctx, id, &Prune{})
 	}
 	return false, err
 }
 
-// Prune removes the recipients of deleted integrations, and converts the data of earlier releases.
+// Prune removes the recipients of deleted integrations, converts the data of earlier releases, and restores an index entry
+// that damage to the log has removed.
 type Prune struct{}
 
 func (*Prune) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
+	if k.Index.At(k.id) == nil {
+		k.entry = nil
+	}
 	k.scopeOldList(ctx)
 	k.w.Recipients = slices.DeleteFunc(k.w.Recipients, k.orphaned)
 	return Result{}, nil
