@@ -134,15 +134,8 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	n := newNode(cfg)
 	begun := time.Now()
 	n.deadline = sync.OnceValue(n.shutdownDeadline)
-	for _, open := range []func(context.Context) error{
-		n.openSelf, n.openTracing, n.openCluster, n.refuseOldMembers, n.awaitCores, n.openJournal,
-		n.openFitness, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
-		n.openActors, n.openIngress, n.openOutbox, n.openAlerts, n.openAPI, n.openAdmin, n.openClients, n.openPortal, n.openServer, n.join,
-	} {
-		if err := open(ctx); err != nil {
-			n.closeParts()
-			return nil, err
-		}
+	if err := n.openParts(ctx); err != nil {
+		return nil, err
 	}
 	n.addParts()
 	go func() {

@@ -1,0 +1,75 @@
+package node
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// reportStartEvery is how often a starting node says what it is waiting for.
+const reportStartEvery = 10 * time.Second
+
+// startStep opens one component.
+type startStep struct {
+	open     func(context.Context) error
+	waitsFor string
+}
+
+// startSteps returns the steps of Start, in order.
+func (n *Node) startSteps() []startStep {
+	return []startStep{
+		{n.openSelf, "the host name"},
+		{n.openTracing, "the exporter of traces"},
+		{n.openCluster, "the nodes in cluster.join"},
+		{n.refuseOldMembers, "the releases of the other nodes"},
+		{n.awaitCores, "the other core nodes"},
+		{n.openJournal, "the log"},
+		{n.openFitness, "the leases in the log"},
+		{n.openKeys, "the node's keys"},
+		{n.openRegistry, "the integrations and mappings in the log"},
+		{n.openRecording, "the recorder"},
+		{n.openAPIKeys, "the API keys in the log"},
+		{n.openActors, "the actors and the index of weddings"},
+		{n.openIngress, "the event types in the log"},
+		{n.openOutbox, "the outbox"},
+		{n.openAlerts, "the alerts"},
+		{n.openAPI, "the people and sessions in the log"},
+		{n.openAdmin, "the admin page"},
+		{n.openClients, "the WebSocket server and the revoked tokens in the log"},
+		{n.openPortal, "the portal"},
+		{n.openServer, "the HTTP port"},
+		{n.join, "the announcement to the other nodes"},
+	}
+}
+
+// openParts runs the steps of Start. If one fails, it closes the components that are open.
+func (n *Node) openParts(ctx context.Context) (err error) {
+	for _, step := range n.startSteps() {
+		n.reportWait(step.waitsFor, func() { err = step.open(ctx) })
+		if err != nil {
+			n.reportWait("the components to close after this error: "+err.Error(), n.closeParts)
+			return err
+		}
+	}
+	return nil
+}
+
+// reportWait calls wait, and logs what it is waiting for until it returns.
+func (n *Node) reportWait(what string, wait func()) {
+	log := n.log // the first step replaces it
+	done := make(chan struct{})
+	var reporting sync.WaitGroup
+	defer reporting.Wait()
+	defer close(done)
+	reporting.Go(func() {
+		for began := time.Now(); ; {
+			select {
+			case <-time.After(reportStartEvery):
+				log.Warn().Str("waiting_for", what).Dur("waited", time.Since(began).Round(time.Second)).Msg("still starting")
+			case <-done:
+				return
+			}
+		}
+	})
+	wait()
+}
