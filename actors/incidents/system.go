@@ -79,6 +79,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		if how := troubles[name][diskComponent]; how != "" {
 			f.Filling = append(f.Filling, alerts.Filling{ID: "disk:" + name, What: "the disk of " + name, How: how})
 		}
+		if detail := troubles[name][DamageComponent]; detail != "" {
+			f.Damage = append(f.Damage, alerts.Damage{Node: name, Detail: detail})
+		}
 		if which := troubles[name][JobsComponent]; which != "" {
 			f.Jobs = append(f.Jobs, alerts.FailingJobs{Node: name, Which: which})
 		}
@@ -142,6 +145,7 @@ const (
 
 	OutboxComponent     = "outbox"      // rows of the database's outbox are delayed
 	OutboxRowsComponent = "outbox-rows" // rows of the database's outbox are set aside
+	DamageComponent     = "damage"      // the node has found damage in the log
 	JobsComponent       = "jobs"        // background jobs panic repeatedly
 	FitnessComponent    = "fitness"     // the node has stepped aside
 )

@@ -70,6 +70,7 @@ type Facts struct {
 	Delays         []Delay
 	Outbox         OutboxHealth
 	Jobs           []FailingJobs
+	Damage         []Damage
 	Looping        []string             // the IDs of the weddings that change in a loop
 	Stuck, Dropped Events               // the events that their weddings cannot take, and those that have left the log before they were applied
 	Began          map[string]time.Time // incident start times recorded by a Watch, by id
@@ -149,6 +150,9 @@ func (f *Facts) system() (all []Incident) {
 			ID: "work:" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " has been missing some of its shards", Since: g.Since,
 			Effect: g.Why + "; events and deliveries on the missing shards are delayed", was: "the node " + g.Name + " was missing some of its shards",
 		})
+	}
+	for _, d := range f.Damage {
+		all = append(all, d.incident())
 	}
 	for _, p := range f.Filling {
 		all = append(all, Incident{ID: p.ID, Kind: Full, What: strings.ToUpper(p.What[:1]) + p.What[1:] + " has been nearly full", Effect: p.How, was: p.What + " was nearly full"})

@@ -19,19 +19,9 @@ import (
 // BackupStopped is like Backup, for the store of a single node that is not running. It copies the store without
 // modifying it. It fails with the errors of Open, or if dir does not contain a single node's log.
 func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create func(file string) (io.Writer, error), told func(Progress)) (err error) {
-	data, err := os.ReadFile(filepath.Join(dir, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory
-	if errors.Is(err, os.ErrNotExist) {
-		return &StoreError{dir, fmt.Errorf("%w: %s is missing", ErrNotFound, datadir.MarkerFile), "specify the node's data folder"}
-	}
+	m, err := singleNodeMarker(dir, `start the nodes and take the backup through one of them, or use "wedsync log serve"`)
 	if err != nil {
 		return err
-	}
-	m, err := parseMarker(dir, data)
-	if err != nil {
-		return err
-	}
-	if m.Mode != modeStandalone {
-		return &StoreError{dir, fmt.Errorf("%w: it is one replica of a clustered log", ErrForeign), `start the nodes and take the backup through one of them, or use "wedsync log serve"`}
 	}
 	j, err := newJournal(Config{Dir: dir, Shards: m.Shards, Logger: log})
 	if err != nil {
@@ -50,6 +40,22 @@ func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create f
 		return err
 	}
 	return j.Backup(ctx, false, create, told)
+}
+
+// singleNodeMarker returns the marker in dir, which must contain a single node's log. ifClustered is the remedy for a replica.
+func singleNodeMarker(dir, ifClustered string) (marker, error) {
+	data, err := os.ReadFile(filepath.Join(dir, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory
+	if errors.Is(err, os.ErrNotExist) {
+		return marker{}, &StoreError{dir, fmt.Errorf("%w: %s is missing", ErrNotFound, datadir.MarkerFile), "specify the node's data folder"}
+	}
+	if err != nil {
+		return marker{}, err
+	}
+	m, err := parseMarker(dir, data)
+	if err == nil && m.Mode != modeStandalone {
+		err = &StoreError{dir, fmt.Errorf("%w: it is one replica of a clustered log", ErrForeign), ifClustered}
+	}
+	return m, err
 }
 
 // BackupUnused is like Backup, for a shared log that no node is using, so that the backup is exact. It fails if a node

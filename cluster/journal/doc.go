@@ -50,6 +50,11 @@
 // Backup copies everything except the leases into files. RestoreLog creates a log from them, for a single node or
 // a cluster. A partly restored log cannot be opened.
 //
+// # Damage
+//
+// Open and Backup verify the files of the embedded server (package damage). A damaged core node sets its files aside and
+// copies the log from a healthy majority. A damaged single node needs RestoreLog or Salvage.
+//
 // # Messages between nodes
 //
 // A Topic broadcasts to all nodes, at most once. Shard.Send sends a one-way message to a shard's leaseholder,

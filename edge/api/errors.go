@@ -63,6 +63,8 @@ func problemOf(err error) *problem.Problem {
 		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrFull):
 		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
+	case errors.Is(err, journal.ErrDamaged):
+		return problem.New(problem.LogUnavailable, "%v", err).After(30 * time.Second).Because(err)
 	case errors.Is(err, actors.ErrOutcomeUnknown):
 		return problem.New(problem.LogUnavailable, "the change was interrupted, and may or may not have been saved; check the wedding before you try again").After(time.Second).Because(err)
 	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

@@ -156,10 +156,10 @@ func (n *Node) logCluster() *journal.Cluster {
 		return next
 	}
 	log := &journal.Cluster{TLS: n.ring.TLS(n.cfg.Node.Name), Await: n.cfg.Log.AwaitRestore}
+	for _, seed := range c.Join {
+		log.Servers = append(log.Servers, at(seed, 2))
+	}
 	if !c.roles().Has(cluster.Core) {
-		for _, seed := range c.Join {
-			log.Servers = append(log.Servers, at(seed, 2))
-		}
 		return log
 	}
 	for _, seed := range c.Join {

@@ -38,7 +38,7 @@ func (n *Node) openFitness(context.Context) error {
 }
 
 func (n *Node) vitals() fitness.Vitals {
-	v := fitness.Vitals{Vitals: n.Journal.Vitals(), Vendors: n.System.EgressFault()}
+	v := fitness.Vitals{Vitals: n.Journal.Vitals(), Damaged: n.Journal.Damaged(), Vendors: n.System.EgressFault()}
 	if n.cfg.alterVitals != nil {
 		n.cfg.alterVitals(&v)
 	}

@@ -129,6 +129,7 @@ func (n *Node) checks() []edge.Check {
 			return spaceTrouble(fills, n.cfg.ClickHouse.DSN)
 		}},
 		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
+		n.damageCheck(),
 		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
 		n.jobsCheck(),
 	}

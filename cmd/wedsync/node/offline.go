@@ -63,6 +63,15 @@ func Restore(ctx context.Context, cfg Config, from string, backup journal.Restor
 	return journal.RestoreLog(ctx, n.logConfig(), backup)
 }
 
+// Salvage makes the damaged log of a stopped single node usable again; see [journal.Salvage].
+func Salvage(ctx context.Context, cfg Config) (journal.Salvaged, error) {
+	n, err := stoppedNode(ctx, cfg)
+	if err != nil {
+		return journal.Salvaged{}, err
+	}
+	return journal.Salvage(ctx, n.logConfig())
+}
+
 // hasMasterKey returns an error if the node has no master key. Such a node would generate a new key, which
 // could not decrypt existing secrets.
 func (n *Node) hasMasterKey() error {

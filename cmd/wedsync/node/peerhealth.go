@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge"
 )
@@ -21,18 +22,31 @@ const troublesWait = 250 * time.Millisecond
 func (n *Node) answerTroubles() {
 	if n.peers != nil {
 		n.peers.Handle(troublesKind, func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-			return json.Marshal(troublesOf(n.server.Readiness(ctx)))
+			return json.Marshal(n.ownTroubles(ctx))
 		})
 	}
 }
 
-// troublesOf maps the name of each unhealthy component to its detail message.
-func troublesOf(r edge.Readiness) map[string]string {
+// damageCheck reports damage without its details, because /readyz is public.
+func (n *Node) damageCheck() edge.Check {
+	return edge.Check{Name: incidents.DamageComponent, State: func(context.Context) string {
+		if n.Journal.DamageTrouble() == "" {
+			return ""
+		}
+		return "the node has found damage in the log; see its incident"
+	}}
+}
+
+// ownTroubles maps the name of each unhealthy component to its detail message.
+func (n *Node) ownTroubles(ctx context.Context) map[string]string {
 	all := map[string]string{}
-	for name, c := range r.Components {
+	for name, c := range n.server.Readiness(ctx).Components {
 		if c.Status != "ok" {
 			all[name] = c.Detail
 		}
+	}
+	if detail := n.Journal.DamageTrouble(); detail != "" {
+		all[incidents.DamageComponent] = detail
 	}
 	return all
 }
@@ -50,7 +64,7 @@ func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
 	}
 	var asking job.Group
 	asking.Go(func() error {
-		add(n.cfg.Node.Name, troublesOf(n.server.Readiness(ctx)))
+		add(n.cfg.Node.Name, n.ownTroubles(ctx))
 		return nil
 	})
 	if n.peers != nil {

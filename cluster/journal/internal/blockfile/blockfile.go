@@ -6,7 +6,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +23,7 @@ import (
 const (
 	Dir         = "msgs"
 	PurgeDir    = "__new_msgs__" // replaces Dir at the end of a purge
+	IndexFile   = "index.db"     // in Dir; the server rebuilds it from the blocks if it is missing or outdated
 	blockSuffix = ".blk"
 
 	headerBytes   = 22
@@ -54,6 +57,13 @@ func List(dir string) (indexes []int, err error) {
 	return indexes, errors.Join(err, d.Close())
 }
 
+// Discarded reports whether the server was deleting or purging the stream or Raft log in a directory. It then deletes the
+// blocks when it starts.
+func Discarded(dir string) bool {
+	replacements, _ := List(filepath.Join(dir, PurgeDir)) // usually missing
+	return len(replacements) > 0 || strings.HasPrefix(filepath.Base(dir), ".")
+}
+
 // Prefix reads the first PrefixBytes of a record. The sequence may also be that of a tombstone or an erased message. ok is
 // false if no record can be that short.
 func Prefix(data []byte) (length int64, seq uint64, ok bool) {
@@ -69,14 +79,28 @@ func KeyOf(stream string, index int) Key {
 	return sha256.Sum256(fmt.Appendf(nil, "%s-%d", stream, index))
 }
 
-// checksum covers a record's sequence and time, and the given parts.
-func (k Key) checksum(record []byte, parts ...[]byte) []byte {
+// hasher computes the checksums of one block. It is not safe for concurrent use.
+type hasher struct {
+	hash hash.Hash64
+	sum  [ChecksumBytes]byte
+}
+
+func (k Key) hasher() *hasher {
 	h, _ := highwayhash.New64(k[:]) // fails only for a key of another size
-	_, _ = h.Write(record[4:20])
+	return &hasher{hash: h}
+}
+
+// checksum returns the checksum of the parts, which is valid until the next call.
+func (h *hasher) checksum(parts ...[]byte) []byte {
+	h.hash.Reset()
 	for _, p := range parts {
-		_, _ = h.Write(p)
+		_, _ = h.hash.Write(p)
 	}
-	return h.Sum(nil)
+	return h.hash.Sum(h.sum[:0])
+}
+
+func timeOf(record []byte) time.Time {
+	return time.Unix(0, int64(binary.LittleEndian.Uint64(record[12:]))) // #nosec G115 -- it was signed
 }
 
 // Tombstone returns a record that marks a sequence as used and removed.
@@ -85,7 +109,7 @@ func (k Key) Tombstone(seq uint64, at time.Time) []byte {
 	binary.LittleEndian.PutUint32(record, emptyRecord)
 	binary.LittleEndian.PutUint64(record[4:], seq|isTombstone)
 	binary.LittleEndian.PutUint64(record[12:], uint64(at.UnixNano()))
-	return append(record, k.checksum(record)...)
+	return append(record, k.hasher().checksum(record[4:20])...)
 }
 
 // Contents describes a block up to its first invalid record, where the server truncates it.
@@ -97,8 +121,9 @@ type Contents struct {
 
 // Scan summarizes the records of a block.
 func (k Key) Scan(data []byte) (c Contents) {
+	h := k.hasher()
 	for len(data) > 0 {
-		length, ok := k.validate(data)
+		length, ok := h.validate(data)
 		if !ok {
 			c.Invalid = true
 			break
@@ -124,19 +149,17 @@ type Message struct {
 // Messages returns a block's messages up to its first invalid record. They include those that were removed without
 // being erased.
 func (k Key) Messages(data []byte) (all []Message) {
-	for length, ok := k.validate(data); ok; length, ok = k.validate(data) {
+	h := k.hasher()
+	for length, ok := h.validate(data); ok; length, ok = h.validate(data) {
 		record := data[:length-ChecksumBytes]
 		data = data[length:]
 		subjectEnd := headerBytes + int(binary.LittleEndian.Uint16(record[20:]))
 		m := Message{
-			Seq: binary.LittleEndian.Uint64(record[4:]), Time: time.Unix(0, int64(binary.LittleEndian.Uint64(record[12:]))), // #nosec G115 -- it was signed
+			Seq: binary.LittleEndian.Uint64(record[4:]), Time: timeOf(record),
 			Subject: string(record[headerBytes:subjectEnd]), Body: record[subjectEnd:],
 		}
 		if binary.LittleEndian.Uint32(record)&hasHeaders != 0 {
 			size, rest := int(binary.LittleEndian.Uint32(m.Body)), m.Body[4:]
-			if size > len(rest) { // the checksum does not cover it
-				break
-			}
 			m.Header, m.Body = rest[:size], rest[size:]
 		}
 		if m.Seq&(isErased|isTombstone) == 0 {
@@ -147,7 +170,7 @@ func (k Key) Messages(data []byte) (all []Message) {
 }
 
 // validate returns the length of the first record in data, and whether that record is intact.
-func (k Key) validate(data []byte) (length int, ok bool) {
+func (h *hasher) validate(data []byte) (length int, ok bool) {
 	if len(data) < emptyRecord {
 		return 0, false
 	}
@@ -161,5 +184,8 @@ func (k Key) validate(data []byte) (length int, ok bool) {
 	if length > len(data) || rest > end {
 		return 0, false
 	}
-	return length, bytes.Equal(data[end:length], k.checksum(data, data[headerBytes:subjectEnd], data[rest:end]))
+	if flagged&hasHeaders != 0 && int(binary.LittleEndian.Uint32(data[subjectEnd:])) > end-rest { // the checksum does not cover it
+		return 0, false
+	}
+	return length, bytes.Equal(data[end:length], h.checksum(data[4:20], data[headerBytes:subjectEnd], data[rest:end]))
 }

@@ -13,7 +13,7 @@ func (k Key) record(seq uint64, subject, header, body []byte) []byte {
 	r = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(r, seq), 1)
 	r = append(binary.LittleEndian.AppendUint16(r, uint16(len(subject))), subject...)
 	r = slices.Concat(binary.LittleEndian.AppendUint32(r, uint32(len(header))), header, body)
-	return append(r, k.checksum(r, subject, header, body)...)
+	return append(r, k.hasher().checksum(r[4:20], subject, header, body)...)
 }
 
 // Whatever follows a message does not hide it, and a message that is cut short is never returned.
@@ -29,6 +29,23 @@ func FuzzMessages(f *testing.F) {
 		}
 		if all := key.Messages(record[:len(record)-1]); len(all) > 0 {
 			t.Errorf("a torn record gave %+v", all)
+		}
+	})
+}
+
+// Whatever lies between two records, both are kept. An erasure in a later version of the block wins.
+func FuzzMerge(f *testing.F) {
+	key := KeyOf("WED", 7)
+	f.Add(make([]byte, 600))
+	f.Add([]byte("\xff\x00\x00\x80 is not a record"))
+	f.Fuzz(func(t *testing.T, between []byte) {
+		first, second := key.record(1, []byte("a"), nil, []byte("secret")), key.record(2, []byte("b"), nil, nil)
+		erased, damaged := key.record(1|isErased, nil, nil, nil), slices.Concat(first, between, second)
+		if !slices.Equal(key.Merge(damaged), slices.Concat(first, second)) {
+			t.Error("an intact record was lost")
+		}
+		if !slices.Equal(key.Merge(damaged, erased), slices.Concat(erased, second)) {
+			t.Error("an erased record came back")
 		}
 	})
 }

@@ -1,8 +1,8 @@
 // Package blockfile reads and writes the private files of the embedded NATS server. No other package knows their layout.
 // It starts no goroutines.
 //
-// Group commit (package disksync) and the repairs after a power cut (packages revisions and lastseq) also depend on how the
-// server uses these files:
+// Group commit (package disksync), the repairs after a power cut (packages revisions and lastseq) and the verification
+// (package damage) also depend on how the server uses these files:
 //
 //   - It writes a message to its block before it acknowledges the message.
 //   - It appends only to the block with the highest index.

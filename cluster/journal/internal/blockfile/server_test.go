@@ -28,6 +28,10 @@ var reviewed = []struct{ file, name, hash, reliedOn string }{
 	{"filestore.go", "fileStore.recoverMsgs", "9e5581acf9e97528", "lastseq: how the last sequence is recovered"},
 	{"filestore.go", "fileStore.syncBlocks", "dcf4826e9c6f81ae", "disksync and revisions: the periodic sync never compacts the highest block"},
 	{"filestore.go", "fileStore.removeMsgFromBlock", "e1e2a4724f707409", "revisions and lastseq: which removals write a tombstone, and only an erasure overwrites a record"},
+	{"filestore.go", "msgBlock.eraseMsg", "bd9d686c835fcc8b", "damage: an erased record has a valid checksum, and its block is replaced by a rename"},
+	{"filestore.go", "msgBlock.indexCacheBuf", "b6a74c20fcfe0dac", "damage: a warning names a corrupt block before it is cut off"},
+	{"filestore.go", "fileStore.recoverFullState", "d31d077b92fee339", "damage: a further block makes the server rebuild its index"},
+	{"filestore.go", "fileStore.recoverPartialPurge", "f40eb7fc1588fc49", "damage: which blocks the server discards when it starts"},
 	{"raft.go", "raft.encodeSnapshot", "f10ef9099d167972", "blockfile: the layout of a snapshot"},
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 // The files in the directory.
 const (
 	MarkerFile = "wedsync.json" // identifies the store; written first
-	lockFile   = "wedsync.lock" // locked while a process uses the store; contains its pid
+	lockFile   = "wedsync.lock" // locked while a process uses the store; contains its pid, and then the note
 	LogDir     = "log"          // JetStream's data
 )
 
@@ -122,6 +123,33 @@ func IgnoreMissing(err error) error {
 	return err
 }
 
+// SetNote durably replaces the note for the next process. The note is in the lock file, because earlier releases empty that
+// file. It therefore cannot outlast changes by a release that does not know of it.
+func (d *Dir) SetNote(note []byte) error {
+	return errors.Join(writeLockFile(d.lock, note), d.lock.Sync())
+}
+
+// Note returns the last note. It is incomplete if SetNote was interrupted.
+func (d *Dir) Note() ([]byte, error) { return readNote(d.lock) }
+
+// pidBytes is the part of the lock file that is reserved for the pid.
+const pidBytes = 20
+
+func readNote(lock *os.File) ([]byte, error) {
+	return io.ReadAll(io.NewSectionReader(lock, pidBytes, math.MaxInt32))
+}
+
+func writeLockFile(lock *os.File, note []byte) error {
+	data := fmt.Appendln(nil, os.Getpid())
+	if len(note) > 0 {
+		data = fmt.Appendf(nil, "%-*s%s", pidBytes, data, note)
+	}
+	if _, err := lock.WriteAt(data, 0); err != nil {
+		return err
+	}
+	return lock.Truncate(int64(len(data)))
+}
+
 // Close unlocks the directory.
 func (d *Dir) Close() error { return unlock(d.lock) }
 
@@ -134,9 +162,9 @@ func lockDirectory(path string) (*os.File, error) {
 	}
 	held, err := tryLock(f)
 	if err == nil && !held {
-		err = f.Truncate(0)
-		if err == nil {
-			_, err = f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
+		var note []byte
+		if note, err = readNote(f); err == nil {
+			err = writeLockFile(f, note)
 		}
 		if err == nil {
 			return f, nil
@@ -150,7 +178,7 @@ func lockDirectory(path string) (*os.File, error) {
 }
 
 func holderPID(f *os.File) string {
-	data := make([]byte, 20)
+	data := make([]byte, pidBytes)
 	n, _ := f.ReadAt(data, 0)
 	if pid, err := strconv.Atoi(strings.TrimSpace(string(data[:n]))); err == nil {
 		return strconv.Itoa(pid)

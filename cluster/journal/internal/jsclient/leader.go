@@ -71,6 +71,21 @@ func (c *Client) GetFromLeader(ctx context.Context, name, which string) (Message
 	return a.Message, err
 }
 
+// Has reports whether the stream's leader has a message with a subject in its index. It reads no message.
+func (c *Client) Has(ctx context.Context, name, subject string) (bool, error) {
+	var info struct {
+		Total int `json:"total"` // of the matching subjects
+	}
+	err := c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		answer, err := c.AskLeader(ctx, "INFO."+name, `"subjects_filter":`+strconv.Quote(subject))
+		if err != nil {
+			return err
+		}
+		return DecodeResponse(answer, &info)
+	})
+	return info.Total > 0, err
+}
+
 // AskLeader calls a JetStream stream API and returns the stream leader's response. While there is no meta leader,
 // the other servers respond immediately with an error. AskLeader ignores those and keeps waiting.
 func (c *Client) AskLeader(ctx context.Context, api, what string) (answer []byte, err error) {

@@ -17,6 +17,8 @@ type Log struct {
 	Logger zerolog.Logger
 	// WriteFailed is called when the server closes a part of the log until its next start. It is optional, and must not block.
 	WriteFailed func(message string)
+	// Corrupt, if not nil, receives the path of a block that the server is about to cut off. The server holds its locks meanwhile.
+	Corrupt func(path string)
 
 	mu    sync.Mutex
 	fatal string
@@ -39,7 +41,12 @@ func (l *Log) Warnf(format string, v ...any) {
 		return
 	}
 	l.Logger.Warn().Msg(text)
+	if match := corruptBlock.FindStringSubmatch(text); match != nil && l.Corrupt != nil {
+		l.Corrupt(match[1])
+	}
 }
+
+var corruptBlock = regexp.MustCompile(`^Filestore \S+ indexCacheBuf corrupt record state in (.+): dlen `)
 
 // brokenConnection matches the errors of a connection whose other end has stopped or stalled. The server reconnects.
 var brokenConnection = regexp.MustCompile(` - [cr]id:.*(broken pipe|connection reset by peer|closed network connection|EOF|i/o timeout|handshake timeout)$`)

@@ -56,6 +56,10 @@ type Config struct {
 	Logger zerolog.Logger
 	// Upgraded reports whether every node reads compressed records.
 	Upgraded func() bool
+	// Unreadable is called for a wedding that is stored but cannot be read.
+	Unreadable func(id string)
+	// Damaged returns an error if this node's files are known to be damaged.
+	Damaged func() error
 }
 
 // Store stores one record and one index entry for each wedding. Both are opaque to it. An id is any string of up to 300
@@ -113,10 +117,14 @@ func (s *Store) fail(doing, id string, err error) error {
 	if err == nil {
 		return nil
 	}
+	if errors.Is(err, errUnreadable) {
+		s.cfg.Unreadable(id)
+	}
 	return s.jet.Fail(fmt.Sprintf("%s wedding %.80q", doing, id), err)
 }
 
-// Get returns a wedding's current record, or ErrNotFound. It never reads from a lagging replica.
+// Get returns a wedding's current record, or ErrNotFound. It never reads from a lagging replica. It fails with
+// ErrUnavailable if the record is damaged.
 func (s *Store) Get(ctx context.Context, id string) (stream.Value, error) {
 	r, err := s.readRecord(ctx, weddingKey(id))
 	if err == nil { // the caller may act on a record whose Save has not returned yet
@@ -128,8 +136,8 @@ func (s *Store) Get(ctx context.Context, id string) (stream.Value, error) {
 	return r.Value, nil
 }
 
-// read returns the current message with a subject.
-func (s *Store) read(ctx context.Context, subject string) (body []byte, seq uint64, err error) {
+// readLast returns the current message with a subject, or JetStream's error.
+func (s *Store) readLast(ctx context.Context, subject string) (body []byte, seq uint64, err error) {
 	if s.jet.Replicated() {
 		m, err := s.jet.GetFromLeader(ctx, Records, jsclient.Last(subject))
 		return m.Data, m.Seq, err
@@ -165,6 +173,11 @@ func (s *Store) saveBody(ctx context.Context, id string, body []byte, revision u
 // write stores a record or its overlay if the record is at the given revision. It returns the message's sequence once
 // the message is durable.
 func (s *Store) write(ctx context.Context, prefix, key string, body []byte, revision uint64) (uint64, error) {
+	if revision == 0 && s.cfg.Damaged() != nil { // JetStream would let a new record replace one that it has cut off
+		if _, _, err := s.read(ctx, prefix+key); ignoreMissing(err) != nil {
+			return 0, err
+		}
+	}
 	last := revision &^ layered
 	header := nats.Header{jetstream.ExpectedLastSubjSeqHeader: {strconv.FormatUint(last, 10)}}
 	switch {

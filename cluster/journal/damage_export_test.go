@@ -1,0 +1,8 @@
+package journal
+
+import "context"
+
+// VerifyStream verifies this node's files of a stream.
+func (j *Journal) VerifyStream(ctx context.Context, name string) error {
+	return j.verifyStream(ctx, name)
+}

@@ -1,0 +1,127 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/damage"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// heardWithin is how recently a leader must have heard from a healthy replica. It sends a heartbeat every second.
+const heardWithin = 3 * time.Second
+
+// replaceReplica sets a core node's damaged files aside, so that its server starts empty and copies the log. Until that is
+// safe, the server does not run, so damaged nodes can neither vote nor found a new log.
+func (j *Journal) replaceReplica(ctx context.Context, found []damage.Finding) error {
+	const remedy = "start the other core nodes; if most of them are damaged or lost, restore a backup (see docs/operate/backup.md)"
+	damaged := damageError(found)
+	if len(j.cfg.Cluster.Servers) == 0 {
+		return &StoreError{j.path, damaged, "set Cluster.Servers, so that this node can copy the log from the other core nodes"}
+	}
+	j.log.Error().Err(damaged).Msg("this node's replica is damaged; it will copy the log once the other core nodes are a healthy majority")
+	j.startup.waitFor("a healthy majority of other core nodes, to replace the damaged replica")
+	if err := j.awaitSources(ctx, remedy); err != nil {
+		return &StoreError{j.path, fmt.Errorf("%w, and it cannot be copied yet: %w", damaged, err), remedy}
+	}
+	folder, err := damage.SetAside(j.dir, describeDamage(found))
+	if err != nil {
+		return &StoreError{j.path, fmt.Errorf("%w, and it cannot be set aside: %w", damaged, err), "check the disk for errors and free space"}
+	}
+	j.log.Warn().Str("folder", folder).Msg("set the damaged replica aside; copying the log from the other core nodes")
+	return nil
+}
+
+// awaitSources connects to the other core nodes as a client, and waits until checkSources passes.
+func (j *Journal) awaitSources(ctx context.Context, remedy string) error {
+	nc, err := j.dial("repair")
+	if err != nil {
+		return err
+	}
+	defer nc.Close()
+	log := j.log.With().Str("remedy", remedy).Logger()
+	return retry(ctx, log, "this node's replica is damaged, and it cannot copy the log yet", func() error {
+		err := j.checkSources(ctx, nc)
+		if errors.Is(err, ErrDamaged) { // do not keep that node's disk busy
+			signal.Sleep(ctx.Done(), reverifyAfter)
+		}
+		return err
+	}, func(err error) bool { return err != nil })
+}
+
+// checkSources fails unless every stream has a current majority without this node and a leader with intact files, and
+// the disk has room for a copy.
+func (j *Journal) checkSources(ctx context.Context, nc *nats.Conn) error {
+	streams, err := j.healthyStreams(ctx, nc)
+	if err != nil {
+		return err
+	}
+	disk, _, err := datadir.NewDisk(j.path)
+	if err != nil {
+		return err
+	}
+	needed := disk.Reserve
+	for _, info := range streams {
+		needed += int64(info.State.Bytes)
+	}
+	if free := disk.Available(); free < needed {
+		return fmt.Errorf("the copy needs %d MiB, and the disk has %d MiB free; enlarge it, or stop this node and move %s to another disk", needed>>20, free>>20, j.path)
+	}
+	for _, info := range streams {
+		if err := verifyLeader(ctx, nc, info); err != nil {
+			return err
+		}
+	}
+	_, err = j.healthyStreams(ctx, nc) // the verification may have taken minutes
+	return err
+}
+
+// healthyStreams returns the state of all streams. It fails if a stream has no current majority without this node.
+func (j *Journal) healthyStreams(ctx context.Context, nc *nats.Conn) (all []*jetstream.StreamInfo, _ error) {
+	if !nc.IsConnected() {
+		return nil, errors.New("no other core node is serving the log")
+	}
+	for _, name := range append(allStreams(), streamOf(bucketMarker)) {
+		info, err := leaderInfo(ctx, nc, name)
+		if err != nil {
+			return nil, fmt.Errorf("the other core nodes have no leader for %s: %w", contents[name], err)
+		}
+		current, replicas := 1, 1+len(info.Cluster.Replicas)
+		for _, r := range info.Cluster.Replicas {
+			if r.Name != j.cfg.Node && r.Current && !r.Offline && r.Active < heardWithin {
+				current++
+			}
+		}
+		if current <= replicas/2 {
+			return nil, fmt.Errorf("only %d of %d replicas of %s are up to date", current, replicas, contents[name])
+		}
+		all = append(all, info)
+	}
+	return all, nil
+}
+
+// leaderInfo returns the state of a cluster's stream. It fails if the stream has no leader.
+func leaderInfo(ctx context.Context, nc *nats.Conn, name string) (*jetstream.StreamInfo, error) {
+	js, err := jetstream.New(nc)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, useTimeout)
+	defer cancel()
+	s, err := js.Stream(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	info := s.CachedInfo()
+	if info.Cluster == nil || info.Cluster.Leader == "" {
+		return nil, stream.ErrUnavailable
+	}
+	return info, nil
+}
