@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 
@@ -33,6 +34,22 @@ func TestClusterElectionTimerCanBeExpired(t *testing.T) {
 	n.leader()
 	if err := natsserver.ExpireElectionTimer(&struct{ server.RaftNode }{}); err == nil {
 		t.Error("a member without the expected fields caused no error")
+	}
+}
+
+// Elections compare this time with the start of the route, to notice a leader that has restarted.
+func TestClusterFollowersNoteTheirLeadersHeartbeats(t *testing.T) {
+	t.Parallel()
+	n := startTrio(t)
+	groups, err := natsserver.RaftGroups(n.nodes[(n.leader()+1)%3].Server())
+	must(t, err)
+	since := time.Now()
+	for name, member := range groups {
+		testkit.Eventually(t, "a heartbeat in "+name, func() (string, bool) {
+			leader := member.GroupLeader()
+			heard := slices.ContainsFunc(member.Peers(), func(p *server.Peer) bool { return p.ID == leader && p.Last.After(since) })
+			return leader, heard || leader == member.ID()
+		})
 	}
 }
 

@@ -2,6 +2,7 @@ package cores
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +15,8 @@ import (
 
 // NATS starts an election 4 to 9 s after the leader's last message. A core node starts it as soon as a majority has no
 // leader, or no route to it. Shorter timers and gossip's failure detector would both depose a leader that is only busy.
+//
+// A leader that crashes can be back before that election. A route therefore counts only once the leader has used it.
 
 const (
 	electionPoll = 100 * time.Millisecond
@@ -51,7 +54,7 @@ type vacancy struct {
 
 // watchElections starts elections until ctx is done.
 func (a *Admin) watchElections(ctx context.Context) {
-	e := &elections{Admin: a, self: peerID(a.Node), peers: a.routedPeers()}
+	e := &elections{Admin: a, self: peerID(a.Node), peers: a.routes().peers()}
 	for signal.Sleep(ctx.Done(), electionPoll) {
 		groups, err := natsserver.RaftGroups(a.Server)
 		if err == nil {
@@ -66,10 +69,10 @@ func (a *Admin) watchElections(ctx context.Context) {
 
 // findVacancies returns the groups that have been without a leader for long enough. A handover of leadership is shorter.
 func (e *elections) findVacancies(groups map[string]server.RaftNode) (due []server.RaftNode) {
-	now, peers := time.Now(), e.routedPeers()
+	now, routes := time.Now(), e.routes()
 	vacancies, leaders := map[string]vacancy{}, map[string]string{}
 	for name, member := range groups {
-		s := memberStateOf(member, peers)
+		s := memberStateOf(member, routes)
 		leaders[name] = s.Leader
 		if s.Leader != "" {
 			last, known := e.leaders[name]
@@ -89,6 +92,7 @@ func (e *elections) findVacancies(groups map[string]server.RaftNode) (due []serv
 			due = append(due, member)
 		}
 	}
+	peers := routes.peers()
 	rerouted := !slices.Equal(peers, e.peers)
 	e.peers, e.vacancies, e.leaders = peers, vacancies, leaders
 	e.announce(rerouted)
@@ -116,8 +120,9 @@ func (e *elections) fill(ctx context.Context, vacant []server.RaftNode) error {
 		return nil
 	}
 	responses, started := e.askPeers(ctx), 0
+	routes := e.routes()
 	for _, member := range vacant {
-		group, own := member.Group(), memberStateOf(member, e.peers)
+		group, own := member.Group(), memberStateOf(member, routes)
 		members := map[string]memberState{e.self: own}
 		for i, memberStates := range responses {
 			if s, ok := memberStates[group]; ok {
@@ -153,32 +158,47 @@ func (e *elections) askPeers(ctx context.Context) []map[string]memberState {
 // memberStates returns this node's state in each Raft group, by the group's name.
 func (a *Admin) memberStates() map[string]memberState {
 	groups, _ := natsserver.RaftGroups(a.Server) // watchElections reports the error
-	peers := a.routedPeers()
+	routes := a.routes()
 	all := map[string]memberState{}
 	for name, member := range groups {
-		all[name] = memberStateOf(member, peers)
+		all[name] = memberStateOf(member, routes)
 	}
 	return all
 }
 
-func memberStateOf(member server.RaftNode, peers []string) memberState {
+func memberStateOf(member server.RaftNode, routes routeStarts) memberState {
 	s := memberState{Term: member.Term(), Candidate: member.State() == server.Candidate}
 	s.Index, _, _ = member.Progress()
-	if leader := member.GroupLeader(); leader == member.ID() || slices.Contains(peers, leader) {
+	if leader := member.GroupLeader(); leader == member.ID() || routes.heardFrom(member, leader) {
 		s.Leader = leader
 	}
 	return s
 }
 
-// routedPeers returns the sorted IDs of the nodes to which this node has a route.
-func (a *Admin) routedPeers() (ids []string) {
-	routes, err := a.Server.Routez(&server.RoutezOptions{})
+// routeStarts holds the start of this node's oldest route to each other node, by peer ID.
+type routeStarts map[string]time.Time
+
+func (a *Admin) routes() routeStarts {
+	list, err := a.Server.Routez(&server.RoutezOptions{})
 	if err != nil {
 		return nil
 	}
-	for _, r := range routes.Routes {
-		ids = append(ids, peerID(r.RemoteName))
+	starts := routeStarts{}
+	for _, r := range list.Routes {
+		id := peerID(r.RemoteName)
+		if start, ok := starts[id]; !ok || r.Start.Before(start) {
+			starts[id] = r.Start
+		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	return starts
+}
+
+func (r routeStarts) peers() []string { return slices.Sorted(maps.Keys(r)) }
+
+// heardFrom reports whether there is a route to a member's leader, and the member has heard from the leader since the
+// route began. The route alone counts if the member does not list the leader among its peers yet.
+func (r routeStarts) heardFrom(member server.RaftNode, leader string) bool {
+	start, routed := r[leader]
+	silent := func(p *server.Peer) bool { return p.ID == leader && p.Last.Before(start) }
+	return routed && !slices.ContainsFunc(member.Peers(), silent)
 }

@@ -7,7 +7,7 @@ import (
 
 // memberState is the state of one node's member of a Raft group.
 type memberState struct {
-	Leader    string `json:"leader,omitempty"` // a peer ID; empty if there is none, or the node has no route to it
+	Leader    string `json:"leader,omitempty"` // a peer ID; empty if there is none, or it was not heard on a current route
 	Term      uint64 `json:"term"`
 	Index     uint64 `json:"index"` // of the last entry in its log
 	Candidate bool   `json:"candidate,omitempty"`
@@ -33,6 +33,11 @@ func nominee(members map[string]memberState, quorum int) (best string) {
 	}
 	if leaderless < quorum || members[best].Index == 0 { // JetStream chooses the first leader of a new group
 		return ""
+	}
+	for id, s := range members {
+		if s.Leader == id && s.Term >= members[best].Term { // it has only reconnected, and its next heartbeat will show that
+			return ""
+		}
 	}
 	return best
 }
