@@ -35,7 +35,7 @@ func TestWrongArguments(t *testing.T) {
 
 func TestRoles(t *testing.T) {
 	t.Parallel()
-	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards, ""} }
+	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards, "", 0} }
 	for name, c := range map[string]struct {
 		members []member
 		want    [3]int // leader, owner and bystander
@@ -43,9 +43,9 @@ func TestRoles(t *testing.T) {
 	}{
 		"all there":         {[]member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, [3]int{1, 2, 0}, ""},
 		"nobody leads":      {[]member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, [3]int{}, "no node leads the log"},
-		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil, ""}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil, ""}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
-		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil, ""}}, [3]int{2, 0, 1}, ""},
+		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil, "", 0}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil, "", 0}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil, "", 0}}, [3]int{2, 0, 1}, ""},
 		"another one leads": {[]member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, [3]int{}, "no node leads the log"},
 	} {
 		got, err := topology{cores: 3}.rolesOf(c.members)
@@ -60,17 +60,18 @@ func TestRoles(t *testing.T) {
 
 func TestHealthAndDisturbances(t *testing.T) {
 	t.Parallel()
-	before := []member{{"n1", "up", "replica", []int{1, 2}, "noon"}}
+	before := []member{{"n1", "up", "replica", []int{1, 2}, "noon", 0}}
 	for _, c := range []struct {
 		now                member
 		healthy, disturbed bool
 	}{
-		{member{"n1", "up", "leader", []int{1, 2}, "noon"}, true, false},
-		{member{"n1", "up", "behind", []int{1, 2}, "noon"}, false, false},
-		{member{"n1", "failed", "replica", []int{1, 2}, "noon"}, false, true},
-		{member{"n1", "up", "replica", []int{1}, "noon"}, true, true},
-		{member{"n1", "up", "replica", nil, "noon"}, false, true},
-		{member{"n1", "up", "replica", []int{1, 2}, "night"}, true, true},
+		{member{"n1", "up", "leader", []int{1, 2}, "noon", 0}, true, false},
+		{member{"n1", "up", "behind", []int{1, 2}, "noon", 3}, true, false},
+		{member{"n1", "up", "behind", []int{1, 2}, "noon", 100}, false, false},
+		{member{"n1", "failed", "replica", []int{1, 2}, "noon", 0}, false, true},
+		{member{"n1", "up", "replica", []int{1}, "noon", 0}, true, true},
+		{member{"n1", "up", "replica", nil, "noon", 0}, false, true},
+		{member{"n1", "up", "replica", []int{1, 2}, "night", 0}, true, true},
 		{member{}, false, true},
 	} {
 		now := []member{c.now}

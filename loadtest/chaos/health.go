@@ -99,7 +99,7 @@ func (t topology) healthy(members []member) bool {
 	for i := range t.size() {
 		core := i < t.cores
 		found := slices.ContainsFunc(members, func(m member) bool {
-			current := !core || m.Log == "leader" || m.Log == "replica"
+			current := !core || m.current()
 			working := len(m.Shards) > 0 || core && t.workers > 0
 			return m.Name == nodeName(i) && m.State == "up" && current && working
 		})

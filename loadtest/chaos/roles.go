@@ -24,6 +24,16 @@ type member struct {
 	Name, State, Log string
 	Shards           []int
 	StartedAt        string
+	Lag              int
+}
+
+// current reports whether the member's replica keeps up. Under load, it is usually a few entries behind.
+func (m member) current() bool {
+	const inFlight = 20
+	if m.Log == "behind" {
+		return m.Lag > 0 && m.Lag <= inFlight
+	}
+	return m.Log == "leader" || m.Log == "replica"
 }
 
 // members returns node i's list of cluster members.
