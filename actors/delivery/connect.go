@@ -44,7 +44,7 @@ func (s *Sender) Connect(ctx context.Context, address string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.DialTimeout)
 	defer cancel()
-	ips, err := s.dialer.Resolver.LookupHost(ctx, host)
+	ips, err := s.dialer.Resolver.LookupIPAddr(ctx, host) // LookupHost would ignore a cancellation
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (s *Sender) Connect(ctx context.Context, address string) error {
 	var dialing sync.WaitGroup
 	for i, ip := range ips {
 		dialing.Go(func() {
-			errs[i] = s.connectAfter(ctx, time.Duration(i)*nextAddressAfter, net.JoinHostPort(ip, port))
+			errs[i] = s.connectAfter(ctx, time.Duration(i)*nextAddressAfter, net.JoinHostPort(ip.String(), port))
 			if errs[i] == nil {
 				cancel()
 			}

@@ -1,8 +1,11 @@
 package delivery_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/netip"
 	"testing"
 
@@ -57,5 +60,20 @@ func TestConnectTriesEachAddressThroughTheGuard(t *testing.T) {
 	testkit.EventuallyEqual(t, "the vendor's connections", 1, servers.vendor.Load)
 	if n := servers.internal.Load(); n > 0 {
 		t.Errorf("the blocked address got %d connections", n)
+	}
+}
+
+func TestConnectCanBeCancelledDuringTheLookup(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s := delivery.NewSender(delivery.SenderConfig{})
+	s.ResolveBy(&net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		cancel()
+		<-t.Context().Done() // the name server is silent until Connect has returned
+		return nil, net.ErrClosed
+	}})
+	if err := s.Connect(ctx, "crm.test:443"); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want a cancellation", err)
 	}
 }

@@ -21,8 +21,8 @@ const (
 	// A connection's timeout is counted in steps, so that it stretches while the process is paused or gets no CPU time. Another
 	// node has fewer steps, so that a host that is equally slow for all nodes is not blocked.
 	step      = 100 * time.Millisecond
-	ownSteps  = 15
-	peerSteps = 8
+	ownSteps  = 12 // allows for one lost packet
+	peerSteps = 6
 
 	peersAsked = 3
 	askTimeout = 3 * time.Second

@@ -117,7 +117,7 @@ func TestNoFault(t *testing.T) {
 		"the vendor recovers during a check": {own: failsFirst(2, noDNS), peer: works},
 		"the vendor responds slowly":         {own: works, peer: works, latency: 20 * time.Second},
 		"the vendor never responds":          {own: works, peer: works, latency: time.Hour},
-		"the vendor accepts slowly":          {own: takes(1600 * time.Millisecond), peer: takes(1400 * time.Millisecond)},
+		"the vendor accepts slowly":          {own: takes(1300 * time.Millisecond), peer: takes(1100 * time.Millisecond)},
 		"a full CPU delays every probe":      {own: starved, peer: works},
 		"a full CPU makes a probe time out":  {own: failsFirst(2, drops), peer: works},
 		"the node is alone":                  {own: noDNS, alone: true},
