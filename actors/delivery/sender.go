@@ -100,7 +100,7 @@ func NewSender(cfg SenderConfig) *Sender {
 func (s *Sender) newTransport() *http.Transport {
 	return &http.Transport{
 		Proxy:                  nil, // ignore proxy environment variables, because a proxy would bypass the guard
-		DialContext:            s.dialer.DialContext,
+		DialContext:            s.dialHTTP,
 		TLSClientConfig:        s.tls.Clone(),
 		TLSHandshakeTimeout:    s.cfg.DialTimeout,
 		ForceAttemptHTTP2:      true, // a custom DialContext disables HTTP/2 by default

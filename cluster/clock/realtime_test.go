@@ -19,6 +19,7 @@ var technical = []string{
 	"actors/delivery/mailconn.go",
 	"actors/delivery/mailer.go",
 	"actors/delivery/mailpool.go",
+	"actors/delivery/resetconn.go",
 	"actors/delivery/sender.go",
 	"actors/internal/monitoring/status/",
 	"actors/internal/pipeline/egress/",

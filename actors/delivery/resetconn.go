@@ -1,0 +1,52 @@
+package delivery
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"time"
+)
+
+// resetAfter is how long a write must have had no response before closing its connection discards it. A more recent write is
+// usually the end of a TLS session.
+const resetAfter = 250 * time.Millisecond
+
+// resetConn is a connection that discards an unanswered request when it is closed. Otherwise the kernel would keep retransmitting
+// the request, which could then arrive after the newer events that another node has sent.
+type resetConn struct {
+	net.Conn
+	opened     time.Time
+	unanswered atomic.Int64 // when the first write since the last read began, in nanoseconds after opened; 0 if there is none
+}
+
+// dialHTTP connects through the guard.
+func (s *Sender) dialHTTP(ctx context.Context, network, address string) (net.Conn, error) {
+	opened := time.Now()
+	conn, err := s.dialer.DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return &resetConn{Conn: conn, opened: opened}, nil
+}
+
+func (c *resetConn) Write(p []byte) (int, error) {
+	c.unanswered.CompareAndSwap(0, int64(time.Since(c.opened)))
+	return c.Conn.Write(p)
+}
+
+func (c *resetConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if n > 0 {
+		c.unanswered.Store(0)
+	}
+	return n, err
+}
+
+func (c *resetConn) Close() error {
+	written := time.Duration(c.unanswered.Load())
+	hangs := written != 0 && time.Since(c.opened)-written >= resetAfter
+	if socket, ok := c.Conn.(*net.TCPConn); ok && hangs {
+		_ = socket.SetLinger(0) // it fails only if the socket is already closed
+	}
+	return c.Conn.Close()
+}
