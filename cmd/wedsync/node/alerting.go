@@ -52,7 +52,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n.Ingest},
 		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
 		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
-		Delays: n.System.Delays, Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
+		Delays: withUnfitNodes(n.System.Delays, n.members.View), Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ var (
 	ParseSize       = parseSize
 	SpaceTrouble    = spaceTrouble
 	VersionOf       = versionOf
+	WithUnfitNodes  = withUnfitNodes
 )
 
 const (
