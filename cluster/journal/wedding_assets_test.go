@@ -193,13 +193,19 @@ func TestClusterWeddings(t *testing.T) {
 	writer := n.nodes[(leader+1)%3]
 	checkWeddingLifecycle(t, writer, edge)
 
-	var calls atomic.Int32
-	defer edge.Weddings().Watch("stays", func() { calls.Add(1) })()
 	var revision uint64
-	testkit.Eventually(t, "a signal from another node", func() (int32, bool) { // the subscription takes time to spread
-		revision = saveWedding(t, writer, "stays", "before", revision)
-		return calls.Load(), calls.Load() > 0
-	})
+	for _, others := range []int{0, 2000} { // many weddings share one subscription
+		for i := range others {
+			t.Cleanup(edge.Weddings().Watch(fmt.Sprint("idle", i), func() { t.Error("an unchanged wedding's watcher was called") }))
+		}
+		var calls atomic.Int32
+		stop := edge.Weddings().Watch("stays", func() { calls.Add(1) })
+		testkit.Eventually(t, "a signal from another node", func() (int32, bool) { // the subscription takes time to spread
+			revision = saveWedding(t, writer, "stays", "before", revision)
+			return calls.Load(), calls.Load() > 0
+		})
+		stop()
+	}
 
 	index := followIndex(t, edge)
 	saveWedding(t, edge, "goes", "before", 0)
