@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -26,19 +27,21 @@ type Index struct {
 	at       map[string]int      // position in entries, by key
 	aliases  map[string]string   // key, by each ID that differs from it
 	private  map[string]int      // number of private copies, by owner
-	roles    map[string]int      // number of roles in all weddings, by owner
+	byOwner  map[string][]string // keys, by each participant's owner
 	byAgency map[string][]string // keys, by agency
 	used     map[string]int64    // bytes, by agency; see payerOf
 
 	dated      map[string]map[*wedding.Entry]struct{} // by each of the entry's dates; see datesOf
 	misleading map[string][]*wedding.Entry            // by each person in Entry.SentAway
+
+	watchers map[*func(before, after *wedding.Entry)]struct{}
 }
 
 // New returns an empty Index.
 func New(common *deps.Common) *Index {
 	return &Index{
 		common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{},
-		roles: map[string]int{}, byAgency: map[string][]string{}, used: map[string]int64{}, dated: map[string]map[*wedding.Entry]struct{}{},
+		byOwner: map[string][]string{}, byAgency: map[string][]string{}, used: map[string]int64{}, dated: map[string]map[*wedding.Entry]struct{}{},
 	}
 }
 
@@ -88,10 +91,35 @@ func (x *Index) change(id string, data []byte) {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	before := x.entryAt(id)
 	x.remove(id)
-	if stored == nil {
+	if stored != nil {
+		x.add(id, stored)
+	}
+	after := x.entryAt(id)
+	x.moveOwners(id, ownersOf(before), ownersOf(after))
+	if before == nil && after == nil {
 		return
 	}
+	for changed := range x.watchers {
+		(*changed)(before, after)
+	}
+}
+
+// Watch calls changed for each change of an entry, until stop is called. before is nil for a new entry, and after for a
+// removed one. changed must neither block nor use the index.
+func (x *Index) Watch(changed func(before, after *wedding.Entry)) (stop func()) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	collect.Put(&x.watchers, &changed, struct{}{})
+	return func() {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		delete(x.watchers, &changed)
+	}
+}
+
+func (x *Index) add(id string, stored *storedEntry) {
 	e := &stored.Entry
 	e.ID = cmp.Or(e.Renamed, id)
 	e.Key = id
@@ -100,7 +128,6 @@ func (x *Index) change(id string, data []byte) {
 	added.bytes = stored.Bytes
 	x.entries = append(x.entries, added)
 	x.charge(added, 1)
-	x.countRoles(e, 1)
 	x.addMisleading(e)
 	for _, alias := range otherIDs(e) {
 		x.aliases[alias] = id
@@ -126,7 +153,6 @@ func (x *Index) remove(id string) {
 	}
 	old, last := x.entries[at], len(x.entries)-1
 	x.charge(old, -1)
-	x.countRoles(old.Entry, -1)
 	x.removeMisleading(old.Entry)
 	for _, alias := range otherIDs(old.Entry) {
 		if x.aliases[alias] == id {
@@ -163,6 +189,10 @@ func otherIDs(e *wedding.Entry) []string {
 func (x *Index) At(key string) *wedding.Entry {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
+	return x.entryAt(key)
+}
+
+func (x *Index) entryAt(key string) *wedding.Entry {
 	if at, ok := x.at[key]; ok {
 		return x.entries[at].Entry
 	}

@@ -34,23 +34,14 @@ func (x *Index) removeMisleading(e *wedding.Entry) {
 	}
 }
 
-// employs selects a person's weddings, except cancelled ones and private copies.
-func employs(person string) func(*wedding.Entry) bool {
-	return func(e *wedding.Entry) bool {
-		return e.Private == "" && !e.Cancelled && slices.Contains(e.Owners, person)
-	}
-}
-
-// HasSeveralFrom reports whether a person works on more than one wedding from a date on.
+// HasSeveralFrom reports whether a person works on more than one wedding from a date on. Cancelled weddings and private
+// copies do not count.
 func (x *Index) HasSeveralFrom(person, from string) bool {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	if x.roles[person] < 2 {
-		return false
-	}
-	first, wanted, found := dayNumber(from), employs(person), 0
-	for _, e := range slices.Backward(x.entries) { // the wedding that has just changed is last
-		if e.day >= first && wanted(e.Entry) {
+	first, found := dayNumber(from), 0
+	for _, key := range slices.Backward(x.byOwner[person]) { // the latest bookings are the most likely to count
+		if e := x.entries[x.at[key]]; e.day >= first && e.Private == "" && !e.Cancelled {
 			found++
 		}
 		if found > 1 {
@@ -60,12 +51,30 @@ func (x *Index) HasSeveralFrom(person, from string) bool {
 	return false
 }
 
-// countRoles adds n to the number of roles of each of a wedding's participants. The caller must hold mu.
-func (x *Index) countRoles(e *wedding.Entry, n int) {
-	for _, person := range e.Owners {
-		x.roles[person] += n
-		if x.roles[person] == 0 {
-			delete(x.roles, person)
+func ownersOf(e *wedding.Entry) []string {
+	if e == nil {
+		return nil
+	}
+	return e.Owners
+}
+
+// moveOwners lists a wedding once under each of its new owners, and under no other. The caller must hold mu.
+func (x *Index) moveOwners(key string, before, after []string) {
+	if slices.Equal(before, after) {
+		return
+	}
+	for _, person := range before {
+		if slices.Contains(after, person) {
+			continue
+		}
+		x.byOwner[person] = slices.DeleteFunc(x.byOwner[person], func(other string) bool { return other == key })
+		if len(x.byOwner[person]) == 0 {
+			delete(x.byOwner, person)
+		}
+	}
+	for i, person := range after {
+		if !slices.Contains(before, person) && !slices.Contains(after[:i], person) {
+			x.byOwner[person] = append(x.byOwner[person], key)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -65,14 +66,7 @@ func (x *Index) search(q wedding.Query, limit int) []indexed {
 	}
 	x.mu.RLock()
 	defer x.mu.RUnlock() // q.Match may panic
-	candidates := x.entries
-	if q.Agency != "" {
-		candidates = make([]indexed, len(x.byAgency[q.Agency]))
-		for i, key := range x.byAgency[q.Agency] {
-			candidates[i] = x.entries[x.at[key]]
-		}
-	}
-	for _, e := range candidates {
+	for _, e := range x.candidates(&q) {
 		if e.day < first || e.day > last {
 			continue
 		}
@@ -88,6 +82,22 @@ func (x *Index) search(q wedding.Query, limit int) []indexed {
 		}
 	}
 	return found
+}
+
+// candidates returns the entries that a query must look at. The caller must hold mu.
+func (x *Index) candidates(q *wedding.Query) []indexed {
+	var keys []string
+	switch {
+	case q.Agency != "":
+		keys = x.byAgency[q.Agency]
+	case len(q.Owner) == 1 && q.Owner.Couple() == "": // a participant or an agency
+		keys = slices.Concat(x.byOwner[q.Owner.String()], x.byAgency[q.Owner[event.AgencyVar]])
+		slices.Sort(keys)
+		keys = slices.Compact(keys)
+	default:
+		return x.entries
+	}
+	return collect.Map(keys, func(key string) indexed { return x.entries[x.at[key]] })
 }
 
 func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {

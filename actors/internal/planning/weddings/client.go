@@ -57,12 +57,23 @@ func (c *Client) Lookup(id string) *wedding.Entry { return c.s.Index.Lookup(id) 
 // followed. A call can be lost while the log is unavailable. changed must not block.
 func (c *Client) Watch(id string, changed func()) (stop func()) {
 	keys := keeper.KeysOf(event.ParseWeddingName(id).ID)
-	stops := collect.Map(keys[:], func(key string) func() { return c.s.Journal.Weddings().Watch(key, changed) })
+	stops := collect.Map(keys[:], func(key string) func() { return c.WatchKey(key, changed) })
 	return func() {
 		for _, stop := range stops {
 			stop()
 		}
 	}
+}
+
+// WatchKey calls changed when the wedding with a [wedding.Entry.Key] may have changed. See [Client.Watch] for the conditions.
+func (c *Client) WatchKey(key string, changed func()) (stop func()) {
+	return c.s.Journal.Weddings().Watch(key, changed)
+}
+
+// WatchIndex calls changed for each change of an index entry, until stop is called. before is nil for a new entry, and after
+// for a removed one. changed must neither block nor use the Client.
+func (c *Client) WatchIndex(changed func(before, after *wedding.Entry)) (stop func()) {
+	return c.s.Index.Watch(changed)
 }
 
 // DismissConflict hides the conflict about a fact, or else the problem with that name. It returns wedding.ErrNotFound if there is none.
