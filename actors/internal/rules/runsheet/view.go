@@ -38,15 +38,19 @@ func (sc *Schedule) View(owner facts.Owner, except Exemptions) (sheet RunSheet) 
 	if p := sc.team.ParticipantOf(owner); p != nil {
 		roles = sc.team.ParticipantsOf(p.PersonKey())
 	}
+	seesTeam := len(owner) == 0 || owner.Couple() != ""
 	for _, s := range sc.slots {
 		item := sc.scheduled(s)
-		if len(owner) > 0 && owner.Couple() == "" {
+		if !seesTeam {
 			item.Participants = hideOthers(item.Participants, roles)
 			item.Hired = hideOthers(item.Hired, roles)
 		}
 		sheet.Items = append(sheet.Items, item)
 	}
 	sheet.Warnings = sc.Warnings(roles, except)
+	if !seesTeam && len(roles) == 0 { // Warnings has returned everybody's
+		sheet.Warnings = collect.Filter(sheet.Warnings, func(w ScheduleWarning) bool { return w.Participant == "" })
+	}
 	if len(owner) == 0 {
 		sheet.Unassigned = sc.Unassigned(except)
 	}
