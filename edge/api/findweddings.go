@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -27,25 +28,14 @@ type WeddingsSought struct {
 	Drafted bool   `query:"drafted" doc:"Lists only the weddings whose draft has not been sent. It requires a planner's API key."`
 	After   string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
 	Limit   int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+	Owner   string `query:"owner" maxLength:"1024" doc:"Lists only the weddings that this owner sees, such as supplierId=42. Separate several variables with commas. It requires a planner's API key."`
 }
 
 type weddingInput struct {
 	ID string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 }
 
-type foundWedding struct {
-	ID         string `json:"id"`
-	Couple     string `json:"couple"`
-	Day        string `json:"day,omitempty" doc:"The same as start."`
-	Start      string `json:"start,omitempty" doc:"A local time with its UTC offset, or a date."`
-	End        string `json:"end,omitempty"`
-	Status     string `json:"status" enum:"planned,cancelled"`
-	Version    uint64 `json:"version"`
-	Place      string `json:"place,omitempty"`
-	GuestCount *int   `json:"guestCount,omitempty"`
-	Postponed  bool   `json:"postponed,omitempty"`
-	Unread     int    `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for planners."`
-}
+type foundWedding present.Listed
 
 // weddingReaders is the number of records that one list reads at a time.
 const weddingReaders = 8
@@ -77,8 +67,13 @@ func (a *API) findWeddings(ctx context.Context, in *WeddingsSought) (*body[page[
 			return nil, err
 		}
 	}
+	if in.Owner != "" {
+		if err := requirePlanner(ctx, "the owner filter shows who works on a wedding"); err != nil {
+			return nil, err
+		}
+	}
 	// A search by name is used to find deliveries, so it includes the weddings that only a supplier has described.
-	entries, err := a.findEntries(ctx, q, strings.TrimSpace(in.Name) != "")
+	entries, err := a.findEntries(ctx, q, strings.TrimSpace(in.Name) != "" && in.Owner == "")
 	if err != nil {
 		return nil, err
 	}
@@ -103,10 +98,30 @@ func (in *WeddingsSought) matches(e *wedding.Entry) bool {
 	return e.Drafted || !in.Drafted
 }
 
+// parseOwnerFilter reads an owner such as supplierId=42,team=north.
+func parseOwnerFilter(text string) (wedding.Owner, error) {
+	owner := wedding.Owner{}
+	if text == "" {
+		return owner, nil
+	}
+	for pair := range strings.SplitSeq(text, ",") {
+		name, value, _ := strings.Cut(strings.TrimSpace(pair), "=")
+		if name == "" || value == "" || owner[name] != "" {
+			return nil, problem.New(problem.FieldInvalid, "owner %.60q must name one owner, such as supplierId=42", text)
+		}
+		owner[name] = value
+	}
+	return owner, nil
+}
+
 // query validates the input. The query asks for one more entry than fits on the page.
 func (in *WeddingsSought) query() (wedding.Query, error) {
 	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Agency: in.Agency, Limit: in.Limit + 1}
-	q.Match = in.matches
+	owner, err := parseOwnerFilter(in.Owner)
+	if err != nil {
+		return q, err
+	}
+	q.Match = func(e *wedding.Entry) bool { return in.matches(e) && e.Admits(owner) }
 	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
 		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
 			return q, problem.New(problem.FieldInvalid, "%s %.60q must be a date such as 2027-06-12", f[0], f[1])
@@ -173,14 +188,11 @@ func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry) ([
 			case err != nil:
 				return err
 			case seesWedding(c, w.Entry()):
-				v := w.Outline()
-				items[i] = foundWedding{
-					ID: v.ID, Couple: v.Couple, Day: v.Start, Start: v.Start, End: v.End,
-					Status: v.Status, Version: v.Version, Place: v.Place, GuestCount: v.GuestCount, Postponed: v.Postponed,
+				row := present.ListedOf(w)
+				if !c.Plans() {
+					row = row.ForOwner()
 				}
-				if c.Plans() {
-					items[i].Unread = w.Entry().Unread
-				}
+				items[i] = foundWedding(row)
 			}
 			return nil
 		})

@@ -48,6 +48,29 @@ func TestWeddingsAreListedByDateAndName(t *testing.T) {
 	}
 }
 
+func TestPlannerListsOneSuppliersWeddings(t *testing.T) {
+	t.Parallel()
+	n := start(t, withWeddings(t, false))
+	for _, path := range []string{"a/participants/4", "a/participants/42", "b/participants/42", "c/participants/4", "d/participants/4"} {
+		into[struct{}](t, n.do(t, "PUT", "/api/weddings/"+path, `{}`))
+	}
+	n.do(t, "DELETE", "/api/weddings/d/participants/4", "")
+	for owner, want := range map[string]string{"supplierId=4": "a c", "supplierId=42,team=north": "a b", "supplierId=5": "", "coupleId=b": "b"} {
+		if got := n.weddings(t, "owner="+owner); got != want {
+			t.Errorf("%s: %q, want %q", owner, got, want)
+		}
+	}
+	for _, owner := range []string{"42", "supplierId=", ",", "supplierId=4,supplierId=42"} {
+		if a := n.do(t, "GET", "/api/weddings?owner="+owner, ""); a.code(t) != problem.FieldInvalid {
+			t.Errorf("%s: %d %s", owner, a.status, a.body)
+		}
+	}
+	key, _ := n.key(t, access.Key{Name: "s4", Owner: map[string]string{"supplierId": "4"}, Scopes: []access.Scope{access.WeddingsRead}})
+	if a := n.do(t, "GET", "/api/weddings?owner=supplierId=42", "", as(key)...); a.status != 403 {
+		t.Errorf("a supplier asks for a colleague's weddings: %d %s", a.status, a.body)
+	}
+}
+
 // A supplier who names a stranger's wedding finds only what she has said herself, and only by name.
 func TestPrivateRecordsAreOnlyFoundByName(t *testing.T) {
 	t.Parallel()

@@ -9,17 +9,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/present"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // Recipients says who has which of a wedding's facts.
-type Recipients struct {
-	Version uint64        `json:"version" doc:"The wedding's version."`
-	Items   []wedding.Row `json:"items" nullable:"false" doc:"Problems come first."`
-	Removed []wedding.Row `json:"removed,omitempty" doc:"The removed suppliers who may still expect to work. The state is that of the message about the removal. Only for planners."`
-
-	Unreviewed *wedding.Gap `json:"unreviewed,omitempty" doc:"After a restore, the period whose changes and answers the rows lack, until a planner reviews the wedding."`
-}
+type Recipients present.Recipients
 
 // PhoneAnswer is an answer that the planner records for a person.
 type PhoneAnswer struct {
@@ -90,28 +85,24 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	if restricted != nil && (!c.Bound() || viewer.Couple() != "") {
 		return nil, restricted
 	}
-	out := Recipients{Version: w.Version, Items: []wedding.Row{}, Unreviewed: w.Recovery.Gap}
-	for _, row := range a.cfg.Weddings.Rows(w) {
-		if restricted != nil {
-			p := w.ParticipantByID(row.Participant)
-			foreign := p == nil || !p.Owner.Includes(viewer)
-			if foreign || row.Integration != "" && !a.reachable(c, row.Integration) {
-				continue
-			}
-			row = wedding.Row{
-				ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
-				State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
-			}
-		}
-		if p := w.ParticipantByID(row.Participant); p != nil && row.Kind == wedding.KindParticipant {
-			row.CallTimes = w.CallTimes(p)
-		}
-		out.Items = append(out.Items, row)
-	}
+	all := Recipients(present.RecipientsOf(a.cfg.Weddings, w))
 	if restricted == nil {
-		out.Removed = a.cfg.Weddings.RemovedRows(w)
+		return &body[Recipients]{all}, nil
 	}
-	return &body[Recipients]{out}, nil
+	own := Recipients{Version: all.Version, Items: []wedding.Row{}, Unreviewed: all.Unreviewed}
+	for _, row := range all.Items {
+		p := w.ParticipantByID(row.Participant)
+		foreign := p == nil || !p.Owner.Includes(viewer)
+		if foreign || row.Integration != "" && !a.reachable(c, row.Integration) {
+			continue
+		}
+		own.Items = append(own.Items, wedding.Row{
+			ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
+			State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing, Omitted: row.Omitted, Record: row.Record,
+			CallTimes: row.CallTimes,
+		})
+	}
+	return &body[Recipients]{own}, nil
 }
 
 // personRow returns a wedding and the row of a person in it, for the planner. If participant is set, the row must be

@@ -4791,6 +4791,9 @@ type WeddingsByNameParams struct {
 
 	// Limit The maximum number of items to return.
 	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// Owner Lists only the weddings that this owner sees, such as supplierId=42. Separate several variables with commas. It requires a planner's API key.
+	Owner string `form:"owner" json:"owner,omitzero"`
 }
 
 // DeleteWeddingParams defines parameters for DeleteWedding.

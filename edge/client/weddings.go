@@ -23,11 +23,12 @@ type WeddingQuery struct {
 	Name     string // words from the couple's name; case and accents are ignored
 	Limit    int    // the size of a page; default 100
 	After    string // the Next of the previous page
+	Owner    string // such as supplierId=42, for that owner's weddings; it requires a planner's key
 }
 
 // Weddings returns one page of weddings, ordered by start.
 func (c *Client) Weddings(ctx context.Context, q WeddingQuery) (page WeddingPage, err error) {
-	return c.Operations().WeddingsByName(ctx, &WeddingsByNameParams{From: q.From, To: q.To, Name: q.Name, Limit: q.Limit, After: q.After})
+	return c.Operations().WeddingsByName(ctx, &WeddingsByNameParams{From: q.From, To: q.To, Name: q.Name, Limit: q.Limit, After: q.After, Owner: q.Owner})
 }
 
 // AllWeddings iterates over the weddings on all pages. It stops after an error.

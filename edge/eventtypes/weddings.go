@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
 // statesFacts reports whether products use an event type to state a wedding's facts.
@@ -49,20 +50,13 @@ func factSchema(t fact.Type) map[string]any {
 	return map[string]any{"type": "string"}
 }
 
-// recipients is the payload on a wedding's recipients channel.
-type recipients struct {
-	Version uint64        `json:"version"`
-	Items   []wedding.Row `json:"items" nullable:"false"`
-	Removed []wedding.Row `json:"removed,omitempty"`
-}
-
 // states returns an example payload for each type of event that presents a wedding's current state.
 func states() map[string]any {
 	return map[string]any{
 		event.WeddingChanged: wedding.View{
 			ID: "cpl_7Qm2x", Version: 4, ChangedAt: exampleTime(), Couple: "Amélie & Jonas", Start: "2027-06-19T16:00:00+02:00", Status: "planned",
 		},
-		event.RecipientsChanged: recipients{Version: 4, Items: []wedding.Row{}},
+		event.RecipientsChanged: present.Recipients{Version: 4, Items: []wedding.Row{}},
 	}
 }
 

@@ -10454,6 +10454,8 @@ export interface operations {
                 after?: string;
                 /** @description The maximum number of items to return. */
                 limit?: number;
+                /** @description Lists only the weddings that this owner sees, such as supplierId=42. Separate several variables with commas. It requires a planner's API key. */
+                owner?: string;
             };
             header?: never;
             path?: never;
