@@ -16,6 +16,7 @@ const (
 	ErasedChannel     = "wedsync:erased"      // erased weddings
 	CalendarsChannel  = "wedsync:calendars"   // removals of erased weddings from connected calendars
 	WeddingChannel    = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
+	WeddingsChannel   = "wedsync:weddings"    // the list of the weddings that the subscriber may see; one or two dates may follow
 )
 
 // System channels that only the planner may read; see [IsPlannerChannel].
@@ -92,9 +93,10 @@ const WeddingChanged = "wedding.changed"
 // RecipientsChanged is the type of the events on a [RecipientsChannel].
 const RecipientsChanged = "wedding.recipients_changed"
 
-// IsStateChannel reports whether the channel presents a wedding's current state. Its events are not in the log.
+// IsStateChannel reports whether the channel presents the current state of a wedding or a list of weddings. Its events are not in the log.
 func IsStateChannel(name string) bool {
-	return strings.HasPrefix(name, WeddingChannel) || strings.HasPrefix(name, RecipientsChannel)
+	isList := name == WeddingsChannel || strings.HasPrefix(name, WeddingsChannel+":")
+	return isList || strings.HasPrefix(name, WeddingChannel) || strings.HasPrefix(name, RecipientsChannel)
 }
 
 // SystemSource is the Source of events that wedsync itself publishes.

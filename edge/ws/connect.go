@@ -140,7 +140,7 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 		if !stillAllows(old, who, s) {
 			c.lose(s, UnsubscribeRevoked, "the token no longer allows it")
 		} else if s.state != nil {
-			s.state.feed.setViewer(s, who.viewer)
+			s.state.setViewer(s, who.viewer)
 		} else if p, err := event.ParsePattern(s.name); err == nil && !who.mayWatch(p) {
 			c.server.hub.arrivals.unwatch(s)
 		}

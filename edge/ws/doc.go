@@ -42,6 +42,9 @@
 // it to stateKinds, and add its prefix to event.IsStateChannel. An open call sheet follows its wedding with a token
 // that depends on its confirmation link (link.go).
 //
+// wedsync:weddings presents the viewer's list of weddings (list.go), which package livelist keeps. All payloads come from
+// the presenters of the HTTP API.
+//
 // # Sending
 //
 // A publication is encoded once per channel and protocol, and the clients' queues share those bytes. Entries
@@ -59,7 +62,7 @@
 //     of a channel with few subscribers, are written by the goroutine that produced them.
 //   - A feed has no permanent goroutine. It starts one to fan out, one to repair a gap, and one to read
 //     history for all of its recovering clients. Each client that catches up in pages has one too.
-//   - A stateFeed has one goroutine while it reads.
+//   - A stateFeed has one goroutine while it reads. One goroutine keeps all lists.
 //   - One sweep goroutine looks for lost entries that no later entry has revealed. It runs every 2 s and
 //     after the log reconnects. It asks the log only if the node has missed a beat of the broadcaster.
 //   - In a cluster, one goroutine receives joins and leaves, and one responds to the nodes that look for a channel.

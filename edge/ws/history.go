@@ -24,6 +24,8 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 		return nil, refused
 	case !pattern.IsChannel():
 		return nil, replyError(ErrNotAvailable, "a pattern has no history; request the history of a channel")
+	case c.server.hub.isList(req.Channel):
+		return nil, replyError(ErrNotAvailable, "a list of weddings has no history; subscribe to get the whole list")
 	case kind != nil:
 		return c.stateHistory(ctx, kind, id, req)
 	case req.Reverse && req.Since != nil && req.Since.Offset == 0:

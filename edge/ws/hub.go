@@ -7,6 +7,8 @@ import (
 
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/wedsync/wedsync/edge/internal/livelist"
 )
 
 // hub keeps one feed for each channel or pattern that has subscribers. It is safe for concurrent use.
@@ -25,6 +27,7 @@ type hub struct {
 	shared   shared[logBounds]
 	ages     ages // used only by the sweep
 
+	lists      *livelist.Keeper    // nil if Config.Weddings provides no lists
 	stateReads *semaphore.Weighted // limits the reads of state feeds
 	unreadable zerolog.Logger      // limited to one line a minute, because an outage affects every state feed
 
@@ -46,6 +49,10 @@ func newHub(cfg Config, m *metrics) (*hub, error) {
 	if cfg.Nodes != nil {
 		cfg.Nodes.Handle(kindPresence, h.serve)
 		cfg.Nodes.Handle(kindRooms, h.serveRooms)
+	}
+	if source, ok := cfg.Weddings.(livelist.Source); ok {
+		h.lists = livelist.New(source, cfg.CommandTimeout, h.unreadable)
+		h.tasks.Go(func() { h.lists.Run(h.ctx) })
 	}
 	h.tasks.Go(h.sweep)
 	return h, nil
@@ -119,7 +126,7 @@ func (h *hub) leave(s *subscription) {
 	}
 	defer h.metrics.subscriptions.Dec()
 	if s.state != nil {
-		s.state.feed.leave(s)
+		s.state.leave(s)
 		return
 	}
 	h.arrivals.unwatch(s)

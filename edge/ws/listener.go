@@ -137,6 +137,11 @@ func (s *Server) listenerSubs(r *http.Request, who *identity, asked map[string]*
 			return nil, problem.New(problem.ChannelNotGranted, "the token's channels claim does not cover %s", name)
 		}
 	}
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(who.subs)), maps.Keys(asked)) {
+		if p := s.checkList(name, who); p != nil {
+			return nil, p
+		}
+	}
 	if n := len(asked) + len(who.subs); n > s.cfg.MaxSubscriptions {
 		return nil, problem.New(problem.FieldInvalid, "subs has %d channels; a connection may have %d", n, s.cfg.MaxSubscriptions)
 	}
@@ -151,6 +156,21 @@ func (s *Server) listenerSubs(r *http.Request, who *identity, asked map[string]*
 		return nil, problem.New(problem.FieldInvalid, "Last-Event-ID %.80q is not an event ID from this server", at)
 	}
 	return map[string]*protocol.SubscribeRequest{name: {Recover: true, Offset: n, Epoch: epoch}}, nil
+}
+
+// checkList returns a problem if a channel is for a list of weddings that a receive-only client cannot have.
+func (s *Server) checkList(name string, who *identity) *problem.Problem {
+	if !s.hub.isList(name) {
+		return nil
+	}
+	switch _, refused := listQuery(name, who.viewer); {
+	case refused == nil:
+		return nil
+	case refused.Code == ErrPermissionDenied:
+		return problem.New(problem.ChannelNotGranted, "%s", refused.Message)
+	default:
+		return problem.New(problem.ChannelInvalid, "%s", refused.Message)
+	}
 }
 
 // single returns the channel if the client subscribes to exactly one. Only then can an SSE event ID describe the

@@ -88,8 +88,8 @@ func (c *client) watchable(name string) *protocol.Error {
 		return replyError(ErrUnknownChannel, err.Error())
 	case !p.IsChannel():
 		return replyError(ErrNotAvailable, "a pattern has no presence; request the presence of a channel")
-	case kind != nil:
-		return replyError(ErrNotAvailable, "a wedding's live channel has no presence; request the presence of the couple's channel")
+	case kind != nil, c.server.hub.isList(name):
+		return replyError(ErrNotAvailable, "a live channel has no presence; request the presence of the couple's channel")
 	case !c.identity.mayWatch(p):
 		return replyError(ErrPermissionDenied, "the token's presence claim does not cover "+name)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/centrifugal/protocol"
@@ -11,9 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
-// Weddings provides the records that state channels present.
+// Weddings provides the records that state channels present. Lists also need Find, WatchKey and WatchIndex of actors.Weddings.
 type Weddings interface {
 	// Get returns the current record for an ID or alias, or wedding.ErrNotFound.
 	Get(ctx context.Context, id string) (*wedding.Wedding, error)
@@ -23,13 +25,22 @@ type Weddings interface {
 	Rows(w *wedding.Wedding) []wedding.Row
 }
 
+// stateFollower keeps a subscriber of a state channel up to date.
+type stateFollower interface {
+	// begin makes the subscription live.
+	begin(s *subscription)
+	// setViewer applies the claim of a refreshed token.
+	setViewer(s *subscription, v *viewer)
+	// leave ends the subscription, whether or not it has begun.
+	leave(s *subscription)
+}
+
 // stateKind is a family of state channels. A state channel presents one wedding's record instead of events from the log.
 type stateKind struct {
 	prefix    string // followed by the wedding's ID or alias
 	eventType string
-	// present returns the payload for a viewer whom the wedding admits, or nil if the channel is not for that viewer. The
-	// payload is sent again when the wedding's version or the JSON of unversioned changes.
-	present func(all Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any)
+	// present returns the payload for a viewer whom the wedding admits, or nil if the channel is not for that viewer.
+	present func(all Weddings, w *wedding.Wedding, v *viewer) any
 }
 
 var stateKinds = []stateKind{
@@ -37,34 +48,22 @@ var stateKinds = []stateKind{
 	{event.RecipientsChannel, event.RecipientsChanged, presentRecipients},
 }
 
-func presentFacts(_ Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
-	if v.link() != "" { // the view has more than the link's page shows
-		return map[string]any{"version": w.Version}, nil
+func presentFacts(_ Weddings, w *wedding.Wedding, v *viewer) any {
+	switch {
+	case v == nil:
+		return present.Facts(w)
+	case v.Link != "": // the view has more than the link's page shows
+		return map[string]any{"version": w.Version}
 	}
-	view := w.View(v.owner())
-	return view, []any{view.Bookings, view.Conflicts, view.Problems}
+	return w.View(v.Owner)
 }
 
 // presentRecipients has the answers and the addresses, so it is only for the planner.
-func presentRecipients(all Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
+func presentRecipients(all Weddings, w *wedding.Wedding, v *viewer) any {
 	if v == nil || !v.Planner && !w.PlannedBy(v.Owner) {
-		return nil, nil
+		return nil
 	}
-	rows := append([]wedding.Row{}, all.Rows(w)...)
-	table := map[string]any{"version": w.Version, "items": rows}
-	var removed []wedding.Row
-	if lister, ok := all.(removalLister); ok {
-		removed = lister.RemovedRows(w)
-	}
-	if len(removed) > 0 {
-		table["removed"] = removed
-	}
-	return table, []any{rows, removed}
-}
-
-// removalLister is implemented by Weddings that know which removed suppliers have not been told.
-type removalLister interface {
-	RemovedRows(w *wedding.Wedding) []wedding.Row
+	return present.RecipientsOf(all, w)
 }
 
 // stateOf returns the kind and the wedding ID of a state channel. The kind is nil for any other name.
@@ -100,44 +99,52 @@ func (v *viewer) admitted(w *wedding.Wedding) bool {
 	return v == nil || w.Admits(v.Owner)
 }
 
-// owner returns the argument for [wedding.Wedding.View].
-func (v *viewer) owner() wedding.Owner {
+// key is the same for viewers who see the same.
+func (v *viewer) key() string {
 	if v == nil {
-		return wedding.Owner{"": "nobody"} // has no bookings
+		return ""
 	}
-	return v.Owner
+	return fmt.Sprintf("%q %q", map[string]string(v.Owner), v.Link)
 }
 
-const (
-	// stateEpoch is the epoch of every state channel, because their positions do not refer to the log.
-	stateEpoch = "state"
-	// A state's offset is the wedding's version plus one, followed by hashBits bits that identify the rest of the state.
-	// Any node can therefore tell whether a client has the current state. The offset fits in a JavaScript number.
-	hashBits = 24
-)
-
-// publication returns the state of a channel for a viewer, or nil if w is nil or the viewer may not see it.
-func (k *stateKind) publication(all Weddings, channel string, w *wedding.Wedding, v *viewer) (*protocol.Publication, error) {
+// publication returns the state of the channel with an ID for a viewer, or nil if w is nil or the viewer may not see it.
+func (k *stateKind) publication(all Weddings, id string, w *wedding.Wedding, v *viewer) (*protocol.Publication, error) {
 	if w == nil || !v.admitted(w) {
 		return nil, nil
 	}
-	payload, unversioned := k.present(all, w, v)
-	if payload == nil {
+	state := k.present(all, w, v)
+	if state == nil {
 		return nil, nil
 	}
-	rest, err := event.Encode([]any{w.ID, w.Changed, unversioned})
+	payload, err := event.Encode(state)
 	if err != nil {
 		return nil, err
 	}
-	p := &protocol.Publication{Offset: (w.Version+1)<<hashBits | xxhash.Sum64(rest)>>(64-hashBits)}
-	ev := event.Event{
-		V: event.Version, ID: fmt.Sprintf("state_%d", p.Offset), Channel: channel, Type: k.eventType,
-		OccurredAt: w.Changed, AcceptedAt: w.Changed, Source: event.SystemSource, WeddingID: w.ID,
-	}
-	if ev.Payload, err = event.Encode(payload); err == nil {
-		p.Data, err = event.Encode(ev)
-	}
+	hash := xxhash.Sum64(payload) ^ xxhash.Sum64String(fmt.Sprint(w.ID, " ", w.Changed.UnixNano()))
+	p := &protocol.Publication{Offset: uint64(offsetOf(meaningOf(w, id), w.Version, hash))}
+	p.Data, err = event.Encode(event.Event{
+		V: event.Version, ID: fmt.Sprintf("state_%d", p.Offset), Channel: k.prefix + id, Type: k.eventType,
+		OccurredAt: w.Changed, AcceptedAt: w.Changed, Source: event.SystemSource, WeddingID: w.ID, Payload: payload,
+	})
 	return p, err
+}
+
+// readWeddings returns the wedding that an ID leads to, if any. If that does not fit all meanings, it adds the wedding of the
+// couple with the ID.
+func (h *hub) readWeddings(ctx context.Context, id string, meanings ...meaning) ([]*wedding.Wedding, error) {
+	first, err := h.readWedding(ctx, id)
+	if first == nil {
+		return nil, err
+	}
+	found := []*wedding.Wedding{first}
+	if !slices.ContainsFunc(meanings, func(m meaning) bool { return !m.fits(first, id) }) {
+		return found, nil
+	}
+	second, err := h.readWedding(ctx, coupleName(id).String())
+	if second != nil {
+		found = append(found, second)
+	}
+	return found, err
 }
 
 // readWedding returns the record for an ID or alias, or nil if there is none. It never returns a private record.
@@ -155,9 +162,14 @@ func (h *hub) readWedding(ctx context.Context, id string) (*wedding.Wedding, err
 // stateHistory returns the history of a state channel, which consists of the current state.
 func (c *client) stateHistory(ctx context.Context, kind *stateKind, id string, req *protocol.HistoryRequest) (*protocol.HistoryResult, *protocol.Error) {
 	var p *protocol.Publication
-	w, err := c.server.hub.readWedding(ctx, id)
+	var has stateOffset
+	if req.Since.GetEpoch() == stateEpoch {
+		has = stateOffset(req.Since.Offset)
+	}
+	m := meaningFor(c.identity.viewer, has, id)
+	found, err := c.server.hub.readWeddings(ctx, id, m)
 	if err == nil {
-		p, err = kind.publication(c.server.hub.cfg.Weddings, req.Channel, w, c.identity.viewer)
+		p, err = kind.publication(c.server.hub.cfg.Weddings, id, m.choose(found, id), c.identity.viewer)
 	}
 	if err != nil {
 		c.log().Warn().Err(err).Str("channel", req.Channel).Msg("reading a wedding failed")

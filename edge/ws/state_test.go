@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -30,12 +31,12 @@ type weddingNode struct {
 	weddings *actors.Weddings
 }
 
-func startWeddingNode(t *testing.T, change ...func(*ws.Config)) *weddingNode {
-	t.Helper()
-	whole := nodetest.Start(t)
+func startWeddingNode(tb testing.TB, change ...func(*ws.Config)) *weddingNode {
+	tb.Helper()
+	whole := nodetest.Start(tb)
 	weddings := whole.System.Weddings()
 	configure := func(c *ws.Config) { c.Weddings, c.CheckInterval = weddings, time.Hour }
-	return &weddingNode{startNode(t, whole.Journal, append([]func(*ws.Config){configure}, change...)...), weddings}
+	return &weddingNode{startNode(tb, whole.Journal, append([]func(*ws.Config){configure}, change...)...), weddings}
 }
 
 // state publishes an event from a source, and waits until the wedding's version has risen.
@@ -157,7 +158,7 @@ func TestWeddingChannelVersionsRise(t *testing.T) {
 	}
 	for last := (wedding.View{GuestCount: new(0)}); *last.GuestCount < 50; {
 		v := viewIn(t, c.nextData())
-		if v.Version <= last.Version {
+		if v.Version < last.Version || reflect.DeepEqual(v, last) { // a repeated value changes only its time in facts
 			t.Fatalf("version %d follows %d", v.Version, last.Version)
 		}
 		last = v

@@ -24,25 +24,24 @@ type stateFeed struct {
 	refs int // guarded by hub.mu
 
 	mu      sync.Mutex
-	subs    map[*subscription]struct{} // those that are live
-	watches map[string]func()          // by record ID, the function that stops watching the record
-	reads   uint64                     // the number of reads started
-	stale   bool                       // another read is needed
-	busy    bool                       // work is running
-	sweeps  int                        // left until the next read
+	subs    map[*subscription]*stateSubscription // those that are live
+	watches map[string]func()                    // by record ID, the function that stops watching the record
+	reads   uint64                               // the number of reads started
+	stale   bool                                 // another read is needed
+	busy    bool                                 // work is running
+	sweeps  int                                  // left until the next read
 	closed  bool
 }
 
-// stateSubscription is the part of a subscription that is specific to state channels. The fields after feed are
-// guarded by feed.mu.
+// stateSubscription is the stateFollower of one wedding's channel. The fields after feed are guarded by feed.mu.
 type stateSubscription struct {
 	kind *stateKind
 	feed *stateFeed
 
 	viewer *viewer
-	offset uint64 // of the state that the client has; 0 if it has none
-	sent   bool   // that state was sent on this subscription
-	// after is the last read that started before the subscription. Its result could be older than a state that the
+	offset stateOffset // of the state that the client has; 0 if it has none
+	sent   bool        // that state was sent on this subscription
+	// after is the last read that started before the subscription or its viewer. Its result could be older than a state that the
 	// client got from another node.
 	after uint64
 }
@@ -56,35 +55,38 @@ func (h *hub) openState(s *subscription, req *protocol.SubscribeRequest, kind *s
 	h.mu.Lock()
 	f := h.states[id]
 	if f == nil {
-		f = &stateFeed{hub: h, id: id, subs: map[*subscription]struct{}{}, watches: map[string]func(){}}
+		f = &stateFeed{hub: h, id: id, subs: map[*subscription]*stateSubscription{}, watches: map[string]func(){}}
 		h.states[id] = f
 	}
 	f.refs++
 	h.mu.Unlock()
 	h.metrics.subscriptions.Inc()
-	s.deltas, s.state = false, &stateSubscription{kind: kind, feed: f, viewer: s.client.identity.viewer}
+	state := &stateSubscription{kind: kind, feed: f, viewer: s.client.identity.viewer}
+	s.deltas, s.state = false, state
 	if req.Recover && req.Epoch == stateEpoch {
-		s.state.offset = req.Offset
+		state.offset = stateOffset(req.Offset)
 	}
 	return pendingSubscription{sub: s, result: &protocol.SubscribeResult{
-		Recoverable: true, Positioned: true, Epoch: stateEpoch, Offset: s.state.offset, WasRecovering: req.Recover, Recovered: req.Recover,
+		Recoverable: true, Positioned: true, Epoch: stateEpoch, Offset: uint64(state.offset), WasRecovering: req.Recover, Recovered: req.Recover,
 	}}, nil
 }
 
-// begin sends the reply, if any, and makes the subscription live.
-func (f *stateFeed) begin(s *subscription, reply []byte) {
-	if reply != nil {
-		s.client.out.push(reply)
-	}
+func (state *stateSubscription) meaning() meaning {
+	return meaningFor(state.viewer, state.offset, state.feed.id)
+}
+
+func (state *stateSubscription) begin(s *subscription) {
+	f := state.feed
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.subs[s] = struct{}{}
-	s.state.after = f.reads
+	f.subs[s] = state
+	state.after = f.reads
 	f.refreshLocked()
 }
 
 // leave removes a subscription. The feed closes with its last subscription.
-func (f *stateFeed) leave(s *subscription) {
+func (state *stateSubscription) leave(s *subscription) {
+	f := state.feed
 	f.hub.mu.Lock()
 	f.refs--
 	last := f.refs == 0
@@ -105,11 +107,12 @@ func (f *stateFeed) leave(s *subscription) {
 	}
 }
 
-// setViewer applies the claim of a refreshed token.
-func (f *stateFeed) setViewer(s *subscription, v *viewer) {
+func (state *stateSubscription) setViewer(_ *subscription, v *viewer) {
+	f := state.feed
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s.state.viewer = v
+	state.viewer = v
+	state.after = f.reads
 	f.refreshLocked()
 }
 
@@ -127,8 +130,11 @@ func (f *stateFeed) refreshLocked() {
 	}
 }
 
-// recheckStates refreshes the state feeds that are due, or all of them.
+// recheckStates refreshes the state feeds and the lists' rows that are due, or all of them.
 func (h *hub) recheckStates(all bool) {
+	if h.lists != nil {
+		h.lists.Recheck(all)
+	}
 	h.mu.Lock()
 	feeds := slices.Collect(maps.Values(h.states))
 	h.mu.Unlock()
@@ -145,18 +151,24 @@ func (h *hub) recheckStates(all bool) {
 func (f *stateFeed) work() {
 	for f.startRead() {
 		f.watch(f.id)
-		w, err := f.read()
-		if w != nil && f.watch(w.Key()) { // the ID is an alias, and the record may have changed before it was watched
-			f.refresh()
+		found, err := f.read()
+		for _, w := range found {
+			if f.watch(w.Key()) { // the ID is an alias, and the record may have changed before it was watched
+				f.refresh()
+			}
 		}
-		current := w == nil || w.Named(f.id) || w.Named(event.WeddingName{Kind: event.CoupleID, ID: f.id}.String())
-		if err == nil && current { // otherwise the record has yet to absorb the alias's facts
-			err = f.fanOut(w)
+		if err == nil && !slices.ContainsFunc(found, f.isAbsorbing) {
+			err = f.fanOut(found)
 		}
 		if err != nil && f.hub.ctx.Err() == nil {
 			f.hub.unreadable.Warn().Err(err).Str("wedding", f.id).Msg("cannot send a wedding to its subscribers; retrying")
 		}
 	}
+}
+
+// isAbsorbing reports whether the feed's ID leads to a wedding that has yet to absorb that alias's facts.
+func (f *stateFeed) isAbsorbing(w *wedding.Wedding) bool {
+	return !w.Named(f.id) && !w.Named(coupleName(f.id).String())
 }
 
 // startRead reports whether a read is needed. If not, work must return.
@@ -170,14 +182,26 @@ func (f *stateFeed) startRead() bool {
 	return f.busy
 }
 
-func (f *stateFeed) read() (*wedding.Wedding, error) {
+func (f *stateFeed) read() ([]*wedding.Wedding, error) {
 	if err := f.hub.stateReads.Acquire(f.hub.ctx, 1); err != nil {
 		return nil, err
 	}
 	defer f.hub.stateReads.Release(1)
 	ctx, cancel := context.WithTimeout(f.hub.ctx, f.hub.cfg.CommandTimeout)
 	defer cancel()
-	return f.hub.readWedding(ctx, f.id)
+	return f.hub.readWeddings(ctx, f.id, f.meanings()...)
+}
+
+// meanings returns what the feed's ID means to its subscribers.
+func (f *stateFeed) meanings() (all []meaning) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, state := range f.subs {
+		if m := state.meaning(); !slices.Contains(all, m) {
+			all = append(all, m)
+		}
+	}
+	return all
 }
 
 // watch starts watching a record, and reports whether the feed did not watch it before. Only work calls it.
@@ -201,23 +225,23 @@ func (f *stateFeed) watch(id string) bool {
 	return !closed
 }
 
-// fanOut sends the wedding's state to the subscribers that do not have it. w is nil if the wedding does not exist.
-func (f *stateFeed) fanOut(w *wedding.Wedding) error {
+// fanOut sends each subscriber the state of the wedding that it means, unless it has that state.
+func (f *stateFeed) fanOut(found []*wedding.Wedding) error {
 	type audience struct {
-		kind  *stateKind
-		owner string
-		link  string
+		kind    *stateKind
+		wedding *wedding.Wedding
+		viewer  string
 	}
 	states := map[audience]*frames{} // nil if the audience sees no wedding
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for s := range f.subs {
-		if s.state.after == f.reads {
-			continue // begin has requested another read
+	for s, state := range f.subs {
+		if state.after == f.reads {
+			continue // another read has been requested
 		}
-		key := audience{s.state.kind, s.state.viewer.owner().String(), s.state.viewer.link()}
+		key := audience{state.kind, state.meaning().choose(found, f.id), state.viewer.key()}
 		if _, known := states[key]; !known {
-			p, err := key.kind.publication(f.hub.cfg.Weddings, s.name, w, s.state.viewer)
+			p, err := key.kind.publication(f.hub.cfg.Weddings, f.id, key.wedding, state.viewer)
 			if err != nil {
 				return err
 			}
@@ -232,19 +256,24 @@ func (f *stateFeed) fanOut(w *wedding.Wedding) error {
 }
 
 // send brings one subscriber up to date. The caller must hold f.mu.
-func (f *stateFeed) send(s *subscription, state *frames) {
+func (f *stateFeed) send(s *subscription, current *frames) {
 	lose := func(code uint32, reason string) {
 		delete(f.subs, s)
 		f.hub.tasks.Go(func() { s.client.lose(s, code, reason) })
 	}
-	switch has := s.state.offset; {
-	case state == nil && has != 0:
-		lose(UnsubscribeRevoked, "the wedding is no longer available")
-	case state == nil, state.push.Pub.Offset == has:
-	case s.state.sent && state.push.Pub.Offset>>hashBits < has>>hashBits: // the wedding was erased and created again
+	state := f.subs[s]
+	if current == nil {
+		if state.offset != 0 {
+			lose(UnsubscribeRevoked, "the wedding is no longer available")
+		}
+		return
+	}
+	switch offset := stateOffset(current.push.Pub.Offset); {
+	case offset == state.offset:
+	case state.sent && offset.version() < state.offset.version(): // the wedding was erased and created again
 		lose(UnsubscribeInsufficient, "insufficient state")
 	default:
-		s.state.offset, s.state.sent = state.push.Pub.Offset, true
-		s.client.out.push(state.on(s.client.wire))
+		state.offset, state.sent = offset, true
+		s.client.out.push(current.on(s.client.wire))
 	}
 }

@@ -16,8 +16,8 @@ const flagRejectUnrecovered = 1 << 1
 type subscription struct {
 	client *client
 	name   string
-	feed   *feed              // nil for a state channel
-	state  *stateSubscription // nil unless the channel is a state channel
+	feed   *feed         // nil for a state channel
+	state  stateFollower // nil unless the channel is a state channel
 	left   atomic.Bool
 
 	// Grouping the flags saves 32 bytes of padding per subscription.
@@ -95,6 +95,9 @@ func (s *subscription) frame(p publication) []byte {
 // open adds the subscription to its feed and then reads what it missed. The feed buffers live publications
 // meanwhile, so that none is lost between recovery and live delivery.
 func (h *hub) open(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (pendingSubscription, *protocol.Error) {
+	if h.isList(s.name) {
+		return h.openList(s, req)
+	}
 	if kind, id := h.stateOf(s.name); kind != nil {
 		return h.openState(s, req, kind, id)
 	}
@@ -145,7 +148,10 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 // returns false.
 func (h *hub) begin(o pendingSubscription, answer []byte) bool {
 	if o.sub.state != nil {
-		o.sub.state.feed.begin(o.sub, answer)
+		if answer != nil {
+			o.sub.client.out.push(answer)
+		}
+		o.sub.state.begin(o.sub)
 		return true
 	}
 	if !o.sub.feed.begin(o, answer) {

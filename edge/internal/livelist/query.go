@@ -1,0 +1,73 @@
+package livelist
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Query selects the weddings of a list.
+type Query struct {
+	Owner    wedding.Owner // empty for the planner
+	From, To string        // as in [wedding.Query]
+}
+
+func (q Query) key() string { return fmt.Sprintf("%q %q %q", map[string]string(q.Owner), q.From, q.To) }
+
+// matches reports whether an entry belongs on the list, if that has room. e may be nil.
+func (q Query) matches(e *wedding.Entry) bool {
+	if e == nil || e.Private != "" || e.Day() < q.From {
+		return false
+	}
+	if q.To != "" && (e.Day() == "" || e.Day() > q.To) {
+		return false
+	}
+	return e.Admits(q.Owner)
+}
+
+// planner is a party of every wedding.
+const planner = ""
+
+// parties returns the owner's IDs. The result of partiesOf has one of them for each entry that matches.
+func (q Query) parties() (ids []string) {
+	if len(q.Owner) == 0 {
+		return []string{planner}
+	}
+	for _, id := range q.Owner {
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// partiesOf returns the IDs of all who may see a wedding.
+func partiesOf(e *wedding.Entry) []string {
+	ids := append([]string{planner, e.ID}, e.Aliases...)
+	if e.Agency != "" {
+		ids = append(ids, e.Agency)
+	}
+	for _, name := range e.Names() {
+		ids = append(ids, name.ID)
+	}
+	for _, owner := range e.Owners {
+		for pair := range strings.SplitSeq(owner, ",") {
+			_, id, _ := strings.Cut(pair, "=")
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// samePosition reports whether two entries of a wedding sort alike.
+func samePosition(a, b *wedding.Entry) bool { return a.ID == b.ID && a.Start == b.Start }
+
+// sameLists reports whether two entries of a wedding put it on the same lists, in the same position. Either may be nil.
+func sameLists(a, b *wedding.Entry) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	sameCouple := slices.Equal(a.Aliases, b.Aliases) && reflect.DeepEqual(&a.Kinds, &b.Kinds)
+	return samePosition(a, b) && sameCouple && a.Agency == b.Agency && slices.Equal(a.Owners, b.Owners)
+}

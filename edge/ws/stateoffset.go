@@ -1,0 +1,97 @@
+package ws
+
+import (
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// stateEpoch is the epoch of every wedding's channel, because their positions do not refer to the log.
+const stateEpoch = "state"
+
+// stateOffset identifies a state, so that any node can tell what a client has. It is 0 for no state. From the highest bit
+// down, it has the meaning of the channel's ID, the wedding's version plus one, and a hash of the payload. It fits in a
+// JavaScript number.
+type stateOffset uint64
+
+const (
+	versionBits = 27
+	hashBits    = 24
+)
+
+func offsetOf(m meaning, version, hash uint64) stateOffset {
+	version = (version + 1) % (1 << versionBits)
+	return stateOffset(uint64(m)<<(versionBits+hashBits) | version<<hashBits | hash>>(64-hashBits))
+}
+
+func (o stateOffset) meaning() meaning { return meaning(o >> (versionBits + hashBits)) }
+
+func (o stateOffset) version() uint64 { return uint64(o>>hashBits) % (1 << versionBits) }
+
+// meaning says what a channel's ID is to a subscriber. A bare ID such as 8 can be one wedding's and another couple's, and
+// leads to the other wedding when one of the two is created or deleted. A subscriber keeps the meaning that it has seen.
+type meaning uint8
+
+const (
+	meansAny     meaning = iota // the ID is explicit, or the subscriber has no state, or has it from release 1.5
+	meansFirst                  // the wedding that had the ID before its kind was known
+	meansCouple                 // the couple with the ID
+	meansWedding                // the wedding with the ID
+)
+
+func coupleName(id string) event.WeddingName { return event.WeddingName{Kind: event.CoupleID, ID: id} }
+
+func weddingName(id string) event.WeddingName {
+	return event.WeddingName{Kind: event.WeddingID, ID: id}
+}
+
+func isBare(id string) bool { return event.ParseWeddingName(id).Kind == event.BareID }
+
+// meaningOf returns what an ID is to a wedding that it leads to.
+func meaningOf(w *wedding.Wedding, id string) meaning {
+	switch {
+	case !isBare(id):
+		return meansAny
+	case w.Knows(weddingName(id)):
+		return meansWedding
+	case w.Knows(coupleName(id)):
+		return meansCouple
+	case slices.Contains(w.Keys(), id):
+		return meansFirst
+	}
+	return meansAny
+}
+
+// meaningFor returns what an ID means to a viewer who has a state. A couple means their own wedding from the start.
+func meaningFor(v *viewer, has stateOffset, id string) meaning {
+	if !isBare(id) {
+		return meansAny
+	}
+	if has.meaning() == meansAny && v != nil && v.Owner.Name() == coupleName(id) {
+		return meansCouple
+	}
+	return has.meaning()
+}
+
+// choose returns the first of some weddings that has an ID in this meaning, or nil.
+func (m meaning) choose(found []*wedding.Wedding, id string) *wedding.Wedding {
+	for _, w := range found {
+		if m.fits(w, id) {
+			return w
+		}
+	}
+	return nil
+}
+
+func (m meaning) fits(w *wedding.Wedding, id string) bool {
+	switch m {
+	case meansFirst:
+		return slices.Contains(w.Keys(), id)
+	case meansCouple:
+		return w.Knows(coupleName(id)) || w.Named(coupleName(id).String())
+	case meansWedding:
+		return w.Named(weddingName(id).String())
+	}
+	return true
+}
