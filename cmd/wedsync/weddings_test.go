@@ -167,6 +167,12 @@ func TestWeddingsJavaScriptClient(t *testing.T) {
 	runJavaScriptTest(t, testnode.Start(t, javaScriptTime), "weddings.test.js")
 }
 
+func TestLiveValuesInJavaScript(t *testing.T) {
+	t.Parallel()
+	testkit.Integration(t)
+	runJavaScriptTest(t, testnode.Start(t, javaScriptTime), "live.test.js")
+}
+
 // runJavaScriptTest runs a test file of the JavaScript client against a node.
 func runJavaScriptTest(t *testing.T, n *testnode.Node, test string) {
 	t.Helper()

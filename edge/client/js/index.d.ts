@@ -386,7 +386,7 @@ export interface Claims {
   info?: unknown
   /** If set, the token is a subscription token for this channel or pattern. */
   channel?: string
-  /** How much the client sees on wedsync:wedding:{id} and wedsync:recipients:{id}. Default: only the facts. It has no effect in a subscription token. */
+  /** How much the client sees on wedsync:weddings, wedsync:wedding:{id} and wedsync:recipients:{id}. Default: only the facts. It has no effect in a subscription token. */
   weddingViewer?: { planner: true } | { owner: Record<string, string | number | bigint> }
 }
 

@@ -1,5 +1,6 @@
 // "make lint" compiles this file, which uses the types as an application does. It is never run.
 import { clientToken, Problem, Wedsync, type Schemas } from '@wedsync/client'
+import { liveWedding, liveWeddings, type LiveClient } from '@wedsync/client/live'
 import type { paths } from '@wedsync/client/openapi'
 import { startNode } from '@wedsync/client/testing'
 
@@ -61,3 +62,13 @@ await wedsync.publish<{ ceremonyTime: string }>({ channels: ['couple:updates:c1'
 new Wedsync({ ...node, timeout: '2s' })
 // @ts-expect-error An expiry is in seconds.
 await clientToken(node.tokenKey, { sub: 'ana', exp: new Date() })
+
+// The signature is React's.
+declare function useSyncExternalStore<T>(subscribe: (onChange: () => void) => () => void, getSnapshot: () => T, getServerSnapshot?: () => T): T
+declare const centrifuge: LiveClient
+const june = liveWeddings(centrifuge, { from: '2030-06-01', to: '2030-06-30' })
+const shown = useSyncExternalStore(june.subscribe, june.getSnapshot, june.getServerSnapshot)
+if (shown.status === 'live') shown.value.items[0].couple satisfies string
+// @ts-expect-error: there is no value while it is loading
+shown.value.items
+liveWedding(centrifuge, 8).subscribe(({ value }) => value?.guestCount satisfies number | undefined)

@@ -76,7 +76,7 @@ async function example(t, name) {
   const code = manual.split('```js\n').find((block) => block.startsWith(`// ${name}.js`)).split('```')[0]
   const dir = await mkdtemp(join(tmpdir(), 'example-'))
   t.after(() => rm(dir, { recursive: true }))
-  await writeFile(join(dir, 'example.mjs'), code.replace('@wedsync/client', new URL('index.js', import.meta.url).href))
+  await writeFile(join(dir, 'example.mjs'), code.replace(/@wedsync\/client\/?(\w*)/, (_, file) => new URL(`${file || 'index'}.js`, import.meta.url).href))
   return import(pathToFileURL(join(dir, 'example.mjs')).href)
 }
 
@@ -92,7 +92,7 @@ test("the manual's planner screen shows one of two simultaneous changes", async 
   const screen = new EventEmitter()
   const rows = on(screen, 'row')
   const nextRow = async () => (await rows.next()).value[0]
-  await show(centrifuge, server, `${year}-09-01`, `${year}-09-30`, (w) => screen.emit('row', w))
+  show(centrifuge, `${year}-09-01`, `${year}-09-30`, ([w]) => screen.emit('row', w))
   const first = await nextRow()
   assert.equal(first.couple, 'Zoë & Tom')
 

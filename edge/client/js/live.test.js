@@ -1,0 +1,105 @@
+// A Go test in cmd/wedsync runs this file against the node at WEDSYNC_URL.
+import assert from 'node:assert/strict'
+import { createRequire } from 'node:module'
+import { test } from 'node:test'
+import { isDeepStrictEqual } from 'node:util'
+import { clientToken, Wedsync } from './index.js'
+import { liveRecipients, liveWedding, liveWeddings } from './live.js'
+
+const require = createRequire(new URL('../../../loadtest/js/', import.meta.url))
+const { Centrifuge } = require('centrifuge')
+const { WEDSYNC_URL: url, WEDSYNC_KEY: key, WEDSYNC_TOKEN_KEY: tokenKey } = process.env
+const wedsync = new Wedsync({ url, key })
+const year = new Date().getFullYear() + 1
+
+function connect(t, weddingViewer) {
+  const getToken = () => clientToken(tokenKey, { sub: 'u1', channels: ['wedsync:**'], weddingViewer })
+  const client = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { websocket: require('ws'), getToken, timeout: 60_000 })
+  t.after(() => client.disconnect())
+  client.connect()
+  return client
+}
+
+/** Returns the first snapshot that meets a condition. Its listener stays, and keeps the store open. */
+function until({ subscribe, getSnapshot }, wanted) {
+  return new Promise((resolve) => {
+    const check = () => wanted(getSnapshot()) && resolve(getSnapshot())
+    subscribe(check)
+    check()
+  })
+}
+
+const shows = (store, value) => until(store, (snapshot) => isDeepStrictEqual(snapshot, { status: 'live', value }))
+
+test("a supplier's list equals the API's, also after time offline", async (t) => {
+  const client = connect(t, { owner: { supplierId: 7 } })
+  const store = liveWeddings(client)
+  async function expect(...ids) {
+    const { items } = await wedsync.weddings({ owner: 'supplierId=7' })
+    assert.deepEqual(items.map((row) => row.id), ids)
+    return (await shows(store, { items, more: false })).value.items
+  }
+  await expect()
+  const starts = { open: undefined, west: `${year}-05-04T09:00:00-07:00`, east: `${year}-05-04T18:00:00+09:00`, day: `${year}-05-04` }
+  for (const [id, start] of Object.entries(starts)) {
+    await wedsync.patchWedding(id, { couple: `Couple ${id}`, start })
+    await wedsync.setParticipant(id, { id: '7' })
+  }
+  const [unchanged] = await expect('day', 'east', 'west', 'open')
+  await wedsync.patchWedding('east', { start: `${year}-06-01` })
+  assert.equal((await expect('day', 'west', 'east', 'open'))[0], unchanged)
+
+  client.disconnect()
+  assert.equal(store.getSnapshot().status, 'offline')
+  await wedsync.removeParticipant('day', '7')
+  await wedsync.patchWedding('west', { status: 'cancelled' })
+  client.connect()
+  const [west, east] = await expect('west', 'east', 'open')
+  await shows(liveWeddings(client, { to: `${year}-05-31` }), { items: [west], more: false })
+  await shows(liveWeddings(client, { from: `${year}-06-01` }), { items: [east], more: false })
+})
+
+test('a wedding is shared, can be opened again, and ends with the access to it', async (t) => {
+  await wedsync.patchWedding('solo', { couple: 'Uma & Kai' })
+  await wedsync.setParticipant('solo', { id: '9' })
+  await shows(liveRecipients(connect(t, { planner: true }), 'solo'), await wedsync.recipients('solo'))
+
+  const client = connect(t, { owner: { supplierId: 9 } })
+  const store = liveWedding(client, 'solo')
+  assert.equal(liveWedding(client, 'solo'), store)
+  store.subscribe(() => {})() // as React's strict mode does
+  let stop
+  await new Promise((resolve) => (stop = store.subscribe(resolve)))
+  assert.equal(store.getSnapshot(), store.getSnapshot())
+  stop()
+  assert.deepEqual([client.subscriptions(), store.getSnapshot()], [{}, { status: 'loading' }])
+
+  await until(store, ({ value }) => value?.couple === 'Uma & Kai')
+  await wedsync.removeParticipant('solo', '9')
+  const { value, error } = await until(store, ({ status }) => status === 'ended')
+  assert.deepEqual([value, error.code], [undefined, 2100])
+})
+
+test('a number keeps its couple after a reconnect', async (t) => {
+  const enter = async (weddingId, coupleId, coupleName) => {
+    const { id } = await wedsync.publish({ channels: [`couple:updates:${coupleId}`], type: 'timeline.updated', weddingId, payload: { coupleId, coupleName } })
+    await wedsync.progress(id, { wait: 30_000 })
+  }
+  await enter('30', '31', 'Ida & Jo')
+  const client = connect(t)
+  const store = liveWedding(client, 31)
+  const before = await until(store, ({ value }) => value)
+  client.disconnect()
+  await enter('31', '32', 'Max & Noor')
+  await wedsync.patchWedding('30', { guestCount: 40 })
+  client.connect()
+  assert.equal((await until(store, ({ value }) => value !== before.value)).value.couple, 'Ida & Jo')
+})
+
+test('mistakes are reported', async (t) => {
+  const client = connect(t)
+  assert.throws(() => liveWedding(client, undefined), /not 'undefined'/)
+  assert.throws(() => liveWeddings(client, { from: new Date() }), /2027-06-12/)
+  const { error } = await until(liveWeddings(client), ({ status }) => status === 'ended')
+  assert.match(error.reason, /weddingViewer/)
+})
