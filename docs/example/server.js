@@ -28,17 +28,22 @@ db.on('connect', (connection) => connection.on('error', () => {})) // if it ends
 /** @type {(path: string, type: string) => Promise<Reply>} */
 const file = async (path, type) => ({ type, body: await readFile(new URL(path, import.meta.url)) })
 
+/** @param {Parameters<typeof clientToken>[1]} claims */
+async function session(claims) {
+  return { type: 'application/json', body: JSON.stringify({ url: wedsyncURL, token: await clientToken(tokenKey, claims) }) }
+}
+
 /** @type {Record<string, (request: import('node:http').IncomingMessage) => Promise<Reply>>} */
 const routes = {
   'GET /': () => file('page.html', 'text/html; charset=utf-8'),
+  'GET /supplier': () => file('supplier.html', 'text/html; charset=utf-8'),
+  'GET /style.css': () => file('style.css', 'text/css'),
+  'GET /live.js': () => file('node_modules/@wedsync/client/live.js', 'text/javascript'),
   'GET /centrifuge.js': () => file('node_modules/centrifuge/dist/centrifuge.js', 'text/javascript'),
 
-  // A real product authenticates the planner here.
-  'GET /session': async () => {
-    const channels = ['wedsync:wedding:*', 'wedsync:recipients:*']
-    const token = await clientToken(tokenKey, { sub: 'planner', channels, weddingViewer: { planner: true } })
-    return { type: 'application/json', body: JSON.stringify({ url: wedsyncURL, token }) }
-  },
+  // A real product authenticates the user here.
+  'GET /session': () => session({ sub: 'planner', channels: ['wedsync:wedding:**', 'wedsync:recipients:**'], weddingViewer: { planner: true } }),
+  'GET /supplier/session': () => session({ sub: 'rosa', channels: ['wedsync:weddings'], weddingViewer: { owner: { supplierId: 's1' } } }),
 
   // The product changes only its own table. The trigger does the rest.
   'PATCH /ceremony': async (request) => {

@@ -93,7 +93,7 @@ func openBrowser(t *testing.T, address string) *browser {
 	return &browser{input, bufio.NewScanner(output)}
 }
 
-// do presses a button, or waits until the page shows a text.
+// do opens an address, presses a button, or waits until the page shows a text.
 func (b *browser) do(verb, text string) {
 	must.Get(fmt.Fprintln(b.input, verb, text))
 	if !b.output.Scan() || b.output.Text() != "ok" {
@@ -155,7 +155,27 @@ func TestLongTheExampleAsDocumented(t *testing.T) {
 		page.do("see", "Rosa Lang Waiting for an answer")
 
 		s.checkUnsignedWebhook(t)
+		s.checkDashboard(t, page)
 	})
+}
+
+// checkDashboard changes the product's tables, and watches the florist's dashboard.
+func (s *stack) checkDashboard(t *testing.T, page *browser) {
+	t.Helper()
+	page.do("open", s.productURL()+"/supplier")
+	page.do("see", "15:30 Barn Weddings: 2")
+	for _, step := range []struct{ sql, want string }{
+		{
+			"INSERT INTO weddings (id, couple, venue) VALUES ('w3', 'Kim & Lu', 'Pier'); INSERT INTO bookings VALUES ('w3', 's1', 'florist')",
+			"Barn Kim & Lu No date yet Pier Weddings: 3",
+		},
+		{"UPDATE weddings SET ceremony_time = (current_date + 20 + time '11:00') AT TIME ZONE time_zone WHERE id = 'w3'", "11:00 Pier Amélie & Jonas"},
+		{"UPDATE weddings SET status = 'cancelled' WHERE id = 'w3'", "Kim & Lu Cancelled"},
+		{"DELETE FROM bookings WHERE wedding_id = 'w3'", "Lake House Amélie & Jonas"},
+	} {
+		must.Do(s.db.Exec(t.Context(), pgtest.ServerPort, step.sql))
+		page.do("see", step.want)
+	}
 }
 
 func (s *stack) checkUnsignedWebhook(t *testing.T) {

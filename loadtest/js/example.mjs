@@ -1,5 +1,5 @@
 // The browser of loadtest/example. It opens the page at $1, and carries out one command for each line of its input:
-// "press BUTTON" or "see TEXT". It prints "ok" after each.
+// "open URL", "press BUTTON" or "see TEXT". It prints "ok" after each.
 import { createInterface } from 'node:readline';
 import { newContext } from './actions.mjs';
 import { launch } from './browser.mjs';
@@ -12,7 +12,8 @@ try {
   await page.goto(process.argv[2]);
   for await (const line of createInterface({ input: process.stdin })) {
     const [, verb, text] = line.match(/^(\w+) (.*)$/);
-    if (verb === 'press') await page.getByRole('button', { name: text }).click();
+    if (verb === 'open') await page.goto(text);
+    else if (verb === 'press') await page.getByRole('button', { name: text }).click();
     else await page.waitForFunction((wanted) => document.body.innerText.replace(/\s+/g, ' ').includes(wanted), text);
     console.log('ok');
   }
