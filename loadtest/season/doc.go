@@ -57,6 +57,12 @@
 // Her messages and calendar may be wrong if her row warns the planner, but only if her last mail was refused or a duplicate
 // has sent her away.
 //
+// # Screens
+//
+// A couple's, a supplier's and the planner's screen follow the live channels throughout a seed, and reconnect to any node.
+// After each step and each rest, their lists, their weddings and the planner's tables must equal what the API returns to a
+// key of the same viewer.
+//
 // # The bad night
 //
 // With the feature slo, a seed ends with ten new suppliers who each get an introduction or a change just before midnight.

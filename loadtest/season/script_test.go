@@ -53,10 +53,12 @@ func (s script) play(ctx context.Context) outcome {
 		defer w.close()
 		w.open(ctx, s.nodes, s.features)
 		w.populate(s.dice(0))
+		w.openScreens()
 		for round := 0; round < roundsPerSeed && result.clean(); round++ {
 			s.playRound(w, round)
 			result.steps += stepsPerRound
 			result.findings = w.judge()
+			w.checkScreens()
 		}
 		if result.clean() && s.features.has(slo) {
 			result.findings = w.playBadNight(s.dice(result.steps + 1))
@@ -96,6 +98,7 @@ func (s script) playStep(w *world, number int) {
 		t := w.newTurn(d, pick(d, w.weddings...))
 		t.choose().play(t)
 		w.observe()
+		w.checkScreens()
 		w.linkBookings()
 	}
 	if pause < time.Minute && number%stepsPerRound != 0 { // the echoes arrive after the next change

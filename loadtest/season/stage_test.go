@@ -26,6 +26,7 @@ import (
 
 const (
 	adminKey  = "season-0123456789abcdef0123456789abcdef"
+	tokenKey  = "tokens-0123456789abcdef0123456789abcdef"
 	publicURL = "https://sync.planner.test" // appears in links, and is never called
 	patience  = 3 * testkit.Timeout         // real time
 )
@@ -63,6 +64,8 @@ func (s *stage) open(ctx context.Context, nodes int, features featureSet) {
 	cfg := node.Config{Data: dir, Clock: s.clock}.WithDefaults()
 	cfg.HTTP.Addr = "127.0.0.1:0"
 	cfg.API.Key = event.SecretOf(adminKey)
+	cfg.WS.TokenKeys = []event.Secret{event.SecretOf(tokenKey)}
+	cfg.WS.DrainTime = time.Millisecond
 	cfg.Log.Shards = 2 * nodes
 	cfg.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	cfg.Delivery.BreakerMaxWait = 15 * time.Minute // the clock stops for each probe
