@@ -13,9 +13,12 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// recheckSweeps is the largest number of sweeps between two reads of a wedding that has subscribers. The reads
-// reveal changes whose notification was lost.
-const recheckSweeps = 15
+// A wedding that has subscribers is read again every few sweeps. That reveals changes whose notification was lost, and those
+// outside the wedding, such as a contact's.
+const (
+	recheckSweeps = 15 // the largest number of sweeps between two reads
+	earlyRechecks = 16 // the number of feeds that each sweep reads, whether or not they are due
+)
 
 // stateFeed follows one wedding ID for the subscribers of all its state channels.
 type stateFeed struct {
@@ -138,9 +141,10 @@ func (h *hub) recheckStates(all bool) {
 	h.mu.Lock()
 	feeds := slices.Collect(maps.Values(h.states))
 	h.mu.Unlock()
-	for _, f := range feeds {
+	for i, f := range feeds { // in random order
 		f.mu.Lock()
-		if f.sweeps--; all || f.sweeps <= 0 {
+		f.sweeps--
+		if all || f.sweeps <= 0 || i < earlyRechecks {
 			f.refreshLocked()
 		}
 		f.mu.Unlock()
