@@ -131,6 +131,12 @@ type Intent struct {
 	Silent bool `json:"silent,omitempty"`
 	// ChangedBy is the kind of sender if the source and the author do not show it: "outbox", "planner", or "wedsync" for a correction.
 	ChangedBy string `json:"changedBy,omitempty"`
+	// Declared is set if the product had declared that the event's type states facts.
+	Declared bool `json:"declared,omitempty"`
+	// Aside is set if the event states no facts, unless an integration forwards it as a built-in update.
+	Aside bool `json:"aside,omitempty"`
+	// Guest is set if the sender does not speak for the couple, even on a channel that has their ID.
+	Guest bool `json:"guest,omitempty"`
 }
 
 // Audience is some of a wedding's people, or none of them.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/loop"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -214,14 +215,19 @@ func factsOnly(match registry.Match, ev *event.Event, st *wedding.Statement) boo
 		return false
 	}
 	whole, err := routing.Encode(match, ev)
-	facts, failed := routing.Encode(match, bare)
-	return err == nil && failed == nil && bytes.Equal(whole, facts)
+	reduced, failed := routing.Encode(match, bare)
+	return err == nil && failed == nil && bytes.Equal(whole, reduced)
 }
 
 // Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
 func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
 	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
-		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent})
+		intent := ev.Intent
+		if facts.GivesContext(ev) && len(st.Facts) > 0 { // the copy may get another type
+			intent = new(ev.OwnIntent())
+			intent.Aside = true
+		}
+		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: intent})
 	}
 }
 

@@ -69,7 +69,8 @@ func (s *Service) attribute(st *wedding.Statement, ev *event.Event, vars map[str
 		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
 		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
 		st.Author = channelAuthor(ev, st.ChannelOwner, vars)
-		if s.poses(ev, st.Author) {
+		guestOfCouple := ev.OwnIntent().Guest && st.Author.Couple() != ""
+		if guestOfCouple || s.poses(ev, st.Author) {
 			st.Author = wedding.Owner{event.AuthorChannel: ev.Channel}
 		}
 		if ev.Source == "api" && ev.Author != nil {

@@ -15,6 +15,8 @@ type Claim struct {
 	Source string      `json:"by"`
 	// Author is the supplier who stated a decisive fact, or the owner who proposed a value; see Owner.String.
 	Author string `json:"author,omitempty"`
+	// Context is set if the value has only filled a gap. It yields to any statement, even an older one.
+	Context bool `json:"context,omitempty"`
 }
 
 // Fact holds the claims that matter for one fact.

@@ -17,6 +17,7 @@ type Set map[string]*Fact
 // Merge adds a statement's claims, and returns the IDs of the bookings for which there is no room. shared is false for one owner's
 // private wedding. adjustStart may replace the claim of a stated start.
 func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (leftOut []string) {
+	gaps := fs.Gaps(s)
 	for _, f := range slices.Concat(s.Facts, s.Proposed) {
 		c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source}
 		supplierDecides := IsDecisive(f.Name) && BySupplier(s) && shared
@@ -26,6 +27,9 @@ func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (l
 		suppliersList := f.Name == Schedule && s.Scope != "" && shared
 		switch {
 		case f.Name == Schedule && s.Derived:
+		case slices.Contains(gaps, f.Name):
+			c.Context = true
+			fs.Add(f.Name, c)
 		case suppliersList && f.Stamp == s.Stamp:
 			fs.Add(ListPrefix+s.Scope, c)
 		case f.Stamp == s.Stamp && f.Name == Start:
@@ -48,9 +52,10 @@ func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (l
 // Add adds a claim to a fact.
 func (fs Set) Add(name string, c Claim) {
 	f := fs.Ensure(name)
-	if f == nil {
+	if f == nil || c.Context && len(f.Claims) > 0 {
 		return
 	}
+	f.Claims = slices.DeleteFunc(f.Claims, func(other Claim) bool { return other.Context && other.Stamp.After(c.Stamp) })
 	at, found := slices.BinarySearchFunc(f.Claims, c, func(a, b Claim) int { return b.Stamp.Compare(a.Stamp) })
 	if found {
 		return

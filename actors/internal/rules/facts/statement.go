@@ -25,6 +25,7 @@ type Statement struct {
 	Facts    []event.Fact `json:"facts,omitempty"`
 	Repeated []string     `json:"repeated,omitempty"`
 	Proposed []event.Fact `json:"proposed,omitempty"` // see event.Intent.Proposes
+	Fills    []string     `json:"fills,omitempty"`    // the facts whose values are for context, and count only if the wedding has none
 	// Details are the payload's other fields, as hashes. They are not part of the wedding, but a delivery is superseded
 	// only if its recipient has the same.
 	Details  []event.Fact      `json:"details,omitempty"`

@@ -36,8 +36,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 		s.Proposed = append(s.Proposed, event.Fact{Name: name, Value: intent.Proposes[name], Stamp: disputed})
 	}
 	var payload map[string]json.RawMessage
-	statesNothing := strings.HasPrefix(ev.Channel, event.ProposalsChannel) || s.Keep && !mayHaveFacts(ev.Payload)
-	if statesNothing || event.Decode(ev.Payload, &payload) != nil {
+	if statesNothing(ev) || event.Decode(ev.Payload, &payload) != nil {
 		return
 	}
 	s.Supplier, _ = fact.Text.Read(payload["supplierId"])
@@ -50,7 +49,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	}
 	hasPlace := payload["venue"] != nil
 	for _, f := range fact.All() {
-		if f.Name != Room || hasPlace || IsUpdate(ev.Type) { // any other room may be a hotel room or a chat room
+		if f.Name != Room || hasPlace || IsUpdate(ev.Type) || intent.Declared { // any other room may be a hotel room or a chat room
 			s.readField(f, payload)
 		}
 	}
@@ -61,11 +60,27 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 			s.Facts[i].Stamp = disputed
 		}
 	}
+	if GivesContext(ev) {
+		s.demoteToContext(!intent.Aside)
+	}
 	cancels := ev.Type == adapter.TypeWeddingCancelled || ev.Type == adapter.TypeBookingCancelled
 	s.Engages = len(s.Facts) > 0 && IsUpdate(ev.Type) && !cancels
 	if !s.Keep && (len(s.Facts) > 0 || !IsBlank(payload["notes"])) {
 		s.readDetails(ev.Type, payload)
 	}
+}
+
+// statesNothing reports whether an event's payload need not be read.
+func statesNothing(ev *event.Event) bool {
+	switch {
+	case strings.HasPrefix(ev.Channel, event.ProposalsChannel):
+		return true
+	case IsUpdate(ev.Type):
+		return false
+	case ev.OwnIntent().Aside && !GivesContext(ev): // its fields mean something else
+		return true
+	}
+	return !MayHaveFacts(ev.Payload)
 }
 
 // readItems adds the parts of the run sheet that an event changes, and the list that follows from them. A list that is published by a
@@ -89,8 +104,8 @@ func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[
 	s.Scope = scope.Scope()
 }
 
-// mayHaveFacts reports whether a payload may have a field that states a fact. It is much faster than decoding.
-func mayHaveFacts(payload []byte) bool {
+// MayHaveFacts reports whether a payload may have a field that states a fact. It is much faster than decoding.
+func MayHaveFacts(payload []byte) bool {
 	has := func(text string) bool { return bytes.Contains(payload, []byte(text)) }
 	return has(`\u`) || has("supplierId") || slices.ContainsFunc(fact.All(), func(f *fact.Declaration) bool { return has(f.Field) })
 }

@@ -16,7 +16,7 @@ func TestFactsAreFoundInAnyTypeOfEvent(t *testing.T) {
 		`"text":"See you soon"`:    0,
 	} {
 		log := factstest.Log{Now: now}
-		if s := log.Event("client.message", "{"+payload+"}"); len(s.Facts) != want {
+		if s := log.Event("form.submitted", "{"+payload+"}"); len(s.Facts) != want {
 			t.Errorf("%s states %v, want %d facts", payload, s.Facts, want)
 		}
 	}

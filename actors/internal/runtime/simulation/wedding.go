@@ -68,7 +68,7 @@ func (w *world) tell(p *publication) {
 	t := &tale{keeper: pick(w, w.keepers...), event: event.Event{Seq: p.seq, Type: adapter.TypeTimelineUpdated, AcceptedAt: p.accepted}}
 	t.event.Payload, _ = json.Marshal(payload) // a map of numbers cannot fail
 	if w.chance(0.2) {
-		t.event.Type = adapter.TypeClientMessage // it is never superseded
+		t.event.Type = "form.submitted" // it is never superseded
 	}
 	if w.chance(w.Late) {
 		t.event.OccurredAt = p.accepted.Add(-w.upTo(w.Duration))
