@@ -15,8 +15,19 @@ func (id *identity) sender() string {
 	return "client:" + id.user
 }
 
-// Author implements [ingest.Author].
+// NamedOwner returns the owner in the weddingViewer claim, or nil. The [ingest.Guard] calls it and MayPublish.
+func (id *identity) NamedOwner() map[string]string {
+	if id.viewer == nil {
+		return nil
+	}
+	return id.viewer.Owner
+}
+
+// Author implements [ingest.Author]. Unless the token names an owner, its channels decide, and weddings.strict may narrow the result.
 func (id *identity) Author(channel string, weddingIDs []string) map[string]string {
+	if owner := id.NamedOwner(); len(owner) > 0 {
+		return owner
+	}
 	own := slices.DeleteFunc(id.channels(), func(p event.Pattern) bool { // couple:anna:* does not cover other couples
 		return !slices.ContainsFunc(weddingIDs, func(id string) bool { return p.OwnedBy(event.WeddingName{ID: id}) })
 	})
@@ -69,8 +80,8 @@ func (id *identity) mayWatch(channel event.Pattern) bool {
 	return id.all || within(channel, id.presence)
 }
 
-// mayPublish reports whether the token allows publishing on the channel.
-func (id *identity) mayPublish(channel string) bool {
+// MayPublish reports whether the token allows publishing on the channel.
+func (id *identity) MayPublish(channel string) bool {
 	return id.all || slices.ContainsFunc(id.publish, func(allowed event.Pattern) bool {
 		_, ok := allowed.Match(channel)
 		return ok
