@@ -62,6 +62,7 @@ var technical = []string{
 	"actors/incidents/pending.go",
 	"actors/internal/pipeline/logsync/recorder.go",
 	"actors/internal/planning/reminders/ways.go",
+	"actors/internal/planning/strict/findings.go",
 	"actors/internal/pipeline/admission/",
 	"actors/internal/runtime/tree/integration/admission.go",
 	"actors/internal/runtime/tree/shard/readers.go",

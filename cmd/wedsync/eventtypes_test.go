@@ -74,3 +74,29 @@ components: {schemas: {Tasting: {type: object, properties: {courses: {type: inte
 		t.Errorf("the test sent %s, not the example of the type", body)
 	}
 }
+
+func TestEventTypesThatStrictWouldAffect(t *testing.T) {
+	t.Parallel()
+	c := testConfig(t)
+	n := startNode(t, c)
+	want := func(text string, args ...string) {
+		t.Helper()
+		r := wedsync(t, append(args, "--data", c.Data, "--addr", n.URL())...)
+		if r.code != exitOK || !strings.Contains(r.out+r.errors, text) {
+			t.Fatalf("%v should print %q: %+v", args, text, r)
+		}
+	}
+	want("table.assigned sets the wedding's guestCount", "publish", "couple:updates:c1", "table.assigned", `{"guestCount":8}`)
+	want("table.assigned", "event-types", "strict")
+	want("cleared", "event-types", "strict", "--clear")
+	want("no event is listed", "event-types", "strict")
+
+	want("weddings.strict", "publish", "couple:updates:c1", "guest_list.closed", `{"guestCount":80}`)
+	file := filepath.Join(t.TempDir(), "types.yaml")
+	if err := os.WriteFile(file, []byte("eventTypes: [{name: guest_list.closed, statesFacts: true}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want("saved", "apply", "--yes", "-f", file)
+	want("statesFacts: true", "export")
+	want("no event is listed", "event-types", "strict")
+}

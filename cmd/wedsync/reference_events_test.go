@@ -17,13 +17,19 @@ func TestReferenceEventTypes(t *testing.T) {
 	p.line("# Event types\n\nThese types are built in. You can also publish [your own](../build/libraries.md#event-types), and some")
 	p.line("[vendors' webhooks](../vendors/README.md) publish further ones. `wedsync event-types --json` prints the schemas.")
 	p.line("\n| type | published when |\n| --- | --- |")
+	var updates []string
 	for _, e := range types {
+		if e.StatesFacts {
+			updates = append(updates, codeSpan(e.Name))
+		}
 		if e.Description == "" {
 			t.Errorf("%s has no description", e.Name)
 		}
 		p.line("| [%s](#%s) | %s |", codeSpan(e.Name), strings.ReplaceAll(e.Name, ".", ""), e.Description)
 	}
-	p.line("\n## Fields that change a wedding\n\nSome [facts](../build/weddings.md#facts) have another name in events than in the weddings API. If a")
+	p.line("\n## Fields that change a wedding\n\nThe built-in updates, which [change a wedding](../build/weddings.md#which-events-change-a-wedding), are")
+	p.line("%s.", strings.Join(updates, ", "))
+	p.line("\nSome [facts](../build/weddings.md#facts) have another name in events than in the weddings API. If a")
 	p.line("built-in event uses the API's name, that field changes nothing, and the HTTP response has `warnings`.")
 	p.line("\n| in an event | in the weddings API |\n| --- | --- |")
 	for _, d := range fact.All() {

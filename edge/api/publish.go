@@ -122,7 +122,7 @@ func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	if err != nil {
 		return followed{}, err
 	}
-	return followed{Receipt: receipt, Warnings: a.publishWarnings(p.Type, p.Payload)}, nil
+	return followed{Receipt: receipt, Warnings: a.publishWarnings(p.Type, p.Payload, receipt.Warning)}, nil
 }
 
 // draft converts the publication to a draft. The caller sets the channel.

@@ -8,9 +8,18 @@ import (
 	"github.com/wedsync/wedsync/actors/fact"
 )
 
-// publishWarnings lists the fields of a built-in event that have a fact's name in the weddings API, such as "start", in
+// publishWarnings returns the warnings about a published event. ofIngest is the one in its receipt, if any.
+func (a *API) publishWarnings(eventType string, payload []byte, ofIngest string) []string {
+	warnings := a.misnamedFields(eventType, payload)
+	if ofIngest != "" {
+		warnings = append(warnings, ofIngest)
+	}
+	return warnings
+}
+
+// misnamedFields lists the fields of a built-in or declared event that have a fact's name in the weddings API, such as "start", in
 // place of its name in events. Such a field changes nothing.
-func (a *API) publishWarnings(eventType string, payload []byte) (warnings []string) {
+func (a *API) misnamedFields(eventType string, payload []byte) (warnings []string) {
 	var suspects []*fact.Declaration // a search spares most payloads from being decoded
 	for _, d := range fact.All() {
 		if d.Name != d.Field && bytes.Contains(payload, []byte(d.Name+`"`)) {
@@ -20,7 +29,7 @@ func (a *API) publishWarnings(eventType string, payload []byte) (warnings []stri
 	if len(suspects) == 0 {
 		return nil
 	}
-	if t, err := a.cfg.EventTypes.Get(eventType); err != nil || !t.BuiltIn {
+	if t, err := a.cfg.EventTypes.Get(eventType); err != nil || !t.BuiltIn && !t.StatesFacts {
 		return nil
 	}
 	var fields map[string]json.RawMessage

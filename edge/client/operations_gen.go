@@ -956,7 +956,7 @@ type Receipt struct {
 	// Settled True if no delivery is pending, and no update about the event's change is due.
 	Settled bool `json:"settled,omitzero"`
 
-	// Warnings Fields of the payload that are probably misnamed. The event is published anyway.
+	// Warnings Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway.
 	Warnings []string `json:"warnings,omitzero"`
 }
 
@@ -1395,11 +1395,14 @@ type IntegrationSummary struct {
 // Intent defines model for Intent.
 type Intent struct {
 	Approved  bool              `json:"approved,omitzero"`
+	Aside     bool              `json:"aside,omitzero"`
 	ChangedBy string            `json:"changedBy,omitzero"`
 	Combine   bool              `json:"combine,omitzero"`
 	Confirm   *Audience         `json:"confirm,omitzero"`
 	Covering  bool              `json:"covering,omitzero"`
+	Declared  bool              `json:"declared,omitzero"`
 	Derived   bool              `json:"derived,omitzero"`
+	Guest     bool              `json:"guest,omitzero"`
 	Items     map[string]string `json:"items,omitzero"`
 	Person    string            `json:"person,omitzero"`
 	Proposes  map[string]string `json:"proposes,omitzero"`
@@ -2607,7 +2610,7 @@ type Result struct {
 	Error *Problem `json:"error,omitzero"`
 	ID    string   `json:"id,omitzero"`
 
-	// Warnings Fields of the payload that are probably misnamed. The event is published anyway.
+	// Warnings Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway.
 	Warnings []string `json:"warnings,omitzero"`
 }
 
@@ -3107,6 +3110,34 @@ type StreamStatus struct {
 	Name     string `json:"name"`
 }
 
+// StrictFinding defines model for StrictFinding.
+type StrictFinding struct {
+	// Fields The payload fields that the events have set. It is empty if they have only added a participant.
+	Fields []string `json:"fields,omitzero"`
+
+	// LastSeen To the minute.
+	LastSeen time.Time `json:"lastSeen"`
+
+	// Reason type: the type is not declared with statesFacts. token: a client spoke for the couple although its token neither names them nor may publish on their update channel.
+	Reason string `json:"reason"`
+
+	// Sources Any of api, client and webhook. The outbox counts as api.
+	Sources []string `json:"sources"`
+	Type    string   `json:"type"`
+}
+
+// StrictReport defines model for StrictReport.
+type StrictReport struct {
+	// Full True if the list has no room for further types. Clear it to see them.
+	Full bool `json:"full,omitzero"`
+
+	// Items What the setting would have kept from changing a wedding, on any node since the list was last cleared.
+	Items []StrictFinding `json:"items"`
+
+	// Strict Whether the node that has responded has weddings.strict on.
+	Strict bool `json:"strict"`
+}
+
 // Summary defines model for Summary.
 type Summary struct {
 	Items []IntegrationSummary `json:"items"`
@@ -3187,6 +3218,9 @@ type EventType struct {
 
 	// Schema The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed.
 	Schema any `json:"schema,omitzero"`
+
+	// StatesFacts Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do.
+	StatesFacts bool `json:"statesFacts,omitzero"`
 
 	// Title A display name.
 	Title string `json:"title,omitzero"`
@@ -4737,6 +4771,12 @@ type SLOSeriesParams struct {
 	Key string `form:"key" json:"key,omitzero"`
 }
 
+// ClearStrictReportParams defines parameters for ClearStrictReport.
+type ClearStrictReportParams struct {
+	// IdempotencyKey Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again.
+	IdempotencyKey string `json:"Idempotency-Key,omitzero"`
+}
+
 // SummaryParams defines parameters for Summary.
 type SummaryParams struct {
 	// Since An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data.
@@ -6112,6 +6152,26 @@ type StatusParams struct{}
 // Get the status of the node and its log.
 func (o Operations) Status(ctx context.Context, params *StatusParams) (result NodeStatus, err error) {
 	r := request{method: "GET", route: "/api/status", params: params}
+	err = o.perform(ctx, r, &result)
+	return result, err
+}
+
+// ClearStrictReport calls DELETE /api/strict-report.
+//
+// Clear the list of event types that weddings.strict would affect.
+func (o Operations) ClearStrictReport(ctx context.Context, params *ClearStrictReportParams) error {
+	r := request{method: "DELETE", route: "/api/strict-report", params: params}
+	return o.perform(ctx, r, nil)
+}
+
+// GetStrictReportParams defines parameters for GetStrictReport.
+type GetStrictReportParams struct{}
+
+// GetStrictReport calls GET /api/strict-report.
+//
+// List the event types that weddings.strict would keep from changing weddings.
+func (o Operations) GetStrictReport(ctx context.Context, params *GetStrictReportParams) (result StrictReport, err error) {
+	r := request{method: "GET", route: "/api/strict-report", params: params}
 	err = o.perform(ctx, r, &result)
 	return result, err
 }

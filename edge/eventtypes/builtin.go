@@ -20,7 +20,7 @@ func builtIn() map[string]Type {
 			return
 		}
 		schema := schemaOf(example)
-		if properties, ok := schema["properties"].(map[string]any); ok && statesFacts(name) {
+		if properties, ok := schema["properties"].(map[string]any); ok && hasFactFields(name) {
 			addFacts(properties)
 		}
 		all[name] = builtInType(name, schema, example)
@@ -45,7 +45,7 @@ func builtIn() map[string]Type {
 }
 
 func builtInType(name string, schema, example any) Type {
-	t := Type{Name: name, Title: TitleOf(name), Description: descriptions[name], BuiltIn: true}
+	t := Type{Name: name, Title: TitleOf(name), Description: descriptions[name], StatesFacts: isUpdate(name), BuiltIn: true}
 	t.Schema, _ = json.Marshal(schema) // cannot fail: both contain only JSON values
 	t.Example, _ = json.Marshal(example)
 	return t

@@ -13,12 +13,24 @@ import (
 	"github.com/wedsync/wedsync/edge/internal/present"
 )
 
-// statesFacts reports whether products use an event type to state a wedding's facts.
-func statesFacts(name string) bool {
+// hasFactFields reports whether products use an event type to state a wedding's facts.
+func hasFactFields(name string) bool {
 	return slices.Contains([]string{
 		adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeGuestCountChanged, adapter.TypeCapacityChanged,
 		adapter.TypeSetupChanged, adapter.TypeEventDetails, adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated,
 	}, name)
+}
+
+// isUpdate reports whether a built-in type changes a wedding.
+func isUpdate(name string) bool {
+	return hasFactFields(name) || name == adapter.TypeWeddingCancelled || name == adapter.TypeBookingCancelled
+}
+
+// StatesFacts reports whether a type is a built-in update of a wedding, or has been declared to state facts.
+func (c *Catalogue) StatesFacts(name string) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.own[name].StatesFacts || c.builtIn[name].StatesFacts
 }
 
 // addFacts adds the fields that a wedding reads from an event to the properties of a schema.

@@ -20,6 +20,7 @@ type Outcome struct {
 	ID       string // set even if the log did not confirm; "" if the draft was invalid
 	Receipts []Receipt
 	Refused  *Reject
+	Warning  string // the first result of [Guard.Warn]
 }
 
 // PublishAll publishes the broadcasts, and returns when each is durable or rejected. A rejected broadcast is
@@ -48,7 +49,12 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 			a.event.Copies = len(b.Channels)
 		}
 		for at, channel := range b.Channels {
-			copies = append(copies, channelCopy{ev: a.on(channel), outcome: &outcomes[i], at: at})
+			ev := in.marked(&a, channel)
+			sameWedding := at > 0 && ev.WeddingID != ""
+			if outcomes[i].Warning == "" && !sameWedding {
+				outcomes[i].Warning = in.warning(ctx, &a, ev)
+			}
+			copies = append(copies, channelCopy{ev: ev, outcome: &outcomes[i], at: at})
 		}
 	}
 	in.appendCopies(ctx, copies)

@@ -55,4 +55,6 @@ type Receipt struct {
 	Seq uint64 `json:"seq"` // for a duplicate, the sequence number of the original
 	// Duplicate reports that the channel already had an event with this id, so nothing was appended.
 	Duplicate bool `json:"duplicate,omitempty"`
+	// Warning is the result of [Guard.Warn]. A broadcast has it in its Outcome instead.
+	Warning string `json:"-"`
 }

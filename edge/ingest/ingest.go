@@ -35,6 +35,7 @@ type Config struct {
 	PerSecond int
 	// Check validates a payload against its event type. It is called for events from clients and the API. Optional.
 	Check func(eventType string, payload []byte) error
+	Guard Guard // optional
 }
 
 // maxAhead is how far OccurredAt may be in the future.
@@ -106,13 +107,15 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej := d.checkReserved(d.Channel); rej != nil {
 		return Receipt{}, rej
 	}
-	ev, start := a.on(d.Channel), time.Now()
+	ev := in.marked(&a, d.Channel)
+	warning := in.warning(ctx, &a, ev)
+	start := time.Now()
 	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {
 		return Receipt{}, appendFailed(ctx, ev, err)
 	}
 	in.metrics.appended(time.Since(start), done.Duplicate)
-	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate}, nil
+	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate, Warning: warning}, nil
 }
 
 // checkReserved rejects events on system channels unless they come from the system. It also rejects the system's types,
@@ -141,7 +144,7 @@ func (in *Ingest) Prepare(d Draft) (*event.Event, error) {
 	if rej != nil {
 		return nil, rej
 	}
-	return a.on(d.Channel), nil
+	return in.marked(&a, d.Channel), nil
 }
 
 // accepted is a valid, sanitized draft.

@@ -105,8 +105,9 @@ type call struct {
 type response struct {
 	Duplicate bool              `json:"duplicate,omitempty"` // every message was a duplicate, so nothing was appended
 	Events    []ingest.Receipt  `json:"events"`
-	Refused   []rejectedMessage `json:"refused,omitempty"` // the rejected messages of a partly accepted webhook
-	Ignored   string            `json:"ignored,omitempty"` // why a valid webhook has no events
+	Refused   []rejectedMessage `json:"refused,omitempty"`  // the rejected messages of a partly accepted webhook
+	Ignored   string            `json:"ignored,omitempty"`  // why a valid webhook has no events
+	Warnings  []string          `json:"warnings,omitempty"` // see ingest.Receipt.Warning
 
 	reply []byte // if not nil, sent instead of the JSON fields
 	first string // the type of the first event, if any

@@ -196,6 +196,9 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 		if receipt.Duplicate {
 			known++
 		}
+		if receipt.Warning != "" && !slices.Contains(a.Warnings, receipt.Warning) {
+			a.Warnings = append(a.Warnings, receipt.Warning)
+		}
 		a.first = cmp.Or(a.first, b.Messages[i].Type)
 		a.Events = append(a.Events, receipt)
 	}

@@ -11,6 +11,7 @@ import (
 // WeddingsConfig configures how the facts of weddings are merged and passed on.
 type WeddingsConfig struct {
 	Notify     bool             `koanf:"notify"` // keeps every participant up to date
+	Strict     bool             `koanf:"strict"` // limits the event types and the tokens that change a wedding
 	FactOwners FactOwnersConfig `koanf:"factOwners"`
 }
 

@@ -1603,6 +1603,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/strict-report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the event types that weddings.strict would keep from changing weddings */
+        get: operations["get-strict-report"];
+        put?: never;
+        post?: never;
+        /** Clear the list of event types that weddings.strict would affect */
+        delete: operations["clear-strict-report"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/summary": {
         parameters: {
             query?: never;
@@ -3345,7 +3363,7 @@ export interface components {
             seq: number;
             /** @description True if no delivery is pending, and no update about the event's change is due. */
             settled?: boolean;
-            /** @description Fields of the payload that are probably misnamed. The event is published anyway. */
+            /** @description Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway. */
             warnings?: string[];
         };
         FoundChannel: {
@@ -3781,11 +3799,14 @@ export interface components {
         };
         Intent: {
             approved?: boolean;
+            aside?: boolean;
             changedBy?: string;
             combine?: boolean;
             confirm?: components["schemas"]["Audience"];
             covering?: boolean;
+            declared?: boolean;
             derived?: boolean;
+            guest?: boolean;
             items?: {
                 [key: string]: string;
             };
@@ -4937,7 +4958,7 @@ export interface components {
             /** @description Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one. */
             error?: components["schemas"]["Problem"];
             id?: string;
-            /** @description Fields of the payload that are probably misnamed. The event is published anyway. */
+            /** @description Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway. */
             warnings?: string[];
         };
         PublishResults: {
@@ -4956,7 +4977,7 @@ export interface components {
             id: string;
             /** @description True if no delivery is pending, and no update about the event's change is due. */
             settled?: boolean;
-            /** @description Fields of the payload that are probably misnamed. The event is published anyway. */
+            /** @description Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway. */
             warnings?: string[];
         };
         PublishedPreflight: {
@@ -5486,6 +5507,31 @@ export interface components {
             messages: number;
             name: string;
         };
+        StrictFinding: {
+            /** @description The payload fields that the events have set. It is empty if they have only added a participant. */
+            fields?: string[];
+            /**
+             * Format: date-time
+             * @description To the minute.
+             */
+            lastSeen: string;
+            /**
+             * @description type: the type is not declared with statesFacts. token: a client spoke for the couple although its token neither names them nor may publish on their update channel.
+             * @enum {string}
+             */
+            reason: "type" | "token";
+            /** @description Any of api, client and webhook. The outbox counts as api. */
+            sources: string[];
+            type: string;
+        };
+        StrictReport: {
+            /** @description True if the list has no room for further types. Clear it to see them. */
+            full?: boolean;
+            /** @description What the setting would have kept from changing a wedding, on any node since the list was last cleared. */
+            items: components["schemas"]["StrictFinding"][];
+            /** @description Whether the node that has responded has weddings.strict on. */
+            strict: boolean;
+        };
         Summary: {
             items: components["schemas"]["IntegrationSummary"][];
             /** Format: date-time */
@@ -5546,6 +5592,8 @@ export interface components {
             name?: string;
             /** @description The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. */
             schema?: unknown;
+            /** @description Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do. */
+            statesFacts?: boolean;
             /** @description A display name. */
             title?: string;
         };
@@ -10146,6 +10194,65 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["NodeStatus"];
                 };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-strict-report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StrictReport"];
+                };
+            };
+            /** @description An error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "clear-strict-report": {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header Idempotent-Replayed, and the operation is not performed again. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description An error */
             default: {

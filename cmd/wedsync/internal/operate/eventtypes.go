@@ -16,6 +16,7 @@ type EventTypesCmd struct {
 	List       eventTypesListCmd       `cmd:"" default:"withargs" help:"List the built-in and custom event types."`
 	TypeScript eventTypesTypeScriptCmd `cmd:"" name:"typescript" help:"Print TypeScript definitions for the payloads of all event types."`
 	Import     eventTypesImportCmd     `cmd:"" help:"Convert the webhooks of an OpenAPI document to event types for \"wedsync apply\"."`
+	Strict     eventTypesStrictCmd     `cmd:"" help:"List the event types that weddings.strict would keep from changing weddings."`
 }
 
 type eventTypesListCmd struct{ cli.NodeFlags }
@@ -25,12 +26,9 @@ func (eventTypesListCmd) Help() string {
 }
 
 func (eventTypesListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	return cli.ListAll(node, p, eventTypePages(ctx, node), []string{"type", "title", "checked"}, func(t eventtypes.Type) []string {
-		checked := ""
-		if t.Check {
-			checked = "yes"
-		}
-		return []string{t.Name, cli.Short(t.Title, 60), checked}
+	return cli.ListAll(node, p, eventTypePages(ctx, node), []string{"type", "title", "checked", "states facts"}, func(t eventtypes.Type) []string {
+		yes := map[bool]string{true: "yes"}
+		return []string{t.Name, cli.Short(t.Title, 60), yes[t.Check], yes[t.StatesFacts]}
 	})
 }
 
