@@ -128,6 +128,9 @@ func (e *evidence) checkBacklog() string {
 		if e.isOvertakenNote(m, previous) || e.isRefusedNote(m) {
 			continue
 		}
+		if m.hasChat() || previous.hasChat() { // it is never combined with an update
+			continue
+		}
 		since := previous.at.Truncate(time.Second)
 		if !anyBetween(e.wroteAt, since, m.at) && !anyBetween(e.killedAt, since, m.at) {
 			return fmt.Sprintf("%q followed %q on %s, although nothing had happened", m.headline(), previous.headline(), m.at.Format(storyTime))

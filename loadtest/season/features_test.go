@@ -48,12 +48,13 @@ const (
 	slo        feature = "slo"       // ClickHouse records the deliveries, and the SLO's counts are checked
 	mirroring  feature = "mirroring" // the product keeps a copy of each participant's state
 	records    feature = "records"   // suppliers have systems that keep a record, and Tripleseat echoes
+	app        feature = "app"       // the product and its guests publish events of their own, under weddings.strict
 )
 
 var allFeatures = featureSet{
 	edits, items, rehearsals, ceremony, roles, drafts, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
-	minor, preferring, several, outages, refusals, restarts, kills, morning, slo, mirroring, records,
+	minor, preferring, several, outages, refusals, restarts, kills, morning, slo, mirroring, records, app,
 }
 
 type featureSet []feature

@@ -49,6 +49,10 @@ var operations = []operation{
 	{events, 3, nil, (*turn).publishNote},
 	{events, 2, nil, (*turn).publishBareNote},
 	{disorder, 3, (*turn).isOn, (*turn).publishOutOfOrder},
+	{app, 2, nil, (*turn).publishAppEvent},
+	{app, 2, (*turn).isOn, (*turn).publishChat},
+	{app, 1, nil, (*turn).publishDeclared},
+	{app, 1, nil, (*turn).cancelAsGuest},
 
 	{replacing, 1, nil, (*turn).addSupplier},
 	{replacing, 1, nil, (*turn).replaceSupplier},
