@@ -91,7 +91,7 @@ func (j *Journal) healthyStreams(ctx context.Context, nc *nats.Conn) (all []*jet
 	for _, name := range append(allStreams(), streamOf(bucketMarker)) {
 		info, err := leaderInfo(ctx, nc, name)
 		if err != nil {
-			return nil, fmt.Errorf("the other core nodes have no leader for %s: %w", contents[name], err)
+			return nil, fmt.Errorf("the other core nodes have not elected a leader: stream %s: %w", name, err)
 		}
 		current, replicas := 1, 1+len(info.Cluster.Replicas)
 		for _, r := range info.Cluster.Replicas {

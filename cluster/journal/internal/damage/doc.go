@@ -9,8 +9,8 @@
 //   - An incomplete record at the end of the newest block is an interrupted write.
 //   - While the server runs, and after a clean stop, every other invalid record is damage. A clean stop also leaves an
 //     inventory (see [Seal]), which reveals missing and shortened files.
-//   - After a crash, an invalid record is a torn write if it is incomplete or blank, and the next intact message may not
-//     have been synced either. A missing block goes unnoticed, because the server deletes blocks without a trace.
+//   - After a crash, an invalid record is a torn write if it is incomplete or blank, and lies among messages that may not
+//     have been synced. A missing block goes unnoticed, because the server deletes blocks without a trace.
 //
 // The package's goroutines end before its functions return.
 package damage

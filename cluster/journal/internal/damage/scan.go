@@ -1,6 +1,7 @@
 package damage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,8 +34,7 @@ type block struct {
 // flaw is an invalid span.
 type flaw struct {
 	blockfile.Span
-	after time.Time      // the time of the previous intact message in the block
-	next  blockfile.Span // the next intact message in the store; zero if there is none
+	previous, next blockfile.Span // the nearest intact messages in the store; zero if there are none
 }
 
 // finding describes the block's first flaw that is neither an interrupted write nor excused. excused may be nil.
@@ -47,7 +47,7 @@ func (b *block) finding(excused func(flaw) bool) (_ Finding, damaged bool) {
 		if interrupted || excused != nil && excused(f) {
 			continue
 		}
-		return Finding{File: b.file(), Problem: fmt.Sprintf("has %d invalid bytes at offset %d", f.End-f.Start, f.Start), After: f.after}, true
+		return Finding{File: b.file(), Problem: fmt.Sprintf("has %d invalid bytes at offset %d", f.End-f.Start, f.Start), After: f.previous.Time}, true
 	}
 	return Finding{}, false
 }
@@ -84,14 +84,23 @@ func scanStore(ctx context.Context, root, store string, workers int) ([]*block, 
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	var next blockfile.Span
+	linkBlocks(blocks)
+	return blocks, nil
+}
+
+// linkBlocks completes the flaws whose nearest messages are in other blocks.
+func linkBlocks(blocks []*block) {
+	var previous, next blockfile.Span
+	for _, b := range blocks {
+		for i := range b.flaws {
+			b.flaws[i].previous = cmp.Or(b.flaws[i].previous, previous)
+		}
+		previous = cmp.Or(b.last, previous)
+	}
 	for _, b := range slices.Backward(blocks) {
 		b.setNext(next)
-		if b.first.Seq != 0 {
-			next = b.first
-		}
+		next = cmp.Or(b.first, next)
 	}
-	return blocks, nil
 }
 
 // scan reads the block with r. A block that the server has just removed counts as empty.
@@ -103,7 +112,7 @@ func (b *block) scan(root string, r *reader) error {
 	for s := range b.key().Spans(blockfile.Decompress(r.data)) {
 		switch {
 		case s.Shape != blockfile.Intact:
-			b.flaws = append(b.flaws, flaw{Span: s, after: b.last.Time})
+			b.flaws = append(b.flaws, flaw{Span: s, previous: b.last})
 		case s.Seq != 0:
 			if b.first.Seq == 0 {
 				b.first = s

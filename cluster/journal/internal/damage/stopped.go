@@ -153,7 +153,7 @@ func (s lastStop) mayHaveTorn(b *block, f flaw) bool {
 		return s.at.Sub(b.modified) < settledAfter
 	}
 	if seq, replicated := s.synced[b.store]; replicated {
-		return f.next.Seq > seq
+		return f.previous.Seq >= seq
 	}
 	return s.at.Sub(f.next.Time) < unsyncedFor
 }

@@ -2,6 +2,7 @@ package damage_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/binary"
 	"os"
 	"path/filepath"
@@ -141,18 +142,30 @@ func TestVerifyTellsDamageFromTornWrites(t *testing.T) {
 	}
 }
 
-func TestReplicaMayBeTornAnywhereAfterItsSnapshot(t *testing.T) {
+// snapshot makes the stream a replica, whose Raft snapshot ends at a sequence.
+func (s store) snapshot(last byte) {
+	const group = "S-R3F-a"
+	dir := filepath.Join(s.dir.Path, datadir.LogDir, blockfile.GroupsDir, group)
+	s.write(filepath.Join(dir, "meta.inf"), []byte(`{"metadata":{"stream":"WED"}}`))
+	state := []byte{42, 1, last, 0, 1, last, 0, 0} // magic, version, messages, bytes, first, last, failed, deleted
+	data, key := append(make([]byte, 20), state...), sha256.Sum256([]byte(group))
+	s.write(filepath.Join(dir, "snapshots", "snap.1.1"), binary.LittleEndian.AppendUint64(data, highwayhash.Sum64(data, key[:])))
+}
+
+func TestReplicaMayBeTornOnlyAfterItsSnapshot(t *testing.T) {
 	t.Parallel()
-	s := newStore(t, blockfile.StreamsDir)
-	s.write(filepath.Join(s.dir.Path, datadir.LogDir, blockfile.GroupsDir, "S-R3F-a", "meta.inf"), []byte(`{"metadata":{"stream":"WED"}}`))
-	index := filepath.Join(s.path, blockfile.Dir, blockfile.IndexFile)
-	s.write(index, nil)
-	s.truncate(1, 4096)
-	if found := s.verify(); len(found) > 0 {
-		t.Errorf("found %v", found)
-	}
-	if _, err := os.Stat(index); err == nil {
-		t.Error("the index still hides the torn write from the server")
+	for last, torn := range map[byte]bool{5: true, 10: true, 11: false, 40: false} {
+		s := newStore(t, blockfile.StreamsDir)
+		s.snapshot(last)
+		index := filepath.Join(s.path, blockfile.Dir, blockfile.IndexFile)
+		s.write(index, nil)
+		s.truncate(2, 512) // loses the messages 11 to 20
+		if found := s.verify(); (len(found) == 0) != torn {
+			t.Errorf("snapshot at %d: found %v", last, found)
+		}
+		if _, err := os.Stat(index); (err != nil) != torn {
+			t.Errorf("snapshot at %d: only a torn write must remove the index; got %v", last, err)
+		}
 	}
 }
 
