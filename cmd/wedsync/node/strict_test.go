@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
@@ -244,7 +245,8 @@ func TestStrictIsDecidedWhenAnEventIsAccepted(t *testing.T) {
 		_, err = a.Journal.Weddings().Save(t.Context(), "w1", []byte(`{"v":1,"facts":[`), stored.Revision) // it is rebuilt from its events
 		a.must(err)
 		a.emit("couple:updates:w1", "setup.changed", 0, `"layout":"Rows"`)
-		testkit.Eventually(t, "the rebuilt wedding", func() (string, bool) { // catching up is retried in real time
+		testkit.Eventually(t, "the rebuilt wedding", func() (string, bool) {
+			a.advanceTo(a.now().Add(time.Second)) // catching up polls by the clock, but rests in real time
 			_, text := a.try("GET /api/weddings/w1", "")
 			return text, strings.Contains(text, "Rows")
 		})
