@@ -51,7 +51,6 @@ type Config struct {
 	Clock  *clock.Clock   `koanf:"-"` // for tests; nil is the real time
 
 	jobs        job.Config                        `koanf:"-"` // set by tests that inject panics
-	alterVitals func(*fitness.Vitals)             `koanf:"-"` // set by tests that inject faults
 	judge       *fitness.Judge                    `koanf:"-"` // outlives a restart; see ErrRestart
 	wrapNetwork func(vendorNetwork) vendorNetwork `koanf:"-"` // set by tests that cut a node off from the vendors
 }

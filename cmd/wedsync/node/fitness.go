@@ -38,11 +38,7 @@ func (n *Node) openFitness(context.Context) error {
 }
 
 func (n *Node) vitals() fitness.Vitals {
-	v := fitness.Vitals{Vitals: n.Journal.Vitals(), Damaged: n.Journal.Damaged(), Vendors: n.System.EgressFault()}
-	if n.cfg.alterVitals != nil {
-		n.cfg.alterVitals(&v)
-	}
-	return v
+	return fitness.Vitals{Vitals: n.Journal.Vitals(), Damaged: n.Journal.Damaged(), Vendors: n.System.EgressFault()}
 }
 
 // runFitness runs the monitor until ctx is done. It stops the node with ErrRestart if the verdict demands that.
