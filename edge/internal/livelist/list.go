@@ -56,14 +56,17 @@ type list struct {
 	queried     bool
 	rows        []*row // in order; one beyond maxRows shows that there are more
 
-	sent     map[string]json.RawMessage // by ID
+	sent     map[string]json.RawMessage // by ID; nil until the list is first complete
 	sentMore bool
 }
 
 // flush brings the subscribers up to date. A new one waits until every row has been read.
 func (l *list) flush() {
-	whole, change := l.advance()
 	complete := l.queried && !slices.ContainsFunc(l.rows, func(r *row) bool { return !r.loaded })
+	if l.sent == nil && !complete {
+		return
+	}
+	whole, change := l.advance()
 	for s, started := range l.subscribers {
 		switch {
 		case started && change != nil:
