@@ -1262,7 +1262,7 @@ type Incident struct {
 	// Integrations The number of affected integrations.
 	Integrations int `json:"integrations"`
 
-	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
+	// Kind log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
 	Kind string `json:"kind"`
 
 	// Next The day of the next affected wedding, according to its events: a date, or a time with its UTC offset.
@@ -1802,10 +1802,10 @@ type Member struct {
 	Shards    []int     `json:"shards"`
 	StartedAt time.Time `json:"startedAt,omitzero"`
 
-	// State joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond.
+	// State joining, up, draining, failed or missing. failed: the node is unfit and has stepped aside, for example because its disk has stalled; troubles has the reason. missing: the node belongs to the log's cluster but does not respond.
 	State string `json:"state"`
 
-	// Troubles Unhealthy components and the reasons, as reported by the node's /readyz. Omitted for nodes that do not respond.
+	// Troubles Unhealthy components and the reasons, as reported by the node's /readyz. For a node that does not respond, only the reason why it is unfit.
 	Troubles []string `json:"troubles,omitzero"`
 	Version  string   `json:"version,omitzero"`
 }

@@ -3657,7 +3657,7 @@ export interface components {
              */
             integrations: number;
             /**
-             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
+             * @description log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late.
              * @enum {string}
              */
             kind: "log" | "down" | "refused" | "failing" | "late" | "ceiling" | "node" | "full" | "unapplied" | "outbox" | "jobs" | "loop" | "behind";
@@ -4198,9 +4198,9 @@ export interface components {
             shards: number[];
             /** Format: date-time */
             startedAt?: string;
-            /** @description joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond. */
+            /** @description joining, up, draining, failed or missing. failed: the node is unfit and has stepped aside, for example because its disk has stalled; troubles has the reason. missing: the node belongs to the log's cluster but does not respond. */
             state: string;
-            /** @description Unhealthy components and the reasons, as reported by the node's /readyz. Omitted for nodes that do not respond. */
+            /** @description Unhealthy components and the reasons, as reported by the node's /readyz. For a node that does not respond, only the reason why it is unfit. */
             troubles?: string[];
             version?: string;
         };
