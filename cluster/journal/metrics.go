@@ -55,7 +55,7 @@ func (j *Journal) measureCoreNodes() error {
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, []string{"peer"}, nil) }
 	online := desc("wedsync_log_peer_online", "1 if a core node was heard from recently, 0 if it is down and has not been removed. Absent while the log is unavailable.")
 	leader := desc("wedsync_log_peer_leader", "1 for the node that leads the event log.")
-	lag := desc("wedsync_log_peer_lag", "Entries of the event log that a node has yet to replicate.")
+	lag := desc("wedsync_log_peer_lag", "Entries that a node has yet to replicate, in the event log or in a stream in which it is far behind.")
 	return register(j.cfg.Metrics, &gauges{[]*prometheus.Desc{online, leader, lag}, func(ctx context.Context, set setGauge) {
 		if nodes, err := j.Replicas(ctx); err == nil {
 			for _, p := range nodes {

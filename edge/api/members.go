@@ -51,7 +51,7 @@ type Member struct {
 	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node is unfit and has stepped aside, for example because its disk has stalled; troubles has the reason. missing: the node belongs to the log's cluster but does not respond."`
 	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
 	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, partial, offline, alone, none, or unknown if the log did not respond. partial: the node stores some of the log's streams, but not the events."`
-	Lag       uint64           `json:"lag" doc:"The number of event log entries that the node has not replicated yet."`
+	Lag       uint64           `json:"lag" doc:"The number of entries that the node has not replicated yet, in the event log or in a stream in which it is far behind."`
 	Version   string           `json:"version,omitempty"`
 	StartedAt time.Time        `json:"startedAt,omitzero"`
 	Troubles  []string         `json:"troubles,omitempty" doc:"Unhealthy components and the reasons, as reported by the node's /readyz. For a node that does not respond, only the reason why it is unfit."`

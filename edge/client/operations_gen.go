@@ -1788,7 +1788,7 @@ type Member struct {
 	// Addresses The node's addresses, each as host:port.
 	Addresses *MemberAddresses `json:"addresses,omitzero"`
 
-	// Lag The number of event log entries that the node has not replicated yet.
+	// Lag The number of entries that the node has not replicated yet, in the event log or in a stream in which it is far behind.
 	Lag uint64 `json:"lag"`
 
 	// Log The node's role in the log: leader, replica, behind, partial, offline, alone, none, or unknown if the log did not respond. partial: the node stores some of the log's streams, but not the events.

@@ -4186,7 +4186,7 @@ export interface components {
             addresses?: components["schemas"]["MemberAddresses"];
             /**
              * Format: int64
-             * @description The number of event log entries that the node has not replicated yet.
+             * @description The number of entries that the node has not replicated yet, in the event log or in a stream in which it is far behind.
              */
             lag: number;
             /** @description The node's role in the log: leader, replica, behind, partial, offline, alone, none, or unknown if the log did not respond. partial: the node stores some of the log's streams, but not the events. */

@@ -64,6 +64,7 @@ func (a *Admin) Start(ctx context.Context) error {
 		a.serve(removeSubject, "cores", a.removeFor),
 		a.serve(coresSubject, "cores", func([]byte) any { return a.allCores() }),
 		a.serve(statesSubject+peerID(a.Node), "", func([]byte) any { return a.memberStates() }),
+		a.serve(lagsSubject+peerID(a.Node), "", a.lastLags),
 		a.serve(capacitySubject+a.Node, "", func([]byte) any {
 			spare, failed := a.Spare()
 			return capacity{a.FixedReplicas, spare, failed}

@@ -41,6 +41,7 @@ func (a *Admin) List(ctx context.Context) ([]Node, error) {
 		for _, r := range c.Replicas {
 			nodes = append(nodes, Node{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
 		}
+		a.addLags(ctx, nodes, c.Leader)
 	}
 	members, err := a.members(ctx)
 	if err != nil {

@@ -23,9 +23,10 @@ func ReplicasFor(cores int) int {
 
 // layout describes where the streams are stored.
 type layout struct {
-	cores   []string    // the members of the log's cluster, sorted
-	waiting []string    // the connected core nodes that are not members yet, sorted
-	streams []placement // the event log is last
+	cores   []string          // the members of the log's cluster, sorted
+	waiting []string          // the connected core nodes that are not members yet, sorted
+	streams []placement       // the event log is last
+	lags    map[string]uint64 // see largeLags
 }
 
 // placement describes where one stream is stored.

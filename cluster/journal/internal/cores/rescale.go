@@ -156,6 +156,7 @@ func (a *Admin) readLayout(ctx context.Context) (l layout, err error) {
 	if err != nil {
 		return l, err
 	}
+	l.lags = largeLags(here.Streams, a.Node)
 	others := slices.DeleteFunc(slices.Clone(a.Streams), func(name string) bool { return name == a.Client.Main })
 	for _, name := range append(others, a.Client.Main) {
 		if i := slices.IndexFunc(here.Streams, func(s server.StreamDetail) bool { return s.Name == name }); i >= 0 {
