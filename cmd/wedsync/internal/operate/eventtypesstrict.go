@@ -42,7 +42,7 @@ func (c eventTypesStrictCmd) Run(ctx context.Context, node *cli.Client, p cli.Pr
 func strictRow(f api.StrictFinding) []string {
 	remedy := "declare the type with statesFacts: true"
 	if f.Reason == "token" {
-		remedy = "name the couple in the token's weddingViewer"
+		remedy = "name the couple in their own tokens' weddingViewer, never in a guest's"
 	}
 	sets := cmp.Or(strings.Join(f.Fields, ", "), "a participant")
 	return []string{f.Type, sets, strings.Join(f.Sources, ", "), cli.Timestamp(f.LastSeen), remedy}
