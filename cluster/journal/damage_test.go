@@ -169,7 +169,7 @@ func TestSalvageReusesNoSequenceOfAMissingBlock(t *testing.T) {
 	j := openWith(t, cfg)
 	last := mustAppend(t, j, newEvent("a:b")).Seq
 	closeJournal(t, j)
-	must(t, os.Remove(filepath.Join(cfg.Dir, "log/jetstream/$G/streams/EV/msgs/1.blk")))
+	must(t, os.Remove(filepath.Join(cfg.Dir, "log", "jetstream", "$G", "streams", "EV", "msgs", "1.blk")))
 	expectDamaged(t, cfg, "affects events", "is missing")
 	salvage(t, cfg)
 	if seq := mustAppend(t, openWith(t, cfg), newEvent("a:b")).Seq; seq != last+1 {

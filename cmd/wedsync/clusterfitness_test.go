@@ -45,7 +45,7 @@ func TestClusterNodeRecoversFromAWriteError(t *testing.T) {
 	}
 	first := awaitStartAfter("")
 
-	obstacle := filepath.Join(all[2].Data, "log/log/jetstream/$G/streams/EV/msgs/2.blk")
+	obstacle := filepath.Join(all[2].Data, "log", "log", "jetstream", "$G", "streams", "EV", "msgs", "2.blk")
 	if err := os.Mkdir(obstacle, 0o700); err != nil {
 		t.Fatal(err)
 	}

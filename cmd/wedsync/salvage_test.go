@@ -22,7 +22,7 @@ func TestDamageIsReportedAndSalvaged(t *testing.T) {
 			t.Fatalf("%v: got %+v, want exit code %d and %q", args, got, code, want)
 		}
 	}
-	alterText(t, filepath.Join(cfg.Data, node.LogFolder, "log/jetstream/$G/streams/EV/msgs/1.blk"), `"first"`)
+	alterText(t, filepath.Join(cfg.Data, node.LogFolder, "log", "jetstream", "$G", "streams", "EV", "msgs", "1.blk"), `"first"`)
 	expect(exitFailed, "the damage affects events", "log", "backup", "--to", t.TempDir(), "--addr", n.URL())
 	expect(exitFailed, "in use by another process", "log", "salvage")
 	if _, body := get(t, n.URL()+"/readyz"); !strings.Contains(body, "found damage") || strings.Contains(body, cfg.Data) {

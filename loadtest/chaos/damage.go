@@ -43,7 +43,7 @@ func damagePage(s *stage) []int {
 		s.problemf("%d of %d weddings are lost or unreadable; for example, %v", len(failures), len(weddings), failures[0])
 	}
 	// Deleting the files that the node has set aside ends its incident.
-	for _, dir := range must.Get(filepath.Glob(filepath.Join(s.disks[i].dir, "log/damaged-*"))) {
+	for _, dir := range must.Get(filepath.Glob(filepath.Join(s.disks[i].dir, "log", "damaged-*"))) {
 		must.Do(os.RemoveAll(dir))
 	}
 	return s.allCores()
@@ -80,7 +80,7 @@ func (s *stage) makeLeader(node int) {
 
 // weddingFiles returns the files of the stream of weddings, oldest first. Their names are numbers.
 func (d *disk) weddingFiles() []string {
-	pattern := filepath.Join(d.dir, "log/log/jetstream/*/streams/WED/msgs/*.blk")
+	pattern := filepath.Join(d.dir, "log", "log", "jetstream", "*", "streams", "WED", "msgs", "*.blk")
 	files := must.Get(filepath.Glob(pattern))
 	if len(files) == 0 {
 		must.Failf("no file matches %s", pattern)

@@ -165,7 +165,7 @@ func exposeTornWrites(root string, blocks []*block) error {
 		if len(b.flaws) == 0 || b.newest && b.flaws[0].next.Seq == 0 {
 			continue
 		}
-		if err := os.Remove(filepath.Join(root, b.store, blockfile.Dir, blockfile.IndexFile)); datadir.IgnoreMissing(err) != nil {
+		if err := datadir.IgnoreMissing(os.Remove(filepath.Join(root, b.store, blockfile.Dir, blockfile.IndexFile))); err != nil {
 			return err
 		}
 	}

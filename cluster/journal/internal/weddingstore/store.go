@@ -174,7 +174,8 @@ func (s *Store) saveBody(ctx context.Context, id string, body []byte, revision u
 // the message is durable.
 func (s *Store) write(ctx context.Context, prefix, key string, body []byte, revision uint64) (uint64, error) {
 	if revision == 0 && s.cfg.Damaged() != nil { // JetStream would let a new record replace one that it has cut off
-		if _, _, err := s.read(ctx, prefix+key); ignoreMissing(err) != nil {
+		_, _, err := s.read(ctx, prefix+key)
+		if ignoreMissing(err) != nil {
 			return 0, err
 		}
 	}

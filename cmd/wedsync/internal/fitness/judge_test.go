@@ -122,7 +122,7 @@ func TestOneFaultyNodeStepsAsideAndReturns(t *testing.T) {
 	for name, c := range map[string]struct {
 		fault    func(model)
 		node     int
-		seconds  time.Duration
+		seconds  int
 		standing fitness.Standing
 		cause    fitness.Cause
 	}{
@@ -144,7 +144,7 @@ func TestOneFaultyNodeStepsAsideAndReturns(t *testing.T) {
 				t.Parallel()
 				m := newModel(size)
 				c.fault(m)
-				for _, d := range []time.Duration{c.seconds * time.Second, 2 * time.Minute} {
+				for _, d := range []time.Duration{time.Duration(c.seconds) * time.Second, 2 * time.Minute} {
 					m.run(d)
 					m[c.node].want(t, c.standing, c.cause)
 				}
