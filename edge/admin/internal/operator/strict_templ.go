@@ -92,7 +92,7 @@ func strictCard(r api.StrictReport) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if f.Reason == "token" {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "<span>Name the couple in the token's <code>weddingViewer</code>.</span>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "<span>Name the couple in their own tokens' <code>weddingViewer</code>, never in a guest's.</span>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
