@@ -99,10 +99,6 @@ func saveStreams(t *testing.T, data string, names []string) (restore func()) {
 		t.Fatalf("saving the streams %v: found %v, %v", names, copies, err)
 	}
 	return func() {
-		// Unlike a power cut, a clean stop records the files' sizes there, so a shorter file would count as damage.
-		if err := os.Truncate(filepath.Join(data, "log", "wedsync.lock"), 0); err != nil {
-			t.Fatal(err)
-		}
 		for dir, saved := range copies {
 			if err := os.RemoveAll(dir); err != nil {
 				t.Fatal(err)

@@ -69,15 +69,20 @@ func readInventory(d *datadir.Dir) (all inventory, _ error) {
 	return all, nil
 }
 
-// missing returns the blocks that have disappeared or become shorter.
-func (all inventory) missing(root string) (found []Finding, _ error) {
+// missing returns the blocks that have disappeared or become shorter. A store's newest block may have lost whole records,
+// as on a disk that ignores syncs and loses power just after the stop.
+func (all inventory) missing(root string, blocks []*block) (found []Finding, _ error) {
+	tails := map[string]bool{}
+	for _, b := range blocks {
+		tails[b.file()] = b.newest && b.last.Seq > 0 && len(b.flaws) == 0
+	}
 	for file, size := range all {
 		switch info, err := os.Stat(filepath.Join(root, file)); {
 		case errors.Is(err, os.ErrNotExist):
 			found = append(found, Finding{File: file, Problem: "is missing"})
 		case err != nil:
 			return nil, err
-		case info.Size() < size:
+		case info.Size() < size && !tails[file]:
 			found = append(found, Finding{File: file, Problem: fmt.Sprintf("has %d bytes, but had %d when the node stopped", info.Size(), size)})
 		}
 	}

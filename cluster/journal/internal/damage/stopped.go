@@ -45,7 +45,7 @@ func Verify(ctx context.Context, d *datadir.Dir) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	missing, err := sealed.missing(root)
+	missing, err := sealed.missing(root, blocks)
 	if err != nil {
 		return nil, err
 	}

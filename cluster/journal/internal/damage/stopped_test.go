@@ -97,6 +97,8 @@ func TestVerifyTellsDamageFromTornWrites(t *testing.T) {
 		"nothing":                    {func(store) {}, 0, 0},
 		"an incomplete last record":  {func(s store) { s.truncate(4, 9500) }, 0, 1},
 		"an incomplete last header":  {func(s store) { s.truncate(4, 9003) }, 0, 1},
+		"a lost last record":         {func(s store) { s.truncate(4, 9000) }, 0, 0},
+		"a lost old record":          {func(s store) { s.truncate(1, 9000) }, 0, 1},
 		"an empty newest block":      {func(s store) { s.truncate(4, 0) }, 0, 1},
 		"appended zeros":             {func(s store) { s.truncate(4, 20000) }, 0, 0},
 		"a blank last page":          {func(s store) { s.overwrite(4, 8192, page) }, 0, 1},
