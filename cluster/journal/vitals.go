@@ -33,6 +33,7 @@ type Vitals struct {
 	Full    error         // set while the disk is too full to finish pending work
 	Stopped error         // set once the replica needs a restart
 	Leader  bool          // the node leads a part of the log
+	Behind  bool          // the node is unfit, and its replica has not caught up
 	Routes  []string      // the core nodes to which it is connected, including itself; nil if that is not known yet
 }
 
@@ -74,7 +75,10 @@ func (j *Journal) Vitals() (v Vitals) {
 	v.Sync, v.SyncErr = j.watchdog.probe.Result()
 	v.Full = j.full()
 	v.Stopped = j.stopped()
-	v.Leader, v.Routes = adminOf(j).LastPoll()
+	poll := adminOf(j).LastPoll()
+	v.Leader = poll.Leads
+	v.Routes = poll.Routes
+	v.Behind = poll.CatchingUp
 	return v
 }
 

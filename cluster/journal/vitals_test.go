@@ -60,7 +60,13 @@ func TestClusterExcludesAnUnfitNode(t *testing.T) {
 		t.Errorf("an append on the node that is cut off: %v, want ErrUnavailable", err)
 	}
 	awaitAppend(edge)
+	behind := func() bool { return unfit.Vitals().Behind }
+	testkit.EventuallyEqual(t, "whether it is behind", true, behind)
+	testkit.EventuallyEqual(t, "whether it may stand for election", false, unfit.MayStandForElection)
 
+	exclude(journal.Exclusion{Unfit: names})
+	testkit.EventuallyEqual(t, "whether it is behind", false, behind)
+	testkit.EventuallyEqual(t, "whether it may stand for election", true, unfit.MayStandForElection)
 	exclude(journal.Exclusion{})
 	testkit.EventuallyEqual(t, "its routes", 3, func() int { return len(unfit.Vitals().Routes) })
 	awaitAppend(unfit)

@@ -2,8 +2,8 @@
 // every stream, and decides which one leads: one node leads all streams, and hands over when it stops, is unfit or is
 // partitioned from a peer.
 //
-// On a core node, Start starts six goroutines, which watch the server, the elections, the leaders, the peers, the quorum
-// and the replicas until Close. The subscriptions that serve other nodes end with the connection.
+// On a core node, Start starts seven goroutines, which watch the server, the elections, the leaders, the peers, the quorum,
+// the verdict and the replicas until Close. The subscriptions that serve other nodes end with the connection.
 package cores
 
 import (
@@ -48,8 +48,9 @@ type Admin struct {
 	Poll       func()                              // called regularly, to check the health of the local server
 	Spare      func() (bytes int64, failed bool)   // the disk space for new replicas, and whether this node's have failed
 	Unfit      func(node string) bool              // reports whether a node has stepped aside
+	CutOff     func(node string) bool              // reports whether it has also disconnected from the other core nodes
 
-	lastPoll  atomic.Pointer[serverPoll]  // nil until the first poll
+	lastPoll  atomic.Pointer[ServerPoll]  // nil until the first poll
 	listing   singleflight.Group          // see members
 	lastCheck atomic.Pointer[layoutCheck] // nil until the layout has been read
 	asked     map[string]time.Time        // when takeLead last asked each stream's leader to step down
@@ -81,6 +82,7 @@ func (a *Admin) Start(ctx context.Context) error {
 	a.running.Go(func() { a.watchServer(ctx) })
 	a.running.Go(func() { a.watchPartitions(ctx) })
 	a.running.Go(func() { a.watchIsolation(ctx) })
+	a.running.Go(func() { a.watchCutOff(ctx) })
 	a.running.Go(func() { a.keepReplicas(ctx) })
 	return nil
 }

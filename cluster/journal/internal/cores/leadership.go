@@ -42,7 +42,7 @@ func (a *Admin) successor(ctx context.Context) (next string) {
 
 // handOverIfUnfit gives this node's leaderships to a fit node, and reports whether it has tried to.
 func (a *Admin) handOverIfUnfit(ctx context.Context) bool {
-	if leads, _ := a.LastPoll(); !leads || !a.Unfit(a.Node) {
+	if !a.LastPoll().Leads || !a.Unfit(a.Node) {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
@@ -127,31 +127,33 @@ func (a *Admin) watchServer(ctx context.Context) {
 	led := map[string]bool{}
 	for range signal.Ticks(ctx.Done(), serverPollInterval) {
 		a.Poll()
-		poll := serverPoll{leads: a.Server.JetStreamIsLeader(), routes: slices.Sorted(maps.Keys(a.connectedCores()))}
+		poll := ServerPoll{Leads: a.Server.JetStreamIsLeader(), Routes: slices.Sorted(maps.Keys(a.connectedCores()))}
+		poll.CatchingUp = a.Unfit(a.Node) && a.catchingUp()
 		for name := range a.Client.Moves {
 			leads := a.Server.JetStreamIsStreamLeader(Account, name)
 			if led[name] && !leads {
 				a.Moved(name)
 			}
 			led[name] = leads
-			poll.leads = poll.leads || leads
+			poll.Leads = poll.Leads || leads
 		}
 		a.lastPoll.Store(&poll)
 	}
 }
 
-type serverPoll struct {
-	leads  bool
-	routes []string
+// ServerPoll is the state of the local server.
+type ServerPoll struct {
+	Leads      bool     // it leads a Raft group
+	CatchingUp bool     // a replica is behind; checked only while the node is unfit
+	Routes     []string // the core nodes to which it is connected, including itself
 }
 
-// LastPoll reports whether this node led any Raft group at the last poll, and returns the core nodes that it was connected
-// to, including itself. It takes none of the server's locks.
-func (a *Admin) LastPoll() (leads bool, routes []string) {
+// LastPoll returns the result of the last poll. It takes none of the server's locks.
+func (a *Admin) LastPoll() ServerPoll {
 	if p := a.lastPoll.Load(); p != nil {
-		return p.leads, p.routes
+		return *p
 	}
-	return false, nil
+	return ServerPoll{}
 }
 
 const serverPollInterval = 500 * time.Millisecond

@@ -33,11 +33,14 @@ func (l *Log) Debugf(string, ...any) {}
 // Tracef discards the message.
 func (l *Log) Tracef(string, ...any) {}
 
-// Warnf drops expected warnings: that certificates are not checked against host names (see journal.Cluster.TLS), and
-// those about streams during shutdown.
+// expectedWarning matches the warnings that certificates are not checked against host names (see journal.Cluster.TLS),
+// those about streams during shutdown, and those about a replica that is catching up.
+var expectedWarning = regexp.MustCompile(`will not be verified|store is closed|blocking snapshot|Falling behind in health check|no longer falling behind`)
+
+// Warnf drops the expected warnings.
 func (l *Log) Warnf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
-	if strings.Contains(text, "will not be verified") || strings.Contains(text, "store is closed") || strings.Contains(text, "blocking snapshot") {
+	if expectedWarning.MatchString(text) {
 		return
 	}
 	l.Logger.Warn().Msg(text)

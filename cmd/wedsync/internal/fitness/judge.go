@@ -73,7 +73,7 @@ func (j *Judge) Step(v *Vitals, c *Cluster) Verdict {
 	if repaired || j.verdict.Fault.Cause == Damaged {
 		return j.restart(fault)
 	}
-	j.returnIfHealthy(fault)
+	j.returnIfHealthy(fault, v)
 	j.returnIfNeeded(v, c)
 	return j.verdict
 }
@@ -120,11 +120,15 @@ func (j *Judge) beginProbation(cause Cause) {
 	j.wait = j.probation
 }
 
-func (j *Judge) returnIfHealthy(fault Fault) {
-	if j.verdict.Standing != Fit && j.healthy.step(fault.Cause == "") >= j.wait {
-		j.move(j.verdict.Standing - 1)
-		j.wait = rejoining
+func (j *Judge) returnIfHealthy(fault Fault, v *Vitals) {
+	if j.verdict.Standing == Fit || j.healthy.step(fault.Cause == "") < j.wait {
+		return
 	}
+	if j.verdict.Standing == Aside && v.Behind { // its shards would wait for the replica
+		return
+	}
+	j.move(j.verdict.Standing - 1)
+	j.wait = rejoining
 }
 
 func (j *Judge) returnIfNeeded(v *Vitals, c *Cluster) {

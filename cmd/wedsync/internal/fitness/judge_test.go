@@ -240,6 +240,28 @@ func TestASlowNodeRejoinsTheLogWhenItIsNeeded(t *testing.T) {
 	}
 }
 
+func TestAReturningNodeCatchesUpBeforeItTakesShards(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(model){
+		"it has caught up": func(m model) { m[0].heal() },
+		"the others stop":  func(m model) { m[1].down, m[2].down = true, true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := newModel(3)
+			slowDown(m[0])
+			m.run(time.Minute)
+			m[0].heal()
+			m[0].vitals.Behind = true
+			m.run(time.Minute)
+			m[0].want(t, fitness.Aside, fitness.DiskSlow)
+			end(m)
+			m.run(2 * time.Second)
+			m[0].want(t, fitness.Fit, "")
+		})
+	}
+}
+
 func TestAStoppedReplicaRestartsOnceItsDiskWorks(t *testing.T) {
 	t.Parallel()
 	for _, faulty := range []int{1, 3} {
