@@ -28,11 +28,13 @@ func (a *Admin) handOver() {
 	a.GiveLead(ctx, a.successor(ctx))
 }
 
-// successor returns a fit node whose replica is current, or "". It takes all streams, so that none has to move twice.
+// successor returns a fit and connected node whose replica is current, or "". It takes all streams, so that none has to
+// move twice.
 func (a *Admin) successor(ctx context.Context) (next string) {
 	nodes, _ := a.List(ctx)
+	connected := a.connectedCores() // another node may have supplied the list
 	for _, p := range nodes {
-		current := p.Online && p.Current
+		current := p.Online && p.Current && connected[p.Name]
 		if current && p.Name != a.Node && !a.Unfit(p.Name) {
 			next = p.Name
 		}

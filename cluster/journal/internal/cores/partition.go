@@ -61,28 +61,26 @@ func (a *Admin) probe(ctx context.Context, node, other string, within time.Durat
 	return ask(ctx, a.Client.Query, within, probeSubject+node, other, nil) == nil
 }
 
-// watchPartitions hands leadership to a fit or better connected node when necessary, until ctx is done. After a
-// handover it pauses, so that an unstable network does not move leadership constantly.
+// watchPartitions hands leadership to a fit or better connected node when necessary, until ctx is done. After a handover
+// it pauses for the elections. A longer pause would miss a partition that follows a period of lost packets.
 func (a *Admin) watchPartitions(ctx context.Context) {
 	for next := serverPollInterval; signal.Sleep(ctx.Done(), next); {
 		next = serverPollInterval
-		if a.handOverIfUnfit(ctx) {
+		if a.handOverIfUnfit(ctx) || a.handOverIfPartitioned(ctx) {
 			next = leadQuiet
-			continue
-		}
-		if silent, heard := a.splitByActivity(); len(silent) > 0 {
-			ctx, cancel := context.WithTimeout(ctx, leadTimeout)
-			if a.handOverIfPartitioned(ctx, silent, heard) {
-				next = leadEvery
-			}
-			cancel()
 		}
 	}
 }
 
 // handOverIfPartitioned looks for a heard node that can reach more core nodes than this node can. If there is one, it
 // hands leadership to that node and returns true.
-func (a *Admin) handOverIfPartitioned(ctx context.Context, silent, heard []string) bool {
+func (a *Admin) handOverIfPartitioned(ctx context.Context) bool {
+	silent, heard := a.splitByActivity()
+	if len(silent) == 0 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, leadTimeout)
+	defer cancel()
 	var unreached []string
 	reached := slices.DeleteFunc(slices.Clone(heard), func(node string) bool { return slices.Contains(silent, node) })
 	for _, node := range silent {
