@@ -15,6 +15,7 @@ func (s *System) startJobs() {
 	start("maintenance", s.weddings.Maintain)
 	start("preflight", s.preflight.Run)
 	start("reminders", s.reminders.Run)
+	start("review-queue", s.resend.ReleaseReviewed)
 	start("contact-adoption", s.contactUpkeep.Adopt)
 	start("contact-repair", s.contactUpkeep.Repair)
 	if s.egress.Enabled() {

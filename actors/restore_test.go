@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -14,9 +15,13 @@ import (
 )
 
 // restore restarts the node an hour later, with the gap that a restore would leave. It writes the gap itself, because
-// a real restore reads the real clock.
-func (c *chasing) restore() {
+// a real restore reads the real clock. The functions change the log after the actors have stopped.
+func (c *chasing) restore(changes ...func()) {
 	c.t.Helper()
+	c.check(c.Stop(c.t.Context()))
+	for _, change := range changes {
+		change()
+	}
 	now := c.now()
 	data, err := json.Marshal([]journal.Gap{{From: now, To: now.Add(time.Hour)}})
 	c.check(err)
@@ -24,6 +29,7 @@ func (c *chasing) restore() {
 	c.check(err)
 	_, err = config.Put(c.t.Context(), "restores", data)
 	c.check(err)
+	c.check(actors.KeepForReview(c.t.Context(), c.journal))
 	c.shut()
 	c.advance(time.Hour)
 	c.boot(c.configure)
@@ -89,12 +95,95 @@ func TestReminderInABackupIsNotSent(t *testing.T) {
 	c.florist("k1", func(r wedding.Row) bool { return r.Reminders == 1 })
 	c.restore()
 	c.check(c.registry.Resume(t.Context(), "mail"))
-	c.emptied()
+	c.wantWaiting(1, 1)
 
 	c.change("k1", "17:30")
 	c.mailed(2)
 	c.check(c.Weddings().AskAgain(t.Context(), "k1", "1")) // the planner may ask before the review
 	if text, _ := c.mailed(3); !strings.Contains(text, "Reminder") || !strings.Contains(text, "17:30") {
 		t.Errorf("the third mail is %s", text)
+	}
+}
+
+// wantWaiting checks the number of deliveries that wait for a review, and of the mails that have arrived.
+func (c *chasing) wantWaiting(deliveries uint64, mails int) {
+	c.t.Helper()
+	c.advance(time.Minute)
+	c.advance(time.Minute)
+	got, err := c.Unreviewed(c.t.Context())
+	if n := len(c.mail.Received()); got.Deliveries != deliveries || n != mails || err != nil {
+		c.t.Fatalf("%+v wait after %d mails, want %d deliveries and %d mails: %v", got, n, deliveries, mails, err)
+	}
+}
+
+func (c *chasing) review(id string) {
+	c.t.Helper()
+	_, err := c.Weddings().Review(c.t.Context(), id)
+	c.check(err)
+}
+
+func TestUnroutedEventsInABackupWaitForTheirOwnReviews(t *testing.T) {
+	t.Parallel()
+	c := newChasing(t, wedding.Reminders{})
+	c.change("k1", "15:00")
+	c.wantWaiting(0, 1)
+	c.restore(func() {
+		c.change("k1", "16:00")
+		c.change("k2", "11:00") // the backup lacks this wedding
+	})
+	c.wantWaiting(2, 1)
+	var last *event.Event
+	c.check(c.journal.EachEvent(c.t.Context(), func(ev *event.Event) {
+		if ev.Type == "timeline.updated" {
+			last = ev
+		}
+	}))
+	all, err := c.Progress(t.Context(), []*event.Event{last}, 0, func(_, _ string) bool { return true })
+	if len(all) != 1 || all[0].Ended() || all[0].Reason != "unreviewed" {
+		t.Errorf("the event's status is %+v: %v", all, err)
+	}
+
+	c.change("k1", "17:30")
+	c.wantWaiting(2, 2)
+	c.review("k1")
+	c.wantWaiting(1, 2)
+	c.restart(c.configure)
+	c.review("k2")
+	c.wantWaiting(0, 3)
+	if text, _ := c.mailed(3); !strings.Contains(text, "11:00") {
+		t.Errorf("the last mail is %s", text)
+	}
+}
+
+// A backup copies the weddings after the work queue.
+func TestMessagesThatABackupLacksFollowTheReview(t *testing.T) {
+	t.Parallel()
+	for want, cause := range map[string]func(*chasing){
+		"16:00":            func(c *chasing) { c.change("k1", "16:00") },
+		"no longer needed": func(c *chasing) { c.check(c.Weddings().Dismiss(c.t.Context(), "k1", "1", new(true))) },
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			c := newChasing(t, wedding.Reminders{})
+			c.change("k1", "15:00")
+			c.wantWaiting(0, 1)
+			c.check(c.registry.Pause(t.Context(), "mail", event.Pause{Reason: "outage", By: "test", At: c.now()}))
+			cause(c)
+			c.wantWaiting(0, 1)
+			c.restore(func() {
+				pending, err := c.journal.Waiting(t.Context(), 0, 10)
+				c.check(err)
+				for _, e := range pending {
+					c.check(c.journal.Unpark(t.Context(), e.Seq))
+				}
+			})
+			c.check(c.registry.Resume(t.Context(), "mail"))
+			c.wantWaiting(0, 1)
+			c.review("k1")
+			c.wantWaiting(0, 2)
+			if text, _ := c.mailed(2); !strings.Contains(text, want) {
+				t.Errorf("the last mail is %s", text)
+			}
+		})
 	}
 }

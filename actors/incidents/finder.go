@@ -72,6 +72,8 @@ type Config struct {
 	Filling func(ctx context.Context) []alerts.Filling
 	// Backlog returns the events that their weddings lack. Optional.
 	Backlog func(ctx context.Context) (progress.Backlog, error)
+	// Unreviewed counts the weddings and deliveries that wait for a review after a restore. Optional.
+	Unreviewed func(context.Context) (alerts.Unreviewed, error)
 	// Delays returns the work that wedsync's own limits make late. Optional.
 	Delays func() []alerts.Delay
 	// Began returns the start time of each incident, by ID, as given in its alert.

@@ -192,6 +192,9 @@ func (x *Finder) addUnapplied(ctx context.Context, f *alerts.Facts) {
 		f.Stuck.Count, f.Stuck.First = backlog.Count(progress.Stuck)
 		f.Dropped.Count, f.Dropped.First = backlog.Count(progress.Lost)
 	}
+	if x.cfg.Unreviewed != nil {
+		f.Unreviewed, _ = x.cfg.Unreviewed(ctx)
+	}
 }
 
 // addLoops adds the weddings that change in a loop. The next call retries after an error.

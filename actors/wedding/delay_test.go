@@ -63,12 +63,13 @@ func TestEditDoesNotSwallowADelay(t *testing.T) {
 	}
 }
 
-func TestDelayIsSentWhileUpdatesArePaused(t *testing.T) {
+func TestDelayDoesNotWaitForAReview(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
-	s.Recovery.Gap = &wedding.Gap{}
-	if sent := s.patch(s.RunLate(wedding.Delay{Minutes: 10, From: "dance"}, s.now)); len(sent) != 1 || sent["dj"] == nil {
-		t.Errorf("the delay sends %+v, want a message to the DJ", sent)
+	s.Recovery.Gap = &wedding.Gap{To: s.now}
+	s.patch(s.RunLate(wedding.Delay{Minutes: 10, From: "dance"}, s.now))
+	if all := s.updates(10); len(all) != 1 || all[0].To.Integration != "email2" {
+		t.Errorf("the delay sends %+v, want a message to the DJ", all)
 	}
 }
 

@@ -218,11 +218,7 @@ func (w *Wedding) ReportStandings(dir Directory, now time.Time) {
 			w.Mirror.Recover(w.mirrorScope(w.Recovery.Restores))
 		}
 	}
-	var restored time.Time
-	if gap := w.Recovery.Gap; gap != nil {
-		restored = gap.To
-	}
-	w.parts().messenger.ReportStates(w.directory(dir), w.Mirror, w.mirrorScope(w.Recovery.Restores), restored, now)
+	w.parts().messenger.ReportStates(w.directory(dir), w.Mirror, w.mirrorScope(w.Recovery.Restores), w.Recovery.restored(), now)
 }
 
 // Route decides whether a person needs a message about a statement that has been merged, and notes a pending message if so. to has the

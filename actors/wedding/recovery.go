@@ -2,9 +2,9 @@ package wedding
 
 import (
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
@@ -26,6 +26,7 @@ type Recovery struct {
 	Restores int  `json:"restores,omitempty"` // the number of gaps that the stored wedding has taken into account
 	Gap      *Gap `json:"gap,omitempty"`      // set while the wedding awaits review
 	Reviewed bool `json:"reviewed,omitempty"` // a planner has reviewed the wedding since the last restore
+	Changed  bool `json:"changed,omitempty"`  // it has had news for people while it awaits review
 	// Skipped holds the first and the last of each range of versions that the wedding may have had during a gap.
 	Skipped [][2]uint64 `json:"skipped,omitempty"`
 }
@@ -49,13 +50,13 @@ func (w *Wedding) Recover(gaps Gaps) {
 				w.Sequences[w.Version] = w.Sequence
 			}
 		}
-		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder || n.Kind == NoticeUpdate })
-		for _, to := range w.Recipients { // the updates are sent again after the review
-			to.Updated = ""
-			to.Pending = slices.DeleteFunc(to.Pending, func(p *Pending) bool { return strings.HasPrefix(p.Correction, NoticeUpdate) })
-		}
-		r.Reviewed = false
+		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder }) // the review schedules them again
+		w.Doubt()
+		r.Reviewed, r.Changed = false, false
 		w.awaitReview(gap)
+		if r.Gap != nil {
+			w.outdateConfirmations()
+		}
 	}
 }
 
@@ -82,6 +83,43 @@ func (w *Wedding) awaitReview(gap Gap) {
 	w.people().SuspendReminders()
 }
 
+// outdateConfirmations voids the yes of each person with a pending message, which may have arrived in the gap with any values.
+func (w *Wedding) outdateConfirmations() {
+	tracker := &w.parts().tracker
+	for _, r := range w.Recipients {
+		p := w.People[tracker.PersonKey(r)]
+		agreed := p != nil && p.Answer != nil && !p.Answer.Declined
+		if agreed && len(r.Pending) > 0 {
+			p.Outdated = true
+		}
+	}
+}
+
+// restored returns the time of the restore that awaits review, or the zero time.
+func (r *Recovery) restored() time.Time {
+	if r.Gap == nil {
+		return time.Time{}
+	}
+	return r.Gap.To
+}
+
+// Holds reports whether the messages about something that happened at a time wait for the wedding's review.
+func (r *Recovery) Holds(at time.Time) bool { return at.Before(r.restored()) }
+
+// noteChange resumes the updates if a change is new. A load does not count, because its removals may still await approval.
+func (r *Recovery) noteChange(causes []*Statement) {
+	isNews := func(s *Statement) bool { return !s.Silent && !r.Holds(time.UnixMicro(s.Stamp.Accepted)) }
+	if r.Gap != nil && slices.ContainsFunc(causes, isNews) {
+		r.Changed = true
+	}
+}
+
+// ForgetLost stops waiting for the deliveries from before a restore other than the kept ones, so that updates make up for them. Call it
+// before [Wedding.Review].
+func (w *Wedding) ForgetLost(dir Directory, kept []*event.Delivery, now time.Time) {
+	w.parts().messenger.ForgetLost(w.directory(dir), kept, now)
+}
+
 // OnOrAfter reports whether the wedding's date is unknown, or at most one day before the date of t in UTC. The day
 // allows for time zones and for weddings that last past midnight.
 func (e *Entry) OnOrAfter(t time.Time) bool {
@@ -100,6 +138,7 @@ func (r *Recovery) settled() int {
 func (w *Wedding) Review() bool {
 	awaited := w.Recovery.Gap != nil
 	w.Recovery.Gap, w.Recovery.Reviewed = nil, w.Recovery.Restores > 0
+	w.Recovery.Changed = false
 	return awaited
 }
 
@@ -108,11 +147,15 @@ const reviewRemedy = "Check the details, the answers and who has unsubscribed, e
 // String returns the period in words, such as "from 3 May 2027 14:00 to 4 May 2027 09:30 UTC".
 func (g Gap) String() string {
 	const layout = "2 January 2006 15:04"
+	if g.From.Equal(g.To) { // a salvage could not date the damage
+		return "from before " + g.To.UTC().Format(layout) + " UTC"
+	}
 	return "from " + g.From.UTC().Format(layout) + " to " + g.To.UTC().Format(layout) + " UTC"
 }
 
 func (g Gap) detail() string {
-	return "Changes and answers " + g.String() + " are missing, because a backup was restored. Reminders are paused."
+	return "Changes and answers " + g.String() + " may be missing, because a backup was restored or damaged data was repaired. " +
+		"Reminders and earlier messages are paused."
 }
 
 // problems returns the problem of a wedding that awaits review, or nil.

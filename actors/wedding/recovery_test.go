@@ -150,3 +150,61 @@ func TestNewStoredWeddingWithOldFactsNeedsAReview(t *testing.T) {
 		t.Errorf("the record has %+v, and the one that absorbed it %+v", other.Recovery, s.Recovery)
 	}
 }
+
+func TestRestoreVoidsAConfirmationOnlyIfAMessageWasPending(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ pending, declined, kept bool }{
+		{kept: true},
+		{pending: true},
+		{pending: true, declined: true, kept: true},
+	} {
+		s := confirmedStage(t, week, "email")
+		if c.pending {
+			s.route(s.move(ceremony.Add(time.Hour)), "email1")
+		}
+		s.answer(florist, c.declined) // on the page
+		before := s.row("florist").State
+		s.backUp()()
+		s.Review()
+		if after := s.row("florist").State; (after == before) != c.kept {
+			t.Errorf("%+v: the row went from %s to %s", c, before, after)
+		}
+	}
+}
+
+func TestOnlyNewsResumesTheUpdatesBeforeAReview(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		accepted time.Duration // after the restore
+		silent   bool
+		updates  int
+	}{
+		"news":            {accepted: time.Second, updates: 1},
+		"a load":          {accepted: time.Second, silent: true},
+		"from the backup": {accepted: -time.Second},
+	} {
+		s := sheetStage(t, saturday, items{"photos": {Title: "Photos", Time: "16:00"}})
+		s.ParticipantByID("dj").Notify = new(true)
+		s.ParticipantByID("florist").Notify = new(false)
+		s.backUp()()
+		s.Obey(s)
+		at := s.now.Add(c.accepted)
+		st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+		st.Read(&event.Event{
+			Seq: s.seq + 1, Channel: "planning", Type: "timeline.updated", Payload: []byte(`{"venue":"Elm Barn"}`),
+			OccurredAt: at, AcceptedAt: at, Intent: &event.Intent{Silent: c.silent},
+		}, nil)
+		s.Merge(at, st)
+		if all := s.updates(60); len(all) != c.updates {
+			t.Errorf("%s: the updates are %+v, want %d", name, all, c.updates)
+		}
+	}
+}
+
+func TestUndatedDamageHasNoPeriod(t *testing.T) {
+	t.Parallel()
+	at := time.Date(2027, time.May, 3, 14, 0, 0, 0, time.UTC)
+	if got := (wedding.Gap{From: at, To: at}).String(); got != "from before 3 May 2027 14:00 UTC" {
+		t.Errorf("the gap is %s", got)
+	}
+}

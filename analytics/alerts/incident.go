@@ -71,6 +71,7 @@ type Facts struct {
 	Outbox         OutboxHealth
 	Jobs           []FailingJobs
 	Damage         []Damage
+	Unreviewed     Unreviewed
 	Looping        []string             // the IDs of the weddings that change in a loop
 	Stuck, Dropped Events               // the events that their weddings cannot take, and those that have left the log before they were applied
 	Began          map[string]time.Time // incident start times recorded by a Watch, by id
@@ -162,6 +163,9 @@ func (f *Facts) system() (all []Incident) {
 	}
 	all = append(all, behind(f.Delays)...)
 	all = append(all, f.unapplied()...)
+	if f.Unreviewed.Weddings > 0 {
+		all = append(all, f.Unreviewed.incident())
+	}
 	all = append(all, f.Outbox.incidents()...)
 	if len(f.Looping) > 0 {
 		all = append(all, loopIncident(f.Looping))

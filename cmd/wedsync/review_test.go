@@ -2,8 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api"
 )
 
@@ -44,7 +48,7 @@ func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 		t.Errorf("restore printed %s", out)
 	}
 	o.expect("ID,Couple,Date\nnew,Jo & Max,"+day(5), imports, exitOK)
-	o.expect("", "weddings review", exitOK, "are missing", "start soon Inês & Rui "+day(4)+" later Bo & Kai")
+	o.expect("", "weddings review", exitOK, "may be missing", "start soon Inês & Rui "+day(4)+" later Bo & Kai")
 	o.expect("", "preflight", exitFailed, "(soon): 0 of 0 confirmed unreviewed backup: Changes and answers from ", "found 3 problems")
 	c, err := cli.NodeFlags{Addr: o.node.URL(), Data: o.node.Config().Data}.Client()
 	if err != nil {
@@ -56,6 +60,9 @@ func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 		if query.Set("after", page.Next); err != nil || page.Count != want || len(page.Items) != min(want, 2) || (page.Next == "") != (want == 1) {
 			t.Errorf("with %d weddings left, the page is %s: %v", want, text, err)
 		}
+	}
+	if got := wedsync(t, "incidents", "--json", "--addr", o.node.URL(), "--data", o.node.Config().Data); !strings.Contains(got.out, "3 weddings have been waiting") {
+		t.Errorf("no incident counts the weddings: %+v", got)
 	}
 	o.expect("", "weddings show later", exitOK, "because a backup was restored")
 	o.expect("", "weddings review soon --all", exitUsage, "not both")
@@ -85,4 +92,38 @@ func TestWeddingsAreReviewedAfterARestore(t *testing.T) {
 	if got := wedsync(t, "log", "restore", "--from", backup, "--data", t.TempDir(), "--nothing-missing", "--used-since"); got.code != exitUsage {
 		t.Errorf("with both flags: %+v", got)
 	}
+}
+
+func TestMirroredContactOutlivesARemovalThatAwaitsReview(t *testing.T) {
+	t.Parallel()
+	p := startLoadedProduct(t)
+	p.send("", "POST", "/api/integrations/post/pause", `{"reason":"outage"}`)
+	p.commit(`DELETE FROM bookings WHERE supplier_id = 2`)
+	testnode.Expect(p.node, "the removal to be queued", func() (int, bool) {
+		pending, _ := p.node.Journal.Waiting(t.Context(), 0, 1)
+		return len(pending), len(pending) == 1
+	})
+	backup := filepath.Join(t.TempDir(), "backup")
+	p.expect("", "log backup --to "+backup, exitOK)
+	if err := errors.Join(p.node.Close(), os.RemoveAll(filepath.Join(p.cfg.Data, node.LogFolder))); err != nil {
+		t.Fatal(err)
+	}
+	_, err := node.Restore(t.Context(), p.cfg, backup, journal.Restore{
+		Open: func(file string) (io.ReadCloser, error) { return os.Open(filepath.Join(backup, file)) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.node = startNode(t, p.cfg)
+	p.send("", "POST", "/api/integrations/post/resume", `{}`)
+
+	p.db.exec(`DELETE FROM suppliers WHERE id = 2`)
+	p.db.exec(`DELETE FROM suppliers WHERE id = 3`)
+	testnode.Expect(p.node, "the removal of the contact without messages", func() (string, bool) {
+		contacts := p.get("contacts")
+		return contacts, !strings.Contains(contacts, "ida@")
+	})
+	p.has(p.get("contacts"), "theo@")
+	p.expect("", "weddings review --all", exitOK, "1 wedding marked as reviewed")
+	p.wantMails(map[string]string{"theo": "no longer"})
 }

@@ -45,7 +45,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
 		Troubles: n.troubles, Filling: n.filling, Backlog: n.Journal.Weddings().Backlog, Began: n.incidentsBegan,
 		FindWeddings: n.System.Weddings().Find, Delays: n.System.Delays, Now: n.cfg.Clock.Now, Clock: n.cfg.Clock,
-		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitnessStatus().ClusterWrites },
+		Node: n.cfg.Node.Name, Writes: func() bool { return n.fitnessStatus().ClusterWrites }, Unreviewed: n.System.Unreviewed,
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -59,6 +60,7 @@ func Restore(ctx context.Context, cfg Config, from string, backup journal.Restor
 	if err := n.hasMasterKey(); err != nil {
 		return journal.Manifest{}, err
 	}
+	backup.Now = n.cfg.Clock.Now
 	backup.Finish = func(ctx context.Context, j *journal.Journal) error { return n.finishRestore(ctx, j, from) }
 	return journal.RestoreLog(ctx, n.logConfig(), backup)
 }
@@ -69,7 +71,18 @@ func Salvage(ctx context.Context, cfg Config) (journal.Salvaged, error) {
 	if err != nil {
 		return journal.Salvaged{}, err
 	}
-	return journal.Salvage(ctx, n.logConfig())
+	s, err := journal.Salvage(ctx, n.logConfig())
+	if err != nil || !s.NeedsReview {
+		return s, err
+	}
+	ctx = context.WithoutCancel(ctx) // another run would find no damage
+	c := n.logConfig()
+	c.Metrics = nil // the salvage has registered them
+	j, err := journal.Open(ctx, c)
+	if err != nil {
+		return s, err
+	}
+	return s, errors.Join(actors.KeepForReview(ctx, j), j.Close(ctx))
 }
 
 // hasMasterKey returns an error if the node has no master key. Such a node would generate a new key, which
@@ -86,9 +99,12 @@ func (n *Node) hasMasterKey() error {
 	return err
 }
 
-// finishRestore shares the keys with the other nodes of a cluster, and writes an audit record.
+// finishRestore keeps pending deliveries for the review, shares the keys with the other nodes of a cluster, and writes an audit record.
 func (n *Node) finishRestore(ctx context.Context, j *journal.Journal, from string) error {
 	n.Journal = j
+	if err := actors.KeepForReview(ctx, j); err != nil {
+		return err
+	}
 	if err := n.shareKeys(ctx); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/outbox"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/api"
@@ -72,9 +73,33 @@ func (n *Node) hasMessages(ctx context.Context, supplier string) (bool, error) {
 			return true, nil
 		}
 	}
+	if waiting, err := n.awaitsReview(ctx, owner, integrations); waiting || err != nil {
+		return waiting, err
+	}
 	return slices.ContainsFunc(n.System.HealthsOf(ctx, integrations), func(h event.Health) bool {
 		return h.Queued+h.Held > 0 || h.InFlight > 0 || h.State == event.Unknown
 	}), nil
+}
+
+// awaitsReview reports whether a delivery to any of some integrations waits for the review of one of a supplier's weddings.
+func (n *Node) awaitsReview(ctx context.Context, supplier wedding.Owner, integrations []string) (bool, error) {
+	queue := n.Journal.ReviewQueue()
+	counts, err := queue.Counts(ctx)
+	if len(counts) == 0 {
+		return false, err
+	}
+	waits := func(e *wedding.Entry) bool { return e.HasHad(supplier) && counts[queue.Group(e.Key)] > 0 }
+	entries, err := n.System.Weddings().Find(ctx, wedding.Query{Match: waits})
+	for _, e := range entries {
+		waiting, err := queue.Read(ctx, queue.Group(e.Key))
+		if err != nil {
+			return false, err
+		}
+		if slices.ContainsFunc(waiting, func(p journal.Parked) bool { return slices.Contains(integrations, p.Delivery.Integration) }) {
+			return true, nil
+		}
+	}
+	return false, err
 }
 
 // addOutbox runs the reader on one of the nodes that have the setting.

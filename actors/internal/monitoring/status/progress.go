@@ -24,6 +24,8 @@ type Service struct {
 	HeldCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
 	// Relayed returns the updates that bring an event's change to further recipients. One that is only due has no ID.
 	Relayed func(ctx context.Context, ev *event.Event) ([]*event.Delivery, error)
+	// AwaitsReview reports whether an event's deliveries wait for a review after a restore.
+	AwaitsReview func(context.Context, *event.Event) bool
 }
 
 // Pending is an actor's report on when the deliveries in its memory will next be attempted.
@@ -59,6 +61,9 @@ const (
 	Waiting event.Outcome = "waiting"
 	Unknown event.Outcome = "unknown"
 )
+
+// reasonUnreviewed is why a delivery from before a restore is pending.
+const reasonUnreviewed = "unreviewed"
 
 // Limits on the records that Progress reads: per request, and in total.
 const (
@@ -247,6 +252,10 @@ func (f *progressTracker) askActors(ctx context.Context) {
 			waiting[p.Integration] = append(waiting[p.Integration], p.ID)
 		}
 	}
+	unreviewed := map[eventKey]bool{}
+	for key, ev := range f.events {
+		unreviewed[key] = f.AwaitsReview(ctx, ev)
+	}
 	for id, ids := range waiting {
 		a, known := f.AskActor(ctx, id, ids)
 		if !known { // the integration is moving to another node or was deleted; keep the recorded status
@@ -258,6 +267,8 @@ func (f *progressTracker) askActors(ctx context.Context) {
 			switch next, inMemory := a.Deliveries[delivery]; {
 			case inMemory:
 				p.Reason, p.NextAttempt = a.Reason, next
+			case unreviewed[eventKey{p.Channel, p.EventID}]:
+				p.Reason = reasonUnreviewed
 			case a.Waiting > 0:
 				p.Reason, p.NextAttempt = a.Reason, a.Next
 			case held.Count > 0:

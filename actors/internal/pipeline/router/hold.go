@@ -3,6 +3,7 @@ package router
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
@@ -30,15 +31,19 @@ func (res *Result) Hold() (prepare bool) {
 			res.unprepared = append(res.unprepared, timed{r.Delivery, t})
 		}
 	}
-	return len(res.unprepared) > 0
+	return len(res.unprepared) > 0 || slices.ContainsFunc(res.Deliveries, res.router.Weddings.MayAwaitReview)
 }
 
-// Prepare is like [compose.Composer.Prepare], for all deliveries that need it.
+// Prepare calls [compose.Composer.Prepare] for the deliveries that need it, and removes those that must wait for a review.
 func (res *Result) Prepare(ctx context.Context) error {
 	for _, m := range res.unprepared {
 		if err := res.router.Composer.Prepare(ctx, m.delivery, m.timing); err != nil {
 			return err
 		}
 	}
-	return nil
+	others, err := res.router.Writer.KeepForReview(ctx, res.Deliveries)
+	if err == nil {
+		res.Deliveries = others
+	}
+	return err
 }

@@ -101,12 +101,21 @@ func (w *Writer) enqueue(ctx context.Context, b *Batch) error {
 	return nil
 }
 
-// Enqueue writes deliveries to the work queue and records them as pending. A failure to record them is only logged,
-// because they are sent regardless.
+// Enqueue writes deliveries to the work queue, or to the review queue, and records them as pending.
 func (w *Writer) Enqueue(ctx context.Context, ds ...*event.Delivery) error {
+	ds, err := w.KeepForReview(ctx, ds)
+	if err != nil || len(ds) == 0 {
+		return err
+	}
 	if err := w.Journal.Enqueue(ctx, ds...); err != nil {
 		return err
 	}
+	w.recordPending(ctx, ds)
+	return nil
+}
+
+// recordPending records stored deliveries as pending. A failure is only logged, because they are sent regardless.
+func (w *Writer) recordPending(ctx context.Context, ds []*event.Delivery) {
 	for chunk := range slices.Chunk(ds, RecordBatch) {
 		records := make([]*event.Record, len(chunk))
 		for i, d := range chunk {
@@ -118,7 +127,6 @@ func (w *Writer) Enqueue(ctx context.Context, ds ...*event.Delivery) error {
 			break
 		}
 	}
-	return nil
 }
 
 // admit reserves room in the work queue for the batch's deliveries, and dead-letters those whose owner's share is full.

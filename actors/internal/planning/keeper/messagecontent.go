@@ -45,12 +45,6 @@ func (s *Service) PendingMessageOf(match registry.Match, st *wedding.Statement) 
 // returns nil if the wedding does not admit the person, and wedding.ErrNotFound if it has been deleted. If the result has a
 // Skip, the pending message is finished.
 func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*MessageContent, error) {
-	superseded := &MessageContent{Letter: wedding.Letter{Skip: event.ReasonSuperseded}}
-	if restored, err := s.restoredReminder(ctx, d); err != nil {
-		return nil, err
-	} else if restored {
-		return superseded, s.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
-	}
 	result, err := s.try(ctx, c.Wedding, &Report{Report: wedding.Report{Step: wedding.StepBegin, To: s.Addresses(d), Content: c, Turn: &t}})
 	if errors.Is(err, journal.ErrFull) {
 		return s.readMessage(ctx, d, c, t)
@@ -64,7 +58,7 @@ func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.C
 	case err != nil:
 		return nil, err
 	case result.Superseded:
-		return superseded, nil
+		return &MessageContent{Letter: wedding.Letter{Skip: event.ReasonSuperseded}}, nil
 	}
 	return result.Message, nil
 }

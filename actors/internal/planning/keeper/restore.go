@@ -2,10 +2,10 @@ package keeper
 
 import (
 	"context"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -27,26 +27,35 @@ func (s *Service) Gaps(ctx context.Context) (wedding.Gaps, error) {
 // knownGaps returns the gaps, which were loaded together with the wedding.
 func (k *Keeper) knownGaps() wedding.Gaps { return *k.gaps.Load() }
 
-// restoredReminder reports whether a delivery is a reminder that was pending in a backup. Its facts may be outdated,
-// and its recipient may have unsubscribed. A replay is exempt, because an admin has asked for it.
-func (s *Service) restoredReminder(ctx context.Context, d *event.Delivery) (bool, error) {
-	if !origin.IsNotice(d) || d.Replay > 0 {
-		return false, nil
-	}
-	gaps, err := s.Gaps(ctx)
-	return len(gaps) > 0 && d.AcceptedAt.Before(gaps[len(gaps)-1].To), err
-}
-
 // Review notes that a planner has checked the wedding after a restore.
 type Review struct{}
 
 func (*Review) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	k.entry = nil // the stored entry may predate the restore
+	if err := k.forgetLost(ctx); err != nil {
+		return Result{}, err
+	}
 	reviewed := k.w.Review()
 	if reviewed {
 		k.reschedule()
 	}
 	return Result{Reviewed: reviewed}, k.verify(ctx)
+}
+
+// forgetLost compares the pending deliveries of a wedding that awaits review with the review queue.
+func (k *Keeper) forgetLost(ctx context.Context) error {
+	hasPending := func(r *wedding.Recipient) bool { return len(r.Pending) > 0 }
+	if k.w.Recovery.Gap == nil || !slices.ContainsFunc(k.w.Recipients, hasPending) {
+		return nil
+	}
+	queue := k.Journal.ReviewQueue()
+	kept, err := queue.Read(ctx, queue.Group(k.id))
+	if err != nil {
+		return err
+	}
+	k.w.ForgetLost(k.Directory(), collect.Map(kept, func(e journal.Parked) *event.Delivery { return e.Delivery }), k.Now())
+	k.wakeBy(k.Now().UTC()) // a correction is due even if the wedding sends no reminders or updates
+	return nil
 }
 
 // Unreviewed returns the upcoming weddings that await review, ordered by start, and the period that they lack. See

@@ -97,8 +97,8 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 	dl.Contents, dl.Agency, dl.News = contents, w.Agency, n.News
 	dl.Kind = kindOf(n)
 	dl.Unencoded = m.toPerson()
-	if n.Kind == wedding.NoticeReminder {
-		dl.AcceptedAt = n.At // see wedding.Turn.Reminder
+	if n.Kind == wedding.NoticeReminder || w.Recovery.Holds(n.At) {
+		dl.AcceptedAt = n.At // see wedding.Turn.Reminder and keeper.ReviewCheck
 	}
 	if m.toPerson() && continuesLoop(n.Update, w.Loop.Facts(d.Now())) {
 		dl.Author = loop.Author

@@ -14,7 +14,7 @@ import (
 // reviewers is the number of weddings that ReviewAll changes at a time.
 const reviewers = 32
 
-// Review notes that a planner has checked a wedding after a restore, and resumes its reminders. It reports whether the
+// Review notes that a planner has checked a wedding after a restore, and resumes its messages. It reports whether the
 // wedding was awaiting review, or returns wedding.ErrNotFound.
 func (c *Client) Review(ctx context.Context, id string) (bool, error) {
 	result, err := c.s.Run(ctx, id, &keeper.Review{})

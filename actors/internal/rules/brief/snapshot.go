@@ -37,8 +37,11 @@ type Snapshot struct {
 
 	Records map[string]string // see Wedding.Records
 
-	HasPolicy  bool // without one, people are told only what is routed to them
-	Unreviewed bool // it was restored from a backup, and awaits review
+	HasPolicy bool // without one, people are told only what is routed to them
+
+	Unreviewed bool      // it was restored from a backup, and awaits review
+	Restored   time.Time // when that was
+	Paused     bool      // it has had no news since, so its updates wait for the review
 
 	Cache *Cache // shared by the wedding's snapshots
 
@@ -56,7 +59,7 @@ type Identity interface {
 }
 
 // SendsUpdates reports whether the wedding sends messages that no event was routed for.
-func (sn *Snapshot) SendsUpdates() bool { return sn.HasPolicy && sn.Private == nil && !sn.Unreviewed }
+func (sn *Snapshot) SendsUpdates() bool { return sn.HasPolicy && sn.Private == nil && !sn.Paused }
 
 // Itemized reports whether the run sheet has been edited, rather than only published as lists.
 func (sn *Snapshot) Itemized() bool { return sn.Sheets != nil && sn.Sheets.Itemized }

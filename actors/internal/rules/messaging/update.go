@@ -28,6 +28,8 @@ type Update struct {
 func (ms *Messenger) BringUpToDate(dir reach.Directory, now time.Time) (next time.Time) {
 	waiting := false
 	switch {
+	case ms.Snapshot.Paused && ms.Snapshot.HasPolicy && !ms.Snapshot.Over(now):
+		waiting = ms.updateNewcomers(dir, now)
 	case !ms.Snapshot.SendsUpdates():
 	case ms.Snapshot.Over(now):
 		ms.correctCalendars(dir, now)

@@ -32,8 +32,8 @@ For a cluster, run this command in place of one core node. Start the other core 
 external log (log.url), run the command once against an empty NATS account, and then start the nodes.
 
 Everything that happened after an online backup is lost, and the command prints that period. Upcoming weddings
-are then flagged, and their reminders are paused, until a planner reviews them ("wedsync weddings review"). An
-offline backup counts as complete, unless you pass --used-since.
+are then flagged, and their reminders and pending deliveries wait until a planner reviews them ("wedsync weddings
+review"). An offline backup counts as complete, unless you pass --used-since.
 
 The log keeps its number of shards, unless you set log.shards to a multiple of that number.
 
@@ -76,12 +76,12 @@ func (c logRestoreCmd) describe(r *restoreResult) string {
 		return restored + start + `
 
 Nothing is missing, provided that wedsync has not run since this offline backup. If it has, restore again into an
-empty log with --used-since, so that reminders do not send outdated facts.`
+empty log with --used-since, so that nobody is sent outdated facts.`
 	}
 	return fmt.Sprintf(`%s; everything from then until %s (%s) is missing
 
 That includes changes to weddings, new weddings, answers, unsubscribes, erasures, and revoked keys. Upcoming
-weddings are flagged, and their reminders are paused until they are reviewed. Next:
+weddings are flagged, and their reminders and pending deliveries wait until they are reviewed. Next:
 
   1. Start the node with "wedsync serve".
   2. Publish the events of that period again. If you mirror tables, run "SELECT wedsync.first_load()".

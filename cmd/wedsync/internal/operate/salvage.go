@@ -53,7 +53,8 @@ func describeSalvage(s journal.Salvaged) string {
 		paragraphs = append(paragraphs, strings.Join(lost, "\n"))
 	}
 	if s.NeedsReview {
-		paragraphs = append(paragraphs, `Upcoming weddings are flagged, and their reminders are paused until they are reviewed ("wedsync weddings review").`)
+		paragraphs = append(paragraphs, `Upcoming weddings are flagged, and their reminders and pending deliveries wait until they are reviewed
+("wedsync weddings review").`)
 	}
 	paragraphs = append(paragraphs, `Start the node with "wedsync serve". Check the affected data for entries that are missing or have returned to an
 earlier state, and take a backup.`)

@@ -17,8 +17,9 @@ type weddingsReviewCmd struct {
 
 func (weddingsReviewCmd) Help() string {
 	return `A restored backup lacks the changes, answers and unsubscribes that came after it. Each upcoming wedding is
-therefore flagged, and its reminders are paused. Check the wedding and enter what is missing, then mark it as
-reviewed. Without an ID or --all, the command lists the weddings that need a review, and changes nothing.
+therefore flagged, and its reminders and pending deliveries wait. The same applies after a salvage. Check the
+wedding and enter what is missing, then mark it as reviewed. That sends whatever is still true. Without an ID or
+--all, the command lists the upcoming weddings that need a review, and changes nothing.
 
 Examples:
 
@@ -48,7 +49,7 @@ func (c weddingsReviewCmd) Run(ctx context.Context, node *cli.Client, p cli.Prin
 	case r.Weddings == 0:
 		return p.Result(r, "nothing needed a review")
 	}
-	return p.Result(r, "%s marked as reviewed; reminders are no longer paused", countOf(r.Weddings, "wedding", "weddings"))
+	return p.Result(r, "%s marked as reviewed; reminders and pending deliveries are no longer paused", countOf(r.Weddings, "wedding", "weddings"))
 }
 
 func listUnreviewed(ctx context.Context, node *cli.Client, p cli.Printer) error {
@@ -66,7 +67,7 @@ func listUnreviewed(ctx context.Context, node *cli.Client, p cli.Printer) error 
 	if p.JSON || len(all.Items) == 0 {
 		return p.Result(all, "no upcoming wedding needs a review")
 	}
-	p.Say("Changes and answers from %s to %s are missing. Reminders are paused for these weddings:\n", cli.Timestamp(all.Missing.From), cli.Timestamp(all.Missing.To))
+	p.Say("Changes and answers %s may be missing. Reminders and earlier deliveries are paused for these weddings:\n", all.Missing)
 	return cli.List(p, all.Items, []string{"id", "couple", "start"}, func(w server.UnreviewedWedding) []string {
 		return []string{w.ID, cli.Short(w.Couple, 40), w.Start}
 	})

@@ -15,7 +15,7 @@ const reviewAllPath = site.WeddingsPath + "/review"
 func (h *Handler) routeReview(s *site.Router) {
 	s.Act(site.WeddingPath+"{id}/review", func(v *site.Visit) (templ.Component, error) {
 		_, err := v.ReviewWedding(v.Context(), v.PathValue("id"))
-		return site.Done("Marked as reviewed. Reminders are no longer paused."), plainProblem(err)
+		return site.Done("Marked as reviewed. Reminders and earlier messages are no longer paused."), plainProblem(err)
 	})
 	s.Part(reviewAllPath, func(v *site.Visit) (templ.Component, error) {
 		all, err := v.Unreviewed(v.Context())
@@ -23,7 +23,7 @@ func (h *Handler) routeReview(s *site.Router) {
 	})
 	s.Act(reviewAllPath, func(v *site.Visit) (templ.Component, error) {
 		r, err := v.ReviewWeddings(v.Context())
-		return site.AsNotice{Component: site.Done(site.CountOf(r.Weddings, "wedding", "weddings") + " marked as reviewed. Reminders are no longer paused.")}, err
+		return site.AsNotice{Component: site.Done(site.CountOf(r.Weddings, "wedding", "weddings") + " marked as reviewed. Reminders and earlier messages are no longer paused.")}, err
 	})
 }
 
