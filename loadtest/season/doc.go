@@ -75,6 +75,11 @@
 // undo the change as soon as the node is back. Node.Kill cuts the node off from the log, the vendors and the gossip, so it
 // saves nothing more and releases no lease.
 //
+// # Restores
+//
+// restore_test.go takes a backup at night, with a removal, a note and changes pending, and restores it after a further change.
+// Nothing old may arrive before the review, and news must. All checks then run. A planned move must need no review.
+//
 // # The table of messages and rules
 //
 // TestEveryKindObeysEveryRule causes each kind of message once for each rule, and checks the mail that arrives. The kinds
