@@ -19,6 +19,9 @@ type Classifier struct {
 	edits    []factEdit
 	before   []priorValue
 	open     map[string]map[string]string // by person, the values of the unanswered question
+
+	start  string // before the merge; it is set only with starts
+	starts []priorStart
 }
 
 // factEdit is a stated value that differs from the wedding's.
@@ -52,6 +55,7 @@ func (bk *Book) NewClassifier(statements []*facts.Statement) *Classifier {
 			cl.addPriorValues(name)
 		}
 	}
+	cl.addPriorStarts()
 	for key, p := range *bk.People {
 		if len(cl.before) > 0 && (p.Question != "" || p.Chase != nil) {
 			collect.Put(&cl.open, key, bk.AskedOf(key))
@@ -67,7 +71,10 @@ func (cl *Classifier) needed(statements []*facts.Statement) bool {
 			return true
 		}
 	}
-	return len(cl.defaults) > 0 || slices.ContainsFunc(statements, func(s *facts.Statement) bool { return s.Confirm != nil })
+	if len(cl.defaults) > 0 || cl.book.anybodyNeedsStart() {
+		return true
+	}
+	return slices.ContainsFunc(statements, func(s *facts.Statement) bool { return s.Confirm != nil })
 }
 
 func (cl *Classifier) addEdits(s *facts.Statement) {
@@ -150,6 +157,7 @@ func (bk *Book) Classify(cl *Classifier) {
 			cl.noteLate(prior)
 		}
 	}
+	cl.noteStarts()
 	for key, asked := range cl.open {
 		cl.book.keepQuestion(key, asked)
 	}

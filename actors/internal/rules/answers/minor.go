@@ -47,6 +47,11 @@ func (bk *Book) Minor(key, name, known string) bool {
 	return p.Spared[name].covers(name, known, bk.Snapshot.ValueFor(key, name))
 }
 
+// MajorChanges returns the facts that have changed since an earlier brief, except those whose changes were minor for the person.
+func (bk *Book) MajorChanges(b *brief.Brief, earlier map[string]facts.DeliveredValue) []string {
+	return collect.Filter(b.ChangedSince(earlier), func(name string) bool { return !bk.Minor(b.Key, name, earlier[name].Value) })
+}
+
 // NeedsOnPage reports whether the person's page must show a fact that is usually only in messages: its last change was minor for the
 // person, or has named the person to confirm it.
 func (bk *Book) NeedsOnPage(b *brief.Brief, name string) bool {

@@ -30,7 +30,7 @@ type Brief struct {
 	// the person's own bookings and items. It is empty if the person has been removed.
 	Facts map[string]facts.DeliveredValue
 
-	// Apart is set if the person has items but not the ceremony, so that only its date matters.
+	// Apart is set if only the ceremony's date matters: the person has only other items, and was not asked about its time.
 	Apart bool
 
 	snapshot *Snapshot
@@ -63,7 +63,7 @@ func (sn *Snapshot) Brief(key string) *Brief {
 		b.Facts[facts.Schedule] = sn.PersonalSheet(key, *shared.schedule)
 	}
 	if sheet := sn.SheetOf(key); sheet != nil {
-		b.Apart = sheet.Apart
+		b.Apart = sheet.Apart && !sheet.NeedsStart
 	}
 	return b
 }
@@ -131,6 +131,16 @@ func (b *Brief) Matches(name, value string) bool {
 		return facts.Same(facts.Start, value, current.Start)
 	}
 	return facts.Same(name, value, b.Facts[name].Value)
+}
+
+// ChangedSince returns the facts whose values in an earlier brief are no longer true for the person.
+func (b *Brief) ChangedSince(earlier map[string]facts.DeliveredValue) (names []string) {
+	for name, current := range b.Facts {
+		if known := earlier[name].Value; known != current.Value && !b.Matches(name, known) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // Sheet returns the person's items, and how they differ from a known value of the schedule, which may be empty. It returns nil if the

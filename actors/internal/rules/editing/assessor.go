@@ -1,6 +1,7 @@
 package editing
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -42,6 +43,7 @@ type Impact struct {
 type Outlook struct {
 	row       messaging.Row
 	facts     map[string]facts.DeliveredValue
+	lines     []event.SheetLine
 	ownTimes  string
 	callTimes []string
 }
@@ -59,6 +61,7 @@ func (as *Assessor) Outlooks(rows []messaging.Row) (before []Outlook) {
 
 func (as *Assessor) outlook(row messaging.Row) Outlook {
 	o := Outlook{row: row, facts: as.Snapshot.Brief(row.Person).Facts, ownTimes: as.Snapshot.OwnTimes(row.Person)}
+	o.lines = as.linesSince(&o)
 	if row.Kind == tracking.KindParticipant {
 		o.callTimes = as.Snapshot.CallTimes(as.Team.ParticipantByID(row.ID))
 	}
@@ -84,7 +87,7 @@ func (as *Assessor) ImpactSince(before []Outlook) (impact Impact) {
 
 func (as *Assessor) addImpact(impact *Impact, o *Outlook) {
 	key, changed := o.row.Person, as.changedSince(o)
-	major := collect.Filter(changed, func(name string) bool { return !as.Book.Minor(key, name, o.facts[name].Value) })
+	major := as.Book.MajorChanges(as.Snapshot.Brief(key), o.facts)
 	if len(major) == 0 && (len(changed) > 0 || as.Snapshot.Itemized()) {
 		impact.Spared = append(impact.Spared, collect.Map(as.Team.ParticipantsOf(key), func(p *team.Participant) string { return p.ID })...)
 	}
@@ -95,7 +98,7 @@ func (as *Assessor) addImpact(impact *Impact, o *Outlook) {
 	if slices.ContainsFunc(changed, func(name string) bool { return slices.Contains(major, name) && as.needsAnswer(key, name) }) {
 		impact.Asked = append(impact.Asked, o.row.ID)
 	}
-	if o.ownTimes != as.Snapshot.OwnTimes(key) || facts.CheckMinor(changed) != nil {
+	if o.ownTimes != as.Snapshot.OwnTimes(key) || slices.ContainsFunc(changed, func(name string) bool { return !as.mayBeMinor(o, name) }) {
 		return
 	}
 	impact.Optional = append(impact.Optional, o.row.ID)
@@ -104,15 +107,28 @@ func (as *Assessor) addImpact(impact *Impact, o *Outlook) {
 	}
 }
 
-// changedSince returns the facts that have changed for a person.
-func (as *Assessor) changedSince(o *Outlook) (names []string) {
-	b := as.Snapshot.Brief(o.row.Person)
-	for name, current := range b.Facts {
-		if known := o.facts[name].Value; known != current.Value && !b.Matches(name, known) {
-			names = append(names, name)
-		}
+// changedSince returns the facts that have changed in a person's messages.
+func (as *Assessor) changedSince(o *Outlook) []string {
+	names := as.Snapshot.Brief(o.row.Person).ChangedSince(o.facts)
+	if as.movesOthersCeremony(o) {
+		return collect.AppendNew(names, facts.Start)
 	}
 	return names
+}
+
+// movesOthersCeremony reports whether a ceremony that the person does not attend has moved within its day.
+func (as *Assessor) movesOthersCeremony(o *Outlook) bool {
+	b, sheet := as.Snapshot.Brief(o.row.Person), as.Snapshot.SheetOf(o.row.Person)
+	if sheet == nil || !sheet.Apart || b.Need != brief.Needed {
+		return false
+	}
+	was, is := o.facts[facts.Start].Value, b.Facts[facts.Start].Value
+	return !facts.Same(facts.Start, was, is) && facts.DateOf(as.Snapshot.Facts.Local(was).Text) == facts.DateOf(as.Snapshot.Facts.Start().Text)
+}
+
+// mayBeMinor reports whether the planner can spare a person the change of a fact.
+func (as *Assessor) mayBeMinor(o *Outlook, name string) bool {
+	return facts.MayBeMinor(name) || name == facts.Start && as.movesOthersCeremony(o)
 }
 
 // mayAsk reports whether a person can be asked about a fact, which is not so if the mappings withhold it.
@@ -143,22 +159,21 @@ func (as *Assessor) needsAnswer(key, name string) bool {
 const hostingRoles = "cater traiteur banquet restaura ristora venue location lieu finca rental verleih " +
 	"cake torte gateau baker backer konditor patiss pasteler pasticc"
 
-// changesWork guesses whether the change of a fact alters what a person has to do.
+// changesWork guesses whether the change of a fact alters what a person has to do. A new time or place always counts, unless the
+// settings make its fact minor.
 func (as *Assessor) changesWork(o *Outlook, name string) bool {
 	if slices.Contains(as.Filter.MinorFacts(), name) {
 		return false
 	}
-	lines := as.linesSince(o)
-	own := collect.Filter(lines, func(l event.SheetLine) bool { return l.Own })
 	switch name {
 	case facts.Capacity:
 		return false
 	case facts.GuestCount, facts.Layout:
 		return as.hosts(&o.row)
-	case facts.End:
-		return len(own) == 0 || as.hosts(&o.row) || as.Snapshot.Schedule().ClosesTheDay(o.row.Person)
 	case facts.Schedule:
-		return o.facts[name].Value == "" || slices.ContainsFunc(lines, func(l event.SheetLine) bool { return changesDay(l, own) })
+		lines := as.linesSince(o)
+		changesOwn := slices.ContainsFunc(lines, func(l event.SheetLine) bool { return l.Own && l.Change != "" })
+		return changesOwn || !maps.Equal(timesAndPlaces(o.lines), timesAndPlaces(lines))
 	}
 	return true
 }
@@ -173,21 +188,13 @@ func (as *Assessor) hosts(row *messaging.Row) bool {
 	return slices.ContainsFunc(strings.Fields(hostingRoles), func(role string) bool { return strings.Contains(text, role) })
 }
 
-// changesDay reports whether a line is a changed item of the person's own, or one for everybody that comes or goes while the person is
-// there.
-func changesDay(l event.SheetLine, own []event.SheetLine) bool {
-	switch {
-	case l.Change == "":
-		return false
-	case l.Own, l.Change == event.LineEdited:
-		return l.Own
-	case len(own) == 0:
-		return true
+// timesAndPlaces returns when and where each of a person's items is, by ID.
+func timesAndPlaces(lines []event.SheetLine) map[string]event.SheetLine {
+	all := make(map[string]event.SheetLine, len(lines))
+	for _, l := range lines {
+		if l.Change != event.LineRemoved {
+			all[l.ID] = event.SheetLine{Start: l.Start, End: l.End, Place: l.Place}
+		}
 	}
-	present := func(text string) bool {
-		at := facts.ParseMoment(text).Time
-		stays := func(l event.SheetLine) bool { return !at.After(facts.ParseMoment(max(l.Start, l.End)).Time) }
-		return !at.Before(facts.ParseMoment(own[0].Start).Time) && slices.ContainsFunc(own, stays)
-	}
-	return present(l.Start) || present(l.Was)
+	return all
 }

@@ -120,15 +120,3 @@ func (sc *Schedule) WithDaysOff(days []event.WorkDay, ever []int) []event.WorkDa
 	}
 	return days
 }
-
-// ClosesTheDay reports whether no supplier's item ends later than one of a person's.
-func (sc *Schedule) ClosesTheDay(key string) bool {
-	var last *slot
-	for _, s := range sc.slots {
-		assigned := s.timed && !s.forEverybody() && !s.Info
-		if assigned && (last == nil || s.end().After(last.end())) {
-			last = s
-		}
-	}
-	return last != nil && last.names(sc.team.ParticipantsOf(key))
-}

@@ -36,6 +36,9 @@ type Sheet struct {
 	Apart  bool         `json:"apart,omitempty"` // the person has items, but not the ceremony, so only its date matters
 	Days   []int        `json:"days,omitempty"`  // the days on which the person has ever had an item; see event.WorkDay
 	Split  bool         `json:"split,omitempty"` // see event.CallSheet
+
+	// NeedsStart is set if the planner has asked the person to confirm the ceremony's current time. It overrides Apart.
+	NeedsStart bool `json:"needsStart,omitempty"`
 }
 
 // SheetValue is a person's value of the schedule, from a version of the wedding on.
