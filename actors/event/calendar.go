@@ -44,6 +44,8 @@ func (w *WeddingSummary) Calendar() []CalendarEntry {
 	if main != nil {
 		entries[0] = w.entryFor(*main)
 		entries[0].Day = 0
+	} else if w.Sheet != nil {
+		entries[0].Place = w.locationOf(w.Sheet.Place)
 	}
 	for _, day := range others {
 		entries = append(entries, w.entryFor(day))
@@ -96,6 +98,9 @@ func (s *CallSheet) CalendarDays() (main *WorkDay, others []WorkDay) {
 func (s *CallSheet) HasHours() bool {
 	return s != nil && slices.ContainsFunc(s.Days, func(d WorkDay) bool { return !d.Off })
 }
+
+// ShapesCalendar reports whether the person's entries have other hours or another place than the wedding. s may be nil.
+func (s *CallSheet) ShapesCalendar() bool { return s != nil && (s.Place != "" || s.HasHours()) }
 
 // CallTimes returns when the person's work, and so her calendar entry, begins on each day. It leaves out the days before now, except
 // the last. There are none unless she has hours of her own. s may be nil.

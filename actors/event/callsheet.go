@@ -12,6 +12,8 @@ type CallSheet struct {
 	Lines []SheetLine `json:"lines,omitempty"`
 	// Call is the start of the person's first line.
 	Call string `json:"call,omitempty"`
+	// Place is where a supplier without hours of her own begins. It is empty if that is the venue.
+	Place string `json:"place,omitempty"`
 	// Days are the person's own hours. They cover her lines. There are none if no item names her, and the wedding's own hours
 	// cover them.
 	Days []WorkDay `json:"days,omitempty"`

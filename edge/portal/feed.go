@@ -100,8 +100,8 @@ func (l *listing) addTo(cal *ics.Calendar, id string, t lang, entry event.Calend
 	if entry.Own {
 		end, _ := event.ReadMoment(entry.End) // zero if there is none
 		w.Start, w.End, w.AllDay = start.UTC(), end.UTC(), false
-		w.Venue = cmp.Or(strings.Join(strings.Fields(entry.Place), " "), w.Venue)
 	}
+	w.Venue = cmp.Or(strings.Join(strings.Fields(entry.Place), " "), w.Venue)
 	if entry.Day != 0 {
 		uid = fmt.Sprintf("%s.day%d", uid, entry.Day)
 	}

@@ -177,7 +177,7 @@ func (v view) appointmentsFor(participant string) []string {
 	if participant == "" || v.status() != statusOn {
 		return nil
 	}
-	hers := filter(v.RunSheet.Items, func(i item) bool { return i.concerns(participant) })
+	hers := append(v.ownItems(participant), filter(v.RunSheet.Items, item.forEverybody)...) // at the same time, her own comes first
 	if v.attends(participant) {
 		hers = append(hers, item{Start: v.Start.Format(time.RFC3339)})
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// addEntries gives the invitation the recipient's own hours, and adds her other entries.
+// addEntries gives the invitation the recipient's own hours and place, and adds her other entries.
 func (i *invitation) addEntries(w *event.WeddingSummary) {
 	entries := w.Calendar()
 	if len(entries) == 0 {
@@ -24,6 +24,8 @@ func (i *invitation) addEntries(w *event.WeddingSummary) {
 	}
 	if entries[0].Own {
 		i.cover(entries[0], w)
+	} else {
+		i.locate(entries[0], w)
 	}
 }
 
@@ -58,6 +60,11 @@ func (i *invitation) cover(day event.CalendarEntry, w *event.WeddingSummary) {
 	if end, err := event.ReadMoment(day.End); err == nil && end.After(start.Time) {
 		i.End = end.UTC()
 	}
+	i.locate(day, w)
+}
+
+// locate sets the entry's place, unless that is the venue.
+func (i *invitation) locate(day event.CalendarEntry, w *event.WeddingSummary) {
 	if day.Place != w.Location() && w.Occasion != event.Removal { // a mapping may have rewritten the venue
 		place := strings.Replace(day.Place, "("+w.Location()+")", "("+cmp.Or(i.Location, w.Location())+")", 1)
 		i.Location = plain.Shorten(plain.OneLine(place), 200)

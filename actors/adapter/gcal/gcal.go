@@ -230,7 +230,7 @@ func (c *conn) Format() *record.Format { return &format }
 
 // CallFor implements record.Writer. A wedding that the calendar's owner has left loses its entries.
 func (c *conn) CallFor(d *event.Delivery, w *record.Wedding, now time.Time) (_ *event.Call, err error) {
-	if !w.Sheet.HasHours() {
+	if !w.Sheet.ShapesCalendar() {
 		w.Omitted[record.FactSchedule] = record.ReasonNoField
 	}
 	own := *d

@@ -19,14 +19,14 @@ func (b *Brief) Entries() []event.CalendarEntry {
 	return append(b.Summary("").Calendar(), b.Duplicates()...)
 }
 
-// Listing returns the summary for a calendar that is rewritten as a whole, such as a feed. It has the items only if the person has
-// individual hours.
+// Listing returns the summary for a calendar that is rewritten as a whole, such as a feed. It has the items only if they give the
+// person individual hours or another place.
 func (b *Brief) Listing() *event.WeddingSummary {
 	sum := b.Overview()
 	if len(b.Roles) == 0 {
 		return sum
 	}
-	if sheet := b.Sheet(""); sheet.HasHours() {
+	if sheet := b.Sheet(""); sheet.ShapesCalendar() {
 		sum.Sheet = sheet
 	}
 	return sum
@@ -47,7 +47,7 @@ func (b *Brief) CalendarValue() string {
 
 // CalendarHolds reports whether a calendar that was last sent the known CalendarValue needs no message of its own.
 func (b *Brief) CalendarHolds(known string) bool {
-	return known == b.CalendarValue() || known == b.legacyCalendarValue()
+	return known == b.CalendarValue() || b.holdsLegacyCalendar(known)
 }
 
 // Invite makes a message update a calendar that was last sent the known CalendarValue, if it is outdated.

@@ -3,8 +3,10 @@ package brief_test
 import (
 	"testing"
 
+	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief/brieftest"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 )
 
 func TestAnEntryInARoomFollowsTheVenue(t *testing.T) {
@@ -24,5 +26,43 @@ func TestAnEntryInARoomFollowsTheVenue(t *testing.T) {
 	}
 	if !b.CalendarHolds(roomOnly) {
 		t.Error("an entry with only the room, as earlier releases sent it, causes a message")
+	}
+}
+
+func TestAnEntryHasThePlaceOfTheCall(t *testing.T) {
+	t.Parallel()
+	items := func(church, kitchen string) brieftest.Items {
+		return brieftest.Items{
+			"ceremony": {Title: "Ceremony", Place: church},
+			"unload":   {Title: "Unload", Time: "15:00", Place: kitchen, Roles: []string{"florist"}},
+		}
+	}
+	briefOf := func(person string, items brieftest.Items) (*brief.Brief, *runsheet.Sheet) {
+		w := brieftest.NewPlanned(items)
+		w.Set(facts.Place, "Elm Barn")
+		return w.Snapshot().Brief(person), w.Snapshot().SheetOf(person)
+	}
+	for person, c := range map[string]struct {
+		want   string
+		legacy brieftest.Items // they give the entry that release 1.5 has sent
+	}{
+		brieftest.DJ:      {"St Anne's (Elm Barn)", items("", "")},
+		brieftest.Florist: {"Kitchen (Elm Barn)", items("St Anne's", "St Anne's")},
+	} {
+		b, sheet := briefOf(person, items("St Anne's", "Kitchen"))
+		if mailed, listed := b.Entries()[0].Place, b.Listing().Calendar()[0].Place; mailed != c.want || listed != c.want {
+			t.Errorf("%s: the invitation has %q and the feed %q, want %q", person, mailed, listed, c.want)
+		}
+		former, _ := briefOf(person, c.legacy)
+		if b.CalendarHolds(former.CalendarValue()) {
+			t.Errorf("%s: a new place does not replace the entry", person)
+		}
+		sheet.Revised = false
+		if !b.CalendarHolds(former.CalendarValue()) {
+			t.Errorf("%s: an upgrade causes a message", person)
+		}
+	}
+	if couple, _ := briefOf("", items("St Anne's", "Kitchen")); couple.Entries()[0].Place != "Elm Barn" {
+		t.Errorf("the couple's entry is at %q", couple.Entries()[0].Place)
 	}
 }

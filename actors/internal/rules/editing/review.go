@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
@@ -68,9 +68,10 @@ func (as *Assessor) reviewRow(o *Outlook, p *team.Participant) ReviewRow {
 	if !slices.Equal(row.CallTimes, o.callTimes) {
 		row.PreviousCallTimes = o.callTimes
 	}
-	first := collect.First(lines, func(l event.SheetLine) bool {
-		return l.Change != event.LineRemoved && slices.Contains(row.CallTimes, l.Start)
-	})
+	var first event.SheetLine
+	if len(row.CallTimes) > 0 {
+		first = runsheet.CallLine(lines, row.CallTimes[0])
+	}
 	row.FirstItem = first.Title
 	row.Place = cmp.Or(first.Place, as.Snapshot.Facts.Location())
 	return row

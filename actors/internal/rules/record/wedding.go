@@ -90,7 +90,7 @@ func (w *Wedding) Summary() *event.WeddingSummary {
 		Couple: w.Values[FactCouple], Start: w.Values[FactStart], End: w.Values[FactEnd], Place: place, Address: w.Values[FactAddress],
 		Cancelled: w.Status == Cancelled, PostponedFrom: w.PostponedFrom,
 	}
-	if w.Sheet.HasHours() {
+	if w.Sheet.ShapesCalendar() {
 		sum.Sheet = w.Sheet
 	}
 	return sum

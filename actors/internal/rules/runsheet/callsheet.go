@@ -44,6 +44,9 @@ func (sc *Schedule) CallSheet(sheets *Sheets, key, known string) *event.CallShee
 	} else if at := slices.IndexFunc(sc.slots, func(s *slot) bool { return s.timed && s.concerns(roles) }); at >= 0 && sc.known {
 		sheet.Call = sc.text(facts.Earlier(sc.slots[at].at, cmp.Or(sc.ceremonyTime(), sc.slots[at].at)))
 	}
+	if sc.itemized && len(roles) > 0 {
+		addCallPlaces(sheet)
+	}
 	sheet.Lines = append(sheet.Lines, sc.removedLines(before)...)
 	if own := SheetOf(sheets, key); own != nil {
 		sheet.Days, sheet.Split = sc.WithDaysOff(sheet.Days, own.Days), own.Split
@@ -52,6 +55,30 @@ func (sc *Schedule) CallSheet(sheets *Sheets, key, known string) *event.CallShee
 		sheet.Late = sc.delay.Minutes
 	}
 	return sheet
+}
+
+// addCallPlaces notes where a supplier begins on each day.
+func addCallPlaces(sheet *event.CallSheet) {
+	for i, day := range sheet.Days {
+		sheet.Days[i].Place = CallLine(sheet.Lines, day.Start).Place
+	}
+	if len(sheet.Days) == 0 && sheet.Call != "" {
+		sheet.Place = CallLine(sheet.Lines, sheet.Call).Place
+	}
+}
+
+// CallLine returns the line for which a person comes at a call time, or the zero value. The person's own item precedes one for everybody.
+func CallLine(lines []event.SheetLine, call string) (first event.SheetLine) {
+	for _, l := range lines {
+		if l.Start != call || l.Change == event.LineRemoved {
+			continue
+		}
+		if l.Own {
+			return l
+		}
+		first = cmp.Or(first, l)
+	}
+	return first
 }
 
 // ceremonyTime returns the wedding's start, or zero if it has no time of day.

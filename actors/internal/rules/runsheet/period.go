@@ -18,7 +18,6 @@ const openEnd = time.Hour
 type period struct {
 	at, end time.Time // equal if the duration is unknown
 	minutes int       // see calendar
-	place   string
 }
 
 // until returns the period's end, or a guess.
@@ -48,7 +47,7 @@ func (sc *Schedule) periods(roles []*team.Participant) (all []period) {
 	for _, s := range sc.slots {
 		own := s.names(roles)
 		if s.timed && (own || s.forEverybody()) {
-			all = append(all, period{at: s.at, end: s.end(), minutes: s.minutes, place: s.Place})
+			all = append(all, period{at: s.at, end: s.end(), minutes: s.minutes})
 			named = named || own
 			namedOnTheDay = namedOnTheDay || own && dayNumber(s.minutes) == 0
 		}
@@ -82,13 +81,13 @@ func (sc *Schedule) outsideWedding(p period) bool {
 	return p.at.Before(whole.at) || !p.at.Before(whole.until()) || p.end.After(whole.until())
 }
 
-// WorkDays returns a person's hours on each day.
+// WorkDays returns a person's hours on each day, without their places.
 func (sc *Schedule) WorkDays(roles []*team.Participant) (days []event.WorkDay) {
 	var last time.Time
 	for _, p := range sc.periods(roles) {
 		first := len(days) == 0 || !p.continuesDay(days[len(days)-1].Day, last)
 		if first {
-			days = append(days, event.WorkDay{Day: dayNumber(p.minutes), Start: sc.text(p.at), Place: p.place})
+			days = append(days, event.WorkDay{Day: dayNumber(p.minutes), Start: sc.text(p.at)})
 		}
 		last = facts.Later(last, p.end)
 		if !first || p.end.After(p.at) {

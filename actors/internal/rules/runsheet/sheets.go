@@ -39,6 +39,8 @@ type Sheet struct {
 
 	// NeedsStart is set if the planner has asked the person to confirm the ceremony's current time. It overrides Apart.
 	NeedsStart bool `json:"needsStart,omitempty"`
+	// Revised is set if a release after 1.5 has changed the person's items. Until then, the calendar may keep the places of 1.5.
+	Revised bool `json:"revised,omitempty"`
 }
 
 // SheetValue is a person's value of the schedule, from a version of the wedding on.
@@ -177,6 +179,7 @@ func (sc *Schedule) NextSheets(previous *Sheets, next Revision) (_ *Sheets, chan
 		}
 		if sheet.Values[0].Value != value.Value {
 			changed, sheet.Values = true, append([]SheetValue{value}, sheet.Values[:min(len(sheet.Values), sheetValuesKept-1)]...)
+			sheet.Revised = true
 		}
 		s.People[key] = sheet
 		s.noteDays(sc, sheet, roles)
