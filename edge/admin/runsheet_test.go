@@ -3,6 +3,8 @@ package admin_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 )
@@ -28,4 +30,25 @@ func TestRunningLateIsOnePress(t *testing.T) {
 	}
 	s.planner.post(annas+"/late", formOf("minutes", "0"), htmx()...).shows(t, "Back on time")
 	s.planner.get(annas).hides(t, "min late", "after Sunset at")
+}
+
+func TestTheCeremonyIsLateOnlyIfItIsChosen(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.send(http.MethodPatch, "/api/weddings/w1", `{"couple":"Ida & Bo","start":"`+s.day.Format(time.DateOnly)+`T14:00:00Z","items":{
+		"hair":{"title":"Hair","after":"ceremony","offset":-255},"papers":{"title":"Registrar arrives","after":"ceremony","offset":-30},
+		"dinner":{"title":"Dinner","after":"ceremony","offset":240},"dance":{"title":"Dance","after":"ceremony","offset":360}}}`)
+	for _, step := range []struct{ from, minutes, want string }{
+		{"hair", "20", "10:05 13:30 14:00 18:00 20:00"},
+		{"ceremony", "10", "10:05 13:30 14:10 18:10 20:10"},
+		{"hair", "30", "10:15 13:30 14:10 18:10 20:10"},
+		{"dinner", "45", "10:15 13:30 14:10 18:45 20:45"},
+		{"hair", "0", "09:45 13:30 14:00 18:00 20:00"},
+	} {
+		s.planner.post("/admin/wedding/w1/late", formOf("minutes", step.minutes, "from", step.from), htmx()...)
+		_, sheet, _ := strings.Cut(s.planner.get("/admin/wedding/w1").body, `<table class="sheet"`)
+		if got := strings.Join(regexp.MustCompile(`\d\d:\d\d`).FindAllString(sheet, 5), " "); got != step.want {
+			t.Errorf("%s is %s minutes late: the times are %s, want %s", step.from, step.minutes, got, step.want)
+		}
+	}
 }

@@ -168,6 +168,8 @@ func (sc *Schedule) lateness(d Delay, begun time.Time) map[*slot]int {
 			late[s] = d.Minutes
 		case root != s && (rootIsEarlier || followsLateItem):
 			late[s] = d.Minutes
+		case root.id == facts.Ceremony && d.From != "" && d.Minutes != 0: // a late item must not undo the ceremony's own delay
+			late[s] = s.late
 		}
 	}
 	return late

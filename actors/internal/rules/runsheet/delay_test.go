@@ -57,6 +57,11 @@ func TestRunLate(t *testing.T) {
 			[]runsheet.Delay{{Minutes: 20, From: "dance"}, {Minutes: 30}},
 			"hair 13:00, ceremony 15:00, photos 19:30, sunset 20:41, dance 21:30, brunch 11:00", "",
 		},
+		"an earlier item keeps a late ceremony": {
+			12,
+			[]runsheet.Delay{{Minutes: 5, From: "ceremony"}, {Minutes: 20, From: "hair", KeepCeremony: true}},
+			"hair 13:20, ceremony 15:05, photos 19:35, sunset 20:41, dance 21:00, brunch 11:00", "",
+		},
 		"nothing to undo": {14, []runsheet.Delay{{}}, onTime, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -27,6 +27,7 @@ func (*Handler) runLate(v *site.Visit, x *weddingView) (templ.Component, error) 
 	delay := wedding.Delay{Minutes: minutes}
 	if minutes != 0 {
 		delay.From = cmp.Or(v.PostFormValue("from"), x.probablyLate(v.Now()))
+		delay.KeepCeremony = delay.From != wedding.Ceremony
 	}
 	sheet, err := v.RunLate(v.Context(), x.ID, delay, false)
 	if err != nil {

@@ -428,7 +428,7 @@ func lateButtons(v *site.Visit, x *weddingView, id string) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 38, "</div><p class=\"help\">Moves that item, even if it was pinned, and the later ones that are not pinned.</p></form>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 38, "</div><p class=\"help\">An item before the ceremony moves alone. From the ceremony on, the later items move too, unless they are pinned.</p></form>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
