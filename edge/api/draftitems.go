@@ -134,7 +134,7 @@ func (f *draftFiller) read(source ItemSource) error {
 	if err := f.paste(sheet.Items, field, source.Mark); err != nil {
 		return err
 	}
-	f.proposeRoles()
+	f.proposeRoles(source.Mark)
 	if n := len(sheet.Skipped); n > 0 {
 		quoted := "“" + strings.Join(sheet.Skipped[:min(n, skippedShown)], "”, “") + "”"
 		if n > skippedShown {

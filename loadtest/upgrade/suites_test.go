@@ -61,6 +61,12 @@ var newFieldsPatch = patch{
 	"strings.NewReader(strings.ReplaceAll(string(text), `\"additionalProperties\":false`, `\"additionalProperties\":true`))",
 }
 
+// guessedRolePatches settle the roles that come from titles, which the latest release sent unchecked.
+var guessedRolePatches = []patch{
+	{"loadtest/js/admin/review.mjs", `page\.getByText\('cellist for .*`, `button(entry(page, 'Cellist tunes up'), 'Keep').click();`},
+	{"loadtest/js/admin/review.mjs", `'Remove barista'\)\.waitFor`, `'Keep').click`},
+}
+
 // correctionPatches correct wrong results in the documents of the first release: null erases a field in a CRM, and an
 // unsigned request must not learn whether an integration exists. The last patch adds a field that is new in a response.
 var correctionPatches = []patch{
@@ -128,6 +134,7 @@ func prepareSuites(t *testing.T, r *release) {
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
 	if r == latestRelease {
 		applyPatches(t, r, []patch{newFieldsPatch})
+		applyPatches(t, r, guessedRolePatches)
 		linkServers(t, r)
 		return
 	}

@@ -29,16 +29,25 @@ export const editor = {
       await mailWith(t, role, 'Kornhaus');
     }
     await t.open(`${path}/edit`);
-    await button(page, 'Paste or import').click();
-    await page.locator('#pasted').fill('16:30 Cellist tunes up @ Chapel\n19:00 Pay the magician\n21:00 Dancing (110 min)');
-    await page.locator('#paste .primary').click();
-    await page.getByText('cellist for “Cellist tunes up”').waitFor();
+    for (const result of ['Added 3 items.', 'The schedule has these items already.']) { // a second paste settles nothing
+      await button(page, 'Paste or import').click();
+      await page.locator('#pasted').fill('16:30 Cellist tunes up @ Chapel\n19:00 Pay the magician\n21:00 Dancing (110 min)');
+      await page.locator('#paste .primary').click();
+      await page.getByText(result, { exact: true }).waitFor();
+      await page.getByText('Check the 2 marked rows').waitFor();
+    }
+    await button(entry(page, 'Cellist tunes up'), 'Keep').click();
     await button(entry(page, 'Pay the magician'), 'Remove magician').click();
     await button(page, 'Add an item').click();
     await cell(page, 'New item', 'Time').fill('17:00');
     await cell(page, 'New item', 'What').fill('Barista opens');
     await page.keyboard.press('Tab');
     await button(entry(page, 'Barista opens'), 'Remove barista').waitFor();
+    await button(page, 'Review and send').click();
+    await entry(page, 'Barista opens').locator(':focus').waitFor();
+    t.must(!await page.locator('dialog[open]').count(), 'the review has opened despite a guessed role');
+    await t.look('review-guessed');
+    await button(entry(page, 'Barista opens'), 'Keep').click();
 
     await button(page, 'Review and send').click();
     await shows(t, page.locator('dialog[open] tbody'), /Cleo.*Bruno.*Mara/);

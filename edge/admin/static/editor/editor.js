@@ -76,10 +76,6 @@ store.addEventListener('emptied', () => {
   const names = (store.state.emptied ?? []).map((name) => labelOf(name).toLowerCase());
   say(`The old venue’s ${names.join(' and ')} ${names.length > 1 ? 'were' : 'was'} cleared.`, 'warn');
 });
-store.addEventListener('proposed', (e) => {
-  const { title, who } = /** @type {CustomEvent<Row>} */ (e).detail;
-  say(`Going by its title, “${title}” is for: ${who.roles.join(', ')}. You can change that under Who.`);
-});
 store.addEventListener('foreign', (e) => {
   const { changed, clashes } = /** @type {CustomEvent<ReturnType<typeof merge>>} */ (e).detail;
   const names = changed.map(labelOf);

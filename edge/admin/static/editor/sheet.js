@@ -1,6 +1,8 @@
 // The edited values, apart from the page: conversion, merging and shifting.
 
 const CEREMONY = 'ceremony';
+/** The check of a row whose roles come from its title. The server has the same text, as checkGuessedRole. */
+const GUESSED = 'The role was guessed from the title. Check it, because this may become the supplier’s call time.';
 
 /** @param {unknown} a @param {unknown} b */
 const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
@@ -47,12 +49,15 @@ function saved(sheet) {
 /** @param {Row} row */
 const isPinned = (row) => row.id !== CEREMONY && row.start !== null && !row.after;
 
+/** Returns a row's check without GUESSED. @param {Row} row */
+const otherDoubts = (row) => row.check.replace(GUESSED, '').trim();
+
 /** Reports whether a row is a pasted line without a time. @param {Row} row */
-const isUnread = (row) => row.check !== '' && row.start === null && !row.after && row.id !== CEREMONY;
+const isUnread = (row) => otherDoubts(row) !== '' && row.start === null && !row.after && row.id !== CEREMONY;
 
 /** Gives a row a start. A new time on the wedding day moves with the ceremony, and one on another day is pinned. @param {Row} row @param {number | null} start */
 function setStart(row, start) {
-  if (start !== null && isUnread(row)) row.check = '';
+  if (start !== null && isUnread(row)) row.check = row.check.includes(GUESSED) ? GUESSED : '';
   if (start === null || !onTheDay(start)) row.after = '';
   else if (row.start === null && row.id !== CEREMONY) row.after ||= CEREMONY;
   row.start = start;

@@ -62,7 +62,7 @@ class WhoCell {
     this.#input.placeholder = who.info ? 'For information' : '';
   }
 
-  /** Gives a row that names nobody the hired roles that have just been typed into its title; see Item.TitleNames. */
+  /** Gives a row that names nobody the hired roles that have just been typed into its title, and marks it; see Item.TitleNames. */
   propose() {
     const { who, title } = this.#row;
     const names = (/** @type {string} */ text, /** @type {string} */ role) => new RegExp(`-${slug(role)}s?-`).test(`-${slug(text)}-`);
@@ -71,7 +71,7 @@ class WhoCell {
     this.#title = title;
     if (!who.info || roles.length === 0) return;
     Object.assign(who, { roles, info: false });
-    this.#store.dispatchEvent(new CustomEvent('proposed', { detail: this.#row }));
+    this.#row.check = `${otherDoubts(this.#row)} ${GUESSED}`.trim();
   }
 
   /** Returns the choices that match what is typed, with the best first. */
@@ -120,8 +120,10 @@ class WhoCell {
     this.#input.ariaExpanded = 'false';
     this.#input.removeAttribute('aria-activedescendant');
     this.#input.value = '';
-    choice?.apply(this.#row.who);
-    if (choice) this.#store.touch();
+    if (!choice) return;
+    choice.apply(this.#row.who);
+    this.#row.check = otherDoubts(this.#row);
+    this.#store.touch();
   }
 
   /** @param {KeyboardEvent} e */
