@@ -71,3 +71,14 @@ func TestOnlyMappedAddressesStayOnThePage(t *testing.T) {
 	s.send(http.MethodDelete, "/api/mappings/office", "")
 	s.planner.get("/admin/wedding/w1").hides(t, "office@example.com")
 }
+
+func TestAPostponementRemovesNoItems(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.send(http.MethodPatch, "/api/weddings/w1",
+		`{"couple":"Ida & Bo","start":"2097-06-15T15:00:00Z","items":{"toasts":{"title":"Toasts","after":"ceremony","offset":90,"info":true}}}`)
+	review := s.planner.post("/admin/wedding/w1/preview", formOf("changes", `{"status":"postponed"}`), htmx()...)
+	review.shows(t, "postponed")
+	review.hides(t, "Toasts")
+	s.planner.post("/admin/wedding/w1/preview", formOf("changes", `{"items":{"toasts":null}}`), htmx()...).shows(t, "Toasts", "removed")
+}

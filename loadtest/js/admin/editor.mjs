@@ -101,6 +101,8 @@ export const editor = {
     t.must((await schedule(t, 'w1')).length === 0 && (await mails(t, 'driver')).length === 1, 'the draft has left the editor');
     await counted(button(page, 'Review and send').click());
     await dialog(page).getByText('Nobody is hired as Harpist').waitFor();
+    t.must(await dialog(page).evaluate((el) => el.scrollHeight > el.clientHeight && el.scrollTop === 0), 'the long review does not open at its top');
+    await dialog(page).locator('.review ~ .summary').waitFor();
     await counted(dialog(page).getByLabel('Your note').fill('Please use the <north> gate.'));
     await dialog(page).locator('.message[open]', { hasText: 'Please use the <north> gate.' }).waitFor();
     await t.look('editor-review');

@@ -135,7 +135,7 @@ func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (t
 	text, _ := json.Marshal(changes) // the API has read it
 	c := &change{x: x, changes: string(text), note: postedNote(v)}
 	c.after = &weddingView{View: &after.View, rows: x.rows, zone: fact.Location(after.TimeZone)}
-	c.lines = differences(x.lines(), c.after.lines())
+	c.addDifferences()
 	if len(c.lines)+len(after.Proposed) == 0 {
 		return site.AsNotice{Component: site.Warning(unchangedWords)}, nil
 	}
@@ -148,10 +148,19 @@ func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (t
 	if outdated && len(c.meanwhile) == 0 {
 		c.meanwhile = []string{"The draft has changed. The list below is what would be sent now."}
 	}
-	c.untold = untoldItems(x, c.after)
 	c.addRows(&after, chosen)
 	c.addRecipients(&after)
 	return changeDialog(c), nil
+}
+
+// addDifferences adds what changes. A postponement leaves the items out, because they would seem to be removed with their times.
+func (c *change) addDifferences() {
+	if c.x.Start != "" && c.after.Start == "" {
+		c.lines = differences(c.x.detailLines(), c.after.detailLines())
+		return
+	}
+	c.lines = differences(c.x.lines(), c.after.lines())
+	c.untold = untoldItems(c.x, c.after)
 }
 
 // formLine is a detail or an item in words. Lines with the same key have the same number of cells.
@@ -160,12 +169,18 @@ type formLine struct {
 	cells      []string
 }
 
-// lines returns everything that the form can change.
-func (x *weddingView) lines() (all []formLine) {
+// detailLines returns everything that the form can change, except the items.
+func (x *weddingView) detailLines() (all []formLine) {
 	details := append([]site.Pair{{Label: "Couple", Value: x.Couple}}, x.details()...)
 	for _, p := range append(details, site.Pair{Label: "Wedding", Value: x.inputs().Get(wedding.FactStatus)}) {
 		all = append(all, formLine{p.Label, p.Label, []string{p.Value}})
 	}
+	return all
+}
+
+// lines returns everything that the form can change.
+func (x *weddingView) lines() []formLine {
+	all := x.detailLines()
 	for _, item := range x.RunSheet.Items {
 		hasDetails := item.Duration > 0 || x.whoOf(&item.Item) != "Everybody" || item.Note+item.Place != ""
 		if item.ID != wedding.Ceremony || hasDetails {
