@@ -274,6 +274,12 @@ export const editor = {
     t.must(reply.startsWith('mailto:harp@suppliers.test?') && reply.includes('shade'), `the reply goes to ${reply}`);
     await page.locator('#attention').getByText('Basile Roux').first().waitFor();
     await page.locator('#undated').getByText('Mei & Olu').waitFor();
+    const red = (name) => page.locator('#attention .concerns > *', { hasText: name }).locator('.tone.bad').count();
+    t.must(await red('Basile Roux') && !await red('Pia Rothschild'), 'only the decline must be red');
+    await t.open('/admin/wedding/w1');
+    await page.locator('#people .to-read', { hasText: 'shade on the terrace' }).waitFor();
+    await t.open('/admin/wedding/w2');
+    await page.locator('#people .urgent', { hasText: 'Basile Roux' }).waitFor();
   },
 
   'a postponed day keeps its order, and gets its times back': async (t) => {

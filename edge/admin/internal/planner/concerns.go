@@ -46,7 +46,7 @@ func concernsOf(v *site.Visit, r *wedding.Readiness) (all []concern) {
 			c.rank = 0
 		}
 		if isUrgent(f) {
-			c.rank, c.tone = -1, "bad"
+			c.rank, c.tone = -1, urgentTone(f)
 		}
 		if row := rows[f.Row]; row != nil {
 			c.complete(f, row)
@@ -54,17 +54,31 @@ func concernsOf(v *site.Visit, r *wedding.Readiness) (all []concern) {
 		if at := slices.IndexFunc(all, func(other concern) bool {
 			return other.kind == c.kind && cmp.Or(other.row, other.name) == cmp.Or(c.row, c.name)
 		}); at >= 0 {
-			all[at].why = site.JoinWords(" ", all[at].why, c.why)
-			all[at].misled = all[at].misled || c.misled
-			if c.rank < all[at].rank {
-				all[at].rank, all[at].tone = c.rank, c.tone
-			}
+			all[at].merge(&c)
 		} else {
 			all = append(all, c)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b concern) int { return a.rank - b.rank })
 	return all
+}
+
+// merge adds another concern about the same subject. A reply does not soften the tone of a decline or a failure.
+func (c *concern) merge(other *concern) {
+	c.why = site.JoinWords(" ", c.why, other.why)
+	c.misled = c.misled || other.misled
+	if other.tone == "bad" || other.rank < c.rank && c.tone != "bad" {
+		c.tone = other.tone
+	}
+	c.rank = min(c.rank, other.rank)
+}
+
+// urgentTone returns the tone of an urgent finding. A reply must be read, but may well be good news.
+func urgentTone(f *wedding.Finding) string {
+	if f.Kind == wedding.FindingReplied {
+		return "warn"
+	}
+	return "bad"
 }
 
 // subjectOf returns the subject of a finding's buttons.

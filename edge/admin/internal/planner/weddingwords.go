@@ -60,14 +60,27 @@ func stateTone(s wedding.State) string {
 // rowTone returns the tone of a row's state. Only participants must confirm or be told.
 func rowTone(r *wedding.Row) string {
 	switch {
-	case hasReplied(r), r.Twin != "":
+	case r.Twin != "", stateTone(r.State) == "bad":
 		return "bad"
+	case hasReplied(r):
+		return "warn"
 	case r.Kind != wedding.KindParticipant && r.State == wedding.Delivered:
 		return "good"
 	case r.Kind != wedding.KindParticipant && r.State == wedding.NotNotified && len(r.Missing) == 0:
 		return "waiting"
 	}
 	return stateTone(r.State)
+}
+
+// rowClass returns the class that highlights a row, or "". A message that only needs reading is not shown as a problem.
+func rowClass(r *wedding.Row) string {
+	switch {
+	case urgency(r) == 0:
+		return ""
+	case rowTone(r) == "bad":
+		return "urgent"
+	}
+	return "to-read"
 }
 
 // hasReplied reports whether a row has an unread remark that may contradict its state.
