@@ -226,6 +226,21 @@ export const editor = {
     t.must(!(await t.api('GET', '/api/weddings/w2/draft')).unsent, 'the draft is still there');
   },
 
+  'a phone shows a whole title, which stays one line of text': async (t) => {
+    const { page } = t;
+    const title = 'Dinner in the barn, with the speeches of both fathers between the courses';
+    const size = page.viewportSize();
+    await page.setViewportSize({ width: 390, height: 700 });
+    await t.open('/admin/wedding/w2/edit');
+    await cell(page, 'Dinner', 'What').fill(title.replace(', ', ',\n'));
+    t.must(await cell(page, title, 'What').inputValue() === title, 'the title has a line break');
+    const fits = await cell(page, title, 'What').evaluate((el) => el.scrollHeight <= el.clientHeight && el.scrollWidth <= el.clientWidth);
+    t.must(fits, 'the title is cut off');
+    await cell(page, title, 'What').fill('Dinner');
+    await page.getByText('No changes.').waitFor();
+    await page.setViewportSize(size);
+  },
+
   'a new venue clears the address, and the old one brings it back': async (t) => {
     const { page } = t;
     const { place } = await t.api('PATCH', '/api/weddings/w2', { place: 'Alte Mühle', address: 'Mühlweg 3' });

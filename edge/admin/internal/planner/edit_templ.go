@@ -371,20 +371,20 @@ func rowTemplate() templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		limit := strconv.Itoa(fact.MaxChars)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 24, "<template id=\"row-template\"><div class=\"entry\" role=\"group\"><div class=\"start\"><input data-cell=\"start\" aria-label=\"Time\" spellcheck=\"false\"><span class=\"weekday\"></span></div><input data-cell=\"duration\" aria-label=\"Length\" placeholder=\"Length\" spellcheck=\"false\"> <input data-cell=\"title\" aria-label=\"What\" placeholder=\"What happens\" maxlength=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 24, "<template id=\"row-template\"><div class=\"entry\" role=\"group\"><div class=\"start\"><input data-cell=\"start\" aria-label=\"Time\" spellcheck=\"false\"><span class=\"weekday\"></span></div><input data-cell=\"duration\" aria-label=\"Length\" placeholder=\"Length\" spellcheck=\"false\"><div class=\"what\"><textarea data-cell=\"title\" rows=\"1\" aria-label=\"What\" placeholder=\"What happens\" maxlength=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var17 string
 		templ_7745c5c3_Var17, templ_7745c5c3_Err = templruntime.NewAttributeExpression(limit).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/edit.templ`, Line: 117, Col: 90}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `internal/planner/edit.templ`, Line: 117, Col: 120}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var17)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, "\"><div class=\"who\"><input data-cell=\"who\" role=\"combobox\" aria-label=\"Who\" aria-autocomplete=\"list\" aria-expanded=\"false\" maxlength=\"80\" spellcheck=\"false\"></div><input data-cell=\"place\" aria-label=\"Where\" placeholder=\"Where\" maxlength=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, "\"></textarea></div><div class=\"who\"><input data-cell=\"who\" role=\"combobox\" aria-label=\"Who\" aria-autocomplete=\"list\" aria-expanded=\"false\" maxlength=\"80\" spellcheck=\"false\"></div><input data-cell=\"place\" aria-label=\"Where\" placeholder=\"Where\" maxlength=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -79,7 +79,7 @@ store.addEventListener('emptied', () => {
 store.addEventListener('foreign', (e) => {
   const { changed, clashes } = /** @type {CustomEvent<ReturnType<typeof merge>>} */ (e).detail;
   const names = changed.map(labelOf);
-  for (const field of form.querySelectorAll('input')) if (clashes.length > 0) delete field.dataset.typing; // it must show their value
+  for (const field of fieldsIn(form)) if (clashes.length > 0) delete field.dataset.typing; // it must show their value
   say(`Someone else has changed ${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}.`, 'warn');
   for (const clash of clashes) {
     const notice = element('div', { className: 'notice warn' }, element('p', {}, clash.text), button('Restore mine', () => {
@@ -92,14 +92,14 @@ store.addEventListener('foreign', (e) => {
 });
 
 // ---- typing ----
-form.addEventListener('input', ({ target }) => { if (target instanceof HTMLInputElement) target.dataset.typing = ''; }, true);
+form.addEventListener('input', ({ target }) => { if (isField(target)) target.dataset.typing = ''; }, true);
 form.addEventListener('input', ({ target }) => {
   if (target instanceof HTMLInputElement && details.includes(target)) store.sheet.inputs[target.name] = target.value;
   store.touch();
 });
 form.addEventListener('change', () => store.touch());
 form.addEventListener('focusout', ({ target }) => {
-  if (target instanceof HTMLInputElement) delete target.dataset.typing;
+  if (isField(target)) delete target.dataset.typing;
   setTimeout(render, 150); // the rows must not move before a click has ended
 });
 

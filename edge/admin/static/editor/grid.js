@@ -225,7 +225,7 @@ class Grid {
   /** Enter adds a row, and the arrows move between rows. @param {KeyboardEvent} e */
   #press(e) {
     const view = this.#focused();
-    const cell = /** @type {Cell | undefined} */ (e.target instanceof HTMLInputElement ? e.target.dataset.cell : undefined);
+    const cell = /** @type {Cell | undefined} */ (isField(e.target) ? e.target.dataset.cell : undefined);
     if (!view || !cell || e.isComposing || e.ctrlKey || e.metaKey || !['Enter', 'ArrowUp', 'ArrowDown'].includes(e.key)) return;
     e.preventDefault();
     if (e.key !== 'Enter') {

@@ -13,7 +13,8 @@ class RowView {
     this.row = row;
     this.#grid = grid;
     this.el = one(/** @type {DocumentFragment} */ (one(document, '#row-template', HTMLTemplateElement).content.cloneNode(true)), '.entry', HTMLElement);
-    this.#who = new WhoCell(this.cell('who'), row, grid.store);
+    this.#who = new WhoCell(one(this.el, '.who input', HTMLInputElement), row, grid.store);
+    this.cell('title').addEventListener('input', () => joinLines(this.cell('title')));
     for (const name of /** @type {const} */ (['title', 'place', 'note'])) this.cell(name).addEventListener('input', () => { row[name] = this.cell(name).value; });
     this.cell('title').addEventListener('change', () => grid.renamed(this));
     this.cell('title').addEventListener('change', () => this.#who.propose());
@@ -38,6 +39,7 @@ class RowView {
 
   /** @param {Cell} name */
   cell(name) {
+    if (name === 'title') return one(this.el, 'textarea', HTMLTextAreaElement); // it wraps
     return one(this.el, `[data-cell="${name}"]`, HTMLInputElement);
   }
 
@@ -77,7 +79,7 @@ class RowView {
     if (row.check) return this.cell('start');
     if (!row.title.trim()) mark(this.cell('title'), 'Say what happens, such as Set-up.');
     if (row.start === null && !row.after && row.id !== CEREMONY) mark(this.cell('start'), 'Enter a time.');
-    return [...this.el.querySelectorAll('input')].find((field) => field.validity.customError);
+    return fieldsIn(this.el).find((field) => field.validity.customError);
   }
 
   render() {
@@ -89,6 +91,7 @@ class RowView {
     show(this.cell('duration'), lengthText(row.duration));
     for (const name of /** @type {const} */ (['title', 'place', 'note'])) show(this.cell(name), row[name]);
     this.cell('start').placeholder = row.start === null && row.after ? `${row.offset < 0 ? '−' : '+'}${Math.abs(row.offset)} min` : 'Time';
+    one(this.el, '.what', HTMLElement).dataset.text = this.cell('title').value;
     this.#who.render();
     this.#day.value = String(day);
     this.#day.disabled = ceremony || row.start === null;
@@ -105,7 +108,7 @@ class RowView {
     this.el.classList.toggle('changed', state.changed?.includes(row.id) ?? false);
     this.el.classList.toggle('noted', row.note !== '');
     one(this.el, '.weekday', HTMLElement).textContent = day ? dayText(day, sheet.inputs.start) : '';
-    const wrong = [...this.el.querySelectorAll('input')].map((field) => field.validationMessage);
+    const wrong = fieldsIn(this.el).map((field) => field.validationMessage);
     one(this.el, '.wrong', HTMLElement).textContent = [...wrong, ceremony ? state.wrong?.time : ''].filter(Boolean).join(' ');
     one(this.el, '.warned', HTMLElement).textContent = (state.warnings ?? []).filter((w) => w.item === row.id).map((w) => w.message).join(' ');
   }
