@@ -16,6 +16,7 @@ var checks = []struct {
 }{
 	{"wedding", (*evidence).checkWedding},
 	{"message", (*evidence).checkMessages},
+	{"review", (*evidence).checkReview},
 	{"note", (*evidence).checkNotes},
 	{"sender", (*evidence).checkSender},
 	{"repeat", (*evidence).checkRepeats},

@@ -21,6 +21,8 @@
 //   - wedding: The wedding has the values that were entered last, and a merge has left the supplier the item that she had.
 //   - message: The last status, date, time, place, guest count and item times that she read are true. An SMS may leave a
 //     change behind its link, except the status or the date. A minor change may wait for her next message.
+//   - review: If she is confirmed, the places in her last schedule are true. So is the ceremony's time if it was changed with
+//     the review's ticks, even if she does not attend.
 //   - note: Each note for her has arrived, even in an outdated event, unless her mailbox has refused it. One that follows a
 //     cancellation or her removal says so.
 //   - sender: Each message has the agency's name, and each mail its reply address.

@@ -16,6 +16,7 @@ const (
 	ceremony   feature = "ceremony"   // the ceremony names its participants
 	roles      feature = "roles"      // items are for a role, or for information; roles come from contacts
 	drafts     feature = "drafts"     // the planner edits and sends a draft
+	reviews    feature = "reviews"    // the planner edits on the pages, and accepts the review's ticks
 	clearing   feature = "clearing"   // the place is cleared
 	zones      feature = "zones"      // the time zone changes
 	events     feature = "events"     // the product publishes changes on one channel
@@ -52,7 +53,7 @@ const (
 )
 
 var allFeatures = featureSet{
-	edits, items, rehearsals, ceremony, roles, drafts, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
+	edits, items, rehearsals, ceremony, roles, drafts, reviews, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
 	minor, preferring, several, outages, refusals, restarts, kills, morning, slo, mirroring, records, app,
 }

@@ -41,6 +41,9 @@ var operations = []operation{
 	{drafts, 4, (*turn).hasDraft, (*turn).sendDraft},
 	{drafts, 1, (*turn).isOn, (*turn).pasteNight},
 	{drafts, 1, (*turn).isOn, (*turn).pasteRevision},
+	{reviews, 3, (*turn).isOn, (*turn).reviewStart},
+	{reviews, 2, (*turn).isOn, (*turn).reviewChurch},
+	{reviews, 3, func(t *turn) bool { return t.isOn() && t.hasItems() }, (*turn).reviewItem},
 	{delays, 4, (*turn).isOn, (*turn).runLate},
 	{delays, 6, (*turn).isLate, (*turn).restateStart},
 

@@ -27,6 +27,15 @@ var tamperings = []struct {
 	{"message", "a wrong item", alsoReads("Ada & Bo, today. Rehearsal: 03:00 (was 11:00).")},
 	{"message", "her items are missing", alsoReads("Details\nSchedule\n15:00  Ceremony")},
 	{"message", "a failed row without a refusal", func(e *evidence) { e.inbox, e.row.State = nil, "failed" }},
+	{"review", "she is not told of a new time", func(e *evidence) {
+		e.wedding.view.Start = e.wedding.view.Start.Add(time.Hour)
+		e.wedding.reviewedStart = e.wedding.view.Start
+	}},
+	{"review", "she is not told of a new place", func(e *evidence) {
+		moved := e.wedding.view.ownItems(e.participant)[0]
+		moved.Place = itemPlaces[0]
+		e.wedding.view.RunSheet.Items = []item{moved}
+	}},
 	{"note", "a note is dropped", func(e *evidence) { e.notes = []string{"Bring a ladder"} }},
 	{"note", "a note follows her removal", func(e *evidence) {
 		e.truth = facts{factStatus: statusOff}

@@ -60,6 +60,8 @@ type wedding struct {
 	created  uint64          // its version after it was entered
 	hadTwin  bool
 	asked    []string // the participants that the change in progress names, or nil if it has no such list
+
+	reviewedStart time.Time // the start, if it was set with the review's ticks
 }
 
 func (w *wedding) path() string { return "/api/weddings/" + w.id }
@@ -178,6 +180,7 @@ func (w *world) readWeddings() {
 		wed.view = decode[view](w.call("GET "+wed.path(), nil))
 		wed.castRoles()
 		wed.noteSides()
+		wed.forgetReviewedStart()
 		if wed.view.GuestCount != guests {
 			w.weighGuests(wed, guests)
 		}
