@@ -95,7 +95,7 @@ linters:
         event:
           files: ["${config-path}/actors/event/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/priority, github.com/go-json-experiment/json] # the future encoding/json/v2
+          allow: [$gostd, github.com/wedsync/wedsync/actors/address, github.com/wedsync/wedsync/actors/internal/base/sift, github.com/wedsync/wedsync/actors/priority, github.com/go-json-experiment/json] # the future encoding/json/v2
         input:
           files: ["${config-path}/edge/input/*.go", "!$test"]
           list-mode: lax

@@ -2,6 +2,10 @@ package analytics
 
 import (
 	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
@@ -35,9 +39,64 @@ func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
 	if missing, err := s.lacksCauses(ctx); missing || err != nil {
 		return err
 	}
-	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people, joined"
 	now := time.Now()
-	if err := insertRows(ctx, s.conn, "wedding_copies", columns, "weddings", uniqueSuffix(), func(out driver.Batch) error {
+	if err := s.insertWeddings(ctx, now, scan); err != nil {
+		return err
+	}
+	return s.conn.Exec(mutating(ctx, nil), deleteOtherCopies+micros(now))
+}
+
+const (
+	deleteOtherCopies = "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "
+	// keysPerDeletion keeps a statement below ClickHouse's max_query_size.
+	keysPerDeletion = 5000
+)
+
+// WeddingChanges gets the keys of the copied weddings and the time of the oldest copy. It returns the keys whose copies may
+// be outdated, and calls found with those of their weddings that still exist.
+type WeddingChanges func(ctx context.Context, copied []string, since time.Time, found func(*Wedding) error) (outdated []string, err error)
+
+// RecopyWeddings replaces or deletes the outdated copies. See [Store.CopyWeddings] for the conditions.
+func (s *Store) RecopyWeddings(ctx context.Context, changes WeddingChanges) error {
+	if missing, err := s.lacksCauses(ctx); missing || err != nil {
+		return err
+	}
+	var copied, outdated []string
+	var since time.Time
+	if err := s.conn.QueryRow(ctx, "SELECT groupArray(key), min(copied_at) FROM wedding_copies").Scan(&copied, &since); err != nil {
+		return wrap("list the copied weddings", err)
+	}
+	if len(copied) == 0 {
+		return nil
+	}
+	now := time.Now()
+	if err := s.insertWeddings(ctx, now, func(ctx context.Context, found func(*Wedding) error) (err error) {
+		outdated, err = changes(ctx, copied, since, found)
+		return err
+	}); err != nil {
+		return err
+	}
+	for keys := range slices.Chunk(outdated, keysPerDeletion) {
+		if err := s.conn.Exec(mutating(ctx, nil), deleteOtherCopies+micros(now)+" AND "+hasKey(keys)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasKey returns a condition for some keys. It has only their hashes, because ClickHouse keeps the text of a mutation.
+func hasKey(keys []string) string {
+	hashes := make([]string, len(keys))
+	for i, key := range keys {
+		sum := sha256.Sum256([]byte(key))
+		hashes[i] = fmt.Sprintf("'%X'", sum[:16])
+	}
+	return "left(hex(SHA256(key)), 32) IN (" + strings.Join(hashes, ",") + ")"
+}
+
+func (s *Store) insertWeddings(ctx context.Context, now time.Time, scan WeddingScan) error {
+	const columns = "copied_at, key, ids, agency, couple, venue, guests, status, postponed, start, starts_at, over_at, people, joined"
+	return insertRows(ctx, s.conn, "wedding_copies", columns, "weddings", uniqueSuffix(), func(out driver.Batch) error {
 		return scan(ctx, func(w *Wedding) error {
 			people, joined := make([][]any, len(w.Participants)), map[string]time.Time{}
 			for i, p := range w.Participants {
@@ -51,10 +110,7 @@ func (s *Store) CopyWeddings(ctx context.Context, scan WeddingScan) error {
 			}
 			return err
 		})
-	}); err != nil {
-		return err
-	}
-	return s.conn.Exec(mutating(ctx, nil), "ALTER TABLE wedding_copies DELETE WHERE toUnixTimestamp64Micro(copied_at) != "+micros(now))
+	})
 }
 
 // CopyIntegrations replaces the names in the view integrations, which are given by ID. No two calls on one database may overlap.

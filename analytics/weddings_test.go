@@ -35,6 +35,20 @@ func TestCopyWeddings(t *testing.T) {
 		"('w1',80,'2027-06-12','2027-06-11 22:30:00',2,1) ('w2',NULL,NULL,NULL,0,0)")
 	checkRows(t, conn, "SELECT name, answered_at FROM participants WHERE agency = '' AND role = ''", "('Rosa','2027-06-11 22:30:00') ('Uwe',NULL)")
 
+	t.Log("Only the outdated rows are replaced or deleted.")
+	copyWeddings(t, store, &first, &analytics.Wedding{Key: "k2", Couple: "kept"}, &analytics.Wedding{Key: `k'3\é`})
+	first.Couple = "changed"
+	changes := func(_ context.Context, copied []string, since time.Time, found func(*analytics.Wedding) error) ([]string, error) {
+		if len(copied) != 3 || time.Since(since).Abs() > time.Hour {
+			t.Errorf("the copy of %v has %q", since, copied)
+		}
+		return []string{"k1", `k'3\é`}, found(&first)
+	}
+	if err := store.RecopyWeddings(t.Context(), changes); err != nil {
+		t.Fatal(err)
+	}
+	checkRows(t, conn, "SELECT key, couple FROM wedding_copies", "('k1','changed') ('k2','kept')")
+
 	t.Log("A copy leaves no earlier row.")
 	many := make([]*analytics.Wedding, 5000)
 	for i := range many {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/internal/base/sift"
 )
 
 // DataSubject is a couple or a person whose personal data is to be exported or erased. Its methods report
@@ -31,6 +32,7 @@ type DataSubject struct {
 	answers    *[]string       // a pointer keeps the type comparable
 	pattern    *regexp.Regexp  // for a couple
 	search     *address.Search // for a person
+	filter     *sift.Filter    // for a person
 	needsLabel bool            // the ID is ambiguous, so it counts only where it is labeled as a couple's ID
 }
 
@@ -107,7 +109,8 @@ func Person(text string) (*DataSubject, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &DataSubject{Person: text, Pattern: s.Pattern, Ignored: s.Ignored, Name: s.Names[0], Fold: s.Fold, search: s}, nil
+	filter := &sift.Filter{sift.Address(s.Names[0])}
+	return &DataSubject{Person: text, Pattern: s.Pattern, Ignored: s.Ignored, Name: s.Names[0], Fold: s.Fold, search: s, filter: filter}, nil
 }
 
 // Names returns Name, followed by its other spellings.
@@ -135,6 +138,9 @@ func (s *DataSubject) In(text string) bool {
 // InJSON reports whether a JSON value mentions the subject, in any string or in a field that holds a couple's ID.
 func (s *DataSubject) InJSON(data []byte) bool {
 	if s.Wedding != "" && !bytes.Contains(data, []byte(s.Name)) && !bytes.ContainsRune(data, '\\') {
+		return false
+	}
+	if s.filter != nil && !s.filter.Passes(data) {
 		return false
 	}
 	d := json.NewDecoder(bytes.NewReader(data))

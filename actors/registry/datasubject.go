@@ -12,10 +12,8 @@ import (
 // the event's payload, IDs, channel and source. It uses the mappings' patterns to find a couple's ID in a channel.
 func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	var patterns []event.Pattern
-	for _, m := range r.Mappings() {
-		if p, err := event.ParsePattern(m.Pattern); err == nil && who.Wedding != "" {
-			patterns = append(patterns, p)
-		}
+	if who.Wedding != "" {
+		patterns = r.couplePatterns()
 	}
 	return func(ev *event.Event) bool {
 		names := ev.WeddingNames(nil)
@@ -39,4 +37,30 @@ func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 		unambiguous := !others || who.Person != ""
 		return unambiguous && (who.Is(event.ParseWeddingName(ev.WeddingID)) || who.InJSON(ev.Payload))
 	}
+}
+
+// couplePatterns returns the mappings' patterns that capture a wedding's or a couple's ID.
+func (r *Registry) couplePatterns() (all []event.Pattern) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	for _, route := range r.index.mappings {
+		if !slices.ContainsFunc(route.captures, func(c capture) bool { return event.IsCoupleVar(c.name) }) {
+			continue
+		}
+		if p, err := event.ParsePattern(route.mapping.Pattern); err == nil {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// IntegrationsWith returns the integrations whose stored JSON, or that of their account, passes a filter. It decodes no others.
+func (r *Registry) IntegrationsWith(filter func(data []byte) bool) []event.Integration {
+	passed := map[string]bool{}
+	for _, s := range r.stored(func(*slot) bool { return true }) {
+		if filter(s.data) {
+			passed[s.id] = true
+		}
+	}
+	return decodeSorted(r.stored(func(s *slot) bool { return passed[s.id] || passed[s.account] }))
 }

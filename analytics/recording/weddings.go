@@ -5,6 +5,8 @@ import (
 	"errors"
 	"maps"
 	"time"
+
+	"github.com/wedsync/wedsync/analytics"
 )
 
 const (
@@ -48,14 +50,23 @@ func (b *Books) followWeddings(ctx context.Context) {
 	}
 }
 
-// RefreshWeddings replaces the weddings and the integrations' names in ClickHouse. An erasure calls it last. It owns a lease
-// meanwhile, so that a copy that began earlier on any node cannot bring back what was erased.
+// RefreshWeddings replaces the weddings and the integrations' names in ClickHouse.
 func (b *Books) RefreshWeddings(ctx context.Context) error {
+	return b.refresh(ctx, func(ctx context.Context) error { return b.CopyWeddings(ctx, b.of.cfg.Weddings) })
+}
+
+// RecopyWeddings replaces the outdated weddings and the integrations' names in ClickHouse. An erasure calls it last.
+func (b *Books) RecopyWeddings(ctx context.Context, changes analytics.WeddingChanges) error {
+	return b.refresh(ctx, func(ctx context.Context) error { return b.Store.RecopyWeddings(ctx, changes) })
+}
+
+// refresh owns a lease while it copies, so that a copy that began earlier on any node cannot bring back what was erased.
+func (b *Books) refresh(ctx context.Context, copyWeddings func(context.Context) error) error {
 	if err := b.of.copying.Acquire(ctx, 1); err != nil { // a lease does not exclude its own node
 		return err
 	}
 	defer b.of.copying.Release(1)
 	return b.of.cfg.Lead(ctx, "wedding-copy", func(ctx context.Context) error {
-		return errors.Join(b.CopyIntegrations(ctx, b.of.cfg.Names()), b.CopyWeddings(ctx, b.of.cfg.Weddings))
+		return errors.Join(b.CopyIntegrations(ctx, b.of.cfg.Names()), copyWeddings(ctx))
 	})
 }

@@ -17,10 +17,12 @@ import (
 // subjects holds a person once for each spelling of the address, or a couple once for each ID of its wedding.
 type subjects []*event.DataSubject
 
-// subjectsOf returns the data subjects for a wedding id or a person's address.
-func (a *API) subjectsOf(ctx context.Context, what actors.Erase) (subjects, error) {
+// subjectsOf returns the data subjects for a wedding id or a person's address. It sets what.Subject if the engine has weddings.
+func (a *API) subjectsOf(ctx context.Context, what *actors.Erase) (subjects, error) {
 	if weddings := a.EngineWeddings(); weddings != nil {
-		return weddings.For(what.Agency).Subjects(ctx, what.Wedding, what.Person, what.Country)
+		subject, err := weddings.For(what.Agency).Subject(ctx, what.Wedding, what.Person, what.Country)
+		what.Subject = subject
+		return subject.All, err
 	}
 	who, err := event.NewDataSubject(what.Wedding, event.BareID, what.Person)
 	if err != nil {

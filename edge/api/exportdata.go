@@ -58,7 +58,7 @@ func (a *API) exportPerson(ctx context.Context, in *exportPersonInput) (*body[da
 }
 
 func (a *API) export(ctx context.Context, what actors.Erase) (_ *body[dataOf], err error) {
-	who, err := a.subjectsOf(ctx, what)
+	who, err := a.subjectsOf(ctx, &what)
 	if err != nil {
 		return nil, err
 	}

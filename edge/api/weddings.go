@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -90,7 +91,7 @@ func (a *API) auditErasure(ctx context.Context, what actors.Erase, r ofWedding, 
 }
 
 func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWedding], err error) {
-	who, err := a.subjectsOf(ctx, what)
+	who, err := a.subjectsOf(ctx, &what)
 	if err != nil {
 		return nil, err
 	}
@@ -132,15 +133,29 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 		if err := a.eraseResponses(ctx, who); err != nil {
 			return nil, err
 		}
-	}
-	// ClickHouse's copy of the weddings is derived from everything above.
-	if s, ok := a.cfg.Analytics().(interface{ RefreshWeddings(context.Context) error }); ok && !what.Only {
-		if err := s.RefreshWeddings(ctx); err != nil {
+		if err := a.recopyWeddings(ctx, what); err != nil { // the copy is derived from everything above
 			return nil, problem.New(problem.AnalyticsFailed, "the data was erased, but not from ClickHouse's copy of the weddings; run the erasure again").Because(err)
 		}
 	}
 	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(who, a.cfg.Now(), out.Analytics)
 	return &body[erasedWedding]{out}, nil
+}
+
+// recopyWeddings brings ClickHouse's copy of the weddings up to date after an erasure.
+func (a *API) recopyWeddings(ctx context.Context, what actors.Erase) error {
+	s := a.cfg.Analytics()
+	books, ok := s.(interface{ RefreshWeddings(context.Context) error })
+	if !ok {
+		return nil
+	}
+	if partial, ok := s.(weddingRecopier); ok && what.Subject != nil {
+		return partial.RecopyWeddings(ctx, a.EngineWeddings().ChangesForAnalytics(what.Subject))
+	}
+	return books.RefreshWeddings(ctx)
+}
+
+type weddingRecopier interface {
+	RecopyWeddings(context.Context, analytics.WeddingChanges) error
 }
 
 // finishErasure erases or counts the data in the portal and in ClickHouse, after the events are erased.

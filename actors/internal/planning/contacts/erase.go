@@ -8,6 +8,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/base/sift"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // Find counts the contacts that hold data about a couple or a person, who is given once for each ID or spelling. If
@@ -22,13 +25,13 @@ func (s *Service) Find(ctx context.Context, who []*event.DataSubject, remove boo
 	if err := s.Reconcile(ctx); err != nil {
 		return 0, err
 	}
-	for _, record := range s.registry.Contacts() {
+	for _, record := range s.candidates(who, mentions) {
 		if !slices.ContainsFunc(who, func(one *event.DataSubject) bool { return one.Covers(record.Owner) }) {
 			continue
 		}
 		c := s.view(Editor{}, record)
 		theirs, whole := c.dataOf(who, mentions)
-		former := slices.DeleteFunc(slices.AppendSeq(slices.Clone(record.Replaced), maps.Values(record.Given)), func(text string) bool {
+		former := slices.DeleteFunc(enteredAddresses(record), func(text string) bool {
 			return !whole && !mentions(text)
 		})
 		if !whole && len(theirs.Addresses)+len(former) == 0 {
@@ -59,6 +62,32 @@ func (s *Service) Find(ctx context.Context, who []*event.DataSubject, remove boo
 		}
 	}
 	return count, nil
+}
+
+// candidates returns the contacts that may hold data about a couple or a person, without decoding the integrations of the others.
+func (s *Service) candidates(who []*event.DataSubject, mentions func(address string) bool) []*registry.Contact {
+	var filter sift.Filter
+	for _, one := range who {
+		if one.Person != "" {
+			filter = append(filter, sift.Address(one.Name))
+		}
+	}
+	owners := map[string]bool{}
+	for _, in := range s.registry.IntegrationsWith(filter.Passes) {
+		owners[event.TenantOf(in.Owner)] = true
+	}
+	return collect.Filter(s.registry.Contacts(), func(record *registry.Contact) bool {
+		if owners[event.TenantOf(record.Owner)] || len(record.Pending.Integrations) > 0 {
+			return true
+		}
+		c := Contact{Owner: record.Owner}
+		return slices.ContainsFunc(who, c.isCouple) || slices.ContainsFunc(enteredAddresses(record), mentions)
+	})
+}
+
+// enteredAddresses returns a new list of a contact's former addresses, and of those that came with a participant.
+func enteredAddresses(record *registry.Contact) []string {
+	return slices.AppendSeq(slices.Clone(record.Replaced), maps.Values(record.Given))
 }
 
 // exported is a contact in an export.

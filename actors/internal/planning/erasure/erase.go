@@ -59,14 +59,18 @@ type Erase struct {
 	Finish func(context.Context) error
 	// CountWeddings, if not nil, receives the numbers of removed and remaining weddings that mention the subject.
 	CountWeddings func(removed, left int)
+	// Subject, if not nil, is the result of Weddings.Subject for this selection. The stored weddings are then not all read again.
+	Subject *privacy.Subject
 }
 
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.
 // The stored weddings go last, because they link a couple's IDs.
 func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
-	subject, err := s.Privacy.Subject(ctx, what.Agency, what.Wedding, what.Person, what.Country)
-	if err != nil {
-		return removed, left, err
+	subject := what.Subject
+	if subject == nil {
+		if subject, err = s.Privacy.Subject(ctx, what.Agency, what.Wedding, what.Person, what.Country); err != nil {
+			return removed, left, err
+		}
 	}
 	if !what.Only {
 		if err := s.Privacy.AddTombstones(ctx, subject.All); err != nil {
@@ -93,7 +97,7 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 		err = what.Finish(ctx)
 	}
 	if err == nil {
-		err = s.eraseWeddings(ctx, subject.All, what)
+		err = s.eraseWeddings(ctx, subject, what)
 	}
 	if err != nil || what.Only || what.Wedding == "" {
 		return removed, left, err
@@ -176,8 +180,8 @@ func (s *Service) erasePass(ctx context.Context, selection journal.Selection) (j
 }
 
 // eraseWeddings erases and scrubs the stored weddings. It searches again afterwards, because a write may have been under way.
-func (s *Service) eraseWeddings(ctx context.Context, subjects []*event.DataSubject, what Erase) error {
-	found, err := s.Privacy.Search(ctx, subjects)
+func (s *Service) eraseWeddings(ctx context.Context, subject *privacy.Subject, what Erase) error {
+	found, err := s.Privacy.Search(ctx, subject)
 	removed := 0
 	for pass := 0; err == nil && !what.Only && pass < erasePasses; pass++ {
 		if pass > 0 && len(found.Items) == 0 {
@@ -185,7 +189,7 @@ func (s *Service) eraseWeddings(ctx context.Context, subjects []*event.DataSubje
 		}
 		if err = s.Privacy.Erase(ctx, found); err == nil {
 			removed += len(found.Items)
-			found, err = s.Privacy.Search(ctx, subjects)
+			found, err = s.Privacy.Search(ctx, subject)
 		}
 	}
 	if err != nil {

@@ -15,9 +15,28 @@ import (
 // RelatedIDs returns the IDs of the wedding that a caller means by id, beginning with id. It also returns the
 // keys of the stored wedding and of those that point to it.
 func (s *Service) RelatedIDs(ctx context.Context, id string) (ids, keys []string, err error) {
+	return s.relatedIDs(ctx, &Subject{}, id)
+}
+
+// relatedIDs implements RelatedIDs, and makes the subject's candidates cover the result. It reads the store again only if
+// the index lacks one of the IDs.
+func (s *Service) relatedIDs(ctx context.Context, who *Subject, id string) (ids, keys []string, err error) {
+	s.seekIDs(who, id)
+	if e := s.Weddings.Index.Lookup(id); e != nil {
+		s.seekIDs(who, append([]string{e.ID, e.Key}, e.Aliases...)...)
+	}
+	for {
+		ids, keys, err = relatedAmong(ctx, who.candidates, id)
+		if err != nil || !s.seekIDs(who, slices.Concat(ids, keys)...) {
+			return ids, keys, err
+		}
+	}
+}
+
+func relatedAmong(ctx context.Context, weddings candidates, id string) (ids, keys []string, err error) {
 	var linked []*wedding.Wedding
 	named, n := keeper.KeysOf(event.ParseWeddingName(id).ID), event.ParseWeddingName(id)
-	err = s.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
+	err = weddings.Each(ctx, func(key string, data []byte) error {
 		if key != wedding.PublicID(key) || !bytes.Contains(data, []byte(`"alias`)) && !slices.Contains(named[:], key) {
 			return nil
 		}

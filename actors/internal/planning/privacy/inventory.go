@@ -20,6 +20,7 @@ type Inventory struct {
 
 	dir      wedding.Directory
 	custody  Custody
+	searched candidates
 	subjects []*event.DataSubject
 	keys     []string // of the couple's shared weddings
 	theirs   []string // the stored weddings to erase; aliases come first, so that a wedding names them until it is gone
@@ -27,23 +28,19 @@ type Inventory struct {
 	others   []string // the stored weddings to scrub
 }
 
-// Search finds the data about a person, or about a couple with one subject for each of its IDs.
-func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*Inventory, error) {
-	inv := &Inventory{dir: s.Weddings.Directory(), custody: s.CustodyOf(subjects[0].Agency), subjects: subjects}
+// Search finds the data about a subject.
+func (s *Service) Search(ctx context.Context, subject *Subject) (*Inventory, error) {
+	inv := &Inventory{dir: s.Weddings.Directory(), custody: subject.Custody, subjects: subject.All}
 	items := map[string][]byte{}
 	var err error
-	if who := subjects[0]; who.Wedding != "" {
-		if _, inv.keys, err = s.RelatedIDs(ctx, event.WeddingName{Kind: who.Kind, ID: who.Name}.String()); err != nil {
+	if who := subject.All[0]; who.Wedding != "" {
+		if _, inv.keys, err = s.relatedIDs(ctx, subject, event.WeddingName{Kind: who.Kind, ID: who.Name}.String()); err != nil {
 			return nil, err
 		}
 	}
-	err = s.Journal.Weddings().Each(ctx, func(id string, data []byte) error {
-		candidate := func(who *event.DataSubject) bool {
-			return who.Wedding == "" || keeper.MayContain(data, who.Name) || inv.isAbout(id, nil)
-		}
-		if items[id] != nil || !slices.ContainsFunc(subjects, candidate) {
-			return nil
-		}
+	inv.searched = subject.candidates
+	err = inv.searched.Each(ctx, func(id string, data []byte) error {
+		subject.Searched[id] = true
 		item := inv.add(id, data, s.Now())
 		if item == nil {
 			return nil
@@ -135,7 +132,7 @@ func (s *Service) Erase(ctx context.Context, inv *Inventory) error {
 			}
 		}
 	}
-	return s.Journal.Weddings().Scrub(ctx)
+	return inv.searched.Scrub(ctx)
 }
 
 func (s *Service) scrubWedding(ctx context.Context, id string, who *event.DataSubject) error {

@@ -26,7 +26,7 @@ func TestASearchFindsOnlyTheWeddingsInAnAgencysCustody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found, err := s.Search(t.Context(), subject.All)
+		found, err := s.Search(t.Context(), subject)
 		if err != nil {
 			t.Fatal(err)
 		}

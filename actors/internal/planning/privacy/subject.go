@@ -12,7 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/base/sift"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -22,6 +24,11 @@ type Subject struct {
 	All     []*event.DataSubject // one for each ID of a couple, or for each spelling of an address
 	Keys    []string             // of a couple's stored weddings
 	Custody Custody
+	// Searched has the keys of the weddings that [Service.Search] has decoded. No other wedding has data about the subject.
+	Searched map[string]bool
+
+	candidates candidates
+	sought     []string // the IDs that a couple's candidates have
 
 	matches map[string][]wedding.Match  // a person's, by each ID of the wedding
 	names   map[string][]string         // by the same IDs, what the planner's events call the person
@@ -31,12 +38,13 @@ type Subject struct {
 // Subject returns the subject for a wedding's ID or, if person is set, for an address. country applies to a number without a
 // country code. With only an agency, the subject is that agency.
 func (s *Service) Subject(ctx context.Context, agency, id, person, country string) (who *Subject, err error) {
-	who = &Subject{Custody: s.CustodyOf(agency), matches: map[string][]wedding.Match{}, names: map[string][]string{}}
+	who = &Subject{Custody: s.CustodyOf(agency), Searched: map[string]bool{}, matches: map[string][]wedding.Match{}, names: map[string][]string{}}
 	switch {
 	case person != "":
 		err = s.addPerson(ctx, who, person, country)
 	case id == "" && agency != "":
 		who.All = []*event.DataSubject{event.AgencySubject(agency)}
+		who.candidates = s.candidatesWith(sift.Filter{sift.Text(agency)})
 	default:
 		err = s.addCouple(ctx, who, id)
 	}
@@ -62,7 +70,8 @@ func (s *Service) addPerson(ctx context.Context, who *Subject, person, country s
 		return &event.FieldError{Field: "person", Reason: err.Error()}
 	}
 	dir := s.Weddings.Directory()
-	return s.Journal.Weddings().Each(ctx, func(key string, data []byte) error {
+	who.candidates = s.candidatesWith(s.personFilter(who))
+	return who.candidates.Each(ctx, func(key string, data []byte) error {
 		if w, err := keeper.Decode(data); err == nil && w.Private == nil && who.Custody.hasStoredWedding(key, w) { // Search handles a damaged wedding
 			for _, one := range who.All {
 				for _, m := range w.Matches(dir, one) {
@@ -80,29 +89,49 @@ func (s *Service) otherAddresses(custody Custody, spellings []string) (all []str
 	given := func(text string) bool {
 		return slices.ContainsFunc(spellings, func(one string) bool { return address.Same(one, text) })
 	}
+	isAlone := func(own []string) bool {
+		at := slices.IndexFunc(own, given)
+		return at >= 0 && !slices.ContainsFunc(own, func(text string) bool {
+			return !given(text) && address.ResemblesPhone(text) == address.ResemblesPhone(own[at]) // a colleague
+		})
+	}
+	for c, own := range s.contactsWith(custody, spellings) {
+		if isAlone(own) {
+			all = slices.Concat(all, own, c.Replaced)
+		}
+	}
+	all = slices.DeleteFunc(all, func(text string) bool { return given(text) || address.Key(text) == "" })
 	shared := map[string]bool{}
-	for _, c := range s.Registry.Contacts() {
-		if !custody.HasOwner(c.Owner) {
+	for _, own := range s.contactsWith(custody, all) {
+		if isAlone(own) {
 			continue
 		}
-		var own []string
+		for _, text := range own {
+			shared[address.Key(text)] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(text string) bool { return shared[address.Key(text)] })
+}
+
+// contactsWith returns all addresses of each contact that may have one of the given addresses.
+func (s *Service) contactsWith(custody Custody, addresses []string) map[*registry.Contact][]string {
+	filter := sift.Filter(collect.Map(addresses, func(text string) sift.Term { return sift.Address(address.Key(text)) }))
+	passed := map[string]bool{}
+	for _, in := range s.Registry.IntegrationsWith(filter.Passes) {
+		passed[in.ID] = true
+	}
+	all := map[*registry.Contact][]string{}
+	for _, c := range s.Registry.Contacts() {
+		if !custody.HasOwner(c.Owner) || !slices.ContainsFunc(c.Links, func(link registry.ContactLink) bool { return passed[link.Integration] }) {
+			continue
+		}
 		for _, link := range c.Links {
 			if entry, ok := s.Registry.Lookup(link.Integration); ok {
-				own = append(own, s.Weddings.ContactAt(&entry.Integration, wedding.Address{}))
+				all[c] = append(all[c], s.Weddings.ContactAt(&entry.Integration, wedding.Address{}))
 			}
 		}
-		at := slices.IndexFunc(own, given)
-		if at < 0 || slices.ContainsFunc(own, func(text string) bool {
-			return !given(text) && address.ResemblesPhone(text) == address.ResemblesPhone(own[at]) // a colleague
-		}) {
-			for _, text := range own {
-				shared[address.Key(text)] = true
-			}
-			continue
-		}
-		all = slices.Concat(all, own, c.Replaced)
 	}
-	return slices.DeleteFunc(all, func(text string) bool { return given(text) || address.Key(text) == "" || shared[address.Key(text)] })
+	return all
 }
 
 func (who *Subject) addMatch(w *wedding.Wedding, m wedding.Match, rows []wedding.Row) {
@@ -126,7 +155,7 @@ func (who *Subject) addMatch(w *wedding.Wedding, m wedding.Match, rows []wedding
 
 // addCouple adds each ID of a wedding.
 func (s *Service) addCouple(ctx context.Context, who *Subject, id string) error {
-	ids, keys, err := s.RelatedIDs(ctx, id)
+	ids, keys, err := s.relatedIDs(ctx, who, id)
 	if err != nil {
 		return err
 	}

@@ -19,8 +19,13 @@ func (c *Client) IDs(ctx context.Context, id string) ([]string, error) {
 // number without a country code. It reads all stored weddings, and returns an *event.FieldError for an invalid or ambiguous subject.
 // The subjects of an agency's Client are limited to that agency.
 func (c *Client) Subjects(ctx context.Context, id, person, country string) ([]*event.DataSubject, error) {
-	who, err := privacy.New(c.s).Subject(ctx, c.agency, id, person, country)
+	who, err := c.Subject(ctx, id, person, country)
 	return who.All, err
+}
+
+// Subject returns the result of [Client.Subjects] with the weddings that may mention it, for one erasure or export.
+func (c *Client) Subject(ctx context.Context, id, person, country string) (*privacy.Subject, error) {
+	return privacy.New(c.s).Subject(ctx, c.agency, id, person, country)
 }
 
 // Tombstones returns the recent erasures.

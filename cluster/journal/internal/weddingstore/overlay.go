@@ -6,11 +6,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/s2"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -141,27 +139,18 @@ func (s *Store) withOverlay(ctx context.Context, key string, r record) (record, 
 	return s.readRecord(ctx, key) // the base was replaced between the two reads
 }
 
-// clearOutdatedOverlays empties the overlays that no record uses. They may have data that has since been erased.
-func (s *Store) clearOutdatedOverlays(ctx context.Context) error {
-	overlays := map[string]uint64{}
-	err := s.jet.Scan(ctx, Records, OverlayPrefix+"*", 0, 1<<62, func(m *jetstream.RawStreamMsg) {
-		if len(m.Data) > 0 {
-			overlays[strings.TrimPrefix(m.Subject, OverlayPrefix)] = m.Sequence
-		}
-	})
-	if err != nil {
-		return err
-	}
-	for key, seq := range overlays {
-		if err := s.clearIfOutdated(ctx, key, seq); err != nil {
-			return err
-		}
-	}
-	return nil
+// beginningOf returns the data in an overlay, or false if the overlay is empty or damaged.
+func beginningOf(overlay []byte) ([]byte, bool) {
+	return decompress(overlay[min(len(overlay), binary.Size(overlayHeader{})):])
 }
 
-// clearIfOutdated replaces an overlay with an empty message. If it were deleted, a crash could bring its predecessor back.
-func (s *Store) clearIfOutdated(ctx context.Context, key string, seq uint64) error {
+// clearOutdatedOverlay empties an overlay that its record does not use, because it may have data that has since been erased.
+// If it were deleted, a crash could bring its predecessor back.
+func (s *Store) clearOutdatedOverlay(ctx context.Context, key string) error {
+	overlay, seq, err := s.readLast(ctx, OverlayPrefix+key)
+	if err != nil || len(overlay) == 0 {
+		return ignoreMissing(err)
+	}
 	for {
 		r, err := s.readRecord(ctx, key)
 		switch {

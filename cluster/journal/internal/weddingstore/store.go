@@ -303,6 +303,6 @@ func RemoveRevived(ctx context.Context, s *Store, newest func(subject string) ui
 // cannot overwrite the replaced revisions. As in the buckets, they are unreadable and absent from backups, but stay in
 // their file until JetStream rewrites it.
 func (s *Store) Scrub(ctx context.Context) error {
-	err := s.clearOutdatedOverlays(ctx)
-	return s.jet.Fail("scrubbing the weddings", cmp.Or(err, s.cfg.Log.Sync(ctx, Records, disksync.All), s.cfg.Log.Sync(ctx, Index, disksync.All)))
+	isOverlay := func(id string, _ []byte) bool { return id == "" }
+	return s.Search(isOverlay).Scrub(ctx)
 }
