@@ -12,6 +12,7 @@ package reminders
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -60,6 +61,8 @@ type Dispatcher struct {
 	Config
 	schedule *schedule
 	metrics  metrics
+
+	indexLoaded atomic.Bool
 }
 
 // New returns a Dispatcher. It must be called before the index of weddings is loaded.

@@ -20,6 +20,9 @@ const (
 
 // rerouted reports whether the ways to reach an upcoming wedding's participants have changed since it last compared them.
 func (d *Dispatcher) rerouted(e *wedding.Entry) bool {
+	if !d.indexLoaded.Load() { // comparing every wedding would delay the node's start, so followWays does it afterwards
+		return false
+	}
 	followed := d.followsWays(e) && (e.Day() == "" || d.upcoming(e))
 	return followed && e.Ways != d.Weddings.Ways(e)
 }
@@ -54,11 +57,18 @@ func (d *Dispatcher) upcoming(e *wedding.Entry) bool {
 // followWays schedules the weddings that a change of the integrations, the mappings, the contacts' roles or the suppression
 // list concerns, until ctx is done. Every node does so, because it may be about to take over their shards.
 func (d *Dispatcher) followWays(ctx context.Context, loop *clock.Loop) {
+	if d.Weddings.Index.AwaitLoaded(ctx) != nil {
+		return
+	}
+	d.indexLoaded.Store(true)
 	edited := make(chan struct{}, 1)
 	defer d.Registry.Subscribe(func(string) { waits.Signal(edited) })()
 	for {
 		remapped, marked, began := d.Registry.Remapped(), d.Weddings.Suppressions.Changed(), time.Now()
 		for _, e := range d.Weddings.Index.Find(wedding.Query{Match: d.followsConfiguration}) {
+			if ctx.Err() != nil {
+				return
+			}
 			d.schedule.changed(e.Key)
 		}
 		pause := max(searchAfter, restFactor*time.Since(began))
