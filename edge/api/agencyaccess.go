@@ -77,6 +77,9 @@ func explicitID(w *wedding.Wedding) string { return w.Entry().Names()[0].String(
 
 // exportedID returns the ID by which the caller's import finds a wedding.
 func (a *API) exportedID(ctx context.Context, w *wedding.Wedding) string {
+	if a.cfg.Weddings.Lookup(event.AgencyID(callerOf(ctx).Agency(), w.ID)) == nil { // the agency has no wedding with the same short ID
+		return w.ID
+	}
 	if id := w.ID; a.resolveWedding(ctx, &id, itsOwn) == nil && id == w.ID {
 		return id
 	}

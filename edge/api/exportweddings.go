@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/input/weddings"
@@ -23,29 +23,38 @@ func (a *API) exportWeddings(ctx context.Context, _ *struct{}) (*csvOutput, erro
 		return nil, err
 	}
 	entries, err := a.findEntries(ctx, wedding.Query{}, false)
+	if err != nil {
+		return nil, err
+	}
+	rows := make([][][]any, len(entries))
+	if err := a.readEach(ctx, entries, func(i int, w *wedding.Wedding) { rows[i] = a.exportedRows(ctx, w) }); err != nil {
+		return nil, err
+	}
 	var b bytes.Buffer
 	out := sheet.NewWriter(&b)
-	err = cmp.Or(err, out.Write(lists.Map(weddings.ExportTitles(), func(title string) any { return title })...))
-	for _, e := range entries {
-		w, failed := a.cfg.Weddings.Get(ctx, e.ID)
-		if errors.Is(failed, wedding.ErrNotFound) {
-			continue
-		}
-		if failed != nil {
-			return nil, failed
-		}
-		v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *wedding.Participant) Participant { return a.participantView(ctx, w, p) })
-		if v.Postponed && v.Status != wedding.Cancelled {
-			v.Status = wedding.Postponed
-		}
-		id := a.exportedID(ctx, w)
-		for _, p := range append(suppliers, Participant{})[:max(1, len(suppliers))] {
-			err = cmp.Or(err, out.Write(id, v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room, string(v.Facts[wedding.FactGuestCount].Value),
-				string(v.Facts[wedding.FactCapacity].Value), v.Status, p.Role, p.Name, p.Email, cmp.Or(p.Phone, p.Mobile)))
-		}
+	err = out.Write(lists.Map(weddings.ExportTitles(), func(title string) any { return title })...)
+	for _, row := range slices.Concat(rows...) {
+		err = cmp.Or(err, out.Write(row...))
 	}
 	err = cmp.Or(err, out.Flush())
 	return &csvOutput{"text/csv; charset=utf-8", b.Bytes()}, err
+}
+
+func (a *API) exportedRows(ctx context.Context, w *wedding.Wedding) [][]any {
+	v, suppliers := w.View(nil), lists.Map(w.Active(), func(p *wedding.Participant) Participant { return a.participantView(ctx, w, p) })
+	if v.Postponed && v.Status != wedding.Cancelled {
+		v.Status = wedding.Postponed
+	}
+	if len(suppliers) == 0 {
+		suppliers = []Participant{{}}
+	}
+	facts := []any{
+		a.exportedID(ctx, w), v.Couple, v.Start, v.End, v.TimeZone, v.Place, v.Room,
+		string(v.Facts[wedding.FactGuestCount].Value), string(v.Facts[wedding.FactCapacity].Value), v.Status,
+	}
+	return lists.Map(suppliers, func(p Participant) []any {
+		return slices.Concat(facts, []any{p.Role, p.Name, p.Email, cmp.Or(p.Phone, p.Mobile)})
+	})
 }
 
 // ExportWeddings returns all weddings as CSV (export-weddings).

@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"errors"
 	"slices"
 	"strings"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -37,8 +34,8 @@ type weddingInput struct {
 
 type foundWedding present.Listed
 
-// weddingReaders is the number of records that one list reads at a time.
-const weddingReaders = 8
+// rowReaders is the number of rows of one list that may wait for the log at a time.
+const rowReaders = 50
 
 func (a *API) routeFindWeddings(r router) {
 	handle(r, "weddings-by-name", "GET /api/weddings", a.findWeddings, readsWeddings(),
@@ -178,27 +175,25 @@ func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([
 // describeWeddings reads the records of index entries. It leaves out those that were deleted or hidden meanwhile.
 func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry) ([]foundWedding, error) {
 	items, c := make([]foundWedding, len(entries)), callerOf(ctx).Caller
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(weddingReaders)
-	for i, e := range entries {
-		g.Go(func() error {
-			w, err := a.cfg.Weddings.Get(ctx, e.ID)
-			switch {
-			case errors.Is(err, wedding.ErrNotFound):
-			case err != nil:
-				return err
-			case seesWedding(c, w.Entry()):
-				row := present.ListedOf(w)
-				if !c.Plans() {
-					row = row.ForOwner()
-				}
-				items[i] = foundWedding(row)
-			}
-			return nil
-		})
-	}
-	err := g.Wait()
+	err := a.readEach(ctx, entries, func(i int, w *wedding.Wedding) {
+		if !seesWedding(c, w.Entry()) {
+			return
+		}
+		row := present.ListedOf(w)
+		if !c.Plans() {
+			row = row.ForOwner()
+		}
+		items[i] = foundWedding(row)
+	})
 	return slices.DeleteFunc(items, func(w foundWedding) bool { return w.ID == "" }), err
+}
+
+// readEach calls [actors.Weddings.ReadEach], unless the node keeps no weddings.
+func (a *API) readEach(ctx context.Context, entries []*wedding.Entry, found func(int, *wedding.Wedding)) error {
+	if a.cfg.Weddings == nil {
+		return nil
+	}
+	return a.cfg.Weddings.ReadEach(ctx, entries, found)
 }
 
 // weddingIDs returns all ids of a wedding that the caller may see, and otherwise only the given one.

@@ -53,3 +53,24 @@ func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], err
 	a.assess(ctx, one)
 	return &body[event.Health]{one[0]}, nil
 }
+
+// HealthsOf returns the health of some integrations, by ID (integrations-health). It leaves out unknown and hidden ones.
+func (l Local) HealthsOf(ctx context.Context, ids []string) (map[string]event.Health, error) {
+	return run(ctx, l, "integrations-health", func(ctx context.Context) (map[string]event.Health, error) {
+		var found []event.Health
+		if engine, selects := l.api.cfg.Engine.(healthSelector); selects {
+			found = engine.HealthsOf(ctx, ids)
+		} else {
+			found = l.api.cfg.Engine.Healths(ctx)
+		}
+		found = slices.DeleteFunc(found, func(h event.Health) bool {
+			return !slices.Contains(ids, h.Integration) || !l.api.reachable(callerOf(ctx), h.Integration)
+		})
+		l.api.assess(ctx, found)
+		all := map[string]event.Health{}
+		for _, h := range found {
+			all[h.Integration] = h
+		}
+		return all, nil
+	})
+}

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Supplier is what the weddings say about an owner who works on them.
@@ -18,7 +22,7 @@ type Supplier struct {
 	Upcoming          int              // the number of weddings from today on, without cancelled ones
 	Next              []*wedding.Entry // the first of them
 
-	consulted int // the number of records that were read for the name
+	unread []*wedding.Entry // the weddings that may still be read for the details, in that order
 }
 
 const (
@@ -39,6 +43,41 @@ func (l Local) asPlanner(ctx context.Context, f func(context.Context) error) err
 // Suppliers returns the participants of all weddings, by [wedding.Owner.String]. Their names come from their next
 // weddings, or else from their latest. It has the same requirements as get-preflight.
 func (l Local) Suppliers(ctx context.Context) (map[string]*Supplier, error) {
+	all, err := l.indexedSuppliers(ctx)
+	if err != nil {
+		return all, err
+	}
+	return all, l.CompleteSuppliers(ctx, slices.Collect(maps.Values(all)))
+}
+
+// SupplierNames returns the same suppliers as [Local.Suppliers], with the names and roles in their contacts. It reads no wedding
+// of a supplier whose contact has both, so Phone and Channels need [Local.CompleteSuppliers].
+func (l Local) SupplierNames(ctx context.Context) (map[string]*Supplier, error) {
+	all, err := l.indexedSuppliers(ctx)
+	if err != nil {
+		return all, err
+	}
+	var unknown []*Supplier
+	for _, s := range all {
+		s.Name, s.Role = l.api.nameAndRole(s.Owner)
+		if s.Name == "" || s.Role == "" {
+			unknown = append(unknown, s)
+		}
+	}
+	return all, l.CompleteSuppliers(ctx, unknown)
+}
+
+// nameAndRole returns what an owner's contact says, without decoding its addresses.
+func (a *API) nameAndRole(owner wedding.Owner) (name, role string) {
+	if a.registry == nil {
+		return "", ""
+	}
+	c := cmp.Or(a.registry.Contact(registry.ContactID(owner)), &registry.Contact{})
+	return c.Name, c.Role
+}
+
+// indexedSuppliers returns what the index says about the suppliers.
+func (l Local) indexedSuppliers(ctx context.Context) (map[string]*Supplier, error) {
 	all := map[string]*Supplier{}
 	return all, l.asPlanner(ctx, func(ctx context.Context) error {
 		entries, err := l.api.weddings(ctx).Find(ctx, wedding.Query{})
@@ -52,13 +91,53 @@ func (l Local) Suppliers(ctx context.Context) (map[string]*Supplier, error) {
 		}
 		slices.Reverse(entries[:past])
 		for _, e := range slices.Concat(entries[past:], entries[:past]) {
-			if !noteWedding(all, e, e.Day() >= today && !e.Cancelled) {
-				continue
+			noteWedding(all, e, e.Day() >= today && !e.Cancelled)
+		}
+		return nil
+	})
+}
+
+// noteWedding adds a wedding to its suppliers.
+func noteWedding(all map[string]*Supplier, e *wedding.Entry, upcoming bool) {
+	for i, key := range e.Owners {
+		if slices.Contains(e.Owners[:i], key) { // a supplier can have several roles
+			continue
+		}
+		s := all[key]
+		if s == nil {
+			s = &Supplier{Owner: event.OwnerOfTenant(key)}
+			all[key] = s
+		}
+		if len(s.unread) < supplierRecords {
+			s.unread = append(s.unread, e)
+		}
+		if !upcoming {
+			continue
+		}
+		if s.Upcoming++; len(s.Next) < supplierWeddings {
+			s.Next = append(s.Next, e)
+		}
+	}
+}
+
+// CompleteSuppliers adds the details from their weddings to some results of [Local.SupplierNames], or to copies of them.
+// It has the same requirements as get-preflight.
+func (l Local) CompleteSuppliers(ctx context.Context, suppliers []*Supplier) error {
+	return l.asPlanner(ctx, func(ctx context.Context) error {
+		for range supplierRecords {
+			waiting := map[*wedding.Entry][]*Supplier{}
+			for _, s := range suppliers {
+				if len(s.unread) > 0 {
+					waiting[s.unread[0]] = append(waiting[s.unread[0]], s)
+					s.unread = s.unread[1:]
+				}
 			}
-			w, err := l.api.cfg.Weddings.Get(ctx, e.ID)
-			if err == nil {
-				noteParticipants(all, w)
-			} else if !errors.Is(err, wedding.ErrNotFound) {
+			entries := slices.Collect(maps.Keys(waiting))
+			if err := l.api.readEach(ctx, entries, func(i int, w *wedding.Wedding) {
+				for _, s := range waiting[entries[i]] {
+					s.complete(w)
+				}
+			}); err != nil {
 				return err
 			}
 		}
@@ -66,35 +145,16 @@ func (l Local) Suppliers(ctx context.Context) (map[string]*Supplier, error) {
 	})
 }
 
-// noteWedding adds a wedding to its suppliers. It reports whether one of them needs the record for a name.
-func noteWedding(all map[string]*Supplier, e *wedding.Entry, upcoming bool) (unnamed bool) {
-	for i, key := range e.Owners {
-		s := all[key]
-		if s == nil {
-			s = &Supplier{}
-			all[key] = s
-		}
-		unnamed = unnamed || s.Name == "" && s.consulted < supplierRecords
-		if !upcoming || slices.Contains(e.Owners[:i], key) { // a supplier can have several roles
-			continue
-		}
-		if s.Upcoming++; len(s.Next) < supplierWeddings {
-			s.Next = append(s.Next, e)
-		}
-	}
-	return unnamed
-}
-
-func noteParticipants(all map[string]*Supplier, w *wedding.Wedding) {
-	for _, p := range w.Active() {
-		s := all[p.PersonKey()]
-		if s == nil {
-			continue // the participant is newer than the index entry
-		}
-		if s.consulted++; s.Owner == nil {
-			s.Owner, s.Channels = p.Owner, p.Channels
+// complete adds the details in one wedding. A supplier with a name needs no further wedding.
+func (s *Supplier) complete(w *wedding.Wedding) {
+	for _, p := range w.ParticipantsOf(s.Owner.String()) {
+		if s.Channels == nil {
+			s.Channels = p.Channels
 		}
 		s.Name, s.Role, s.Phone = cmp.Or(s.Name, p.Name), cmp.Or(s.Role, p.Role), cmp.Or(s.Phone, p.Phone)
+	}
+	if s.Name != "" {
+		s.unread = nil
 	}
 }
 
@@ -111,25 +171,36 @@ func (l Local) SupplierMethods(ctx context.Context, s *Supplier) (methods []wedd
 // the nodes for the health of integrations. Problems is nil for a wedding that needs no more attention because
 // it is over or because everybody knows that it is cancelled.
 func (l Local) Readiness(ctx context.Context, weddings []Wedding) (all []*wedding.Readiness, err error) {
+	all = make([]*wedding.Readiness, len(weddings))
 	err = l.asPlanner(ctx, func(ctx context.Context) error {
 		dir := l.api.cfg.Weddings.Directory()
-		for _, found := range weddings {
-			w, _, err := l.api.readWedding(ctx, found.ID)
-			if errors.Is(err, wedding.ErrNotFound) {
-				continue
-			} else if err != nil {
+		g, ctx := job.WithContext(ctx)
+		g.SetLimit(rowReaders)
+		for i := range weddings {
+			g.Go(func() (err error) {
+				all[i], err = l.api.readinessOf(ctx, dir, &weddings[i])
 				return err
-			}
-			r := cmp.Or(w.Readiness(dir, func(string) string { return "" }),
-				&wedding.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
-			if w.Over(l.api.cfg.Now()) {
-				r = &wedding.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
-			}
-			all = append(all, r)
+			})
 		}
-		return nil
+		return g.Wait()
 	})
-	return all, err
+	return slices.DeleteFunc(all, func(r *wedding.Readiness) bool { return r == nil }), err
+}
+
+// readinessOf returns nil if the wedding is missing or hidden.
+func (a *API) readinessOf(ctx context.Context, dir wedding.Directory, found *Wedding) (*wedding.Readiness, error) {
+	w, _, err := a.readWedding(ctx, found.ID)
+	if errors.Is(err, wedding.ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	r := cmp.Or(w.Readiness(dir, func(string) string { return "" }),
+		&wedding.Readiness{ID: found.ID, Couple: found.Couple, Start: found.Start, Place: found.Place, Status: found.Status})
+	if w.Over(a.cfg.Now()) {
+		r = &wedding.Readiness{ID: r.ID, Couple: r.Couple, Start: r.Start, Place: r.Place, Status: r.Status, People: r.People, Confirmed: r.Confirmed}
+	}
+	return r, nil
 }
 
 // KnowsWedding reports whether the caller may see a wedding with this ID or alias, according to the index in memory.

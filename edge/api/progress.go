@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -114,25 +115,35 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 	if err != nil {
 		return p, err
 	}
-	p = Settlement{Settled: true, Deliveries: append([]actors.Progress{}, all...)}
+	p = Settlement{Deliveries: append([]actors.Progress{}, all...)}
+	var g job.Group
+	g.SetLimit(rowReaders)
 	for i := range p.Deliveries {
-		d := &p.Deliveries[i]
-		if d.Outcome == actors.Unknown {
-			a.recall(ctx, d)
-		}
-		p.Settled = p.Settled && d.Ended()
-		a.maskTexts(d.Integration, &d.Reason)
-		if d.Outcome == event.Dead && d.Attempts == 0 {
-			d.Detail = a.failureDetail(ctx, c, d.Integration, d.ID, d.FinishedAt)
-		}
-		if d.LastError != nil {
-			last := *d.LastError
-			a.maskTexts(d.Integration, &last.Detail)
-			d.LastError = &last
-		}
+		g.Go(func() error {
+			a.completeProgress(ctx, c, &p.Deliveries[i])
+			return nil
+		})
 	}
+	_ = g.Wait() // nothing fails
+	p.Settled = !slices.ContainsFunc(p.Deliveries, func(d actors.Progress) bool { return !d.Ended() })
 	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d actors.Progress) bool { return !a.sees(c, d.Integration, d.Channel) })
 	return p, nil
+}
+
+// completeProgress adds what only ClickHouse or a dead letter says about a delivery, and masks its texts.
+func (a *API) completeProgress(ctx context.Context, c caller, d *actors.Progress) {
+	if d.Outcome == actors.Unknown {
+		a.recall(ctx, d)
+	}
+	a.maskTexts(d.Integration, &d.Reason)
+	if d.Outcome == event.Dead && d.Attempts == 0 {
+		d.Detail = a.failureDetail(ctx, c, d.Integration, d.ID, d.FinishedAt)
+	}
+	if d.LastError != nil {
+		last := *d.LastError
+		a.maskTexts(d.Integration, &last.Detail)
+		d.LastError = &last
+	}
 }
 
 // recall fills in the outcome of an old delivery from ClickHouse, if that is available.

@@ -1,7 +1,6 @@
 package portal
 
 import (
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -51,13 +50,14 @@ func (p *Portal) sendLinks(l *link, to wedding.Method) error {
 	if err != nil {
 		return err
 	}
+	records, err := readRecords(l.Context(), l.weddings, entries)
+	if err != nil {
+		return err
+	}
 	var lines []string
-	for _, e := range entries {
-		w, err := l.weddings.Get(l.Context(), e.ID)
-		if errors.Is(err, wedding.ErrNotFound) {
+	for _, w := range records {
+		if w == nil {
 			continue
-		} else if err != nil {
-			return err
 		}
 		if own := w.ParticipantOf(supplier.Owner); own != nil && w.Token(own.PersonKey()) != "" {
 			d := l.describe(w, own.PersonKey())

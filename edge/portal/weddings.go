@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -17,7 +15,7 @@ import (
 
 const (
 	maxListedWeddings = 1000 // per calendar; the latest are listed
-	weddingsAtOnce    = 16   // concurrent reads or imports
+	weddingsAtOnce    = 16   // concurrent imports
 )
 
 var errNoWeddings = errors.New("portal: calendars need CalendarConfig.Weddings, or an API whose Engine is an *actors.System")
@@ -112,17 +110,8 @@ func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, o
 // readRecords returns the record of each entry, or nil if it has been deleted.
 func readRecords(ctx context.Context, weddings *actors.Weddings, entries []*wedding.Entry) ([]*wedding.Wedding, error) {
 	records := make([]*wedding.Wedding, len(entries))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(weddingsAtOnce)
-	for i, e := range entries {
-		group.Go(func() (err error) {
-			if records[i], err = weddings.Get(ctx, e.ID); errors.Is(err, wedding.ErrNotFound) {
-				return nil
-			}
-			return err
-		})
-	}
-	return records, group.Wait()
+	err := weddings.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) { records[i] = w })
+	return records, err
 }
 
 func idsOf(id string, aliases []string) []string {

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/logops"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -256,26 +257,40 @@ func (f *progressTracker) askActors(ctx context.Context) {
 	for key, ev := range f.events {
 		unreviewed[key] = f.AwaitsReview(ctx, ev)
 	}
+	var g job.Group
+	g.SetLimit(askedAtOnce)
 	for id, ids := range waiting {
-		a, known := f.AskActor(ctx, id, ids)
-		if !known { // the integration is moving to another node or was deleted; keep the recorded status
-			continue
-		}
-		held := f.HeldCounts(ctx, id)[id]
-		for _, delivery := range ids {
-			p := f.deliveries[delivery]
-			switch next, inMemory := a.Deliveries[delivery]; {
-			case inMemory:
-				p.Reason, p.NextAttempt = a.Reason, next
-			case unreviewed[eventKey{p.Channel, p.EventID}]:
-				p.Reason = reasonUnreviewed
-			case a.Waiting > 0:
-				p.Reason, p.NextAttempt = a.Reason, a.Next
-			case held.Count > 0:
-				p.NextAttempt = held.Next
-			case f.Now().Sub(f.newest) > logops.Skew:
-				p.Outcome = Unknown // its record has expired
-			}
+		g.Go(func() error {
+			f.askAbout(ctx, id, ids, unreviewed)
+			return nil
+		})
+	}
+	_ = g.Wait() // nothing fails
+}
+
+// askedAtOnce is the number of integrations that one request asks at a time.
+const askedAtOnce = 50
+
+// askAbout changes only the given deliveries of one integration.
+func (f *progressTracker) askAbout(ctx context.Context, id string, ids []string, unreviewed map[eventKey]bool) {
+	a, known := f.AskActor(ctx, id, ids)
+	if !known { // the integration is moving to another node or was deleted; keep the recorded status
+		return
+	}
+	held := f.HeldCounts(ctx, id)[id]
+	for _, delivery := range ids {
+		p := f.deliveries[delivery]
+		switch next, inMemory := a.Deliveries[delivery]; {
+		case inMemory:
+			p.Reason, p.NextAttempt = a.Reason, next
+		case unreviewed[eventKey{p.Channel, p.EventID}]:
+			p.Reason = reasonUnreviewed
+		case a.Waiting > 0:
+			p.Reason, p.NextAttempt = a.Reason, a.Next
+		case held.Count > 0:
+			p.NextAttempt = held.Next
+		case f.Now().Sub(f.newest) > logops.Skew:
+			p.Outcome = Unknown // its record has expired
 		}
 	}
 }

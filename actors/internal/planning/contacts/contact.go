@@ -100,12 +100,17 @@ type Query struct {
 	Owner map[string]string // variables that the owner must have
 	After string            // the last ID of the previous page
 	Limit int
+
+	NoCouples bool
 }
 
 // List returns the matching contacts that the editor may see, sorted by ID.
 func (s *Service) List(by Editor, q Query) []Contact {
 	records := map[string]*registry.Contact{}
 	for _, record := range s.registry.Contacts() {
+		if q.NoCouples && wedding.Owner(record.Owner).Couple() != "" {
+			continue
+		}
 		if by.manages(record.Owner, record.ChargedTo) && (len(q.Owner) == 0 || wedding.Owner(q.Owner).Includes(record.Owner)) {
 			records[registry.ContactID(record.Owner)] = record
 		}

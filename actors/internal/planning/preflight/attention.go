@@ -9,6 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
+// spareCandidates is how many more weddings than its limit Attention reads at a time, because some turn out to need nothing.
+const spareCandidates = 20
+
 // Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
 // whether there may be others than these limit.
 func (c Checker) Attention(ctx context.Context, limit int) (all []*wedding.Readiness, more bool, err error) {
@@ -23,22 +26,27 @@ func (c Checker) Attention(ctx context.Context, limit int) (all []*wedding.Readi
 	}
 	dir := c.s.Directory()
 	unreachable := unreachableOwners(dir)
-	for _, e := range entries {
-		if e.Unread == 0 && !e.Attention && !slices.ContainsFunc(e.Owners, func(owner string) bool { return unreachable(e.Agency, owner) }) {
-			continue
+	needsNothing := func(e *wedding.Entry) bool {
+		return e.Unread == 0 && !e.Attention && !slices.ContainsFunc(e.Owners, func(owner string) bool { return unreachable(e.Agency, owner) })
+	}
+	for len(entries) > 0 {
+		var batch []*wedding.Entry
+		for ; len(entries) > 0 && len(batch) < max(limit, 0)+spareCandidates; entries = entries[1:] {
+			if !needsNothing(entries[0]) {
+				batch = append(batch, entries[0])
+			}
 		}
-		if len(all) == limit {
-			return all, true, nil
-		}
-		w, _, err := c.s.Read(ctx, e.Key)
-		if err != nil {
+		found := make([]*wedding.Readiness, len(batch))
+		if err := c.s.ReadEach(ctx, batch, func(i int, w *wedding.Wedding) { found[i] = w.Attention(dir, c.s.Now()) }); err != nil {
 			return nil, false, err
 		}
-		if w == nil || w.AliasOf != "" {
-			continue
-		}
-		if r := w.Attention(dir, c.s.Now()); r != nil {
-			all = append(all, r)
+		for _, r := range found {
+			if len(all) == limit {
+				return all, true, nil
+			}
+			if r != nil {
+				all = append(all, r)
+			}
 		}
 	}
 	return all, false, nil

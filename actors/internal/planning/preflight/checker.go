@@ -11,7 +11,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
-	"github.com/wedsync/wedsync/cluster/job"
 )
 
 // Checker checks weddings. Its methods may be called concurrently.
@@ -22,9 +21,6 @@ type Checker struct {
 
 // NewChecker returns a Checker for an agency's weddings, or for all if agency is empty.
 func NewChecker(s *keeper.Service, agency string) Checker { return Checker{s: s, agency: agency} }
-
-// preflightReaders is the number of stored weddings that one preflight reads at a time.
-const preflightReaders = 8
 
 // Check checks the weddings on which somebody works from today until some days later. It calls healths at most once, and only if a
 // delivery is pending.
@@ -54,22 +50,13 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 	}
 	unheard := c.s.UnheardAt(ctx, c.agency)
 	dir, stalled, found := c.s.Directory(), c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
-	g, ctx := job.WithContext(ctx)
-	g.SetLimit(preflightReaders)
-	for i, e := range entries {
-		g.Go(func() error {
-			w, _, err := c.s.Read(ctx, e.Key)
-			switch {
-			case w == nil || w.AliasOf != "":
-			case w.Upcoming(now, days):
-				found[i] = w.Readiness(dir, stalled)
-			default:
-				found[i] = w.MovedReadiness(dir, stalled, now, days)
-			}
-			return err
-		})
-	}
-	if err := g.Wait(); err != nil {
+	if err := c.s.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) {
+		if w.Upcoming(now, days) {
+			found[i] = w.Readiness(dir, stalled)
+		} else {
+			found[i] = w.MovedReadiness(dir, stalled, now, days)
+		}
+	}); err != nil {
 		return nil, err
 	}
 	none := func(r *wedding.Readiness) bool { return r == nil }

@@ -44,6 +44,15 @@ func (c *Client) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
 	return c.s.Get(ctx, id)
 }
 
+// ReadEach calls found with the position and a copy of the wedding of each entry that still has one. The calls are concurrent.
+func (c *Client) ReadEach(ctx context.Context, entries []*wedding.Entry, found func(int, *wedding.Wedding)) error {
+	return c.s.ReadEach(ctx, entries, found)
+}
+
+// WithReadCache returns a context in which each wedding is read from the log only once. It is for a request that changes
+// nothing and waits for no change.
+func (*Client) WithReadCache(ctx context.Context) context.Context { return keeper.WithReadCache(ctx) }
+
 // Find returns the index entries that match a query. They include every change that was stored before the call.
 func (c *Client) Find(ctx context.Context, q wedding.Query) ([]*wedding.Entry, error) {
 	q.Agency = cmp.Or(c.agency, q.Agency)

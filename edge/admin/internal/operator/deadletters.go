@@ -108,7 +108,7 @@ func (h *Handler) deadLetter(v *site.Visit, seq uint64) (_ site.Screen, err erro
 	x.name, x.couple = site.NameOrID(v.Titles(), d.Integration), v.Couple(d.WeddingID, d.Integration)
 	x.vendor = site.VendorName(d.Vendor)
 	x.preview = previewOf(v, d.Integration, d.Channel, x.Letter.EventSeq)
-	x.effect = replayEffectOf(v, d.Integration, 1)
+	x.effect = replayEffectsOf(v, map[string]int{d.Integration: 1})[0]
 	return site.Screen{Title: d.EventType, Body: deadLetterBody(v, &x)}, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/a-h/templ"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/job"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
@@ -34,20 +35,27 @@ type replayEffect struct {
 	words       string
 }
 
-// replayEffectOf derives the effect from the integration's current state.
-func replayEffectOf(v *site.Visit, id string, letters int) replayEffect {
-	f := replayEffect{id, site.NameOrID(v.Titles(), id), letters, "applies its usual ordering, circuit breaker and rate limits."}
-	if !v.May(access.IntegrationsRead) {
-		return f
+// replayEffectsOf derives the effects from the integrations' current states, given their numbers of dead letters.
+func replayEffectsOf(v *site.Visit, letters map[string]int) (all []replayEffect) {
+	ids, names := slices.Sorted(maps.Keys(letters)), v.Titles()
+	var healths map[string]event.Health
+	if v.May(access.IntegrationsRead) {
+		healths, _ = v.HealthsOf(v.Context(), ids) // without them, the words are general
 	}
-	h, err := v.Health(v.Context(), id)
-	if err != nil {
-		if problem.Of(err).Code == problem.IntegrationUnknown {
+	for _, id := range ids {
+		f := replayEffect{id, site.NameOrID(names, id), letters[id], "applies its usual ordering, circuit breaker and rate limits."}
+		if h, exists := healths[id]; exists {
+			f.words = replayWords(h.State)
+		} else if healths != nil {
 			f.words = "no longer exists, so nothing can be replayed."
 		}
-		return f
+		all = append(all, f)
 	}
-	f.words = map[event.State]string{
+	return all
+}
+
+func replayWords(state event.State) string {
+	return map[event.State]string{
 		event.Open:          "is down. Replays stay pending until it recovers.",
 		event.Paused:        "is paused. Replays stay pending until it is resumed.",
 		event.Suspended:     "is suspended. Replays stay pending until it is reinstated.",
@@ -55,8 +63,7 @@ func replayEffectOf(v *site.Visit, id string, letters int) replayEffect {
 		event.Degraded:      "has intermittent errors. Replays are sent now, within its rate limits, and retried after temporary failures.",
 		event.Healthy:       "is working. Replays are sent now, within its rate limits.",
 		event.Idle:          "is idle. Replays are sent now, within its rate limits.",
-	}[h.State]
-	return f
+	}[state]
 }
 
 // replayPreview describes a bulk replay before it is confirmed.
@@ -79,9 +86,7 @@ func (h *Handler) previewReplay(v *site.Visit) (templ.Component, error) {
 	if err := fill(v, counts); err != nil {
 		return nil, err
 	}
-	for _, id := range slices.Sorted(maps.Keys(counts)) {
-		p.effects = append(p.effects, replayEffectOf(v, id, counts[id]))
-	}
+	p.effects = replayEffectsOf(v, counts)
 	return replayPreviewCard(&p), nil
 }
 
@@ -113,14 +118,24 @@ func (p *replayPreview) countChosen(v *site.Visit, counts map[string]int) (err e
 	if p.seqs, err = chosenSeqs(v); err != nil {
 		return err
 	}
-	for _, seq := range p.seqs {
-		l, err := v.DeadLetter(v.Context(), seq)
-		if err != nil {
+	integrations := make([]string, len(p.seqs))
+	var g job.Group // one page limits the selection
+	for i, seq := range p.seqs {
+		g.Go(func() error {
+			l, err := v.DeadLetter(v.Context(), seq)
+			if err == nil {
+				integrations[i] = l.Letter.Delivery.Integration
+			}
 			return err
-		}
-		counts[l.Letter.Delivery.Integration]++
-		p.last = max(p.last, seq)
+		})
 	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	for _, id := range integrations {
+		counts[id]++
+	}
+	p.last = slices.Max(p.seqs)
 	p.total = len(p.seqs)
 	return nil
 }

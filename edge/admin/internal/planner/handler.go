@@ -12,6 +12,7 @@ import (
 type Handler struct {
 	participants site.Cache[map[string]*api.Supplier]
 	contacts     site.Cache[[]actors.Contact]
+	integrations site.Cache[[]api.Integration]
 }
 
 // Route registers the pages. The navigation lists them in this order.

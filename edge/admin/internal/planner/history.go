@@ -24,7 +24,7 @@ func (x *weddingView) changedBy(c *api.ChangedFact) string {
 func (x *weddingView) source(source string) string {
 	switch kind, id, _ := strings.Cut(source, ":"); {
 	case kind == "webhook":
-		return cmp.Or(x.systems[id], "a supplier’s system")
+		return cmp.Or(x.systemName(id), "a supplier’s system")
 	case kind == "client" && (id == x.ID || slices.Contains(x.Aliases, id)):
 		return "the couple"
 	case kind == "client" && x.participantName(id) != "":

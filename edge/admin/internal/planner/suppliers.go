@@ -10,11 +10,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/lists"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -23,10 +25,11 @@ const suppliersEvery = 5 * time.Second // how often the weddings are searched fo
 // supplier is an owner who works on a wedding, or has a contact or an integration.
 type supplier struct {
 	api.Supplier
-	contact  actors.Contact   // zero if there is none, or if the visitor may not see it
-	own      []*site.Member   // the supplier's integrations
-	contacts []wedding.Method // set by findContacts
-	unused   []wedding.Method // addresses to which no mapping sends a wedding's changes
+	contact  actors.Contact     // zero if there is none, or if the visitor may not see it
+	listed   []*api.Integration // the supplier's integrations; see api.Local.SupplierIntegrations
+	own      []*site.Member     // those integrations in full; set by findMembers
+	contacts []wedding.Method   // set by findContacts
+	unused   []wedding.Method   // addresses to which no mapping sends a wedding's changes
 	systems  []*site.Member
 }
 
@@ -39,7 +42,7 @@ func (s *supplier) about() string {
 		return site.JoinWords(" · ", site.Sentence(s.Role), api.OwnerWords(s.Owner))
 	}
 	names := []string{site.Sentence(s.Role)}
-	for _, m := range s.own {
+	for _, m := range s.listed {
 		names = append(names, m.Name)
 	}
 	return site.JoinWords(" · ", names...)
@@ -48,7 +51,7 @@ func (s *supplier) about() string {
 // searchText returns what a search can match.
 func (s *supplier) searchText() string {
 	all := []string{s.title(), s.about(), s.Owner.String(), s.Phone}
-	for _, m := range s.own {
+	for _, m := range s.listed {
 		all = append(all, m.Title(), api.SettingTexts(m.Settings)["to"])
 	}
 	return strings.Join(all, " ")
@@ -58,27 +61,30 @@ func (s *supplier) searchText() string {
 func (h *Handler) findSuppliers(v *site.Visit) (map[string]*supplier, error) {
 	all := map[string]*supplier{}
 	if v.SeesWeddings() {
-		working, err := h.participants.Get(v, suppliersEvery, func(v *site.Visit) (map[string]*api.Supplier, error) { return v.Suppliers(v.Context()) })
+		working, err := h.findWorking(v)
 		if err != nil {
 			return nil, err
 		}
 		for key, s := range working {
-			if s.Owner != nil {
-				all[key] = &supplier{Supplier: *s}
-			}
+			all[key] = &supplier{Supplier: *s}
 		}
 	}
 	of := func(owner wedding.Owner) *supplier {
 		all[owner.String()] = cmp.Or(all[owner.String()], &supplier{Supplier: api.Supplier{Owner: owner}})
 		return all[owner.String()]
 	}
-	members := v.FleetMembers()
-	for i := range members {
-		s := of(site.SupplierOf(members[i].Owner))
-		s.own = append(s.own, &members[i])
+	if v.May(access.IntegrationsRead) {
+		owned, err := h.integrations.Get(v, site.LiveEvery, func(v *site.Visit) ([]api.Integration, error) { return v.SupplierIntegrations(v.Context()) })
+		if err != nil {
+			return nil, err
+		}
+		for i := range owned {
+			s := of(site.SupplierOf(owned[i].Owner))
+			s.listed = append(s.listed, &owned[i])
+		}
 	}
 	if v.May(access.ContactsRead) {
-		contacts, err := h.contacts.Get(v, suppliersEvery, func(v *site.Visit) ([]actors.Contact, error) { return v.Contacts(v.Context(), "", site.Everything) })
+		contacts, err := h.contacts.Get(v, suppliersEvery, func(v *site.Visit) ([]actors.Contact, error) { return v.SupplierContacts(v.Context()) })
 		if err != nil {
 			return nil, err
 		}
@@ -90,6 +96,53 @@ func (h *Handler) findSuppliers(v *site.Visit) (map[string]*supplier, error) {
 	}
 	delete(all, "")
 	return all, nil
+}
+
+// findWorking returns the suppliers who work on a wedding. Only a search for a phone number needs the details of all of them.
+func (h *Handler) findWorking(v *site.Visit) (map[string]*api.Supplier, error) {
+	kind, find := "names", v.SupplierNames
+	if address.ResemblesPhone(v.Trimmed("q")) {
+		kind, find = "details", v.Suppliers
+	}
+	return h.participants.GetKeyed(kind, v, suppliersEvery, func(v *site.Visit) (map[string]*api.Supplier, error) { return find(v.Context()) })
+}
+
+// findDetails completes the suppliers that a page shows.
+func findDetails(v *site.Visit, shown ...*supplier) error {
+	if v.SeesWeddings() {
+		if err := v.CompleteSuppliers(v.Context(), lists.Map(shown, func(s *supplier) *api.Supplier { return &s.Supplier })); err != nil {
+			return err
+		}
+	}
+	if err := findMembers(v, shown); err != nil {
+		return err
+	}
+	for _, s := range shown {
+		if err := s.findContacts(v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findMembers finds the state of some suppliers' integrations.
+func findMembers(v *site.Visit, shown []*supplier) error {
+	var ids []string
+	for _, s := range shown {
+		ids = append(ids, lists.Map(s.listed, func(in *api.Integration) string { return in.ID })...)
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	healths, err := v.HealthsOf(v.Context(), ids)
+	for _, s := range shown {
+		for _, listed := range s.listed {
+			if in, err := v.Integration(v.Context(), listed.ID); err == nil { // otherwise it has just been deleted
+				s.own = append(s.own, &site.Member{Integration: in, Health: healths[in.ID]})
+			}
+		}
+	}
+	return err
 }
 
 // findContacts sorts the supplier's integrations, and the shared ones that reach them, into addresses and systems.
@@ -163,10 +216,8 @@ func (h *Handler) suppliers(v *site.Visit) (site.Screen, error) {
 	}
 	slices.SortFunc(x.suppliers, func(a, b *supplier) int { return strings.Compare(order[a], order[b]) })
 	x.suppliers, x.Pager = site.ShownOf(v, x.suppliers)
-	for _, s := range x.suppliers {
-		if err := s.findContacts(v); err != nil {
-			return site.Screen{}, err
-		}
+	if err := findDetails(v, x.suppliers...); err != nil {
+		return site.Screen{}, err
 	}
 	return site.Screen{Title: "Suppliers", Body: suppliersBody(v, x), Live: []site.Part{{ID: "suppliers", Body: suppliersTable(v, x)}}}, nil
 }
@@ -186,7 +237,7 @@ func (h *Handler) supplier(v *site.Visit) (site.Screen, error) {
 		return site.Screen{}, problem.New(problem.NotFound, "there is no such supplier")
 	}
 	s = cmp.Or(s, &supplier{Supplier: api.Supplier{Owner: owner}})
-	if err := s.findContacts(v); err != nil {
+	if err := findDetails(v, s); err != nil {
 		return site.Screen{}, err
 	}
 	var mappings []api.Mapping

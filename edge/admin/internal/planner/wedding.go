@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -25,8 +26,10 @@ type weddingView struct {
 	history   []api.ChangedFact
 	ready     *wedding.Readiness
 	zone      *time.Location    // nil if times keep their own offset
-	systems   map[string]string // integration names by ID
+	systems   map[string]string // the names of the rows' integrations, by ID
 	technical bool              // IDs may be shown
+
+	titles func() map[string]string // of all integrations, which is slow in a large installation; may be nil
 
 	unsent       bool     // the wedding has a draft
 	couple       []string // the couple's addresses
@@ -88,12 +91,21 @@ func urgency(r *wedding.Row) int {
 
 // nameSystems finds the names that [weddingView.source] needs.
 func (x *weddingView) nameSystems(v *site.Visit) {
-	x.systems = v.Titles()
+	x.systems = map[string]string{}
+	x.titles = sync.OnceValue(v.Titles)
 	for i := range x.rows {
 		for _, m := range x.rows[i].Methods {
 			x.systems[m.Integration] = m.Name
 		}
 	}
+}
+
+// systemName returns an integration's name, or "".
+func (x *weddingView) systemName(id string) string {
+	if x.systems[id] != "" || x.titles == nil {
+		return x.systems[id]
+	}
+	return x.titles()[id]
 }
 
 // pathWedding reads the wedding in the path, and finds the person in the path if there is one.

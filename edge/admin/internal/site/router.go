@@ -147,8 +147,11 @@ func (s *Router) Answer(w http.ResponseWriter, v *Visit, component func(*Visit) 
 	s.Server.respond(w, v, Screen{Title: "wedsync", Body: body}, body, err)
 }
 
-// open checks the page's scope and builds its screen.
+// open checks the page's scope and builds its screen. A planner's page reads each wedding from the log only once.
 func (p *Page) open(v *Visit) (Screen, error) {
+	if weddings := v.Server.Config.API.EngineWeddings(); weddings != nil && p.Planners {
+		v.Request = v.WithContext(weddings.WithReadCache(v.Context()))
+	}
 	switch err := p.refusal(v); {
 	case err == nil:
 		return p.Show(v)

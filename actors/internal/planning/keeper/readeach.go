@@ -1,0 +1,48 @@
+package keeper
+
+import (
+	"context"
+	"errors"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// A list requests a whole page of weddings from the log at a time, but decodes only a few, so that it does not crowd out deliveries.
+const (
+	listRequests = 100
+	listDecoders = 8
+)
+
+// ReadEach calls found with the position and the wedding of each entry, concurrently. It leaves out the weddings that have
+// been removed or merged into others.
+func (s *Service) ReadEach(ctx context.Context, entries []*wedding.Entry, found func(int, *wedding.Wedding)) error {
+	gaps, err := s.Gaps(ctx)
+	if err != nil {
+		return err
+	}
+	decoding := make(chan struct{}, listDecoders)
+	g, ctx := job.WithContext(ctx)
+	g.SetLimit(listRequests)
+	for i, e := range entries {
+		g.Go(func() error {
+			stored, err := s.fetch(ctx, e.Key)
+			if errors.Is(err, journal.ErrNotFound) {
+				return nil
+			}
+			if err != nil {
+				return err
+			}
+			decoding <- struct{}{}
+			defer func() { <-decoding }()
+			w, err := s.decodeStored(e.Key, stored.Data, gaps)
+			if err == nil && w.AliasOf == "" {
+				s.ShowRoles(w)
+				found(i, w)
+			}
+			return err
+		})
+	}
+	return g.Wait()
+}
