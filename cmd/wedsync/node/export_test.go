@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster/job"
 )
 
@@ -39,3 +40,6 @@ func (c *Config) WrapNetwork(wrap func(VendorNetwork) VendorNetwork) { c.wrapNet
 
 // SetJobs configures the supervisor of jobs.
 func (c *Config) SetJobs(jobs job.Config) { c.jobs = jobs }
+
+// Books returns the node's analytics, or nil while they are not ready.
+func (n *Node) Books() *recording.Books { return n.records.Books() }
