@@ -69,7 +69,7 @@ func (j *Journal) KV(_ context.Context, bucket string) (*Bucket, error) {
 }
 
 func (b *Bucket) fail(doing, key string, err error) error {
-	return b.j.fail(fmt.Sprintf("%s %s/%s", doing, b.kv.Bucket(), key), err)
+	return b.j.fail(fmt.Sprintf("%s %s/%s", doing, b.kv.Bucket(), key), withFullPart(streamOf(b.kv.Bucket()), err))
 }
 
 // validKey matches the keys that nats.go accepts. Any other could contain a wildcard.

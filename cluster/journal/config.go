@@ -61,6 +61,8 @@ type Config struct {
 	AnswerBytes int64         // responses to requests with an idempotency key, kept for a day; default 512 MiB
 	// WeddingBytes limits the wedding records; default 2 GiB. Their index gets another sixteenth of this size.
 	WeddingBytes int64
+	// ConfigBytes limits the configuration, which includes the contacts; default 512 MiB. The secrets get another eighth of this size.
+	ConfigBytes int64
 
 	// Patience is how long events and calls on a Patient bucket wait while the log is unavailable, for example
 	// during a leader election; default 15 s.
@@ -149,6 +151,7 @@ func (c Config) Validate() error {
 	size("SeenBytes", c.SeenBytes)
 	size("AnswerBytes", c.AnswerBytes)
 	size("WeddingBytes", c.WeddingBytes)
+	size("ConfigBytes", c.ConfigBytes)
 	return errors.Join(errs...)
 }
 

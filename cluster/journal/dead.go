@@ -44,7 +44,7 @@ func (j *Journal) AddDeadLetter(ctx context.Context, l *event.DeadLetter) error 
 		at, err := j.writer.Publish(ctx, deadSubject(l.Delivery.Integration), id, data)
 		return at.Seq, err
 	})
-	return j.fail("dead-lettering "+l.Delivery.ID, err)
+	return j.fail("dead-lettering "+l.Delivery.ID, withFullPart(streamDead, err))
 }
 
 // DeadLetters returns dead letters, oldest first.

@@ -80,7 +80,7 @@ func (j *Journal) writeEvent(ctx context.Context, e encodedEvent, sent bool) (Ap
 	}
 	a, repeated, err := j.appendEvent(ctx, j.eventSubject(ev.Channel), key, data)
 	if err != nil {
-		return Appended{}, j.fail("appending event "+ev.ID, err)
+		return Appended{}, j.fail("appending event "+ev.ID, withFullPart(streamEvents, err))
 	}
 	if (sent || repeated) && a.Duplicate { // possibly a duplicate of our own first attempt; check within the remaining time
 		left, cancel := context.WithDeadline(ctx, begun.Add(j.cfg.Patience))

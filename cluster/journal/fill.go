@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -19,6 +20,36 @@ type Fill struct {
 	Full     bool    // there is no room for another large entry
 	// MakesRoom is true for the events while enough of them can be removed. A high Ratio is then normal.
 	MakesRoom bool
+}
+
+// Setting returns the node's setting that enlarges the part, such as log.eventBytes.
+func (f Fill) Setting() string {
+	for name, s := range shares {
+		if partOf(name) == f.Part {
+			return s.setting
+		}
+	}
+	return storeSetting
+}
+
+// FullError means that one part of the log has reached its size limit. A full disk or NATS account causes a plain ErrFull.
+type FullError struct {
+	Part string // as in Fill
+}
+
+func (e *FullError) Error() string {
+	return fmt.Sprintf("the part %q has no room; raise %s", e.Part, Fill{Part: e.Part}.Setting())
+}
+
+// Unwrap returns ErrFull.
+func (e *FullError) Unwrap() error { return ErrFull }
+
+// withFullPart adds a *FullError to the error of a write, if the write has reached the limit of the named stream.
+func withFullPart(name string, err error) error {
+	if !isStreamFull(err) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", err, &FullError{partOf(name)})
 }
 
 // isFull reports whether a part has too little room for the largest event. For small parts, the threshold is

@@ -90,7 +90,7 @@ func (b *Bucket) write(ctx context.Context, key string, size int, do func(contex
 		if replaces = err == nil && size <= len(old.Data); replaces {
 			return nil
 		}
-		return fmt.Errorf("%w: the remaining space is reserved for revocations; delete unused entries, or enlarge the log", ErrFull)
+		return fmt.Errorf("%w: the remaining space is reserved for revocations and alerts, so %w", ErrFull, &FullError{b.kv.Bucket()})
 	})
 	if replaces {
 		return b.force(ctx, need, do)

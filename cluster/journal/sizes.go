@@ -27,24 +27,31 @@ type sizes map[string]int64
 // share describes the default size of a stream.
 type share struct {
 	usual, least int64
-	grows        bool // its contents grow with the traffic
+	setting      string // the node's setting that enlarges it
 }
 
+const (
+	// secretsShare is how much smaller the secrets are than the configuration.
+	secretsShare = 8
+	// storeSetting enlarges every stream whose own size is not set.
+	storeSetting = "log.maxStore"
+)
+
 var shares = map[string]share{
-	streamEvents:            {8 * gib, least, true},
-	streamWork:              {4 * gib, least, true},
-	streamRecords:           {10 * gib, least, true},
-	streamDead:              {gib, least, true},
-	streamOf(bucketConfig):  {256 * mib, leastConfig, false},
-	streamOf(bucketSecrets): {64 * mib, least, false},
-	streamOf(bucketShards):  {16 * mib, least, false},
-	streamOf(bucketRouted):  {16 * mib, leastRouted, false},
-	streamOf(bucketSeen):    {2 * gib, least, true},
-	streamOf(bucketAnswers): {512 * mib, least, true},
-	streamOf(bucketClients): {256 * mib, least, true},
-	streamOf(bucketSyncs):   {256 * mib, least, true},
-	streamWeddings:          {2 * gib, least, true},
-	streamIndex:             {2 * gib / indexShare, least, true},
+	streamEvents:            {8 * gib, least, "log.eventBytes"},
+	streamWork:              {4 * gib, least, "log.workBytes"},
+	streamRecords:           {10 * gib, least, "log.recordBytes"},
+	streamDead:              {gib, least, "log.deadBytes"},
+	streamOf(bucketConfig):  {512 * mib, leastConfig, "log.configBytes"},
+	streamOf(bucketSecrets): {512 * mib / secretsShare, least, "log.configBytes"},
+	streamOf(bucketShards):  {16 * mib, least, storeSetting},
+	streamOf(bucketRouted):  {16 * mib, leastRouted, storeSetting},
+	streamOf(bucketSeen):    {2 * gib, least, "log.seenBytes"},
+	streamOf(bucketAnswers): {512 * mib, least, "log.answerBytes"},
+	streamOf(bucketClients): {256 * mib, least, storeSetting},
+	streamOf(bucketSyncs):   {256 * mib, least, storeSetting},
+	streamWeddings:          {2 * gib, least, "log.weddingBytes"},
+	streamIndex:             {2 * gib / indexShare, least, "log.weddingBytes"},
 }
 
 // bytesOf returns the size of a stream as set by the configuration, directly or through MaxStore. It returns 0 if the
@@ -52,7 +59,7 @@ var shares = map[string]share{
 func (c Config) bytesOf(name string) int64 {
 	s := configuredSizes(c)
 	edge := c.Cluster != nil && c.Dir == ""
-	if c.MaxStore > 0 && !edge && shares[name].grows {
+	if c.MaxStore > 0 && !edge {
 		s, _ = chooseSizes(c, "", 0) // Open has already reported any error
 	}
 	return s[name]
@@ -62,6 +69,10 @@ func configuredSizes(c Config) sizes {
 	s := sizes{
 		streamEvents: c.EventBytes, streamWork: c.WorkBytes, streamRecords: c.RecordBytes, streamDead: c.DeadBytes,
 		streamOf(bucketSeen): c.SeenBytes, streamOf(bucketAnswers): c.AnswerBytes, streamWeddings: c.WeddingBytes,
+	}
+	if c.ConfigBytes > 0 {
+		s[streamOf(bucketConfig)] = c.ConfigBytes
+		s[streamOf(bucketSecrets)] = max(c.ConfigBytes/secretsShare, least)
 	}
 	if c.WeddingBytes > 0 {
 		s[streamIndex] = max(c.WeddingBytes/indexShare, least)
@@ -85,18 +96,15 @@ var parts = map[string]string{
 func partOf(name string) string { return cmp.Or(parts[name], strings.TrimPrefix(name, "KV_")) }
 
 // chooseSizes keeps the configured sizes and divides the remaining space among the other streams, in proportion to
-// their default sizes. No stream gets less than its minimum. Streams exceed their defaults only if MaxStore is set, and
-// only if their contents grow with the traffic. room is the disk space available to the store, or 0 if unknown.
+// their default sizes. No stream gets less than its minimum. Streams exceed their defaults only if MaxStore is set.
+// room is the disk space available to the store, or 0 if unknown.
 func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	s, store := configuredSizes(cfg), cfg.storeSize(room)
-	var fixed, usual, sure, growing int64
+	var fixed, usual, sure int64
 	for name, o := range shares {
 		if fixed += s[name]; s[name] == 0 {
 			usual += o.usual
 			sure += o.least
-			if o.grows {
-				growing += o.usual
-			}
 		}
 	}
 	left := store - fixed
@@ -106,8 +114,8 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	for name, o := range shares {
 		switch {
 		case s[name] > 0:
-		case cfg.MaxStore > 0 && usual <= left && o.grows:
-			s[name] = o.usual + int64(float64(o.usual)/float64(growing)*float64(left-usual))
+		case cfg.MaxStore > 0 && usual <= left:
+			s[name] = o.usual + int64(float64(o.usual)/float64(usual)*float64(left-usual))
 		case store == 0 || usual <= left:
 			s[name] = o.usual
 		default:

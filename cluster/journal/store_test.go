@@ -318,6 +318,34 @@ func TestSizesFitTheDisk(t *testing.T) {
 	}
 }
 
+func TestEveryPartCanBeEnlarged(t *testing.T) {
+	t.Parallel()
+	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t), MaxStore: 32 << 30}
+	j := openWith(t, cfg)
+	before := status(t, j).Streams
+	closeJournal(t, j)
+	cfg.MaxStore *= 3
+	j = openWith(t, cfg)
+	for _, s := range before {
+		if after := stream(t, j, s.Name).MaxBytes; after < 2*s.MaxBytes {
+			t.Errorf("%s grew from %d to %d bytes in a store of three times the size", s.Name, s.MaxBytes, after)
+		}
+	}
+	closeJournal(t, j)
+
+	cfg.ConfigBytes = 1 << 19
+	j = openWith(t, cfg)
+	value := make([]byte, 1<<19)
+	_, err := bucket(t, j, "config").Put(t.Context(), "large", value)
+	if !errors.Is(err, journal.ErrFull) || !strings.Contains(err.Error(), "raise log.configBytes") {
+		t.Errorf("writing to a full configuration: %v, want ErrFull with the setting", err)
+	}
+	closeJournal(t, j)
+	cfg.ConfigBytes *= 2
+	_, err = bucket(t, openWith(t, cfg), "config").Put(t.Context(), "large", value)
+	must(t, err)
+}
+
 // Lowering the size limits neither deletes data nor prevents the log from opening.
 func TestSmallerSizesDeleteNothing(t *testing.T) {
 	t.Parallel()

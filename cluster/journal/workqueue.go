@@ -83,7 +83,7 @@ func (j *Journal) writeBatch(ctx context.Context, msgs []*nats.Msg) (last uint64
 // may have been stored.
 func (j *Journal) putWork(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
 	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (uint64, error) { return j.writeWork(ctx, prefix, subject, ds) })
-	return last, j.fail(doing, err)
+	return last, j.fail(doing, withFullPart(streamWork, err))
 }
 
 // writeWork is like putWork, but does not sync.

@@ -206,9 +206,12 @@ log:
   eventBytes: auto
   workBytes: auto
   deadBytes: auto
-  # Size limit for the weddings. When it is reached, their facts stop changing. auto: 2GiB, which fits 170,000
-  # weddings of 12KiB. Their index gets another sixteenth of this size.
+  # Size limit for the weddings. When it is reached, their facts stop changing. Their index gets another sixteenth
+  # of this size. auto: 2GiB, whose index holds 70,000 weddings if their IDs and their suppliers' IDs are UUIDs.
   weddingBytes: auto
+  # Size limit for integrations, mappings, contacts and the outbox's checksums. The secrets get another eighth of this
+  # size. Allow 4KiB for each wedding and 1.3KiB for each supplier. auto: 512MiB.
+  configBytes: auto
   # These parts drop their oldest entries when they are full:
   # recordBytes: records that are not yet in ClickHouse. auto: 10GiB.
   # seenBytes: webhook IDs, stored for eight days to detect duplicates. auto: 2GiB. Allow 100MiB for each webhook

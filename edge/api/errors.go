@@ -29,6 +29,7 @@ func problemOf(err error) *problem.Problem {
 	var settings *adapter.SettingsError
 	var limit *event.OwnerLimitError
 	var overload *event.OverloadError
+	var full *journal.FullError
 	switch {
 	case errors.As(err, &overload):
 		return problem.New(problem.LogUnavailable, "%v", overload).After(overload.RetryAfter).Because(err)
@@ -61,6 +62,8 @@ func problemOf(err error) *problem.Problem {
 		return problem.New(problem.SecretsUnreadable, "this node's master key cannot decrypt the stored secrets; start the node with the key that encrypted them, or delete the integration").Because(err)
 	case errors.Is(err, registry.ErrClosed), errors.Is(err, access.ErrClosed), errors.Is(err, journal.ErrClosed):
 		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
+	case errors.As(err, &full):
+		return problem.New(problem.LogFull, "the log is full: %v", full).After(30 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrFull):
 		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrDamaged):

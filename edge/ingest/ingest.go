@@ -305,9 +305,12 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 		return &Reject{Code: code, Status: problem.Status(code), Detail: detail, RetryAfter: after, Err: err}
 	}
 	var overload *event.OverloadError
+	var full *journal.FullError
 	switch {
 	case errors.As(err, &overload):
 		return rej(problem.LogUnavailable, overload.RetryAfter, overload.Error())
+	case errors.As(err, &full):
+		return rej(problem.LogFull, 30*time.Second, "the event log is full: "+full.Error())
 	case errors.Is(err, journal.ErrFull):
 		return rej(problem.LogFull, 30*time.Second, "the event log is full")
 	case errors.Is(err, journal.ErrTooLarge):

@@ -175,6 +175,7 @@ type LogConfig struct {
 	SeenBytes    Size          `koanf:"seenBytes" default:"auto" range:"16MiB..1024TiB"`    // webhook IDs, stored for eight days
 	WeddingBytes Size          `koanf:"weddingBytes" default:"auto" range:"16MiB..1024TiB"` // the weddings' current facts
 	AnswerBytes  Size          `koanf:"answerBytes" default:"auto" range:"16MiB..1024TiB"`  // responses to requests with an Idempotency-Key, stored for a day
+	ConfigBytes  Size          `koanf:"configBytes" default:"auto" range:"16MiB..1024TiB"`  // integrations, mappings, contacts and the outbox's checksums
 	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
 

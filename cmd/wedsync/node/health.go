@@ -57,13 +57,13 @@ func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
 	})
 }
 
-// howFull describes how full a part of the log is, and what happens when it fills up.
+// howFull describes how full a part of the log is, what happens when it fills up, and the remedy.
 func howFull(f journal.Fill) string {
 	then := "refuses new entries"
 	if f.GivesWay {
 		then = "removes its oldest entries"
 	}
-	return fmt.Sprintf("%.0f %% full; when full, it %s", 100*f.Ratio, then)
+	return fmt.Sprintf("%.0f %% full; when full, it %s; raise %s", 100*f.Ratio, then, f.Setting())
 }
 
 // spaceTrouble names the parts of the log that are nearly full.

@@ -11,10 +11,10 @@ func TestSpaceTrouble(t *testing.T) {
 	t.Parallel()
 	fills := []journal.Fill{{Part: "dead", Ratio: 0.9}, {Part: "events", Ratio: 0.79}, {Part: "records", Ratio: 0.97, GivesWay: true}}
 	fills = append(fills, journal.Fill{Part: "events", Ratio: 0.95, MakesRoom: true})
-	const dead = "dead is 90 % full; when full, it refuses new entries"
+	const dead = "dead is 90 % full; when full, it refuses new entries; raise log.deadBytes"
 	for clickhouse, want := range map[string]string{
 		node.ClickHouseOff:  dead,
-		node.ClickHouseAuto: dead + ". records is 97 % full; when full, it removes its oldest entries",
+		node.ClickHouseAuto: dead + ". records is 97 % full; when full, it removes its oldest entries; raise log.recordBytes",
 	} {
 		if got := node.SpaceTrouble(fills, clickhouse); got != want {
 			t.Errorf("clickhouse %s: %q, want %q", clickhouse, got, want)

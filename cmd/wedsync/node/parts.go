@@ -72,7 +72,8 @@ func (n *Node) logConfig() journal.Config {
 		EventAge: n.cfg.Log.EventAge, MaxStore: int64(n.cfg.Log.MaxStore), EventBytes: int64(n.cfg.Log.EventBytes),
 		WorkBytes: int64(n.cfg.Log.WorkBytes), RecordBytes: int64(n.cfg.Log.RecordBytes), DeadBytes: int64(n.cfg.Log.DeadBytes),
 		SeenBytes: int64(n.cfg.Log.SeenBytes), AnswerBytes: int64(n.cfg.Log.AnswerBytes), WeddingBytes: int64(n.cfg.Log.WeddingBytes),
-		Replicas: n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics, Jobs: n.jobs,
+		ConfigBytes: int64(n.cfg.Log.ConfigBytes),
+		Replicas:    n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics, Jobs: n.jobs,
 	}
 	if n.ring != nil && c.URL == "" {
 		c.Cluster = n.logCluster()

@@ -140,7 +140,8 @@ func (st *Store) CheckRoom(ctx context.Context) error {
 		return st.Client.Fail(doing, err)
 	}
 	if size := info.Config.MaxBytes; size > 0 && int64(info.State.Bytes) > size-size/heldShare {
-		return fmt.Errorf("%s: %w: %d of %d bytes are used, and 1/%d is reserved for releasing held deliveries", doing, stream.ErrFull, info.State.Bytes, size, heldShare)
+		return fmt.Errorf("%s: %w: %d of %d bytes are used, and 1/%d is reserved for releasing held deliveries; raise log.workBytes",
+			doing, stream.ErrFull, info.State.Bytes, size, heldShare)
 	}
 	return nil
 }
