@@ -25,7 +25,7 @@ const (
 )
 
 // Reserved returns a view of the bucket whose writes succeed even if the bucket is full. Use it only for records
-// that take access away, and that only an admin can create.
+// whose number an owner cannot raise, such as an admin's revocations and the state of alerts.
 func (b *Bucket) Reserved() *Bucket {
 	view := *b
 	view.reserved = true
@@ -134,6 +134,6 @@ func (j *Journal) enlarge(ctx context.Context, name string, need int64) error {
 		return err
 	}
 	j.log.Warn().Str("log_part", partOf(name)).Int64("bytes", size).
-		Msg("this part of the log is full; enlarged it to store a revocation or a deletion")
+		Msg("this part of the log is full; enlarged it for a write that cannot wait")
 	return nil
 }

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"errors"
+	"fmt"
 	"net/url"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -84,4 +87,56 @@ func TestFullLogAlerts(t *testing.T) {
 	d.waitAlert("The log has been unable to store events since ")
 	d.do("integrations", "resume", "sim-"+d.sims.AnySystem.Name())
 	d.waitOutput("No active incidents.\n", "incidents")
+}
+
+func smallConfiguration(c *node.Config) { c.Log.ConfigBytes = 16 << 20 }
+
+func configBucket(t *testing.T, n *testnode.Node) *journal.Bucket {
+	t.Helper()
+	bucket, err := n.Journal.KV(t.Context(), "config")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bucket
+}
+
+// fillConfiguration leaves no room for an ordinary write.
+func fillConfiguration(t *testing.T, n *testnode.Node) {
+	t.Helper()
+	bucket := configBucket(t, n)
+	for i, size := 0, 1<<19; size > 0; i++ {
+		if _, err := bucket.Put(t.Context(), fmt.Sprint("filler.", i), make([]byte, size)); errors.Is(err, journal.ErrFull) {
+			size /= 2
+		} else if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestFullConfigurationAlerts(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, brokenLogTime, quickAlerts, smallConfiguration)
+	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
+	fillConfiguration(t, d.node)
+	d.waitAlert("Log storage for the configuration has been nearly full since ")
+	d.waitOutput("raise log.configBytes", "incidents")
+}
+
+func TestLongAlertsPassAFullWorkQueue(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	d := newDesk(t, brokenLogTime, quickAlerts, func(c *node.Config) {
+		c.Log.Shards, c.Log.MaxStore, c.Log.EventBytes = 1, 132<<20, 128<<20
+		c.Alerts.TellAfter = 10 * time.Second // routing has stopped by then
+	})
+	id := "sim-" + d.sims.AnySystem.Name()
+	d.do("apply", "--yes", "-f", d.manifest(incidentRules+"  - {id: held, pattern: 'a:b', targets: [{integration: "+id+"}]}\n"))
+	d.do("integrations", "pause", id, "--reason", "test")
+	publish := d.publisher("a:b")
+	for range 1200 {
+		if err := publish(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	d.waitAlert("Log storage for pending deliveries has been nearly full since ")
 }

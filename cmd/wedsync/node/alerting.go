@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -49,7 +50,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
-		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n.Ingest},
+		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{n.buckets.config, alertsKey}, Publisher: alertPublisher{n},
 		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
 		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
 		Delays: withUnfitNodes(n.System.Delays, n.members.View), Metrics: n.Metrics, Logger: n.part("alerts"), Clock: n.cfg.Clock,
@@ -59,7 +60,7 @@ func (n *Node) openAlerts(_ context.Context) (err error) {
 	}
 	n.watch, err = alerts.NewWatch(alerts.WatchConfig{
 		Find:   n.incidents.System,
-		Ledger: alertLedger{n.buckets.config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.notifyDirectly, First: n.isFirst,
+		Ledger: alertLedger{n.buckets.config, incidentsKey}, Publisher: alertPublisher{n}, Direct: n.notifyDirectly, First: n.isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
 		AdminURL: n.adminURL, Logger: n.part("alerts"), Clock: n.cfg.Clock,
 	})
@@ -140,12 +141,12 @@ func (l alertLedger) Load(ctx context.Context) ([]byte, uint64, error) {
 	return v.Data, v.Revision, err
 }
 
-// Save implements alerts.Ledger.
+// Save implements alerts.Ledger. It succeeds even if the bucket is full.
 func (l alertLedger) Save(ctx context.Context, data []byte, revision uint64) (uint64, error) {
 	if revision == 0 {
-		return l.bucket.Create(ctx, l.key, data)
+		return l.bucket.Reserved().Create(ctx, l.key, data)
 	}
-	return l.bucket.Update(ctx, l.key, data, revision)
+	return l.bucket.Reserved().Update(ctx, l.key, data, revision)
 }
 
 // incidentsBegan returns the recorded start time of each node and log incident.
@@ -167,14 +168,34 @@ func (n *Node) burningNow(ctx context.Context) ([]alerts.Burning, error) {
 }
 
 // alertPublisher publishes alerts as ordinary events.
-type alertPublisher struct{ ingest *ingest.Ingest }
+type alertPublisher struct{ node *Node }
 
 var _ alerts.Publisher = alertPublisher{}
 
+// alertRoutingTimeout is how long an alert waits behind a full work queue before it is sent directly.
+const alertRoutingTimeout = 10 * time.Second
+
 // Publish implements alerts.Publisher.
 func (p alertPublisher) Publish(ctx context.Context, n alerts.Notice) error {
-	_, err := p.ingest.Publish(ctx, ingest.Draft{
+	_, err := p.node.Ingest.Publish(ctx, ingest.Draft{
 		ID: n.ID, Channel: n.Channel, Type: n.Type, OccurredAt: n.At, Payload: n.Payload, Source: event.SystemSource,
 	})
-	return err
+	if err != nil || !p.isBlocked(ctx, n.Channel) {
+		return err
+	}
+	if err := p.node.notifyDirectly(ctx, n, map[string]bool{}); err != nil { // a retry would repeat it for the other recipients
+		p.node.log.Warn().Err(err).Str("event_id", n.ID).Msg("cannot send an alert directly; it is sent once the work queue has room")
+	}
+	return nil
+}
+
+// isBlocked reports whether a full work queue keeps a channel's events from being routed.
+func (p alertPublisher) isBlocked(ctx context.Context, channel string) bool {
+	fills, _ := p.node.Journal.Fills(ctx) // an unreachable log has its own alert
+	if !slices.ContainsFunc(fills, func(f journal.Fill) bool { return f.Part == "work" && f.Ratio >= nearlyFull }) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, alertRoutingTimeout)
+	defer cancel()
+	return p.node.Journal.AwaitRouted(ctx, []string{channel}) != nil
 }

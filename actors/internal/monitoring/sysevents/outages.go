@@ -203,7 +203,7 @@ func (s *Service) followOutage(ctx context.Context, system *event.Integration, n
 	if after == (outage{}) {
 		return s.ConfigBucket().Delete(ctx, outagePrefix+system.ID)
 	}
-	return logops.PutJSON(ctx, s.ConfigBucket(), outagePrefix+system.ID, after)
+	return logops.PutJSON(ctx, s.ConfigBucket().Reserved(), outagePrefix+system.ID, after)
 }
 
 // notifyOwner delivers an event from the log through the given integrations, respecting their quiet hours.

@@ -57,7 +57,7 @@ func (s *Service) WatchFailures(ctx context.Context) {
 // NotifyFailures checks once for new dead letters. If it repeats after a crash, it uses the same event IDs, unless
 // there are more dead letters by then.
 func (s *Service) NotifyFailures(ctx context.Context) (told bool, err error) {
-	config := s.ConfigBucket()
+	config := s.ConfigBucket().Reserved()
 	at, err := config.Get(ctx, noticesKey)
 	if errors.Is(err, journal.ErrNotFound) { // first run: do not report existing dead letters
 		newest, err := s.Journal.NewestDead(ctx)
