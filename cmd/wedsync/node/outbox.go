@@ -39,6 +39,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 	c := outbox.Config{
 		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones, ClassOf: n.System.ClassOf,
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
+		HasRoom: n.hasRoomForWrites,
 	}
 	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
 	c.Marks = outbox.Marks{
@@ -50,6 +51,14 @@ func (n *Node) openOutbox(context.Context) (err error) {
 	}
 	n.outbox = outbox.New(c)
 	return err
+}
+
+// hasRoomForWrites reports whether the log can store more contacts and weddings.
+func (n *Node) hasRoomForWrites(ctx context.Context) bool {
+	fills, err := n.Journal.Fills(ctx)
+	return err == nil && !slices.ContainsFunc(fills, func(f journal.Fill) bool {
+		return f.Full && slices.Contains([]string{"config", "weddings", "wedding-index"}, f.Part)
+	})
 }
 
 // hasMessages reports whether a wedding or an integration has yet to send a message to one of a supplier's addresses.

@@ -24,6 +24,9 @@
 // A removal that may be an accident waits for approval. guard.go decides that, from a tally (tally.go) of the removals in the whole
 // table (census.go). Its row is set aside with a list of the removals (waiting.go), and joins each later change of its subject.
 //
+// A write that needs room in a full part of the log is set aside until there is room (room.go). It too joins each later change of its
+// subject, so that it cannot undo one.
+//
 // Each query is one statement without session state, so it works through a pooler in transaction mode, and a node that
 // hangs holds no locks. The caller elects one reader with a lease. If two readers overlap during a takeover, both
 // publish the claimed rows in the same order, and the log discards the duplicates.

@@ -47,6 +47,7 @@ type Config struct {
 	Now      func() time.Time                                 // decides which weddings are past
 	ClassOf  func(...*event.Event) priority.Class             // optional; without it, all rows keep their order
 	Erased   func(context.Context) (actors.Tombstones, error) // optional
+	HasRoom  func(context.Context) bool                       // optional; without it, writes that lacked room stay set aside
 	Metrics  prometheus.Registerer                            // optional
 	Logger   zerolog.Logger
 

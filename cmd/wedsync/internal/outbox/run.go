@@ -143,6 +143,11 @@ func (s *session) checkInvalid(ctx context.Context) error {
 			return err
 		}
 	}
+	if invalid > 0 {
+		if err := s.resumeIfRoom(ctx); err != nil {
+			return err
+		}
+	}
 	s.counted = time.Now()
 	s.update(func(s *state) { s.invalid, s.waiting = invalid, waiting })
 	return s.planRetries(ctx, invalid)

@@ -86,7 +86,8 @@ func (t *table) oldest(ctx context.Context, limit int, condition string, args ..
 // product's tables, so the tables show the effect of exactly those transactions.
 func (t *table) subject(ctx context.Context, subject string) ([]row, error) {
 	return t.rows(ctx, maxChangeRows, `wedsync.node_read($4)::text`,
-		`event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = md5($4::text) AND (error IS NULL OR mark IS NOT NULL OR `+waitsSQL+`)`, subject)
+		`event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = md5($4::text)
+		AND (error IS NULL OR mark IS NOT NULL OR `+waitsSQL+` OR `+lacksRoomSQL+`)`, subject)
 }
 
 // rows returns the first rows that meet a condition. Claimed rows come first, so that no other row passes one that is partly done.
@@ -197,6 +198,7 @@ func (r *results) setAside(invalid row, reason error, waiting ...api.OutboxRemov
 }
 
 // settle deletes the published rows and sets the invalid ones aside. An invalid write loses its claim, because it has had no effect.
+// A write that lacks room keeps it.
 func (t *table) settle(ctx context.Context, r results) error {
 	if r.empty() {
 		return nil
@@ -206,7 +208,8 @@ func (t *table) settle(ctx context.Context, r results) error {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(settleGrace, cancel) })()
 	_, err := query(late, t, pgx.RowTo[int64], `
 		WITH published AS (DELETE FROM wedsync.outbox WHERE seq = ANY($1) AND id::text = ($2::text[])[array_position($1, seq)])
-		UPDATE wedsync.outbox o SET error = i.reason, log_position = CASE WHEN event ->> 'operation' IS NULL THEN log_position END,
+		UPDATE wedsync.outbox o SET error = i.reason,
+			log_position = CASE WHEN event ->> 'operation' IS NULL OR starts_with(i.reason, '`+noRoomPrefix+`') THEN log_position END,
 			event = CASE WHEN event ->> 'change' IS NULL THEN event
 				ELSE (event - 'waiting' - 'approved') || jsonb_strip_nulls(jsonb_build_object('waiting', nullif(i.waiting, '')::jsonb)) END
 		FROM unnest($3::bigint[], $4::text[], $5::text[], $6::text[]) i(seq, id, reason, waiting)

@@ -35,9 +35,10 @@ func encodeRemovals(all []api.OutboxRemoval) string {
 	return string(text)
 }
 
-// waitingWith returns the waiting rows that have the same subject as a change.
+// waitingWith returns the rows that wait for approval or for room, and have the same subject as a change.
 func (t *table) waitingWith(ctx context.Context, change string) ([]row, error) {
-	return t.rows(ctx, maxChangeRows, `''`, waitsSQL+` AND right(event ->> 'change', 32) = right($4::text, 32)`, change)
+	return t.rows(ctx, maxChangeRows, `''`, `(`+waitsSQL+` OR `+lacksRoomSQL+`)
+		AND event ->> 'change' IS NOT NULL AND right(event ->> 'change', 32) = right($4::text, 32)`, change)
 }
 
 // weddingsLosing returns the keys of the weddings whose own removal waits, or that of a participant.

@@ -67,7 +67,7 @@ func (c change) waited() time.Duration {
 // interrupted returns the value of api.Writes.Interrupted. If rows have been added since that attempt, their values count as newer
 // than anything in the log.
 func (c change) interrupted() *uint64 {
-	rows := c.pending()
+	rows := slices.DeleteFunc(slices.Clone(c.rows), func(r row) bool { return r.refusal() != "" })
 	if len(rows) == 0 || rows[0].Position == nil {
 		return nil
 	}
@@ -221,7 +221,7 @@ func (s *session) write(ctx context.Context, c change, g *guard) (refusals map[s
 				w.Unchanged = nil
 			}
 			writes.List = append(writes.List, w.forAPI())
-			reading.AddRow(row.Mark, row.Error)
+			reading.AddRow(row.Mark, row.refusal())
 			sent = append(sent, row)
 		}
 	}

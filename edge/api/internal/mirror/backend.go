@@ -29,6 +29,8 @@ type Env struct {
 	Weddings *actors.Weddings
 	Contacts *actors.Contacts
 	Now      func() time.Time
+
+	shortage *shortage // set by Apply
 }
 
 // Outbox gives access to the product's tables, and to what was last read from them. It is zero on a node without an outbox.

@@ -129,13 +129,18 @@ func (b *baseline) doubt() {
 	b.Existed = false
 }
 
-func (o Outbox) storeBaseline(ctx context.Context, subject string, b baseline) error {
+// storeBaseline succeeds even in a full bucket, unless the subject is new.
+func (s *subject) storeBaseline(ctx context.Context, b baseline) error {
 	var data bytes.Buffer
 	w, _ := flate.NewWriter(&data, flate.BestSpeed) // the level is valid
 	if err := errors.Join(json.NewEncoder(w).Encode(b), w.Close()); err != nil {
 		return err
 	}
-	_, err := o.Baselines.Put(ctx, baselineKey(subject), data.Bytes())
+	bucket := s.env.Baselines
+	if s.exists() || s.base.Existed {
+		bucket = bucket.Reserved()
+	}
+	_, err := bucket.Put(ctx, baselineKey(s.name), data.Bytes())
 	return err
 }
 

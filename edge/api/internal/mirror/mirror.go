@@ -65,7 +65,19 @@ type mirror struct {
 
 // Apply carries out some writes as one change, with the handlers of the matching operations. It returns the reason for each
 // write that is wholly or partly invalid, and nil for the others. After an error, it must be called again with the same writes.
+//
+// A write whose reason begins with "log_full: " may be partly done, and must be repeated once the log has room.
 func Apply(ctx context.Context, env Env, writes Writes) (refusals []error, err error) {
+	env.shortage = new(shortage)
+	refusals, err = apply(ctx, env, writes)
+	if env.shortage.note(err) {
+		refusals, err = slices.Repeat([]error{errNoRoom}, len(writes.List)), nil
+	}
+	env.shortage.label(refusals)
+	return refusals, err
+}
+
+func apply(ctx context.Context, env Env, writes Writes) (refusals []error, err error) {
 	if writes.Reading.Tables != "" {
 		return reconcile(ctx, env, writes)
 	}

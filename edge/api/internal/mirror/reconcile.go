@@ -50,7 +50,7 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 	m := r.mirror()
 	if len(r.steps) > 0 {
 		r.next.Open = true
-		if err := env.storeBaseline(ctx, s.name, r.next); err != nil {
+		if err := s.storeBaseline(ctx, r.next); err != nil {
 			return nil, err
 		}
 	}
@@ -201,7 +201,7 @@ func (r *reconciliation) finish(ctx context.Context, m *mirror) error {
 	if err := r.showProblems(ctx, problems); err != nil {
 		return err
 	}
-	return r.env.storeBaseline(ctx, r.name, r.next)
+	return r.storeBaseline(ctx, r.next)
 }
 
 // noteApplied notes that a write has taken effect, except for its invalid fields.

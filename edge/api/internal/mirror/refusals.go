@@ -13,10 +13,13 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// refusalOf returns why a write is invalid, or "" if err is nil or another attempt may succeed.
+// refusalOf returns why a write is invalid or lacks room, or "" if err is nil or another attempt may succeed.
 func (m *mirror) refusalOf(err error) string {
 	if err == nil {
 		return ""
+	}
+	if m.shortage.note(err) {
+		return errNoRoom.Error()
 	}
 	p := m.ProblemOf(err)
 	raced := p.Code == problem.Conflict || p.Code == problem.PreconditionFailed
