@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"sync/atomic"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -23,6 +24,7 @@ type Bucket struct {
 	inFlight *atomic.Int64 // bytes of the writes in progress that must leave the reserve free; shared by all views
 	patient  bool
 	reserved bool
+	expires  time.Time // of the delete markers; zero for never
 }
 
 func newBucket(j *Journal, kv jetstream.KeyValue) *Bucket {
@@ -159,6 +161,9 @@ func (b *Bucket) DeleteRevision(ctx context.Context, key string, note []byte, re
 func (b *Bucket) marking(key string, note []byte, options ...jetstream.PublishOpt) func(context.Context) error {
 	return func(ctx context.Context) error {
 		marker := &nats.Msg{Subject: subjectOf(b.kv.Bucket(), key), Header: nats.Header{"KV-Operation": {"DEL"}}, Data: note}
+		if !b.expires.IsZero() {
+			marker.Header.Set(expiresHeader, b.expires.UTC().Format(time.RFC3339))
+		}
 		_, err := b.j.js.PublishMsg(ctx, marker, options...)
 		return err
 	}

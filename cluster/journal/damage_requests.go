@@ -29,14 +29,15 @@ type verifyResponse struct {
 	Damaged bool   `json:"damaged,omitempty"`
 }
 
-// serveVerification lets other nodes ask for a verification of this node's files, until its connections close.
-func (j *Journal) serveVerification() error {
+// serveFileRequests lets other nodes ask about this node's files, until its connections close.
+func (j *Journal) serveFileRequests() error {
 	for _, subject := range []string{verifyAllSubject, verifySubject + j.cfg.Node} {
 		if _, err := j.query.Subscribe(subject, j.handleVerification); err != nil {
 			return err
 		}
 	}
-	return nil
+	_, err := j.query.Subscribe(oldestSubject+j.cfg.Node, j.handleOldest)
+	return err
 }
 
 func (j *Journal) handleVerification(m *nats.Msg) {

@@ -1,0 +1,128 @@
+package journal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+)
+
+// The server does not record that it has replaced a value. After a crash, it keeps the newest message of each key that it finds in its
+// files. A delete marker must therefore stay until compaction has removed its key's earlier values from the files of every replica.
+
+const (
+	// expiresHeader has the time after which a delete marker may be removed.
+	expiresHeader = "Wedsync-Expires"
+	// oldestSubject is followed by a node's name. A request lists subjects of the config bucket, and gets the result of blockfile.Oldest.
+	oldestSubject = "wedsync.oldest."
+	oldestBatch   = 10_000 // subjects in one request
+	oldestTimeout = 2 * time.Minute
+)
+
+// ExpiringAt returns a view of the bucket whose DeleteWithNote and DeleteRevision write markers that expire; see [Journal.ExpireDeletions].
+// The zero time means never.
+func (b *Bucket) ExpiringAt(at time.Time) *Bucket {
+	view := *b
+	view.expires = at
+	return &view
+}
+
+// ExpireDeletions removes the expired delete markers of the config bucket, except those that still hide a value. It does nothing on
+// external servers, whose files it cannot read.
+func (j *Journal) ExpireDeletions(ctx context.Context, now time.Time) error {
+	if j.mode == modeExternal {
+		return nil
+	}
+	markers := map[string]uint64{}
+	err := j.jet.Scan(ctx, streamOf(bucketConfig), keysOf(bucketConfig), 0, math.MaxInt, func(m *jetstream.RawStreamMsg) {
+		if at, err := time.Parse(time.RFC3339, m.Header.Get(expiresHeader)); err == nil && at.Before(now) {
+			markers[m.Subject] = m.Sequence
+		}
+	})
+	if err != nil {
+		return j.fail("reading the delete markers", err)
+	}
+	for subjects := range slices.Chunk(slices.Collect(maps.Keys(markers)), oldestBatch) {
+		if err := j.purgeMarkers(ctx, subjects, markers); err != nil {
+			return j.fail("removing expired delete markers", err)
+		}
+	}
+	return nil
+}
+
+// purgeMarkers removes the marker of each subject that has no older record on any replica.
+func (j *Journal) purgeMarkers(ctx context.Context, subjects []string, markers map[string]uint64) error {
+	nodes, err := j.configReplicas(ctx)
+	if len(nodes) == 0 {
+		return err
+	}
+	for _, node := range nodes {
+		oldest, err := j.askOldest(ctx, node, subjects)
+		if err != nil {
+			return fmt.Errorf("asking node %s: %w", node, err)
+		}
+		subjects = slices.DeleteFunc(subjects, func(subject string) bool { return oldest[subject] != markers[subject] })
+	}
+	for _, subject := range subjects {
+		// The sequence spares a value that has been stored since.
+		if _, err := j.purge(ctx, streamOf(bucketConfig), fmt.Sprintf(`"filter":%q,"seq":%d`, subject, markers[subject]+1)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// configReplicas returns the names of the nodes that store the config bucket, or nil if any of them is offline.
+func (j *Journal) configReplicas(ctx context.Context) ([]string, error) {
+	if j.Alone() {
+		return []string{j.cfg.Node}, nil
+	}
+	info, err := j.awaitLeaderInfo(ctx, streamOf(bucketConfig))
+	if err != nil {
+		return nil, err
+	}
+	nodes := []string{info.Cluster.Leader}
+	for _, r := range info.Cluster.Replicas {
+		if r.Offline { // its name may be unknown
+			return nil, nil
+		}
+		nodes = append(nodes, r.Name)
+	}
+	return nodes, nil
+}
+
+// askOldest returns nil if the node is stopped, runs an earlier release, or cannot read its files.
+func (j *Journal) askOldest(ctx context.Context, node string, subjects []string) (oldest map[string]uint64, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, oldestTimeout)
+	defer cancel()
+	m, err := j.query.RequestWithContext(ctx, oldestSubject+node, []byte(strings.Join(subjects, " ")))
+	if errors.Is(err, nats.ErrNoResponders) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(m.Data, &oldest)
+	}
+	return oldest, err
+}
+
+func (j *Journal) handleOldest(m *nats.Msg) {
+	dir := filepath.Join(j.dir.Path, datadir.LogDir, blockfile.StreamsDir, streamOf(bucketConfig))
+	oldest, err := blockfile.Oldest(dir, strings.Fields(string(m.Data)))
+	if err != nil {
+		j.log.Warn().Err(err).Msg("cannot read the configuration's files; keeping its expired delete markers")
+	}
+	data, _ := json.Marshal(oldest) // it has only strings and numbers
+	_ = m.Respond(data)             // the sender times out
+}
