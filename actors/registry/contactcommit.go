@@ -55,11 +55,18 @@ func (r *Registry) CommitContact(ctx context.Context, c *Contact, admit func() e
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
-	c.Revision, err = r.writeAfter(ctx, fencedWrite{key: key, last: last, data: data, reserved: c.Pending.onlyDeletes()})
+	c.Revision, err = r.writeAfter(ctx, fencedWrite{key: key, last: last, data: data, reserved: r.freesRoom(c)})
 	if err != nil {
 		return err
 	}
 	return r.reconcile(ctx, c)
+}
+
+// freesRoom reports whether a change only deletes, or only starts the contact's expiry. No size limit refuses it.
+func (r *Registry) freesRoom(c *Contact) bool {
+	stored := r.Contact(ContactID(c.Owner))
+	startsExpiry := stored != nil && stored.UnusedSince.IsZero() && !c.UnusedSince.IsZero()
+	return startsExpiry || c.Pending.onlyDeletes()
 }
 
 // checkContact makes every check that could refuse one of a contact's writes, and completes the pending records.
@@ -128,7 +135,7 @@ func (r *Registry) checkUnchanged(key recordKey, revision uint64) error {
 // contactGrowth returns what a contact would add to the usage of each tenant once it is reconciled. An owner who is
 // above a limit can still remove an address.
 func (r *Registry) contactGrowth(c *Contact) map[string]usage {
-	if c.Pending.onlyDeletes() {
+	if r.freesRoom(c) {
 		return nil
 	}
 	all := map[string]usage{}

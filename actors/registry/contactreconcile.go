@@ -96,6 +96,7 @@ func (r *Registry) reconcile(ctx context.Context, c *Contact) error {
 				return err
 			}
 		}
+		w.expiring = c.ForWedding
 		if _, err := r.writeAfter(ctx, *w); err != nil && !errors.Is(err, ErrConflict) {
 			return err
 		}

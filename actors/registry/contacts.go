@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -34,6 +35,10 @@ type Contact struct {
 	Replaced  []string          `json:"replaced,omitempty"` // former phone numbers, oldest first
 	Given     map[string]string `json:"given,omitempty"`    // by kind of address, the last one that came with a participant
 	Pending   ContactWrites     `json:"pending,omitzero"`
+
+	// ForWedding is set if the contact was created for a wedding's couple. It then expires, and so do its delete markers.
+	ForWedding  bool      `json:"forWedding,omitempty"`
+	UnusedSince time.Time `json:"unusedSince,omitzero"` // when such a contact was first found without a wedding
 
 	Revision uint64 `json:"-"` // 0 if not stored yet
 }

@@ -3,6 +3,7 @@ package registry
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -11,6 +12,7 @@ import (
 type logBucket interface {
 	Bucket
 	Reserved() *journal.Bucket
+	ExpiringAt(time.Time) *journal.Bucket
 }
 
 var _ logBucket = (*journal.Bucket)(nil)
@@ -22,7 +24,11 @@ type fencedWrite struct {
 	last     uint64 // the result of lastWrite
 	data     []byte // nil deletes the key
 	reserved bool   // see journal.Bucket.Reserved
+	expiring bool   // the delete marker expires
 }
+
+// markerKeptFor is the life of an expiring delete marker. Within it, every node sees the deletion, and every wedding forgets the integration.
+const markerKeptFor = 60 * 24 * time.Hour
 
 // lastWrite returns the revision of a record or of its deletion, or 0 if the key was never used.
 func (r *Registry) lastWrite(key recordKey) uint64 {
@@ -56,14 +62,18 @@ func (r *Registry) writeAfter(ctx context.Context, w fencedWrite) (uint64, error
 }
 
 func (r *Registry) sendFenced(ctx context.Context, w fencedWrite) (uint64, error) {
+	bucket, isLog := r.config.Store.Config.(logBucket)
 	if w.data == nil {
-		err := r.removeAt(ctx, w.key, w.last)
+		from := r.config.Store.Config
+		if isLog && w.expiring {
+			from = bucket.ExpiringAt(r.config.Now().Add(markerKeptFor))
+		}
+		err := r.removeFrom(ctx, from, w.key, w.last)
 		if errors.Is(err, ErrNotFound) {
 			err = ErrConflict
 		}
 		return 0, err
 	}
-	bucket, isLog := r.config.Store.Config.(logBucket)
 	if !isLog {
 		if !r.isStored(w.key) {
 			w.last = 0
@@ -74,5 +84,8 @@ func (r *Registry) sendFenced(ctx context.Context, w fencedWrite) (uint64, error
 		bucket = bucket.Reserved()
 	}
 	revision, err := bucket.Update(ctx, w.key.key, w.data, w.last)
+	if errors.Is(err, journal.ErrConflict) && w.last != 0 && !r.isStored(w.key) { // the delete marker may have expired
+		revision, err = bucket.Update(ctx, w.key.key, w.data, 0)
+	}
 	return revision, storeError(w.key.key, err)
 }

@@ -76,6 +76,11 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 
 // removeAt is like remove, but returns ErrConflict unless the record has the given revision. Revision 0 matches any.
 func (r *Registry) removeAt(ctx context.Context, key recordKey, revision uint64) error {
+	return r.removeFrom(ctx, r.bucket(key), key, revision)
+}
+
+// removeFrom is like removeAt, but writes through a view of the record's bucket.
+func (r *Registry) removeFrom(ctx context.Context, bucket Bucket, key recordKey, revision uint64) error {
 	r.mu.RLock()
 	was, tenant := r.revision(key), r.index.tenantOf(key)
 	r.mu.RUnlock()
@@ -87,7 +92,7 @@ func (r *Registry) removeAt(ctx context.Context, key recordKey, revision uint64)
 	case revision != 0 && was != revision:
 		return fmt.Errorf("%s: %w", key.key, ErrConflict)
 	}
-	if err := deleteRevision(ctx, r.bucket(key), key.key, tenant, revision); err != nil {
+	if err := deleteRevision(ctx, bucket, key.key, tenant, revision); err != nil {
 		return storeError(key.key, err)
 	}
 	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {

@@ -35,6 +35,9 @@ func (s *Service) ReachCouple(ctx context.Context, by Editor, w *wedding.Wedding
 		return nil
 	}
 	return s.update(ctx, by, owner, func(tx *transaction) error {
+		if tx.before == nil {
+			tx.after.ForWedding = true
+		}
 		plan, err := tx.prepare(func(c *Contact) error {
 			c.Name = cmp.Or(w.Entry().Couple, c.Name)
 			c.Addresses = listed(c.Addresses, addresses, by.Country)

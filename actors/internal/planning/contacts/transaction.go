@@ -83,6 +83,7 @@ func (tx *transaction) commit(ctx context.Context) error {
 			return tx.admit()
 		}
 		record = &registry.Contact{V: record.V, Owner: record.Owner, ChargedTo: record.ChargedTo, Revision: record.Revision, Pending: record.Pending}
+		record.ForWedding = tx.after.ForWedding
 		record.Pending.DeleteContact = true
 	}
 	if reflect.DeepEqual(record, tx.before) {

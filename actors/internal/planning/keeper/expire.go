@@ -31,7 +31,7 @@ func (s *Service) orphaned(r *wedding.Recipient) bool {
 	return !exists && (s.Registry.Deleted(r.Integration) || s.Now().Sub(r.DeliveredAt) > unknownKeptFor)
 }
 
-// sweep deletes expired weddings, and whatever a deleted integration or an interrupted write has left behind. It also
+// sweep deletes expired weddings, and whatever they, a deleted integration or an interrupted write have left behind. It also
 // converts the comments and lists of release 1.2 in the weddings that have not changed since.
 func (s *Service) sweep(ctx context.Context) error {
 	if err := s.Index.Await(ctx); err != nil {
@@ -62,7 +62,10 @@ func (s *Service) sweep(ctx context.Context) error {
 			return err
 		}
 	}
-	return failed
+	if s.ExpireContacts != nil {
+		failed = errors.Join(failed, s.ExpireContacts(ctx))
+	}
+	return errors.Join(failed, s.Journal.ExpireDeletions(ctx, s.Now()))
 }
 
 func (s *Service) sweepWedding(ctx context.Context, id string, data []byte) (expired bool, err error) {
