@@ -36,6 +36,11 @@ func (a *API) MirroredSubjects(ctx context.Context) ([]string, error) {
 	return mirror.Subjects(a.asOutbox(ctx))
 }
 
+// ExpireMirrored deletes the checksums of the product's rows for the weddings that have expired. It requires Config.Outbox.
+func (a *API) ExpireMirrored(ctx context.Context) error {
+	return mirror.Expire(a.asOutbox(ctx))
+}
+
 func (a *API) asOutbox(ctx context.Context) (context.Context, mirror.Env) {
 	who := caller{Caller: access.Everybody("outbox"), changedBy: byOutbox}
 	env := mirror.Env{Backend: mirrorBackend{Local{a, who}}, Outbox: a.cfg.Outbox, Weddings: a.cfg.Weddings, Contacts: a.cfg.Contacts, Now: a.cfg.Now}

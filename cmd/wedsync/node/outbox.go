@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
@@ -15,8 +16,11 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// outboxLease elects the one node that reads the outbox.
-const outboxLease = "outbox"
+// These leases elect the one node that reads the outbox, and the one that deletes its expired checksums.
+const (
+	outboxLease       = "outbox"
+	outboxExpiryLease = "outbox-expiry"
+)
 
 // OutboxConfig selects the PostgreSQL database whose table wedsync.outbox the node publishes.
 type OutboxConfig struct {
@@ -115,7 +119,20 @@ func (n *Node) awaitsReview(ctx context.Context, supplier wedding.Owner, integra
 func (n *Node) addOutbox() {
 	if n.cfg.Outbox.DSN != "" {
 		n.addLeaderJob(outboxLease, n.outbox.Run)
+		n.addLeaderJob(outboxExpiryLease, n.expireMirrored)
 	}
+}
+
+// expireMirrored deletes the checksums of expired weddings, soon after the start and then daily, until ctx is done.
+func (n *Node) expireMirrored(ctx context.Context) error {
+	loop := n.cfg.Clock.NewLoop(outboxExpiryLease)
+	defer loop.End()
+	for wait := 20 * time.Minute; loop.Poll(ctx, wait); wait = 24 * time.Hour {
+		if err := n.api.ExpireMirrored(ctx); err != nil && ctx.Err() == nil {
+			n.log.Warn().Err(err).Msg("cannot delete the outbox's checksums of expired weddings; retrying later")
+		}
+	}
+	return nil
 }
 
 // outboxChecks returns the outbox's health checks. The other nodes derive its incidents from them.

@@ -36,6 +36,7 @@ type baseline struct {
 	Open     bool                `json:"open,omitempty"`     // a change has begun, and may be partly done
 	Problem  string              `json:"problem,omitempty"`  // the checksum of the problem that the wedding was given
 	At       time.Time           `json:"at"`                 // in real time
+	Day      time.Time           `json:"day,omitzero"`       // the baseline expires like a wedding with this date; zero for never
 
 	// These outlive the removal of the rows.
 	Former  map[string]rowState `json:"former,omitempty"` // removed rows, whose people may be erased before they return
@@ -108,14 +109,19 @@ func (o Outbox) loadBaseline(ctx context.Context, subject string) (b baseline, _
 	if err != nil && !errors.Is(err, journal.ErrNotFound) {
 		return b, err
 	}
-	if json.NewDecoder(flate.NewReader(bytes.NewReader(stored.Data))).Decode(&b) != nil || b.Rows == nil || b.Kinds == nil {
-		return baseline{Rows: map[string]rowState{}, Kinds: map[string]bool{}}, nil
-	}
+	b = decodeBaseline(stored.Data)
 	gaps, err := o.Gaps(ctx)
 	if slices.ContainsFunc(gaps, func(gap journal.Gap) bool { return b.At.After(gap.From) && b.At.Before(gap.To) }) {
 		b.doubt()
 	}
 	return b, err
+}
+
+func decodeBaseline(data []byte) (b baseline) {
+	if json.NewDecoder(flate.NewReader(bytes.NewReader(data))).Decode(&b) != nil || b.Rows == nil || b.Kinds == nil {
+		return baseline{Rows: map[string]rowState{}, Kinds: map[string]bool{}}
+	}
+	return b
 }
 
 // doubt is for a baseline that was stored during an online backup. The backup copies the weddings first, so they may lack its last change.
@@ -145,11 +151,26 @@ func (s *subject) storeBaseline(ctx context.Context, b baseline) error {
 }
 
 // Subjects returns the subjects that exist in wedsync and have a baseline, sorted.
-func Subjects(ctx context.Context, env Env) (subjects []string, _ error) {
+func Subjects(ctx context.Context, env Env) ([]string, error) {
 	stored, err := env.Baselines.List(ctx, baselinePrefix+"*")
 	if err != nil {
 		return nil, err
 	}
+	existing, err := existingSubjects(ctx, env)
+	var subjects []string
+	for _, v := range stored {
+		if subject, ok := existing[v.Key]; ok {
+			subjects = append(subjects, subject)
+		}
+	}
+	slices.Sort(subjects)
+	return slices.Compact(subjects), err
+}
+
+// existingSubjects returns every subject that can mean one of wedsync's weddings or contacts, by the key of its baseline.
+func existingSubjects(ctx context.Context, env Env) (map[string]string, error) {
+	subjects := map[string]string{}
+	add := func(subject string) { subjects[baselineKey(subject)] = subject }
 	entries, err := env.Weddings.Find(ctx, wedding.Query{})
 	if err != nil {
 		return nil, err
@@ -157,17 +178,12 @@ func Subjects(ctx context.Context, env Env) (subjects []string, _ error) {
 	for _, e := range entries {
 		for _, id := range slices.Concat([]string{e.ID, e.WeddingID}, e.Aliases, e.CoupleIDs) {
 			for _, kind := range []event.IDKind{event.BareID, event.WeddingID, event.CoupleID} {
-				subjects = append(subjects, kindWedding+" "+event.WeddingName{Kind: kind, ID: event.ParseWeddingName(id).ID}.String())
+				add(kindWedding + " " + event.WeddingName{Kind: kind, ID: event.ParseWeddingName(id).ID}.String())
 			}
 		}
 	}
 	for _, c := range env.Contacts.List(actors.ContactEditor{}, actors.ContactQuery{}) {
-		subjects = append(subjects, kindContact+" "+c.Owner[wedding.SupplierVar])
+		add(kindContact + " " + c.Owner[wedding.SupplierVar])
 	}
-	keys := map[string]bool{}
-	for _, v := range stored {
-		keys[v.Key] = true
-	}
-	slices.Sort(subjects)
-	return slices.DeleteFunc(slices.Compact(subjects), func(subject string) bool { return !keys[baselineKey(subject)] }), nil
+	return subjects, nil
 }

@@ -85,6 +85,9 @@ func compare(ctx context.Context, env Env, name, text, country string) (all []Ou
 	if err != nil {
 		return nil, err
 	}
+	if expired, err := s.hasExpired(ctx); expired || err != nil {
+		return nil, err
+	}
 	all = s.lostTriggers()
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(s.rows)), maps.Keys(s.held))
 	slices.SortFunc(keys, rowKey.compare)

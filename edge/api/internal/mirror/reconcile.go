@@ -43,6 +43,9 @@ func reconcile(ctx context.Context, env Env, writes Writes) ([]error, error) {
 	if err != nil {
 		return nil, err
 	}
+	if expired, err := s.hasExpired(ctx); expired || err != nil {
+		return make([]error, len(writes.List)), err
+	}
 	r, err := planGuarded(ctx, s, writes)
 	if err != nil {
 		return nil, err
@@ -83,6 +86,7 @@ func newReconciliation(s *subject, writes Writes, waiting removalList) *reconcil
 		marked: map[rowKey]Fields{}, deleted: map[rowKey]bool{}, unassigned: map[string]bool{},
 	}
 	p.next.At, p.next.Dropped = writes.Reading.At, nil
+	p.next.Day = s.nextDay()
 	r := &reconciliation{plan: p, given: writes, lastMark: map[rowKey]int{}, reasons: make(reasonsByWrite, len(writes.List))}
 	for i, w := range writes.List {
 		r.take(i, w, writes.Reading.origins[i])
