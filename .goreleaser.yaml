@@ -27,7 +27,7 @@ archives:
     wrap_in_directory: true
     builds_info: { owner: root, group: root, mode: 0755, mtime: '{{ .CommitDate }}' }
     files:
-      - { src: '{LICENSE,README.md,SECURITY.md}', info: &file { owner: root, group: root, mode: 0644, mtime: '{{ .CommitDate }}' } }
+      - { src: '{CHANGELOG.md,LICENSE,README.md,SECURITY.md}', info: &file { owner: root, group: root, mode: 0644, mtime: '{{ .CommitDate }}' } }
       - { src: '{{ .Env.DOCS }}', dst: docs, info: *file }
       - { src: cmd/wedsync/wedsync.example.yaml, strip_parent: true, info: *file }
 
