@@ -52,6 +52,7 @@ nfpms:
       - { src: cmd/wedsync/completion/wedsync.zsh, dst: /usr/share/zsh/site-functions/_wedsync, file_info: *plain, packager: rpm }
       - { src: cmd/wedsync/completion/wedsync.fish, dst: /usr/share/fish/vendor_completions.d/wedsync.fish, file_info: *plain }
       - { src: LICENSE, dst: /usr/share/doc/wedsync/copyright, file_info: *plain }
+      - { src: CHANGELOG.md, dst: /usr/share/doc/wedsync/CHANGELOG.md, file_info: *plain }
       - { src: cmd/wedsync/wedsync.example.yaml, dst: /usr/share/doc/wedsync/wedsync.example.yaml, file_info: *plain }
       - { src: '{{ .Env.DOCS }}', dst: /usr/share/doc/wedsync/docs, type: tree }
     scripts:
