@@ -1,6 +1,7 @@
 package journal_test
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -32,18 +33,26 @@ func compactConfig(t *testing.T, j *journal.Journal) {
 }
 
 // expireDeletions returns how many markers it has removed.
-func expireDeletions(t *testing.T, j *journal.Journal) uint64 {
+func expireDeletions(t *testing.T, j *journal.Journal) int {
 	t.Helper()
-	before := stream(t, j, "KV_config").Messages
+	count := func() int {
+		var keys int
+		_, err := journal.Listed(t.Context(), func(ctx context.Context, _ func(journal.Change), ready func()) error {
+			return bucket(t, j, "config").Watch(ctx, func(journal.Change) { keys++ }, ready)
+		})
+		must(t, err)
+		return keys
+	}
+	before := count()
 	must(t, j.ExpireDeletions(t.Context(), time.Now()))
-	return before - stream(t, j, "KV_config").Messages
+	return before - count()
 }
 
 func TestDeleteMarkersExpire(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	deleteThreeKeys(t, j)
-	for _, want := range []uint64{0, 1} {
+	for _, want := range []int{0, 1} {
 		if got := expireDeletions(t, j); got != want {
 			t.Errorf("%d markers were removed, want %d", got, want)
 		}
@@ -70,5 +79,5 @@ func TestClusterDeleteMarkersExpire(t *testing.T) {
 		t.Errorf("%d markers were removed while a replica was stopped", got)
 	}
 	n.start(follower)
-	testkit.EventuallyEqual(t, "the expired marker to be removed", 1, func() uint64 { return expireDeletions(t, j) })
+	testkit.EventuallyEqual(t, "the expired marker to be removed", 1, func() int { return expireDeletions(t, j) })
 }

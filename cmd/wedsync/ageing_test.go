@@ -12,6 +12,9 @@ const withCouples = `ALTER TABLE weddings ADD email text;
 	CREATE OR REPLACE TRIGGER wedsync AFTER INSERT OR UPDATE OR DELETE ON weddings FOR EACH ROW EXECUTE FUNCTION wedsync.mirror('wedding',
 		'{"id": "id", "couple": "couple", "start": "ceremony_time", "timeZone": "time_zone", "place": "venue", "coupleAddresses": "email"}')`
 
+// removalMarkerBytes is about what a deleted wedding leaves in the index.
+const removalMarkerBytes = 117
+
 // book inserts a wedding that takes place in 30 days. Its couple's address begins with its ID.
 func (p *mirroredProduct) book(id string) {
 	p.t.Helper()
@@ -32,6 +35,26 @@ func (p *mirroredProduct) passSeason() {
 	}
 }
 
+// logSizes returns the bytes in the parts of the log that follow the manual clock.
+func (p *mirroredProduct) logSizes() map[string]uint64 {
+	p.t.Helper()
+	status, err := p.node.Journal.Status(p.t.Context())
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	sizes := map[string]uint64{}
+	for _, s := range status.Streams {
+		switch s.Name {
+		case "EV", "REC", "KV_answers": // their entries expire in real time
+		case "WEDIX": // and so do its removal markers, which are much smaller than an entry
+			sizes[s.Name] = s.Bytes - s.Messages*removalMarkerBytes
+		default:
+			sizes[s.Name] = s.Bytes
+		}
+	}
+	return sizes
+}
+
 func TestLongTheLogLevelsOff(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
@@ -39,18 +62,24 @@ func TestLongTheLogLevelsOff(t *testing.T) {
 	p.apply(withCouples, threeSuppliers)
 	p.book("erased")
 	p.has(p.send("", "POST", "/api/weddings/erased/erase", `{}`), `"dryRun":false`)
+	p.book("shared")
+	address := p.node.Registry.OwnedBy(map[string]string{"coupleId": "shared"})[0].ID
+	p.has(p.send("", "PUT", "/api/mappings/news", `{"pattern":"couple:news:shared","targets":[{"integration":"`+address+`"}]}`), `"revision"`)
+	var inThirdYear map[string]uint64
 	for season := range 16 {
 		p.book(fmt.Sprintf("w%02d", season))
 		p.passSeason()
-		s, _ := p.node.Journal.Status(t.Context())
-		line := ""
-		for _, s := range s.Streams {
-			line += fmt.Sprint(s.Name, " ", s.Messages, "/", s.Bytes, "  ")
+		if season == 8 {
+			inThirdYear = p.logSizes()
 		}
-		t.Log(time.Now().Format(time.TimeOnly), line)
+	}
+	for name, size := range p.logSizes() {
+		if size > inThirdYear[name]+700 { // less than one delete marker for each later wedding
+			t.Errorf("%s grew from %d bytes in the third year to %d in the fifth", name, inThirdYear[name], size)
+		}
 	}
 	p.lacks("contacts", "w00@")
-	p.has(p.get("contacts"), "w15@", "rosa@")
+	p.has(p.get("contacts"), "w12@", "w15@", "shared@", "rosa@")
 
 	p.load()
 	p.apply(`UPDATE bookings SET role = 'flowers'`)
@@ -62,4 +91,9 @@ func TestLongTheLogLevelsOff(t *testing.T) {
 	p.book("w01")
 	p.has(p.get("contacts"), "w01@")
 	p.wantDifferences()
+
+	p.has(p.send("", "POST", "/api/weddings/w01/erase", `{}`), `"dryRun":false`)
+	p.passSeason()
+	p.load()
+	p.has(p.get("weddings/w01"), "refused")
 }

@@ -50,7 +50,7 @@ func TestNodeReportsAFullLog(t *testing.T) {
 			t.Fatal("the log is never full")
 		}
 	}
-	const says = "% full; when full, it refuses new entries"
+	const says = "% full; when full, it refuses new entries; raise log.eventBytes"
 	r := waitReadiness(t, n.URL(), func(r edge.Readiness) bool { // the fill ratio is updated with a delay
 		space := r.Components["space"]
 		return space.Status == "degraded" && strings.Contains(space.Detail, "events is ") && !strings.Contains(space.Detail, "events is 8")

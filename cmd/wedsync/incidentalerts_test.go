@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -125,18 +126,23 @@ func TestFullConfigurationAlerts(t *testing.T) {
 func TestLongAlertsPassAFullWorkQueue(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
-	d := newDesk(t, brokenLogTime, quickAlerts, func(c *node.Config) {
-		c.Log.Shards, c.Log.MaxStore, c.Log.EventBytes = 1, 132<<20, 128<<20
-		c.Alerts.TellAfter = 10 * time.Second // routing has stopped by then
+	d := newDesk(t, brokenLogTime, stallRouting, func(c *node.Config) {
+		c.Log.Shards, c.Log.SyncAlways = 1, false
+		c.Alerts.TellAfter = time.Hour // until routing has stopped
 	})
 	id := "sim-" + d.sims.AnySystem.Name()
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules+"  - {id: held, pattern: 'a:b', targets: [{integration: "+id+"}]}\n"))
 	d.do("integrations", "pause", id, "--reason", "test")
-	publish := d.publisher("a:b")
-	for range 1200 {
-		if err := publish(); err != nil {
+	for range 5000 { // more than the queue and the shard's memory can hold
+		if _, err := d.node.Ingest.Publish(t.Context(), ingest.Draft{Channel: "a:b", Type: "x.y", Payload: []byte(`{}`), Source: "api"}); err != nil {
 			t.Fatal(err)
 		}
 	}
+	if err := d.node.Close(); err != nil {
+		t.Fatal(err)
+	}
+	cfg := d.node.Config()
+	quickAlerts(&cfg)
+	d.node = startNode(t, cfg)
 	d.waitAlert("Log storage for pending deliveries has been nearly full since ")
 }

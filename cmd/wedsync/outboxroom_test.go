@@ -21,7 +21,7 @@ func TestOutboxPassesRowsThatNeedRoom(t *testing.T) {
 				SELECT wedsync.set_participant('c1', '6', '{"role": "baker", "email": "bodil@example.org"}')`)
 			p.has(p.db.value(`SELECT min(error) FROM wedsync.outbox`), "log_full: ", "raise log.configBytes")
 
-			p.db.exec(insertEvent, numberedEvent(1, "a:1"))
+			p.db.exec(insertEvent, `{"channels":["a:1"],"type":"note.added","payload":{},"occurredAt":"2024-05-06T12:00:00Z"}`)
 			p.commit(`UPDATE weddings SET venue = 'Boathouse' WHERE id = 'c1'; SELECT wedsync.remove_participant('c1', '6')`)
 			p.wantMails(map[string]string{"rosa": "Boathouse", "theo": "Boathouse"})
 			if got := numbersOn(t, p.node, "a:1"); len(got) != 1 {
