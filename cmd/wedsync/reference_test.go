@@ -69,6 +69,7 @@ func TestReferenceCommands(t *testing.T) {
 	commands := kong.Must(&commandLine{}, kong.Name("wedsync")).Model.Children
 	var p referencePage
 	p.line("# Commands\n\nEvery command accepts `--json` for machine-readable output, and `--help` for details and examples.")
+	p.line("The commands that call a node also accept the [connection flags](#connection-flags).")
 	p.line("\n| command | purpose |\n| --- | --- |")
 	for _, c := range commands {
 		if !c.Hidden {
@@ -96,8 +97,11 @@ func (p *referencePage) command(n *kong.Node, heading string, groups []flagGroup
 		rest := slices.DeleteFunc(slices.Clone(own), func(f *kong.Flag) bool {
 			return slices.ContainsFunc(g.flags, func(shared *kong.Flag) bool { return shared.Name == f.Name && shared.Help == f.Help })
 		})
-		if len(own)-len(rest) == len(g.flags) {
-			own = rest
+		if len(own)-len(rest) != len(g.flags) {
+			continue
+		}
+		own = rest
+		if g.name != "Connection" { // the introduction covers those
 			p.line("Accepts the [%s flags](#%[1]s-flags).", strings.ToLower(g.name))
 		}
 	}
@@ -109,14 +113,14 @@ func (p *referencePage) command(n *kong.Node, heading string, groups []flagGroup
 
 func (p *referencePage) arguments(positional []*kong.Value, flags []*kong.Flag) {
 	if len(positional)+len(flags) > 0 {
-		p.line("\n| argument | meaning |\n| --- | --- |")
+		p.line("")
 	}
 	row := func(usage string, v *kong.Value) {
 		help := markdownEscaper.Replace(kong.DefaultHelpValueFormatter(v))
 		if v.Default != "" {
-			help += " Default: " + codeSpan(v.Default) + "."
+			help += " Default: `" + v.Default + "`."
 		}
-		p.line("| %s | %s |", codeSpan(usage), help)
+		p.line("- `%s`: %s", usage, help)
 	}
 	for _, v := range positional {
 		row(v.Summary(), v)
