@@ -52,7 +52,7 @@ func damageError(found []damage.Finding) error {
 
 // restoreOrSalvage is the remedy for a damaged single node.
 const restoreOrSalvage = `move the log's directory to a safe place and restore a backup with "wedsync log restore", ` +
-	`or run "wedsync log salvage" to continue with what is readable (see docs/operate/backup.md)`
+	`or run "wedsync log salvage" to continue with the readable data (see docs/operate/backup.md)`
 
 // verifyFiles runs before the embedded server starts. It fails for a damaged single node. A damaged core node waits until it
 // can copy the log from the others, and sets its own files aside.

@@ -31,7 +31,7 @@ type LogCmd struct {
 	Status  logStatusCmd  `cmd:"" help:"Show how long the log keeps events, and how full it is."`
 	Backup  logBackupCmd  `cmd:"" help:"Back up the log to a folder."`
 	Restore logRestoreCmd `cmd:"" help:"Restore the log from a backup."`
-	Salvage logSalvageCmd `cmd:"" help:"Continue with what is readable in the damaged log of a single node."`
+	Salvage logSalvageCmd `cmd:"" help:"Continue with the readable data in the damaged log of a single node."`
 	Serve   logServeCmd   `cmd:"" help:"Run only the log of a stopped cluster, for an offline backup."`
 }
 

@@ -17,7 +17,7 @@ type outboxApproveCmd struct {
 	cli.NodeFlags
 	IDs     []string `arg:"" optional:"" name:"id" help:"Only these entries, from an earlier --dry-run."`
 	Wedding *string  `help:"Only the removals from the wedding with this key in your tables." placeholder:"KEY"`
-	DryRun  bool     `help:"Show what waits without approving it."`
+	DryRun  bool     `help:"List the waiting removals without approving them."`
 	Yes     bool     `short:"y" help:"Skip the confirmation prompt."`
 }
 
