@@ -11,4 +11,24 @@
 //
 // If the actor panics, it keeps its unrouted events and routes the oldest again, without the deliveries that it has
 // already offered. It is never suspended, and never skips an event.
+//
+// # Messages
+//
+// The shard sends:
+//
+//	Route         the channel's next event
+//	tree.Resume   the lease is valid again, or the handover has begun
+//	tree.AskIdle  the reply is tree.Idle, if no event is unrouted
+//	tree.Drain    the reply is tree.Idle, once the current step has finished
+//
+// The node's window also sends tree.Resume, when it admits the oldest event.
+//
+// These results return as closures in a tree.Callback. Each is listed under the method that requests it:
+//
+//	awaitAgencies  the weddings' agencies are known
+//	route          the event has been merged into its wedding
+//	lead           all copies of the event have been merged
+//	routeCopy      another channel has finished with the copies
+//	hold           the deliveries have been paced
+//	offer          the rest of the routing result has been committed
 package channel

@@ -6,8 +6,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Besides Route, the actor receives tree.AskIdle, tree.Resume, tree.Drain and tree.Callback.
-
 // Route adds an event to the channel.
 type Route struct{ Event *journal.RoutedEvent }
 

@@ -9,4 +9,14 @@
 //
 // If the host panics, its shards' actors are stopped. It remembers its leases, releases them, and takes each shard over
 // again. All unfinished work is in the log, so calls may be repeated but none is lost.
+//
+// # Messages
+//
+//	Reconcile  placement has changed, or a shard is lost or broken
+//	HandOver   the node is stopping; the reply is HandedOver
+//	claimed    a worker has taken a shard over, or has failed to
+//	released   a worker has released a shard's lease
+//	stopped    that shard's last calls have finished
+//
+// The host receives no closures.
 package host

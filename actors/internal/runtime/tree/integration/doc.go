@@ -23,4 +23,37 @@
 //
 // If the actor panics, its calls are cancelled and it starts again with an empty Inbox, as it does after a takeover. If it
 // keeps panicking, it is suspended: its deliveries stay in the log until an admin reinstates it.
+//
+// # Messages
+//
+// The shard sends:
+//
+//	core.InboxInput  offered deliveries (core.Offer), or a notice of entries in the work queue (core.Queued, core.Look)
+//	Command          GetHealth, GetPending, ResetBreaker, Reinstate or ReadQueue, from any node
+//	Survey           a request for the health, from this node
+//	Reload           the configuration has changed
+//	tree.Resume      the lease is valid again, or the handover has begun
+//	tree.AskIdle     the reply is tree.Idle, if the actor may be stopped
+//	tree.Drain       the reply is tree.Idle, or first tree.Calling
+//
+// These results return as closures in a tree.Callback. Each is listed under the method that requests it:
+//
+//	standBy        the previous leaseholder's actor has finished its calls
+//	sync           the Inbox's reads and writes of the log have finished
+//	step           the Inbox's next sweep is due
+//	startNext      a call slot may be free
+//	awaitRelease   the messages that were held during quiet hours have been released
+//	requestPermit  a shared account has decided on a permit
+//	joinRateLine   it is this integration's turn at the account's rate limit
+//	reserveInTurn  a call has been reserved at that limit
+//	askWedding     the wedding has decided on a call or noted a refusal, a message is written, or an address is marked unreachable
+//	startAttempt   an attempt has finished
+//	reportSuccess  an attempt has succeeded, and its worker is about to report to the wedding
+//	awaitSave      the wedding has stored that success, or must be asked to
+//	giveUp         a dead letter has been stored
+//	announce       a change of health has been published
+//	sendProbe      a health probe has finished
+//
+// Timers send an empty callback when a retry, a probe or a check for expired deliveries is due. The actor calls proceed after
+// every message.
 package integration

@@ -1,8 +1,5 @@
 package integration
 
-// Besides the messages in this file, the actor receives core.InboxInput, such as core.Offer, and tree.AskIdle,
-// tree.Resume, tree.Drain and tree.Callback.
-
 // Command is a request from any node; see [Client]. It must be idempotent. The reply is the integration's
 // event.Health, unless the command says otherwise.
 type Command interface {

@@ -6,13 +6,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Besides the messages in this file, the actor receives:
-//
-//   - channel.Routed from its channels, and core.OffersInput, such as core.Reply from integrations on any node
-//   - core.Offer, integration.Envelope, integration.Survey and wedding.Request, which it passes on to their actors
-//   - tree.Resume and integration.Reload, which it passes on to all children
-//   - tree.Idle and tree.Calling from its children, and tree.Callback from its workers and timers
-
 // ConfigChanged makes an integration's actor, if it is running, read its configuration again.
 type ConfigChanged struct{ Integration string }
 

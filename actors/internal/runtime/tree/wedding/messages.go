@@ -5,8 +5,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/runtime/tree"
 )
 
-// Besides Request, the actor receives tree.AskIdle, tree.Drain and tree.Callback.
-
 // Request is a command for a wedding's actor. Send it to the wedding's shard. It gets at most one reply.
 // The types of commands are listed in actors/internal/planning/keeper/command.go.
 type Request struct {
