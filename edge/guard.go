@@ -183,9 +183,11 @@ func (w *writer) Observe(p *problem.Problem) {
 		return
 	}
 	log, level := &w.s.cfg.Logger, zerolog.DebugLevel
-	_, overloaded := errors.AsType[*event.OverloadError](p)                                                // an incident and a metric report it
-	known := p.Code == problem.AnalyticsMissing                                                            // a configuration choice, already logged at startup
-	if p.Status >= http.StatusInternalServerError && !known && !overloaded && w.r.Context().Err() == nil { // a cancelled context means the client left
+	_, overloaded := errors.AsType[*event.OverloadError](p) // an incident and a metric report it
+	known := p.Code == problem.AnalyticsMissing             // a configuration choice, already logged at startup
+	clientLeft := w.r.Context().Err() != nil
+	expected := known || overloaded || clientLeft
+	if p.Status >= http.StatusInternalServerError && !expected {
 		log, level = &w.s.refused, zerolog.ErrorLevel
 	}
 	log.WithLevel(level).Str("code", p.Code).Int("status", p.Status).Str("method", w.r.Method).Str("route", w.r.Pattern).

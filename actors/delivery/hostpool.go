@@ -115,6 +115,9 @@ func closePools(pools ...*hostPool) {
 
 // needsNewConnection reports whether the server or the network has failed, so that another connection might succeed.
 func needsNewConnection(a *event.Answer) bool {
-	return a.Err != nil || a.Status >= http.StatusInternalServerError ||
-		a.Status == http.StatusRequestTimeout || a.Status == http.StatusMisdirectedRequest
+	switch a.Status {
+	case http.StatusRequestTimeout, http.StatusMisdirectedRequest:
+		return true
+	}
+	return a.Err != nil || a.Status >= http.StatusInternalServerError
 }

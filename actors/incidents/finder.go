@@ -157,7 +157,8 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 		}
 		f.Integrations = append(f.Integrations, s)
 		late := h.Late > 0 && !h.Behind // reading the work queue would add to the overload
-		stuck := s.Refused || h.State == event.Open || late || h.Refusals > 0
+		refused := s.Refused || h.Refusals > 0
+		stuck := refused || h.State == event.Open || late
 		waits = waits || stuck
 	}
 	if !v.System {

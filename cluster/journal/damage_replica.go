@@ -95,7 +95,8 @@ func (j *Journal) healthyStreams(ctx context.Context, nc *nats.Conn) (all []*jet
 		}
 		current, replicas := 1, 1+len(info.Cluster.Replicas)
 		for _, r := range info.Cluster.Replicas {
-			if r.Name != j.cfg.Node && r.Current && !r.Offline && r.Active < heardWithin {
+			reachable := !r.Offline && r.Active < heardWithin
+			if r.Name != j.cfg.Node && r.Current && reachable {
 				current++
 			}
 		}

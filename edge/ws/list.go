@@ -22,7 +22,10 @@ const listNeedsViewer = "a list of weddings requires a weddingViewer claim in th
 // isList reports whether a channel or a pattern is for lists of weddings.
 func (h *hub) isList(name string) bool {
 	dates, ok := strings.CutPrefix(name, event.WeddingsChannel)
-	return ok && h.lists != nil && (dates == "" || dates[0] == ':')
+	if !ok || h.lists == nil {
+		return false
+	}
+	return dates == "" || dates[0] == ':'
 }
 
 // mayList reports whether the viewer says whose weddings a list has.

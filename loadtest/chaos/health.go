@@ -101,7 +101,8 @@ func (t topology) healthy(members []member) bool {
 		found := slices.ContainsFunc(members, func(m member) bool {
 			current := !core || m.current()
 			working := len(m.Shards) > 0 || core && t.workers > 0
-			return m.Name == nodeName(i) && m.State == "up" && current && working
+			healthy := m.State == "up" && current && working
+			return m.Name == nodeName(i) && healthy
 		})
 		if !found {
 			return false
@@ -142,7 +143,8 @@ func undisturbed(run faultFunc) faultFunc {
 func disturbed(before, now []member) bool {
 	return slices.ContainsFunc(before, func(was member) bool {
 		return was.State == "up" && !slices.ContainsFunc(now, func(m member) bool {
-			return m.Name == was.Name && m.State == was.State && m.StartedAt == was.StartedAt && slices.Equal(m.Shards, was.Shards)
+			sameProcess := m.Name == was.Name && m.StartedAt == was.StartedAt
+			return sameProcess && m.State == was.State && slices.Equal(m.Shards, was.Shards)
 		})
 	})
 }

@@ -100,7 +100,9 @@ func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 	}
 	kept := keep(filepath.Join(c.dir, "results.json"), results)
 	for i, r := range results {
-		if keepAll || r.Report == nil || !r.Report.Clean() || c.tooSlow(r) || r.hasProblems() {
+		clean := r.Report != nil && r.Report.Clean()
+		failed := !clean || c.tooSlow(r) || r.hasProblems()
+		if keepAll || failed {
 			kept = errors.Join(kept, keep(filepath.Join(c.dir, fmt.Sprintf("history-%d.json", i)), r.history))
 		}
 	}

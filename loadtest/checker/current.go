@@ -44,7 +44,9 @@ func (c *check) inRecord(integration string, op *Op, inTime func(time.Time) bool
 		if other := c.ops[at(g.Channel, g.EventID)]; other != op && inTime(g.At) {
 			sameType := other.States.Type == op.States.Type
 			hasNotes = hasNotes || sameType
-			hasFacts = hasFacts || !sameType && c.compare(other, op) > 0 && c.wroteNewer(g, op)
+			if !hasFacts && !sameType {
+				hasFacts = c.compare(other, op) > 0 && c.wroteNewer(g, op)
+			}
 		}
 	}
 	return hasNotes && hasFacts
@@ -53,7 +55,10 @@ func (c *check) inRecord(integration string, op *Op, inTime func(time.Time) bool
 // wroteNewer reports whether a call has written the wedding with a newer value of each of an event's facts.
 func (c *check) wroteNewer(g *Receipt, op *Op) bool {
 	for fact, own := range op.States.Facts {
-		newer := func(v *Value) bool { return v.Current && v.At.Equal(g.At) && v.Value != own && c.statedSince(v, op) }
+		newer := func(v *Value) bool {
+			sameWrite := v.Current && v.At.Equal(g.At)
+			return sameWrite && v.Value != own && c.statedSince(v, op)
+		}
 		if !slices.ContainsFunc(c.values[subject{g.Integration, op.States.Wedding, fact}], newer) {
 			return false
 		}

@@ -69,5 +69,6 @@ func sameLists(a, b *wedding.Entry) bool {
 		return a == b
 	}
 	sameCouple := slices.Equal(a.Aliases, b.Aliases) && reflect.DeepEqual(&a.Kinds, &b.Kinds)
-	return samePosition(a, b) && sameCouple && a.Agency == b.Agency && slices.Equal(a.Owners, b.Owners)
+	sameViewers := a.Agency == b.Agency && slices.Equal(a.Owners, b.Owners)
+	return samePosition(a, b) && sameCouple && sameViewers
 }

@@ -92,7 +92,8 @@ func (t *detector) nodeDelay(m measurement) (_ alerts.Delay, late bool) {
 	if _, open := t.episodes[""]; !open {
 		t.pressures = nil
 	}
-	m.shared = m.shared || b.Lag > 0 || d.Deliveries > 0 || m.slowsPublishers()
+	hasBacklog := b.Lag > 0 || d.Deliveries > 0
+	m.shared = m.shared || hasBacklog || m.slowsPublishers()
 	t.pressures = append(t.pressures[max(len(t.pressures)+1-pressuresKept, 0):], m.pressure)
 
 	d.Events, d.Remaining = b.Events, b.Remaining

@@ -38,7 +38,10 @@ type Attempt struct {
 // Prepare reads the wedding for an attempt. It returns nil if the delivery needs none.
 func (s *Service) Prepare(ctx context.Context, conn adapter.Connection, d *event.Delivery, retry bool) *Attempt {
 	writer, ok := conn.(record.Writer)
-	if !ok || writer.Format() == nil || d.WeddingID == "" || origin.KindOf(d) == origin.KindProfile {
+	if !ok || writer.Format() == nil {
+		return nil
+	}
+	if d.WeddingID == "" || origin.KindOf(d) == origin.KindProfile {
 		return nil
 	}
 	entry, ok := s.Registry.Lookup(d.Integration)

@@ -123,8 +123,13 @@ func (m *Mode) gaps(ctx context.Context, st *facts.Statement) []string {
 		return st.Fills
 	}
 	mayLack := func(fact string) bool {
-		indexed := fact == facts.Couple && entry.Couple != "" || facts.IsStart(fact) && entry.Start != ""
-		return !indexed
+		switch {
+		case fact == facts.Couple:
+			return entry.Couple == ""
+		case facts.IsStart(fact):
+			return entry.Start == ""
+		}
+		return true
 	}
 	if !slices.ContainsFunc(st.Fills, mayLack) {
 		return nil

@@ -142,7 +142,9 @@ func (in *Inbox) mustRead() bool {
 
 func (in *Inbox) scheduleSweep() {
 	s := &in.sweeps
-	needed := len(in.volatile)+len(in.removable) > 0 || s.full || s.saved || in.ahead.needsSweep()
+	hasTasks := len(in.volatile)+len(in.removable) > 0
+	followsWrite := s.full || s.saved
+	needed := hasTasks || followsWrite || in.ahead.needsSweep()
 	switch {
 	case needed && !s.scheduled:
 		in.effects = append(in.effects, ScheduleSweep{})

@@ -49,7 +49,8 @@ func (s *Statement) demoteToContext(mayFill bool) {
 // place than the wedding, because its end or its room would belong to those.
 func (fs Set) Gaps(s *Statement) []string {
 	outdated := func(f event.Fact) bool {
-		return (f.Name == Start || f.Name == Place) && fs.Stated(f.Name) && !Same(f.Name, f.Value, fs.Value(f.Name))
+		startOrPlace := f.Name == Start || f.Name == Place
+		return startOrPlace && fs.Stated(f.Name) && !Same(f.Name, f.Value, fs.Value(f.Name))
 	}
 	if len(s.Fills) == 0 || slices.ContainsFunc(s.Facts, outdated) {
 		return nil

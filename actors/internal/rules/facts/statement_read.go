@@ -48,8 +48,9 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 		delete(payload, "weddingDate")
 	}
 	hasPlace := payload["venue"] != nil
+	readsRoom := hasPlace || IsUpdate(ev.Type) || intent.Declared // any other room may be a hotel room or a chat room
 	for _, f := range fact.All() {
-		if f.Name != Room || hasPlace || IsUpdate(ev.Type) || intent.Declared { // any other room may be a hotel room or a chat room
+		if f.Name != Room || readsRoom {
 			s.readField(f, payload)
 		}
 	}

@@ -55,7 +55,10 @@ func (s *RecordState) inheritEchoes(other *RecordState) {
 
 // AwaitsEcho reports whether the echo of a value has yet to arrive.
 func (s *RecordState) AwaitsEcho(fact, value string, now time.Time) bool {
-	return slices.ContainsFunc(s.Echoes, func(e Echo) bool { return e.Fact == fact && e.Value == value && !e.Arrived && !e.expired(now) })
+	return slices.ContainsFunc(s.Echoes, func(e Echo) bool {
+		matches := e.Fact == fact && e.Value == value
+		return matches && !e.Arrived && !e.expired(now)
+	})
 }
 
 // lastWroteOther reports whether the last write of a fact had another value. A late echo sets Holds back, so Holds cannot say that.

@@ -48,7 +48,10 @@ func (s *RecordState) noteComparison(next *Comparison) {
 	old, start := cmp.Or(s.Compared, next).Times[facts.Start], next.Times[facts.Start]
 	sameTime := facts.ParseMoment(old).Format(time.TimeOnly) == facts.ParseMoment(start).Format(time.TimeOnly)
 	for name, known := range s.Baseline {
-		if facts.IsStart(name) && (known == "" || sameTime && known == facts.ValueID(name, old)) {
+		if !facts.IsStart(name) {
+			continue
+		}
+		if known == "" || sameTime && known == facts.ValueID(name, old) {
 			s.Baseline[name] = facts.ValueID(name, start)
 		}
 	}

@@ -87,8 +87,9 @@ func (in *integration) describeOwnLimit(now time.Time) string {
 // waitsForOwnRate reports whether a lane is ready, but the integration's rate limit allows no call.
 func (in *integration) waitsForOwnRate(now time.Time) bool {
 	at, ok := in.inbox.Wake(now)
+	ready := ok && !at.After(now)
 	trial := in.limiter
-	return ok && !at.After(now) && in.permit.task == nil && trial.Take(now) > 0
+	return ready && in.permit.task == nil && trial.Take(now) > 0
 }
 
 // oldestDue returns when the latency of the oldest delivery in memory began to count, or the zero time if none counts toward
