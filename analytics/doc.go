@@ -19,7 +19,7 @@
 // order does not matter, even if a new result corrects a delivery that has not been counted yet.
 //
 // Each step of a rebuild is proposed in rebuild_steps, and inserted like an interrupted batch of a log of its own. Repeating
-// a step therefore adds only what is missing. The view rebuild_progress says which period is still incomplete.
+// a step therefore adds only the missing data. The view rebuild_progress says which period is still incomplete.
 //
 // # Exactly once
 //

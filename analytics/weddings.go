@@ -53,7 +53,7 @@ const (
 )
 
 // WeddingChanges gets the keys of the copied weddings and the time of the oldest copy. It returns the keys whose copies may
-// be outdated, and calls found with those of their weddings that still exist.
+// be outdated, and calls found with their weddings that still exist.
 type WeddingChanges func(ctx context.Context, copied []string, since time.Time, found func(*Wedding) error) (outdated []string, err error)
 
 // RecopyWeddings replaces or deletes the outdated copies. See [Store.CopyWeddings] for the conditions.

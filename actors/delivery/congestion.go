@@ -12,7 +12,7 @@ const (
 
 // Congested reports whether the node's call slots limit its deliveries: nearly all are in use, integrations are waiting for
 // them, and the vendors respond briskly; see Heard. It is false if slow vendors hold the slots, or if the integrations
-// wait because of their own limits or those of their owners, hosts or mail accounts.
+// wait because of their own limits, or an owner's, a host's or a mail account's limit.
 func (g *Gate) Congested() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

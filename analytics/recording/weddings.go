@@ -60,7 +60,7 @@ func (b *Books) RecopyWeddings(ctx context.Context, changes analytics.WeddingCha
 	return b.refresh(ctx, func(ctx context.Context) error { return b.Store.RecopyWeddings(ctx, changes) })
 }
 
-// refresh owns a lease while it copies, so that a copy that began earlier on any node cannot bring back what was erased.
+// refresh owns a lease while it copies, so that a copy that began earlier on any node cannot restore erased data.
 func (b *Books) refresh(ctx context.Context, copyWeddings func(context.Context) error) error {
 	if err := b.of.copying.Acquire(ctx, 1); err != nil { // a lease does not exclude its own node
 		return err

@@ -30,7 +30,7 @@ var contents = map[string]string{
 	"":                      "the replication log",
 }
 
-// describeDamage says what is affected, and names the first few files.
+// describeDamage describes the affected data, and names the first few files.
 func describeDamage(found []damage.Finding) string {
 	const listed = 3
 	var affected, files []string

@@ -67,7 +67,7 @@ func (j *Journal) measureCoreNodes() error {
 	}})
 }
 
-// syncMetrics counts the syncs that writes on a single node wait for, or those of a core node's probe.
+// syncMetrics counts the syncs that writes on a single node wait for, or a core node's probe syncs.
 type syncMetrics struct{ count, seconds *prometheus.CounterVec }
 
 func newSyncMetrics(reg prometheus.Registerer) (syncMetrics, error) {

@@ -10,7 +10,7 @@ import (
 // checkGuessedRole marks a row whose roles come from its title. The editor has the same text, as GUESSED.
 const checkGuessedRole = "The role was guessed from the title. Check it, because this may become the supplier’s call time."
 
-// proposeRoles gives each new, timed item that names nobody the hired roles in its title, and marks or notes that. An item that the draft
+// proposeRoles gives each new, timed item without participants the hired roles in its title, and marks or notes that. An item that the draft
 // already had keeps its roles, because the planner may have taken one off it.
 func (f *draftFiller) proposeRoles(mark bool) {
 	existing := f.w.ViewDraft().Items
@@ -39,7 +39,7 @@ func (f *draftFiller) proposeRoles(mark bool) {
 	}
 }
 
-// guessRoles returns the hired roles in the title of a timed item that names nobody.
+// guessRoles returns the hired roles in the title of a timed item without participants.
 func (f *draftFiller) guessRoles(item *wedding.DraftItem) (roles []string) {
 	namesNobody := item.Info && len(item.Participants)+len(item.Roles) == 0
 	if !namesNobody || item.Time == "" {

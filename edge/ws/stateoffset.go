@@ -10,7 +10,7 @@ import (
 // stateEpoch is the epoch of every wedding's channel, because their positions do not refer to the log.
 const stateEpoch = "state"
 
-// stateOffset identifies a state, so that any node can tell what a client has. It is 0 for no state. From the highest bit
+// stateOffset identifies a state, so that any node can recognize a client's state. It is 0 for no state. From the highest bit
 // down, it has the meaning of the channel's ID, the wedding's version plus one, and a hash of the payload. It fits in a
 // JavaScript number.
 type stateOffset uint64

@@ -80,7 +80,7 @@ func (n *network) addr(i int) string      { return fmt.Sprintf("10.77.%d.%d", n.
 // vendors returns the range of the addresses that nameServer gives to vendors.
 func (n *network) vendors() string { return fmt.Sprintf("10.77.%d.128/26", n.subnet) }
 
-// etc returns the directory whose files replace those of /etc in a namespace; see ip-netns(8).
+// etc returns the directory whose files replace the files in /etc in a namespace; see ip-netns(8).
 func (n *network) etc(i int) string { return "/etc/netns/" + n.namespace(i) }
 
 // remove deletes the network, ignoring parts that do not exist.

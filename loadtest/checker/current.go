@@ -8,7 +8,7 @@ import (
 // A system that keeps records gets the current wedding with each call. It may therefore hold a newer value than any that was
 // routed to it, but never an older one.
 
-// collectStatements groups the claims of all publishes by wedding and fact, whoever they were routed to.
+// collectStatements groups the claims of all publishes by wedding and fact, regardless of their recipients.
 func (c *check) collectStatements() {
 	c.statements = map[subject][]claim{}
 	for _, op := range c.ops {
@@ -66,7 +66,7 @@ func (c *check) wroteNewer(g *Receipt, op *Op) bool {
 	return len(op.States.Facts) > 0
 }
 
-// meets reports whether a value is that of a claim or, in a record, that of a newer one.
+// meets reports whether a value matches a claim or, in a record, a newer claim.
 func (c *check) meets(v *Value, due claim) bool {
 	return v.Value == due.value || v.Current && c.statedSince(v, due.op)
 }

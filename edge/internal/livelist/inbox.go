@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// notes are what has happened since the last round.
+// notes are the changes since the last round.
 type notes struct {
 	subscriptions queue[*Subscription]      // opened or closed
 	saved         queue[string]             // keys

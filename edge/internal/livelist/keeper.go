@@ -74,7 +74,7 @@ func (k *Keeper) Subscribe(q Query, send func(*Update)) *Subscription {
 	return s
 }
 
-// Recheck repeats what has failed, and reads some or all rows again. Call it every few seconds.
+// Recheck retries failed work, and reads some or all rows again. Call it every few seconds.
 func (k *Keeper) Recheck(all bool) {
 	k.inbox.add(func(n *notes) {
 		n.recheck = true

@@ -16,7 +16,7 @@ type RowLister interface {
 	Rows(w *wedding.Wedding) []wedding.Row
 }
 
-// removalLister is implemented by a RowLister that knows which removed suppliers have not been told.
+// removalLister is implemented by a RowLister that knows which removed suppliers have not been notified.
 type removalLister interface {
 	RemovedRows(w *wedding.Wedding) []wedding.Row
 }

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// A Term reports whether JSON text may have what is sought. It need not understand the escapes that begin with \u.
+// A Term reports whether JSON text may contain a match. It need not understand the escapes that begin with \u.
 type Term func(text []byte) bool
 
 // Filter passes the JSON that has any of its terms.

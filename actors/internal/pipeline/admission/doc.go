@@ -7,5 +7,5 @@
 // The [Monitor] measures the backlog of events, and shares it with the other nodes. [Publishers] slows and refuses new events by it.
 // From that backlog and the integrations' [Waits], it also finds the delays that the incidents and the metrics report.
 //
-// The package's only goroutines are those of timers, and the one that runs [Monitor.Run].
+// The package starts no goroutines except through timers. The caller runs [Monitor.Run].
 package admission

@@ -23,7 +23,7 @@ const (
 	smoothing = 16
 )
 
-// Window limits the work in progress to what has finished during the last period. By Little's law, the limit grows while work
+// Window limits the work in progress to the amount finished during the last period. By Little's law, the limit grows while work
 // takes less than a period, and shrinks while it takes longer, whatever the machine's speed.
 //
 // The callers bound the number of waiting tickets. The methods may be called concurrently.

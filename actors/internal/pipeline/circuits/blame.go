@@ -9,7 +9,7 @@ import (
 // A failure belongs to the account, to the address or to its own delivery. Only the response decides which, never the
 // results of other deliveries.
 
-// blamer is a connection that can tell whom a response blames. Both methods report false if that is unclear.
+// blamer is a connection that can determine whom a response blames. Both methods report false if that is unclear.
 type blamer interface {
 	// BlamesAccount reports whether the response cannot depend on the recipient or the text.
 	BlamesAccount(v adapter.Verdict) bool

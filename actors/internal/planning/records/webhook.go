@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
-// Decode decodes a verified webhook. If the system keeps records, its messages state only what has changed there. A message that
+// Decode decodes a verified webhook. If the system keeps records, its messages state only the changed values. A message that
 // only echoes a write is left out.
 func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver adapter.Receiver, r *adapter.Inbound) (adapter.Reception, error) {
 	if booking, ok := receiver.(record.Booking); ok {

@@ -28,7 +28,7 @@ func (m *message) encode(dl *event.Delivery) (err error) {
 	return err
 }
 
-// noteRemoved tells the delivery of a removal which record it is about.
+// noteRemoved adds the affected record to the delivery of a removal.
 func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n wedding.Notice) {
 	switch {
 	case dl.Kind != origin.KindRemoval:

@@ -20,7 +20,7 @@ func (b *Brief) holdsLegacyCalendar(known string) bool {
 	return known == b.entriesValue(sum, entriesWithoutVenue(*sum))+b.duplicatesValue()
 }
 
-// withLegacyPlaces changes a sheet, which may be nil, to that of release 1.5. Only individual hours had a place, which was that of the
+// withLegacyPlaces gives a sheet, which may be nil, the places of release 1.5. Only individual hours had a place, taken from the
 // day's first line.
 func withLegacyPlaces(sheet *event.CallSheet) *event.CallSheet {
 	if !sheet.HasHours() {

@@ -37,7 +37,7 @@ type Snapshot struct {
 
 	Records map[string]string // see Wedding.Records
 
-	HasPolicy bool // without one, people are told only what is routed to them
+	HasPolicy bool // without one, people get only the events that are routed to them
 
 	Unreviewed bool      // it was restored from a backup, and awaits review
 	Restored   time.Time // when that was

@@ -2,7 +2,7 @@ package circuit
 
 import "time"
 
-// Class says what is wrong with an account. The values are stored.
+// Class is the kind of an account's failure. The values are stored.
 type Class string
 
 // The classes of failure.

@@ -45,7 +45,7 @@ func (s *Statement) demoteToContext(mayFill bool) {
 	}
 }
 
-// Gaps returns those of a statement's Fills that have never been stated. It returns none if the statement has another start or
+// Gaps returns the facts in a statement's Fills that have never been stated. It returns none if the statement has another start or
 // place than the wedding, because its end or its room would belong to those.
 func (fs Set) Gaps(s *Statement) []string {
 	outdated := func(f event.Fact) bool {

@@ -67,7 +67,7 @@ func addCallPlaces(sheet *event.CallSheet) {
 	}
 }
 
-// CallLine returns the line for which a person comes at a call time, or the zero value. The person's own item precedes one for everybody.
+// CallLine returns the line for which a person comes at a call time, or the zero value. The person's own item precedes a shared item.
 func CallLine(lines []event.SheetLine, call string) (first event.SheetLine) {
 	for _, l := range lines {
 		if l.Start != call || l.Change == event.LineRemoved {

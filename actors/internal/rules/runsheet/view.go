@@ -48,7 +48,7 @@ func (sc *Schedule) View(owner facts.Owner, except Exemptions) (sheet RunSheet) 
 		sheet.Items = append(sheet.Items, item)
 	}
 	sheet.Warnings = sc.Warnings(roles, except)
-	if !seesTeam && len(roles) == 0 { // Warnings has returned everybody's
+	if !seesTeam && len(roles) == 0 { // Warnings has returned every participant's warnings
 		sheet.Warnings = collect.Filter(sheet.Warnings, func(w ScheduleWarning) bool { return w.Participant == "" })
 	}
 	if len(owner) == 0 {

@@ -134,7 +134,7 @@ func lastWrite(blocks []*block) (last time.Time) {
 	return last
 }
 
-// lastStop is what is known about the end of the server's last run.
+// lastStop describes how the server's last run ended.
 type lastStop struct {
 	sealed inventory         // nil after a crash
 	synced map[string]uint64 // see verifySnapshots

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 )
 
-// Search finds the records that pass a filter. It reads the whole store once, and afterwards only what has been saved since.
+// Search finds the records that pass a filter. It reads the whole store once, and afterwards only the records saved since.
 // It is not safe for concurrent use.
 type Search struct {
 	store  *Store
@@ -25,7 +25,7 @@ func (s *Store) Search(filter func(id string, data []byte) bool) *Search {
 	return &Search{store: s, filter: filter, passed: map[string]bool{}}
 }
 
-// SkipBefore makes a new search ignore what was saved before a time, by the log's clock.
+// SkipBefore makes a new search ignore the records saved before a time, by the log's clock.
 func (s *Search) SkipBefore(ctx context.Context, at time.Time) error {
 	_, last, err := s.store.jet.Bounds(ctx, Records)
 	if err == nil {

@@ -39,7 +39,7 @@ func (logSalvageCmd) Run(ctx context.Context, cfg node.Config, p cli.Printer) er
 	return p.Result(s, "%s", describeSalvage(s))
 }
 
-// describeSalvage says what is lost, and what to do next.
+// describeSalvage describes the lost data and the next steps.
 func describeSalvage(s journal.Salvaged) string {
 	if s.Folder == "" {
 		return "the log is intact; there is nothing to salvage"
