@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// The fast path must accept only what a JSON decoder accepts, with the same result.
+// Only valid JSON with a sequence and without an error is an acknowledgement.
 func FuzzParseAck(f *testing.F) {
 	for _, seed := range []string{
 		`{"stream":"EV","seq":7}`, `{"stream":"EV","seq":18446744073709551615}`, `{"stream":"EV","seq":18446744073709551616}`,
