@@ -80,13 +80,11 @@ func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Reque
 		problem.Write(w, r, err)
 		return
 	}
-	answer := appendReceipt(make([]byte, 0, 192), receipt.Receipt)
-	if wait > 0 || len(receipt.Warnings) > 0 {
-		receipt.Settlement = a.progressOf(r.Context(), who, []place{{Seq: receipt.Seq}}, wait)
-		if answer, err = json.Marshal(receipt); err != nil {
-			problem.Write(w, r, err)
-			return
-		}
+	receipt.Settlement = a.progressOf(r.Context(), who, []place{{Seq: receipt.Seq}}, wait)
+	answer, err := json.Marshal(receipt)
+	if err != nil {
+		problem.Write(w, r, err)
+		return
 	}
 	w.Header()["Content-Type"] = []string{"application/json"}
 	if receipt.Duplicate {
@@ -94,7 +92,7 @@ func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Reque
 	} else {
 		w.WriteHeader(http.StatusAccepted)
 	}
-	_, _ = w.Write(answer)
+	_, _ = w.Write(append(answer, '\n'))
 }
 
 func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Request) (followed, error) {
@@ -182,16 +180,4 @@ func numericWeddingID(d *jsontext.Decoder, id *string) error {
 	}
 	*id = string(number)
 	return err
-}
-
-// appendReceipt appends a receipt as JSON. Event ids never need escaping.
-func appendReceipt(b []byte, r ingest.Receipt) []byte {
-	b = append(b, `{"id":"`...)
-	b = append(b, r.ID...)
-	b = append(b, `","seq":`...)
-	b = strconv.AppendUint(b, r.Seq, 10)
-	if r.Duplicate {
-		b = append(b, `,"duplicate":true`...)
-	}
-	return append(b, '}', '\n')
 }
