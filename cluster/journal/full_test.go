@@ -109,13 +109,6 @@ func TestLeasesInASmallStore(t *testing.T) {
 	}
 }
 
-func mustAck(t *testing.T, w *journal.Work) {
-	t.Helper()
-	if err := w.Ack(); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // MaxStore limits the sum of all streams, even if they were created with larger sizes.
 func TestFullStore(t *testing.T) {
 	t.Parallel()

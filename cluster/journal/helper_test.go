@@ -324,3 +324,8 @@ func relayed(tb testing.TB, n *natsServer, node string, change ...func(*journal.
 	}
 	return openWith(tb, cfg), relay
 }
+
+func mustAck(t *testing.T, w *journal.Work) {
+	t.Helper()
+	must(t, w.Ack())
+}
