@@ -143,7 +143,7 @@ func (u sampleLog) check(tb testing.TB, j *journal.Journal) {
 	} else {
 		must(tb, w.Ack())
 	}
-	expectNothing(tb, d.NextDeliveries)
+	expectNothing(tb, d.nextEntries)
 	letters, err := j.DeadLetters(tb.Context(), journal.DeadQuery{Limit: 10})
 	must(tb, err)
 	records, err := j.Records(tb.Context(), 0, 10, time.Millisecond)

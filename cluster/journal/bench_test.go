@@ -75,16 +75,14 @@ func BenchmarkDeliver(b *testing.B) {
 		s := mustShard(b, j, n)
 		go func() {
 			for {
-				works, err := s.NextDeliveries(ctx, 256)
+				works, err := s.nextEntries(ctx, 256)
 				if err != nil {
 					return
 				}
-				for _, w := range works {
-					if err := w.Ack(); err != nil {
-						b.Error(err)
-					}
-					done.Done()
+				if err := ackAll(works); err != nil {
+					b.Error(err)
 				}
+				done.Add(-len(works))
 			}
 		}()
 	}

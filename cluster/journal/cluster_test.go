@@ -335,7 +335,7 @@ func TestClusterLeaderChangeFailsUnansweredWrites(t *testing.T) {
 func TestClusterShardsReadFromTheLeader(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
-	var shards []*journal.Shard
+	var shards []*ownedShard
 	for shard := range 6 {
 		shards = append(shards, mustShard(t, n.nodes[shard%3], shard))
 	}

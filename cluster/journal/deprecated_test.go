@@ -2,6 +2,8 @@ package journal_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -37,5 +39,65 @@ func TestDeprecatedNamesWork(t *testing.T) {
 	must(t, j.Leases().Hold(t.Context(), "job", func(context.Context) error { ran = true; return nil }))
 	if !ran {
 		t.Error("Hold did not call its function")
+	}
+}
+
+//nolint:staticcheck // The deprecated names are what is tested.
+func TestDeprecatedNextDeliveriesWorks(t *testing.T) {
+	t.Parallel()
+	n := startNATS(t)
+	j, relay := relayed(t, n, "a")
+	shard := j.ShardOf("crm")
+	s := mustShard(t, j, shard)
+	expect := func(want ...uint64) []*journal.Work {
+		t.Helper()
+		works := take(t, len(want), s.NextDeliveries)
+		for i, w := range works {
+			if w.Delivery.EventSeq != want[i] {
+				t.Fatalf("got delivery %d, want %d", w.Delivery.EventSeq, want[i])
+			}
+		}
+		expectNothing(t, s.NextDeliveries)
+		return works
+	}
+
+	// Undecodable and parked entries are not returned, and a lost consumer repeats nothing.
+	n.put(fmt.Sprintf("dl.%d.crm", shard), "{")
+	must(t, park(t, j, newDelivery(9, "crm")))
+	enqueueRange(t, j, 1, 4)
+	works := expect(1, 2, 3, 4)
+	deleteConsumers(t, n, "DL")
+	enqueueRange(t, j, 5, 5)
+	expect(5)
+
+	// An acknowledgement outlives an outage, and may be repeated.
+	n.stop()
+	must(t, works[0].Ack())
+	must(t, works[0].Ack())
+	n.start()
+	awaitSuccess(t, "the removal of the acknowledged delivery", func() error {
+		page, err := j.Queue("crm").Read(t.Context(), 0, 0)
+		if err == nil && page.Total != 5 {
+			return fmt.Errorf("%d entries, want four queued and one parked", page.Total)
+		}
+		return err
+	})
+
+	// Acknowledgements count just before and after Close, even behind an unfinished delivery.
+	must(t, works[2].Ack())
+	s.Close()
+	must(t, works[3].Ack())
+	s = mustShard(t, j, shard)
+	works = expect(2, 5)
+
+	// Close returns even if the log does not respond.
+	relay.Hold(true, true)
+	must(t, works[1].Ack())
+	closed := make(chan struct{})
+	go func() { s.Close(); close(closed) }()
+	receive(t, closed)
+	relay.Hold(false, false)
+	if _, err := s.NextDeliveries(t.Context(), 1); !errors.Is(err, journal.ErrClosed) {
+		t.Errorf("after Close: %v, want ErrClosed", err)
 	}
 }

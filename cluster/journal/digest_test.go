@@ -73,7 +73,7 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	if fmt.Sprint(got) != "[3 [1 2 3] apart1 [] apart2 [] apart3 []]" {
 		t.Errorf("got deliveries %q", got)
 	}
-	expectNothing(t, s.NextDeliveries)
+	expectNothing(t, s.nextEntries)
 }
 
 func TestDigestEndsWithItsNewestEvent(t *testing.T) {
@@ -140,7 +140,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 			if fmt.Sprint(got) != "[true [1 2 3] true [4 5]]" {
 				t.Errorf("got digests %q", got)
 			}
-			expectNothing(t, s.NextDeliveries)
+			expectNothing(t, s.nextEntries)
 			if n := stream(t, j, "DL").Messages; n != 2 {
 				t.Errorf("%d deliveries are stored, want 2", n)
 			}
@@ -175,7 +175,7 @@ func TestDigestOpenedWithAFastClock(t *testing.T) {
 	if fmt.Sprint(got) != "[[1] [2 3]]" {
 		t.Errorf("got digests %v", got)
 	}
-	expectNothing(t, s.NextDeliveries)
+	expectNothing(t, s.nextEntries)
 }
 
 // More than MaxJoined entries are split into several digests, with each event once and in order.
@@ -206,7 +206,7 @@ func TestLargeDigestIsSplit(t *testing.T) {
 			next++
 		}
 	}
-	expectNothing(t, s.NextDeliveries)
+	expectNothing(t, s.nextEntries)
 }
 
 // A member that is routed again after its digest was released opens a second digest, which must not block the shard.

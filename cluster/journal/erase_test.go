@@ -101,10 +101,10 @@ func TestErase(t *testing.T) {
 		t.Errorf("parked are %v, want 4", got)
 	}
 	s := mustShard(t, j, j.ShardOf("crm"))
-	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 3 {
-		t.Errorf("got delivery %d, want 3", w.Delivery.EventSeq)
+	if got := numbers(t, s, 2); got[0] != 4 || got[1] != 3 {
+		t.Errorf("got deliveries %v, want the parked 4 and the queued 3", got)
 	}
-	expectNothing(t, s.NextDeliveries)
+	expectNothing(t, s.nextEntries)
 	if err := j.Close(context.Background()); err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ func TestRecentEventsAreNotReadAgain(t *testing.T) {
 			}
 		}
 	}
-	read := func() bool { return journal.ReadsEvents(s) }
+	read := func() bool { return journal.ReadsEvents(s.Shard) }
 	live := func(what string) {
 		t.Helper()
 		testkit.EventuallyEqual(t, "the shard to stop reading from the log "+what, false, func() bool {

@@ -329,31 +329,32 @@ func TestCancelledContexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, call := range map[string]func() error{
-		"Append":         func() error { _, err := j.Append(ctx, newEvent("a:b")); return err },
-		"Enqueue":        func() error { return j.Enqueue(ctx, newDelivery(1, "crm")) },
-		"Park":           func() error { _, err := j.Park(ctx, newDelivery(1, "crm")); return err },
-		"Unpark":         func() error { return j.Unpark(ctx, 1) },
-		"ParkedCount":    func() error { _, err := j.ParkedCount(ctx, "crm"); return err },
-		"ParkedNext":     func() error { _, err := j.ParkedNext(ctx, "crm", 0, 1); return err },
-		"Record":         func() error { return j.Record(ctx, "", newRecord("x")) },
-		"Records":        func() error { _, err := j.Records(ctx, 0, 1, time.Hour); return err },
-		"PurgeRecords":   func() error { return j.PurgeRecords(ctx, 1) },
-		"AddDeadLetter":  func() error { return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *newDelivery(1, "crm")}) },
-		"DeadLetters":    func() error { _, err := j.DeadLetters(ctx, journal.DeadQuery{}); return err },
-		"DeadLetter":     func() error { _, err := j.DeadLetter(ctx, 1); return err },
-		"History":        func() error { _, err := j.History(ctx, "a:b", 0, 1); return err },
-		"HistoryLast":    func() error { _, err := j.HistoryLast(ctx, "a:b", 1); return err },
-		"HistoryOf":      func() error { _, err := j.HistoryOf(ctx, "a:*", 1); return err },
-		"Last":           func() error { _, err := j.Last(ctx, "a:b"); return err },
-		"EventAt":        func() error { _, err := j.EventAt(ctx, 1); return err },
-		"NextEvents":     func() error { _, err := s.NextEvents(ctx, 1); return err },
-		"NextDeliveries": func() error { _, err := s.NextDeliveries(ctx, 1); return err },
-		"Shard":          func() error { _, err := j.Shard(ctx, 0, lease); return err },
-		"Claim":          func() error { _, err := j.Leases().Claim(ctx, "1"); return err },
-		"Status":         func() error { _, err := j.Status(ctx); return err },
-		"Get":            func() error { _, err := kv.Get(ctx, "k"); return err },
-		"Put":            func() error { _, err := kv.Put(ctx, "k", nil); return err },
-		"Watch":          func() error { return kv.Watch(ctx, func(journal.Change) {}, func() {}) },
+		"Append":        func() error { _, err := j.Append(ctx, newEvent("a:b")); return err },
+		"Enqueue":       func() error { return j.Enqueue(ctx, newDelivery(1, "crm")) },
+		"Park":          func() error { _, err := j.Park(ctx, newDelivery(1, "crm")); return err },
+		"Unpark":        func() error { return j.Unpark(ctx, 1) },
+		"ParkedCount":   func() error { _, err := j.ParkedCount(ctx, "crm"); return err },
+		"ParkedNext":    func() error { _, err := j.ParkedNext(ctx, "crm", 0, 1); return err },
+		"Record":        func() error { return j.Record(ctx, "", newRecord("x")) },
+		"Records":       func() error { _, err := j.Records(ctx, 0, 1, time.Hour); return err },
+		"PurgeRecords":  func() error { return j.PurgeRecords(ctx, 1) },
+		"AddDeadLetter": func() error { return j.AddDeadLetter(ctx, &event.DeadLetter{Delivery: *newDelivery(1, "crm")}) },
+		"DeadLetters":   func() error { _, err := j.DeadLetters(ctx, journal.DeadQuery{}); return err },
+		"DeadLetter":    func() error { _, err := j.DeadLetter(ctx, 1); return err },
+		"History":       func() error { _, err := j.History(ctx, "a:b", 0, 1); return err },
+		"HistoryLast":   func() error { _, err := j.HistoryLast(ctx, "a:b", 1); return err },
+		"HistoryOf":     func() error { _, err := j.HistoryOf(ctx, "a:*", 1); return err },
+		"Last":          func() error { _, err := j.Last(ctx, "a:b"); return err },
+		"EventAt":       func() error { _, err := j.EventAt(ctx, 1); return err },
+		"NextEvents":    func() error { _, err := s.NextEvents(ctx, 1); return err },
+		"NextQueued":    func() error { _, err := s.NextQueued(ctx); return err },
+		"Queue.Read":    func() error { _, err := j.Queue("crm").Read(ctx, 0, 1); return err },
+		"Shard":         func() error { _, err := j.Shard(ctx, 0, lease); return err },
+		"Claim":         func() error { _, err := j.Leases().Claim(ctx, "1"); return err },
+		"Status":        func() error { _, err := j.Status(ctx); return err },
+		"Get":           func() error { _, err := kv.Get(ctx, "k"); return err },
+		"Put":           func() error { _, err := kv.Put(ctx, "k", nil); return err },
+		"Watch":         func() error { return kv.Watch(ctx, func(journal.Change) {}, func() {}) },
 	} {
 		if err := call(); !errors.Is(err, context.Canceled) {
 			t.Errorf("%s: %v, want context.Canceled", name, err)
@@ -379,7 +380,7 @@ func TestClosed(t *testing.T) {
 	waiting := make(chan error, 4)
 	ready := make(chan struct{})
 	go func() { _, err := s.NextEvents(t.Context(), 1); waiting <- err }()
-	go func() { _, err := s.NextDeliveries(t.Context(), 1); waiting <- err }()
+	go func() { _, err := s.NextQueued(t.Context()); waiting <- err }()
 	go func() { _, err := j.Records(t.Context(), 0, 1, time.Hour); waiting <- err }()
 	go func() { waiting <- kv.Watch(t.Context(), func(journal.Change) {}, func() { close(ready) }) }()
 	receive(t, ready)

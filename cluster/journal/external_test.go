@@ -122,7 +122,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5), Patience: 100 * time.Millisecond})
 	s := mustShard(t, j, j.ShardOf("crm"))
-	expectNothing(t, s.NextDeliveries) // leaves a consumer open, which the restart removes
+	expectNothing(t, s.nextEntries) // leaves a consumer open, which the restart removes
 	heard := make(chan journal.Entry, 100)
 	stop, err := j.Live("a:b", func(e journal.Entry) { heard <- e })
 	if err != nil {
@@ -139,7 +139,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	go func() {
 		ctx, cancel := context.WithTimeout(t.Context(), within)
 		defer cancel()
-		works, err := s.NextDeliveries(ctx, 10)
+		works, err := s.nextEntries(ctx, 10)
 		if err == nil {
 			err = works[0].Ack()
 		}
@@ -218,12 +218,10 @@ func TestAcknowledgementsOutliveAnOutage(t *testing.T) {
 	}
 	works := deliveries(t, mustShard(t, j, j.ShardOf("crm")), 3)
 	n.stop()
-	for _, w := range works {
-		if err := w.Ack(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	removed := make(chan error, 1)
+	go func() { removed <- ackAll(works) }()
 	n.start()
+	must(t, receive(t, removed))
 	testkit.Eventually(t, "an empty work queue", func() (string, bool) {
 		s, err := j.Status(t.Context())
 		return fmt.Sprintf("%+v, error %v", s.Shards, err), err == nil && s.Shards[j.ShardOf("crm")].DeliveryLag == 0

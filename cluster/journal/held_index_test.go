@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func heldCounts(s *journal.Shard) map[string]journal.HeldCount {
+func heldCounts(s *ownedShard) map[string]journal.HeldCount {
 	counts := map[string]journal.HeldCount{}
 	s.HeldCounts(counts, nil)
 	return counts

@@ -26,7 +26,7 @@ type joinNone struct{}
 func (joinNone) Join(context.Context, []*event.Delivery) (*event.Delivery, error) { return nil, nil }
 func (joinNone) Joined(context.Context, []*event.Delivery) error                  { return nil }
 
-func release(t *testing.T, s *journal.Shard, now time.Time) time.Time {
+func release(t *testing.T, s *ownedShard, now time.Time) time.Time {
 	t.Helper()
 	next, err := s.Release(t.Context(), now, joinNone{})
 	if err != nil {
@@ -87,7 +87,7 @@ func TestHeldUntilItIsDue(t *testing.T) {
 		if next := release(t, s, dawn.Add(-time.Millisecond)); !next.Equal(dawn) {
 			t.Errorf("the next is due at %v, want %v", next, dawn)
 		}
-		expectNothing(t, s.NextDeliveries)
+		expectNothing(t, s.nextEntries)
 		if n, err := j.ParkedCount(t.Context(), "crm"); err != nil || n != 0 {
 			t.Errorf("%d are parked, %v", n, err)
 		}
@@ -106,7 +106,7 @@ func TestHeldUntilItIsDue(t *testing.T) {
 			}
 			next[w.Delivery.Recipient] += 2
 		}
-		expectNothing(t, s.NextDeliveries)
+		expectNothing(t, s.nextEntries)
 		if n := stream(t, j, "DL").Messages; n != 600 {
 			t.Errorf("%d deliveries are stored, want 600", n)
 		}

@@ -170,7 +170,7 @@ func mustAppend(tb testing.TB, j *journal.Journal, ev *event.Event) journal.Appe
 }
 
 // mustShard claims a shard's lease and takes the shard over.
-func mustShard(tb testing.TB, j *journal.Journal, n int) *journal.Shard {
+func mustShard(tb testing.TB, j *journal.Journal, n int) *ownedShard {
 	tb.Helper()
 	lease := mustClaim(tb, j, journal.ShardLease(n))
 	var s *journal.Shard
@@ -181,7 +181,7 @@ func mustShard(tb testing.TB, j *journal.Journal, n int) *journal.Shard {
 		}
 		return err
 	})
-	return s
+	return newOwnedShard(tb, j, s)
 }
 
 func mustClaim(tb testing.TB, j *journal.Journal, name string) *journal.Lease {
@@ -196,14 +196,9 @@ func mustClaim(tb testing.TB, j *journal.Journal, name string) *journal.Lease {
 }
 
 // events reads n events to route, in as many calls as it takes.
-func events(tb testing.TB, s *journal.Shard, n int) []*journal.RoutedEvent {
+func events(tb testing.TB, s *ownedShard, n int) []*journal.RoutedEvent {
 	tb.Helper()
 	return take(tb, n, s.NextEvents)
-}
-
-func deliveries(tb testing.TB, s *journal.Shard, n int) []*journal.Work {
-	tb.Helper()
-	return take(tb, n, s.NextDeliveries)
 }
 
 func take[T any](tb testing.TB, n int, next func(context.Context, int) ([]T, error)) []T {
@@ -325,7 +320,7 @@ func relayed(tb testing.TB, n *natsServer, node string, change ...func(*journal.
 	return openWith(tb, cfg), relay
 }
 
-func mustAck(t *testing.T, w *journal.Work) {
+func mustAck(t *testing.T, w queueEntry) {
 	t.Helper()
 	must(t, w.Ack())
 }

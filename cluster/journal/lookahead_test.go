@@ -33,7 +33,7 @@ func joinedIDs(all []*journal.RoutedEvent) string {
 }
 
 // awaitUrgent reads the events whose IDs end in "!", and those ahead of them. want lists them by channel.
-func awaitUrgent(t *testing.T, s *journal.Shard, want string) (got []*journal.RoutedEvent) {
+func awaitUrgent(t *testing.T, s *ownedShard, want string) (got []*journal.RoutedEvent) {
 	t.Helper()
 	testkit.EventuallyEqual(t, "the urgent events", want, func() string {
 		more, err := s.NextUrgent(t.Context(), 4, func(ev *event.Event) bool { return strings.HasSuffix(ev.ID, "!") })

@@ -17,7 +17,7 @@ func wantBundles(t *testing.T, j *journal.Journal, want int) {
 }
 
 // shardWithEvents takes over a shard and returns count new events of it.
-func shardWithEvents(t *testing.T, j *journal.Journal, shard, count int) (*journal.Shard, []*journal.RoutedEvent) {
+func shardWithEvents(t *testing.T, j *journal.Journal, shard, count int) (*ownedShard, []*journal.RoutedEvent) {
 	t.Helper()
 	for i := 0; ; i++ {
 		if channel := fmt.Sprint("hall:", i); j.ShardOf(channel) == shard {
@@ -32,7 +32,7 @@ func TestOffsetsOfAllShardsShareAWrite(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
-		var shards []*journal.Shard
+		var shards []*ownedShard
 		var first []*journal.RoutedEvent
 		for shard := range j.Shards() {
 			s, evs := shardWithEvents(t, j, shard, 2)
@@ -76,7 +76,7 @@ func TestTakeoverFencesBundledOffset(t *testing.T) {
 	b, _ := relayed(t, n, "b")
 	taken, err := b.Shard(t.Context(), 0, mustClaim(t, open(t), journal.ShardLease(0))) // a lease of another log leaves a's valid
 	must(t, err)
-	if again := events(t, taken, 2); again[0].Event.Seq != 2 || !again[0].Ended("sent") {
+	if again := take(t, 2, taken.NextEvents); again[0].Event.Seq != 2 || !again[0].Ended("sent") {
 		t.Errorf("the new owner starts with %+v, want event 2 with its settled delivery", again[0])
 	}
 	lostEvents[1].Ack()

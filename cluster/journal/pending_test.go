@@ -73,7 +73,9 @@ func TestPendingDeliveryQueries(t *testing.T) {
 		if err := j.Enqueue(t.Context(), newDelivery(1, "crm"), newDelivery(2, "crm"), newDelivery(1, "slack")); err != nil {
 			t.Fatal(err)
 		}
-		works := deliveries(t, mustShard(t, j, shard), 2)
+		page, err := j.Queue("crm").Read(t.Context(), 0, 10)
+		must(t, err)
+		works := page.Entries[len(page.Entries)-2:] // the parked deliveries come first
 		if seq, err := j.LastWork(t.Context(), "crm"); err != nil || seq != works[1].Seq || works[0].Seq >= works[1].Seq {
 			t.Errorf("the newest work is %d, %v; want %d", seq, err, works[1].Seq)
 		}

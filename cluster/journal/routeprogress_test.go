@@ -15,7 +15,7 @@ import (
 )
 
 // seqs returns the sequences of the next n events.
-func seqs(t *testing.T, s *journal.Shard, n int) (got []uint64) {
+func seqs(t *testing.T, s *ownedShard, n int) (got []uint64) {
 	t.Helper()
 	for _, ev := range events(t, s, n) {
 		got = append(got, ev.Event.Seq)

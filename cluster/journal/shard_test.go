@@ -78,7 +78,6 @@ func TestTakeOver(t *testing.T) {
 		for i := 31; i <= total; i++ {
 			want = append(want, uint64(i))
 		}
-		// Acknowledgements are asynchronous, so wait for them before the takeover.
 		awaitQueued(t, j, uint64(len(want)))
 
 		blocked := make(chan error, 1)
@@ -98,10 +97,10 @@ func TestTakeOver(t *testing.T) {
 		if err := receive(t, blocked); !over(err) {
 			t.Errorf("the former owner got %v, want ErrLost or ErrClosed", err)
 		}
-		if _, err := s.NextDeliveries(t.Context(), 1); !over(err) {
+		if _, err := s.NextQueued(t.Context()); !over(err) {
 			t.Errorf("the owner before still gets work: %v", err)
 		}
-		expectNothing(t, next.NextDeliveries)
+		expectNothing(t, next.nextEntries)
 	})
 }
 
@@ -122,7 +121,7 @@ func TestTakeOverAfterAcks(t *testing.T) {
 			mustAck(t, w)
 		}
 		s.Close()
-		expectNothing(t, mustShard(t, j, shard).NextDeliveries)
+		expectNothing(t, mustShard(t, j, shard).nextEntries)
 	})
 }
 
@@ -231,10 +230,10 @@ func TestRestartKeepsEverything(t *testing.T) {
 		t.Error("an event that was there before the restart is stored again")
 	}
 	var got []uint64
-	for _, w := range deliveries(t, mustShard(t, j, shard), 4) {
+	for _, w := range deliveries(t, mustShard(t, j, shard), 5) {
 		got = append(got, w.Delivery.EventSeq)
 	}
-	if want := []uint64{3, 4, 5, 6}; !slices.Equal(got, want) {
+	if want := []uint64{9, 3, 4, 5, 6}; !slices.Equal(got, want) { // the parked delivery comes first
 		t.Errorf("deliveries %v come after the restart, want %v", got, want)
 	}
 	if n, err := j.ParkedCount(t.Context(), "crm"); err != nil || n != 1 {
@@ -277,8 +276,8 @@ func TestUndecodableMessagesAreSkipped(t *testing.T) {
 		}
 	}
 	s := mustShard(t, j, shard)
-	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
-		t.Errorf("delivery %d comes, want 1", w.Delivery.EventSeq)
+	if got := numbers(t, s, 2); !slices.Equal(got, []uint64{2, 1}) {
+		t.Errorf("got deliveries %v, want the parked 2 and the queued 1", got)
 	}
 	testkit.EventuallyEqual(t, "the undecodable events to count as routed", 0, func() uint64 {
 		expectNothing(t, s.NextEvents) // the shard reads events only during this call

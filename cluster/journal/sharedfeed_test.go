@@ -26,14 +26,14 @@ func TestShardsShareConsumers(t *testing.T) {
 			t.Parallel()
 			n := startNATS(t)
 			j := openWith(t, journal.Config{URL: n.url(), Shards: shards, Logger: logger(t)})
-			var owned []*journal.Shard
+			var owned []*ownedShard
 			for shard := range shards {
 				owned = append(owned, mustShard(t, j, shard))
 			}
 			for shard, s := range owned {
 				at := mustAppend(t, j, newEvent(channelIn(j, shard)))
-				if got := events(t, s, 1)[0].Event.Seq; got != at.Seq || journal.ReadsEvents(s) {
-					t.Errorf("shard %d got event %d, want %d; own consumer: %t", shard, got, at.Seq, journal.ReadsEvents(s))
+				if got := events(t, s, 1)[0].Event.Seq; got != at.Seq || journal.ReadsEvents(s.Shard) {
+					t.Errorf("shard %d got event %d, want %d; own consumer: %t", shard, got, at.Seq, journal.ReadsEvents(s.Shard))
 				}
 			}
 			for name, broadcasters := range map[string]int{"EV": 1, "DL": 0} {
@@ -68,8 +68,8 @@ func TestShardCatchesUpWithTheSharedConsumer(t *testing.T) {
 		}
 		want = nil
 		at := mustAppend(t, j, newEvent(channelIn(j, 0)))
-		if got := events(t, slow, 1)[0].Event.Seq; got != at.Seq || journal.ReadsEvents(slow) {
-			t.Errorf("got event %d, want %d; own consumer: %t", got, at.Seq, journal.ReadsEvents(slow))
+		if got := events(t, slow, 1)[0].Event.Seq; got != at.Seq || journal.ReadsEvents(slow.Shard) {
+			t.Errorf("got event %d, want %d; own consumer: %t", got, at.Seq, journal.ReadsEvents(slow.Shard))
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestQuietShardGivesUpItsConsumer(t *testing.T) {
 	s := mustShard(t, j, 0)
 	testkit.Eventually(t, "the shard to reach the shared consumer", func() (bool, bool) {
 		expectNothing(t, s.NextEvents)
-		return false, journal.PassedEvents(s) == 1 && !journal.ReadsEvents(s)
+		return false, journal.PassedEvents(s.Shard) == 1 && !journal.ReadsEvents(s.Shard)
 	})
 	mustAppend(t, j, newEvent(channelIn(j, 0)))
 	events(t, s, 1)

@@ -24,7 +24,7 @@ func enqueueRange(t *testing.T, j *journal.Journal, from, to int) {
 }
 
 // numbers returns the event sequences of the next n deliveries.
-func numbers(t *testing.T, s *journal.Shard, n int) (got []uint64) {
+func numbers(t *testing.T, s *ownedShard, n int) (got []uint64) {
 	t.Helper()
 	for _, w := range deliveries(t, s, n) {
 		got = append(got, w.Delivery.EventSeq)
@@ -67,11 +67,11 @@ func TestFinishedDeliveriesAreRemoved(t *testing.T) {
 		if got := numbers(t, next, len(want)); !slices.Equal(got, want) {
 			t.Errorf("the next owner gets %v, want %v", got, want)
 		}
-		expectNothing(t, next.NextDeliveries)
+		expectNothing(t, next.nextEntries)
 	})
 }
 
-// A backlog larger than the consumer's read-ahead is delivered completely, once and in order.
+// A backlog larger than a page is delivered completely, once and in order.
 func TestBacklog(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -89,18 +89,14 @@ func TestBacklog(t *testing.T) {
 	})
 }
 
-// Close removes finished deliveries, even those behind an unfinished one.
-func TestShardCloseRemovesFinishedDeliveries(t *testing.T) {
+// One call removes many finished deliveries, even those behind an unfinished one.
+func TestFinishedDeliveriesAreRemovedTogether(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		enqueueRange(t, j, 1, 200)
 		s := mustShard(t, j, j.ShardOf("crm"))
-		for i, w := range deliveries(t, s, 200) {
-			if i > 0 {
-				mustAck(t, w)
-			}
-		}
+		must(t, ackAll(deliveries(t, s, 200)[1:]))
 		s.Close()
 		if n := stream(t, j, "DL").Messages; n != 1 {
 			t.Errorf("%d are in the log, want the one that is not done", n)
@@ -163,12 +159,12 @@ func TestFrozenOwnerGetsNoWork(t *testing.T) {
 	b, _ := relayed(t, n, "b")
 	shard := a.ShardOf("crm")
 	paused := mustShard(t, a, shard)
-	expectNothing(t, paused.NextDeliveries) // leaves a consumer open
+	expectNothing(t, paused.nextEntries) // leaves a consumer open
 	relay.Hold(true, true)
 	next := mustShard(t, b, shard)
 	enqueueRange(t, b, 1, 4)
 	relay.Hold(false, false)
-	if got, err := paused.NextDeliveries(t.Context(), 10); !errors.Is(err, journal.ErrLost) {
+	if got, err := paused.NextQueued(t.Context()); !errors.Is(err, journal.ErrLost) {
 		t.Errorf("the frozen owner got %v, %v; want ErrLost", got, err)
 	}
 	if got := numbers(t, next, 4); !slices.Equal(got, upTo(4)) {
@@ -245,14 +241,16 @@ func TestClosingWithoutTheLog(t *testing.T) {
 	enqueueRange(t, a, 1, 2)
 	works := deliveries(t, s, 2)
 	relay.Hold(true, true)
-	mustAck(t, works[1])
+	removed := make(chan error, 1)
+	go func() { removed <- works[1].Ack() }()
 	closed := make(chan struct{})
 	go func() { s.Close(); close(closed) }()
 	receive(t, closed)
 	relay.Hold(false, false)
+	must(t, receive(t, removed))
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
-	if _, err := s.NextDeliveries(ctx, 1); !errors.Is(err, journal.ErrClosed) {
+	if _, err := s.NextQueued(ctx); !errors.Is(err, journal.ErrClosed) {
 		t.Errorf("after it was closed: %v", err)
 	}
 }

@@ -191,12 +191,12 @@ func TestParkedWorkWaitsInOrder(t *testing.T) {
 		if n, err := j.ParkedCount(t.Context(), "none"); err != nil || n != 0 {
 			t.Errorf("%d deliveries are parked for an unknown integration, %v", n, err)
 		}
-		// Only the enqueued delivery is handed out, not the parked ones.
+		// The queue has the parked deliveries, and then the enqueued one.
 		s := mustShard(t, j, j.ShardOf("crm"))
-		if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
-			t.Errorf("got delivery %d, want 1", w.Delivery.EventSeq)
+		if got := numbers(t, s, 31); !slices.Equal(got[:30], want) || got[30] != 1 {
+			t.Errorf("got deliveries %v, want %v and then 1", got, want)
 		}
-		expectNothing(t, s.NextDeliveries)
+		expectNothing(t, s.nextEntries)
 
 		var got []uint64
 		for after := uint64(0); ; {
