@@ -7,11 +7,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/loop"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// One author's messages to one person are paced; see [wedding.Pace]. Only the messages of one channel and wedding can be
+// One author's messages to one person are paced; see [answers.Pace]. Only the messages of one channel and wedding can be
 // combined, so each such series has its own pace.
 
 const (
@@ -25,7 +25,7 @@ const (
 
 // series is the stored state of one series.
 type series struct {
-	wedding.Pace
+	answers.Pace
 	Seq uint64 `json:"seq"` // of the event that began the last message
 }
 
@@ -63,7 +63,7 @@ func (all paces) add(name string, seq uint64, burst int, now time.Time, urgent b
 // the wedding is near.
 func (a *Accounts) Pace(ctx context.Context, d *event.Delivery, urgent bool) (until time.Time, err error) {
 	key := pacePrefix + shorthash.Of(d.Author+"\x00"+d.Integration+"\x00"+d.Recipient, 16)
-	burst := wedding.PaceBurst
+	burst := answers.PaceBurst
 	if d.Author == loop.Author { // its first messages were sent before it was detected
 		burst = 0
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 )
 
 var morning = time.Date(2027, 3, 8, 6, 0, 0, 0, time.UTC)
@@ -18,7 +18,7 @@ func flood(all paces, events, weddings int, every time.Duration) (messages int, 
 	digests := map[string]bool{}
 	for i := range events {
 		name, now := fmt.Sprint("wedding", i%weddings), morning.Add(time.Duration(i)*every)
-		if until, _ := all.add(name, uint64(i+1), wedding.PaceBurst, now, false); until.IsZero() {
+		if until, _ := all.add(name, uint64(i+1), answers.PaceBurst, now, false); until.IsZero() {
 			messages++
 		} else {
 			digests[name+until.String()], longest = true, max(longest, until.Sub(now))
@@ -63,11 +63,11 @@ func TestPacesIgnoreRepeatsAndForget(t *testing.T) {
 			t.Fatalf("%d messages waited up to %v", messages, longest)
 		}
 	}
-	first, _ := all.add("wedding0", 6, wedding.PaceBurst, morning, false)
-	if again, changed := all.add("wedding0", 6, wedding.PaceBurst, morning.Add(time.Minute), false); first.IsZero() || !again.Equal(first) || changed {
+	first, _ := all.add("wedding0", 6, answers.PaceBurst, morning, false)
+	if again, changed := all.add("wedding0", 6, answers.PaceBurst, morning.Add(time.Minute), false); first.IsZero() || !again.Equal(first) || changed {
 		t.Errorf("the sixth waits until %v, and its repeat until %v", first, again)
 	}
-	if until, _ := all.add("other", 7, wedding.PaceBurst, morning.Add(7*time.Hour), false); !until.IsZero() || len(all) != 1 {
+	if until, _ := all.add("other", 7, answers.PaceBurst, morning.Add(7*time.Hour), false); !until.IsZero() || len(all) != 1 {
 		t.Errorf("seven hours later: a wait until %v, and the paces %v", until, all)
 	}
 }
@@ -77,8 +77,8 @@ func TestUrgentEventLeavesALongWait(t *testing.T) {
 	all := paces{}
 	flood(all, 90, 1, time.Minute)
 	now := morning.Add(90 * time.Minute)
-	usual, _ := all.add("wedding0", 91, wedding.PaceBurst, now, false)
-	if urgent, _ := all.add("wedding0", 92, wedding.PaceBurst, now, true); usual.Sub(now) < 10*time.Minute || urgent.Sub(now) != time.Minute {
+	usual, _ := all.add("wedding0", 91, answers.PaceBurst, now, false)
+	if urgent, _ := all.add("wedding0", 92, answers.PaceBurst, now, true); usual.Sub(now) < 10*time.Minute || urgent.Sub(now) != time.Minute {
 		t.Errorf("an event waits %v, and an urgent one %v", usual.Sub(now), urgent.Sub(now))
 	}
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -22,7 +23,7 @@ const correctionRun = origin.KindCorrection
 
 // Correct enqueues corrections. Their IDs depend on cause, so the call may be repeated. channel is where the outdated
 // values came from.
-func (s *Service) Correct(ctx context.Context, cause, channel string, all []wedding.Correction) error {
+func (s *Service) Correct(ctx context.Context, cause, channel string, all []tracking.Correction) error {
 	for _, c := range all {
 		entry, ok := s.Registry.Lookup(c.Integration)
 		if !ok {
@@ -40,7 +41,7 @@ func (s *Service) Correct(ctx context.Context, cause, channel string, all []wedd
 }
 
 // repeatEvent sends the correction's own event again, and reports whether that is possible.
-func (s *Service) repeatEvent(ctx context.Context, entry *registry.Entry, cause string, c *wedding.Correction) (bool, error) {
+func (s *Service) repeatEvent(ctx context.Context, entry *registry.Entry, cause string, c *tracking.Correction) (bool, error) {
 	ev, err := s.Journal.EventAt(ctx, c.Stamp.Seq)
 	if errors.Is(err, journal.ErrNotFound) {
 		return false, nil
@@ -59,12 +60,12 @@ func (s *Service) repeatEvent(ctx context.Context, entry *registry.Entry, cause 
 }
 
 // announce sends the owed values in events of their own.
-func (s *Service) announce(ctx context.Context, entry *registry.Entry, cause, channel string, c *wedding.Correction) error {
+func (s *Service) announce(ctx context.Context, entry *registry.Entry, cause, channel string, c *tracking.Correction) error {
 	announcements, contents := c.Announcements()
 	for i, a := range announcements {
 		ev := &event.Event{
 			V: event.Version, ID: fmt.Sprint(correctionRun, "-", c.Stamp.Seq, "-", i), Seq: c.Stamp.Seq, Channel: channel, Type: a.Type, Payload: a.Payload,
-			OccurredAt: c.Stamp.Time(), AcceptedAt: c.Stamp.Time(), Source: event.SystemSource, WeddingID: cmp.Or(c.ID, wedding.PublicID(c.Wedding)),
+			OccurredAt: c.Stamp.Time(), AcceptedAt: c.Stamp.Time(), Source: event.SystemSource, WeddingID: cmp.Or(c.ID, facts.PublicID(c.Wedding)),
 		}
 		if _, err := s.enqueueCorrection(ctx, entry, cause, c, ev, contents[i], origin.UnmappedVars()); err != nil {
 			return err
@@ -74,7 +75,7 @@ func (s *Service) announce(ctx context.Context, entry *registry.Entry, cause, ch
 }
 
 // enqueueCorrection reports false if the recipient cannot receive the event.
-func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, cause string, c *wedding.Correction, ev *event.Event, content event.Content, vars map[string]string) (bool, error) {
+func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, cause string, c *tracking.Correction, ev *event.Event, content event.Content, vars map[string]string) (bool, error) {
 	d := routing.NewDelivery(ev, &entry.Integration, vars, s.Now().UTC())
 	if a, err := adapter.Lookup(d.Vendor); err == nil && !a.Describe().Internal {
 		d.Recipient = c.To

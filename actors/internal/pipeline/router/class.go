@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/reminders"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -57,7 +58,7 @@ func (rt *Router) movesToToday(ev *event.Event, now time.Time) bool {
 	}
 	st := rt.Weddings.Statement(ev)
 	return st != nil && slices.ContainsFunc(st.Facts, func(f event.Fact) bool {
-		isStart := f.Name == wedding.FactStart || f.Name == wedding.FactDate
+		isStart := f.Name == facts.Start || f.Name == facts.Date
 		return isStart && (&wedding.Entry{Start: f.Value}).Urgent(now)
 	})
 }

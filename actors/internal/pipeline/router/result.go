@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/tracing"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Result is the result of routing one event.
@@ -20,11 +20,11 @@ type Result struct {
 	Queued     bool // see keeper.Routing
 	router     *Router
 	span       tracing.Span
-	statement  *wedding.Statement // nil if the event is not about a wedding
-	routed     []keeper.Routed    // all deliveries but those to another owner's integrations
-	unprepared []timed            // see Prepare
-	receipt    *event.Receipt     // set if the event reports the status of an earlier delivery
-	reference  adapter.Reference  // identifies that delivery
+	statement  *facts.Statement  // nil if the event is not about a wedding
+	routed     []keeper.Routed   // all deliveries but those to another owner's integrations
+	unprepared []timed           // see Prepare
+	receipt    *event.Receipt    // set if the event reports the status of an earlier delivery
+	reference  adapter.Reference // identifies that delivery
 }
 
 // Empty reports whether there is nothing to store.

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/records"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -45,7 +46,7 @@ func (s *Service) callable(id string) (adapter.Calendar, bool) {
 // must still exist. The deliveries name no wedding, so they outlast the erasure.
 func (s *Service) Erase(ctx context.Context, keys []string) error {
 	entries, err := s.Index.FindCurrent(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
-		return slices.Contains(keys, wedding.PublicID(e.Key))
+		return slices.Contains(keys, facts.PublicID(e.Key))
 	}})
 	for _, e := range entries {
 		w, _ := s.At(ctx, e.Key) // a damaged wedding must not prevent its own erasure

@@ -11,10 +11,11 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -39,12 +40,12 @@ type section struct {
 type part struct {
 	event     *event.Event
 	match     registry.Match
-	statement *wedding.Statement // nil unless it is a routed event about a wedding
-	dismissed bool               // there is no message content, because its reader has since been removed or its wedding deleted
+	statement *facts.Statement // nil unless it is a routed event about a wedding
+	dismissed bool             // there is no message content, because its reader has since been removed or its wedding deleted
 }
 
 // contentSource is keeper.Service.BeginMessage or an equivalent.
-type contentSource func(context.Context, *event.Delivery, event.Content, wedding.Turn) (*keeper.MessageContent, error)
+type contentSource func(context.Context, *event.Delivery, event.Content, messaging.PendingMessage) (*keeper.MessageContent, error)
 
 // errUseStored means that a message cannot be written again, and has a body from an earlier time.
 var errUseStored = errors.New("compose: only the stored body is left")
@@ -120,7 +121,7 @@ func (c *Composer) gatherEvents(ctx context.Context, m *messageBuilder, source c
 			return ctx.Err()
 		case waited && keeper.IsTransient(err): // its events may no longer be true
 			return err
-		case errors.Is(err, wedding.ErrNotFound) && d.Replay == 0:
+		case errors.Is(err, facts.ErrNotFound) && d.Replay == 0:
 			s.parts = outliving(s.parts)
 		case s.message == nil && err == nil:
 			c.findDismissed(ctx, d, s)
@@ -145,7 +146,7 @@ func (c *Composer) contentFor(ctx context.Context, d *event.Delivery, s *section
 	if slices.ContainsFunc(s.parts, part.hasText) {
 		return source(ctx, d, s.content, pending)
 	}
-	facts := wedding.FactsOnly(s.content)
+	facts := facts.WithoutDetails(s.content)
 	l, err := source(ctx, d, facts, pending)
 	if l != nil {
 		l.Facts = append(l.Facts, collect.Filter(s.content.Facts, func(f event.Fact) bool { return !slices.Contains(facts.Facts, f) })...)
@@ -162,7 +163,7 @@ func withoutRepeats(parts []part) []part {
 }
 
 // pendingMessageOf describes a delivery's events about one wedding.
-func (c *Composer) pendingMessageOf(d *event.Delivery, parts []part) wedding.Turn {
+func (c *Composer) pendingMessageOf(d *event.Delivery, parts []part) messaging.PendingMessage {
 	last := parts[len(parts)-1]
 	pending := c.Weddings.PendingMessageOf(last.match, last.statement)
 	requested := d.Replay > 0 && d.Failed == nil || origin.Unmapped(d)

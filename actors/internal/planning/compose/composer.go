@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/quota"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -34,7 +35,7 @@ type Attempt struct {
 	Waiting  []*event.Delivery // the others for which SameThread is true, oldest first
 	Rejected string            // the reason of an earlier adapter.KindInstead, if any
 	Outdated bool              // a later delivery in its lane replaces it
-	Refused  bool              // see wedding.Turn
+	Refused  bool              // see messaging.PendingMessage
 }
 
 // Message is what an attempt sends.
@@ -105,7 +106,7 @@ func endingOf(d *event.Delivery, err error) *Ending {
 // onlyFacts reports whether a delivery is a pending message that has nothing to say but what its wedding knows.
 func onlyFacts(d *event.Delivery) bool {
 	hasMore := func(c event.Content) bool {
-		return c.Keep || len(c.Facts) == 0 || len(wedding.FactsOnly(c).Facts) < len(c.Facts)
+		return c.Keep || len(c.Facts) == 0 || len(facts.WithoutDetails(c).Facts) < len(c.Facts)
 	}
 	return IsPendingMessage(d) && (origin.IsNotice(d) || !slices.ContainsFunc(d.Contents, hasMore))
 }

@@ -17,10 +17,10 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/internal/rules/outreach"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // A message includes other events' text up to these sizes, in bytes. A vendor could cut longer text.
@@ -163,7 +163,7 @@ func replaceable(d *event.Delivery, l *keeper.MessageContent) bool {
 	}
 	// A wedding remembers only the latest pending messages, and none that were routed before her address changed.
 	forgotten := l.Kind == outreach.Introduction || len(l.Covers) > 0 && d.EventSeq < l.Covers[0]
-	return forgotten && !slices.ContainsFunc(wedding.FactsOnly(d.Contents[0]).Facts, func(f event.Fact) bool { return !settles(l, f) })
+	return forgotten && !slices.ContainsFunc(facts.WithoutDetails(d.Contents[0]).Facts, func(f event.Fact) bool { return !settles(l, f) })
 }
 
 // settles reports whether the message content leaves nothing to say about a fact. Its payload also has the values that she knows already,

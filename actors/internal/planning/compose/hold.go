@@ -10,9 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Timing has what decides when a delivery is due.
@@ -93,7 +93,7 @@ func (c *Composer) Prepare(ctx context.Context, d *event.Delivery, t Timing) err
 // pace returns until when a message must wait because its author has sent too many in a row, or the zero time.
 func (c *Composer) pace(ctx context.Context, d *event.Delivery, t Timing) (time.Time, error) {
 	passedQuietHours := d.Critical && !t.Match.Critical(t.Type)
-	until, err := c.Accounts.Pace(ctx, d, passedQuietHours || t.urgentAt(c.Now().Add(wedding.LongestPaceWait)))
+	until, err := c.Accounts.Pace(ctx, d, passedQuietHours || t.urgentAt(c.Now().Add(answers.LongestPaceWait)))
 	if err != nil || until.IsZero() {
 		return time.Time{}, err
 	}

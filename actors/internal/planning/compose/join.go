@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -163,7 +164,7 @@ func (c *Composer) joinEvents(ctx context.Context, members []*event.Delivery) (*
 		default:
 			return nil, err
 		}
-		contents = wedding.Join(contents, d.Contents, err == nil)
+		contents = facts.Join(contents, d.Contents, err == nil)
 	}
 	for i := range contents {
 		kept := func(own event.Content) bool { return own.Keep && own.Wedding == contents[i].Wedding }

@@ -12,16 +12,17 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // gatherNotices adds the sections of an update, a reminder, a removal or a batch of updates.
 func (c *Composer) gatherNotices(ctx context.Context, m *messageBuilder, source contentSource) error {
 	d := m.attempt.Delivery
 	removal := origin.KindOf(d) == origin.KindRemoval
-	var pending wedding.Turn
+	var pending messaging.PendingMessage
 	if origin.KindOf(d) == origin.KindReminder {
 		pending.Reminder = d.AcceptedAt
 		pending.Refused = m.attempt.Refused
@@ -32,7 +33,7 @@ func (c *Composer) gatherNotices(ctx context.Context, m *messageBuilder, source 
 			continue
 		}
 		l, err := source(ctx, d, content, pending)
-		switch deleted := errors.Is(err, wedding.ErrNotFound); {
+		switch deleted := errors.Is(err, facts.ErrNotFound); {
 		case deleted && removal && hasBody(d):
 			return errUseStored
 		case deleted && removal && d.Event != nil: // it was rebuilt after a late failure
@@ -61,7 +62,7 @@ func cancellationPart(m *messageBuilder) part {
 }
 
 // Reaches reports whether an integration may still carry a wedding's own messages to a participant.
-func Reaches(entry *registry.Entry, participant wedding.Owner) bool {
+func Reaches(entry *registry.Entry, participant facts.Owner) bool {
 	in := &entry.Integration
 	return !in.Disabled && (len(in.Owner) == 0 || participant.Includes(in.Principal()))
 }
@@ -102,7 +103,7 @@ func (c *Composer) routed(p part, d *event.Delivery, channels []string) part {
 }
 
 // ReminderPayload returns the payload of a reminder to a participant.
-func ReminderPayload(sum *event.WeddingSummary, participant wedding.Owner, coupleID string) json.RawMessage {
+func ReminderPayload(sum *event.WeddingSummary, participant facts.Owner, coupleID string) json.RawMessage {
 	payload := map[string]string{"coupleName": sum.Couple, "ceremonyTime": sum.Start, "endTime": sum.End, "venue": sum.Place}
 	maps.Copy(payload, participant)
 	maps.DeleteFunc(payload, func(_, value string) bool { return value == "" })

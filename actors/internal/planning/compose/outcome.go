@@ -8,8 +8,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/analytics"
 )
 
@@ -53,7 +54,7 @@ func countNews(d *event.Delivery, l *keeper.MessageContent) {
 
 // leaveUntold gives the facts of other pending messages back to them, if the body neither shows those facts nor refers to its link for
 // them. A template has fixed words, so it never does the latter.
-func (m *messageBuilder) leaveUntold(s *section, said *wedding.Said) {
+func (m *messageBuilder) leaveUntold(s *section, said *tracking.SentValues) {
 	if s.message.Summary.Link != "" && m.Delivery.Category != event.WhatsAppBusiness {
 		return
 	}
@@ -67,10 +68,10 @@ func (m *messageBuilder) leaveUntold(s *section, said *wedding.Said) {
 
 // sameFact reports whether a name from adapter.Unsaid belongs to a fact that a recipient holds.
 func sameFact(unsaid, held string) bool {
-	if strings.HasPrefix(unsaid, wedding.ItemPrefix) {
-		return held == wedding.FactSchedule
+	if strings.HasPrefix(unsaid, facts.ItemPrefix) {
+		return held == facts.Schedule
 	}
-	return unsaid == held || unsaid == wedding.FactStart && held == wedding.FactDate
+	return unsaid == held || unsaid == facts.Start && held == facts.Date
 }
 
 // Account gives a record the result of a delivery that another message, the carrier, has included. It is normally skipped, and

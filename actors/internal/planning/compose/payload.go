@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // Fields of a payload that are not facts.
@@ -87,7 +87,7 @@ func (p part) addsText() bool { return p.hasText() || p.match.Transforms() }
 // states reports whether a routed event has a value of a fact. A new date counts as a start.
 func (p part) states(name string) bool {
 	return slices.ContainsFunc(p.statement.Facts, func(f event.Fact) bool {
-		return f.Name == name || name == wedding.FactDate && f.Name == wedding.FactStart
+		return f.Name == name || name == facts.Date && f.Name == facts.Start
 	})
 }
 
@@ -114,7 +114,7 @@ func (p part) current(l *keeper.MessageContent) *event.Event {
 		f, _ := fact.Named(stated.Name)
 		own.take(values, f.Field)
 		delete(own, f.PreviousField())
-		if date, _ := fact.Named(wedding.FactDate); f.Name == wedding.FactStart {
+		if date, _ := fact.Named(facts.Date); f.Name == facts.Start {
 			delete(own, date.Field)
 		}
 	}
@@ -129,16 +129,16 @@ func (p part) current(l *keeper.MessageContent) *event.Event {
 
 // bookingReversed reports whether a routed event confirms or cancels a booking that has the other status by now.
 func (p part) bookingReversed(l *keeper.MessageContent) bool {
-	stated := collect.First(p.statement.Facts, func(f event.Fact) bool { return strings.HasPrefix(f.Name, wedding.BookingPrefix) })
+	stated := collect.First(p.statement.Facts, func(f event.Fact) bool { return strings.HasPrefix(f.Name, facts.BookingPrefix) })
 	return slices.ContainsFunc(l.Facts, func(f event.Fact) bool { return f.Name == stated.Name && f.Value != stated.Value })
 }
 
 // agree reports whether an event has stated the value in the message content, which has only a hash of the schedule.
 func agree(stated, current event.Fact) bool {
-	if stated.Name == wedding.FactSchedule {
+	if stated.Name == facts.Schedule {
 		return stated.Stamp.At == current.Stamp.At
 	}
-	return wedding.Same(stated.Name, stated.Value, current.Value)
+	return facts.Same(stated.Name, stated.Value, current.Value)
 }
 
 // mapped returns a part's event as the adapter gets it. l may be nil.

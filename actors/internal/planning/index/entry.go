@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -31,7 +32,7 @@ type indexed struct {
 }
 
 func newIndexed(e *wedding.Entry) indexed {
-	x := indexed{Entry: e, start: math.MaxInt64, day: dayNumber(e.Day()), name: wedding.Fold(e.Couple)}
+	x := indexed{Entry: e, start: math.MaxInt64, day: dayNumber(e.Day()), name: facts.Fold(e.Couple)}
 	if start, err := event.ReadMoment(e.Start); e.Start != "" && err == nil {
 		x.start = start.Unix()
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -213,21 +214,21 @@ func (x *Index) lookup(id string) *wedding.Entry {
 			return x.entries[at].Entry
 		}
 	}
-	if n.Kind == event.BareID && id == wedding.PublicID(id) {
+	if n.Kind == event.BareID && id == facts.PublicID(id) {
 		return x.lookup(event.WeddingName{Kind: event.CoupleID, ID: id}.String())
 	}
 	return nil
 }
 
 // Private returns the number of an owner's private copies.
-func (x *Index) Private(owner wedding.Owner) int {
+func (x *Index) Private(owner facts.Owner) int {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	return x.private[owner.String()]
 }
 
 // Linked reports whether the participant and the alias that a statement implies are known.
-func (x *Index) Linked(s *wedding.Statement) bool {
+func (x *Index) Linked(s *facts.Statement) bool {
 	names := s.Named()
 	e := x.Lookup(names[0].String())
 	if e == nil {

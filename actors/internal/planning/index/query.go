@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -54,7 +55,7 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 
 // search returns matches in any order. They include the first limit matches.
 func (x *Index) search(q wedding.Query, limit int) []indexed {
-	words := strings.Fields(wedding.Fold(q.Name))
+	words := strings.Fields(facts.Fold(q.Name))
 	first, last := dayNumber(q.From), math.MaxInt
 	if q.To != "" {
 		first, last = max(first, 1), dayNumber(q.To)
@@ -105,7 +106,7 @@ func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {
 		return false
 	}
 	if e.Private != "" && !q.AllPrivate {
-		if public := x.lookup(wedding.PublicID(e.ID)); len(q.Owner) == 0 || public != nil && public.Admits(q.Owner) {
+		if public := x.lookup(facts.PublicID(e.ID)); len(q.Owner) == 0 || public != nil && public.Admits(q.Owner) {
 			return false
 		}
 	}

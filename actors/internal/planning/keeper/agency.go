@@ -7,8 +7,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Assign gives a wedding to an agency, and creates the wedding if necessary.
@@ -58,7 +58,7 @@ func (s *Service) AgencyFor(key string, match registry.Match, channel string) st
 		return ""
 	}
 	channelOwner, _ := s.Registry.OwnerOf(channel)
-	if !e.Admits(viewer(match, &wedding.Statement{ChannelOwner: channelOwner})) {
+	if !e.Admits(viewer(match, &facts.Statement{ChannelOwner: channelOwner})) {
 		return ""
 	}
 	return e.Agency

@@ -6,13 +6,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/index"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // link gives the wedding the names in the product's statement. The result has a redirect if another wedding has
 // taken the statement's wedding ID meanwhile.
-func (k *Keeper) link(ctx context.Context, s *wedding.Statement) (result Result, err error) {
+func (k *Keeper) link(ctx context.Context, s *facts.Statement) (result Result, err error) {
 	names := s.Named()
 	if s.Author != nil || k.w.Unchecked() {
 		return Result{}, nil
@@ -46,7 +47,7 @@ func (k *Keeper) sharesCouplesNumber(n, couple event.WeddingName) bool {
 }
 
 // addName makes a name lead to this wedding, unless it is a couple's that leads to another wedding of theirs.
-func (k *Keeper) addName(ctx context.Context, s *wedding.Statement, n event.WeddingName) (Result, error) {
+func (k *Keeper) addName(ctx context.Context, s *facts.Statement, n event.WeddingName) (Result, error) {
 	if err := k.verify(ctx); err != nil {
 		return Result{}, err
 	}

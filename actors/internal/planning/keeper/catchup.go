@@ -11,6 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -46,7 +48,7 @@ func (s *Service) postpone(ctx context.Context, missed Routing) error {
 }
 
 // likelyKey returns the key of a statement's wedding according to the index.
-func (s *Service) likelyKey(st *wedding.Statement) string {
+func (s *Service) likelyKey(st *facts.Statement) string {
 	first := st.Named()[0]
 	switch e := s.Index.Lookup(first.String()); {
 	case e != nil && e.Admits(st.Author):
@@ -56,11 +58,11 @@ func (s *Service) likelyKey(st *wedding.Statement) string {
 	case e == nil && mayCreate(st, first):
 		return first.String()
 	}
-	return wedding.PrivateID(first.ID, st.Author)
+	return facts.PrivateID(first.ID, st.Author)
 }
 
 // replay notes a past delivery at a recipient, and returns the corrections that the recipient needs.
-func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []wedding.Correction) {
+func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []tracking.Correction) {
 	for _, to := range due.To {
 		r := k.w.Peek(to)
 		finished := a.Replay == progress.Waiting && !r.Awaits(c)
@@ -99,20 +101,20 @@ type catchUp struct {
 
 // sent identifies the delivery of an event to a recipient.
 type sent struct {
-	wedding.Address
+	tracking.Address
 	seq uint64
 }
 
 // weddingRecipient identifies a recipient of a wedding.
 type weddingRecipient struct {
-	wedding.Address
+	tracking.Address
 	id string
 }
 
 // owing holds the corrections that a recipient needs after an event.
 type owing struct {
 	cause       *event.Event
-	corrections []wedding.Correction
+	corrections []tracking.Correction
 }
 
 // catchUp applies the routed events in the backlog, oldest first. It rests for as long as it works, and stops early
@@ -239,7 +241,7 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 		return false, err
 	}
 	for _, due := range a.Dues {
-		to, others := due.To[0], func(x wedding.Correction) bool { return x.Address != due.To[0] }
+		to, others := due.To[0], func(x tracking.Correction) bool { return x.Address != due.To[0] }
 		c.owed[weddingRecipient{to, result.ID}] = owing{ev, slices.DeleteFunc(slices.Clone(result.Corrections), others)}
 		pending = pending || due.Outcome == ""
 	}
@@ -250,7 +252,7 @@ func (c *catchUp) apply(ctx context.Context, ev *event.Event, cause progress.Cau
 }
 
 // dues returns one Due for each recipient that the mappings reach. A delivery that the log does not have has arrived.
-func (c *catchUp) dues(ev *event.Event, st *wedding.Statement) (all []Due) {
+func (c *catchUp) dues(ev *event.Event, st *facts.Statement) (all []Due) {
 	for _, match := range c.Registry.Resolve(ev) {
 		d, skipped, err := c.Router.Route(match, ev, c.Now())
 		if skipped == event.ReasonOther {
@@ -259,7 +261,7 @@ func (c *catchUp) dues(ev *event.Event, st *wedding.Statement) (all []Due) {
 		whole := c.due(Routed{Match: match, Delivery: d, Outcome: event.Delivered}, st)
 		for _, to := range whole.To {
 			due := whole
-			due.To = []wedding.Address{to}
+			due.To = []tracking.Address{to}
 			switch reason, stored := c.unfinished[sent{to, ev.Seq}]; {
 			case stored && reason == "":
 				due.Outcome = ""
@@ -278,7 +280,7 @@ func (c *catchUp) dues(ev *event.Event, st *wedding.Statement) (all []Due) {
 
 // rebuild deletes a damaged wedding, and has the retained events applied again.
 func (s *Service) rebuild(ctx context.Context, id string) error {
-	s.Log.Error().Str("wedding", wedding.PublicID(id)).Msg("the wedding's record is damaged; rebuilding it from the retained events")
+	s.Log.Error().Str("wedding", facts.PublicID(id)).Msg("the wedding's record is damaged; rebuilding it from the retained events")
 	first, last, err := s.Journal.Bounds(ctx)
 	first = max(first, 1)
 	if err == nil && first <= last {
@@ -295,7 +297,7 @@ func (s *Service) rebuild(ctx context.Context, id string) error {
 func (s *Service) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 	backlog, err := s.Journal.Weddings().Backlog(ctx)
 	left := uint64(replayPage)
-	var statements []*wedding.Statement
+	var statements []*facts.Statement
 	for _, span := range slices.Backward(backlog) {
 		unapplied := span.Cause == progress.Missed || span.Cause == progress.Stuck
 		if err != nil || left == 0 || !unapplied {
@@ -304,7 +306,7 @@ func (s *Service) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 		var events []*event.Event
 		size := min(left, span.To-span.From+1)
 		events, _, err = s.Journal.EventsFrom(ctx, span.To-size+1, int(size))
-		statements = append(statements, collect.Filter(s.admitted(w, events), func(st *wedding.Statement) bool { return st.Stamp.Seq <= span.To && w.Takes(st) })...)
+		statements = append(statements, collect.Filter(s.admitted(w, events), func(st *facts.Statement) bool { return st.Stamp.Seq <= span.To && w.Takes(st) })...)
 		left -= size
 	}
 	if len(statements) > 0 {
@@ -314,7 +316,7 @@ func (s *Service) AddUnapplied(ctx context.Context, w *wedding.Wedding) error {
 }
 
 // Unrouted returns the statements about a wedding that some channels have accepted, and that routing may not have applied yet.
-func (s *Service) Unrouted(ctx context.Context, w *wedding.Wedding, channels []string) ([]*wedding.Statement, error) {
+func (s *Service) Unrouted(ctx context.Context, w *wedding.Wedding, channels []string) ([]*facts.Statement, error) {
 	events, err := s.Journal.Unrouted(ctx, channels, replayPage)
 	return collect.Filter(s.admitted(w, events), w.Takes), err
 }

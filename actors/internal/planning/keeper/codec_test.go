@@ -11,6 +11,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -30,7 +34,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 	w, seq := &wedding.Wedding{V: event.Version, ID: "grand1"}, uint64(0)
 	publish := func(eventType, payload string) event.Content {
 		seq++
-		at, st := now.Add(time.Duration(seq)*time.Minute), &wedding.Statement{IDs: []string{w.ID}, Source: "webhook:" + name(64)}
+		at, st := now.Add(time.Duration(seq)*time.Minute), &facts.Statement{IDs: []string{w.ID}, Source: "webhook:" + name(64)}
 		st.Read(&event.Event{Seq: seq, Channel: "plans:" + name(64), Type: eventType, Payload: []byte("{" + payload + "}"), OccurredAt: at, AcceptedAt: at}, nil)
 		if w.Merge(now, st); len(st.Problems) > 0 {
 			t.Fatal(st.Problems)
@@ -51,21 +55,21 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 	}
 	var bookings []event.Content
 	for range 100 {
-		p := wedding.Participant{ID: name(64), Role: words(80), Name: words(200), Phone: random(40, '0', 10), Owner: wedding.Owner{wedding.SupplierVar: name(64)}}
+		p := team.Participant{ID: name(64), Role: words(80), Name: words(200), Phone: random(40, '0', 10), Owner: facts.Owner{facts.SupplierVar: name(64)}}
 		for range 16 {
 			p.Channels = append(p.Channels, name(63)+":"+name(63)+":"+name(63)+":"+name(64))
 		}
 		if err := w.SetParticipant(p, now); err != nil {
 			t.Fatal(err)
 		}
-		bookings = append(bookings, publish("booking.confirmed", fmt.Sprintf(`"bookingId":%q,"supplierId":%q`, name(128), p.Owner[wedding.SupplierVar])))
+		bookings = append(bookings, publish("booking.confirmed", fmt.Sprintf(`"bookingId":%q,"supplierId":%q`, name(128), p.Owner[facts.SupplierVar])))
 	}
 	var changes []event.Content
 	for range 3 + 64 {
 		changes = append(changes, change())
 	}
 	for i := range 200 {
-		to := w.Recipient(wedding.Address{Integration: name(64), To: name(240) + "@example.org"})
+		to := w.Recipient(tracking.Address{Integration: name(64), To: name(240) + "@example.org"})
 		to.Owner, to.Personal = w.Participants[i/2].Owner, true
 		for _, c := range []event.Content{bookings[i/2], changes[1], changes[0]} { // out of order, so that a correction is owed
 			to.Delivered(c, now)
@@ -77,7 +81,7 @@ func largestWedding(t *testing.T, now time.Time) *wedding.Wedding {
 		}
 	}
 	for _, p := range w.Participants {
-		if err := w.Answer(p.PersonKey(), w.Version, wedding.Answer{Declined: true, Comment: words(wedding.MaxCommentChars), At: now}); err != nil {
+		if err := w.Answer(p.PersonKey(), w.Version, answers.Answer{Declined: true, Comment: words(answers.MaxCommentChars), At: now}); err != nil {
 			t.Fatal(err)
 		}
 	}

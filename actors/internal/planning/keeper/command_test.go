@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // undeclared is a command that is missing from the list.
@@ -22,7 +22,7 @@ func TestBadCommandsReachNoWedding(t *testing.T) {
 		nil:                         keeper.ErrUnknownCommand,
 		undeclared{}:                keeper.ErrUnknownCommand,
 		&keeper.Apply{}:             keeper.ErrInvalidCommand,
-		&keeper.RemoveParticipant{}: wedding.ErrNotFound,
+		&keeper.RemoveParticipant{}: facts.ErrNotFound,
 	} {
 		if _, err := s.Do(t.Context(), "c1", cmd); !errors.Is(err, want) {
 			t.Errorf("%#v: %v, want %v", cmd, err, want)

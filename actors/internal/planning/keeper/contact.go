@@ -8,13 +8,14 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // inContactOrder puts the addresses of a participant's contact first, in the contact's order, but those of the
 // preferred method before the others.
-func (d *Directory) inContactOrder(p *wedding.Participant, methods []wedding.Method) []wedding.Method {
+func (d *Directory) inContactOrder(p *team.Participant, methods []tracking.Method) []tracking.Method {
 	if len(methods) < 2 {
 		return methods
 	}
@@ -22,22 +23,22 @@ func (d *Directory) inContactOrder(p *wedding.Participant, methods []wedding.Met
 		for i := range methods {
 			methods[i].Preferred = methods[i].Kind == c.Prefers
 		}
-		position := func(m wedding.Method) int {
+		position := func(m tracking.Method) int {
 			if m.Preferred {
 				return c.Position(m.Integration) - len(c.Links) - 1
 			}
-			if m.Kind == wedding.KindSystem {
+			if m.Kind == tracking.KindSystem {
 				return len(c.Links)
 			}
 			return c.Position(m.Integration)
 		}
-		slices.SortStableFunc(methods, func(a, b wedding.Method) int { return position(a) - position(b) })
+		slices.SortStableFunc(methods, func(a, b tracking.Method) int { return position(a) - position(b) })
 	}
 	return methods
 }
 
 // Complete fills in a participant's name from the contact, and replaces a number that has been corrected.
-func (d *Directory) Complete(p *wedding.Participant, methods []wedding.Method) *wedding.Participant {
+func (d *Directory) Complete(p *team.Participant, methods []tracking.Method) *team.Participant {
 	c := d.Registry.Contact(registry.ContactID(p.Owner))
 	if c == nil {
 		return p
@@ -48,12 +49,12 @@ func (d *Directory) Complete(p *wedding.Participant, methods []wedding.Method) *
 		return slices.ContainsFunc(c.Replaced, func(old string) bool { return dials(phone, old) })
 	}
 	if len(c.Replaced) > 0 && (p.Phone == "" || replaced(p.Phone)) {
-		complete.Phone = cmp.Or(collect.First(methods, func(m wedding.Method) bool { return isPhone(m) && !replaced(m.Contact) }).Contact, p.Phone)
+		complete.Phone = cmp.Or(collect.First(methods, func(m tracking.Method) bool { return isPhone(m) && !replaced(m.Contact) }).Contact, p.Phone)
 	}
 	return &complete
 }
 
-func isPhone(m wedding.Method) bool {
+func isPhone(m tracking.Method) bool {
 	return adapter.ReachByKind(m.Kind).Address == adapter.AddressPhone && address.ResemblesPhone(m.Contact)
 }
 
@@ -76,7 +77,7 @@ func (k *Keeper) readdress(cmd *Readdress) error {
 	if err := k.w.Readdress(cmd.Participant, wrong, cmd.Right, k.Now()); err != nil {
 		return err
 	}
-	if m, _ := k.Directory().Describe(cmd.Right); wrong != (wedding.Address{}) && isPhone(m) {
+	if m, _ := k.Directory().Describe(cmd.Right); wrong != (tracking.Address{}) && isPhone(m) {
 		for _, p := range k.w.Active() {
 			if p.ID == cmd.Participant && p.Phone != "" {
 				p.Phone = m.Contact
@@ -103,6 +104,6 @@ func (k *Keeper) followCorrection(cmd *Readdress) {
 
 // wrongAddress returns the address that a correction replaces. The repeat of an interrupted request does not know it,
 // because the contact has already changed.
-func (k *Keeper) wrongAddress(cmd *Readdress, p *wedding.Participant) wedding.Address {
+func (k *Keeper) wrongAddress(cmd *Readdress, p *team.Participant) tracking.Address {
 	return cmp.Or(cmd.Wrong, k.w.FormerAddress(k.Directory(), p, cmd.Right.Integration))
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // The copies of an event on several channels have one payload, so only the first is parsed.
@@ -27,7 +27,7 @@ type parsedEvent struct {
 	ids   []string // nil until a copy is read whose channel names no wedding
 	names []event.WeddingName
 
-	statement  *wedding.Statement // nil until a copy is read
+	statement  *facts.Statement // nil until a copy is read
 	factOwners map[string]string
 }
 
@@ -72,7 +72,7 @@ func (p *parsedEvent) namesOf(ev *event.Event, vars map[string]string) ([]string
 }
 
 // read completes a statement from its event, and reuses the result for an earlier copy. p may be nil.
-func (p *parsedEvent) read(st *wedding.Statement, ev *event.Event, factOwners map[string]string) *wedding.Statement {
+func (p *parsedEvent) read(st *facts.Statement, ev *event.Event, factOwners map[string]string) *facts.Statement {
 	if p == nil {
 		st.Read(ev, factOwners)
 		return st
@@ -87,14 +87,14 @@ func (p *parsedEvent) read(st *wedding.Statement, ev *event.Event, factOwners ma
 }
 
 // speaksFor reports whether the statement of one copy has the facts of another, of which only the author need be known.
-func speaksFor(first, other *wedding.Statement) bool {
-	ownBooking := wedding.BookingPrefix + first.ChannelOwner.String() // a booking without an ID belongs to the channel
+func speaksFor(first, other *facts.Statement) bool {
+	ownBooking := facts.BookingPrefix + first.ChannelOwner.String() // a booking without an ID belongs to the channel
 	perChannel := slices.ContainsFunc(first.Facts, func(f event.Fact) bool { return f.Name == ownBooking })
 	return !perChannel && first.Source == other.Source && maps.Equal(first.Author, other.Author)
 }
 
 // restate returns a statement as another copy of its event makes it.
-func restate(first *wedding.Statement, seq uint64, channel string, owner wedding.Owner) *wedding.Statement {
+func restate(first *facts.Statement, seq uint64, channel string, owner facts.Owner) *facts.Statement {
 	restamp := func(facts []event.Fact, except []string) []event.Fact {
 		facts = slices.Clone(facts)
 		for i, f := range facts {

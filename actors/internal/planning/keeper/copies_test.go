@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // All events have the same ID and time, so each must also replace the one before it.
@@ -15,7 +15,7 @@ func TestCopiesSayWhatTheyWouldSayAlone(t *testing.T) {
 	t.Parallel()
 	s := newOldWedding(t)
 	channels := []string{"supplier:dashboard:ana", "couple:updates:k7", "supplier:dashboard:ben", "couple:updates:k8", "planners"}
-	repeats := &event.Intent{Repeats: map[string]event.Stamp{wedding.FactPlace: {At: 1, Accepted: 1, Seq: 1}}, Proposes: map[string]string{wedding.FactPlace: "Mill"}}
+	repeats := &event.Intent{Repeats: map[string]event.Stamp{facts.Place: {At: 1, Accepted: 1, Seq: 1}}, Proposes: map[string]string{facts.Place: "Mill"}}
 	for _, c := range []struct {
 		kind, source, payload string
 		intent                *event.Intent

@@ -11,6 +11,9 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -22,25 +25,25 @@ type Directory struct {
 
 	mu        sync.Mutex
 	matches   map[string][]registry.Match // by channel
-	described map[wedding.Address]wedding.Method
+	described map[tracking.Address]tracking.Method
 }
 
 // Directory returns a Directory with an empty cache.
 func (s *Service) Directory() *Directory {
-	return &Directory{Service: s, matches: map[string][]registry.Match{}, described: map[wedding.Address]wedding.Method{}}
+	return &Directory{Service: s, matches: map[string][]registry.Match{}, described: map[tracking.Address]tracking.Method{}}
 }
 
-// KindOf returns the kind of wedding.Method that the vendors of a category provide.
-func KindOf(c event.Category) string { return cmp.Or(adapter.ReachOf(c).Kind, wedding.KindSystem) }
+// KindOf returns the kind of tracking.Method that the vendors of a category provide.
+func KindOf(c event.Category) string { return cmp.Or(adapter.ReachOf(c).Kind, tracking.KindSystem) }
 
 // rank orders methods by preference for reminders. Systems come last.
-func rank(m wedding.Method) int { return cmp.Or(adapter.ReachByKind(m.Kind).Rank, math.MaxInt) }
+func rank(m tracking.Method) int { return cmp.Or(adapter.ReachByKind(m.Kind).Rank, math.MaxInt) }
 
 // Methods implements wedding.Directory.
-func (d *Directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods []wedding.Method) {
-	add := func(a wedding.Address, quiet *event.QuietHours) {
+func (d *Directory) Methods(w *wedding.Wedding, p *team.Participant) (methods []tracking.Method) {
+	add := func(a tracking.Address, quiet *event.QuietHours) {
 		m, ok := d.DescribeFor(w.Agency, a)
-		if ok && !slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Address == a }) {
+		if ok && !slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Address == a }) {
 			m.QuietUntil = deps.QuietUntil(quiet, d.Now())
 			methods = append(methods, m)
 		}
@@ -56,7 +59,7 @@ func (d *Directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods
 			}
 		}
 	}
-	slices.SortStableFunc(methods, func(a, b wedding.Method) int { return cmp.Compare(rank(a), rank(b)) })
+	slices.SortStableFunc(methods, func(a, b tracking.Method) int { return cmp.Compare(rank(a), rank(b)) })
 	return d.inContactOrder(p, methods)
 }
 
@@ -69,7 +72,7 @@ func (d *Directory) matchesOn(channel string) []registry.Match {
 		return all
 	}
 	ev := &event.Event{Channel: channel, Payload: json.RawMessage(`{}`)}
-	for _, ev.Type = range wedding.ChangeTypes() {
+	for _, ev.Type = range facts.ChangeTypes() {
 		chosen, passed := d.Registry.Explain(ev)
 		for _, m := range append(chosen, passed...) {
 			listed := slices.ContainsFunc(all, func(old registry.Match) bool { return old.Entry == m.Entry && old.Recipient == m.Recipient })
@@ -96,7 +99,7 @@ func (d *Directory) Mapped(w *wedding.Wedding, integration string) bool {
 
 // personOf returns the owner whom a match reaches, or nil for the product's own people and systems. An integration
 // without an owner reaches the owner of the channel if the mapping is for that owner's channels alone.
-func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, ownChannel bool) wedding.Owner {
+func (s *Service) personOf(match registry.Match, channelOwner facts.Owner, ownChannel bool) facts.Owner {
 	if owner := match.Entry.Integration.Principal(); len(owner) > 0 {
 		return owner
 	}
@@ -109,9 +112,9 @@ func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, own
 }
 
 // DescribeFor implements [wedding.Wedding.Describe].
-func (d *Directory) DescribeFor(agency string, a wedding.Address) (wedding.Method, bool) {
+func (d *Directory) DescribeFor(agency string, a tracking.Address) (tracking.Method, bool) {
 	m, ok := d.Describe(a)
-	if agency == "" || m.Kind == wedding.KindSystem || d.Suppressions.Empty() {
+	if agency == "" || m.Kind == tracking.KindSystem || d.Suppressions.Empty() {
 		return m, ok
 	}
 	if entry, found := d.Registry.Lookup(a.Integration); found {
@@ -121,7 +124,7 @@ func (d *Directory) DescribeFor(agency string, a wedding.Address) (wedding.Metho
 }
 
 // Describe implements wedding.Directory.
-func (d *Directory) Describe(a wedding.Address) (wedding.Method, bool) {
+func (d *Directory) Describe(a tracking.Address) (tracking.Method, bool) {
 	d.mu.Lock()
 	m, ok := d.described[a]
 	d.mu.Unlock()
@@ -131,10 +134,10 @@ func (d *Directory) Describe(a wedding.Address) (wedding.Method, bool) {
 	if entry, ok := d.Registry.Lookup(a.Integration); ok && !d.Registry.Obsolete(a.Integration) {
 		in := &entry.Integration
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
-			m = wedding.Method{Address: a, Kind: KindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
+			m = tracking.Method{Address: a, Kind: KindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
 			m.Calendar, m.Ended = in.Category == event.CalendarSync, in.Paused.NeedsConsent()
 		}
-		if m.Kind == wedding.KindSystem {
+		if m.Kind == tracking.KindSystem {
 			m.Link = linkOf(entry)
 		} else if m.Kind != "" {
 			m.Contact = d.ContactAt(in, a)
@@ -148,7 +151,7 @@ func (d *Directory) Describe(a wedding.Address) (wedding.Method, bool) {
 }
 
 // ContactAt returns the address of one of an integration's recipients.
-func (s *Service) ContactAt(in *event.Integration, a wedding.Address) string {
+func (s *Service) ContactAt(in *event.Integration, a tracking.Address) string {
 	if a.To != "" {
 		return strings.TrimSpace(a.To)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/editing"
 )
 
 // longestEdit is how long an edit can delay a wedding's notices.
@@ -68,7 +68,7 @@ func (c *SetImported) run(_ context.Context, k *Keeper, _ event.WeddingName) (Re
 // SaveDraft replaces a wedding's draft, unless its revision has changed.
 type SaveDraft struct {
 	Revision uint64        `json:"revision"`
-	Draft    wedding.Draft `json:"draft"`
+	Draft    editing.Draft `json:"draft"`
 }
 
 func (c *SaveDraft) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {

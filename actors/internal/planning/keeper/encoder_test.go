@@ -11,6 +11,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -85,14 +87,14 @@ func TestEncoderNoticesAChangeOfAnyField(t *testing.T) {
 }
 
 func BenchmarkEncodeAfterOneResult(b *testing.B) {
-	w := &wedding.Wedding{Facts: map[string]*wedding.Fact{}}
+	w := &wedding.Wedding{Facts: map[string]*facts.Fact{}}
 	stamp := event.Stamp{At: 1_800_000_000_000_000, Accepted: 1_800_000_000_000_000, Seq: 1000}
 	for i := range 30 {
 		name, value := fmt.Sprint("item:", i), `{"title":"Speeches","after":"ceremony","offset":90,"participants":["band"]}`
-		w.Facts[name] = &wedding.Fact{Claims: []wedding.Claim{{Value: value, Stamp: stamp, Source: "api"}}}
-		w.History = append(w.History, wedding.Change{FactChange: event.FactChange{Fact: name, Value: "Speeches"}, Stamp: stamp})
-		held := wedding.Held{Value: "2027-06-12T15:00:00+02:00", Stamp: stamp}
-		w.Recipient(wedding.Address{Integration: fmt.Sprint(i / 2)}).Holds = map[string]wedding.Held{"start": held, "end": held, "setup": held}
+		w.Facts[name] = &facts.Fact{Claims: []facts.Claim{{Value: value, Stamp: stamp, Source: "api"}}}
+		w.History = append(w.History, facts.Change{FactChange: event.FactChange{Fact: name, Value: "Speeches"}, Stamp: stamp})
+		held := facts.DeliveredValue{Value: "2027-06-12T15:00:00+02:00", Stamp: stamp}
+		w.Recipient(tracking.Address{Integration: fmt.Sprint(i / 2)}).Holds = map[string]facts.DeliveredValue{"start": held, "end": held, "setup": held}
 	}
 	var encoder keeper.Encoder
 	for name, encode := range map[string]func() ([]byte, error){

@@ -8,18 +8,19 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 func TestConcurrentReportsWithoutAnActorAreAllStored(t *testing.T) {
 	t.Parallel()
 	const reports = 20
-	barn := event.Fact{Name: wedding.FactPlace, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
 	o, ctx := newOldWedding(t), t.Context()
 	o.Ask = func(context.Context, string, keeper.Request) (keeper.Result, error) {
 		return keeper.Result{}, keeper.ErrNoActor
 	}
-	o.Correct = func(context.Context, string, string, []wedding.Correction) error { return nil }
+	o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 	var reporting sync.WaitGroup
 	for i := range reports {
 		reporting.Go(func() {
@@ -33,7 +34,7 @@ func TestConcurrentReportsWithoutAnActorAreAllStored(t *testing.T) {
 	stored, err := o.At(ctx, "c1")
 	o.must(err)
 	for i := range reports {
-		if stored.Peek(wedding.Address{Integration: fmt.Sprint("crm", i)}).Holds[barn.Name].Value != barn.Value {
+		if stored.Peek(tracking.Address{Integration: fmt.Sprint("crm", i)}).Holds[barn.Name].Value != barn.Value {
 			t.Errorf("the success of crm%d is not stored", i)
 		}
 	}

@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -44,26 +47,26 @@ func (c *Relinquish) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 	return Result{}, nil
 }
 
-// transferredMessage returns the message content for a pending message of a deleted wedding, or wedding.ErrNotFound if its
+// transferredMessage returns the message content for a pending message of a deleted wedding, or facts.ErrNotFound if its
 // reader was not transferred to a possible duplicate. That duplicate sends the facts itself, so only an event with a text of
 // its own is still sent.
-func (s *Service) transferredMessage(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*MessageContent, error) {
+func (s *Service) transferredMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
 	successors, err := s.Index.FindCurrent(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return e.Replaces(c.Wedding) }})
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range successors {
 		w, err := s.At(ctx, e.Key)
-		works := func(to wedding.Address) bool { return w.ParticipantOf(w.Peek(to).Owner) != nil }
+		works := func(to tracking.Address) bool { return w.ParticipantOf(w.Peek(to).Owner) != nil }
 		switch {
 		case err != nil:
 			return nil, err
 		case w == nil, !slices.ContainsFunc(s.Addresses(d), works):
-		case c.Correction != "", !t.Reminder.IsZero(), wedding.OnlyFacts(c) && !t.Again:
-			return &MessageContent{Letter: wedding.Letter{Skip: event.ReasonSuperseded}}, nil
+		case c.Correction != "", !t.Reminder.IsZero(), facts.OnlyFacts(c) && !t.Again:
+			return &MessageContent{MessageContent: messaging.MessageContent{Skip: event.ReasonSuperseded}}, nil
 		default:
 			return s.MessageFrom(w, d, c, t), nil
 		}
 	}
-	return nil, wedding.ErrNotFound
+	return nil, facts.ErrNotFound
 }

@@ -5,12 +5,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // earlierAuthor returns the author of an event that an earlier release has accepted from an unknown API key. If an
 // owner's key could have published it, it counts as that owner's. If there are several, it changes no wedding.
-func (s *Service) earlierAuthor(ev *event.Event) wedding.Owner {
+func (s *Service) earlierAuthor(ev *event.Event) facts.Owner {
 	if s.Publishers == nil {
 		return nil
 	}
@@ -20,7 +21,7 @@ func (s *Service) earlierAuthor(ev *event.Event) wedding.Owner {
 	case 1:
 		return owners[0]
 	}
-	return wedding.Owner{event.AuthorChannel: ev.Channel}
+	return facts.Owner{event.AuthorChannel: ev.Channel}
 }
 
 // outdated reports whether an earlier release has stored a wedding or its entry in a form that saving it again corrects.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -24,7 +25,7 @@ func (c *Import) run(ctx context.Context, k *Keeper, name event.WeddingName) (Re
 		}
 		return k.delete(ctx, &Delete{Erase: true})
 	}
-	private := k.id != wedding.PublicID(k.id)
+	private := k.id != facts.PublicID(k.id)
 	own := private || k.w.Admits(e.Owner)
 	if own || !k.exists() {
 		if err := k.create(ctx, name); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -37,13 +38,13 @@ func (s *Service) separate(ctx context.Context) error {
 		return nil
 	}
 	seen, pairs, err := s.sightings(ctx, unchecked)
-	var others []*wedding.Statement
+	var others []*facts.Statement
 	logged := time.Now()
 	for i, e := range unchecked {
 		if err != nil || !s.Leads() {
 			break
 		}
-		var more []*wedding.Statement
+		var more []*facts.Statement
 		more, err = s.repairWedding(ctx, e.Key, seen[e.Key], pairs)
 		others = append(others, more...)
 		if time.Since(logged) > progressEvery {
@@ -51,7 +52,7 @@ func (s *Service) separate(ctx context.Context) error {
 			s.Log.Info().Int("left", len(unchecked)-i-1).Msg("checking the weddings of an earlier release")
 		}
 	}
-	slices.SortStableFunc(others, func(a, b *wedding.Statement) int { return len(b.Names) - len(a.Names) }) // a couple's ID leads to a wedding only after its pair
+	slices.SortStableFunc(others, func(a, b *facts.Statement) int { return len(b.Names) - len(a.Names) }) // a couple's ID leads to a wedding only after its pair
 	for _, st := range others {
 		_, failed := s.Do(ctx, firstKey(st), &Apply{Statement: st})
 		err = errors.Join(err, failed)
@@ -61,7 +62,7 @@ func (s *Service) separate(ctx context.Context) error {
 
 // sightings returns the retained events that an earlier release has added to each wedding, and the names that the product
 // has stated in pairs.
-func (s *Service) sightings(ctx context.Context, entries []*wedding.Entry) (map[string][]wedding.Sighting, wedding.Pairs, error) {
+func (s *Service) sightings(ctx context.Context, entries []*wedding.Entry) (map[string][]facts.Sighting, wedding.Pairs, error) {
 	records := map[string]string{} // keys, by ID
 	for _, e := range entries {
 		for _, id := range append([]string{e.ID}, e.Aliases...) {
@@ -70,7 +71,7 @@ func (s *Service) sightings(ctx context.Context, entries []*wedding.Entry) (map[
 			}
 		}
 	}
-	seen, pairs := map[string][]wedding.Sighting{}, wedding.Pairs{}
+	seen, pairs := map[string][]facts.Sighting{}, wedding.Pairs{}
 	err := s.Journal.EachEvent(ctx, func(ev *event.Event) {
 		st := s.Statement(ev)
 		if st == nil {
@@ -83,13 +84,13 @@ func (s *Service) sightings(ctx context.Context, entries []*wedding.Entry) (map[
 		}
 	})
 	for _, all := range seen { // the copies of removed events came last
-		slices.SortFunc(all, func(a, b wedding.Sighting) int { return cmp.Compare(a.Seq, b.Seq) })
+		slices.SortFunc(all, func(a, b facts.Sighting) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
 	return seen, pairs, err
 }
 
 // repairWedding repairs one wedding, and returns the statements for the other weddings.
-func (s *Service) repairWedding(ctx context.Context, key string, seen []wedding.Sighting, pairs wedding.Pairs) ([]*wedding.Statement, error) {
+func (s *Service) repairWedding(ctx context.Context, key string, seen []facts.Sighting, pairs wedding.Pairs) ([]*facts.Statement, error) {
 	w, _, err := s.Read(ctx, key)
 	if w == nil || err != nil || !w.Unchecked() {
 		return nil, err

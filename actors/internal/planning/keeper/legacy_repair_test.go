@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/progress"
 )
@@ -17,7 +18,7 @@ func TestARunningWeddingAppliesAReplayAfterARepair(t *testing.T) {
 		o.must(err)
 		stored, err := o.At(ctx, "k7")
 		o.must(err)
-		return strings.Contains(stored.Facts[wedding.FactSchedule].Current().Value, "Toasts")
+		return strings.Contains(stored.Facts[facts.Schedule].Current().Value, "Toasts")
 	}
 	running, st := o.NewKeeper("k7", 1), o.publish("Toasts", "couple")[0]
 	if !run(running, &keeper.Apply{Statement: st}) {

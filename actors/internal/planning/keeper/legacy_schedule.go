@@ -7,13 +7,14 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // scopeOldList calls [wedding.Wedding.ScopeList] if that is due before some statements are merged. If the log cannot be read,
 // the next change or sweep tries again.
-func (k *Keeper) scopeOldList(ctx context.Context, statements ...*wedding.Statement) {
+func (k *Keeper) scopeOldList(ctx context.Context, statements ...*facts.Statement) {
 	list, extended := k.w.ExtendedList(statements...)
 	if !extended || list.Stamp == k.wholeList {
 		return
@@ -39,7 +40,7 @@ func (s *Service) hasOldList(ctx context.Context, w *wedding.Wedding) bool {
 }
 
 // scopeOf returns the scope that a wedding's whole schedule would get if it were published today.
-func (s *Service) scopeOf(ctx context.Context, w *wedding.Wedding, list wedding.Claim) (string, error) {
+func (s *Service) scopeOf(ctx context.Context, w *wedding.Wedding, list facts.Claim) (string, error) {
 	if scope := s.authorOf(list.Source).Scope(); scope != "" {
 		return scope, nil
 	}
@@ -61,9 +62,9 @@ func (s *Service) scopeOf(ctx context.Context, w *wedding.Wedding, list wedding.
 }
 
 // authorOf returns the supplier whose key, or the owner whose integration, is the source of a claim. It may return nil.
-func (s *Service) authorOf(source string) wedding.Owner {
-	if id, ok := strings.CutPrefix(source, "api:"+wedding.SupplierVar+"="); ok && event.ValidSegment(id) {
-		return wedding.Owner{wedding.SupplierVar: id}
+func (s *Service) authorOf(source string) facts.Owner {
+	if id, ok := strings.CutPrefix(source, "api:"+facts.SupplierVar+"="); ok && event.ValidSegment(id) {
+		return facts.Owner{facts.SupplierVar: id}
 	}
 	if id, ok := strings.CutPrefix(source, event.WebhookSource); ok {
 		if entry, exists := s.Registry.Lookup(id); exists {

@@ -13,6 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
 	"github.com/wedsync/wedsync/actors/internal/planning/weddings"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -48,7 +52,7 @@ func (o *oldWedding) must(err error) {
 }
 
 // publish publishes a list with one entry for some suppliers, or for "couple".
-func (o *oldWedding) publish(title, to string) (copies []*wedding.Statement) {
+func (o *oldWedding) publish(title, to string) (copies []*facts.Statement) {
 	o.t.Helper()
 	at := o.now
 	o.now = o.now.Add(time.Hour)
@@ -77,9 +81,9 @@ func (o *oldWedding) deliverOld(title, to string) {
 	o.t.Helper()
 	for _, st := range o.publish(title, to) {
 		st.Scope = ""
-		o.saved.Sheets = &wedding.Sheets{} // keeps Merge from converting what people hold
+		o.saved.Sheets = &runsheet.Sheets{} // keeps Merge from converting what people hold
 		o.saved.Merge(o.now, st)
-		r := o.saved.Recipient(wedding.Address{Integration: st.Channel})
+		r := o.saved.Recipient(tracking.Address{Integration: st.Channel})
 		r.Owner, r.Personal, r.DeliveredAt = st.ChannelOwner, true, o.now
 		r.Stated(st.Content("k7"))
 	}
@@ -143,7 +147,7 @@ func TestOldListIsReplacedOnlyByItsSuppliers(t *testing.T) {
 				}
 				o.wantTitles(c.want)
 				w := o.get()
-				if c.upToDate != "" && !w.Holding(w.Peek(wedding.Address{Integration: "supplier:dashboard:" + c.upToDate}), wedding.FactSchedule) {
+				if c.upToDate != "" && !w.Holding(w.Peek(tracking.Address{Integration: "supplier:dashboard:" + c.upToDate}), facts.Schedule) {
 					t.Errorf("%s is no longer up to date", c.upToDate)
 				}
 			})
@@ -155,10 +159,10 @@ func TestSweepConvertsWhat84fabde1HasLeft(t *testing.T) {
 	t.Parallel()
 	o := newOldWedding(t)
 	o.deliverOld("Tuning", "harp")
-	o.saved.People = map[string]*wedding.Person{
-		"supplierId=harp": {Answer: &wedding.Answer{Comment: "Pas d’escalier, svp", Via: "link", At: o.now}},
-		"supplierId=cake": {Answer: &wedding.Answer{Comment: "called", Via: wedding.ViaPhone, At: o.now}},
-		"supplierId=tent": {Answer: &wedding.Answer{Via: "link", At: o.now}},
+	o.saved.People = map[string]*answers.Person{
+		"supplierId=harp": {Answer: &answers.Answer{Comment: "Pas d’escalier, svp", Via: "link", At: o.now}},
+		"supplierId=cake": {Answer: &answers.Answer{Comment: "called", Via: answers.ViaPhone, At: o.now}},
+		"supplierId=tent": {Answer: &answers.Answer{Via: "link", At: o.now}},
 	}
 	o.saved.Merge(o.now, o.publish("Prelude", "harp")...)
 	o.store()

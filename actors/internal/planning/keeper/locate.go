@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -54,7 +55,7 @@ func (s *Service) search(ctx context.Context, n event.WeddingName, wanted func(*
 
 // Resolve looks for the wedding that a caller means by an ID. A bare ID names a couple only if no wedding has it.
 func (s *Service) Resolve(ctx context.Context, id string) (Resolution, error) {
-	if id != wedding.PublicID(id) {
+	if id != facts.PublicID(id) {
 		w, err := s.At(ctx, id)
 		return Resolution{Found: w, free: id}, err
 	}
@@ -96,7 +97,7 @@ func (s *Service) RunAt(ctx context.Context, at Resolution, r Request) (Result, 
 }
 
 // place looks for the shared wedding that a statement is about, whether or not its author may change that wedding.
-func (s *Service) place(ctx context.Context, st *wedding.Statement) (Resolution, error) {
+func (s *Service) place(ctx context.Context, st *facts.Statement) (Resolution, error) {
 	names := st.Named()
 	byCouple := len(names) == 2 && st.Author.Name() == names[1] // a couple's own ID decides
 	at, err := s.search(ctx, names[0], func(w *wedding.Wedding) bool { return w.Takes(st) && (!byCouple || w.Admits(st.Author)) })
@@ -112,13 +113,13 @@ func (s *Service) place(ctx context.Context, st *wedding.Statement) (Resolution,
 }
 
 // locate returns the key of the wedding that a statement belongs to, and the name for that wedding if it is new.
-func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string, name event.WeddingName, err error) {
+func (k *Keeper) locate(ctx context.Context, st *facts.Statement) (key string, name event.WeddingName, err error) {
 	first := st.Named()[0]
-	private := k.id != wedding.PublicID(k.id)
+	private := k.id != facts.PublicID(k.id)
 	privateNumber := private && first.Kind != event.BareID && first.IsNumber()
 	switch {
 	case privateNumber && k.exists() && !k.w.Named(first.String()):
-		return wedding.PrivateID(first.String(), st.Author), first, nil
+		return facts.PrivateID(first.String(), st.Author), first, nil
 	case private, k.exists() && k.w.Takes(st) && k.w.AdmitsAuthor(st):
 		return k.id, first, nil
 	}
@@ -135,11 +136,11 @@ func (k *Keeper) locate(ctx context.Context, st *wedding.Statement) (key string,
 	case at.Found == nil && mayCreate(st, at.name):
 		return at.free, at.name, err
 	}
-	return wedding.PrivateID(first.ID, st.Author), first, err
+	return facts.PrivateID(first.ID, st.Author), first, err
 }
 
 // mayCreate reports whether a statement's author may start the shared wedding with a name.
-func mayCreate(st *wedding.Statement, n event.WeddingName) bool {
+func mayCreate(st *facts.Statement, n event.WeddingName) bool {
 	own := st.Author.Name()
 	if st.Author == nil || own == n {
 		return true
@@ -153,7 +154,7 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 	if k.exists() {
 		return nil
 	}
-	if explicit := event.ParseWeddingName(k.id); explicit.Kind != event.BareID && k.id == wedding.PublicID(k.id) {
+	if explicit := event.ParseWeddingName(k.id); explicit.Kind != event.BareID && k.id == facts.PublicID(k.id) {
 		if err := k.displace(ctx, explicit); err != nil {
 			return err
 		}
@@ -161,7 +162,7 @@ func (k *Keeper) create(ctx context.Context, n event.WeddingName) error {
 	k.w.V, k.w.Changed = event.Version, k.Now().UTC()
 	k.w.Recovery.Restores = len(k.knownGaps())
 	k.w.Claim(n)
-	if agency := event.AgencyOfID(n.ID); agency != "" && k.id == wedding.PublicID(k.id) && k.Registry.Stored(agency) != nil {
+	if agency := event.AgencyOfID(n.ID); agency != "" && k.id == facts.PublicID(k.id) && k.Registry.Stored(agency) != nil {
 		k.w.Agency = agency
 	}
 	return nil
@@ -196,11 +197,11 @@ func (c *Yield) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, 
 	return Result{}, nil
 }
 
-// Get returns a copy of a stored wedding, or wedding.ErrNotFound. It starts no actor.
+// Get returns a copy of a stored wedding, or facts.ErrNotFound. It starts no actor.
 func (s *Service) Get(ctx context.Context, id string) (*wedding.Wedding, error) {
 	at, err := s.Resolve(ctx, id)
 	if at.Found == nil && err == nil {
-		err = wedding.ErrNotFound
+		err = facts.ErrNotFound
 	}
 	return at.Found, err
 }

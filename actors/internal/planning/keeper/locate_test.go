@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 var rounds = flag.Int("rounds", 150, "the number of seeds for TestRacingEventsKeepNumberedWeddingsApart")
@@ -33,7 +33,7 @@ func TestRacingEventsKeepNumberedWeddingsApart(t *testing.T) {
 		return keeper.Result{}, keeper.ErrNoActor
 	}
 	s.Erased = func(*event.Delivery) bool { return false }
-	s.Correct = func(context.Context, string, string, []wedding.Correction) error { return nil }
+	s.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 	for seed := range *rounds {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		var payloads []string

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/loop"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // webhookVendor is the vendor through which a product gets events.
@@ -30,7 +30,7 @@ func returnedChange(copies []Routing) *loop.Change {
 
 func (r Routing) returnsToAuthor(to Routed) bool {
 	in := &to.Match.Entry.Integration
-	return to.Outcome == "" && in.Vendor == webhookVendor && wedding.Owner(in.Principal()).String() == r.Statement.Author.String()
+	return to.Outcome == "" && in.Vendor == webhookVendor && facts.Owner(in.Principal()).String() == r.Statement.Author.String()
 }
 
 // loopFacts returns the sorted names of what an event states. It returns nil if the event cannot be part of a loop.
@@ -42,7 +42,7 @@ func (r Routing) loopFacts() (names []string) {
 	stated := slices.Concat(st.Facts, st.Details)
 	for _, f := range stated {
 		// Each new date implies this status. If it counted, a loop of dates would hold a cancellation.
-		implied := f.Name == wedding.FactStatus && f.Value == wedding.Planned && len(stated)-len(st.Repeated) > 1
+		implied := f.Name == facts.Status && f.Value == facts.Planned && len(stated)-len(st.Repeated) > 1
 		if !implied && !slices.Contains(st.Repeated, f.Name) {
 			names = append(names, f.Name)
 		}

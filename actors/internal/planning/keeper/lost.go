@@ -5,13 +5,15 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // Forget makes a recipient forget the values of a message that the vendor accepted, but later reported as failed.
 type Forget struct {
-	To     wedding.Address `json:"to"`
-	Events []uint64        `json:"events"` // the positions of the events that stated the values
+	To     tracking.Address `json:"to"`
+	Events []uint64         `json:"events"` // the positions of the events that stated the values
 }
 
 func (c *Forget) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
@@ -29,16 +31,16 @@ func (s *Service) LoseDigest(ctx context.Context, ev *event.Event, d *event.Deli
 	for i, to := range s.Addresses(d) {
 		result, err := s.try(ctx, key, &Forget{To: to, Events: []uint64{ev.Seq}})
 		if err == nil && !result.NotFound && i == 0 {
-			d.Contents = wedding.Join(d.Contents, []event.Content{st.Content(result.ID)}, true)
+			d.Contents = facts.Join(d.Contents, []event.Content{st.Content(result.ID)}, true)
 		}
 	}
 }
 
 // LoseNotice is the command for [wedding.Wedding.NoticeLost].
 type LoseNotice struct {
-	To     wedding.Address `json:"to"`
-	Number uint64          `json:"number"`
-	By     uint64          `json:"by"`
+	To     tracking.Address `json:"to"`
+	Number uint64           `json:"number"`
+	By     uint64           `json:"by"`
 }
 
 func (c *LoseNotice) run(ctx context.Context, k *Keeper, _ event.WeddingName) (result Result, _ error) {
@@ -49,12 +51,12 @@ func (c *LoseNotice) run(ctx context.Context, k *Keeper, _ event.WeddingName) (r
 }
 
 // LoseNotice sends its command to the wedding with a key. It returns the notice that must be sent again, or nil.
-func (s *Service) LoseNotice(ctx context.Context, key string, c LoseNotice) (*wedding.Notice, error) {
+func (s *Service) LoseNotice(ctx context.Context, key string, c LoseNotice) (*messaging.Notice, error) {
 	result, err := s.Do(ctx, key, &c)
 	return result.Reopened, err
 }
 
 // DefaultRecipients returns the recipients of a delivery that names none. That is "" if the integration has one destination.
 func (s *Service) DefaultRecipients(integration string) []string {
-	return collect.Map(s.Addresses(&event.Delivery{Integration: integration}), func(a wedding.Address) string { return a.To })
+	return collect.Map(s.Addresses(&event.Delivery{Integration: integration}), func(a tracking.Address) string { return a.To })
 }

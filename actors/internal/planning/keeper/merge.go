@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -61,7 +63,7 @@ func (c *Merge) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result
 
 // aboutDuplicatesJob reports whether a delivery was routed to a system before its wedding was merged into this one. It changes what
 // the system has under the duplicate's ID, so the wedding must not record it.
-func (k *Keeper) aboutDuplicatesJob(m *wedding.Report) bool {
+func (k *Keeper) aboutDuplicatesJob(m *messaging.Report) bool {
 	if !k.w.Replaces(m.Content.Wedding) || len(m.To) == 0 {
 		return false
 	}
@@ -71,11 +73,11 @@ func (k *Keeper) aboutDuplicatesJob(m *wedding.Report) bool {
 
 // reopensJob reports whether such a delivery is about to bring a supplier's system nothing but the duplicate's values. The merge may
 // have closed that job. A cancellation closes it too, so it is still sent.
-func (k *Keeper) reopensJob(m *wedding.Report) bool {
+func (k *Keeper) reopensJob(m *messaging.Report) bool {
 	entry, ok := k.Registry.Lookup(m.To[0].Integration)
-	if !ok || m.Step != wedding.StepBegin || k.w.ParticipantOf(entry.Integration.Principal()) == nil {
+	if !ok || m.Step != messaging.StepBegin || k.w.ParticipantOf(entry.Integration.Principal()) == nil {
 		return false
 	}
-	cancels := slices.ContainsFunc(m.Content.Facts, func(f event.Fact) bool { return f.Value == wedding.Cancelled })
-	return !cancels && wedding.OnlyFacts(m.Content)
+	cancels := slices.ContainsFunc(m.Content.Facts, func(f event.Fact) bool { return f.Value == facts.Cancelled })
+	return !cancels && facts.OnlyFacts(m.Content)
 }

@@ -9,6 +9,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -17,11 +20,11 @@ import (
 
 // MessageContent is a wedding's message to a person, with what the composer needs to address it.
 type MessageContent struct {
-	wedding.Letter
-	WeddingID string        `json:"weddingId"`
-	Token     string        `json:"token,omitempty"`
-	Owner     wedding.Owner `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
-	Channels  []string      `json:"channels,omitempty"` // those whose mappings may apply to it
+	messaging.MessageContent
+	WeddingID string      `json:"weddingId"`
+	Token     string      `json:"token,omitempty"`
+	Owner     facts.Owner `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
+	Channels  []string    `json:"channels,omitempty"` // those whose mappings may apply to it
 
 	// FormerAddress is set if it has a token, but goes to an address that has since been corrected or removed.
 	FormerAddress bool `json:"formerAddress,omitempty"`
@@ -31,21 +34,21 @@ type MessageContent struct {
 
 // Told is what a delivered message has said.
 type Told struct {
-	Said    map[string]*wedding.Said // by Content.Wedding
-	Covered []event.Content          // of the other deliveries that it includes
-	Written *tracking.Written        // for a system that was sent the current wedding
+	Said    map[string]*tracking.SentValues // by Content.Wedding
+	Covered []event.Content                 // of the other deliveries that it includes
+	Written *tracking.Written               // for a system that was sent the current wedding
 }
 
 // PendingMessageOf describes to its wedding the delivery of an event to a person.
-func (s *Service) PendingMessageOf(match registry.Match, st *wedding.Statement) wedding.Turn {
-	return wedding.Turn{Owner: s.personOf(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
+func (s *Service) PendingMessageOf(match registry.Match, st *facts.Statement) messaging.PendingMessage {
+	return messaging.PendingMessage{Owner: s.personOf(match, st.ChannelOwner, true), Viewer: viewer(match, st), Author: st.Author}
 }
 
 // BeginMessage reports that an attempt to a person is about to start, and returns what it must say about one wedding. It
-// returns nil if the wedding does not admit the person, and wedding.ErrNotFound if it has been deleted. If the result has a
+// returns nil if the wedding does not admit the person, and facts.ErrNotFound if it has been deleted. If the result has a
 // Skip, the pending message is finished.
-func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*MessageContent, error) {
-	result, err := s.try(ctx, c.Wedding, &Report{Report: wedding.Report{Step: wedding.StepBegin, To: s.Addresses(d), Content: c, Turn: &t}})
+func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
+	result, err := s.try(ctx, c.Wedding, &Report{Report: messaging.Report{Step: messaging.StepBegin, To: s.Addresses(d), Content: c, Turn: &t}})
 	if errors.Is(err, journal.ErrFull) {
 		return s.readMessage(ctx, d, c, t)
 	}
@@ -58,13 +61,13 @@ func (s *Service) BeginMessage(ctx context.Context, d *event.Delivery, c event.C
 	case err != nil:
 		return nil, err
 	case result.Superseded:
-		return &MessageContent{Letter: wedding.Letter{Skip: event.ReasonSuperseded}}, nil
+		return &MessageContent{MessageContent: messaging.MessageContent{Skip: event.ReasonSuperseded}}, nil
 	}
 	return result.Message, nil
 }
 
 // PreviewMessage returns what a pending message would say now, without beginning an attempt.
-func (s *Service) PreviewMessage(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*MessageContent, error) {
+func (s *Service) PreviewMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
 	// The result of the person's last message may still be waiting for a checkpoint.
 	if _, err := s.try(ctx, c.Wedding, &Flush{}); err != nil {
 		return nil, err
@@ -73,10 +76,10 @@ func (s *Service) PreviewMessage(ctx context.Context, d *event.Delivery, c event
 }
 
 // readMessage writes the message content from the stored wedding.
-func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Content, t wedding.Turn) (*MessageContent, error) {
+func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Content, t messaging.PendingMessage) (*MessageContent, error) {
 	w, err := s.At(ctx, c.Wedding)
 	if w == nil {
-		return nil, cmp.Or(err, wedding.ErrNotFound)
+		return nil, cmp.Or(err, facts.ErrNotFound)
 	}
 	l := s.MessageFrom(w, d, c, t)
 	if l != nil {
@@ -86,24 +89,24 @@ func (s *Service) readMessage(ctx context.Context, d *event.Delivery, c event.Co
 }
 
 // MessageFrom returns what a pending message would say according to the caller's copy of a wedding.
-func (s *Service) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t wedding.Turn) *MessageContent {
+func (s *Service) MessageFrom(w *wedding.Wedding, d *event.Delivery, c event.Content, t messaging.PendingMessage) *MessageContent {
 	to := s.Addresses(d)
 	return s.addressMessage(w, w.Letter(to, c, t, s.Now()), to, t.Owner)
 }
 
 // addressMessage completes the message content, unless it is nil. If owner is nil, the wedding supplies it.
-func (s *Service) addressMessage(w *wedding.Wedding, text *wedding.Letter, to []wedding.Address, owner wedding.Owner) *MessageContent {
+func (s *Service) addressMessage(w *wedding.Wedding, text *messaging.MessageContent, to []tracking.Address, owner facts.Owner) *MessageContent {
 	if text == nil {
 		return nil
 	}
 	if owner == nil {
 		owner = w.Peek(to[0]).Owner
 	}
-	l := &MessageContent{Letter: *text, WeddingID: wedding.PublicID(w.ID), Owner: maps.Clone(owner)}
+	l := &MessageContent{MessageContent: *text, WeddingID: facts.PublicID(w.ID), Owner: maps.Clone(owner)}
 	if l.Asks {
 		l.Token = tokenFor(w, to, owner)
 	}
-	person := cmp.Or(w.ParticipantOf(owner), &wedding.Participant{Owner: owner})
+	person := cmp.Or(w.ParticipantOf(owner), &team.Participant{Owner: owner})
 	for _, role := range append(w.ParticipantsOf(person.PersonKey()), person) {
 		l.Channels = collect.AppendNew(l.Channels, role.ChannelsOrDefault()...)
 	}
@@ -113,7 +116,7 @@ func (s *Service) addressMessage(w *wedding.Wedding, text *wedding.Letter, to []
 }
 
 // inUse reports whether an address is in its integration's settings, or in a mapping for one of the channels.
-func (s *Service) inUse(a wedding.Address, channels []string) bool {
+func (s *Service) inUse(a tracking.Address, channels []string) bool {
 	if a.To == "" || slices.Contains(s.Addresses(&event.Delivery{Integration: a.Integration}), a) {
 		return true
 	}
@@ -129,8 +132,8 @@ func (s *Service) inUse(a wedding.Address, channels []string) bool {
 }
 
 // tokenFor returns the token for a message, or "" if an answer could not be attributed to one person.
-func tokenFor(w *wedding.Wedding, to []wedding.Address, owner wedding.Owner) string {
-	key := w.PersonKey(&wedding.Recipient{Address: to[0], Owner: owner, Personal: true})
+func tokenFor(w *wedding.Wedding, to []tracking.Address, owner facts.Owner) string {
+	key := w.PersonKey(&tracking.Recipient{Address: to[0], Owner: owner, Personal: true})
 	switch {
 	case len(to) == 1:
 		return w.TokenAt(key, to[0].To)

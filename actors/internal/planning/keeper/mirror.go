@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // ChannelOf returns a wedding's channel with the given prefix. An ID that is not a valid segment is replaced by its hash.
@@ -43,7 +43,7 @@ type SetOutboxProblem struct {
 func (c *SetOutboxProblem) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	delete(k.w.Problems, outboxProblem)
 	if now := k.Now().UnixMicro(); c.Detail != "" {
-		collect.Put(&k.w.Problems, outboxProblem, wedding.Claim{Value: c.Detail, Stamp: event.Stamp{At: now, Accepted: now}, Source: outboxProblem})
+		collect.Put(&k.w.Problems, outboxProblem, facts.Claim{Value: c.Detail, Stamp: event.Stamp{At: now, Accepted: now}, Source: outboxProblem})
 	}
 	return Result{}, nil
 }

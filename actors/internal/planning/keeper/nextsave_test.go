@@ -8,13 +8,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 func TestReportsShareACheckpointUnlessTheyAreLost(t *testing.T) {
 	t.Parallel()
 	const reports = 5
-	barn := event.Fact{Name: wedding.FactPlace, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
 	for lost, want := range map[bool]int{false: 1, true: reports} {
 		o, ctx := newOldWedding(t), t.Context()
 		k, asked := o.NewKeeper("c1", 1), 0
@@ -25,7 +26,7 @@ func TestReportsShareACheckpointUnlessTheyAreLost(t *testing.T) {
 			asked++
 			return k.ProcessOne(ctx, r)
 		}
-		o.Correct = func(context.Context, string, string, []wedding.Correction) error { return nil }
+		o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 		all := map[string]*keeper.Unsaved{}
 		deliveries := make([]event.Delivery, reports)
 		for i := range deliveries {
@@ -58,7 +59,7 @@ func TestReportsShareACheckpointUnlessTheyAreLost(t *testing.T) {
 		stored, err := o.At(ctx, "c1")
 		o.must(err)
 		for id := range all {
-			if stored.Peek(wedding.Address{Integration: id}).Holds[barn.Name].Value != barn.Value {
+			if stored.Peek(tracking.Address{Integration: id}).Holds[barn.Name].Value != barn.Value {
 				t.Errorf("lost is %t: the success of %s is not stored", lost, id)
 			}
 		}

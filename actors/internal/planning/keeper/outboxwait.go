@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -46,7 +47,7 @@ func (o outboxWait) addTo(w *wedding.Wedding, after uint64) {
 		return
 	}
 	for i, n := range w.Notices {
-		isNew := n.Number > after && n.Kind == wedding.NoticeUpdate
+		isNew := n.Number > after && n.Kind == messaging.NoticeUpdate
 		if isNew && n.News != nil && n.News.Since.Sub(o.ended).Abs() <= causedWithin {
 			w.Notices[i].News = &event.News{Since: n.News.Since.Add(-o.length), Causes: n.News.Causes}
 		}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // PanicError means that a wedding's rules have panicked. The Keeper has dropped its unsaved changes, and remains usable.
@@ -22,7 +22,7 @@ func (k *Keeper) recovered(err *error) {
 	if reason == nil {
 		return
 	}
-	k.Log.Error().Str("wedding", wedding.PublicID(k.id)).Str("panic", fmt.Sprint(reason)).Bytes("stack", debug.Stack()).
+	k.Log.Error().Str("wedding", facts.PublicID(k.id)).Str("panic", fmt.Sprint(reason)).Bytes("stack", debug.Stack()).
 		Msg("the wedding's rules panicked; restarting from its stored record")
 	*err = &PanicError{Reason: reason}
 }

@@ -6,13 +6,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 func TestJoinedPartsGetTheirOwnResults(t *testing.T) {
 	t.Parallel()
 	part := func(change uint64, source string, seqs ...uint64) keeper.Request {
-		a := &keeper.Apply{Statement: &wedding.Statement{Source: source, Stamp: event.Stamp{Seq: seqs[0]}}, Part: &keeper.Part{Change: change}}
+		a := &keeper.Apply{Statement: &facts.Statement{Source: source, Stamp: event.Stamp{Seq: seqs[0]}}, Part: &keeper.Part{Change: change}}
 		for _, seq := range seqs[1:] {
 			a.Others = append(a.Others, keeper.Copy{Seq: seq})
 		}

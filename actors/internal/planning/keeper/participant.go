@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 )
 
 // SetParticipant adds or updates a participant.
 type SetParticipant struct {
-	Participant wedding.Participant
+	Participant team.Participant
 }
 
 func (c *SetParticipant) run(ctx context.Context, k *Keeper, name event.WeddingName) (Result, error) {
@@ -37,7 +37,7 @@ func (c *RemoveParticipant) run(_ context.Context, k *Keeper, _ event.WeddingNam
 }
 
 // seeOff notifies and keeps track of the people on an earlier roster who have left.
-func (k *Keeper) seeOff(roster []wedding.Participant, notify *bool) {
+func (k *Keeper) seeOff(roster []team.Participant, notify *bool) {
 	dir := k.Directory()
 	k.w.NoteRemoved(dir, roster, k.Now())
 	k.w.TellRemoved(dir, roster, notify, k.Now())

@@ -9,6 +9,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/editing"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -65,9 +67,9 @@ func (p *Patch) run(ctx context.Context, k *Keeper, name event.WeddingName) (Res
 	}
 	k.merge(ctx, statements...)
 	if p.Sends != 0 && p.Sends == k.w.Draft.Saves {
-		k.w.Draft.Replace(wedding.Draft{}, k.Now())
+		k.w.Draft.Replace(editing.Draft{}, k.Now())
 	}
-	k.patched = collect.Map(statements, func(s *wedding.Statement) event.Stamp { return s.Stamp })
+	k.patched = collect.Map(statements, func(s *facts.Statement) event.Stamp { return s.Stamp })
 	result.View = k.w.View(p.Events[0].Author)
 	k.published[p].result = result
 	return result, nil
@@ -96,8 +98,8 @@ func (p *Patch) publish(ctx context.Context, k *Keeper, events []*event.Event) e
 }
 
 // admitted returns the statements of those events whose authors may change a wedding.
-func (s *Service) admitted(w *wedding.Wedding, events []*event.Event) []*wedding.Statement {
-	return slices.DeleteFunc(collect.Map(events, s.Statement), func(st *wedding.Statement) bool { return st == nil || !w.Admits(st.Author) })
+func (s *Service) admitted(w *wedding.Wedding, events []*event.Event) []*facts.Statement {
+	return slices.DeleteFunc(collect.Map(events, s.Statement), func(st *facts.Statement) bool { return st == nil || !w.Admits(st.Author) })
 }
 
 // unsaved returns the results of commands whose changes could not be stored.

@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -21,13 +24,13 @@ func (s *Service) HasCalendar(person string) bool {
 }
 
 // Passes implements wedding.Policy.
-func (s *Service) Passes(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement) bool {
+func (s *Service) Passes(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	_, ev := s.MatchFor(w, p, to, a)
 	return ev != nil
 }
 
 // Rewrites reports whether the mapping that passes an announcement sets a field of the payload.
-func (s *Service) Rewrites(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement, field string) bool {
+func (s *Service) Rewrites(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement, field string) bool {
 	match, _ := s.MatchFor(w, p, to, a)
 	if !match.Transforms() {
 		return false
@@ -38,16 +41,16 @@ func (s *Service) Rewrites(w *wedding.Wedding, p *wedding.Participant, to weddin
 
 // MatchFor returns the match through which an announcement would reach a participant at an address, or at any address if
 // to is zero. It also returns the event that was matched, or nil if there is no such match.
-func (s *Service) MatchFor(w *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement) (registry.Match, *event.Event) {
+func (s *Service) MatchFor(w *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) (registry.Match, *event.Event) {
 	now := s.Now().UTC()
 	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
 		ev := &event.Event{
 			V: event.Version, Channel: channel, Type: a.Type, Payload: a.Payload, OccurredAt: now, AcceptedAt: now,
-			Source: "api", WeddingID: cmp.Or(a.Wedding, wedding.PublicID(w.ID)), Undated: a.Undated,
+			Source: "api", WeddingID: cmp.Or(a.Wedding, facts.PublicID(w.ID)), Undated: a.Undated,
 		}
 		for _, match := range s.Registry.Resolve(ev) {
 			reached := s.Addresses(&event.Delivery{Integration: match.Entry.Integration.ID, Recipient: match.Recipient})
-			theirs := to == wedding.Address{} && p.Owner.Includes(s.personOf(match, p.Owner, !slices.Contains(w.Channels, channel)))
+			theirs := to == tracking.Address{} && p.Owner.Includes(s.personOf(match, p.Owner, !slices.Contains(w.Channels, channel)))
 			if (theirs || slices.Contains(reached, to)) && s.Router.PassOver(match, ev) == "" {
 				return match, ev
 			}
@@ -72,11 +75,11 @@ func (s *Service) factOwners(agency string) map[string]string {
 		owners = settings.FactOwners
 	}
 	by := settings.MovedBy
-	if by == "" || by == s.Registry.Settings().MovedBy && owners[wedding.FactStart]+owners[wedding.FactStatus] != "" {
+	if by == "" || by == s.Registry.Settings().MovedBy && owners[facts.Start]+owners[facts.Status] != "" {
 		return owners
 	}
 	owners = maps.Collect(maps.All(owners))
-	owners[wedding.FactStart], owners[wedding.FactStatus] = by, by
+	owners[facts.Start], owners[facts.Status] = by, by
 	return owners
 }
 

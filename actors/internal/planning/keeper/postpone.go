@@ -4,7 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // A visit during a change's deliveries would find every delivery pending, and would have to be repeated after them. Each visit
@@ -48,11 +49,11 @@ func (k *Keeper) postponeVisit() bool {
 
 // delivering reports whether the results of any deliveries have yet to be stored.
 func (k *Keeper) delivering() bool {
-	pending := func(r *wedding.Recipient) bool { return len(r.Pending) > 0 }
+	pending := func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }
 	return k.change.unrouted || k.next != nil || slices.ContainsFunc(k.w.Recipients, pending)
 }
 
 // hasMessages reports whether any notice must be sent rather than only recorded.
 func (k *Keeper) hasMessages() bool {
-	return slices.ContainsFunc(k.w.Notices, func(n wedding.Notice) bool { return n.Kind != wedding.NoticeAsked })
+	return slices.ContainsFunc(k.w.Notices, func(n messaging.Notice) bool { return n.Kind != messaging.NoticeAsked })
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -13,7 +13,7 @@ func (o *oldWedding) delivering() *keeper.Keeper {
 	o.t.Helper()
 	o.Notify = true
 	k := o.NewKeeper("k7", 1)
-	o.process(k, &keeper.Apply{Statement: o.publish("Portraits", "ana")[0], Dues: []keeper.Due{{To: []wedding.Address{{Integration: "crm"}}}}})
+	o.process(k, &keeper.Apply{Statement: o.publish("Portraits", "ana")[0], Dues: []keeper.Due{{To: []tracking.Address{{Integration: "crm"}}}}})
 	o.must(o.Index.Await(o.t.Context()))
 	if !o.isDue() {
 		o.t.Fatal("the change has not made the wedding due")

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -13,8 +15,8 @@ import (
 
 // Notification is a delivery that a patch would cause, for one recipient.
 type Notification struct {
-	wedding.Address
-	Owner   wedding.Owner // of the integration
+	tracking.Address
+	Owner   facts.Owner // of the integration
 	Channel string
 	Type    string
 	// Message returns what a person would read. It is nil for a system, and for an event that an earlier message includes.
@@ -27,7 +29,7 @@ func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channe
 	now := s.Now()
 	copies := (&Keeper{Service: s, w: w}).copies(&Patch{Events: events, Channels: channels})
 	w.Merge(now, s.admitted(w, copies)...)
-	together := map[wedding.Address][]*event.Event{}
+	together := map[tracking.Address][]*event.Event{}
 	dir := s.Directory()
 	for _, ev := range copies {
 		st := s.Statement(ev)
@@ -67,7 +69,7 @@ func (s *Service) PreviewPatch(w *wedding.Wedding, events []*event.Event, channe
 const previewToken = "personal-link"
 
 // previewRoute routes a delivery to a person in a copy of a wedding, and reports whether the person needs it.
-func (s *Service) previewRoute(w *wedding.Wedding, dir wedding.Directory, r Routed, st *wedding.Statement) bool {
+func (s *Service) previewRoute(w *wedding.Wedding, dir wedding.Directory, r Routed, st *facts.Statement) bool {
 	due := s.due(r, st)
 	verdict := w.Route(dir, due.To, due.Owner, st, s.Now())
 	r.Delivery.Contents = []event.Content{verdict.Content}
@@ -122,7 +124,7 @@ func (s *Service) PreviewApplied(ctx context.Context, ev *event.Event) ([]*weddi
 }
 
 // statedBy returns a statement's stored wedding, if there is one, followed by its siblings.
-func (s *Service) statedBy(ctx context.Context, st *wedding.Statement) ([]*wedding.Wedding, error) {
+func (s *Service) statedBy(ctx context.Context, st *facts.Statement) ([]*wedding.Wedding, error) {
 	at, err := s.place(ctx, st)
 	if at.Found == nil || err != nil {
 		return nil, err

@@ -4,16 +4,17 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // Readdress asks a participant again at a corrected address; see [wedding.Wedding.Readdress].
 type Readdress struct {
-	Participant string          `json:"participant"`
-	Wrong       wedding.Address `json:"wrong,omitzero"`
-	Right       wedding.Address `json:"right"`
+	Participant string           `json:"participant"`
+	Wrong       tracking.Address `json:"wrong,omitzero"`
+	Right       tracking.Address `json:"right"`
 	// Owner replaces Participant in the supplier's other weddings; see [wedding.Wedding.Follow].
-	Owner wedding.Owner `json:"owner,omitempty"`
+	Owner facts.Owner `json:"owner,omitempty"`
 }
 
 func (c *Readdress) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {

@@ -8,8 +8,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/upgrade"
@@ -29,7 +31,7 @@ func (c *LinkRecord) run(_ context.Context, k *Keeper, _ event.WeddingName) (Res
 	switch linked, decided := k.w.Records[c.Integration]; {
 	case !c.Implied:
 		if entry, ok := k.Registry.Lookup(c.Integration); ok && len(entry.Integration.Principal()) > 0 {
-			k.w.Recipient(wedding.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
+			k.w.Recipient(tracking.Address{Integration: c.Integration}).Owner = entry.Integration.Principal()
 		}
 		k.w.LinkRecord(k.Directory(), c.Integration, c.Record, k.Now())
 	case decided && linked != c.Record:
@@ -48,7 +50,7 @@ type ScreenWebhook struct {
 
 func (c *ScreenWebhook) run(_ context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	screening := k.w.ScreenWebhook(c.Integration, c.Webhook, k.Now())
-	if r := k.w.Peek(wedding.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Lags(r) {
+	if r := k.w.Peek(tracking.Address{Integration: c.Integration}); len(screening.Changes) == 0 && k.w.Lags(r) {
 		k.reschedule()
 	}
 	k.alert()
@@ -104,7 +106,7 @@ func (s *Service) CheckRecordFree(ctx context.Context, key, integration, id stri
 		return nil
 	}
 	linked, err := s.LinkedTo(ctx, integration, id)
-	other := func(e *wedding.Entry) bool { return wedding.PublicID(e.Key) != wedding.PublicID(key) }
+	other := func(e *wedding.Entry) bool { return facts.PublicID(e.Key) != facts.PublicID(key) }
 	if slices.ContainsFunc(linked, other) { // the caller may not be allowed to know which
 		return &event.FieldError{Field: "id", Reason: fmt.Sprintf("%q is linked to another wedding; check the ID, or remove that link first", id)}
 	}

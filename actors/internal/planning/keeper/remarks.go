@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 )
 
 // ReadRemarks marks remarks as read; see [wedding.Wedding.ReadRemarks].
@@ -21,12 +21,12 @@ func (c *ReadRemarks) run(ctx context.Context, k *Keeper, _ event.WeddingName) (
 
 // AddRemark stores what a person has written.
 type AddRemark struct {
-	Remark wedding.Remark
+	Remark answers.Remark
 }
 
 func (c *AddRemark) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
 	err := k.w.AddRemark(c.Remark)
-	if c.Remark.Kind == wedding.RemarkMaybe || c.Remark.Kind == wedding.RemarkReply {
+	if c.Remark.Kind == answers.RemarkMaybe || c.Remark.Kind == answers.RemarkReply {
 		k.reschedule()
 	}
 	return refusal(err), k.verify(ctx)
@@ -49,7 +49,7 @@ func (c *WithdrawDecline) run(ctx context.Context, k *Keeper, _ event.WeddingNam
 
 // AddRemark stores what a person has written. It sets the time if that is missing or in the future, and returns the errors of
 // [wedding.Wedding.AddRemark].
-func (s *Service) AddRemark(ctx context.Context, id string, r wedding.Remark) error {
+func (s *Service) AddRemark(ctx context.Context, id string, r answers.Remark) error {
 	if now := s.Now(); r.At.IsZero() || r.At.After(now) {
 		r.At = now
 	}

@@ -12,6 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -40,7 +43,7 @@ func noActor(context.Context, string, keeper.Request) (keeper.Result, error) {
 }
 
 func hire(id string) keeper.Command {
-	return &keeper.SetParticipant{Participant: wedding.Participant{ID: id, Owner: wedding.Owner{"supplierId": id}}}
+	return &keeper.SetParticipant{Participant: team.Participant{ID: id, Owner: facts.Owner{"supplierId": id}}}
 }
 
 func move(id string, version uint64, venue string) *keeper.Patch {
@@ -108,7 +111,7 @@ func (c *crashTest) processAsRelease15(r keeper.Request) {
 
 func TestInterruptedCommandHasItsTrueResult(t *testing.T) {
 	t.Parallel()
-	remark := wedding.Remark{Person: "supplierId=harp", Kind: wedding.RemarkReply, Text: "Is there a ramp?"}
+	remark := answers.Remark{Person: "supplierId=harp", Kind: answers.RemarkReply, Text: "Is there a ramp?"}
 	unchanged := func(w *wedding.Wedding) bool { return w.Version == 1 && w.Draft.Saves == 0 && len(w.Active()) == 1 }
 	for name, test := range map[string]struct {
 		command   keeper.Command
@@ -126,10 +129,10 @@ func TestInterruptedCommandHasItsTrueResult(t *testing.T) {
 			check: func(w *wedding.Wedding) bool { return w.Named("k2") && !w.Merging },
 		},
 
-		"outdated patch":      {command: move("k1", 0, "Loft"), want: wedding.ErrChanged, check: unchanged},
-		"outdated draft":      {command: &keeper.SaveDraft{}, want: wedding.ErrChanged, check: unchanged},
-		"outdated merge":      {command: &keeper.Merge{Duplicate: "k2"}, ifVersion: new(uint64(0)), want: wedding.ErrChanged, check: unchanged},
-		"unknown participant": {command: &keeper.RemoveParticipant{ID: "oud"}, want: wedding.ErrNotFound, check: unchanged},
+		"outdated patch":      {command: move("k1", 0, "Loft"), want: facts.ErrChanged, check: unchanged},
+		"outdated draft":      {command: &keeper.SaveDraft{}, want: facts.ErrChanged, check: unchanged},
+		"outdated merge":      {command: &keeper.Merge{Duplicate: "k2"}, ifVersion: new(uint64(0)), want: facts.ErrChanged, check: unchanged},
+		"unknown participant": {command: &keeper.RemoveParticipant{ID: "oud"}, want: facts.ErrNotFound, check: unchanged},
 	} {
 		for _, runs := range []string{"never", "before the repeat", "after the repeat"} {
 			t.Run(name+"/"+runs, func(t *testing.T) {
@@ -187,7 +190,7 @@ func TestInterruptedPatchDoesNotReviveADeletedWedding(t *testing.T) {
 		c.process(r)
 		c.do(&keeper.Delete{})
 	})
-	if _, missing := c.Get(t.Context(), "k1"); !errors.Is(err, keeper.ErrOutcomeUnknown) || !errors.Is(missing, wedding.ErrNotFound) {
+	if _, missing := c.Get(t.Context(), "k1"); !errors.Is(err, keeper.ErrOutcomeUnknown) || !errors.Is(missing, facts.ErrNotFound) {
 		t.Errorf("the patch returned %v, and reading the wedding %v", err, missing)
 	}
 }
@@ -198,7 +201,7 @@ func TestRefusalOfARepeatNeedsProof(t *testing.T) {
 		meanwhile func(*crashTest, keeper.Request)
 		want      error
 	}{
-		"another caller was first": {func(c *crashTest, r keeper.Request) { c.do(r.Command) }, wedding.ErrNotFound},
+		"another caller was first": {func(c *crashTest, r keeper.Request) { c.do(r.Command) }, facts.ErrNotFound},
 		"an older node has run it": {(*crashTest).processAsRelease15, keeper.ErrOutcomeUnknown},
 		"its ID is displaced": {func(c *crashTest, r keeper.Request) {
 			c.process(r)

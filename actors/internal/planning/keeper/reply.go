@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -17,19 +20,19 @@ import (
 type Reply struct {
 	Person  string         `json:"person"`
 	Version uint64         `json:"version"`
-	Answer  wedding.Answer `json:"answer"`
+	Answer  answers.Answer `json:"answer"`
 	// Delayed is set if the answer has taken time to arrive, so that a later one may be recorded already.
 	Delayed bool `json:"delayed,omitempty"`
 	// AskAt, if set, is where the person is asked again if the values have changed.
-	AskAt *wedding.Address `json:"askAt,omitempty"`
+	AskAt *tracking.Address `json:"askAt,omitempty"`
 	// Plain is set for a yes that was given without opening the link.
 	Plain *PlainYes `json:"plain,omitempty"`
 }
 
 // PlainYes has what [wedding.Wedding.Acknowledge] needs if a yes does not count.
 type PlainYes struct {
-	Remark wedding.Remark  `json:"remark"`
-	From   wedding.Address `json:"from"`
+	Remark answers.Remark   `json:"remark"`
+	From   tracking.Address `json:"from"`
 }
 
 func (c *Reply) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
@@ -62,15 +65,15 @@ func (s *Service) Page(id string) string {
 // SetLinkPrefix sets the URL of the page for confirming, without its token. If it is empty, messages have no link.
 func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
-// Open returns the wedding, the person and the version of a token. It returns wedding.ErrNotFound for a token that is
+// Open returns the wedding, the person and the version of a token. It returns facts.ErrNotFound for a token that is
 // not valid.
 func (s *Service) Open(ctx context.Context, token string) (w *wedding.Wedding, person string, version uint64, err error) {
-	id := wedding.TokenWedding(token)
+	id := answers.TokenWedding(token)
 	if id == "" {
-		return nil, "", 0, wedding.ErrNotFound
+		return nil, "", 0, facts.ErrNotFound
 	}
 	if w, err = s.At(ctx, id); w == nil {
-		return nil, "", 0, cmp.Or(err, wedding.ErrNotFound)
+		return nil, "", 0, cmp.Or(err, facts.ErrNotFound)
 	}
 	person, version, err = w.Verify(token)
 	return w, person, version, err
@@ -92,7 +95,7 @@ func (k *Keeper) answer(r *Reply) error {
 	p := k.w.People[r.Person]
 	overtaken := p != nil && p.Answer != nil && p.Answer.At.Truncate(time.Second).After(r.Answer.At)
 	if r.Delayed && overtaken {
-		return wedding.ErrChanged
+		return facts.ErrChanged
 	}
 	var err error
 	if r.Plain != nil {
@@ -101,7 +104,7 @@ func (k *Keeper) answer(r *Reply) error {
 		err = k.w.Answer(r.Person, r.Version, r.Answer)
 	}
 	declinedOtherDate := r.Plain == nil && k.w.Decline(r.Person) == event.DeclinedOtherDate
-	if r.AskAt != nil && (errors.Is(err, wedding.ErrChanged) || declinedOtherDate) {
+	if r.AskAt != nil && (errors.Is(err, facts.ErrChanged) || declinedOtherDate) {
 		k.w.AskAt(r.Person, *r.AskAt, k.Now())
 	}
 	return err

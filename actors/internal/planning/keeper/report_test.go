@@ -9,13 +9,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 	t.Parallel()
-	barn := event.Fact{Name: wedding.FactPlace, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
 	original := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "c1", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
 	for name, replay := range map[string]int{"a routed delivery": 0, "a replay whose original expires again": 1} {
 		t.Run(name, func(t *testing.T) {
@@ -25,7 +26,7 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 			o.Ask = func(ctx context.Context, _ string, r keeper.Request) (keeper.Result, error) {
 				return k.ProcessOne(ctx, r)
 			}
-			o.Correct = func(context.Context, string, string, []wedding.Correction) error { return nil }
+			o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
 
 			d := original
 			d.Replay = replay
@@ -46,7 +47,7 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 			}
 			stored, err := o.At(ctx, "c1")
 			o.must(err)
-			if held := stored.Peek(wedding.Address{Integration: "crm"}).Holds[barn.Name]; held.Value != barn.Value {
+			if held := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; held.Value != barn.Value {
 				t.Errorf("the wedding says that the system has %q, want %q", held.Value, barn.Value)
 			}
 		})
@@ -69,24 +70,24 @@ func TestOnlyAResultLeavesTheStoredFactsAlone(t *testing.T) {
 		o.must(err)
 		return collect.First(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "WED" }).FirstSeq
 	}
-	facts := oldestMessage()
+	base := oldestMessage()
 
-	o.Correct = func(context.Context, string, string, []wedding.Correction) error { return nil }
-	barn := event.Fact{Name: wedding.FactPlace, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
+	o.Correct = func(context.Context, string, string, []tracking.Correction) error { return nil }
+	barn := event.Fact{Name: facts.Place, Value: "Barn", Stamp: event.Stamp{At: 1, Accepted: 1, Seq: 1}}
 	d := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "k7", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
 	_, err = o.Delivered(ctx, &d, nil, keeper.Told{})
 	o.must(err)
-	if oldestMessage() != facts {
+	if oldestMessage() != base {
 		t.Errorf("a result has rewritten a record of %d bytes", len(data))
 	}
 	_, err = o.Do(ctx, "k7", &keeper.SetImported{Checksums: map[string]string{"place": "1"}})
 	o.must(err)
-	if oldestMessage() == facts {
+	if oldestMessage() == base {
 		t.Error("another command has left the replaced values in the log")
 	}
 	stored, err := o.At(ctx, "k7")
 	o.must(err)
-	if got := stored.Peek(wedding.Address{Integration: "crm"}).Holds[barn.Name]; got.Value != barn.Value {
+	if got := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; got.Value != barn.Value {
 		t.Errorf("the wedding says that the system has %q, want %q", got.Value, barn.Value)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -44,7 +45,7 @@ func (*Review) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result,
 
 // forgetLost compares the pending deliveries of a wedding that awaits review with the review queue.
 func (k *Keeper) forgetLost(ctx context.Context) error {
-	hasPending := func(r *wedding.Recipient) bool { return len(r.Pending) > 0 }
+	hasPending := func(r *tracking.Recipient) bool { return len(r.Pending) > 0 }
 	if k.w.Recovery.Gap == nil || !slices.ContainsFunc(k.w.Recipients, hasPending) {
 		return nil
 	}

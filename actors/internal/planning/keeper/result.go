@@ -4,7 +4,10 @@ import (
 	"errors"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -28,11 +31,11 @@ type Result struct {
 	Others      [][]DueResult         `json:"others,omitempty"`  // the results for each of Apply.Others
 	Looping     []string              `json:"looping,omitempty"` // the facts that are in a loop
 	Message     *MessageContent       `json:"letter,omitempty"`
-	Reopened    *wedding.Notice       `json:"reopened,omitempty"` // see LoseNotice
+	Reopened    *messaging.Notice     `json:"reopened,omitempty"` // see LoseNotice
 	Superseded  bool                  `json:"superseded,omitempty"`
 	Deferred    bool                  `json:"deferred,omitempty"` // a report is only in memory
 	Reviewed    bool                  `json:"reviewed,omitempty"`
-	Corrections []wedding.Correction  `json:"corrections,omitempty"`
+	Corrections []tracking.Correction `json:"corrections,omitempty"`
 	Wedding     *wedding.Wedding      `json:"record,omitempty"`
 	View        *wedding.View         `json:"view,omitempty"`
 	Published   []Published           `json:"published,omitempty"`
@@ -46,13 +49,13 @@ type Result struct {
 func (r *Result) Err() error {
 	switch {
 	case r.NotFound:
-		return wedding.ErrNotFound
+		return facts.ErrNotFound
 	case r.Changed:
-		return wedding.ErrChanged
+		return facts.ErrChanged
 	case r.Over:
-		return wedding.ErrOver
+		return facts.ErrOver
 	case r.Unreachable:
-		return wedding.ErrUnreachable
+		return messaging.ErrUnreachable
 	case r.Invalid != nil:
 		return r.Invalid
 	}
@@ -62,7 +65,7 @@ func (r *Result) Err() error {
 // refusal is the inverse of [Result.Err], for the errors of package wedding.
 func refusal(err error) Result {
 	return Result{
-		NotFound: errors.Is(err, wedding.ErrNotFound), Changed: errors.Is(err, wedding.ErrChanged),
-		Over: errors.Is(err, wedding.ErrOver), Unreachable: errors.Is(err, wedding.ErrUnreachable),
+		NotFound: errors.Is(err, facts.ErrNotFound), Changed: errors.Is(err, facts.ErrChanged),
+		Over: errors.Is(err, facts.ErrOver), Unreachable: errors.Is(err, messaging.ErrUnreachable),
 	}
 }

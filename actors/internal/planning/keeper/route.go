@@ -9,11 +9,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/loop"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Routed is a delivery together with the match that produced it.
@@ -22,39 +23,39 @@ type Routed struct {
 	Delivery *event.Delivery
 	Outcome  event.Outcome // set if the delivery has already finished
 	Reason   string
-	Deadline time.Time // set by Service.Route; see wedding.Verdict
-	Granted  bool      // set by Service.Route; see wedding.Recipient.Grant
+	Deadline time.Time // set by Service.Route; see messaging.Verdict
+	Granted  bool      // set by Service.Route; see tracking.Recipient.Grant
 }
 
 // Needed reports whether routing an event involves its wedding. Most events without facts do not.
-func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
+func (s *Service) Needed(st *facts.Statement, routed []Routed) bool {
 	toPerson := func(r Routed) bool { return r.Outcome == "" && IsPersonal(r.Delivery.Category) }
 	return s.changesWedding(st) || slices.ContainsFunc(routed, toPerson)
 }
 
-func (s *Service) changesWedding(st *wedding.Statement) bool {
+func (s *Service) changesWedding(st *facts.Statement) bool {
 	return !st.IsEmpty() || links(st) && !s.Index.Linked(st)
 }
 
 // InvolvesStranger reports whether a statement comes from or names an owner who is not known to work on its wedding. Facts
 // merge in any order, but such a statement must follow the earlier events of its channel, which may add that owner.
-func (s *Service) InvolvesStranger(st *wedding.Statement) bool {
-	isStranger := func(owner wedding.Owner) bool {
+func (s *Service) InvolvesStranger(st *facts.Statement) bool {
+	isStranger := func(owner facts.Owner) bool {
 		entry := s.Index.Lookup(st.Named()[0].String())
 		return entry == nil || !entry.Admits(owner)
 	}
 	byStranger := st.Author != nil && isStranger(st.Author)
-	aboutStranger := st.Supplier != "" && isStranger(wedding.Owner{wedding.SupplierVar: st.Supplier})
+	aboutStranger := st.Supplier != "" && isStranger(facts.Owner{facts.SupplierVar: st.Supplier})
 	return byStranger || aboutStranger
 }
 
 // IsPersonal reports whether the vendors of a category send messages to people.
-func IsPersonal(c event.Category) bool { return KindOf(c) != wedding.KindSystem }
+func IsPersonal(c event.Category) bool { return KindOf(c) != tracking.KindSystem }
 
 // Routing is an event on one channel, with its deliveries.
 type Routing struct {
 	Event     *event.Event
-	Statement *wedding.Statement
+	Statement *facts.Statement
 	Routed    []Routed
 	Queued    bool // it is not urgent, and has waited for admission
 }
@@ -168,7 +169,7 @@ func (s *Service) dues(r Routing, resend *Resend) []Due {
 func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 	ev, st, routed := to.Event, to.Statement, to.Routed
 	contents := []event.Content{st.Content(result.ID)}
-	deadline := wedding.Deadline(result.Summary, s.Now())
+	deadline := brief.Deadline(result.Summary, s.Now())
 	inLoop := to.inLoop(result.Looping)
 	for i, r := range routed {
 		d := r.Delivery
@@ -185,7 +186,7 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 			d.Contents = contents
 		}
 		if len(result.Summary.Outdated) > 0 && factsOnly(r.Match, ev, st) { // only then is the answer worth two encodings
-			d.Contents = []event.Content{wedding.FactsOnly(contents[0])}
+			d.Contents = []event.Content{facts.WithoutDetails(contents[0])}
 		}
 		d.Agency = ""
 		if due.Admitted {
@@ -206,10 +207,10 @@ func (s *Service) complete(to Routing, result *Result, dues []DueResult) {
 }
 
 // firstKey returns the key of the wedding that is most likely to be a statement's.
-func firstKey(st *wedding.Statement) string { return st.Named()[0].ID }
+func firstKey(st *facts.Statement) string { return st.Named()[0].ID }
 
 // factsOnly reports whether an event has fields besides its facts, and a match sends none of them.
-func factsOnly(match registry.Match, ev *event.Event, st *wedding.Statement) bool {
+func factsOnly(match registry.Match, ev *event.Event, st *facts.Statement) bool {
 	bare := st.WithoutDetails(ev)
 	if bare == nil {
 		return false
@@ -220,7 +221,7 @@ func factsOnly(match registry.Match, ev *event.Event, st *wedding.Statement) boo
 }
 
 // Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
-func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
+func Forward(r Routed, ev *event.Event, st *facts.Statement) {
 	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
 		intent := ev.Intent
 		if facts.GivesContext(ev) && len(st.Facts) > 0 { // the copy may get another type
@@ -232,14 +233,14 @@ func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
 }
 
 // viewer returns the owner who reads what a match sends, or nil if only the product's own people do.
-func viewer(match registry.Match, st *wedding.Statement) wedding.Owner {
+func viewer(match registry.Match, st *facts.Statement) facts.Owner {
 	if owner := match.Entry.Integration.Principal(); len(owner) > 0 {
 		return owner
 	}
 	return st.ChannelOwner
 }
 
-func (s *Service) due(r Routed, st *wedding.Statement) Due {
+func (s *Service) due(r Routed, st *facts.Statement) Due {
 	return Due{
 		To: s.Addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: s.personOf(r.Match, st.ChannelOwner, true),
 		Personal: IsPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,

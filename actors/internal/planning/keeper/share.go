@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/index"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -74,7 +75,7 @@ func (s Resolution) agency() string {
 func addsItems(w *wedding.Wedding) func(*event.Event) bool {
 	return func(ev *event.Event) bool {
 		for name := range ev.OwnIntent().Items {
-			if strings.HasPrefix(name, wedding.ItemPrefix) && w.Facts[name] == nil {
+			if strings.HasPrefix(name, facts.ItemPrefix) && w.Facts[name] == nil {
 				return true
 			}
 		}

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // cancelSiblings applies a cancellation that names only a couple to the couple's other upcoming weddings. key is that of
 // the wedding that has it already.
-func (s *Service) cancelSiblings(ctx context.Context, st *wedding.Statement, key string) error {
+func (s *Service) cancelSiblings(ctx context.Context, st *facts.Statement, key string) error {
 	siblings, err := s.siblings(ctx, st, key)
 	for _, e := range siblings {
 		if err == nil {
@@ -21,8 +22,8 @@ func (s *Service) cancelSiblings(ctx context.Context, st *wedding.Statement, key
 }
 
 // siblings returns the weddings that a statement cancels besides the one with the given key.
-func (s *Service) siblings(ctx context.Context, st *wedding.Statement, key string) ([]*wedding.Entry, error) {
-	if st.ForSibling(event.WeddingName{}) == nil || key != wedding.PublicID(key) {
+func (s *Service) siblings(ctx context.Context, st *facts.Statement, key string) ([]*wedding.Entry, error) {
+	if st.ForSibling(event.WeddingName{}) == nil || key != facts.PublicID(key) {
 		return nil, nil
 	}
 	couple, now, agency := st.Named()[0].ID, s.Now(), s.Index.AgencyOf(st.Named()[0].String())

@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // Statement returns what an event says about its wedding, or nil if it is not about one.
-func (s *Service) Statement(ev *event.Event) *wedding.Statement {
+func (s *Service) Statement(ev *event.Event) *facts.Statement {
 	if ev.Source == event.SystemSource {
 		return nil
 	}
@@ -27,12 +27,12 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 		defer parsed.mu.Unlock()
 	}
 	ids, names := parsed.namesOf(ev, vars)
-	ids = slices.DeleteFunc(ids, func(id string) bool { return id != wedding.PublicID(id) })
-	names = slices.DeleteFunc(names, func(n event.WeddingName) bool { return n.ID != wedding.PublicID(n.ID) })
+	ids = slices.DeleteFunc(ids, func(id string) bool { return id != facts.PublicID(id) })
+	names = slices.DeleteFunc(names, func(n event.WeddingName) bool { return n.ID != facts.PublicID(n.ID) })
 	if len(ids) == 0 || len(names) == 0 {
 		return nil
 	}
-	st := &wedding.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
+	st := &facts.Statement{IDs: ids, Names: names, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
 	if !s.attribute(st, ev, vars) {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 }
 
 // attribute completes the source and the author of a statement. It returns false if the event must not state anything.
-func (s *Service) attribute(st *wedding.Statement, ev *event.Event, vars map[string]string) bool {
+func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[string]string) bool {
 	integration, fromWebhook := strings.CutPrefix(ev.Source, event.WebhookSource)
 	switch {
 	case ev.Origin != nil:
@@ -71,7 +71,7 @@ func (s *Service) attribute(st *wedding.Statement, ev *event.Event, vars map[str
 		st.Author = channelAuthor(ev, st.ChannelOwner, vars)
 		guestOfCouple := ev.OwnIntent().Guest && st.Author.Couple() != ""
 		if guestOfCouple || s.poses(ev, st.Author) {
-			st.Author = wedding.Owner{event.AuthorChannel: ev.Channel}
+			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
 		}
 		if ev.Source == "api" && ev.Author != nil {
 			st.Source += ":" + st.Author.String()
@@ -91,22 +91,22 @@ func (s *Service) attribute(st *wedding.Statement, ev *event.Event, vars map[str
 }
 
 // poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.
-func (s *Service) poses(ev *event.Event, author wedding.Owner) bool {
+func (s *Service) poses(ev *event.Event, author facts.Owner) bool {
 	byOwnersKey := ev.Source == "api" && ev.Sender != ""
 	proven := ev.Sender == event.SenderOf(author) && author.Couple() == "" // a venue that adds a coupleId is the same sender as the couple
 	return byOwnersKey && !proven && s.Registry.CapturedByOwner(ev.Channel)
 }
 
 // channelAuthor returns the author of an event whose sender is known only to have access to its channel.
-func channelAuthor(ev *event.Event, owner wedding.Owner, vars map[string]string) wedding.Owner {
+func channelAuthor(ev *event.Event, owner facts.Owner, vars map[string]string) facts.Owner {
 	if owner != nil {
 		return owner
 	}
 	if names := (&event.Event{Channel: ev.Channel}).WeddingNames(vars); len(names) > 0 {
 		if n := names[len(names)-1]; n.Kind == event.WeddingID && n.IsNumber() {
-			return wedding.Owner{"weddingId": n.ID}
+			return facts.Owner{"weddingId": n.ID}
 		}
-		return wedding.Owner{"coupleId": names[len(names)-1].ID}
+		return facts.Owner{"coupleId": names[len(names)-1].ID}
 	}
-	return wedding.Owner{event.AuthorChannel: ev.Channel}
+	return facts.Owner{event.AuthorChannel: ev.Channel}
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -22,7 +23,7 @@ func (s *Service) SuppressionAddress(in *event.Integration, address string) supp
 	}
 	c := suppression.Address{Kind: adapter.ReachOf(in.Category).Kind, To: address}
 	if len(owner) > 0 {
-		c.Owner = wedding.Owner(owner).String()
+		c.Owner = facts.Owner(owner).String()
 	}
 	return c
 }
@@ -65,7 +66,7 @@ func (s *Service) SuppressionAddresses(d *event.Delivery) []suppression.Address 
 	if !ok || !IsPersonal(entry.Integration.Category) {
 		return nil
 	}
-	return collect.Map(s.Addresses(d), func(a wedding.Address) suppression.Address {
+	return collect.Map(s.Addresses(d), func(a tracking.Address) suppression.Address {
 		return s.SuppressionAddress(&entry.Integration, s.ContactAt(&entry.Integration, a))
 	})
 }
@@ -112,7 +113,7 @@ func (s *Service) NoteVerdict(ctx context.Context, d *event.Delivery, v adapter.
 
 // SendsTo reports whether an address is the one in an integration's settings.
 func (s *Service) SendsTo(in *event.Integration, to string) bool {
-	return address.Same(s.ContactAt(in, wedding.Address{}), to)
+	return address.Same(s.ContactAt(in, tracking.Address{}), to)
 }
 
 // Vouches reports whether the webhooks of an integration may speak about what another one has sent. An owner's own

@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -12,9 +15,9 @@ import (
 type Wake struct {
 	Sent uint64 `json:"sent,omitempty"` // the notices up to this number have been sent
 	// Undelivered lists the reminders among them that could not be sent.
-	Undelivered []wedding.Notice `json:"undelivered,omitempty"`
-	OverBudget  []string         `json:"overBudget,omitempty"` // the people who may get no more reminders today
-	Lost        *Lost            `json:"lost,omitempty"`
+	Undelivered []messaging.Notice `json:"undelivered,omitempty"`
+	OverBudget  []string           `json:"overBudget,omitempty"` // the people who may get no more reminders today
+	Lost        *Lost              `json:"lost,omitempty"`
 	// Patient lets the wedding do nothing while a change is being delivered. It then stays due. The other fields must be empty.
 	Patient bool `json:"patient,omitempty"`
 }
@@ -22,8 +25,8 @@ type Wake struct {
 // Lost is a vendor's report that one of the wedding's own messages did not arrive. A node of release 1.5 sends it in place of
 // LoseNotice until it learns that the log is in format 2.
 type Lost struct {
-	To     wedding.Address `json:"to"`
-	Reason string          `json:"reason"`
+	To     tracking.Address `json:"to"`
+	Reason string           `json:"reason"`
 }
 
 func (m *Wake) run(ctx context.Context, k *Keeper, _ event.WeddingName) (Result, error) {
@@ -92,8 +95,8 @@ func (k *Keeper) copyForNotices() (*wedding.Wedding, error) {
 		part.People = nil
 		part.Sheets = nil
 		part.History = nil
-		part.Facts = map[string]*wedding.Fact{}
-		for _, name := range []string{wedding.FactStart, wedding.FactDate, wedding.FactTimeZone} {
+		part.Facts = map[string]*facts.Fact{}
+		for _, name := range []string{facts.Start, facts.Date, facts.TimeZone} {
 			if f := k.w.Facts[name]; f != nil {
 				part.Facts[name] = f
 			}

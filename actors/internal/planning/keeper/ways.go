@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -19,7 +21,7 @@ func (d *Directory) ways(e *wedding.Entry) string {
 		text.WriteString("mirrored\n")
 	}
 	for _, key := range e.Owners {
-		p := &wedding.Participant{Owner: wedding.Owner{}}
+		p := &team.Participant{Owner: facts.Owner{}}
 		for pair := range strings.SplitSeq(key, ",") {
 			name, value, _ := strings.Cut(pair, "=")
 			p.Owner[name] = value

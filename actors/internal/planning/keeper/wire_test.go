@@ -11,7 +11,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -19,15 +24,15 @@ import (
 func examples() map[string]keeper.Request {
 	at := time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
 	name := event.WeddingName{Kind: event.CoupleID, ID: "7"}
-	owner := wedding.Owner{"supplierId": "ana"}
-	to := wedding.Address{Integration: "mail", To: "ana@example.com"}
-	statement := &wedding.Statement{IDs: []string{"c1"}, Source: "api", Channel: "couple:updates:c1", Stamp: event.Stamp{Seq: 4}}
-	dues := []keeper.Due{{To: []wedding.Address{to}, Owner: owner, Personal: true}, {}}
-	report := wedding.Report{Step: wedding.StepDelivered, To: []wedding.Address{to}, Content: event.Content{Wedding: "c1"}}
+	owner := facts.Owner{"supplierId": "ana"}
+	to := tracking.Address{Integration: "mail", To: "ana@example.com"}
+	statement := &facts.Statement{IDs: []string{"c1"}, Source: "api", Channel: "couple:updates:c1", Stamp: event.Stamp{Seq: 4}}
+	dues := []keeper.Due{{To: []tracking.Address{to}, Owner: owner, Personal: true}, {}}
+	report := messaging.Report{Step: messaging.StepDelivered, To: []tracking.Address{to}, Content: event.Content{Wedding: "c1"}}
 	events := []*event.Event{{ID: "e1", Type: "timeline.updated", Payload: []byte(`{"venue":"<Hall> & caf\u00e9"}`)}}
-	participant := wedding.Participant{ID: "ana", Owner: owner, Notify: new(true)}
-	answer := wedding.Answer{Via: "link", At: at}
-	remark := wedding.Remark{Person: "ana", Kind: "reply", Text: "Grüße <3", At: at}
+	participant := team.Participant{ID: "ana", Owner: owner, Notify: new(true)}
+	answer := answers.Answer{Via: "link", At: at}
+	remark := answers.Remark{Person: "ana", Kind: "reply", Text: "Grüße <3", At: at}
 	return map[string]keeper.Request{
 		"apply":            {Command: &keeper.Apply{Statement: statement, Dues: dues}},
 		"apply-copies":     {Command: &keeper.Apply{Statement: statement, Others: []keeper.Copy{{Seq: 5, Channel: "supplier:dashboard:ana", ChannelOwner: owner, Dues: dues[1:]}}}},

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 
 // Unheard returns why the replies to the mails of an agency, or of the installation, may not arrive. It returns nil if they
 // do, or if no mail account is set up.
-func (s *Service) Unheard(ctx context.Context, agency string) *wedding.Unheard {
+func (s *Service) Unheard(ctx context.Context, agency string) *readiness.Unheard {
 	settings := s.Registry.SettingsOf(agency)
 	for _, id := range settings.Accounts {
 		entry, ok := s.Registry.Lookup(id)
@@ -45,17 +45,17 @@ func (s *Service) check(ctx context.Context, entry *registry.Entry, replyTo stri
 	case !ok: // it sends nothing, which each row shows
 		return "", st
 	case replyTo != "" && !receivesFor(c, replyTo):
-		return wedding.UnheardRedirected, st
+		return readiness.UnheardRedirected, st
 	case c.Mailbox() == nil && c.AcceptsPostedMail():
 		return "", st
 	case c.Mailbox() == nil:
-		return wedding.UnheardNoMailbox, st
+		return readiness.UnheardNoMailbox, st
 	}
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	st, err := s.load(ctx, &account{c, entry})
 	if err != nil {
-		return wedding.UnheardUnread, st
+		return readiness.UnheardUnread, st
 	}
 	kind = st.problem(time.Now())
 	return kind, st
@@ -66,7 +66,7 @@ func receivesFor(c connection, to string) bool {
 	return box != nil && (address.Same(to, box.Address) || address.Same(to, box.Username))
 }
 
-// problem returns a kind of wedding.Unheard, or "".
+// problem returns a kind of readiness.Unheard, or "".
 func (st *state) problem(now time.Time) string {
 	last := st.ReadAt
 	if last.IsZero() { // the first read may be under way
@@ -74,32 +74,32 @@ func (st *state) problem(now time.Time) string {
 	}
 	switch {
 	case st.Refusal.Count > 0:
-		return wedding.UnheardRefused
+		return readiness.UnheardRefused
 	case !last.IsZero() && now.Sub(last) > staleAfter, st.skipped()+st.Denied+st.Omitted > 0:
-		return wedding.UnheardUnread
+		return readiness.UnheardUnread
 	case st.ProvenAt.IsZero():
-		return wedding.UnheardUntested
+		return readiness.UnheardUntested
 	}
 	return ""
 }
 
 // explain describes a problem in words for a planner.
-func (st *state) explain(kind, account string, now time.Time) *wedding.Unheard {
-	u := &wedding.Unheard{Kind: kind, Account: account, ReadAt: st.ReadAt.UTC().Truncate(time.Second)}
+func (st *state) explain(kind, account string, now time.Time) *readiness.Unheard {
+	u := &readiness.Unheard{Kind: kind, Account: account, ReadAt: st.ReadAt.UTC().Truncate(time.Second)}
 	const missing = "replies, calendar answers and returned mails may be missing here."
 	const retest = "Check your inbox yourself until the mail account in Settings passes its test."
 	switch u.Kind {
-	case wedding.UnheardNoMailbox:
+	case readiness.UnheardNoMailbox:
 		u.Detail = "Your mailbox is not connected, so replies, calendar answers and returned mails do not appear here."
 		u.Remedy = "Check your inbox yourself, or connect it."
-	case wedding.UnheardRedirected:
+	case readiness.UnheardRedirected:
 		u.Detail = "Replies go to your reply address, so they do not appear here."
 		u.Remedy = "Check that inbox yourself, or remove the reply address in Settings."
-	case wedding.UnheardUntested:
+	case readiness.UnheardUntested:
 		u.Detail, u.Remedy = "No test mail has come back to your mailbox, so "+missing, retest
-	case wedding.UnheardRefused:
+	case readiness.UnheardRefused:
 		u.Detail, u.Remedy = "Your mail provider does not let wedsync sign in to your mailbox, so "+missing, retest
-	case wedding.UnheardUnread:
+	case readiness.UnheardUnread:
 		u.Detail, u.Remedy = "Your mailbox has not been read "+span(u.ReadAt, now)+", so "+missing, retest
 		stale := !st.ReadAt.IsZero() && now.Sub(st.ReadAt) > staleAfter
 		if what, remedy := st.gap(); what != "" && !stale {

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -14,7 +17,7 @@ const spareCandidates = 20
 
 // Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
 // whether there may be others than these limit.
-func (c Checker) Attention(ctx context.Context, limit int) (all []*wedding.Readiness, more bool, err error) {
+func (c Checker) Attention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	recently := c.s.Now().UTC().AddDate(0, 0, -2).Format(time.DateOnly) // a wedding may have begun yesterday
 	current := func(e *wedding.Entry) bool { return e.Day() == "" || e.Day() >= recently }
 	marked := !c.s.Suppressions.Empty()
@@ -36,7 +39,7 @@ func (c Checker) Attention(ctx context.Context, limit int) (all []*wedding.Readi
 				batch = append(batch, entries[0])
 			}
 		}
-		found := make([]*wedding.Readiness, len(batch))
+		found := make([]*readiness.Readiness, len(batch))
 		if err := c.s.ReadEach(ctx, batch, func(i int, w *wedding.Wedding) { found[i] = w.Attention(dir, c.s.Now()) }); err != nil {
 			return nil, false, err
 		}
@@ -58,9 +61,9 @@ func unreachableOwners(dir wedding.Directory) func(agency, owner string) bool {
 	return func(agency, owner string) bool {
 		unreachable, ok := known[[2]string{agency, owner}]
 		if !ok {
-			methods := dir.Methods(&wedding.Wedding{Agency: agency}, &wedding.Participant{Owner: event.OwnerOfTenant(owner)})
-			methods = slices.DeleteFunc(methods, func(m wedding.Method) bool { return m.Kind == wedding.KindSystem })
-			unreachable = len(methods) > 0 && !slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Unreachable == "" })
+			methods := dir.Methods(&wedding.Wedding{Agency: agency}, &team.Participant{Owner: event.OwnerOfTenant(owner)})
+			methods = slices.DeleteFunc(methods, func(m tracking.Method) bool { return m.Kind == tracking.KindSystem })
+			unreachable = len(methods) > 0 && !slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Unreachable == "" })
 			known[[2]string{agency, owner}] = unreachable
 		}
 		return unreachable

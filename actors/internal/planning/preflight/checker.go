@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -24,7 +25,7 @@ func NewChecker(s *keeper.Service, agency string) Checker { return Checker{s: s,
 
 // Check checks the weddings on which somebody works from today until some days later. It calls healths at most once, and only if a
 // delivery is pending.
-func (c Checker) Check(ctx context.Context, days int, healths func(context.Context) []event.Health) (*wedding.Preflight, error) {
+func (c Checker) Check(ctx context.Context, days int, healths func(context.Context) []event.Health) (*readiness.Preflight, error) {
 	now := c.s.Now()
 	date := func(days int) string { return now.UTC().AddDate(0, 0, days).Format(time.DateOnly) }
 	// Local dates differ from the date in UTC, and a wedding may have begun yesterday.
@@ -49,7 +50,7 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 		return nil, err
 	}
 	unheard := c.s.UnheardAt(ctx, c.agency)
-	dir, stalled, found := c.s.Directory(), c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
+	dir, stalled, found := c.s.Directory(), c.stalled(ctx, healths), make([]*readiness.Readiness, len(entries))
 	if err := c.s.ReadEach(ctx, entries, func(i int, w *wedding.Wedding) {
 		if w.Upcoming(now, days) {
 			found[i] = w.Readiness(dir, stalled)
@@ -59,8 +60,8 @@ func (c Checker) Check(ctx context.Context, days int, healths func(context.Conte
 	}); err != nil {
 		return nil, err
 	}
-	none := func(r *wedding.Readiness) bool { return r == nil }
-	p := wedding.NewPreflightBeside(days, slices.DeleteFunc(found[:own], none), slices.DeleteFunc(found[own:], none))
+	none := func(r *readiness.Readiness) bool { return r == nil }
+	p := readiness.NewPreflightBeside(days, slices.DeleteFunc(found[:own], none), slices.DeleteFunc(found[own:], none))
 	p.Unreviewed, p.Unheard = len(unreviewed), unheard
 	return p, nil
 }
@@ -108,7 +109,7 @@ func (c Checker) stalled(ctx context.Context, healths func(context.Context) []ev
 const maxPayloadBytes = 128 << 10
 
 // Publish publishes a preflight as the event with the given ID.
-func (c Checker) Publish(ctx context.Context, id string, p *wedding.Preflight) error {
+func (c Checker) Publish(ctx context.Context, id string, p *readiness.Preflight) error {
 	_, err := c.s.Publish(ctx, id, c.channel(), event.WeddingPreflight, p.Payload(maxPayloadBytes), c.s.Now())
 	return err
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Daily publishes the preflight once a day. It is not safe for concurrent use.
 type Daily struct {
 	*keeper.Service
-	Schedule wedding.PreflightSchedule
+	Schedule readiness.PreflightSchedule
 	Healths  func(context.Context) []event.Health
 
 	done map[string]string // by agency, the last date that needs nothing more
@@ -76,7 +76,7 @@ func (d *Daily) next(after time.Time) time.Time {
 }
 
 // nextPreflight returns the first time after now at which a day's preflight becomes due.
-func nextPreflight(s wedding.PreflightSchedule, now time.Time) time.Time {
+func nextPreflight(s readiness.PreflightSchedule, now time.Time) time.Time {
 	now = now.In(cmp.Or(fact.Location(s.TimeZone), time.Local))
 	at, _ := time.Parse("15:04", s.At) // it has been validated
 	for day := now.Day(); ; day++ {
@@ -89,7 +89,7 @@ func nextPreflight(s wedding.PreflightSchedule, now time.Time) time.Time {
 // agencies returns all agencies, after "" for the installation itself.
 func (d *Daily) agencies() []string { return append([]string{""}, d.Registry.Agencies()...) }
 
-func (d *Daily) scheduleOf(agency string) wedding.PreflightSchedule {
+func (d *Daily) scheduleOf(agency string) readiness.PreflightSchedule {
 	schedule := d.Schedule
 	if own := d.Registry.Stored(agency); agency != "" && own != nil && own.Settings.PreflightAt+own.Settings.TimeZone != "" {
 		schedule.At = cmp.Or(own.Settings.PreflightAt, schedule.At)

@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper/keepertest"
 	"github.com/wedsync/wedsync/actors/internal/planning/preflight"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 func TestPreflightIsPublishedOnceADay(t *testing.T) {
@@ -20,7 +20,7 @@ func TestPreflightIsPublishedOnceADay(t *testing.T) {
 	check := func(at string, want int) { // each call is another node's
 		t.Helper()
 		now, _ = time.Parse(time.RFC3339, at)
-		err := (&preflight.Daily{Service: s, Schedule: wedding.PreflightSchedule{At: "7:30", TimeZone: "Europe/Berlin", Days: 7}}).Check(t.Context())
+		err := (&preflight.Daily{Service: s, Schedule: readiness.PreflightSchedule{At: "7:30", TimeZone: "Europe/Berlin", Days: 7}}).Check(t.Context())
 		all, unread := s.Journal.HistoryLast(t.Context(), event.PreflightChannel, 10)
 		if err != nil || unread != nil || len(all) != want {
 			t.Fatalf("at %s: %d events, want %d: %v, %v", at, len(all), want, err, unread)
@@ -54,7 +54,7 @@ func TestAnAgencysPreflightUsesTheZoneThatItInherits(t *testing.T) {
 	}
 	for want, at := range []string{"2027-06-09T06:59:00Z", "2027-06-09T07:00:00Z"} {
 		now, _ = time.Parse(time.RFC3339, at)
-		err := (&preflight.Daily{Service: s, Schedule: wedding.PreflightSchedule{At: "6:00", TimeZone: "UTC", Days: 7}}).Check(t.Context())
+		err := (&preflight.Daily{Service: s, Schedule: readiness.PreflightSchedule{At: "6:00", TimeZone: "UTC", Days: 7}}).Check(t.Context())
 		all, unread := s.Journal.HistoryLast(t.Context(), channel, 10)
 		if err != nil || unread != nil || len(all) != want {
 			t.Fatalf("at %s: %d events, want %d: %v, %v", at, len(all), want, err, unread)

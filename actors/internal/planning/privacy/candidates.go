@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/sift"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // candidates are the stored weddings that may have data about a subject. Only the first use reads the whole store.
@@ -49,7 +49,7 @@ type ownerVar struct{ name, id string }
 func (s *Service) personFilter(who *Subject) sift.Filter {
 	filter := sift.Filter(collect.Map(who.All, func(one *event.DataSubject) sift.Term { return sift.Address(one.Name) }))
 	senders := collect.Filter(s.Registry.IntegrationsWith(filter.Passes), func(in event.Integration) bool {
-		return filter.Passes([]byte(s.Weddings.ContactAt(&in, wedding.Address{})))
+		return filter.Passes([]byte(s.Weddings.ContactAt(&in, tracking.Address{})))
 	})
 	for _, in := range senders {
 		filter = append(filter, sift.Field("integration", in.ID))

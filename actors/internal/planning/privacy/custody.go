@@ -8,6 +8,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -75,7 +79,7 @@ func (c Custody) hasWedding(id string) bool {
 
 // hasStoredWedding reports whether the stored wedding with a key is the agency's.
 func (c Custody) hasStoredWedding(key string, w *wedding.Wedding) bool {
-	return c.agency == "" || cmp.Or(event.AgencyOf(w.Private), w.Agency, event.AgencyIn(wedding.PublicID(key))) == c.agency
+	return c.agency == "" || cmp.Or(event.AgencyOf(w.Private), w.Agency, event.AgencyIn(facts.PublicID(key))) == c.agency
 }
 
 // hideOthers removes the systems and the contacts of other agencies from a copy of a wedding, which may have moved.
@@ -84,13 +88,13 @@ func (c Custody) hideOthers(w *wedding.Wedding) {
 		return
 	}
 	foreign := func(owner map[string]string) bool { return event.AgencyOf(owner) != "" && !c.HasOwner(owner) }
-	w.Participants = slices.DeleteFunc(w.Participants, func(p *wedding.Participant) bool { return foreign(p.Owner) })
-	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *wedding.Recipient) bool {
+	w.Participants = slices.DeleteFunc(w.Participants, func(p *team.Participant) bool { return foreign(p.Owner) })
+	w.Recipients = slices.DeleteFunc(w.Recipients, func(r *tracking.Recipient) bool {
 		e, ok := c.s.Registry.Lookup(r.Integration)
 		return foreign(r.Owner) || ok && foreign(e.Integration.Owner)
 	})
-	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *wedding.Remark) bool { return foreign(event.OwnerOfTenant(r.Person)) })
-	maps.DeleteFunc(w.People, func(key string, _ *wedding.Person) bool { return foreign(event.OwnerOfTenant(key)) })
+	w.Remarks = slices.DeleteFunc(w.Remarks, func(r *answers.Remark) bool { return foreign(event.OwnerOfTenant(r.Person)) })
+	maps.DeleteFunc(w.People, func(key string, _ *answers.Person) bool { return foreign(event.OwnerOfTenant(key)) })
 }
 
 // custodian returns the agency that holds a message from an agency, which may be empty, or "" if the product holds it.

@@ -5,18 +5,23 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/editing"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // exported is a wedding in the export of a couple's data. It leaves out the suppliers' answers, which only planners may see.
 type exported struct {
 	*wedding.View
-	StatedBy     wedding.Owner          `json:"statedBy,omitempty"` // set for a private copy
-	History      []exportedChange       `json:"history,omitempty"`
-	Channels     []string               `json:"channels,omitempty"`
-	Participants []*wedding.Participant `json:"participants,omitempty"`
-	Recipients   []*wedding.Recipient   `json:"recipients,omitempty"`
-	Draft        *wedding.DraftView     `json:"draft,omitempty"`
+	StatedBy     facts.Owner           `json:"statedBy,omitempty"` // set for a private copy
+	History      []exportedChange      `json:"history,omitempty"`
+	Channels     []string              `json:"channels,omitempty"`
+	Participants []*team.Participant   `json:"participants,omitempty"`
+	Recipients   []*tracking.Recipient `json:"recipients,omitempty"`
+	Draft        *editing.DraftView    `json:"draft,omitempty"`
 }
 
 type exportedChange struct {
@@ -26,7 +31,7 @@ type exportedChange struct {
 }
 
 func export(w *wedding.Wedding) *exported {
-	history := collect.Map(w.History, func(c wedding.Change) exportedChange { return exportedChange{c.FactChange, c.Source, c.Stamp.Time()} })
+	history := collect.Map(w.History, func(c facts.Change) exportedChange { return exportedChange{c.FactChange, c.Source, c.Stamp.Time()} })
 	out := &exported{View: w.View(nil), History: history, StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
 	if len(w.Draft.Values) > 0 {
 		out.Draft = w.ViewDraft()
@@ -37,8 +42,8 @@ func export(w *wedding.Wedding) *exported {
 // exportedToAgency is a wedding in the export of its agency, which has the suppliers' answers too.
 type exportedToAgency struct {
 	*exported
-	Answers map[string]*wedding.Answer `json:"answers,omitempty"` // by the key in Wedding.People
-	Remarks []*wedding.Remark          `json:"remarks,omitempty"`
+	Answers map[string]*answers.Answer `json:"answers,omitempty"` // by the key in Wedding.People
+	Remarks []*answers.Remark          `json:"remarks,omitempty"`
 }
 
 func exportToAgency(w *wedding.Wedding) *exportedToAgency {

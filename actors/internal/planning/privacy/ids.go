@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -37,7 +38,7 @@ func relatedAmong(ctx context.Context, weddings candidates, id string) (ids, key
 	var linked []*wedding.Wedding
 	named, n := keeper.KeysOf(event.ParseWeddingName(id).ID), event.ParseWeddingName(id)
 	err = weddings.Each(ctx, func(key string, data []byte) error {
-		if key != wedding.PublicID(key) || !bytes.Contains(data, []byte(`"alias`)) && !slices.Contains(named[:], key) {
+		if key != facts.PublicID(key) || !bytes.Contains(data, []byte(`"alias`)) && !slices.Contains(named[:], key) {
 			return nil
 		}
 		w, err := keeper.Decode(data)

@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -57,8 +58,8 @@ func (s *Service) Search(ctx context.Context, subject *Subject) (*Inventory, err
 
 // isAbout reports whether the wedding with a key is the couple's, or a private copy about them. w may be nil.
 func (inv *Inventory) isAbout(key string, w *wedding.Wedding) bool {
-	return slices.Contains(inv.keys, key) || key != wedding.PublicID(key) && slices.ContainsFunc(inv.subjects, func(who *event.DataSubject) bool {
-		n := event.ParseWeddingName(wedding.PublicID(key))
+	return slices.Contains(inv.keys, key) || key != facts.PublicID(key) && slices.ContainsFunc(inv.subjects, func(who *event.DataSubject) bool {
+		n := event.ParseWeddingName(facts.PublicID(key))
 		if w != nil && who.Kind != event.BareID && n.ID == who.Name {
 			return w.Named(event.WeddingName{Kind: who.Kind, ID: n.ID}.String())
 		}
@@ -118,7 +119,7 @@ func (s *Service) Erase(ctx context.Context, inv *Inventory) error {
 		}
 	}
 	// A private copy does not lead to the other IDs, so it goes before the wedding that does.
-	isLast := func(id string) bool { return id == wedding.PublicID(id) && slices.Contains(inv.intact, id) }
+	isLast := func(id string) bool { return id == facts.PublicID(id) && slices.Contains(inv.intact, id) }
 	last := collect.Filter(inv.theirs, isLast)
 	for _, id := range append(slices.DeleteFunc(slices.Clone(inv.theirs), isLast), last...) {
 		if err := s.eraseWedding(ctx, inv, id); err != nil {

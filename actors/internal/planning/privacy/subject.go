@@ -14,6 +14,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/sift"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -127,14 +130,14 @@ func (s *Service) contactsWith(custody Custody, addresses []string) map[*registr
 		}
 		for _, link := range c.Links {
 			if entry, ok := s.Registry.Lookup(link.Integration); ok {
-				all[c] = append(all[c], s.Weddings.ContactAt(&entry.Integration, wedding.Address{}))
+				all[c] = append(all[c], s.Weddings.ContactAt(&entry.Integration, tracking.Address{}))
 			}
 		}
 	}
 	return all
 }
 
-func (who *Subject) addMatch(w *wedding.Wedding, m wedding.Match, rows []wedding.Row) {
+func (who *Subject) addMatch(w *wedding.Wedding, m wedding.Match, rows []messaging.Row) {
 	for _, id := range collect.AppendNew(w.Keys(), append([]string{w.ID}, w.Aliases...)...) {
 		if !w.Named(id) {
 			continue // the key is another wedding's ID
@@ -219,7 +222,7 @@ func (who *Subject) InNotice(ev *event.Event) bool {
 		return false
 	}
 	if ev.Type == event.WeddingPreflight {
-		var p wedding.PreflightPayload
+		var p readiness.PreflightPayload
 		return event.Decode(ev.Payload, &p) == nil && slices.ContainsFunc(p.Problems, who.inLine)
 	}
 	var n event.PlannerNotice
@@ -246,7 +249,7 @@ func (who *Subject) in(text string) bool {
 }
 
 // inLine reports whether a line of a preflight is about the subject. A conflict begins with its author's name.
-func (who *Subject) inLine(line wedding.PreflightLine) bool {
+func (who *Subject) inLine(line readiness.PreflightLine) bool {
 	if !who.Custody.hasWedding(line.Wedding) {
 		return false
 	}
@@ -255,7 +258,7 @@ func (who *Subject) inLine(line wedding.PreflightLine) bool {
 		return true
 	}
 	return slices.ContainsFunc(who.names[line.Wedding], func(name string) bool {
-		return line.Subject == name || line.Kind == wedding.FindingConflict && strings.HasPrefix(line.Detail, name+" ")
+		return line.Subject == name || line.Kind == readiness.FindingConflict && strings.HasPrefix(line.Detail, name+" ")
 	})
 }
 
@@ -274,11 +277,11 @@ func (who *Subject) Redact(ev *event.Event) {
 	switch {
 	case !strings.HasPrefix(ev.Channel, event.PlannerChannel), who.All[0].IsAgency():
 	case ev.Type == event.WeddingPreflight:
-		var p wedding.PreflightPayload
+		var p readiness.PreflightPayload
 		_ = event.Decode(ev.Payload, &p) // what cannot be read is left out
-		p.Problems = slices.DeleteFunc(p.Problems, func(line wedding.PreflightLine) bool { return !who.inLine(line) })
+		p.Problems = slices.DeleteFunc(p.Problems, func(line readiness.PreflightLine) bool { return !who.inLine(line) })
 		for i, line := range p.Problems {
-			if line.Kind == wedding.FindingDeclined || line.Kind == wedding.FindingReplied || line.Kind == wedding.FindingDoubleBooked {
+			if line.Kind == readiness.FindingDeclined || line.Kind == readiness.FindingReplied || line.Kind == readiness.FindingDoubleBooked {
 				p.Problems[i].Detail = "" // it has a comment or another couple's name
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -82,7 +83,7 @@ func (p *preparation) claim(ctx context.Context, w *wedding.Wedding, id string) 
 		}
 		return refusedAsUnlinked(err)
 	}
-	owner := wedding.Owner(p.in.Principal())
+	owner := facts.Owner(p.in.Principal())
 	if len(owner) == 0 || owner.Couple() != "" || p.named() != "" {
 		return store(ctx)
 	}
@@ -99,7 +100,7 @@ func (p *preparation) claim(ctx context.Context, w *wedding.Wedding, id string) 
 
 // refusedAsUnlinked turns the refusal of a link into record.ErrNotLinked.
 func refusedAsUnlinked(err error) error {
-	if _, taken := errors.AsType[*event.FieldError](err); taken || errors.Is(err, wedding.ErrChanged) || errors.Is(err, wedding.ErrNotFound) {
+	if _, taken := errors.AsType[*event.FieldError](err); taken || errors.Is(err, facts.ErrChanged) || errors.Is(err, facts.ErrNotFound) {
 		return record.ErrNotLinked
 	}
 	return err

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -27,8 +28,8 @@ type preparation struct {
 	attempt  *Attempt
 }
 
-func (p *preparation) address() wedding.Address {
-	return wedding.Address{Integration: p.in.ID, To: p.delivery.Recipient}
+func (p *preparation) address() tracking.Address {
+	return tracking.Address{Integration: p.in.ID, To: p.delivery.Recipient}
 }
 
 // isCalendar reports whether the system has nothing but what wedsync writes. Its entries go when their wedding does.
@@ -48,9 +49,9 @@ func (p *preparation) run(ctx context.Context) error {
 		Values: map[string]string{}, Rewritten: map[string]bool{}, Omitted: map[string]string{}, Untouched: map[string]bool{},
 	}
 	if w != nil {
-		out.ID, out.Keys = wedding.PublicID(w.ID), PublicKeys(w)
+		out.ID, out.Keys = facts.PublicID(w.ID), PublicKeys(w)
 	} else if len(d.Contents) > 0 {
-		out.Keys[0] = wedding.PublicID(d.Contents[0].Wedding)
+		out.Keys[0] = facts.PublicID(d.Contents[0].Wedding)
 	}
 	p.attempt.wedding = out
 	switch duplicate, _ := origin.Removed(d); {
@@ -84,9 +85,9 @@ func (p *preparation) read(ctx context.Context) (*wedding.Wedding, error) {
 	}
 	w, err := p.Get(ctx, d.WeddingID)
 	switch {
-	case errors.Is(err, wedding.ErrNotFound) && p.isCalendar():
+	case errors.Is(err, facts.ErrNotFound) && p.isCalendar():
 		return p.At(ctx, d.WeddingID) // the entries of another wedding with that key must stay
-	case errors.Is(err, wedding.ErrNotFound):
+	case errors.Is(err, facts.ErrNotFound):
 		return nil, nil
 	case err != nil, origin.IsNotice(d):
 		return w, err
@@ -110,7 +111,7 @@ func (p *preparation) read(ctx context.Context) (*wedding.Wedding, error) {
 }
 
 // viewer returns the owner who reads the record, or nil if only the product's own people do.
-func (p *preparation) viewer(w *wedding.Wedding) wedding.Owner {
+func (p *preparation) viewer(w *wedding.Wedding) facts.Owner {
 	if owner := p.in.Principal(); len(owner) > 0 {
 		return owner
 	}
@@ -124,7 +125,7 @@ func (p *preparation) viewer(w *wedding.Wedding) wedding.Owner {
 // fill gives the attempt the values that the system may know.
 func (p *preparation) fill(w *wedding.Wedding) {
 	a, d, owner := p.attempt, p.delivery, p.viewer(w)
-	role := &wedding.Participant{Owner: owner}
+	role := &team.Participant{Owner: owner}
 	if !origin.IsNotice(d) {
 		role.Channels = []string{d.Channel}
 	}
@@ -135,7 +136,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 	}
 	request := recordsync.Request{
 		Format: a.Format(), Owner: owner, Rewritten: p.Registry.RewrittenFields(p.in, slices.Concat(role.Channels, w.Channels)),
-		Route: func(announcement wedding.Announcement) json.RawMessage {
+		Route: func(announcement facts.Announcement) json.RawMessage {
 			match, ev := p.MatchFor(w, role, p.address(), announcement)
 			if ev, err := match.Event(ev); ev != nil && err == nil {
 				return ev.Payload
@@ -161,7 +162,7 @@ func (p *preparation) fill(w *wedding.Wedding) {
 // allowForEarlierAttempts handles the changes since a delivery was routed. An attempt may have written the values before them.
 func (p *preparation) allowForEarlierAttempts(w *wedding.Wedding) {
 	a, routed := p.attempt, p.delivery.RoutedAt.UnixMicro()
-	resumed := slices.ContainsFunc(w.History, func(c wedding.Change) bool {
+	resumed := slices.ContainsFunc(w.History, func(c facts.Change) bool {
 		calledOff := c.Previous == facts.Cancelled || c.Fact == facts.Start && c.Previous == ""
 		return calledOff && c.Stamp.Accepted > routed
 	})
@@ -175,4 +176,4 @@ func (p *preparation) allowForEarlierAttempts(w *wedding.Wedding) {
 }
 
 // PublicKeys returns a wedding's keys. A private copy has the shared wedding's keys, so that its owner keeps the record after joining.
-func PublicKeys(w *wedding.Wedding) []string { return collect.Map(w.Keys(), wedding.PublicID) }
+func PublicKeys(w *wedding.Wedding) []string { return collect.Map(w.Keys(), facts.PublicID) }

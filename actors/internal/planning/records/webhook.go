@@ -35,7 +35,7 @@ func (s *Service) Decode(ctx context.Context, in *event.Integration, receiver ad
 		if err != nil {
 			return got, err
 		}
-		if w == nil || !tracking.WasSent(w.Peek(wedding.Address{Integration: in.ID})) {
+		if w == nil || !tracking.WasSent(w.Peek(tracking.Address{Integration: in.ID})) {
 			continue
 		}
 		if news, err := s.screen(ctx, in.ID, w, &got.Messages[i], nil); err != nil {
@@ -84,7 +84,7 @@ func (s *Service) bookedWedding(ctx context.Context, in *event.Integration, m *a
 	if w == nil || !w.Admits(in.Principal()) {
 		return nil, false, err
 	}
-	m.WeddingID = wedding.PublicID(w.ID)
+	m.WeddingID = facts.PublicID(w.ID)
 	editPayload(m, func(fields map[string]json.RawMessage) { fields["coupleId"] = fact.Text.Encode(w.CoupleID()) })
 	return w, true, nil
 }
@@ -108,7 +108,7 @@ func (s *Service) weddingOf(ctx context.Context, in *event.Integration, m *adapt
 
 // screen removes the values that are neither changes nor current from a message, and reports whether to publish it.
 func (s *Service) screen(ctx context.Context, integration string, w *wedding.Wedding, m *adapter.Message, change *record.Change) (bool, error) {
-	var st wedding.Statement
+	var st facts.Statement
 	st.Read(&event.Event{Type: m.Type, Payload: m.Payload}, nil)
 	hook := recordsync.Webhook{Change: change, Cancels: m.Type == adapter.TypeBookingCancelled || m.Type == adapter.TypeWeddingCancelled}
 	for _, f := range st.Facts {

@@ -23,6 +23,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/priority"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/job"
@@ -152,7 +154,7 @@ func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
 	})
 	if err != nil && ctx.Err() == nil {
 		d.metrics.errors.Inc()
-		d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
+		d.Log.Warn().Err(err).Str("wedding", facts.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
 	}
 	// If the entry has not changed, the visit was postponed or the wedding does not exist. Neither may cause a tight loop.
 	d.schedule.release(e.Key, err != nil || d.Weddings.Index.At(e.Key) == e, d.Clock.Now())
@@ -183,11 +185,11 @@ func (d *Dispatcher) visit(ctx context.Context, id string) error {
 }
 
 // send sends and records one notice. It notes in done what the wedding must know about it.
-func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Notice, done *keeper.Wake) error {
+func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n messaging.Notice, done *keeper.Wake) error {
 	switch n.Kind {
-	case wedding.NoticeAsked: // see recordQuestions
+	case messaging.NoticeAsked: // see recordQuestions
 		return nil
-	case wedding.NoticeReminder:
+	case messaging.NoticeReminder:
 		result, err := d.remind(ctx, w, n)
 		if err != nil {
 			return err
@@ -201,15 +203,15 @@ func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Not
 		if result != resultSent {
 			return nil
 		}
-	case wedding.NoticeUpdate:
+	case messaging.NoticeUpdate:
 		return d.enqueue(ctx, w, n, d.messageOf(w, n))
-	case wedding.NoticeUnreachable:
+	case messaging.NoticeUnreachable:
 		return d.recordUnsent(ctx, w, n, event.ReasonUnreachable)
-	case wedding.NoticeStanding:
+	case messaging.NoticeStanding:
 		return d.publishMirroredState(ctx, w, n)
-	case wedding.NoticeConflict, wedding.NoticeRemark:
+	case messaging.NoticeConflict, messaging.NoticeRemark:
 		return d.notifyPlanner(ctx, w, n)
-	case wedding.NoticeAnswered, wedding.NoticeCall:
+	case messaging.NoticeAnswered, messaging.NoticeCall:
 		if err := d.notifyPlanner(ctx, w, n); err != nil {
 			return err
 		}

@@ -13,6 +13,10 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -20,7 +24,7 @@ func digest(text string) string { return shorthash.Of(text, 12) }
 
 // noticeID returns the ID of a notice's event. It includes the time, because the numbers start again if a wedding is
 // deleted and created again.
-func noticeID(w *wedding.Wedding, n wedding.Notice) string {
+func noticeID(w *wedding.Wedding, n messaging.Notice) string {
 	return fmt.Sprintf("notice-%s-%d", digest(fmt.Sprint(w.Key(), " ", n.At.UnixNano())), n.Number)
 }
 
@@ -33,17 +37,17 @@ func noticeNumber(id string) uint64 {
 // newEvent returns a system event about a wedding.
 func (d *Dispatcher) newEvent(w *wedding.Wedding, id, prefix, eventType string, payload any) (*event.Event, error) {
 	ev, err := deps.SystemEvent(id, keeper.ChannelOf(prefix, w.ID), eventType, payload, d.Now())
-	ev.WeddingID = wedding.PublicID(w.ID)
+	ev.WeddingID = facts.PublicID(w.ID)
 	return ev, err
 }
 
 // notifyPlanner publishes an answer, a remark, a request to call or a conflict.
-func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
+func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n messaging.Notice) error {
 	about, eventType := d.describe(w, n), event.WeddingCallNeeded
 	if a := n.Answer; a != nil {
-		eventType, about.State = event.WeddingConfirmed, string(wedding.StateConfirmed)
+		eventType, about.State = event.WeddingConfirmed, string(tracking.StateConfirmed)
 		if about.Comment, about.Via, about.By = a.Comment, a.Via, a.By; a.Declined {
-			eventType, about.State = event.WeddingDeclined, string(wedding.Declined)
+			eventType, about.State = event.WeddingDeclined, string(tracking.Declined)
 		}
 	} else if r := n.Remark; r != nil {
 		eventType, about.Kind, about.Comment, about.Via, about.By = event.WeddingReplied, r.Kind, r.Text, r.Via, r.By
@@ -51,7 +55,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 		about.Withheld = r.Withheld
 	} else if c := n.Conflict; c != nil {
 		eventType, about.State, about.Fact, about.Value, about.Previous = event.WeddingConflict, c.Kind, c.Fact, c.Value, c.OtherValue
-		if c.Kind == wedding.Disputed {
+		if c.Kind == facts.Disputed {
 			about.Value, about.Previous = c.OtherValue, c.Value
 		}
 	} else if !w.Awaits(n.Person, n.At, n.At) {
@@ -61,7 +65,7 @@ func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n we
 }
 
 // publish appends the event of a notice to the planner's channel.
-func (d *Dispatcher) publish(ctx context.Context, w *wedding.Wedding, n wedding.Notice, eventType string, payload any) error {
+func (d *Dispatcher) publish(ctx context.Context, w *wedding.Wedding, n messaging.Notice, eventType string, payload any) error {
 	ev, err := d.newEvent(w, noticeID(w, n), event.PlannerChannelOf(w.Agency), eventType, payload)
 	if err != nil {
 		return err
@@ -74,8 +78,8 @@ func (d *Dispatcher) publish(ctx context.Context, w *wedding.Wedding, n wedding.
 }
 
 // describe returns the wedding of a notice, and the name, the roles and the addresses of its person.
-func (d *Dispatcher) describe(w *wedding.Wedding, n wedding.Notice) event.PlannerNotice {
-	sum := w.Summary(&wedding.Statement{})
+func (d *Dispatcher) describe(w *wedding.Wedding, n messaging.Notice) event.PlannerNotice {
+	sum := w.Summary(&facts.Statement{})
 	about := event.PlannerNotice{
 		CoupleID: w.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, Link: d.Weddings.Page(w.ID),
 		State: string(n.State), Phone: n.Phone, Version: n.Version,
@@ -106,7 +110,7 @@ func (d *Dispatcher) describe(w *wedding.Wedding, n wedding.Notice) event.Planne
 // deadline for a call may be an earlier date of the wedding, which the event does not show.
 func Urgent(ev *event.Event) bool {
 	is := func(kind string) bool { return bytes.Contains(ev.Payload, []byte(`"kind":"`+kind+`"`)) }
-	if ev.Type == event.WeddingReplied && (is(wedding.RemarkAutomatic) || is(wedding.RemarkIncomplete)) {
+	if ev.Type == event.WeddingReplied && (is(answers.RemarkAutomatic) || is(answers.RemarkIncomplete)) {
 		return false // neither needs anything from the planner
 	}
 	return strings.HasPrefix(ev.Channel, event.PlannerChannel) &&

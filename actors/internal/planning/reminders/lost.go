@@ -8,7 +8,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -52,7 +54,7 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 		}
 		return nil
 	}
-	lost := keeper.LoseNotice{To: wedding.Address{Integration: dl.Integration, To: dl.Recipient}, Number: noticeNumber(ev.ID), By: dl.EventSeq}
+	lost := keeper.LoseNotice{To: tracking.Address{Integration: dl.Integration, To: dl.Recipient}, Number: noticeNumber(ev.ID), By: dl.EventSeq}
 	n, err := d.Weddings.LoseNotice(ctx, w.Key(), lost)
 	if n == nil || err != nil {
 		return err
@@ -72,7 +74,7 @@ func (d *Dispatcher) Reopen(ctx context.Context, dl *event.Delivery, ev *event.E
 // weddingOf returns the wedding of a notice's event, or nil if it has been deleted.
 func (d *Dispatcher) weddingOf(ctx context.Context, ev *event.Event) (*wedding.Wedding, error) {
 	w, err := d.Weddings.Get(ctx, ev.WeddingID)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil, nil
 	}
 	return w, err

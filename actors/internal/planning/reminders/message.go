@@ -12,7 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/compose"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/loop"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -23,9 +25,9 @@ import (
 func IsNotice(ev *event.Event) bool { return strings.HasPrefix(ev.Channel, event.RemindersChannel) }
 
 // kindOf returns the kind of a notice's delivery.
-func kindOf(n wedding.Notice) string {
+func kindOf(n messaging.Notice) string {
 	switch {
-	case n.Kind == wedding.NoticeReminder:
+	case n.Kind == messaging.NoticeReminder:
 		return origin.KindReminder
 	case n.Update.Removed != nil:
 		return origin.KindRemoval
@@ -35,7 +37,7 @@ func kindOf(n wedding.Notice) string {
 
 // message is an update, a reminder or a removal, with the way to its recipient.
 type message struct {
-	wedding.Message
+	messaging.Message
 	match   registry.Match // without an entry if the recipient may no longer get it
 	matched *event.Event   // the announcement on the channel on which a mapping takes it, if any
 }
@@ -43,7 +45,7 @@ type message struct {
 func (m *message) toPerson() bool { return m.Summary != nil }
 
 // messageOf returns the message of a notice. A person needs no mapping, because each of its facts has passed one.
-func (d *Dispatcher) messageOf(w *wedding.Wedding, n wedding.Notice) *message {
+func (d *Dispatcher) messageOf(w *wedding.Wedding, n messaging.Notice) *message {
 	m := &message{Message: w.Message(n, d.Now())}
 	for _, role := range m.Roles {
 		if m.match, m.matched = d.Weddings.MatchFor(w, role, n.To, m.Announcement); m.matched != nil {
@@ -59,7 +61,7 @@ func (d *Dispatcher) messageOf(w *wedding.Wedding, n wedding.Notice) *message {
 }
 
 // remind enqueues a reminder, and returns one of the results.
-func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n wedding.Notice) (result string, err error) {
+func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n messaging.Notice) (result string, err error) {
 	if !w.Awaits(n.Person, n.At, d.Now()) {
 		return resultSkipped, nil
 	}
@@ -74,7 +76,7 @@ func (d *Dispatcher) remind(ctx context.Context, w *wedding.Wedding, n wedding.N
 }
 
 // enqueue adds the delivery of a notice to the work queue, or reports to the wedding why it cannot.
-func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.Notice, m *message) error {
+func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n messaging.Notice, m *message) error {
 	var contents []event.Content
 	if len(m.Content.Facts) > 0 || m.toPerson() {
 		contents = []event.Content{m.Content}
@@ -97,8 +99,8 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 	dl.Contents, dl.Agency, dl.News = contents, w.Agency, n.News
 	dl.Kind = kindOf(n)
 	dl.Unencoded = m.toPerson()
-	if n.Kind == wedding.NoticeReminder || w.Recovery.Holds(n.At) {
-		dl.AcceptedAt = n.At // see wedding.Turn.Reminder and keeper.ReviewCheck
+	if n.Kind == messaging.NoticeReminder || w.Recovery.Holds(n.At) {
+		dl.AcceptedAt = n.At // see messaging.PendingMessage.Reminder and keeper.ReviewCheck
 	}
 	if m.toPerson() && continuesLoop(n.Update, w.Loop.Facts(d.Now())) {
 		dl.Author = loop.Author
@@ -125,20 +127,20 @@ func (d *Dispatcher) enqueue(ctx context.Context, w *wedding.Wedding, n wedding.
 
 // continuesLoop reports whether an update, which may be nil, passes on a fact that is in a loop. An introduction, a removal
 // or a cancellation does not wait because of such a fact.
-func continuesLoop(u *wedding.Update, looping []string) bool {
+func continuesLoop(u *messaging.Update, looping []string) bool {
 	if u == nil || u.Occasion == event.Introduction || u.Removed != nil {
 		return false
 	}
-	if slices.Contains(u.Facts, wedding.FactStatus) {
-		return slices.Contains(looping, wedding.FactStatus)
+	if slices.Contains(u.Facts, facts.Status) {
+		return slices.Contains(looping, facts.Status)
 	}
 	return slices.ContainsFunc(u.Facts, func(name string) bool { return slices.Contains(looping, name) })
 }
 
 // appendEvent stores the event of a notice's delivery.
-func (d *Dispatcher) appendEvent(ctx context.Context, w *wedding.Wedding, n wedding.Notice, m *message) (*event.Event, error) {
+func (d *Dispatcher) appendEvent(ctx context.Context, w *wedding.Wedding, n messaging.Notice, m *message) (*event.Event, error) {
 	eventType, payload := m.Type, m.Payload
-	if n.Kind == wedding.NoticeReminder {
+	if n.Kind == messaging.NoticeReminder {
 		eventType, payload = event.WeddingReminder, compose.ReminderPayload(m.Summary, m.Roles[0].Owner, w.CoupleID())
 	} else if m.toPerson() {
 		eventType = event.WeddingUpdate
@@ -151,7 +153,7 @@ func (d *Dispatcher) appendEvent(ctx context.Context, w *wedding.Wedding, n wedd
 	if n.News != nil {
 		relay.Causes = append(relay.Causes, n.News.Causes...)
 	}
-	ev.Bulk = n.Kind == wedding.NoticeReminder
+	ev.Bulk = n.Kind == messaging.NoticeReminder
 	ev.Intent = &event.Intent{Relay: relay}
 	at, err := d.Journal.Append(ctx, ev)
 	ev.Seq = at.Seq
@@ -159,14 +161,14 @@ func (d *Dispatcher) appendEvent(ctx context.Context, w *wedding.Wedding, n wedd
 }
 
 // deliveryID returns the ID of the delivery of a notice.
-func deliveryID(w *wedding.Wedding, n wedding.Notice) string {
+func deliveryID(w *wedding.Wedding, n messaging.Notice) string {
 	return event.AddressedID(event.DeliveryID(keeper.ChannelOf(event.RemindersChannel, w.ID), noticeID(w, n), n.To.Integration), n.To.To)
 }
 
 // timingOf says how long the delivery of a notice may wait. The wedding has already chosen the time of a reminder. A removal
 // needs a message of its own, to withdraw the invitation.
-func (d *Dispatcher) timingOf(n wedding.Notice, m *message) compose.Timing {
-	t := compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline, Now: !m.toPerson() || n.Kind == wedding.NoticeReminder}
+func (d *Dispatcher) timingOf(n messaging.Notice, m *message) compose.Timing {
+	t := compose.Timing{Match: m.match, Type: m.Type, Deadline: m.Deadline, Now: !m.toPerson() || n.Kind == messaging.NoticeReminder}
 	t.Batch = !t.Now && n.Update.Removed == nil
 	if t.Batch && d.Weddings.HasSeveralUpcoming(m.Roles[0].Owner) { // otherwise there is nothing to wait for
 		t.FirstWait = quota.ShortBatchWait

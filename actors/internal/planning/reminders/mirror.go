@@ -5,24 +5,27 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/brief"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // mirrorPayload is the payload of [event.ParticipantChanged].
 type mirrorPayload struct {
 	event.PlannerNotice
-	WeddingID  string        `json:"weddingId"`
-	Aliases    []string      `json:"aliases,omitempty"`
-	Owner      wedding.Owner `json:"owner"`
-	Reason     string        `json:"reason,omitempty"`
-	Need       wedding.Need  `json:"need"`
-	Unread     int           `json:"unread"`
-	AnsweredAt time.Time     `json:"answeredAt,omitzero"`
-	Sequence   int64         `json:"sequence"`
+	WeddingID  string      `json:"weddingId"`
+	Aliases    []string    `json:"aliases,omitempty"`
+	Owner      facts.Owner `json:"owner"`
+	Reason     string      `json:"reason,omitempty"`
+	Need       brief.Need  `json:"need"`
+	Unread     int         `json:"unread"`
+	AnsweredAt time.Time   `json:"answeredAt,omitzero"`
+	Sequence   int64       `json:"sequence"`
 }
 
 // publishMirroredState publishes the change of a participant's mirrored state.
-func (d *Dispatcher) publishMirroredState(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
+func (d *Dispatcher) publishMirroredState(ctx context.Context, w *wedding.Wedding, n messaging.Notice) error {
 	change := n.Standing
 	payload := mirrorPayload{
 		PlannerNotice: d.describe(w, n), WeddingID: w.ID, Aliases: w.Aliases, Owner: event.OwnerOfTenant(change.Person),

@@ -10,13 +10,16 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // recordQuestions records the questions among a wedding's notices. One change asks many people, so they share a write.
 func (d *Dispatcher) recordQuestions(ctx context.Context, w *wedding.Wedding) error {
-	questions := collect.Filter(w.Notices, func(n wedding.Notice) bool { return n.Kind == wedding.NoticeAsked })
+	questions := collect.Filter(w.Notices, func(n messaging.Notice) bool { return n.Kind == messaging.NoticeAsked })
 	for batch := range slices.Chunk(questions, submit.RecordBatch) {
 		if err := d.record(ctx, w, batch...); err != nil {
 			return err
@@ -26,9 +29,9 @@ func (d *Dispatcher) recordQuestions(ctx context.Context, w *wedding.Wedding) er
 }
 
 // record writes notices that have been sent to the record log. It may be repeated, and fails only if it must be.
-func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, notices ...wedding.Notice) error {
+func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, notices ...messaging.Notice) error {
 	dir := d.Weddings.Directory()
-	records := collect.Map(notices, func(n wedding.Notice) *event.Record { return confirmationOf(w, n, dir).Record(d.Node) })
+	records := collect.Map(notices, func(n messaging.Notice) *event.Record { return confirmationOf(w, n, dir).Record(d.Node) })
 	_, err := d.Journal.RecordDeliveries(ctx, records)
 	return d.unlessPermanent(ctx, w, err, "a question or an answer")
 }
@@ -38,24 +41,24 @@ func (d *Dispatcher) unlessPermanent(ctx context.Context, w *wedding.Wedding, er
 	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
 		return err
 	}
-	d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(w.ID)).Msg("cannot record " + what + "; the statistics leave it out")
+	d.Log.Warn().Err(err).Str("wedding", facts.PublicID(w.ID)).Msg("cannot record " + what + "; the statistics leave it out")
 	return nil
 }
 
 // recordUnsent records news for which no delivery could be created, so that analytics can list its wedding. It fails like record.
-func (d *Dispatcher) recordUnsent(ctx context.Context, w *wedding.Wedding, n wedding.Notice, reason string) error {
+func (d *Dispatcher) recordUnsent(ctx context.Context, w *wedding.Wedding, n messaging.Notice, reason string) error {
 	err := d.Writer.Record(ctx, &event.DeliveryRecord{
 		ID: deliveryID(w, n), EventID: noticeID(w, n), EventType: event.WeddingUpdate, Channel: keeper.ChannelOf(event.RemindersChannel, w.ID),
-		Integration: n.To.Integration, WeddingID: wedding.PublicID(w.ID), Agency: w.Agency,
+		Integration: n.To.Integration, WeddingID: facts.PublicID(w.ID), Agency: w.Agency,
 		AcceptedAt: n.At, RoutedAt: n.At, News: cmp.Or(n.News, &event.News{Since: n.At}),
 		Result: &event.Result{Outcome: event.Skipped, Reason: reason, FinishedAt: n.At},
 	})
 	return d.unlessPermanent(ctx, w, err, "news that could not be sent")
 }
 
-func confirmationOf(w *wedding.Wedding, n wedding.Notice, dir wedding.Directory) event.Confirmation {
+func confirmationOf(w *wedding.Wedding, n messaging.Notice, dir wedding.Directory) event.Confirmation {
 	c := event.Confirmation{
-		ID: noticeID(w, n), At: n.At, Kind: n.Kind, WeddingID: wedding.PublicID(w.ID), Version: n.Version,
+		ID: noticeID(w, n), At: n.At, Kind: n.Kind, WeddingID: facts.PublicID(w.ID), Version: n.Version,
 		StartsAt: w.Start().UTC(), State: string(n.State),
 	}
 	if roles := w.ParticipantsOf(n.Person); len(roles) > 0 {
@@ -68,8 +71,8 @@ func confirmationOf(w *wedding.Wedding, n wedding.Notice, dir wedding.Directory)
 		c.Method = method.Kind
 		return c
 	}
-	if c.Kind, c.Method = string(wedding.StateConfirmed), n.Answer.Via; n.Answer.Declined {
-		c.Kind = string(wedding.Declined)
+	if c.Kind, c.Method = string(tracking.StateConfirmed), n.Answer.Via; n.Answer.Declined {
+		c.Kind = string(tracking.Declined)
 	}
 	return c
 }

@@ -9,7 +9,10 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -29,7 +32,7 @@ func (m *message) encode(dl *event.Delivery) (err error) {
 }
 
 // noteRemoved adds the affected record to the delivery of a removal.
-func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n wedding.Notice) {
+func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n messaging.Notice) {
 	switch {
 	case dl.Kind != origin.KindRemoval:
 	case n.Update.Job != nil:
@@ -41,7 +44,7 @@ func noteRemoved(dl *event.Delivery, w *wedding.Wedding, n wedding.Notice) {
 
 // Renew gives the replay of an update to a system the wedding's current facts. It fails like [compose.Composer.Render].
 func (d *Dispatcher) Renew(ctx context.Context, dl *event.Delivery) error {
-	to := wedding.Address{Integration: dl.Integration, To: dl.Recipient}
+	to := tracking.Address{Integration: dl.Integration, To: dl.Recipient}
 	if len(dl.Contents) == 0 { // a removal has no facts to renew
 		return d.checkRemoved(ctx, dl.WeddingID, to)
 	}
@@ -64,9 +67,9 @@ func (d *Dispatcher) Renew(ctx context.Context, dl *event.Delivery) error {
 }
 
 // checkRemoved returns submit.ErrSuperseded unless a recipient's removal from a wedding still holds, as it does after a deletion.
-func (d *Dispatcher) checkRemoved(ctx context.Context, id string, to wedding.Address) error {
+func (d *Dispatcher) checkRemoved(ctx context.Context, id string, to tracking.Address) error {
 	w, err := d.Weddings.Get(ctx, id)
-	if errors.Is(err, wedding.ErrNotFound) {
+	if errors.Is(err, facts.ErrNotFound) {
 		return nil
 	}
 	if err == nil && w.Admits(w.Peek(to).Owner) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // Agencies share the installation's accounts, so a reply that names no wedding may be meant for any of them.
@@ -40,7 +40,7 @@ func (s *sender) addressed(memberships []membership) []membership {
 
 // contacted reports whether a message about the wedding may have reached the person, by any method.
 func (at membership) contacted() bool {
-	return slices.ContainsFunc(at.row.Methods, func(m wedding.Method) bool {
+	return slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
 		r := at.w.Peek(m.Address)
 		return !r.DeliveredAt.IsZero() || len(r.Pending) > 0
 	})

@@ -10,6 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -19,7 +21,7 @@ import (
 // Issued reports whether a token is that of a confirmation link which works, or did until its participant was removed.
 func (s *Service) Issued(ctx context.Context, token string) (bool, error) {
 	w, _, _, err := s.Weddings.Open(ctx, token)
-	if !errors.Is(err, wedding.ErrNotFound) {
+	if !errors.Is(err, facts.ErrNotFound) {
 		return err == nil, err
 	}
 	if w == nil {
@@ -56,7 +58,7 @@ func (s *Service) NoteEnvelope(ctx context.Context, account *event.Integration, 
 		if answer := at.row.Answer; backlog && answer != nil && answer.At.After(envelope.At) {
 			r.Read = answer.At
 		}
-		if err := s.Weddings.AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, wedding.ErrNotFound) {
+		if err := s.Weddings.AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, facts.ErrNotFound) {
 			return err
 		}
 	}
@@ -88,7 +90,7 @@ func (s *sender) wroteToPlannerOf(w *wedding.Wedding) bool {
 
 // sharesMailbox reports whether the receiver is the installation's account, and has sent the sender mail about a wedding.
 func (s *sender) sharesMailbox(at membership) bool {
-	return len(s.receiver.Owner) == 0 && slices.ContainsFunc(at.row.Methods, func(m wedding.Method) bool {
+	return len(s.receiver.Owner) == 0 && slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
 		entry, ok := s.Registry.Lookup(m.Integration)
 		return ok && entry.MailAccount() == s.receiver.ID && !at.w.Peek(m.Address).DeliveredAt.IsZero()
 	})

@@ -11,6 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -21,9 +23,9 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 	if err != nil {
 		return false, err
 	}
-	over := w != nil && (w.Status() == wedding.Cancelled || w.Over(s.Now()))
+	over := w != nil && (w.Status() == facts.Cancelled || w.Over(s.Now()))
 	if over && signal.Text == "" { // deleting an entry declines it
-		return false, wedding.ErrOver
+		return false, facts.ErrOver
 	}
 	senders, exact := possibleSenders(invitees, signal)
 	proven := slices.ContainsFunc(senders, func(m way) bool {
@@ -34,26 +36,26 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 	described.Text, described.Unverified = describeCalendarReply(signal), signal.Unverified && !proven || !exact
 	if len(senders) == 0 {
 		if signal.Text == "" {
-			return false, wedding.ErrNotFound
+			return false, facts.ErrNotFound
 		}
 		return s.handleReply(ctx, in, &described) // the note may be about another wedding of the sender's
 	}
 	declinesFormerDate := signal.Declined && w.Postponed()
-	counts := !described.Unverified && w.Status() != wedding.Cancelled && !declinesFormerDate
+	counts := !described.Unverified && w.Status() != facts.Cancelled && !declinesFormerDate
 	for _, m := range senders {
 		r := s.remark(in, &described, m.person)
-		r.Via = wedding.ViaCalendar
+		r.Via = answers.ViaCalendar
 		switch {
 		case counts && signal.Tentative:
 			r = s.remark(in, signal, m.person)
-			r.Kind, r.Via, r.Unverified = wedding.RemarkMaybe, wedding.ViaCalendar, false
+			r.Kind, r.Via, r.Unverified = answers.RemarkMaybe, answers.ViaCalendar, false
 		case counts:
 			err := s.answerInvitation(ctx, w, m, signal)
-			if err != nil && !errors.Is(err, wedding.ErrChanged) && !errors.Is(err, wedding.ErrOver) {
+			if err != nil && !errors.Is(err, facts.ErrChanged) && !errors.Is(err, facts.ErrOver) {
 				return answered, err
 			}
 			answered = answered || err == nil
-			inComment := err == nil && utf8.RuneCountInString(signal.Text) <= wedding.MaxCommentChars
+			inComment := err == nil && utf8.RuneCountInString(signal.Text) <= answers.MaxCommentChars
 			if inComment || signal.Text == "" {
 				continue
 			}
@@ -71,10 +73,10 @@ func (s *Service) answerInvitation(ctx context.Context, w *wedding.Wedding, m wa
 	if !ok && !signal.Declined { // it is not known which values the invitation had
 		version = math.MaxUint64
 	}
-	reply := s.reply(m.person, version, wedding.ViaCalendar, signal)
+	reply := s.reply(m.person, version, answers.ViaCalendar, signal)
 	reply.AskAt, reply.Answer.Comment = &m.Address, signal.Text
-	if note := []rune(signal.Text); len(note) > wedding.MaxCommentChars { // a remark has all of it
-		reply.Answer.Comment = string(note[:wedding.MaxCommentChars-1]) + "…"
+	if note := []rune(signal.Text); len(note) > answers.MaxCommentChars { // a remark has all of it
+		reply.Answer.Comment = string(note[:answers.MaxCommentChars-1]) + "…"
 	}
 	return s.Weddings.Command(ctx, w.ID, reply)
 }

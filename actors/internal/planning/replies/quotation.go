@@ -7,6 +7,9 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -23,7 +26,7 @@ func (q *quotation) allows(at *membership) bool {
 }
 
 // add adds the sender's memberships in a wedding. If there are none, it adds the person to whom the message was sent.
-func (q *quotation) add(from *sender, w *wedding.Wedding, sentTo func(*wedding.Row, wedding.Method) bool) {
+func (q *quotation) add(from *sender, w *wedding.Wedding, sentTo func(*messaging.Row, tracking.Method) bool) {
 	if slices.ContainsFunc(q.memberships, func(at membership) bool { return at.w.ID == w.ID }) {
 		return
 	}
@@ -33,7 +36,7 @@ func (q *quotation) add(from *sender, w *wedding.Wedding, sentTo func(*wedding.R
 	}
 	q.doubtful = true
 	for _, row := range w.Rows(from.directory) {
-		if row.Person != "" && slices.ContainsFunc(row.Methods, func(m wedding.Method) bool { return sentTo(&row, m) && from.hears(m.Integration) }) {
+		if row.Person != "" && slices.ContainsFunc(row.Methods, func(m tracking.Method) bool { return sentTo(&row, m) && from.hears(m.Integration) }) {
 			q.memberships = append(q.memberships, membership{w: w, row: row})
 			return
 		}
@@ -52,28 +55,28 @@ func (s *sender) quoted(ctx context.Context, signal *adapter.Signal) (q quotatio
 		if id != "" {
 			w, err = s.Weddings.Get(ctx, id)
 		}
-		if err != nil && !errors.Is(err, wedding.ErrNotFound) {
+		if err != nil && !errors.Is(err, facts.ErrNotFound) {
 			return q, err
 		}
 		if w != nil {
 			q.doubtful = q.doubtful || seq == slices.Max(ref.Events) && changedAfter(w, accepted)
-			q.add(s, w, func(_ *wedding.Row, m wedding.Method) bool {
+			q.add(s, w, func(_ *messaging.Row, m tracking.Method) bool {
 				return m.Integration == ref.Integration && (ref.Recipient == "" || address.Same(m.Contact, ref.Recipient))
 			})
 		}
 	}
-	nobody := func(*wedding.Row, wedding.Method) bool { return false }
+	nobody := func(*messaging.Row, tracking.Method) bool { return false }
 	w, person, version, err := s.Weddings.Open(ctx, signal.Token)
 	switch {
 	case err == nil:
 		q.doubtful, q.linked = q.doubtful || version != w.Version, person
-		q.add(s, w, func(row *wedding.Row, _ wedding.Method) bool { return row.Person == person })
+		q.add(s, w, func(row *messaging.Row, _ tracking.Method) bool { return row.Person == person })
 		for i, at := range q.memberships {
 			if at.w.ID == w.ID {
 				q.memberships[i].version = version + 1
 			}
 		}
-	case !errors.Is(err, wedding.ErrNotFound):
+	case !errors.Is(err, facts.ErrNotFound):
 		return q, err
 	case w != nil:
 		if _, removed := w.Former(signal.Token); removed {
@@ -86,7 +89,7 @@ func (s *sender) quoted(ctx context.Context, signal *adapter.Signal) (q quotatio
 				return q, err
 			}
 			if w != nil {
-				q.add(s, w, func(row *wedding.Row, m wedding.Method) bool { // anyone can guess a UID
+				q.add(s, w, func(row *messaging.Row, m tracking.Method) bool { // anyone can guess a UID
 					_, proven := provenVersion(signal, w, way{row.Person, m})
 					return proven
 				})

@@ -12,6 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -21,10 +25,10 @@ const maxReplyWeddings = 200
 // membership is a person's place in a wedding.
 type membership struct {
 	w   *wedding.Wedding
-	row wedding.Row
+	row messaging.Row
 
 	left    time.Time // when the person was removed; row then has only Person and Methods
-	version uint64    // for wedding.Remark.Version
+	version uint64    // for answers.Remark.Version
 }
 
 // removalAnswered is how long after a removal a reply may be about it, although the person has other weddings.
@@ -32,7 +36,7 @@ const removalAnswered = 7 * 24 * time.Hour
 
 // upcoming reports false if the wedding is over, or the person has acknowledged its cancellation or was removed some time ago.
 func (at membership) upcoming(now time.Time) bool {
-	calledOff := at.w.Status() == wedding.Cancelled && at.row.Answer != nil
+	calledOff := at.w.Status() == facts.Cancelled && at.row.Answer != nil
 	longGone := !at.left.IsZero() && now.Sub(at.left) > removalAnswered
 	return !at.w.Over(now) && !calledOff && !longGone
 }
@@ -78,7 +82,7 @@ func (s *sender) hears(integration string) bool {
 }
 
 // uses reports whether a method reaches the sender.
-func (s *sender) uses(m wedding.Method) bool {
+func (s *sender) uses(m tracking.Method) bool {
 	own := m.Contact == "" && m.Integration == s.receiver.ID && s.spellings[0] == "" // such as Slack's incoming webhook
 	return (own || s.is(m.Contact)) && s.hears(m.Integration)
 }
@@ -93,13 +97,13 @@ func (s *sender) membershipsIn(w *wedding.Wedding) (all []membership) {
 		}
 	}
 	for _, r := range w.Recipients {
-		at := slices.IndexFunc(w.Participants, func(p *wedding.Participant) bool { return p.Owner.Includes(r.Owner) })
+		at := slices.IndexFunc(w.Participants, func(p *team.Participant) bool { return p.Owner.Includes(r.Owner) })
 		if at < 0 || len(all) > 0 || w.ParticipantOf(r.Owner) != nil {
 			continue
 		}
 		if m, _ := s.directory.Describe(r.Address); s.uses(m) {
 			p := w.Participants[at]
-			all = append(all, membership{w: w, row: wedding.Row{Person: p.PersonKey(), Methods: []wedding.Method{m}}, left: p.Removed})
+			all = append(all, membership{w: w, row: messaging.Row{Person: p.PersonKey(), Methods: []tracking.Method{m}}, left: p.Removed})
 		}
 	}
 	return all
@@ -115,7 +119,7 @@ func (s *sender) integrations() (all []*event.Integration) {
 	}
 	add := func(id string) bool {
 		entry, ok := s.Registry.Lookup(id)
-		ok = ok && slices.ContainsFunc(s.Weddings.Addresses(&event.Delivery{Integration: id}), func(a wedding.Address) bool {
+		ok = ok && slices.ContainsFunc(s.Weddings.Addresses(&event.Delivery{Integration: id}), func(a tracking.Address) bool {
 			m, _ := s.directory.Describe(a)
 			return s.uses(m)
 		})
@@ -138,7 +142,7 @@ func (s *sender) integrations() (all []*event.Integration) {
 // candidates returns the index entries of the weddings that may have the sender: those of the owners who have the
 // address, and those with a channel that a mapping routes there.
 func (s *sender) candidates(ctx context.Context) ([]*wedding.Entry, error) {
-	var owners []wedding.Owner
+	var owners []facts.Owner
 	var unowned []*event.Integration
 	for _, in := range s.integrations() {
 		if len(in.Owner) > 0 {
@@ -159,11 +163,11 @@ func (s *sender) candidates(ctx context.Context) ([]*wedding.Entry, error) {
 		return slices.ContainsFunc(patterns, func(p event.Pattern) bool { _, ok := p.Match(channel); return ok })
 	}
 	onDashboard := func(owner string) bool {
-		id, _ := strings.CutPrefix(owner, wedding.SupplierVar+"=")
-		return slices.ContainsFunc((&wedding.Participant{Owner: wedding.Owner{wedding.SupplierVar: id}}).ChannelsOrDefault(), routed)
+		id, _ := strings.CutPrefix(owner, facts.SupplierVar+"=")
+		return slices.ContainsFunc((&team.Participant{Owner: facts.Owner{facts.SupplierVar: id}}).ChannelsOrDefault(), routed)
 	}
 	hasLeft := func(owner string) bool {
-		return slices.ContainsFunc(owners, func(o wedding.Owner) bool { return o.String() == owner }) || onDashboard(owner)
+		return slices.ContainsFunc(owners, func(o facts.Owner) bool { return o.String() == owner }) || onDashboard(owner)
 	}
 	return s.Weddings.Index.FindCurrent(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
 		if slices.ContainsFunc(owners, e.Admits) || slices.ContainsFunc(e.Left, hasLeft) {
@@ -222,6 +226,6 @@ func (s *sender) membershipsAt(ctx context.Context, e *wedding.Entry) ([]members
 // inUnknownChannel reports whether the receiver's own channel may be the one in which the reply was written. Slack
 // reports a channel's ID, but an integration may know only its name, or nothing.
 func (s *sender) inUnknownChannel() (own string, ok bool) {
-	own = s.Weddings.ContactAt(s.receiver, wedding.Address{})
+	own = s.Weddings.ContactAt(s.receiver, tracking.Address{})
 	return own, adapter.ReachOf(s.receiver.Category).Address == adapter.AddressChannel && (own == "" || own[0] == '#')
 }

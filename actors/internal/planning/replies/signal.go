@@ -13,6 +13,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -37,7 +40,7 @@ func (s *Service) apply(ctx context.Context, in *event.Integration, signal *adap
 		answered, err = s.replyToInvitation(ctx, in, signal)
 	case adapter.SignalOptOut, adapter.SignalOptIn, adapter.SignalCall, adapter.SignalIgnored:
 	}
-	if errors.Is(err, wedding.ErrNotFound) || errors.Is(err, wedding.ErrOver) || errors.Is(err, wedding.ErrChanged) {
+	if errors.Is(err, facts.ErrNotFound) || errors.Is(err, facts.ErrOver) || errors.Is(err, facts.ErrChanged) {
 		s.Log.Info().Err(err).Str("integration", in.ID).Msg("ignoring an answer that is not valid, or not about the current values")
 		return false, nil
 	}
@@ -82,7 +85,7 @@ func (s *Service) weddingAt(ctx context.Context, seq uint64) (id string, accepte
 // way is a method that reaches a person.
 type way struct {
 	person string
-	wedding.Method
+	tracking.Method
 }
 
 // ways returns the methods of a wedding's people that an integration may speak for.
@@ -106,7 +109,7 @@ func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal
 	ways := s.ways(w, in)
 	at := slices.IndexFunc(ways, func(m way) bool { return m.person == person && sameSubscriber(m.Contact, signal.Address) })
 	if at < 0 {
-		return false, wedding.ErrNotFound
+		return false, facts.ErrNotFound
 	}
 	reply := s.reply(person, version, ways[at].Kind, signal)
 	reply.AskAt = &ways[at].Address
@@ -125,7 +128,7 @@ func sameSubscriber(dialed, reported string) bool {
 }
 
 func (s *Service) reply(person string, version uint64, via string, signal *adapter.Signal) *keeper.Reply {
-	a := wedding.Answer{Declined: signal.Declined, Via: via, By: oneLine(signal.By), At: s.Now().UTC()}
+	a := answers.Answer{Declined: signal.Declined, Via: via, By: oneLine(signal.By), At: s.Now().UTC()}
 	delayed := !signal.At.IsZero() && a.At.Sub(signal.At) > 2*time.Second // vendors round the time down
 	if delayed {
 		a.At = signal.At.UTC()

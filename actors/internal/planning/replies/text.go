@@ -11,7 +11,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/shorthash"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // handleReply confirms if a signal is a plain yes to the sender's only open question. Otherwise it adds the signal's
@@ -67,7 +69,7 @@ func (s *sender) leaveRemarks(ctx context.Context, signal *adapter.Signal, membe
 			r.Withheld = true
 			r.Text, r.By = "", ""
 		}
-		if err := s.Weddings.AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, wedding.ErrNotFound) {
+		if err := s.Weddings.AddRemark(ctx, at.w.ID, r); err != nil && !errors.Is(err, facts.ErrNotFound) {
 			return err
 		}
 	}
@@ -75,15 +77,15 @@ func (s *sender) leaveRemarks(ctx context.Context, signal *adapter.Signal, membe
 }
 
 // remark returns a signal as a remark on a person's row.
-func (s *Service) remark(in *event.Integration, signal *adapter.Signal, person string) wedding.Remark {
+func (s *Service) remark(in *event.Integration, signal *adapter.Signal, person string) answers.Remark {
 	a := s.reply(person, 0, keeper.KindOf(in.Category), signal).Answer
-	r := wedding.Remark{Person: person, Kind: wedding.RemarkReply, Text: signal.Text, Via: a.Via, By: a.By, At: a.At, Unverified: signal.Unverified}
-	r.Shorten(wedding.MaxRemarkChars) // the command must fit in a message
+	r := answers.Remark{Person: person, Kind: answers.RemarkReply, Text: signal.Text, Via: a.Via, By: a.By, At: a.At, Unverified: signal.Unverified}
+	r.Shorten(answers.MaxRemarkChars) // the command must fit in a message
 	if signal.ID != "" {
 		r.ID = shorthash.Of(in.ID+" "+signal.ID+" "+person, 12)
 	}
 	if signal.Automatic {
-		r.Kind = wedding.RemarkAutomatic
+		r.Kind = answers.RemarkAutomatic
 	}
 	return r
 }
@@ -92,7 +94,7 @@ func (s *Service) remark(in *event.Integration, signal *adapter.Signal, person s
 // wedding has not been asked. A removal counts as a question, because "ok" may be the answer to that.
 func onlyQuestion(all []membership, now time.Time) *membership {
 	open := slices.DeleteFunc(slices.Clone(all), func(at membership) bool {
-		sent := at.row.State == wedding.StatePending || at.row.State == wedding.Delivered
+		sent := at.row.State == tracking.StatePending || at.row.State == tracking.Delivered
 		told := len(at.row.Holds) > 0 || sent || !at.left.IsZero()
 		return !told || at.row.Answer != nil || at.w.Over(now)
 	})
@@ -105,23 +107,23 @@ func onlyQuestion(all []membership, now time.Time) *membership {
 // hadLastMessage reports whether the person's last message had arrived when a reply was written.
 func (s *sender) hadLastMessage(signal *adapter.Signal, at *membership) bool {
 	written := s.reply(at.row.Person, 0, "", signal).Answer.At
-	return !slices.ContainsFunc(at.row.Methods, func(m wedding.Method) bool {
-		return m.Kind != wedding.KindSystem && at.w.Peek(m.Address).DeliveredAt.After(written)
+	return !slices.ContainsFunc(at.row.Methods, func(m tracking.Method) bool {
+		return m.Kind != tracking.KindSystem && at.w.Peek(m.Address).DeliveredAt.After(written)
 	})
 }
 
 // confirm records a yes to the values of a version, if the person has the current ones; see [wedding.Wedding.Acknowledge].
 func (s *sender) confirm(ctx context.Context, signal *adapter.Signal, at *membership, version uint64) (bool, error) {
 	row := &at.row
-	askedAgain := row.State == wedding.Declined && len(row.Missing) == 0 && at.w.Question(row.Person, s.Now()).NewDate
-	if row.State != wedding.Delivered && row.State != wedding.StateConfirmed && !askedAgain {
+	askedAgain := row.State == tracking.Declined && len(row.Missing) == 0 && at.w.Question(row.Person, s.Now()).NewDate
+	if row.State != tracking.Delivered && row.State != tracking.StateConfirmed && !askedAgain {
 		return false, nil
 	}
 	reply := s.reply(row.Person, version, keeper.KindOf(s.receiver.Category), signal)
 	reply.Delayed = true // so that it gives way to an answer that is recorded meanwhile
 	reply.Plain = &keeper.PlainYes{Remark: s.remark(s.receiver, signal, row.Person), From: collect.First(row.Methods, s.uses).Address}
 	err := s.Weddings.Command(ctx, at.w.ID, reply)
-	if errors.Is(err, wedding.ErrChanged) || errors.Is(err, wedding.ErrOver) {
+	if errors.Is(err, facts.ErrChanged) || errors.Is(err, facts.ErrOver) {
 		return false, nil
 	}
 	return err == nil, err

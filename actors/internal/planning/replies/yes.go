@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
 // The phrases of a plain yes, in English, German, French, Spanish and Italian. Any other word makes a reply a remark.
@@ -48,7 +48,7 @@ func phrases(list string) (all [][]string) {
 	return all
 }
 
-func foldedWords(text string) []string { return replyWord.FindAllString(wedding.Fold(text), -1) }
+func foldedWords(text string) []string { return replyWord.FindAllString(facts.Fold(text), -1) }
 
 // isPlainYes reports whether a reply has nothing but a yes, greetings, thanks and the given names.
 func isPlainYes(text string, names ...string) bool {
@@ -81,7 +81,7 @@ func signaturesIn(text string, names []string) (all [][]string) {
 		all = append(all, words)
 		if len(words) > 1 && slices.ContainsFunc(written, func(word string) bool {
 			letters := []rune(word)
-			return len(letters) > 2 && unicode.IsUpper(letters[0]) && unicode.IsLower(letters[1]) && wedding.Fold(word) == words[0]
+			return len(letters) > 2 && unicode.IsUpper(letters[0]) && unicode.IsLower(letters[1]) && facts.Fold(word) == words[0]
 		}) {
 			all = append(all, words[:1])
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/admission"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -126,6 +127,6 @@ func (*Client) WithOutboxWait(ctx context.Context, waited time.Duration) context
 func (c *Client) LinkURL() string { return strings.TrimSuffix(c.s.LinkPrefix(), "/c/") }
 
 // Unheard returns why the replies to the mails of the client's agency may not arrive, or nil if they do.
-func (c *Client) Unheard(ctx context.Context) *wedding.Unheard {
+func (c *Client) Unheard(ctx context.Context) *readiness.Unheard {
 	return c.s.UnheardAt(ctx, c.agency)
 }

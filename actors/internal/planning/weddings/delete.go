@@ -9,6 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -29,7 +31,7 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 		return err
 	}
 	for _, p := range w.Active() {
-		if err := c.Dismiss(ctx, id, p.ID, nil); err != nil && !errors.Is(err, wedding.ErrNotFound) {
+		if err := c.Dismiss(ctx, id, p.ID, nil); err != nil && !errors.Is(err, facts.ErrNotFound) {
 			return err
 		}
 	}
@@ -62,7 +64,7 @@ func (c *Client) transferSuppliers(ctx context.Context, w *wedding.Wedding) erro
 	if len(duplicates) == 0 {
 		return err
 	}
-	left := collect.Map(w.Participants, (*wedding.Participant).PersonKey)
+	left := collect.Map(w.Participants, (*team.Participant).PersonKey)
 	for _, duplicate := range duplicates {
 		works := func(person string) bool { return slices.Contains(duplicate.Owners, person) }
 		people := collect.Filter(left, works)
@@ -74,7 +76,7 @@ func (c *Client) transferSuppliers(ctx context.Context, w *wedding.Wedding) erro
 		case err == nil && inherit.Doubtful: // the supplier may take it for any of the similar weddings
 		case err == nil:
 			left = slices.DeleteFunc(left, works)
-		case !errors.Is(err, wedding.ErrNotFound): // the possible duplicate may have been deleted meanwhile
+		case !errors.Is(err, facts.ErrNotFound): // the possible duplicate may have been deleted meanwhile
 			return err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -23,15 +24,15 @@ var ErrNoChannel = errors.New("the wedding has no channel")
 // Edit asks for a wedding's facts to be changed.
 type Edit struct {
 	ID        string // as the caller has named the wedding
-	Changes   wedding.Changes
-	Author    wedding.Owner // nil for the product
-	Approved  bool          // see event.Intent
-	Combine   bool          // see event.Intent
-	Together  bool          // people get one message, even if the edit needs several events
-	Note      string        // goes to the people who are notified of the change
-	Sends     bool          // the changes are those of the wedding's draft, which ends with them
-	Silent    bool          // see event.Intent
-	OneOfMany bool          // with Together, the message also covers the edits of other weddings that follow at once
+	Changes   facts.Changes
+	Author    facts.Owner // nil for the product
+	Approved  bool        // see event.Intent
+	Combine   bool        // see event.Intent
+	Together  bool        // people get one message, even if the edit needs several events
+	Note      string      // goes to the people who are notified of the change
+	Sends     bool        // the changes are those of the wedding's draft, which ends with them
+	Silent    bool        // see event.Intent
+	OneOfMany bool        // with Together, the message also covers the edits of other weddings that follow at once
 	// Joining has the IDs of the participants who are introduced after the edit. Their channels do not get its events.
 	Joining []string
 	// Prepare validates and sanitizes an event from the API.
@@ -109,13 +110,13 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 
 // mayOmitValue reports whether some announcements may state less than an edit has asked for. That is so for every edit of items,
 // because the unchanged ones are not among its changes.
-func mayOmitValue(changes wedding.Changes, announcements []wedding.Announcement) bool {
+func mayOmitValue(changes facts.Changes, announcements []facts.Announcement) bool {
 	for name := range changes {
-		states := func(a wedding.Announcement) bool {
+		states := func(a facts.Announcement) bool {
 			_, repeated := a.Repeats[name]
 			return slices.Contains(a.Facts, name) && !repeated
 		}
-		if strings.HasPrefix(name, wedding.ItemPrefix) || !slices.ContainsFunc(announcements, states) {
+		if strings.HasPrefix(name, facts.ItemPrefix) || !slices.ContainsFunc(announcements, states) {
 			return true
 		}
 	}
@@ -124,7 +125,7 @@ func mayOmitValue(changes wedding.Changes, announcements []wedding.Announcement)
 
 // Unrouted returns the accepted statements that may yet replace a value which an edit has left out as unchanged. The edit must then
 // be prepared again with them, or it would lose to an earlier event. The log is read only if a value may have been left out.
-func (c *Client) Unrouted(ctx context.Context, d PreparedEdit) ([]*wedding.Statement, error) {
+func (c *Client) Unrouted(ctx context.Context, d PreparedEdit) ([]*facts.Statement, error) {
 	if !d.omits || d.base.V == 0 {
 		return nil, nil
 	}
@@ -132,7 +133,7 @@ func (c *Client) Unrouted(ctx context.Context, d PreparedEdit) ([]*wedding.State
 }
 
 // withNote adds the edit's note to an announcement. Each event has it, because a person may be notified of any of them.
-func (e Edit) withNote(a wedding.Announcement) wedding.Announcement {
+func (e Edit) withNote(a facts.Announcement) facts.Announcement {
 	var payload map[string]json.RawMessage
 	if e.Note == "" || event.Decode(a.Payload, &payload) != nil {
 		return a
@@ -143,10 +144,10 @@ func (e Edit) withNote(a wedding.Announcement) wedding.Announcement {
 }
 
 // sanitizeItems returns the changes with the items' text as a payload would have it.
-func (e Edit) sanitizeItems(channels []string) (wedding.Changes, error) {
+func (e Edit) sanitizeItems(channels []string) (facts.Changes, error) {
 	changes := maps.Clone(e.Changes)
 	for name, raw := range changes {
-		if strings.HasPrefix(name, wedding.ItemPrefix) && string(raw) != "null" && len(channels) > 0 {
+		if strings.HasPrefix(name, facts.ItemPrefix) && string(raw) != "null" && len(channels) > 0 {
 			ev, err := e.Prepare(channels[0], "schedule.item", raw)
 			if err != nil {
 				return nil, err
@@ -159,13 +160,13 @@ func (e Edit) sanitizeItems(channels []string) (wedding.Changes, error) {
 
 // prepare returns the event for an announcement. A derived schedule has been sanitized item by item, and may have more keys than a
 // published payload.
-func (e Edit) prepare(channel string, a wedding.Announcement) (*event.Event, error) {
+func (e Edit) prepare(channel string, a facts.Announcement) (*event.Event, error) {
 	var payload map[string]json.RawMessage
-	if !a.Derived || event.Decode(a.Payload, &payload) != nil || payload[wedding.FactSchedule] == nil {
+	if !a.Derived || event.Decode(a.Payload, &payload) != nil || payload[facts.Schedule] == nil {
 		return e.Prepare(channel, a.Type, a.Payload)
 	}
-	list := payload[wedding.FactSchedule]
-	delete(payload, wedding.FactSchedule)
+	list := payload[facts.Schedule]
+	delete(payload, facts.Schedule)
 	rest, _ := event.Encode(payload) // every value is valid JSON
 	ev, err := e.Prepare(channel, a.Type, rest)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -29,26 +30,26 @@ func (c *Client) ImportPrivate(ctx context.Context, id string, e *wedding.Calend
 	if !importable(id, e.Owner) {
 		return nil
 	}
-	_, err := c.s.Do(ctx, wedding.PrivateID(id, e.Owner), &keeper.Import{Entry: e})
+	_, err := c.s.Do(ctx, facts.PrivateID(id, e.Owner), &keeper.Import{Entry: e})
 	return err
 }
 
 // EraseImported erases the stored weddings that Import has created for an owner's entry, unless events have added to them.
 // Those weddings lack the wedding's other IDs, so an erasure by one of those does not find them.
-func (c *Client) EraseImported(ctx context.Context, id string, owner wedding.Owner) error {
+func (c *Client) EraseImported(ctx context.Context, id string, owner facts.Owner) error {
 	if !importable(id, owner) {
 		return nil
 	}
 	cmd := &keeper.Import{}
 	_, err := c.s.Run(ctx, id, cmd)
 	if err == nil {
-		_, err = c.s.Do(ctx, wedding.PrivateID(id, owner), cmd)
+		_, err = c.s.Do(ctx, facts.PrivateID(id, owner), cmd)
 	}
 	return err
 }
 
-func importable(id string, owner wedding.Owner) bool {
-	validID := id != "" && len(id) <= event.MaxIDBytes && id == wedding.PublicID(id)
+func importable(id string, owner facts.Owner) bool {
+	validID := id != "" && len(id) <= event.MaxIDBytes && id == facts.PublicID(id)
 	return validID && len(owner) > 0
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -25,7 +26,7 @@ func Locate(ctx context.Context, c *Client, id string) (Located, error) {
 func (l Located) Wedding() *wedding.Wedding { return cmp.Or(l.at.Found, &wedding.Wedding{}) }
 
 // SetParticipant adds or updates a participant, and creates the wedding if necessary.
-func (l Located) SetParticipant(ctx context.Context, p wedding.Participant) error {
+func (l Located) SetParticipant(ctx context.Context, p team.Participant) error {
 	result, err := l.run(ctx, &keeper.SetParticipant{Participant: p})
 	return cmp.Or(err, result.Err())
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -30,7 +31,7 @@ func (c *Client) merge(ctx context.Context, id string, version *uint64, duplicat
 	}
 	// The duplicate's actor would let deliveries begin from the wedding in its memory until its next write. Waking it refreshes that copy.
 	if _, err := c.s.Wake(ctx, duplicate.Key(), keeper.Wake{}); err != nil {
-		c.s.Log.Warn().Err(err).Str("wedding", wedding.PublicID(id)).Msg("cannot wake the merged duplicate; a pending delivery may still have its values")
+		c.s.Log.Warn().Err(err).Str("wedding", facts.PublicID(id)).Msg("cannot wake the merged duplicate; a pending delivery may still have its values")
 	}
 	return nil
 }

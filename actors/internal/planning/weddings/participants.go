@@ -9,6 +9,10 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -19,7 +23,7 @@ func (c *Client) NoteTold(ctx context.Context, id, person string) error {
 }
 
 // RemovedRows returns the rows of removed participants; see [wedding.Wedding.RemovedRows]. There are none once the wedding is over.
-func (c *Client) RemovedRows(w *wedding.Wedding) []wedding.Row {
+func (c *Client) RemovedRows(w *wedding.Wedding) []messaging.Row {
 	if w.Over(c.s.Now()) {
 		return nil
 	}
@@ -28,7 +32,7 @@ func (c *Client) RemovedRows(w *wedding.Wedding) []wedding.Row {
 
 // SetParticipant adds or updates a participant, and creates the wedding if necessary. It returns an *event.FieldError
 // if a limit is exceeded.
-func (c *Client) SetParticipant(ctx context.Context, id string, p wedding.Participant) error {
+func (c *Client) SetParticipant(ctx context.Context, id string, p team.Participant) error {
 	return c.s.Command(ctx, id, &keeper.SetParticipant{Participant: p})
 }
 
@@ -44,8 +48,8 @@ func (c *Client) Dismiss(ctx context.Context, id, participant string, notify *bo
 
 // EachClash calls found for each of the participants who works on another wedding on one of their days at w. there is their entry
 // in that wedding. Cancelled weddings and bookings do not count.
-func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants []*wedding.Participant,
-	found func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant),
+func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants []*team.Participant,
+	found func(p *team.Participant, other *wedding.Entry, there *team.Participant),
 ) error {
 	own := w.Entry()
 	if own.Day() == "" || own.Cancelled || len(participants) == 0 {
@@ -55,7 +59,7 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 		return err
 	}
 	entries := c.s.Index.SharingDates(own, func(e *wedding.Entry) bool {
-		return !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
+		return !e.Cancelled && slices.ContainsFunc(participants, func(p *team.Participant) bool { return e.Admits(p.Owner) })
 	})
 	for _, e := range entries {
 		other, err := c.s.At(ctx, e.Key)
@@ -80,7 +84,7 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 // weddings there. The registry must already have the contact.
 // old is the method that it replaces, or has only the integration. Readdress returns the errors of
 // [wedding.Wedding.AskAgain].
-func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.Participant, old wedding.Method, contact string) error {
+func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *team.Participant, old tracking.Method, contact string) error {
 	for _, m := range c.Directory().Methods(w, p) {
 		entry, ok := c.s.Registry.Lookup(m.Integration)
 		corrected := m.Contact == contact || address.Same(m.Contact, contact)
@@ -99,7 +103,7 @@ func (c *Client) Readdress(ctx context.Context, w *wedding.Wedding, p *wedding.P
 		}
 		return c.follow(ctx, w.Key(), &keeper.Readdress{Owner: p.Owner, Wrong: cmd.Wrong, Right: cmd.Right})
 	}
-	return wedding.ErrUnreachable
+	return messaging.ErrUnreachable
 }
 
 // followers is the number of weddings that follow a corrected address at a time.
@@ -125,7 +129,7 @@ func (c *Client) follow(ctx context.Context, except string, cmd *keeper.Readdres
 }
 
 // OwnerOf returns the supplier whose channel this is, or nil.
-func (c *Client) OwnerOf(channel string) wedding.Owner {
+func (c *Client) OwnerOf(channel string) facts.Owner {
 	owner, _ := c.s.Registry.OwnerOf(channel)
 	return owner
 }

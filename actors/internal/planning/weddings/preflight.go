@@ -5,25 +5,25 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/preflight"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 )
 
 func (c *Client) checker() preflight.Checker { return preflight.NewChecker(c.s, c.agency) }
 
 // Preflight checks the weddings on which somebody works from today until some days later. It calls healths at most once, and only if a
 // delivery is pending.
-func (c *Client) Preflight(ctx context.Context, days int, healths func(context.Context) []event.Health) (*wedding.Preflight, error) {
+func (c *Client) Preflight(ctx context.Context, days int, healths func(context.Context) []event.Health) (*readiness.Preflight, error) {
 	return c.checker().Check(ctx, days, healths)
 }
 
 // Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
 // whether there may be others than these limit.
-func (c *Client) Attention(ctx context.Context, limit int) (all []*wedding.Readiness, more bool, err error) {
+func (c *Client) Attention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	return c.checker().Attention(ctx, limit)
 }
 
 // PublishPreflight publishes a preflight as the event with the given ID.
-func (c *Client) PublishPreflight(ctx context.Context, id string, p *wedding.Preflight) error {
+func (c *Client) PublishPreflight(ctx context.Context, id string, p *readiness.Preflight) error {
 	return c.checker().Publish(ctx, id, p)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/editing"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -51,7 +52,7 @@ func (c *Client) Patch(ctx context.Context, id string, version uint64, events []
 
 // SaveDraft gives a wedding the result of [wedding.Wedding.EditDraft], and changes w in the same way. A zero draft discards the
 // unsent changes. It returns wedding.ErrChanged if the wedding or its draft is no longer as in w.
-func (c *Client) SaveDraft(ctx context.Context, w *wedding.Wedding, d wedding.Draft) error {
+func (c *Client) SaveDraft(ctx context.Context, w *wedding.Wedding, d editing.Draft) error {
 	if err := c.s.Command(ctx, w.Name().String(), &keeper.SaveDraft{Revision: w.DraftRevision(), Draft: d}); err != nil {
 		return err
 	}

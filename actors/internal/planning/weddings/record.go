@@ -7,13 +7,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // LinkRecord links a wedding to a record in an integration's system, or removes the link if id is empty. It returns an
 // *event.FieldError if the system has no such records, or if the ID is invalid or another wedding's.
 func (c *Client) LinkRecord(ctx context.Context, w *wedding.Wedding, integration, id string) error {
-	m, _ := c.s.Directory().Describe(wedding.Address{Integration: integration})
+	m, _ := c.s.Directory().Describe(tracking.Address{Integration: integration})
 	if m.Link == nil {
 		return &event.FieldError{Field: "row", Reason: fmt.Sprintf("%.128q has no records to link; use a row that has a record, such as Tripleseat's", integration)}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/suppression"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // MarkUnreachable notes that the installation's own accounts cannot reach an address. kind is the kind of a
@@ -45,7 +45,7 @@ func (c *Client) Reconsider(ctx context.Context, id string) error {
 
 // SetSubscribed records that a person has unsubscribed from a method's messages, or undoes that. If the method uses an
 // owner's own account, only that owner's accounts are affected: the owner can send a link for any address to themselves.
-func (c *Client) SetSubscribed(ctx context.Context, m wedding.Method, subscribed bool) error {
+func (c *Client) SetSubscribed(ctx context.Context, m tracking.Method, subscribed bool) error {
 	entry, ok := c.s.Registry.Lookup(m.Integration)
 	if !ok {
 		return nil

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
@@ -142,7 +142,7 @@ func (a *actor) apply(input core.InboxInput) {
 		case core.Sync:
 			(&syncer{actor: a, Sync: e}).run()
 		case core.Decline:
-			a.report(wedding.StepDeclined, e.Delivery, func(wedding.Effect) {})
+			a.report(messaging.StepDeclined, e.Delivery, func(messaging.Effect) {})
 		case core.ScheduleSweep:
 			cancelled := a.cancelledSweeps
 			w.after(a.process, core.SweepEvery, func() {
@@ -219,7 +219,7 @@ func (a *actor) call(t *core.Task) {
 		w.checkGrant(d)
 		a.exchange(t)
 	case core.StaleGrant:
-		a.report(wedding.StepDeclined, d, func(wedding.Effect) { a.askWedding(t) })
+		a.report(messaging.StepDeclined, d, func(messaging.Effect) { a.askWedding(t) })
 	case core.NoGrant:
 		a.askWedding(t)
 	}
@@ -228,14 +228,14 @@ func (a *actor) call(t *core.Task) {
 // askWedding asks a task's wedding before the attempt.
 func (a *actor) askWedding(t *core.Task) {
 	w, d := a.w, t.Delivery
-	a.report(wedding.StepBegin, d, func(effect wedding.Effect) {
+	a.report(messaging.StepBegin, d, func(effect messaging.Effect) {
 		switch {
 		case effect.Superseded:
 			a.calls--
 			w.parcels[d.ID].skipped = true
 			a.finish("state: Sending -> Finished (superseded)", t, false)
 		case !a.leaseholder.valid:
-			a.report(wedding.StepRefused, d, func(wedding.Effect) {
+			a.report(messaging.StepRefused, d, func(messaging.Effect) {
 				a.calls--
 				a.step(core.Postpone{Task: t})
 			})
@@ -246,7 +246,7 @@ func (a *actor) askWedding(t *core.Task) {
 }
 
 // noResponse is the step of a call whose outcome is unknown. It is not reported.
-const noResponse wedding.Step = ""
+const noResponse messaging.Step = ""
 
 // exchange calls the vendor, and reports its response to the delivery's wedding.
 func (a *actor) exchange(t *core.Task) {
@@ -255,9 +255,9 @@ func (a *actor) exchange(t *core.Task) {
 	if a.slow > 0 {
 		latency = 1500 * ms
 	}
-	respond := func(step wedding.Step, handle func()) {
+	respond := func(step messaging.Step, handle func()) {
 		w.after(a.process, w.upTo(latency), func() {
-			a.report(step, d, func(wedding.Effect) {
+			a.report(step, d, func(messaging.Effect) {
 				a.calls--
 				handle()
 			})
@@ -267,17 +267,17 @@ func (a *actor) exchange(t *core.Task) {
 	a.leaseholder.launch(a.process, w.upTo(latency), func() {
 		switch {
 		case rejected:
-			respond(wedding.StepRefused, func() {
+			respond(messaging.StepRefused, func() {
 				w.note("state: Sending -> Ending", a, d)
 				a.deadLetter(t)
 				a.step(core.Reject{Task: t})
 			})
 		case w.chance(w.Failure):
 			w.note("fault: vendor failed", a, d)
-			respond(wedding.StepRefused, func() { a.postpone(t) })
+			respond(messaging.StepRefused, func() { a.postpone(t) })
 		case w.chance(w.RetryAfter):
 			w.note("fault: vendor sent Retry-After", a, d)
-			respond(wedding.StepRefused, func() {
+			respond(messaging.StepRefused, func() {
 				until := instant(w.now + w.upTo(2*time.Second))
 				a.asked.Throttled = later(a.asked.Throttled, until)
 				a.apply(core.Throttle{Until: until})
@@ -319,7 +319,7 @@ func (a *actor) postpone(t *core.Task) {
 }
 
 func (a *actor) deadLetter(t *core.Task) {
-	a.report(wedding.StepFailed, t.Delivery, func(wedding.Effect) {
+	a.report(messaging.StepFailed, t.Delivery, func(messaging.Effect) {
 		a.leaseholder.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t, false) })
 	})
 }

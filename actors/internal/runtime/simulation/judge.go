@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
@@ -63,7 +63,7 @@ func (w *world) checkSkip(d *event.Delivery) {
 // checkGrant reports an attempt under a grant that its wedding does not count as begun.
 func (w *world) checkGrant(d *event.Delivery) {
 	p := w.parcels[d.ID]
-	isOpen := func(entry *wedding.Pending) bool { return entry.Open && entry.Stamp.Seq == d.EventSeq }
+	isOpen := func(entry *tracking.Pending) bool { return entry.Open && entry.Stamp.Seq == d.EventSeq }
 	if !slices.ContainsFunc(p.event.tale.keeper.record.Peek(p.route.address()).Pending, isOpen) {
 		w.fail("%s was sent under a grant that has ended", d.ID)
 	}
@@ -97,7 +97,7 @@ func (w *world) checkConverged() {
 	}
 	for _, k := range w.keepers {
 		for _, r := range k.record.Recipients {
-			if slices.ContainsFunc(r.Pending, func(p *wedding.Pending) bool { return !p.Unexpected }) {
+			if slices.ContainsFunc(r.Pending, func(p *tracking.Pending) bool { return !p.Unexpected }) {
 				w.fail("%s still expects a delivery to %s%s", k.record.ID, r.Integration, r.To)
 			}
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 )
 
 // syncer carries out a core.Sync. Each step is a separate request, so a fault can fall between any two.
@@ -99,7 +99,7 @@ func (s *syncer) store() {
 	}
 	if !write.Spill && w.chance(w.NoShare/10) {
 		w.note("fault: owner's share of the queue full", s.actor, d)
-		s.report(wedding.StepFailed, d, func(wedding.Effect) {
+		s.report(messaging.StepFailed, d, func(messaging.Effect) {
 			s.do(true, func() {
 				w.addDeadLetter(d)
 				w.parcels[d.ID].recorded[0], s.result.Stored[i].Done = true, true

@@ -10,6 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -28,8 +31,8 @@ const unanswered = 0.4
 type keeper struct {
 	record      *wedding.Wedding
 	shard       *shard
-	leaseholder *leaseholder         // whose actor has loaded the wedding; nil if there is none
-	stored      []*wedding.Recipient // the stored recipients, if those in memory differ
+	leaseholder *leaseholder          // whose actor has loaded the wedding; nil if there is none
+	stored      []*tracking.Recipient // the stored recipients, if those in memory differ
 }
 
 // holding names a fact of a wedding at a recipient.
@@ -39,7 +42,7 @@ type holding struct{ recipient, wedding, fact string }
 type tale struct {
 	keeper    *keeper
 	event     event.Event
-	statement wedding.Statement
+	statement facts.Statement
 }
 
 func (w *world) addWeddings() {
@@ -85,8 +88,8 @@ func (t *tale) contents() []event.Content {
 	return []event.Content{t.statement.Content(t.keeper.record.ID)}
 }
 
-func (r *route) address() wedding.Address {
-	return wedding.Address{Integration: r.integration.name, To: r.recipient}
+func (r *route) address() tracking.Address {
+	return tracking.Address{Integration: r.integration.name, To: r.recipient}
 }
 
 // command changes a wedding. change reports whether the wedding must be stored. If the wedding's shard has no leaseholder, the
@@ -113,8 +116,8 @@ func (w *world) command(k *keeper, change func(*wedding.Wedding) (store bool)) {
 	}
 }
 
-func cloneRecipients(all []*wedding.Recipient) []*wedding.Recipient {
-	clones := make([]*wedding.Recipient, len(all))
+func cloneRecipients(all []*tracking.Recipient) []*tracking.Recipient {
+	clones := make([]*tracking.Recipient, len(all))
 	for i, r := range all {
 		own := *r
 		own.Holds, own.Owed, own.Pending = maps.Clone(r.Holds), maps.Clone(r.Owed), nil
@@ -154,13 +157,13 @@ func (w *world) register(t *tale, ds []*event.Delivery) (granted []string) {
 
 // report sends a step of a delivery to its wedding, enqueues the corrections, and continues. The report is repeated
 // if its response is lost. A success may stay in the wedding's memory.
-func (a *actor) report(step wedding.Step, d *event.Delivery, then func(wedding.Effect)) {
+func (a *actor) report(step messaging.Step, d *event.Delivery, then func(messaging.Effect)) {
 	if a.w.parcels[d.ID].event.tale == nil || step == noResponse {
-		then(wedding.Effect{Store: true})
+		then(messaging.Effect{Store: true})
 		return
 	}
-	a.send(d, string(step), then, func(record *wedding.Wedding, m *wedding.Report) wedding.Effect {
-		m.Step, m.Defer = step, step == wedding.StepDelivered
+	a.send(d, string(step), then, func(record *wedding.Wedding, m *messaging.Report) messaging.Effect {
+		m.Step, m.Defer = step, step == messaging.StepDelivered
 		return record.Report(m, a.w.clock())
 	})
 }
@@ -182,7 +185,7 @@ func (a *actor) succeed(t *core.Task) {
 	}
 	a.reporting = append(a.reporting, s)
 	a.finish(transition, t, true)
-	a.report(wedding.StepDelivered, t.Delivery, func(effect wedding.Effect) {
+	a.report(messaging.StepDelivered, t.Delivery, func(effect messaging.Effect) {
 		a.reporting = slices.DeleteFunc(a.reporting, func(other *success) bool { return other == s })
 		for _, next := range s.behind {
 			a.step(core.Postpone{Task: next})
@@ -211,10 +214,10 @@ func (a *actor) awaitReport(t *core.Task) bool {
 // checkpoint has a delivery's wedding store its success, after waiting for others as the wedding's actor does.
 func (a *actor) checkpoint(t *core.Task) {
 	w := a.w
-	saved := func(wedding.Effect) { a.step(core.Saved{Task: t}) }
+	saved := func(messaging.Effect) { a.step(core.Saved{Task: t}) }
 	w.after(a.process, w.upTo(pick(w, 15*ms, 500*ms)), func() {
-		a.send(t.Delivery, "checkpoint", saved, func(record *wedding.Wedding, m *wedding.Report) wedding.Effect {
-			if m.Step, m.To = wedding.StepDelivered, record.Unreported(m); len(m.To) > 0 {
+		a.send(t.Delivery, "checkpoint", saved, func(record *wedding.Wedding, m *messaging.Report) messaging.Effect {
+			if m.Step, m.To = messaging.StepDelivered, record.Unreported(m); len(m.To) > 0 {
 				w.note("wedding: lost report repeated", a, t.Delivery)
 			}
 			effect := record.Report(m, w.clock())
@@ -224,12 +227,12 @@ func (a *actor) checkpoint(t *core.Task) {
 	})
 }
 
-func (a *actor) send(d *event.Delivery, what string, then func(wedding.Effect), apply func(*wedding.Wedding, *wedding.Report) wedding.Effect) {
+func (a *actor) send(d *event.Delivery, what string, then func(messaging.Effect), apply func(*wedding.Wedding, *messaging.Report) messaging.Effect) {
 	w, p := a.w, a.w.parcels[d.ID]
-	var effect wedding.Effect
+	var effect messaging.Effect
 	a.leaseholder.request(a.process, func() {
 		w.command(p.event.tale.keeper, func(record *wedding.Wedding) bool {
-			effect = apply(record, &wedding.Report{To: []wedding.Address{p.route.address()}, Content: d.Contents[0]})
+			effect = apply(record, &messaging.Report{To: []tracking.Address{p.route.address()}, Content: d.Contents[0]})
 			w.note("wedding: "+what, a, d, "superseded", effect.Superseded, "corrections", len(effect.Corrections))
 			if effect.Superseded { // the wedding relies on the skip even if this response is lost
 				w.checkSkip(d)
@@ -250,7 +253,7 @@ func (a *actor) send(d *event.Delivery, what string, then func(wedding.Effect), 
 }
 
 // correct writes a correction to the queue, unless the log has seen its ID.
-func (w *world) correct(c *wedding.Correction, cause string, to *route) {
+func (w *world) correct(c *tracking.Correction, cause string, to *route) {
 	source := w.log.events[c.Stamp.Seq-1]
 	id := source.id + "/" + source.channel.name + "/" + to.name + "/" + event.AddressedID(source.id, c.Key(cause))[:12]
 	if w.parcels[id] != nil {

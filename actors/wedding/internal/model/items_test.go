@@ -11,12 +11,15 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // This file has the oracle's own run sheet, and the steps that change it. Times are minutes of the wedding day.
 
-const ceremony = wedding.Ceremony
+const ceremony = facts.Ceremony
 
 // item is the truth about an item. Its title is its ID.
 type item struct {
@@ -153,8 +156,8 @@ func (m *model) changeItems() {
 		values
 		apart, confirmed, informed bool
 	}
-	stateOf := func(s *supplier, rows []wedding.Row) state {
-		now := state{m.truthOf(s), m.apart(s), rowOf(rows, s.name).State == wedding.StateConfirmed, settled && m.informed(s)}
+	stateOf := func(s *supplier, rows []messaging.Row) state {
+		now := state{m.truthOf(s), m.apart(s), rowOf(rows, s.name).State == tracking.StateConfirmed, settled && m.informed(s)}
 		if now.apart {
 			now.values[start] = day(m.truth)
 		}
@@ -189,7 +192,7 @@ func (m *model) changeItems() {
 			m.fail("rule 4: the change does not concern %s, who is no longer confirmed", s.name)
 		}
 		for _, msg := range m.history[sent:] {
-			exempt := strings.HasPrefix(msg.id, wedding.NoticeReminder) || msg.onlyCalendar // hours change with the ceremony's people
+			exempt := strings.HasPrefix(msg.id, messaging.NoticeReminder) || msg.onlyCalendar // hours change with the ceremony's people
 			if before[s].informed && msg.to.reader() == s && !exempt {
 				m.fail("rule 4: the change does not concern %s, who gets %s", s.name, msg.id)
 			}
@@ -219,14 +222,14 @@ func (m *model) somePeople() (names []string) {
 }
 
 func (m *model) edit(id string, it *item) {
-	var edit *wedding.Item
+	var edit *runsheet.Item
 	if it != nil {
-		edit = &wedding.Item{Title: id, Participants: it.who, After: it.after, Offset: it.offset}
+		edit = &runsheet.Item{Title: id, Participants: it.who, After: it.after, Offset: it.offset}
 		if it.fixed != 0 {
 			edit.Time, edit.After, edit.Offset = clock(it.fixed), "", 0
 		}
 	}
-	changes := must(m.w.EditItems(map[string]*wedding.Item{id: edit}, nil))
+	changes := must(m.w.EditItems(map[string]*runsheet.Item{id: edit}, nil))
 	if len(changes) == 0 {
 		return
 	}
@@ -278,7 +281,7 @@ func (m *model) moveCeremony() {
 	if m.truth[start] != "" {
 		stated := m.state(time.Date(2027, 6, m.start.Day(), pick(m, 13, 14, 15), 0, 0, 0, zone))
 		m.stated[start] = m.truth[start]
-		m.patch(wedding.Changes{wedding.FactStart: must(json.Marshal(stated))})
+		m.patch(facts.Changes{facts.Start: must(json.Marshal(stated))})
 	}
 }
 
@@ -318,7 +321,7 @@ func (m *model) publishList() {
 	m.relist()
 	list := must(json.Marshal(entries))
 	if m.chance(60) && string(list) != m.w.List() {
-		m.patch(wedding.Changes{wedding.FactSchedule: list})
+		m.patch(facts.Changes{facts.Schedule: list})
 		return
 	}
 	m.log("%s on the channel of the couple", list)
@@ -341,7 +344,7 @@ func (m *model) runLate() {
 			late[id] = minutes
 		}
 	}
-	changes := must(m.w.RunLate(wedding.Delay{Minutes: minutes, From: ceremony}, m.now))
+	changes := must(m.w.RunLate(runsheet.Delay{Minutes: minutes, From: ceremony}, m.now))
 	if len(changes) == 0 {
 		return
 	}

@@ -6,6 +6,11 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -13,20 +18,22 @@ import (
 
 func (m *model) Notifies() bool { return m.notify }
 
-func (m *model) Passes(_ *wedding.Wedding, p *wedding.Participant, to wedding.Address, a wedding.Announcement) bool {
+func (m *model) Passes(_ *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	return p.Owner != nil && slices.ContainsFunc(m.supplierOf(p.PersonKey()).inboxes, func(in *inbox) bool {
-		return (to == wedding.Address{} || to == in.Address) && in.passes(a.Type)
+		return (to == tracking.Address{} || to == in.Address) && in.passes(a.Type)
 	})
 }
 
-func (m *model) Methods(_ *wedding.Wedding, p *wedding.Participant) (all []wedding.Method) {
+func (m *model) Methods(_ *wedding.Wedding, p *team.Participant) (all []tracking.Method) {
 	for _, in := range m.supplierOf(p.PersonKey()).inboxes {
 		all = append(all, in.Method)
 	}
 	return all
 }
 
-func (m *model) Describe(a wedding.Address) (wedding.Method, bool) { return m.inboxes[a].Method, true }
+func (m *model) Describe(a tracking.Address) (tracking.Method, bool) {
+	return m.inboxes[a].Method, true
+}
 
 // command runs a command that is stored before it returns. If replans is set, it may change who is asked what.
 func (m *model) command(replans bool, run func()) {
@@ -49,7 +56,7 @@ func (m *model) wakeBy(at time.Time) {
 	}
 }
 
-func (m *model) merge(statements ...*wedding.Statement) {
+func (m *model) merge(statements ...*facts.Statement) {
 	m.w.Merge(m.now, statements...)
 	m.wakeBy(m.w.Alert(m.now))
 }
@@ -77,7 +84,7 @@ func (m *model) reconsider() {
 }
 
 // report notes a step of a delivery and enqueues the corrections. It reports whether the delivery is superseded.
-func (m *model) report(msg *message, step wedding.Step, outcome event.Outcome) bool {
+func (m *model) report(msg *message, step messaging.Step, outcome event.Outcome) bool {
 	if len(msg.content.Facts) == 0 {
 		return false
 	}
@@ -85,17 +92,17 @@ func (m *model) report(msg *message, step wedding.Step, outcome event.Outcome) b
 	if to.To == "" && m.w.Peek(to).Personal {
 		m.w.Reached(msg.to.Method)
 	}
-	effect := m.w.Report(&wedding.Report{
-		Step: step, To: []wedding.Address{to}, Content: msg.content, Outcome: outcome, Reason: string(outcome), Turn: msg.turn, Said: msg.said,
+	effect := m.w.Report(&messaging.Report{
+		Step: step, To: []tracking.Address{to}, Content: msg.content, Outcome: outcome, Reason: string(outcome), Turn: msg.turn, Said: msg.said,
 	}, m.now)
-	if step == wedding.StepBegin && !effect.Superseded && msg.turn != nil {
+	if step == messaging.StepBegin && !effect.Superseded && msg.turn != nil {
 		m.read(msg, effect.Letter)
 	}
 	switch r := m.w.Peek(to); {
 	case r.Personal && m.reminders.Enabled && outcome == event.Dead:
 		m.w.Undelivered(m.w.PersonKey(r), to)
 		m.replan()
-	case (effect.Superseded || effect.Store && step != wedding.StepBegin) && len(r.Pending) == 0 && m.w.Lags(r):
+	case (effect.Superseded || effect.Store && step != messaging.StepBegin) && len(r.Pending) == 0 && m.w.Lags(r):
 		m.wakeBy(time.Unix(1, 0))
 	}
 	if effect.Store {
@@ -108,14 +115,14 @@ func (m *model) report(msg *message, step wedding.Step, outcome event.Outcome) b
 }
 
 // answer records an answer. at is the address of the button, or nil.
-func (m *model) answer(s *supplier, version uint64, a wedding.Answer, at *inbox) (err error) {
+func (m *model) answer(s *supplier, version uint64, a answers.Answer, at *inbox) (err error) {
 	m.command(false, func() {
 		if p := m.w.People[s.key]; m.now.After(a.At) && p != nil && p.Answer != nil && p.Answer.At.Truncate(time.Second).After(a.At) {
-			err = wedding.ErrChanged
+			err = facts.ErrChanged
 			return
 		}
 		err = m.w.Answer(s.key, version, a)
-		if at != nil && (errors.Is(err, wedding.ErrChanged) || m.w.Decline(s.key) == event.DeclinedOtherDate) {
+		if at != nil && (errors.Is(err, facts.ErrChanged) || m.w.Decline(s.key) == event.DeclinedOtherDate) {
 			m.w.AskAt(s.key, at.Address, m.now)
 		}
 	})

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // This file mirrors the router, actors/internal/planning/reminders and the vendors.
@@ -19,9 +21,9 @@ type message struct {
 	to      *inbox
 	content event.Content
 	begun   bool
-	turn    *wedding.Turn // for a person
-	said    *wedding.Said // by the last attempt
-	event   values        // the fields of the event that was routed
+	turn    *messaging.PendingMessage // for a person
+	said    *tracking.SentValues      // by the last attempt
+	event   values                    // the fields of the event that was routed
 
 	says         values // the fields of its payload
 	shows        values // for a person, the summary of the wedding
@@ -32,9 +34,9 @@ type message struct {
 }
 
 // publish appends an event to the log, and returns its statement. to is the owner of the channel, or nil for the couple.
-func (m *model) publish(ev event.Event, to *supplier) *wedding.Statement {
+func (m *model) publish(ev event.Event, to *supplier) *facts.Statement {
 	ev.Seq, ev.Channel, ev.Source, ev.OccurredAt, ev.AcceptedAt = uint64(len(m.events)+1), "couple:updates:7", "api", m.now, m.now
-	st := &wedding.Statement{IDs: []string{"7"}, Source: "api"}
+	st := &facts.Statement{IDs: []string{"7"}, Source: "api"}
 	if to != nil {
 		ev.Channel, st.ChannelOwner = to.channel, to.owner
 	}
@@ -45,7 +47,7 @@ func (m *model) publish(ev event.Event, to *supplier) *wedding.Statement {
 
 type published struct {
 	event.Event
-	statement *wedding.Statement
+	statement *facts.Statement
 	to        *supplier
 }
 
@@ -60,9 +62,9 @@ func (m *model) route() {
 		m.command(len(reached) > 0, func() {
 			m.merge(ev.statement)
 			for _, in := range reached {
-				verdict := wedding.Verdict{Content: ev.statement.Content("7")}
+				verdict := messaging.Verdict{Content: ev.statement.Content("7")}
 				if in.personal() {
-					verdict = m.w.Route(m, []wedding.Address{in.Address}, ev.to.owner, ev.statement, m.now)
+					verdict = m.w.Route(m, []tracking.Address{in.Address}, ev.to.owner, ev.statement, m.now)
 				} else {
 					r := m.w.Track(in.Address, ev.statement)
 					r.Owner = ev.to.owner
@@ -85,7 +87,7 @@ func (m *model) enqueue(id string, to *inbox, c event.Content, says values) *mes
 	m.enqueued[id], m.queue, m.history = true, append(m.queue, msg), append(m.history, msg)
 	m.log("    %s is about %v", id, says)
 	if to.personal() {
-		msg.turn = &wedding.Turn{}
+		msg.turn = &messaging.PendingMessage{}
 	} else {
 		m.written(msg)
 	}
@@ -93,7 +95,7 @@ func (m *model) enqueue(id string, to *inbox, c event.Content, says values) *mes
 }
 
 // read gives a message to a person the text of its attempt. Without a letter, that is the event itself.
-func (m *model) read(msg *message, l *wedding.Letter) {
+func (m *model) read(msg *message, l *messaging.MessageContent) {
 	msg.number, msg.truth = m.serial(), m.truthOf(msg.to.supplier)
 	msg.says, msg.shows, msg.said, msg.removal = msg.event, msg.event, nil, false
 	if l == nil {
@@ -120,12 +122,12 @@ func (m *model) read(msg *message, l *wedding.Letter) {
 }
 
 // correct repeats the correction's event if the mappings route it to the recipient, and else announces its values.
-func (m *model) correct(cause *message, c *wedding.Correction) {
+func (m *model) correct(cause *message, c *tracking.Correction) {
 	to, source := cause.to, m.events[c.Stamp.Seq-1]
 	announcements, contents := c.Announcements()
 	if source.to == to.supplier && to.passes(source.Type) {
 		content, _ := c.Update(&source.Event, source.statement)
-		announcements, contents = []wedding.Announcement{{Type: source.Type, Payload: source.Payload}}, []event.Content{content}
+		announcements, contents = []facts.Announcement{{Type: source.Type, Payload: source.Payload}}, []event.Content{content}
 	}
 	for i, a := range announcements {
 		if id := "correction " + event.AddressedID(strconv.Itoa(i), c.Key(cause.id)+c.Stamp.Time().String())[4:10]; to.passes(a.Type) {
@@ -165,15 +167,15 @@ func (m *model) visit(interrupted bool) {
 	}
 }
 
-func (m *model) send(n wedding.Notice) {
+func (m *model) send(n messaging.Notice) {
 	id, to := n.Kind+" "+strconv.FormatUint(n.Number, 10), m.inboxes[n.To]
-	if n.Kind != wedding.NoticeReminder && n.Kind != wedding.NoticeUpdate || m.enqueued[id+" to "+to.Name] {
+	if n.Kind != messaging.NoticeReminder && n.Kind != messaging.NoticeUpdate || m.enqueued[id+" to "+to.Name] {
 		return
 	}
 	switch u := m.w.Message(n, m.now); {
 	case len(u.Roles) == 0, !to.personal() && !to.passes(u.Type):
-		m.report(&message{id: id, to: to, content: u.Content}, wedding.StepFailed, event.Skipped)
-	case n.Kind == wedding.NoticeReminder:
+		m.report(&message{id: id, to: to, content: u.Content}, messaging.StepFailed, event.Skipped)
+	case n.Kind == messaging.NoticeReminder:
 		m.enqueue(id, to, u.Content, nothing).turn.Reminder = n.At
 	case to.personal():
 		m.enqueue(id, to, u.Content, nothing)
@@ -211,7 +213,7 @@ func (m *model) attempt(msg *message, fate int) {
 		m.snapshot()
 	}
 	finish := func() { m.queue = slices.DeleteFunc(m.queue, func(other *message) bool { return other == msg }) }
-	if !msg.begun && m.report(msg, wedding.StepBegin, "") {
+	if !msg.begun && m.report(msg, messaging.StepBegin, "") {
 		m.log("%s is superseded", msg.id)
 		finish()
 		return
@@ -220,16 +222,16 @@ func (m *model) attempt(msg *message, fate int) {
 	switch msg.begun = fate == hangs; fate {
 	case arrives, repeats:
 		m.received(msg)
-		m.report(msg, wedding.StepDelivered, "")
+		m.report(msg, messaging.StepDelivered, "")
 	case timesOut:
 		msg.to.timedOut = true
 		m.received(msg)
 	case refused:
-		m.report(msg, wedding.StepRefused, "")
+		m.report(msg, messaging.StepRefused, "")
 	case dies:
 		m.lost(msg)
-		m.report(msg, wedding.StepRefused, "")
-		m.report(msg, wedding.StepFailed, event.Dead)
+		m.report(msg, messaging.StepRefused, "")
+		m.report(msg, messaging.StepFailed, event.Dead)
 	}
 	if fate == arrives || fate == dies {
 		finish()

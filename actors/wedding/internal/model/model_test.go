@@ -14,6 +14,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -77,9 +80,9 @@ type model struct {
 	favorites []int // see step
 	planning  int   // the percentage of steps that change the run sheet
 	notify    bool
-	reminders wedding.Reminders
+	reminders messaging.Reminders
 	suppliers []*supplier
-	inboxes   map[wedding.Address]*inbox // including replaced ones
+	inboxes   map[tracking.Address]*inbox // including replaced ones
 
 	w           *wedding.Wedding
 	saved       []byte // its record, or nil if w has no unsaved changes
@@ -101,7 +104,7 @@ type model struct {
 
 type supplier struct {
 	name, key, channel string
-	owner              wedding.Owner
+	owner              facts.Owner
 	inboxes            []*inbox
 
 	prefers   bool // one of her addresses
@@ -116,13 +119,13 @@ type supplier struct {
 
 // inbox is a supplier's address or system.
 type inbox struct {
-	wedding.Method
+	tracking.Method
 	knowledge
 	supplier *supplier
 	blocks   string // the type of event that its mapping filters
 }
 
-func (in *inbox) personal() bool               { return in.Kind != wedding.KindSystem }
+func (in *inbox) personal() bool               { return in.Kind != tracking.KindSystem }
 func (in *inbox) passes(eventType string) bool { return eventType != in.blocks }
 
 type finding string
@@ -164,17 +167,17 @@ func play(seed uint64, trace *strings.Builder) (found finding) {
 func newModel(seed uint64, trace *strings.Builder) *model {
 	m := &model{
 		rand: rand.New(rand.NewPCG(seed, 1)), trace: trace, now: time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC),
-		w: &wedding.Wedding{V: 1, ID: "7"}, inboxes: map[wedding.Address]*inbox{}, enqueued: map[string]bool{},
+		w: &wedding.Wedding{V: 1, ID: "7"}, inboxes: map[tracking.Address]*inbox{}, enqueued: map[string]bool{},
 	}
 	m.w.Obey(m)
 	m.planning, m.items = pick(m, 0, 15, 30, 45), map[string]*item{}
 	m.favorites = []int{m.rand.IntN(100), m.rand.IntN(100), m.rand.IntN(100), pick(m, 0, 99)}
-	m.notify, m.reminders = m.chance(30), wedding.Reminders{Enabled: m.chance(30)}.WithDefaults()
+	m.notify, m.reminders = m.chance(30), messaging.Reminders{Enabled: m.chance(30)}.WithDefaults()
 	m.log("notify: %v, reminders: %v", m.notify, m.reminders.Enabled)
 	for _, name := range []string{"florist", "band", "baker"}[:pick(m, 1, 1, 1, 2, 2, 3)] {
-		s := &supplier{name: name, key: "supplierId=" + name, channel: "supplier:dashboard:" + name, owner: wedding.Owner{"supplierId": name}}
+		s := &supplier{name: name, key: "supplierId=" + name, channel: "supplier:dashboard:" + name, owner: facts.Owner{"supplierId": name}}
 		for _, kind := range pick(m, []string{"email"}, []string{"email"}, []string{"email", "sms"}, []string{"email", "sms"}, []string{"email", "system"}, []string{"email", "system"}, []string{"system"}, nil) {
-			in := &inbox{Method: wedding.Method{Kind: kind, Name: name + "-" + kind}, supplier: s}
+			in := &inbox{Method: tracking.Method{Kind: kind, Name: name + "-" + kind}, supplier: s}
 			in.Integration, in.blocks = in.Name, pick(m, "", "", "", "", adapter.TypeGuestCountChanged, adapter.TypeTimelineUpdated)
 			if in.personal() {
 				in.Contact = name + "@example.org"

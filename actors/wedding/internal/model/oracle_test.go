@@ -9,7 +9,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // The facts, as indexes of values.
@@ -83,7 +87,7 @@ func read(eventType string, payload []byte) values {
 	}
 	switch eventType {
 	case adapter.TypeWeddingCancelled:
-		says[status] = wedding.Cancelled
+		says[status] = facts.Cancelled
 	case adapter.TypeWeddingDateChanged:
 		says[start], says[status] = p.Start, ""
 	}
@@ -94,7 +98,7 @@ func read(eventType string, payload []byte) values {
 func summarized(sum *event.WeddingSummary) values {
 	v := values{start: sum.Start, end: sum.End, guests: sum.GuestCount, schedule: sheetText(sum.Sheet)}
 	if v[place], v[room], _ = strings.Cut(sum.Place, ", "); sum.Cancelled {
-		v[status] = wedding.Cancelled
+		v[status] = facts.Cancelled
 	}
 	return v
 }
@@ -154,7 +158,7 @@ func (m *model) written(msg *message) {
 }
 
 // checkLetter requires a message to a person to be true when it is written, and an update to be news.
-func (m *model) checkLetter(msg *message, l *wedding.Letter) {
+func (m *model) checkLetter(msg *message, l *messaging.MessageContent) {
 	in, want := msg.to, msg.truth
 	if msg.shows[schedule] == unsaid || want[start] == "" {
 		want[schedule] = msg.shows[schedule]
@@ -337,19 +341,19 @@ func (s *supplier) unread(repliesOnly bool) (n int) {
 	return n
 }
 
-func rowOf(rows []wedding.Row, id string) *wedding.Row {
-	if at := slices.IndexFunc(rows, func(row wedding.Row) bool { return row.ID == id }); at >= 0 {
+func rowOf(rows []messaging.Row, id string) *messaging.Row {
+	if at := slices.IndexFunc(rows, func(row messaging.Row) bool { return row.ID == id }); at >= 0 {
 		return &rows[at]
 	}
-	return new(wedding.Row)
+	return new(messaging.Row)
 }
 
-func (m *model) readiness() *wedding.Readiness {
-	return cmp.Or(m.w.Readiness(m, func(string) string { return "" }), new(wedding.Readiness))
+func (m *model) readiness() *readiness.Readiness {
+	return cmp.Or(m.w.Readiness(m, func(string) string { return "" }), new(readiness.Readiness))
 }
 
-func finds(r *wedding.Readiness, row string, kinds ...string) bool {
-	return slices.ContainsFunc(r.Problems, func(f wedding.Finding) bool {
+func finds(r *readiness.Readiness, row string, kinds ...string) bool {
+	return slices.ContainsFunc(r.Problems, func(f readiness.Finding) bool {
 		return f.Row == row && (len(kinds) == 0 || slices.Contains(kinds, f.Kind))
 	})
 }
@@ -362,16 +366,16 @@ func (m *model) checkAnswers() {
 	rows, green, questioned := m.w.Rows(m), 0, false
 	for _, s := range m.suppliers {
 		row := rowOf(rows, s.name)
-		switch confirmed := row.State == wedding.StateConfirmed; {
+		switch confirmed := row.State == tracking.StateConfirmed; {
 		case s.active != (row.ID != ""):
 			m.fail("%s works on the wedding: %v, but has the row %+v", s.name, s.active, row)
-		case s.active && s.declines() && row.State != wedding.Declined:
+		case s.active && s.declines() && row.State != tracking.Declined:
 			m.fail("rule 3: the decline of %s is lost; the row is %s", s.name, row.State)
 		case confirmed && !m.confirms(s):
 			m.fail("rule 1: %s is confirmed without a yes to %v", s.name, m.truthOf(s))
 		case confirmed && s.unread(true) > 0:
 			questioned = true
-		case confirmed, row.State == wedding.Declined && m.truth[status] != "": // any answer shows that they know
+		case confirmed, row.State == tracking.Declined && m.truth[status] != "": // any answer shows that they know
 			green++
 		}
 		m.checkNotes(s, rows)
@@ -382,13 +386,13 @@ func (m *model) checkAnswers() {
 }
 
 // checkNotes requires each unread note to be on its person's row, or else to be counted there.
-func (m *model) checkNotes(s *supplier, rows []wedding.Row) {
+func (m *model) checkNotes(s *supplier, rows []messaging.Row) {
 	if s.unread(false) == 0 {
 		return
 	}
 	row, missing, omitted := rowOf(m.w.RemarkRows(rows), s.name), 0, 0
 	for _, n := range s.notes {
-		if !n.read && !slices.ContainsFunc(row.Remarks, func(r wedding.Remark) bool { return r.Text == n.text && r.Read.IsZero() }) {
+		if !n.read && !slices.ContainsFunc(row.Remarks, func(r answers.Remark) bool { return r.Text == n.text && r.Read.IsZero() }) {
 			missing++
 		}
 	}
@@ -403,12 +407,12 @@ func (m *model) checkNotes(s *supplier, rows []wedding.Row) {
 // checkSettled checks rule 2, and that preflight shows what rule 3 has kept.
 func (m *model) checkSettled() {
 	ready, rows, cancelled := m.readiness(), m.w.Rows(m), m.truth[status] != ""
-	if !cancelled && !slices.ContainsFunc(m.suppliers, func(s *supplier) bool { return s.active }) && !finds(ready, "", wedding.FindingNobody) {
+	if !cancelled && !slices.ContainsFunc(m.suppliers, func(s *supplier) bool { return s.active }) && !finds(ready, "", readiness.FindingNobody) {
 		m.fail("rule 2: a wedding without participants passes preflight")
 	}
 	green := 0
 	for _, s := range m.suppliers {
-		if s.unread(false) > 0 && !finds(ready, s.name, wedding.FindingReplied, wedding.FindingDeclined) {
+		if s.unread(false) > 0 && !finds(ready, s.name, readiness.FindingReplied, readiness.FindingDeclined) {
 			m.fail("rule 3: preflight does not show what %s has written", s.name)
 		}
 		if s.active && m.confirms(s) && s.unread(true) == 0 {
@@ -434,7 +438,7 @@ func (m *model) checkSettled() {
 }
 
 // checkLastWord requires that the last thing that a person has read about each fact, at any address, is true. Her row must say so.
-func (m *model) checkLastWord(s *supplier, row *wedding.Row) {
+func (m *model) checkLastWord(s *supplier, row *messaging.Row) {
 	hindered := m.failed || slices.ContainsFunc(s.inboxes, func(in *inbox) bool { return in.blocks != "" || in.Unreachable != "" })
 	if !s.active || !m.kept(s) || hindered {
 		return
@@ -451,7 +455,7 @@ func (m *model) checkLastWord(s *supplier, row *wedding.Row) {
 			m.fail("rule 2: %s has last read the %s %q", s.name, factNames[f], last)
 		}
 	}
-	if all.has(start) != "" && (row.State == wedding.NotNotified || row.State == wedding.StatePending) {
+	if all.has(start) != "" && (row.State == tracking.NotNotified || row.State == tracking.StatePending) {
 		m.fail("rule 2: the row of %s stays %s for %v", s.name, row.State, row.Missing)
 	}
 }
@@ -478,7 +482,7 @@ func (m *model) toldElsewhere(in *inbox, f int) bool {
 }
 
 // checkLacking requires an excuse for an inbox that lacks a value, and that the planner can see the gap.
-func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *wedding.Readiness) {
+func (m *model) checkLacking(in *inbox, f int, rows []messaging.Row, ready *readiness.Readiness) {
 	s, want, right := in.supplier, m.truthOf(in.reader())[f], m.matcher(in.reader(), f)
 	failed := in.Unreachable != "" || slices.ContainsFunc(in.dead, func(msg *message) bool {
 		unheard := len(in.received) == 0 || in.timedOut
@@ -496,7 +500,7 @@ func (m *model) checkLacking(in *inbox, f int, rows []wedding.Row, ready *weddin
 	elsewhere := slices.ContainsFunc(s.read, func(msg *message) bool {
 		return (msg.to != in || msg.number < in.since) && (right(msg.says[f]) || right(msg.shows[f]))
 	})
-	if in.personal() && !follows && !elsewhere && rowOf(rows, s.name).State == wedding.Delivered {
+	if in.personal() && !follows && !elsewhere && rowOf(rows, s.name).State == tracking.Delivered {
 		m.fail("rule 2: %s lacks the %s %q, but the row is delivered", in.Name, factNames[f], want)
 	}
 }

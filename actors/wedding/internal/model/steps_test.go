@@ -11,7 +11,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 )
 
 // step takes one random step. Each seed prefers a few kinds, because some faults need several steps of one kind.
@@ -44,7 +47,7 @@ func (m *model) step() {
 	case !s.active && n < 95, n < 64:
 		m.join(s)
 	case !s.active:
-		m.write(s, wedding.RemarkReply)
+		m.write(s, answers.RemarkReply)
 	case n < 68:
 		m.leave(s)
 	case n < 73 && len(s.inboxes) > 0 && s.inboxes[0].personal():
@@ -52,7 +55,7 @@ func (m *model) step() {
 	case n < 77:
 		m.plan(s)
 	case n < 83:
-		m.write(s, pick(m, wedding.RemarkReply, wedding.RemarkReply, wedding.RemarkMaybe, wedding.RemarkMaybe, wedding.RemarkAutomatic))
+		m.write(s, pick(m, answers.RemarkReply, answers.RemarkReply, answers.RemarkMaybe, answers.RemarkMaybe, answers.RemarkAutomatic))
 	default:
 		m.respond(s)
 	}
@@ -99,7 +102,7 @@ func (m *model) invent() (eventType string, stated map[int]any) {
 		t[guests] = pick(m, "118", "120", "95", "")
 		return adapter.TypeGuestCountChanged, map[int]any{guests: t[guests]}
 	}
-	t[status] = wedding.Cancelled
+	t[status] = facts.Cancelled
 	return adapter.TypeWeddingCancelled, map[int]any{status: t[status]}
 }
 
@@ -126,7 +129,7 @@ func (m *model) move(to time.Time) {
 // change changes a fact with a patch, which is published on all channels, or with an event on one channel.
 func (m *model) change(s *supplier) {
 	eventType, stated := m.invent()
-	changes, payload, cleared := wedding.Changes{}, map[string]any{"coupleId": "7"}, []string{}
+	changes, payload, cleared := facts.Changes{}, map[string]any{"coupleId": "7"}, []string{}
 	for f := range m.truth {
 		value, ok := stated[f]
 		if ok {
@@ -150,7 +153,7 @@ func (m *model) change(s *supplier) {
 	ambiguous := relocated && m.laterRoom
 	if m.laterRoom = m.laterRoom && !relocated; ambiguous || m.chance(50) {
 		if eventType == adapter.TypeWeddingDateChanged {
-			changes[wedding.FactStatus] = json.RawMessage(`"planned"`)
+			changes[facts.Status] = json.RawMessage(`"planned"`)
 		}
 		m.patch(changes)
 		return
@@ -169,9 +172,9 @@ func (m *model) change(s *supplier) {
 	m.route()
 }
 
-func (m *model) patch(changes wedding.Changes) {
+func (m *model) patch(changes facts.Changes) {
 	m.log("the planner patches %s", changes)
-	var statements []*wedding.Statement
+	var statements []*facts.Statement
 	for _, a := range must(m.w.Announce(changes)) {
 		ev := event.Event{Type: a.Type, Payload: a.Payload, Undated: a.Undated, Intent: &event.Intent{Wedding: "7", Repeats: a.Repeats, Items: a.Items, Derived: a.Derived}}
 		statements = append(statements, m.publish(ev, nil))
@@ -193,7 +196,7 @@ func (m *model) join(s *supplier) {
 	s.active, s.notify = true, cmp.Or(notify, s.notify)
 	m.log("%s joins; kept up to date: %v", s.name, m.kept(s))
 	m.command(true, func() {
-		if invalid := m.w.SetParticipant(wedding.Participant{ID: s.name, Owner: s.owner, Channels: []string{s.channel}, Notify: notify}, m.now); invalid != nil {
+		if invalid := m.w.SetParticipant(team.Participant{ID: s.name, Owner: s.owner, Channels: []string{s.channel}, Notify: notify}, m.now); invalid != nil {
 			panic(invalid)
 		}
 	})
@@ -264,7 +267,7 @@ func (m *model) plan(s *supplier) {
 		}
 		m.log("the planner asks %s again", id)
 		m.command(false, func() {
-			if err := m.w.AskAgain(m, id, m.now); !errors.Is(err, wedding.ErrUnreachable) {
+			if err := m.w.AskAgain(m, id, m.now); !errors.Is(err, messaging.ErrUnreachable) {
 				check(err)
 			}
 		})
@@ -307,7 +310,7 @@ func (m *model) write(s *supplier, kind string) {
 		return
 	}
 	at, count := m.tick(), 1
-	if kind == wedding.RemarkReply && m.chance(4) {
+	if kind == answers.RemarkReply && m.chance(4) {
 		count = 23
 	}
 	m.log("%s writes %d of kind %s", s.name, count, kind)
@@ -315,12 +318,12 @@ func (m *model) write(s *supplier, kind string) {
 		m.log("    the %s of %s from %s arrives", kind, s.name, at.Format(time.TimeOnly))
 		for range count {
 			text := "text " + strconv.Itoa(m.serial())
-			m.command(kind != wedding.RemarkAutomatic, func() {
-				check(m.w.AddRemark(wedding.Remark{ID: text, Person: s.key, Kind: kind, Text: text, At: at}))
+			m.command(kind != answers.RemarkAutomatic, func() {
+				check(m.w.AddRemark(answers.Remark{ID: text, Person: s.key, Kind: kind, Text: text, At: at}))
 			})
-			s.notes = append(s.notes, note{text: text, reply: kind != wedding.RemarkAutomatic})
+			s.notes = append(s.notes, note{text: text, reply: kind != answers.RemarkAutomatic})
 		}
-		if kind == wedding.RemarkMaybe {
+		if kind == answers.RemarkMaybe {
 			s.did(deed{kind: maybe, at: at, arrived: m.now})
 		}
 	})
@@ -329,29 +332,29 @@ func (m *model) write(s *supplier, kind string) {
 // respond answers on the page, which shows the current values, by phone, or in any message that has arrived.
 func (m *model) respond(s *supplier) {
 	d := deed{kind: pick(m, yes, yes, no), at: m.tick(), about: m.truthOf(s), version: m.w.Version}
-	a := wedding.Answer{Declined: d.kind == no, Via: pick(m, "link", "link", "whatsapp", "whatsapp", wedding.ViaCalendar, wedding.ViaPhone), At: d.at}
+	a := answers.Answer{Declined: d.kind == no, Via: pick(m, "link", "link", "whatsapp", "whatsapp", answers.ViaCalendar, answers.ViaPhone), At: d.at}
 	var button *inbox
 	switch {
 	case len(s.read) == 0:
-		a.Via = wedding.ViaPhone
+		a.Via = answers.ViaPhone
 	case a.Via == "link":
 		if a.Withdraws = d.kind == yes && s.declines() && m.chance(40); m.chance(40) {
 			a.Comment = "comment " + strconv.Itoa(m.serial())
 		}
-	case a.Via != wedding.ViaPhone:
+	case a.Via != answers.ViaPhone:
 		msg := pick(m, s.read[len(s.read)-1], pick(m, s.read...))
 		if d.about, d.version = msg.truth, msg.version; a.Via == "whatsapp" && slices.Contains(s.inboxes, msg.to) {
 			button = msg.to
 		}
 	}
-	d.withdraws = a.Withdraws || a.Via == wedding.ViaPhone || a.Via == wedding.ViaCalendar
+	d.withdraws = a.Withdraws || a.Via == answers.ViaPhone || a.Via == answers.ViaCalendar
 	what := fmt.Sprintf("%s says %s to version %d by %s", s.name, d.kind, d.version, a.Via)
 	m.log("%s; withdraws: %v, comment: %q", what, d.withdraws, a.Comment)
-	m.sendOff(a.Via == "whatsapp" || a.Via == wedding.ViaCalendar, func() {
+	m.sendOff(a.Via == "whatsapp" || a.Via == answers.ViaCalendar, func() {
 		fresh := m.now.Equal(d.at) && d.version == m.w.Version
 		expected := fresh && d.kind == yes && (d.withdraws || !slices.ContainsFunc(s.deeds, func(d deed) bool { return d.kind == no }))
 		err := m.answer(s, d.version, a, button)
-		if m.log("    %s at %s: error %v", what, d.at.Format(time.TimeOnly), err); errors.Is(err, wedding.ErrNotFound) && !s.active {
+		if m.log("    %s at %s: error %v", what, d.at.Format(time.TimeOnly), err); errors.Is(err, facts.ErrNotFound) && !s.active {
 			return
 		}
 		d.arrived = m.now

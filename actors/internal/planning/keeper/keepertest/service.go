@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/planning/index"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -38,7 +39,7 @@ func ServiceWithOneWedding(t *testing.T, now *time.Time, agency string) *keeper.
 		t.Fatal(err)
 	}
 	t.Cleanup(reg.Close)
-	w := &wedding.Wedding{V: event.Version, ID: "c1", Agency: agency, Facts: map[string]*wedding.Fact{wedding.FactStart: {Claims: []wedding.Claim{{Value: "2027-06-12T15:00:00+02:00"}}}}}
+	w := &wedding.Wedding{V: event.Version, ID: "c1", Agency: agency, Facts: map[string]*facts.Fact{facts.Start: {Claims: []facts.Claim{{Value: "2027-06-12T15:00:00+02:00"}}}}}
 	record, err1 := event.Encode(w)
 	entry, err2 := event.Encode(w.Entry())
 	_, err = log.Weddings().Save(ctx, w.ID, record, 0)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/core"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // overlap is a group of concurrent writes to one record. They have the same values, so their order does not matter. Without
@@ -48,6 +48,6 @@ func (th *thread) mayOverlap(t *core.Task) bool {
 func sameFacts(a, b *event.Delivery) bool {
 	sameValue := func(x, y event.Fact) bool { return x.Name == y.Name && x.Value == y.Value }
 	return len(a.Contents) > 0 && slices.EqualFunc(a.Contents, b.Contents, func(x, y event.Content) bool {
-		return x.Wedding == y.Wedding && slices.EqualFunc(wedding.FactsOnly(x).Facts, wedding.FactsOnly(y).Facts, sameValue)
+		return x.Wedding == y.Wedding && slices.EqualFunc(facts.WithoutDetails(x).Facts, facts.WithoutDetails(y).Facts, sameValue)
 	})
 }
