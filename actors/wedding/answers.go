@@ -9,58 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 )
 
-// Two values of Answer.Via.
-const (
-	ViaPhone    = answers.ViaPhone // the planner has recorded the answer
-	ViaCalendar = answers.ViaCalendar
-)
-
-// MaxCommentChars is the length limit of an answer's comment.
-const MaxCommentChars = answers.MaxCommentChars
-
-// The kinds of remarks.
-const (
-	RemarkComment    = answers.RemarkComment
-	RemarkQuestion   = answers.RemarkQuestion
-	RemarkReply      = answers.RemarkReply
-	RemarkAutomatic  = answers.RemarkAutomatic
-	RemarkMaybe      = answers.RemarkMaybe // it withdraws a yes
-	RemarkNoted      = answers.RemarkNoted
-	RemarkIncomplete = answers.RemarkIncomplete // see Wedding.Acknowledge
-)
-
-// MaxRemarkChars is the length limit of a remark's text.
-const MaxRemarkChars = answers.MaxRemarkChars
-
-// The pace of a series of messages.
-const (
-	// PaceBurst is the number of messages in a row that are sent immediately.
-	PaceBurst = answers.PaceBurst
-	// LongestPaceWait is the longest that a message waits. It is also the time after which one message is forgotten.
-	LongestPaceWait = answers.LongestPaceWait
-)
-
-// Person holds what somebody has been asked and has answered. A person is a participant's owner, in all of their roles, or else one
-// recipient.
-type Person = answers.Person
-
-// Chase is the progress of the reminders to one participant. A further change does not restart it, because a series of changes would
-// then keep the planner from being told.
-type Chase = answers.ReminderProgress
-
-// Answer is a person's explicit response to a wedding's facts.
-type Answer = answers.Answer
-
-// Question is what one person is asked to confirm.
-type Question = answers.Question
-
-// Remark is something that a person has written, which the planner must read.
-type Remark = answers.Remark
-
-// Pace spaces out a series of messages. The first few are sent immediately. Each later one waits, and everything that arrives
-// meanwhile joins it. A series that never ends settles at one message each LongestPaceWait. The zero value has sent nothing.
-type Pace = answers.Pace
-
 // MailboxTag returns a number that tells an email address from a person's other ones, and 0 for any other address. It is too short to
 // reveal the address.
 func MailboxTag(to string) uint64 { return answers.MailboxTag(to) }

@@ -5,26 +5,15 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/brief"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
-
-// The values of a Need.
-const (
-	Needed        = brief.Needed
-	NeedPostponed = brief.NeedPostponed // the wedding has no new date yet
-	NeedWithdrawn = brief.NeedWithdrawn // all the person's bookings are cancelled
-	NeedCancelled = brief.NeedCancelled
-	NeedRemoved   = brief.NeedRemoved // the person is no longer a participant
-)
-
-// Need says whether a person is needed at a wedding, or why not.
-type Need = brief.Need
 
 // Brief is what one person needs to know about a wedding, whatever has been sent. It is valid until the wedding changes.
 type Brief struct {
-	Need Need
+	Need brief.Need
 	// Facts has the current value of each stated fact, as in [Recipient.Holds]. It has either the start or the date, and only the
 	// person's own bookings and items. It is empty if the person has been removed.
-	Facts map[string]Held
+	Facts map[string]facts.DeliveredValue
 
 	w     *Wedding
 	inner *brief.Brief

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
@@ -107,7 +108,7 @@ func (w *Wedding) Relinquish(people []string, now time.Time) {
 		w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return own(w.Peek(n.To)) })
 		w.Recipients = slices.DeleteFunc(w.Recipients, own)
 		if person := w.People[key]; person != nil {
-			*person = Person{Revoked: person.Revoked}
+			*person = answers.Person{Revoked: person.Revoked}
 		}
 		if p.Removed.IsZero() {
 			w.RemoveParticipant(p.ID, now)

@@ -4,29 +4,12 @@ import (
 	"encoding/json"
 
 	"github.com/wedsync/wedsync/actors/internal/rules/editing"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
-
-// Draft holds the changes that a wedding's planners have not sent yet. They are not facts, so no recipient learns of them.
-type Draft = editing.Draft
-
-// DraftView is a wedding's draft as the API presents it.
-type DraftView = editing.DraftView
-
-// DraftConflict is a value that has changed in the wedding since the draft changed it.
-type DraftConflict = editing.DraftConflict
-
-// DraftEdit is what a wedding should become.
-type DraftEdit = editing.DraftEdit
-
-// Impact says whom a change concerns, by the IDs of their rows. A person with several roles is listed under the first.
-type Impact = editing.Impact
-
-// ReviewRow is what a change means for one supplier.
-type ReviewRow = editing.ReviewRow
 
 // Announce returns the usual events for changing facts to new values. It leaves out the values that the wedding already has. A value
 // is given as it would be in a payload, a status as a JSON string, and null clears a fact. Errors are *event.FieldError.
-func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, error) {
+func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]facts.Announcement, error) {
 	return w.editor().Announce(changes)
 }
 
@@ -51,7 +34,7 @@ func (w *Wedding) EditDraft(e DraftEdit) (Draft, error) { return w.editor().Edit
 func (w *Wedding) Undo(version uint64) (Changes, error) { return w.editor().Undo(version) }
 
 // Assess prepares to find out whom a change concerns. Call it before the change is merged, and call its result afterwards.
-func (w *Wedding) Assess(dir Directory) func() Impact {
+func (w *Wedding) Assess(dir Directory) func() editing.Impact {
 	before := w.assessor().Outlooks(w.Rows(dir))
-	return func() Impact { return w.assessor().ImpactSince(before) }
+	return func() editing.Impact { return w.assessor().ImpactSince(before) }
 }

@@ -92,7 +92,7 @@ func (w *Wedding) Forget(dir Directory, who *event.DataSubject) []Mention {
 		}
 		theirAnswer := func(a *Answer) bool { return a != nil && m.Gave(a.By) && s.noteAnswer(a) }
 		if p := w.People[m.Key]; p != nil && theirAnswer(p.Answer) {
-			*p = Person{Revoked: p.Revoked}
+			*p = answers.Person{Revoked: p.Revoked}
 		}
 		theirs := func(r *Remark) bool {
 			wrote := r != nil && r.Person == m.Key && m.Gave(r.By)

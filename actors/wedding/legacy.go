@@ -1,16 +1,6 @@
 package wedding
 
-import (
-	"slices"
-
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-)
-
-// ImportSource is the source of the facts that were taken from the calendars of earlier releases.
-const ImportSource = facts.ImportSource
-
-// Sighting is a retained event that an earlier release has added to a stored wedding.
-type Sighting = facts.Sighting
+import "slices"
 
 // AdoptComments adds a remark for each comment that release 1.2 has stored only with its answer, where the next change would hide it, and
 // reports whether there was one. It notifies nobody. The same stored wedding always gets the same remarks, so readers need not store

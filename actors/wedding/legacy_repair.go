@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // Unchecked reports whether a release without kinds of IDs may have merged other weddings into this one.
@@ -30,7 +31,7 @@ func isNumber(id string) bool { return event.ParseWeddingName(id).IsNumber() }
 type Pairs map[event.WeddingName][]event.WeddingName
 
 // Add notes the names of an event. Events must be added oldest first.
-func (p Pairs) Add(s Sighting) {
+func (p Pairs) Add(s facts.Sighting) {
 	if len(s.Names) < 2 {
 		return
 	}
@@ -63,7 +64,7 @@ type Repair struct {
 
 // PlanRepair returns the repair of an unchecked wedding. seen has the stored wedding's retained events, oldest first, and pairs comes
 // from all retained events.
-func (w *Wedding) PlanRepair(seen []Sighting, pairs Pairs) Repair {
+func (w *Wedding) PlanRepair(seen []facts.Sighting, pairs Pairs) Repair {
 	r := Repair{Names: w.ownNames(seen, pairs)}
 	foreign := w.foreignNames(r.Names, seen, pairs)
 	var ownChannels []string
@@ -97,8 +98,8 @@ func (w *Wedding) PlanRepair(seen []Sighting, pairs Pairs) Repair {
 }
 
 // foreignNames returns the first names of the events that are about other weddings.
-func (w *Wedding) foreignNames(own []event.WeddingName, seen []Sighting, pairs Pairs) map[event.WeddingName]bool {
-	first := collect.First(seen, func(s Sighting) bool { return s.Couple != "" && slices.Contains(own, s.Names[0]) })
+func (w *Wedding) foreignNames(own []event.WeddingName, seen []facts.Sighting, pairs Pairs) map[event.WeddingName]bool {
+	first := collect.First(seen, func(s facts.Sighting) bool { return s.Couple != "" && slices.Contains(own, s.Names[0]) })
 	couple := cmp.Or(first.Couple, w.Facts[FactCouple].Current().Value)
 	foreign := map[event.WeddingName]bool{}
 	for _, s := range seen {
@@ -117,7 +118,7 @@ func (w *Wedding) foreignNames(own []event.WeddingName, seen []Sighting, pairs P
 // isMisnamed reports whether an event's names cannot be trusted, because it may come from an earlier release's PATCH. That gave the
 // stored wedding's key as the wedding's ID, and any of the stored wedding's IDs as the couple's. It chose the key for both only if the
 // stored wedding had no channel of a couple.
-func (w *Wedding) isMisnamed(s Sighting, own []event.WeddingName, pairs Pairs) bool {
+func (w *Wedding) isMisnamed(s facts.Sighting, own []event.WeddingName, pairs Pairs) bool {
 	switch {
 	case s.Names[0].ID != w.Key():
 		return false
@@ -142,7 +143,7 @@ func (r *Repair) owns(id string) bool {
 }
 
 // addOther notes an event that is about another wedding.
-func (r *Repair) addOther(w *Wedding, s Sighting, pairs Pairs) {
+func (r *Repair) addOther(w *Wedding, s facts.Sighting, pairs Pairs) {
 	r.Events, r.Replay = append(r.Events, s.Seq), append(r.Replay, s.Seq)
 	r.Channels = collect.AppendNew(r.Channels, s.Channel)
 	names := s.Names
@@ -162,11 +163,11 @@ func (r *Repair) addOther(w *Wedding, s Sighting, pairs Pairs) {
 // ownNames returns the names of the wedding for which w was created, the wedding's first. They are its key and its first alias.
 // Without an event that says which is which, it guesses from the channels and the number of aliases. The result is empty if they leave
 // it open.
-func (w *Wedding) ownNames(seen []Sighting, pairs Pairs) []event.WeddingName {
+func (w *Wedding) ownNames(seen []facts.Sighting, pairs Pairs) []event.WeddingName {
 	key, first := w.Key(), event.ParseWeddingName(w.Keys()[1]).ID
 	chain := len(w.Aliases) > 1 && isNumber(key)
-	stated := slices.DeleteFunc(slices.Clone(seen), func(s Sighting) bool { return len(s.Names) < 2 })
-	at := slices.IndexFunc(stated, func(s Sighting) bool {
+	stated := slices.DeleteFunc(slices.Clone(seen), func(s facts.Sighting) bool { return len(s.Names) < 2 })
+	at := slices.IndexFunc(stated, func(s facts.Sighting) bool {
 		ids := [2]string{s.Names[0].ID, s.Names[1].ID}
 		return ids == [2]string{key, first} || ids == [2]string{first, key}
 	})
@@ -256,7 +257,7 @@ func (w *Wedding) Repair(r *Repair, now time.Time) {
 func (w *Wedding) removeEvents(r *Repair) {
 	foreign := func(s event.Stamp) bool { _, found := slices.BinarySearch(r.Events, s.Seq); return found }
 	foreignChannel := func(channel string) bool { return slices.Contains(r.Channels, channel) }
-	maps.DeleteFunc(w.Facts, func(_ string, f *Fact) bool {
+	maps.DeleteFunc(w.Facts, func(_ string, f *facts.Fact) bool {
 		if f.Claims = slices.DeleteFunc(f.Claims, func(c Claim) bool { return foreign(c.Stamp) }); f.Dissent != nil && foreign(f.Dissent.Stamp) {
 			f.Dissent = nil
 		}
@@ -271,11 +272,11 @@ func (w *Wedding) removeEvents(r *Repair) {
 	})
 	w.Recipients = slices.DeleteFunc(w.Recipients, func(to *Recipient) bool {
 		to.Pending = slices.DeleteFunc(to.Pending, func(p *Pending) bool { return foreign(p.Stamp) })
-		maps.DeleteFunc(to.Failures, func(_ string, f Failure) bool { return foreign(f.Stamp) })
-		maps.DeleteFunc(to.Owed, func(name string, delivered Held) bool {
+		maps.DeleteFunc(to.Failures, func(_ string, f tracking.Failure) bool { return foreign(f.Stamp) })
+		maps.DeleteFunc(to.Owed, func(name string, delivered facts.DeliveredValue) bool {
 			return foreign(delivered.Stamp) || foreign(to.Holds[name].Stamp)
 		})
-		maps.DeleteFunc(to.Holds, func(_ string, delivered Held) bool { return foreign(delivered.Stamp) })
+		maps.DeleteFunc(to.Holds, func(_ string, delivered facts.DeliveredValue) bool { return foreign(delivered.Stamp) })
 		return len(to.Holds)+len(to.Pending)+len(to.Failures) == 0 && w.ParticipantOf(to.Owner) == nil
 	})
 }

@@ -64,7 +64,7 @@ func (w *Wedding) ScopeList(scope string, now time.Time) {
 			unchanged[key] = w.snapshot().ScheduleFor(key)
 		}
 	}
-	maps.DeleteFunc(w.Facts, func(name string, _ *Fact) bool { return facts.IsList(name) && !slices.Contains(inEffect, name) })
+	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return facts.IsList(name) && !slices.Contains(inEffect, name) })
 	w.Facts[FactSchedule].Claims = nil
 	for _, key := range scopes {
 		w.facts().Add(facts.ListPrefix+key, whole)

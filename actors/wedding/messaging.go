@@ -10,84 +10,12 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 )
 
-// The kinds of notices.
-const (
-	NoticeAsked       = messaging.NoticeAsked    // a message with new values has reached a person
-	NoticeReminder    = messaging.NoticeReminder // a reminder must be sent
-	NoticeCall        = messaging.NoticeCall     // the planner must call a participant
-	NoticeAnswered    = messaging.NoticeAnswered
-	NoticeRemark      = messaging.NoticeRemark
-	NoticeUpdate      = messaging.NoticeUpdate
-	NoticeConflict    = messaging.NoticeConflict    // see Wedding.Alert
-	NoticeStanding    = messaging.NoticeStanding    // see Wedding.ReportStandings
-	NoticeUnreachable = messaging.NoticeUnreachable // news could not be sent to a participant at all
-)
-
-// The steps of a delivery.
-const (
-	StepBegin     = messaging.StepBegin    // skips the delivery if it is superseded
-	StepDeclined  = messaging.StepDeclined // a grant was not used; see Recipient.Grant
-	StepRefused   = messaging.StepRefused
-	StepDelivered = messaging.StepDelivered
-	StepFailed    = messaging.StepFailed
-)
-
-// ErrUnreachable means that a participant has no working address.
-var ErrUnreachable = messaging.ErrUnreachable
-
-// CallBefore is how long before a wedding the planner is asked to call, at the latest. It is a day, plus time for the request to arrive.
-const CallBefore = messaging.CallBefore
-
-// ReasonNoMapping is the Reason of a participant whom no mapping reaches.
-const ReasonNoMapping = messaging.ReasonNoMapping
-
-// Notice is something that must be sent or recorded. It is stored with the change that causes it, and removed once it has been sent,
-// so a crash can repeat a notice but cannot lose one.
-type Notice = messaging.Notice
-
-// Turn describes a delivery to a person whose message is about to be written.
-type Turn = messaging.PendingMessage
-
-// Letter is what a message to a person says if it is sent now.
-type Letter = messaging.MessageContent
-
-// Verdict is the decision about an event that a mapping has routed to a person.
-type Verdict = messaging.Verdict
-
-// Update is a message that no event was routed for. It closes the gap between a recipient and the wedding.
-type Update = messaging.Update
-
-// Message is the update of a notice, with the wedding's current values.
-type Message = messaging.Message
-
-// Report describes a step in the life of a delivery. It may be repeated.
-type Report = messaging.Report
-
-// Step is a stage in the life of a delivery.
-type Step = messaging.Step
-
-// Effect is what the sender of a Report must do.
-type Effect = messaging.Effect
-
-// Reminders says when participants who have not answered are asked again. The zero value turns reminders off.
-type Reminders = messaging.Reminders
-
-// Row says which of a wedding's facts a participant, another person or a system has.
-type Row = messaging.Row
-
-// Standing is the part of a participant's row that a product mirrors in its own database. It leaves out the progress of deliveries,
-// which changes several times with every message.
-type Standing = messaging.MirroredState
-
-// StandingChange is the content of a notice of the kind NoticeStanding.
-type StandingChange = messaging.MirroredChange
-
 // Sent removes the notices up to the given number.
 func (w *Wedding) Sent(number uint64) { w.queue().Sent(number) }
 
 // Letter returns what the pending message that c identifies would say now, and changes nothing. It returns nil if the wedding does not
 // admit the reader, who then gets the event as it is.
-func (w *Wedding) Letter(to []Address, c event.Content, t Turn, now time.Time) *Letter {
+func (w *Wedding) Letter(to []Address, c event.Content, t messaging.PendingMessage, now time.Time) *messaging.MessageContent {
 	return w.parts().messenger.Content(to, c, t, now)
 }
 
@@ -101,7 +29,7 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 func (w *Wedding) Lags(r *Recipient) bool { return w.parts().messenger.Lags(r) }
 
 // Message returns what must be sent for the notice of an update or a reminder. Without Roles, the recipient has left the wedding.
-func (w *Wedding) Message(n Notice, now time.Time) Message {
+func (w *Wedding) Message(n Notice, now time.Time) messaging.Message {
 	return w.parts().messenger.Message(n, now)
 }
 
@@ -130,7 +58,7 @@ func (w *Wedding) NoticeLost(to Address, number, by uint64) (Notice, bool) {
 
 // Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections for its facts,
 // including those that waited for it.
-func (w *Wedding) Report(m *Report, now time.Time) Effect {
+func (w *Wedding) Report(m *Report, now time.Time) messaging.Effect {
 	return w.parts().messenger.Report(m, now)
 }
 
@@ -223,7 +151,7 @@ func (w *Wedding) ReportStandings(dir Directory, now time.Time) {
 
 // Route decides whether a person needs a message about a statement that has been merged, and notes a pending message if so. to has the
 // addresses of one delivery, and owner is the supplier or couple whom they reach, if any.
-func (w *Wedding) Route(dir Directory, to []Address, owner Owner, s *Statement, now time.Time) Verdict {
+func (w *Wedding) Route(dir Directory, to []Address, owner Owner, s *Statement, now time.Time) messaging.Verdict {
 	verdict := w.parts().messenger.Route(w.directory(dir), to, owner, s, now)
 	if verdict.Skip == "" && len(s.Facts)+len(s.Details) > 0 {
 		for _, a := range to {

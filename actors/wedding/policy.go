@@ -1,10 +1,12 @@
 package wedding
 
+import "github.com/wedsync/wedsync/actors/internal/rules/facts"
+
 // Policy says what the installation wants participants to be told.
 type Policy interface {
 	// Passes reports whether the mappings would send an announcement to a participant at an address, or at any of their
 	// addresses if it is zero.
-	Passes(w *Wedding, p *Participant, to Address, a Announcement) bool
+	Passes(w *Wedding, p *Participant, to Address, a facts.Announcement) bool
 	// Notifies reports whether participants are kept up to date by default; see Participant.Notify.
 	Notifies() bool
 }
@@ -20,13 +22,13 @@ type boundPolicy struct{ w *Wedding }
 
 func (b boundPolicy) Notifies() bool { return b.w.policy.Notifies() }
 
-func (b boundPolicy) Passes(p *Participant, to Address, a Announcement) bool {
+func (b boundPolicy) Passes(p *Participant, to Address, a facts.Announcement) bool {
 	return b.w.policy.Passes(b.w, p, to, a)
 }
 
-func (b boundPolicy) Rewrites(p *Participant, to Address, a Announcement, field string) bool {
+func (b boundPolicy) Rewrites(p *Participant, to Address, a facts.Announcement, field string) bool {
 	policy, ok := b.w.policy.(interface {
-		Rewrites(w *Wedding, p *Participant, to Address, a Announcement, field string) bool
+		Rewrites(w *Wedding, p *Participant, to Address, a facts.Announcement, field string) bool
 	})
 	return ok && policy.Rewrites(b.w, p, to, a, field)
 }

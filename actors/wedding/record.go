@@ -5,7 +5,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
-	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/record"
 	"github.com/wedsync/wedsync/actors/internal/rules/recordsync"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
@@ -18,9 +17,6 @@ const (
 	ReasonOwnHours  = record.ReasonOwnHours
 	ReasonOtherDay  = record.ReasonOtherDay
 )
-
-// RecordLink says which of a system's records is the wedding's.
-type RecordLink = messaging.RecordLink
 
 // System returns the rules for the wedding's record at an address.
 func (w *Wedding) System(a Address) recordsync.System {

@@ -12,47 +12,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 )
 
-// The kinds of warnings.
-const (
-	WarningOverlap  = runsheet.WarningOverlap  // a participant has two items at once
-	WarningNoFit    = runsheet.WarningNoFit    // the delay has moved an item into a fixed one, or past the wedding's end
-	WarningCrossed  = runsheet.WarningCrossed  // the ceremony has moved past an item, or into it
-	WarningNight    = runsheet.WarningNight    // an item is in the small hours before the wedding, and is probably meant for those after it
-	WarningUnplaced = runsheet.WarningUnplaced // an item follows one that has no start
-	WarningNobody   = runsheet.WarningNobody   // all of an item's participants have left
-	WarningUnfilled = runsheet.WarningUnfilled // nobody has one of an item's roles
-)
-
-// Others stands for the participants of an item whom a supplier may not see.
-const Others = runsheet.Others
-
-// Item is an entry of the run sheet, as it is defined. Its start is fixed by Time, or follows another item.
-type Item = runsheet.Item
-
-// Delay says how late the day runs.
-type Delay = runsheet.Delay
-
-// ScheduleWarning says that something in the run sheet does not fit.
-type ScheduleWarning = runsheet.ScheduleWarning
-
-// RunSheet is a wedding's schedule as the API presents it.
-type RunSheet = runsheet.RunSheet
-
-// ScheduledItem is an item with its current times.
-type ScheduledItem = runsheet.ScheduledItem
-
-// Sheets is what follows from the run sheet for each person. It is stored, so that a delivery need not derive the schedule.
-type Sheets = runsheet.Sheets
-
-// Sheet is one person's part of Sheets.
-type Sheet = runsheet.Sheet
-
-// SheetValue is a person's value of the schedule, from a version of the wedding on.
-type SheetValue = runsheet.SheetValue
-
-// DraftItem is an item of a draft. Unlike a stored item, one that follows another has its time of day in place of an offset.
-type DraftItem = runsheet.DraftItem
-
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed item
 // that has not started. Errors are *event.FieldError.
 func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {

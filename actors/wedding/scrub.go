@@ -10,7 +10,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/answers"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
 // Mention is a part of a stored wedding that names a person or another couple.
@@ -25,7 +28,7 @@ type Mention struct {
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	s := scrubber{who: who, wedding: PublicID(w.ID), itemized: w.snapshot().Itemized()}
 	before := w.beginChange()
-	maps.DeleteFunc(w.Facts, func(name string, _ *Fact) bool { return s.finds("booking", name) })
+	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return s.finds("booking", name) })
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
 		f := w.Facts[name]
 		for i := range f.Claims {
@@ -209,23 +212,23 @@ func (s *scrubber) note(as, text string) bool {
 
 // recipient reports whether the whole recipient must be removed.
 func (s *scrubber) recipient(r *Recipient) bool {
-	mentions := func(name string, delivered Held) bool {
+	mentions := func(name string, delivered facts.DeliveredValue) bool {
 		return s.finds("booking", name) || s.finds(name, delivered.Value)
 	}
 	maps.DeleteFunc(r.Holds, mentions)
-	maps.DeleteFunc(r.Owed, func(name string, delivered Held) bool {
+	maps.DeleteFunc(r.Owed, func(name string, delivered facts.DeliveredValue) bool {
 		_, has := r.Holds[name]
 		return mentions(name, delivered) || !has
 	})
 	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
 	r.Doubts = slices.DeleteFunc(r.Doubts, s.who.In)
 	r.Unsaid = slices.DeleteFunc(r.Unsaid, s.who.In)
-	maps.DeleteFunc(r.Failures, func(name string, f Failure) bool { return mentions(name, f.Held) })
+	maps.DeleteFunc(r.Failures, func(name string, f tracking.Failure) bool { return mentions(name, f.Held) })
 	return s.finds("recipient", r.To) || r.Owner.Mentions(s.who) && s.note("recipient", r.Owner.String())
 }
 
 // person reports whether the whole person must be removed.
-func (s *scrubber) person(key string, p *Person) bool {
+func (s *scrubber) person(key string, p *answers.Person) bool {
 	s.answer(p.Answer)
 	maps.DeleteFunc(p.Values, func(name, value string) bool { return s.finds("booking", name) || s.finds(name, value) })
 	if p.Chase != nil {
@@ -268,7 +271,7 @@ func (w *Wedding) scrubMirror() {
 		return !slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == id })
 	}
 	if w.Mirror != nil {
-		maps.DeleteFunc(w.Mirror.Standings, func(id string, _ Standing) bool { return erased(id) })
+		maps.DeleteFunc(w.Mirror.Standings, func(id string, _ messaging.MirroredState) bool { return erased(id) })
 	}
 	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Standing != nil && erased(n.Standing.Participant) })
 }

@@ -6,9 +6,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
 )
 
-// Participant is a supplier who works on a wedding.
-type Participant = team.Participant
-
 // SameRole reports whether two names mean the same role. Case, accents and punctuation are ignored.
 func SameRole(a, b string) bool { return team.SameRole(a, b) }
 

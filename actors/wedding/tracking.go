@@ -7,51 +7,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
-// The kinds of rows.
-const (
-	KindParticipant = tracking.KindParticipant
-	KindPerson      = tracking.KindPerson // a person who gets messages but is not a participant, such as the couple
-	KindSystem      = tracking.KindSystem
-)
-
-// The values of a State, worst first. Only a person's explicit answer leads to StateConfirmed or Declined.
-const (
-	Unreachable    = tracking.Unreachable // no mapping reaches the participant, or all their addresses are known to fail
-	Declined       = tracking.Declined    // the person cannot make it
-	Failed         = tracking.Failed      // a delivery of a current value was dead-lettered
-	NotNotified    = tracking.NotNotified // a current value was not routed there, or was skipped
-	StatePending   = tracking.StatePending
-	Delivered      = tracking.Delivered
-	StateConfirmed = tracking.StateConfirmed
-)
-
-// Address identifies a recipient.
-type Address = tracking.Address
-
-// Recipient is a person or a system to which a mapping has routed some of the wedding's facts.
-type Recipient = tracking.Recipient
-
-// Failure describes a value whose delivery was dead-lettered or skipped.
-type Failure = tracking.Failure
-
-// Method is a way to reach a person or a system.
-type Method = tracking.Method
-
-// Pending is an event whose delivery to a recipient has not finished.
-type Pending = tracking.Pending
-
-// Correction asks for an event to be sent to a recipient again, because an older one has overwritten its values.
-type Correction = tracking.Correction
-
-// State says how far the current facts have come with a person or a system.
-type State = tracking.State
-
-// Said is what the stored wedding keeps of a message that has arrived.
-type Said = tracking.SentValues
-
-// Farewell says how far the message about a person's removal has come at one of the person's addresses.
-type Farewell = tracking.RemovalStatus
-
 // Supersedes reports whether newer has later values of the facts in older and repeats its other fields, about the same wedding.
 func Supersedes(newer, older *event.Event) bool { return tracking.Supersedes(newer, older) }
 
@@ -74,7 +29,7 @@ func (w *Wedding) Calling() bool { return w.recipients().Calling() }
 
 // Corrections returns the corrections that a recipient needs for the given facts, or for all if there are none. It leaves out the
 // facts for which a delivery of the same or a newer value is pending.
-func (w *Wedding) Corrections(r *Recipient, about []event.Fact) (all []Correction) {
+func (w *Wedding) Corrections(r *Recipient, about []event.Fact) (all []tracking.Correction) {
 	return w.parts().tracker.Corrections(r, about)
 }
 
