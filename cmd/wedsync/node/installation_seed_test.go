@@ -110,7 +110,7 @@ func (in *installation) seed(weddings int) {
 		team, store := teams[teamMark(n)], log.Weddings()
 		record := cloneOf(team.record, n)
 		revision, err := store.SaveCompressed(ctx, seededID(n), record, 0)
-		if err == nil { // a delivery or an answer leaves an overlay
+		if err == nil { // release 1.5 leaves an overlay after a delivery
 			_, err = store.SaveBeginning(ctx, seededID(n), record, team.factBytes, revision)
 		}
 		return errors.Join(err, store.SaveEntry(ctx, seededID(n), cloneOf(team.entry, n)))

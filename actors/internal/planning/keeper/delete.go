@@ -35,7 +35,6 @@ func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
 	k.w = &wedding.Wedding{ID: k.id}
 	k.revision = 0
 	k.stored = nil
-	k.encoder = encoder{}
 	k.entry = nil
 	return Result{}, nil
 }

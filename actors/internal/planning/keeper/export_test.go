@@ -22,12 +22,6 @@ var CheckFailedWrites = (*Service).checkFailedWrites
 // CommandTypes returns the types in the list of commands.
 func CommandTypes() []reflect.Type { return slices.Collect(maps.Keys(commands.byType)) }
 
-// Encoder encodes the successive states of a wedding.
-type Encoder = encoder
-
-// EncodeNext encodes the next state.
-var EncodeNext = (*encoder).encode
-
 // StayRecent makes the last change and the last save count as recent, however slow the test is.
 func (k *Keeper) StayRecent() {
 	k.change.at = time.Now().Add(time.Hour)

@@ -54,7 +54,7 @@ func TestASuccessSurvivesARestartOfItsWedding(t *testing.T) {
 	}
 }
 
-func TestOnlyAResultLeavesTheStoredFactsAlone(t *testing.T) {
+func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	o, ctx := newOldWedding(t), t.Context()
 	for i := range 60 {
@@ -63,7 +63,12 @@ func TestOnlyAResultLeavesTheStoredFactsAlone(t *testing.T) {
 	data, err := keeper.Encode(o.saved)
 	o.must(err)
 	o.must(o.Journal.Weddings().Delete(ctx, "c1"))
-	_, err = o.Journal.Weddings().SaveCompressed(ctx, "k7", data, 0)
+	revision, err := o.Journal.Weddings().SaveCompressed(ctx, "k7", data, 0)
+	o.must(err)
+	o.saved.Remarked = 7
+	data, err = keeper.Encode(o.saved)
+	o.must(err)
+	_, err = o.Journal.Weddings().SaveBeginning(ctx, "k7", data, len("}"), revision)
 	o.must(err)
 	oldestMessage := func() uint64 {
 		status, err := o.Journal.Status(ctx)
@@ -77,16 +82,14 @@ func TestOnlyAResultLeavesTheStoredFactsAlone(t *testing.T) {
 	d := event.Delivery{Integration: "crm", Contents: []event.Content{{Wedding: "k7", Events: []uint64{1}, Facts: []event.Fact{barn}}}}
 	_, err = o.Delivered(ctx, &d, nil, keeper.Told{})
 	o.must(err)
-	if oldestMessage() != base {
-		t.Errorf("a result has rewritten a record of %d bytes", len(data))
-	}
-	_, err = o.Do(ctx, "k7", &keeper.SetImported{Checksums: map[string]string{"place": "1"}})
-	o.must(err)
 	if oldestMessage() == base {
-		t.Error("another command has left the replaced values in the log")
+		t.Error("the result has left the replaced values in the log")
 	}
 	stored, err := o.At(ctx, "k7")
 	o.must(err)
+	if stored.Remarked != 7 {
+		t.Errorf("the last remark is %d, want the overlay's 7", stored.Remarked)
+	}
 	if got := stored.Peek(tracking.Address{Integration: "crm"}).Holds[barn.Name]; got.Value != barn.Value {
 		t.Errorf("the wedding says that the system has %q, want %q", got.Value, barn.Value)
 	}

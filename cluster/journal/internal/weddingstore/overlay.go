@@ -17,6 +17,8 @@ import (
 // replaces the beginning of the base, so a save need not repeat an end that has not changed. A new base outdates the overlay.
 //
 // Each save writes one of the two messages. The record's revision is the higher of their sequences.
+//
+// Only nodes of release 1.5 and programs that call SaveBeginning write overlays.
 
 const (
 	// baseMark begins the body of a base. The revision that the base has replaced and a compressed record follow.
