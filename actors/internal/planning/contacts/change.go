@@ -15,8 +15,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Errors of the methods that change contacts.
@@ -33,7 +33,7 @@ const (
 // Create stores a new contact. If c has no owner, it gets a new supplierId. Create returns ErrExists if the owner has one.
 func (s *Service) Create(ctx context.Context, by Editor, c Contact) (Contact, error) {
 	if len(c.Owner) == 0 {
-		c.Owner = map[string]string{wedding.SupplierVar: event.AgencyID(by.Agency, "s0"+strings.ToLower(rand.Text()[:12]))} // the digit marks it as an ID in a channel
+		c.Owner = map[string]string{facts.SupplierVar: event.AgencyID(by.Agency, "s0"+strings.ToLower(rand.Text()[:12]))} // the digit marks it as an ID in a channel
 	}
 	if err := s.checkAccess(by, c.Owner, by.tenant()); err != nil {
 		return Contact{}, err

@@ -11,8 +11,10 @@ import (
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // Contact is a person or a business, with the addresses at which they are reached.
@@ -47,7 +49,7 @@ type ContactAddress struct {
 	Unreachable string `json:"unreachable,omitempty" doc:"Why messages do not arrive: bounced, complained, opted_out, unsubscribed, disabled, no_account or no_mapping. Ignored in requests."`
 }
 
-// Reasons why an address is unreachable, besides those of a wedding.Method.
+// Reasons why an address is unreachable, besides those of a tracking.Method.
 const (
 	reasonDisabled  = "disabled"
 	reasonNoAccount = "no_account"
@@ -108,14 +110,14 @@ type Query struct {
 func (s *Service) List(by Editor, q Query) []Contact {
 	records := map[string]*registry.Contact{}
 	for _, record := range s.registry.Contacts() {
-		if q.NoCouples && wedding.Owner(record.Owner).Couple() != "" {
+		if q.NoCouples && facts.Owner(record.Owner).Couple() != "" {
 			continue
 		}
-		if by.manages(record.Owner, record.ChargedTo) && (len(q.Owner) == 0 || wedding.Owner(q.Owner).Includes(record.Owner)) {
+		if by.manages(record.Owner, record.ChargedTo) && (len(q.Owner) == 0 || facts.Owner(q.Owner).Includes(record.Owner)) {
 			records[registry.ContactID(record.Owner)] = record
 		}
 	}
-	words, all := strings.Fields(wedding.Fold(q.Text)), []Contact{}
+	words, all := strings.Fields(facts.Fold(q.Text)), []Contact{}
 	sought, _ := address.Parse(q.Text, by.Country) // most searches are not for an address
 	for _, id := range slices.Sorted(maps.Keys(records)) {
 		if id <= q.After {
@@ -138,7 +140,7 @@ func (c *Contact) matches(words []string, sought string) bool {
 		}
 		texts = append(texts, a.Address)
 	}
-	text := wedding.Fold(strings.Join(texts, " "))
+	text := facts.Fold(strings.Join(texts, " "))
 	return !slices.ContainsFunc(words, func(word string) bool {
 		if len(word) > 1 && strings.Trim(word, "0123456789") == "" {
 			word = strings.TrimPrefix(word, "0") // stored numbers have no trunk prefix
@@ -187,7 +189,7 @@ func (s *Service) describe(record *registry.Contact, in *event.Integration) Cont
 	case !hasAccount:
 		a.Unreachable = reasonNoAccount
 	case link.Own && len(s.mappingsOf(record, in.ID)) == 0 && len(s.registry.MappingsTo(in.ID)) == 0:
-		a.Unreachable = wedding.ReasonNoMapping
+		a.Unreachable = messaging.ReasonNoMapping
 	}
 	return a
 }
@@ -197,7 +199,7 @@ func (s *Service) suppressionReason(integration string) string {
 	if s.weddings == nil {
 		return ""
 	}
-	m, _ := s.weddings.Directory().Describe(wedding.Address{Integration: integration})
+	m, _ := s.weddings.Directory().Describe(tracking.Address{Integration: integration})
 	return m.Unreachable
 }
 

@@ -6,17 +6,18 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // coupleOf returns the owner that a wedding's couple is, and the channels on which it follows the wedding.
-func coupleOf(w *wedding.Wedding) (owner wedding.Owner, channels []string) {
+func coupleOf(w *wedding.Wedding) (owner facts.Owner, channels []string) {
 	id, channels := w.CoupleChannels(w.ID)
 	name := event.ParseWeddingName(id)
 	if name.Kind == event.BareID {
 		name.Kind = event.CoupleID
 	}
-	return wedding.Owner{string(name.Kind) + "Id": name.ID}, channels
+	return facts.Owner{string(name.Kind) + "Id": name.ID}, channels
 }
 
 // OfCouple is like [Service.Of], for a wedding's couple.

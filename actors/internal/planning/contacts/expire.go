@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // unusedKeptFor is how long a couple's contact outlives its wedding, which may have been deleted by accident.
@@ -44,7 +44,7 @@ func (u *Upkeep) Expire(ctx context.Context) (failed error) {
 }
 
 func (u *Upkeep) hasWedding(c *registry.Contact) bool {
-	return u.Contacts.weddings.Lookup(wedding.Owner(c.Owner).Name().String()) != nil
+	return u.Contacts.weddings.Lookup(facts.Owner(c.Owner).Name().String()) != nil
 }
 
 // isShared reports whether an admin has given a contact's owner an integration, or has mapped a channel to one of its addresses.

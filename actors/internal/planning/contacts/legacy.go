@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -154,7 +155,7 @@ func (u *Upkeep) Adopt(ctx context.Context) {
 func (tx *transaction) mapAdopted(p *addressChange) {
 	w := p.after.preferences()
 	for _, a := range p.before.Addresses {
-		if a.Unreachable == wedding.ReasonNoMapping {
+		if a.Unreachable == messaging.ReasonNoMapping {
 			model := event.Mapping{Targets: []event.Target{w.target(a.Integration)}, ChargedTo: tx.by.tenant()}
 			tx.addMissing(tx.integration(a.Integration), model, p.channels)
 		}

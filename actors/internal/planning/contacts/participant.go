@@ -12,6 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/planning/weddings"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -23,7 +26,7 @@ var errShared = refusef("this supplier may also work for other agencies, so only
 //
 // Each replaces the contact's first address of its kind, unless the owner has verified that one or an admin manages
 // it. An address that repeats the last one given here does not undo a correction.
-func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Participant, email, mobile string) error {
+func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Participant, email, mobile string) error {
 	if by.Agency != "" && !by.manages(p.Owner, "") {
 		has := s.Of(Editor{}, p.Owner).Addresses
 		for _, text := range []string{email, mobile} {
@@ -48,7 +51,7 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p wedding.Part
 type givenAddresses struct{ email, mobile string }
 
 // joinAt stores a participant and then her contact. The contact is checked first, so if either is refused, neither is stored.
-func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p wedding.Participant, given givenAddresses) error {
+func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p team.Participant, given givenAddresses) error {
 	w, joined := at.Wedding(), p
 	if known := w.ParticipantOf(p.Owner); known != nil && len(p.Channels) == 0 {
 		joined.Channels = known.Channels
@@ -94,7 +97,7 @@ func (s *Service) joinAt(ctx context.Context, by Editor, at weddings.Located, p 
 }
 
 // give adds an address that came with a participant to c. methods are the ways in which the participant is reached now.
-func (tx *transaction) give(c *Contact, methods []wedding.Method, kind adapter.AddressKind, text string) *event.FieldError {
+func (tx *transaction) give(c *Contact, methods []tracking.Method, kind adapter.AddressKind, text string) *event.FieldError {
 	if text == "" {
 		return nil
 	}
@@ -108,7 +111,7 @@ func (tx *transaction) give(c *Contact, methods []wedding.Method, kind adapter.A
 	repeated := address.Same(tx.after.Given[string(kind)], parsed.Value) && c.First(kind) != ""
 	collect.Put(&tx.after.Given, string(kind), parsed.Value)
 	if repeated || slices.ContainsFunc(c.Addresses, func(a ContactAddress) bool { return address.Same(a.Address, parsed.Value) }) ||
-		slices.ContainsFunc(methods, func(m wedding.Method) bool { return address.Same(m.Contact, parsed.Value) }) {
+		slices.ContainsFunc(methods, func(m tracking.Method) bool { return address.Same(m.Contact, parsed.Value) }) {
 		return nil
 	}
 	old := ""
@@ -163,7 +166,7 @@ func (tx *transaction) addMissing(in *event.Integration, model event.Mapping, pa
 
 // ownChannels returns the channels that belong to a participant alone, and an error if there are none. The others do
 // not count, because the planner can give a participant any channel.
-func (s *Service) ownChannels(by Editor, p *wedding.Participant) ([]string, error) {
+func (s *Service) ownChannels(by Editor, p *team.Participant) ([]string, error) {
 	own := slices.DeleteFunc(slices.Clone(p.ChannelsOrDefault()), func(channel string) bool {
 		owner := s.weddings.OwnerOf(channel)
 		for _, text := range by.Channels {
@@ -197,10 +200,10 @@ type Correction struct {
 }
 
 // isApplied reports whether some methods have the new address and no longer the previous one, as when a request is repeated.
-func (c *Correction) isApplied(methods []wedding.Method, country string) bool {
+func (c *Correction) isApplied(methods []tracking.Method, country string) bool {
 	has := func(text string) bool {
 		parsed, _ := address.Parse(text, country) // it may be a Slack channel
-		return slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Contact == text || address.Same(m.Contact, parsed.Value) })
+		return slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Contact == text || address.Same(m.Contact, parsed.Value) })
 	}
 	return has(c.Address) && !has(c.Previous)
 }
@@ -210,11 +213,11 @@ func (c *Correction) isApplied(methods []wedding.Method, country string) bool {
 //
 // The editor need not have access to integrations and mappings. Correct therefore changes only this participant's
 // address, and its errors describe nothing but the participant's methods.
-func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p *wedding.Participant, wanted Correction) error {
+func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p *team.Participant, wanted Correction) error {
 	if by.Agency != "" && !by.manages(p.Owner, "") {
 		return errShared
 	}
-	var m wedding.Method
+	var m tracking.Method
 	var to string
 	err := s.update(ctx, by, p.Owner, func(tx *transaction) (err error) {
 		if m, to, err = tx.chooseMethod(s.weddings.Directory().Methods(w, p), wanted); err != nil {
@@ -240,15 +243,15 @@ func (s *Service) Correct(ctx context.Context, by Editor, w *wedding.Wedding, p 
 
 // chooseMethod returns the method that a correction is for, and the address in the form to store. If there is no such
 // method, the result has only the integration of an account for a new one.
-func (tx *transaction) chooseMethod(methods []wedding.Method, wanted Correction) (wedding.Method, string, error) {
+func (tx *transaction) chooseMethod(methods []tracking.Method, wanted Correction) (tracking.Method, string, error) {
 	if wanted.isApplied(methods, tx.by.Country) {
 		wanted.Previous = ""
 	}
 	var invalid *event.FieldError
 	forms := map[string]string{} // by integration
-	misfit := func(m wedding.Method) bool {
+	misfit := func(m tracking.Method) bool {
 		e, ok := tx.registry.Lookup(m.Integration)
-		if !ok || m.Kind == wedding.KindSystem || cmp.Or(wanted.Kind, m.Kind) != m.Kind {
+		if !ok || m.Kind == tracking.KindSystem || cmp.Or(wanted.Kind, m.Kind) != m.Kind {
 			return true
 		}
 		otherAddress := wanted.Previous != "" && m.Contact != wanted.Previous && !address.Same(m.Contact, wanted.Previous)
@@ -266,29 +269,29 @@ func (tx *transaction) chooseMethod(methods []wedding.Method, wanted Correction)
 			return m, to, nil
 		}
 	}
-	if failing := slices.DeleteFunc(slices.Clone(methods), func(m wedding.Method) bool { return m.Unreachable == "" }); len(failing) > 0 {
+	if failing := slices.DeleteFunc(slices.Clone(methods), func(m tracking.Method) bool { return m.Unreachable == "" }); len(failing) > 0 {
 		methods = failing
 	}
 	switch {
 	case len(methods) == 1:
 		return methods[0], forms[methods[0].Integration], nil
 	case len(methods) > 1:
-		return wedding.Method{}, "", refusef("the address could replace %s (%s) or %s (%s); set kind or previous",
+		return tracking.Method{}, "", refusef("the address could replace %s (%s) or %s (%s); set kind or previous",
 			methods[0].Contact, methods[0].Kind, methods[1].Contact, methods[1].Kind)
 	case wanted.Previous != "":
-		return wedding.Method{}, "", cmp.Or(invalid, refusef("previous: the participant has no such contact method with the address %q", wanted.Previous))
+		return tracking.Method{}, "", cmp.Or(invalid, refusef("previous: the participant has no such contact method with the address %q", wanted.Previous))
 	}
 	for _, account := range tx.usableAccounts() {
-		if m := (wedding.Method{Address: wedding.Address{Integration: account.ID}, Kind: account.Kind}); !misfit(m) {
+		if m := (tracking.Method{Address: tracking.Address{Integration: account.ID}, Kind: account.Kind}); !misfit(m) {
 			return m, forms[account.ID], nil
 		}
 	}
-	return wedding.Method{}, "", cmp.Or(invalid, refusef(
+	return tracking.Method{}, "", cmp.Or(invalid, refusef(
 		"the participant has no such contact method, and no account can send to the address; ask an admin to add one to portal.accounts, or call and confirm by phone"))
 }
 
 // addAt makes a participant reachable at an address through an account, and returns the address's integration.
-func (tx *transaction) addAt(p *wedding.Participant, account, to string) (string, error) {
+func (tx *transaction) addAt(p *team.Participant, account, to string) (string, error) {
 	channels, err := tx.ownChannels(tx.by, p)
 	if err != nil {
 		return "", err
@@ -313,10 +316,10 @@ func (tx *transaction) addAt(p *wedding.Participant, account, to string) (string
 }
 
 // replace changes an address in the participant's own integration, and in the mappings for their own channels.
-func (tx *transaction) replace(p *wedding.Participant, m wedding.Method, to string) error {
+func (tx *transaction) replace(p *team.Participant, m tracking.Method, to string) error {
 	e, ok := tx.registry.Lookup(m.Integration)
 	if !ok {
-		return wedding.ErrUnreachable
+		return messaging.ErrUnreachable
 	}
 	in, name := e.Copy(), adapter.ReachByKind(m.Kind).Setting
 	listed, inSettings := replaced(collect.Map(strings.Split(setting(&in, name), ","), strings.TrimSpace), m.Contact, to)

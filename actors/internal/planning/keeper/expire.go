@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/planning/index"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -26,7 +27,7 @@ func (s *Service) expired(w *wedding.Wedding) bool {
 }
 
 // orphaned reports whether a recipient's integration has been deleted.
-func (s *Service) orphaned(r *wedding.Recipient) bool {
+func (s *Service) orphaned(r *tracking.Recipient) bool {
 	_, exists := s.Registry.Lookup(r.Integration)
 	return !exists && (s.Registry.Deleted(r.Integration) || s.Now().Sub(r.DeliveredAt) > unknownKeptFor)
 }
