@@ -26,6 +26,8 @@ const (
 
 	peersAsked = 3
 	askTimeout = 3 * time.Second
+	// confirmAfter is the least time between the two comparisons that find a host blocked. An outage may reach one node before the others.
+	confirmAfter = time.Second
 	// compareEvery is how often another node connects to a host that stays blocked. Mail servers ban clients that often send nothing.
 	compareEvery = time.Minute
 )
@@ -60,10 +62,12 @@ func (m *Monitor) check(ctx context.Context, address string, last finding) findi
 	if last.blocked != nil || m.Fault() != nil {
 		return m.compare(ctx, address, peers, last)
 	}
+	confirmAt := time.Now().Add(confirmAfter)
 	first := m.compare(ctx, address, peers, finding{})
 	if first.blocked == nil {
 		return first
 	}
+	waits.Pause(ctx, time.Until(confirmAt))
 	return m.compare(ctx, address, []string{first.peer}, finding{}) // the vendor may have recovered between the two connections
 }
 

@@ -89,7 +89,7 @@ func TestOneBlockedCallChecksTheEarlierHosts(t *testing.T) {
 			}
 			c.set(network{own: broken, peer: works})
 			c.call("rosa", "rosa")
-			c.wantFaultAfter(time.Second, want)
+			c.wantFaultAfter(2*time.Second, want)
 		})
 	}
 }
@@ -140,6 +140,19 @@ func TestNoFault(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnOutageMayReachThisNodeFirst(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, network{own: noDNS, peer: works})
+		go c.call("rosa", "mail")
+		c.wantFaultAfter(900*time.Millisecond, false)
+		c.set(network{own: noDNS, peer: noDNS})
+		for range 40 {
+			c.wantFaultAfter(250*time.Millisecond, false)
+		}
+	})
 }
 
 func TestFaultStopsNoCall(t *testing.T) {
