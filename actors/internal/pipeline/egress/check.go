@@ -68,6 +68,9 @@ func (m *Monitor) check(ctx context.Context, address string, last finding) findi
 		return first
 	}
 	waits.Pause(ctx, time.Until(confirmAt))
+	if m.Fault() != nil { // other hosts have confirmed it meanwhile
+		return first
+	}
 	return m.compare(ctx, address, []string{first.peer}, finding{}) // the vendor may have recovered between the two connections
 }
 
