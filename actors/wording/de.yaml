@@ -66,6 +66,7 @@
 "%s (new)": "%s (neu)"
 "%s (changed)": "%s (geändert)"
 "%s (removed)": "%s (entfällt)"
+"you are not needed for this": "dafür sind Sie nicht eingeplant"
 "New schedule": "Neuer Ablauf"
 "to be announced": "noch offen"
 "Wedding postponed, new date to be announced": "Hochzeit verschoben, neuer Termin folgt"

@@ -66,6 +66,7 @@
 "%s (new)": "%s (nuevo)"
 "%s (changed)": "%s (modificado)"
 "%s (removed)": "%s (eliminado)"
+"you are not needed for this": "no se requiere su presencia"
 "New schedule": "Nuevo programa"
 "to be announced": "por determinar"
 "Wedding postponed, new date to be announced": "Boda aplazada, nueva fecha por determinar"

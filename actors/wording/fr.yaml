@@ -66,6 +66,7 @@
 "%s (new)": "%s (nouveau)"
 "%s (changed)": "%s (modifié)"
 "%s (removed)": "%s (supprimé)"
+"you are not needed for this": "votre présence n’y est pas nécessaire"
 "New schedule": "Nouveau programme"
 "to be announced": "à préciser"
 "Wedding postponed, new date to be announced": "Mariage reporté, nouvelle date à préciser"

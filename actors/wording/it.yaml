@@ -66,6 +66,7 @@
 "%s (new)": "%s (nuovo)"
 "%s (changed)": "%s (modificato)"
 "%s (removed)": "%s (eliminato)"
+"you are not needed for this": "la sua presenza non è richiesta"
 "New schedule": "Nuovo programma"
 "to be announced": "da definire"
 "Wedding postponed, new date to be announced": "Matrimonio rinviato, nuova data da definire"

@@ -79,6 +79,9 @@ func (d describer) row(l event.SheetLine) row {
 		r.change = d.say("new|item")
 	case event.LineRemoved:
 		r.change = d.say("removed|item")
+		if l.ID == wedding.Ceremony { // it still takes place
+			r.change = d.say("you are not needed for this")
+		}
 	}
 	return r
 }

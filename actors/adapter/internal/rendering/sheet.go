@@ -61,9 +61,9 @@ func (l localTime) sheetLine(w *event.WeddingSummary, at int) (when, text string
 	_, before := l.difference(line, day)
 	title := l.titleOf(line)
 	details := func(title string) string { return plain.Join(" – ", plain.Join(", ", title, line.Place), line.Note) }
-	text = details(l.marked(title, line.Change, before))
+	text = details(l.marked(title, line, before))
 	if b := line.Before; b != nil && (b.Place != line.Place || b.Note != line.Note) { // a previous value follows the new one
-		text = l.marked(details(title), line.Change, before)
+		text = l.marked(details(title), line, before)
 	}
 	return l.hours(line.Start, line.End, day), plain.OneLine(text)
 }
@@ -89,10 +89,12 @@ func (l localTime) difference(line event.SheetLine, day event.Moment) (value, be
 }
 
 // marked appends the previous values to an item's text or, if there are none, the kind of change.
-func (w *Words) marked(text string, change event.LineChange, before string) string {
-	switch {
+func (w *Words) marked(text string, line event.SheetLine, before string) string {
+	switch change := line.Change; {
 	case change == event.LineAdded:
 		return w.Say("%s (new)", text)
+	case change == event.LineRemoved && line.ID == protocol.Ceremony: // it still takes place
+		return text + " (" + w.Say("you are not needed for this") + ")"
 	case change == event.LineRemoved:
 		return w.Say("%s (removed)", text)
 	case change == event.LineEdited && before == "":
@@ -194,7 +196,7 @@ func (t *story) wholeSchedule() []entry {
 func (t *story) lineEntry(line event.SheetLine) entry {
 	value, before := t.difference(line, t.start)
 	e := t.entry("", t.titleOf(line), value, "")
-	e.text = t.marked(e.text, line.Change, before)
+	e.text = t.marked(e.text, line, before)
 	return e
 }
 

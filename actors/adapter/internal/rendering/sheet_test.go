@@ -143,6 +143,13 @@ func TestDigestHasHerLatestTimes(t *testing.T) {
 	}
 }
 
+func TestACeremonyForOthersDoesNotSoundCancelled(t *testing.T) {
+	t.Parallel()
+	ev := edited(own("Portraits", may(10, "17:00"), "", ""), shared("Ceremony", "", event.LineRemoved, ""))
+	adaptertest.Has(t, adaptertest.MailOf(t, connectIn(t, "email", "en"), ev).Text, "Ceremony (you are not needed for this)", "!removed")
+	adaptertest.Has(t, adaptertest.MailOf(t, connectIn(t, "email", "de"), ev).Text, "Trauung (dafür sind Sie nicht eingeplant)", "!entfällt")
+}
+
 func TestMailMarksChangedLines(t *testing.T) {
 	t.Parallel()
 	setUp := own("Set-up", may(10, "09:00"), event.LineMoved, may(10, "11:00"))
