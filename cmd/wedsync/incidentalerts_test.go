@@ -120,7 +120,7 @@ func TestFullConfigurationAlerts(t *testing.T) {
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
 	fillConfiguration(t, d.node)
 	d.waitAlert("Log storage for the configuration has been nearly full since ")
-	d.waitOutput("raise log.configBytes", "incidents")
+	d.waitOutput("already refuses new entries; raise log.configBytes", "incidents")
 }
 
 func TestLongAlertsPassAFullWorkQueue(t *testing.T) {

@@ -59,6 +59,9 @@ func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
 
 // howFull describes how full a part of the log is, what happens when it fills up, and the remedy.
 func howFull(f journal.Fill) string {
+	if f.Full && !f.GivesWay && f.Part != "events" { // the events have an incident of their own
+		return fmt.Sprintf("%.0f %% full, and already refuses new entries; raise %s", 100*f.Ratio, f.Setting())
+	}
 	then := "refuses new entries"
 	if f.GivesWay {
 		then = "removes its oldest entries"
