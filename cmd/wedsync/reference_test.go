@@ -91,7 +91,10 @@ func (p *referencePage) command(n *kong.Node, heading string, groups []flagGroup
 	if n.Hidden {
 		return
 	}
-	p.line("\n%s wedsync %s\n\n%s", heading, n.Path(), markdownEscaper.Replace(n.Help))
+	p.line("\n%s wedsync %s", heading, n.Path())
+	if heading != "##" || len(n.Children) == 0 { // the table of commands describes each group
+		p.line("\n%s", markdownEscaper.Replace(n.Help))
+	}
 	own := slices.DeleteFunc(slices.Clone(n.Flags), func(f *kong.Flag) bool { return f.Hidden })
 	for _, g := range groups {
 		rest := slices.DeleteFunc(slices.Clone(own), func(f *kong.Flag) bool {
@@ -117,7 +120,7 @@ func (p *referencePage) arguments(positional []*kong.Value, flags []*kong.Flag) 
 	}
 	row := func(usage string, v *kong.Value) {
 		help := markdownEscaper.Replace(kong.DefaultHelpValueFormatter(v))
-		if v.Default != "" {
+		if v.Default != "" && !strings.Contains(help, "This is the default") {
 			help += " Default: `" + v.Default + "`."
 		}
 		p.line("- `%s`: %s", usage, help)
