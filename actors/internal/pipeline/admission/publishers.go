@@ -31,7 +31,7 @@ const (
 // bound says when a kind of publisher is refused.
 type bound struct {
 	backlog time.Duration // see Backlog.Remaining
-	waiting int           // the requests that wait on this node, if they need more than shortWait
+	waiting int           // the requests that wait ahead on this node, if the line needs more than shortWait
 }
 
 var (
@@ -69,7 +69,7 @@ func (p *Publishers) Admit(ctx context.Context, events []*event.Event, channels 
 		}
 	}
 	class, limit := p.rank(events)
-	if limit.exceeded(b, p.Window.State()) {
+	if limit.exceeded(b, p.Window.State(), p.Window.waitingFrom(class)) {
 		return nil, p.refuse(b)
 	}
 	if class == priority.Bulk && b.Remaining >= behindAfter {
@@ -103,9 +103,10 @@ func (p *Publishers) rank(events []*event.Event) (priority.Class, bound) {
 	return class, urgentBound // bulk work is slowed instead, so that an import does not fail halfway
 }
 
-func (l bound) exceeded(b Backlog, line State) bool {
+// exceeded reports whether a request is refused. ahead is the number of waiting requests that it would not pass.
+func (l bound) exceeded(b Backlog, line State, ahead int) bool {
 	longBacklog := b.Lag > trustAfter && b.Remaining > l.backlog
-	longLine := line.Waiting >= l.waiting && line.Wait > shortWait
+	longLine := ahead >= l.waiting && line.Wait > shortWait
 	return longBacklog || longLine || line.Waiting >= stream.MaxWaiting
 }
 

@@ -100,6 +100,29 @@ func TestPublishersBeyondALongLineAreRefusedImmediately(t *testing.T) {
 	})
 }
 
+func TestUrgentPublishersPassALongLine(t *testing.T) {
+	t.Parallel()
+	for class, wantRefusal := range map[priority.Class]bool{priority.Normal: false, priority.Urgent: true} {
+		synctest.Test(t, func(t *testing.T) {
+			p := publishersWith(admission.Backlog{})
+			for range 2000 {
+				ticket := p.Window.Enter(admission.Request{Class: class, Size: 16})
+				go func() {
+					if ticket.Wait(t.Context()) == nil {
+						time.AfterFunc(200*time.Millisecond, ticket.Done)
+					}
+				}()
+			}
+			<-time.After(time.Second)
+			began := time.Now()
+			_, err := p.Admit(t.Context(), []*event.Event{{Source: "urgent"}}, 1)
+			if waited := time.Since(began); (err != nil) != wantRefusal || waited > time.Second {
+				t.Errorf("behind 2,000 %v requests, an urgent one got %v after %v", class, err, waited)
+			}
+		})
+	}
+}
+
 func TestPublishersWaitForAnElection(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -108,6 +108,16 @@ func (w *Window) State() State {
 	}
 }
 
+// waitingFrom returns the number of waiting tickets whose class is at least the given class.
+func (w *Window) waitingFrom(lowest priority.Class) (n int) {
+	w.lock()
+	defer w.unlock()
+	for class := lowest; class <= priority.Urgent; class++ {
+		n += len(*w.waiting.Of(class))
+	}
+	return n
+}
+
 func (w *Window) limit() int { return max(w.floor(), int(w.finished)) }
 
 // floor returns the smallest limit, which lets an idle node start a burst immediately. On a very slow machine, a fixed
