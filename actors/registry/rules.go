@@ -48,6 +48,28 @@ func (m Match) Critical(eventType string) bool {
 	return m.rules != nil && slices.Contains(m.rules.critical, eventType)
 }
 
+// Critical reports whether [Match.Critical] is true for any of an event's matches.
+func (r *Registry) Critical(ev *event.Event) bool {
+	isCritical := func(m Match) bool { return m.Critical(ev.Type) }
+	return r.mayBeCritical(ev) && slices.ContainsFunc(r.Resolve(ev), isCritical)
+}
+
+// mayBeCritical reports whether a mapping of the event's channel lists its type as critical. That costs far less than resolving the event.
+func (r *Registry) mayBeCritical(ev *event.Event) bool {
+	var segmentBuf [event.MaxChannelSegments]string
+	var routeBuf [16]*route
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	for _, route := range r.index.patterns.match(split(ev.Channel, segmentBuf[:0]), ev.Type, routeBuf[:0]) {
+		for _, target := range route.rules {
+			if (Match{rules: target}).Critical(ev.Type) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // Quiet returns the quiet hours that apply to events of this type, or nil if there are none.
 func (m Match) Quiet(eventType string) *event.QuietHours {
 	if m.rules == nil || m.Critical(eventType) {

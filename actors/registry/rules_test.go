@@ -99,3 +99,18 @@ func TestRecipientsAreCheckedByTheirService(t *testing.T) {
 		t.Error("what the caller changed came into the registry")
 	}
 }
+
+func TestCriticalNeedsAMatch(t *testing.T) {
+	t.Parallel()
+	r, _, _ := inMemory(t)
+	put(t, r, event.Integration{ID: "mail", Vendor: "email", Settings: []byte(`{"host":"smtp.example.com","from":"a@example.com","to":"b@example.com"}`)})
+	night := &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "UTC"}
+	putMapping(t, r, "m1", "a:*", nil, event.Target{Integration: "mail", QuietHours: night, Critical: []string{"x"}})
+	putMapping(t, r, "m2", "b:*", nil, event.Target{Category: event.WhatsAppBusiness, QuietHours: night, Critical: []string{"x"}})
+	for given, want := range map[string]bool{"a:1 x": true, "a:1 y": false, "b:1 x": false, "c:1 x": false, " x": false} {
+		channel, eventType, _ := strings.Cut(given, " ")
+		if got := r.Critical(&event.Event{Channel: channel, Type: eventType}); got != want {
+			t.Errorf("%q is critical: %t, want %t", given, got, want)
+		}
+	}
+}

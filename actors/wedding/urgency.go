@@ -11,9 +11,12 @@ import (
 // Urgent reports whether a change to the wedding may be urgent now. The entry lacks the times of the items and of former
 // starts, so each date counts as a whole.
 func (e *Entry) Urgent(now time.Time) bool {
-	zone := facts.ParseMoment(e.Start).Location()
+	horizon := now.UTC().AddDate(0, 0, 2).Format(time.DateOnly)
 	imminent := func(day string) bool {
-		midnight, err := time.ParseInLocation(time.DateOnly, day, zone)
+		if day > horizon { // in every time zone, which saves parsing most dates
+			return false
+		}
+		midnight, err := time.ParseInLocation(time.DateOnly, day, facts.ParseMoment(e.Start).Location())
 		return err == nil && now.After(midnight.Add(-outreach.LeadTime)) && now.Before(midnight.Add(weddingDay))
 	}
 	return imminent(e.Day()) || slices.ContainsFunc(e.Days, imminent) || slices.ContainsFunc(e.Former, imminent)

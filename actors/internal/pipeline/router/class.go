@@ -9,7 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/planning/reminders"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/priority"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -33,7 +32,7 @@ func (rt *Router) IsUrgent(ev *event.Event) bool {
 	if reminders.Urgent(ev) || rt.movesToToday(ev, now) {
 		return true
 	}
-	return slices.ContainsFunc(rt.Registry.Resolve(ev), func(m registry.Match) bool { return m.Critical(ev.Type) })
+	return rt.Registry.Critical(ev)
 }
 
 // entryOf returns the index entry of an event's wedding, or nil.
@@ -51,7 +50,8 @@ func (rt *Router) entryOf(ev *event.Event) *wedding.Entry {
 // movesToToday reports whether an event states a start that makes its wedding urgent.
 func (rt *Router) movesToToday(ev *event.Event, now time.Time) bool {
 	mentions := func(days int) bool {
-		return bytes.Contains(ev.Payload, []byte(now.UTC().AddDate(0, 0, days).Format(time.DateOnly)))
+		var date [len(time.DateOnly)]byte
+		return bytes.Contains(ev.Payload, now.UTC().AddDate(0, 0, days).AppendFormat(date[:0], time.DateOnly))
 	}
 	if !slices.ContainsFunc([]int{-1, 0, 1}, mentions) { // saves parsing the payload
 		return false
