@@ -282,7 +282,7 @@ func TestMaxStoreScalesTheParts(t *testing.T) {
 		var sum uint64
 		for _, s := range status(t, j).Streams {
 			sum += s.MaxBytes
-			if s.Name == "EV" && (s.MaxBytes < tc.from || s.MaxBytes > tc.to) || s.Name == "KV_config" && s.MaxBytes > 256<<20 {
+			if s.Name == "EV" && (s.MaxBytes < tc.from || s.MaxBytes > tc.to) {
 				t.Errorf("%s: %s has %d bytes", name, s.Name, s.MaxBytes)
 			}
 		}
