@@ -24,11 +24,18 @@ func (r row) refusal() string {
 	return r.Error
 }
 
-// resumeIfRoom makes the writes that lacked room pending again, unless the log is still full.
+// resumeIfRoom makes the writes that lacked room pending again, unless the log is still full. A subject's function calls become
+// one change, as its marks do, so that no value takes effect after it has been replaced.
 func (s *session) resumeIfRoom(ctx context.Context) error {
 	if s.cfg.HasRoom == nil || !s.cfg.HasRoom(ctx) {
 		return nil
 	}
-	_, err := query(ctx, s.table, pgx.RowTo[int64], `UPDATE wedsync.outbox SET error = NULL WHERE `+lacksRoomSQL)
+	_, err := query(ctx, s.table, pgx.RowTo[int64], `
+		UPDATE wedsync.outbox o SET error = NULL, event = CASE WHEN r.change IS NULL OR to_jsonb(o.*) ->> 'mark' IS NOT NULL THEN event
+			ELSE event || jsonb_build_object('change', r.change) END
+		FROM (
+			SELECT seq, first_value(event ->> 'change') OVER (PARTITION BY right(event ->> 'change', 32) ORDER BY seq DESC) AS change
+			FROM wedsync.outbox WHERE `+lacksRoomSQL+`
+		) r WHERE o.seq = r.seq`)
 	return err
 }
