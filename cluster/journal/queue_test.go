@@ -54,14 +54,17 @@ func TestReadAppendedSkipsNoEntry(t *testing.T) {
 				own = append(own, appendEntries(t, q, name, seq)...)
 			}
 		}
-		before := j.BulkReads()
-		page, err := q.ReadAppended(ctx, 0, c.limit, own)
+		var page journal.Page
+		n, err := j.BulkReads(func() {
+			page, err = q.ReadAppended(ctx, 0, c.limit, own)
+			must(t, err)
+		})
 		must(t, err)
 		want := all[:min(c.limit, len(all))]
 		if !slices.Equal(eventsIn(page), want) || page.More != (c.limit < len(all)) || page.Cursor != page.Entries[len(want)-1].Seq {
 			t.Errorf("%s: got the events %v in %+v, want %v", name, eventsIn(page), page, want)
 		}
-		if n := j.BulkReads() - before; (n > 0) != c.reads {
+		if (n > 0) != c.reads {
 			t.Errorf("%s: the entries were read %d times", name, n)
 		}
 	}
