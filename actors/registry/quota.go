@@ -224,7 +224,7 @@ func (r *Registry) DeleteCharged(ctx context.Context, tenant, key string) error 
 	return deleteRecord(ctx, r.config.Store.Config, key, idOfTenant(tenant))
 }
 
-// deleteRecord deletes a record and keeps its delete marker charged to the tenant. Few markers expire, so
+// deleteRecord deletes a record and keeps its delete marker charged to the tenant. Most markers stay, so
 // an owner could otherwise fill a bucket by creating and deleting records.
 func deleteRecord(ctx context.Context, b Bucket, key string, tenant tenantID) error {
 	if metered, ok := b.(meteredBucket); ok && tenant != 0 {

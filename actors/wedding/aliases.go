@@ -119,13 +119,13 @@ type Participant = team.Participant
 
 // The kinds of warnings.
 const (
-	WarningOverlap  = runsheet.WarningOverlap  // a participant has two items at once
+	WarningOverlap  = runsheet.WarningOverlap  // a participant has overlapping items
 	WarningNoFit    = runsheet.WarningNoFit    // the delay has moved an item into a fixed one, or past the wedding's end
 	WarningCrossed  = runsheet.WarningCrossed  // the ceremony has moved past an item, or into it
 	WarningNight    = runsheet.WarningNight    // an item is in the small hours before the wedding, and is probably meant for those after it
 	WarningUnplaced = runsheet.WarningUnplaced // an item follows one that has no start
 	WarningNobody   = runsheet.WarningNobody   // all of an item's participants have left
-	WarningUnfilled = runsheet.WarningUnfilled // nobody has one of an item's roles
+	WarningUnfilled = runsheet.WarningUnfilled // no participant has one of an item's roles
 )
 
 // Others stands for the participants of an item whom a supplier may not see.

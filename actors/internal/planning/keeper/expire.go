@@ -32,7 +32,7 @@ func (s *Service) orphaned(r *tracking.Recipient) bool {
 	return !exists && (s.Registry.Deleted(r.Integration) || s.Now().Sub(r.DeliveredAt) > unknownKeptFor)
 }
 
-// sweep deletes expired weddings, and whatever they, a deleted integration or an interrupted write have left behind. It also
+// sweep deletes expired weddings, contacts and delete markers, and the remains of deleted integrations and interrupted writes. It also
 // converts the comments and lists of release 1.2 in the weddings that have not changed since.
 func (s *Service) sweep(ctx context.Context) error {
 	if err := s.Index.Await(ctx); err != nil {
