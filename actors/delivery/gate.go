@@ -73,8 +73,11 @@ type gateOwner struct {
 type gateHost struct {
 	inFlight int
 	reserved int
-	earned   int // the calls that it may have in flight, however few slots are free
+	earned   int // the slots that it may hold, however few are free
 }
+
+// held returns the slots taken or reserved.
+func (h gateHost) held() int { return h.inFlight + h.reserved }
 
 // firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
 const firstCallFactor = 4
@@ -170,8 +173,8 @@ func (g *Gate) TryAcquireAs(class priority.Class, owner, host, account, id strin
 	return true
 }
 
-// Heard notes whether the host has responded to a call. Call it before Release. A response lets the host have one more call
-// in flight than it has now.
+// Heard notes whether the host has responded to a call. Call it before Release. A response lets the host hold one more slot
+// than it does now.
 func (g *Gate) Heard(id string, responded bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -186,7 +189,7 @@ func (g *Gate) Heard(id string, responded bool) {
 	if v.host != "" {
 		h := g.hosts[v.host]
 		if h.earned = 0; responded {
-			h.earned = h.inFlight + 1
+			h.earned = h.held() + 1
 		}
 		g.hosts[v.host] = h
 	}
@@ -196,7 +199,7 @@ func (g *Gate) countAt(host string, calls, reservations int) {
 	h := g.hosts[host]
 	h.inFlight += calls
 	h.reserved += reservations
-	if h.inFlight+h.reserved == 0 || host == "" {
+	if h.held() == 0 || host == "" {
 		delete(g.hosts, host)
 	} else {
 		g.hosts[host] = h
@@ -342,7 +345,7 @@ func (g *Gate) hostHasRoom(v *gateEntry) bool {
 	if v.inFlight == 0 {
 		room *= firstCallFactor
 	}
-	return h.inFlight+h.reserved < max(room, h.earned)
+	return h.held() < max(room, h.earned)
 }
 
 func (g *Gate) mayTake(v *gateEntry) bool {

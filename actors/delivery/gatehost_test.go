@@ -3,6 +3,7 @@ package delivery_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 
 	"github.com/wedsync/wedsync/actors/delivery"
 )
@@ -59,5 +60,34 @@ func TestHostEarnsSlotsByResponding(t *testing.T) {
 	}
 	if g.InUse() != 80 {
 		t.Errorf("a host that has stopped responding has %d slots, want 80", g.InUse())
+	}
+}
+
+// Calls that start together also end together, before the woken integrations can take their slots.
+func TestHostKeepsItsSlotsWhenResponsesArriveTogether(t *testing.T) {
+	t.Parallel()
+	for responded, want := range map[bool]int{true: 100, false: 80} {
+		synctest.Test(t, func(t *testing.T) { // so that no reservation expires
+			g := delivery.NewOwnerGate(100, 25)
+			var calling, woken []string
+			for i := range 500 {
+				id := fmt.Sprint("h", i)
+				if g.TryAcquireAt("", "h", id, 1) {
+					calling = append(calling, id)
+				} else {
+					g.Wait(id, func() { woken = append(woken, id) })
+				}
+			}
+			for _, id := range calling {
+				g.Heard(id, responded)
+				g.Release(id)
+			}
+			for i := 0; i < len(woken); i++ { // a refusal wakes another integration
+				g.TryAcquireAt("", "h", woken[i], 1)
+			}
+			if g.InUse() != want {
+				t.Errorf("with responded = %t, the host has %d slots, want %d", responded, g.InUse(), want)
+			}
+		})
 	}
 }
