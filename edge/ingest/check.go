@@ -13,8 +13,7 @@ func checkBody(body []byte, l Limits, lists bool) error {
 	if len(body) > l.Bytes {
 		return reject(problem.BodyTooLarge, "the body is %d bytes; the limit is %d", len(body), l.Bytes)
 	}
-	var names [linearSearchKeys][]byte
-	s := scanner{limits: l, lists: lists, names: names[:0]}
+	s := scanner{limits: l, lists: lists}
 	if _, rej := s.run(body); rej != nil {
 		return rej
 	}

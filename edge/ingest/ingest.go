@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -47,7 +46,6 @@ var earliest = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 // Ingest validates drafts and appends them to the log. It is safe for concurrent use.
 type Ingest struct {
 	cfg         Config
-	scanners    sync.Pool
 	metrics     metrics
 	rateLimiter rateLimiter
 }
@@ -72,9 +70,7 @@ func New(cfg Config) (*Ingest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ingest: metrics: %w", err)
 	}
-	in := &Ingest{cfg: cfg, metrics: m, rateLimiter: newRateLimiter(cfg.PerSecond)}
-	in.scanners.New = func() any { return &scanner{limits: cfg.Limits, cleans: true} }
-	return in, nil
+	return &Ingest{cfg: cfg, metrics: m, rateLimiter: newRateLimiter(cfg.PerSecond)}, nil
 }
 
 // Publish validates and sanitizes the draft and appends it. It returns once the event is durable. Every error
@@ -208,19 +204,15 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
 	}
-	s := in.scanners.Get().(*scanner) //nolint:errcheck // the pool contains only scanners
+	s := scanner{limits: in.cfg.Limits, cleans: true}
 	payload, rej := s.run(d.Payload)
+	if rej != nil {
+		return accepted{}, rej
+	}
 	for _, id := range []string{s.wedding, s.couple} {
 		if ev.WeddingID == "" && plainID(id) {
 			ev.WeddingID = id
 		}
-	}
-	statesWedding := s.statesWedding
-	s.in, s.out = nil, nil
-	clear(s.names[:cap(s.names)])
-	in.scanners.Put(s)
-	if rej != nil {
-		return accepted{}, rej
 	}
 	if ev.Payload = payload; len(payload) > in.cfg.Limits.Bytes {
 		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.cfg.Limits.Bytes)
@@ -234,7 +226,7 @@ func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 		ev.ID = uuid.Must(uuid.NewV7()).String() // crypto/rand never returns an error
 	}
 	ev.CorrelationID = cmp.Or(ev.CorrelationID, ev.ID)
-	return accepted{ev, d.Author, statesWedding}, nil
+	return accepted{ev, d.Author, s.statesWedding}, nil
 }
 
 func checkChannel(name string) *Reject {

@@ -2,63 +2,55 @@ package ingest
 
 import (
 	"bytes"
-	"strconv"
+	"errors"
+	"io"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/internal/bound"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// scanner processes a payload in a single pass. It checks that the payload is well-formed JSON (RFC 8259)
-// within the limits, sanitizes keys and strings, and removes white space. Numbers are kept exactly as
-// written. It does not copy the input until something must change.
+// scanner processes one payload in a single pass. It checks that the payload is well-formed JSON within the limits,
+// sanitizes keys and strings, and removes white space. Numbers are kept exactly as written.
 type scanner struct {
 	limits Limits
 	cleans bool // if false, the scanner only validates
 	lists  bool // the input may be an array
 
-	in   []byte
-	pos  int
-	out  []byte // the output for in[:kept]
-	kept int
+	in, out []byte
+	decoder *jsontext.Decoder
 
-	depth, keys, elements int
-	hasSchedule           bool
-	names                 [][]byte // the sanitized keys of all open objects
-	text                  []byte   // scratch buffer
+	keys, elements int
+	hasSchedule    bool
 
 	wedding, couple string // the top-level weddingId and coupleId, sanitized
 	statesWedding   bool   // one of those keys is present, in any letter case and with any value
 }
 
-// run returns the payload to store. If nothing had to change, it returns the input slice itself.
+// run returns the payload to store.
 func (s *scanner) run(in []byte) ([]byte, *Reject) {
-	s.in, s.pos, s.out, s.kept = in, 0, nil, 0
-	s.depth, s.keys, s.elements, s.hasSchedule = 0, 0, 0, false
-	s.names, s.wedding, s.couple, s.statesWedding = s.names[:0], "", "", false
-	s.space()
-	first := s.peek()
+	s.in = in
+	s.out = make([]byte, 0, len(in))
+	// The scanner compares the keys after it has sanitized them, and accepts escaped lone surrogates.
+	s.decoder = jsontext.NewDecoder(bytes.NewBuffer(in), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	kind := s.decoder.PeekKind()
 	if _, rej := s.value(); rej != nil {
 		return nil, rej
 	}
-	if first != '{' && (first != '[' || !s.lists) {
-		return nil, reject(problem.PayloadNotObject, "the value is %s; it must be a JSON object", kindOf(first))
+	if kind != '{' && (kind != '[' || !s.lists) {
+		return nil, reject(problem.PayloadNotObject, "the value is %s; it must be a JSON object", describe(kind))
 	}
-	s.space()
-	if s.pos != len(in) {
-		return nil, s.malformed("unexpected data after the end of the object")
+	if rest := bytes.TrimLeft(in[s.offset():], " \t\r\n"); len(rest) > 0 {
+		return nil, reject(problem.JSONMalformed, "unexpected data after the end of the object (at byte %d)", len(in)-len(rest))
 	}
-	if s.kept == 0 {
-		return in, nil
-	}
-	return append(s.out, in[s.kept:]...), nil
+	return s.out, nil
 }
 
-func kindOf(c byte) string {
-	switch c {
-	case '}':
-		return "an object"
-	case '[', ']':
+func describe(kind jsontext.Kind) string {
+	switch kind {
+	case '[':
 		return "an array"
 	case '"':
 		return "a string"
@@ -66,118 +58,98 @@ func kindOf(c byte) string {
 		return "a boolean"
 	case 'n':
 		return "null"
-	}
-	return "a number"
-}
-
-func (s *scanner) malformed(what string) *Reject {
-	return reject(problem.JSONMalformed, "%s (at byte %d)", what, s.pos)
-}
-
-// peek returns the current byte, or 0 at the end of the input. 0 never begins a valid token.
-func (s *scanner) peek() byte {
-	if s.pos < len(s.in) {
-		return s.in[s.pos]
-	}
-	return 0
-}
-
-// space skips white space and omits it from the output.
-func (s *scanner) space() {
-	from := s.pos
-	for c := s.peek(); c == ' ' || c == '\t' || c == '\n' || c == '\r'; c = s.peek() {
-		s.pos++
-	}
-	if s.pos > from {
-		s.replace(from, nil)
+	default:
+		return "a number"
 	}
 }
 
-// replace replaces in[from:pos] with text in the output.
-func (s *scanner) replace(from int, text []byte) {
-	if !s.cleans {
-		return
+// offset returns the position after the last token.
+func (s *scanner) offset() int { return int(s.decoder.InputOffset()) }
+
+// malformed converts an error of the decoder.
+func (s *scanner) malformed(err error) *Reject {
+	syntax, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok || errors.Is(err, io.ErrUnexpectedEOF) {
+		return reject(problem.JSONMalformed, "unexpected end of input (at byte %d)", len(s.in))
 	}
-	if s.out == nil {
-		s.out = make([]byte, 0, len(s.in)+16)
-	}
-	s.out = append(append(s.out, s.in[s.kept:from]...), text...)
-	s.kept = s.pos
+	return reject(problem.JSONMalformed, "%v (at byte %d)", syntax.Err, syntax.ByteOffset)
 }
 
-// value reads any value. It returns the text of a string or number, for use as a top-level id, and nil for
-// other values.
+// value reads any value. It returns the text of a string or number, for use as a top-level id, and nil for other values.
 func (s *scanner) value() ([]byte, *Reject) {
-	switch c := s.peek(); {
-	case c == '"':
-		return s.str(false)
-	case c == '{':
+	kind := s.decoder.PeekKind()
+	switch kind {
+	case '{':
 		return nil, s.object()
-	case c == '[':
+	case '[':
 		return nil, s.members(']', s.element)
-	case c == '-' || c >= '0' && c <= '9':
-		return s.number()
-	case c == 't':
-		return nil, s.word("true")
-	case c == 'f':
-		return nil, s.word("false")
-	case c == 'n':
-		return nil, s.word("null")
-	case s.pos == len(s.in):
-		return nil, s.malformed("unexpected end of input; a value is expected")
+	case '"':
+		return s.str(false)
+	default:
+		return s.literal(kind)
 	}
-	return nil, s.malformed("a value is expected, not " + strconv.QuoteRuneToASCII(rune(s.peek())))
 }
 
-func (s *scanner) word(w string) *Reject {
-	if !bytes.HasPrefix(s.in[s.pos:], []byte(w)) {
-		return s.malformed("a value is expected; did you mean " + w + "?")
+// literal reads a number, a boolean or null. It returns the text of a number.
+func (s *scanner) literal(kind jsontext.Kind) ([]byte, *Reject) {
+	raw, err := s.decoder.ReadValue()
+	if err != nil {
+		return nil, s.malformed(err)
 	}
-	s.pos += len(w)
-	return nil
+	s.out = append(s.out, raw...)
+	if kind != '0' {
+		return nil, nil
+	}
+	if err := bound.Number(raw); err != nil {
+		return nil, reject(problem.NumberTooLong, "%v", err)
+	}
+	return raw, nil
 }
 
 // members reads an object or an array, from its opening bracket to the closing one, which is end.
-func (s *scanner) members(end byte, member func() *Reject) *Reject {
-	if s.depth++; s.depth > s.limits.Depth {
-		return reject(problem.PayloadTooDeep, "the JSON is nested more than %d levels deep (at byte %d)", s.limits.Depth, s.pos)
+func (s *scanner) members(end jsontext.Kind, member func() *Reject) *Reject {
+	if s.decoder.StackDepth() >= s.limits.Depth {
+		return reject(problem.PayloadTooDeep, "the JSON is nested more than %d levels deep (at byte %d)", s.limits.Depth, s.offset())
 	}
-	s.pos++
-	s.space()
-	for more := s.peek() != end; more; {
+	if rej := s.bracket(); rej != nil {
+		return rej
+	}
+	for first := true; s.decoder.PeekKind() != end; first = false {
+		if !first {
+			s.out = append(s.out, ',')
+		}
 		if rej := member(); rej != nil {
 			return rej
 		}
-		s.space()
-		if more = s.peek() == ','; more {
-			s.pos++
-			s.space()
-		}
 	}
-	if s.peek() != end {
-		return s.malformed(`"," or "` + string(rune(end)) + `" is expected in ` + kindOf(end))
+	return s.bracket()
+}
+
+func (s *scanner) bracket() *Reject {
+	token, err := s.decoder.ReadToken()
+	if err != nil {
+		return s.malformed(err)
 	}
-	s.pos++
-	s.depth--
+	s.out = append(s.out, byte(token.Kind()))
 	return nil
 }
 
 func (s *scanner) object() *Reject {
-	names := newNames(s)
-	defer names.close()
+	seen := map[string]bool{}
 	return s.members('}', func() *Reject {
 		key, rej := s.key()
 		if rej != nil {
 			return rej
 		}
-		if !names.add(key) {
-			return reject(problem.DuplicateKey, "the key %.80q appears twice in one object (at byte %d)", key, s.pos)
+		if seen[string(key)] {
+			return reject(problem.DuplicateKey, "the key %.80q appears twice in one object (at byte %d)", key, s.offset())
 		}
-		if string(key) == "schedule" && s.peek() == '[' && !s.hasSchedule {
+		seen[string(key)] = true
+		if string(key) == "schedule" && s.decoder.PeekKind() == '[' && !s.hasSchedule {
 			return s.schedule()
 		}
 		v, rej := s.value()
-		if rej == nil && s.cleans && s.depth == 1 {
+		if rej == nil && s.cleans && s.decoder.StackDepth() == 1 {
 			return s.note(key, v)
 		}
 		return rej
@@ -196,24 +168,15 @@ func (s *scanner) schedule() *Reject {
 	return rej
 }
 
-// key reads a key and its colon.
 func (s *scanner) key() ([]byte, *Reject) {
-	if s.peek() != '"' {
-		return nil, s.malformed("a key in quotes is expected in an object")
-	}
-	if s.keys++; s.keys > s.limits.Keys {
-		return nil, reject(problem.PayloadTooWide, "the JSON has more than %d keys", s.limits.Keys)
-	}
 	key, rej := s.str(true)
 	if rej != nil {
 		return nil, rej
 	}
-	s.space()
-	if s.peek() != ':' {
-		return nil, s.malformed(`":" is expected after a key`)
+	if s.keys++; s.keys > s.limits.Keys {
+		return nil, reject(problem.PayloadTooWide, "the JSON has more than %d keys", s.limits.Keys)
 	}
-	s.pos++
-	s.space()
+	s.out = append(s.out, ':')
 	return key, nil
 }
 
@@ -241,43 +204,4 @@ func (s *scanner) element() *Reject {
 	}
 	_, rej := s.value()
 	return rej
-}
-
-func (s *scanner) number() ([]byte, *Reject) {
-	from := s.pos
-	digits := func() bool {
-		at := s.pos
-		for c := s.peek(); c >= '0' && c <= '9'; c = s.peek() {
-			s.pos++
-		}
-		return s.pos > at
-	}
-	if s.peek() == '-' {
-		s.pos++
-	}
-	switch {
-	case s.peek() == '0':
-		s.pos++
-	case !digits():
-		return nil, s.malformed("a digit is expected in a number")
-	}
-	if s.peek() == '.' {
-		s.pos++
-		if !digits() {
-			return nil, s.malformed("a digit is expected after the decimal point")
-		}
-	}
-	if c := s.peek(); c == 'e' || c == 'E' {
-		s.pos++
-		if c := s.peek(); c == '+' || c == '-' {
-			s.pos++
-		}
-		if !digits() {
-			return nil, s.malformed("a digit is expected in a number's exponent")
-		}
-	}
-	if err := bound.Number(s.in[from:s.pos]); err != nil {
-		return nil, reject(problem.NumberTooLong, "%v", err)
-	}
-	return s.in[from:s.pos], nil
 }
