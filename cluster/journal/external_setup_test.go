@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,6 +42,34 @@ func openTogether(t *testing.T, cfg journal.Config, nodes int) []*journal.Journa
 		}
 	}
 	return all
+}
+
+func TestOpenSurvivesAnyUnansweredRequestAboutAStream(t *testing.T) {
+	t.Parallel()
+	srv := startSharedNATS(t)
+	// openLosing opens the log while one of those requests gets no response, and returns their number.
+	openLosing := func(t *testing.T, lost int32) int32 {
+		t.Helper()
+		var requests atomic.Int32
+		relay := natstest.Between(t, srv.Addr())
+		relay.Reroute(func(subject string) string {
+			if strings.HasPrefix(subject, "$JS.API.STREAM.INFO.") && requests.Add(1) == lost {
+				return "nowhere"
+			}
+			return subject
+		})
+		cfg := journal.Config{URL: relay.URL(), Node: fmt.Sprint("n", lost), MaxStore: 1 << 30, Logger: logger(t)}
+		sharingLog(&cfg)
+		closeJournal(t, openWith(t, cfg))
+		return requests.Load()
+	}
+	openLosing(t, 0) // it creates the log
+	for i := range openLosing(t, 0) {
+		t.Run(fmt.Sprint(i+1), func(t *testing.T) {
+			t.Parallel()
+			openLosing(t, i+1)
+		})
+	}
 }
 
 // externalCluster is a cluster of nats-server processes, with the configuration of a single node that uses it.

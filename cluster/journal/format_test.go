@@ -72,13 +72,20 @@ func sharingLog(c *journal.Config) {
 	c.LeaseTTL = 2 * time.Second
 }
 
-// startFirstFormat returns a shared log as release 1.4 creates it, and its node elm.
-func startFirstFormat(t *testing.T) (*natsServer, *journal.Journal) {
+// startSharedNATS starts a server that meets the requirements of a shared log.
+func startSharedNATS(t *testing.T) *natsServer {
 	t.Helper()
 	n := startNATS(t)
 	n.stop()
 	n.Options.MaxPayload = 4 << 20
 	n.start()
+	return n
+}
+
+// startFirstFormat returns a shared log as release 1.4 creates it, and its node elm.
+func startFirstFormat(t *testing.T) (*natsServer, *journal.Journal) {
+	t.Helper()
+	n := startSharedNATS(t)
 	elm, _ := relayed(t, n, "elm", besideOlderNodes, sharingLog)
 	must(t, elm.ForbidOverlays(t.Context()))
 	return n, elm
