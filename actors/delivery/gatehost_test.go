@@ -82,8 +82,8 @@ func TestHostKeepsItsSlotsWhenResponsesArriveTogether(t *testing.T) {
 				g.Heard(id, responded)
 				g.Release(id)
 			}
-			for i := 0; i < len(woken); i++ { // a refusal wakes another integration
-				g.TryAcquireAt("", "h", woken[i], 1)
+			for _, id := range woken {
+				g.TryAcquireAt("", "h", id, 1)
 			}
 			if g.InUse() != want {
 				t.Errorf("with responded = %t, the host has %d slots, want %d", responded, g.InUse(), want)
