@@ -193,7 +193,7 @@ image() {
   tar -xf wedsync_*_image.tar -C ../image
   tar -xzf "$(find ../image/blobs -type f -size +1M)" -C ../container
   chroot --userspec=10001:10001 ../container /usr/local/bin/wedsync demo >>$log 2>&1 || fail 'the demo fails in the image'
-  grep -q 'to install it, run: ' $log || fail 'the image has no ClickHouse, but the demo does not explain how to install it'
+  grep -q 'To install ClickHouse, run: ' $log || fail 'the image has no ClickHouse, but the demo does not explain how to install it'
 }
 
 scenarios() {
