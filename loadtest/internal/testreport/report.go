@@ -140,6 +140,8 @@ func (r *report) handle(e testEvent) {
 	case e.Action == "output":
 		p.write(test, e.Output)
 		r.missing.note(dir, e.Output)
+	case isSubtest && e.Action == "fail": // its output follows when the whole test ends, which can take an hour
+		fmt.Fprintf(r.out, "%7v  FAIL  %s %s\n", r.elapsed(), dir, e.Test)
 	case isSubtest:
 	case e.Action == "run":
 		p.running[test] = new(strings.Builder)

@@ -38,7 +38,11 @@ func TestReport(t *testing.T) {
 				{Action: "fail", Package: edge, Test: "TestBad"},
 				{Action: "fail", Package: edge},
 			},
-			want: []string{`{"level":"info"}`, "FAIL edge TestBad\n     got 1, want 2\n     rerun: make race PKG=./edge RUN=TestBad\n1 passed, 1 failed"},
+			want: []string{
+				"FAIL  edge TestBad/case\n\n=== edge: TestBad\n",
+				`{"level":"info"}`,
+				"FAIL edge TestBad\n     got 1, want 2\n     rerun: make race PKG=./edge RUN=TestBad\n1 passed, 1 failed",
+			},
 		},
 		"a test times out": {
 			events: []testEvent{
