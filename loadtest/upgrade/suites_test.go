@@ -1,6 +1,7 @@
 package upgrade_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -67,6 +68,26 @@ var guessedRolePatches = []patch{
 	{"loadtest/js/admin/review.mjs", `'Remove barista'\)\.waitFor`, `'Keep').click`},
 }
 
+// locationPatch adds the place to the CRM's bodies in the documents that match a glob, because a bridge gets the whole wedding.
+func locationPatch(glob string) patch {
+	return patch{glob, `("shoot_date":"[^"]*")\}`, `$1,"location":"Old Mill"}`}
+}
+
+// venueFactsPatch lets the bodies for the venue's bridge gain the wedding's other facts, before and after the released fields.
+var venueFactsPatch = patch{"docs/workflows.md", `("client_id":"c1",)("(?:event_date|guest_count)":[^,}]*),?([^}]*)\}\}`, `$1...$2,...$3...}}`}
+
+// secondTemplatePatch counts the attempt with the general template, which follows if WhatsApp lacks the event's own.
+var secondTemplatePatch = patch{"docs/workflows.md", `1( +132001)`, `2$1`}
+
+// ownBookingPatches give the tour's wedding its own Tripleseat booking. The releases overwrote that of another wedding.
+var ownBookingPatches = []patch{
+	{"loadtest/js/admin/journeys.mjs", `venue: 'The Journey Barn'`, `$0, venueEventId: '700'`},
+	{"loadtest/vendors/tripleseat.go", `req\.URL\.Path != "/v1/events/"\+tripleseatEvent\+"\.json"`, `$0 && req.URL.Path != "/v1/events/700.json"`},
+}
+
+// interruptedWritePatch lets the cluster demo's systems miss 16:00, because a repeated call writes the current wedding.
+var interruptedWritePatch = patch{"loadtest/e2e/demo_test.go", `((?:CRM|system) \+15:00 )\.\*16:00 `, `$1`}
+
 // correctionPatches correct wrong results in the documents of the first release: null erases a field in a CRM, and an
 // unsigned request must not learn whether an integration exists. The last patch adds a field that is new in a response.
 var correctionPatches = []patch{
@@ -82,7 +103,8 @@ const lenientSimulators = "a167d72e050da699169bb94f5468f62c368abf9e"
 const slackButtons = "cfab268b1ba6749c1e839d8eb42ac5474cdc7e84"
 
 // serveWithCurrent is added to the released command-line tests, whose test binary acts as the wedsync command.
-// It makes "wedsync serve" run the current program, so the released client talks to the current node.
+// It makes "wedsync serve" run the current program, so the released client talks to the current node. The program's path
+// is formatted into it, because a released test may clear the environment.
 const serveWithCurrent = `package main
 
 import (
@@ -92,7 +114,7 @@ import (
 
 func init() {
 	if os.Getenv(asCommand) != "" && len(os.Args) > 1 && os.Args[1] == "serve" {
-		panic(syscall.Exec(os.Getenv("WEDSYNC_BINARY"), os.Args, os.Environ()))
+		panic(syscall.Exec(%q, os.Args, os.Environ()))
 	}
 }
 `
@@ -131,15 +153,24 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 // prepareSuites changes the extracted tests of a release so that they can judge the current program.
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
-	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
+	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), fmt.Appendf(nil, serveWithCurrent, current))
+	if r.since(thirdRelease) {
+		applyPatches(t, r, ownBookingPatches)
+	}
+	if r.since(fifthRelease) {
+		applyPatches(t, r, []patch{interruptedWritePatch})
+	}
 	if r == latestRelease {
-		applyPatches(t, r, []patch{newFieldsPatch})
+		applyPatches(t, r, []patch{newFieldsPatch, locationPatch("docs/*/*.md")})
 		applyPatches(t, r, guessedRolePatches)
 		linkServers(t, r)
 		return
 	}
 	applyPatches(t, r, []patch{{"loadtest/e2e/store_test.go", `("format":|"format )2`, `${1}99`}}) // their example of a future format
-	applyPatches(t, r, []patch{headlinePatch})
+	if r == firstRelease {
+		applyPatches(t, r, correctionPatches)
+	}
+	applyPatches(t, r, []patch{headlinePatch, secondTemplatePatch, locationPatch("docs/*.md"), venueFactsPatch})
 	switch r {
 	case fifthRelease:
 		// The choice of the late item repeats the titles under Today.
@@ -154,7 +185,6 @@ func prepareSuites(t *testing.T, r *release) {
 		prepareThirdRelease(t)
 		return
 	case firstRelease:
-		applyPatches(t, r, correctionPatches)
 		replaceFiles(t, r, lenientSimulators, "loadtest/vendors/photocrm.go", "loadtest/vendors/clients.go")
 	}
 	replaceFiles(t, r, slackButtons, "loadtest/vendors/slackblocks.go")
