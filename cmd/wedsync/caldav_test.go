@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"os"
@@ -13,15 +14,30 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// startRadicale runs Debian's CalDAV server with the user of the manual's example, and returns its URL.
-func startRadicale(t *testing.T) string {
-	t.Helper()
-	testkit.Need(t, testkit.Radicale)
+// radicaleCommand returns a command for the Radicale on the PATH, or else for Debian's, which "make deps" has unpacked.
+func radicaleCommand(ctx context.Context, args ...string) *exec.Cmd {
+	if installed, err := exec.LookPath("radicale"); err == nil {
+		return exec.CommandContext(ctx, installed, args...)
+	}
 	unpacked, _ := filepath.Abs("../../.tools/radicale")
 	python := unpacked + "/usr/bin/python3" // it is unpacked only if the machine lacks it
 	if _, err := os.Stat(python); err != nil {
 		python = "/usr/bin/python3"
 	}
+	cmd := exec.CommandContext(ctx, python, append([]string{"-m", "radicale"}, args...)...)
+	libraries, _ := filepath.Glob(unpacked + "/usr/lib/*-linux-*")
+	more, _ := filepath.Glob(unpacked + "/lib/*-linux-*")
+	cmd.Env = []string{
+		"PYTHONPATH=" + unpacked + "/usr/lib/python3/dist-packages",
+		"LD_LIBRARY_PATH=" + strings.Join(append(libraries, more...), ":"),
+	}
+	return cmd
+}
+
+// startRadicale runs a CalDAV server with the user of the manual's example, and returns its URL.
+func startRadicale(t *testing.T) string {
+	t.Helper()
+	testkit.Need(t, testkit.Radicale)
 	dir := t.TempDir()
 	if err := os.WriteFile(dir+"/users", []byte("lea:password\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -31,15 +47,9 @@ func startRadicale(t *testing.T) string {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	server := exec.CommandContext(t.Context(), python, "-m", "radicale", "--config", "", "--server-hosts", "127.0.0.1:0",
+	server := radicaleCommand(t.Context(), "--config", "", "--server-hosts", "127.0.0.1:0",
 		"--logging-level", "info", "--storage-filesystem-folder", dir+"/data",
 		"--auth-type", "htpasswd", "--auth-htpasswd-filename", dir+"/users", "--auth-htpasswd-encryption", "plain")
-	libraries, _ := filepath.Glob(unpacked + "/usr/lib/*-linux-*")
-	more, _ := filepath.Glob(unpacked + "/lib/*-linux-*")
-	server.Env = []string{
-		"PYTHONPATH=" + unpacked + "/usr/lib/python3/dist-packages",
-		"LD_LIBRARY_PATH=" + strings.Join(append(libraries, more...), ":"),
-	}
 	server.Stderr = log
 	if err := server.Start(); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ dovecot)
 	}
 	;;
 radicale)
-	programs= # the tests need Debian's layout
+	programs=radicale
 	packages() { echo python3-radicale; }
 	;;
 *)

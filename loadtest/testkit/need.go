@@ -55,12 +55,12 @@ func (p Part) find() (found bool, remedy string) {
 	case ClickHouse:
 		library, _ := ClickHouseLibrary.find()
 		found = library || onPath("clickhouse") || os.Getenv("WEDSYNC_CHDB") != ""
-		return found, `put clickhouse 26 or newer on the PATH, or, on x86-64 Linux, install npm and run "make test"`
+		return found, `put clickhouse 26 or newer (from clickhouse.com) on the PATH, or, on x86-64 Linux, install npm and run "make test"`
 	case ClickHouseLibrary:
 		found = inRepository("loadtest/js/node_modules/@chdb/lib-linux-x64-gnu/libchdb.so")
 		return found, `on x86-64 Linux, install npm and run "make test"`
 	case Dovecot:
-		return inRepository(".tools/dovecot"), `run "make test" on a system whose apt has Dovecot 2.3, such as Debian 12`
+		return inRepository(".tools/dovecot"), `run "make test" on a system whose apt has Dovecot 2.3, such as a Debian 12 container`
 	case Linux:
 		return runtime.GOOS == "linux", "run the tests in a Linux container or virtual machine"
 	case NodeJS:
@@ -71,7 +71,7 @@ func (p Part) find() (found bool, remedy string) {
 		installed := onPath("initdb") && onPath("pgbouncer")
 		return unpacked || installed, `put initdb, postgres and pgbouncer on the PATH, or run "make test" on a system with apt`
 	case Radicale:
-		return inRepository(".tools/radicale"), `run "make test" on a system with apt`
+		return onPath("radicale") || inRepository(".tools/radicale"), `put radicale on the PATH, or run "make test" on a system with apt`
 	case SecondLoopback:
 		return canListen("127.0.0.2:0"), `on macOS, run "sudo ifconfig lo0 alias 127.0.0.2"`
 	default:
