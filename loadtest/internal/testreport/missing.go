@@ -45,6 +45,6 @@ func (m missingParts) list(out io.Writer) {
 		for _, dir := range slices.Sorted(maps.Keys(part.tests)) {
 			counts = append(counts, fmt.Sprintf("%d in %s", part.tests[dir], dir))
 		}
-		fmt.Fprintf(out, "  %s\n    tests:     %s\n    to get it: %s\n", name, strings.Join(counts, ", "), part.remedy)
+		fmt.Fprintf(out, "  %s\n    tests and subtests: %s\n    to get it: %s\n", name, strings.Join(counts, ", "), part.remedy)
 	}
 }

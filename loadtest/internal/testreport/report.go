@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -129,7 +130,7 @@ func (r *report) handle(e testEvent) {
 		fmt.Fprint(r.out, e.Output)
 		return
 	}
-	dir := strings.TrimPrefix(e.Package, module)
+	dir := path.Clean(strings.TrimPrefix(e.Package, module)) // a package that does not exist is named as it was typed
 	p := r.packages[dir]
 	if p == nil {
 		p = &testPackage{running: map[string]*strings.Builder{}}
@@ -219,6 +220,12 @@ func (r *report) summarize() bool {
 	}
 	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), r.skipped)
 	r.missing.list(r.out)
-	foundTests := r.passed > 0 || len(r.missing) > 0
-	return len(r.failures) == 0 && foundTests
+	if len(r.failures) > 0 {
+		return false
+	}
+	if r.passed == 0 && len(r.missing) == 0 {
+		fmt.Fprintln(r.out, "No test ran. Check PKG, and RUN, which must match a test's whole name.")
+		return false
+	}
+	return true
 }

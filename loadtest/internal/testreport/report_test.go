@@ -64,6 +64,10 @@ func TestReport(t *testing.T) {
 			},
 			want: []string{"undefined: x", "PKG=./cluster\n1 passed, 1 failed"},
 		},
+		"a package does not exist": {
+			events: []testEvent{{Action: "pass", Package: edge}, {Action: "fail", Package: "./unknown"}},
+			want:   []string{"PKG=./unknown\n"},
+		},
 		"the input ends early": {want: []string{"FAIL edge"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -95,8 +99,8 @@ func TestReport(t *testing.T) {
 func TestRunWithoutTestsFails(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	if newReport(&out, "test", time.Now).summarize() {
-		t.Errorf("a run without tests succeeded:\n%s", &out)
+	if ok := newReport(&out, "test", time.Now).summarize(); ok || !strings.Contains(out.String(), "No test ran") {
+		t.Errorf("summarize returned %t after:\n%s", ok, &out)
 	}
 }
 
@@ -111,7 +115,7 @@ func TestMissingPartsEndTheSummary(t *testing.T) {
 			r.handle(testEvent{Action: action, Package: "edge", Test: test})
 		}
 		r.handle(testEvent{Action: "pass", Package: "edge"})
-		const want = "  curl\n    tests:     2 in edge\n    to get it: install it\n"
+		const want = "  curl\n    tests and subtests: 2 in edge\n    to get it: install it\n"
 		if ok := r.summarize(); ok != wantOK || !strings.HasSuffix(out.String(), want) {
 			t.Errorf("%s: summarize returned %t after:\n%s", action, ok, &out)
 		}
