@@ -68,6 +68,9 @@ var guessedRolePatches = []patch{
 	{"loadtest/js/admin/review.mjs", `'Remove barista'\)\.waitFor`, `'Keep').click`},
 }
 
+// utcPatch fixes a test that failed between 13:00 and 14:00 UTC, because it expected +00:00 in place of Z.
+var utcPatch = patch{"loadtest/js/dates.mjs", `offset: `, `${0}hours === 0 ? 'Z' : `}
+
 // locationPatch adds the place to the CRM's bodies in the documents that match a glob, because a bridge gets the whole wedding.
 func locationPatch(glob string) patch {
 	return patch{glob, `("shoot_date":"[^"]*")\}`, `$1,"location":"Old Mill"}`}
@@ -161,7 +164,7 @@ func prepareSuites(t *testing.T, r *release) {
 		applyPatches(t, r, []patch{interruptedWritePatch})
 	}
 	if r == latestRelease {
-		applyPatches(t, r, []patch{newFieldsPatch, locationPatch("docs/*/*.md")})
+		applyPatches(t, r, []patch{newFieldsPatch, utcPatch, locationPatch("docs/*/*.md")})
 		applyPatches(t, r, guessedRolePatches)
 		linkServers(t, r)
 		return
