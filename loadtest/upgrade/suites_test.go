@@ -171,7 +171,7 @@ func prepareSuites(t *testing.T, r *release) {
 	}
 	applyPatches(t, r, []patch{{"loadtest/e2e/store_test.go", `("format":|"format )2`, `${1}99`}}) // their example of a future format
 	if r == firstRelease {
-		applyPatches(t, r, correctionPatches)
+		applyPatches(t, r, correctionPatches) // These remove the nulls, so they must precede locationPatch.
 	}
 	applyPatches(t, r, []patch{headlinePatch, secondTemplatePatch, locationPatch("docs/*.md"), venueFactsPatch})
 	switch r {

@@ -130,7 +130,7 @@ func (r *report) handle(e testEvent) {
 		fmt.Fprint(r.out, e.Output)
 		return
 	}
-	dir := path.Clean(strings.TrimPrefix(e.Package, module)) // a package that does not exist is named as it was typed
+	dir := path.Clean(strings.TrimPrefix(e.Package, module)) // for a package that does not exist, Package is the argument, such as ./name
 	p := r.packages[dir]
 	if p == nil {
 		p = &testPackage{running: map[string]*strings.Builder{}}
