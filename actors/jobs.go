@@ -1,17 +1,24 @@
 package actors
 
-import "context"
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/cluster/job"
+)
 
 // startJobs starts the background jobs that do not belong to a shard. They run until the System stops.
 func (s *System) startJobs() {
 	start := func(name string, run func(context.Context)) {
 		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Loop(ctx, name, run) })
 	}
+	follow := func(name string, watch job.Func) {
+		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Follow(ctx, name, watch) })
+	}
 	start("delivery-records", s.syncs.Recorder.Run)
 	start("backlog", s.backlogs.Run)
-	start("wedding-index", s.weddings.Index.Follow)
-	start("unreachable-addresses", s.weddings.Suppressions.Follow)
-	start("circuits-watch", s.circuits.Follow)
+	follow("wedding-index", s.weddings.Index.Follow)
+	follow("unreachable-addresses", s.weddings.Suppressions.Follow)
+	follow("circuits-watch", s.circuits.Follow)
 	start("maintenance", s.weddings.Maintain)
 	start("preflight", s.preflight.Run)
 	start("reminders", s.reminders.Run)

@@ -116,6 +116,30 @@ func TestGroupReturnsTheErrorThatCancelledIt(t *testing.T) {
 	}
 }
 
+func TestOnlyFollowRetriesTheFirstLoad(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		jobs, runs := job.NewSupervisor(job.Config{}), 0
+		load := func(context.Context) error {
+			runs++
+			if runs == 4 {
+				cancel()
+			}
+			return io.EOF
+		}
+		watch := jobs.Watch("a", func(ctx context.Context, _ func()) error { return load(ctx) })
+		if err := watch(ctx, func() { t.Error("the watch is ready") }); !errors.Is(err, io.EOF) || runs != 1 {
+			t.Errorf("Watch made %d runs and returned %v", runs, err)
+		}
+		jobs.Follow(ctx, "b", load)
+		if runs != 4 {
+			t.Errorf("Follow returned after %d runs, want 3", runs-1)
+		}
+	})
+}
+
 func TestRestartedWatchOutlastsAFailedLoad(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

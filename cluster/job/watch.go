@@ -11,7 +11,7 @@ import (
 // follows their changes.
 type Watch = func(ctx context.Context, ready func()) error
 
-// reloadEvery is the delay after a restarted watch has failed to load its values.
+// reloadEvery is the delay after a watch has failed to load its values.
 const reloadEvery = time.Second
 
 // Watch returns watch as a supervised job, which calls ready only once. If the first load fails, the job returns the
@@ -29,13 +29,24 @@ func (s *Supervisor) Watch(name string, watch Watch) Watch {
 			if !loaded {
 				return watch(ctx, readyOnce)
 			}
-			for {
-				err := watch(ctx, readyOnce)
-				if !backoff.Sleep(ctx, reloadEvery) {
-					return err
-				}
-				s.cfg.Logger.Warn().Err(err).Str("job", name).Msg("cannot load the job's values after its restart; retrying")
-			}
+			return s.reload(ctx, name, func(ctx context.Context) error { return watch(ctx, readyOnce) })
 		})
+	}
+}
+
+// Follow runs a watch as a supervised job until ctx is done. It is for a watch that no caller waits for, so it also retries
+// the first load. The Supervisor must not be nil.
+func (s *Supervisor) Follow(ctx context.Context, name string, watch Func) {
+	_ = s.Run(ctx, name, func(ctx context.Context) error { return s.reload(ctx, name, watch) })
+}
+
+// reload calls watch until ctx is done, and returns its last result.
+func (s *Supervisor) reload(ctx context.Context, name string, watch Func) error {
+	for {
+		err := watch(ctx)
+		if !backoff.Sleep(ctx, reloadEvery) {
+			return err
+		}
+		s.cfg.Logger.Warn().Err(err).Str("job", name).Msg("cannot load the job's values; retrying")
 	}
 }

@@ -30,3 +30,10 @@ func IsClosed(c <-chan struct{}) bool {
 		return false
 	}
 }
+
+// Close closes a channel that carries no values, unless it is closed. The calls for one channel must not be concurrent.
+func Close(c chan struct{}) {
+	if !IsClosed(c) {
+		close(c)
+	}
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/deps"
 	"github.com/wedsync/wedsync/actors/internal/base/logops"
+	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/monitoring/metrics"
 	"github.com/wedsync/wedsync/actors/internal/rules/circuit"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -97,12 +98,10 @@ func New(cfg Config) *Service {
 	return &Service{cfg: cfg, loaded: make(chan struct{}), replicas: map[string]*replica{}}
 }
 
-// Follow keeps this node's copies up to date, until ctx is done.
-func (s *Service) Follow(ctx context.Context) {
+// Follow keeps this node's copies up to date, until ctx is done or the log fails.
+func (s *Service) Follow(ctx context.Context) error {
 	apply := func(c journal.Change) { s.apply(strings.TrimPrefix(c.Key, keyPrefix), decode(c.Data), c.Revision) }
-	s.cfg.Follow(ctx, "the accounts' circuit breakers", s.loaded, func(ready func()) error {
-		return s.cfg.Seen().WatchKeys(ctx, keyPrefix+"*", apply, ready)
-	})
+	return s.cfg.Seen().WatchKeys(ctx, keyPrefix+"*", apply, func() { waits.Close(s.loaded) })
 }
 
 // apply replaces this node's copy, unless that is newer.

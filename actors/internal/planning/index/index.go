@@ -49,20 +49,18 @@ func New(common *deps.Common) *Index {
 	}
 }
 
-// Follow loads the index and keeps it up to date, until ctx is done.
-func (x *Index) Follow(ctx context.Context) {
-	x.common.Follow(ctx, "the index of weddings", x.ready, func(ready func()) error {
-		unlisted := x.keys() // a restarted watch does not report the entries that were removed before it began
-		change := func(id string, data []byte) {
-			delete(unlisted, id)
-			x.change(id, data)
+// Follow loads the index and keeps it up to date, until ctx is done or the log is closed.
+func (x *Index) Follow(ctx context.Context) error {
+	unlisted := x.keys() // a restarted watch does not report the entries that were removed before it began
+	change := func(id string, data []byte) {
+		delete(unlisted, id)
+		x.change(id, data)
+	}
+	return x.common.Journal.Weddings().FollowIndex(ctx, change, func() {
+		for id := range unlisted {
+			change(id, nil)
 		}
-		return x.common.Journal.Weddings().FollowIndex(ctx, change, func() {
-			for id := range unlisted {
-				change(id, nil)
-			}
-			ready()
-		})
+		waits.Close(x.ready)
 	})
 }
 

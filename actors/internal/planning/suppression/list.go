@@ -33,11 +33,9 @@ func NewList(common *deps.Common) *List {
 	return &List{common: common, ready: make(chan struct{}), groups: map[string]group{}, changed: make(chan struct{})}
 }
 
-// Follow loads the list and keeps it up to date, until ctx is done.
-func (l *List) Follow(ctx context.Context) {
-	l.common.Follow(ctx, "the unreachable addresses", l.ready, func(ready func()) error {
-		return l.common.ConfigBucket().WatchKeys(ctx, keyPrefix+"*", l.apply, ready)
-	})
+// Follow loads the list and keeps it up to date, until ctx is done or the log fails.
+func (l *List) Follow(ctx context.Context) error {
+	return l.common.ConfigBucket().WatchKeys(ctx, keyPrefix+"*", l.apply, func() { waits.Close(l.ready) })
 }
 
 // Await returns when the list has been loaded.

@@ -15,7 +15,7 @@ func newList(t *testing.T) *suppression.List {
 	t.Helper()
 	list := suppression.NewList(keepertest.ServiceWithOneWedding(t, new(time.Now()), "").Common)
 	var following sync.WaitGroup
-	following.Go(func() { list.Follow(t.Context()) })
+	following.Go(func() { _ = list.Follow(t.Context()) }) // it ends with the test
 	t.Cleanup(following.Wait)
 	return list
 }

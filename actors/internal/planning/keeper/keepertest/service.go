@@ -49,7 +49,7 @@ func ServiceWithOneWedding(t *testing.T, now *time.Time, agency string) *keeper.
 	common := &deps.Common{Journal: log, Registry: reg, Router: &routing.Router{Registry: reg}, Now: func() time.Time { return *now }}
 	s := &keeper.Service{Common: common, Index: index.New(common)}
 	var following sync.WaitGroup
-	following.Go(func() { s.Index.Follow(ctx) })
+	following.Go(func() { _ = s.Index.Follow(ctx) }) // it ends with the test
 	t.Cleanup(following.Wait)
 	return s
 }
