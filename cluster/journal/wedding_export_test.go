@@ -34,6 +34,12 @@ func (j *Journal) NewestRecord(ctx context.Context, id string) (uint64, error) {
 	return j.jet.Newest(ctx, layout.Weddings, weddingstore.RecordPrefix+weddingKey(id))
 }
 
+// RecordBody returns the message that holds a wedding's record.
+func (j *Journal) RecordBody(ctx context.Context, id string) ([]byte, error) {
+	m, err := j.jet.Find(ctx, layout.Weddings, jsclient.Last(weddingstore.RecordPrefix+weddingKey(id)))
+	return m.Data, err
+}
+
 // weddingKey is the stored form of an id, which must not change.
 func weddingKey(id string) string {
 	sum := sha256.Sum256([]byte(id))

@@ -23,10 +23,11 @@ func incompressible(seed byte, size int) string {
 }
 
 // saveWithOverlay creates a record, and then replaces its beginning with each of the given texts.
-func saveWithOverlay(t *testing.T, j *journal.Journal, id, end string, beginnings ...string) (revision uint64) {
+func saveWithOverlay(t *testing.T, j *journal.Journal, id, end string, beginnings ...string) uint64 {
 	t.Helper()
-	for _, beginning := range append([]string{"created"}, beginnings...) {
-		var err error
+	revision, err := j.Weddings().SaveBeginning(t.Context(), id, []byte("created"+end), 0, 0)
+	must(t, err)
+	for _, beginning := range beginnings {
 		revision, err = j.Weddings().SaveBeginning(t.Context(), id, []byte(beginning+end), len(end), revision)
 		must(t, err)
 	}
@@ -61,6 +62,32 @@ func TestOverlayLeavesOutTheUnchangedEnd(t *testing.T) {
 	}
 }
 
+// During an upgrade from release 1.6, a wedding moves between nodes that write bases and nodes that do not.
+func TestBasesAndPlainRecordsReplaceEachOther(t *testing.T) {
+	t.Parallel()
+	ctx, j, facts := t.Context(), open(t), incompressible(1, 30_000)
+	revision := saveWithOverlay(t, j, "w1", facts, "outdated")
+	for i, asBase := range []bool{false, true, false, false, true} {
+		data := strconv.Itoa(i) + facts
+		save := func() (uint64, error) {
+			if asBase {
+				return j.Weddings().SaveBeginning(ctx, "w1", []byte(data), 0, revision)
+			}
+			return j.Weddings().SaveCompressed(ctx, "w1", []byte(data), revision)
+		}
+		saved, err := save()
+		must(t, err)
+		if _, err := save(); !errors.Is(err, journal.ErrConflict) {
+			t.Errorf("save %d at an old revision: %v, want ErrConflict", i, err)
+		}
+		revision = saved
+		expectWeddings(t, j, map[string]string{"w1": data})
+		if isBase := strings.HasPrefix(string(recordBody(t, j, "w1")), "\xfe\x7f"); isBase != asBase {
+			t.Errorf("save %d has written a base: %t, want %t", i, isBase, asBase)
+		}
+	}
+}
+
 func TestErasureCoversOverlaysAlsoAfterACrash(t *testing.T) {
 	t.Parallel()
 	ctx, facts := t.Context(), incompressible(1, 30_000)
@@ -70,13 +97,18 @@ func TestErasureCoversOverlaysAlsoAfterACrash(t *testing.T) {
 			return errors.Join(err, s.Scrub(ctx))
 		}
 	}
+	rewriteAsBase := func(s *journal.WeddingStore, revision uint64) error {
+		_, err := s.SaveBeginning(ctx, "w1", []byte("nobody"+facts), 0, revision)
+		return errors.Join(err, s.Scrub(ctx))
+	}
 	for name, c := range map[string]struct {
 		erase func(s *journal.WeddingStore, revision uint64) error
 		left  map[string]string
 	}{
-		"a person":          {rewrite("nobody" + facts), map[string]string{"w1": "nobody" + facts}},
-		"most of a wedding": {rewrite("small"), map[string]string{"w1": "small"}},
-		"a wedding":         {func(s *journal.WeddingStore, _ uint64) error { return s.Erase(ctx, "w1") }, map[string]string{}},
+		"a person":           {rewrite("nobody" + facts), map[string]string{"w1": "nobody" + facts}},
+		"a person in a base": {rewriteAsBase, map[string]string{"w1": "nobody" + facts}},
+		"most of a wedding":  {rewrite("small"), map[string]string{"w1": "small"}},
+		"a wedding":          {func(s *journal.WeddingStore, _ uint64) error { return s.Erase(ctx, "w1") }, map[string]string{}},
 	} {
 		j := open(t)
 		saveWedding(t, j, "neighbor", "keeps the file in use", 0)
@@ -164,4 +196,12 @@ func raceSaves(t *testing.T, nodes ...*journal.Journal) {
 	if overlayOf(t, nodes[0]) == "" {
 		t.Error("no save has written an overlay")
 	}
+}
+
+// recordBody returns the message that holds a record.
+func recordBody(t *testing.T, j *journal.Journal, id string) []byte {
+	t.Helper()
+	body, err := j.RecordBody(t.Context(), id)
+	must(t, err)
+	return body
 }

@@ -109,7 +109,7 @@ func (in *installation) seed(weddings int) {
 	in.whileStopped(weddings, func(log *journal.Journal, n int) error {
 		team, store := teams[teamMark(n)], log.Weddings()
 		record := cloneOf(team.record, n)
-		revision, err := store.SaveCompressed(ctx, seededID(n), record, 0)
+		revision, err := store.SaveBeginning(ctx, seededID(n), record, 0, 0)
 		if err == nil { // release 1.5 leaves an overlay after a delivery
 			_, err = store.SaveBeginning(ctx, seededID(n), record, team.factBytes, revision)
 		}

@@ -63,7 +63,7 @@ func TestAResultReplacesTheOverlayOfAnEarlierRelease(t *testing.T) {
 	data, err := keeper.Encode(o.saved)
 	o.must(err)
 	o.must(o.Journal.Weddings().Delete(ctx, "c1"))
-	revision, err := o.Journal.Weddings().SaveCompressed(ctx, "k7", data, 0)
+	revision, err := o.Journal.Weddings().SaveBeginning(ctx, "k7", data, 0, 0)
 	o.must(err)
 	o.saved.Remarked = 7
 	data, err = keeper.Encode(o.saved)

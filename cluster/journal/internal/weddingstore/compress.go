@@ -23,9 +23,6 @@ func (s *Store) SaveCompressed(ctx context.Context, id string, data []byte, revi
 	if err := checkSizes(id, data); err != nil {
 		return 0, s.fail("saving", id, err)
 	}
-	if len(data) > overlayAbove {
-		return s.saveBase(ctx, id, data, revision)
-	}
 	return s.saveBody(ctx, id, compressRecord(id, data), revision)
 }
 

@@ -13,12 +13,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// A large record is stored as a base and an overlay. The base is a complete record. The overlay is a second message that
+// A large record may be stored as a base and an overlay. The base is a complete record. The overlay is a second message that
 // replaces the beginning of the base, so a save need not repeat an end that has not changed. A new base outdates the overlay.
 //
 // Each save writes one of the two messages. The record's revision is the higher of their sequences.
 //
-// Only nodes of release 1.5 and programs that call SaveBeginning write overlays.
+// Release 1.5 writes both, and release 1.6 writes bases. A node now writes neither, but a program that calls SaveBeginning does.
 
 const (
 	// baseMark begins the body of a base. The revision that the base has replaced and a compressed record follow.
@@ -43,11 +43,18 @@ type overlayHeader struct {
 func bothSubjects(key string) string { return "*." + key }
 
 // SaveBeginning saves a record whose last kept bytes are the same as at its last complete save. It writes only the
-// bytes before them, if the record is large enough. It returns the new revision, and can fail like Save.
+// bytes before them, if the record is large enough and that save was a call of SaveBeginning with kept 0. It returns the new
+// revision, and can fail like Save.
 //
 // The replaced beginning stays in the log until the next complete save, so never use SaveBeginning to erase anything.
 func (s *Store) SaveBeginning(ctx context.Context, id string, data []byte, kept int, revision uint64) (uint64, error) {
-	if revision&layered == 0 || kept == 0 || len(data) > maxWeddingBytes {
+	if err := checkSizes(id, data); err != nil {
+		return 0, s.fail("saving", id, err)
+	}
+	if kept == 0 && len(data) > overlayAbove && s.cfg.Upgraded() {
+		return s.saveBase(ctx, id, data, revision)
+	}
+	if kept == 0 || revision&layered == 0 {
 		return s.SaveCompressed(ctx, id, data, revision)
 	}
 	beginning, end := data[:len(data)-kept], data[len(data)-kept:]
@@ -57,7 +64,7 @@ func (s *Store) SaveBeginning(ctx context.Context, id string, data []byte, kept 
 	switch {
 	case err == nil:
 		return seq | layered, nil
-	case errors.Is(stream.KindOf(err), stream.ErrFull): // a base can reuse its predecessor's room
+	case errors.Is(stream.KindOf(err), stream.ErrFull): // a complete record can reuse the room of its base
 		return s.SaveCompressed(ctx, id, data, revision)
 	}
 	return 0, s.fail("saving", id, err)
