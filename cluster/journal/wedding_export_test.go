@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/layout"
+	"github.com/wedsync/wedsync/cluster/journal/internal/weddinglog"
 	"github.com/wedsync/wedsync/cluster/journal/internal/weddingstore"
 )
 
@@ -32,6 +33,15 @@ func DropEntry(ctx context.Context, j *Journal, id string) error {
 // NewestRecord returns the revision of a wedding's record, even if it is not on disk yet.
 func (j *Journal) NewestRecord(ctx context.Context, id string) (uint64, error) {
 	return j.jet.Newest(ctx, layout.Weddings, weddingstore.RecordPrefix+weddingKey(id))
+}
+
+// WeddingsOfNode returns the store as a node sees it that has learned of format 2, or has not.
+func (j *Journal) WeddingsOfNode(upgraded bool) *weddingstore.Store {
+	return weddingstore.New(weddingstore.Config{
+		Log:    &weddinglog.Writer{Conns: j.conns, Space: j.space, Syncer: j.syncer, Disk: j.watchdog.Disk},
+		Client: j.jet, Pub: j.conns.Pub, Node: j.conns.ID, Logger: j.log, Upgraded: func() bool { return upgraded },
+		Unreadable: j.checker.NoteUnreadable, Damaged: j.checker.Damaged,
+	})
 }
 
 // RecordBody returns the message that holds a wedding's record.

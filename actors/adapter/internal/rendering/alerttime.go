@@ -8,8 +8,8 @@ import (
 // alertClock matches a time in an alert's text. The date is omitted if it is the alert's own, in UTC.
 var alertClock = regexp.MustCompile(`\b(\d{1,2} [A-Z][a-z]+, )?\d\d:\d\d UTC\b`)
 
-// localizeAlert converts the times in the text of an alert to a time zone. sent is when the alert was written.
-func localizeAlert(text string, sent time.Time, zone *time.Location) string {
+// LocalizeAlert converts the times in the text of an alert to a time zone. sent is when the alert was written.
+func LocalizeAlert(text string, sent time.Time, zone *time.Location) string {
 	if zone == nil || zone == time.UTC {
 		return text
 	}

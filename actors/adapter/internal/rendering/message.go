@@ -119,7 +119,7 @@ func (t *Builder) Build(ev *event.Event) (*Message, payload.Object, error) {
 	switch status := p.Scalar(payload.Status); {
 	case status != "" && event.IsAlert(ev.Type):
 		n.Alert = true // the fields other than status and notes are meant for programs
-		n.Title, n.Notes = localizeAlert(plain.OneLine(status), ev.OccurredAt, t.words.zone), localizeAlert(notesOf(p), ev.OccurredAt, t.words.zone)
+		n.Title, n.Notes = LocalizeAlert(plain.OneLine(status), ev.OccurredAt, t.words.zone), LocalizeAlert(notesOf(p), ev.OccurredAt, t.words.zone)
 	case ev.Type == event.WeddingConfirmed, ev.Type == event.WeddingDeclined, ev.Type == event.WeddingCallNeeded:
 		n.describeAnswer(ev, p)
 	case ev.Type == event.WeddingReplied:

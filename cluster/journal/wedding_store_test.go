@@ -1,7 +1,6 @@
-package weddingstore_test
+package journal_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,41 +9,11 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
-	"github.com/wedsync/wedsync/loadtest/testkit"
 )
-
-// The journal's own tests cover clusters, external servers, backups and power cuts.
-
-func open(t *testing.T, change ...func(*journal.Config)) *journal.Journal {
-	t.Helper()
-	cfg := journal.Config{Dir: t.TempDir(), Patience: testkit.Timeout}
-	for _, c := range change {
-		c(&cfg)
-	}
-	j, err := journal.Open(t.Context(), cfg)
-	must(t, err)
-	t.Cleanup(func() { must(t, j.Close(context.Background())) })
-	return j
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func saveWedding(t *testing.T, j *journal.Journal, id, data string, revision uint64) uint64 {
-	t.Helper()
-	revision, err := j.Weddings().Save(t.Context(), id, []byte(data), revision)
-	must(t, err)
-	must(t, j.Weddings().SaveEntry(t.Context(), id, []byte(data)))
-	return revision
-}
 
 func TestWeddingLimits(t *testing.T) {
 	t.Parallel()
-	ctx, s, largest := t.Context(), open(t).Weddings(), make([]byte, 3<<20)
+	ctx, s, largest := t.Context(), open(t, patient).Weddings(), make([]byte, 3<<20)
 	for id, data := range map[string][]byte{strings.Repeat("x", 301): nil, "w": make([]byte, len(largest)+1)} {
 		_, err := s.Save(ctx, id, data, 0)
 		if entry := s.SaveEntry(ctx, id, data); !errors.Is(err, journal.ErrTooLarge) || !errors.Is(entry, journal.ErrTooLarge) {
@@ -57,7 +26,7 @@ func TestWeddingLimits(t *testing.T) {
 
 func TestWeddingsCanBeRemovedWhenFull(t *testing.T) {
 	t.Parallel()
-	j := open(t, func(c *journal.Config) { c.WeddingBytes = 1 << 20 })
+	j := open(t, patient, func(c *journal.Config) { c.WeddingBytes = 1 << 20 })
 	ctx, s, data := t.Context(), j.Weddings(), make([]byte, 100_000)
 	for size, i := len(data), 0; size > 0; i++ {
 		_, record := s.Save(ctx, fmt.Sprint(i), data[:size], 0)
@@ -82,7 +51,7 @@ func TestWeddingsCanBeRemovedWhenFull(t *testing.T) {
 
 func TestWeddingHasOneWriterPerRevision(t *testing.T) {
 	t.Parallel()
-	s := open(t, func(c *journal.Config) { c.SyncAlways = true }).Weddings()
+	s := open(t, patient, func(c *journal.Config) { c.SyncAlways = true }).Weddings()
 	var won atomic.Int32
 	var all sync.WaitGroup
 	for i := range 32 {
@@ -101,7 +70,7 @@ func TestWeddingHasOneWriterPerRevision(t *testing.T) {
 
 func TestWeddingWatch(t *testing.T) {
 	t.Parallel()
-	j := open(t)
+	j := open(t, patient)
 	var first, second int
 	stop := j.Weddings().Watch("w", func() { first++ })
 	defer j.Weddings().Watch("w", func() { second++ })()
@@ -117,7 +86,7 @@ func TestWeddingWatch(t *testing.T) {
 
 func TestWeddingScanVisitsEachOnce(t *testing.T) {
 	t.Parallel()
-	j, revisions := open(t), map[string]uint64{}
+	j, revisions := open(t, patient), map[string]uint64{}
 	for i := range 600 {
 		revisions[fmt.Sprint(i)] = saveWedding(t, j, fmt.Sprint(i), "old", 0)
 	}

@@ -1,4 +1,4 @@
-package weddingstore_test
+package journal_test
 
 import (
 	"bytes"
@@ -24,7 +24,7 @@ func wantFound(t *testing.T, search *weddingstore.Search, want ...string) {
 
 func TestASearchFiltersEachMessageOnce(t *testing.T) {
 	t.Parallel()
-	ctx, s, facts := t.Context(), open(t).Weddings(), strings.Repeat("facts", 5000)
+	ctx, s, facts := t.Context(), open(t, patient).Weddings(), strings.Repeat("facts", 5000)
 	revisions := map[string]uint64{}
 	save := func(id, beginning string, kept int) {
 		var err error
@@ -60,7 +60,7 @@ func TestASearchFiltersEachMessageOnce(t *testing.T) {
 
 func TestASearchCanSkipEarlierSaves(t *testing.T) {
 	t.Parallel()
-	j := open(t)
+	j := open(t, patient)
 	saveWedding(t, j, "old", "data", 0)
 	between := time.Now().Add(time.Nanosecond)
 	saveWedding(t, j, "new", "data", 0)

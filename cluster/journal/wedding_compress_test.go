@@ -1,4 +1,4 @@
-package weddingstore_test
+package journal_test
 
 import (
 	"bytes"
@@ -15,18 +15,17 @@ func largeRecord() []byte { return bytes.Repeat([]byte(`{"place":"Orangery"}`), 
 
 func TestRecordsAreCompressedOnlyAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
-	ctx, s, data := t.Context(), open(t).Weddings(), largeRecord()
+	ctx, j, data := t.Context(), open(t, patient), largeRecord()
 	var revision uint64
 	for _, upgraded := range []bool{false, true, false} { // the last writer has not learned of the upgrade yet
-		s.SetUpgraded(upgraded)
+		s := j.WeddingsOfNode(upgraded)
 		saved, err := s.SaveCompressed(ctx, "w1", data, revision)
 		must(t, err)
 		if _, err := s.SaveCompressed(ctx, "w1", data, revision); !errors.Is(err, journal.ErrConflict) {
 			t.Errorf("a save at an old revision: %v, want ErrConflict", err)
 		}
 		revision = saved
-		body, err := s.Body(ctx, "w1")
-		must(t, err)
+		body := recordBody(t, j, "w1")
 		if upgraded && len(body) > len(data)/10 {
 			t.Errorf("%d bytes are stored as %d", len(data), len(body))
 		}
@@ -34,7 +33,7 @@ func TestRecordsAreCompressedOnlyAfterTheUpgrade(t *testing.T) {
 			t.Errorf("an earlier release cannot read %.40q", body)
 		}
 
-		s.SetUpgraded(!upgraded)
+		s = j.WeddingsOfNode(!upgraded)
 		got, err := s.Get(ctx, "w1")
 		must(t, err)
 		listed := map[string][]byte{}
@@ -50,7 +49,7 @@ func TestRecordsAreCompressedOnlyAfterTheUpgrade(t *testing.T) {
 
 func TestSizeLimitAppliesBeforeCompression(t *testing.T) {
 	t.Parallel()
-	if _, err := open(t).Weddings().SaveCompressed(t.Context(), "w1", make([]byte, 3<<20+1), 0); !errors.Is(err, journal.ErrTooLarge) {
+	if _, err := open(t, patient).Weddings().SaveCompressed(t.Context(), "w1", make([]byte, 3<<20+1), 0); !errors.Is(err, journal.ErrTooLarge) {
 		t.Errorf("got %v, want ErrTooLarge", err)
 	}
 }
@@ -58,11 +57,12 @@ func TestSizeLimitAppliesBeforeCompression(t *testing.T) {
 func TestErasureOverwritesACompressedRecord(t *testing.T) {
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
-	s := open(t, func(c *journal.Config) { c.Dir = dir }).Weddings()
+	j := open(t, patient, func(c *journal.Config) { c.Dir = dir })
+	s := j.Weddings()
 	_, err1 := s.SaveCompressed(ctx, "w1", largeRecord(), 0)
 	_, err2 := s.Save(ctx, "w2", []byte("keeps the file in use"), 0)
-	body, err := s.Body(ctx, "w1")
-	must(t, errors.Join(err, err1, err2))
+	must(t, errors.Join(err1, err2))
+	body := recordBody(t, j, "w1")
 	onDisk := func() (found bool) {
 		must(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 			data, _ := os.ReadFile(path) // it may be a directory

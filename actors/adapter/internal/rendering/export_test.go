@@ -1,4 +1,0 @@
-package rendering
-
-// LocalizeAlert exposes localizeAlert to the tests.
-var LocalizeAlert = localizeAlert
