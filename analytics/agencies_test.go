@@ -54,7 +54,7 @@ func TestRowsHaveTheAgencyUntilItIsErased(t *testing.T) {
 // An earlier release knows only the numbered files. It refuses a higher version, and its inserts lack the agency.
 func TestAdditionsKeepTheSchemaVersion(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	store := openStore(t, dsn)
 	status := func() analytics.SchemaStatus {
 		s, err := store.SchemaStatus(t.Context())
@@ -63,7 +63,7 @@ func TestAdditionsKeepTheSchemaVersion(t *testing.T) {
 		}
 		return s
 	}
-	execute(t, connect(t, engine.start(t).DSN()), "CREATE DATABASE "+status().Database)
+	execute(t, connect(t, engine.Server(t).DSN()), "CREATE DATABASE "+status().Database)
 	conn := connect(t, dsn)
 	steps, err := schema.Steps()
 	if err != nil {

@@ -61,13 +61,13 @@ func benchmarkRecorder(b *testing.B, s season) {
 		starting += time.Since(begun)
 		entries := encoded(records)
 		runtime.GC()
-		node, server := cpuOf(b, os.Getpid()), cpuOf(b, engine.server.PID())
+		node, server := cpuOf(b, os.Getpid()), cpuOf(b, engine.Server(b).PID())
 		b.StartTimer()
 		log.add(entries...)
 		r.reaches(b, size, 5*time.Minute)
 		b.StopTimer()
 		ours += cpuOf(b, os.Getpid()) - node
-		theirs += cpuOf(b, engine.server.PID()) - server
+		theirs += cpuOf(b, engine.Server(b).PID()) - server
 		r.stop()
 		exactly(b, conn, want)
 	}
@@ -76,7 +76,7 @@ func benchmarkRecorder(b *testing.B, s season) {
 	b.ReportMetric(starting.Seconds()/float64(b.N), "start-s")
 	seconds := b.Elapsed().Seconds()
 	b.ReportMetric(float64(size)*float64(b.N)/seconds, "records/s")
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", engine.server.PID()))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", engine.Server(b).PID()))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -275,7 +275,7 @@ func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 // BenchmarkFreshness measures the time from logging a record until it can be queried, with the default settings.
 func BenchmarkFreshness(b *testing.B) {
 	log := newLog()
-	r := run(b, openStore(b, freshDSN(b)), log, analytics.RecorderConfig{})
+	r := run(b, openStore(b, engine.FreshDSN(b)), log, analytics.RecorderConfig{})
 	r.awaitStatus(b, "the recorder to connect", connected)
 	for n := range b.N {
 		log.append(newSeason().record(n))

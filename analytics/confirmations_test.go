@@ -121,7 +121,7 @@ func TestConfirmationsAreExportedAndErased(t *testing.T) {
 // During a rolling upgrade, the table does not exist until an upgraded node runs the recorder.
 func TestErasureDoesNotNeedTheConfirmationsTable(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	log.append(&event.Record{V: event.Version, Audit: confirmation("c1", "s1", "asked", "email", 50).Audit})
 	recordLog(t, store, log)

@@ -189,7 +189,7 @@ func maybeRecord() {
 // The recorder's process is killed with SIGKILL at random moments, and the next one resumes.
 func TestCrashOfRecorder(t *testing.T) {
 	t.Parallel()
-	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 40, DSN: migratedDSN(t)}
+	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 40, DSN: engine.MigratedDSN(t)}
 	text, err := json.Marshal(log)
 	if err != nil {
 		t.Fatal(err)

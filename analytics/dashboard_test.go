@@ -87,7 +87,7 @@ func TestDashboard(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := time.Now().UTC().Truncate(time.Minute)
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	count := uint64(0)
 	end := func(vendor, wedding string, outcome event.Outcome, reason string, took, ago time.Duration) {

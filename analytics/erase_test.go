@@ -130,7 +130,7 @@ func holds(t *testing.T, dir, text string, except ...string) (where string) {
 // about the wedding's pending deliveries are gone too.
 func TestErasedFromClickHouseFiles(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, conn, log := openStore(t, dsn), connect(t, dsn), newLog()
 	wedding, words := "couple-"+name(), "no such guest "+name()
 	now := time.Now()
@@ -153,7 +153,7 @@ func TestErasedFromClickHouseFiles(t *testing.T) {
 	r := run(t, store, log, analytics.RecorderConfig{BatchWait: time.Millisecond})
 	r.reaches(t, 5, time.Minute)
 	for _, text := range []string{wedding, words} {
-		if holds(t, engine.dir, text) == "" {
+		if holds(t, engine.Dir(), text) == "" {
 			t.Fatalf("%q cannot be found: the test looks in the wrong place", text)
 		}
 	}
@@ -177,7 +177,7 @@ func TestErasedFromClickHouseFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{wedding, words} {
-		if where := holds(t, engine.dir, text, old...); where != "" {
+		if where := holds(t, engine.Dir(), text, old...); where != "" {
 			t.Errorf("%s still holds %s", where, text)
 		}
 	}
@@ -208,7 +208,7 @@ func TestEraseMentionsOfSubject(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := migratedDSN(t)
+			dsn := engine.MigratedDSN(t)
 			store, log, now := openStore(t, dsn), newLog(), time.Now()
 			of := func(id, channel, words string) *event.Record {
 				return &event.Record{Delivery: &event.DeliveryRecord{

@@ -133,7 +133,7 @@ func TestFindDeliveries(t *testing.T) {
 // Paging returns each delivery once, even if several share a timestamp and a sequence number.
 func TestFindDeliveriesWrittenTogether(t *testing.T) {
 	t.Parallel()
-	store, log := openStore(t, migratedDSN(t)), newLog()
+	store, log := openStore(t, engine.MigratedDSN(t)), newLog()
 	at := time.Now()
 	var records []*event.Record
 	for i := range 9 {
@@ -159,7 +159,7 @@ func TestFindDeliveriesWrittenTogether(t *testing.T) {
 
 func TestFindAudit(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	base := time.Now().UTC().Truncate(time.Second)
 	odd := `o'dd\ "name"` + "\t\n\x00{x}"

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
-	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -22,19 +21,6 @@ import (
 )
 
 func name() string { return strings.ToLower(rand.Text()) }
-
-func withDatabase(t testing.TB, dsn, database string) string {
-	t.Helper()
-	u, err := url.Parse(dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	u.Path = "/" + database
-	query := u.Query()
-	query.Set("dial_timeout", testkit.Timeout.String()) // a busy engine may need more than the store's default
-	u.RawQuery = query.Encode()
-	return u.String()
-}
 
 // memoryLog is an in-memory record log that follows the contract of analytics.Source.
 type memoryLog struct {

@@ -32,7 +32,7 @@ func TestLogRolledBack(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := migratedDSN(t)
+			dsn := engine.MigratedDSN(t)
 			log := newLog()
 			cfg := quick()
 			cfg.BatchRecords = 100
@@ -75,7 +75,7 @@ func TestErasedFromTheLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := migratedDSN(t)
+			dsn := engine.MigratedDSN(t)
 			log := newLog()
 			cfg := quick()
 			cfg.BatchRecords = 100
@@ -103,7 +103,7 @@ func TestErasedFromTheLog(t *testing.T) {
 // The remaining records are recorded, and the dropped ones are counted as lost.
 func TestRemovedFromAFullLog(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	records, log, cfg, reg := shortSeason().records(0, 500), newLog(), quick(), prometheus.NewRegistry()
 	cfg.BatchRecords = 100
 	log.append(records[:300]...)
@@ -155,7 +155,7 @@ func between(from, to uint64) (all []uint64) {
 // A recreated log starts at sequence number 1 again. Its records are read, but known deliveries count once.
 func TestNewLog(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	records := shortSeason().records(0, 200)
 	for range 2 {
 		log := newLog()
@@ -187,7 +187,7 @@ func (c *clock) advance(d time.Duration) {
 // and while the log is idle.
 func TestPurge(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	log, c := newLog(), newClock()
 	cfg := quick()
 	cfg.Now = c.now
@@ -227,7 +227,7 @@ func TestPurge(t *testing.T) {
 // An error from the log stops recording and appears in the status. Recording resumes when the log recovers.
 func TestLogFails(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	log := newLog()
 	r := run(t, openStore(t, dsn), log, quick())
 	records := shortSeason().records(0, 20)

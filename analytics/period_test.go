@@ -15,7 +15,7 @@ func TestPastPeriodsAndTheirPredecessors(t *testing.T) {
 	const day = 24 * time.Hour
 	now := time.Now().UTC()
 	start := now.Add(-20 * day).Truncate(day) // older than the rollup of minutes
-	store, log := openStore(t, migratedDSN(t)), newLog()
+	store, log := openStore(t, engine.MigratedDSN(t)), newLog()
 	offsets := []time.Duration{-day - time.Second, -day, -time.Second, 0, 30 * time.Minute, day - time.Second, day}
 	for i, offset := range offsets {
 		at := start.Add(offset)

@@ -46,7 +46,7 @@ type upgraded struct {
 
 func newUpgraded(t *testing.T, records ...*event.Record) upgraded {
 	t.Helper()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	u := upgraded{dsn, openStore(t, dsn), connect(t, dsn), newLog()}
 	u.log.append(records...)
 	recordLog(t, u.store, u.log)
@@ -241,7 +241,7 @@ func TestRebuildBringsBackNothingErased(t *testing.T) {
 
 func TestSlowStatementsHaveNoReadTimeout(t *testing.T) {
 	t.Parallel()
-	store := openStore(t, migratedDSN(t)+"&read_timeout=1ns")
+	store := openStore(t, engine.MigratedDSN(t)+"&read_timeout=1ns")
 	if _, err := store.Counts(t.Context()); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("an ordinary query: %v; want a timeout", err)
 	}

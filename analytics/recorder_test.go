@@ -30,7 +30,7 @@ func quick() analytics.RecorderConfig {
 
 func TestRecords(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	store := openStore(t, dsn)
 	log := newLog()
 	registry := prometheus.NewPedanticRegistry()
@@ -87,7 +87,7 @@ func metric(name string, value float64) string {
 // Every column matches the record.
 func TestRowsAsRecorded(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
 	d := &event.DeliveryRecord{
@@ -152,7 +152,7 @@ func TestRowsAsRecorded(t *testing.T) {
 // Receipts returns each status once, and ignores receipts from another integration.
 func TestReceiptsOfADelivery(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
 	d := &event.DeliveryRecord{
@@ -196,7 +196,7 @@ func TestReceiptsOfADelivery(t *testing.T) {
 // Malformed records do not stop the recorder, and each leaves a row.
 func TestStrangeRecords(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	log := newLog()
 	cfg := quick()
 	registry := prometheus.NewPedanticRegistry()
@@ -259,7 +259,7 @@ func (b *lockedBuffer) count(t *testing.T, message string) (n int) {
 // once, and no record is lost.
 func TestClickHouseOutage(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	proxy, through := newProxy(t, dsn)
 	proxy.setCut(true)
 	log, text := newLog(), &lockedBuffer{}
@@ -293,7 +293,7 @@ func TestClickHouseOutage(t *testing.T) {
 // of the interrupted insert, which may still be running.
 func TestCrashOfConnection(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	proxy, through := newProxy(t, dsn)
 	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 200}
 	cfg := killConfig()
@@ -311,7 +311,7 @@ func TestCrashOfConnection(t *testing.T) {
 // Leader election should prevent several recorders on one log, but they must do no harm.
 func TestTwoRecorders(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	log := newLog()
 	records := shortSeason().records(0, 300)
 	log.append(records...)
@@ -334,7 +334,7 @@ func TestTwoRecorders(t *testing.T) {
 // A recorder resumes where the previous one was stopped.
 func TestStopAndResume(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	log := newLog()
 	records := shortSeason().records(0, 300)
 	log.append(records...)
@@ -404,7 +404,7 @@ func FuzzDecode(f *testing.F) {
 func TestBatchWaitsWhileTheNodeIsBusy(t *testing.T) {
 	t.Parallel()
 	log, records, cfg := newLog(), shortSeason().records(0, 5), quick()
-	dsn, asked := migratedDSN(t), 0
+	dsn, asked := engine.MigratedDSN(t), 0
 	cfg.Busy = func() bool {
 		if asked++; asked < len(records) {
 			log.append(records[asked])

@@ -11,7 +11,7 @@ import (
 // ClickHouse's own parser accepts each rewritten statement as an ON CLUSTER statement.
 func TestEngineReadsStatementsOnCluster(t *testing.T) {
 	t.Parallel()
-	conn := connect(t, engine.start(t).DSN())
+	conn := connect(t, engine.Server(t).DSN())
 	steps, err := schema.Steps()
 	if err != nil {
 		t.Fatal(err)
@@ -32,7 +32,7 @@ func TestEngineReadsStatementsOnCluster(t *testing.T) {
 // The recorder syncs with the other replicas before it reads, so it fails on tables that are not replicated.
 func TestOnClusterStatementsRunOnlyWhenNeeded(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	onCluster := func(dsn string) *analytics.Store {
 		store, err := analytics.Open(t.Context(), dsn, analytics.OnCluster("elsewhere"))
 		if err != nil {
@@ -41,7 +41,7 @@ func TestOnClusterStatementsRunOnlyWhenNeeded(t *testing.T) {
 		t.Cleanup(func() { _ = store.Close() })
 		return store
 	}
-	if err := onCluster(freshDSN(t)).Migrate(t.Context()); err == nil {
+	if err := onCluster(engine.FreshDSN(t)).Migrate(t.Context()); err == nil {
 		t.Fatal("Migrate succeeded on a cluster that the server does not know")
 	}
 	store := onCluster(dsn)

@@ -19,7 +19,7 @@ import (
 // recorded returns a store that contains n generated records, and those records.
 func recorded(t *testing.T, days, n int) (*analytics.Store, []*event.Record) {
 	t.Helper()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store := openStore(t, dsn)
 	season, log := newSeason(), newLog()
 	season.days = days
@@ -192,9 +192,9 @@ func TestOpen(t *testing.T) {
 
 func TestMigrate(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	// Ages are whole seconds, so a lock from the server's first second can appear older than the server.
-	server := connect(t, engine.start(t).DSN())
+	server := connect(t, engine.Server(t).DSN())
 	testkit.Eventually(t, "the server to be one second old", func() (uptime uint32, ok bool) {
 		if err := server.QueryRow(t.Context(), "SELECT uptime()").Scan(&uptime); err != nil {
 			t.Fatal(err)
@@ -230,7 +230,7 @@ func TestMigrate(t *testing.T) {
 // Only one process migrates at a time, and an abandoned lock expires.
 func TestMigrationsAreLocked(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	store := openStore(t, dsn)
 	status := func() analytics.SchemaStatus {
 		t.Helper()
@@ -284,7 +284,7 @@ func TestMigrationsAreLocked(t *testing.T) {
 // The next recorder rebuilds the rollups and failures for batches from a release that did not have them.
 func TestRollupsAreRebuiltAfterUpgrade(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	records := newSeason().records(0, 300)
 	log.append(records[:200]...)
@@ -315,7 +315,7 @@ func TestRollupsAreRebuiltAfterUpgrade(t *testing.T) {
 // Every query returns an error if the server or the database is missing.
 func TestQueriesFailWithoutDatabase(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := engine.FreshDSN(t)
 	for name, store := range map[string]*analytics.Store{
 		"no server": openStore(t, unavailableDSN(t)), "no database": openStore(t, dsn),
 	} {

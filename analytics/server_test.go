@@ -11,7 +11,7 @@ import (
 // The recorder does not switch back to a server that recovers, because that server may lack recent writes.
 func TestRecorderStaysOnOneServer(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	first, through := newProxy(t, dsn)
 	second, other := newProxy(t, dsn)
 	both, err := url.Parse(through)
@@ -59,7 +59,7 @@ func TestOldServersAreRefused(t *testing.T) {
 
 func TestSchemaStatusRefusesAnOldServer(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, migratedDSN(t))
+	s := openStore(t, engine.MigratedDSN(t))
 	s.ReportVersion("22.3.1")
 	if _, err := s.SchemaStatus(t.Context()); err == nil || err.Error() != "ClickHouse version 22.3.1 is too old; use 24.8 or newer" {
 		t.Errorf("got %v", err)

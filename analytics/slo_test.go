@@ -334,7 +334,7 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 // A few deliveries with figures that are easy to check by hand.
 func TestSLOByHand(t *testing.T) {
 	t.Parallel()
-	dsn := migratedDSN(t)
+	dsn := engine.MigratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	now := time.Now().UTC().Truncate(time.Hour).Add(30 * time.Minute)
 	end := func(id string, outcome event.Outcome, latency, ago time.Duration, more ...func(*event.DeliveryRecord)) {

@@ -10,7 +10,7 @@ import (
 
 func TestAnalyticsMigrate(t *testing.T) {
 	t.Parallel()
-	dsn, down := "--clickhouse="+newDatabase(t), "--clickhouse=clickhouse://"+downAddr(t)+"/x"
+	dsn, down := "--clickhouse="+sharedClickHouse.FreshDSN(t), "--clickhouse=clickhouse://"+downAddr(t)+"/x"
 	data := t.TempDir()
 	status := func() (s analytics.SchemaStatus) {
 		t.Helper()

@@ -1,27 +1,21 @@
 package main
 
 import (
-	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"os"
-	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
-	"github.com/ClickHouse/clickhouse-go/v2"
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/api/apitest"
-	"github.com/wedsync/wedsync/loadtest/testkit"
+	"github.com/wedsync/wedsync/loadtest/chtest"
 )
 
 // responses checks every API response against the OpenAPI document.
@@ -43,7 +37,7 @@ func TestMain(m *testing.M) {
 	embedded.MaybeRunChild()
 	code := responses.Main(m).Run()
 	http.DefaultClient.CloseIdleConnections()
-	err := errors.Join(sharedClickHouse.stop(), closeIdlePostgres())
+	err := errors.Join(sharedClickHouse.Stop(), closeIdlePostgres())
 	if code == 0 && err == nil {
 		// A clustered NATS server leaks these goroutines if it stops while it is still opening a stream's replica.
 		err = goleak.Find(
@@ -57,66 +51,13 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// sharedClickHouse is started by the first test that needs it, and stopped by TestMain.
-var sharedClickHouse clickHouseFixture
+// sharedClickHouse is stopped by TestMain.
+var sharedClickHouse chtest.Engine
 
-type clickHouseFixture struct {
-	once   sync.Once
-	dir    string
-	server *embedded.Server
-	err    error
-}
-
-func (f *clickHouseFixture) start() (*embedded.Server, error) {
-	f.once.Do(func() {
-		if f.dir, f.err = os.MkdirTemp("", "wedsync-cmd-"); f.err != nil {
-			return
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
-		defer cancel()
-		f.server, f.err = embedded.Start(ctx, embedded.Config{Dir: f.dir})
-	})
-	return f.server, f.err
-}
-
-func (f *clickHouseFixture) stop() (err error) {
-	if f.server != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
-		defer cancel()
-		err = f.server.Stop(ctx)
-	}
-	return errors.Join(err, os.RemoveAll(f.dir))
-}
-
-// newDatabase creates an empty database on the shared ClickHouse and returns its DSN.
+// newDatabase returns the DSN of a migrated, empty database on the shared ClickHouse.
 func newDatabase(t *testing.T) string {
 	t.Helper()
-	testkit.WholeNode(t)
-	testkit.Integration(t)
-	testkit.Need(t, testkit.ClickHouse)
-	server, err := sharedClickHouse.start()
-	if err != nil {
-		t.Fatalf("this test needs ClickHouse: %v", err)
-	}
-	options, err := clickhouse.ParseDSN(server.DSN())
-	if err != nil {
-		t.Fatal(err)
-	}
-	conn, err := clickhouse.Open(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = conn.Close() }()
-	name := "t_" + strings.ToLower(rand.Text())
-	if err := conn.Exec(t.Context(), "CREATE DATABASE "+name); err != nil {
-		t.Fatal(err)
-	}
-	dsn, err := url.Parse(server.DSN())
-	if err != nil {
-		t.Fatal(err)
-	}
-	dsn.Path = "/" + name
-	return dsn.String()
+	return sharedClickHouse.MigratedDSN(t)
 }
 
 // recordingTo makes a node record to a database, in real time.

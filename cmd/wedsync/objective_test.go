@@ -33,10 +33,6 @@ func analystsQuestion(t *testing.T, number, columns string) string {
 func TestSceneThreeNodesCountUpdatesEverywhere(t *testing.T) {
 	t.Parallel()
 	dsn := newDatabase(t)
-	// Only the elected recorder migrates, so a healthy node does not prove that the tables exist.
-	if got := wedsync(t, "analytics", "migrate", "--clickhouse="+dsn); got.code != exitOK {
-		t.Fatalf("migrating: %+v", got)
-	}
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
