@@ -2,10 +2,12 @@ package admin_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestAPostponementKeepsItsNewDate(t *testing.T) {
@@ -39,7 +41,9 @@ func TestADraftThatChangesDuringItsReviewIsShownAgain(t *testing.T) {
 	s.planner.get(page).hides(t, "Drinks")
 	s.planner.post(page+"/save", hiddenInputs(again), htmx()...)
 	s.planner.await(page, "Drinks &lt;b&gt;", "Dinner")
-	s.planner.get(page).hides(t, "has not been sent")
+	testkit.EventuallyEqual(t, "the draft's banner, which follows the index, to be shown", false, func() bool {
+		return strings.Contains(s.planner.get(page).body, "has not been sent")
+	})
 }
 
 func TestASupplierIsRenamedAndGetsTheItemsOfHerRole(t *testing.T) {
