@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/logops"
 	"github.com/wedsync/wedsync/actors/internal/base/times"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/cluster/backoff"
@@ -121,41 +122,29 @@ func (l *Findings) Save(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	err := l.store(ctx, unsaved)
-	for errors.Is(err, journal.ErrConflict) && ctx.Err() == nil { // another node has saved first
-		err = l.store(ctx, unsaved)
-	}
+	_, err := logops.Change(ctx, l.bucket, findingsKey, func(stored journal.Value) ([]byte, error) {
+		list, err := decodeFindings(stored)
+		if err != nil {
+			return nil, err
+		}
+		data, err := event.Encode(merge(list, unsaved...))
+		if bytes.Equal(data, stored.Data) {
+			return nil, err
+		}
+		return data, err
+	})
 	if err != nil {
 		l.enqueue(unsaved...)
 	}
 	return err
 }
 
-func (l *Findings) store(ctx context.Context, unsaved []Finding) error {
-	list, stored, err := l.read(ctx)
-	if err != nil {
-		return err
-	}
-	data, err := event.Encode(merge(list, unsaved...))
-	switch {
-	case err != nil, bytes.Equal(data, stored.Data):
-	case stored.Revision == 0:
-		_, err = l.bucket.Create(ctx, findingsKey, data)
-	default:
-		_, err = l.bucket.Update(ctx, findingsKey, data, stored.Revision)
-	}
-	return err
-}
-
-func (l *Findings) read(ctx context.Context) (list []Finding, stored journal.Value, err error) {
-	stored, err = l.bucket.Get(ctx, findingsKey)
-	if errors.Is(err, journal.ErrNotFound) {
-		return nil, journal.Value{}, nil
-	}
-	if err == nil {
+// decodeFindings takes the zero Value for an empty list.
+func decodeFindings(stored journal.Value) (list []Finding, err error) {
+	if stored.Revision != 0 {
 		err = event.Decode(stored.Data, &list)
 	}
-	return list, stored, err
+	return list, err
 }
 
 // List returns the findings in the order of their types, except those that a declaration has settled. full reports that others may
@@ -163,7 +152,11 @@ func (l *Findings) read(ctx context.Context) (list []Finding, stored journal.Val
 func (l *Findings) List(ctx context.Context) (list []Finding, full bool, err error) {
 	l.saving.Lock()
 	defer l.saving.Unlock()
-	if list, _, err = l.read(ctx); err != nil {
+	stored, err := l.bucket.Get(ctx, findingsKey)
+	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+		return nil, false, err
+	}
+	if list, err = decodeFindings(stored); err != nil {
 		return nil, false, err
 	}
 	l.mu.Lock()

@@ -17,14 +17,13 @@ import (
 type Mode struct {
 	*Findings
 	on       bool
-	declared func(eventType string) bool
 	weddings *keeper.Service
 }
 
 // New returns a Mode that keeps its findings in a bucket. declared reports whether the product has declared that a type states facts.
 func New(weddings *keeper.Service, on bool, declared func(eventType string) bool, bucket *journal.Bucket) *Mode {
 	findings := &Findings{bucket: bucket, declared: declared, now: weddings.Now, log: weddings.Log, wake: make(chan struct{}, 1)}
-	return &Mode{Findings: findings, on: on, declared: declared, weddings: weddings}
+	return &Mode{Findings: findings, on: on, weddings: weddings}
 }
 
 // On reports whether the setting is on.
