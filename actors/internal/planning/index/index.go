@@ -131,8 +131,12 @@ func (x *Index) add(id string, stored *storedEntry) {
 	added.bytes = stored.Bytes
 	x.entries = append(x.entries, added)
 	x.charge(added, 1)
-	x.addMisleading(e)
-	x.addKindIDs(e)
+	for person := range e.SentAway {
+		collect.Put(&x.misleading, person, append(x.misleading[person], e))
+	}
+	for _, kindID := range kindIDs(e) {
+		collect.Put(&x.byKindID, kindID, append(x.byKindID[kindID], id))
+	}
 	for _, alias := range otherIDs(e) {
 		x.aliases[alias] = id
 	}
@@ -159,8 +163,12 @@ func (x *Index) remove(id string) {
 	x.texts.release(old.Owners)
 	x.texts.release(old.Channels)
 	x.charge(old, -1)
-	x.removeMisleading(old.Entry)
-	x.removeKindIDs(old.Entry)
+	for person := range old.SentAway {
+		unlist(x.misleading, person, old.Entry)
+	}
+	for _, kindID := range kindIDs(old.Entry) {
+		unlist(x.byKindID, kindID, id)
+	}
 	for _, alias := range otherIDs(old.Entry) {
 		if x.aliases[alias] == id {
 			delete(x.aliases, alias)
@@ -182,6 +190,14 @@ func (x *Index) remove(id string) {
 	x.entries[at], x.at[x.entries[last].Key] = x.entries[last], at
 	x.entries = slices.Delete(x.entries, last, last+1)
 	delete(x.at, id)
+}
+
+// unlist removes an item from the list with a name, and drops that list once it is empty.
+func unlist[T comparable](lists map[string][]T, name string, item T) {
+	lists[name] = slices.DeleteFunc(lists[name], func(other T) bool { return other == item })
+	if len(lists[name]) == 0 {
+		delete(lists, name)
+	}
 }
 
 // otherIDs returns an entry's IDs that may differ from its key.

@@ -78,20 +78,3 @@ func kindIDs(e *wedding.Entry) []string {
 		return id != "" && id != e.Key && !slices.Contains(e.Aliases, id)
 	})
 }
-
-// addKindIDs lists an entry under its kindIDs. The caller must hold mu.
-func (x *Index) addKindIDs(e *wedding.Entry) {
-	for _, id := range kindIDs(e) {
-		collect.Put(&x.byKindID, id, append(x.byKindID[id], e.Key))
-	}
-}
-
-// removeKindIDs undoes addKindIDs.
-func (x *Index) removeKindIDs(e *wedding.Entry) {
-	for _, id := range kindIDs(e) {
-		x.byKindID[id] = slices.DeleteFunc(x.byKindID[id], func(key string) bool { return key == e.Key })
-		if len(x.byKindID[id]) == 0 {
-			delete(x.byKindID, id)
-		}
-	}
-}

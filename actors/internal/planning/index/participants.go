@@ -3,7 +3,6 @@ package index
 import (
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -15,23 +14,6 @@ func (x *Index) SendingAway(people []string) (all []*wedding.Entry) {
 		all = append(all, x.misleading[person]...)
 	}
 	return all
-}
-
-// addMisleading lists an entry under each person whom it has sent away. The caller must hold mu.
-func (x *Index) addMisleading(e *wedding.Entry) {
-	for person := range e.SentAway {
-		collect.Put(&x.misleading, person, append(x.misleading[person], e))
-	}
-}
-
-// removeMisleading undoes addMisleading.
-func (x *Index) removeMisleading(e *wedding.Entry) {
-	for person := range e.SentAway {
-		x.misleading[person] = slices.DeleteFunc(x.misleading[person], func(other *wedding.Entry) bool { return other == e })
-		if len(x.misleading[person]) == 0 {
-			delete(x.misleading, person)
-		}
-	}
 }
 
 // HasSeveralFrom reports whether a person works on more than one wedding from a date on. Cancelled weddings and private
@@ -64,12 +46,8 @@ func (x *Index) moveOwners(key string, before, after []string) {
 		return
 	}
 	for _, person := range before {
-		if slices.Contains(after, person) {
-			continue
-		}
-		x.byOwner[person] = slices.DeleteFunc(x.byOwner[person], func(other string) bool { return other == key })
-		if len(x.byOwner[person]) == 0 {
-			delete(x.byOwner, person)
+		if !slices.Contains(after, person) {
+			unlist(x.byOwner, person, key)
 		}
 	}
 	for i, person := range after {
