@@ -83,11 +83,7 @@ func (w *Wedding) parts() *parts {
 		Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Recipients: w.recipients(), Tracker: &p.tracker,
 		Filter: &p.filter, People: w.people(), Book: &p.book, Table: &p.table,
 	}
-	p.reminder = messaging.Reminder{
-		Queue: w.queue(), Messenger: &p.messenger,
-		Snapshot: sn, Facts: sn.Facts, Team: sn.Team, Recipients: w.recipients(), Tracker: &p.tracker,
-		Filter: &p.filter, People: w.people(), Book: &p.book, Table: &p.table,
-	}
+	p.reminder = messaging.Reminder{Messenger: &p.messenger}
 	return p
 }
 

@@ -86,11 +86,7 @@ func (s *fixture) messenger() *messaging.Messenger {
 }
 
 func (s *fixture) reminder() *messaging.Reminder {
-	m := s.messenger()
-	return &messaging.Reminder{
-		Queue: m.Queue, Messenger: m, Snapshot: m.Snapshot, Facts: m.Facts, Team: m.Team,
-		Recipients: m.Recipients, Tracker: m.Tracker, Filter: m.Filter, People: m.People, Book: m.Book, Table: m.Table,
-	}
+	return &messaging.Reminder{Messenger: s.messenger()}
 }
 
 func (s *fixture) book() *answers.Book { return s.messenger().Book }

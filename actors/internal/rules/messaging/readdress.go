@@ -23,7 +23,7 @@ func (rm *Reminder) Readdress(participant string, wrong, right tracking.Address,
 		return facts.ErrOver
 	}
 	key := p.PersonKey()
-	rm.Messenger.distrust(p, wrong, right, now)
+	rm.distrust(p, wrong, right, now)
 	if !rm.Queue.reminding(key, right) {
 		rm.restart(key, right, now)
 	}
@@ -40,7 +40,7 @@ func (rm *Reminder) Follow(owner facts.Owner, wrong tracking.Address, right trac
 	}
 	noticed := wrong == right.Address && rm.Recipients.Peek(wrong).Contact == tracking.Fingerprint(&right)
 	if !noticed {
-		rm.Messenger.distrust(p, wrong, right.Address, now)
+		rm.distrust(p, wrong, right.Address, now)
 	}
 	upcoming := !rm.Facts.Start().IsZero() && !rm.Snapshot.Over(now) && rm.Facts.Status() != facts.Cancelled
 	if !upcoming || !p.Removed.IsZero() || !rm.Snapshot.HasPolicy {
@@ -53,7 +53,7 @@ func (rm *Reminder) Follow(owner facts.Owner, wrong tracking.Address, right trac
 	if person := rm.People.Get(key); person != nil && person.Chase != nil {
 		person.Chase.Failed = slices.DeleteFunc(person.Chase.Failed, func(a tracking.Address) bool { return a == right.Address })
 	}
-	rm.Messenger.request(key, right, now)
+	rm.request(key, right, now)
 }
 
 // FormerAddress returns an address to which an integration has delivered the wedding for a participant, and which is no longer in use.

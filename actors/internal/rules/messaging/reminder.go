@@ -11,28 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/base/times"
 	"github.com/wedsync/wedsync/actors/internal/rules/answers"
-	"github.com/wedsync/wedsync/actors/internal/rules/brief"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/outreach"
 	"github.com/wedsync/wedsync/actors/internal/rules/reach"
-	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
-// Reminder asks the participants who have not answered again, and finally asks the planner to call. All fields are required.
-type Reminder struct {
-	Queue      Queue
-	Messenger  *Messenger
-	Snapshot   *brief.Snapshot
-	Facts      facts.Set
-	Team       team.Team
-	Recipients *tracking.Recipients
-	Tracker    *tracking.Tracker
-	Filter     *reach.Filter
-	People     *answers.People
-	Book       *answers.Book
-	Table      *Table
-}
+// Reminder asks the participants who have not answered again, and finally asks the planner to call.
+type Reminder struct{ *Messenger }
 
 // ErrUnreachable means that a participant has no working address.
 var ErrUnreachable = errors.New("wedding: the participant has no working contact method")
@@ -143,7 +129,7 @@ func (rm *Reminder) send(key string, to tracking.Address, astray bool, now time.
 	}
 	progress := rm.People.Reminders(key)
 	progress.Used = append(progress.Used, to)
-	rm.Queue.Add(Notice{Kind: NoticeReminder, Person: key, To: to, At: now, News: rm.Messenger.reminderNews(key, to, astray, now)})
+	rm.Queue.Add(Notice{Kind: NoticeReminder, Person: key, To: to, At: now, News: rm.reminderNews(key, to, astray, now)})
 }
 
 // call ends a person's reminders, and adds the notice that asks the planner to call.
@@ -185,14 +171,14 @@ func (rm *Reminder) AskAgain(dir Directory, id string, now time.Time) error {
 	case rm.Snapshot.Over(now):
 		return facts.ErrOver
 	case p == nil:
-		return rm.Messenger.askSystem(dir, id, now)
+		return rm.askSystem(dir, id, now)
 	}
 	row := rm.Table.personRow(dir, p)
 	usable := tracking.UsableMethods(row.Methods, nil)
 	if len(usable) == 0 {
 		roles, sent := rm.Team.ParticipantsOf(row.Person), false
 		for _, m := range row.Methods {
-			if m.Kind == tracking.KindSystem && rm.Snapshot.HasPolicy && rm.Messenger.updateSystem(roles, m, everything, now) {
+			if m.Kind == tracking.KindSystem && rm.Snapshot.HasPolicy && rm.updateSystem(roles, m, everything, now) {
 				sent = true
 			}
 		}
@@ -226,7 +212,7 @@ func (rm *Reminder) restart(key string, to tracking.Address, now time.Time) {
 	m, roles := tracking.Method{Address: to}, rm.Team.ParticipantsOf(key)
 	introduced := rm.introduce(key, []tracking.Method{m}, now)
 	if !introduced && rm.Filter.Keeps(roles...) && !tracking.WasSent(rm.Recipients.Peek(to)) {
-		introduced = rm.Messenger.request(key, m, now)
+		introduced = rm.request(key, m, now)
 	}
 	if !introduced {
 		rm.send(key, to, false, now)

@@ -140,7 +140,7 @@ func (rm *Reminder) introduce(key string, methods []tracking.Method, now time.Ti
 		return false
 	}
 	for _, m := range methods {
-		sent = rm.Messenger.request(key, m, now) || sent
+		sent = rm.request(key, m, now) || sent
 	}
 	return sent
 }
