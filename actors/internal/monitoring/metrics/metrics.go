@@ -4,6 +4,7 @@ package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
@@ -42,76 +43,77 @@ type Shards interface {
 
 // New registers the metrics. gate and shards are read on each scrape.
 func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
+	auto := promauto.With(reg)
 	m := &Set{
-		Routed: prometheus.NewCounter(prometheus.CounterOpts{
+		Routed: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_events_routed_total",
 			Help: "Events routed to their integrations.",
 		}),
-		Restarts: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Restarts: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_actor_restarts_total",
 			Help: "Actors restarted after a panic, by kind.",
 		}, []string{"kind"}),
-		Deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Deliveries: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_deliveries_total",
 			Help: "Finished deliveries, by vendor and outcome.",
 		}, []string{"vendor", "outcome"}),
-		Attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Attempts: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_attempts_total",
 			Help: "Calls to vendors, by vendor and verdict.",
 		}, []string{"vendor", "verdict"}),
-		Seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Seconds: auto.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "wedsync_attempt_seconds",
 			Help:    "Duration of calls to vendors.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30},
 		}, []string{"vendor"}),
-		ends: prometheus.NewCounterVec(prometheus.CounterOpts{
+		ends: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_slo_deliveries_total",
 			Help: "Finished deliveries by vendor and SLO result: in_time, late, dead, or excluded (not counted toward the SLO).",
 		}, []string{"vendor", "end"}),
-		lateFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
+		lateFailures: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_slo_late_failures_total",
 			Help: "Deliveries that were counted as in_time or late, and that then bounced or were reported as failed, by vendor.",
 		}, []string{"vendor"}),
-		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		latency: auto.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "wedsync_delivery_seconds",
 			Help: "Time from accepting an event to the vendor's response, for successful deliveries that count toward the SLO.",
 			// One bucket boundary equals the latency objective.
 			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
-		Corrections: prometheus.NewCounter(prometheus.CounterOpts{
+		Corrections: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_corrections_total",
 			Help: "Current values that were sent again because an older value arrived last.",
 		}),
-		Paced: prometheus.NewCounter(prometheus.CounterOpts{
+		Paced: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_deliveries_paced_total",
 			Help: "Messages to people that were held because their author had sent too many in a row.",
 		}),
-		Weddings: prometheus.NewGauge(prometheus.GaugeOpts{
+		Weddings: auto.NewGauge(prometheus.GaugeOpts{
 			Name: "wedsync_wedding_actors",
 			Help: "Weddings that have an actor in memory.",
 		}),
-		Unapplied: prometheus.NewCounter(prometheus.CounterOpts{
+		Unapplied: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_wedding_unapplied_total",
 			Help: "Events and delivery outcomes that could not be added to their wedding, and were left for later.",
 		}),
-		Backlog: prometheus.NewGauge(prometheus.GaugeOpts{
+		Backlog: auto.NewGauge(prometheus.GaugeOpts{
 			Name: "wedsync_wedding_backlog",
 			Help: "Positions in the log that are still to be applied to weddings. Only one node reports more than 0.",
 		}),
-		Parked: prometheus.NewCounter(prometheus.CounterOpts{
+		Parked: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_deliveries_parked_total",
 			Help: "Deliveries parked in the log because their vendor was slow or down.",
 		}),
-		Breakers: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Breakers: auto.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_breaker_opened_total",
 			Help: "Number of times a circuit breaker opened, by vendor.",
 		}, []string{"vendor"}),
-		Retries: prometheus.NewCounter(prometheus.CounterOpts{
+		Retries: auto.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_log_write_retries_total",
 			Help: "Log operations by actors that failed and were retried.",
 		}),
 	}
-	limits := prometheus.NewCounterVec(prometheus.CounterOpts{
+	limits := auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "wedsync_delivery_limits_total",
 		Help: "Deliveries that ended and calls that were aborted because they reached a limit, by reason.",
 	}, []string{"reason"})
@@ -119,7 +121,7 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 	for _, reason := range []string{event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout} {
 		m.limits[reason] = limits.WithLabelValues(reason)
 	}
-	m.Owners = prometheus.NewCounterVec(prometheus.CounterOpts{
+	m.Owners = auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "wedsync_owner_limits_total",
 		Help: "Times that a limit per owner delayed or failed a delivery or removed a dead letter, by setting.",
 	}, []string{"setting"})
@@ -137,36 +139,31 @@ func New(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) *Set {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(
-		m.Routed, m.Restarts, m.Deliveries, m.Attempts, m.Seconds, m.ends, m.lateFailures, m.latency, m.Parked, m.Corrections, m.Paced,
-		m.Weddings, m.Unapplied, m.Backlog, m.Breakers, m.Retries, limits, m.Owners,
-	)
-	registerGauges(reg, gate, shards)
+	registerGauges(auto, gate, shards)
 	return m
 }
 
 // registerGauges registers the metrics that are read on each scrape.
-func registerGauges(reg prometheus.Registerer, gate *delivery.Gate, shards Shards) {
-	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+func registerGauges(auto promauto.Factory, gate *delivery.Gate, shards Shards) {
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_calls_in_flight",
 		Help: "Calls to vendors in flight.",
 	}, func() float64 { return float64(gate.InUse()) })
-	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_integrations_queued",
 		Help: "Integrations that have a delivery ready and are waiting for a free call slot.",
 	}, func() float64 { return float64(gate.Waiting()) })
-	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_deliveries_direct",
 		Help: "Deliveries in progress that bypass the work queue.",
 	}, func() float64 { return float64(shards.Offered()) })
-	owned := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "wedsync_shards_held",
 		Help: "Shards that this node owns.",
 	}, func() float64 {
 		n, _ := shards.Count()
 		return float64(n)
 	})
-	reg.MustRegister(inFlight, queued, direct, owned)
 }
 
 // Values of the "end" label, which classifies finished deliveries for the SLO.
