@@ -23,9 +23,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Persist calls write until it succeeds. It fails only if ctx is done or the shard is lost.
-type Persist func(ctx context.Context, what string, write func(context.Context) error) error
-
 // Services are the dependencies that all Logs of a node share.
 type Services struct {
 	*submit.Writer
@@ -42,19 +39,19 @@ type Log struct {
 	*Services
 	integration string
 	queue       *journal.Queue
-	persist     Persist
+	persist     logops.RetryFunc
 	fullLog     zerolog.Logger // sampled, because the Inbox retries often
 }
 
 // Open returns the Log of an integration. persist must write only while the caller's lease is valid.
-func (s *Services) Open(integration string, persist Persist) *Log {
+func (s *Services) Open(integration string, persist logops.RetryFunc) *Log {
 	return &Log{
 		Services: s, integration: integration, queue: s.Journal.Queue(integration), persist: persist,
 		fullLog: s.Log.With().Str("integration", integration).Logger().Sample(&zerolog.BurstSampler{Burst: 1, Period: 5 * time.Second}),
 	}
 }
 
-// Sync carries out a core.Sync. It fails only if Persist does.
+// Sync carries out a core.Sync. It fails only if ctx is done or the shard is lost.
 func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err error) {
 	step := func(needed bool, what string, do func(context.Context) error) {
 		if needed && err == nil {

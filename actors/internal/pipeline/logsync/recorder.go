@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/logops"
 	"github.com/wedsync/wedsync/actors/internal/base/waits"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 )
@@ -20,7 +21,7 @@ const (
 // Recorder writes the records of all of a node's integrations in batches.
 type Recorder struct {
 	writer   *submit.Writer
-	persist  Persist
+	persist  logops.RetryFunc
 	failed   func(integration string, err error)
 	requests chan request
 	hurry    chan struct{} // signals an urgent request
@@ -35,7 +36,7 @@ type request struct {
 }
 
 // NewRecorder returns a Recorder. It calls failed for the integrations whose records the log refused.
-func NewRecorder(w *submit.Writer, persist Persist, failed func(integration string, err error)) *Recorder {
+func NewRecorder(w *submit.Writer, persist logops.RetryFunc, failed func(integration string, err error)) *Recorder {
 	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, 4*submit.RecordBatch), hurry: make(chan struct{}, 1)}
 }
 
