@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/times"
 )
 
 // withUsers returns the given IDs, and those of the integrations that share their accounts.
@@ -24,9 +25,7 @@ func (s *Service) addUsers(h *event.Health, found *surveyResult) {
 		user := found.live[id]
 		h.Shared.Pending += user.InLine()
 		h.Shared.Held += user.Held + found.held[id].Count
-		if at := user.WaitingSince; !at.IsZero() && (h.Shared.WaitingSince.IsZero() || at.Before(h.Shared.WaitingSince)) {
-			h.Shared.WaitingSince = at
-		}
+		h.Shared.WaitingSince = times.Earlier(h.Shared.WaitingSince, user.WaitingSince)
 		if user.Attempts > 0 {
 			succeeded := h.SuccessRate*float64(h.Attempts) + user.SuccessRate*float64(user.Attempts)
 			h.Attempts += user.Attempts
