@@ -49,6 +49,9 @@ type failure struct {
 	verdict   adapter.Verdict
 }
 
+// isAbout reports whether the report names a recipient.
+func (f *failure) isAbout(recipient string) bool { return address.Same(recipient, f.ref.Recipient) }
+
 // classify sets the verdict on the report. It may depend on the body of d.
 func (f *failure) classify(d *event.Delivery) {
 	f.verdict = adapter.Verdict{Kind: adapter.KindRetry, Reason: d.Failed.Code}
@@ -186,20 +189,15 @@ func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.E
 	find := func(fits func(recipient string) bool) int {
 		return slices.IndexFunc(matches, func(m registry.Match) bool { return fits(m.Recipient) })
 	}
-	reported := func(recipient string) bool { return address.Same(recipient, f.ref.Recipient) }
 	id := event.DeliveryID(ev.Channel, ev.ID, f.entry.Integration.ID)
 	at := find(func(recipient string) bool { return event.AddressedID(id, recipient) == f.ref.DeliveryID })
 	// The ID of a correction, or of a copy for one default recipient, does not derive from a match.
 	mayBeCorrection := !f.listed && f.ref.Replay > 0
 	if at < 0 && (f.addressed || mayBeCorrection) {
-		at = find(reported)
+		at = find(f.isAbout)
 	}
-	var defaults []string
-	conn, _ := f.entry.Connection() // a misconfigured integration has no recipients
-	if several, ok := conn.(adapter.Multicaster); ok {
-		defaults = several.Recipients()
-	}
-	listed := slices.IndexFunc(defaults, reported)
+	defaults := submit.DefaultRecipients(f.entry)
+	listed := slices.IndexFunc(defaults, f.isAbout)
 	mayBeDefault := func() bool {
 		return defaults == nil && f.ref.Replay > 0 && s.Weddings.SendsTo(&f.entry.Integration, f.ref.Recipient)
 	}
@@ -257,19 +255,12 @@ func (s *Service) recordUnrouted(ctx context.Context, f *failure, ev *event.Even
 	if checker, ok := conn.(signatureChecker); ok && !proven {
 		_, proven = checker.Signed(f.entry.Integration.ID, f.ref)
 	}
-	if !proven || f.listed && !f.isDefaultRecipient() {
+	if !proven || f.listed && !slices.ContainsFunc(submit.DefaultRecipients(f.entry), f.isAbout) {
 		return nil
 	}
 	d := s.failedDelivery(f, registry.Match{}, ev)
 	f.classify(d)
 	return s.recordFailure(ctx, f, d)
-}
-
-// isDefaultRecipient reports whether the report is about an address in the integration's settings.
-func (f *failure) isDefaultRecipient() bool {
-	conn, _ := f.entry.Connection() // a misconfigured integration has no recipients
-	several, ok := conn.(adapter.Multicaster)
-	return ok && slices.ContainsFunc(several.Recipients(), func(to string) bool { return address.Same(to, f.ref.Recipient) })
 }
 
 // requeueIncluded requeues the routed events whose notes a failed update has included.

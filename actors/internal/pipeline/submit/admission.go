@@ -59,7 +59,7 @@ func (a *Admission) AdmitTo(entry *registry.Entry, d *event.Delivery, ev *event.
 		return registry.Match{}, err
 	}
 	at := slices.IndexFunc(matches, func(m registry.Match) bool { return m.Recipient == d.Recipient })
-	if at < 0 && (origin.Unmapped(d) || isDefaultRecipient(entry, d.Recipient)) { // d was split off a delivery to all default recipients
+	if at < 0 && (origin.Unmapped(d) || slices.Contains(DefaultRecipients(entry), d.Recipient)) { // d was split off a delivery to all default recipients
 		at = slices.IndexFunc(matches, func(m registry.Match) bool { return m.Recipient == "" })
 	}
 	if at < 0 {
@@ -68,11 +68,13 @@ func (a *Admission) AdmitTo(entry *registry.Entry, d *event.Delivery, ev *event.
 	return matches[at], nil
 }
 
-// isDefaultRecipient reports whether the integration's settings list the recipient.
-func isDefaultRecipient(entry *registry.Entry, recipient string) bool {
+// DefaultRecipients returns the recipients that the integration's settings list, if its vendor allows several.
+func DefaultRecipients(entry *registry.Entry) []string {
 	conn, _ := entry.Connection() // a misconfigured integration has no recipients
-	several, ok := conn.(adapter.Multicaster)
-	return ok && slices.Contains(several.Recipients(), recipient)
+	if several, ok := conn.(adapter.Multicaster); ok {
+		return several.Recipients()
+	}
+	return nil
 }
 
 // RefusalOf returns the refusal in err, or nil if there is none.
