@@ -76,23 +76,15 @@ func (c *emailConn) MailboxToken(ctx context.Context, now time.Time, do contract
 
 // Exchange sends the mail, first obtaining an access token if the connection uses OAuth.
 func (c *emailConn) Exchange(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
-	if c.tokens == nil {
-		return do(ctx, call)
-	}
 	return c.tokens.Exchange(ctx, call, now, do)
 }
 
 // Renewed returns the new refresh token, if the provider issued one.
 func (c *emailConn) Renewed() map[string]event.Secret {
-	for _, tokens := range []*oauth.Tokens{c.tokens, c.mailboxTokens} {
-		if tokens == nil {
-			continue
-		}
-		if renewed := tokens.TakeRenewed(); renewed != nil {
-			return renewed
-		}
+	if renewed := c.tokens.TakeRenewed(); renewed != nil {
+		return renewed
 	}
-	return nil
+	return c.mailboxTokens.TakeRenewed()
 }
 
 // UseTokenSource makes the connection share its tokens through source.

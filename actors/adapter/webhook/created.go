@@ -190,7 +190,7 @@ func (c *genericConn) lookUp(ctx context.Context, w *record.Wedding, now time.Ti
 	if err != nil {
 		return "", failed(&event.Answer{}, contract.KindDead, event.ReasonExpression, "settings.lookup: "+err.Error())
 	}
-	a := c.send(ctx, call, now, do)
+	a := c.tokens.Exchange(ctx, call, now, do)
 	if a.Status/100 != 2 && a.Status/100 != 3 || errors.Is(a.Err, oauth.ErrNoToken) {
 		return "", a
 	}

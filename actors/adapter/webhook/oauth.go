@@ -57,9 +57,4 @@ func readTokens(f *settings.Form, other *credentials) *oauth.Tokens {
 func (c *genericConn) UseTokenSource(source grant.TokenSource) { c.tokens.UseSource(source) }
 
 // Renewed implements contract.Renewer.
-func (c *genericConn) Renewed() map[string]event.Secret {
-	if c.tokens == nil {
-		return nil
-	}
-	return c.tokens.TakeRenewed()
-}
+func (c *genericConn) Renewed() map[string]event.Secret { return c.tokens.TakeRenewed() }

@@ -34,14 +34,6 @@ func failed(a *event.Answer, kind contract.Kind, reason, detail string) *event.A
 // succeeded reports whether an answer is a complete response with 2xx.
 func succeeded(a *event.Answer) bool { return a.Err == nil && a.Status/100 == 2 }
 
-// send performs a call, with an access token if the integration uses OAuth.
-func (c *genericConn) send(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
-	if c.tokens == nil {
-		return do(ctx, call)
-	}
-	return c.tokens.Exchange(ctx, call, now, do)
-}
-
 // Exchange performs a call without a stored wedding.
 func (c *genericConn) Exchange(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
 	a := c.write(ctx, call, now, do)
@@ -53,7 +45,7 @@ func (c *genericConn) Exchange(ctx context.Context, call *event.Call, now time.T
 
 // write performs a call, and applies the success setting. A deletion also succeeds if the record is gone, as after a lost response.
 func (c *genericConn) write(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
-	a := c.send(ctx, call, now, do)
+	a := c.tokens.Exchange(ctx, call, now, do)
 	deletes := call.HTTP.Method == http.MethodDelete
 	switch {
 	case errors.Is(a.Err, oauth.ErrNoToken):

@@ -92,8 +92,11 @@ func (t *Tokens) Fetch(ctx context.Context, now time.Time, do contract.Doer) (ev
 }
 
 // Exchange performs the call with an access token. If the token is rejected it may have been revoked early, so
-// exchange retries once with a new token.
+// Exchange retries once with a new token. If t is nil, the call needs no token.
 func (t *Tokens) Exchange(ctx context.Context, call *event.Call, now time.Time, do contract.Doer) *event.Answer {
+	if t == nil {
+		return do(ctx, call)
+	}
 	cached, refused := t.get(ctx, nil, now, do)
 	if refused != nil {
 		return refused

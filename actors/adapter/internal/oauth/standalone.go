@@ -25,8 +25,11 @@ func (t *Tokens) sourceInMemory(ctx context.Context, r grant.Request) (*grant.To
 	return &granted.Token, nil
 }
 
-// TakeRenewed implements contract.Renewer. It always returns nil after UseSource.
+// TakeRenewed implements contract.Renewer. It always returns nil after UseSource. t may be nil.
 func (t *Tokens) TakeRenewed() map[string]event.Secret {
+	if t == nil {
+		return nil
+	}
 	if refresh := t.renewed.Swap(nil); refresh != nil {
 		return map[string]event.Secret{grant.SecretName: *refresh}
 	}
