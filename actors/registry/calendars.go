@@ -19,11 +19,8 @@ func isCalendarGroup(key string) bool {
 }
 
 // Calendars returns the IDs of the integrations in the category event.CalendarSync.
-func (r *Registry) Calendars() (ids []string) {
-	for _, s := range r.stored(func(s *slot) bool { return isCalendarGroup(s.group) }) {
-		ids = append(ids, s.id)
-	}
-	return ids
+func (r *Registry) Calendars() []string {
+	return r.idsOf(func(s *slot) bool { return isCalendarGroup(s.group) })
 }
 
 // HasCalendar reports whether an integration in the category event.CalendarSync has an owner's variable, given as name=value.

@@ -13,7 +13,7 @@ import (
 func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	var patterns []event.Pattern
 	if who.Wedding != "" {
-		patterns = r.couplePatterns()
+		patterns = r.patternsOf((*route).capturesCouple)
 	}
 	return func(ev *event.Event) bool {
 		names := ev.WeddingNames(nil)
@@ -39,19 +39,9 @@ func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	}
 }
 
-// couplePatterns returns the mappings' patterns that capture a wedding's or a couple's ID.
-func (r *Registry) couplePatterns() (all []event.Pattern) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	for _, route := range r.index.mappings {
-		if !slices.ContainsFunc(route.captures, func(c capture) bool { return event.IsCoupleVar(c.name) }) {
-			continue
-		}
-		if p, err := event.ParsePattern(route.mapping.Pattern); err == nil {
-			all = append(all, p)
-		}
-	}
-	return all
+// capturesCouple reports whether a mapping's pattern captures a wedding's or a couple's ID.
+func (r *route) capturesCouple() bool {
+	return slices.ContainsFunc(r.captures, func(c capture) bool { return event.IsCoupleVar(c.name) })
 }
 
 // IntegrationsWith returns the integrations whose stored JSON, or that of their account, passes a filter. It decodes no others.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
@@ -91,25 +92,19 @@ func recipientIn(settings json.RawMessage) (to string) {
 }
 
 func (x *supplierIndex) vendorName(vendor string) string {
-	if x.vendorNames == nil {
-		x.vendorNames = map[string]string{}
-	}
 	if x.vendorNames[vendor] == "" {
-		x.vendorNames[vendor] = VendorName(vendor)
+		collect.Put(&x.vendorNames, vendor, VendorName(vendor))
 	}
 	return x.vendorNames[vendor]
 }
 
 // add gives a supplier a record. It returns the new summary, which the caller may complete.
 func (x *supplierIndex) add(supplier facts.Owner, record SupplierRecord) *Supplier {
-	if x.at == nil {
-		x.at, x.owners = map[string]int{}, map[supplierKey]string{}
-	}
 	owner := supplier.String()
 	at, ok := x.at[owner]
 	if !ok {
 		at = len(x.all)
-		x.at[owner] = at
+		collect.Put(&x.at, owner, at)
 		x.all = append(x.all, &Supplier{Owner: owner, OwnerText: facts.Fold(owner)})
 	}
 	s := *x.all[at]
@@ -120,7 +115,7 @@ func (x *supplierIndex) add(supplier facts.Owner, record SupplierRecord) *Suppli
 	}
 	s.Records = slices.Concat(s.Records, []SupplierRecord{record})
 	x.all[at] = &s
-	x.owners[supplierKey{record.ID, record.IsContact}] = s.Owner
+	collect.Put(&x.owners, supplierKey{record.ID, record.IsContact}, s.Owner)
 	return &s
 }
 
