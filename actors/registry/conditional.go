@@ -19,14 +19,6 @@ type conditionalBucket interface {
 
 var _ conditionalBucket = (*journal.Bucket)(nil)
 
-// deleteRevision is like deleteRecord, but requires a revision unless that is 0.
-func deleteRevision(ctx context.Context, b Bucket, key string, tenant tenantID, revision uint64) error {
-	if conditional, ok := b.(conditionalBucket); ok && revision != 0 {
-		return conditional.DeleteRevision(ctx, key, tenant.note(), revision)
-	}
-	return deleteRecord(ctx, b, key, tenant)
-}
-
 // Conditional changes a record only if it has one revision. Its methods are like the Registry's, but return ErrChanged otherwise.
 type Conditional struct {
 	r        *Registry

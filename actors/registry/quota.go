@@ -221,12 +221,15 @@ func (r *Registry) CreateCharged(ctx context.Context, tenant, key string, data [
 
 // DeleteCharged deletes a record from the config bucket, and charges its delete marker to the tenant, if any.
 func (r *Registry) DeleteCharged(ctx context.Context, tenant, key string) error {
-	return deleteRecord(ctx, r.config.Store.Config, key, idOfTenant(tenant))
+	return deleteRecord(ctx, r.config.Store.Config, key, idOfTenant(tenant), 0)
 }
 
 // deleteRecord deletes a record and keeps its delete marker charged to the tenant. Most markers stay, so
-// an owner could otherwise fill a bucket by creating and deleting records.
-func deleteRecord(ctx context.Context, b Bucket, key string, tenant tenantID) error {
+// an owner could otherwise fill a bucket by creating and deleting records. Revision 0 matches any.
+func deleteRecord(ctx context.Context, b Bucket, key string, tenant tenantID, revision uint64) error {
+	if conditional, ok := b.(conditionalBucket); ok && revision != 0 {
+		return conditional.DeleteRevision(ctx, key, tenant.note(), revision)
+	}
 	if metered, ok := b.(meteredBucket); ok && tenant != 0 {
 		return metered.DeleteWithNote(ctx, key, tenant.note())
 	}

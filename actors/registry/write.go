@@ -101,7 +101,7 @@ func (r *Registry) removeFrom(ctx context.Context, bucket Bucket, key recordKey,
 	case revision != 0 && was != revision:
 		return fmt.Errorf("%s: %w", key.key, ErrConflict)
 	}
-	if err := deleteRevision(ctx, bucket, key.key, tenant, revision); err != nil {
+	if err := deleteRecord(ctx, bucket, key.key, tenant, revision); err != nil {
 		return storeError(key.key, err)
 	}
 	if err := r.await(ctx, func() bool { return r.revision(key) != was }); err != nil {
