@@ -127,16 +127,14 @@ func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 	return integrations
 }
 
-// every returns a job that calls do at each interval.
-func every(interval time.Duration, do func(context.Context)) func(context.Context) {
-	return func(ctx context.Context) {
-		for tick := time.Tick(interval); ; {
-			select {
-			case <-tick:
-				do(ctx)
-			case <-ctx.Done():
-				return
-			}
+// maintainKeys calls reportAndReseal periodically until ctx is done.
+func (r *Registry) maintainKeys(ctx context.Context) {
+	for tick := time.Tick(keyReportInterval); ; {
+		select {
+		case <-tick:
+			r.reportAndReseal(ctx)
+		case <-ctx.Done():
+			return
 		}
 	}
 }

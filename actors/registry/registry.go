@@ -166,8 +166,8 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	}
 	if config.Node != "" {
 		r.reportAndReseal(ctx)
-		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", every(keyReportInterval, r.reportAndReseal)) })
-		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", r.retireSecrets(config.Clock)) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "master-key", r.maintainKeys) })
+		r.watches.Go(func() { config.Jobs.Loop(watching, "secret-expiry", r.retireSecrets) })
 	}
 	return r, nil
 }

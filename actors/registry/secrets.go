@@ -14,7 +14,6 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/grant"
-	"github.com/wedsync/wedsync/cluster/clock"
 )
 
 // secretField is the prefix of adapter.Problem.Field for a secret.
@@ -167,14 +166,12 @@ func fieldNames(fields []adapter.Field) string {
 // retireEvery is the interval between checks for expired secrets.
 const retireEvery = time.Minute
 
-// retireSecrets returns a job that calls RetireDue periodically.
-func (r *Registry) retireSecrets(c *clock.Clock) func(context.Context) {
-	return func(ctx context.Context) {
-		loop := c.NewLoop("retiring secrets")
-		defer loop.End()
-		for loop.Poll(ctx, retireEvery) {
-			r.RetireDue(ctx)
-		}
+// retireSecrets calls RetireDue periodically until ctx is done.
+func (r *Registry) retireSecrets(ctx context.Context) {
+	loop := r.config.Clock.NewLoop("retiring secrets")
+	defer loop.End()
+	for loop.Poll(ctx, retireEvery) {
+		r.RetireDue(ctx)
 	}
 }
 
