@@ -9,7 +9,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -27,7 +26,7 @@ func TestRefusedAddressIsNotClaimedToHaveACode(t *testing.T) {
 	n := start(t)
 	mail := n.planner(t)
 	baker := n.visitor(t, "7", viaPlanner)
-	for range portal.CodesPerHour + 1 { // typos do not use up the codes
+	for range codesPerHour + 1 { // typos do not use up the codes
 		refused := baker.post("/portal/notify", wished("baker at example.com"))
 		refused.refused(t, http.StatusUnprocessableEntity, "enter one valid email address", `value="baker at example.com"`)
 		refused.hides(t, "We have sent a code")

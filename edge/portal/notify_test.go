@@ -13,9 +13,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/eventtypes"
-	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// The limits on confirmation codes.
+const (
+	codeTries    = 5
+	codesPerHour = 5
 )
 
 // planner starts a mail server and adds the integration "planner" that uses it.
@@ -116,20 +121,20 @@ func TestCodeAttemptsAndRequestsAreLimited(t *testing.T) {
 	}
 	alice.post("/portal/notify", wished("alice@example.com")).shows(t, "Enter the code")
 	code := sixDigits.FindString(string(mail.Received()[0].Body))
-	for range portal.CodeTries {
+	for range codeTries {
 		alice.post("/portal/notify/confirm", url.Values{"code": {"x"}})
 	}
 	if a := alice.post("/portal/notify/confirm", url.Values{"code": {code}}); a.status != http.StatusUnprocessableEntity {
-		t.Errorf("the right code after %d wrong ones: %d", portal.CodeTries, a.status)
+		t.Errorf("the right code after %d wrong ones: %d", codeTries, a.status)
 	}
 	alice.post("/portal/notify/forget", nil).shows(t, "Send me a code")
 	sent := 0
-	for range portal.CodesPerHour + 1 {
+	for range codesPerHour + 1 {
 		if a := alice.post("/portal/notify", wished("alice@example.com")); a.status == http.StatusOK {
 			sent++
 		}
 	}
-	if all := len(mail.Received()); all > portal.CodesPerHour || sent >= portal.CodesPerHour {
+	if all := len(mail.Received()); all > codesPerHour || sent >= codesPerHour {
 		t.Errorf("%d codes were sent within an hour", all)
 	}
 }

@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/portal"
 )
 
 // routeCase describes how to request one route as each of two owners, alpha and beta. Everything that belongs to
@@ -22,6 +25,15 @@ type routeCase struct {
 
 // requestID matches the only part that differs between equal responses.
 var requestID = regexp.MustCompile(`[0-9A-Z]{10}-[0-9a-z]+`)
+
+// routesOf returns the patterns of the routes that need a session. It uses reflection because only tests need the list.
+func routesOf(p *portal.Portal) (all []string) {
+	for _, pattern := range reflect.ValueOf(p).Elem().FieldByName("pages").MapKeys() {
+		all = append(all, pattern.String())
+	}
+	slices.Sort(all)
+	return all
+}
 
 // A guest cannot read or change another owner's objects, or tell them from objects that do not exist.
 func TestThePortalKeepsOwnersApart(t *testing.T) {
@@ -89,7 +101,7 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		return fmt.Sprint(err, ok, e.Revision, e.SecretsRevision, len(n.registry.Integrations()), len(n.registry.Mappings()))
 	}
 	before := state()
-	for _, endpoint := range n.portal.Endpoints() {
+	for _, endpoint := range routesOf(n.portal) {
 		s, known := all[endpoint]
 		delete(all, endpoint)
 		if !known {

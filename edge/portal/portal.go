@@ -36,7 +36,8 @@ type Config struct {
 type Portal struct {
 	cfg       Config
 	assets    assets
-	frames    string // value of the frame-ancestors directive
+	pages     map[string]handler // see guestPages
+	frames    string             // value of the frame-ancestors directive
 	same      *http.CrossOriginProtection
 	badLinks  *window.Counter[netip.Addr]
 	linkMails *window.Counter[string] // by person
@@ -52,6 +53,7 @@ func New(cfg Config) (*Portal, error) {
 	}
 	cfg.Calendars.use(cfg.API.EngineWeddings())
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
+	p.pages = p.guestPages()
 	p.badLinks = window.New[netip.Addr](time.Minute)
 	p.linkMails = window.New[string](time.Hour)
 	if len(cfg.Frames) > 0 {
@@ -81,7 +83,7 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 	mux.HandleFunc("GET /portal/assets/{name}", p.assets.serve)
 	mux.HandleFunc("GET /portal/colors/{color}", serveColors)
 	mux.Handle("/portal/", p.guest(p.notFound))
-	for pattern, h := range p.pages() {
+	for pattern, h := range p.pages {
 		mux.Handle(pattern, p.guest(h))
 	}
 	if p.cfg.Google.ID != "" {
@@ -90,8 +92,8 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 	}
 }
 
-// pages returns the routes that need a guest's session.
-func (p *Portal) pages() map[string]handler {
+// guestPages returns the routes that need a guest's session.
+func (p *Portal) guestPages() map[string]handler {
 	return map[string]handler{
 		"GET " + home:                       p.showNext,
 		"POST /portal/weddings/{id}/answer": p.answer,

@@ -1,6 +1,8 @@
 package portal_test
 
 import (
+	"fmt"
+	"math"
 	"net/http"
 	"strings"
 	"testing"
@@ -59,9 +61,27 @@ func TestNamedOriginsMayFrameThePage(t *testing.T) {
 
 func TestAccentColorsHaveEnoughContrast(t *testing.T) {
 	t.Parallel()
-	for _, color := range [][3]uint8{{}, {255, 255, 255}, {255, 255, 0}, {0x28, 0x58, 0xb8}, {255, 0, 0}, {0xf5, 0xc6, 0xd6}, {0, 0, 80}} {
-		if light, dark := portal.Readable(color); !light || !dark {
-			t.Errorf("%x: in the light theme %v, in the dark one %v", color, light, dark)
+	const lightGround, darkGround = 0xf0f2f5, 0x20252d // the backgrounds with the least contrast
+	b := start(t).browser(t)
+	for _, color := range []string{"000000", "ffffff", "ffff00", "2858b8", "ff0000", "f5c6d6", "000050"} {
+		var onLight, onDark int
+		_, err := fmt.Sscanf(b.get("/portal/colors/"+color+".css").body, ":root{--accent:light-dark(#%x,#%x)}", &onLight, &onDark)
+		must(t, err)
+		if light, dark := contrast(onLight, lightGround), contrast(onDark, darkGround); light < 4.5 || dark < 4.5 {
+			t.Errorf("%s: the contrast is %.2f in the light theme, and %.2f in the dark one", color, light, dark)
 		}
 	}
+}
+
+// contrast returns the contrast ratio of two sRGB colors, as defined by WCAG 2.2.
+func contrast(a, b int) float64 {
+	linear := func(channel int) float64 {
+		s := float64(channel&0xff) / 255
+		if s <= 0.04045 {
+			return s / 12.92
+		}
+		return math.Pow((s+0.055)/1.055, 2.4)
+	}
+	luminance := func(c int) float64 { return 0.2126*linear(c>>16) + 0.7152*linear(c>>8) + 0.0722*linear(c) }
+	return (max(luminance(a), luminance(b)) + 0.05) / (min(luminance(a), luminance(b)) + 0.05)
 }
