@@ -63,7 +63,7 @@ func (v *Visit) around() []Part {
 		all, _ := v.CachedIncidents()
 		// Skip the other queries while the event log is down. They would be slow and would delay the banner.
 		if len(all) == 0 || all[0].Kind != alerts.LogDown {
-			if !v.Server.fleets.Peek(v).servesBadges(time.Now()) {
+			if !v.Server.fleets.Peek(v).ServesBadges(time.Now()) {
 				_, _ = v.Fleet()
 			}
 			if v.May(access.DeadRead) {

@@ -123,16 +123,16 @@ type Fleet struct {
 	Stuck    uint64 // pending deliveries of failing integrations
 	Late     uint64 // late deliveries of working integrations
 	allLate  uint64 // late deliveries of working and failing integrations
-	made     time.Time
+	Made     time.Time
 }
 
 // badgeAgePerMember is how much older the badges may be for each integration, because a snapshot decodes all of them.
 // With 120,000 integrations, that makes a minute.
 const badgeAgePerMember = 500 * time.Microsecond
 
-// servesBadges reports whether a snapshot, which may be nil, is recent enough for the navigation's badges.
-func (f *Fleet) servesBadges(now time.Time) bool {
-	return f != nil && now.Sub(f.made) < time.Duration(len(f.Members))*badgeAgePerMember
+// ServesBadges reports whether a snapshot, which may be nil, is recent enough for the navigation's badges.
+func (f *Fleet) ServesBadges(now time.Time) bool {
+	return f != nil && now.Sub(f.Made) < time.Duration(len(f.Members))*badgeAgePerMember
 }
 
 // AllVendors returns the IDs of all vendors, sorted by name.
@@ -152,7 +152,7 @@ func findFleet(v *Visit) (*Fleet, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &Fleet{Members: make([]Member, 0, len(integrations)), made: time.Now()}
+	f := &Fleet{Members: make([]Member, 0, len(integrations)), Made: time.Now()}
 	for _, in := range integrations {
 		at, ok := slices.BinarySearchFunc(healths, in.ID, func(h event.Health, id string) int { return strings.Compare(h.Integration, id) })
 		m := Member{Integration: in, Health: event.Health{State: event.Unknown}}
