@@ -50,7 +50,7 @@ func (cs columns) has(c column) bool { return slices.Contains(cs, c) }
 // findColumns returns the meaning of each column, and the index of the header row, which is -1 if there is none.
 func (r *reader) findColumns(rows []table.Row) (_ columns, header int) {
 	for i, row := range rows[:min(len(rows), headerWithin)] {
-		if cs := titledColumns(row); cs.has(timeColumn) && len(filled(row)) > 1 && !slices.ContainsFunc(row.Cells, isSpan) {
+		if cs := titledColumns(row); cs.has(timeColumn) && len(table.Texts(row.Cells)) > 1 && !slices.ContainsFunc(row.Cells, isSpan) {
 			for _, spare := range []column{unused, noteColumn} {
 				if at := slices.Index(cs, spare); !cs.has(titleColumn) && at >= 0 {
 					cs[at] = titleColumn
@@ -123,7 +123,7 @@ func (r *reader) guessColumns(rows []table.Row) (cs columns) {
 
 // tabular returns the rows that fill several cells.
 func tabular(rows []table.Row) []table.Row {
-	return slices.DeleteFunc(slices.Clone(rows), func(row table.Row) bool { return len(filled(row)) < 2 })
+	return slices.DeleteFunc(slices.Clone(rows), func(row table.Row) bool { return len(table.Texts(row.Cells)) < 2 })
 }
 
 func isEmpty(c table.Cell) bool { return c.Words() == "" }
@@ -140,7 +140,7 @@ func (cs columns) onlyAligned(rows []table.Row) bool {
 		if title >= 0 && title < len(row.Cells) && isEmpty(row.Cells[title]) {
 			untitled = true
 		}
-		full = full || len(filled(row)) == used
+		full = full || len(table.Texts(row.Cells)) == used
 	}
 	sparse := !full && !cs.has(durationColumn)
 	return ragged && (untitled || sparse)

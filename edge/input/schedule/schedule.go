@@ -73,7 +73,7 @@ func Read(raw []byte, o Options) (*Sheet, error) {
 	}
 	size := 0
 	for _, row := range rows {
-		size += len(strings.Join(filled(row), " "))
+		size += len(strings.Join(table.Texts(row.Cells), " "))
 	}
 	if size > maxTextBytes {
 		return nil, fmt.Errorf("it has %d KiB of text, but the limit is %d KiB; copy only the schedule's rows", size>>10, maxTextBytes>>10)
@@ -92,10 +92,10 @@ func bestReading(readings [][]table.Row) (best []table.Row) {
 		for i := range rows {
 			rows[i].Cells = rows[i].Cells[:min(len(rows[i].Cells), columnsRead)]
 		}
-		rows = slices.DeleteFunc(rows, func(r table.Row) bool { return len(filled(r)) == 0 })
+		rows = slices.DeleteFunc(rows, func(r table.Row) bool { return len(table.Texts(r.Cells)) == 0 })
 		timed := 0
 		for _, r := range rows[:min(len(rows), maxRows)] {
-			if len(filled(r)) > 1 && slices.ContainsFunc(r.Cells, isSpan) {
+			if len(table.Texts(r.Cells)) > 1 && slices.ContainsFunc(r.Cells, isSpan) {
 				timed++
 			}
 		}
@@ -107,16 +107,6 @@ func bestReading(readings [][]table.Row) (best []table.Row) {
 		}
 	}
 	return best
-}
-
-// filled returns the texts of a row's cells that have one.
-func filled(r table.Row) (texts []string) {
-	for _, c := range r.Cells {
-		if text := c.Words(); text != "" {
-			texts = append(texts, text)
-		}
-	}
-	return texts
 }
 
 // reader collects the entries of one reading.
@@ -136,10 +126,10 @@ func (r *reader) readRows(rows []table.Row, tabs bool) {
 		columns, header = r.findColumns(rows)
 	}
 	for i, row := range rows {
-		text := strings.Join(filled(row), " - ")
+		text := strings.Join(table.Texts(row.Cells), " - ")
 		switch {
 		case i == header:
-		case len(filled(row)) > 1 && columns.has(timeColumn) && i > header:
+		case len(table.Texts(row.Cells)) > 1 && columns.has(timeColumn) && i > header:
 			r.add(r.readCells(row, columns), text)
 		default:
 			r.add(r.readLine(row.Line, text), text)

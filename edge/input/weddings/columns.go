@@ -3,7 +3,6 @@ package weddings
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -150,7 +149,4 @@ func commonKind(cells []table.Cell) kind {
 }
 
 // isMostlyFilled reports whether at least three in four cells have a value.
-func isMostlyFilled(cells []table.Cell) bool {
-	blank := slices.DeleteFunc(slices.Clone(cells), func(c table.Cell) bool { return c.Words() != "" })
-	return 4*len(blank) <= len(cells)
-}
+func isMostlyFilled(cells []table.Cell) bool { return 4*len(table.Texts(cells)) >= 3*len(cells) }

@@ -177,14 +177,16 @@ func firstText(cells []Cell) string {
 func (r *Record) AllText() string { return allText(r.cells) }
 
 // allText returns the words in some cells. A merged cell counts once.
-func allText(cells []Cell) string {
-	var texts []string
+func allText(cells []Cell) string { return strings.Join(slices.Compact(Texts(cells)), ", ") }
+
+// Texts returns the words of each cell that has any.
+func Texts(cells []Cell) (texts []string) {
 	for _, c := range cells {
 		if text := c.Words(); text != "" {
 			texts = append(texts, text)
 		}
 	}
-	return strings.Join(slices.Compact(texts), ", ")
+	return texts
 }
 
 // IsBlank reports whether none of the row's fields has a value.

@@ -80,13 +80,7 @@ type Outline struct{ columns []sample }
 func (t *Table) Outline() Outline {
 	var o Outline
 	for i, cells := range t.Sample() {
-		s := sample{title: Plain(t.Columns[i].Title)}
-		for _, c := range cells {
-			if text := c.Words(); text != "" {
-				s.values = append(s.values, text)
-			}
-		}
-		o.columns = append(o.columns, s)
+		o.columns = append(o.columns, sample{title: Plain(t.Columns[i].Title), values: Texts(cells)})
 	}
 	return o
 }
