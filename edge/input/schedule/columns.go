@@ -86,7 +86,7 @@ func titledColumns(row table.Row) (cs columns) {
 func (r *reader) guessColumns(rows []table.Row) (cs columns) {
 	var texts, known []int
 	for at, cells := range byColumn(tabular(rows)) {
-		mostly := func(is func(table.Cell) bool) bool { return share(cells, is) > 0.5 }
+		mostly := func(is func(table.Cell) bool) bool { return table.Share(cells, is) > 0.5 }
 		found := unused
 		switch timed := cs.has(timeColumn); {
 		case len(cells) == 0:
@@ -100,7 +100,7 @@ func (r *reader) guessColumns(rows []table.Row) (cs columns) {
 		case !timed && mostly(func(c table.Cell) bool { _, ok := r.readDay(c.Words()); return ok }):
 			found = dayColumn
 		default:
-			if texts = append(texts, at); share(cells, func(c table.Cell) bool { return r.namesSomebody(c.Words()) }) > 0.3 {
+			if texts = append(texts, at); table.Share(cells, func(c table.Cell) bool { return r.namesSomebody(c.Words()) }) > 0.3 {
 				known = append(known, at)
 			}
 		}
@@ -159,16 +159,6 @@ func byColumn(rows []table.Row) (all [][]table.Cell) {
 		}
 	}
 	return all
-}
-
-func share(cells []table.Cell, is func(table.Cell) bool) float64 {
-	n := 0.0
-	for _, c := range cells {
-		if is(c) {
-			n++
-		}
-	}
-	return n / float64(max(len(cells), 1))
 }
 
 // readCells reads a row of a table. One whose time is empty has that of the row above, as under a merged cell.

@@ -44,13 +44,18 @@ func (s sample) titled(titles string) bool {
 
 // share returns the fraction of the values that match a form.
 func (s sample) share(form *regexp.Regexp, normalize func(string) string) float64 {
+	return Share(s.values, func(value string) bool { return form.MatchString(normalize(value)) })
+}
+
+// Share returns the fraction of the items that pass a test, or 0 if there are none.
+func Share[T any](items []T, test func(T) bool) float64 {
 	n := 0
-	for _, value := range s.values {
-		if form.MatchString(normalize(value)) {
+	for _, item := range items {
+		if test(item) {
 			n++
 		}
 	}
-	return float64(n) / float64(max(1, len(s.values)))
+	return float64(n) / float64(max(1, len(items)))
 }
 
 func (s sample) mostly(form *regexp.Regexp) bool { return s.share(form, strings.TrimSpace) > 0.5 }
