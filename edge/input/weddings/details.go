@@ -15,7 +15,7 @@ import (
 
 // unpack adds the columns for the details in the file's own.
 func (l *layout) unpack() {
-	if !l.exact && !l.export && !l.table.Arranged {
+	if !l.options.Exact && !l.export && !l.table.Arranged {
 		l.unpackDates()
 	}
 	for _, c := range slices.Clone(l.columns) {
@@ -32,7 +32,7 @@ func (l *layout) unpack() {
 
 // confirmUnpacking asks whether to import a column's details, if it seems to have any. It reports whether the planner has agreed.
 func (l *layout) confirmUnpacking(c *column) bool {
-	if l.exact || l.export || l.table.Arranged {
+	if l.options.Exact || l.export || l.table.Arranged {
 		return false
 	}
 	labels := c.detailLabels()

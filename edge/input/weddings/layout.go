@@ -12,19 +12,17 @@ import (
 // layout is what the columns of a table mean.
 type layout struct {
 	*asker
+	options Options
 	table   *table.Table
 	columns []*column
 	parties []*party
-	done    <-chan struct{} // see Options.Done
 
 	packed    map[int]bool // the columns with several details in each cell, by index
 	dateCells int          // the index of the column whose dates are separated from other text, or -1
 
-	exact      bool   // see Options.Exact
-	withoutIDs bool   // see Options.WithoutIDs
-	export     bool   // see Table.Export
-	hours24    bool   // its times are on the 24-hour clock
-	waiting    string // why all weddings are left out until a question is answered
+	export  bool   // see Table.Export
+	hours24 bool   // its times are on the 24-hour clock
+	waiting string // why all weddings are left out until a question is answered
 }
 
 // recognize assigns the columns of a table, by their titles and their values.
@@ -141,7 +139,7 @@ func (l *layout) where(test func(*column) bool) []*column {
 
 // dropInferred implements [Options.Exact]. It keeps the statuses, and the suppliers whose title is a single word such as "Florist".
 func (l *layout) dropInferred() {
-	if !l.exact {
+	if !l.options.Exact {
 		return
 	}
 	for _, c := range l.columns {
@@ -206,7 +204,7 @@ func (c *column) variesWithin(groupOf func(row int) string) bool {
 
 func (l *layout) interrupted() bool {
 	select {
-	case <-l.done:
+	case <-l.options.Done:
 		return true
 	default:
 		return false

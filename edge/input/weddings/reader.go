@@ -11,7 +11,6 @@ import (
 // reader reads the rows of a table whose columns are understood.
 type reader struct {
 	*layout
-	options Options
 
 	nameColumns, addressColumns                  []*column
 	adviceColumns, remarkColumns                 []*column
@@ -37,8 +36,8 @@ type reader struct {
 	statusHeadings bool // a heading so far has been a status
 }
 
-func newReader(l *layout, o Options, calendar bool) *reader {
-	r := &reader{layout: l, options: o, byKey: map[string]*wedding{}}
+func newReader(l *layout, calendar bool) *reader {
+	r := &reader{layout: l, byKey: map[string]*wedding{}}
 	r.nameColumns = l.coupleColumns()
 	r.addressColumns = l.with(coupleEmail)
 	r.ownerColumns = map[*column][]*column{}
@@ -56,7 +55,7 @@ func newReader(l *layout, o Options, calendar bool) *reader {
 	r.projectNames = slices.ContainsFunc(l.with("couple"), func(c *column) bool { return c.known == "" })
 	r.severalRows = len(l.parties)+len(r.addressColumns)+len(l.with(personName)) > 0
 	r.couplesRepeat = slices.ContainsFunc(r.addressColumns, l.variesWithinWeddings)
-	if !o.Basic {
+	if !l.options.Basic {
 		r.mixed = calendar || l.rowParty() == nil && l.mayListOtherThings()
 	}
 	return r

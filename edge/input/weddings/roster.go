@@ -148,7 +148,7 @@ func (l *layout) mayBeRowsStatus(c *column) bool {
 
 // dropRowIDs ignores the IDs in a table with a row for each supplier, if they number the rows and not the weddings.
 func (l *layout) dropRowIDs() {
-	if l.rowParty() == nil || !l.withoutIDs || l.export {
+	if l.rowParty() == nil || !l.options.WithoutIDs || l.export {
 		return
 	}
 	if !l.has("couple") || !l.has("date") {

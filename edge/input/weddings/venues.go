@@ -81,7 +81,7 @@ func (l *layout) askForVenue() {
 
 // askToNotifyVenue asks whether the addresses in the venue's cells make the venue a supplier.
 func (l *layout) askToNotifyVenue() {
-	if l.exact || l.export {
+	if l.options.Exact || l.export {
 		return
 	}
 	c := l.bestPlace()

@@ -148,7 +148,7 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	if err != nil {
 		return t, err
 	}
-	l := &layout{asker: &asker{answers: o.Answers, guesses: guesses, asked: map[string]int{}, settled: t.Settled}, exact: o.Exact, withoutIDs: o.WithoutIDs, done: o.Done}
+	l := &layout{asker: &asker{answers: o.Answers, guesses: guesses, asked: map[string]int{}, settled: t.Settled}, options: o}
 	if o.Answers[blocksQuestion] == answerNo {
 		t.Settled[blocksQuestion] = answerNo
 	}
@@ -171,7 +171,7 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field != "" }) {
 		return t, errors.New("none of the titles is known; say which columns have the couple and the date, or arrange the file with a row for each wedding")
 	}
-	r := newReader(l, o, calendar)
+	r := newReader(l, calendar)
 	wrong := r.readInto(t)
 	t.Notes = file.Notes
 	t.Doubts = append(t.Doubts, file.Doubts...)
