@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 	"time"
-
-	"github.com/jackc/pgx/v5"
 )
 
 const (
@@ -61,14 +59,14 @@ func (s *session) lookAhead(ctx context.Context) (done set, _ error) {
 // passingRows returns a batch of the rows that should pass others.
 func (s *session) passingRows(ctx context.Context) ([]row, error) {
 	a := &s.ahead
-	newest, err := query(ctx, s.table, pgx.RowTo[int64], `SELECT coalesce(max(seq), 0) FROM wedsync.outbox`)
-	if err != nil || newest[0] == a.newest && time.Since(a.inVain) < relookEvery {
+	newest, err := queryValue[int64](ctx, s.table, `SELECT coalesce(max(seq), 0) FROM wedsync.outbox`)
+	if err != nil || newest == a.newest && time.Since(a.inVain) < relookEvery {
 		return nil, err
 	}
 	backlog, err := s.backlog(ctx)
 	first := passing(backlog)
 	if len(first) == 0 {
-		a.newest, a.inVain = newest[0], time.Now()
+		a.newest, a.inVain = newest, time.Now()
 		return nil, err
 	}
 	rows, err := s.table.lastRows(ctx, first[:min(len(first), batchRows)])

@@ -136,11 +136,7 @@ func (t *table) subjects(ctx context.Context) ([]string, error) {
 
 // read returns the committed rows of a subject as JSON.
 func (t *table) read(ctx context.Context, subject string) (string, error) {
-	tables, err := query(ctx, t, pgx.RowTo[string], `SELECT wedsync.node_read($1)::text`, subject)
-	if err != nil {
-		return "", err
-	}
-	return tables[0], nil
+	return queryValue[string](ctx, t, `SELECT wedsync.node_read($1)::text`, subject)
 }
 
 func (t *table) mark(ctx context.Context, subjects []string, quiet bool) error {
@@ -171,12 +167,8 @@ func (t *table) inspect(ctx context.Context, subject string) (string, error) {
 	if subject != everySubject {
 		return t.read(ctx, subject)
 	}
-	tables, err := query(ctx, t, pgx.RowTo[string], `
+	return queryValue[string](ctx, t, `
 		SELECT (wedsync.node_read('') || coalesce(jsonb_agg(jsonb_build_object('fault',
 			format('%s: its trigger is disabled; enable it, and run SELECT wedsync.first_load()', tgrelid::regclass))), '[]'))::text
 		FROM pg_trigger WHERE tgfoid = 'wedsync.mirror'::regproc AND tgenabled = 'D'`)
-	if err != nil {
-		return "", err
-	}
-	return tables[0], nil
 }

@@ -57,6 +57,12 @@ func query[T any](ctx context.Context, t *table, scan pgx.RowToFunc[T], sql stri
 	return all, err
 }
 
+// queryValue returns the result of a statement that has one row and one column.
+func queryValue[T any](ctx context.Context, t *table, sql string, args ...any) (value T, err error) {
+	err = t.use(ctx, func(ctx context.Context, conn *pgx.Conn) error { return conn.QueryRow(ctx, sql, args...).Scan(&value) })
+	return value, err
+}
+
 func (t *table) close(ctx context.Context) {
 	if t.conn != nil {
 		_ = t.conn.Close(ctx) // the connection is closed even after an error
@@ -141,11 +147,7 @@ func (t *table) change(ctx context.Context, key string) ([]row, error) {
 
 // countLoading returns the number of pending rows that belong to a first load.
 func (t *table) countLoading(ctx context.Context) (int64, error) {
-	counts, err := query(ctx, t, pgx.RowTo[int64], `SELECT count(*) FROM wedsync.outbox WHERE error IS NULL AND event ->> 'quiet' = 'true'`)
-	if err != nil {
-		return 0, err
-	}
-	return counts[0], nil
+	return queryValue[int64](ctx, t, `SELECT count(*) FROM wedsync.outbox WHERE error IS NULL AND event ->> 'quiet' = 'true'`)
 }
 
 // rowKeys identifies rows. A number alone does not, because a failover or RESTART IDENTITY gives it to another row. The
