@@ -43,13 +43,10 @@ func (n *Node) openOutbox(context.Context) (err error) {
 	c := outbox.Config{
 		Log: n.Journal, Ingest: n.Ingest, Receipts: n.buckets.answers.Patient(), Erased: n.System.Weddings().Tombstones, ClassOf: n.System.ClassOf,
 		Weddings: n.System.Weddings(), Now: n.cfg.Clock.Now, Metrics: n.Metrics, Logger: n.part("outbox"), AutoApprove: n.cfg.Outbox.AutoApprove,
-		HasRoom: n.hasRoomForWrites, Upgrade: n.Registry.Upgrade(),
+		HasRoom: n.hasRoomForWrites, Upgrade: n.Registry.Upgrade(), Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
 	}
 	c.Mirror = func(ctx context.Context, w api.Writes) ([]error, error) { return n.api.Mirror(ctx, w) } // the API is opened later
-	c.Marks = outbox.Marks{
-		Reconfigured: n.Registry.Remapped, HasMessages: n.hasMessages,
-		Subjects: func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) },
-	}
+	c.Subjects = func(ctx context.Context) ([]string, error) { return n.api.MirroredSubjects(ctx) }
 	if n.cfg.Outbox.DSN != "" {
 		c.Database, err = outbox.ParseDSN(string(n.cfg.Outbox.DSN))
 	}

@@ -85,7 +85,7 @@ func (r *Reader) AwaitMessages(ctx context.Context, supplier string) {
 		case <-ticker.C:
 		}
 		idleChecks++
-		if pending, err := r.cfg.Marks.HasMessages(ctx, supplier); pending || err != nil {
+		if pending, err := r.cfg.HasMessages(ctx, supplier); pending || err != nil {
 			idleChecks = 0
 		}
 	}
@@ -99,5 +99,5 @@ func (s *session) needsContact(ctx context.Context, supplier string) (bool, erro
 	if err != nil || len(removals) > 0 {
 		return true, err
 	}
-	return s.cfg.Marks.HasMessages(ctx, supplier)
+	return s.cfg.HasMessages(ctx, supplier)
 }

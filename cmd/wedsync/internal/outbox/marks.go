@@ -19,16 +19,6 @@ const (
 	everySubject  = ""
 )
 
-// Marks has what a reader needs to reconcile subjects. All fields are required.
-type Marks struct {
-	// Subjects returns the subjects that exist in wedsync and have been reconciled, sorted.
-	Subjects func(context.Context) ([]string, error)
-	// Reconfigured returns a channel that is replaced when the settings or the agencies change.
-	Reconfigured func() <-chan struct{}
-	// HasMessages reports whether messages to a supplier have yet to be sent.
-	HasMessages func(ctx context.Context, supplier string) (bool, error)
-}
-
 // checkOf returns the write of a mark that has no values.
 func checkOf(subject string) write {
 	if key, ok := strings.CutPrefix(subject, weddingPrefix); ok {
@@ -102,7 +92,7 @@ func (s *session) sweep(ctx context.Context, c change) (done results, _ error) {
 
 // markAll inserts marks. A first load needs them only for the subjects that have no rows. If changes were missed, every subject needs one.
 func (s *session) markAll(ctx context.Context, missed, quiet bool) error {
-	known, err := s.cfg.Marks.Subjects(ctx)
+	known, err := s.cfg.Subjects(ctx)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,6 @@ type Config struct {
 	Mirror   func(context.Context, api.Writes) (refusals []error, err error) // see [api.API.Mirror]
 	Receipts Receipts
 	Weddings Weddings
-	Marks    Marks
 	Now      func() time.Time                                 // decides which weddings are past
 	ClassOf  func(...*event.Event) priority.Class             // optional; without it, all rows keep their order
 	Erased   func(context.Context) (actors.Tombstones, error) // optional
@@ -52,6 +51,13 @@ type Config struct {
 	Upgrade  *upgrade.Gate                                    // optional
 	Metrics  prometheus.Registerer                            // optional
 	Logger   zerolog.Logger
+
+	// Subjects returns the subjects that exist in wedsync and have been reconciled, sorted.
+	Subjects func(context.Context) ([]string, error)
+	// Reconfigured returns a channel that is replaced when the settings or the agencies change.
+	Reconfigured func() <-chan struct{}
+	// HasMessages reports whether messages to a supplier have yet to be sent.
+	HasMessages func(ctx context.Context, supplier string) (bool, error)
 
 	AutoApprove bool // no removal waits
 }

@@ -50,7 +50,7 @@ func (s *session) planRetries(ctx context.Context, invalid int64) error {
 	}
 	s.retries.expireWaiting()
 	for subject, last := range s.retries.tried {
-		now := circumstances{triggers: triggers, configuration: s.cfg.Marks.Reconfigured(), period: time.Now().Truncate(retryEvery).Unix()}
+		now := circumstances{triggers: triggers, configuration: s.cfg.Reconfigured(), period: time.Now().Truncate(retryEvery).Unix()}
 		if e := s.cfg.Weddings.Lookup(string(checkOf(subject).Wedding)); e != nil {
 			now.wedding = fmt.Sprintln(e.Start, e.Cancelled, e.Agency, e.Owners)
 		}
