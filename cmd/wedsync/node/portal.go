@@ -24,11 +24,7 @@ func (n *Node) openGuests(ctx context.Context) (err error) {
 		Bucket: n.buckets.config, Codes: n.buckets.answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
 		Owners: n.Registry, Logger: n.part("calendars"), Now: n.cfg.Clock.Now, Jobs: n.jobs,
 	})
-	if err != nil {
-		return err
-	}
-	n.onClose(func(context.Context) { n.calendars.Close() })
-	return nil
+	return n.opened(err, func(context.Context) { n.calendars.Close() })
 }
 
 // openPortal creates the portal for suppliers and couples. It calls the API and signs WebSocket tokens, so openAPI

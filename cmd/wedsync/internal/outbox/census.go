@@ -130,11 +130,9 @@ func (s *session) recallAdmitted(ctx context.Context) error {
 func (s *session) upcomingSubjects(ctx context.Context) (weddings int, includes func(subject string) bool, _ error) {
 	now := s.cfg.Now()
 	entries, err := s.cfg.Weddings.Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool { return !isPast(e, now) }})
-	booked := map[string]bool{}
+	booked := set{}
 	for _, e := range entries {
-		for _, owner := range e.Owners {
-			booked[owner] = true
-		}
+		booked.add(e.Owners...)
 	}
 	return len(entries), func(subject string) bool {
 		if supplier, ok := strings.CutPrefix(subject, contactPrefix); ok {
