@@ -12,11 +12,6 @@ type CoupleAddresses struct {
 	Addresses []string `json:"addresses" nullable:"false" maxItems:"10" doc:"Email addresses and mobile numbers."`
 }
 
-type putCoupleInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Body CoupleAddresses
-}
-
 func (a *API) routeCouple(r router) {
 	handle(r, "get-couple-addresses", "GET /api/weddings/{id}/couple", a.getCouple, needs(access.WeddingsRead),
 		"Get the couple's addresses", details("They are those of the couple's contact."+plannersOnlyDoc))
@@ -39,7 +34,7 @@ func (a *API) getCouple(ctx context.Context, in *weddingInput) (*body[CoupleAddr
 	return &body[CoupleAddresses]{out}, nil
 }
 
-func (a *API) putCouple(ctx context.Context, in *putCoupleInput) (_ *body[CoupleAddresses], err error) {
+func (a *API) putCouple(ctx context.Context, in *weddingBodyInput[CoupleAddresses]) (_ *body[CoupleAddresses], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.couple.put", in.ID, "", err) }()
 	w, err := a.managedWedding(ctx, in.ID, plannersOnly)
 	if err == nil {
@@ -59,5 +54,5 @@ func (l Local) CoupleAddresses(ctx context.Context, id string) ([]string, error)
 
 // SetCoupleAddresses replaces the addresses of a wedding's couple (put-couple-addresses).
 func (l Local) SetCoupleAddresses(ctx context.Context, id string, addresses []string) error {
-	return errOf(call(ctx, l, "put-couple-addresses", l.api.putCouple, &putCoupleInput{id, CoupleAddresses{addresses}}))
+	return errOf(call(ctx, l, "put-couple-addresses", l.api.putCouple, &weddingBodyInput[CoupleAddresses]{id, CoupleAddresses{addresses}}))
 }

@@ -32,17 +32,12 @@ type FilledDraft struct {
 	Notes   []string `json:"notes,omitempty" doc:"What was left out or is doubtful. A person should read them before the draft is sent."`
 }
 
-type addDraftItemsInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Body ItemSource
-}
-
 const (
 	skippedShown = 10 // the skipped lines that a note quotes
 	namesRead    = 30 // in one line
 )
 
-func (a *API) addDraftItems(ctx context.Context, in *addDraftItemsInput) (_ *body[FilledDraft], err error) {
+func (a *API) addDraftItems(ctx context.Context, in *weddingBodyInput[ItemSource]) (_ *body[FilledDraft], err error) {
 	if err := requirePlanner(ctx, draftsArePlanners); err != nil {
 		return nil, err
 	}
@@ -247,5 +242,5 @@ func (f *draftFiller) mayMoveCeremony(item wedding.Item) bool {
 
 // AddDraftItems adds items to a wedding's draft (add-draft-items).
 func (l Local) AddDraftItems(ctx context.Context, id string, source ItemSource) (FilledDraft, error) {
-	return bodyOf(call(ctx, l, "add-draft-items", l.api.addDraftItems, &addDraftItemsInput{id, source}))
+	return bodyOf(call(ctx, l, "add-draft-items", l.api.addDraftItems, &weddingBodyInput[ItemSource]{id, source}))
 }

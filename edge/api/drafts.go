@@ -13,11 +13,6 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-type putDraftInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Body wedding.DraftEdit
-}
-
 // MaxDraftBytes limits the body of a request that changes a draft.
 const MaxDraftBytes = schedule.MaxBytes*4/3 + 64<<10
 
@@ -46,7 +41,7 @@ func (a *API) getDraft(ctx context.Context, in *weddingInput) (*body[*wedding.Dr
 }
 
 // putDraft is not audited, because a page calls it for every few keystrokes. Sending and discarding are.
-func (a *API) putDraft(ctx context.Context, in *putDraftInput) (*body[*wedding.DraftView], error) {
+func (a *API) putDraft(ctx context.Context, in *weddingBodyInput[wedding.DraftEdit]) (*body[*wedding.DraftView], error) {
 	changes := WeddingChanges(in.Body.Facts)
 	if err := changes.checkFacts(); err != nil {
 		return nil, err
@@ -107,7 +102,7 @@ func (l Local) Draft(ctx context.Context, id string) (*wedding.DraftView, error)
 
 // SaveDraft replaces a wedding's draft (put-draft).
 func (l Local) SaveDraft(ctx context.Context, id string, e wedding.DraftEdit) (*wedding.DraftView, error) {
-	return bodyOf(call(ctx, l, "put-draft", l.api.putDraft, &putDraftInput{id, e}))
+	return bodyOf(call(ctx, l, "put-draft", l.api.putDraft, &weddingBodyInput[wedding.DraftEdit]{id, e}))
 }
 
 // DiscardDraft discards the changes in a wedding's draft (delete-draft).

@@ -32,6 +32,12 @@ type weddingInput struct {
 	ID string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 }
 
+// weddingBodyInput is a request about a wedding that has a body.
+type weddingBodyInput[T any] struct {
+	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Body T
+}
+
 type foundWedding present.Listed
 
 // rowReaders is the number of rows of one list that may wait for the log at a time.

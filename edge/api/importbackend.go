@@ -89,7 +89,7 @@ func (b importBackend) RemoveParticipant(ctx context.Context, id, participant st
 }
 
 func (b importBackend) PutCouple(ctx context.Context, id string, addresses []string) error {
-	return errOf(b.api.putCouple(ctx, &putCoupleInput{id, CoupleAddresses{addresses}}))
+	return errOf(b.api.putCouple(ctx, &weddingBodyInput[CoupleAddresses]{id, CoupleAddresses{addresses}}))
 }
 
 func (b importBackend) NewOwner(wanted wedding.Owner) wedding.Owner {

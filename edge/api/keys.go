@@ -14,8 +14,6 @@ type keyInput struct {
 	ID string `path:"id" doc:"The id of the key or person."`
 }
 
-type createKeyInput struct{ Body access.Key }
-
 type newKey struct {
 	access.Key
 	Text string `json:"key" doc:"The secret value to send as \"Authorization: Bearer KEY\". It is shown only once."`
@@ -53,7 +51,7 @@ func (a *API) getKey(ctx context.Context, in *keyInput) (*body[access.Key], erro
 	return &body[access.Key]{k}, noKey(err, in.ID)
 }
 
-func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey], err error) {
+func (a *API) createKey(ctx context.Context, in *body[access.Key]) (_ *body[newKey], err error) {
 	var made access.Key
 	defer func() {
 		scopes := make([]string, len(in.Body.Scopes))
@@ -106,7 +104,7 @@ func (l Local) Keys(ctx context.Context) ([]access.Key, error) {
 
 // CreateKey creates an API key (create-key). The secret text cannot be retrieved later.
 func (l Local) CreateKey(ctx context.Context, k access.Key) (made access.Key, text string, err error) {
-	n, err := bodyOf(call(ctx, l, "create-key", l.api.createKey, &createKeyInput{k}))
+	n, err := bodyOf(call(ctx, l, "create-key", l.api.createKey, &body[access.Key]{k}))
 	return n.Key, n.Text, err
 }
 

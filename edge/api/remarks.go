@@ -28,11 +28,6 @@ type RemarksRead struct {
 	Row  string `json:"row,omitempty" doc:"Only this person's remarks. Default: everyone's."`
 }
 
-type readRemarksInput struct {
-	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Body *RemarksRead
-}
-
 func (a *API) routeRemarks(r router) {
 	handle(r, "get-remarks", "GET /api/weddings/{id}/remarks", a.listRemarks, needs(access.WeddingsRead),
 		"List people's comments and replies, newest first",
@@ -68,7 +63,7 @@ func (a *API) listRemarks(ctx context.Context, in *weddingInput) (*body[page[Lis
 	return listed(items, ""), err
 }
 
-func (a *API) readRemarks(ctx context.Context, in *readRemarksInput) (_ *body[page[ListedRemark]], err error) {
+func (a *API) readRemarks(ctx context.Context, in *weddingBodyInput[*RemarksRead]) (_ *body[page[ListedRemark]], err error) {
 	read := cmp.Or(in.Body, &RemarksRead{})
 	defer func() { a.audit(ctx, nil, "wedding.remarks.read", in.ID, fmt.Sprintf("%.128s", read.Row), err) }()
 	w, rows, err := a.remarkRows(ctx, in.ID)
@@ -139,7 +134,7 @@ func (l Local) Remarks(ctx context.Context, id string) ([]ListedRemark, error) {
 
 // ReadRemarks marks comments and replies as read, and returns all of them (read-remarks).
 func (l Local) ReadRemarks(ctx context.Context, id string, read RemarksRead) ([]ListedRemark, error) {
-	return items(call(ctx, l, "read-remarks", l.api.readRemarks, &readRemarksInput{id, &read}))
+	return items(call(ctx, l, "read-remarks", l.api.readRemarks, &weddingBodyInput[*RemarksRead]{id, &read}))
 }
 
 // WithdrawDecline forgets a person's decline, and returns the person's row (withdraw-decline).
