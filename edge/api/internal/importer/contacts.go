@@ -10,8 +10,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
@@ -109,7 +107,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 	if o.DryRun || len(report.Mistakes) > 0 {
 		return report, nil
 	}
-	if err := im.store(ctx); err != nil {
+	if err := eachRow(ctx, report.Contacts, im.store); err != nil {
 		p := *im.ProblemOf(err)
 		p.Detail += "; some suppliers may have been imported, and repeating the import does the rest"
 		return nil, &p
@@ -367,26 +365,17 @@ func (im *contactImporter) complete(c actors.Contact, row contacts.Row) (actors.
 	return c, nil
 }
 
-func (im *contactImporter) store(ctx context.Context) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(importWorkers)
-	for _, planned := range im.report.Contacts {
-		g.Go(func() (err error) {
-			switch c := planned.contact; {
-			case ctx.Err() != nil:
-				return ctx.Err()
-			case planned.Action == ImportCreate:
-				err = im.CreateContact(ctx, c)
-			case planned.Action == ImportUpdate:
-				err = im.UpdateContact(ctx, c)
-			}
-			if err != nil {
-				p := *im.ProblemOf(err)
-				p.Detail = fmt.Sprintf("line %d: %s", planned.Line, p.Detail)
-				return &p
-			}
-			return nil
-		})
+func (im *contactImporter) store(ctx context.Context, planned ImportedContact) (err error) {
+	switch planned.Action {
+	case ImportCreate:
+		err = im.CreateContact(ctx, planned.contact)
+	case ImportUpdate:
+		err = im.UpdateContact(ctx, planned.contact)
 	}
-	return g.Wait()
+	if err != nil {
+		p := *im.ProblemOf(err)
+		p.Detail = fmt.Sprintf("line %d: %s", planned.Line, p.Detail)
+		return &p
+	}
+	return nil
 }

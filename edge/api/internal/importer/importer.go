@@ -66,7 +66,7 @@ func Weddings(ctx context.Context, env Env, in Import) (_ *ImportReport, err err
 }
 
 // eachRow calls do for several rows at a time until one fails.
-func eachRow(ctx context.Context, rows []*ImportedRow, do func(context.Context, *ImportedRow) error) error {
+func eachRow[R any](ctx context.Context, rows []R, do func(context.Context, R) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(importWorkers)
 	for _, r := range rows {
