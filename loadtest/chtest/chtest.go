@@ -121,7 +121,7 @@ func migrate(tb testing.TB, dsn string) {
 	must(tb, errors.Join(store.Migrate(tb.Context()), store.Close()))
 }
 
-// truncateTables removes the rows that an earlier test left, including those of inserts that it abandoned.
+// truncateTables removes an earlier test's rows. It first waits for any inserts that the test has abandoned.
 func truncateTables(tb testing.TB, dsn string) {
 	tb.Helper()
 	const (
