@@ -2,8 +2,10 @@ package actors
 
 import (
 	"context"
+	"errors"
 
 	"github.com/wedsync/wedsync/cluster/job"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // startJobs starts the background jobs that do not belong to a shard. They run until the System stops.
@@ -12,7 +14,7 @@ func (s *System) startJobs() {
 		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Loop(ctx, name, run) })
 	}
 	follow := func(name string, watch job.Func) {
-		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Follow(ctx, name, watch) })
+		s.workers.Go(func(ctx context.Context) { s.cfg.Jobs.Follow(ctx, name, untilClosed(watch)) })
 	}
 	start("delivery-records", s.syncs.Recorder.Run)
 	start("backlog", s.backlogs.Run)
@@ -27,5 +29,15 @@ func (s *System) startJobs() {
 	start("contact-repair", s.contactUpkeep.Repair)
 	if s.egress.Enabled() {
 		start("egress", s.egress.Run)
+	}
+}
+
+// untilClosed makes a watch end without an error when the log is closed, so that it is not retried.
+func untilClosed(watch job.Func) job.Func {
+	return func(ctx context.Context) error {
+		if err := watch(ctx); !errors.Is(err, journal.ErrClosed) {
+			return err
+		}
+		return nil
 	}
 }

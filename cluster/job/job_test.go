@@ -137,6 +137,12 @@ func TestOnlyFollowRetriesTheFirstLoad(t *testing.T) {
 		if runs != 4 {
 			t.Errorf("Follow returned after %d runs, want 3", runs-1)
 		}
+		jobs.Follow(t.Context(), "finished", func(context.Context) error {
+			if runs++; runs > 5 {
+				t.Fatal("a watch that has finished runs again")
+			}
+			return nil
+		})
 	})
 }
 

@@ -34,17 +34,17 @@ func (s *Supervisor) Watch(name string, watch Watch) Watch {
 	}
 }
 
-// Follow runs a watch as a supervised job until ctx is done. It is for a watch that no caller waits for, so it also retries
-// the first load. The Supervisor must not be nil.
+// Follow runs a watch as a supervised job, until ctx is done or the watch returns nil. No caller gets its errors, so it also
+// retries the first load. The Supervisor must not be nil.
 func (s *Supervisor) Follow(ctx context.Context, name string, watch Func) {
 	_ = s.Run(ctx, name, func(ctx context.Context) error { return s.reload(ctx, name, watch) })
 }
 
-// reload calls watch until ctx is done, and returns its last result.
+// reload calls watch until it returns nil or ctx is done, and returns its last result.
 func (s *Supervisor) reload(ctx context.Context, name string, watch Func) error {
 	for {
 		err := watch(ctx)
-		if !backoff.Sleep(ctx, reloadEvery) {
+		if err == nil || !backoff.Sleep(ctx, reloadEvery) {
 			return err
 		}
 		s.cfg.Logger.Warn().Err(err).Str("job", name).Msg("cannot load the job's values; retrying")
