@@ -5,12 +5,32 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ClickHouse/clickhouse-go/v2"
+
 	"github.com/wedsync/wedsync/analytics"
 )
 
+// unmigratedDatabase creates a database without tables on the shared ClickHouse, and returns its DSN.
+func unmigratedDatabase(t *testing.T) string {
+	t.Helper()
+	dsn := sharedClickHouse.FreshDSN(t)
+	options, err := clickhouse.ParseDSN(dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := options.Auth.Database
+	options.Auth.Database = ""
+	conn := clickhouse.OpenDB(options)
+	defer func() { _ = conn.Close() }()
+	if _, err := conn.ExecContext(t.Context(), "CREATE DATABASE "+name); err != nil {
+		t.Fatal(err)
+	}
+	return dsn
+}
+
 func TestAnalyticsMigrate(t *testing.T) {
 	t.Parallel()
-	dsn, down := "--clickhouse="+sharedClickHouse.FreshDSN(t), "--clickhouse=clickhouse://"+downAddr(t)+"/x"
+	dsn, down := "--clickhouse="+unmigratedDatabase(t), "--clickhouse=clickhouse://"+downAddr(t)+"/x"
 	data := t.TempDir()
 	status := func() (s analytics.SchemaStatus) {
 		t.Helper()
