@@ -88,6 +88,9 @@ var ownBookingPatches = []patch{
 	{"loadtest/vendors/tripleseat.go", `req\.URL\.Path != "/v1/events/"\+tripleseatEvent\+"\.json"`, `$0 && req.URL.Path != "/v1/events/700.json"`},
 }
 
+// channelTitlePatch finds a delivery's row by its tooltip, because the row shows the couple instead of the channel.
+var channelTitlePatch = patch{"loadtest/js/admin/integration.mjs", `getByText(\('supplier:dashboard:arrives'\))`, `getByTitle$1`}
+
 // interruptedWritePatch lets the cluster demo's systems miss 16:00, because a repeated call writes the current wedding.
 var interruptedWritePatch = patch{"loadtest/e2e/demo_test.go", `((?:CRM|system) \+15:00 )\.\*16:00 `, `$1`}
 
@@ -157,6 +160,9 @@ func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keep
 func prepareSuites(t *testing.T, r *release) {
 	t.Helper()
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), fmt.Appendf(nil, serveWithCurrent, current))
+	if r.since(thirdRelease) {
+		applyPatches(t, r, []patch{channelTitlePatch})
+	}
 	if r == latestRelease {
 		applyPatches(t, r, []patch{newFieldsPatch})
 		linkServers(t, r)
