@@ -23,8 +23,8 @@ const ownerReserve = 4
 // preempted, so NewOwnerGate also sets a fixed share for each owner. One integration gets about four fifths of it.
 //
 // The integrations of many owners may call the same host. Together they follow the rule for one owner, except that an
-// integration's first call may go on until a fifth of the slots is left. A host gets more only by responding; see Heard.
-// One that hangs therefore leaves room for the others.
+// integration's first call may go on until a fifth of the slots is left. Once half of all slots are in use, a further call starts
+// only if its host holds fewer than two. A host gets more only by responding; see Heard. Hosts that hang therefore leave room for the others.
 //
 // The calls through a mail account wait for its few connections, so together they get at most a fifth of the slots that
 // the others leave.
@@ -81,6 +81,10 @@ func (h gateHost) held() int { return h.inFlight + h.reserved }
 
 // firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
 const firstCallFactor = 4
+
+// startingSlots is how many slots a host may hold before it responds, if half of all slots are in use and an integration already has
+// a call in flight. With one, the gate would forget the host after each response.
+const startingSlots = 2
 
 // accountFactor is how many slots must be free for each one that a mail account holds.
 const accountFactor = 4
@@ -351,8 +355,11 @@ func (g *Gate) withinShare(o *gateOwner, inFlight int) bool {
 // hostHasRoom reports whether an integration's host may have another call in flight.
 func (g *Gate) hostHasRoom(v *gateEntry) bool {
 	h, room := g.hosts[v.host], g.free()
-	if v.inFlight == 0 {
+	switch {
+	case v.inFlight == 0:
 		room *= firstCallFactor
+	case room <= g.capacity/2:
+		room = min(room, startingSlots)
 	}
 	return h.held() < max(room, h.earned)
 }

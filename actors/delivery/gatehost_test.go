@@ -91,3 +91,35 @@ func TestHostKeepsItsSlotsWhenResponsesArriveTogether(t *testing.T) {
 		})
 	}
 }
+
+// If each host took half of the free slots, seven that begin to hang one after another would take them all.
+func TestHostsThatHangInTurnLeaveSlotsToOthers(t *testing.T) {
+	t.Parallel()
+	g := delivery.NewOwnerGate(100, 25)
+	for i := range 40 {
+		host, id := fmt.Sprint("hangs", i/5), fmt.Sprint("stranger", i)
+		for range 100 {
+			g.TryAcquireAt("", host, id, 0)
+		}
+	}
+	if !g.TryAcquireThrough("rosa", "mail", "account", "address", 0) || !g.TryAcquireAt("uwe", "crm", "webhook", 0) {
+		t.Errorf("%d slots are in use, and a bystander gets none", g.InUse())
+	}
+}
+
+func TestBusyIntegrationEarnsSlotsBesideAHangingHost(t *testing.T) {
+	t.Parallel()
+	g := delivery.NewOwnerGate(100, 25)
+	hanging := takeAt(g, "hangs", 20, 50)
+	for want := 2; want <= 16; want++ {
+		for range 20 {
+			g.TryAcquireAt("rosa", "crm", "webhook", 0)
+		}
+		g.Leave("webhook")
+		if got := g.InUse() - hanging; got != want {
+			t.Fatalf("after %d responses, it has %d calls in flight, want %d", want-2, got, want)
+		}
+		g.Heard("webhook", true)
+		g.Release("webhook")
+	}
+}
