@@ -248,6 +248,20 @@ func (b *bystander) checkBlame() {
 	}
 }
 
+// explainFailure logs her requests, her health reports and the nodes' last lines, if the test has failed.
+func (b *bystander) explainFailure() {
+	if !b.t.Failed() {
+		return
+	}
+	for _, f := range b.feeds() {
+		all, pending := f.counts()
+		b.t.Logf("%s: %d of %d are pending, and the longest wait was %v", f.name, pending, all, f.longestWait())
+	}
+	var health json.RawMessage
+	b.read(b.supplier, "/api/integrations/health", &health)
+	b.t.Logf("her health reports: %s\nthe nodes' logs:\n%s", health, b.logs())
+}
+
 func describe(h event.Health) string {
 	return fmt.Sprintf("%s (%s), with %d pending deliveries, %d dead letters and the last error %q",
 		h.State, h.Reason, h.InLine(), h.DeadLetters, h.LastError)

@@ -58,6 +58,8 @@ func (b *bystander) endure(d disturbance, row *result) {
 	s, t := b.stage, b.t
 	defer func() { row.wait, row.refused, row.requests = b.longestWait(), b.refused.Load(), b.requests.Load() }()
 
+	defer b.explainFailure()
+
 	trouble := d.start(s)
 	stop := b.start()
 	s.await("the disturbance to take effect", func() bool { return s.inEffect(trouble) })
