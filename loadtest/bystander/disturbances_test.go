@@ -22,6 +22,9 @@ type disturbance struct {
 type trouble struct {
 	// backlog is the number that stage.sent reaches in the end. Less than three quarters of it may pass a request of the bystander.
 	backlog int
+	// bursts means that stage.sent may lag behind the backlog, and then catch up during any short wait. Only a request that has
+	// waited for most of the disturbance so far then counts as passed.
+	bursts bool
 	// active reports whether the disturbance is in effect. It must become true, and be true after the bystander has been served.
 	// If it is nil, the bystander must be served while the backlog is being sent.
 	active func() bool

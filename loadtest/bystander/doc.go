@@ -13,6 +13,6 @@
 //   - a node steps aside; or
 //   - the disturbance did not happen, or was over before the bystander was served.
 //
-// None of these checks measures time. With the flag -full, the rows run at their full sizes, a wait of more than five seconds
+// None of these checks has a time limit. With the flag -full, the rows run at their full sizes, a wait of more than five seconds
 // fails too, and a table of the longest waits is printed. That needs an idle machine; see "make bench-bystander".
 package bystander

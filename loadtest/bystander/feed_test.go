@@ -49,6 +49,14 @@ func (r *request) hasArrived() bool { return !r.arrived.at.IsZero() }
 
 func (r *request) pending() bool { return !r.refused && !r.hasArrived() }
 
+// passed returns how many of the strangers' deliveries arrived while the request was pending.
+func (r *request) passed() int { return r.arrived.sent - r.began.sent }
+
+// waitedMostlySince reports whether the request was pending for three quarters of the time from start to its arrival.
+func (r *request) waitedMostlySince(start time.Time) bool {
+	return r.arrived.at.Sub(r.began.at) >= r.arrived.at.Sub(start)*3/4
+}
+
 func (s *stage) newFeed(name string, m mark) *feed {
 	return &feed{name: name, mark: m, pattern: regexp.MustCompile(string(m) + `(\d+)`), sent: &s.sent}
 }
@@ -137,15 +145,19 @@ func (f *feed) check(t *testing.T, trouble trouble) {
 	}
 	f.mu.Unlock()
 
-	passed, duringBacklog := 0, false
-	for _, r := range f.measured() {
-		passed = max(passed, r.arrived.sent-r.began.sent)
+	passed, behind, duringBacklog := 0, 0, false
+	requests := f.measured()
+	for _, r := range requests {
+		passed = max(passed, r.passed())
+		if !trouble.bursts || r.waitedMostlySince(requests[0].began.at) {
+			behind = max(behind, r.passed())
+		}
 		duringBacklog = duringBacklog || 0 < r.arrived.sent && r.arrived.sent < trouble.backlog
 	}
 	t.Logf("%s: the longest wait was %v, and at most %d deliveries passed one", f.name, f.longestWait(), passed)
 	switch {
-	case trouble.backlog > 0 && passed >= trouble.backlog*3/4:
-		t.Errorf("%s: one waited behind %d of a backlog of %d", f.name, passed, trouble.backlog)
+	case trouble.backlog > 0 && behind >= trouble.backlog*3/4:
+		t.Errorf("%s: one waited behind %d of a backlog of %d", f.name, behind, trouble.backlog)
 	case trouble.active == nil && !duringBacklog:
 		t.Errorf("%s: none arrived while the backlog was being sent", f.name)
 	}

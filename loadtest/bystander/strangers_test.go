@@ -173,7 +173,7 @@ func (s *stage) stuckBurst(ids []string, condition func(event.Health) bool) trou
 	n := notes{count: 1000} // routing them takes much longer than one of her edits
 	s.burst(s.stranger, slices.Concat(ids, witnesses), n)
 	isStuck := func(id string) bool { return s.stuck(id, condition)() }
-	return trouble{backlog: n.count, active: func() bool { return slices.ContainsFunc(ids, isStuck) }}
+	return trouble{backlog: n.count, bursts: true, active: func() bool { return slices.ContainsFunc(ids, isStuck) }}
 }
 
 // importWeddings imports weddings whose florists each get an introduction.
