@@ -8,7 +8,8 @@
 // A row fails if
 //
 //   - a request of the bystander is refused, or arrives out of order or not at all;
-//   - three quarters of the strangers' backlog are sent while one of those requests waits;
+//   - three quarters of the strangers' backlog are sent while one of those requests waits (with stuck vendors, the request
+//     must also have waited for three quarters of the disturbance so far);
 //   - the bystander's integrations are paused, fail, or have a dead letter or an incident, or the mail account is paused;
 //   - a node steps aside; or
 //   - the disturbance did not happen, or was over before the bystander was served.
