@@ -37,17 +37,23 @@ func ParseRange(text string) (start Time, end *Time, ok bool) {
 		return start, nil, ok
 	}
 	last, ok := parseBound(to)
-	switch {
-	case !ok:
+	if !ok {
 		return Time{}, nil, false
-	case start.Unmarked && last.hours12:
-		length := (last.Since - start.Since + fullDay) % halfDay
-		start = Time{Since: (last.Since - length + fullDay) % fullDay}
-	case last.Unmarked && start.hours12:
-		length := (last.Since - start.Since + fullDay) % halfDay
-		last = Time{Since: (start.Since + length) % fullDay}
 	}
+	start, last = shareHalf(start, last)
 	return start, &last, true
+}
+
+// shareHalf returns the bounds of a range. If only one has am or pm, it settles the other.
+func shareHalf(start, end Time) (_, _ Time) {
+	length := (end.Since - start.Since + fullDay) % halfDay
+	switch {
+	case start.Unmarked && end.hours12:
+		start = Time{Since: (end.Since - length + fullDay) % fullDay, hours12: true}
+	case end.Unmarked && start.hours12:
+		end = Time{Since: (start.Since + length) % fullDay, hours12: true}
+	}
+	return start, end
 }
 
 // splitRange splits a text at its first range mark.
@@ -65,7 +71,7 @@ func splitRange(text string) (from, to string, found bool) {
 // parseBound reads the start or the end of a range, which may be four digits.
 func parseBound(text string) (Time, bool) {
 	if len(text) == 4 && isNumber(text) {
-		text = text[:2] + ":" + text[2:]
+		text = text[:2] + "h" + text[2:]
 	}
 	return Parse(text)
 }

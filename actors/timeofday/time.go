@@ -1,5 +1,10 @@
 // Package timeofday reads times of day and their ranges as people write them. The run sheet, pasted schedules and imports all use it.
 //
+// A time without am or pm is on the 24-hour clock, but an hour of one digit, as in 3:30, is refused unless the order of its list
+// settles it. Below an afternoon time on the 12-hour clock, a time without am or pm is the next one that the clock shows.
+//
+// [Parse], [ParseRange] and [Cut] only recognize a spelling. [Read] and [Settle] say what it means.
+//
 // The package starts no goroutine and holds no state.
 package timeofday
 
@@ -17,11 +22,16 @@ const (
 type Time struct {
 	Since    time.Duration // since midnight, as the wall clock shows it; at most 24 hours
 	Unmarked bool          // it has no am or pm and no leading zero, and its hour is at most 12
-	Hours24  bool          // its hour is above 12 as it is written
 	Bare     bool          // it is only an hour's number or name, such as 4, 4 o'clock or noon
 
-	hours12 bool // it has am or pm
+	hours12   bool // it has am or pm
+	hours24   bool // only the 24-hour clock has its spelling, as in 09:00, 16:00, 9h30 or 1030
+	ambiguous bool // it has neither, and either an hour of one digit or "o'clock"
+	midnight  bool // it is that word
 }
+
+// plain reports whether both clocks have a time's spelling, as in 10:30.
+func (t Time) plain() bool { return t.Unmarked && !t.hours24 && !t.ambiguous }
 
 // Parse reads a time of day, such as 16:00, 16.30 Uhr, 16:30:00, 16h30, 4 pm or noon.
 func Parse(text string) (Time, bool) {
@@ -30,14 +40,16 @@ func Parse(text string) (Time, bool) {
 	case "noon", "12 noon", "midday", "midi":
 		return Time{Since: halfDay, Bare: true}, true
 	case "midnight", "12 midnight", "minuit", "mitternacht":
-		return Time{Bare: true}, true
+		return Time{Bare: true, midnight: true}, true
 	}
 	hour, digits := leadingNumber(text)
 	if digits == 0 {
 		return Time{}, false
 	}
 	pastHour, suffix, hasMinutes := cutMinutes(text[digits:])
-	t := Time{Since: time.Duration(hour)*time.Hour + pastHour, Unmarked: text[0] != '0' && hour <= 12, Hours24: hour > 12}
+	t := Time{Since: time.Duration(hour)*time.Hour + pastHour, Unmarked: text[0] != '0' && hour <= 12}
+	t.hours24 = !t.Unmarked || strings.ContainsAny(text, "hu")
+	t.ambiguous = !t.hours24 && (digits == 1 || strings.HasSuffix(text, "clock"))
 	if suffix == " a" || suffix == " p" { // a word, as in "4 a cappella singers"
 		return Time{}, false
 	}

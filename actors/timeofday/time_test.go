@@ -2,6 +2,7 @@ package timeofday_test
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"os/exec"
 	"strings"
@@ -20,21 +21,20 @@ func TestSharedCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var cases []struct {
-		Text, Time string
-		Unmarked   bool
-	}
+	var cases []struct{ Text, Time string }
 	if err := json.Unmarshal(data, &cases); err != nil || len(cases) == 0 {
 		t.Fatalf("got %d cases: %v", len(cases), err)
 	}
 	for _, c := range cases {
-		start, _, ok := timeofday.ParseRange(c.Text)
-		got := ""
-		if ok {
-			got = format(start)
+		since, err := timeofday.Read(c.Text)
+		got := clock(since)
+		if both, ok := errors.AsType[*timeofday.AmbiguousError](err); ok {
+			got = clock(both.Early) + " or " + clock(both.Early+12*time.Hour)
+		} else if err != nil {
+			got = ""
 		}
-		if got != c.Time || start.Unmarked != c.Unmarked {
-			t.Errorf("got %q from %+v, want %+v", got, start, c)
+		if got != c.Time {
+			t.Errorf("%q: got %q, want %q", c.Text, got, c.Time)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestScheduleClientAndCommands(t *testing.T) {
 	first := must(o.EditItems(ctx, "w5", map[string]*api.Item{
 		"photos": {Title: "Photos", After: "ceremony", Offset: 60, Duration: 50, Participants: []string{"42"}},
 		"ferry":  {Title: "Ferry", Start: nextYearIn("YEAR-08-14T15:00:00Z"), Place: "Pier 4"},
-		"bus":    {Title: "Bus", Time: "9:05"},
+		"bus":    {Title: "Bus", Time: "09:05"},
 	}, none))
 	must(o.RemoveItem(ctx, "w5", "bus", api.PatchOptions{Version: &first.Version}))
 	_, err := o.ChangeItem(ctx, "w5", "ferry", map[string]any{"place": nil}, api.PatchOptions{Version: &first.Version})

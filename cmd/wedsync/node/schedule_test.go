@@ -68,7 +68,7 @@ func (a agency) planDay() (mails int) {
 	}
 	a.wantTimes(a.edit("PATCH"+scheduleURL, `{"items":{
 		"ceremony": {"title":"Ceremony","participants":["lens"]},
-		"rig":      {"title":"  Sound check ","time":"8.15","duration":90,"participants":["band","band"]},
+		"rig":      {"title":"  Sound check ","time":"08.15","duration":90,"participants":["band","band"]},
 		"photos":   {"title":"Portraits","after":"ceremony","offset":45,"duration":60,"participants":["lens"]},
 		"toast":    {"title":"Tårta & toast","after":"photos","offset":60,"participants":["cake"]},
 		"ferry":    {"title":"Ferry","time":"4 pm","place":"Pier 4","participants":["lens"]}}}`).Items, plannedDay)

@@ -169,14 +169,14 @@ func (r *reader) readCells(row table.Row, cs columns) entry {
 		switch cs[at] {
 		case timeColumn:
 			written = text
-			e.span.start, e.span.end, e.Timed = readSpanCell(cell)
+			e.span.Start, e.span.End, e.Timed = readSpanCell(cell)
 		case endColumn:
 			var end timeofday.Time
 			if end, _, ok = readSpanCell(cell); ok {
-				e.span.end = &end
+				e.span.End = &end
 			}
 		case durationColumn:
-			e.Duration, ok = readDuration(text)
+			e.Duration, ok = timeofday.ParseLength(text)
 		case titleColumn:
 			e.Title = text
 		case whoColumn:
@@ -201,7 +201,7 @@ func (r *reader) readCells(row table.Row, cs columns) entry {
 	}
 	for _, above := range slices.Backward(r.entries) {
 		if written == "" && above.complete() {
-			e.span.start, e.Timed = above.span.start, true
+			e.span.Start, e.Timed = above.span.Start, true
 			e.Check = cmp.Or(e.Check, "It had no time, so it has that of the row above.")
 			break
 		}

@@ -41,7 +41,7 @@ func (r *reader) readLine(line int, text string) entry {
 	})
 	var title []string
 	for i, part := range dash.Split(text, -1) {
-		if minutes, ok := readDuration(part); i > 0 && ok && !isNumber(part) {
+		if minutes, ok := timeofday.ParseLength(part); i > 0 && ok && !isNumber(part) {
 			e.Duration = minutes
 		} else if i > 0 && r.namesSomebody(part) {
 			r.addWho(&e.Item, part)
@@ -82,7 +82,7 @@ const around = " -–—:|,;"
 // takeSpan sets the entry's span, and reports whether some words are one. A mere number is not.
 func (e *entry) takeSpan(words []string) bool {
 	if text := strings.Trim(strings.Join(words, " "), around); !isNumber(text) {
-		e.span.start, e.span.end, e.Timed = timeofday.ParseRange(text)
+		e.span.Start, e.span.End, e.Timed = timeofday.ParseRange(text)
 	}
 	return e.Timed
 }
@@ -90,7 +90,7 @@ func (e *entry) takeSpan(words []string) bool {
 // cutSpan sets the entry's span from the first or the last words of a line, and returns the others.
 func (e *entry) cutSpan(words []string) string {
 	if start, end, title, ok := timeofday.Cut(strings.Join(words, " ")); ok {
-		e.span, e.Timed = span{start, end}, true
+		e.span, e.Timed = timeofday.Span{Start: start, End: end}, true
 		return title
 	}
 	for n := max(len(words)-spanWords, 1); n < len(words); n++ {
@@ -105,7 +105,7 @@ func (e *entry) cutSpan(words []string) string {
 func cutDuration(text string) (rest string, minutes int) {
 	rest = bracketed.ReplaceAllStringFunc(text, func(group string) string {
 		inner := bracketed.FindStringSubmatch(group)[1]
-		n, ok := readDuration(inner)
+		n, ok := timeofday.ParseLength(inner)
 		if !ok || isNumber(inner) || minutes > 0 {
 			return group
 		}

@@ -1,5 +1,5 @@
 // Package schedule reads a wedding's run sheet from pasted text, or from a CSV or Excel file. A planner checks the result in a
-// draft, so it guesses what is ambiguous, and says what it could not read.
+// draft, so it says what it could not read.
 //
 // The package starts no goroutine and holds no state.
 package schedule
@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/timeofday"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
@@ -27,7 +28,7 @@ const (
 type Options struct {
 	Date    time.Time              // its day; if it is zero, weekdays and dates mean nothing
 	Knows   func(name string) bool // reports whether it has a supplier with a name or a role
-	KeepAll bool                   // the lines that would be skipped become items with a Check
+	KeepAll bool                   // the lines that would be skipped, or refused for an ambiguous time, become items with a Check
 }
 
 // Item is an entry of the run sheet.
@@ -53,7 +54,7 @@ type Sheet struct {
 type entry struct {
 	Item
 	text  string // the whole line
-	span  span
+	span  timeofday.Span
 	day   int // after the wedding day
 	dated bool
 }
@@ -81,7 +82,7 @@ func Read(raw []byte, o Options) (*Sheet, error) {
 	r := reader{Options: o}
 	r.readRows(rows, !table.IsExcel(raw) && bytes.ContainsRune(raw, '\t'))
 	r.joinTitles()
-	return r.sheet(), nil
+	return r.sheet()
 }
 
 // bestReading returns the rows of the reading with the most cells that are times, without the empty ones. The first reading wins unless
@@ -189,10 +190,14 @@ func (r *reader) joinTitles() {
 }
 
 // sheet returns the result. If no line has a time, the lines are titles whose times the planner has yet to enter.
-func (r *reader) sheet() *Sheet {
+func (r *reader) sheet() (*Sheet, error) {
+	items, err := placed(r.entries, r.KeepAll)
+	if err != nil {
+		return nil, err
+	}
 	s := &Sheet{}
 	onlyTitles := !slices.ContainsFunc(r.entries, entry.complete)
-	for i, item := range placed(r.entries) {
+	for i, item := range items {
 		switch e := r.entries[i]; {
 		case e.complete(), onlyTitles && e.Title != "" && e.Check == "" && !r.KeepAll:
 			s.Items = append(s.Items, item)
@@ -206,5 +211,5 @@ func (r *reader) sheet() *Sheet {
 			s.Skipped = append(s.Skipped, fmt.Sprintf("%.80s", e.text))
 		}
 	}
-	return s
+	return s, nil
 }

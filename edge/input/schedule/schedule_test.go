@@ -48,7 +48,7 @@ var texts = map[string]struct{ text, want string }{
 	"a typed line":  {"3:30pm Ceremony (45 min)", "15:30 45 Ceremony"},
 	"no am or pm":   {"9:00 Hair\n12:30 Lunch\n3:00 Vows\n9:00 Dance\n12:30 Taxis", "09:00 Hair\n12:30 Lunch\n15:00 Vows\n21:00 Dance\n00:30+1 Taxis"},
 	"an early day":  {"6:00 Hair\n8:00 Breakfast\n3:00 Vows\n8:00 Dance", "06:00 Hair\n08:00 Breakfast\n15:00 Vows\n20:00 Dance"},
-	"an afternoon":  {"5:30 Drinks\n7:00 Dinner", "17:30 Drinks\n19:00 Dinner"},
+	"an afternoon":  {"5:30pm Drinks\n7:00 Dinner\n10:30 Taxis", "17:30 Drinks\n19:00 Dinner\n22:30 Taxis"},
 	"the night":     {"01:00 Car to hotel\n05:30 Hair\n23:30 Snack\n05:00 Lock up", "01:00+1 Car to hotel\n05:30 Hair\n23:30 Snack\n05:00+1 Lock up"},
 	"ranges":        {"11:30-1pm Photos\n3:30 – 4:15 p.m.: Drinks\n10pm to 1am Party\n11pm-late Bar", "11:30 90 Photos\n15:30 45 Drinks\n22:00 180 Party\n23:00 Bar"},
 	"other tongues": {"• 14.30 Uhr Sektempfang (1,5 Std.)\n16h30 Vin d’honneur (1h15)\nab 22 Uhr Tanz", "14:30 90 Sektempfang\n16:30 75 Vin d’honneur\n22:00 Tanz"},
@@ -64,7 +64,7 @@ var texts = map[string]struct{ text, want string }{
 		"18:00-1 Rehearsal\n00:30 Bed\n03:30 Bakery\n11:00+1 Brunch\nskipped Our wedding",
 	},
 	"days in lines": {
-		"Freitag 18:00 Probe\n9:00 Aufbau\nRehearsal Friday 6pm\nSunday brunch at 11am\nThursday 10 June 4pm Registry\n16:00 Sun salutation",
+		"Freitag 18:00 Probe\n9 Uhr Aufbau\nRehearsal Friday 6pm\nSunday brunch at 11am\nThursday 10 June 4pm Registry\n16:00 Sun salutation",
 		"18:00-1 Probe\n09:00 Aufbau\n18:00-1 Rehearsal\n11:00+1 Sunday brunch\n16:00-2 Registry\n16:00 Sun salutation",
 	},
 	"dates in headings": {"Monday 7 June\n18:00 Tasting\nFriday 4 June\nSaturday\n4pm Drinks\n1am Taxis", "18:00-5 Tasting\n16:00 Drinks\n01:00+1 Taxis\nskipped Friday 4 June"},
@@ -106,6 +106,22 @@ func TestRead(t *testing.T) {
 		} else if got := describe(s); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
 		}
+	}
+}
+
+func TestAnAmbiguousTimeIsRefusedOrMarked(t *testing.T) {
+	t.Parallel()
+	text := []byte("Our day\n3:30 Vows\n7:00 Dinner")
+	const refusal = `in line 2, the time of "3:30 Vows" is ambiguous; write 03:30 or 15:30`
+	if _, err := schedule.Read(text, saturday); err == nil || err.Error() != refusal {
+		t.Errorf("got the error %v, want %q", err, refusal)
+	}
+	s, err := schedule.Read(text, schedule.Options{KeepAll: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := describe(s), "Our day ?\n15:30 Vows ?\n19:00 Dinner"; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 

@@ -1,6 +1,8 @@
 package schedule
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -17,21 +19,6 @@ const (
 	hour    = 60
 	halfDay = 12 * hour
 	fullDay = 24 * hour
-)
-
-// span is a start and perhaps an end, as they were written.
-type span struct {
-	start timeofday.Time
-	end   *timeofday.Time
-}
-
-func minutes(c timeofday.Time) int { return int(c.Since / time.Minute) }
-
-var (
-	roughly      = regexp.MustCompile(`(?i)^(?:~ ?|(?:approx\.?|around|ca\.?) )`)
-	durationForm = regexp.MustCompile(`^(?:(\d{1,2}(?:[.,]\d+)?) ?(?:hours?|hrs?|h|std|stunden?|heures?|horas?|or[ae])\.? ?)?` +
-		`(?:(\d{1,4})(?:[.,]00?)? ?(?:min[a-z]*|mn|m|'|′)?\.?)?$`)
-	clockDuration = regexp.MustCompile(`^(\d{1,2}):(\d\d)(?::00)?(?: ?h)?$`)
 )
 
 func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
@@ -57,29 +44,11 @@ func isSpan(c table.Cell) bool {
 
 // isShort reports whether a cell such as 0:45 or 1h30 is more likely a duration than a time of day.
 func isShort(c table.Cell) bool {
-	n, ok := readDuration(c.Words())
+	n, ok := timeofday.ParseLength(c.Words())
 	return ok && n <= 2*hour
 }
 
-func isDuration(c table.Cell) bool { _, ok := readDuration(c.Words()); return ok }
-
-// readDuration returns the minutes in a text such as 45, 45 min, 1h30, 1.5 hours or 1:30.
-func readDuration(text string) (int, bool) {
-	text = strings.ToLower(roughly.ReplaceAllString(strings.TrimSpace(text), ""))
-	m := clockDuration.FindStringSubmatch(text)
-	if m == nil {
-		m = durationForm.FindStringSubmatch(text)
-	}
-	if m == nil || text == "" {
-		return 0, false
-	}
-	hours, _ := strconv.ParseFloat(strings.Replace(m[1], ",", ".", 1), 64) // 0 if there are none
-	rest, _ := strconv.Atoi(m[2])
-	if n := int(math.Round(hours*hour)) + rest; n <= fullDay {
-		return n, true
-	}
-	return 0, false
-}
+func isDuration(c table.Cell) bool { _, ok := timeofday.ParseLength(c.Words()); return ok }
 
 // weekdays has the names of each day from Sunday on, as [table.Plain] returns them.
 var weekdays = []string{
@@ -141,79 +110,38 @@ func namesDate(date time.Time, words []string) bool {
 	return listed(weekdays[date.Weekday()], words[0])
 }
 
-// placed returns the entries' items with their starts and durations. Unless the sheet has a 24-hour clock, the order of its
-// lines decides between am and pm. The first time is tried both ways.
-func placed(entries []entry) []Item {
-	guess := !slices.ContainsFunc(entries, func(e entry) bool { return e.complete() && e.span.start.Hours24 })
-	early, earlyDoubts := place(entries, guess, 5*hour)
-	usual, usualDoubts := place(entries, guess, 7*hour)
-	if earlyDoubts < usualDoubts {
-		return early
+// placed returns the entries' items with their starts and durations. An ambiguous time is an error, unless keep is set.
+func placed(entries []entry, keep bool) (items []Item, err error) {
+	var spans []timeofday.Span
+	var timed []int
+	for i, e := range entries {
+		items = append(items, e.Item)
+		if e.complete() {
+			e.span.NewDay = len(timed) > 0 && e.day != entries[timed[len(timed)-1]].day
+			spans, timed = append(spans, e.span), append(timed, i)
+		}
 	}
-	return usual
-}
-
-// place is like placed. If guess is set, an unmarked time is the next one that the clock shows, and a day begins no earlier than dawn.
-// doubts counts the times that come out unlikely.
-func place(entries []entry, guess bool, dawn int) (items []Item, doubts int) {
 	previous, afterEvening := -1, false
-	day := 0
-	for _, e := range entries {
-		if !e.complete() {
-			items = append(items, e.Item)
-			continue
+	for i, r := range timeofday.Settle(spans) {
+		e, item := entries[timed[i]], &items[timed[i]]
+		if r.Err != nil && !keep {
+			return nil, fmt.Errorf("in line %d, the time of %.80q %w", e.Line, e.text, r.Err)
+		} else if r.Err != nil {
+			item.Check = strings.TrimSpace(item.Check + " Its time " + r.Err.Error() + ".")
 		}
-		if e.day != day {
+		if spans[i].NewDay {
 			previous, afterEvening = -1, false
-			day = e.day
 		}
-		start := minutes(e.span.start)
-		switch {
-		case guess && e.span.start.Unmarked:
-			var likely bool
-			if start, likely = e.span.guess(previous, dawn); !likely {
-				doubts++
-			}
-		case start < 6*hour && afterEvening, start < 4*hour && (!e.dated || previous >= halfDay):
+		start := int(r.Start / time.Minute)
+		if start < 6*hour && afterEvening || start < 4*hour && (!e.dated || previous >= halfDay) {
 			start += fullDay
 		}
-		previous, e.Start = start, e.day*fullDay+start
 		if start < fullDay {
 			afterEvening = start >= 18*hour
 		}
-		if end := e.span.end; end != nil && e.Duration == 0 {
-			period := fullDay
-			if guess && end.Unmarked {
-				period = halfDay
-			}
-			e.Duration = (minutes(*end) - start + 2*fullDay) % period
-		}
-		items = append(items, e.Item)
+		previous = start
+		item.Start = e.day*fullDay + start
+		item.Duration = cmp.Or(e.Duration, int(r.Length/time.Minute))
 	}
-	return items, doubts
-}
-
-// guess returns the minutes of an unmarked start. previous is the start above it, or negative.
-func (s span) guess(previous, dawn int) (start int, likely bool) {
-	start = minutes(s.start) % halfDay
-	if s.end != nil && !s.end.Unmarked { // as in 3:30 and 4:15pm, in two columns
-		end := minutes(*s.end)
-		if end < 6*hour {
-			end += fullDay
-		}
-		return end - (end-start+halfDay)%halfDay, true
-	}
-	earliest := dawn
-	if previous >= 0 {
-		earliest = previous - 90 // the lines may be a little out of order
-	}
-	for _, candidate := range []int{start, start + halfDay, start + fullDay} {
-		if candidate >= earliest && candidate < fullDay+3*hour {
-			return candidate, true
-		}
-	}
-	if start < 7*hour {
-		start += halfDay
-	}
-	return start, false
+	return items, nil
 }

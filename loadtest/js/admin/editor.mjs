@@ -132,7 +132,7 @@ export const editor = {
     await page.locator('[data-cell="start"]:focus').waitFor();
     await act(page, async () => { // the typing continues while the draft is saved
       for (const [time, length, title, who, place] of day) {
-        for (const text of [time.replace(/ .M/, ''), length, title]) { // the order says which are in the afternoon
+        for (const text of [time === day[0][0] ? time : time.replace(/ .M/, ''), length, title]) { // the order settles the others
           await keyboard.insertText(text);
           await keyboard.press('Tab');
         }
@@ -158,6 +158,8 @@ export const editor = {
     await t.open('/admin/wedding/w1/edit');
     await cell(page, 'Sunset', 'Pinned').click();
     await retype(cell(page, 'Ceremony', 'Time'), '4:30');
+    await row(page, 'Ceremony').locator('[data-cell="start"][aria-invalid="true"]').waitFor();
+    await retype(cell(page, 'Ceremony', 'Time'), '4:30pm');
     await page.getByText('Ceremony is now 1 h 30 later').waitFor();
     await row(page, 'Confetti').getByText(/before the ceremony|Ceremony/).waitFor(); // it has been crossed
     await t.look('editor-offer');

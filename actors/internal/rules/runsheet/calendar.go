@@ -71,7 +71,7 @@ func clockText(minutes int) string {
 // nightEnds is the minute of the day until which an item can belong to the evening before.
 const nightEnds = 6 * 60
 
-// readClock reads an item's time, such as 9:00, 15.30, 15h30 or 3 pm. It refuses 4 and 24:00, which leave the hour or the day in doubt.
+// readClock reads the time of an item that has been checked or stored, such as 09:00.
 func readClock(text string) (minutes int, ok bool) {
 	t, ok := timeofday.Parse(text)
 	minutes = int(t.Since / time.Minute)

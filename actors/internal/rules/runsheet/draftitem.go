@@ -49,12 +49,14 @@ func (sc *Schedule) Planned() map[string]string {
 }
 
 // CheckDraftItems returns an *event.FieldError if a draft has too many items or an invalid one. An item may lack its title or its time.
+// It gives each time the form 15:04.
 func CheckDraftItems(items []DraftItem) error {
 	if len(items) > facts.MaxItems {
 		return facts.InvalidField("items", "has %d entries; a schedule can have %d items", len(items), facts.MaxItems)
 	}
 	seen := map[string]bool{}
-	for _, item := range items {
+	for i := range items {
+		item := &items[i]
 		invalid := item.checkUnfinished(item.ID)
 		switch {
 		case invalid != nil:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
+	"github.com/wedsync/wedsync/actors/timeofday"
 )
 
 // The limits of an item.
@@ -105,10 +107,18 @@ func (item *Item) tidy() {
 	item.Info = item.Info && len(item.Participants)+len(item.Roles) == 0
 }
 
-// checkUnfinished is the part of check that also applies to an unfinished item.
+// checkUnfinished is the part of check that also applies to an unfinished item. It gives the time the form 15:04.
 func (item *Item) checkUnfinished(id string) *event.FieldError {
 	if !isItemID(id) {
 		return facts.InvalidField("id", "%.80q must have 1 to 64 letters, digits, dots, hyphens or underscores, such as set-up", id)
+	}
+	if item.Time != "" {
+		since, err := timeofday.Read(item.Time)
+		if err != nil {
+			return facts.InvalidField("time", "%.40q %v", item.Time, err)
+		}
+		minutes := int(since / time.Minute)
+		item.Time, item.Day = clockText(minutes), item.Day+dayNumber(minutes)
 	}
 	return item.CheckLimits()
 }
@@ -131,8 +141,6 @@ func (item *Item) CheckLimits() *event.FieldError {
 	switch {
 	case len(item.Roles) > maxItemRoles:
 		return facts.InvalidField("roles", "has %d entries; the maximum is %d", len(item.Roles), maxItemRoles)
-	case item.Time != "" && !isClock(item.Time):
-		return facts.InvalidField("time", "%.40q is not a time of day; use one such as 09:00, and day for another day", item.Time)
 	case item.Day < -facts.MaxItemDays || item.Day > facts.MaxItemDays:
 		return facts.InvalidField("day", "%d is more than %d days from the wedding", item.Day, facts.MaxItemDays)
 	case item.Offset < -facts.MaxItemDays*minutesPerDay || item.Offset > facts.MaxItemDays*minutesPerDay:
@@ -149,7 +157,7 @@ func (item *Item) check(id string) *event.FieldError {
 	if invalid := item.checkUnfinished(id); invalid != nil {
 		return invalid
 	}
-	clock, timed := readClock(item.Time)
+	timed := item.Time != ""
 	switch {
 	case item.Title == "":
 		return facts.InvalidField("title", `is missing; give one such as "Set-up"`)
@@ -166,8 +174,6 @@ func (item *Item) check(id string) *event.FieldError {
 		return facts.InvalidField("offset", "%d needs after, the item from which it counts", item.Offset)
 	case item.Day != 0 && !timed:
 		return facts.InvalidField("day", "%d needs a time", item.Day)
-	case timed:
-		item.Time = clockText(clock)
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func TestItemTimes(t *testing.T) {
 		"a follower in spring":     {start: spring, item: runsheet.Item{After: "ceremony", Offset: 420}, want: "2027-03-28T04:00:00+02:00"},
 		"a duration in spring": {
 			start: spring,
-			item:  runsheet.Item{Time: "1:30", Day: 1, Duration: 60},
+			item:  runsheet.Item{Time: "01:30", Day: 1, Duration: 60},
 			want:  "2027-03-28T01:30:00+01:00",
 			end:   "2027-03-28T03:30:00+02:00",
 		},

@@ -83,6 +83,7 @@ class Grid {
     if (after && after.row.start !== null) setStart(row, after.row.start + after.row.duration);
     rows.splice(after ? rows.indexOf(after.row) + 1 : rows.length, 0, row);
     this.#viewOf(row).suggested = row.start;
+    this.#viewOf(row).above = after;
     this.render();
     if (focus) this.#viewOf(row).cell('start').focus();
   }

@@ -5,6 +5,10 @@
 class RowView {
   /** The start that the row was given when it was added, until the planner types one. @type {number | null} */
   suggested = null;
+  /** The row from which Enter has added this one. @type {RowView | undefined} */
+  above;
+  /** Whether its time was typed on the 12-hour clock, and is after noon. */
+  pm = false;
   #grid;
   #who;
 
@@ -62,11 +66,14 @@ class RowView {
       delete length.dataset.typing;
     }
     if ('typing' in time.dataset) {
-      const start = readStart(time.value, this.row.start);
-      const unreadable = start === null && time.value.trim() !== '';
+      const { above } = this;
+      const { clocks, pm } = readClock(time.value, above && above.row.start !== null ? { start: above.row.start, pm: above.pm } : undefined);
+      const unreadable = clocks.length !== 1 && time.value.trim() !== '';
+      const hint = clocks.length > 1 ? `Is it ${clocks.map(clockText).join(' or ')}? Add am or pm.` : 'Enter a time such as 15:30 or 3:30pm.';
+      this.pm = pm;
       delete time.dataset.typing;
-      mark(time, unreadable ? 'Enter a time such as 15:30 or 3:30pm.' : '');
-      if (!unreadable) this.#grid.move(this, start);
+      mark(time, unreadable ? hint : '');
+      if (!unreadable) this.#grid.move(this, clocks.length > 0 ? startAt(clocks[0], this.row.start) : null);
       else if (isBlank(this.row) && /\d.* \p{L}{3}/u.test(time.value)) this.#grid.readLine(this);
     }
     this.#grid.store.touch();

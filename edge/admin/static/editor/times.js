@@ -2,6 +2,7 @@
 
 const HOUR = 60;
 const DAY = 24 * HOUR;
+const LONGEST_STEP = 10 * HOUR; // from one row to the next
 
 /** @param {number} start */
 const dayOf = (start) => Math.floor(start / DAY);
@@ -16,30 +17,43 @@ function clockText(start) {
 }
 
 /**
- * Reads a time such as 15:30, 1530, 3:30pm or 3p. It returns null for anything else. Its test cases are in actors/timeofday/testdata.
- * @param {string} text
- * @param {number | null} near the row's former start, or that of the row typed before it
+ * A time of day. An ambiguous one has two clocks, and pm means that it is after noon and on the 12-hour clock.
+ * @typedef {{clocks: number[], pm: boolean}} Reading
  */
-function readStart(text, near) {
-  const m = /^(\d{1,2}?)(?: ?[:.hu]? ?([0-5]\d)(?:[:.]00)?)? ?(?:([ap])\.? ?m?\.?|[hu]|hrs|uhr|uur|o['’]?clock)?$/i.exec(text.trim());
-  if (!m || Number(m[1]) > (m[3] ? 12 : 24)) return null;
-  const [hour, minute, half] = [Number(m[1]), Number(m[2] ?? 0), m[3]?.toLowerCase()];
-  const midnight = near === null || onTheDay(near) ? 0 : dayOf(near) * DAY;
-  const clock = (half ? (hour % 12) + (half === 'p' ? 12 : 0) : hour) * HOUR + minute;
-  if (!half && hour <= 12 && !m[1].startsWith('0')) return midnight + nearest(clock % (DAY / 2), near === null ? null : near - midnight);
-  const afterEvening = near !== null && near - midnight >= 18 * HOUR;
-  return midnight + clock + (clock < (afterEvening ? 6 : 4) * HOUR ? DAY : 0);
+
+/**
+ * Reads a time such as 15:30, 1530, 3:30pm or 3p by the rule of actors/timeofday, whose testdata has the cases. Any other text has no clocks.
+ * @param {string} text
+ * @param {{start: number, pm: boolean}} [above] the row typed before it
+ * @returns {Reading}
+ */
+function readClock(text, above) {
+  const written = text.trim().toLowerCase().replace(/^(\d\d)(\d\d)$/, '$1h$2').replace(/^noon$/, '12pm').replace(/^midnight$/, '24:00');
+  const m = /^(\d\d?)(?: ?[:.hu] ?([0-5]\d)(?:[:.]00)?)? ?(?:([ap])\.? ?m?\.?|[hu]|hrs|uhr|uur|(o['’]?clock))?$/.exec(written);
+  if (!m) return { clocks: [], pm: false };
+  const [hour, minute, half] = [Number(m[1]), Number(m[2] ?? 0), m[3]];
+  const [clock, early] = [hour * HOUR + minute, (hour % 12) * HOUR + minute];
+  if (half) return { clocks: hour > 12 ? [] : [early + (half === 'p' ? DAY / 2 : 0)], pm: half === 'p' };
+  const hours24 = hour > 12 || written.startsWith('0') || /[hu]/.test(written);
+  const plain = hour >= 10 && !m[4];
+  if (hours24 || (plain && !above?.pm)) return { clocks: clock > DAY ? [] : [clock], pm: false };
+  if (above) {
+    const from = onTheDay(above.start) ? above.start : above.start - dayOf(above.start) * DAY;
+    const next = from + ((early - from + 2 * DAY) % (DAY / 2));
+    if (next - from <= LONGEST_STEP && onTheDay(next)) return { clocks: [next % DAY], pm: next >= DAY / 2 };
+  }
+  return { clocks: [early, early + DAY / 2], pm: false };
 }
 
 /**
- * Decides between am and pm. A day is typed from morning to night, so a later time is likelier than an earlier one.
- * @param {number} clock before noon
- * @param {number | null} near
+ * Returns the start of a row at a time of day. An early one is in the following night.
+ * @param {number} clock
+ * @param {number | null} near the row's former start
  */
-function nearest(clock, near) {
-  if (near === null) return clock < 7 * HOUR ? clock + DAY / 2 : clock;
-  const distance = (/** @type {number} */ start) => Math.max(start - near, 3 * (near - start));
-  return [clock, clock + DAY / 2, clock + DAY].filter(onTheDay).sort((a, b) => distance(a) - distance(b))[0];
+function startAt(clock, near) {
+  const midnight = near === null || onTheDay(near) ? 0 : dayOf(near) * DAY;
+  const afterEvening = near !== null && near - midnight >= 18 * HOUR;
+  return midnight + clock + (clock < (afterEvening ? 6 : 4) * HOUR ? DAY : 0);
 }
 
 /** Reads a length such as 45, 45 min, 1h30, 1.5h or 1:30. It returns null for anything else. @param {string} text */
