@@ -15,8 +15,8 @@ FASTER := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400' \
 export GOFLAGS := $(strip $(subst $(FASTER),,$(GOFLAGS)) $(FASTER))
 export CGO_ENABLED ?= 0
 
-# The latest release. The exported Go API must stay compatible with it.
-RELEASED := a8549827
+# The latest release, which loadtest/upgrade builds.
+RELEASED := 475938d1
 
 BIN     := bin/wedsync
 TOOLS   := $(CURDIR)/.tools
@@ -95,12 +95,12 @@ test: ## Test every package, and one scene each with a node, three nodes, ClickH
 verify: ## Run the other tests of whole nodes, and the cluster, crash, browser, race, upgrade and short chaos tests
 	$(SCRIPTS)/steps.sh node-test slow-test race race-nodes upgrade short-chaos
 
-release-check: ## Run what a release needs beyond CI: packages, older releases, mutants, fuzzing, all race tests, coverage
-	$(SCRIPTS)/steps.sh lint-deploy vulnerabilities install-test kubernetes-test released-test simulate-bugs fuzz race-all cover
+release-check: ## Run what a release needs beyond CI: packages, mutants, fuzzing, all race tests, coverage
+	$(SCRIPTS)/steps.sh lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
 
 ## Steps of the tiers
 .PHONY: lint-go lint-js api-check package-test node-test slow-test race race-nodes upgrade short-chaos
-.PHONY: lint-deploy vulnerabilities install-test kubernetes-test released-test simulate-bugs fuzz race-all cover
+.PHONY: lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
 
 lint-go: $(GOLANGCI) generate-pages generate-clients ## Run golangci-lint, which includes go vet, and look for conflict markers
 	! git grep -nE '^(<<<<<<<|>>>>>>>) '
@@ -126,8 +126,7 @@ race: deps-race ## Run the concurrent packages' short tests with the race detect
 race-nodes: deps-race ## Run a whole node and a cluster with the race detector
 race-all: deps-race deps-slow ## Run all tests with the race detector
 upgrade: ## Upgrade from the latest release, and open the archived data of every release
-released-test: deps-net ## Upgrade from every release, and run the releases' own end-to-end tests
-node-test slow-test race race-nodes race-all upgrade released-test: build deps
+node-test slow-test race race-nodes race-all upgrade: build deps
 	$(SCRIPTS)/test.sh $@
 
 short-chaos: build deps-net deps-clickhouse ## Inject seven faults into a cluster

@@ -10,7 +10,7 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
-        with: {fetch-depth: 0} # the earlier releases are built from the history
+        with: {fetch-depth: 0} # the version of the packages depends on the tags
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4

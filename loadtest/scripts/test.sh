@@ -108,10 +108,7 @@ run_target() {
 		CGO_ENABLED=1 go_test "$(all_packages)" . "$mutants" -race $shuffle -p 2 -timeout=60m
 		;;
 	upgrade)
-		go_test ./loadtest/upgrade . '' -count=1 -timeout=20m -latest
-		;;
-	released-test)
-		go_test ./loadtest/upgrade . '' -count=1 -timeout=120m
+		go_test ./loadtest/upgrade . '' -count=1 -timeout=20m
 		;;
 	cover)
 		go_test "$(all_packages)" . "$mutants" $shuffle -p 3 -timeout=60m

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,44 +16,77 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-var update = flag.Bool("update", false, "let the releases that are built write their archives in testdata")
+var update = flag.Bool("update", false, "let the latest release write its archives in testdata")
+
+// releases has the commits of all releases, oldest first, as they appear in the names of the archives. A.tar.gz is data that
+// release A has written, and A+B.tar.gz is the same data after release B has opened it.
+var releases = []string{"c77197b", "5b36841", "6fb8f1f", "84fabde", "7d8ab4b", "a141b95", "a854982", "475938d"}
 
 // manifest says what a release showed of the data in its archive. It is stored beside the data directory.
 type manifest struct {
-	Connected []string // the vendors that have an integration
-	Key       string
-	Link      string // the path of an unanswered confirmation link, if the release has weddings
-	Responses map[string]any
-	Histories map[string]any // the responses that list events
-	Written   time.Time
+	Connected    []string // the vendors that have an integration
+	Key          string
+	Link         string // the path of an unanswered confirmation link, if the release has weddings
+	RefreshToken string `json:",omitempty"` // the only one that Tripleseat still accepts, since release 1.7
+	Responses    map[string]any
+	Histories    map[string]any // the responses that list events
+	Written      time.Time
 }
 
-// TestArchivedDataOpens opens a data directory of each release, without building that release. It leaves what expires
-// quickly, such as dead letters and idempotency keys, to TestStoredDataOpens.
+// TestArchivedDataOpens opens every archive. It leaves what expires quickly, such as dead letters and idempotency keys, to
+// TestStoredDataOpens.
 //
-// Events last a year, so write all archives again when you add a release:
+// After a release, set RELEASED in the Makefile, add the commit to releases, and let it write its archives:
 //
-//	make released-test RUN=TestArchivedDataOpens TESTFLAGS=-update
+//	make upgrade RUN=TestArchivedDataOpens TESTFLAGS=-update
 func TestArchivedDataOpens(t *testing.T) {
 	t.Parallel()
-	for _, r := range releases {
-		t.Run(r.name(), func(t *testing.T) {
-			t.Parallel()
-			ctx := within(t, 5*time.Minute)
-			if *update && slices.Contains(builtReleases(), r) {
-				t.Run("write", func(t *testing.T) { newArchive(ctx, t, r).write(ctx) })
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel() // but not its subtests, which use the same ports
+			if *update {
+				t.Run("write", func(t *testing.T) { writeArchive(t, release) })
 			}
-			newArchive(ctx, t, r).check(ctx)
+			later, _ := filepath.Glob(archiveFile(release + "+*")) // the pattern is valid
+			for _, file := range append([]string{archiveFile(release)}, later...) {
+				t.Run(strings.TrimSuffix(filepath.Base(file), ".tar.gz"), func(t *testing.T) {
+					ctx := within(t, 5*time.Minute)
+					newArchive(ctx, t, release).check(ctx, file)
+				})
+			}
 		})
 	}
 }
 
-// archive is a node whose data is packed into a release's file in testdata, or unpacked from it.
+func TestEveryArchiveIsOpened(t *testing.T) {
+	t.Parallel()
+	files, _ := filepath.Glob(archiveFile("*")) // the pattern is valid
+	for _, file := range files {
+		writer, _, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".tar.gz"), "+")
+		if !slices.Contains(releases, writer) {
+			t.Errorf("no test opens %s; add %s to releases", file, writer)
+		}
+	}
+}
+
+func archiveFile(name string) string { return filepath.Join("testdata", name+".tar.gz") }
+
+// writeArchive lets the latest release write its own archive, or open that of an earlier release.
+func writeArchive(t *testing.T, release string) {
+	t.Helper()
+	ctx := within(t, 5*time.Minute)
+	a, latest := newArchive(ctx, t, release), releases[len(releases)-1]
+	if release == latest {
+		a.pack(archiveFile(latest), a.fill(ctx))
+	} else {
+		a.pack(archiveFile(release+"+"+latest), a.reopen(ctx, archiveFile(release)))
+	}
+}
+
+// archive is a node whose data is packed into a file in testdata, or unpacked from one.
 type archive struct {
 	*fixture
-	release *release
-	file    string
-	folder  string // has the unpacked contents: the data directory and the manifest
+	folder string // has the unpacked contents: the data directory and the manifest
 }
 
 const (
@@ -67,59 +101,75 @@ const (
 	portsEach = 20
 )
 
-func newArchive(ctx context.Context, t *testing.T, r *release) *archive {
+// newArchive starts the simulators on the ports of the release that has written the data.
+func newArchive(ctx context.Context, t *testing.T, release string) *archive {
 	t.Helper()
-	s := newFixtureWith(ctx, t, vendors.Config{Port: firstPort + portsEach*slices.Index(releases, r)})
+	s := newFixtureWith(ctx, t, vendors.Config{Port: firstPort + portsEach*slices.Index(releases, release)})
 	s.cfg.Flags = append(s.cfg.Flags, "--name", "archived", "--clickhouse", "off", "--set", "log.eventAge="+eventAge.String(), "--set", "log.maxStore=1GiB")
-	return &archive{fixture: s, release: r, file: filepath.Join("testdata", r.name()+".tar.gz"), folder: filepath.Dir(s.cfg.Dir)}
+	return &archive{fixture: s, folder: filepath.Dir(s.cfg.Dir)}
 }
 
-func (a *archive) write(ctx context.Context) {
+// fill lets the latest release store one of everything.
+func (a *archive) fill(ctx context.Context) manifest {
 	a.t.Helper()
-	a.begin(a.release.program)
+	a.begin(released)
 	a.ready(ctx)
 	a.store(ctx)
 	a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/pause", `{"reason":"keeps the digest"}`)
 	a.storeWeddings(ctx)
 
-	m := manifest{Key: a.key, Written: time.Now()}
+	m := manifest{Key: a.key, Written: time.Now(), RefreshToken: a.storeRenewedTokens(ctx)}
 	for _, v := range a.connected {
 		m.Connected = append(m.Connected, v.Name())
 	}
-	paths := []string{"/api/integrations", "/api/mappings", "/api/keys"}
-	if a.release.since(thirdRelease) {
-		links := a.invite(ctx, "quinta", time.Date(2091, 9, 8, 14, 0, 0, 0, time.UTC), "baker", "tent")
-		a.answer(ctx, links["baker"], "confirm", "")
-		m.Link = links["tent"]
-		paths = append(paths, "/api/weddings/quinta", "/api/weddings/quinta/participants", "/api/weddings/quinta/history")
-	}
-	if a.release.since(fourthRelease) {
-		a.send(ctx,
-			request{http.MethodPatch, "/api/agencies/sposi", `{"name":"Sposi Felici"}`},
-			request{http.MethodPost, "/api/contacts", `{"owner":{"supplierId":"foto"},"name":"Luce"}`},
-			request{http.MethodPatch, "/api/weddings/lago", `{"timeZone":"Europe/Rome","start":"2091-07-07T15:00:00Z"}`},
-			request{http.MethodPut, "/api/weddings/lago/schedule/ritratti", `{"title":"Ritratti","after":"ceremony","offset":70}`})
-		paths = append(paths, "/api/agencies", "/api/contacts", "/api/weddings/lago/schedule")
-	}
-	if a.release.since(fifthRelease) {
-		a.call(ctx, http.MethodPost, "/api/weddings/lago/draft/items", `{"text":"21:00 Fuochi"}`)
-		paths = append(paths, "/api/weddings/lago/draft")
-	}
+	links := a.invite(ctx, "quinta", time.Date(2091, 9, 8, 14, 0, 0, 0, time.UTC), "baker", "tent")
+	a.answer(ctx, links["baker"], "confirm", "")
+	m.Link = links["tent"]
+	a.send(ctx,
+		request{http.MethodPatch, "/api/agencies/sposi", `{"name":"Sposi Felici"}`},
+		request{http.MethodPost, "/api/contacts", `{"owner":{"supplierId":"foto"},"name":"Luce"}`},
+		request{http.MethodPatch, "/api/weddings/lago", `{"timeZone":"Europe/Rome","start":"2091-07-07T15:00:00Z"}`},
+		request{http.MethodPut, "/api/weddings/lago/schedule/ritratti", `{"title":"Ritratti","after":"ceremony","offset":70}`},
+		request{http.MethodPost, "/api/weddings/lago/draft/items", `{"text":"21:00 Fuochi"}`})
+	a.storeStrictReport(ctx)
+	a.storeOutdatedSupplier(ctx)
 	a.routed(ctx)
-	m.Responses = a.responses(ctx, paths...)
+	m.Responses = a.responses(ctx, "/api/integrations", "/api/mappings", "/api/keys", "/api/agencies", "/api/contacts",
+		"/api/weddings/quinta", "/api/weddings/quinta/participants", "/api/weddings/quinta/history",
+		"/api/weddings/lago/schedule", "/api/weddings/lago/draft", "/api/weddings/"+strayWedding, "/api/weddings/"+outdatedWedding)
 	m.Histories = a.responses(ctx, "/api/channels/told:c1/history", "/api/channels/held:digest/history")
 	a.stop(ctx)
+	return m
+}
 
-	text, _ := json.Marshal(m) // cannot fail: the responses were just decoded
-	writeFile(a.t, filepath.Join(a.folder, manifestName), text)
-	if _, err := command("", nil, "tar", "-czf", a.file, "-C", a.folder, "."); err != nil {
+// reopen lets the latest release convert the data in a file. The pending deliveries stay pending.
+func (a *archive) reopen(ctx context.Context, file string) manifest {
+	a.t.Helper()
+	m := a.unpack(file)
+	a.begin(released)
+	a.ready(ctx)
+	a.checkResponses(ctx, m.Responses)
+	a.checkWeddings(ctx)
+	a.routed(ctx)
+	a.stop(ctx)
+	return m
+}
+
+func (a *archive) pack(file string, m manifest) {
+	a.t.Helper()
+	text, _ := json.Marshal(m) // cannot fail: the responses were decoded from JSON
+	err := os.WriteFile(filepath.Join(a.folder, manifestName), text, 0o600)
+	if err == nil {
+		_, err = command("", nil, "tar", "-czf", file, "-C", a.folder, ".")
+	}
+	if err != nil {
 		a.t.Fatal(err)
 	}
 }
 
-func (a *archive) unpack() (m manifest) {
+func (a *archive) unpack(file string) (m manifest) {
 	a.t.Helper()
-	if _, err := command("", nil, "tar", "-xzf", a.file, "--no-same-owner", "-C", a.folder); err != nil {
+	if _, err := command("", nil, "tar", "-xzf", file, "--no-same-owner", "-C", a.folder); err != nil {
 		a.t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(a.folder, manifestName))
@@ -132,9 +182,10 @@ func (a *archive) unpack() (m manifest) {
 	return m
 }
 
-func (a *archive) check(ctx context.Context) {
+// check opens the data in a file with the current program.
+func (a *archive) check(ctx context.Context, file string) {
 	a.t.Helper()
-	m := a.unpack()
+	m := a.unpack(file)
 	a.key = m.Key
 	a.begin(current)
 	a.ready(ctx)
@@ -148,20 +199,21 @@ func (a *archive) check(ctx context.Context) {
 	}
 	a.checkSecrets(ctx)
 	a.checkWaiting(ctx)
-
-	if a.release.since(thirdRelease) {
+	if m.Link != "" {
 		a.answer(ctx, m.Link, "confirm", "")
 		for _, id := range []string{"baker", "tent"} {
 			a.row(ctx, "quinta", id, func(r wedding.Row) bool { return r.State == wedding.StateConfirmed })
 		}
 	}
-
-	if time.Since(m.Written) > eventAge-time.Hour {
-		a.t.Skip("the rest needs the archive's events, which have expired; write the archives again") //nolint:forbidigo // TestStoredDataOpens has these checks too.
+	if m.RefreshToken != "" {
+		a.checkRenewedTokens(ctx, m.RefreshToken)
+		a.checkOutdatedSupplier(ctx)
 	}
-	a.checkResponses(ctx, m.Histories)
-	a.checkWeddings(ctx)
-	a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/resume", "")
-	a.checkDigest()
+	if time.Since(m.Written) < eventAge-time.Hour { // the rest needs the archive's events
+		a.checkResponses(ctx, m.Histories)
+		a.checkWeddings(ctx)
+		a.call(ctx, http.MethodPost, "/api/integrations/"+office+"/resume", "")
+		a.checkDigest()
+	}
 	a.stop(ctx)
 }

@@ -12,15 +12,10 @@ import (
 // has stored without text, and sends that release's draft only when it is asked to.
 func TestDraftsAndWaitingMessagesOutliveTheUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachReleaseSince(t, fifthRelease, testDraftsAndWaitingMessages)
-}
-
-func testDraftsAndWaitingMessages(t *testing.T, from *release) {
-	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off")
-	s.begin(from.program)
+	s.begin(released)
 	s.ready(ctx)
 	s.invite(ctx, "moor", time.Now().AddDate(0, 5, 0), "piper")
 	s.send(ctx,

@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -54,10 +52,13 @@ func newFixture(ctx context.Context, t *testing.T) *fixture {
 
 func newFixtureWith(ctx context.Context, t *testing.T, simulators vendors.Config) *fixture {
 	t.Helper()
-	sims, err := vendors.StartAll(ctx, simulators)
-	if err != nil {
-		t.Fatal(err)
-	}
+	var sims *vendors.Set
+	// A child process that is being started keeps the previous test's fixed ports open for a moment.
+	testkit.Eventually(t, "the simulators to start", func() (string, bool) {
+		var err error
+		sims, err = vendors.StartAll(ctx, simulators)
+		return fmt.Sprint(err), err == nil
+	})
 	t.Cleanup(func() {
 		if err := sims.Close(); err != nil {
 			t.Error(err)
@@ -171,27 +172,15 @@ func (s *fixture) store(ctx context.Context) {
 
 func eventID(prefix string, n int) string { return fmt.Sprintf("%s-%03d", prefix, n) }
 
-// connect stores an integration with each vendor that the released program knows, and the mappings.
+// connect stores an integration with each vendor, and the mappings.
 func (s *fixture) connect(ctx context.Context) {
 	s.t.Helper()
-	known := s.call(ctx, http.MethodGet, "/api/vendors", "")
 	for _, v := range s.sims.All() {
-		if !strings.Contains(known, fmt.Sprintf(`"vendor":%q`, v.Name())) {
-			continue
-		}
 		in, secrets := v.Integration(v.Name())
 		plain := map[string]string{}
 		for name := range secrets {
-			if strings.Contains(known, strconv.Quote(name)) { // the release may be older than the simulator
-				plain[name] = secrets.Current(name).Reveal()
-			}
+			plain[name] = secrets.Current(name).Reveal()
 		}
-		var settings map[string]json.RawMessage
-		if err := json.Unmarshal(in.Settings, &settings); err != nil {
-			s.t.Fatal(err)
-		}
-		maps.DeleteFunc(settings, func(name string, _ json.RawMessage) bool { return !strings.Contains(known, strconv.Quote(name)) })
-		in.Settings, _ = json.Marshal(settings) // cannot fail: it was just decoded
 		entered, err := json.Marshal(plain)
 		if err != nil {
 			s.t.Fatal(err)

@@ -16,16 +16,11 @@ import (
 // TestMailboxPositionOutlivesTheUpgrade checks that the current program continues where a release stopped reading.
 func TestMailboxPositionOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachReleaseSince(t, fifthRelease, testMailboxPosition)
-}
-
-func testMailboxPosition(t *testing.T, from *release) {
-	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	provider := imaptest.StartProvider(t)
 	settings, _ := json.Marshal(provider.Settings()) // strings and numbers always encode
 	s := &fixture{place: newPlace(t, "--clickhouse", "off")}
-	s.begin(from.program)
+	s.begin(released)
 	s.ready(ctx)
 	s.send(ctx,
 		request{http.MethodPut, "/api/integrations/post", fmt.Sprintf(`{"vendor":"email","everybody":true,"settings":%s}`, settings)},

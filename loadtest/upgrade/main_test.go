@@ -1,10 +1,7 @@
-// Package upgrade tests compatibility with the released commits: the current program must open their data, offer their
-// commands, settings, routes and metrics, run in a cluster with the latest one, and pass their end-to-end tests.
+// Package upgrade tests the upgrade to the current program. It must open the archived data of every release, continue the work of
+// the latest release, run in a cluster with it, and offer its commands, settings, routes and metrics.
 //
-// The releases are built from the repository's history. CI passes -latest, and opens the older releases' data from the
-// archives in testdata.
-//
-// WEDSYNC_BINARY names the current program, which is built if
+// The latest release is built from the repository's history. WEDSYNC_BINARY names the current program, which is built if
 // the variable is not set. The tests compare what programs read, and not sentences for people.
 package upgrade_test
 

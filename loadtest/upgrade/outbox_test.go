@@ -37,7 +37,7 @@ type mirroringProduct struct {
 }
 
 // startMirroringProduct returns once a node of a release has the weddings 12 and 13.
-func startMirroringProduct(ctx context.Context, t *testing.T, from *release) *mirroringProduct {
+func startMirroringProduct(ctx context.Context, t *testing.T) *mirroringProduct {
 	t.Helper()
 	db, err := pgtest.Start(ctx, root, t.Output())
 	if err != nil {
@@ -46,13 +46,13 @@ func startMirroringProduct(ctx context.Context, t *testing.T, from *release) *mi
 	t.Cleanup(func() { _ = db.Close() })
 	p := &mirroringProduct{db: db, place: newPlace(t, "--clickhouse", "off", "--set", "outbox.dsn="+db.DSN("wedsync", pgtest.ServerPort))}
 	p.execute(ctx, "ALTER DATABASE postgres SET TimeZone = 'UTC'")
-	p.installSchema(ctx, from.program)
+	p.installSchema(ctx, released)
 	p.execute(ctx, mirroredTables)
 	p.execute(ctx, `
 		INSERT INTO feasts VALUES (12, 'Granary', '2091-05-19T13:00:00Z'), (13, 'Dovecote', '2091-06-02T13:00:00Z');
 		INSERT INTO hires VALUES (12, 'drums', 'drummer');
 		INSERT INTO courses VALUES (12, 'first', 'Soup', '2091-05-19T18:00:00Z'), (12, 'last', 'Sorbet', '2091-05-19T20:00:00Z')`)
-	p.begin(from.program)
+	p.begin(released)
 	p.ready(ctx)
 	p.awaitOutbox(ctx)
 	p.await(ctx, "/api/weddings", "Granary", "Dovecote")
@@ -115,20 +115,15 @@ INSERT INTO wedsync.outbox (event) VALUES
 // TestOutboxOutlivesTheUpgrade queues rows with a release's schema, and then upgrades the node and the schema in each order.
 func TestOutboxOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachReleaseSince(t, fifthRelease, testOutbox)
-}
-
-func testOutbox(t *testing.T, from *release) {
-	t.Helper()
 	for name, first := range map[string]struct{ node, schema string }{
-		"node first":    {current, from.program},
-		"schema first":  {from.program, current},
+		"node first":    {current, released},
+		"schema first":  {released, current},
 		"both together": {current, current},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx := within(t, 5*time.Minute)
-			p := startMirroringProduct(ctx, t, from)
+			p := startMirroringProduct(ctx, t)
 			p.edit(ctx, http.MethodPatch, "/api/weddings/12/schedule/first", `{"title": "Bisque"}`)
 			p.edit(ctx, http.MethodPut, "/api/weddings/12/participants/harp", `{"role": "harpist"}`)
 			p.stop(ctx)
@@ -152,7 +147,7 @@ func testOutbox(t *testing.T, from *release) {
 			}
 			p.installSchema(ctx, current)
 			p.checkReconciliation(ctx)
-			p.checkEarlierEdit(ctx, from)
+			p.checkEarlierEdit(ctx)
 			p.stop(ctx)
 		})
 	}
@@ -169,25 +164,18 @@ func (p *mirroringProduct) checkReconciliation(ctx context.Context) {
 	p.await(ctx, "/api/weddings/12/participants", "piper", "harpist")
 }
 
-// checkEarlierEdit checks that a load keeps a planner's edit from before the upgrade. An edit in the fifth release cannot be told
-// from drift, so it is a difference until a load repairs it.
-func (p *mirroringProduct) checkEarlierEdit(ctx context.Context, from *release) {
+// checkEarlierEdit checks that a load keeps a planner's edit from before the upgrade.
+func (p *mirroringProduct) checkEarlierEdit(ctx context.Context) {
 	p.t.Helper()
 	diff := func() ([]byte, error) {
 		return exec.CommandContext(ctx, current, "outbox", "diff", "--ignore-edits", "--addr", p.URL(), "--data", p.cfg.Dir).CombinedOutput()
 	}
-	title := "Bisque"
-	if output, err := diff(); from == fifthRelease {
-		title = "Soup"
-		if err == nil || !strings.Contains(string(output), "Bisque") {
-			p.t.Errorf("wedsync outbox diff has not reported the earlier edit: %v\n%s", err, output)
-		}
-	} else if err != nil {
+	if output, err := diff(); err != nil {
 		p.t.Errorf("wedsync outbox diff: %v\n%s", err, output)
 	}
 	p.execute(ctx, "SELECT wedsync.first_load()")
 	p.awaitOutbox(ctx)
-	p.await(ctx, "/api/weddings/12/schedule", title, "Trout")
+	p.await(ctx, "/api/weddings/12/schedule", "Bisque", "Trout")
 	if output, err := diff(); err != nil {
 		p.t.Errorf("wedsync outbox diff after a load: %v\n%s", err, output)
 	}

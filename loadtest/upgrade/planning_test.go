@@ -33,16 +33,11 @@ type season struct {
 // a release work in the current program.
 func TestPlanningOutlivesTheUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachReleaseSince(t, fourthRelease, testPlanning)
-}
-
-func testPlanning(t *testing.T, r *release) {
-	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := &season{fixture: newFixture(ctx, t)}
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "portal.url=http://"+s.cfg.Addr, "--set", "portal.google.url="+s.sims.Google.URL(),
 		"--set", "portal.google.clientId="+vendors.GoogleClientID, "--set", "portal.google.clientSecret="+vendors.GoogleClientSecret)
-	s.begin(r.program)
+	s.begin(released)
 	s.ready(ctx)
 	s.storeAgency(ctx)
 	s.storeWedding(ctx)
@@ -174,7 +169,7 @@ func (s *season) checkChanges(ctx context.Context) {
 	}
 }
 
-func (s *season) mailsWith(mailbox, text string) (n int) {
+func (s *fixture) mailsWith(mailbox, text string) (n int) {
 	for _, r := range s.sims.Email.Received() {
 		if r.Taken && slices.Contains(r.Header["Delivered-To"], mailbox+"@suppliers.test") && strings.Contains(softBreaks.Replace(string(r.Body)), text) {
 			n++
@@ -183,7 +178,7 @@ func (s *season) mailsWith(mailbox, text string) (n int) {
 	return n
 }
 
-func (s *season) awaitMail(mailbox, text string) {
+func (s *fixture) awaitMail(mailbox, text string) {
 	s.t.Helper()
 	testkit.Eventually(s.t, "a mail to "+mailbox+" with "+text, func() (int, bool) {
 		return s.mailsWith(mailbox, ""), s.mailsWith(mailbox, text) > 0

@@ -49,7 +49,7 @@ type cluster struct {
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
-	c := startCluster(ctx, t, latestRelease)
+	c := startCluster(ctx, t)
 	stop := c.startPublishers(ctx)
 	defer stop()
 	worker := c.startWorker(ctx)
@@ -67,7 +67,7 @@ func TestRollingUpgrade(t *testing.T) {
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		c.more(ctx)
 	}
-	c.restart(ctx, 0, latestRelease.program)
+	c.restart(ctx, 0, released)
 	c.checkWeddings(ctx, "rollback")
 	c.more(ctx)
 	stop()
@@ -111,8 +111,8 @@ func (c *cluster) startAll(ctx context.Context, program string) {
 	}
 }
 
-// startCluster starts three nodes of a release, each with a subscriber, and a vendor that receives every event.
-func startCluster(ctx context.Context, t *testing.T, r *release) *cluster {
+// startCluster starts three nodes of the latest release, each with a subscriber, and a vendor that receives every event.
+func startCluster(ctx context.Context, t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{t: t, changed: make(chan struct{})}
 	c.history = checker.History{Lenient: true, Routes: map[string][]string{}, Watchers: map[string][]string{}}
@@ -139,7 +139,7 @@ func startCluster(ctx context.Context, t *testing.T, r *release) *cluster {
 		c.nodes[i] = newPlace(t, "--insecure", "--name", nodeName(i), "--bind", seed, "--join", strings.Join(seeds, ","),
 			"--cluster-key", base64.StdEncoding.EncodeToString(key), "--clickhouse", "off")
 	}
-	c.startAll(ctx, r.program)
+	c.startAll(ctx, released)
 	c.agreed(ctx)
 	c.connect(ctx, c.nodes[0])
 	for i := range nodes {

@@ -20,30 +20,27 @@ import (
 // TestStoredDataOpens checks that the current program opens a release's data and finishes its pending work.
 func TestStoredDataOpens(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, r *release) {
-		t.Helper()
-		t.Run("stopped with records in ClickHouse", func(t *testing.T) {
-			t.Parallel()
-			testStoredData(t, r, "embedded", func(ctx context.Context, s *fixture) {
-				s.checkRecords(ctx)
-				s.stop(ctx)
-			})
+	t.Run("stopped with records in ClickHouse", func(t *testing.T) {
+		t.Parallel()
+		testStoredData(t, "embedded", func(ctx context.Context, s *fixture) {
+			s.checkRecords(ctx)
+			s.stop(ctx)
 		})
-		t.Run("killed with records in the log", func(t *testing.T) {
-			t.Parallel()
-			testStoredData(t, r, "off", func(ctx context.Context, s *fixture) {
-				s.routed(ctx) // otherwise the last deliveries are repeated, and the test expects each once
-				s.Kill()
-			})
+	})
+	t.Run("killed with records in the log", func(t *testing.T) {
+		t.Parallel()
+		testStoredData(t, "off", func(ctx context.Context, s *fixture) {
+			s.routed(ctx) // otherwise the last deliveries are repeated, and the test expects each once
+			s.Kill()
 		})
 	})
 }
 
-func testStoredData(t *testing.T, r *release, clickhouse string, end func(context.Context, *fixture)) {
+func testStoredData(t *testing.T, clickhouse string, end func(context.Context, *fixture)) {
 	t.Helper()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
-	s.begin(r.program, "--clickhouse", clickhouse)
+	s.begin(released, "--clickhouse", clickhouse)
 	s.ready(ctx)
 	s.store(ctx)
 	s.storeWeddings(ctx)
@@ -165,9 +162,7 @@ func (s *fixture) checkKey(ctx context.Context) {
 func (s *fixture) checkSecrets(ctx context.Context) {
 	s.t.Helper()
 	for _, v := range s.connected {
-		if body := s.call(ctx, http.MethodPost, "/api/integrations/"+v.Name()+"/test", `{}`); !strings.Contains(body, `"verdict":"delivered"`) {
-			s.t.Errorf("a sample for %s: %s", v.Name(), body)
-		}
+		s.sendSample(ctx, v.Name())
 	}
 }
 

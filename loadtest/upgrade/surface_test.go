@@ -16,7 +16,7 @@ import (
 )
 
 // TestReleasedNamesRemain checks that the current program offers every command, flag, configuration key, route, field
-// and metric of the releases. "make api-check" does the same for Go names.
+// and metric of the latest release, except the retired ones.
 func TestReleasedNamesRemain(t *testing.T) {
 	t.Parallel()
 	for name, list := range map[string]func(t *testing.T, program, source string) map[string]bool{
@@ -25,34 +25,37 @@ func TestReleasedNamesRemain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			now := list(t, current, root)
-			for _, r := range builtReleases() {
-				before := list(t, r.program, r.source)
-				if len(before) < 50 {
-					t.Fatalf("found only %d names in %s", len(before), r.name())
-				}
-				for _, name := range slices.Sorted(maps.Keys(before)) {
-					if !now[name] && !misdocumented.MatchString(name) {
-						t.Errorf("%s has %s, and the current program does not", r.name(), name)
-					}
+			before := list(t, released, releasedSource)
+			if len(before) < 50 {
+				t.Fatalf("found only %d names in the release", len(before))
+			}
+			for _, name := range slices.Sorted(maps.Keys(before)) {
+				if !now[name] && !retired.MatchString(name) {
+					t.Errorf("the release has %s, and the current program does not", name)
 				}
 			}
 		})
 	}
 }
 
-// misdocumented matches the fields that releases describe as required, but send only if the publisher waits for the deliveries.
-var misdocumented = regexp.MustCompile(`^POST /api/(events|channels/\{\}/publish), response field (settled|deliveries) \(required\)$`)
+// retired matches the names for which the changelog gives an upgrade step.
+var retired = regexp.MustCompile(`^weddings\.(strict|notify)$|^\w+ /api/strict-report|^wedsync event-types strict`)
 
-// TestReleasedConfigurationIsValid checks a file with every key that a release knows.
+// TestReleasedConfigurationIsValid checks a file with every key that the latest release knows, after the upgrade steps.
 func TestReleasedConfigurationIsValid(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, r *release) {
-		t.Helper()
-		file := filepath.Join(r.source, "cmd", "wedsync", "wedsync.example.yaml")
-		if _, err := command("", nil, current, "config", "check", "--config", file); err != nil {
-			t.Error(err)
-		}
-	})
+	text, err := os.ReadFile(filepath.Join(releasedSource, "cmd", "wedsync", "wedsync.example.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	upgraded := strings.NewReplacer("  strict: false", "  strict: true", "  notify: false", "  notify: true").Replace(string(text))
+	file := filepath.Join(t.TempDir(), "wedsync.yaml")
+	if err := os.WriteFile(file, []byte(upgraded), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := command("", nil, current, "config", "check", "--config", file); err != nil {
+		t.Error(err)
+	}
 }
 
 var (

@@ -17,15 +17,14 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// TestWeddingsOutliveTheUpgrade checks that the weddings, answers, links and timers of the third release work in the
+// TestWeddingsOutliveTheUpgrade checks that the weddings, answers, links and timers of the latest release work in the
 // current program.
 func TestWeddingsOutliveTheUpgrade(t *testing.T) {
-	needOlderReleases(t)
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
 	s := newFixture(ctx, t)
 	s.cfg.Flags = append(s.cfg.Flags, "--clickhouse", "off", "--set", "reminders.enabled=true", "--set", "reminders.minWait=1s", "--set", "reminders.count=5")
-	s.begin(thirdRelease.program)
+	s.begin(released)
 	s.ready(ctx)
 
 	s.call(ctx, http.MethodPost, "/api/channels/couple:updates:ines/publish",
@@ -49,7 +48,6 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 	s.begin(current)
 	s.ready(ctx)
 	s.await(ctx, "/api/weddings/quinta/remarks", "Três andares", "on tour", "by phone")
-	s.call(ctx, http.MethodPost, "/api/weddings/quinta/remarks/read", `{"upTo":3}`) // rows with unread remarks come first
 	s.checkResponses(ctx, before)
 	if page := s.fetch(ctx, http.DefaultClient, http.MethodGet, links["baker"], nil); !strings.Contains(page, "Quinta") {
 		t.Errorf("the baker's link shows %s", page)

@@ -88,6 +88,20 @@ func (v *Tripleseat) Grants() int {
 	return v.grants
 }
 
+// RefreshToken returns the refresh token that the next grant needs.
+func (v *Tripleseat) RefreshToken() string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.validGrant
+}
+
+// SetRefreshToken makes the simulator accept a refresh token that an earlier one has issued.
+func (v *Tripleseat) SetRefreshToken(token string) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.validGrant = token
+}
+
 func readWedsync(h http.Header, r *Receipt) {
 	r.ID, r.EventID, r.EventType = h.Get("Wedsync-Delivery-Id"), h.Get("Wedsync-Event-Id"), h.Get("Wedsync-Event-Type")
 }
