@@ -136,7 +136,7 @@ spec:
       containers:
         -
           name: wedsync
-          image: wedsync/wedsync:1.7.0
+          image: wedsync/wedsync:1.8.0
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml
@@ -234,7 +234,7 @@ spec:
       containers:
         -
           name: wedsync
-          image: wedsync/wedsync:1.7.0
+          image: wedsync/wedsync:1.8.0
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml
