@@ -28,7 +28,6 @@ OPTIONAL :=
 OR_CONTINUE = $(if $(OPTIONAL),|| echo 'make: continuing without that part' >&2)
 
 # Each tool's file name ends with its version, so changing the version installs it again.
-APIDIFF    := $(TOOLS)/apidiff@v0.0.0-20260908205506-85c1c2202aba
 GOFUMPT    := $(TOOLS)/gofumpt@v0.12.0
 GOLANGCI   := $(TOOLS)/golangci-lint@v2.15.0
 GORELEASER := $(TOOLS)/goreleaser@v2.17.0
@@ -86,8 +85,8 @@ run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./da
 check: deps-go ## Run the short tests of the edited packages and those that import them
 	$(SCRIPTS)/test.sh $@
 
-lint: ## Run the linter and the type checkers, and check the generated code and the Go API
-	$(SCRIPTS)/steps.sh lint-go lint-js api-check
+lint: ## Run the linter and the type checkers, and check the generated code and the promised Go names
+	$(SCRIPTS)/steps.sh lint-go lint-js lint-manual
 
 test: ## Test every package, and one scene each with a node, three nodes, ClickHouse, PostgreSQL, mail, an SDK and a browser
 	$(SCRIPTS)/steps.sh package-test
@@ -99,7 +98,7 @@ release-check: ## Run what a release needs beyond CI: packages, mutants, fuzzing
 	$(SCRIPTS)/steps.sh lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
 
 ## Steps of the tiers
-.PHONY: lint-go lint-js api-check package-test node-test slow-test race race-nodes upgrade short-chaos
+.PHONY: lint-go lint-js lint-manual package-test node-test slow-test race race-nodes upgrade short-chaos
 .PHONY: lint-deploy vulnerabilities install-test kubernetes-test simulate-bugs fuzz race-all cover
 
 lint-go: $(GOLANGCI) generate-pages generate-clients ## Run golangci-lint, which includes go vet, and look for conflict markers
@@ -113,8 +112,8 @@ lint-js: $(TYPESCRIPT) deps-example ## Check the types of the JavaScript client,
 	$(TSC) -p docs/example
 	$(TSC) --strict --noEmit --lib es5 edge/eventtypes/testdata/usage.ts
 
-api-check: deps-go $(APIDIFF) ## Compare the exported Go names with those of the latest release
-	$(SCRIPTS)/api-check.sh $(APIDIFF) $(RELEASED)
+lint-manual: deps-go ## Compile the Go code of the latest release's manual
+	go build ./loadtest/testdata/manual/...
 
 package-test: ## Run the ordinary tests of every package; unless CI is set, skip and list those that lack a part
 	$(MAKE) --jobs build deps OPTIONAL=$(if $(CI),,yes)
@@ -258,8 +257,6 @@ $(TOOLS)/modules.stamp: go.mod go.sum
 %/node_modules/.installed: %/package-lock.json
 	$(INSTALL) npm_modules $* $(OR_CONTINUE)
 
-$(TOOLS)/apidiff@%:
-	$(INSTALL) go_tool $@ golang.org/x/exp/cmd/apidiff@$*
 $(TOOLS)/gofumpt@%:
 	$(INSTALL) go_tool $@ mvdan.cc/gofumpt@$*
 $(TOOLS)/golangci-lint@%:

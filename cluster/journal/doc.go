@@ -43,7 +43,7 @@
 // releasing held deliveries (held) or administering the core nodes (cores).
 //
 // A method of Journal has the contract, and the part has the code. A part's types are exported here as aliases, and the part
-// documents their fields and methods. An exported field or method that is added to such a type becomes part of the released API.
+// documents their fields and methods.
 //
 // # Where to make a change
 //

@@ -9,7 +9,7 @@ import (
 
 // Reject explains why a draft was not published. Nothing was appended, except possibly with status 503, when
 // the log's acknowledgment may have been lost. Retrying with the same id is safe.
-type Reject struct { //nolint:errname // the name is part of the released API
+type Reject struct { //nolint:errname // the manual shows this name
 	Code       string        // a code from package problem, such as problem.PayloadTooLarge
 	Status     int           // the code's HTTP status
 	Detail     string        // the invalid value and what is allowed

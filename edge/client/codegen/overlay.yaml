@@ -1,5 +1,4 @@
-# Adapts the OpenAPI document to Go. If "make api-check" reports that a generated name or type has changed, pin the released
-# one here.
+# Adapts the OpenAPI document to Go. If a generated name or type changes, pin the released one here.
 overlay: 1.0.0
 info:
   title: wedsync for Go
