@@ -50,6 +50,9 @@ func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
 		t = t.Elem()
 	}
 	if IsNull(n) {
+		if n.Value == "" && t != reflect.TypeFor[Value]() {
+			return newError(n.Line, field, "has no value; add one or remove the entry. Text that begins with # or & needs quotes")
+		}
 		r.out.WriteString("null")
 		return nil
 	}
@@ -115,7 +118,7 @@ func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) 
 			if p.merged {
 				continue
 			}
-			return newError(p.key.Line, inner, "appears twice")
+			return newError(p.key.Line, inner, "appears twice; merge the two entries, or remove one")
 		}
 		seen[name], r.lines[inner] = true, p.key.Line
 		if i > 0 {

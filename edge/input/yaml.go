@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"unicode"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -37,7 +38,7 @@ func (l Lines) Of(field string) int {
 
 // YAML decodes each document of a file into a T, using T's json tags. A plain scalar is interpreted according
 // to its field's type: 0042 is "0042" in a string field and 42 in a number field. An unknown key is an
-// [*Error].
+// [*Error], and so is a key or a list item without a value, except in a [Value].
 func YAML[T any](raw []byte) ([]Document[T], error) {
 	nodes, err := Nodes(raw)
 	if err != nil {
@@ -79,7 +80,44 @@ func Nodes(raw []byte) ([]*yaml.Node, error) {
 	if err != nil {
 		return nil, malformed(text, err)
 	}
+	var lines [][]rune
+	for _, line := range lineBreak.Split(string(text), -1) {
+		lines = append(lines, []rune(line))
+	}
+	if err := checkTags(roots, lines); err != nil {
+		return nil, err
+	}
 	return roots, nil
+}
+
+// checkTags returns an error for a value that begins with "!", unless that is the tag !!str. YAML takes the first word for a
+// tag and drops it, which would invert a condition. The parser keeps no trace of a lone "!", so checkTags reads the lines.
+func checkTags(nodes []*yaml.Node, lines [][]rune) error {
+	for _, n := range nodes {
+		tagged := n.Style&yaml.TaggedStyle != 0
+		if tagged && n.Tag != "!!str" || !tagged && beginsWithTag(n, lines) {
+			return newError(n.Line, "", "text that begins with ! needs quotes")
+		}
+		if err := checkTags(n.Content, lines); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// beginsWithTag reports whether the text of a scalar begins with "!", after any anchor.
+func beginsWithTag(n *yaml.Node, lines [][]rune) bool {
+	if n.Kind != yaml.ScalarNode || n.Line > len(lines) {
+		return false
+	}
+	line, at := lines[n.Line-1], n.Column-1
+	if n.Anchor != "" {
+		at += len("&" + n.Anchor)
+		for at < len(line) && unicode.IsSpace(line[at]) {
+			at++
+		}
+	}
+	return at < len(line) && line[at] == '!'
 }
 
 // rejoinNumbers undoes the split of a number at its comma. YAML reads {share: 0,5} as the value 0 and a key 5,
@@ -115,6 +153,7 @@ func IsNull(n *yaml.Node) bool {
 
 var (
 	place     = regexp.MustCompile(`^yaml: (?:line \d+: )?`)
+	lineBreak = regexp.MustCompile(`\r\n|[\r\n\x{85}\x{2028}\x{2029}]`) // as the parser counts them
 	tabIndent = regexp.MustCompile(`^ *\t`)
 	// hardSpace matches the start of a line up to its value, including no-break spaces copied from a web page.
 	hardSpace = regexp.MustCompile(`(?m)^[ \x{a0}-]*(?:[\w.-]+:[ \x{a0}]+)?`)
