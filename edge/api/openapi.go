@@ -63,9 +63,7 @@ func config(version string) huma.Config {
 		OpenAPIPath:   openAPIPath,
 		Formats:       map[string]huma.Format{"application/json": format, "json": format},
 		DefaultFormat: "application/json",
-		// Otherwise a misspelled filter would be ignored silently.
-		RejectUnknownQueryParameters: true,
-		Transformers:                 []huma.Transformer{transform},
+		Transformers:  []huma.Transformer{transform},
 	}
 }
 

@@ -162,10 +162,13 @@ func (a *API) recall(ctx context.Context, d *actors.Progress) {
 	d.Outcome, d.Reason, d.Attempts, d.FinishedAt = rows[0].Outcome, rows[0].Reason, rows[0].Attempts, rows[0].FinishedAt
 }
 
-// requestedWait returns how long the publisher wants to wait for deliveries, or 0 for no wait.
+// requestedWait returns how long the publisher wants to wait for deliveries, or 0 for no wait. It refuses any other parameter.
 func requestedWait(who *access.Caller, r *http.Request) (time.Duration, error) {
 	if r.URL.RawQuery == "" {
 		return 0, nil
+	}
+	if err := checkQuery(r, waitParam); err != nil {
+		return 0, err
 	}
 	wait, err := parseWait(r.URL.Query().Get(waitParam))
 	if err == nil && wait > 0 {

@@ -78,8 +78,13 @@ type authMux struct {
 // Handle registers an operation.
 func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
 	op.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
+	parameters := queryParameters(op)
 	serve := func(w http.ResponseWriter, r *http.Request) {
-		if err := prepareBody(w, r, op); err != nil {
+		err := prepareBody(w, r, op)
+		if err == nil && op.Security != nil { // the OpenAPI document has no Security, and is served like a file
+			err = checkQuery(r, parameters...)
+		}
+		if err != nil {
 			problem.Write(w, r, err)
 			return
 		}

@@ -1,0 +1,62 @@
+package api
+
+import (
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// checkQuery returns a problem if a request has a query parameter that is unknown, repeated or empty. A handler would ignore it,
+// and so do more than the caller asked for.
+func checkQuery(r *http.Request, known ...string) error {
+	if r.URL.RawQuery == "" {
+		return nil
+	}
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return problem.New(problem.FieldInvalid, "cannot read the query: %v", err)
+	}
+	var wrong []problem.Field
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		if reason := parameterMistake(name, query[name], known); reason != "" {
+			wrong = append(wrong, problem.Field{Field: "query." + name, Reason: reason})
+		}
+	}
+	if len(wrong) == 0 {
+		return nil
+	}
+	return withFields(problem.New(problem.FieldInvalid, "the query is invalid"), wrong...)
+}
+
+// parameterMistake says what is wrong with a query parameter, or returns "".
+func parameterMistake(name string, values, known []string) string {
+	switch {
+	case len(known) == 0:
+		return "unknown query parameter; this operation has none"
+	case !slices.Contains(known, name):
+		return "unknown query parameter; this operation has " + strings.Join(known, ", ")
+	case len(values) > 1:
+		return repeatedReason
+	case name == "after", name == "q", name == "name": // the first page has no cursor, and a search may have no words
+		return ""
+	case strings.TrimSpace(values[0]) == "":
+		return "is empty; give it a value, or leave it out"
+	}
+	return ""
+}
+
+// queryParameters returns the names of an operation's query parameters.
+func queryParameters(op *huma.Operation) (names []string) {
+	for _, p := range op.Parameters {
+		if p.In == "query" {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
