@@ -127,7 +127,10 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 func (x *index) newEntry(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := &Entry{
 		Integration: in, Revision: in.Revision, SecretsRevision: secretsRevision, index: x,
-		secrets:  func() (event.Secrets, error) { return x.config.Sealer.Open(in.ID, sealed) },
+		secrets: func() (event.Secrets, error) {
+			secrets, err := x.config.Sealer.Open(in.ID, sealed)
+			return withoutRetired(secrets), err
+		},
 		complete: func(in event.Integration) event.Integration { return in },
 	}
 	e.connect = sync.OnceValues(func() (adapter.Connection, error) {

@@ -202,8 +202,8 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.restart("a", alone)
-	setSecrets(t, c.nodes["a"], "s", values{"signing": event.SecretOf(secretA)})
-	c.open("with the old key on b alone", secretA)
+	setSecrets(t, c.nodes["a"], "s", values{"signing": event.SecretOf(secretC)})
+	c.open("with the old key on b alone", secretC)
 }
 
 // A node that could not re-encrypt at startup does so when the others are ready, without another restart.

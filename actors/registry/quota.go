@@ -195,7 +195,7 @@ func (r *Registry) mappingGrowth(m event.Mapping) usage {
 // currentSize returns the size of the secrets' current values. It leaves out the previous values, so that an owner
 // who is above her limit can still rotate a secret.
 func currentSize(secrets event.Secrets) (size int) {
-	for name := range secrets {
+	for name := range withoutRetired(secrets) {
 		size += len(name) + jsonSize(secrets.Current(name).Reveal())
 	}
 	return size

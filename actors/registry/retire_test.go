@@ -53,3 +53,32 @@ func TestOldSecretsEnd(t *testing.T) {
 		t.Errorf("an end is left: %s", e.Integration.OldSecretsEnd)
 	}
 }
+
+func TestReplacedSecretDoesNotReturn(t *testing.T) {
+	t.Parallel()
+	r := start(t).Registry
+	put(t, r, studio("crm", "1"))
+	first := values{"signing": event.SecretOf(secretA), "webhook": event.SecretOf(secretA)}
+	setSecrets(t, r, "crm", first)
+	setSecrets(t, r, "crm", first)
+	setSecrets(t, r, "crm", values{"webhook": event.SecretOf(secretB)})
+	for _, when := range []string{"during the overlap", "after it"} {
+		if err := r.SetSecrets(t.Context(), "crm", first); err == nil || !strings.Contains(err.Error(), "secrets.webhook: this value has been replaced") {
+			t.Errorf("%s: %v", when, err)
+		}
+		if err := r.RetireSecrets(t.Context(), "crm"); err != nil {
+			t.Fatal(err)
+		}
+		if verifies(t, r, "crm", secretA) || !verifies(t, r, "crm", secretB) {
+			t.Errorf("%s: the old secret verifies, or the new one does not", when)
+		}
+	}
+	if names, _ := lookup(t, r, "crm").SecretNames(); strings.Join(names, " ") != "signing webhook" {
+		t.Errorf("secrets %q", names)
+	}
+	setSecrets(t, r, "crm", values{"webhook": event.SecretOf("")})
+	setSecrets(t, r, "crm", first)
+	if !verifies(t, r, "crm", secretA) {
+		t.Error("the old secret cannot be restored on purpose")
+	}
+}

@@ -40,6 +40,8 @@ func (r *Registry) secretsOf(id string) secretsSnapshot {
 // secret. The previous value stays valid for verifying the vendor's signatures until the next rotation or
 // RetireSecrets. Setting the current value again has no effect, so the call is safe to retry.
 //
+// A value that has been retired is refused, unless the secret is removed first. So is a former value of a secret that wedsync can generate.
+//
 // If the stored secrets were encrypted with a key that no node has any more, the new ones replace them all.
 //
 // If the integration's address has changed since the secrets were set, omitted secrets are removed, because they
@@ -55,7 +57,9 @@ func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {
 			to = addresses(&e.Integration)
-			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool { return isTransmitted(e.Integration.Vendor, name) })
+			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool {
+				return isTransmitted(e.Integration.Vendor, strings.TrimPrefix(name, retiredPrefix))
+			})
 		}
 		return setSecrets(e.Integration, secrets, r.sparingCopy(id, secrets, values))
 	})
@@ -84,8 +88,18 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 		if n := len(v.Reveal()); n > MaxSecretBytes {
 			return fmt.Errorf("%s%.80s: has %d bytes; the maximum is %d", secretField, name, n, MaxSecretBytes)
 		}
-		if !slices.ContainsFunc(known, func(f adapter.Field) bool { return f.Name == name }) {
+		at := slices.IndexFunc(known, func(f adapter.Field) bool { return f.Name == name })
+		if at < 0 {
 			return fmt.Errorf("%s%.80s: %s has no such secret; its secrets are: %s", secretField, name, in.Vendor, fieldNames(known))
+		}
+		switch current := secrets.Current(name); {
+		case v.Reveal() == "":
+			delete(secrets, retiredPrefix+name)
+		case v.Equal(current):
+		case isRetired(secrets, name, v):
+			return &event.FieldError{Field: secretField + name, Reason: `this value has been replaced; remove it from your file. To use it again, first set the secret to ""`}
+		case known[at].Makeable && current.Reveal() != "": // restoring it during the overlap would retire the new value instead
+			markRetired(secrets, name, current)
 		}
 		rotate(secrets, name, v)
 	}
@@ -178,7 +192,10 @@ func (r *Registry) retireSecrets(ctx context.Context) {
 // RetireSecrets completes a rotation by removing the previous values, so that they no longer sign or verify.
 func (r *Registry) RetireSecrets(ctx context.Context, id string) error {
 	err := r.changeSecrets(ctx, id, func(_ *Entry, secrets event.Secrets) error {
-		for name, values := range secrets {
+		for name, values := range withoutRetired(secrets) {
+			if len(values) > 1 && name != grant.SecretName { // the grant knows its former refresh tokens
+				markRetired(secrets, name, values[1])
+			}
 			secrets[name] = values[:min(len(values), 1)]
 		}
 		return nil

@@ -246,8 +246,8 @@ func TestConnectionConcurrently(t *testing.T) {
 			}
 		})
 	}
-	for i := range 12 {
-		setSecrets(t, n.Registry, "s", values{"signing": event.SecretOf([]string{secretA, secretB, secretC}[i%3])})
+	for range 12 {
+		setSecrets(t, n.Registry, "s", values{"signing": adapter.NewSecret()})
 	}
 	cancel()
 	done.Wait()
