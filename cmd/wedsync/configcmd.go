@@ -4,11 +4,15 @@ import (
 	"cmp"
 	_ "embed"
 	"io"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/operate"
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 // exampleConfig describes every setting, with its default.
@@ -25,7 +29,7 @@ type configCheckCmd struct{ operate.ConfigFlags }
 
 func (configCheckCmd) Help() string {
 	return `The command reads the same file, environment and flags as "wedsync serve", and lists every error with its
-location. It names what it has read, and warns about a wedsync.yml or a WEDSYNC_ variable that a node would ignore.
+location. It names the file and the variables that it has read.
 The exit code is 0 if the configuration is valid and 2 if it is invalid.`
 }
 
@@ -38,8 +42,6 @@ type configSummary struct {
 }
 
 func (c configCheckCmd) Run(w cli.World, p cli.Printer) error {
-	sources := findConfigSources(c.Config, w.Environ)
-	w.Warn(sources.warnings...)
 	cfg, err := c.ProvideConfig(w)
 	if err != nil {
 		return err
@@ -48,9 +50,24 @@ func (c configCheckCmd) Run(w cli.World, p cli.Printer) error {
 	if err != nil {
 		return err
 	}
-	s := configSummary{Addr: cfg.HTTP.Addr, Data: data, File: sources.file, Variables: strings.Join(sources.variables, ", ")}
+	s := configSummary{Addr: cfg.HTTP.Addr, Data: data, File: c.Config, Variables: strings.Join(variablesRead(w.Environ), ", ")}
+	if _, err := os.Stat("wedsync.yaml"); err == nil && s.File == "" {
+		s.File = "wedsync.yaml"
+	}
 	return p.Result(s, "valid: the node listens on %s and keeps its data in %s\nfile read: %s\nvariables read: %s",
 		s.Addr, s.Data, cmp.Or(s.File, "none"), cmp.Or(s.Variables, "none"))
+}
+
+// variablesRead returns the variables that configure a node. It omits their values, which can be secrets.
+func variablesRead(environ []string) (names []string) {
+	keys := node.Variables()
+	for _, variable := range slices.Sorted(slices.Values(environ)) {
+		name, value, _ := strings.Cut(variable, "=")
+		if value != "" && (keys[name] != "" || name == "WEDSYNC_CONFIG" || name == embedded.LibraryEnv) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 type configExampleCmd struct{}

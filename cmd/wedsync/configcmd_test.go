@@ -41,19 +41,23 @@ func TestConfigCheckNamesItsSources(t *testing.T) {
 	for script, want := range map[string][]string{
 		"": {"file read: none", "variables read: none"},
 		"echo 'data: here' >wedsync.yaml; export WEDSYNC_LOGGING_LEVEL=warn": {"file read: wedsync.yaml", "variables read: WEDSYNC_LOGGING_LEVEL"},
-		"echo 'data: here' >wedsync.yml":                                     {"warning: wedsync.yml is ignored", "file read: none"},
+		"echo 'data: here' >wedsync.yml":                                     {"wedsync.yml: rename it"},
 		"echo 'data: here' >wedsync.yml; export WEDSYNC_CONFIG=wedsync.yml":  {"file read: wedsync.yml"},
-		"export WEDSYNC_CLUSTR_KEY=hunter2":                                  {"warning: WEDSYNC_CLUSTR_KEY is ignored; did you mean WEDSYNC_CLUSTER_KEY?"},
-		"export WEDSYNC_CONFETTI=1 WEDSYNC_LOGGING_LEVEL=loud":               {"warning: WEDSYNC_CONFETTI is ignored", "loud"},
+		"export WEDSYNC_CLUSTR_KEY=hunter2":                                  {"WEDSYNC_CLUSTR_KEY: unknown variable; did you mean WEDSYNC_CLUSTER_KEY?"},
+		"export WEDSYNC_CONFETTI=1":                                          {"WEDSYNC_CONFETTI: unknown variable"},
+		"export WEDSYNC_PORT=9000":                                           {"WEDSYNC_PORT: unknown variable"},
+		"export WEDSYNC_KEY=hunter2 WEDSYNC_EDGE_SERVICE_HOST=10.0.0.1 WEDSYNC_PORT=tcp://10.0.0.1:80 WEDSYNC_PORT_80_TCP_PROTO=tcp": {"variables read: none"},
+		"printf 'ws:\\n  origins:\\n  - #a\\n' >wedsync.yaml":                                                                        {"wedsync.yaml:2: ws.origins has an item without a value"},
+		"echo 'data: ! here' >wedsync.yaml":                                                                                          {"wedsync.yaml:1: text that begins with ! needs quotes"},
 	} {
-		got := newShell(t).run(script + "\nwedsync config check 2>&1 | grep -v " + asCommand)
+		got := newShell(t).run(script + "\nwedsync config check 2>&1 | cat")
 		for _, part := range want {
 			if !strings.Contains(got, part) {
 				t.Errorf("after %q, the output lacks %q:\n%s", script, part, got)
 			}
 		}
-		if strings.Count(got, "warning") != strings.Count(want[0], "warning") || strings.Contains(got, "hunter2") {
-			t.Errorf("after %q, the output has a needless warning or a value:\n%s", script, got)
+		if strings.Contains(got, "valid:") != strings.Contains(want[0], " read: ") || strings.Contains(got, "hunter2") {
+			t.Errorf("after %q, the output has the wrong verdict or a value:\n%s", script, got)
 		}
 	}
 }

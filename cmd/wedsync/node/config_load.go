@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -145,6 +147,9 @@ func show(t reflect.Type, value any) string {
 func (l *loader) file(path string) error {
 	named := path != ""
 	if !named {
+		if _, err := os.Stat("wedsync.yml"); err == nil {
+			return &ConfigError{"wedsync.yml", errors.New("rename it to wedsync.yaml, or pass --config wedsync.yml")}
+		}
 		path = defaultConfigFile
 	}
 	text, err := os.ReadFile(path)
@@ -183,9 +188,12 @@ func (l *loader) section(path, prefix string, node *yaml.Node, seen map[string]b
 			continue
 		}
 		seen[key] = true
-		if l.isSection(key) {
+		switch {
+		case l.isSection(key):
 			l.section(path, key+".", pair[1], seen)
-		} else {
+		case pair[1].Kind == yaml.SequenceNode && slices.ContainsFunc(pair[1].Content, input.IsNull):
+			l.fail(where, fmt.Errorf("%s has an item without a value; add one or remove the item", key))
+		default:
 			l.set(key, asTyped(pair[1]), where)
 		}
 	}
@@ -232,13 +240,30 @@ func Variables() map[string]string {
 	return byName
 }
 
-// environment applies the non-empty WEDSYNC_ variables that correspond to a key. It ignores unknown ones,
-// because container platforms add their own variables named after the service.
+// environment applies the non-empty WEDSYNC_ variables. It refuses those that nothing reads.
 func (l *loader) environment(environ []string) {
 	byName := Variables()
 	for _, variable := range environ {
-		if name, value, _ := strings.Cut(variable, "="); byName[name] != "" && value != "" {
+		switch name, value, _ := strings.Cut(variable, "="); {
+		case value == "", !strings.HasPrefix(name, "WEDSYNC_"):
+		case byName[name] != "":
 			l.set(byName[name], value, name)
+		case !otherVariable.MatchString(name) && !serviceLink.MatchString(variable):
+			l.fail(name, unknownVariable(name, slices.Sorted(maps.Keys(byName))))
 		}
 	}
+}
+
+var (
+	// otherVariable matches the variables of the commands, the client libraries, the example and the tests.
+	otherVariable = regexp.MustCompile(`^WEDSYNC_(CONFIG|CHDB|ADDR|KEY|TOKEN|URL|BINARY|TOKEN_KEY|WEBHOOK_SECRET|SHOTS|(TEST|E2E|BENCH|CHAOS)_\w+)$`)
+	// serviceLink matches NAME=value for the variables that Kubernetes sets for a service whose name begins with wedsync.
+	serviceLink = regexp.MustCompile(`^\w+_(SERVICE_(HOST|PORT\w*)=|PORT=(tcp|udp|sctp)://|PORT_\d+_\w+=)`)
+)
+
+func unknownVariable(name string, known []string) error {
+	if similar := input.Nearest(name, known); similar != "" {
+		return fmt.Errorf("unknown variable; did you mean %s?", similar)
+	}
+	return errors.New(`unknown variable; unset it, or see "wedsync config example" for the settings`)
 }
