@@ -45,7 +45,7 @@ webhooks:
     post: {summary: Tasting booked, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Tasting"}}}}}
 components: {schemas: {Tasting: {type: object, properties: {courses: {type: integer, maximum: 12}}}}}
 `)
-	imported := wedsync(t, "event-types", "import", "--check", api)
+	imported := wedsync(t, "event-types", "import", api)
 	if imported.code != exitOK {
 		t.Fatalf("%+v", imported)
 	}

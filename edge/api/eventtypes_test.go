@@ -29,8 +29,8 @@ func TestEventTypes(t *testing.T) {
 	})
 	defer types.Close()
 	const path, schema = "/api/event-types/ceremony.moved", `"schema":{"type":"object","required":["to"]}`
-	stored := into[eventtypes.Type](t, n.do(t, "PUT", path, `{"title":"Ceremony moved",`+schema+`,"check":true}`))
-	if stored.Name != "ceremony.moved" || !stored.Check {
+	stored := into[eventtypes.Type](t, n.do(t, "PUT", path, `{"title":"Ceremony moved",`+schema+`}`))
+	if stored.Name != "ceremony.moved" {
 		t.Errorf("%+v", stored)
 	}
 	event := `{"channels":["a:1"],"type":"ceremony.moved","payload":{"%":1}}`
@@ -46,6 +46,7 @@ func TestEventTypes(t *testing.T) {
 	}
 	for _, c := range []struct{ method, path, body, code string }{
 		{"PUT", path, `{"check":true}`, problem.FieldInvalid},
+		{"PUT", path, `{` + schema + `,"check":false}`, problem.FieldInvalid},
 		{"PUT", path, `{"name":"other"}`, problem.FieldInvalid},
 		{"GET", "/api/event-types/nothing", "", problem.EventTypeUnknown},
 		{"DELETE", "/api/event-types/nothing", "", problem.EventTypeUnknown},

@@ -45,7 +45,7 @@ type Catalogue struct {
 // customType is a type that a user has stored.
 type customType struct {
 	Type
-	schema *jsonschema.Schema // nil if payloads are not validated
+	schema *jsonschema.Schema // nil if the type has none
 }
 
 // BuiltIn returns a read-only catalog of the built-in types.
@@ -109,9 +109,7 @@ func (c *Catalogue) keep(t Type) error {
 	if err != nil {
 		return err
 	}
-	if !t.Check {
-		schema = nil
-	}
+	t.Check = nil
 	c.own[t.Name] = customType{t, schema}
 	return nil
 }
@@ -181,7 +179,7 @@ func (c *Catalogue) Delete(ctx context.Context, name string) error {
 	return nil
 }
 
-// Check validates a payload against its type's schema, if the type has Check set.
+// Check validates a payload against the schema of its custom type, if there is one.
 func (c *Catalogue) Check(eventType string, payload []byte) error {
 	c.mu.RLock()
 	t := c.own[eventType]

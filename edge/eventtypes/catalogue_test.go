@@ -53,7 +53,7 @@ func TestCatalogue(t *testing.T) {
 		t.Errorf("a built-in type: %+v, %v", known, err)
 	}
 	for _, name := range []string{"ceremony.moved", "odd..name."} {
-		if err := c.Put(t.Context(), eventtypes.Type{Name: name, Schema: json.RawMessage(moved), Check: true}); err != nil {
+		if err := c.Put(t.Context(), eventtypes.Type{Name: name, Schema: json.RawMessage(moved)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -81,7 +81,7 @@ func TestInvalidTypesAreRejected(t *testing.T) {
 	t.Parallel()
 	for field, wrong := range map[string]eventtypes.Type{
 		"name":    {Name: "A b"},
-		"check":   {Name: "a", Check: true},
+		"check":   {Name: "a", Schema: json.RawMessage(moved), Check: new(false)},
 		"schema":  {Name: "a", Schema: json.RawMessage(`{"type":"thing"}`)},
 		"example": {Name: "a", Schema: json.RawMessage(moved), Example: json.RawMessage(`{}`)},
 	} {

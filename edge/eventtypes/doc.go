@@ -1,5 +1,5 @@
-// Package eventtypes is the catalog of event types. Each type has a title, a payload schema, and a flag that
-// enables validation. The types that vendors support are built in. Users can add custom types or override
+// Package eventtypes is the catalog of event types. Each type has a title and a payload schema.
+// The types that vendors support are built in. Users can add custom types or override
 // built-in ones. Custom types are stored in the log, and every node watches them.
 //
 // A [Catalogue] from [Open] runs one goroutine, which watches the log until Close.

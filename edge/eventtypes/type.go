@@ -22,15 +22,18 @@ type Type struct {
 	Name        string          `json:"name,omitempty" doc:"Such as invoice.paid. In a request, it must match the name in the path."`
 	Title       string          `json:"title,omitempty" maxLength:"200" doc:"A display name."`
 	Description string          `json:"description,omitempty" maxLength:"4000" doc:"Describes when the event is published."`
-	Schema      json.RawMessage `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed."`
+	Schema      json.RawMessage `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated."`
 	Example     json.RawMessage `json:"example,omitempty" doc:"A payload that matches the schema."`
-	Check       bool            `json:"check,omitempty" doc:"Rejects events from clients and the API whose payload does not match the schema. Vendor webhooks are not validated."`
+	Check       *bool           `json:"check,omitempty" deprecated:"true" doc:"Has no effect, and must not be false. Omitted in responses."`
 	StatesFacts bool            `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do."`
 	BuiltIn     bool            `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 
 // Validate returns an [*event.FieldError] if the type is invalid.
 func (t *Type) Validate() error {
+	if t.Check != nil && (!*t.Check || len(t.Schema) == 0) {
+		return &event.FieldError{Field: "check", Reason: "payloads are validated if and only if the type has a schema; remove check, and add or remove the schema"}
+	}
 	// Only new types are checked for large numbers, so that stored types keep working.
 	for field, raw := range map[string]json.RawMessage{"schema": t.Schema, "example": t.Example} {
 		if v, err := jsonschema.UnmarshalJSON(bytes.NewReader(raw)); err == nil { // compile reports syntax errors
@@ -57,9 +60,6 @@ func (t *Type) compile() (*jsonschema.Schema, error) {
 		}
 	}
 	if len(t.Schema) == 0 {
-		if t.Check {
-			return nil, wrong("check", "requires a schema to validate payloads against")
-		}
 		return nil, nil
 	}
 	schema, err := compile(t.Schema)

@@ -28,7 +28,7 @@ func (eventTypesListCmd) Help() string {
 func (eventTypesListCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	return cli.ListAll(node, p, eventTypePages(ctx, node), []string{"type", "title", "checked", "states facts"}, func(t eventtypes.Type) []string {
 		yes := map[bool]string{true: "yes"}
-		return []string{t.Name, cli.Short(t.Title, 60), yes[t.Check], yes[t.StatesFacts]}
+		return []string{t.Name, cli.Short(t.Title, 60), yes[!t.BuiltIn && len(t.Schema) > 0], yes[t.StatesFacts]}
 	})
 }
 
@@ -51,7 +51,7 @@ func (eventTypesTypeScriptCmd) Run(ctx context.Context, node *cli.Client, p cli.
 
 type eventTypesImportCmd struct {
 	File  string `arg:"" help:"OpenAPI document in YAML or JSON; - reads standard input."`
-	Check bool   `help:"Validate payloads against the imported schemas."`
+	Check bool   `hidden:"" help:"Has no effect, because payloads are always validated."`
 }
 
 func (eventTypesImportCmd) Help() string {
@@ -68,9 +68,6 @@ func (c eventTypesImportCmd) Run(w cli.World, p cli.Printer) error {
 	types, err := readOpenAPI(text)
 	if err != nil {
 		return cli.Usagef("%s: %w", c.File, err)
-	}
-	for i := range types {
-		types[i].Check = c.Check && len(types[i].Schema) > 0
 	}
 	out, err := writeYAML(map[string]any{"eventTypes": types}, func(*yaml.Node) {})
 	if err != nil {
