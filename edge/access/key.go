@@ -30,8 +30,8 @@ type Key struct {
 	ID        string            `json:"id,omitempty" doc:"Assigned by the server. It is part of the key itself and is not secret."`
 	Name      string            `json:"name" doc:"Who uses the key: 1 to 64 printable characters without spaces."`
 	Scopes    []Scope           `json:"scopes" nullable:"false" doc:"The operations that the key may perform."`
-	Owner     map[string]string `json:"owner,omitempty" doc:"Restricts the key to one owner's data, such as supplierId=42."`
-	Channels  []string          `json:"channels,omitempty" doc:"Patterns of the channels that the key can access. {supplierId} is replaced with the owner's value. Default: all channels, or none if the key has an owner. A key with channels and no owner cannot access any owner's data or change integrations."`
+	Owner     map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Restricts the key to one owner's data, such as supplierId=42."`
+	Channels  []string          `json:"channels,omitempty" minItems:"1" doc:"Patterns of the channels that the key can access. {supplierId} is replaced with the owner's value. Default: all channels, or none if the key has an owner. A key with channels and no owner cannot access any owner's data or change integrations."`
 	ExpiresAt time.Time         `json:"expiresAt,omitzero" doc:"Default: never."`
 	CreatedBy string            `json:"createdBy,omitempty"`
 	CreatedAt time.Time         `json:"createdAt,omitzero"`

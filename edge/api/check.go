@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 
@@ -103,7 +104,7 @@ func (a *API) checkMapping(ctx context.Context, m event.Mapping, beside []event.
 	if err := a.admitMapping(ctx, &m); err != nil {
 		return err
 	}
-	return a.cfg.Mappings.CheckAmong(m, beside)
+	return cmp.Or(a.cfg.Mappings.CheckAmong(m, beside), a.checkMappingNames(&m, beside))
 }
 
 // Checked is the input of [Local.Check].

@@ -27,7 +27,7 @@ type integration struct {
 	Name          string            `json:"name,omitempty" maxLength:"128"`
 	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot be changed."`
 	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none: a built-in category or a name of your own, such as florist, of up to 64 characters from a-z 0-9 and -."`
-	Owner         map[string]string `json:"owner,omitempty" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
+	Owner         map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
 	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this."`
 	Account       string            `json:"account,omitempty" doc:"The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language."`
 	Settings      json.RawMessage   `json:"settings,omitempty" doc:"An object. See /api/vendors for each vendor's fields."`
@@ -275,7 +275,7 @@ func (a *API) admit(c caller, in *event.Integration) error {
 		return problem.New(problem.IntegrationInvalid, "%s is an address that its owner has verified, so only she can change it, in her portal", in.ID)
 	}
 	a.chargeIntegration(c, in)
-	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in), a.checkRedirect(c, *in))
+	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in), a.checkOwnerNames(in), a.checkRedirect(c, *in))
 }
 
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no

@@ -22,7 +22,7 @@ type mapping struct {
 	Name     string            `json:"name,omitempty" maxLength:"128" doc:"A display name."`
 	Title    string            `json:"title,omitempty" doc:"The name, or a generated description if the mapping has none. Ignored in requests."`
 	Pattern  string            `json:"pattern" doc:"The channels to match, such as supplier:dashboard:{supplierId}."`
-	Types    []string          `json:"types,omitempty" doc:"The event types to match. Default: all."`
+	Types    []string          `json:"types,omitempty" minItems:"1" doc:"The event types to match. Default: all."`
 	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/integrate/notifications.md."`
 	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/integrate/mappings.md."`
 	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
@@ -158,6 +158,9 @@ func (a *API) createMapping(ctx context.Context, in *body[mapping]) (_ *tagged[m
 func (a *API) storeMapping(ctx context.Context, id string, b *mapping) (*tagged[mapping], error) {
 	wanted := b.event(id)
 	if err := a.admitMapping(ctx, &wanted); err != nil {
+		return nil, err
+	}
+	if err := a.checkMappingNames(&wanted, nil); err != nil {
 		return nil, err
 	}
 	stored, err := a.cfg.Mappings.PutMapping(ctx, wanted)

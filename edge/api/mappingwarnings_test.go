@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -58,11 +59,23 @@ func TestMappingThatNeverFires(t *testing.T) {
 		{"integration:health:app", `"integration.deliveries_failed"`, "", ""},
 		{"*:health:{id}", `"integration.outage_started","clinic.opened"`, "", ""},
 	} {
-		body := `{"pattern":"` + c.pattern + `","types":[` + c.types + `],"targets":[{"integration":"app"}]}`
-		problems := into[struct{ Problems []problem.Field }](t, n.do(t, "PUT", "/api/mappings/m", body)).Problems
+		body := `{"pattern":"` + c.pattern + `","targets":[{"integration":"app"}]`
+		if c.types != "" {
+			body += `,"types":[` + c.types + `]`
+		}
+		a := n.do(t, "PUT", "/api/mappings/m", body+`}`)
+		var got struct{ Problems, Errors []problem.Field }
+		must(t, json.Unmarshal([]byte(a.body), &got))
+		// The product may publish events with these names on its own channels, so only a mapping of system channels is refused.
+		problems := got.Problems
+		if c.field != "" && strings.HasPrefix(c.pattern, "wedsync:") && !strings.HasPrefix(c.pattern, "wedsync:*") {
+			problems = got.Errors
+		} else if a.status != 200 {
+			t.Errorf("%s %s: %s", c.pattern, c.types, a.body)
+		}
 		warned := len(problems) == 1 && problems[0].Field == c.field && strings.Contains(problems[0].Reason, c.says)
 		if c.field != "" && !warned || c.field == "" && len(problems) > 0 {
-			t.Errorf("%s %s: %+v", c.pattern, c.types, problems)
+			t.Errorf("%s %s: %s", c.pattern, c.types, a.body)
 		}
 	}
 }

@@ -22,7 +22,7 @@ type Invitee struct {
 	Email string            `json:"email" maxLength:"254" doc:"The address that gets the person's sign-in codes."`
 	Name  string            `json:"name" doc:"Shown in the audit log and in a wedding's history: 1 to 64 characters, without a slash."`
 	Role  string            `json:"role" enum:"admin,planner,viewer"`
-	Owner map[string]string `json:"owner,omitempty" doc:"Restricts the person to one owner's data, as for an API key. The caller's variables are added."`
+	Owner map[string]string `json:"owner,omitempty" minProperties:"1" doc:"Restricts the person to one owner's data, as for an API key. The caller's variables are added."`
 	Quiet bool              `json:"quiet,omitempty" doc:"Sends no invitation, for example because your product signs the person in with links."`
 }
 

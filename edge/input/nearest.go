@@ -1,6 +1,9 @@
 package input
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Nearest returns the candidate that is most similar to text, or "" if none is close.
 func Nearest(text string, candidates []string) string {
@@ -11,6 +14,30 @@ func Nearest(text string, candidates []string) string {
 		}
 	}
 	return best
+}
+
+// Misspelled returns the candidate from which text differs only by case and one typo, or "". It returns "" if text is a candidate.
+// It is strict enough to refuse a name that users may choose freely, whereas [Nearest] only suggests.
+func Misspelled(text string, candidates []string) string {
+	if slices.Contains(candidates, text) {
+		return ""
+	}
+	for _, c := range candidates {
+		if a, b := strings.ToLower(text), strings.ToLower(c); distance(a, b) <= 1 || transposed(a, b) {
+			return c
+		}
+	}
+	return ""
+}
+
+// transposed reports whether swapping two adjacent bytes of a gives b.
+func transposed(a, b string) bool {
+	for i := range len(a) - 1 {
+		if a[:i]+a[i+1:i+2]+a[i:i+1]+a[i+2:] == b {
+			return true
+		}
+	}
+	return false
 }
 
 // distance returns the Levenshtein distance between a and b.

@@ -1,0 +1,77 @@
+package api
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/internal/lists"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Users choose the names of event types, categories and owner variables, so an unknown name is valid. But one that is a typo away
+// from a known name is refused, unless something else in the installation has that name.
+
+// checkMappingNames returns a problem if a mapping misspells a type or a category, or waits on a system channel for events that
+// never arrive. beside holds integrations that are about to be stored.
+func (a *API) checkMappingNames(m *event.Mapping, beside []event.Integration) error {
+	wrong := slices.Concat(a.misspelledTypes(m), a.misspelledCategories(m, beside))
+	if event.CheckNotSystem(m.Pattern) != nil {
+		wrong = append(wrong, systemChannelWarnings(m)...)
+	}
+	if len(wrong) == 0 {
+		return nil
+	}
+	return withFields(problem.New(problem.MappingInvalid, "a part of the mapping would have no effect"), wrong...)
+}
+
+func (a *API) misspelledTypes(m *event.Mapping) (wrong []problem.Field) {
+	var known []string
+	for field, name := range eventtypes.NamedBy(m) {
+		if _, err := a.cfg.EventTypes.Get(name); err == nil {
+			continue
+		}
+		if known == nil {
+			known = lists.Map(a.cfg.EventTypes.All(), func(t eventtypes.Type) string { return t.Name })
+		}
+		// A product's wedding.updated is no misspelling of a notice that only wedsync sends.
+		if meant := input.Misspelled(name, known); meant != "" && !event.IsSystemType(meant) {
+			wrong = append(wrong, problem.Field{
+				Field: field, Reason: fmt.Sprintf("there is no event type %s; did you mean %s? If not, define it as an event type", name, meant),
+			})
+		}
+	}
+	return wrong
+}
+
+func (a *API) misspelledCategories(m *event.Mapping, beside []event.Integration) (wrong []problem.Field) {
+	builtIn := lists.Map(event.Categories(), func(c event.Category) string { return string(c) })
+	for i, t := range m.Targets {
+		meant := input.Misspelled(string(t.Category), builtIn)
+		hasIt := func(in event.Integration) bool { return in.Category == t.Category }
+		if meant != "" && !slices.ContainsFunc(beside, hasIt) && len(a.targetIntegrations(t)) == 0 {
+			wrong = append(wrong, problem.Field{
+				Field: fmt.Sprintf("targets[%d].category", i), Reason: fmt.Sprintf("no integration has the category %s; did you mean %s?", t.Category, meant),
+			})
+		}
+	}
+	return wrong
+}
+
+// checkOwnerNames returns a problem if an integration misspells an owner variable. No event would name a different owner by that
+// variable, so the integration would get everybody's events.
+func (a *API) checkOwnerNames(in *event.Integration) error {
+	for _, name := range slices.Sorted(maps.Keys(in.Owner)) {
+		meant := input.Misspelled(strings.Replace(name, "_id", "Id", 1), []string{"supplierId", "coupleId", "weddingId", "agencyId", "venueId"})
+		captures := func(m event.Mapping) bool { return strings.Contains(m.Pattern, "{"+name+"}") }
+		if meant != "" && !slices.ContainsFunc(a.cfg.Mappings.Mappings(), captures) {
+			field := problem.Field{Field: "owner." + name, Reason: fmt.Sprintf("no channel has this variable; did you mean %s?", meant)}
+			return withFields(problem.New(problem.IntegrationInvalid, "%s: %s", field.Field, field.Reason), field)
+		}
+	}
+	return nil
+}
