@@ -17,7 +17,7 @@ import (
 type IntegrationsCmd struct {
 	List      integrationsListCmd      `cmd:"" default:"withargs" help:"List integrations."`
 	Show      integrationsShowCmd      `cmd:"" help:"Show an integration."`
-	Delete    integrationsDeleteCmd    `cmd:"" help:"Delete an integration and its secrets. Its pending deliveries are skipped."`
+	Delete    integrationsDeleteCmd    `cmd:"" help:"Delete an integration and its secrets."`
 	Pause     integrationsPauseCmd     `cmd:"" help:"Pause an integration. Its deliveries stay pending."`
 	Resume    integrationsResumeCmd    `cmd:"" help:"Resume a paused integration, starting with its pending deliveries."`
 	Reset     integrationsResetCmd     `cmd:"" help:"Close the circuit breaker and retry pending deliveries immediately."`
@@ -83,12 +83,6 @@ type integrationsShowCmd struct{ integrationArg }
 
 func (c integrationsShowCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
 	return node.Response(node.Raw.GetIntegration(ctx, c.ID, nil)).Show(p)
-}
-
-type integrationsDeleteCmd struct{ integrationArg }
-
-func (c integrationsDeleteCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
-	return c.report(p, node.Done(node.Raw.DeleteIntegration(ctx, c.ID, nil)), "deleted")
 }
 
 type integrationsResumeCmd struct{ integrationArg }
