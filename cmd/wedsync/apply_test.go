@@ -416,3 +416,57 @@ func TestPreviewsByCommand(t *testing.T) {
 		t.Errorf("a new one: %+v", c)
 	}
 }
+
+func TestApplyReadsEveryFile(t *testing.T) {
+	t.Parallel()
+	d := newBench(t)
+	first := d.manifest(applyManifest)
+	second := d.manifest("mappings: [{id: own, pattern: 'b:*', types: [timeline.update], targets: [{integration: crm}]}]")
+	if got := d.run("apply", "--yes", "-f", first, "-f", second); got.code != exitFailed || !strings.Contains(got.errors, second+": line 1: mapping own: types[0]") {
+		t.Errorf("a misspelled type: %+v", got)
+	}
+	third := d.manifest("eventTypes: [{name: timeline.update}]")
+	out := d.do("apply", "--yes", "-f", first, "-f", second, "-f", third)
+	for _, saved := range []string{"integration crm saved", "mapping own saved", "event-type timeline.update saved"} {
+		if !strings.Contains(out, saved) {
+			t.Errorf("the output lacks %q:\n%s", saved, out)
+		}
+	}
+	if got := d.run("apply", "--yes", "-f", first, "-f", d.manifest(applyManifest)); got.code != exitUsage || !strings.Contains(got.errors, "defined twice") {
+		t.Errorf("two files with the same entries: %+v", got)
+	}
+}
+
+func TestExportKeepsFileWithSecrets(t *testing.T) {
+	t.Parallel()
+	d := newBench(t)
+	for _, text := range []string{applyManifest, applyManifest + "  - [", "api: {key: hush}"} {
+		file := d.manifest(text)
+		got := d.run("export", "-f", file)
+		if after, _ := os.ReadFile(file); got.code != exitUsage || string(after) != text {
+			t.Errorf("%+v; the file has %q", got, after)
+		}
+	}
+	d.do("apply", "--yes", "-f", d.manifest(applyManifest))
+	earlier := d.manifest("")
+	d.do("export", "-f", earlier)
+	d.do("export", "-f", earlier)
+	if after, _ := os.ReadFile(earlier); !strings.Contains(string(after), "id: crm") {
+		t.Errorf("the export has %q", after)
+	}
+}
+
+func TestDeletingAsksAboutPendingDeliveries(t *testing.T) {
+	t.Parallel()
+	d := newBench(t)
+	d.do("apply", "--yes", "-f", d.manifest(applyManifest))
+	d.do("integrations", "pause", "crm")
+	d.do("publish", "a:1", "timeline.updated", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	if got := d.run("integrations", "delete", "crm"); got.code != exitFailed || !strings.Contains(got.errors, "crm has pending deliveries (1)") {
+		t.Errorf("without an answer: %+v", got)
+	}
+	if got := d.answering(strings.NewReader("y\n"), "integrations", "delete", "crm"); got.code != exitOK || !strings.Contains(got.out, "crm deleted") {
+		t.Errorf("with an answer: %+v", got)
+	}
+	d.do("integrations", "delete", "chat")
+}

@@ -13,10 +13,10 @@ import (
 // ApplyCmd is "wedsync apply".
 type ApplyCmd struct {
 	cli.NodeFlags
-	File   string `short:"f" required:"" help:"Manifest to apply; - reads standard input." placeholder:"FILE"`
-	Yes    bool   `short:"y" help:"Skip the confirmation prompt."`
-	DryRun bool   `help:"Show the plan without applying it."`
-	Prune  bool   `help:"Delete integrations, mappings and event types that are not in the file."`
+	File   []string `short:"f" required:"" sep:"none" help:"Manifest to apply; repeatable. - reads standard input." placeholder:"FILE"`
+	Yes    bool     `short:"y" help:"Skip the confirmation prompt."`
+	DryRun bool     `help:"Show the plan without applying it."`
+	Prune  bool     `help:"Delete integrations, mappings and event types that are in none of the files."`
 }
 
 // Help returns the details that --help prints.
@@ -42,7 +42,6 @@ It can also define custom event types, with a JSON schema that their payloads mu
       - name: invoice.paid
         title: Invoice paid
         schema: {type: object, required: [amount], properties: {amount: {type: number}}}
-        check: true
 
 The command shows a plan and asks the node to validate it. If the plan is valid and you confirm it, the
 command applies it. Resources that are not in the file stay unchanged unless you pass --prune. Those that
@@ -52,14 +51,14 @@ belong to contacts always stay unchanged. "wedsync export" writes a file in this
 // Run runs the command.
 func (c ApplyCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {
 	asks := !c.Yes && !c.DryRun
-	if asks && (c.File == "-" || p.JSON) {
+	if asks && (slices.Contains(c.File, "-") || p.JSON) {
 		return cli.Usage(errors.New("cannot ask for confirmation with --json or standard input; pass --yes or --dry-run"))
 	}
-	s, err := openManifest(c.File, w.Stdin)
+	s, err := openManifest(w.Stdin, c.File...)
 	if err != nil {
 		return err
 	}
-	if err := s.checkSecrets(c.File); err != nil {
+	if err := s.checkSecrets(); err != nil {
 		return cli.Usage(err)
 	}
 	have, err := fetchStored(ctx, node)
@@ -76,7 +75,7 @@ func (c ApplyCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.
 		}
 	}
 	if err := s.refusals(ctx, node, plan); err != nil {
-		return errors.Join(printPlanJSON(p, plan, false), err, fmt.Errorf("the node rejects these entries of %s; nothing was changed", c.File))
+		return errors.Join(printPlanJSON(p, plan, false), err, fmt.Errorf("the node rejects these entries of %s; nothing was changed", strings.Join(c.File, ", ")))
 	}
 	idle := !slices.ContainsFunc(plan, func(a applyStep) bool { return !a.idle() })
 	if c.DryRun || idle {

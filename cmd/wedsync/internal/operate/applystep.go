@@ -70,14 +70,15 @@ func (s *manifest) steps(have nodeResources, prune bool) (plan []applyStep, err 
 		body := listedIntegration{Integration: in.Integration, Revision: was.Revision}
 		add(applyStep{Kind: kindIntegration, ID: in.ID, Secrets: slices.Sorted(maps.Keys(in.Secrets)), body: body, secrets: in.Secrets}, ok, was.Contact, before, after)
 	}
+	for _, t := range s.EventTypes { // before the mappings that name them
+		was, ok := have.eventTypes[t.Name]
+		was.Check = t.Check
+		add(applyStep{Kind: kindEventType, ID: t.Name, body: t}, ok, "", was, t)
+	}
 	for _, m := range s.Mappings {
 		was, ok := have.mappings[m.ID]
 		was.V = m.V
 		add(applyStep{Kind: kindMapping, ID: m.ID, body: listedMapping{Mapping: m, Revision: was.Revision}}, ok, was.Contact, was.Mapping, m)
-	}
-	for _, t := range s.EventTypes {
-		was, ok := have.eventTypes[t.Name]
-		add(applyStep{Kind: kindEventType, ID: t.Name, body: t}, ok, "", was, t)
 	}
 	if err != nil || !prune {
 		return plan, err

@@ -15,12 +15,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 // ExportCmd is "wedsync export".
 type ExportCmd struct {
 	cli.NodeFlags
-	File string `short:"f" help:"Write to a file. Default: standard output." placeholder:"FILE"`
+	File string `short:"f" help:"Write to a file. It can replace only a manifest that has no secrets. Default: standard output." placeholder:"FILE"`
 }
 
 // Help returns the details that --help prints.
@@ -32,12 +33,15 @@ contacts and what belongs to them; a backup includes those.`
 
 // Run runs the command.
 func (c ExportCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) error {
+	if err := checkReplaceable(c.File); err != nil {
+		return err
+	}
 	have, err := fetchStored(ctx, node)
 	if err != nil {
 		return err
 	}
 	s := have.withoutContacts().manifest()
-	if p.JSON {
+	if p.JSON && c.File == "" {
 		return p.Object(s)
 	}
 	text, err := s.yaml()
@@ -51,7 +55,29 @@ func (c ExportCmd) Run(ctx context.Context, node *cli.Client, p cli.Printer) err
 	if err := os.WriteFile(c.File, text, 0o600); err != nil {
 		return err
 	}
-	p.Say("exported %d integrations and %d mappings to %s, without secrets", len(s.Integrations), len(s.Mappings), c.File)
+	return p.Result(s, "exported %d integrations and %d mappings to %s, without secrets", len(s.Integrations), len(s.Mappings), c.File)
+}
+
+// checkReplaceable returns an error if path is a file that has, or may have, secrets. An export could not restore them.
+func checkReplaceable(path string) error {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	docs, err := input.YAML[manifestDocument](text)
+	if err != nil {
+		return cli.Usagef("%s exists and is not a valid manifest; export to another file, or delete it first", path)
+	}
+	for _, d := range docs {
+		for _, in := range d.Value.Integrations {
+			if len(in.Secrets) > 0 {
+				return cli.Usagef("%s has the secrets of %s, which an export lacks; export to another file", path, in.ID)
+			}
+		}
+	}
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -16,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// manifest is the combined content of all YAML documents in a file for "wedsync apply".
+// manifest is the combined content of all YAML documents in the files for "wedsync apply".
 type manifest struct {
 	Integrations []manifestIntegration
 	Mappings     []event.Mapping
@@ -46,50 +47,84 @@ type manifestEventType struct {
 
 // place is the location of an entry in a file.
 type place struct {
+	file  string
 	lines input.Lines
 	field string // such as "mappings[0]"
 }
 
-// openManifest reads a manifest from a file, or from standard input for "-".
-func openManifest(file string, stdin io.Reader) (manifest, error) {
-	text, err := cli.ReadFile(file, stdin)
-	if err != nil {
-		return manifest{}, err
+// errorAt returns an error about one of the entry's fields, or about the whole entry if field is empty.
+func (p place) errorAt(field, reason string) error {
+	return fmt.Errorf("%s: %w", p.file, &input.Error{Line: p.lines.Of(p.field + "." + field), Reason: reason})
+}
+
+// checkFilters returns an error if one of the fields is present but empty, because it would then select everything. empty is
+// keyed by the fields' paths in the entry.
+func (p place) checkFilters(empty map[string]bool) error {
+	for _, field := range slices.Sorted(maps.Keys(empty)) {
+		if _, present := p.lines[p.field+"."+field]; present && empty[field] {
+			return &event.FieldError{Field: field, Reason: "is empty; give it a value, or remove it if it should not restrict anything"}
+		}
 	}
-	s, err := readManifest(text)
-	if err != nil {
-		return manifest{}, cli.Usagef("%s: %w", file, err)
+	return nil
+}
+
+func (p place) checkIntegration(in *event.Integration) error {
+	return cmp.Or(event.CheckID(in.ID), p.checkFilters(map[string]bool{"owner": len(in.Owner) == 0}))
+}
+
+func (p place) checkMapping(m event.Mapping) error {
+	empty := map[string]bool{"types": len(m.Types) == 0, "when": strings.TrimSpace(m.When) == ""}
+	for i, t := range m.Targets {
+		empty[fmt.Sprintf("targets[%d].types", i)] = len(t.Types) == 0
+		empty[fmt.Sprintf("targets[%d].recipients", i)] = len(t.Recipients) == 0
+	}
+	return cmp.Or(registry.CheckMapping(m), p.checkFilters(empty))
+}
+
+// openManifest reads a manifest from files. The name "-" stands for standard input.
+func openManifest(stdin io.Reader, files ...string) (manifest, error) {
+	s := manifest{places: map[string]place{}}
+	for _, file := range files {
+		text, err := cli.ReadFile(file, stdin)
+		if err != nil {
+			return manifest{}, err
+		}
+		if err := s.read(file, text); err != nil {
+			return manifest{}, cli.Usage(err)
+		}
 	}
 	return s, nil
 }
 
-// readManifest parses all documents of a file into one manifest. It rejects unknown fields.
-func readManifest(text []byte) (manifest, error) {
+// read adds all documents of a file to the manifest. It rejects unknown fields.
+func (s *manifest) read(file string, text []byte) error {
 	docs, err := input.YAML[manifestDocument](text)
 	if err != nil {
-		return manifest{}, err
+		return fmt.Errorf("%s: %w", file, err)
 	}
-	s := manifest{places: map[string]place{}}
+	before := len(s.places)
 	for _, d := range docs {
 		for i, in := range d.Value.Integrations {
-			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("integrations[%d]", i)}, kindIntegration, in.ID, event.CheckID(in.ID)))
+			at := place{file, d.Lines, fmt.Sprintf("integrations[%d]", i)}
+			err = cmp.Or(err, s.note(at, kindIntegration, in.ID, at.checkIntegration(&in.Integration)))
 		}
 		for i, m := range d.Value.Mappings {
-			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("mappings[%d]", i)}, kindMapping, m.ID, registry.CheckMapping(m)))
+			at := place{file, d.Lines, fmt.Sprintf("mappings[%d]", i)}
+			err = cmp.Or(err, s.note(at, kindMapping, m.ID, at.checkMapping(m)))
 		}
 		for i, read := range d.Value.EventTypes {
 			t := read.Type
 			t.Schema, t.Example = read.Schema.RawMessage, read.Example.RawMessage
-			err = cmp.Or(err, s.note(place{d.Lines, fmt.Sprintf("eventTypes[%d]", i)}, kindEventType, t.Name, t.Validate()))
+			err = cmp.Or(err, s.note(place{file, d.Lines, fmt.Sprintf("eventTypes[%d]", i)}, kindEventType, t.Name, t.Validate()))
 			s.EventTypes = append(s.EventTypes, t)
 		}
 		s.Integrations = append(s.Integrations, d.Value.Integrations...)
 		s.Mappings = append(s.Mappings, d.Value.Mappings...)
 	}
-	if err == nil && len(s.places) == 0 {
-		err = errors.New("the file contains no integrations, mappings or event types")
+	if err == nil && len(s.places) == before {
+		return fmt.Errorf("%s: the file contains no integrations, mappings or event types", file)
 	}
-	return s, err
+	return err
 }
 
 // note records the location of an entry. If wrong is not nil or the entry is a duplicate, it returns an error
@@ -102,25 +137,26 @@ func (s *manifest) note(at place, kind, id string, wrong error) error {
 	if wrong != nil {
 		inner := ""
 		if expression, ok := errors.AsType[*registry.ExpressionError](wrong); ok {
-			inner = "." + expression.Field
+			inner = expression.Field
 		} else if field, ok := errors.AsType[*event.FieldError](wrong); ok {
-			inner = "." + field.Field
+			inner = field.Field
 		}
-		return &input.Error{Line: at.lines.Of(at.field + inner), Reason: wrong.Error()}
+		return at.errorAt(inner, wrong.Error())
 	}
 	s.places[name] = at
 	return nil
 }
 
 // checkSecrets returns an error for each secret that contains a placeholder.
-func (s *manifest) checkSecrets(file string) error {
+func (s *manifest) checkSecrets() error {
 	var wrong []error
 	for _, in := range s.Integrations {
 		at := s.places[kindIntegration+" "+in.ID]
 		for _, name := range slices.Sorted(maps.Keys(in.Secrets)) {
 			if placeholder.In(in.Secrets[name]) {
-				wrong = append(wrong, fmt.Errorf(`%s: line %d: the secret %s of %s %s; remove it from the file, and run "wedsync integrations secrets set %s %s=@FILE" after applying`,
-					file, at.lines.Of(at.field+".secrets."+name), name, in.ID, placeholder.Reason, in.ID, name))
+				reason := fmt.Sprintf(`the secret %s of %s %s; remove it from the file, and run "wedsync integrations secrets set %s %s=@FILE" after applying`,
+					name, in.ID, placeholder.Reason, in.ID, name)
+				wrong = append(wrong, at.errorAt("secrets."+name, reason))
 			}
 		}
 	}

@@ -1,10 +1,15 @@
 package operate
 
 import (
+	"bytes"
 	"encoding/json"
 	"strings"
 	"testing"
 )
+
+func readManifest(text []byte) (manifest, error) {
+	return openManifest(bytes.NewReader(text), "-")
+}
 
 // Values stay as typed, even if YAML would read them as a number, a boolean or a time.
 func TestManifestKeepsValuesAsTyped(t *testing.T) {
@@ -53,7 +58,7 @@ func TestManifestErrorsNameLineAndField(t *testing.T) {
 		"integrations: [{id: a, vendor: slack}]\n---\nintegrations:\n- {id: a, vendor: slack}\n":   "line 4: integration a is defined twice",
 		"integrations:\n- id: a\n  limits: {timeout: soon}\n":                                      `line 3: integrations[0].limits.timeout: `,
 	} {
-		if _, err := readManifest([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := readManifest([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), "-: "+want) {
 			t.Errorf("%q is refused with\n%v, not\n%s", text, err, want)
 		}
 	}
@@ -138,6 +143,28 @@ mappings:
 	} {
 		if _, err := readManifest([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestManifestRefusesEmptyFilters(t *testing.T) {
+	t.Parallel()
+	const mapping = "mappings:\n- id: a\n  pattern: b\n  targets:\n  - integration: c\n"
+	for text, want := range map[string]string{
+		"integrations:\n- id: a\n  owner:\n":                "line 3: integrations[0].owner: has no value",
+		"integrations:\n- id: a\n  owner: {}\n":             "line 3: owner: is empty",
+		"integrations:\n- id: a\n  owner: null\n":           "line 3: owner: is empty",
+		"integrations:\n- id: a\n  owner: {supplierId: }\n": "line 3: integrations[0].owner.supplierId: has no value",
+		mapping + "  types:\n  # - timeline.updated\n":      "line 6: mappings[0].types: has no value",
+		mapping + "  types: []\n":                           "line 6: types: is empty",
+		mapping + "  when: ''\n":                            "line 6: when: is empty",
+		mapping + "    types: []\n":                         "line 6: targets[0].types: is empty",
+		mapping + "    recipients: []\n":                    "line 6: targets[0].recipients: is empty",
+		mapping + "    recipients:\n    - #weddings\n":      "line 7: mappings[0].targets[0].recipients[0]: has no value",
+		mapping + mapping:                                   "line 6: mappings: appears twice",
+	} {
+		if _, err := readManifest([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q is refused with\n%v, not\n%s", text, err, want)
 		}
 	}
 }

@@ -210,7 +210,7 @@ func (c mappingsPreviewCmd) mapping(ctx context.Context, w cli.World, node *cli.
 		m, err := c.changed(ctx, node, c.ID)
 		return m.Mapping, err
 	}
-	s, err := openManifest(c.File, w.Stdin)
+	s, err := openManifest(w.Stdin, c.File)
 	if err != nil {
 		return event.Mapping{}, err
 	}

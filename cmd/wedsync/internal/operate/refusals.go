@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	api "github.com/wedsync/wedsync/edge/client"
-	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/eventtypes"
 )
 
 // checkBatchSize is the number of plan steps that one request validates.
@@ -84,11 +84,25 @@ func (s *manifest) checkRequest(part []applyStep) any {
 // refusalErrors converts a refusal into one error per field, or a single error if it names no field.
 func (s *manifest) refusalErrors(name string, r refusal) (all []error) {
 	at := s.places[name]
-	for _, f := range r.Errors {
-		all = append(all, &input.Error{Line: at.lines.Of(at.field + "." + f.Field), Field: name + ": " + f.Field, Reason: f.Reason})
+	if len(r.Errors) == 0 {
+		return []error{at.errorAt("", fmt.Sprintf("%s: %s (%s)", name, r.Detail, r.Code))}
 	}
-	if len(all) == 0 {
-		all = append(all, &input.Error{Line: at.lines.Of(at.field), Field: name, Reason: fmt.Sprintf("%s (%s)", r.Detail, r.Code)})
+	for _, f := range r.Errors {
+		if r.Kind != kindMapping || !s.declaresType(r.ID, f.Field) {
+			all = append(all, at.errorAt(f.Field, name+": "+f.Field+": "+f.Reason))
+		}
 	}
 	return all
+}
+
+// declaresType reports whether a mapping's field names an event type that the manifest declares. The node does not have that
+// type yet, and may take it for a misspelling.
+func (s *manifest) declaresType(mapping, field string) bool {
+	m := s.Mappings[slices.IndexFunc(s.Mappings, func(m event.Mapping) bool { return m.ID == mapping })]
+	for path, name := range eventtypes.NamedBy(&m) {
+		if _, declared := s.places[kindEventType+" "+name]; declared && path == field {
+			return true
+		}
+	}
+	return false
 }
