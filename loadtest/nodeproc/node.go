@@ -38,6 +38,19 @@ func (c Config) environment() []string {
 	return append(env, c.Env...)
 }
 
+// withoutOverridden drops each flag with a value that is repeated later, so that a caller can append to a list of defaults.
+func withoutOverridden(flags []string) (kept []string) {
+	for i := 0; i < len(flags); i++ {
+		hasValue := i+1 < len(flags) && strings.HasPrefix(flags[i], "--") && !strings.HasPrefix(flags[i+1], "--")
+		if hasValue && flags[i] != "--set" && slices.Contains(flags[i+2:], flags[i]) {
+			i++
+			continue
+		}
+		kept = append(kept, flags[i])
+	}
+	return kept
+}
+
 // Node is a wedsync process.
 type Node struct {
 	Process
@@ -52,7 +65,7 @@ func Start(cfg Config) (*Node, error) {
 			return nil, err
 		}
 	}
-	args := append([]string{"serve", "--addr", cfg.Addr, "--data", cfg.Dir}, cfg.Flags...)
+	args := append([]string{"serve", "--addr", cfg.Addr, "--data", cfg.Dir}, withoutOverridden(cfg.Flags)...)
 	command := slices.Concat(cfg.Prefix, []string{cfg.Binary}, args)
 	cmd := exec.Command(command[0], command[1:]...) //nolint:noctx // the caller stops it
 	cmd.Env, cmd.Stderr = cfg.environment(), cfg.Stderr

@@ -10,7 +10,8 @@ export async function startNode({ binary = process.env.WEDSYNC_BINARY || 'wedsyn
   const data = await mkdtemp(join(tmpdir(), 'wedsync-'))
   const ready = join(data, 'ready')
   const child = spawn(binary, [
-    'serve', '--addr', '127.0.0.1:0', '--data', data, '--ready-file', ready, '--clickhouse', 'off', '--log-level', 'warn',
+    'serve', '--ready-file', ready, '--set', `data=${data}`,
+    '--set', 'http.addr=127.0.0.1:0', '--set', 'clickhouse.dsn=off', '--set', 'logging.level=warn', // flags in args override these
     '--set', 'delivery.allowPrivate=127.0.0.0/8,::1/128', ...args,
   ], { stdio: ['ignore', 'ignore', 'pipe'] })
   let said = ''

@@ -16,7 +16,7 @@ const approvalBatch = 1000
 type outboxApproveCmd struct {
 	cli.NodeFlags
 	IDs     []string `arg:"" optional:"" name:"id" help:"Only these entries, from an earlier --dry-run."`
-	Wedding *string  `help:"Only the removals from the wedding with this key in your tables." placeholder:"KEY"`
+	Wedding string   `help:"Only the removals from the wedding with this key in your tables." placeholder:"KEY"`
 	DryRun  bool     `help:"List the waiting removals without approving them."`
 	Yes     bool     `short:"y" help:"Skip the confirmation prompt."`
 }
@@ -36,10 +36,7 @@ func (c outboxApproveCmd) Run(ctx context.Context, w cli.World, p cli.Printer) e
 	if p.JSON && !c.DryRun && !c.Yes {
 		return cli.Usagef("cannot ask for confirmation with --json; pass --yes or --dry-run")
 	}
-	if c.Wedding != nil && *c.Wedding == "" {
-		return cli.Usagef("--wedding is empty; name a wedding's key, or leave the flag out to select all")
-	}
-	if c.Wedding != nil && len(c.IDs) > 0 {
+	if c.Wedding != "" && len(c.IDs) > 0 {
 		return cli.Usagef("pass either IDs or --wedding, not both")
 	}
 	node, err := c.Client()
@@ -79,7 +76,7 @@ func (c outboxApproveCmd) selected(ctx context.Context, node *cli.Client) ([]api
 	var weddings, contacts []api.OutboxWait
 	for _, wait := range all {
 		switch {
-		case c.Wedding != nil && wait.Wedding != *c.Wedding, len(c.IDs) > 0 && !slices.Contains(c.IDs, wait.ID):
+		case c.Wedding != "" && wait.Wedding != c.Wedding, len(c.IDs) > 0 && !slices.Contains(c.IDs, wait.ID):
 		case wait.Wedding == "":
 			contacts = append(contacts, wait)
 		default:
@@ -93,8 +90,8 @@ func (c outboxApproveCmd) selected(ctx context.Context, node *cli.Client) ([]api
 			return nil, fmt.Errorf("no entry has the ID %q, so nothing was approved; %s", id, remedy)
 		}
 	}
-	if c.Wedding != nil && len(chosen) == 0 {
-		return nil, fmt.Errorf("no removal from the wedding %q waits; %s", *c.Wedding, remedy)
+	if c.Wedding != "" && len(chosen) == 0 {
+		return nil, fmt.Errorf("no removal from the wedding %q waits; %s", c.Wedding, remedy)
 	}
 	return chosen, nil
 }

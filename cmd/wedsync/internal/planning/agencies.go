@@ -88,9 +88,9 @@ type agenciesSetCmd struct {
 	MovedBy        *string           `help:"If it is api, others can only propose to move or cancel a wedding." placeholder:"SOURCE"`
 	MessagesPerDay *uint64           `help:"The agency's budget at the installation's accounts. 0 restores the default." placeholder:"N"`
 	Reminders      *string           `help:"Whether people are reminded to answer: on, off, or default for the installation's choice." enum:"on,off,default" placeholder:"CHOICE"`
-	Accounts       []string          `help:"The integrations that send the agency's messages." placeholder:"ID"`
-	MinorFacts     []string          `help:"The facts whose changes ask nobody, such as guestCount. The word default restores the installation's list." placeholder:"FACT"`
-	FactOwners     map[string]string `help:"The source that owns a fact, as in weddings.factOwners." placeholder:"FACT=SOURCE"`
+	Accounts       []string          `emptyok:"" help:"The integrations that send the agency's messages." placeholder:"ID"`
+	MinorFacts     []string          `emptyok:"" help:"The facts whose changes ask nobody, such as guestCount. The word default restores the installation's list." placeholder:"FACT"`
+	FactOwners     map[string]string `emptyok:"" help:"The source that owns a fact, as in weddings.factOwners." placeholder:"FACT=SOURCE"`
 }
 
 func (agenciesSetCmd) Help() string {

@@ -22,7 +22,7 @@ import (
 // DemoCmd is "wedsync demo".
 type DemoCmd struct {
 	Cluster bool          `help:"Run three core nodes and an edge node, and kill the log's leader during a change."`
-	SDK     string        `name:"sdk" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
+	SDK     string        `name:"sdk" emptyok:"" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
 	Keep    string        `help:"Keep the node's data in this folder instead of a temporary one." placeholder:"DIR"`
 	Timeout time.Duration `help:"Time limit for the demo." default:"2m"`
 	Serve   bool          `help:"Instead of playing the scenes, keep a node running with a sample season and delivery history, and show its mail on an inbox page. With --cluster, keep the cluster running after its scenes."`
