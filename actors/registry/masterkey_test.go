@@ -202,8 +202,9 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.restart("a", alone)
-	setSecrets(t, c.nodes["a"], "s", values{"signing": event.SecretOf(secretC)})
-	c.open("with the old key on b alone", secretC)
+	const newest = "whsec_GBkaGxwdHh8gISIjJCUmJygpKissLS4v"
+	setSecrets(t, c.nodes["a"], "s", values{"signing": event.SecretOf(newest)})
+	c.open("with the old key on b alone", newest)
 }
 
 // A node that could not re-encrypt at startup does so when the others are ready, without another restart.

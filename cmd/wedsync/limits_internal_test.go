@@ -20,7 +20,7 @@ var internalLimits = strings.Fields(`
 	input.maxRepeated journal.MaxShards layout.MaxShards journal.MaxTold messaging.MaxTold jsclient.maxLag live.maxCount live.maxLatency operate.maxCounts
 	operate.maxRatio node.maxSpanValue rendering.maxMessageLines rendering.maxMessageSchedule rendering.maxMessageValue
 	rendering.maxSheetLine sysevents.maxFailures oauth.maxTokenLife observer.maxPanicText outbox.maxLag outbox.maxOutlineBytes outbox.maxPause
-	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues
+	peers.maxQueued quota.maxBatch peers.MaxBody logops.MaxPause tree.maxIdleGoroutines protocol.MaxDetail registry.maxSecretValues registry.maxRetired
 	compose.maxEvents rendering.maxJoinedNotes routing.maxDifferences routing.maxPatchBytes shard.maxReleaseDelay stream.maxTryPause
 	table.maxAttributes table.MaxBytes table.maxCellBytes table.maxCells table.maxColumns table.maxDefinitions table.maxDetails
 	table.maxErrors table.maxFormatBytes table.maxFormatTexts table.maxListed table.MaxRows
