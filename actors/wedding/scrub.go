@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+	"github.com/wedsync/wedsync/actors/timeofday"
 )
 
 // Mention is a part of a stored wedding that names a person or another couple.
@@ -26,7 +28,7 @@ type Mention struct {
 // Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
 // so that no older value takes its place.
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
-	s := scrubber{who: who, wedding: PublicID(w.ID), itemized: w.snapshot().Itemized()}
+	s := scrubber{who: who, wedding: PublicID(w.ID)}
 	before := w.beginChange()
 	maps.DeleteFunc(w.Facts, func(name string, _ *facts.Fact) bool { return s.finds("booking", name) })
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
@@ -79,10 +81,9 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 }
 
 type scrubber struct {
-	who      *event.DataSubject
-	wedding  string
-	itemized bool // see brief.Snapshot.Itemized
-	found    []Mention
+	who     *event.DataSubject
+	wedding string
+	found   []Mention
 }
 
 // finds reports whether text mentions the subject, and notes the mention.
@@ -120,7 +121,7 @@ func (s *scrubber) claim(fact string, c *Claim) bool {
 	if s.finds("source", c.Author) {
 		c.Author = event.Erased
 	}
-	hasItems := s.itemized && (fact == FactSchedule || facts.IsSchedulePart(fact))
+	hasItems := fact == FactSchedule || facts.IsSchedulePart(fact)
 	if !hasItems || !s.finds(fact, c.Value) {
 		return s.clear(fact, &c.Value)
 	}
@@ -128,16 +129,37 @@ func (s *scrubber) claim(fact string, c *Claim) bool {
 	return true
 }
 
-// items returns an item or a list without the fields that mention the subject, because items follow each other. It returns "" if that
-// is not enough.
+// items returns an item or a list without the texts that mention the subject. It returns "" if that is not enough.
 func (s *scrubber) items(text string) string {
-	var value any
-	_ = event.Decode([]byte(text), &value) // an unreadable value is removed
-	left, _ := event.Encode(s.fields(value))
-	if value == nil || s.who.In(string(left)) || s.who.InJSON(left) {
+	var entries []json.RawMessage
+	left := json.RawMessage(text)
+	if event.Decode(left, &entries) == nil {
+		left, _ = event.Encode(collect.Map(entries, s.entry)) // every entry is valid JSON
+	} else {
+		left = s.entry(left)
+	}
+	if s.mentions(left) {
 		return ""
 	}
 	return string(left)
+}
+
+func (s *scrubber) mentions(value []byte) bool { return s.who.In(string(value)) || s.who.InJSON(value) }
+
+// entry returns an item or an entry of a list without the texts that mention the subject. A line keeps its time.
+func (s *scrubber) entry(raw json.RawMessage) json.RawMessage {
+	var value any
+	if !s.mentions(raw) || event.Decode(raw, &value) != nil {
+		return raw
+	}
+	if line, ok := value.(string); ok {
+		_, _, title, timed := timeofday.Cut(line)
+		if timed && s.who.In(title) {
+			value = strings.Replace(strings.Join(strings.Fields(line), " "), title, event.Erased, 1)
+		}
+	}
+	left, _ := event.Encode(s.fields(value)) // it has been decoded from JSON
+	return left
 }
 
 // draft removes the unsent values that mention the subject. The planner's open editor then has an outdated revision.
@@ -159,7 +181,7 @@ func (s *scrubber) draft(d *Draft) {
 	}
 }
 
-// fields replaces each text in a decoded JSON value that mentions the subject.
+// fields replaces each text in a decoded JSON value that mentions the subject, and removes the fields that still do.
 func (s *scrubber) fields(value any) any {
 	switch v := value.(type) {
 	case string:
@@ -173,6 +195,9 @@ func (s *scrubber) fields(value any) any {
 	case map[string]any:
 		for name := range v {
 			v[name] = s.fields(v[name])
+			if field, _ := event.Encode(map[string]any{name: v[name]}); s.mentions(field) { // in its name, or as a number
+				delete(v, name)
+			}
 		}
 	}
 	return value

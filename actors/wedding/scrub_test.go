@@ -49,3 +49,18 @@ func TestErasureReachesTheDraft(t *testing.T) {
 		t.Errorf("the draft is %+v", s.ViewDraft())
 	}
 }
+
+func TestErasureKeepsTheRestOfAList(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, nil)
+	const dinner = `{"title":"Dinner","time":"7:00","table":12345678901234567890}`
+	s.set(`{"schedule":[{"time":"1pm","title":"Pick-up","note":"Ask kit@cars.test","kit@cars.test":true},"3:30 Meet kit@cars.test",` + dinner + `]}`)
+	who, err := event.Person("kit@cars.test")
+	s.must(err)
+	found := s.Scrub(who, s.now)
+	record, err := event.Encode(s.Wedding)
+	if s.must(err); len(found) == 0 || strings.Contains(string(record), "cars.test") || !strings.Contains(s.List(), dinner) {
+		t.Errorf("found %v, and kept %s", found, record)
+	}
+	s.wantTimes("pick-up 13:00, erased 15:30, dinner 19:00")
+}
