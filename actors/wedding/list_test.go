@@ -27,6 +27,19 @@ func TestContradictingList(t *testing.T) {
 	}
 }
 
+func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
+	t.Parallel()
+	s := sheetStage(t, saturday, items{"dinner": {Title: "Dinner", Time: "19:00"}})
+	s.answer(florist, false)
+	s.listFrom("2", `["17:00 Dinner","21:00 First dance"]`)
+	s.wantTimes("ceremony 15:00, dinner 19:00, first-dance 21:00")
+	s.wantState("florist", wedding.StateConfirmed)
+	all := s.Conflicts()
+	if len(all) != 1 || all[0].Value != "Dinner, 19:00" || all[0].OtherValue != "Dinner, 17:00" || all[0].OtherSource != "api:supplierId=2" {
+		t.Errorf("the conflicts are %+v", all)
+	}
+}
+
 func TestSuppliersListsAreSeparate(t *testing.T) {
 	t.Parallel()
 	const flowers = `["09:00 Set-up","22:00 Pick-up"]`

@@ -19,7 +19,6 @@ const (
 	limitBookings     = "bookings"
 	limitChannels     = "channels"
 	limitRecipients   = "recipients"
-	subjectEntries    = "entries"
 	subjectIdentity   = "identity"
 )
 
@@ -60,7 +59,7 @@ func (w *Wedding) problems() (all []Problem) {
 	if p, ok := w.unlikelyDate(); ok {
 		all = append(all, p)
 	}
-	return slices.Concat(all, w.unusedProblems(), w.vacancyProblems())
+	return slices.Concat(all, w.vacancyProblems())
 }
 
 // dismissProblem hides the problems with a name, and reports whether there were any.
@@ -71,8 +70,6 @@ func (w *Wedding) dismissProblem(name string) (found bool) {
 			continue
 		case p.Kind == ProblemVacancy:
 			w.dismissVacancy(name)
-		case name == subjectEntries:
-			collect.Put(&w.Problems, name, Claim{Stamp: w.schedule().Unused.Stamp})
 		case p.Kind == ProblemDate:
 			w.Plausible = w.Start().Format(time.DateOnly)
 		default: // the stamp stays, so that a repeated event does not bring the problem back
@@ -101,16 +98,4 @@ func (w *Wedding) unlikelyDate() (Problem, bool) {
 		Fact: FactStart, Detail: "The date " + start.Format(time.DateOnly) + " " + detail + ".",
 		Source: first.Source, At: first.Stamp.Time(), Kind: ProblemDate,
 	}, detail != ""
-}
-
-// unusedProblems reports what is not used of the product's list, unless the planner has dismissed that.
-func (w *Wedding) unusedProblems() []Problem {
-	if w.Facts[FactSchedule].Current().Value == "" {
-		return nil
-	}
-	c := w.schedule().Unused
-	if c.Value == "" || !c.Stamp.After(w.Problems[subjectEntries].Stamp) {
-		return nil
-	}
-	return []Problem{{Fact: subjectEntries, Detail: c.Value, Source: c.Source, At: c.Stamp.Time(), Kind: ProblemUnreadable}}
 }

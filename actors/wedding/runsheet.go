@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,14 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/editing"
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 )
+
+// CheckList returns an error if a part of a published schedule would be lost or misread.
+func CheckList(list json.RawMessage) *event.FieldError { return runsheet.CheckList(list) }
+
+// CheckParticipants returns an error if a published schedule names a participant that it cannot name. scope is Statement.Scope.
+func (w *Wedding) CheckParticipants(list json.RawMessage, scope string) *event.FieldError {
+	return runsheet.CheckParticipants(list, w.Participants, scope)
+}
 
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed item
 // that has not started. Errors are *event.FieldError.

@@ -344,14 +344,10 @@ func TestOutboxEventWithALongScheduleReachesItsParticipants(t *testing.T) {
 					'duration', 1, 'place', 'Garden', 'note', 'Bring the long cables', 'participants', ARRAY[2])) || '[` + last + `]'))
 			FROM generate_series(1, 198) n`)
 	}
-	const toast = `{"title": "Toast", "time": "23:00", "participants": ["best man"], "after": "dinner"}`
+	const toast = `{"title": "Toast", "time": "23:00", "color": "gold"}`
 	publish(`{"title": "Set-up", "time": "09:00", "participants": ["1"]}`, toast)
 	p.wantMails(map[string]string{"rosa": "", "theo": ""})
-	p.has(p.get("weddings/c1"), "Station 198", "do not work on this wedding: best man.", "are not used: after.")
-	p.has(p.send("", "DELETE", "/api/weddings/c1/conflicts/entries", ""), "")
-	if got := p.get("weddings/c1"); strings.Contains(got, "not used") {
-		t.Error("the dismissed problem is still shown")
-	}
+	p.has(p.get("weddings/c1"), "Station 198")
 	publish(`{"title": "Set-up", "time": "08:00", "participants": 1}`, toast)
 	p.wantMails(map[string]string{"rosa": "08:00"})
 }

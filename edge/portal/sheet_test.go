@@ -100,11 +100,11 @@ func TestTheCallSheetFollowsTheDay(t *testing.T) {
 func TestAListWithAnotherCeremonyTimeShowsOnlyTheStart(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
-	s.tell(`"schedule":[{"time":"14:30","title":"Ceremony"},"Photos by the lake",{"time":"after dark","title":"Lanterns"}]`)
+	s.tell(`"schedule":[{"time":"14:30","title":"Ceremony"},"Photos by the lake",{"title":"Lanterns"}]`)
 	flora := s.visitor(t, "flora", "")
 	for _, path := range []string{s.page("flora"), home} {
 		page := flora.get(path).visible()
-		page.shows(t, "15:00 Ceremony", "Photos by the lake", "after dark Lanterns")
+		page.shows(t, "15:00 Ceremony", "Photos by the lake", "Lanterns")
 		page.hides(t, "14:30", "The whole day", "Your call time")
 	}
 }

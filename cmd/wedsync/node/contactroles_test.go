@@ -113,7 +113,7 @@ func TestALineMeansTheSamePastedAndPublished(t *testing.T) {
 	a.call("PATCH /api/weddings/w1", `{"schedule":["%s"]}`, strings.Join(lines, `","`))
 	check("published", a.get("weddings/w1/schedule"))
 	a.confirmLastMail("bo", "14:45", "19:00")
-	for _, text := range []string{"4", "1530", "24:00", "13 pm"} {
-		a.wantRefusal(422, "not a time of day", "PUT /api/weddings/w1/schedule/tea", `{"title":"Tea","time":"`+text+`"}`)
+	for text, reason := range map[string]string{"4": "write 04:00 or 16:00", "3:30": "write 03:30 or 15:30", "13 pm": "not a time of day"} {
+		a.wantRefusal(422, reason, "PUT /api/weddings/w1/schedule/tea", `{"title":"Tea","time":"`+text+`"}`)
 	}
 }

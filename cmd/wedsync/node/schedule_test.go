@@ -276,7 +276,7 @@ func TestALongScheduleAndItsList(t *testing.T) {
 func TestAPublishedListCanBeEditedByItem(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
-	const list = `[{"time":"13:30","title":"Ceremony"},{"time":"after dark","title":"Fireworks"},{"time":"18:00","title":"Dinner","table":4}]`
+	const list = `[{"time":"13:30","title":"Ceremony"},{"title":"Fireworks"},{"time":"18:00","title":"Dinner","table":4}]`
 	a.emit("couple:updates:w1", "timeline.updated", 0, `"schedule":%s`, list)
 	if w := a.get("weddings/w1"); string(w.Schedule) != list || len(w.Conflicts) != 1 || w.Conflicts[0].Kind != wedding.Contradicts {
 		t.Errorf("got %s", w.text)

@@ -17,6 +17,8 @@ type Claim struct {
 	Author string `json:"author,omitempty"`
 	// Context is set if the value has only filled a gap. It yields to any statement, even an older one.
 	Context bool `json:"context,omitempty"`
+	// Partial is set for a list that leaves the items of others alone. Release 1.7 and earlier stored lists without it.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Fact holds the claims that matter for one fact.

@@ -19,7 +19,7 @@ type Set map[string]*Fact
 func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (leftOut []string) {
 	gaps := fs.Gaps(s)
 	for _, f := range slices.Concat(s.Facts, s.Proposed) {
-		c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source}
+		c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source, Partial: isPartial(f.Name, f.Value)}
 		supplierDecides := IsDecisive(f.Name) && BySupplier(s) && shared
 		if Disputes(s, f) || supplierDecides || IsBooking(f.Name) {
 			c.Author = s.Author.String()
@@ -61,6 +61,9 @@ func (fs Set) Add(name string, c Claim) {
 		return
 	}
 	f.Claims = slices.Insert(f.Claims, at, c)
+	if name == Schedule {
+		defer fs.keepWholeList(fs.WholeList())
+	}
 	oldest := f.Claims[len(f.Claims)-1]
 	if IsDecisive(name) || IsBooking(name) || name == Delay {
 		f.trim(fs[End].Current().Stamp, fs[Schedule].Current().Stamp, fs.placements(name))
@@ -135,7 +138,7 @@ func (fs Set) With(values map[string]string) Set {
 		newest.At = max(newest.At, f.Current().Stamp.At+1)
 	}
 	for name, value := range values {
-		trial.Add(name, Claim{Value: value, Stamp: newest})
+		trial.Add(name, Claim{Value: value, Stamp: newest, Partial: isPartial(name, value)})
 	}
 	return trial
 }

@@ -2,46 +2,49 @@ package runsheet
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/fact"
-	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
 )
 
-// itemOnlyFields decide an item's time or people, but have no effect in an entry of a list.
-var itemOnlyFields = []string{"roles", "info", "after", "offset", "day"}
-
-// assignEntries gives the items of a merged list the participants that its entries name, and notes what is not used. Publishers may
-// mean guests by that field, so it counts only if it names a person who works or has worked on the wedding.
-func (sc *Schedule) assignEntries(l *list) {
-	known := func(id string) bool { return sc.team.Find(func(p *team.Participant) bool { return p.ID == id }) != nil }
-	var fields, strangers []string
-	for _, e := range l.entries {
-		for _, name := range itemOnlyFields {
-			if !facts.IsBlank(e.fields[name]) {
-				fields = collect.AppendNew(fields, name)
+// CheckParticipants returns an error if an entry of a published list names a participant that the team has never had. scope is that
+// of facts.Statement: a supplier's list cannot assign items to others.
+func CheckParticipants(list json.RawMessage, tm team.Team, scope string) *event.FieldError {
+	var all []json.RawMessage
+	_ = event.Decode(list, &all) // CheckList reports the error
+	for i, raw := range all {
+		var e entry
+		_ = event.Decode(raw, &e.fields) // a line has no fields
+		ids, _ := e.participants()
+		for _, id := range ids {
+			own := slices.ContainsFunc(tm.ParticipantsOf(scope), func(p *team.Participant) bool { return p.ID == id })
+			switch {
+			case scope != "" && !own:
+				return entryError(i, facts.InvalidField("participants", "%.80q cannot be named in a supplier's own list; leave the field out", id))
+			case !hasWorked(tm, id):
+				return entryError(i, facts.InvalidField("participants", "%.80q does not work on this wedding; correct the id, or add the participant first", id))
 			}
 		}
+	}
+	return nil
+}
+
+func hasWorked(tm team.Team, id string) bool {
+	return tm.Find(func(p *team.Participant) bool { return p.ID == id }) != nil
+}
+
+// assignEntries gives the items of a merged list the participants that its entries name. A stored list may mean guests by that field,
+// so it counts only if it names a person who works or has worked on the wedding.
+func (sc *Schedule) assignEntries(l *list) {
+	for _, e := range l.entries {
 		ids, given := e.participants()
-		if given && (len(ids) == 0 || slices.ContainsFunc(ids, known)) {
+		known := slices.ContainsFunc(ids, func(id string) bool { return hasWorked(sc.team, id) })
+		if given && (len(ids) == 0 || known) {
 			e.slot.Participants, e.slot.Info = ids, false
 		}
-		strangers = append(strangers, slices.DeleteFunc(slices.Clone(ids), known)...)
 	}
-	var sentences []string
-	if strangers = slices.Compact(slices.Sorted(slices.Values(strangers))); len(strangers) > 0 {
-		sentences = append(sentences, fmt.Sprintf("The schedule names participants who do not work on this wedding: %.200s.",
-			strings.Join(strangers, ", ")))
-	}
-	if len(fields) > 0 {
-		sentences = append(sentences, fmt.Sprintf("These fields of the schedule's entries are not used: %s.", strings.Join(fields, ", ")))
-	}
-	sc.Unused = facts.Claim{Value: strings.Join(sentences, " "), Stamp: l.Stamp, Source: l.Source}
 }
 
 // participants returns the sorted IDs in an entry's field of that name, which has one ID or a list of them. Any other value is
@@ -56,8 +59,8 @@ func (e *entry) participants() (ids []string, given bool) {
 		values = []json.RawMessage{raw}
 	}
 	for _, value := range slices.DeleteFunc(values, facts.IsBlank) {
-		id, err := fact.Text.Read(value)
-		if err != nil {
+		id, ok := textOf(value)
+		if !ok {
 			id = string(value)
 		}
 		ids = append(ids, id)

@@ -38,7 +38,7 @@ func (s *slot) side(start, duration int) side {
 // crossing warns if the ceremony has moved past an item, into it or out of it. A conflict or a misfit may say so instead.
 func (sc *Schedule) crossing(s *slot) []ScheduleWarning {
 	bothTimed := sc.hasTime() && s.timed && s.id != facts.Ceremony
-	if !bothTimed || sc.Clash != nil || s.late != 0 {
+	if !bothTimed || sc.contradicted || s.late != 0 {
 		return nil
 	}
 	then, ok := sc.ceremonyFor(s)

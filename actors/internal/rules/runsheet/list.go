@@ -5,18 +5,14 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
-	"github.com/wedsync/wedsync/actors/timeofday"
 )
 
-// Events and vendors know the schedule as a list of entries, such as {"time": "16:00", "title": "Ceremony"}.
-
-// list is a claim with such a list.
+// list is a claim with a list of entries, which is how events and vendors know the schedule.
 type list struct {
 	facts.Claim
 	entries []*entry
@@ -24,50 +20,19 @@ type list struct {
 	roles   []*team.Participant // of that supplier
 }
 
-type entry struct {
-	raw    json.RawMessage
-	fields map[string]json.RawMessage // nil unless it is an object
-	slot   *slot                      // the item that it has been matched to
-
-	id, title, time string
-	timed, dated    bool // dated means that it has a date as well as a time of day
-	minutes         int  // see calendar
-	duration        int  // in minutes, if it is a line with a range
-}
-
-// appliedTo returns an item with the title, place, note and duration that the entry states.
-func (e *entry) appliedTo(item Item) Item {
-	item.Title = cmp.Or(e.title, item.Title)
-	item.Place = cmp.Or(e.text("place"), e.text("location"), item.Place)
-	item.Note = cmp.Or(e.text("note"), e.text("notes"), item.Note)
-	item.Duration = cmp.Or(e.duration, item.Duration)
-	if minutes, err := strconv.Atoi(e.text("duration")); err == nil && minutes >= 0 && minutes <= minutesPerDay {
-		item.Duration = minutes
-	}
-	return item
-}
-
-func (e *entry) text(field string) string {
-	text, _ := fact.Text.Read(e.fields[field]) // publishers may use the field for something else
-	return text
-}
-
 // readList reads a list with the schedule's calendar.
 func (sc *Schedule) readList(c facts.Claim) *list {
 	var all []json.RawMessage
 	_ = event.Decode([]byte(c.Value), &all) // a list that was cleared has no entries
 	l, evening := &list{Claim: c}, false
-	for _, raw := range all {
-		e := &entry{raw: raw}
-		l.entries = append(l.entries, e)
-		if event.Decode(raw, &e.fields) != nil {
-			line, _ := fact.Text.Read(raw)
-			sc.readLine(e, line)
-		} else {
-			e.id = e.text("id")
-			e.title = cmp.Or(e.text("title"), e.text("name"))
-			e.time = e.text("time")
-			e.minutes, e.timed = readClock(e.time)
+	if c.Partial {
+		l.entries, _ = readEntries(all) // CheckList has reported the error
+	} else {
+		l.entries = collect.Map(all, readFormerEntry)
+	}
+	for _, e := range l.entries {
+		if e.line != "" && e.timed {
+			sc.keepFormerNames(e)
 		}
 		if m, invalid := event.ReadMoment(e.time); invalid == nil && !m.AllDay && !sc.start.IsZero() {
 			cal := sc.calendar
@@ -78,7 +43,7 @@ func (sc *Schedule) readList(c facts.Claim) *list {
 			e.dated = true
 			e.minutes = cal.minutesOf(m.Time)
 		} else if e.timed {
-			if day, invalid := event.ReadMoment(e.text("date")); invalid == nil && !sc.start.IsZero() {
+			if day, invalid := event.ReadMoment(e.date); invalid == nil && !sc.start.IsZero() {
 				e.minutes += int(facts.DayOf(day).Sub(sc.day).Minutes())
 			} else if evening && e.minutes < nightEnds {
 				e.minutes += minutesPerDay
@@ -89,53 +54,52 @@ func (sc *Schedule) readList(c facts.Claim) *list {
 	return l
 }
 
-// readLine reads an entry such as "16:00 Ceremony" or "1:30-2 pm Portraits". A list has no preview, so a line such as "3.30 Vows",
-// which may well mean the afternoon, stays a title.
-func (sc *Schedule) readLine(e *entry, line string) {
-	start, end, title, ok := timeofday.Cut(line)
-	former, wasTimed := formerTitle(line)
-	doubtful := start.Unmarked && (start.Bare || start.Since < 7*time.Hour)
-	if !ok || doubtful && !wasTimed {
-		e.title = line
-		return
+// dropReplaced removes the items that were gone when a list was published, because the run sheet had been cleared or replaced.
+func (sc *Schedule) dropReplaced() {
+	whole := sc.readList(sc.facts.WholeList())
+	kept := sc.match(whole)
+	for _, e := range whole.entries {
+		kept[e.slot] = !e.added
 	}
-	e.title = title
-	e.timed = true
-	e.minutes = int(start.Since / time.Minute)
-	if end != nil {
-		period := minutesPerDay
-		if start.Unmarked && end.Unmarked { // as in 11:30-1:00
-			period /= 2
-		}
-		e.duration = (int(end.Since/time.Minute) - e.minutes + minutesPerDay) % period
-	}
-	sc.keepFormerNames(e, former)
+	sc.remove(func(s *slot) bool { return !kept[s] && !s.source.Stamp.After(whole.Stamp) })
 }
 
-// merge applies a list. The product's replaces the run sheet, and one whose scope is a supplier only adds to it.
+// merge applies a list. A partial one leaves the items that it does not mention, and a supplier's changes only the supplier's own.
 func (sc *Schedule) merge(l *list) {
 	sc.list, sc.Clash = l, nil
+	if l.scope == "" && l.Partial {
+		sc.dropReplaced()
+	}
 	matched := sc.match(l)
-	if l.scope == "" {
+	if l.scope == "" && !l.Partial {
 		sc.remove(func(s *slot) bool { return !matched[s] })
 	}
+	sc.place()
+	var applied []*entry
 	for _, e := range l.entries {
 		s := e.slot
-		if l.scope == "" || s.id == facts.Ceremony {
-			s.scopes = nil
-		} else if s.source.Source == "" || len(s.scopes) > 0 { // it is new, or only in other suppliers' lists
+		listedOnly := s.id != facts.Ceremony && (e.added || len(s.scopes) > 0)
+		if !listedOnly && l.locked(s) {
+			sc.object(l, e)
+			continue
+		}
+		if l.scope != "" && listedOnly {
 			s.scopes = append(s.scopes, l.scope)
 		}
 		s.entry, s.Item = e, e.appliedTo(s.Item)
+		if l.Partial {
+			s.Title = cmp.Or(s.Title, e.id)
+		}
+		applied = append(applied, e)
 	}
 	// Fixing an item moves its followers, so it comes before them.
 	depths := map[*entry]int{}
-	for _, e := range l.entries {
+	for _, e := range applied {
 		chain, _ := sc.chain(e.slot)
 		depths[e] = len(chain)
 	}
 	depth := 0
-	for _, e := range slices.SortedStableFunc(slices.Values(l.entries), func(a, b *entry) int { return depths[a] - depths[b] }) {
+	for _, e := range slices.SortedStableFunc(slices.Values(applied), func(a, b *entry) int { return depths[a] - depths[b] }) {
 		if depths[e] != depth {
 			depth = depths[e]
 			sc.place()
@@ -152,18 +116,32 @@ func (l *list) foreign(s *slot) bool {
 	return !s.names(l.roles) && !slices.Contains(s.scopes, l.scope)
 }
 
-// match gives each entry an item: the one with its ID, or else one with its title, or else a new one. Two suppliers may each have a
-// set-up, so an item of others matches only if it has the same time.
+// locked reports whether the list is a supplier's, and may not change an item.
+func (l *list) locked(s *slot) bool {
+	return l.scope != "" && l.Partial && (s.id == facts.Ceremony || !s.names(l.roles))
+}
+
+// mayMean reports whether an entry can be about an item that has its ID or its title. Two suppliers may each have a set-up, and
+// may each number their entries.
+func (l *list) mayMean(e *entry, s *slot) bool {
+	sameTime := s.timed == e.timed && s.minutes == e.minutes
+	if !l.locked(s) || s.id == facts.Ceremony {
+		return !l.foreign(s) || sameTime
+	}
+	title := facts.Slug(e.title)
+	sameTitle := e.title == "" || title == facts.Slug(s.Title) || slices.Contains(s.titles, title)
+	sameDetails := e.duration == s.Duration && e.place == s.Place && e.note == s.Note
+	sameID := e.id == s.id && len(s.scopes) == 0
+	return sameTitle && (s.forEverybody() || s.Info || sameID || sameTime && sameDetails)
+}
+
+// match gives each entry an item: the one with its ID, or else one with its title, or else a new one.
 func (sc *Schedule) match(l *list) map[*slot]bool {
 	sc.place()
 	matched, byTitle, numbers := map[*slot]bool{}, map[string][]*slot{}, map[string]int{}
 	take := func(e *entry, candidates ...*slot) bool {
 		for _, s := range candidates {
-			if s == nil || matched[s] {
-				continue
-			}
-			sameTime := s.timed == e.timed && s.minutes == e.minutes
-			if !l.foreign(s) || sameTime {
+			if s != nil && !matched[s] && l.mayMean(e, s) {
 				e.slot, matched[s] = s, true
 				return true
 			}
@@ -202,7 +180,7 @@ func (sc *Schedule) match(l *list) map[*slot]bool {
 			s.id = id + "-" + strconv.Itoa(numbers[id]+1)
 		}
 		sc.put(s)
-		take(e, s)
+		e.slot, e.added, matched[s] = s, true, true
 	}
 	return matched
 }
@@ -218,7 +196,7 @@ func (sc *Schedule) retime(e *entry, l *list) {
 	}
 	sharedTime := s.timed && s.id != facts.Ceremony && len(s.scopes) == 0
 	if l.scope != "" && sharedTime && s.source.Source != l.Source {
-		sc.Clash = contradiction(s.Title, clockText(e.minutes), source, clockText(s.minutes), s.source)
+		sc.Clash = contradiction(s.titleAt(e.minutes), source, s.titleAt(s.minutes), s.source)
 	}
 	s.Time = clockText(e.minutes)
 	s.Day = dayNumber(e.minutes)
@@ -247,13 +225,15 @@ func (sc *Schedule) noteContradiction() {
 	}
 	if start := sc.facts.ClaimOf(facts.Start); !sc.itemized || !start.Stamp.After(sc.list.Stamp) {
 		// otherwise the planner has said what follows it
-		sc.Clash = contradiction(s.Title, clockText(s.minutes), start, clockText(s.entry.minutes), sc.list.Claim)
+		sc.Clash = contradiction(s.titleAt(s.minutes), start, s.titleAt(s.entry.minutes), sc.list.Claim)
 	}
 }
 
-func contradiction(title, clock string, by facts.Claim, otherClock string, other facts.Claim) *facts.Conflict {
+func (s *slot) titleAt(minutes int) string { return s.Title + ", " + clockText(minutes) }
+
+func contradiction(value string, by facts.Claim, otherValue string, other facts.Claim) *facts.Conflict {
 	return &facts.Conflict{
 		Fact: facts.Schedule, Kind: facts.Contradicts, At: facts.LaterClaimTime(by, other),
-		Value: title + ", " + clock, Source: by.Source, OtherValue: title + ", " + otherClock, OtherSource: other.Source,
+		Value: value, Source: by.Source, OtherValue: otherValue, OtherSource: other.Source,
 	}
 }

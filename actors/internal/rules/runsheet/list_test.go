@@ -36,15 +36,15 @@ func TestListIsMatchedToItems(t *testing.T) {
 		"by ID": {strings.NewReplacer("Portraits", "Group photos").Replace, "setup 09:00, check 10:00, ceremony 16:00, photos 17:00"},
 		"by title": {
 			func(string) string {
-				return `["16:00 PORTRAITS","9:00 set up","15:00 The ceremony","10:00 Sound check"]`
+				return `["16:00 PORTRAITS","09:00 set up","15:00 The ceremony","10:00 Sound check"]`
 			},
 			"setup 09:00, check 10:00, ceremony 16:00, photos 17:00",
 		},
 		"a moved follower is fixed": {strings.NewReplacer("16:00", "16:20").Replace, "setup 09:00, check 10:00, ceremony 16:00, photos 16:20"},
 		"a follower is left behind": {strings.NewReplacer("09:00", "08:00").Replace, "setup 08:00, check 10:00, ceremony 16:00, photos 17:00"},
-		"a missing entry is removed": {
+		"a missing item stays": {
 			func(string) string { return `["10:00 Sound check","16:00 Portraits"]` },
-			"check 10:00, ceremony 16:00, photos 17:00",
+			"setup 09:00, check 10:00, ceremony 16:00, photos 17:00",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,6 +61,33 @@ func TestListIsMatchedToItems(t *testing.T) {
 				t.Errorf("the sound check is %+v, and the conflict is %v", check, s.schedule().Clash)
 			}
 		})
+	}
+}
+
+func TestOnlyClearingRemovesThePlannersItems(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t, saturday, items{"dinner": {Title: "Dinner", Time: "19:00"}})
+	s.set(facts.Schedule, `["20:00 Cake","22:00 Disco"]`)
+	s.set(facts.Schedule, `["22:00 Disco"]`)
+	s.wantTimes("ceremony 15:00, dinner 19:00, disco 22:00")
+	s.set(facts.Schedule, `[]`)
+	s.wantTimes("ceremony 15:00, dinner 19:00")
+	s.set(facts.Schedule, "")
+	s.wantTimes("")
+	s.apply(s.schedule().EditItems(items{"toast": {Title: "Toast", Time: "18:00"}}, nil))
+	for _, list := range []string{`["20:00 Cake"]`, `["20:10 Cake"]`, `["20:20 Cake"]`} {
+		s.set(facts.Schedule, list)
+	}
+	s.wantTimes("ceremony 15:00, toast 18:00, cake 20:20")
+}
+
+func TestAMovedEntryHasNoOutdatedEnd(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t, saturday, items{"photos": {Title: "Photos", After: "ceremony", Offset: 60}})
+	s.set(facts.Schedule, `[{"title":"Photos","time":"16:00","end":"16:45"}]`)
+	s.set(facts.Start, "2027-06-12T16:00:00+02:00")
+	if got := s.schedule().Render(); !strings.Contains(got, `{"duration":45,"time":"17:00","title":"Photos"}`) {
+		t.Errorf("the list is %s", got)
 	}
 }
 

@@ -54,7 +54,8 @@ func (sc *Schedule) renderEntry(s *slot, unmoved bool) json.RawMessage {
 		return e.raw
 	default:
 		maps.Copy(fields, e.fields)
-		if e.duration > 0 {
+		if e.hasEnd {
+			delete(fields, "end")
 			fields["duration"] = fact.Count.Encode(strconv.Itoa(e.duration))
 		}
 	}

@@ -27,7 +27,9 @@ type Schedule struct {
 	delay     delay           // it applies only if delayed is true
 	list      *list           // the newest, or nil
 	Clash     *facts.Conflict // a list that contradicts the start or another source's item
-	Unused    facts.Claim     // describes what is not used of the product's list
+
+	objections   []objection
+	contradicted bool // Clash is about more than objections
 }
 
 func (sc *Schedule) find(id string) *slot { return sc.byID[id] }
@@ -128,6 +130,8 @@ func Derive(fs facts.Set, tm team.Team) *Schedule {
 		s.line = sc.line(s)
 	}
 	sc.noteContradiction()
+	sc.contradicted = sc.Clash != nil
+	sc.noteObjections()
 	return sc
 }
 

@@ -197,6 +197,9 @@ func basisOf(fs facts.Set, tm team.Team, parts []string) string {
 	for _, name := range append(parts, facts.Start, facts.Date, facts.TimeZone) {
 		c := fs[name].Current()
 		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, c.Value)
+		if c.Partial { // a node of release 1.7 drops the mark, which changes the list's meaning
+			text = append(text, '+')
+		}
 		if f := fs[name]; facts.IsSchedulePart(name) { // a list may be matched to its earlier claims
 			text = fmt.Append(text, f.Claims[len(f.Claims)-1].Stamp.At, fs.Previous(name).Stamp.At)
 		}

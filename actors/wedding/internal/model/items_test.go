@@ -27,6 +27,7 @@ type item struct {
 	after  string
 	offset int
 	who    []string
+	listed bool // only lists have it, so a list can remove it
 }
 
 // runSheet is the truth about the schedule.
@@ -301,8 +302,8 @@ func (m *model) publishList() {
 	switch id := pick(m, m.ids()...); {
 	case id == ceremony:
 		id = "toast" + strconv.Itoa(m.serial())
-		m.items[id], times[id] = &item{}, 18*60
-	case m.chance(30):
+		m.items[id], times[id] = &item{listed: true}, 18*60
+	case m.items[id].listed && m.chance(30):
 		delete(m.items, id)
 		delete(times, id)
 	case m.chance(70):
