@@ -63,7 +63,7 @@ func (a *API) misspelledCategories(m *event.Mapping, beside []event.Integration)
 }
 
 // checkOwnerNames returns a problem if an integration misspells an owner variable. No event would name a different owner by that
-// variable, so the integration would get everybody's events.
+// variable, so the integration would receive the events of all owners.
 func (a *API) checkOwnerNames(in *event.Integration) error {
 	for _, name := range slices.Sorted(maps.Keys(in.Owner)) {
 		meant := input.Misspelled(strings.Replace(name, "_id", "Id", 1), []string{"supplierId", "coupleId", "weddingId", "agencyId", "venueId"})

@@ -34,7 +34,7 @@ func checkQuery(r *http.Request, known ...string) error {
 	return withFields(problem.New(problem.FieldInvalid, "the query is invalid"), wrong...)
 }
 
-// parameterMistake says what is wrong with a query parameter, or returns "".
+// parameterMistake returns the reason why a query parameter is invalid, or "".
 func parameterMistake(name string, values, known []string) string {
 	switch {
 	case len(known) == 0:
