@@ -41,9 +41,6 @@ func TestAScriptLeavesOutWhatIsDoubtful(t *testing.T) {
 
 	o.expect("ID,Couple,Blue,DJ,DJ email\nw6,Ed & Fay,no,Kit,kit@example.com\n", imports, exitOK)
 	o.has(o.send("", "GET", "/api/weddings/w6/participants", ""), "kit@example.com")
-
-	// Earlier releases ignored the venue's address, and so needed no confirmation.
-	o.expect("Couple,Date,Venue,Venue email\nGil & Hal,YEAR-09-04,Barn,barn@example.com\n", "weddings import -", exitOK, "1 created", "--exact", "deliveries to send: 0")
 }
 
 func TestSuppliersJoinAPostponedWeddingOnceItHasADate(t *testing.T) {

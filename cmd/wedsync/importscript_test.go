@@ -18,35 +18,50 @@ func importOf(t *testing.T, text string) string {
 	return "weddings import " + path
 }
 
-func TestScriptsOfEarlierReleasesStillImport(t *testing.T) {
+func TestAScriptStopsAtAMistake(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	o.withMail()
-	const nobody = `"items":[]`
-	for id, c := range map[string]struct{ titles, cells, stdin, flags, participants string }{
-		"past1":     {"Date", "2019-05-04", "", "", nobody},
-		"name1":     {"Caterer", "Huber", "", " --json", "Huber"},
-		"unasked1":  {"Band,Band email", "Trio,trio@example.com", "", "", nobody},
-		"agreed1":   {"Band,Band email", "Trio,trio@example.com", "y\n", "", "trio@example.com"},
-		"yes1":      {"Band,Band email", "Trio,trio@example.com", "", " --yes", "trio@example.com"},
-		"basic1":    {"Band,Band email", "Trio,trio@example.com", "", " --yes --basic", nobody},
-		"typo1":     {"Band,Band email", "Trio,see contract", "", " --yes", "Trio"},
-		"refused1":  {"Band,Band phone", "Duo,000 000 0000", "", " --yes", "Duo"},
-		"side1":     {"Bride/Groom", "Bride", "", "", nobody},
-		"estimate1": {"Guests,Expected guests", "80,95", "", "", nobody},
-	} {
-		o.expect(c.stdin, importOf(t, "ID,Couple,"+c.titles+"\n"+id+",Ida and Bo,"+c.cells+"\n")+c.flags, exitOK)
-		o.has(o.send("", "GET", "/api/weddings/"+id, ""), `"couple":"Ida and Bo"`)
-		o.has(o.send("", "GET", "/api/weddings/"+id+"/participants", ""), c.participants)
+	imports := importOf(t, "ID,Couple,Band,Band email\nw1,Ida & Bo,Trio,trio@example.com\nw2,Kim & Lu,Duo,duo@@example\n")
+	for _, flags := range []string{"", " --yes", " --dry-run", " --yes --json"} {
+		o.expect("", imports+flags, exitUsage, "line 3: Band email:", "duo@@example", "--answer mistakes=skip", "nothing was changed")
 	}
+	o.expect("", "weddings", exitOK, "no weddings found")
 
-	doubtful := "ID,Couple,Band,Band email,Notes\nd1,Ida and Bo,Trio,see contract,\nd2,Kim and Lu,,,pencilled in\n"
-	o.expect("", importOf(t, doubtful)+" --yes", exitOK, "check line 3, which the usual import would leave out")
+	o.expect("", imports+" --yes --answer mistakes=skip", exitOK, "2 created")
+	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), "trio@example.com")
+	o.has(o.send("", "GET", "/api/weddings/w2/participants", ""), "Duo")
+}
 
-	// What every release has refused is still refused.
-	o.expect("", importOf(t, "ID,Guests\nw1,plenty\n")+" --yes", exitUsage, "plenty")
-	o.expect("", importOf(t, "ID,Guests\npast1,12\n"), 1, "nothing was changed")
-	o.expect("", importOf(t, "ID,Guests\nw1,~120\n"), 1, "nothing was changed")
+func TestAScriptStopsBeforeASupplierWhoWouldBeRefused(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	file := "ID,Couple,Band\nw1,Ida & Bo,Trio\nw2,Kim & Lu," + strings.Repeat("Duo ", 80) + "\n"
+	for _, flags := range []string{" --yes", " --dry-run"} {
+		o.expect(file, "weddings import -"+flags, exitUsage, "line 3: ", "nothing was changed")
+	}
+	o.expect("", "weddings", exitOK, "no weddings found")
+}
+
+func TestAScriptNeedsYesToNotifyPeople(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	o.withMail()
+	imports := importOf(t, "ID,Couple,Band,Band email\nw1,Ida & Bo,Trio,trio@example.com\n")
+	o.expect("y\n", imports, exitUsage, "pass --yes", "nothing was changed")
+	o.expect("", "weddings", exitOK, "no weddings found")
+	o.expect("", imports+" --yes", exitOK, "1 created")
+	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), "trio@example.com")
+	o.expect("", importOf(t, "ID,Couple\nw2,Kim & Lu\n"), exitOK, "1 created")
+}
+
+func TestAnEmptyFileIsNamed(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	for _, file := range []string{"", "\ufeff\r\n"} {
+		o.expect(file, "weddings import -", exitUsage, "the file is empty")
+		o.expect(file, "contacts import -", exitUsage, "the file is empty")
+	}
 }
 
 func TestAScriptCanChangeAValueBack(t *testing.T) {
@@ -56,20 +71,19 @@ func TestAScriptCanChangeAValueBack(t *testing.T) {
 	o.expect(file, imports, exitOK)
 	o.expect(strings.Replace(file, "14:00,22:00", "15:00,21:00", 1), imports, exitOK)
 	o.has(o.send("", "PATCH", "/api/weddings/w1", `{"place":"Mill"}`))
-	o.expect(file, imports, exitOK, "1 updated", "the file's values are taken")
+	o.expect(file, imports, exitUsage, "--answer 2.start=file", "nothing was changed")
+	o.expect(file, imports+" --answer 2.start=file --answer 2.end=file", exitOK, "1 updated")
 	o.has(o.send("", "GET", "/api/weddings/w1", ""), `"start":"YEAR-06-19T14`, `"end":"YEAR-06-19T22`, `"place":"Mill"`)
 	o.expect(file, imports+" --overwrite", exitOK, "place: Mill -> Barn")
 }
 
-func TestAScriptLeavesANewAddressOpen(t *testing.T) {
+func TestAScriptStopsAtANewAddress(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	o.withMail()
 	const imports, file = "weddings import - --yes", "ID,Couple,Band,Band email\nw1,Ida and Bo,Trio,"
 	o.expect(file+"old@example.com", imports, exitOK)
-	for range 2 {
-		o.expect(file+"new@example.com", imports, exitOK, "suppliers keep their addresses")
-	}
+	o.expect(file+"new@example.com", imports, exitUsage, "Which is right?", "nothing was changed")
 	all, err := o.Participants(t.Context(), "w1")
 	if err != nil || len(all) != 1 || all[0].Email != "old@example.com" {
 		t.Fatalf("the participants are %+v, %v; want one with the old address", all, err)
@@ -78,15 +92,13 @@ func TestAScriptLeavesANewAddressOpen(t *testing.T) {
 	o.has(o.send("", "GET", "/api/weddings/w1/participants", ""), "new@example.com")
 }
 
-func TestARememberedChoiceNeverFailsAFile(t *testing.T) {
+func TestOnlyTheRememberedOrderOfDatesYieldsToAFile(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
 	const imports, head = "weddings import -", "Couple,Date,Size\n"
 	o.expect(head+"Ida & Bo,03/04/YEAR,40\n", imports+" --dates mdy --column Size=guestCount", exitOK, "YEAR-03-04 - - 40")
-	o.expect(head+"Kim & Lu,25/06/YEAR,50\n", imports, exitOK, "YEAR-06-25 - - 50", "do not fit")
-	o.expect(head+"Mo & Jo,05/06/YEAR,large\n", imports, exitOK, "YEAR-05-06", "do not fit")
-	o.expect(head+"Al & Cy,26/06/YEAR,small\n", imports, exitOK, "YEAR-06-26", "do not fit")
-	o.expect(head+"Ed & Fay,YEAR-09-04,80-100\n", imports, exitOK, "1 created")
+	o.expect(head+"Kim & Lu,25/06/YEAR,50\n", imports, exitOK, "YEAR-06-25 - - 50", "does not fit")
+	o.expect(head+"Mo & Jo,05/06/YEAR,large\nAl & Cy,05/13/YEAR,70\n", imports, exitUsage, `"large" is not a whole number`, "an earlier import")
 	o.expect(head+"Di & Em,07/08/YEAR,60\n", imports+" --fresh", exitUsage, "07/08")
 	o.expect(head+"Di & Em,07/08/YEAR,60\n", imports, exitOK, "YEAR-07-08 - - 60")
 }

@@ -88,7 +88,7 @@ func TestWeddingsImportListAndShow(t *testing.T) {
 	if err := os.WriteFile(file, []byte(nextYearIn("ID,Date,Venue\nw1,YEAR-06-19,Mill\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	o.expect("no\n", "weddings import "+file, exitFailed, "1 to update", "nothing was changed")
+	o.expect("", "weddings import "+file, exitUsage, "1 to update", "nothing was changed")
 	o.expect("", "--json weddings import "+file, exitUsage, "--yes")
 	o.expect("", "--json weddings import --yes "+file, exitOK, `"updated": 1`)
 	if _, err := o.SetParticipant(t.Context(), "w1", api.Participant{ID: "42", Role: "florist"}); err != nil {

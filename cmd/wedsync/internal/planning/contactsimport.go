@@ -33,12 +33,9 @@ undoes a correction. An address that no account can send to is left out, and a n
 }
 
 func (c contactsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {
-	raw, err := cli.ReadFile(strings.TrimPrefix(c.File, "@"), w.Stdin)
+	raw, err := readImportFile(c.File, w.Stdin)
 	if err != nil {
 		return err
-	}
-	if len(raw) > weddings.MaxBytes {
-		return cli.Usagef("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, weddings.MaxBytes>>20)
 	}
 	node.SetTimeout(cli.NoTimeout) // the node has its own
 	body := server.ContactImport{
@@ -103,9 +100,6 @@ func reviewContacts(ctx context.Context, node *cli.Client, w cli.World, p cli.Pr
 		}
 		return report.Layout, report.Mistakes, nil
 	})
-	if isImportRefusal(err) { // the node is older
-		return nil
-	}
 	for agreed := request.DryRun; !agreed && err == nil; {
 		var report *server.ContactImportReport
 		report, err = sendContacts(ctx, node, in)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -147,7 +148,7 @@ func (r importRun) dialogue(ctx context.Context, in server.Import) error {
 		}
 		return report.Layout, report.Mistakes, nil
 	})
-	if isImportRefusal(err) { // the key is not a planner's, or the node is older
+	if cli.HasStatus(err, http.StatusForbidden) { // only a planner's key can import in steps
 		in.Step = ""
 		return r.inOneStep(ctx, in)
 	}

@@ -49,14 +49,7 @@ func (r importRun) checkWith(ctx context.Context, in server.Import, answer func(
 
 // check checks a file for a caller who cannot be asked. It puts off the questions that allow it, and stops at mistakes.
 func (r importRun) check(ctx context.Context, in server.Import) (importPreview, error) {
-	return r.checkWith(ctx, stoppingAtMistakes(in), func(_ importPreview, q server.ImportQuestion) (string, error) { return r.putOff(q) })
-}
-
-func stoppingAtMistakes(in server.Import) server.Import {
-	given := in.Answers
-	in.Answers = map[string]string{"mistakes": "stop"}
-	maps.Copy(in.Answers, given)
-	return in
+	return r.checkWith(ctx, in, func(_ importPreview, q server.ImportQuestion) (string, error) { return r.putOff(q) })
 }
 
 // putOff returns the answer that leaves the doubtful part out, or "" if there is none or --answer has a wrong value.

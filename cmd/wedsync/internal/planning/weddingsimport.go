@@ -46,9 +46,9 @@ In a terminal, the command shows the sheets and columns of a new layout, and the
 weddings without a message, lists who would get what, and asks whether to send that. With --yes, it stores and sends in one step.
 It is safe to repeat, because only the cells that have changed since the last import are applied.
 
-Without a terminal, a doubtful part of the file is left out, and a note says which --answer imports it. Nothing is changed
-if a row has a mistake, unless you pass --answer mistakes=skip. A file that --basic --overwrite --fresh would import
-does not stop at a question or a mistake; it is then imported that way, and a note says so.
+Without a terminal, it needs --yes to change weddings or notify people. A row or a supplier that may not be booked is left out,
+and a note says which --answer imports it. At a mistake or any other question, the command changes nothing and exits with
+code 2; --answer mistakes=skip imports the rest.
 
 A value for a fact that weddings.factOwners gives to another source is not imported, but proposed to the planner.
 
@@ -62,17 +62,14 @@ const (
 )
 
 func (c weddingsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.World, p cli.Printer) error {
-	raw, err := cli.ReadFile(strings.TrimPrefix(c.File, "@"), w.Stdin)
+	raw, err := readImportFile(c.File, w.Stdin)
 	if err != nil {
 		return err
 	}
 	r := importRun{c, node, w, p}
 	in := server.Import{
 		File: raw, Columns: c.Column, TimeZone: c.TimeZone, Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, IDFrom: c.IDFrom, Answers: c.Answer,
-		Skip: c.Skip, Basic: c.Basic, Exact: c.Exact, Overwrite: c.Overwrite, Fresh: c.Fresh, DryRun: true, Checked: c.DryRun || !c.Yes && r.canAsk(),
-	}
-	if !cli.Terminal(w.Stdin) {
-		return r.unattended(ctx, in)
+		Skip: c.Skip, Basic: c.Basic, Exact: c.Exact, Overwrite: c.Overwrite, Fresh: c.Fresh, DryRun: true, Checked: r.canAsk() && !c.Yes,
 	}
 	if r.canAsk() && !c.Yes && !c.Basic && !c.Exact {
 		return r.dialogue(ctx, in)
@@ -80,7 +77,21 @@ func (c weddingsImportCmd) Run(ctx context.Context, node *cli.Client, w cli.Worl
 	return r.inOneStep(ctx, in)
 }
 
-// inOneStep imports a file in a terminal, and sends its messages with it.
+// readImportFile reads a file that a node can accept.
+func readImportFile(name string, stdin io.Reader) ([]byte, error) {
+	raw, err := cli.ReadFile(strings.TrimPrefix(name, "@"), stdin)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(raw) == 0:
+		return nil, cli.Usagef("the file is empty; save or export it again")
+	case len(raw) > weddings.MaxBytes:
+		return nil, cli.Usagef("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, weddings.MaxBytes>>20)
+	}
+	return raw, nil
+}
+
+// inOneStep imports a file, and sends its messages with it.
 func (r importRun) inOneStep(ctx context.Context, in server.Import) error {
 	check := r.check
 	if r.canAsk() {
@@ -104,8 +115,7 @@ type importRun struct {
 // importPreview is a request with the report of its dry run.
 type importPreview struct {
 	*server.ImportReport
-	request   server.Import
-	confirmed bool
+	request server.Import
 }
 
 // finish shows a preview, has it confirmed if necessary, and carries it out.
@@ -147,9 +157,6 @@ func (r importRun) carryOut(ctx context.Context, in server.Import) (*server.Impo
 
 // sendImport sends a file, and says now and then that the node is still at work.
 func sendImport(ctx context.Context, node *cli.Client, p cli.Printer, in server.Import) (*server.ImportReport, error) {
-	if len(in.File) > weddings.MaxBytes {
-		return nil, cli.Usagef("the file is %d MiB, but the limit is %d MiB; split it", len(in.File)>>20, weddings.MaxBytes>>20)
-	}
 	defer cli.Every(importProgress, func(waited time.Duration) {
 		p.Note(fmt.Sprintf("still %s the weddings after %s", map[bool]string{true: "checking", false: "importing"}[in.DryRun], waited))
 	})()
@@ -201,20 +208,23 @@ func importSummary(report *server.ImportReport) string {
 }
 
 func (r importRun) mustConfirm(preview importPreview) bool {
-	if r.Yes || r.DryRun || preview.confirmed {
+	if r.Yes || r.DryRun {
 		return false
 	}
-	return preview.Updated+preview.Deliveries+preview.Proposals+len(preview.Doubts) > 0 || len(preview.Skipped) > 0 && cli.Terminal(r.w.Stdin)
+	if preview.Updated+preview.Deliveries+len(preview.Doubts) > 0 {
+		return true
+	}
+	return cli.Terminal(r.w.Stdin) && preview.Proposals+len(preview.Skipped) > 0
 }
 
-func (r importRun) canAsk() bool { return !r.p.JSON && r.File != "-" }
+func (r importRun) canAsk() bool { return cli.Terminal(r.w.Stdin) && !r.p.JSON && r.File != "-" }
 
 func (r importRun) confirm(preview importPreview) error {
 	switch {
 	case !r.mustConfirm(preview):
 		return nil
 	case !r.canAsk():
-		return cli.Usage(errors.New("cannot ask you to confirm the changes with --json or standard input; pass --yes or --dry-run"))
+		return cli.Usage(errors.New("cannot ask you to confirm the changes without a terminal, or with --json or standard input; pass --yes or --dry-run" + nothingChanged))
 	}
 	return r.p.Confirm(r.w.Stdin, "Import these changes?")
 }

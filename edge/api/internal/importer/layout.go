@@ -16,7 +16,8 @@ import (
 // remembers reports whether the import uses and stores choices for the file's layout.
 func (im *importer) remembers() bool { return im.planner && !im.Fresh }
 
-// preview fills in the report. It applies the choices that are remembered for the file's layout, unless they cause mistakes.
+// preview fills in the report. It applies the choices that are remembered for the file's layout. Only the order of dates
+// yields to the file, if the file's own dates prove the other one.
 func (im *importer) preview(ctx context.Context) error {
 	if answer := im.Answers[datesQuestion]; answer == "dmy" || answer == "mdy" {
 		im.Dates = cmp.Or(im.Dates, answer)
@@ -34,22 +35,14 @@ func (im *importer) preview(ctx context.Context) error {
 	err := im.previewRemembered(ctx, remembered, applied)
 	faults := im.faults()
 	reviewed := im.Step != "" && len(im.report.Mistakes) == 0 // a person sees the rows that do not fit
-	if err != nil || len(faults) == 0 || reviewed {
+	if err != nil || len(faults) == 0 || reviewed || remembered.Dates == "" {
 		im.recalled = true
 		return err
 	}
-	for _, fewer := range []struct {
-		kept    registry.Layout
-		dropped string
-	}{
-		{registry.Layout{Fields: remembered.Fields, Answers: remembered.Answers}, "the order of dates"},
-		{registry.Layout{Dates: remembered.Dates, Answers: remembered.Answers}, "the columns"},
-		{registry.Layout{Answers: remembered.Answers}, "the columns and the order of dates"},
-	} {
-		note := "your earlier choices for " + fewer.dropped + " do not fit this file, and are not applied: " + faults[0]
-		if err := im.previewRemembered(ctx, fewer.kept, note); err != nil || len(im.faults()) == 0 && !im.asksForOrder() {
-			return err
-		}
+	unordered := registry.Layout{Fields: remembered.Fields, Answers: remembered.Answers}
+	note := "your earlier order of day and month does not fit this file, and is not applied: " + faults[0]
+	if err := im.previewRemembered(ctx, unordered, note); err != nil || len(im.faults()) == 0 && !im.asksForOrder() {
+		return err
 	}
 	im.recalled = true // the file itself is at fault
 	return im.previewRemembered(ctx, remembered, applied)

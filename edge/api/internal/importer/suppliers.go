@@ -140,12 +140,20 @@ func (im *importer) compareSupplier(r *ImportedRow, t *team, s weddings.Supplier
 	case readdressed && last != sum && was.Email != "" && !im.prefersFile(r, p.ID, "the address of "+p.Name+" for all weddings", c, ""):
 		r.Kept = append(r.Kept, c)
 	default:
+		im.checkNames(r, p)
 		r.joins, r.Changes, t.present, t.listed[p.ID] = append(r.joins, p), append(r.Changes, c), append(t.present, p), true
 		r.begun[key] = joining
 		im.countIntroduction(r, &p, s)
 		if t.wedding.Version > 0 && t.wedding.Start().IsZero() && r.Start == "" && at < 0 {
 			r.note("%s is added to a wedding that has no date", s.Name)
 		}
+	}
+}
+
+// checkNames makes a name or a role that join would refuse a mistake of its row, so that the import stops before it has begun.
+func (im *importer) checkNames(r *ImportedRow, p resource.Participant) {
+	if err := im.SanitizeNames(&p.Name, &p.Role); err != nil {
+		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
 	}
 }
 
@@ -173,7 +181,7 @@ func (im *importer) countIntroduction(r *ImportedRow, p *resource.Participant, s
 
 // join stores a supplier. A value that is refused is left out, unless the import stops at mistakes.
 func (im *importer) join(ctx context.Context, r *ImportedRow, p resource.Participant) error {
-	optional := map[string]*string{"email": &p.Email, "mobile": &p.Mobile, "phone": &p.Phone, "role": &p.Role}
+	optional := map[string]*string{"email": &p.Email, "mobile": &p.Mobile, "phone": &p.Phone}
 	for {
 		err := im.PutParticipant(ctx, r.ID, p, im.Step != stepStore)
 		wrong, ok := errors.AsType[*event.FieldError](err)
