@@ -40,22 +40,22 @@ func TestSyncProfilesFromCSV(t *testing.T) {
 	}
 }
 
-func TestSyncProfilesPreviewsAssumptions(t *testing.T) {
+func TestSyncProfilesPreviewsATable(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "contacts.csv")
 	if err := os.WriteFile(file, []byte("Name,E-mail\nRen\xe9e,r@example.org\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const note = "note: the file is not UTF-8 and is read as Windows-1252"
 	for _, c := range []struct {
 		flags       string
 		code        int
 		out, errors string
 	}{
-		{"--dry-run", exitUsage, "", "--id-from email"},
-		{"--id-from email --dry-run", exitOK, note, ""},
-		{"--id-from email --dry-run --json", exitOK, "Renée", note},
-		{"--id-from email", exitFailed, note, "nothing was changed"},
+		{"--encoding windows-1252 --dry-run", exitUsage, "", "--id-from email"},
+		{"--id-from email --encoding windows-1252 --dry-run", exitOK, "Renée", ""},
+		{"--id-from email --encoding windows-1252 --dry-run --json", exitOK, "Renée", ""},
+		{"--id-from email --encoding windows-1252", exitFailed, "Renée", "nothing was changed"},
+		{"--id-from email --dry-run", exitUsage, "", "windows-1252 reads: Renée"},
 		{"--id-from email --yes", exitUsage, "", "is not UTF-8"},
 	} {
 		args := append([]string{"integrations", "sync-profiles", "crm", "@" + file}, strings.Fields(c.flags)...)

@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/cli"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	server "github.com/wedsync/wedsync/edge/api"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -100,18 +101,19 @@ func TestWeddingsImportListAndShow(t *testing.T) {
 	o.expect("", "tail wedsync:wedding:w1 --count 1", exitOK, "wedding.changed", "over_capacity")
 }
 
-func TestWeddingsImportAsksBeforeAssumingAnEncoding(t *testing.T) {
+func TestWeddingsImportNeedsTheNameOfALegacyEncoding(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
-	file := filepath.Join(t.TempDir(), "season.csv")
-	if err := os.WriteFile(file, []byte(nextYearIn("Couple,Date\nRen\xe9e & Jo,YEAR-06-19\n")), 0o600); err != nil {
-		t.Fatal(err)
+	const imports, file = "weddings import -", "ID,Couple,Date\nw1,Micha\xb3 & Jo,YEAR-06-19\n"
+	for _, flag := range []string{" --yes", " --dry-run"} {
+		o.expect(file, imports+flag, exitUsage, "is not UTF-8", "windows-1250 reads: Michał", "--encoding")
+		o.expect(file, imports+flag+" --encoding utf-8", exitUsage, "line 2: the file is not utf-8")
 	}
-	imports := "weddings import --id-from name " + file
-	o.expect("", imports+" --yes", exitUsage, "is not UTF-8")
-	o.expect("no\n", imports, exitFailed, "read as Windows-1252", "nothing was changed")
-	o.expect("yes\n", imports, exitOK, "Renée & Jo", "1 created")
-	o.expect("", imports+" --encoding windows-1252", exitOK, "0 created, 0 updated, 1 unchanged")
+	if r := o.imports(file, server.Import{Checked: true, Step: "store"}); !r.DryRun || len(r.Layout.Encodings) == 0 {
+		t.Errorf("the page's request: %+v", r)
+	}
+	o.expect(file, imports+" --encoding windows-1250", exitOK, "1 created")
+	o.has(o.send("", "GET", "/api/weddings/w1", ""), "Michał")
 }
 
 func TestWeddingsGoClient(t *testing.T) {

@@ -11,8 +11,6 @@ type Error struct {
 	Line   int    // starting at 1; 0 if unknown
 	Field  string // such as "mappings[0].types"; "" if no field applies
 	Reason string // the mistake and how to fix it
-
-	Encoding bool // the text is not in UTF-8
 }
 
 func (e *Error) Error() string {

@@ -25,21 +25,19 @@ func TestTextEncodings(t *testing.T) {
 	t.Parallel()
 	const text = "name: Zoë 💍\n"
 	for name, raw := range map[string][]byte{
-		"UTF-8":                       []byte(text),
-		"UTF-8 with a mark":           []byte("\uFEFF" + text),
-		"UTF-16LE with a mark":        in16("\uFEFF"+text, true),
-		"UTF-16BE with a mark":        in16("\uFEFF"+text, false),
-		"UTF-16LE, as some tools do":  in16(text, true),
-		"UTF-16BE, without its mark ": in16(text, false),
+		"UTF-8":                []byte(text),
+		"UTF-8 with a mark":    []byte("\uFEFF" + text),
+		"UTF-16LE with a mark": in16("\uFEFF"+text, true),
+		"UTF-16BE with a mark": in16("\uFEFF"+text, false),
 	} {
 		if got, err := input.Text(raw); string(got) != text {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
-	for _, raw := range []string{"a\x00b", "\xff\xfe\x3d\xd8", "\xff\xfe\x3d\xd8a\x00", "first\nZo\xeb\n"} {
+	for _, raw := range []string{"a\x00b", "\xff\xfe\x3d\xd8", "\xff\xfe\x3d\xd8a\x00", "first\nZo\xeb\n", "\uFEFFZo\xeb", "\xff\xfea"} {
 		_, err := input.Text([]byte(raw))
 		var wrong *input.Error
-		if !errors.As(err, &wrong) || !wrong.Encoding {
+		if !errors.As(err, &wrong) || wrong.Line == 0 {
 			t.Errorf("%q: %v", raw, err)
 		}
 	}

@@ -23,7 +23,6 @@ type Options struct {
 	Sheet    string            // the Excel sheet to read; "" finds the sheet that contains clients
 	Columns  map[string]string // maps column titles to fields; an empty field ignores the column
 	IDFrom   string            // "email" or "name" derives each id from that value; "" requires a column of ids
-	Preview  bool              // a person checks [Table.Notes] first, so a file that is not Unicode may be read as Windows-1252
 }
 
 // Table is the result of [Read].
@@ -45,7 +44,7 @@ func IsExcel(raw []byte) bool { return table.IsExcel(raw) }
 
 // Read parses a CSV or Excel table of clients. Its error lists up to 20 mistakes.
 func Read(raw []byte, o Options) (*Table, error) {
-	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
+	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom})
 	if err != nil {
 		return nil, err
 	}

@@ -181,7 +181,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte("Nom;Prénom;Date;Wedding date;Tel\na;b;x;1/2/27;'1 x2\nc;d;;13-Feb-27 4pm\ne;f;;2/13/27;;"), "", "name")
 	f.Add([]byte("Bride,Groom,Email\nZo\xeb,TBD,a@b.c ::: d@e.f"), "", "email")
 	f.Fuzz(func(t *testing.T, text []byte, dates, idFrom string) {
-		got, err := clients.Read(text, clients.Options{Dates: dates, IDFrom: idFrom, Preview: true})
+		got, err := clients.Read(text, clients.Options{Dates: dates, IDFrom: idFrom})
 		if err != nil {
 			return
 		}

@@ -187,16 +187,3 @@ func TestDerivedIDs(t *testing.T) {
 	})
 	expect(t, clients.Options{IDFrom: "venue"}, map[string]string{"Name,Venue\nA,Inn": `error: ids cannot be derived from "venue"…`})
 }
-
-func TestWindows1252NeedsPreview(t *testing.T) {
-	t.Parallel()
-	const legacy = "ID;Name\n1;Ren\xe9e Roth"
-	expect(t, clients.Options{}, map[string]string{legacy: `error: line 2: "1;Ren?e" is not UTF-8…`})
-	expect(t, clients.Options{Preview: true}, map[string]string{
-		legacy:                 `Renée Roth / the file is not UTF-8 and is read as Windows-1252; if "Renée" in line 2 is misspelled, specify the encoding`,
-		"ID;Name\n1;Renée":     "Renée",
-		legacy + "\n2;Zoë":     "error: line 2: …", // partly UTF-8
-		"ID;Name\n1;M\x81ller": "error: line 2: …", // a DOS code page
-	})
-	expect(t, clients.Options{Encoding: "windows-1252"}, map[string]string{legacy: "Renée Roth", "\uFEFFID;Name\n1;Renée": "Renée"})
-}

@@ -78,7 +78,7 @@ func FuzzInspect(f *testing.F) {
 		f.Add([]byte(c.file))
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if table, err := contacts.Inspect(file, contacts.Options{Preview: true}); err == nil && len(table.Rows)+len(table.Mistakes) == 0 {
+		if table, err := contacts.Inspect(file, contacts.Options{}); err == nil && len(table.Rows)+len(table.Mistakes) == 0 {
 			t.Error("there is neither a supplier nor a mistake")
 		}
 	})

@@ -83,7 +83,6 @@ var texts = map[string]struct{ text, want string }{
 		"09:00 90 Set-up [Harpist] @Barn #Use the side door\n09:00 Sound check [Kit] ?\n19:00 Dinner\nskipped Anna & Ben\nskipped EVENING\nskipped TBC - Cake",
 	},
 	"a column of days":       {"Tag,Uhrzeit,Was\nFreitag,17:00,Aufbau\n12.06.2027,14:00,Sekt\n,01:00,Taxi", "17:00-1 Aufbau\n14:00 Sekt\n01:00+1 Taxi"},
-	"Windows-1252":           {"Heure;Quoi\r\n16h00;Entr\xe9e", "16:00 Entrée"},
 	"a stray quote":          {"14:00\t12\" cake\n15:00\tVows", "14:00 12\" cake\n15:00 Vows"},
 	"times above titles":     {"8:30 AM\n\nBreakfast - Kit\n5:45PM (tide)\nBoat @ Jetty\n7pm\n9pm\nSunday roast", "08:30 Breakfast [Kit]\n17:45 Boat @Jetty #tide\n21:00 Sunday roast\nskipped 7pm"},
 	"times below titles":     {"Vows\n2pm\nTea\n4pm", "14:00 Vows\n16:00 Tea"},

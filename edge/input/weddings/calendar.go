@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
 	"unicode/utf8"
 
@@ -15,9 +16,15 @@ import (
 )
 
 // calendarAsCSV converts an iCalendar file to a table in which each event keeps its line. It sets t.UIDs, and t.Doubts to what
-// it has left out. Times in UTC become local times in the calendar's zone, or else in defaultZone.
-func (t *Table) calendarAsCSV(raw []byte, defaultZone string) ([]byte, error) {
-	zone, err := readZone(defaultZone)
+// it has left out. Times in UTC become local times in the calendar's zone, or else in that of the options.
+func (t *Table) calendarAsCSV(raw []byte, o Options) ([]byte, error) {
+	zone, err := readZone(o.TimeZone)
+	if err != nil {
+		return nil, err
+	}
+	if foldsLetters := !utf8.Valid(raw) && utf8.Valid(lineFold.ReplaceAll(raw, nil)); !foldsLetters {
+		raw, err = table.Decode(raw, o.Encoding, &t.Layout)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -52,6 +59,9 @@ func (t *Table) calendarAsCSV(raw []byte, defaultZone string) ([]byte, error) {
 	err = w.WriteAll(rows)
 	return text.Bytes(), err
 }
+
+// lineFold continues a long line of a calendar. Some programs put it between the bytes of a letter (RFC 5545, section 3.1).
+var lineFold = regexp.MustCompile(`\r?\n[ \t]`)
 
 func tooLong(text string) bool { return utf8.RuneCountInString(text) > fact.MaxChars }
 

@@ -168,7 +168,7 @@ func TestUnsupportedFormatsAreNamedByEveryReader(t *testing.T) {
 	} {
 		file := []byte(c.file)
 		_, weddingsErr := weddings.Read(file, untidy)
-		_, clientsErr := clients.Read(file, clients.Options{Preview: true})
+		_, clientsErr := clients.Read(file, clients.Options{})
 		_, contactsErr := contacts.Read(file, contacts.Options{})
 		_, scheduleErr := schedule.Read(file, schedule.Options{})
 		for _, err := range []error{weddingsErr, clientsErr, contactsErr, scheduleErr} {

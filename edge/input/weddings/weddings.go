@@ -18,7 +18,6 @@ type Options struct {
 	Columns  map[string]string // maps column titles, or positions such as #C, to fields; an empty field ignores the column
 	TimeZone string            // such as Europe/Berlin, for times that have no UTC offset and no time zone in their row
 	IDFrom   string            // "email" or "name" derives each id from that value; "" requires a column of ids
-	Preview  bool              // a person checks [Table.Notes] first, so a file that is not Unicode may be read as Windows-1252
 
 	WithoutIDs bool // the file may lack ids, and its rows then have none
 	// Basic reads a table with ids and one wedding in each row. It ignores suppliers, and interprets no layout or estimate.
@@ -62,8 +61,6 @@ type Table struct {
 	Skipped   []Skipped
 	Forgiven  []error // the mistakes that [Options.Lenient] has left out
 	Export    bool    // the file has the titles of an export
-
-	AssumedEncoding bool // the file was read as Windows-1252 because of [Options.Preview]
 }
 
 // Layout lists the sheets and the columns of a file.
@@ -143,7 +140,8 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	calendar := table.IsCalendar(raw) && len(raw) <= MaxBytes
 	_, err = readZone(o.TimeZone)
 	if err == nil && calendar {
-		raw, err = t.calendarAsCSV(raw, o.TimeZone)
+		raw, err = t.calendarAsCSV(raw, o)
+		o.Encoding = ""
 	}
 	if err != nil {
 		return t, err
@@ -154,7 +152,7 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	}
 	schema := schemaFor(o, l.recognize)
 	schema.Layout = &t.Layout
-	file, err := schema.Read(raw, table.Options{Dates: o.dateOrder(), Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview, Review: o.Review})
+	file, err := schema.Read(raw, table.Options{Dates: o.dateOrder(), Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review})
 	if several, ok := errors.AsType[*table.SheetsError](err); ok && !o.Basic {
 		return inspectOneOf(several, raw, o, guesses)
 	}
@@ -175,7 +173,6 @@ func inspect(raw []byte, o Options, guesses string) (t *Table, err error) {
 	wrong := r.readInto(t)
 	t.Notes = file.Notes
 	t.Doubts = append(t.Doubts, file.Doubts...)
-	t.AssumedEncoding = file.AssumedEncoding
 	t.Questions = l.questions
 	t.Export = l.export
 	return t, schema.Verdict(wrong, len(t.Rows)+len(t.Skipped))

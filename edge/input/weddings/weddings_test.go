@@ -36,12 +36,12 @@ func TestReadsColumnsInSeveralLanguages(t *testing.T) {
 func TestReadsAnExportWithoutIDs(t *testing.T) {
 	t.Parallel()
 	const text = "Datum;Name;Vorname;E-Mail;Hochzeitsdatum\n2026-01-05;Kr\xfcger;Ida;ida@example.org;23.09.28"
-	table, err := weddings.Read([]byte(text), weddings.Options{IDFrom: "email", Preview: true})
+	table, err := weddings.Read([]byte(text), weddings.Options{IDFrom: "email", Encoding: "windows-1252"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := weddings.Row{Line: 2, ID: "id-ebb04c0ee85f2fc399cb", Facts: weddings.Facts{Couple: "Ida Krüger", Start: "2028-09-23"}} // the id of her client profile
-	if table.Rows[0] != want || !table.AssumedEncoding || len(table.Notes) != 3 {
+	if table.Rows[0] != want || len(table.Notes) != 2 {
 		t.Errorf("got %+v", table)
 	}
 }

@@ -246,6 +246,20 @@ Crumb,Cake,,`) };
     await t.look('first-day-suppliers');
   },
 
+  'the spelling of a file in a legacy encoding is chosen': async (t) => {
+    const { page } = t;
+    const buffer = Buffer.from(`Couple,Date\nMicha\xb3 & \xafaneta,${year}-10-02`, 'latin1');
+    await t.open('/admin/import');
+    await page.getByLabel('Excel, CSV or calendar file').setInputFiles({ name: 'season.csv', mimeType: 'text/csv', buffer });
+    await page.getByLabel('Michał, Żaneta').check();
+    await page.locator('#imported').getByLabel('Michał & Żaneta').waitFor();
+    await look(t, 'import-spelling');
+    await button(page, 'Confirm and import').click();
+    await page.getByText('Imported: 1 new').waitFor();
+    const { items } = await t.api('GET', `/api/weddings?from=${year}-10-02&to=${year}-10-02`);
+    t.must(items[0].couple === 'Michał & Żaneta', `the couple is ${items[0].couple}`);
+  },
+
   'an import’s guesses are corrected': async (t) => {
     const { page } = t;
     const choose = async (question, label, result) => {

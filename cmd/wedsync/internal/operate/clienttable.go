@@ -17,7 +17,7 @@ type tableFlags struct {
 	Column   map[string]string `help:"For tables: map a column to a profile field; repeatable. An empty field skips the column." placeholder:"TITLE=FIELD" mapsep:"none"`
 	IDFrom   string            `name:"id-from" help:"For tables without ids: derive each id from the row's email or name." placeholder:"FIELD"`
 	Dates    string            `help:"For tables: how to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
-	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
+	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
 	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains clients." placeholder:"NAME"`
 	Yes      bool              `short:"y" help:"For tables: skip the confirmation prompt."`
 	DryRun   bool              `help:"Validate the profiles without sending them."`
@@ -42,7 +42,7 @@ func (f tableFlags) readTable(raw []byte, fromStdin bool, w cli.World, p cli.Pri
 	if asks && (fromStdin || p.JSON) {
 		return nil, cli.Usage(errors.New("cannot ask you to confirm the table with --json or standard input; pass --yes or --dry-run"))
 	}
-	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column, IDFrom: f.IDFrom, Preview: asks || f.DryRun})
+	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column, IDFrom: f.IDFrom})
 	if err != nil {
 		return nil, cli.Usagef("%w\nuse --column, --id-from, --dates, --encoding or --sheet to describe the table; nothing was sent", err)
 	}

@@ -24,7 +24,7 @@ type weddingsImportCmd struct {
 	Column    map[string]string `help:"Map a column to a field, by its title or a position such as #C; repeatable. An empty field skips the column. The node remembers it for files with similar titles." placeholder:"TITLE=FIELD" mapsep:"none"`
 	IDFrom    string            `name:"id-from" help:"Derive each id from the row's email or name. Default for files without ids: recognize weddings by couple, date and place." placeholder:"FIELD"`
 	Dates     string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
-	Encoding  string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
+	Encoding  string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
 	Sheet     string            `help:"For Excel files: the sheet to read. Default: the sheet that contains weddings." placeholder:"NAME"`
 	Answer    map[string]string `help:"Answer a question that the command has printed; repeatable." placeholder:"ID=CHOICE" mapsep:"none"`
 	Skip      []int             `help:"Leave out the wedding in a line; repeatable." placeholder:"LINE"`

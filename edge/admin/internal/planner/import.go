@@ -47,7 +47,7 @@ func (*Handler) importFile(v *site.Visit) (templ.Component, error) {
 		return nil, err
 	}
 	in := api.Import{
-		File: f.file, Sheet: f.sheet, Columns: f.columns, Answers: f.answers, Skip: f.skip, Step: "store", DryRun: f.action == "",
+		File: f.file, Encoding: f.encoding, Sheet: f.sheet, Columns: f.columns, Answers: f.answers, Skip: f.skip, Step: "store", DryRun: f.action == "",
 		TimeZone: v.PostFormValue("timeZone"), Dates: v.PostFormValue("dates"), Checked: true,
 	}
 	if f.action == sendDetails {

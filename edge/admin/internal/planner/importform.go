@@ -16,6 +16,7 @@ import (
 type importForm struct {
 	file     []byte
 	checksum string
+	encoding string
 	sheet    string
 	columns  map[string]string
 	answers  map[string]string
@@ -26,7 +27,7 @@ type importForm struct {
 // understood is the value of a choice while the planner has not corrected it.
 const understood = "auto"
 
-// readImportForm drops the choices that were made for another file or sheet.
+// readImportForm drops the choices that were made for another file, encoding or sheet.
 func readImportForm(v *site.Visit) (importForm, error) {
 	file, err := uploadedFile(v)
 	if err != nil {
@@ -37,8 +38,8 @@ func readImportForm(v *site.Visit) (importForm, error) {
 	if form.Get("previewed") != f.checksum {
 		return f, nil
 	}
-	f.sheet = form.Get("sheet")
-	if f.sheet != form.Get("previewedSheet") {
+	f.encoding, f.sheet = form.Get("encoding"), form.Get("sheet")
+	if f.encoding != form.Get("previewedEncoding") || f.sheet != form.Get("previewedSheet") {
 		return f, nil
 	}
 	f.action = form.Get("import")
@@ -60,6 +61,11 @@ func readImportForm(v *site.Visit) (importForm, error) {
 		f.answers[id] = wedding.Planned
 	}
 	return f, nil
+}
+
+// awaitsEncoding reports whether the planner must choose an encoding before the file can be read.
+func (f importForm) awaitsEncoding(l *weddings.Layout) bool {
+	return len(l.Encodings) > 0 && f.encoding == ""
 }
 
 // withSuggestion returns the choices for an input, and the selected one. That is understood unless the planner has chosen it.

@@ -35,7 +35,8 @@ func (*Handler) importSuppliers(v *site.Visit) (templ.Component, error) {
 		return nil, err
 	}
 	report, err := v.ImportContacts(v.Context(), api.ContactImport{
-		File: f.file, Sheet: f.sheet, Columns: f.columns, Skip: f.skip, Checked: true, Review: true, SkipMistakes: true, DryRun: f.action == "",
+		File: f.file, Encoding: f.encoding, Sheet: f.sheet, Columns: f.columns, Skip: f.skip,
+		Review: true, SkipMistakes: true, DryRun: f.action == "",
 	})
 	return supplierImportResult(report, f), err
 }

@@ -27,12 +27,12 @@ import (
 type ContactImport struct {
 	File         []byte            `json:"file" doc:"A CSV, Excel or vCard file."`
 	Columns      map[string]string `json:"columns,omitempty" doc:"Corrects the field of columns, by title or by a position such as #C. An empty field skips the column."`
-	Encoding     string            `json:"encoding,omitempty" doc:"The code page of a CSV file that is not Unicode."`
+	Encoding     string            `json:"encoding,omitempty" doc:"The code page of a file that is not Unicode, such as windows-1252. Such a file requires it."`
 	Sheet        string            `json:"sheet,omitempty" doc:"The Excel sheet to read."`
 	IDFrom       string            `json:"idFrom,omitempty" doc:"email or name derives each id from that value. Without ids, a supplier is recognized by address or name."`
 	SkipMistakes bool              `json:"skipMistakes,omitempty" doc:"Leaves out the cells that have a mistake, and the rows that then name no supplier."`
 	DryRun       bool              `json:"dryRun,omitempty" doc:"Reports what would happen, without changing anything."`
-	Checked      bool              `json:"checked,omitempty" doc:"A person checks the notes, so a file that is not Unicode may be read as Windows-1252."`
+	Checked      bool              `json:"checked,omitempty" doc:"It has no effect."`
 	Review       bool              `json:"review,omitempty" doc:"A person checks the layout, so no title needs to be known. A finished import confirms and remembers it."`
 	Skip         []int             `json:"skip,omitempty" doc:"The lines to leave out."`
 }
@@ -83,7 +83,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 		report.Layout = &t.Layout
 	}
 	if err != nil {
-		report.Mistakes = []string{err.Error()}
+		report.Mistakes = strings.Split(err.Error(), "\n")
 		return report, nil
 	}
 	im := &contactImporter{Env: env, report: report, lines: map[string]int{}, unsent: map[adapter.AddressKind]int{}}
@@ -124,7 +124,7 @@ func Contacts(ctx context.Context, env Env, o ContactImport) (*ContactImportRepo
 // inspectContacts parses a list. In a review, it applies the remembered choices, and returns the layout to remember. The only title
 // of that is a checksum, so it fits no file of weddings.
 func inspectContacts(env Env, o ContactImport) (t *contacts.Table, layout registry.Layout, err error) {
-	options := contacts.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Checked, Review: o.Review}
+	options := contacts.Options{Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Review: o.Review}
 	t, err = contacts.Inspect(o.File, options)
 	if !o.Review {
 		return t, layout, err

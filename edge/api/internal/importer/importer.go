@@ -128,7 +128,7 @@ func (im *importer) inspect(ctx context.Context, choices registry.Layout) (*wedd
 	maps.Copy(answers, im.Answers)
 	options := weddings.Options{
 		Dates: choices.Dates, Encoding: im.Encoding, Sheet: im.Sheet, Columns: choices.Fields, TimeZone: cmp.Or(im.TimeZone, im.Settings().TimeZone),
-		IDFrom: im.IDFrom, Preview: im.Checked, WithoutIDs: true, Basic: im.Basic, Exact: im.Exact,
+		IDFrom: im.IDFrom, WithoutIDs: true, Basic: im.Basic, Exact: im.Exact,
 		Answers: answers, Skip: im.Skip, Lenient: im.skipsMistakes(), Year: im.Now().Year(),
 		Review: im.Step != "", Stored: im.isStored, Done: ctx.Done(),
 	}
@@ -151,9 +151,7 @@ func (im *importer) startReport(t *weddings.Table, err error) {
 		t.Settled[confirmation] = signature(&t.Layout)
 		im.report.Layout = &t.Layout
 	}
-	if im.report.Notes, im.report.Doubts = t.Notes, t.Doubts; t.AssumedEncoding {
-		im.report.Doubts = append(im.report.Doubts, "check the letters with accents, because the file's encoding is assumed")
-	}
+	im.report.Notes, im.report.Doubts = t.Notes, t.Doubts
 	for _, q := range t.Questions {
 		if im.Step != "" && isShownInLayout(q) {
 			continue

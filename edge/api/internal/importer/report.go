@@ -12,13 +12,13 @@ type Import struct {
 	Columns  map[string]string `json:"columns,omitempty" doc:"Corrects the field of columns, by title or by a position such as #C. An empty field skips the column. A finished import remembers them for files with similar titles."`
 	TimeZone string            `json:"timeZone,omitempty" doc:"For times that have none. Default: the one in the settings."`
 	Dates    string            `json:"dates,omitempty" doc:"dmy or mdy, for dates such as 03/04/2027."`
-	Encoding string            `json:"encoding,omitempty" doc:"The code page of a CSV file that is not Unicode."`
+	Encoding string            `json:"encoding,omitempty" doc:"The code page of a file that is not Unicode, such as windows-1252. Such a file requires it."`
 	Sheet    string            `json:"sheet,omitempty" doc:"The Excel sheet to read."`
 	IDFrom   string            `json:"idFrom,omitempty" doc:"email or name derives each id from that value. Without ids, a wedding is recognized by its couple, date and place."`
 	Answers  map[string]string `json:"answers,omitempty" doc:"The value of a choice, by the id of its question. The value later puts off a question that allows it, and one about a supplier's address. A finished import remembers the answers about columns and statuses."`
 	Skip     []int             `json:"skip,omitempty" doc:"The lines to leave out. A wedding's first line stands for all of its lines."`
 	DryRun   bool              `json:"dryRun,omitempty" doc:"Reports what would happen, without changing anything."`
-	Checked  bool              `json:"checked,omitempty" doc:"A person checks the notes, so a file that is not Unicode may be read as Windows-1252, and the rows and cells that have mistakes are left out unless the answer to mistakes is stop."`
+	Checked  bool              `json:"checked,omitempty" doc:"A person checks the notes, so the rows and cells that have mistakes are left out unless the answer to mistakes is stop."`
 
 	Step string `json:"step,omitempty" enum:"store,send" doc:"For a person who checks the layout and each row. The guesses are applied, and a finished import confirms the layout. store messages no person, and lists the messages that the same request sends with send."`
 

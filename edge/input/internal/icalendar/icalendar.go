@@ -16,11 +16,9 @@ import (
 	"time"
 
 	ics "github.com/arran4/golang-ical"
-
-	"github.com/wedsync/wedsync/edge/input"
 )
 
-// Event is an entry of a calendar. Its texts are on one line, and in the file's encoding unless that is UTF-16.
+// Event is an entry of a calendar. Its texts are on one line.
 type Event struct {
 	Line              int // where it begins
 	UID, Title, Place string
@@ -39,12 +37,9 @@ type Event struct {
 	sequence int
 }
 
-// Read returns a file's events, up to a limit. Of several versions of an event, it returns the latest. home is the time zone of
+// Read returns the events of a file in UTF-8, up to a limit. Of several versions of an event, it returns the latest. home is the time zone of
 // events that have none, unless the calendar has its own; it may be nil.
 func Read(raw []byte, home *time.Location, limit int) ([]Event, error) {
-	if text, err := input.Text(raw); err == nil { // a fold may split a character, so other files are left as they are
-		raw = text
-	}
 	f := split(bytes.TrimPrefix(raw, []byte("\ufeff")))
 	if len(f.events) > limit {
 		return nil, fmt.Errorf("the calendar has more than %d entries; export a shorter period", limit)

@@ -10,6 +10,7 @@ import (
 
 // FileLayout lists the sheets and the columns of a file, for a person to confirm. The names are those of the OpenAPI schemas.
 type FileLayout struct {
+	Encodings []FileEncoding `json:"encodings,omitempty" doc:"The encodings to choose from, if the file is not Unicode."`
 	Sheets    []FileSheet    `json:"sheets,omitempty"`
 	Sheet     string         `json:"sheet,omitempty" doc:"The sheet that is read. Empty if several are read as one."`
 	Columns   []FileColumn   `json:"columns,omitempty"`

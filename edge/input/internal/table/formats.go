@@ -15,7 +15,10 @@ import (
 
 // readCSV tries each separator, and uses the one that yields the most recognized columns.
 func (t *Table) readCSV(raw []byte) ([]Row, error) {
-	text, err := t.decode(raw)
+	if err := checkText(raw); err != nil {
+		return nil, err
+	}
+	text, err := Decode(raw, t.options.Encoding, t.schema.Layout)
 	if err != nil {
 		return nil, err
 	}

@@ -10,12 +10,15 @@ import (
 )
 
 // Readings returns the ways to read a file that need not have a header. A workbook has one for each sheet. Text has its whole lines
-// first, and then one for each separator that it contains. It may be in Windows-1252.
+// first, and then one for each separator that it contains.
 func Readings(raw []byte) ([][]Row, error) {
 	if IsExcel(raw) {
 		return sheets(raw)
 	}
-	text, err := (&Table{options: Options{Preview: true}}).decode(raw)
+	if err := checkText(raw); err != nil {
+		return nil, err
+	}
+	text, err := unicodeText(raw)
 	if err != nil {
 		return nil, err
 	}

@@ -60,6 +60,7 @@ func (t *Table) record(row Row) *Record {
 		if i >= len(row.Cells) || t.isEmpty(c.Field, row.Cells[i]) {
 			continue
 		}
+		r.CheckAt(i, checkLetters(row.Cells[i].Words()))
 		first, taken := r.column[c.Field]
 		if !taken {
 			r.column[c.Field] = i

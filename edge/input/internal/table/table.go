@@ -6,6 +6,7 @@
 package table
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -59,7 +60,6 @@ type Options struct {
 	Sheet    string            // the Excel sheet to read; "" finds the sheet that matches the schema
 	Columns  map[string]string // maps column titles, or positions such as #C, to fields; an empty field ignores the column
 	IDFrom   string            // FromEmail or FromName, to derive ids; "" requires a column of ids
-	Preview  bool              // a person checks the notes, so Windows-1252 may be assumed
 	Review   bool              // a person checks the layout, so the likeliest sheet is read, and no title needs to be known
 }
 
@@ -89,14 +89,13 @@ type Row struct {
 
 // Table is a file that has been read. It is not safe for concurrent use.
 type Table struct {
-	Columns         []Column
-	Notes           []string // the choices that a person should check; reading the records can add more
-	Doubts          []string // like Notes, for values that were left out or interpreted
-	AssumedEncoding bool     // the file was read as Windows-1252 because of Options.Preview
-	Arranged        bool     // the rows are those that [Schema.Arrange] has returned
-	Turned          bool     // the file has its titles in the first column
-	Lettered        bool     // the file has no titles, so its columns are named by their letters
-	Caption         string   // the text above the header
+	Columns  []Column
+	Notes    []string // the choices that a person should check; reading the records can add more
+	Doubts   []string // like Notes, for values that were left out or interpreted
+	Arranged bool     // the rows are those that [Schema.Arrange] has returned
+	Turned   bool     // the file has its titles in the first column
+	Lettered bool     // the file has no titles, so its columns are named by their letters
+	Caption  string   // the text above the header
 	// UsualOrder is dmy or mdy for the dates whose column does not settle their order. [Schema.Refine] may set it.
 	UsualOrder string
 
@@ -228,6 +227,9 @@ func (t *Table) readAbove(rows []Row) {
 func (s Schema) check(raw []byte, o Options) error {
 	if len(raw) > MaxBytes {
 		return fmt.Errorf("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, MaxBytes>>20)
+	}
+	if len(bytes.TrimSpace(bytes.TrimPrefix(raw, []byte("\ufeff")))) == 0 {
+		return errors.New("the file is empty; save or export it again")
 	}
 	if o.Dates != "" && o.Dates != "dmy" && o.Dates != "mdy" {
 		return fmt.Errorf("dates %q: use dmy for 31/12/2027 or mdy for 12/31/2027", o.Dates)
