@@ -158,7 +158,7 @@ func isDate(c table.Cell) bool {
 	if from, _, isRange := strings.Cut(c.Text, rangeArrow); isRange {
 		c = table.Cell{Text: from, Raw: from}
 	}
-	c, _ = withoutOffset(c)
+	c, _ = withoutZone(c, nil)
 	return table.DayIn(c, "dmy") != "" || table.DayIn(c, "mdy") != ""
 }
 

@@ -73,8 +73,8 @@ func (r *record) interpretDate() {
 
 func (r *record) interpretClocks() {
 	for _, field := range []string{"start", "end"} {
-		if text := r.Text(field); bareClock(text) != text {
-			r.Replace(field, bareClock(text))
+		if clock := bareClock(r.cutZone(field).Words()); clock != r.Text(field) {
+			r.Replace(field, clock)
 		}
 	}
 	text := r.Text("start")
@@ -89,7 +89,11 @@ func (r *record) interpretClocks() {
 		if !r.options.Review {
 			r.table.Doubt(r.Line, "%.40q is read as from %s until %s", text, from, to)
 		}
-	} else if clock := clockIn(ceremonySegment(text)); clock != "" && clock != text && kindOf(r.Cell("start")) == texts {
+		return
+	}
+	segment := ceremonySegment(text)
+	namesZone := zoneAfter.MatchString(text) || zoneAfter.MatchString(segment) // dropping it would change the time
+	if clock := clockIn(segment); clock != "" && clock != text && !namesZone && kindOf(r.Cell("start")) == texts {
 		r.Replace("start", clock)
 		r.table.Doubt(r.Line, "%.40q is read as %s", text, clock)
 	}

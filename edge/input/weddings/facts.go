@@ -22,6 +22,7 @@ func (r *record) readInto(w *wedding, first bool) {
 	if first {
 		r.identify(w, len(found.partners) > 0 || r.rowParty() != nil && len(r.nameColumns) == 0)
 	}
+	r.zone, _ = readZone(cmp.Or(r.Text("timeZone"), r.options.TimeZone)) // readTimes reports a mistake
 	if r.options.Basic {
 		var err error
 		row.Facts.Status, err = readBasicStatus(r.Text("status"))
@@ -34,10 +35,10 @@ func (r *record) readInto(w *wedding, first bool) {
 	if undated && w.rows[0].Facts.Start != "" {
 		r.Replace("date", w.rows[0].Facts.Start[:len("2027-06-12")])
 		if r.Text("start")+r.Text("end") != "" {
-			r.readTimes(&row.Facts)
+			r.readTimes(&row.Facts, w.stored)
 		}
 	} else {
-		r.readTimes(&row.Facts)
+		r.readTimes(&row.Facts, w.stored)
 	}
 	r.readDeclared(&row)
 	unexplained := len(w.doubts) == 0 && len(r.Errors) == 0 && len(found.partners)+len(found.suppliers) == 0

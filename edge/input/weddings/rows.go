@@ -15,7 +15,8 @@ type record struct {
 	*reader
 	names        names
 	item         map[*column]string // see itemsOf
-	namedOffset  *time.Location     // see withoutOffset
+	zone         *time.Location     // of its times; nil if neither the row nor the options have one
+	namedZone    *time.Location     // see cutZone
 	dayRange     string             // the date cell, if it had a start and an end
 	hours12      bool               // the row uses the 12-hour clock, whatever the others do
 	fromMidnight bool               // its start at midnight is read as a date

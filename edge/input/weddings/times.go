@@ -39,9 +39,7 @@ func readClock(text string) (when, bool) {
 func (r *record) readWhen(field string) (w when, err error) {
 	c := r.Cell(field)
 	if !r.options.Basic {
-		bare, offset := withoutOffset(c)
-		c = r.withYear(field, bare)
-		r.namedOffset = cmp.Or(offset, r.namedOffset)
+		c = r.withYear(field, r.cutZone(field))
 	}
 	text := c.Words()
 	serial, notNumber := strconv.ParseFloat(c.Raw, 64)
@@ -51,12 +49,13 @@ func (r *record) readWhen(field string) (w when, err error) {
 	}
 	if at, ok := table.Timestamp(text); ok {
 		text = at.Format(time.RFC3339)
+	} else if zoneAfter.MatchString(text) && clockInText.MatchString(text) {
+		return w, fmt.Errorf("%.40q names a time zone that is not clear; remove it, and add a Time zone column with a name such as America/New_York", text)
 	}
 	if m, wrong := event.ReadMoment(text); wrong == nil && !m.AllDay {
 		_, offset := m.Zone()
-		clock := time.Duration(m.Hour()*3600+m.Minute()*60+m.Second()) * time.Second
 		day, err := r.Date(field, table.Cell{Text: m.Format(time.DateOnly)})
-		return when{day: day, clock: clock, hasClock: true, offset: time.FixedZone("", offset)}, err
+		return when{day: day, clock: clockOf(m.Time), hasClock: true, offset: time.FixedZone("", offset)}, err
 	}
 	if stored && strings.Contains(text, ":") {
 		days, fraction := math.Modf(serial)
@@ -83,11 +82,15 @@ func (r *record) readWhen(field string) (w when, err error) {
 }
 
 // readTimes sets the start, the end and the time zone.
-func (r *record) readTimes(f *Facts) {
-	zone, err := readZone(cmp.Or(r.Text("timeZone"), r.options.TimeZone))
+func (r *record) readTimes(f *Facts, stored bool) {
+	ownZone := r.Text("timeZone") != ""
+	_, err := readZone(r.Text("timeZone"))
 	start, field, ok := r.readStart()
 	if !r.Check("timeZone", err) || !ok {
 		return
+	}
+	if !ownZone && r.namedZone != nil && strings.Contains(r.namedZone.String(), "/") {
+		r.zone = r.namedZone
 	}
 	if r.dayRange != "" {
 		day := r.askForDay(start.day)
@@ -96,30 +99,35 @@ func (r *record) readTimes(f *Facts) {
 		}
 		start.day = day
 	}
-	start = r.inRowZone(r.withNamedOffset(start, zone), zone)
-	if r.dueDates && zone != nil && start.offset != nil {
-		start = start.at(zone)
-	}
+	start = r.inRowZone(r.inNamedZone(start))
 	localTime := start.hasClock && start.offset == nil
-	if zone != nil && (r.Text("timeZone") != "" || localTime) {
-		f.TimeZone = zone.String()
+	converted := r.zone != nil && start.offset != nil && (start.isUTC() || r.dueDates)
+	if converted {
+		start = start.at(r.zone)
+	}
+	if r.zone != nil && (ownZone || localTime || converted && !stored) {
+		f.TimeZone = r.zone.String()
 	}
 	var from time.Time
-	f.Start, from, err = start.in(zone)
+	f.Start, from, err = start.in(r.zone)
 	if err != nil {
 		r.Check(field, fmt.Errorf("%.40q %w", r.Text(field), err))
 		return
 	}
-	r.forgive(func() { f.End = r.readEnd(start, from, zone) })
+	r.forgive(func() { f.End = r.readEnd(start, from) })
 }
 
 // readEnd returns the end as the API takes it, or "" if it has a mistake. from is the time of the start.
-func (r *record) readEnd(start when, from time.Time, zone *time.Location) string {
+func (r *record) readEnd(start when, from time.Time) string {
+	zone := r.zone
 	end, err := r.readWhen("end")
 	if !r.Check("end", err) {
 		return ""
 	}
-	end = r.inRowZone(end, zone)
+	end = r.inRowZone(end)
+	if zone != nil && end.isUTC() {
+		end = end.at(zone)
+	}
 	if zone == nil && end.offset == nil {
 		end.offset = start.offset
 	}
@@ -127,7 +135,7 @@ func (r *record) readEnd(start when, from time.Time, zone *time.Location) string
 	var to time.Time
 	end, err = r.endOnClock(end, start).after(start)
 	if err == nil {
-		value, to, err = r.withNamedOffset(end, zone).in(zone)
+		value, to, err = r.inNamedZone(end).in(zone)
 	}
 	endsAtStart := start.hasClock && to.Equal(from)
 	atMidnight := end.hasClock && end.clock%(2*halfDay) == 0 && end.offset == nil
@@ -249,6 +257,10 @@ func (w when) at(zone *time.Location) when {
 		return w
 	}
 	moment = moment.In(zone)
-	clock := time.Duration(moment.Hour())*time.Hour + time.Duration(moment.Minute())*time.Minute
-	return when{day: moment.Format(time.DateOnly), clock: clock, hasClock: true}
+	_, offset := moment.Zone() // it settles a time that the clocks repeat
+	return when{day: moment.Format(time.DateOnly), clock: clockOf(moment), hasClock: true, offset: time.FixedZone("", offset)}
+}
+
+func clockOf(t time.Time) time.Duration {
+	return time.Duration(t.Hour()*3600+t.Minute()*60+t.Second()) * time.Second
 }

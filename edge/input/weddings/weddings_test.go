@@ -72,6 +72,47 @@ func TestReadsTimes(t *testing.T) {
 	}
 }
 
+func TestATimeKeepsItsZone(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ home, cells, want string }{ // date, start and end
+		{"Europe/Berlin", "2027-06-05;3pm EDT;11pm", "2027-06-05T15:00:00-04:00 2027-06-05T23:00:00-04:00 America/New_York"},
+		{"America/Chicago", "2027-06-05;3-10pm est", "2027-06-05T15:00:00-04:00 2027-06-05T22:00:00-04:00 America/New_York"},
+		{"", "5 June 2027 3pm Pacific time", "2027-06-05T15:00:00-07:00  America/Los_Angeles"},
+		{"America/Phoenix", "2027-06-05;3pm MST", "2027-06-05T15:00:00-07:00  America/Phoenix"},
+		{"Asia/Kolkata", "2027-06-05;3pm IST", "2027-06-05T15:00:00+05:30  Asia/Kolkata"},
+		{"Europe/London", "2027-06-05;3pm GMT", "2027-06-05T15:00:00+01:00  Europe/London"},
+		{"Europe/Berlin", "2027-06-05;3pm GMT-4", "2027-06-05T15:00:00-04:00  "},
+		{"Europe/Berlin", "2027-06-05;3pm IST", "a time zone that is not clear"},
+		{"Europe/Berlin", "2027-06-05;3pm New York time", "a time zone that is not clear"},
+		{"Europe/Berlin", "2027-06-05;3pm in Central Park", "2027-06-05T15:00:00+02:00  Europe/Berlin"},
+		{"Europe/Berlin", "2027-06-05;13:00 UTC;21:00", "2027-06-05T15:00:00+02:00 2027-06-05T23:00:00+02:00 Europe/Berlin"},
+		{"Europe/Berlin", ";2027-06-05 13:00:00+00;2027-06-05 23:00:00+00", "2027-06-05T15:00:00+02:00 2027-06-06T01:00:00+02:00 Europe/Berlin"},
+		{"Europe/Berlin", ";2027-10-30T13:00:00Z;2027-10-31T00:30:00Z", "2027-10-30T15:00:00+02:00 2027-10-31T02:30:00+02:00 Europe/Berlin"},
+		{"Europe/London", ";2027-06-05 13:00:00 GMT", "2027-06-05T14:00:00+01:00  Europe/London"},
+		{"America/Denver", ";2027-06-06T01:00:00Z", "2027-06-05T19:00:00-06:00  America/Denver"},
+		{"", ";2027-06-05T13:00:00Z", "2027-06-05T13:00:00Z  "},
+	} {
+		table, err := weddings.Read([]byte("ID;Date;Start;End\nw1;"+c.cells), weddings.Options{TimeZone: c.home})
+		if err != nil {
+			if !strings.Contains(err.Error(), c.want) {
+				t.Errorf("%s: %v", c.cells, err)
+			}
+		} else if f := table.Rows[0].Facts; f.Start+" "+f.End+" "+f.TimeZone != c.want {
+			t.Errorf("%s in %s: got %+v, want %s", c.cells, c.home, f, c.want)
+		}
+	}
+}
+
+func TestATimeInUTCLeavesAStoredWeddingItsZone(t *testing.T) {
+	t.Parallel()
+	o := berlin
+	o.Stored = func(_, _, _ string) bool { return true }
+	table, err := weddings.Read([]byte("ID;Start\nw1;2027-06-05T13:00:00Z"), o)
+	if err != nil || table.Rows[0].Facts != (weddings.Facts{Start: "2027-06-05T15:00:00+02:00"}) {
+		t.Errorf("got %+v, %v", table, err)
+	}
+}
+
 func TestErrorsNameLineColumnAndValue(t *testing.T) {
 	t.Parallel()
 	basic := weddings.Options{TimeZone: "Europe/Berlin", Basic: true} // it asks no questions

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 	_ "time/tzdata" // the same time zones on every machine
@@ -23,45 +24,83 @@ func readZone(name string) (*time.Location, error) {
 	return zone, nil
 }
 
-// offsetAfter matches the end of "2:00 PM (GMT+1)".
-var offsetAfter = regexp.MustCompile(` \((?:GMT|UTC)(?:([-+]\d\d?)(?::(\d\d))?)?\)$`)
+// zoneAfter matches the end of "2:00 PM (GMT+1)", "3pm EDT" and "3pm Eastern time". It also matches names that namedZones lacks.
+var zoneAfter = regexp.MustCompile(` \(?(?:(?:GMT|UTC)([-+]\d\d?)(?::?(\d\d))?|` +
+	`([A-Z]{2}[SD]?T|MES?Z|(?i:[ecmp][sd]?t|ces?t|bst|gmt|utc|eastern|central|mountain|pacific))(?: [Tt]ime)?|\p{Lu}\pL+ [Tt]ime)\)?$`)
 
-// namedZones has the offsets, in hours, of the abbreviations that programs write for their user's region. They write other zones as offsets.
-var namedZones = map[string]int{
-	"EDT": -4, "EST": -5, "CDT": -5, "CST": -6, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8, "AKDT": -8, "AKST": -9, "HST": -10,
-	"BST": 1, "WET": 0, "WEST": 1, "CET": 1, "CEST": 2, "MEZ": 1, "MESZ": 2, "EET": 2, "EEST": 3,
+// namedZones has the names that people and programs write after a time. Each means the region's clocks on that day, because
+// people write EST all year.
+var namedZones = map[string]string{
+	"America/New_York": "ET EST EDT EASTERN", "America/Chicago": "CT CST CDT CENTRAL", "America/Denver": "MT MST MDT MOUNTAIN",
+	"America/Los_Angeles": "PT PST PDT PACIFIC", "America/Anchorage": "AKST AKDT", "Pacific/Honolulu": "HST", "UTC": "UTC GMT",
+	"Europe/London": "BST", "Europe/Lisbon": "WET WEST", "Europe/Berlin": "CET CEST MEZ MESZ", "Europe/Athens": "EET EEST",
 }
 
-// withoutOffset splits a UTC offset or a zone's abbreviation in brackets from a cell. It is nil if there is none.
-func withoutOffset(c table.Cell) (table.Cell, *time.Location) {
-	text, name, _ := strings.Cut(strings.TrimSuffix(c.Text, ")"), " (")
-	if hours, ok := namedZones[name]; ok {
-		return table.Cell{Text: text, Raw: text}, time.FixedZone("", hours*3600)
+// zoneCalled returns the time zone that a name in capitals stands for, or nil. Regions share abbreviations, so home comes first. It may be nil.
+func zoneCalled(name string, home *time.Location) *time.Location {
+	for _, month := range []time.Month{time.January, time.July} {
+		if own, _ := time.Date(2030, month, 1, 0, 0, 0, 0, cmp.Or(home, time.UTC)).Zone(); own == name {
+			return cmp.Or(home, time.UTC)
+		}
 	}
-	m := offsetAfter.FindStringSubmatch(c.Text)
-	if len(m) == 0 {
+	for region, names := range namedZones {
+		if slices.Contains(strings.Fields(names), name) {
+			zone, _ := readZone(region) // the regions are valid
+			return zone
+		}
+	}
+	return nil
+}
+
+// withoutZone splits a UTC offset or a known name of a time zone from a cell. The zone is nil if there is none.
+func withoutZone(c table.Cell, home *time.Location) (table.Cell, *time.Location) {
+	text := c.Words()
+	m := zoneAfter.FindStringSubmatch(text)
+	if _, isTimestamp := table.Timestamp(text); m == nil || isTimestamp {
 		return c, nil
 	}
-	offset, _ := time.ParseDuration(cmp.Or(m[1], "0") + "h" + cmp.Or(m[2], "0") + "m") // the pattern allows only numbers
-	text = strings.TrimSuffix(c.Text, m[0])
-	return table.Cell{Text: text, Raw: text}, time.FixedZone("", int(offset.Seconds()))
+	zone := zoneCalled(strings.ToUpper(m[3]), home)
+	if m[1] != "" {
+		offset, _ := time.ParseDuration(m[1] + "h" + cmp.Or(m[2], "0") + "m") // the pattern allows only numbers
+		zone = time.FixedZone("", int(offset.Seconds()))
+	}
+	if zone == nil {
+		return c, nil
+	}
+	text = strings.TrimSuffix(text, m[0])
+	return table.Cell{Text: text, Raw: text}, zone
 }
 
-// withNamedOffset gives a time the offset that its row names in brackets, unless the time zone has that offset anyway.
-func (r *record) withNamedOffset(w when, zone *time.Location) when {
-	if r.namedOffset == nil || w.offset != nil || !w.hasClock {
+// cutZone returns a field's cell without the time zone that it names. That zone holds for all of the row's times.
+func (r *record) cutZone(field string) table.Cell {
+	c, named := withoutZone(r.Cell(field), r.zone)
+	r.namedZone = cmp.Or(named, r.namedZone)
+	return c
+}
+
+// inNamedZone gives a time the zone that its row names after a time, unless the row's own zone has the same offset.
+func (r *record) inNamedZone(w when) when {
+	if r.namedZone == nil || w.offset != nil || !w.hasClock {
 		return w
 	}
-	local, _, _ := w.in(zone) // an error makes them differ
-	if named, _, _ := w.in(r.namedOffset); named != local {
-		w.offset = r.namedOffset
+	local, _, _ := w.in(r.zone) // an error makes them differ
+	if named, _, _ := w.in(r.namedZone); named != local {
+		w.offset = r.namedZone
 	}
 	return w
 }
 
+// isUTC reports whether a time is written in UTC. Databases export that, so it does not say where the wedding is.
+func (w when) isUTC() bool {
+	_, at, err := w.in(nil)
+	_, offset := at.Zone()
+	return err == nil && w.hasClock && offset == 0
+}
+
 // inRowZone settles a time whose UTC offset contradicts the time zone in its row. That happens when someone changes
 // the date or the zone in an export, and leaves the offset.
-func (r *record) inRowZone(w when, zone *time.Location) when {
+func (r *record) inRowZone(w when) when {
+	zone := r.zone
 	hasOffset := w.hasClock && w.offset != nil
 	if r.options.Basic || !hasOffset || r.Text("timeZone") == "" {
 		return w
