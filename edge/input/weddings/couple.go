@@ -83,7 +83,7 @@ func (r *record) isRemarkOnNames(part string) bool {
 	case guess != "":
 		return guess != planned
 	}
-	return r.severalRows && part == strings.ToLower(part) && slices.ContainsFunc(w.without(weddingWords), isWord)
+	return r.severalRows && !isCapitalized(part) && slices.ContainsFunc(w.without(weddingWords), isWord)
 }
 
 // isBareCouple reports whether a text has nothing but two names, unlike "Tour Ida & Bo". The first must not have more words than the second.

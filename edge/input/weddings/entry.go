@@ -130,13 +130,26 @@ func cutRemark(name *string) string {
 }
 
 // isShouted reports whether a text is in capitals, and longer than an abbreviation.
-func isShouted(text string) bool { return len(text) > len("GmbH") && text == strings.ToUpper(text) }
+func isShouted(text string) bool {
+	return len(text) > len("GmbH") && text == strings.ToUpper(text) && !isCaseless(text)
+}
+
+// isCaseless reports whether a text has letters of a script without capitals, such as Chinese, Arabic or Georgian.
+func isCaseless(text string) bool { return caselessLetter.MatchString(text) }
+
+// caselessLetter excludes the ordinal indicators of 1º and Mª.
+var caselessLetter = regexp.MustCompile(`[^\P{Lo}ªº]|\p{Georgian}`)
+
+// isCapitalized reports whether a text has a capital, or is in a script that has none.
+func isCapitalized(text string) bool {
+	return strings.ContainsFunc(text, unicode.IsUpper) || isCaseless(text)
+}
 
 // smallWords returns the number of words that begin in lower case, other than those within names.
 func smallWords(text string) (n int) {
 	for word := range strings.FieldsSeq(text) {
 		first, _ := utf8.DecodeRuneInString(word)
-		lowerCase := unicode.IsLower(first) && !strings.ContainsFunc(word, unicode.IsUpper)
+		lowerCase := unicode.IsLower(first) && !isCapitalized(word)
 		if lowerCase && !nameParticles.has(word) && !strings.Contains(word, "@") {
 			n++
 		}
@@ -145,11 +158,11 @@ func smallWords(text string) (n int) {
 }
 
 var nameParticles = vocabularyOf(`and the of by on at und u. von zu am an im van den der ter de du des la le les et y del di da della dei e en x
-	weds el al aux au do dos das`)
+	weds el al aux au do dos das и και`)
 
 // isProperName reports whether a text is written as names are.
 func isProperName(text string) bool {
-	return strings.ContainsFunc(text, unicode.IsUpper) && smallWords(text) == 0 && !strings.ContainsAny(text, ":?!@")
+	return isCapitalized(text) && smallWords(text) == 0 && !strings.ContainsAny(text, ":?!@")
 }
 
 // isPlainName reports whether a text is written as a name, and says nothing about a booking.

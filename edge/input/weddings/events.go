@@ -89,7 +89,8 @@ func (r *record) isVacant() bool {
 		isDetail := c.Field != "" && !isName(c.Field) && c.Field != "date"
 		return isDetail && r.At(c.index) != ""
 	})
-	return !hasDetails && (len(r.columns) > 2 || len(wordsOf(r.Name())) == 1)
+	oneWord := len(wordsOf(r.Name())) == 1 && !isCaseless(r.Name()) // such a script may put no spaces between names
+	return !hasDetails && (len(r.columns) > 2 || oneWord)
 }
 
 func isAppointment(text string) bool { return wordsOf(text).has(appointmentWords) }

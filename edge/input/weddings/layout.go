@@ -81,7 +81,7 @@ func (l *layout) examine() {
 		c.words = wordsOf(c.name)
 		c.known = c.Field
 		c.dismissed = c.Chosen && c.Field == ""
-		c.capitalized = c.share(func(text string) bool { return text != strings.ToLower(text) }) > 0
+		c.capitalized = c.share(isCapitalized) > 0
 		c.id = fmt.Sprintf("%.40s", table.Plain(c.Title))
 		titles[table.Plain(c.Title)]++
 		ids[c.id]++

@@ -21,7 +21,7 @@ func isSuppliersName(s Supplier, p *party) bool {
 	if w.has(providerWords) || w.has(bystanderWords) && !isProperName(s.Name) {
 		return false
 	}
-	if s.Name != strings.ToLower(s.Name) { // "asked Rosa" and "Her own"
+	if isCapitalized(s.Name) { // "asked Rosa" and "Her own"
 		return hasDigit(s.Name) || smallWords(s.Name) == 0
 	}
 	mayBeFullName := len(w) == 2 && len(w.without(remarkWords)) == 2 && tradeOf(w) == nil

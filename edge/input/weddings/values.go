@@ -31,8 +31,11 @@ var (
 	amount      = regexp.MustCompile(`(?i)^(?:[-\p{Sc}]|chf|eur|usd|gbp| )*\d[\d.,' ]*(?:[-\p{Sc}%k]|chf|eur|usd|gbp| )*$`)
 	countRange  = regexp.MustCompile(`^\d+ ?[-–/] ?\d+$`)
 	// joiner is what stands between the names of a couple.
-	joiner = regexp.MustCompile(`(?i)\pL\.?(?: ?[&+/] ?| (?:and|und|et|y|e|en|x|u\.|weds) )\pL`)
+	joiner = regexp.MustCompile(`(?i)[\pL\pM]\.?` + conjunction + `\pL`)
 )
+
+// conjunction is the pattern for "and". Chinese and Japanese put no space around it, Korean none before it, and Arabic and Hebrew none after it.
+const conjunction = `(?: ?[&+/＆和與与と] ?|[와과] | [وו] ?| (?i:and|und|et|y|e|en|x|u\.|weds|и|και|और|และ|და) )`
 
 // minPhoneDigits distinguishes a phone number from a count or an amount.
 const minPhoneDigits = 8
@@ -109,8 +112,8 @@ func namesWedding(text string) bool {
 
 func mentionsWedding(text string) bool { return wordsOf(text).has(weddingWords) }
 
-// twoNames matches a joiner between capitalized words.
-var twoNames = regexp.MustCompile(`\p{Lu}[\pL'’.-]*(?: ?[&+/] ?| (?i:and|und|et|y|e|en|x|u\.|weds) )\p{Lu}`)
+// twoNames matches a joiner between words that are capitalized, or in a script without capitals.
+var twoNames = regexp.MustCompile(`[\p{Lu}\p{Lo}][\pL\pM'’.-]*` + conjunction + `[\p{Lu}\p{Lo}]`)
 
 // hyphenated matches two surnames that begin a text, as in "Berg-Falk".
 var hyphenated = regexp.MustCompile(`^\p{Lu}\pL+-\p{Lu}`)
