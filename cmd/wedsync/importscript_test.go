@@ -121,7 +121,9 @@ func TestAScriptsChangeIsApplied(t *testing.T) {
 	o := newWeddingOffice(t)
 	const imports = "weddings import - --yes --time-zone UTC"
 	o.expect("ID,Couple,Date,Start\nw1,Una & Per,YEAR-06-19,12:00\n", imports, exitOK)
-	o.expect("ID,Couple,Date,Start\nw1,Una & Per,YEAR-06-19,8:45\n", imports, exitOK)
+	const ambiguous = "ID,Couple,Date,Start\nw1,Una & Per,YEAR-06-19,8:45\n"
+	o.expect(ambiguous, imports, exitUsage, "--answer clock=am", "nothing was changed")
+	o.expect(ambiguous, imports+" --answer clock=am", exitOK)
 	o.has(o.send("", "GET", "/api/weddings/w1", ""), `"start":"YEAR-06-19T08:45`)
 
 	// The flag keeps a new wedding out, but not the changes of one that is stored.

@@ -34,8 +34,6 @@ var (
 	twoNumbers = regexp.MustCompile(`\d.*(?:[-–/]| \+ | to | bis ).*\d`)
 	// unconfirmed matches the end of "3pm (tbc)".
 	unconfirmed = regexp.MustCompile(`(?i)\s*(?:\(?tb[acd]\)?|\(?\?\)?|-?ish)$`)
-	// bareHours matches 4-10, which is a range of hours only in a column of times.
-	bareHours = regexp.MustCompile(`^(\d\d?(?::\d\d)?) ?[-–] ?(\d\d?)$`)
 	// hours matches 4-10pm and 16:00 - 23:00.
 	hours = regexp.MustCompile(`(?i)^(\d{1,2}(?:[:.]\d\d|h(?:\d\d)?)?) ?([ap]m)? ?(?:[-–—]|to|bis|à|a) ?(\d{1,2}(?:[:.]\d\d)? ?(?:[ap]m|uhr|uur)|\d{1,2}(?:[:.]\d\d|h(?:\d\d)?)|midnight)$`)
 )
@@ -73,7 +71,7 @@ func (r *record) interpretDate() {
 
 func (r *record) interpretClocks() {
 	for _, field := range []string{"start", "end"} {
-		if clock := bareClock(r.cutZone(field).Words()); clock != r.Text(field) {
+		if clock := r.cutZone(field).Words(); clock != r.Text(field) {
 			r.Replace(field, clock)
 		}
 	}
@@ -83,12 +81,7 @@ func (r *record) interpretClocks() {
 		r.table.Doubt(r.Line, "%.40q is read as %s, although it is not confirmed", text, sure)
 		text = sure
 	}
-	if from, to := splitHours(text); from != "" && r.Text("end") == "" {
-		r.Replace("start", from)
-		r.Replace("end", to)
-		if !r.options.Review {
-			r.table.Doubt(r.Line, "%.40q is read as from %s until %s", text, from, to)
-		}
+	if _, _, ok := timeofday.ParseRange(text); ok {
 		return
 	}
 	segment := ceremonySegment(text)
@@ -97,29 +90,4 @@ func (r *record) interpretClocks() {
 		r.Replace("start", clock)
 		r.table.Doubt(r.Line, "%.40q is read as %s", text, clock)
 	}
-}
-
-// splitHours returns the two times of a range, or nothing.
-func splitHours(text string) (from, to string) {
-	if m := bareHours.FindStringSubmatch(text); m != nil {
-		return m[1], m[2]
-	}
-	m := hours.FindStringSubmatch(text)
-	if m == nil {
-		return "", ""
-	}
-	if m[2] == "" && sharesPM(m[1], m[3]) {
-		m[2] = "pm"
-	}
-	return m[1] + m[2], m[3]
-}
-
-// sharesPM reports whether the "pm" at the end of a range also applies to its start, as in 4-10pm.
-func sharesPM(start, end string) bool {
-	if !strings.HasSuffix(strings.ToLower(end), "pm") {
-		return false
-	}
-	from, _ := timeofday.Parse(start + "pm")
-	to, _ := timeofday.Parse(end)
-	return from.Since > 0 && from.Since < to.Since
 }

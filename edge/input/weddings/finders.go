@@ -67,11 +67,10 @@ var clockInText = regexp.MustCompile(`(?i)\b(?:\d\d?(?:[:.]\d\d)? ?(?:[ap]m|uhr|
 // clockIn returns the time of day in a text that has exactly one and no other number, and "" otherwise.
 func clockIn(text string) string {
 	written := clockInText.FindString(text)
-	clock := bareClock(written)
-	if _, ok := timeofday.Parse(clock); !ok || hasDigit(strings.Replace(text, written, "", 1)) {
+	if _, _, ok := timeofday.ParseRange(written); !ok || hasDigit(strings.Replace(text, written, "", 1)) {
 		return ""
 	}
-	return clock
+	return written
 }
 
 // segmentEnd separates the things in a cell.

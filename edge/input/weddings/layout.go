@@ -21,7 +21,7 @@ type layout struct {
 	dateCells int          // the index of the column whose dates are separated from other text, or -1
 
 	export  bool   // see Table.Export
-	hours24 bool   // its times are on the 24-hour clock
+	hours24 bool   // some of its times are on the 24-hour clock
 	waiting string // why all weddings are left out until a question is answered
 }
 

@@ -49,7 +49,7 @@ var layouts = map[string]struct{ file, want string }{
 	"estimates and ranges": {
 		"Couple,Date,Time,Guests,Status\nIda & Bo,2027-05-08,4-10pm,~120,\nKim & Lu,2027-05-15,3pm (tbc),80-100,Postponed\n",
 		"Ida & Bo 2027-05-08T16:00:00+02:00 2027-05-08T22:00:00+02:00 120 []\nKim & Lu 2027-05-15T15:00:00+02:00 postponed []\n" +
-			`line 2: "~120" is read as 120` + "\n" + `line 2: "4-10pm" is read as from 4pm until 10pm` + "\n" +
+			`line 2: "~120" is read as 120` + "\n" +
 			`line 3: "80-100" is not one number, so it is left out` + "\n" + `line 3: "3pm (tbc)" is read as 3pm, although it is not confirmed`,
 	},
 	"an escaped formula": {

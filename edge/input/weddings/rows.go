@@ -18,7 +18,7 @@ type record struct {
 	zone         *time.Location     // of its times; nil if neither the row nor the options have one
 	namedZone    *time.Location     // see cutZone
 	dayRange     string             // the date cell, if it had a start and an end
-	hours12      bool               // the row uses the 12-hour clock, whatever the others do
+	rangeEnd     when               // the end in a start such as 4-10pm
 	fromMidnight bool               // its start at midnight is read as a date
 	notes        []string           // see note
 	waiting      string             // why the row is left out until a question is answered

@@ -24,16 +24,26 @@ type when struct {
 	day      string        // such as 2027-06-12; "" if the cell has none
 	clock    time.Duration // since midnight, as the wall clock shows it
 	hasClock bool
-	mayBePM  bool           // the hour has no am or pm, no leading zero, and is below 12
-	offset   *time.Location // nil unless the cell has a UTC offset
+	written  *timeofday.Time // how a person wrote the clock; nil if a program stored it
+	offset   *time.Location  // nil unless the cell has a UTC offset
 }
 
 // dayAndClock requires more than a number of the time, which could otherwise be the end of the date.
 var dayAndClock = regexp.MustCompile(`(?i)^(.*?\d)(?:T|,? (?:at |@ ?|um |à |a las |alle |om |- )?)(\d{1,2}(?:[:.]\d\d| ?[a-z]).*|noon|midnight)$`)
 
-func readClock(text string) (when, bool) {
-	c, ok := timeofday.Parse(text)
-	return when{clock: c.Since, hasClock: ok, mayBePM: c.Unmarked && c.Since < 12*time.Hour}, ok
+func writtenAs(t timeofday.Time) when { return when{clock: t.Since, hasClock: true, written: &t} }
+
+// readClock reads a time of day in a field. The start may be a range, if the row has no other end.
+func (r *record) readClock(field, text string) (when, bool) {
+	t, end, ok := timeofday.ParseRange(text)
+	mayBeRange := field == "start" && r.Text("end") == "" && !r.options.Basic
+	if !ok || end != nil && !mayBeRange {
+		return when{}, false
+	}
+	if end != nil {
+		r.rangeEnd = writtenAs(*end)
+	}
+	return writtenAs(t), true
 }
 
 func (r *record) readWhen(field string) (w when, err error) {
@@ -44,7 +54,10 @@ func (r *record) readWhen(field string) (w when, err error) {
 	text := c.Words()
 	serial, notNumber := strconv.ParseFloat(c.Raw, 64)
 	stored := notNumber == nil && c.Raw != c.Text // Excel stores days, with the time of day as their fraction
-	if w, ok := readClock(text); ok || text == "" {
+	if field == "end" && text == "" {
+		return r.rangeEnd, nil
+	}
+	if w, ok := r.readClock(field, text); ok || text == "" {
 		return w, nil
 	}
 	if at, ok := table.Timestamp(text); ok {
@@ -62,7 +75,7 @@ func (r *record) readWhen(field string) (w when, err error) {
 		w = when{clock: time.Duration(math.Round(fraction*24*60)) * time.Minute, hasClock: true}
 		c.Raw = strconv.FormatFloat(days, 'f', 0, 64)
 	} else if m := dayAndClock.FindStringSubmatch(text); m != nil && !stored {
-		if clock, ok := readClock(m[2]); ok {
+		if clock, ok := r.readClock(field, m[2]); ok {
 			w = clock
 			c = table.Cell{Text: m[1], Raw: m[1]}
 		} else if strings.Contains(m[2], ":") {
@@ -100,10 +113,14 @@ func (r *record) readTimes(f *Facts, stored bool) {
 		start.day = day
 	}
 	start = r.inRowZone(r.inNamedZone(start))
+	beforeEnd := start // the start on the clock on which the end is written
 	localTime := start.hasClock && start.offset == nil
 	converted := r.zone != nil && start.offset != nil && (start.isUTC() || r.dueDates)
 	if converted {
 		start = start.at(r.zone)
+	}
+	if r.namedZone == nil {
+		beforeEnd = start
 	}
 	if r.zone != nil && (ownZone || localTime || converted && !stored) {
 		f.TimeZone = r.zone.String()
@@ -114,7 +131,7 @@ func (r *record) readTimes(f *Facts, stored bool) {
 		r.Check(field, fmt.Errorf("%.40q %w", r.Text(field), err))
 		return
 	}
-	r.forgive(func() { f.End = r.readEnd(start, from) })
+	r.forgive(func() { f.End = r.readEnd(beforeEnd, from) })
 }
 
 // readEnd returns the end as the API takes it, or "" if it has a mistake. from is the time of the start.
@@ -124,7 +141,9 @@ func (r *record) readEnd(start when, from time.Time) string {
 	if !r.Check("end", err) {
 		return ""
 	}
-	end = r.inRowZone(end)
+	end, err = r.settleEnd(end, start)
+	atMidnight := end.hasClock && end.clock%(2*halfDay) == 0 && end.offset == nil
+	end = r.inRowZone(r.inNamedZone(end))
 	if zone != nil && end.isUTC() {
 		end = end.at(zone)
 	}
@@ -133,24 +152,24 @@ func (r *record) readEnd(start when, from time.Time) string {
 	}
 	var value string
 	var to time.Time
-	end, err = r.endOnClock(end, start).after(start)
 	if err == nil {
-		value, to, err = r.inNamedZone(end).in(zone)
+		value, to, err = end.in(zone)
 	}
 	endsAtStart := start.hasClock && to.Equal(from)
-	atMidnight := end.hasClock && end.clock%(2*halfDay) == 0 && end.offset == nil
 	allDay := atMidnight && (r.fromMidnight || r.isAllDay())
 	if err == nil && (endsAtStart || allDay) && !r.options.Basic { // how programs export a missing end
 		return ""
 	}
-	earlierTime := start.hasClock && end.hasClock && !to.After(from)
-	earlierDay := end.day != "" && end.day < start.day
-	if err == nil && (earlierTime || earlierDay) {
+	earlier := end.day != "" && end.day < start.day
+	if start.hasClock && end.hasClock {
+		earlier = !to.After(from)
+	}
+	if err == nil && earlier {
 		startValue, _, _ := start.in(zone)
 		err = fmt.Errorf("is not after the start, %s; use the 24-hour clock, or add the day on which the wedding ends", startValue)
 	}
 	if err != nil {
-		r.Check("end", fmt.Errorf("%.40q %w", r.Text("end"), err))
+		r.Check("end", fmt.Errorf("%.40q %w", cmp.Or(r.Text("end"), r.Text("start")), err))
 		return ""
 	}
 	return value
@@ -203,29 +222,8 @@ func (r *record) readStart() (start when, field string, ok bool) {
 		start = when{}
 	}
 	start.day = day
-	if !r.options.Basic {
-		return r.startOnClock(start, r.Text(field)), field, true
-	}
-	if start.mayBePM && start.clock < dawn {
-		return start, "", r.Check(field, fmt.Errorf("%.40q could be in the morning or in the afternoon; add am or pm, or use the 24-hour clock", r.Text(field)))
-	}
-	return start, field, true
-}
-
-// after supplies the day of an end that has only a time. A time in the night belongs to the following day.
-func (w when) after(start when) (when, error) {
-	if w.day != "" || !w.hasClock || start.day == "" {
-		return w, nil
-	}
-	w.day = start.day
-	if w.clock >= dawn || start.hasClock && w.clock > start.clock {
-		return w, nil
-	}
-	if w.mayBePM && w.clock+12*time.Hour > start.clock {
-		return w, errors.New("could be in the afternoon or in the night; add am or pm, or use the 24-hour clock")
-	}
-	w.clock += 24 * time.Hour
-	return w, nil
+	start, ok = r.settleStart(start, field)
+	return start, field, ok
 }
 
 // in returns the value as the API takes it, and its time if it has a time of day. zone may be nil. The error is

@@ -61,6 +61,12 @@ func TestReadsTimes(t *testing.T) {
 		"2027-01-16;16h30;23h":                "2027-01-16T16:30:00+01:00 2027-01-16T23:00:00+01:00",
 		"2027-01-16;9:00;1 p.m.;Asia/Kolkata": "2027-01-16T09:00:00+05:30 2027-01-16T13:00:00+05:30",
 		";2027-01-16T16:00:00-05:00":          "2027-01-16T16:00:00-05:00 ",
+		"2027-01-16;1730;2:00":                "2027-01-16T17:30:00+01:00 2027-01-17T02:00:00+01:00",
+		"2027-01-16;4:00;11pm":                "2027-01-16T16:00:00+01:00 2027-01-16T23:00:00+01:00",
+		"2027-01-16;11:00;11:30pm":            "2027-01-16T11:00:00+01:00 2027-01-16T23:30:00+01:00",
+		"2027-01-16;12:00;1am":                "2027-01-16T12:00:00+01:00 2027-01-17T01:00:00+01:00",
+		"2027-01-16;at 4pm until 1":           "2027-01-16T16:00:00+01:00 2027-01-17T01:00:00+01:00",
+		"2027-01-16;16:00;16:00":              "2027-01-16T16:00:00+01:00 ",
 		"2027-03-27;16:00;04:00":              "2027-03-27T16:00:00+01:00 2027-03-28T04:00:00+02:00",
 	} {
 		table, err := weddings.Read([]byte("ID;Date;Start;End;Time zone\nw1;"+cells), berlin)
@@ -68,6 +74,33 @@ func TestReadsTimes(t *testing.T) {
 			t.Errorf("%s: %v", cells, err)
 		} else if f := table.Rows[0].Facts; f.Start+" "+f.End != want {
 			t.Errorf("%s: got %+v, want %s", cells, f, want)
+		}
+	}
+}
+
+func TestAnAmbiguousStartIsAQuestion(t *testing.T) {
+	t.Parallel()
+	for cells, want := range map[string]string{ // the start after the answers am and pm
+		"4:00;10:00": "16:00 16:00", "7:30;1:00": "07:30 19:30", "9:00;10pm": "09:00 21:00", "4-10": "16:00 16:00",
+		"3 Uhr": "15:00 15:00", "Ceremonia a las 8": "08:00 20:00", "11 o'clock": "11:00 23:00",
+	} {
+		file := []byte("ID;Date;Start;End\nw1;2027-06-05;" + cells)
+		o := berlin
+		o.Answers = map[string]string{"guesses": "later", "clock": "later"}
+		if _, err := weddings.Read(file, o); err == nil || !strings.Contains(err.Error(), "the question clock is open") {
+			t.Errorf("%s: got %v", cells, err)
+		}
+		var starts []string
+		for _, answer := range []string{"am", "pm"} {
+			o.Answers = map[string]string{"clock": answer}
+			table, err := weddings.Read(file, o)
+			if err != nil {
+				t.Fatalf("%s: %v", cells, err)
+			}
+			starts = append(starts, strings.TrimSuffix(strings.TrimPrefix(table.Rows[0].Facts.Start, "2027-06-05T"), ":00+02:00"))
+		}
+		if got := strings.Join(starts, " "); got != want {
+			t.Errorf("%s: got %s, want %s", cells, got, want)
 		}
 	}
 }
@@ -90,6 +123,9 @@ func TestATimeKeepsItsZone(t *testing.T) {
 		{"Europe/Berlin", ";2027-10-30T13:00:00Z;2027-10-31T00:30:00Z", "2027-10-30T15:00:00+02:00 2027-10-31T02:30:00+02:00 Europe/Berlin"},
 		{"Europe/London", ";2027-06-05 13:00:00 GMT", "2027-06-05T14:00:00+01:00  Europe/London"},
 		{"America/Denver", ";2027-06-06T01:00:00Z", "2027-06-05T19:00:00-06:00  America/Denver"},
+		{"America/Denver", ";2027-06-06T01:00:00Z;23:00", "2027-06-05T19:00:00-06:00 2027-06-05T23:00:00-06:00 America/Denver"},
+		{"America/Denver", "2027-06-06;01:00 UTC;04:00", "2027-06-05T19:00:00-06:00 2027-06-05T22:00:00-06:00 America/Denver"},
+		{"Europe/Berlin", "2027-06-05;16:00;2027-06-05 02:00", "is not after the start"},
 		{"", ";2027-06-05T13:00:00Z", "2027-06-05T13:00:00Z  "},
 	} {
 		table, err := weddings.Read([]byte("ID;Date;Start;End\nw1;"+c.cells), weddings.Options{TimeZone: c.home})
@@ -122,12 +158,13 @@ func TestErrorsNameLineColumnAndValue(t *testing.T) {
 		"w1;2027-06-19 13pm":             "is not a date",
 		"w1;19.06":                       `line 2: Date: "19.06" is not a date`,
 		"w1;2027-06-19 25:00":            `line 2: Date: "2027-06-19 25:00" has an unreadable time`,
-		"w1;2027-06-19;4:00":             `line 2: Start: "4:00" could be in the morning`,
+		"w1;2027-06-19;4:00":             `line 2: Start: "4:00" is ambiguous; write 04:00 or 16:00`,
 		"w1;2027-06-19;after lunch":      `line 2: Start: "after lunch" is not a date or a time`,
 		"w1;;16:00":                      `line 2: Start: "16:00" has no date`,
 		"w1;2027-06-19;2027-06-20 16:00": "is not on the wedding's date",
 		"w1;2027-06-19;16:00;11:00":      `line 2: End: "11:00" is not after the start`,
-		"w1;2027-06-19;11:00;3:00":       `line 2: End: "3:00" could be in the afternoon`,
+		"w1;2027-06-19;;3:00":            `line 2: End: "3:00" is ambiguous`,
+		"w1;2027-06-19;11:00;11:30":      `line 2: End: "11:30" is ambiguous; write 11:30am or 11:30pm`,
 		"w1;2027-03-27;16:00;02:30":      "when the clocks change",
 		"w1;2027-10-30;16:00;02:30":      "when the clocks change",
 		"w1;2027-06-19;;;EST":            `line 2: Zone: "EST" is not a time zone`,
