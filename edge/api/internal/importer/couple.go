@@ -21,7 +21,14 @@ func (im *importer) compareCouple(r *ImportedRow, w *wedding.Wedding) {
 	wanted := r.addresses
 	r.addresses = nil
 	cell := strings.Join(wanted, ", ")
-	if cell == "" || !im.planner || r.imported[coupleCell] == checksum(cell) {
+	if cell == "" {
+		return
+	}
+	if !im.planner {
+		r.note("the couple's address is left out, because the API key does not have access to all owners")
+		return
+	}
+	if r.imported[coupleCell] == checksum(cell) {
 		return
 	}
 	if r.Status == wedding.Cancelled || r.Status == wedding.Postponed { // the import's own change would reach them as news
