@@ -25,7 +25,7 @@ func Text(raw []byte) ([]byte, error) {
 		at = bytes.IndexAny(text, "\x00\ufffd") // the conversion replaces incomplete characters
 	}
 	if at >= 0 {
-		return nil, newError(lineAt(text, at), "", "the file is neither UTF-8 nor valid UTF-16 with a byte order mark; save it again as UTF-8")
+		return nil, newError(lineAt(text, at), "", "the text has a null character or damaged UTF-16; save it again as UTF-8")
 	}
 	return text, nil
 }

@@ -69,7 +69,7 @@ func TestANamedEncodingMustFit(t *testing.T) {
 		{"\ufeff" + zoe, "windows-1252", "the file is Unicode, not windows-1252"},
 		{zoe + "Ren\xe9e & Bo,2027-06-12\n", "windows-1252", "has garbled letters"},
 		{zoe, "klingon", "unknown encoding"},
-		{string(encoded(t, seasonOf("Ida & Bo"), "utf-16le")), "", "neither UTF-8 nor valid UTF-16"},
+		{string(encoded(t, seasonOf("Ida & Bo"), "utf-16le")), "", "has a null character"},
 		{string(encoded(t, zoe, "utf-16le")), "utf-16le", "<nil>"},
 		{"\ufeff" + zoe, "utf-8", "<nil>"},
 		{seasonOf("Ida & Bo"), "windows-1252", "<nil>"},

@@ -73,6 +73,9 @@ func (r *record) readWhen(field string) (w when, err error) {
 	if stored && strings.Contains(text, ":") {
 		days, fraction := math.Modf(serial)
 		w = when{clock: time.Duration(math.Round(fraction*24*60)) * time.Minute, hasClock: true}
+		if shown, ok := timeofday.Parse(clockInText.FindString(text)); ok && shown.Since == w.clock { // Excel takes a typed 4:00 for 04:00
+			w.written = &shown
+		}
 		c.Raw = strconv.FormatFloat(days, 'f', 0, 64)
 	} else if m := dayAndClock.FindStringSubmatch(text); m != nil && !stored {
 		if clock, ok := r.readClock(field, m[2]); ok {

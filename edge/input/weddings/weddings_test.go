@@ -1,7 +1,9 @@
 package weddings_test
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -208,6 +210,27 @@ func TestReadsExcelDatesAndTimes(t *testing.T) {
 	must(err)
 	if r := table.Rows[0]; r.ID != "17" || r.Facts.Start != "2027-04-03T16:30:00+02:00" || r.Facts.End != "2027-04-04T01:20:00+02:00" || *r.Facts.GuestCount != 90 {
 		t.Errorf("got %+v", r)
+	}
+}
+
+func TestAnAmbiguousStartInExcelIsAQuestion(t *testing.T) {
+	t.Parallel()
+	for hour, want := range map[int]string{4: "the question clock is open", 16: "<nil>"} {
+		f := excelize.NewFile()
+		err := cmp.Or(
+			f.SetSheetRow("Sheet1", "A1", &[]any{"ID", "Start"}),
+			f.SetSheetRow("Sheet1", "A2", &[]any{17, time.Date(2027, 4, 17, hour, 0, 0, 0, time.UTC)}),
+		)
+		format := "yyyy-mm-dd h:mm"
+		style, styleErr := f.NewStyle(&excelize.Style{CustomNumFmt: &format})
+		err = cmp.Or(err, styleErr, f.SetCellStyle("Sheet1", "B2", "B2", style))
+		raw, writeErr := f.WriteToBuffer()
+		if err = cmp.Or(err, writeErr); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := weddings.Read(raw.Bytes(), berlin); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("hour %d: got %v, want %s", hour, err, want)
+		}
 	}
 }
 
