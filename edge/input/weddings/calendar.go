@@ -16,7 +16,7 @@ import (
 )
 
 // calendarAsCSV converts an iCalendar file to a table in which each event keeps its line. It sets t.UIDs, and t.Doubts to what
-// it has left out. Times in UTC become local times in the calendar's zone, or else in that of the options.
+// it has left out. Times in UTC become local times in the calendar's zone, or else in the options' zone.
 func (t *Table) calendarAsCSV(raw []byte, o Options) ([]byte, error) {
 	zone, err := readZone(o.TimeZone)
 	if err != nil {

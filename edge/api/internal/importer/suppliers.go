@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/address"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/api/internal/resource"
 	"github.com/wedsync/wedsync/edge/input/weddings"
@@ -150,10 +152,12 @@ func (im *importer) compareSupplier(r *ImportedRow, t *team, s weddings.Supplier
 	}
 }
 
-// checkNames makes a name or a role that join would refuse a mistake of its row, so that the import stops before it has begun.
+// checkNames makes a name or a role that the API refuses a mistake of its row, so that the import stops before it has begun.
 func (im *importer) checkNames(r *ImportedRow, p resource.Participant) {
 	if err := im.SanitizeNames(&p.Name, &p.Role); err != nil {
 		r.mistake = fmt.Sprintf("the supplier %.40q: %v", p.Name, err)
+	} else if n := utf8.RuneCountInString(p.Name); n > fact.MaxChars {
+		r.mistake = fmt.Sprintf("the supplier %.40q has a name of %d characters; shorten it to %d", p.Name, n, fact.MaxChars)
 	}
 }
 
