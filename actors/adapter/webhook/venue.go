@@ -120,6 +120,7 @@ func venueIn(w words) map[string][]convert.Rule {
 		contract.TypeAvailabilityChanged: with(w.need(payload.Date, convert.Date), w.need(payload.Available, convert.Bool)),
 		contract.TypeSetupChanged:        with(w.need(payload.Layout, convert.Text), w.rule(payload.SetupTime, convert.Time)),
 		contract.TypeEventDetails:        with(venueDetails(w)...),
+		contract.TypeBookingCancelled:    with(),
 	}
 }
 
