@@ -133,10 +133,8 @@ type Intent struct {
 	ChangedBy string `json:"changedBy,omitempty"`
 	// Declared is set if the product had declared that the event's type states facts.
 	Declared bool `json:"declared,omitempty"`
-	// Aside is set if the event states no facts, unless an integration forwards it as a built-in update.
-	Aside bool `json:"aside,omitempty"`
-	// Guest is set if the sender does not speak for the couple, even on a channel that has their ID.
-	Guest bool `json:"guest,omitempty"`
+	// Problems has, by fact, why an event that could not be refused does not change it.
+	Problems map[string]string `json:"problems,omitempty"`
 }
 
 // Audience is some of a wedding's people, or none of them.

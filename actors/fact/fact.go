@@ -27,6 +27,10 @@ type Declaration struct {
 	// The newest statement of a fact wins, with these additions.
 	Decisive bool   // it says when the wedding takes place, so the planner is alerted if a supplier changes it
 	Within   string // another fact, whose change drops this one's value
+	Venue    bool   // the wedding's venue may set it
+
+	// Mistaken has other names that senders give its field, in lower case. An update with one of them is refused.
+	Mistaken []string
 
 	Confirm Confirm
 	Columns string // the titles of its column in a spreadsheet, in lower case without spaces or accents; for text and counts

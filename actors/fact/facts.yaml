@@ -2,11 +2,13 @@
 
 - name: couple
   field: coupleName
+  mistaken: [couplenames]
   type: text
   help: The couple's name.
 
 - name: start
   field: ceremonyTime
+  mistaken: [ceremony, ceremonyat, ceremonydate, ceremonystart, startat, startsat, startdate, starttime, time, weddingtime]
   type: time
   help: A time with its UTC offset, such as 2027-06-12T15:00:00+02:00, or a date.
   decisive: true
@@ -16,17 +18,20 @@
 # It counts only while the start has no time of day.
 - name: date
   field: weddingDate
+  mistaken: [day, eventdate]
   type: time
   decisive: true
 
 - name: place
   field: venue
+  mistaken: [location, venuename]
   type: text
   help: The venue.
   confirm: always
   label: {en: Venue, fr: Lieu, de: Ort, es: Lugar, it: Luogo}
 
 - name: room
+  venue: true
   type: text
   help: The room at the venue.
   within: place
@@ -46,18 +51,21 @@
 
 - name: end
   field: endTime
+  mistaken: [endat, endsat, enddate]
   type: time
   help: In the same format as start. If it is left out, it follows the start when the date moves.
   confirm: always
   label: {en: Ends, fr: Fin, de: Ende, es: Fin, it: Fine}
 
 - name: timeZone
+  mistaken: [tz]
   type: zone
   help: Such as Europe/Berlin.
   confirm: ifTold
   label: {en: Time zone, fr: Fuseau horaire, de: Zeitzone, es: Zona horaria, it: Fuso orario}
 
 - name: guestCount
+  mistaken: [guests, headcount, numberofguests]
   type: count
   help: The number of guests.
   event: guest_count.changed
@@ -67,6 +75,7 @@
   details: true
 
 - name: capacity
+  venue: true
   type: count
   help: The venue's capacity.
   event: capacity.changed
@@ -74,6 +83,7 @@
   label: {en: Capacity, fr: Capacité, de: Kapazität, es: Aforo, it: Capienza}
 
 - name: setupTime
+  venue: true
   type: time
   help: When suppliers can set up, in the same format as start. It follows the start when the date moves.
   event: setup.changed
@@ -81,6 +91,7 @@
   label: {en: Set-up, fr: Installation, de: Aufbau, es: Montaje, it: Allestimento}
 
 - name: layout
+  venue: true
   type: text
   help: The arrangement of the room.
   event: setup.changed
@@ -94,7 +105,8 @@
   details: true
 
 - name: schedule
+  mistaken: [runsheet, timeline]
   type: list
-  help: 'Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule, except that a supplier''s list adds to it. Entries are matched to items by id, or else by title.'
+  help: 'Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces its sender''s earlier list, and leaves the planner''s items. Entries are matched to items by id, or else by title.'
   confirm: ifTold
   label: {en: Schedule, fr: Programme, de: Ablauf, es: Programa, it: Programma}

@@ -27,16 +27,13 @@ const (
 	List  Type = "list" // compact JSON
 )
 
-// MaxChars is the length limit of text. Longer text is shortened.
+// MaxChars is the length limit of text.
 const MaxChars = 200
 
 const (
 	maxListBytes = 64 << 10
-	// A list above shortListBytes can have only maxEntries. Earlier releases have accepted any number in a shorter one.
-	shortListBytes = 8 << 10
-	maxEntries     = 250
-
-	maxCount = 1_000_000
+	maxCount  = 1_000_000
+	firstYear = 1971 // the zero times of programs are earlier
 )
 
 // Read returns the value of a payload field. Its error completes a sentence that begins with the field's name.
@@ -74,8 +71,9 @@ func readText(raw json.RawMessage) (string, error) {
 		}
 		text = string(raw)
 	}
-	if text = strings.TrimSpace(text); utf8.RuneCountInString(text) > MaxChars {
-		text = string([]rune(text)[:MaxChars-1]) + "…"
+	text = strings.TrimSpace(text)
+	if n := utf8.RuneCountInString(text); n > MaxChars {
+		return "", fmt.Errorf("has %d characters; the maximum is %d", n, MaxChars)
 	}
 	return text, nil
 }
@@ -85,6 +83,9 @@ func readMoment(raw json.RawMessage) (string, error) {
 	m, err := event.ReadMoment(text)
 	if err != nil {
 		return "", errors.New(err.Reason)
+	}
+	if m.Year() < firstYear {
+		return "", fmt.Errorf("is before %d, like a time that was never set; leave the field out if it has no value", firstYear)
 	}
 	return m.Text, nil
 }
@@ -115,10 +116,6 @@ func readList(raw json.RawMessage) (string, error) {
 	}
 	if compact.Len() > maxListBytes {
 		return "", fmt.Errorf("has %d bytes; the maximum is %d", compact.Len(), maxListBytes)
-	}
-	var entries []json.RawMessage
-	if compact.Len() > shortListBytes && json.Unmarshal(raw, &entries) == nil && len(entries) > maxEntries {
-		return "", fmt.Errorf("has %d entries; the maximum is %d", len(entries), maxEntries)
 	}
 	return compact.String(), nil
 }

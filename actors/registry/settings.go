@@ -24,14 +24,14 @@ const settingsKey = "settings"
 type Settings struct {
 	Name          string   `json:"name,omitempty" doc:"The planner's or agency's name."`
 	Logo          string   `json:"logo,omitempty" doc:"The URL of a public image."`
-	TimeZone      string   `json:"timeZone,omitempty" doc:"The time zone that is suggested for new weddings, and assumed by imports."`
+	TimeZone      string   `json:"timeZone,omitempty" doc:"The time zone of new weddings, unless they state another."`
 	URL           string   `json:"url,omitempty" doc:"The public URL, like portal.url."`
 	Accounts      []string `json:"accounts,omitempty" doc:"Like portal.accounts."`
 	Country       string   `json:"country,omitempty" doc:"Like contacts.country."`
 	PlannerEmail  string   `json:"plannerEmail,omitempty" doc:"Like planner.email."`
 	PlannerMobile string   `json:"plannerMobile,omitempty" doc:"Like planner.mobile."`
 	Reminders     *bool    `json:"reminders,omitempty" doc:"Like reminders.enabled."`
-	MovedBy       string   `json:"movedBy,omitempty" doc:"If it is api, others can only propose to move or cancel a wedding. It is like start and status in weddings.factOwners."`
+	MovedBy       string   `json:"movedBy,omitempty" doc:"Who may move or cancel a wedding. By default, the planner and the couple may, and suppliers propose it. With api, the couple propose it too. With anyone, suppliers decide the date, time, place and status themselves."`
 	MinorFacts    []string `json:"minorFacts,omitzero" doc:"The facts whose changes ask nobody unless they name who must confirm, such as guestCount. For an agency, null restores the installation's list."`
 
 	Color          string            `json:"color,omitempty" example:"#2f4f46" doc:"An agency's color in messages and pages."`
@@ -95,7 +95,7 @@ func (s *Settings) Check() error {
 		return u != nil && u.Scheme+"://"+u.Host == text
 	}))
 	check("timeZone", &s.TimeZone, must("is not a time zone; use a name such as Europe/Berlin", func(text string) bool { return fact.Location(text) != nil }))
-	check("movedBy", &s.MovedBy, must("must be api or empty", func(text string) bool { return text == "api" }))
+	check("movedBy", &s.MovedBy, must("must be api, anyone or empty", func(text string) bool { return text == "api" || text == "anyone" }))
 	check("country", &s.Country, address.ParseCountry)
 	email := func(text string) (string, error) {
 		a, err := address.ParseEmail(text)

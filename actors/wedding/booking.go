@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 )
 
-// Interpret returns a statement with its booking under the name that the wedding has for it. It leaves out a booking for which the
+// interpretBooking returns a statement with its booking under the name that the wedding has for it. It leaves out a booking for which the
 // author does not speak, or whose supplier is unclear. The result is s itself if nothing differs.
-func (w *Wedding) Interpret(s *Statement) *Statement {
+func (w *Wedding) interpretBooking(s *Statement) *Statement {
 	stated := facts.StatedBooking(s)
 	if stated == "" {
 		return s

@@ -133,7 +133,7 @@ func (w *Wedding) noteSettled(statements []*Statement) {
 }
 
 // OtherValues returns the changes that settle a conflict in favor of its other value. A proposal includes the values
-// that were proposed together with it.
+// that were proposed together with it, and an undo restores those that the change has taken along.
 func (w *Wedding) OtherValues(c Conflict) Changes {
 	changes := Changes{}
 	set := func(fact, value string) {
@@ -150,6 +150,11 @@ func (w *Wedding) OtherValues(c Conflict) Changes {
 	for _, other := range w.Conflicts() {
 		if c.Kind == Disputed && other.Kind == Disputed && other.At.Equal(c.At) {
 			set(other.Fact, facts.OtherClaimValue(other))
+		}
+	}
+	if c.Kind == Overwritten {
+		for name, value := range w.history().TakenAlong(w.facts(), c) {
+			set(name, value)
 		}
 	}
 	return changes

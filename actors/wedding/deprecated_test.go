@@ -18,6 +18,7 @@ func TestRestatedChangesReachEachRecipient(t *testing.T) {
 		var s wedding.Statement
 		s.Read(&event.Event{
 			Seq:        uint64(second),
+			Type:       "timeline.updated",
 			AcceptedAt: time.Unix(second, 0),
 			Payload:    json.RawMessage(`{"ceremonyTime":"` + start + `","venue":"Mill"}`),
 		}, nil)

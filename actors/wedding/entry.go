@@ -25,6 +25,7 @@ type Entry struct {
 	Private   string   `json:"private,omitempty"` // see Wedding.Private and Owner.String
 	Couple    string   `json:"couple,omitempty"`
 	Start     string   `json:"start,omitempty"`  // see View.Start
+	Place     string   `json:"place,omitempty"`  // a hash of the venue's name
 	Former    []string `json:"former,omitempty"` // the days on which people may still expect a wedding that has moved
 	Days      []string `json:"days,omitempty"`   // the other dates on which participants have items
 	Postponed bool     `json:"postponed,omitempty"`
@@ -69,6 +70,9 @@ func (w *Wedding) Entry() *Entry {
 		Channels:  slices.Clone(w.Channels),
 		Ways:      w.Ways,
 		Agency:    w.Agency,
+	}
+	if place := w.facts().Value(FactPlace); place != "" {
+		e.Place = facts.Hash(place)
 	}
 	e.Settled = w.Recovery.settled()
 	e.LoopEnd = w.Loop.End()
@@ -171,13 +175,18 @@ func (w *Wedding) MayNeedPlanner() bool {
 			return true
 		}
 	}
-	for _, name := range []string{FactStart, FactDate, FactStatus} {
-		if f := w.Facts[name]; f != nil && (f.Dissent != nil || f.Current().Author != "") {
+	for name, f := range w.Facts {
+		if w.facts().Proposed(name) || f.Current().Author != "" && facts.IsDecisive(name) {
+			return true
+		}
+	}
+	for name := range w.Problems {
+		if w.hasProblem(name) {
 			return true
 		}
 	}
 	troubled := func(r *Recipient) bool {
 		return tracking.HasRefusal(r) || r.Failures[FactStart].Reason == ReasonReleased
 	}
-	return len(w.Vacancies)+len(w.dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled)
+	return len(w.Vacancies)+len(w.dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled) || w.hasListConflict()
 }

@@ -24,7 +24,7 @@ func (w *Wedding) factFindings() (all []Finding) {
 			f.Remedy = "Check the other times of the schedule, then change it or dismiss the conflict."
 		case c.Kind == Disputed && c.Fact != FactSchedule:
 			f.Detail = fmt.Sprintf("%s proposes to change the %s to %s.", w.authorOf(c, c.OtherSource), facts.InWords(c.Fact), c.OtherValue)
-			f.Remedy = "Accept the proposal, or dismiss it."
+			f.Remedy, f.Reason = "Accept the proposal, or dismiss it.", Disputed
 		case cancelsBooking(c):
 			f.Detail = fmt.Sprintf("One booking of %s is cancelled according to %s, but another still stands.", w.authorOf(c, ""), c.Source)
 			f.Remedy, f.Reason = "Ask whether the supplier is still coming, then replace the supplier or dismiss the conflict.", string(BookingCancelled)

@@ -38,6 +38,12 @@ func TestASuppliersOtherTimeNeedsThePlanner(t *testing.T) {
 	if len(all) != 1 || all[0].Value != "Dinner, 19:00" || all[0].OtherValue != "Dinner, 17:00" || all[0].OtherSource != "api:supplierId=2" {
 		t.Errorf("the conflicts are %+v", all)
 	}
+	if r := s.Attention(s, s.now); r == nil || !strings.Contains(r.Problems[0].Detail, "Dinner, 17:00") || !s.MayNeedPlanner() {
+		t.Errorf("the planner is shown %+v", r)
+	}
+	if s.DismissConflict(wedding.FactSchedule); s.Attention(s, s.now) != nil || s.MayNeedPlanner() {
+		t.Error("the dismissed conflict still needs the planner")
+	}
 }
 
 func TestSuppliersListsAreSeparate(t *testing.T) {

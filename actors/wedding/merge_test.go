@@ -184,7 +184,7 @@ func TestViewAfterAMerge(t *testing.T) {
 		"a readable value clears it": {events: []said{start("03/04/2027"), planned}, without: "problems"},
 		"limits": {
 			events: []said{update(`"guestCount":1000001,"venue":"` + strings.Repeat("é", 201) + `"`)},
-			want:   `"fact":"guestCount"|"place":"` + strings.Repeat("é", 199) + `…"`,
+			want:   `"fact":"guestCount"|has 201 characters; the maximum is 200`,
 		},
 		"only the owner changes a fact": {
 			events: []said{{source: venue, payload: `"venue":"Mill"`}, planned},
@@ -252,7 +252,7 @@ func FuzzStatementRead(f *testing.F) {
 func TestAbsorbKeepsWhatIsOwed(t *testing.T) {
 	t.Parallel()
 	own, other := newStage(t, week), newStage(t, week)
-	older, newer := other.state("payment.received", `{"venue":"Barn"}`), other.state("timeline.updated", `{"venue":"Mill"}`)
+	older, newer := other.state("client.message", `{"venue":"Barn"}`), other.state("timeline.updated", `{"venue":"Mill"}`)
 	other.deliver(newer, "system1")
 	other.deliver(older, "system1")
 	own.seq, own.now = other.seq, other.now

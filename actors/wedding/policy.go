@@ -7,6 +7,8 @@ type Policy interface {
 	// Passes reports whether the mappings would send an announcement to a participant at an address, or at any of their
 	// addresses if it is zero.
 	Passes(w *Wedding, p *Participant, to Address, a facts.Announcement) bool
+	// TimeZone returns the time zone for the new weddings of an agency, or of none. It may be empty.
+	TimeZone(agency string) string
 	// Notifies reports whether participants are kept up to date by default; see Participant.Notify.
 	Notifies() bool
 }

@@ -20,6 +20,7 @@ const (
 	limitChannels     = "channels"
 	limitRecipients   = "recipients"
 	subjectIdentity   = "identity"
+	SubjectEvent      = "event" // an update as a whole
 )
 
 // limits has the maximum for each subject of a ProblemLimit. It is read-only.
@@ -52,7 +53,7 @@ func (w *Wedding) problems() (all []Problem) {
 		} else if name == subjectIdentity {
 			kind = ProblemMixed
 		}
-		if c.Value != "" && c.Stamp.After(w.Facts[name].Current().Stamp) {
+		if w.hasProblem(name) {
 			all = append(all, Problem{Fact: name, Detail: c.Value, Source: c.Source, At: c.Stamp.Time(), Kind: kind})
 		}
 	}
@@ -60,6 +61,12 @@ func (w *Wedding) problems() (all []Problem) {
 		all = append(all, p)
 	}
 	return slices.Concat(all, w.vacancyProblems())
+}
+
+// hasProblem reports whether a stored problem is neither dismissed nor resolved.
+func (w *Wedding) hasProblem(name string) bool {
+	c := w.Problems[name]
+	return c.Value != "" && c.Stamp.After(w.facts().ClaimOf(name).Stamp)
 }
 
 // dismissProblem hides the problems with a name, and reports whether there were any.

@@ -25,7 +25,7 @@ func TestUnlikelyDates(t *testing.T) {
 	const flagged = "unlikely_date:start"
 	for payload, want := range map[string]string{ // they are stated on 1 February 2027
 		`"ceremonyTime":"2026-08-15T14:00:00+02:00"`: flagged,
-		`"ceremonyTime":"0027-08-15T14:00:00+02:00"`: flagged,
+		`"ceremonyTime":"2007-08-15T14:00:00+02:00"`: flagged,
 		`"weddingDate":"2072-08-15"`:                 flagged,
 		`"ceremonyTime":"2032-02-14T14:00:00+01:00"`: flagged,
 		`"ceremonyTime":"2032-01-24T14:00:00+01:00"`: "",

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
@@ -15,6 +14,8 @@ import (
 // read. s is the event's statement. If the event has nothing else to say, it becomes the proposal. Otherwise its payload
 // gets the wedding's values instead, and Screen returns the proposal as a further event to publish.
 func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
+	s = w.Interpret(s)
+	w.spareProposals(ev, s)
 	refused, allowed := w.editor().SplitByOwnership(s)
 	var payload map[string]json.RawMessage
 	if len(refused) == 0 || event.Decode(ev.Payload, &payload) != nil {
@@ -22,7 +23,7 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 	}
 	isRefused := func(name string) bool { _, ok := refused[name]; return ok }
 	nothingLeft := facts.IsUpdate(ev.Type) && len(allowed) == 0 && !facts.HasOtherFields(s)
-	if nothingLeft || s.Derived || slices.ContainsFunc(impliedBy(ev.Type), isRefused) {
+	if nothingLeft || s.Derived || slices.ContainsFunc(facts.ImpliedBy(ev.Type), isRefused) {
 		maps.Copy(refused, allowed)
 		*ev = w.proposal(*ev, s, refused)
 		return nil
@@ -46,6 +47,24 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 	return &proposal
 }
 
+// spareProposals marks the values with which an event only agrees, if they would otherwise replace another sender's proposal.
+func (w *Wedding) spareProposals(ev *event.Event, s *Statement) {
+	for _, f := range s.Facts {
+		proposedByOther := w.facts().Proposed(f.Name) && w.Facts[f.Name].Dissent.Source != s.Source
+		if proposedByOther && facts.Disputes(s, f) && facts.Same(f.Name, f.Value, w.facts().Values()[f.Name]) {
+			intent := ev.OwnIntent()
+			intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
+			collect.Put(&intent.Repeats, f.Name, w.facts().ClaimOf(f.Name).Stamp)
+		}
+	}
+}
+
+// Proposes returns the facts whose new values a statement's sender can only propose.
+func (w *Wedding) Proposes(s *Statement) []string {
+	refused, _ := w.editor().SplitByOwnership(w.Interpret(s))
+	return slices.Sorted(maps.Keys(refused))
+}
+
 // proposal returns a copy of an event that only proposes values.
 func (w *Wedding) proposal(ev event.Event, s *Statement, values map[string]string) event.Event {
 	intent := ev.OwnIntent()
@@ -58,19 +77,4 @@ func (w *Wedding) proposal(ev event.Event, s *Statement, values map[string]strin
 	ev.Author = maps.Collect(maps.All(s.Author))
 	ev.Intent = &intent
 	return ev
-}
-
-// impliedBy returns the facts without which an event of a type would be untrue.
-func impliedBy(eventType string) []string {
-	switch eventType {
-	case adapter.TypeWeddingCancelled:
-		return []string{FactStatus}
-	case adapter.TypeWeddingDateChanged:
-		return []string{FactStatus, FactStart}
-	case adapter.TypeGuestCountChanged:
-		return []string{FactGuestCount}
-	case adapter.TypeCapacityChanged:
-		return []string{FactCapacity}
-	}
-	return nil
 }

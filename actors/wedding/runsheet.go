@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/rules/editing"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
 )
 
@@ -17,8 +18,8 @@ import (
 func CheckList(list json.RawMessage) *event.FieldError { return runsheet.CheckList(list) }
 
 // CheckParticipants returns an error if a published schedule names a participant that it cannot name. scope is Statement.Scope.
-func (w *Wedding) CheckParticipants(list json.RawMessage, scope string) *event.FieldError {
-	return runsheet.CheckParticipants(list, w.Participants, scope)
+func (w *Wedding) CheckParticipants(list json.RawMessage, scope string, mayJoin func(id string) bool) *event.FieldError {
+	return runsheet.CheckParticipants(list, w.Participants, scope, mayJoin)
 }
 
 // RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed item
@@ -67,6 +68,17 @@ func (w *Wedding) Moved(changes Changes) *Wedding {
 		return w
 	}
 	return &Wedding{Facts: w.facts().With(values), Participants: w.Participants, Vacancies: w.Vacancies, Accepted: w.Accepted}
+}
+
+// hasListConflict reports whether a supplier has published a list, and the schedule has a conflict that the planner has not dismissed.
+func (w *Wedding) hasListConflict() bool {
+	for name := range w.Facts {
+		if facts.IsList(name) {
+			c, ok := w.conflict(FactSchedule)
+			return ok && facts.ConflictKey(c) != w.Facts[FactSchedule].Dismissed
+		}
+	}
+	return false
 }
 
 func (w *Wedding) exemptions() runsheet.Exemptions {

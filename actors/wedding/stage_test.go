@@ -179,6 +179,8 @@ func (*stage) Passes(*wedding.Wedding, *wedding.Participant, wedding.Address, we
 	return true
 }
 
+func (*stage) TimeZone(string) string { return "" }
+
 func (s *stage) must(err error) {
 	s.t.Helper()
 	if err != nil {

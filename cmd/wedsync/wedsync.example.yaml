@@ -317,13 +317,9 @@ weddings:
   # join, a change that was published elsewhere, and their removal. Off: only participants who were added with an
   # address or with ?notify=true. Give all nodes the same value.
   notify: false
-  # Let only built-in updates and declared event types change a wedding, and never take a token for the couple's
-  # because it may read their channel. Turn it on in a new installation. In an existing one, first run
-  # "wedsync event-types strict". Give all nodes the same value.
-  strict: false
   # The source that alone may change a fact: api (your backend), client, webhook or webhook:<integration>.
-  # Another source's value only raises a conflict. Empty: any source. Give all nodes the same values. See
-  # docs/build/weddings.md.
+  # Others can only propose a value. Empty: the planner and the couple may change it. With anyone, so may
+  # suppliers. Give all nodes the same values. See docs/build/weddings.md.
   factOwners:
     couple: ""
     start: ""

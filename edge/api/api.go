@@ -54,7 +54,7 @@ func (a *API) mount(mux *http.ServeMux) *huma.OpenAPI {
 			route(router{h, tag})
 		}
 	}
-	under("channels", a.routeChannels, a.routeListeners, a.routeEventTypes, a.routeStrict)
+	under("channels", a.routeChannels, a.routeListeners, a.routeEventTypes)
 	under("integrations", a.routeIntegrations, a.routeControls, a.routePreviews, a.routeCheck, a.routeProfiles, a.routeBackfill)
 	under("mappings", a.routeMappings)
 	under("dead letters", a.routeDead)

@@ -283,8 +283,6 @@ type Config struct {
 	AnalyticsStarts func() bool
 	// EventTypes is the event type catalog. The default is a read-only catalog of the built-in types.
 	EventTypes *eventtypes.Catalogue
-	// Strict lists the events that rely on weddings.strict being off. Optional.
-	Strict *actors.StrictMode
 
 	Node    string           // name of this node
 	Version string           // version of this release

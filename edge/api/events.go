@@ -35,7 +35,7 @@ type newEvents struct {
 type publishedEvent struct {
 	ID       string   `json:"id"`
 	Channels []place  `json:"channels" nullable:"false" doc:"In the same order as in the request."`
-	Warnings []string `json:"warnings,omitempty" doc:"Fields of the payload that are probably misnamed or change the wedding only because weddings.strict is off, and bookings without effect. The event is published anyway."`
+	Warnings []string `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
 	*Settlement
 }
 
@@ -49,7 +49,7 @@ type place struct {
 type publishResult struct {
 	ID       string           `json:"id,omitempty"`
 	Channels []place          `json:"channels,omitempty" doc:"Where the event was stored."`
-	Warnings []string         `json:"warnings,omitempty" doc:"Fields of the payload that are probably misnamed or change the wedding only because weddings.strict is off, and bookings without effect. The event is published anyway."`
+	Warnings []string         `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
 	Error    *problem.Problem `json:"error,omitempty" doc:"Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one."`
 }
 
@@ -124,7 +124,7 @@ func (a *API) publishBroadcast(who *access.Caller, r *http.Request, b *newEvent)
 	if o.Refused != nil {
 		return publishedEvent{}, o.Refused
 	}
-	return publishedEvent{ID: o.ID, Channels: placesOf(b.Channels, o.Receipts), Warnings: a.publishWarnings(b.Type, b.Payload, o.Warning)}, nil
+	return publishedEvent{ID: o.ID, Channels: placesOf(b.Channels, o.Receipts), Warnings: warningsOf(o.Warning)}, nil
 }
 
 // publishList publishes a list of events. Each is accepted or rejected independently.
@@ -156,7 +156,7 @@ func (a *API) publishList(who *access.Caller, r *http.Request, events []json.Raw
 			item.ID, item.Error = cmp.Or(o.ID, drafts[i].ID), o.Refused.Problem()
 		} else {
 			item.Channels = placesOf(drafts[i].Channels, o.Receipts)
-			item.Warnings = a.publishWarnings(drafts[i].Type, drafts[i].Payload, o.Warning)
+			item.Warnings = warningsOf(o.Warning)
 		}
 		items[of[i]] = item
 	}

@@ -142,8 +142,6 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 
 		"event-types": {public: true}, "event-type": {public: true},
 		"put-event-type":      {path: "/api/event-types/a.b", body: `{}`, refused: problem.ScopeMissing},
-		"get-strict-report":   {path: "/api/strict-report", refused: problem.ScopeMissing},
-		"clear-strict-report": {path: "/api/strict-report", refused: problem.ScopeMissing},
 		"delete-event-type":   {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
 
 		"get-wedding":        wedding("", ""),

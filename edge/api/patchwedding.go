@@ -36,9 +36,10 @@ type patchWeddingInput struct {
 type PatchedWedding struct {
 	wedding.View
 	Events    []actors.PublishedEvent `json:"events,omitzero" nullable:"false" doc:"The published events, on the channels that the caller may know about. Empty if no value changed. Omitted in a dry run."`
-	Proposed  []string                `json:"proposed,omitempty" doc:"The facts that were not changed, such as start or item:set-up, because weddings.factOwners gives them to another source. The planner is asked to accept their new values."`
+	Proposed  []string                `json:"proposed,omitempty" doc:"The facts that were not changed, such as start or item:set-up, because the sender may only propose them. The planner is asked to accept their new values."`
 	Pending   bool                    `json:"pending,omitempty" doc:"The change is published, but could not be saved yet, so reading the wedding shows the old values for now."`
 	DryRun    bool                    `json:"dryRun,omitempty"`
+	Past      bool                    `json:"past,omitempty" doc:"In a dry run, the change moves an upcoming wedding to a day in the past."`
 	Notified  []NotifiedRecipient     `json:"notified,omitzero" nullable:"false" doc:"In a dry run, the deliveries that the change would cause."`
 	Messages  []PreviewedMessage      `json:"messages,omitempty" doc:"In a dry run with messages=true, what each person would read."`
 	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
@@ -78,6 +79,13 @@ func (a *API) patchWedding(ctx context.Context, in *patchWeddingInput) (_ *chang
 				return err
 			}
 		}
+		if string(in.Body[pastField]) == "true" {
+			if err := requirePlanner(ctx, "only the planner confirms a date in the past"); err != nil {
+				return err
+			}
+			e.Past = true
+		}
+		e.Past = e.Past || changes[undoField] != nil
 		if e.Changes, err = changes.resolve(w, e.Author); err != nil {
 			return err
 		}
@@ -96,6 +104,7 @@ func (a *API) editWedding(ctx context.Context, in *patchWeddingInput, fill func(
 		switch {
 		case in.DryRun:
 			out.Body, err = a.previewPatch(ctx, p, in.Messages && p.who.Plans())
+			out.Body.Past = p.Past
 			return out, err
 		case len(p.Events) == 0:
 			out.Body = PatchedWedding{View: *p.wedding.View(p.viewer), Events: []actors.PublishedEvent{}}
@@ -180,7 +189,10 @@ func (a *API) planPatch(
 	}
 	p.WeddingDraft, err = a.cfg.Weddings.Draft(p.wedding, edit)
 	createsNothing := func() bool { return len(p.Events) == 0 && p.wedding.Version == 0 && !exists }
+	_, forbidden := errors.AsType[*event.RefusalError](err)
 	switch {
+	case forbidden:
+		return nil, problem.New(problem.UpdateForbidden, "%v", err)
 	case errors.Is(err, actors.ErrNoChannel):
 		return nil, problem.New(problem.FieldInvalid, "the wedding has no channel to publish on, because its id %.140q cannot be part of a channel's name; add a participant first", in.ID)
 	case err == nil && createsNothing():

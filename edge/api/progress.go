@@ -35,7 +35,7 @@ type Settlement struct {
 // followed is the response to a publish request. It has a Settlement if the request has the wait parameter.
 type followed struct {
 	ingest.Receipt
-	Warnings []string `json:"warnings,omitempty" doc:"Fields of the payload that are probably misnamed, or that change the wedding only because weddings.strict is off. The event is published anyway."`
+	Warnings []string `json:"warnings,omitempty" doc:"The facts that the event leaves unchanged, because its sender can only propose them, or because the wedding has newer values."`
 	*Settlement
 }
 

@@ -120,7 +120,15 @@ func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	if err != nil {
 		return followed{}, err
 	}
-	return followed{Receipt: receipt, Warnings: a.publishWarnings(p.Type, p.Payload, receipt.Warning)}, nil
+	return followed{Receipt: receipt, Warnings: warningsOf(receipt.Warning)}, nil
+}
+
+// warningsOf returns the list for a warning that may be empty.
+func warningsOf(warning string) []string {
+	if warning == "" {
+		return nil
+	}
+	return []string{warning}
 }
 
 // draft converts the publication to a draft. The caller sets the channel.

@@ -28,6 +28,7 @@ const (
 	undoField   = "undo"
 	draftField  = "draft"
 	noteField   = "note"
+	pastField   = "past"
 )
 
 // MaxNoteChars limits the planner's note in a change.
@@ -51,6 +52,7 @@ var changeFields = func() (all []changeField) {
 		changeField{draftField, huma.TypeInteger, "The revision of the wedding's draft, whose changes are made. It requires a planner's API key, and no other change."},
 		changeField{noteField, huma.TypeString, "The planner's own words. They are added to the messages about the change."},
 		changeField{confirmField, huma.TypeArray, "The ids of the recipients who must confirm the change, which may be none. It is minor for the others."},
+		changeField{pastField, huma.TypeBoolean, "Confirms that an upcoming wedding moves to a day in the past. It requires a planner's API key."},
 		changeField{dryRunField, huma.TypeBoolean, "The same as the query parameter."})
 }()
 
@@ -97,7 +99,7 @@ func isChangeField(name string) bool {
 }
 
 func isOption(name string) bool {
-	return slices.Contains([]string{dryRunField, undoField, confirmField, draftField, noteField}, name)
+	return slices.Contains([]string{dryRunField, undoField, confirmField, draftField, noteField, pastField}, name)
 }
 
 // note returns the text of the field with that name, which check has accepted.
@@ -115,6 +117,7 @@ func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, er
 	facts = maps.Clone(c)
 	delete(facts, confirmField)
 	delete(facts, noteField)
+	delete(facts, pastField)
 	if delete(facts, dryRunField); len(facts) == 0 {
 		return nil, dryRun, problem.New(problem.FieldInvalid, "the body changes nothing; give any of %s", changeNames())
 	}

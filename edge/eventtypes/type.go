@@ -25,7 +25,7 @@ type Type struct {
 	Schema      json.RawMessage `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed. Events from clients and the API are rejected unless they match it. Vendor webhooks are not validated."`
 	Example     json.RawMessage `json:"example,omitempty" doc:"A payload that matches the schema."`
 	Check       *bool           `json:"check,omitempty" deprecated:"true" doc:"Has no effect, and must not be false. Omitted in responses."`
-	StatesFacts bool            `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts, even with weddings.strict. The built-in updates, such as timeline.updated, always do."`
+	StatesFacts bool            `json:"statesFacts,omitempty" doc:"Lets events of this type change a wedding's facts. The built-in updates, such as timeline.updated, always do."`
 	BuiltIn     bool            `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 

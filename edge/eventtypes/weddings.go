@@ -33,6 +33,14 @@ func (c *Catalogue) StatesFacts(name string) bool {
 	return c.own[name].StatesFacts || c.builtIn[name].StatesFacts
 }
 
+// Declared reports whether the product has declared a type.
+func (c *Catalogue) Declared(name string) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	_, ok := c.own[name]
+	return ok
+}
+
 // addFacts adds the fields that a wedding reads from an event to the properties of a schema.
 func addFacts(properties map[string]any) {
 	var fields []string

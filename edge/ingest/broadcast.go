@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -20,7 +21,7 @@ type Outcome struct {
 	ID       string // set even if the log did not confirm; "" if the draft was invalid
 	Receipts []Receipt
 	Refused  *Reject
-	Warning  string // the first result of [Guard.Warn]
+	Warning  string // see [Guard.Check]
 }
 
 // PublishAll publishes the broadcasts, and returns when each is durable or rejected. A rejected broadcast is
@@ -44,16 +45,20 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 			outcomes[i].Refused = rej
 			continue
 		}
-		outcomes[i] = Outcome{ID: a.event.ID, Receipts: make([]Receipt, len(b.Channels))}
 		if len(b.Channels) > 1 && (a.statesWedding || a.event.WeddingID != "") {
 			a.event.Copies = len(b.Channels)
 		}
+		events := make([]*event.Event, len(b.Channels))
 		for at, channel := range b.Channels {
-			ev := in.marked(&a, channel)
-			sameWedding := at > 0 && ev.WeddingID != ""
-			if outcomes[i].Warning == "" && !sameWedding {
-				outcomes[i].Warning = in.warning(ctx, &a, ev)
-			}
+			events[at] = in.marked(&a, channel)
+		}
+		warning, rej := in.guard(ctx, &b.Draft, events...)
+		if rej != nil {
+			outcomes[i].Refused = rej
+			continue
+		}
+		outcomes[i] = Outcome{ID: a.event.ID, Receipts: make([]Receipt, len(b.Channels)), Warning: warning}
+		for at, ev := range events {
 			copies = append(copies, channelCopy{ev: ev, outcome: &outcomes[i], at: at})
 		}
 	}

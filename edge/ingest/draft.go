@@ -42,12 +42,14 @@ type Draft struct {
 	Author Author
 	// Repeats has the facts that the payload includes only for context; see [event.Intent].
 	Repeats map[string]event.Stamp
+	// Unattended is set if the sender cannot correct an update, so that its problems must reach the planner instead.
+	Unattended bool
 }
 
 // Author is the authenticated sender of a draft.
 type Author interface {
 	// Author returns the [event.Event.Author] of the sender's event on the channel. weddingIDs is the result of
-	// [event.Event.WeddingIDs]. If that is empty, Author is called only for an API key, to find the key's owner.
+	// [event.Event.WeddingIDs]. If that is empty, it returns the owner that the key or the token names.
 	Author(channel string, weddingIDs []string) map[string]string
 }
 
@@ -57,6 +59,6 @@ type Receipt struct {
 	Seq uint64 `json:"seq"` // for a duplicate, the sequence number of the original
 	// Duplicate reports that the channel already had an event with this id, so nothing was appended.
 	Duplicate bool `json:"duplicate,omitempty"`
-	// Warning is the result of [Guard.Warn]. A broadcast has it in its Outcome instead.
+	// Warning is the result of [Guard.Check]. A broadcast has it in its Outcome instead.
 	Warning string `json:"-"`
 }

@@ -2,31 +2,48 @@ package ingest
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Guard limits which events change a wedding. sender is the draft's Author, and may be nil. Implementations must be safe for
-// concurrent use.
+// Guard decides what events may do to a wedding. Implementations must be safe for concurrent use.
 type Guard interface {
-	// Mark notes in an event what it may change. It has no other effect.
-	Mark(ev *event.Event, sender any)
-	// Warn returns a warning for the sender of a marked event that is about to be appended, or "".
-	Warn(ctx context.Context, ev *event.Event, sender any) string
+	// Mark notes in an event what it may change. viewer is the author of a client's events, and otherwise nil.
+	Mark(ev *event.Event, viewer map[string]string)
+	// Check may amend the marked copies of an event that are about to be appended. It returns a warning for the sender or, if the
+	// event is refusable, an *event.RefusalError.
+	Check(ctx context.Context, copies []*event.Event, refusable bool) (warning string, err error)
 }
 
 // marked returns the event for one channel, as it is appended.
 func (in *Ingest) marked(a *accepted, channel string) *event.Event {
 	ev := a.on(channel)
-	if in.cfg.Guard != nil {
-		in.cfg.Guard.Mark(ev, a.author)
+	if in.cfg.Guard == nil {
+		return ev
 	}
+	var viewer map[string]string
+	if a.author != nil && strings.HasPrefix(ev.Source, "client:") {
+		viewer = a.author.Author(channel, nil)
+	}
+	in.cfg.Guard.Mark(ev, viewer)
 	return ev
 }
 
-func (in *Ingest) warning(ctx context.Context, a *accepted, ev *event.Event) string {
+// guard lets the Guard check the copies of a draft.
+func (in *Ingest) guard(ctx context.Context, d *Draft, copies ...*event.Event) (warning string, _ *Reject) {
 	if in.cfg.Guard == nil {
-		return ""
+		return "", nil
 	}
-	return in.cfg.Guard.Warn(ctx, ev, a.author)
+	warning, err := in.cfg.Guard.Check(ctx, copies, !d.Unattended)
+	refusal, refused := errors.AsType[*event.RefusalError](err)
+	switch {
+	case !refused:
+		return warning, nil
+	case refusal.Forbidden:
+		return "", reject(problem.UpdateForbidden, "%v", refusal)
+	}
+	return "", reject(problem.FieldInvalid, "%v", refusal)
 }

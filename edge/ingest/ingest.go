@@ -104,7 +104,10 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 		return Receipt{}, rej
 	}
 	ev := in.marked(&a, d.Channel)
-	warning := in.warning(ctx, &a, ev)
+	warning, rej := in.guard(ctx, &d, ev)
+	if rej != nil {
+		return Receipt{}, rej
+	}
 	start := time.Now()
 	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {

@@ -66,6 +66,7 @@ const (
 	ContactUnknown     = "contact_unknown"
 	ContactExists      = "contact_exists"
 
+	UpdateForbidden        = "update_forbidden"
 	WeddingOver            = "wedding_over"
 	WeddingHasTwin         = "wedding_has_twin"
 	ParticipantUnreachable = "participant_unreachable"
@@ -230,6 +231,7 @@ var table = map[string]Kind{
 	EventUnknown:      {Status: 404, Title: "Event not found"},
 	EventTypeUnknown:  {Status: 404, Title: "Event type not found"},
 
+	UpdateForbidden:    {Status: 403, Title: "The sender may not change this wedding"},
 	WeddingUnknown:     {Status: 404, Title: "Wedding not found"},
 	ParticipantUnknown: {Status: 404, Title: "Participant not found"},
 	ConflictUnknown:    {Status: 404, Title: "Conflict not found"},

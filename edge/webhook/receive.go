@@ -232,7 +232,7 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	receipt, err := h.store(ctx, m, ingest.Draft{
 		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt, ReceivedAt: c.admittedAt,
 		Source: event.WebhookSource + in.ID, TraceParent: c.traceParent, WeddingID: weddingOf(in, channel, m),
-		Author: owner(in.Principal()), Repeats: m.Repeats,
+		Author: owner(in.Principal()), Repeats: m.Repeats, Unattended: true,
 	})
 	if err != nil || !remembered {
 		return receipt, err

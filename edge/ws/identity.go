@@ -1,7 +1,6 @@
 package ws
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -15,37 +14,15 @@ func (id *identity) sender() string {
 	return "client:" + id.user
 }
 
-// NamedOwner returns the owner in the weddingViewer claim, or nil. The [ingest.Guard] calls it and MayPublish.
-func (id *identity) NamedOwner() map[string]string {
-	if id.viewer == nil {
+// Author implements [ingest.Author]. A token speaks for the owner or the planner in its weddingViewer claim, and otherwise for nobody.
+func (id *identity) Author(string, []string) map[string]string {
+	switch {
+	case id.viewer == nil:
 		return nil
+	case id.viewer.Planner:
+		return map[string]string{}
 	}
 	return id.viewer.Owner
-}
-
-// Author implements [ingest.Author]. Unless the token names an owner, its channels decide, and weddings.strict may narrow the result.
-func (id *identity) Author(channel string, weddingIDs []string) map[string]string {
-	if owner := id.NamedOwner(); len(owner) > 0 {
-		return owner
-	}
-	own := slices.DeleteFunc(id.channels(), func(p event.Pattern) bool { // couple:anna:* does not cover other couples
-		return !slices.ContainsFunc(weddingIDs, func(id string) bool { return p.OwnedBy(event.WeddingName{ID: id}) })
-	})
-	return event.ClientAuthor(own, channel, weddingIDs)
-}
-
-// channels returns the patterns that the client may subscribe to or publish on.
-func (id *identity) channels() []event.Pattern {
-	names := slices.Collect(maps.Keys(id.subs))
-	if id.all {
-		names = append(names, "**")
-	}
-	all := slices.Concat(id.subscribe, id.publish)
-	for _, name := range names {
-		p, _ := event.ParsePattern(name) // validated with the token
-		all = append(all, p)
-	}
-	return all
 }
 
 // mayRun reports whether the client may use a command at all. A visitor may only read.
@@ -80,8 +57,8 @@ func (id *identity) mayWatch(channel event.Pattern) bool {
 	return id.all || within(channel, id.presence)
 }
 
-// MayPublish reports whether the token allows publishing on the channel.
-func (id *identity) MayPublish(channel string) bool {
+// mayPublish reports whether the token allows publishing on the channel.
+func (id *identity) mayPublish(channel string) bool {
 	return id.all || slices.ContainsFunc(id.publish, func(allowed event.Pattern) bool {
 		_, ok := allowed.Match(channel)
 		return ok

@@ -37,7 +37,7 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 	if err := event.CheckChannel(req.Channel); err != nil {
 		return nil, replyError(ErrUnknownChannel, err.Error())
 	}
-	if !c.identity.MayPublish(req.Channel) {
+	if !c.identity.mayPublish(req.Channel) {
 		return nil, replyError(ErrPermissionDenied, "the token's publish claim does not cover "+req.Channel)
 	}
 	if req.Type != 0 || req.Key != "" || req.Removed {

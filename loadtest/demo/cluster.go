@@ -60,7 +60,7 @@ func RunCluster(ctx context.Context, cfg ClusterConfig) (err error) {
 
 	s.story.scene("1. Gossip", "three core nodes and an edge node find each other")
 	s.cluster, err = localcluster.Start(ctx, localcluster.Config{
-		Name: "wedsync-demo", Cores: 3, Binary: cfg.Binary, Isolated: true, Settings: map[string]string{"weddings.strict": "true"},
+		Name: "wedsync-demo", Cores: 3, Binary: cfg.Binary, Isolated: true,
 	})
 	if err != nil {
 		return err

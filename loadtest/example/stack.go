@@ -92,7 +92,6 @@ func (s *stack) startNode(ctx context.Context) {
 		"--set", "portal.url=http://" + s.nodeAddr,
 		"--set", "portal.accounts=" + mailAccount,
 		"--set", "delivery.allowPrivate=127.0.0.0/8",
-		"--set", "weddings.strict=true",
 		"--set", "clickhouse.dsn=off",
 	}
 	s.node = must.Get(nodeproc.Start(nodeproc.Config{Binary: s.binary, Dir: s.dir, Addr: s.nodeAddr, Flags: append(flags, s.flags...), Isolated: true}))

@@ -73,7 +73,6 @@ func (s *stage) open(ctx context.Context, nodes int, features featureSet) {
 	cfg.Portal.Accounts = []string{mailAccount, smsAccount}
 	cfg.Contacts.Country = "FR"
 	cfg.Reminders.Enabled = features.has(reminders)
-	cfg.Weddings.Strict = features.has(app)
 	cfg.Alerts.Every = 5 * time.Minute
 	cfg.Cluster.ProbeInterval = 5 * time.Second // a busy machine must not look like a dead node
 	if features.has(kills) {

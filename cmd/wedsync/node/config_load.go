@@ -116,6 +116,12 @@ func (l *loader) fail(where string, err error) {
 
 // set converts a value and stores it, or records an error. A nil value keeps the current one.
 func (l *loader) set(key string, value any, where string) {
+	if retiredSettings[key] != "" {
+		if err := checkRetired(key, value); err != nil {
+			l.fail(where, err)
+		}
+		return
+	}
 	setting, ok := l.settings[key]
 	if !ok {
 		l.fail(where, unknownKey(key))
@@ -243,6 +249,9 @@ func Variables() map[string]string {
 // environment applies the non-empty WEDSYNC_ variables. It refuses those that nothing reads.
 func (l *loader) environment(environ []string) {
 	byName := Variables()
+	for key := range retiredSettings {
+		byName[envName(key)] = key
+	}
 	for _, variable := range environ {
 		switch name, value, _ := strings.Cut(variable, "="); {
 		case value == "", !strings.HasPrefix(name, "WEDSYNC_"):

@@ -11,12 +11,11 @@ import (
 // WeddingsConfig configures how the facts of weddings are merged and passed on.
 type WeddingsConfig struct {
 	Notify     bool             `koanf:"notify"` // keeps every participant up to date
-	Strict     bool             `koanf:"strict"` // limits the event types and the tokens that change a wedding
 	FactOwners FactOwnersConfig `koanf:"factOwners"`
 }
 
-// FactOwnersConfig names the source that alone may change a fact: api, client, webhook or webhook:<integration>. If a
-// field is empty, any source may change that fact.
+// FactOwnersConfig names the source that alone may change a fact: api, client, webhook or webhook:<integration>. With
+// "anyone", suppliers may change it too.
 type FactOwnersConfig struct {
 	Couple     string `koanf:"couple"`
 	Start      string `koanf:"start"`
@@ -49,7 +48,7 @@ func (c WeddingsConfig) validate(v *validator) {
 	owners := c.FactOwners.byFact()
 	for _, fact := range slices.Sorted(maps.Keys(owners)) {
 		if wedding.CheckOwners(map[string]string{fact: owners[fact]}) != nil {
-			v.wrong("weddings.factOwners."+fact, owners[fact], "is not a source; use api, client, webhook or webhook:<integration>")
+			v.wrong("weddings.factOwners."+fact, owners[fact], "is not a source; use api, client, webhook, webhook:<integration> or anyone")
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 const singleNodeJobs = `alerts analytics-recorder analytics-weddings audit backlog calendars circuits-watch config-watch contact-repair
 	delivery-records event-types-watch health incidents keys-watch keys-writer log-alerts mailboxes maintenance master-key
 	notices outages preflight reminders retention revocations-watch revocations-writer secret-expiry secrets-watch
-	sessions-watch sessions-writer shard-events shard-held shard-lease shard-queue strict-report unreachable-addresses wedding-index`
+	sessions-watch sessions-writer shard-events shard-held shard-lease shard-queue unreachable-addresses wedding-index`
 
 func TestEveryJobWorksAgainAfterAPanic(t *testing.T) {
 	t.Parallel()

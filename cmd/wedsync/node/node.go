@@ -92,7 +92,6 @@ type Node struct {
 	sender    actors.Caller // makes the calls to vendors
 	audit     *audit.Log
 	types     *eventtypes.Catalogue
-	strict    *actors.StrictMode
 	webhooks  *webhook.Handler
 	outbox    *outbox.Reader
 	apiKeys   *access.Keyring
@@ -229,7 +228,6 @@ func (n *Node) addParts() {
 	n.addOutbox()
 	n.addLeaderJob(alertsLease, n.alerts.Run)
 	n.addLeaderJob(incidentsLease, n.watch.Lead)
-	n.addJob("strict-report", n.strict.Run)
 	n.addJob("log-alerts", n.watch.Run) // every node checks whether it can store events
 	n.addLeaderJob(noticesLease, n.System.TellFailures)
 	n.addLeaderJob(outagesLease, n.System.TellOutages)

@@ -135,11 +135,9 @@ func (n *Node) openIngress(ctx context.Context) (err error) {
 		return err
 	}
 	n.onClose(func(context.Context) { n.types.Close() })
-	n.strict = n.System.NewStrictMode(n.cfg.Weddings.Strict, n.types.StatesFacts, n.buckets.config)
-	n.onClose(func(ctx context.Context) { n.warn("strict report", n.strict.Save(ctx)) })
 	n.Ingest, err = ingest.New(ingest.Config{
 		Log: n.System.Weddings().ScreenedLog(), Metrics: n.Metrics, Tracer: n.tracer, PerSecond: n.cfg.HTTP.PublishRate, Check: n.types.Check,
-		Now: n.cfg.Clock.Now, Guard: n.strict,
+		Now: n.cfg.Clock.Now, Guard: n.System.Gate(n.types),
 	})
 	if err != nil {
 		return err
@@ -189,7 +187,7 @@ func (n *Node) openAPI(ctx context.Context) (err error) {
 			}
 			return nil
 		},
-		AnalyticsStarts: n.records.Starts, EventTypes: n.types, Strict: n.strict,
+		AnalyticsStarts: n.records.Starts, EventTypes: n.types,
 		Burning: n.burningNow, Clients: func() api.Clients { return n.clients }, RequireOwner: n.cfg.API.RequireOwner,
 		Limits: event.Limits{
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,

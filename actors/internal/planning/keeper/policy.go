@@ -19,6 +19,9 @@ import (
 // Notifies implements wedding.Policy.
 func (s *Service) Notifies() bool { return s.Notify }
 
+// TimeZone implements wedding.Policy.
+func (s *Service) TimeZone(agency string) string { return s.Registry.SettingsOf(agency).TimeZone }
+
 // HasCalendar reports whether the participant with a key may have a connected calendar.
 func (s *Service) HasCalendar(person string) bool {
 	variable, _, _ := strings.Cut(person, ",")
@@ -87,6 +90,11 @@ func (s *Service) factOwners(agency string) map[string]string {
 	}
 	owners = maps.Collect(maps.All(owners))
 	owners[facts.Start], owners[facts.Status] = by, by
+	if by == facts.Anyone {
+		for _, name := range append(facts.VenueFacts(), facts.Place, facts.End) {
+			owners[name] = cmp.Or(owners[name], by)
+		}
+	}
 	return owners
 }
 

@@ -223,12 +223,7 @@ func factsOnly(match registry.Match, ev *event.Event, st *facts.Statement) bool 
 // Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
 func Forward(r Routed, ev *event.Event, st *facts.Statement) {
 	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
-		intent := ev.Intent
-		if facts.GivesContext(ev) && len(st.Facts) > 0 { // the copy may get another type
-			intent = new(ev.OwnIntent())
-			intent.Aside = true
-		}
-		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: intent})
+		r.Delivery.Origin = cmp.Or(ev.Origin, &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt, Intent: ev.Intent})
 	}
 }
 

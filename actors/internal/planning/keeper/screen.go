@@ -2,9 +2,14 @@ package keeper
 
 import (
 	"context"
+	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -12,20 +17,67 @@ import (
 func isProposal(ev *event.Event) bool { return strings.HasPrefix(ev.Channel, event.ProposalsChannel) }
 
 // Screen returns the result of [wedding.Wedding.Screen]. It leaves a stranger's event as it is. If the wedding cannot be
-// read, every value that the sender does not own counts as a change.
+// read, every value that the sender may not set counts as a change.
 func (s *Service) Screen(ctx context.Context, ev *event.Event) *event.Event {
-	if len(s.factOwners("")) == 0 && !s.Index.HasAgencies() {
+	hasOwners := len(s.factOwners("")) > 0 || s.Index.HasAgencies()
+	if !facts.StatesFacts(ev) || !hasOwners && isProducts(ev) {
 		return nil
 	}
 	st := s.Statement(ev)
-	if st == nil || !st.Disputes() {
+	if st == nil || !st.Disputes() && !facts.BySupplier(st) {
 		return nil
 	}
-	switch at, err := s.place(ctx, st); {
-	case at.Found != nil && at.Found.Admits(st.Author):
-		return at.Found.Screen(ev, st)
-	case at.Found == nil && (err != nil || mayCreate(st, at.name)):
-		return new(wedding.Wedding).Screen(ev, st)
+	w, err := s.Current(ctx, ev, st)
+	if err != nil {
+		w = new(wedding.Wedding)
 	}
-	return nil
+	if w == nil {
+		return nil
+	}
+	return w.Screen(ev, st)
+}
+
+// isProducts reports whether an event is known to come from the product, without looking for its wedding.
+func isProducts(ev *event.Event) bool { return ev.Author != nil && len(ev.Author) == 0 }
+
+// Current returns a copy of the wedding that an event is about to change, which is empty if the event would create it. It returns nil
+// if the event's author may do neither.
+func (s *Service) Current(ctx context.Context, ev *event.Event, st *facts.Statement) (*wedding.Wedding, error) {
+	// The events that have just been accepted may cancel the wedding, or add the author.
+	if ev.Type != adapter.TypeWeddingDateChanged {
+		if w, err := s.after(ctx, st, nil); w != nil || err != nil {
+			return w, err
+		}
+	}
+	channels := collect.AppendNew((&team.Participant{Owner: st.Author}).ChannelsOrDefault(), ev.Channel)
+	for _, name := range st.Named() {
+		if event.ValidSegment(name.ID) {
+			channels = collect.AppendNew(channels, "couple:updates:"+name.ID)
+		}
+	}
+	unrouted, err := s.Journal.Unrouted(ctx, channels, replayPage)
+	if err != nil {
+		return nil, err
+	}
+	return s.after(ctx, st, unrouted)
+}
+
+// after returns the result of Current, given the events that the stored wedding may still lack.
+func (s *Service) after(ctx context.Context, st *facts.Statement, unrouted []*event.Event) (*wedding.Wedding, error) {
+	at, err := s.place(ctx, st)
+	if err != nil {
+		return nil, err
+	}
+	w := at.Found
+	if w == nil {
+		w = wedding.New(at.name.String())
+		w.Obey(s)
+	}
+	if earlier := slices.DeleteFunc(s.admitted(w, unrouted), func(other *facts.Statement) bool { return !w.Takes(other) }); len(earlier) > 0 {
+		w.Merge(s.Now(), earlier...)
+	}
+	if w.Admits(st.Author) && (at.Found != nil || w.Version > 0 || mayCreate(st, at.name)) {
+		return w, nil
+	}
+	return nil, nil
 }

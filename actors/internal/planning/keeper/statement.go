@@ -67,16 +67,15 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 		}
 	case strings.HasPrefix(ev.Source, event.IntegrationSource):
 		return false // an owner's mapping may have rewritten it
-	case fromWebhook && ev.Author == nil: // the edge sets no author if only a mapping finds the wedding
-		if entry, ok := s.Registry.Lookup(integration); ok {
-			st.Author = entry.Integration.Principal()
+	case fromWebhook:
+		s.attributeToSystem(st, integration)
+	case strings.HasPrefix(ev.Source, "client:"):
+		if ev.Author == nil { // its token names nobody
+			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
 		}
-	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
-		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
-		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
+	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "", ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
 		st.Author = channelAuthor(ev, st.ChannelOwner, vars)
-		guestOfCouple := ev.OwnIntent().Guest && st.Author.Couple() != ""
-		if guestOfCouple || s.poses(ev, st.Author) {
+		if s.poses(ev, st.Author) {
 			st.Author = facts.Owner{event.AuthorChannel: ev.Channel}
 		}
 		if ev.Source == "api" && ev.Author != nil {
@@ -94,6 +93,19 @@ func (s *Service) attribute(st *facts.Statement, ev *event.Event, vars map[strin
 		st.Author = nil
 	}
 	return true
+}
+
+// attributeToSystem completes a statement from the webhook of an integration, unless that has been deleted.
+func (s *Service) attributeToSystem(st *facts.Statement, integration string) {
+	entry, ok := s.Registry.Lookup(integration)
+	if !ok {
+		return
+	}
+	in := &entry.Integration
+	if st.Author == nil { // the edge sets no author if only a mapping finds the wedding
+		st.Author = in.Principal()
+	}
+	st.FromVenue = in.Category == event.VenueManagement && in.ChargedTo == ""
 }
 
 // poses reports whether an owner's key has published an event on a channel that an owner's mapping attributes to another author.

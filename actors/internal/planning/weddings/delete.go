@@ -40,6 +40,9 @@ func (c *Client) Delete(ctx context.Context, w *wedding.Wedding) (err error) {
 			return err
 		}
 		if len(w.Notices) == 0 {
+			if err := c.s.NoteDeleted(ctx, w); err != nil {
+				return err
+			}
 			return c.s.Command(ctx, id, &keeper.Delete{})
 		}
 		if !backoff.Sleep(ctx, deletionPoll) {

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
@@ -33,6 +34,7 @@ type Edit struct {
 	Note      string      // goes to the people who are notified of the change
 	Sends     bool        // the changes are those of the wedding's draft, which ends with them
 	Silent    bool        // see event.Intent
+	Past      bool        // a planner confirms that an upcoming wedding moves to a past day
 	OneOfMany bool        // with Together, the message also covers the edits of other weddings that follow at once
 	// Joining has the IDs of the participants who are introduced after the edit. Their channels do not get its events.
 	Joining []string
@@ -45,14 +47,15 @@ type PreparedEdit struct {
 	Events   []*event.Event
 	Channels []string
 	Proposed []string // the facts that the author may not change, sorted
+	Past     bool     // it moves an upcoming wedding to a past day
 
 	sends uint64           // see Patch
 	omits bool             // it may leave out a value, because base has it already
 	base  *wedding.Wedding // from which it was made, or nil
 }
 
-// Draft returns the events for an edit of w. It returns the errors of [wedding.Wedding.Announce] and Edit.Prepare, or
-// ErrNoChannel.
+// Draft returns the events for an edit of w. It returns the errors of [wedding.Wedding.Announce], [wedding.Wedding.CheckAuthor]
+// and Edit.Prepare, or ErrNoChannel.
 func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	d.base = w
 	named := *w
@@ -95,11 +98,8 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 		if w.V == 0 {
 			ev.Intent.Wedding = e.ID
 		}
-		d.Events = append(d.Events, ev)
-		if st := c.s.Statement(ev); st != nil && st.Disputes() {
-			if proposal := w.Screen(ev, st); proposal != nil {
-				d.Events = append(d.Events, proposal)
-			}
+		if err := d.add(ev, c.s.Statement(ev), e, c.s.Now()); err != nil {
+			return d, err
 		}
 	}
 	for _, ev := range d.Events {
@@ -107,6 +107,29 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d PreparedEdit, err error) {
 	}
 	slices.Sort(d.Proposed)
 	return d, nil
+}
+
+// add checks and adds one of an edit's events, followed by the proposal of whatever its author may not set. st may be nil.
+func (d *PreparedEdit) add(ev *event.Event, st *facts.Statement, e Edit, now time.Time) error {
+	d.Events = append(d.Events, ev)
+	if st == nil {
+		return nil
+	}
+	if err := d.base.CheckAuthor(st); err != nil {
+		return err
+	}
+	start := d.base.Interpret(st).Values()[facts.Start]
+	d.Past = d.Past || d.base.MovesToPast(start, now)
+	if d.Past && !e.Past && !e.Approved {
+		return facts.InvalidField(facts.Start, `%s is in the past, but the wedding is still to come; correct it, or let a planner confirm it with "past": true`, start)
+	}
+	if !st.Disputes() && !facts.BySupplier(st) {
+		return nil
+	}
+	if proposal := d.base.Screen(ev, st); proposal != nil {
+		d.Events = append(d.Events, proposal)
+	}
+	return nil
 }
 
 // reaches reports whether a participant's channels get the edit's events. They do not if it changes only other suppliers' bookings.

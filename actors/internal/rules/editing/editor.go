@@ -1,6 +1,7 @@
 package editing
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -34,6 +35,9 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 	if err != nil {
 		return nil, err
 	}
+	if err := ed.checkList(values[facts.Schedule]); err != nil {
+		return nil, err
+	}
 	start, end := ed.Facts.Start(), facts.ParseMoment(values[facts.End])
 	if changes[facts.Delay] == nil && runsheet.IsPlannedStart(ed.Facts, values[facts.Start]) {
 		delete(values, facts.Start)
@@ -47,6 +51,7 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 	moved := (!ed.Facts.Start().IsZero() || ed.Facts.Postponed()) && !facts.DayOf(start).Equal(facts.DayOf(ed.Facts.Start()))
 	place, hasPlace := values[facts.Place]
 	relocated := hasPlace && place != before[facts.Place]
+	maps.Copy(values, ed.Facts.Consequences(values))
 	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end, or drop a room, that is not stated
 		endMoves := name == facts.End && !start.Equal(ed.Facts.Start().Time)
 		setupMoves := name == facts.SetupTime && moved && value != ""
@@ -55,12 +60,6 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 		unchanged := !facts.IsSchedulePart(name) && facts.Same(name, value, before[name])
 		return unchanged && !movesAlong && !goesWithPlace
 	})
-	for _, name := range facts.VenueFacts() {
-		left := relocated && changes[name] == nil && before[name] != ""
-		if left && ed.Facts.ClaimOf(name).Stamp.After(ed.Facts.ClaimOf(facts.Place).Stamp) {
-			values[name] = "" // it is newer than the old place, so it would count as the new one's
-		}
-	}
 	if len(values) == 0 {
 		return nil, nil
 	}
@@ -89,6 +88,17 @@ func (ed *Editor) Announce(changes map[string]json.RawMessage) ([]facts.Announce
 		}
 	}
 	return all, nil
+}
+
+// checkList returns an error if a new schedule, which may be missing, cannot be used as it is.
+func (ed *Editor) checkList(list string) *event.FieldError {
+	switch list {
+	case "":
+		return nil
+	case facts.EmptyList:
+		return facts.InvalidField(facts.Schedule, "is empty; leave it out to keep the items, or use null to remove them all")
+	}
+	return cmp.Or(runsheet.CheckList([]byte(list)), runsheet.CheckParticipants([]byte(list), ed.Snapshot.Team, "", nil))
 }
 
 // payloadWithHolder returns an announcement's payload. A booking's payload names its supplier, because suppliers can share an ID.

@@ -2,11 +2,12 @@ package facts
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 )
 
 // A fact is cleared by a claim with an empty value. A wedding whose start is cleared is postponed.
@@ -54,22 +55,27 @@ func IsBlank(raw json.RawMessage) bool {
 	return len(raw) == 0 || string(raw) == "null" || string(raw) == `""`
 }
 
-// readCleared adds the facts that an event clears, and removes their fields from the payload. A change of the date that
-// has no date clears the start.
-func (s *Statement) readCleared(ev *event.Event, payload map[string]json.RawMessage) {
-	start, date := Declared(Start).Field, Declared(Date).Field
+// howToPostpone is the remedy for an event that may have been meant to postpone its wedding.
+const howToPostpone = `to postpone the wedding, publish wedding.date_changed with "cleared": ["ceremonyTime"]`
+
+// readCleared adds the facts that an event clears, and removes their fields from the payload.
+func (s *Statement) readCleared(payload map[string]json.RawMessage) {
 	fields := clearedFields(payload)
-	changesDate := ev.Type == adapter.TypeWeddingDateChanged && !ev.Undated
-	undated := changesDate && IsBlank(payload[start]) && IsBlank(payload[date])
-	if undated || slices.Contains(fields, start) {
-		fields = append(fields, start, date)
+	if slices.Contains(fields, Declared(Start).Field) {
+		fields = append(fields, Declared(Date).Field)
 	}
 	for _, d := range fact.All() {
-		if slices.Contains(fields, d.Field) {
-			AddFact(s, d.Name, "")
-			delete(payload, d.Field)
-			delete(payload, clearedField)
+		if !slices.Contains(fields, d.Field) {
+			continue
 		}
+		raw := payload[d.Field]
+		standsIn := string(raw) == EmptyList || string(raw) == `"`+UnknownPlace+`"`
+		if !IsBlank(raw) && !standsIn {
+			collect.Put(&s.Problems, d.Name, fmt.Sprintf("%s is both cleared and set to %.80s; leave out one of them", d.Field, raw))
+		}
+		AddFact(s, d.Name, "")
+		delete(payload, d.Field)
+		delete(payload, clearedField)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // The kinds of conflicts.
 const (
 	Overwritten  = "overwritten"   // a source replaced the value from another source, or a supplier moved or cancelled the wedding
-	Disputed     = "disputed"      // a source that does not own the fact proposed another value
+	Disputed     = "disputed"      // a source that may not set the fact proposed another value
 	Contradicts  = "contradicts"   // a published schedule has another time for the ceremony, or for another source's item
 	OverCapacity = "over_capacity" // there are more guests than the venue has room for
 )
@@ -57,7 +57,7 @@ func (fs Set) Conflict(name string, clash func() *Conflict, describe func(name, 
 	switch {
 	case name == GuestCount && overCapacity:
 		c.Kind, other = OverCapacity, fs[Capacity].Current()
-	case f.Dissent != nil && f.Dissent.Stamp.After(current.Stamp) && !Same(name, f.Dissent.Value, current.Value):
+	case fs.Proposed(name):
 		c.Kind = Disputed
 		c.author = f.Dissent.Author
 		other = *f.Dissent
@@ -105,7 +105,7 @@ func (fs Set) overwritten(name string) (change, replaced Claim, ok bool) {
 			return change, Claim{Value: Planned, Source: "api"}, change.Value == Cancelled
 		}
 	}
-	firstValue := len(earlier) == 0 || earlier[0].Source == ImportSource
+	firstValue := len(earlier) == 0 || earlier[0].Source == ImportSource || earlier[0].Source == assumedSource
 	if firstValue || change.Author != "" && slices.ContainsFunc(run, byPlanner) {
 		return Claim{}, Claim{}, false
 	}

@@ -11,7 +11,7 @@ import (
 func TestWhatALaterEventChanges(t *testing.T) {
 	t.Parallel()
 	const chat, own = "client.message", "tasting.booked"
-	aside, declared := &event.Intent{Aside: true}, &event.Intent{Declared: true}
+	declared := &event.Intent{Declared: true}
 	for name, tt := range map[string]struct {
 		eventType           string
 		intent              *event.Intent
@@ -20,14 +20,11 @@ func TestWhatALaterEventChanges(t *testing.T) {
 		"context replaces nothing":      {chat, nil, `{"venue":"Barn"}`, facts.Place, "Pier"},
 		"context clears nothing":        {chat, nil, `{"cleared":["venue"]}`, facts.Place, "Pier"},
 		"context keeps the date":        {chat, nil, `{"ceremonyTime":"2027-09-11T14:00:00Z"}`, facts.Start, "2027-09-04"},
-		"context fills a gap":           {chat, nil, `{"venue":"Pier","room":"Deck"}`, facts.Room, "Deck"},
-		"another venue's room":          {chat, nil, `{"venue":"Barn","room":"Loft"}`, facts.Room, ""},
-		"strict context fills nothing":  {chat, aside, `{"guestCount":9}`, facts.GuestCount, ""},
+		"context fills no gap":          {chat, nil, `{"venue":"Pier","room":"Deck"}`, facts.Room, ""},
 		"declared context":              {chat, declared, `{"venue":"Barn"}`, facts.Place, "Barn"},
-		"own type":                      {own, nil, `{"venue":"Barn"}`, facts.Place, "Barn"},
-		"strict own type":               {own, aside, `{"venue":"Barn"}`, facts.Place, "Pier"},
+		"own type":                      {own, nil, `{"venue":"Barn"}`, facts.Place, "Pier"},
 		"declared room without a venue": {own, declared, `{"room":"Deck"}`, facts.Room, "Deck"},
-		"forwarded as an update":        {"timeline.updated", aside, `{"venue":"Barn"}`, facts.Place, "Barn"},
+		"update":                        {"timeline.updated", nil, `{"venue":"Barn"}`, facts.Place, "Barn"},
 	} {
 		log := factstest.Log{Now: now}
 		first := log.Event("timeline.updated", `{"venue":"Pier","weddingDate":"2027-09-04"}`)
@@ -35,15 +32,5 @@ func TestWhatALaterEventChanges(t *testing.T) {
 		if got := merge(first, later).Values()[tt.fact]; got != tt.want {
 			t.Errorf("%s: %s is %q, want %q", name, tt.fact, got, tt.want)
 		}
-	}
-}
-
-func TestContextYieldsToAnOlderStatementThatArrivesLater(t *testing.T) {
-	t.Parallel()
-	log := factstest.Log{Now: now}
-	stated := log.Event("timeline.updated", `{"venue":"Pier"}`)
-	chat := log.Event("client.message", `{"venue":"Barn"}`)
-	if got := merge(chat, stated, chat).Value(facts.Place); got != "Pier" {
-		t.Errorf("the place is %q, want Pier", got)
 	}
 }

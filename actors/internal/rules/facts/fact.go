@@ -15,8 +15,6 @@ type Claim struct {
 	Source string      `json:"by"`
 	// Author is the supplier who stated a decisive fact, or the owner who proposed a value or stated a booking; see Owner.String.
 	Author string `json:"author,omitempty"`
-	// Context is set if the value has only filled a gap. It yields to any statement, even an older one.
-	Context bool `json:"context,omitempty"`
 	// Partial is set for a list that leaves the items of others alone. Release 1.7 and earlier stored lists without it.
 	Partial bool `json:"partial,omitempty"`
 }

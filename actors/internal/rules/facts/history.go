@@ -78,6 +78,34 @@ func (hs History) ChangeBy(c event.Content, name string) Change {
 	})
 }
 
+// TakenAlong returns the earlier values of the facts that changed together with an overwritten start or place, such as the end or the
+// room. It leaves out those that have been set since.
+func (hs History) TakenAlong(fs Set, c Conflict) map[string]string {
+	changed := c.Fact
+	if IsStart(changed) {
+		changed = Start
+	}
+	versions := map[uint64]bool{} // of the changes that the undo reverses
+	for _, h := range slices.Backward(hs) {
+		if h.Fact != changed {
+			continue
+		}
+		versions[h.Version] = true
+		if Same(changed, h.Previous, c.OtherValue) {
+			break
+		}
+	}
+	earlier, setSince := map[string]string{}, map[string]bool{}
+	for _, h := range slices.Backward(hs) {
+		follows := fs.Cause(h.Fact) == c.Fact || h.Fact == Capacity && c.Fact == Place
+		setSince[h.Fact] = setSince[h.Fact] || !versions[h.Version]
+		if follows && !setSince[h.Fact] {
+			earlier[h.Fact] = h.Previous
+		}
+	}
+	return earlier
+}
+
 // ChangesSince returns the history's entries for a new version. before has the earlier values, and describe puts an item or the delay
 // among such values into words.
 func (fs Set) ChangesSince(before map[string]string, version uint64, describe func(string, map[string]string) string) (changes []Change) {

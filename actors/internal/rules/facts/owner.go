@@ -77,19 +77,27 @@ func (o Owner) Mentions(who *event.DataSubject) bool {
 	return who.InAudit(&event.Audit{Owner: o})
 }
 
+// Anyone, as the owner of a fact, lets suppliers decide it too.
+const Anyone = "anyone"
+
 // Owns reports whether a source may change a fact. owners maps a fact to its owner, which is a source such as
-// "webhook:venue-7" or a kind of source such as "webhook". Any source may change a fact that has no owner.
+// "webhook:venue-7", a kind of source such as "webhook", or Anyone. No source is excluded from a fact that has no owner.
 func Owns(owners map[string]string, name, source string) bool {
-	if name == Date {
-		name = Start
-	} else if IsSchedulePart(name) {
-		name = Schedule
-	}
-	owner := owners[name]
-	if owner == "" || source == owner {
+	owner := ownerOf(owners, name)
+	if owner == "" || owner == Anyone || source == owner {
 		return true
 	}
 	return owner != "api" && strings.HasPrefix(source, owner+":")
+}
+
+func ownerOf(owners map[string]string, name string) string {
+	switch {
+	case name == Date:
+		return owners[Start]
+	case IsSchedulePart(name):
+		return owners[Schedule]
+	}
+	return owners[name]
 }
 
 // CheckOwners returns an error if a key of owners is not a fact or a value is not a source; see [Owns].
@@ -104,8 +112,8 @@ func CheckOwners(owners map[string]string) error {
 		if !slices.Contains(names, name) {
 			return fmt.Errorf("%.60q is not a fact; use one of %s", name, strings.Join(names, ", "))
 		}
-		if kind, _, _ := strings.Cut(source, ":"); !slices.Contains([]string{"api", "client", "webhook"}, kind) {
-			return fmt.Errorf("%s: %.60q is not a source; use api, client, webhook or webhook:<integration>", name, source)
+		if kind, _, _ := strings.Cut(source, ":"); !slices.Contains([]string{"api", "client", "webhook", Anyone}, kind) {
+			return fmt.Errorf("%s: %.60q is not a source; use api, client, webhook, webhook:<integration> or anyone", name, source)
 		}
 	}
 	return nil

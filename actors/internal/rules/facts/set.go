@@ -17,7 +17,6 @@ type Set map[string]*Fact
 // Merge adds a statement's claims, and returns the IDs of the bookings for which there is no room. shared is false for one owner's
 // private wedding. adjustStart may replace the claim of a stated start.
 func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (leftOut []string) {
-	gaps := fs.Gaps(s)
 	for _, f := range slices.Concat(s.Facts, s.Proposed) {
 		c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source, Partial: isPartial(f.Name, f.Value)}
 		supplierDecides := IsDecisive(f.Name) && BySupplier(s) && shared
@@ -27,9 +26,6 @@ func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (l
 		suppliersList := f.Name == Schedule && s.Scope != "" && shared
 		switch {
 		case f.Name == Schedule && s.Derived:
-		case slices.Contains(gaps, f.Name):
-			c.Context = true
-			fs.Add(f.Name, c)
 		case suppliersList && f.Stamp == s.Stamp:
 			fs.Add(ListPrefix+s.Scope, c)
 		case f.Stamp == s.Stamp && f.Name == Start:
@@ -52,10 +48,9 @@ func (fs Set) Merge(s *Statement, shared bool, adjustStart func(Claim) Claim) (l
 // Add adds a claim to a fact.
 func (fs Set) Add(name string, c Claim) {
 	f := fs.Ensure(name)
-	if f == nil || c.Context && len(f.Claims) > 0 {
+	if f == nil {
 		return
 	}
-	f.Claims = slices.DeleteFunc(f.Claims, func(other Claim) bool { return other.Context && other.Stamp.After(c.Stamp) })
 	at, found := slices.BinarySearchFunc(f.Claims, c, func(a, b Claim) int { return b.Stamp.Compare(a.Stamp) })
 	if found {
 		return
@@ -77,11 +72,34 @@ func (fs Set) Add(name string, c Claim) {
 	}
 }
 
-// Dispute adds a claim from a source that does not own the fact.
+// Dispute adds a claim from a source that may not set the fact.
 func (fs Set) Dispute(name string, c Claim) {
 	if f := fs.Ensure(name); f != nil && (f.Dissent == nil || c.Stamp.After(f.Dissent.Stamp)) {
 		f.Dissent = &c
 	}
+}
+
+// shown returns the value of a fact as recipients get it.
+func (fs Set) shown(name string) string {
+	switch name {
+	case Start:
+		return fs.Start().Text
+	case Date:
+		return DateOf(fs.Start().Text)
+	case End:
+		return fs.End().Text
+	case SetupTime:
+		return fs.SetupTime()
+	case Status:
+		return fs.Status()
+	}
+	return fs.Value(name)
+}
+
+// Proposed reports whether a fact has a proposal that is newer than its value, and differs from it.
+func (fs Set) Proposed(name string) bool {
+	f := fs[name]
+	return f != nil && f.Dissent != nil && f.Dissent.Stamp.After(f.Current().Stamp) && !Same(name, f.Dissent.Value, fs.shown(name))
 }
 
 // MaxBookings limits the bookings of one wedding, each of which is a fact.
@@ -208,15 +226,14 @@ func (fs Set) Previous(name string) Claim { return fs[name].previous(name) }
 func (fs Set) Values() map[string]string {
 	values := make(map[string]string, len(fs)+3)
 	for name := range fs {
-		values[name] = fs.Value(name)
+		values[name] = fs.shown(name)
 	}
 	delete(values, Date)
-	values[Start] = fs.Start().Text
-	values[End] = fs.End().Text
-	if fs[SetupTime] != nil {
-		values[SetupTime] = fs.SetupTime()
+	for _, name := range []string{Start, End, Status} {
+		if fs[name] == nil {
+			values[name] = fs.shown(name)
+		}
 	}
-	values[Status] = fs.Status()
 	return values
 }
 

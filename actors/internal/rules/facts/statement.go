@@ -20,12 +20,13 @@ type Statement struct {
 	Channel      string `json:"channel"`
 	ChannelOwner Owner  `json:"channelOwner,omitempty"` // the supplier whose channel it is, if any
 	Supplier     string `json:"supplier,omitempty"`     // the payload's supplierId
+	FromVenue    bool   `json:"fromVenue,omitempty"`    // it comes from a venue's system that the product has connected
 
 	// Facts are the values that the event's recipients get. A value in Repeated has the stamp of its earlier statement.
 	Facts    []event.Fact `json:"facts,omitempty"`
 	Repeated []string     `json:"repeated,omitempty"`
 	Proposed []event.Fact `json:"proposed,omitempty"` // see event.Intent.Proposes
-	Fills    []string     `json:"fills,omitempty"`    // the facts whose values are for context, and count only if the wedding has none
+	Granted  []string     `json:"granted,omitempty"`  // the facts that the installation lets its source decide, even as a supplier
 	// Details are the payload's other fields, as hashes. They are not part of the wedding, but a delivery is superseded
 	// only if its recipient has the same.
 	Details  []event.Fact      `json:"details,omitempty"`
@@ -59,6 +60,17 @@ func (s *Statement) Named() []event.WeddingName {
 
 // IsEmpty reports whether the statement says nothing about any fact.
 func (s *Statement) IsEmpty() bool { return len(s.Facts)+len(s.Proposed)+len(s.Problems) == 0 }
+
+// Values returns the values that the statement sets, by fact. It leaves out those that it only repeats or proposes.
+func (s *Statement) Values() map[string]string {
+	values := make(map[string]string, len(s.Facts))
+	for _, f := range s.Facts {
+		if f.Stamp == s.Stamp {
+			values[f.Name] = f.Value
+		}
+	}
+	return values
+}
 
 // StatedCouple returns the couple's name if the statement has it, and otherwise "".
 func StatedCouple(s *Statement) string {

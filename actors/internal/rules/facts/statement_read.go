@@ -15,6 +15,9 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 )
 
+// EmptyList is a schedule without entries. It states nothing, because many programs write one for a list that they do not have.
+const EmptyList = "[]"
+
 // maxDetails is the number of other payload fields that a superseded event can have.
 const maxDetails = 8
 
@@ -35,37 +38,43 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(intent.Proposes)) {
 		s.Proposed = append(s.Proposed, event.Fact{Name: name, Value: intent.Proposes[name], Stamp: disputed})
 	}
+	s.Problems = maps.Clone(intent.Problems)
 	var payload map[string]json.RawMessage
 	if statesNothing(ev) || event.Decode(ev.Payload, &payload) != nil {
 		return
 	}
 	s.Supplier, _ = fact.Text.Read(payload["supplierId"])
 	s.readStatus(ev.Type, payload)
-	s.readCleared(ev, payload)
+	s.readCleared(payload)
 	s.readItems(ev, intent, payload)
-	if date := payload["weddingDate"]; ev.Type == adapter.TypeWeddingDateChanged && IsBlank(payload["ceremonyTime"]) && date != nil {
+	if date := payload["weddingDate"]; date != nil && ev.Type == adapter.TypeWeddingDateChanged && IsBlank(payload["ceremonyTime"]) {
 		payload["ceremonyTime"] = date // the new day has no time yet
+	}
+	if !IsBlank(payload["ceremonyTime"]) {
 		delete(payload, "weddingDate")
 	}
-	hasPlace := payload["venue"] != nil
-	readsRoom := hasPlace || IsUpdate(ev.Type) || intent.Declared // any other room may be a hotel room or a chat room
 	for _, f := range fact.All() {
-		if f.Name != Room || readsRoom {
+		if s.describesWedding(f, ev, payload) {
 			s.readField(f, payload)
 		}
 	}
+	s.requireSubject(ev)
+	s.Facts = slices.DeleteFunc(s.Facts, func(f event.Fact) bool { return s.Problems[f.Name] != "" })
 	for i, f := range s.Facts {
-		if stamp, ok := intent.Repeats[f.Name]; ok {
+		stamp, repeated := intent.Repeats[f.Name]
+		switch {
+		case repeated:
 			s.Facts[i].Stamp, s.Repeated = stamp, append(s.Repeated, f.Name)
-		} else if !intent.Approved && !Owns(owners, f.Name, s.Source) {
+		case !intent.Approved && !Owns(owners, f.Name, s.Source):
 			s.Facts[i].Stamp = disputed
+		case ownerOf(owners, f.Name) != "":
+			s.Granted = append(s.Granted, f.Name)
 		}
 	}
-	if GivesContext(ev) {
-		s.demoteToContext(!intent.Aside)
+	if givesContext(ev) {
+		s.demoteToContext()
 	}
-	cancels := ev.Type == adapter.TypeWeddingCancelled || ev.Type == adapter.TypeBookingCancelled
-	s.Engages = len(s.Facts) > 0 && IsUpdate(ev.Type) && !cancels
+	s.Engages = len(s.Facts) > 0 && IsUpdate(ev.Type) && !IsCancellation(ev.Type)
 	if !s.Keep && (len(s.Facts) > 0 || !IsBlank(payload["notes"])) {
 		s.readDetails(ev.Type, payload)
 	}
@@ -73,15 +82,38 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 
 // statesNothing reports whether an event's payload need not be read.
 func statesNothing(ev *event.Event) bool {
-	switch {
-	case strings.HasPrefix(ev.Channel, event.ProposalsChannel):
-		return true
-	case IsUpdate(ev.Type):
-		return false
-	case ev.OwnIntent().Aside && !GivesContext(ev): // its fields mean something else
-		return true
+	return strings.HasPrefix(ev.Channel, event.ProposalsChannel) || !StatesFacts(ev) && !givesContext(ev)
+}
+
+// describesWedding reports whether a payload's field for a fact is about the wedding, and not about something else with that name.
+func (s *Statement) describesWedding(f *fact.Declaration, ev *event.Event, payload map[string]json.RawMessage) bool {
+	aboutBooking := strings.HasPrefix(ev.Type, "booking.")
+	switch f.Name {
+	case Room: // it may be a hotel room or a chat room
+		return StatesFacts(ev) || HasFact(s.Facts, Place)
+	case Schedule: // a booking's is in words
+		return !aboutBooking || !bytes.HasPrefix(payload[f.Field], []byte(`"`))
+	case End: // one supplier's hours; a system's webhook has the hours that it was sent
+		return !aboutBooking || strings.HasPrefix(s.Source, event.WebhookSource) || BookedSupplier(s) == nil
 	}
-	return !MayHaveFacts(ev.Payload)
+	return true
+}
+
+// requireSubject adds a problem if an event lacks the value that its type announces.
+func (s *Statement) requireSubject(ev *event.Event) {
+	for _, name := range ImpliedBy(ev.Type) {
+		if HasFact(s.Facts, name) || s.Problems[name] != "" || name == Start && ev.Undated {
+			continue
+		}
+		problem := ev.Type + " has no " + Declared(name).Field
+		if name == Start {
+			problem += "; " + howToPostpone
+		}
+		collect.Put(&s.Problems, name, problem)
+	}
+	if ev.Type == adapter.TypeWeddingDateChanged && s.Problems[Start] != "" { // without a date, it plans nothing again
+		s.Facts = slices.DeleteFunc(s.Facts, func(f event.Fact) bool { return f.Name == Status })
+	}
 }
 
 // readItems adds the parts of the run sheet that an event changes, and the list that follows from them. A list that is published by a
@@ -103,23 +135,6 @@ func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[
 		scope = nil
 	}
 	s.Scope = scope.Scope()
-}
-
-// MayHaveFacts reports whether a payload may have a field that states a fact. It is much faster than decoding.
-func MayHaveFacts(payload []byte) bool {
-	has := func(text string) bool { return bytes.Contains(payload, []byte(text)) }
-	return has(`\u`) || has("supplierId") || slices.ContainsFunc(fact.All(), func(f *fact.Declaration) bool { return has(f.Field) })
-}
-
-// IsUpdate reports whether events of a type only report a state, which a newer event can replace.
-func IsUpdate(eventType string) bool {
-	switch eventType {
-	case adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged,
-		adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated, adapter.TypeBookingCancelled,
-		adapter.TypeCapacityChanged, adapter.TypeSetupChanged, adapter.TypeEventDetails:
-		return true
-	}
-	return false
 }
 
 // readStatus adds the status of the wedding or of a booking, which the event's type implies.
@@ -146,8 +161,8 @@ func (s *Statement) bookingFact(payload map[string]json.RawMessage) string {
 // readField adds a fact or a problem for a payload field, and removes a field that became a fact from the payload.
 func (s *Statement) readField(f *fact.Declaration, payload map[string]json.RawMessage) {
 	raw := payload[f.Field]
-	if IsBlank(raw) || f.Name == Schedule && raw[0] == '"' {
-		return // a schedule in words describes a booking
+	if IsBlank(raw) {
+		return
 	}
 	value, err := f.Type.Read(raw)
 	if err != nil {
@@ -155,7 +170,7 @@ func (s *Statement) readField(f *fact.Declaration, payload map[string]json.RawMe
 		s.Keep = true
 		return
 	}
-	if value != "" {
+	if value != "" && value != EmptyList {
 		AddFact(s, f.Name, value)
 	}
 	delete(payload, f.Field)

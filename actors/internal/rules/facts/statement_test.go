@@ -7,21 +7,6 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/facts/factstest"
 )
 
-func TestFactsAreFoundInAnyTypeOfEvent(t *testing.T) {
-	t.Parallel()
-	for payload, want := range map[string]int{
-		`"guestCount":80`:          1,
-		`"guest\u0043ount":80`:     1,
-		`"text":"the guestCount?"`: 0,
-		`"text":"See you soon"`:    0,
-	} {
-		log := factstest.Log{Now: now}
-		if s := log.Event("form.submitted", "{"+payload+"}"); len(s.Facts) != want {
-			t.Errorf("%s states %v, want %d facts", payload, s.Facts, want)
-		}
-	}
-}
-
 func TestAnnouncementsStateTheirValues(t *testing.T) {
 	t.Parallel()
 	for name, value := range map[string]string{

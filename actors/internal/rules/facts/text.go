@@ -50,6 +50,17 @@ func Slug(title string) string {
 // IsCeremony reports whether a title means the ceremony, in any language.
 func IsCeremony(title string) bool { return Slug(title) == Ceremony }
 
+// IsVenueRole reports whether a participant's role means the venue, in any language.
+func IsVenueRole(role string) bool {
+	words := strings.Split(Slug(role), "-")
+	for _, label := range Declared(Place).Label {
+		if slices.Contains(words, Fold(label)) {
+			return true
+		}
+	}
+	return slices.Contains(words, "location")
+}
+
 // CeremonyTitles returns the titles for which IsCeremony is true, in lower case and with hyphens between their words.
 func CeremonyTitles() []string { return slices.Sorted(slices.Values(ceremonySlugs)) }
 

@@ -142,7 +142,7 @@ func TestDeclineOutlastsPostponement(t *testing.T) {
 	for days, want := range map[int]tracking.State{0: tracking.Declined, 7: tracking.StateConfirmed} {
 		s := confirmedFixture(t, week, "email")
 		s.answer(florist, true)
-		s.deliver(s.state("wedding.date_changed", `{}`), "email1")
+		s.deliver(s.state("wedding.date_changed", `{"cleared":["ceremonyTime"]}`), "email1")
 		s.answer(florist, false)
 		s.deliver(s.move(ceremony.AddDate(0, 0, days)), "email1")
 		s.answer(florist, false)

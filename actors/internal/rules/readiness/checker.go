@@ -99,7 +99,7 @@ func (ck *Checker) Readiness(dir messaging.Directory, stalled func(integration s
 		r.Problems = append(r.Problems, ck.rowFindings(*row, stalled)...)
 	}
 	r.Problems = append(r.Problems, slices.DeleteFunc(ck.FactFindings(), func(f Finding) bool {
-		questionsStatus := f.Kind == FindingMixed || f.Kind == FindingConflict && f.Subject == facts.Status
+		questionsStatus := f.Kind == FindingMixed || f.Subject == facts.Status
 		repeatsNobody := f.Kind == FindingVacancy && r.People == 0
 		return repeatsNobody || cancelled && !questionsStatus
 	})...)

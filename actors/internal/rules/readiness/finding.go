@@ -72,10 +72,10 @@ func (f Finding) about(row *messaging.Row) Finding {
 }
 
 // NeedsPlanner reports whether a finding will not go away by waiting: a decline, an unread remark, a person who cannot be
-// reached, a vacancy, a dispute about the date, or a cancelled or released booking.
+// reached, a vacancy, an update that was not applied, a proposal, a dispute about the date or the schedule, or a cancelled or released booking.
 func (f *Finding) NeedsPlanner() bool {
 	switch f.Kind {
-	case FindingDeclined, FindingReplied, FindingVacancy, FindingTwin:
+	case FindingDeclined, FindingReplied, FindingVacancy, FindingTwin, FindingUnreadable:
 		return true
 	case FindingRemoved:
 		return f.State != tracking.StatePending
@@ -85,8 +85,8 @@ func (f *Finding) NeedsPlanner() bool {
 		return f.RowKind != tracking.KindSystem && f.State == tracking.Failed
 	case FindingStale:
 		return f.Reason == record.ReasonReleased
-	case FindingConflict:
-		return facts.IsDecisive(f.Subject) || f.Reason == string(tracking.BookingCancelled)
+	case FindingConflict: // one has a reason if it is a proposal, or about a booking
+		return facts.IsDecisive(f.Subject) || f.Subject == facts.Schedule || f.Reason != ""
 	}
 	return false
 }
@@ -306,8 +306,8 @@ func ProblemFinding(p facts.Problem) Finding {
 	case facts.ProblemMixed:
 		f.Remedy = "Check the details and the suppliers, ask them again, then dismiss the problem."
 	default:
-		f.Detail = "A value from " + p.Source + " could not be read" + aside(p.Detail)
-		f.Remedy = "Find out what was meant, and set the " + facts.InWords(p.Fact) + " again."
+		f.Detail = "A change from " + p.Source + " was not applied" + aside(p.Detail)
+		f.Remedy = "Find out what was meant and enter it yourself, or dismiss the problem."
 	}
 	return f
 }

@@ -10,8 +10,9 @@ import (
 )
 
 // CheckParticipants returns an error if an entry of a published list names a participant that the team has never had. scope is that
-// of facts.Statement: a supplier's list cannot assign items to others.
-func CheckParticipants(list json.RawMessage, tm team.Team, scope string) *event.FieldError {
+// of facts.Statement: a supplier's list cannot assign items to others. mayJoin, if set, accepts the IDs of suppliers whom events
+// may be about to add.
+func CheckParticipants(list json.RawMessage, tm team.Team, scope string, mayJoin func(id string) bool) *event.FieldError {
 	var all []json.RawMessage
 	_ = event.Decode(list, &all) // CheckList reports the error
 	for i, raw := range all {
@@ -23,7 +24,7 @@ func CheckParticipants(list json.RawMessage, tm team.Team, scope string) *event.
 			switch {
 			case scope != "" && !own:
 				return entryError(i, facts.InvalidField("participants", "%.80q cannot be named in a supplier's own list; leave the field out", id))
-			case !hasWorked(tm, id):
+			case !hasWorked(tm, id) && (mayJoin == nil || !mayJoin(id)):
 				return entryError(i, facts.InvalidField("participants", "%.80q does not work on this wedding; correct the id, or add the participant first", id))
 			}
 		}
@@ -35,13 +36,13 @@ func hasWorked(tm team.Team, id string) bool {
 	return tm.Find(func(p *team.Participant) bool { return p.ID == id }) != nil
 }
 
-// assignEntries gives the items of a merged list the participants that its entries name. A stored list may mean guests by that field,
-// so it counts only if it names a person who works or has worked on the wedding.
+// assignEntries gives the items of a merged list the participants that its entries name. A list of release 1.7 or earlier may mean guests
+// by that field, so it counts only if it names a person who works or has worked on the wedding.
 func (sc *Schedule) assignEntries(l *list) {
 	for _, e := range l.entries {
 		ids, given := e.participants()
 		known := slices.ContainsFunc(ids, func(id string) bool { return hasWorked(sc.team, id) })
-		if given && (len(ids) == 0 || known) {
+		if given && (len(ids) == 0 || known || l.Partial) {
 			e.slot.Participants, e.slot.Info = ids, false
 		}
 	}

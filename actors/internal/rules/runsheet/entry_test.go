@@ -100,7 +100,7 @@ func TestAListNamesOnlyParticipants(t *testing.T) {
 		{`["florist"]`, "supplierId=2", "cannot be named in a supplier's own list"},
 		{`["nobody"]`, "supplierId=2", "cannot be named in a supplier's own list"},
 	} {
-		invalid := runsheet.CheckParticipants(json.RawMessage(`["12:00 Lunch",{"title":"Check","participants":`+c.ids+`}]`), s.team, c.scope)
+		invalid := runsheet.CheckParticipants(json.RawMessage(`["12:00 Lunch",{"title":"Check","participants":`+c.ids+`}]`), s.team, c.scope, nil)
 		refused := invalid != nil && invalid.Field == "schedule[1].participants" && strings.Contains(invalid.Reason, c.reason)
 		if c.reason == "" && invalid != nil || c.reason != "" && !refused {
 			t.Errorf("%+v: got %v", c, invalid)

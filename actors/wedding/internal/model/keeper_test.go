@@ -24,6 +24,8 @@ func (m *model) Passes(_ *wedding.Wedding, p *team.Participant, to tracking.Addr
 	})
 }
 
+func (*model) TimeZone(string) string { return "" }
+
 func (m *model) Methods(_ *wedding.Wedding, p *team.Participant) (all []tracking.Method) {
 	for _, in := range m.supplierOf(p.PersonKey()).inboxes {
 		all = append(all, in.Method)

@@ -158,7 +158,7 @@ func (m *model) change(s *supplier) {
 		m.patch(changes)
 		return
 	}
-	if len(cleared) > 0 && eventType != adapter.TypeWeddingDateChanged {
+	if len(cleared) > 0 {
 		payload["cleared"] = cleared
 	}
 	ev, channel := event.Event{Type: eventType, Payload: must(json.Marshal(payload))}, "the couple"

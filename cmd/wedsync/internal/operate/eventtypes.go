@@ -16,7 +16,6 @@ type EventTypesCmd struct {
 	List       eventTypesListCmd       `cmd:"" default:"withargs" help:"List the built-in and custom event types."`
 	TypeScript eventTypesTypeScriptCmd `cmd:"" name:"typescript" help:"Print TypeScript definitions for the payloads of all event types."`
 	Import     eventTypesImportCmd     `cmd:"" help:"Convert the webhooks of an OpenAPI document to event types for \"wedsync apply\"."`
-	Strict     eventTypesStrictCmd     `cmd:"" help:"List the event types that weddings.strict would keep from changing weddings."`
 }
 
 type eventTypesListCmd struct{ cli.NodeFlags }

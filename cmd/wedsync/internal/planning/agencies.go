@@ -85,7 +85,7 @@ type agenciesSetCmd struct {
 	PlannerMobile  *string           `help:"The number that gets the planner's notices." placeholder:"NUMBER"`
 	ReplyTo        *string           `help:"The address that gets the replies to the agency's mails, instead of wedsync." placeholder:"ADDRESS"`
 	PreflightAt    *string           `help:"When the agency gets its daily preflight, such as 07:00." placeholder:"TIME"`
-	MovedBy        *string           `help:"If it is api, others can only propose to move or cancel a wedding." placeholder:"SOURCE"`
+	MovedBy        *string           `help:"Who may move or cancel a wedding: api for the planner alone, or anyone for suppliers too. Default: the planner and the couple." placeholder:"SOURCE"`
 	MessagesPerDay *uint64           `help:"The agency's budget at the installation's accounts. 0 restores the default." placeholder:"N"`
 	Reminders      *string           `help:"Whether people are reminded to answer: on, off, or default for the installation's choice." enum:"on,off,default" placeholder:"CHOICE"`
 	Accounts       []string          `emptyok:"" help:"The integrations that send the agency's messages." placeholder:"ID"`

@@ -142,7 +142,6 @@ func (c DemoCmd) startNode(ctx context.Context, w cli.World, dir, clickhouse str
 	if c.Verbose {
 		cfg.Logging.Level = "debug"
 	}
-	cfg.Weddings.Strict = true
 	cfg.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	if !c.Serve { // these waits are shorter than the defaults, so that the outage and the reminder take only seconds
 		cfg.Delivery.RetryWaits = []time.Duration{200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond}

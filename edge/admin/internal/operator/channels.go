@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/a-h/templ"
-
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/admin/internal/site"
@@ -22,17 +20,12 @@ import (
 const (
 	channelsPath = "/admin/channels"
 	channelPath  = "/admin/channel"
-
-	clearStrictPath = channelsPath + "/clear-strict-report"
 )
 
 func (h *Handler) routeChannels(s *site.Router) {
 	s.Page(site.Page{Path: channelsPath, Name: "Channels", Icon: "channel", Group: site.IntegrationsGroup, Scope: access.ChannelsRead, Show: h.channels})
 	s.Page(site.Page{Path: channelPath + "/{name}", Under: channelsPath, Scope: access.ChannelsRead, Show: h.channel})
 	s.Endpoint("GET "+channelPath+"/{name}/token", h.sendToken)
-	s.Act(clearStrictPath, func(v *site.Visit) (templ.Component, error) {
-		return site.GoTo(channelsPath), v.ClearStrictReport(v.Context())
-	})
 }
 
 func channelURL(name string) string { return channelPath + "/" + url.PathEscape(name) }
@@ -47,7 +40,6 @@ type channelsView struct {
 	pattern string
 	found   []api.Channel
 	wrong   string // why the pattern is invalid
-	strict  api.StrictReport
 }
 
 func (h *Handler) channels(v *site.Visit) (site.Screen, error) {
@@ -60,9 +52,6 @@ func (h *Handler) channels(v *site.Visit) (site.Screen, error) {
 	c.found, err = v.Channels(v.Context(), pattern)
 	if p := problem.Of(err); err != nil && p.Code == problem.FieldInvalid {
 		c.wrong, err = p.Detail, nil
-	}
-	if err == nil && c.pattern == "" && v.May(access.Admin) {
-		c.strict, err = v.StrictReport(v.Context())
 	}
 	return site.Screen{Title: "Channels", Body: channelsBody(&c), Live: []site.Part{{ID: "channels", Body: channelsTable(&c)}}}, err
 }

@@ -46,7 +46,7 @@ func whoConfirms(v *site.Visit, x *weddingView, changes api.WeddingChanges) ([]s
 	if chosen := chosenToConfirm(v, x); chosen != nil {
 		return chosen, nil
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: changes, DryRun: true})
+	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: evenIfPast(changes), DryRun: true})
 	return after.Suggested, err
 }
 

@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,6 +29,7 @@ const (
 	draftInput = "draft"
 	undoInput  = "undo"
 	noteInput  = "note"
+	pastInput  = "past"
 )
 
 // change is the view model of the dialog before saving.
@@ -39,6 +41,7 @@ type change struct {
 	lines     []deliveredValue
 	untold    []string // see untoldItems
 	rows      []changeRow
+	past      bool // it moves an upcoming wedding to a day that is over
 	choosable bool // the planner can choose who is asked
 	told      []toldRow
 	systems   int
@@ -91,6 +94,13 @@ func withChoices(v *site.Visit, changes api.WeddingChanges, confirming []string)
 	return changes
 }
 
+// evenIfPast returns changes that may move an upcoming wedding into the past. The dialog asks the planner before it saves those.
+func evenIfPast(changes api.WeddingChanges) api.WeddingChanges {
+	confirmed := maps.Clone(changes)
+	confirmed[pastInput] = json.RawMessage("true")
+	return confirmed
+}
+
 func postedNote(v *site.Visit) string {
 	return strings.TrimSpace(strings.ReplaceAll(v.PostFormValue(noteInput), "\r\n", "\n"))
 }
@@ -128,12 +138,12 @@ func changePreview(v *site.Visit, x *weddingView, changes api.WeddingChanges) (t
 	if err != nil {
 		return nil, err
 	}
-	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: withChoices(v, changes, chosen), DryRun: true, Together: true})
+	after, err := v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: evenIfPast(withChoices(v, changes, chosen)), DryRun: true, Together: true})
 	if err != nil {
 		return nil, err
 	}
 	text, _ := json.Marshal(changes) // the API has read it
-	c := &change{x: x, changes: string(text), note: postedNote(v)}
+	c := &change{x: x, changes: string(text), note: postedNote(v), past: after.Past}
 	c.after = &weddingView{View: &after.View, rows: x.rows, zone: fact.Location(after.TimeZone)}
 	c.addDifferences()
 	if len(c.lines)+len(after.Proposed) == 0 {
@@ -283,7 +293,11 @@ func (*Handler) saveChange(v *site.Visit, x *weddingView) (templ.Component, erro
 	if err = cmp.Or(err, json.Unmarshal([]byte(v.PostFormValue("changes")), &changes)); err != nil {
 		return nil, site.FormProblem(err)
 	}
-	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: withChoices(v, changes, chosenToConfirm(v, x)), Version: &version, Together: true})
+	sent := withChoices(v, changes, chosenToConfirm(v, x))
+	if v.PostForm.Has(pastInput) {
+		sent = evenIfPast(sent)
+	}
+	_, err = v.PatchWedding(v.Context(), x.ID, api.WeddingPatch{Changes: sent, Version: &version, Together: true})
 	if err != nil && problem.Of(err).Code == problem.PreconditionFailed {
 		return changePreview(v, x, changes)
 	}

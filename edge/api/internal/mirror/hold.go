@@ -114,10 +114,7 @@ func (m *mirror) statedSinceHold(w *wedding.Wedding, name string) bool {
 	if !held {
 		return false
 	}
-	isNewer := func(name string) bool {
-		claim := w.Facts[name].Current()
-		return claim.Stamp.Seq > position && !claim.Context
-	}
+	isNewer := func(name string) bool { return w.Facts[name].Current().Stamp.Seq > position }
 	f, _ := fact.Named(name)
 	startMoved := f.Type == fact.Time && isNewer(wedding.FactStart)
 	return isNewer(name) || isNewer(f.Within) || startMoved

@@ -1,0 +1,82 @@
+package wedding
+
+import (
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/brief"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/team"
+)
+
+// Interpret returns what a statement means for this wedding. The result is s itself if nothing differs.
+func (w *Wedding) Interpret(s *Statement) *Statement { return w.limitToSay(w.interpretBooking(s)) }
+
+// limitToSay turns the values that a supplier may not set into proposals. Suppliers decide their own items and bookings, and a venue
+// also what it provides. The result is s itself if nothing differs.
+func (w *Wedding) limitToSay(s *Statement) *Statement {
+	if !w.isSuppliers(s) || facts.OnlyContext(s) {
+		return s
+	}
+	cancelled := w.CancelledBefore(s)
+	isVenue := s.FromVenue || w.isVenue(s.Author)
+	limited := *s
+	limited.Facts = nil
+	for _, f := range s.Facts {
+		isOwnItem := f.Name == FactSchedule || facts.IsSchedulePart(f.Name) && f.Name != facts.Delay
+		decides := isOwnItem || slices.Contains(s.Granted, f.Name) || isVenue && facts.Declared(f.Name).Venue
+		switch {
+		case facts.Repeats(s, f.Name), facts.IsBooking(f.Name):
+		case cancelled && isOwnItem:
+			continue
+		case cancelled, !decides:
+			f.Stamp.At = facts.DissentAt
+		}
+		limited.Facts = append(limited.Facts, f)
+	}
+	if slices.Equal(limited.Facts, s.Facts) {
+		return s
+	}
+	return &limited
+}
+
+// isSuppliers reports whether a statement comes from a supplier, and is about the wedding that others share.
+func (w *Wedding) isSuppliers(s *Statement) bool {
+	return facts.BySupplier(s) && !w.PlannedBy(s.Author) && w.Private == nil
+}
+
+// CancelledBefore reports whether all bookings of a statement's author were cancelled when it was made.
+func (w *Wedding) CancelledBefore(s *Statement) bool {
+	p := w.ParticipantOf(s.Author)
+	if p == nil || len(p.Bookings) == 0 {
+		return false
+	}
+	c := w.snapshot().CancellationOf(p)
+	return c != nil && c.At.Before(s.Stamp.Time())
+}
+
+// isVenue reports whether an owner is the wedding's venue, by its kind of ID or by one of its roles.
+func (w *Wedding) isVenue(owner Owner) bool {
+	return owner[venueVar] != "" || slices.ContainsFunc(w.Active(), func(p *team.Participant) bool {
+		return p.Owner.Includes(owner) && facts.IsVenueRole(p.Role)
+	})
+}
+
+// CheckAuthor returns an *event.RefusalError if a statement's author may not even propose it.
+func (w *Wedding) CheckAuthor(s *Statement) error {
+	if !w.isSuppliers(s) || !w.CancelledBefore(s) {
+		return nil
+	}
+	changesNothing := s.Event.Type == adapter.TypeBookingCancelled
+	if changesNothing || w.takesBackCancellation(s) {
+		return nil
+	}
+	return &event.RefusalError{Forbidden: true, Reason: "the booking of " + s.Author.String() + " is cancelled; the planner must book the supplier again first"}
+}
+
+// takesBackCancellation reports whether a statement confirms a booking of a supplier who had cancelled it.
+func (w *Wedding) takesBackCancellation(s *Statement) bool {
+	c := w.snapshot().CancellationOf(w.ParticipantOf(s.Author))
+	return facts.StatedBooking(s) != "" && c.By == brief.BySupplier
+}

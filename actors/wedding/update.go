@@ -1,0 +1,117 @@
+package wedding
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+)
+
+// Payload has the fields of an event.
+type Payload = map[string]json.RawMessage
+
+// Complete adds to a payload what its statement takes for granted: the time of day for a date, and the consequences of a new place or
+// start. Subscribers and systems then get all that changes. It reports whether it has added anything.
+func (w *Wedding) Complete(payload Payload, s *Statement) bool {
+	stated, values := s.Values(), w.Interpret(s).Values()
+	more := map[string]string{}
+	date := facts.ParseMoment(cmp.Or(stated[FactStart], stated[FactDate]))
+	lacksTime := date.AllDay || stated[FactDate] != ""
+	if start := w.facts().KeepTimeOfDay(date); lacksTime && start != "" {
+		more[FactStart] = start
+		if values[FactStart]+values[FactDate] != "" { // it is not just proposed
+			values[FactStart] = start
+		}
+	}
+	maps.Copy(more, w.facts().Consequences(values))
+	for _, name := range slices.Sorted(maps.Keys(more)) {
+		facts.SetField(payload, name, more[name], "")
+	}
+	return len(more) > 0
+}
+
+// Check returns, by fact, why a statement cannot do to this wedding what it says.
+func (w *Wedding) Check(payload Payload, s *Statement, now time.Time) map[string]string {
+	problems := map[string]string{}
+	s = w.Interpret(s)
+	maps.Copy(problems, s.Problems)
+	values := s.Values()
+	start := w.facts().Local(cmp.Or(values[FactStart], values[FactDate]))
+	isNewest := s.Stamp.After(w.facts().ClaimOf(FactStart).Stamp)
+	if isNewest && w.facts().MovesToPast(start.Text, now) {
+		problems[FactStart] = fmt.Sprintf("%s is in the past, but the wedding is still to come; correct the date, or let a planner confirm it", start.Text)
+	}
+	if start.IsZero() {
+		start = w.Start()
+	}
+	if end := facts.ParseMoment(values[FactEnd]); isNewest && !end.IsZero() && !end.AllDay && !end.After(start.Time) {
+		problems[FactEnd] = fmt.Sprintf("endTime %s must be after the start, %s", end.Text, start.Text)
+	}
+	if w.revivesByAccident(payload, s, start) {
+		problems[FactStatus] = `the wedding is cancelled, and already had this date; to plan it again, add "status": "planned"`
+	}
+	if problem := w.capacityProblem(payload, s); problem != "" {
+		problems[FactCapacity] = problem
+	}
+	return problems
+}
+
+// MovesToPast reports whether a start is on a day that is over, although the wedding is still to come.
+func (w *Wedding) MovesToPast(start string, now time.Time) bool { return w.facts().MovesToPast(start, now) }
+
+// revivesByAccident reports whether a change of the date would plan a cancelled wedding again, although it has no new day and
+// does not say so.
+func (w *Wedding) revivesByAccident(payload Payload, s *Statement, start event.Moment) bool {
+	implied := s.Values()[FactStatus] == Planned && s.Stamp.After(w.facts().ClaimOf(FactStatus).Stamp)
+	stated, _ := fact.Text.Read(payload[FactStatus]) // any other value is the product's own
+	return implied && stated != Planned && w.Status() == Cancelled && facts.DayOf(start).Equal(facts.DayOf(w.Start()))
+}
+
+// capacityProblem returns the problem of a capacity that does not apply to the wedding's room or day, or "".
+func (w *Wedding) capacityProblem(payload Payload, s *Statement) string {
+	if s.Event.Type != adapter.TypeCapacityChanged {
+		return ""
+	}
+	room, _ := fact.Text.Read(payload[FactRoom]) // the statement has the problem of an unreadable one
+	if own := w.facts().Value(FactRoom); room != "" && own != "" && !facts.SamePlace(room, own) {
+		return fmt.Sprintf("the capacity is that of the room %q, but the wedding is in %q; to move it, publish event.details", room, own)
+	}
+	from, _ := fact.Time.Read(payload["effectiveFrom"]) // it is optional
+	if day := facts.DateOf(w.Start().Text); day != "" && facts.DateOf(from) > day {
+		return fmt.Sprintf("the capacity applies from %s, but the wedding is on %s; publish it only for later weddings", facts.DateOf(from), day)
+	}
+	return ""
+}
+
+// Outdated returns the facts for which a statement has other values than the wedding, but is too old to change them.
+func (w *Wedding) Outdated(s *Statement) (names []string) {
+	current := w.facts().Values()
+	for name, value := range w.Interpret(s).Values() {
+		if w.facts().ClaimOf(name).Stamp.After(s.Stamp) && !facts.Same(name, value, current[name]) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Withhold notes the problems of an event that cannot be refused, so that the planner sees them. Their facts keep their values. If the
+// event would mislead without them, it moves to a channel that only the planner can read.
+func (w *Wedding) Withhold(ev *event.Event, s *Statement, problems map[string]string) {
+	essential := append(facts.ImpliedBy(ev.Type), SubjectEvent)
+	if !facts.IsCancellation(ev.Type) {
+		essential = append(essential, FactStart, FactDate)
+	}
+	if slices.ContainsFunc(essential, func(name string) bool { return problems[name] != "" }) {
+		*ev = w.proposal(*ev, s, nil)
+	}
+	ev.Intent = new(ev.OwnIntent())
+	ev.Intent.Problems = problems
+}
