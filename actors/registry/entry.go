@@ -99,6 +99,7 @@ type Match struct {
 	Vars      map[string]string // variables that the mapping's pattern captured, or nil; shared, do not modify
 	Mapping   string            // ID of the first matching mapping whose condition is not false
 
+	rank       int8        // 1 if the mapping only implies the event's type, so that one which lists it comes first
 	rules      *rules      // the target's quiet hours and digest; nil if it has neither
 	evaluation *evaluation // result of the mapping's expressions; nil if it has none
 }

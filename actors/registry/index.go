@@ -311,7 +311,7 @@ func (x *index) resolve(channel, eventType string, about subject, trial *Trial) 
 	}
 	slices.SortStableFunc(found, func(a, b Match) int {
 		return cmp.Or(strings.Compare(a.Entry.Integration.ID, b.Entry.Integration.ID),
-			strings.Compare(a.Recipient, b.Recipient), strings.Compare(a.Mapping, b.Mapping))
+			strings.Compare(a.Recipient, b.Recipient), cmp.Compare(a.rank, b.rank), strings.Compare(a.Mapping, b.Mapping))
 	})
 	if open {
 		return found, true
@@ -327,7 +327,8 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 		out = &evaluation{expressions: r.expressions}
 	}
 	add := func(e *Entry, target int) {
-		if e == nil || r.withholds(eventType, e) {
+		implied := impliesCancellation(r.mapping.Types, eventType) || impliesCancellation(r.mapping.Targets[target].Types, eventType)
+		if e == nil || r.withholds(eventType, e) || implied && !isSystem(e) {
 			return
 		}
 		if vars == nil && len(r.captures) > 0 {
@@ -337,6 +338,9 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 			}
 		}
 		m := Match{Entry: e, Vars: vars, Mapping: r.mapping.ID, rules: r.rules[target], evaluation: out}
+		if implied {
+			m.rank = 1
+		}
 		recipients := r.mapping.Targets[target].Recipients
 		if len(recipients) == 0 {
 			found = append(found, m)
@@ -348,7 +352,7 @@ func (x *index) appendMatches(r *route, segments []string, eventType string, fou
 	var buf [128]byte
 	for i := range r.mapping.Targets {
 		t := &r.mapping.Targets[i]
-		if !t.Takes(eventType) {
+		if !t.Takes(eventType) && !impliesCancellation(t.Types, eventType) {
 			continue
 		}
 		if t.Integration != "" {

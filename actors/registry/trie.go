@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 )
@@ -65,6 +66,9 @@ func (r *route) types() []string {
 	types := r.mapping.Types
 	if r.implies {
 		types = slices.Concat(types, laterSystemTypes)
+	}
+	if listsChanges(types) {
+		types = append(slices.Clip(types), adapter.TypeWeddingCancelled)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(types)))
 }
