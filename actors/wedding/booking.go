@@ -21,7 +21,11 @@ func (w *Wedding) interpretBooking(s *Statement) *Statement {
 	}
 	authorized := w.withAuthority(s)
 	owner := facts.BookedSupplier(authorized)
-	switch name := w.bookingName(stated, owner); {
+	name := w.bookingName(stated, owner)
+	if !facts.Confirms(s, stated) && w.needsOwnName(name, owner, authorized) {
+		name = facts.BookingOf(stated, owner)
+	}
+	switch {
 	case facts.NamesOtherSupplier(authorized):
 		return facts.WithBooking(s, "")
 	case name == stated:
@@ -33,6 +37,18 @@ func (w *Wedding) interpretBooking(s *Statement) *Statement {
 	s.Problems = maps.Clone(s.Problems)
 	collect.Put(&s.Problems, stated, fmt.Sprintf("several suppliers have the bookingId %.80q, so the event needs a supplierId", facts.BookingID(stated)))
 	return s
+}
+
+// needsOwnName reports whether the cancellation of a booking that no participant has must be stored under its supplier's name. That
+// keeps it apart from a former supplier's, and lets a late confirmation find it; see adoptBookings.
+func (w *Wedding) needsOwnName(name string, owner Owner, s *Statement) bool {
+	if owner == nil || w.Private != nil || facts.NamesSupplier(name, owner) || w.team().HolderOf(name) != nil {
+		return false
+	}
+	if w.ParticipantOf(owner) != nil {
+		return w.Facts[name].Current().Value == Cancelled
+	}
+	return w.Facts[name] == nil && !facts.BySupplier(s)
 }
 
 // bookingName returns the name of an owner's booking, given the name that follows from its ID. If the owner is nil, it looks for the
@@ -93,34 +109,57 @@ func (w *Wedding) separateBooking(s *Statement) {
 	}
 }
 
+// bookedBy returns the supplier whose booking the product or the couple confirms in a statement, or nil.
+func (w *Wedding) bookedBy(s *Statement) Owner {
+	trusted := s.Author == nil || s.Author.Couple() != ""
+	if !trusted || w.Private != nil || !facts.Confirms(s, facts.StatedBooking(s)) {
+		return nil
+	}
+	owner := facts.BookedSupplier(s)
+	if s.Supplier == "" {
+		return owner
+	}
+	if s.Supplier == s.ChannelOwner[SupplierVar] { // the channel may name more variables
+		return s.ChannelOwner
+	}
+	if agency := event.AgencyOf(owner); !event.ValidSegment(s.Supplier) || agency != "" && agency != w.Agency {
+		return nil
+	}
+	return owner
+}
+
 // assignBooking gives a supplier the booking of a statement that has been merged. If that cancels it, earlier cancellations are
 // forgotten, because they date from before the supplier's return.
 func (w *Wedding) assignBooking(s *Statement) {
 	name := facts.StatedBooking(s)
 	f, p := w.Facts[name], w.ParticipantOf(facts.BookedSupplier(s))
-	if f == nil || p == nil || slices.Contains(w.team().BookingsOf(p.Owner), name) {
-		return
+	if f != nil && p != nil && !slices.Contains(w.team().BookingsOf(p.Owner), name) {
+		p.Bookings = append(p.Bookings, name)
+		if c := f.Current(); c.Stamp == s.Stamp && c.Value == Cancelled {
+			f.Claims = slices.DeleteFunc(f.Claims, func(earlier Claim) bool { return earlier != c && earlier.Value == Cancelled })
+		}
+		w.adoptBookings(p, s.Stamp)
 	}
-	p.Bookings = append(p.Bookings, name)
-	if c := f.Current(); c.Stamp == s.Stamp && c.Value == Cancelled {
-		f.Claims = slices.DeleteFunc(f.Claims, func(earlier Claim) bool { return earlier != c && earlier.Value == Cancelled })
+	holder := w.team().HolderOf(name)
+	if holder != nil && !s.Approved { // the planner's decision about a conflict means only its own booking
+		w.deriveBookings(holder)
 	}
 }
 
-// extendCancellation lets a cancellation end the earlier bookings that it may mean. The statement, which has been merged, can be
-// about either. The planner's decision about a conflict means only its own booking.
-func (w *Wedding) extendCancellation(s *Statement) {
-	stated := facts.StatedBooking(s)
-	p := w.team().HolderOf(stated)
-	if p == nil || s.Approved || w.isOthersBooking(stated, p.Owner) {
-		return
-	}
-	for _, other := range w.team().BookingsOf(p.Owner) {
-		if !w.isOthersBooking(other, p.Owner) {
-			w.facts().ExtendCancellation(p.Owner, stated, other)
-			w.facts().ExtendCancellation(p.Owner, other, stated)
+// adoptBookings gives a participant the cancellations after a stamp that arrived while the supplier was not a participant.
+func (w *Wedding) adoptBookings(p *Participant, after event.Stamp) {
+	for _, name := range w.facts().Names() {
+		own := facts.IsBooking(name) && facts.NamesSupplier(name, p.Owner)
+		if own && w.team().HolderOf(name) == nil && w.Facts[name].Current().Stamp.After(after) {
+			p.Bookings = append(p.Bookings, name)
 		}
 	}
+}
+
+// deriveBookings updates the cancellations that follow from a participant's other bookings. It leaves out those that are shared.
+func (w *Wedding) deriveBookings(p *Participant) {
+	own := collect.Filter(w.team().BookingsOf(p.Owner), func(name string) bool { return !w.isOthersBooking(name, p.Owner) })
+	w.facts().DeriveCancellations(p.Owner, own)
 }
 
 // alignBookings changes another stored wedding to use the names that its suppliers' bookings have here.

@@ -1,6 +1,7 @@
 package wedding_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -459,6 +460,70 @@ func TestAnEchoUnderAnotherIDDoesNotChangeWhoCancelled(t *testing.T) {
 			s.book(speakers[1], "cancelled", `"supplierId":"1","bookingId":"echo"`)
 			if got := s.row("florist").Cancellation; got.By != want {
 				t.Errorf("the cancellation is %+v, want one by the %s", got, want)
+			}
+		}
+	}
+}
+
+// triple is three events about the florist's bookings, in the order in which they occurred.
+type triple [3]struct{ status, id string }
+
+// allTriples returns the sequences of confirmations and cancellations of two IDs and none.
+func allTriples() (all []triple) {
+	for n := range 6 * 6 * 6 {
+		var events triple
+		for i := range events {
+			events[i].status, events[i].id = []string{"confirmed", "cancelled"}[n%2], []string{"", "b1", "b2"}[n%6/2]
+			n /= 6
+		}
+		all = append(all, events)
+	}
+	return all
+}
+
+// outcome merges the events in an order, and describes the participants and their bookings.
+func (events triple) outcome(added bool, order string) string {
+	w := &wedding.Wedding{ID: "w"}
+	if added {
+		w.SetParticipant(wedding.Participant{ID: "1", Owner: byFlorist.author}, merged)
+	}
+	for _, digit := range order {
+		i := int(digit - '0')
+		e := said{kind: "booking." + events[i].status, payload: `"supplierId":"1","bookingId":"` + events[i].id + `"`}
+		w.Merge(merged, e.onDashboard("1", 10*i+1, 10*i))
+	}
+	if len(w.Active()) == 0 {
+		return "no participant"
+	}
+	var bookings []string
+	for _, b := range w.View(byFlorist.author).Bookings {
+		bookings = append(bookings, b.ID+" "+b.Status)
+	}
+	slices.Sort(bookings)
+	return fmt.Sprintf("coming: %t, %s", !w.Withdrawn(byFlorist.author), strings.Join(bookings, ", "))
+}
+
+func TestBookingsIgnoreTheOrderOfArrival(t *testing.T) {
+	t.Parallel()
+	known := map[triple]string{
+		{{"confirmed", ""}, {"confirmed", "b2"}, {"cancelled", "b2"}}: "coming: true, b2 cancelled, supplierId=1 confirmed",
+		{{"confirmed", ""}, {"confirmed", "b1"}, {"cancelled", "b2"}}: "coming: true, b1 confirmed, b2 cancelled, supplierId=1 cancelled",
+		{{"confirmed", "b1"}, {"confirmed", "b2"}, {"cancelled", ""}}: "coming: false, b1 cancelled, b2 cancelled, supplierId=1 cancelled",
+		{{"cancelled", ""}, {"confirmed", "b1"}, {"cancelled", ""}}:   "coming: false, b1 cancelled, supplierId=1 cancelled",
+		{{"confirmed", ""}, {"cancelled", "b1"}, {"cancelled", "b1"}}: "coming: false, b1 cancelled, supplierId=1 cancelled",
+		{{"confirmed", "b1"}, {"cancelled", ""}, {"confirmed", "b2"}}: "coming: true, b1 cancelled, b2 confirmed, supplierId=1 cancelled",
+	}
+	for _, events := range allTriples() {
+		for _, added := range []bool{true, false} {
+			want := cmp.Or(known[events], events.outcome(added, "012"))
+			booked := slices.ContainsFunc(events[:], func(e struct{ status, id string }) bool { return e.status == "confirmed" })
+			if !added && !booked {
+				want = "no participant"
+			}
+			for _, order := range []string{"012", "021", "102", "120", "201", "210", "210012"} {
+				if got := events.outcome(added, order); got != want {
+					t.Errorf("%v in the order %s, added: %t:\ngot  %s\nwant %s", events, order, added, got, want)
+				}
 			}
 		}
 	}

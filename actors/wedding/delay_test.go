@@ -37,6 +37,7 @@ func TestAdjustmentsBecomeOneMessage(t *testing.T) {
 	t.Parallel()
 	s := lateStage(t, 16)
 	s.join("dj", "2", "sms")
+	s.ParticipantByID("dj").Notify = new(false) // a delay is sent even so
 	for _, minutes := range []int{10, 25} {
 		if sent := s.patch(s.RunLate(wedding.Delay{Minutes: minutes, From: "dance"}, s.now)); len(sent)+len(s.updates(5)) > 0 {
 			t.Fatalf("a message is sent while the planner may still adjust the delay: %v %v", sent, s.Notices)

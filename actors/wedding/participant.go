@@ -6,41 +6,59 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
 )
 
-// involve notes the channel and the booking of a statement. If the product or the couple publishes on a supplier's
-// channel, that supplier becomes a participant.
+// involve notes the channel and the booking of a statement. A supplier becomes a participant if the product sends that supplier a
+// built-in update, or if the product or the couple confirms the supplier's booking.
 func (w *Wedding) involve(s *Statement) {
+	if booked := w.bookedBy(s); booked != nil {
+		w.imply(booked, s, true)
+	}
 	switch trusted := s.Author == nil || s.Author.Couple() != ""; {
 	case w.Private != nil:
-		w.imply(w.Private, s)
+		w.imply(w.Private, s, false)
+		w.noteChannel(w.Private, s)
 	case !trusted, s.Channel == "":
 	case s.ChannelOwner != nil:
-		w.imply(s.ChannelOwner, s)
+		updates := s.Author == nil && facts.IsUpdate(s.Event.Type) && s.Event.Type != adapter.TypeBookingCancelled
+		if updates {
+			w.imply(s.ChannelOwner, s, false)
+		}
+		w.noteChannel(s.ChannelOwner, s)
 	case len(s.Facts) > 0:
 		w.Channels = w.withChannel(w.Channels, s)
 	}
 	w.assignBooking(s)
-	w.extendCancellation(s)
 }
 
-func (w *Wedding) imply(owner Owner, s *Statement) {
+// imply makes an owner a participant, unless the wedding is full. One who has been removed returns only if the product has booked
+// that supplier since.
+func (w *Wedding) imply(owner Owner, s *Statement, booked bool) {
 	p := w.team().EntryOf(owner)
 	if p == nil {
 		p = &Participant{ID: w.team().NewParticipantID(owner), Owner: owner}
+		if !s.Quiet && w.Private == nil {
+			p.Notify = new(true)
+		}
 		if !w.team().Add(p) {
 			w.NoteSurplus(limitParticipants, p.ID, s)
 			return
 		}
-	} else {
-		w.keepDefaultChannel(p)
+		w.adoptBookings(p, event.Stamp{})
 	}
-	reengages := s.Engages && s.Author == nil && s.Stamp.Time().After(p.Removed)
-	if p.Removed.IsZero() || reengages {
+	if booked && s.Author == nil && s.Stamp.Time().After(p.Removed) {
 		w.readmit(p)
+	}
+}
+
+// noteChannel adds a statement's channel to those of its owner, if that is a participant.
+func (w *Wedding) noteChannel(owner Owner, s *Statement) {
+	if p := w.team().EntryOf(owner); p != nil && p.Removed.IsZero() {
+		w.keepDefaultChannel(p)
 		p.Channels = w.withChannel(p.Channels, s)
 	}
 }
@@ -93,7 +111,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 	if !own.Removed.IsZero() {
 		w.parts().messenger.RaiseSequence(now) // their invitation may have been withdrawn
 	}
-	own.Notify, own.Joined = cmp.Or(p.Notify, own.Notify), joined
+	own.Notify, own.Joined = cmp.Or(p.Notify, own.Notify, new(true)), joined
 	w.remove(p.ID, now)
 	own.ID = p.ID
 	own.Role, own.RoleFromContact = p.OwnRole(), false

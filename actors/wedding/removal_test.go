@@ -161,7 +161,9 @@ func TestRemovedSupplierStaysRemoved(t *testing.T) {
 		"update with no facts": {said: update(`"notes":"Please return the key"`), minute: 40},
 		"delayed update":       {said: update(details), minute: 20},
 		"the couple's update":  {said: update(details), author: wedding.Owner{"coupleId": "w"}, minute: 40},
-		"new update":           {said: update(details), minute: 40, back: true},
+		"new update":           {said: update(details), minute: 40},
+		"delayed booking":      {said: said{kind: "booking.confirmed"}, minute: 20},
+		"the couple's booking": {said: said{kind: "booking.confirmed"}, author: wedding.Owner{"coupleId": "w"}, minute: 40},
 		"new booking":          {said: said{kind: "booking.confirmed"}, minute: 40, back: true},
 	} {
 		w := mergeAll("w", []*wedding.Statement{update(details).onDashboard("band", 1, 1)})

@@ -64,21 +64,61 @@ func WithBooking(s *Statement, name string) *Statement {
 	return &own
 }
 
-// ExtendCancellation cancels an owner's booking if a later cancellation may mean it, because sources disagree about IDs. One without an
-// ID means any booking, and one with an ID that was never confirmed means the booking without an ID.
-func (fs Set) ExtendCancellation(owner Owner, cancelled, booking string) {
-	lacksID := func(name string) bool { return owner.Includes(event.OwnerOfTenant(BookingID(name))) }
-	run, earlier := fs.SplitClaims(cancelled)
-	held := fs[booking].Current()
-	neverConfirmed := len(earlier) == 0
-	mayMean := lacksID(cancelled) || neverConfirmed && lacksID(booking)
-	if !mayMean || held.Value != Confirmed {
-		return
+// Confirms reports whether a statement confirms the booking with a name.
+func Confirms(s *Statement, name string) bool {
+	return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == name && f.Value == Confirmed })
+}
+
+// lacksID reports whether a name is that of an owner's booking without an ID.
+func lacksID(name string, owner Owner) bool {
+	return owner.Includes(event.OwnerOfTenant(BookingID(name)))
+}
+
+// NamesSupplier reports whether the name of a booking shows that it is an owner's.
+func NamesSupplier(name string, owner Owner) bool {
+	if shared := SharedName(name); shared != name {
+		return name == BookingOf(shared, owner)
 	}
-	for _, c := range slices.Backward(run) {
-		if c.Value == Cancelled && c.Stamp.After(held.Stamp) {
-			fs.Add(booking, c)
-			return
+	return lacksID(name, owner)
+}
+
+// DeriveCancellations cancels those of an owner's bookings that a later cancellation of another may mean, because sources disagree
+// about IDs. One without an ID means any booking, and one with an ID that was not confirmed before means the booking without an ID.
+//
+// It replaces the claims that it has derived before, so the result depends only on what was stated and not on its order of arrival.
+func (fs Set) DeriveCancellations(owner Owner, bookings []string) {
+	bookings = collect.Filter(bookings, func(name string) bool { return fs[name] != nil })
+	for _, name := range bookings {
+		fs[name].Claims = slices.DeleteFunc(fs[name].Claims, func(c Claim) bool { return c.Derived })
+	}
+	for _, name := range bookings {
+		var ending Claim
+		for _, other := range bookings {
+			c := fs.cancellationMeaning(owner, other, name)
+			if c != (Claim{}) && (ending == Claim{} || ending.Stamp.After(c.Stamp)) {
+				ending = c
+			}
+		}
+		if ending != (Claim{}) {
+			ending.Derived = true
+			fs.Add(name, ending)
 		}
 	}
+}
+
+// cancellationMeaning returns the first stated cancellation of one booking that may mean another, confirmed one, or the zero Claim.
+func (fs Set) cancellationMeaning(owner Owner, cancelled, booking string) Claim {
+	held := fs[booking].Current()
+	if held.Value != Confirmed {
+		return Claim{}
+	}
+	mayMean := lacksID(cancelled, owner) || lacksID(booking, owner)
+	for _, c := range slices.Backward(fs[cancelled].Claims) {
+		if c.Value == Confirmed {
+			mayMean = lacksID(cancelled, owner)
+		} else if mayMean && !c.Derived && c.Stamp.After(held.Stamp) {
+			return c
+		}
+	}
+	return Claim{}
 }

@@ -162,7 +162,7 @@ func (m *model) change(s *supplier) {
 		payload["cleared"] = cleared
 	}
 	ev, channel := event.Event{Type: eventType, Payload: must(json.Marshal(payload))}, "the couple"
-	if m.chance(50) || !s.active && eventType == adapter.TypeWeddingCancelled {
+	if m.chance(50) || !s.active && s.left {
 		s = nil
 	} else {
 		s.active, channel = true, s.name // the event implies a participant
