@@ -72,8 +72,6 @@ type Config struct {
 
 	// FactOwners names, by fact, the source that alone may change it; see wedding.Owns. Other sources raise conflicts.
 	FactOwners map[string]string
-	// Notify keeps every participant up to date, unless wedding.Participant.Notify says otherwise.
-	Notify bool
 	// Publishers returns the owners whose API keys could publish on a channel at a given time. Events of earlier releases
 	// do not name their author, so they count as such an owner's. If it is nil, they are the product's.
 	Publishers func(channel string, at time.Time) []map[string]string

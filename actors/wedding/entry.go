@@ -32,7 +32,6 @@ type Entry struct {
 	Unread    int      `json:"unread,omitempty"`    // the number of unread remarks
 	Attention bool     `json:"attention,omitempty"` // see Wedding.MayNeedPlanner
 	Drafted   bool     `json:"drafted,omitempty"`   // it has unsent changes
-	Notifying bool     `json:"notifying,omitempty"` // see Wedding.Notifying
 	Ways      string   `json:"ways,omitempty"`      // see Wedding.Ways
 	Cancelled bool     `json:"cancelled,omitempty"`
 	Owners    []string `json:"owners,omitempty"`   // of the participants; see Owner.String
@@ -83,7 +82,6 @@ func (w *Wedding) Entry() *Entry {
 	e.SentAway = w.parts().tracker.SentAway()
 	e.Replaced = slices.Clone(w.Replaced)
 	e.Records = maps.Clone(w.Records)
-	e.Notifying = w.Notifying
 	e.ContactRoles = w.ContactRoles
 	e.CoupleIDs = slices.Clone(w.CoupleIDs)
 	if e.ID != e.Key {
@@ -167,7 +165,7 @@ func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 }
 
 // MayNeedPlanner reports whether the stored wedding has a cause for [Wedding.Attention] other than an unread remark. Unlike that, it
-// is cheap enough for each save. An address that another wedding has found unreachable does not show in the stored wedding.
+// is cheap enough for each save. A missing address, or one that another wedding has found unreachable, does not show in the stored wedding.
 func (w *Wedding) MayNeedPlanner() bool {
 	for _, p := range w.Participants {
 		declined := p.Removed.IsZero() && answers.DeclineOf(w.People[p.PersonKey()]) != nil
@@ -188,5 +186,9 @@ func (w *Wedding) MayNeedPlanner() bool {
 	troubled := func(r *Recipient) bool {
 		return tracking.HasRefusal(r) || r.Failures[FactStart].Reason == ReasonReleased
 	}
-	return len(w.Vacancies)+len(w.dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled) || w.hasListConflict()
+	guests, room := facts.ParseCount(w.facts().Value(FactGuestCount)), facts.ParseCount(w.facts().Value(FactCapacity))
+	if guests != nil && room != nil && *guests > *room {
+		return true
+	}
+	return len(w.Vacancies)+len(w.dropouts()) > 0 || slices.ContainsFunc(w.Recipients, troubled) || w.hasListConflict() || w.mayHaveLeftOut()
 }

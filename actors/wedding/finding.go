@@ -17,7 +17,7 @@ func (w *Wedding) factFindings() (all []Finding) {
 		switch {
 		case c.Kind == OverCapacity:
 			f.Detail = fmt.Sprintf("There are %s guests, but the venue has room for %s.", c.Value, c.OtherValue)
-			f.Remedy = "Talk to the venue and the couple, then change the numbers or dismiss the conflict."
+			f.Remedy, f.Reason = "Talk to the venue and the couple, then change the numbers or dismiss the conflict.", OverCapacity
 		case c.Kind == Contradicts:
 			f.Detail = fmt.Sprintf("The schedule has two times: %s according to %s, but %s according to %s. The first one counts.",
 				c.Value, c.Source, c.OtherValue, c.OtherSource)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/times"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/runsheet"
@@ -19,10 +20,11 @@ func (w *Wedding) Letter(to []Address, c event.Content, t messaging.PendingMessa
 	return w.parts().messenger.Content(to, c, t, now)
 }
 
-// BringUpToDate adds a notice for each address and system of a participant that differs from the wedding. It returns when it must be
-// called again, or zero.
+// BringUpToDate adds a notice for each address and system of a participant or the couple that differs from the wedding. It returns
+// when it must be called again, or zero.
 func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
-	return w.parts().messenger.BringUpToDate(w.directory(dir), now)
+	next = w.updateCouple(dir, now)
+	return times.Earlier(next, w.parts().messenger.BringUpToDate(w.directory(dir), now))
 }
 
 // Lags reports whether [Wedding.BringUpToDate] may have something to send, now that a recipient's deliveries have finished.
@@ -87,8 +89,8 @@ func (w *Wedding) GiveUp(dir Directory, key string, now time.Time) {
 }
 
 // AskAgain sends a participant a reminder now, even if reminders are off, the person has answered, or no mapping has routed the
-// current values to them. id may also be that of a system's row, which gets all facts. It returns [ErrNotFound] if there is no such
-// row, [ErrOver] after the wedding, and [ErrUnreachable] if no address works.
+// current values to them. id may also be that of a system's row, which gets all facts, or of another person's, who gets what they
+// lack. It returns [ErrNotFound] if there is no such row, [ErrOver] after the wedding, and [ErrUnreachable] if no address works.
 func (w *Wedding) AskAgain(dir Directory, id string, now time.Time) error {
 	return w.parts().reminder.AskAgain(w.directory(dir), id, now)
 }

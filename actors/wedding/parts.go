@@ -45,7 +45,7 @@ func (w *Wedding) snapshot() *brief.Snapshot {
 		Identity: w, ID: w.ID, CalendarID: w.calendarID(), NamesHash: w.hashNames(), Agency: w.Agency, Private: w.Private,
 		Facts: w.Facts, Team: w.Participants, History: w.History, Sheets: w.Sheets,
 		Version: w.Version, Changed: w.Changed, Sequence: w.Sequence, LostVersions: w.Recovery.Skipped,
-		Duplicates: w.Duplicates, Records: w.Records, HasPolicy: w.policy != nil, Cache: &w.cache,
+		Duplicates: w.Duplicates, Records: w.Records, HasPolicy: w.policy != nil, Telling: w.Telling, Cache: &w.cache,
 		Unreviewed: w.Recovery.Gap != nil, Restored: w.Recovery.restored(), Paused: w.Recovery.Gap != nil && !w.Recovery.Changed,
 	}
 }

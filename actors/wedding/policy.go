@@ -9,8 +9,6 @@ type Policy interface {
 	Passes(w *Wedding, p *Participant, to Address, a facts.Announcement) bool
 	// TimeZone returns the time zone for the new weddings of an agency, or of none. It may be empty.
 	TimeZone(agency string) string
-	// Notifies reports whether participants are kept up to date by default; see Participant.Notify.
-	Notifies() bool
 }
 
 // Obey sets the wedding's policy, which is not stored. Without one, people are told only what is routed to them.
@@ -21,8 +19,6 @@ func (w *Wedding) KeepsUpToDate() bool { return w.parts().filter.KeepsUpToDate()
 
 // boundPolicy is a wedding's Policy as its parts see it. Policy is released and cannot grow, so its further methods are optional.
 type boundPolicy struct{ w *Wedding }
-
-func (b boundPolicy) Notifies() bool { return b.w.policy.Notifies() }
 
 func (b boundPolicy) Passes(p *Participant, to Address, a facts.Announcement) bool {
 	return b.w.policy.Passes(b.w, p, to, a)

@@ -13,8 +13,6 @@ import (
 // floristContacts is a policy in which every contact is a florist.
 type floristContacts struct{ wedding.Policy }
 
-func (floristContacts) Notifies() bool { return true }
-
 func (floristContacts) ContactRole(string) string { return "florist" }
 
 func TestRefreshOfAnEarlierReleasesWeddings(t *testing.T) {

@@ -173,8 +173,6 @@ func confirmedStage(tb testing.TB, before time.Duration, kinds ...string) *stage
 
 const week = 7 * 24 * time.Hour
 
-func (*stage) Notifies() bool { return false }
-
 func (*stage) Passes(*wedding.Wedding, *wedding.Participant, wedding.Address, wedding.Announcement) bool {
 	return true
 }

@@ -313,10 +313,6 @@ owners:
   weddingPercent: 25
 
 weddings:
-  # Send every participant whatever they lack, even if no event was published for them: an introduction when they
-  # join, a change that was published elsewhere, and their removal. Off: only participants who were added with an
-  # address or with ?notify=true. Give all nodes the same value.
-  notify: false
   # The source that alone may change a fact: api (your backend), client, webhook or webhook:<integration>.
   # Others can only propose a value. Empty: the planner and the couple may change it. With anyone, so may
   # suppliers. Give all nodes the same values. See docs/build/weddings.md.

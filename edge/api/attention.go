@@ -20,7 +20,7 @@ type attentionInput struct {
 func (a *API) routeAttention(r router) {
 	handle(r, "get-attention", "GET /api/attention", a.getAttention, needs(access.WeddingsRead),
 		"List what needs the planner, whatever its date",
-		details("These are declines, unread questions and replies, people who cannot be reached, vacancies, and disputes about a date."+plannersOnlyDoc))
+		details("These are declines, unread questions and replies, people who cannot be reached or have missed a change, vacancies, too many guests, and disputes about a date."+plannersOnlyDoc))
 }
 
 func (a *API) getAttention(ctx context.Context, in *attentionInput) (*body[Attention], error) {

@@ -30,13 +30,13 @@ type getParticipantInput struct {
 type participantInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Participant string `path:"participant" doc:"The participant's id."`
-	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is told, and their invitation withdrawn. Default: true if they were kept up to date."`
+	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is told, and their invitation withdrawn. Default: true, unless they were added with notify=false."`
 }
 
 type putParticipantInput struct {
 	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 	Participant string `path:"participant" doc:"The participant's id, which is usually the supplier's id."`
-	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is sent an introduction, and from then on whatever they lack. Default: true if the body has email or mobile; otherwise the previous choice, or else the setting weddings.notify."`
+	Notify      string `query:"notify" enum:"true,false" doc:"Whether the participant is sent an introduction, and from then on whatever they lack. Default: true. An earlier false stays, unless the body has email or mobile."`
 	Body        Participant
 }
 
@@ -54,11 +54,10 @@ func (a *API) routeParticipants(r router) {
 		details("A supplier's API key sees only that supplier's entry."))
 	handle(r, "put-participant", "PUT /api/weddings/{id}/participants/{participant}", a.putParticipant, needs(access.WeddingsWrite),
 		"Add or update a participant",
-		details("Lets the supplier see and change the wedding, which is created if there is none. No event is published on the supplier's channel."+plannersOnlyDoc))
+		details("Lets the supplier see the wedding, which is created if there is none. No event is published on the supplier's channel."+plannersOnlyDoc))
 	handle(r, "delete-participant", "DELETE /api/weddings/{id}/participants/{participant}", a.deleteParticipant, needs(access.WeddingsWrite),
 		"Remove a participant",
-		details("The supplier becomes a participant again if the product later publishes the wedding's facts on the supplier's channel, in an update such as "+
-			"timeline.updated or booking.confirmed. A cancellation, a note, an event from before the removal, and an event from a supplier or the couple do not have that effect."+plannersOnlyDoc))
+		details("The supplier becomes a participant again only by being added, or if the product later publishes booking.confirmed for the supplier."+plannersOnlyDoc))
 	handle(r, "dismiss-conflict", "DELETE /api/weddings/{id}/conflicts/{fact}", a.dismissConflict, needs(access.WeddingsWrite),
 		"Dismiss a conflict or a problem",
 		details("Hides the conflict until its values change. If there is none, it hides the problems with that name."+plannersOnlyDoc))
@@ -125,7 +124,7 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*bod
 	return &body[Participant]{a.participantView(ctx, w, &p)}, nil
 }
 
-// storeParticipant is like putParticipant, but does not read the result back.
+// storeParticipant is like putParticipant, but creates the wedding if necessary, and does not read the result back.
 func (a *API) storeParticipant(ctx context.Context, in *putParticipantInput) (p wedding.Participant, err error) {
 	defer func() {
 		a.audit(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
@@ -235,7 +234,7 @@ func (l Local) PutParticipant(ctx context.Context, id string, p Participant) (Pa
 	return bodyOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "", p}))
 }
 
-// IntroduceParticipant is like PutParticipant, but keeps the participant up to date even if p has no address.
+// IntroduceParticipant is like PutParticipant, but notifies even a participant who was added with notify=false.
 func (l Local) IntroduceParticipant(ctx context.Context, id string, p Participant) error {
 	return errOf(call(ctx, l, "put-participant", l.api.putParticipant, &putParticipantInput{id, p.ID, "true", p}))
 }

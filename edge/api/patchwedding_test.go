@@ -63,7 +63,7 @@ func TestInvalidPatchesChangeNothing(t *testing.T) {
 		}
 	}
 	for path, body := range map[string]string{
-		"c5/participants/a:b": `{}`, "c5/participants/1": `{"id":"2"}`, "c5/participants/2": `{"owner":{"coupleId":"c9"}}`, "a:b/participants/3": `{}`,
+		"c5/participants/a:b": `{}`, "c5/participants/1": `{"id":"2"}`, "c5/participants/2": `{"owner":{"coupleId":"c9"}}`,
 		"c5/participants/4": `{"owner":{"supplierId":"a,b"}}`, "c5/participants/5": `{"channels":["a:*"]}`, "c5/participants/6": `{"channels":["wedsync:erased"]}`,
 	} {
 		if a := n.do(t, "PUT", "/api/weddings/"+path, body); a.code(t) != problem.FieldInvalid {
@@ -220,7 +220,7 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 	for id, suppliers := range map[string][]string{"c1": {"s1", "s2", "s3"}, "c2": {"s1"}, "c3": {"s2"}, "c4": {"s1"}} {
 		n.patch(t, id, `{"couple":"Couple `+id+`","start":"2097-05-04T14:00:00+02:00"}`)
 		for _, s := range suppliers {
-			n.join(t, id, s, `{}`)
+			n.join(t, id, s+"?notify=false", `{}`) // an update would add to the log
 		}
 	}
 	n.patch(t, "c4", `{"status":"cancelled"}`)

@@ -26,7 +26,10 @@ type addressInput struct {
 
 func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[wedding.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.address", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
-	w, row, err := a.personRow(ctx, in.ID, in.Row, true)
+	w, row, err := a.findRow(ctx, in.ID, in.Row)
+	if err == nil && row.Kind == wedding.KindPerson {
+		err = problem.New(problem.FieldInvalid, "row %q is not a participant; use a participant's id", in.Row)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func (a *API) routeRecipients(r router) {
 		details("The response is 412 if a value that the person must confirm has changed since the given version, or if the reply is read or outdated."+plannersOnlyDoc))
 	handle(r, "ask-recipient", "POST /api/weddings/{id}/recipients/{row}/ask", a.askRecipient, needs(access.WeddingsWrite),
 		"Ask a participant again",
-		details("Sends the current facts now, even if reminders are off. The row can also be a system's."+plannersOnlyDoc))
+		details("Sends the current facts now, even if reminders are off. The row can also be a system's or the couple's."+plannersOnlyDoc))
 	handle(r, "note-told", "POST /api/weddings/{id}/recipients/{row}/told", a.noteTold, needs(access.WeddingsWrite),
 		"Note that the planner has told a supplier whether she is needed",
 		details("The row of a removed supplier then goes, and a participant's row loses its twin. No message is sent or stopped."+plannersOnlyDoc))
@@ -105,22 +105,24 @@ func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recip
 	return &body[Recipients]{own}, nil
 }
 
-// personRow returns a wedding and the row of a person in it, for the planner. If participant is set, the row must be
-// that of a participant or a system.
-func (a *API) personRow(ctx context.Context, id, rowID string, participant bool) (*wedding.Wedding, wedding.Row, error) {
+// personRow returns a wedding and one of its rows, which must not be a system's.
+func (a *API) personRow(ctx context.Context, id, rowID string) (*wedding.Wedding, wedding.Row, error) {
+	w, row, err := a.findRow(ctx, id, rowID)
+	if err == nil && row.Kind == wedding.KindSystem {
+		return nil, row, problem.New(problem.FieldInvalid, "row %q is a system, and only people can answer; use a participant's id", rowID)
+	}
+	return w, row, err
+}
+
+// findRow returns a wedding and one of its rows.
+func (a *API) findRow(ctx context.Context, id, rowID string) (*wedding.Wedding, wedding.Row, error) {
 	w, err := a.managedWedding(ctx, id, plannersOnly)
 	if err != nil {
 		return nil, wedding.Row{}, err
 	}
 	isParticipant := w.ParticipantByID(rowID) != nil // an integration may have the same ID
 	for _, row := range a.cfg.Weddings.Rows(w) {
-		switch {
-		case row.ID != rowID || isParticipant && row.Kind != wedding.KindParticipant:
-		case row.Kind == wedding.KindSystem && !participant:
-			return nil, row, problem.New(problem.FieldInvalid, "row %q is a system, and only people can answer; use a participant's id", rowID)
-		case participant && !isParticipant && row.Kind != wedding.KindSystem:
-			return nil, row, problem.New(problem.FieldInvalid, "row %q is not a participant; use a participant's id", rowID)
-		default:
+		if row.ID == rowID && (!isParticipant || row.Kind == wedding.KindParticipant) {
 			return w, row, nil
 		}
 	}
@@ -145,7 +147,7 @@ func (a *API) afterAction(ctx context.Context, id, rowID string, err error) (*bo
 	case err != nil:
 		return nil, err
 	}
-	_, row, err := a.personRow(ctx, id, rowID, false)
+	_, row, err := a.personRow(ctx, id, rowID)
 	if row.Kind == wedding.KindSystem {
 		err = nil
 	}
@@ -166,7 +168,7 @@ func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[w
 		how = "in a reply"
 	}
 	defer func() { a.audit(ctx, nil, action, in.ID, fmt.Sprintf("%.128s, %s", in.Row, how), err) }()
-	w, row, err := a.personRow(ctx, in.ID, in.Row, false)
+	w, row, err := a.personRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +188,7 @@ func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[w
 
 func (a *API) askRecipient(ctx context.Context, in *rowInput) (_ *body[wedding.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
-	w, row, err := a.personRow(ctx, in.ID, in.Row, true)
+	w, row, err := a.findRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
 	}

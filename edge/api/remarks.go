@@ -117,7 +117,7 @@ func (a *API) answerByReply(ctx context.Context, id string, row *wedding.Row, ve
 
 func (a *API) withdrawDecline(ctx context.Context, in *rowInput) (_ *body[wedding.Row], err error) {
 	defer func() { a.audit(ctx, nil, "wedding.decline.withdraw", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
-	w, row, err := a.personRow(ctx, in.ID, in.Row, false)
+	w, row, err := a.personRow(ctx, in.ID, in.Row)
 	if err != nil {
 		return nil, err
 	}

@@ -11,8 +11,7 @@ func (c *Client) Participants(ctx context.Context, wedding string) ([]Participan
 // ParticipantOptions modifies the calls that change a wedding's participants.
 type ParticipantOptions struct {
 	// Notify says whether the participant is introduced to the wedding and kept up to date, or notified of the removal.
-	// If it is nil, it is true for a participant who is given with an address. Otherwise the previous choice applies, or
-	// else the node's setting weddings.notify.
+	// If it is nil, it is true. An earlier false stays, unless the participant is given with an address.
 	Notify *bool
 }
 

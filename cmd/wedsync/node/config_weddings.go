@@ -10,7 +10,6 @@ import (
 
 // WeddingsConfig configures how the facts of weddings are merged and passed on.
 type WeddingsConfig struct {
-	Notify     bool             `koanf:"notify"` // keeps every participant up to date
 	FactOwners FactOwnersConfig `koanf:"factOwners"`
 }
 

@@ -85,7 +85,7 @@ func (o *office) share(supplier, vendor, to string) {
 	o.route(supplier, event.Target{Integration: supplier + "-" + vendor})
 }
 
-// route makes a supplier a participant, and maps the supplier's channel to a target.
+// route makes a supplier a participant who gets only what is routed to her, and maps the supplier's channel to a target.
 func (o *office) route(supplier string, to event.Target) {
 	o.t.Helper()
 	_, err := o.Registry.PutMapping(o.t.Context(), event.Mapping{ID: supplier + "-" + to.Integration, Pattern: "supplier:dashboard:" + supplier, Targets: []event.Target{to}})
@@ -94,7 +94,8 @@ func (o *office) route(supplier string, to event.Target) {
 		ID: "owners", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Category: event.PhotographyCRM}},
 	})
 	o.must(err)
-	o.must(o.System.Weddings().SetParticipant(o.t.Context(), "w1", wedding.Participant{ID: supplier, Owner: wedding.Owner{"supplierId": supplier}}))
+	p := wedding.Participant{ID: supplier, Owner: wedding.Owner{"supplierId": supplier}, Notify: new(false)}
+	o.must(o.System.Weddings().SetParticipant(o.t.Context(), "w1", p))
 }
 
 func (o *office) publish(supplier, eventType, fields string) {

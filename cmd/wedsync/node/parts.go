@@ -251,7 +251,7 @@ func (n *Node) openActors(ctx context.Context) (err error) {
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
-		Notify: n.cfg.Weddings.Notify, FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: wedding.PreflightSchedule(n.cfg.Preflight),
+		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: wedding.PreflightSchedule(n.cfg.Preflight),
 		LinkPrefix: linkPrefix(n.cfg.Portal.URL, n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
 	}
 	n.checkPlanner()

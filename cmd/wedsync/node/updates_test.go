@@ -100,7 +100,7 @@ func TestASupplierIsIntroducedUpdatedAndReleased(t *testing.T) {
 	a.wantFindings("0/1 unconfirmed")
 }
 
-func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
+func TestUpdatesAreSentUnlessTurnedOffOrFiltered(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	for supplier, types := range map[string][]string{"silent": nil, "picky": {"timeline.updated"}} {
@@ -109,8 +109,8 @@ func TestUpdatesAreSentOnlyIfAskedForAndNotFiltered(t *testing.T) {
 		})
 		a.must(err)
 	}
-	a.call("PUT /api/weddings/w1/participants/silent", `{}`)
-	a.call("PUT /api/weddings/w1/participants/picky?notify=true", `{}`)
+	a.call("PUT /api/weddings/w1/participants/silent?notify=false", `{}`)
+	a.call("PUT /api/weddings/w1/participants/picky", `{}`)
 	a.wantMail(1, "picky@band.test", "!Guests")
 	a.awaitRow("picky", inState(wedding.Delivered))
 	a.answer("picky", wedding.Answer{Via: "link"})

@@ -213,7 +213,7 @@ export type Remark = Schemas['WeddingRemark']
 export interface ParticipantOptions {
   /**
    * Whether the participant is introduced to the wedding and kept up to date, or notified of the removal. By default, it
-   * is true for a participant who is given with an address. Otherwise the previous choice applies, or else weddings.notify.
+   * is true. An earlier false stays, unless the participant is given with an address.
    */
   notify?: boolean
 }

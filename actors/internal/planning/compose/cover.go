@@ -155,7 +155,7 @@ func replaceable(d *event.Delivery, l *keeper.MessageContent) bool {
 	case !IsPendingMessage(d), len(d.Contents) > 1, d.Replay > 0:
 		return false
 	case origin.IsNotice(d):
-		return origin.KindOf(d) == origin.KindUpdate
+		return origin.KindOf(d) == origin.KindUpdate && facts.OnlyFacts(d.Contents[0])
 	case d.Contents[0].Keep, len(d.Contents[0].Facts) == 0:
 		return false
 	case slices.Contains(l.Covers, d.EventSeq):

@@ -7,15 +7,19 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/internal/pipeline/submit"
 	"github.com/wedsync/wedsync/actors/internal/planning/keeper"
 	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/origin"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // gatherNotices adds the sections of an update, a reminder, a removal or a batch of updates.
@@ -49,9 +53,35 @@ func (c *Composer) gatherNotices(ctx context.Context, m *messageBuilder, source 
 			m.Told.Covered = slices.Clone(d.Contents)
 			return submit.ErrSuperseded
 		}
-		m.sections = append(m.sections, &section{content: content, message: l, parts: []part{c.noticePart(m, l)}})
+		notes, err := c.notesOf(ctx, d, content.Wedding)
+		if err != nil {
+			return err
+		}
+		m.sections = append(m.sections, &section{content: content, message: l, parts: []part{c.noticePart(m, l, notes)}})
 	}
 	return nil
+}
+
+// notesOf returns the notes of the changes to one wedding that a delivery of updates passes on. Each detail of an update refers to an
+// event with a note.
+func (c *Composer) notesOf(ctx context.Context, d *event.Delivery, wedding string) (string, error) {
+	var notes []string
+	for _, content := range d.Contents {
+		for _, f := range content.Facts {
+			if content.Wedding != wedding || !facts.IsDetail(f.Name) {
+				continue
+			}
+			ev, err := c.Journal.EventAt(ctx, f.Stamp.Seq)
+			if errors.Is(err, journal.ErrNotFound) { // it has expired, or has been erased
+				continue
+			}
+			if err != nil {
+				return "", err
+			}
+			notes = collect.AppendNew(notes, readFields(ev.Payload).text(fieldNotes))
+		}
+	}
+	return strings.TrimSpace(strings.Join(notes, "\n")), nil
 }
 
 // cancellationPart returns the removal from a deleted wedding as the cancellation of a booking, with the facts that its event has kept.
@@ -69,7 +99,7 @@ func Reaches(entry *registry.Entry, participant facts.Owner) bool {
 
 // noticePart returns the event for a message for which no event was routed. It gets the fields of the mapping that would
 // route the same news. There may be none, because each of its facts can have passed another.
-func (c *Composer) noticePart(m *messageBuilder, l *keeper.MessageContent) part {
+func (c *Composer) noticePart(m *messageBuilder, l *keeper.MessageContent, notes string) part {
 	d := m.Delivery
 	p := part{match: registry.Match{Entry: m.entry}, event: &event.Event{
 		V: event.Version, ID: d.EventID, Seq: d.EventSeq, Channel: d.Channel, Source: "api",
@@ -78,6 +108,11 @@ func (c *Composer) noticePart(m *messageBuilder, l *keeper.MessageContent) part 
 	}}
 	if origin.KindOf(d) == origin.KindReminder {
 		p.event.Payload = ReminderPayload(l.Summary, l.Owner, readFields(l.Payload).text("coupleId"))
+	}
+	if notes != "" {
+		all := readFields(p.event.Payload)
+		all[fieldNotes] = fact.Text.Encode(notes)
+		p.event.Payload = all.encode()
 	}
 	mapped := c.routed(p, d, l.Channels)
 	// A reminder has few fields, and must not fail because a mapping reads another.

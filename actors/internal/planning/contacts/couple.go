@@ -5,30 +5,18 @@ import (
 	"context"
 	"slices"
 
-	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/rules/facts"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// coupleOf returns the owner that a wedding's couple is, and the channels on which it follows the wedding.
-func coupleOf(w *wedding.Wedding) (owner facts.Owner, channels []string) {
-	id, channels := w.CoupleChannels(w.ID)
-	name := event.ParseWeddingName(id)
-	if name.Kind == event.BareID {
-		name.Kind = event.CoupleID
-	}
-	return facts.Owner{string(name.Kind) + "Id": name.ID}, channels
-}
-
 // OfCouple is like [Service.Of], for a wedding's couple.
 func (s *Service) OfCouple(by Editor, w *wedding.Wedding) Contact {
-	owner, _ := coupleOf(w)
-	return s.Of(by, owner)
+	return s.Of(by, w.Couple().Owner)
 }
 
 // ReachCouple replaces the addresses of a wedding's couple, and creates its contact if necessary. Those that stay keep their settings.
 func (s *Service) ReachCouple(ctx context.Context, by Editor, w *wedding.Wedding, addresses []string) error {
-	owner, channels := coupleOf(w)
+	couple := w.Couple()
+	owner, channels := couple.Owner, couple.Channels
 	if !by.manages(owner, by.tenant()) || len(channels) == 0 || s.CheckOwner(owner) != nil {
 		return refusef("this couple comes from the planning product, so only they or an admin can change their addresses")
 	}

@@ -27,6 +27,9 @@ var errShared = refusef("this supplier may also work for other agencies, so only
 // Each replaces the contact's first address of its kind, unless the owner has verified that one or an admin manages
 // it. An address that repeats the last one given here does not undo a correction.
 func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Participant, email, mobile string) error {
+	if email != "" || mobile != "" { // joinAt may have been interrupted after turning it off
+		p.Notify = cmp.Or(p.Notify, new(true))
+	}
 	if by.Agency != "" && !by.manages(p.Owner, "") {
 		has := s.Of(Editor{}, p.Owner).Addresses
 		for _, text := range []string{email, mobile} {
@@ -34,12 +37,11 @@ func (s *Service) Join(ctx context.Context, by Editor, id string, p team.Partici
 				return errShared
 			}
 		}
-		email, mobile, p.Notify = "", "", cmp.Or(p.Notify, new(true))
+		email, mobile = "", ""
 	}
 	if email == "" && mobile == "" {
 		return s.weddings.SetParticipant(ctx, id, p)
 	}
-	p.Notify = cmp.Or(p.Notify, new(true))
 	at, err := weddings.Locate(ctx, s.weddings, id)
 	if err != nil {
 		return err

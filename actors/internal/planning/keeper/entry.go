@@ -46,7 +46,7 @@ func (s *Service) suspectEntry(key string) { s.suspects.Store(key, nil) }
 const upcomingDays = 30
 
 // upcomingCheckedKey exists in the config bucket once suspectUpcoming has found no wrong entry, so that later starts skip it.
-const upcomingCheckedKey = "upcoming-checked"
+const upcomingCheckedKey = "upcoming-checked-1.8"
 
 func (s *Service) wasUpcomingChecked(ctx context.Context) bool {
 	_, err := s.ConfigBucket().Get(ctx, upcomingCheckedKey)
@@ -64,8 +64,8 @@ func (s *Service) checkUpcomingOnce(ctx context.Context, checked *bool) (err err
 	return err
 }
 
-// suspectUpcoming finds the upcoming weddings that need the planner although their entries do not say so. Release 1.6 leaves such an
-// entry after a cancelled booking.
+// suspectUpcoming finds the upcoming weddings that need the planner although their entries do not say so. Earlier releases
+// leave such an entry, for example if a supplier has missed a change.
 func (s *Service) suspectUpcoming(ctx context.Context) error {
 	day := func(n int) string { return s.Now().UTC().AddDate(0, 0, n).Format(time.DateOnly) }
 	unmarked := func(e *wedding.Entry) bool { return !e.Attention }

@@ -16,9 +16,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/upgrade"
 )
 
-// Notifies implements wedding.Policy.
-func (s *Service) Notifies() bool { return s.Notify }
-
 // TimeZone implements wedding.Policy.
 func (s *Service) TimeZone(agency string) string { return s.Registry.SettingsOf(agency).TimeZone }
 

@@ -11,7 +11,6 @@ import (
 // delivering returns the Keeper of a wedding that is due, and whose last change has a pending delivery.
 func (o *oldWedding) delivering() *keeper.Keeper {
 	o.t.Helper()
-	o.Notify = true
 	k := o.NewKeeper("k7", 1)
 	o.process(k, &keeper.Apply{Statement: o.publish("Portraits", "ana")[0], Dues: []keeper.Due{{To: []tracking.Address{{Integration: "crm"}}}}})
 	o.must(o.Index.Await(o.t.Context()))

@@ -71,7 +71,6 @@ func (m *Wake) takeSteps(k *Keeper) {
 	reminders.Enabled = k.Reminds(k.w.Agency)
 	k.w.Due = k.w.Remind(dir, reminders, k.Now())
 	k.w.Planned = reminders.Enabled
-	k.w.Notifying = k.Notify
 	k.wakeBy(again)
 	k.alert()
 }
@@ -102,7 +101,7 @@ func (k *Keeper) copyForNotices() (*wedding.Wedding, error) {
 
 // reschedule makes the wedding due, because its reminders or updates may have changed.
 func (k *Keeper) reschedule() {
-	k.w.Planned, k.w.Notifying = k.Reminds(k.w.Agency), k.Notify
+	k.w.Planned = k.Reminds(k.w.Agency)
 	sendsMessages := k.w.Planned || k.w.KeepsUpToDate()
 	if sendsMessages && len(k.w.Participants) > 0 && k.w.Private == nil {
 		k.w.Due = time.Unix(1, 0).UTC()

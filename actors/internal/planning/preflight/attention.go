@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
 	"github.com/wedsync/wedsync/actors/internal/rules/readiness"
 	"github.com/wedsync/wedsync/actors/internal/rules/team"
-	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
@@ -18,21 +18,21 @@ const spareCandidates = 20
 // Attention returns the first weddings that need the planner, whatever their dates; see [wedding.Wedding.Attention]. more reports
 // whether there may be others than these limit.
 func (c Checker) Attention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
-	return c.attention(ctx, limit, !c.s.Suppressions.Empty())
+	return c.attention(ctx, limit, true)
 }
 
 // FlaggedAttention is a quicker [Checker.Attention], which reads only the weddings that the index has flagged. It misses
-// a wedding whose only problem is an address that another wedding has found unreachable.
+// a wedding whose only problem is a missing address, or one that another wedding has found unreachable.
 func (c Checker) FlaggedAttention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	return c.attention(ctx, limit, false)
 }
 
-// attention also looks for suppliers with unreachable addresses if marked is set.
-func (c Checker) attention(ctx context.Context, limit int, marked bool) (all []*readiness.Readiness, more bool, err error) {
+// attention also looks for suppliers without a working address if addresses is set.
+func (c Checker) attention(ctx context.Context, limit int, addresses bool) (all []*readiness.Readiness, more bool, err error) {
 	recently := c.s.Now().UTC().AddDate(0, 0, -2).Format(time.DateOnly) // a wedding may have begun yesterday
 	current := func(e *wedding.Entry) bool { return e.Day() == "" || e.Day() >= recently }
 	entries, err := c.s.Index.FindCurrent(ctx, wedding.Query{Agency: c.agency, Match: func(e *wedding.Entry) bool {
-		return e.Unread > 0 || current(e) && (e.Attention || marked)
+		return e.Unread > 0 || current(e) && (e.Attention || addresses)
 	}})
 	if err != nil {
 		return nil, false, err
@@ -69,15 +69,15 @@ func (c Checker) attention(ctx context.Context, limit int, marked bool) (all []*
 	return all, false, nil
 }
 
-// unreachableOwners returns a function that reports whether an agency has no working address of a supplier who has addresses.
+// unreachableOwners returns a function that reports whether an agency has no working address of a supplier. Systems count
+// only if the supplier has no address.
 func unreachableOwners(dir wedding.Directory) func(agency, owner string) bool {
 	known := map[[2]string]bool{}
 	return func(agency, owner string) bool {
 		unreachable, ok := known[[2]string{agency, owner}]
 		if !ok {
 			methods := dir.Methods(&wedding.Wedding{Agency: agency}, &team.Participant{Owner: event.OwnerOfTenant(owner)})
-			methods = slices.DeleteFunc(methods, func(m tracking.Method) bool { return m.Kind == tracking.KindSystem })
-			unreachable = len(methods) > 0 && !slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Unreachable == "" })
+			unreachable = messaging.Unreachable(methods)
 			known[[2]string{agency, owner}] = unreachable
 		}
 		return unreachable

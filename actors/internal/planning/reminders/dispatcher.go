@@ -81,13 +81,11 @@ func New(cfg Config) *Dispatcher {
 	return d
 }
 
-// needsScheduling reports whether an upcoming wedding was last changed while reminders or updates were off, or is outdated.
+// needsScheduling reports whether an upcoming wedding was last changed while reminders were off, or is outdated.
 func (d *Dispatcher) needsScheduling(e *wedding.Entry) bool {
 	lacksReminders := d.Weddings.Reminds(e.Agency) && !e.Planned
-	lacksUpdates := d.Weddings.Notify && !e.Notifying
-	unscheduled := lacksReminders || lacksUpdates
 	hasParticipants := e.Private == "" && len(e.Owners) > 0
-	if unscheduled && hasParticipants && d.upcoming(e) {
+	if lacksReminders && hasParticipants && d.upcoming(e) {
 		return true
 	}
 	return d.outdated(e)

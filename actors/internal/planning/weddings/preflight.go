@@ -28,7 +28,7 @@ func (c *Client) Glance(ctx context.Context, days, page, size int) (*readiness.P
 	return c.checker().Glance(ctx, days, page, max(size, 1))
 }
 
-// FlaggedAttention is a quicker [Client.Attention]. It misses a wedding whose only problem is an address that another wedding
+// FlaggedAttention is a quicker [Client.Attention]. It misses a wedding whose only problem is a missing address, or one that another wedding
 // has found unreachable.
 func (c *Client) FlaggedAttention(ctx context.Context, limit int) (all []*readiness.Readiness, more bool, err error) {
 	return c.checker().FlaggedAttention(ctx, limit)

@@ -38,6 +38,7 @@ type Snapshot struct {
 	Records map[string]string // see Wedding.Records
 
 	HasPolicy bool // without one, people get only the events that are routed to them
+	Telling   bool // see Wedding.Telling
 
 	Unreviewed bool      // it was restored from a backup, and awaits review
 	Restored   time.Time // when that was
@@ -54,6 +55,8 @@ type Identity interface {
 	Key() string
 	// CoupleID returns the ID by which vendors know the couple.
 	CoupleID() string
+	// Couple returns the owner that the couple is, and the channels on which they follow the wedding.
+	Couple() *team.Participant
 	// Admits reports whether an owner may see the wedding.
 	Admits(owner facts.Owner) bool
 }

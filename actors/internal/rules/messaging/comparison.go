@@ -209,7 +209,7 @@ func (cp *comparison) staleCalendar(r *tracking.Recipient, told []outreach.FactS
 // senders returns the roles whose channels reach the person. A person who has none is reached by the wedding's.
 func (cp *comparison) senders() []*team.Participant {
 	if len(cp.brief.Roles) == 0 {
-		return []*team.Participant{{}}
+		return cp.messenger.Filter.RolesAt(cp.recipients[0])
 	}
 	return cp.brief.Roles
 }

@@ -119,7 +119,6 @@ func (*fixture) Complete(p *team.Participant, _ []tracking.Method) *team.Partici
 func (*fixture) Exists(tracking.Address) bool                      { return true }
 func (*fixture) Mapped(string) bool                                { return true }
 func (*fixture) PossibleDuplicates() []messaging.PossibleDuplicate { return nil }
-func (*fixture) Notifies() bool                                    { return true }
 func (*fixture) MinorFacts() []string                              { return nil }
 func (*fixture) HasCalendar(string) bool                           { return false }
 

@@ -27,8 +27,8 @@ type RecentChanges struct {
 }
 
 const (
-	// settleFor is how long after a change its own events have to reach people, before anyone counts as left out.
-	settleFor = 2 * time.Second
+	// SettleFor is how long after a change its own events have to reach people, before anyone counts as left out.
+	SettleFor = 2 * time.Second
 	// unsettledKept is the number of unsettled changes beyond which a fact keeps only its first and its last.
 	unsettledKept = 64
 )
@@ -42,6 +42,9 @@ type UnsettledChange struct {
 	Version  uint64      `json:"version"`
 	Facts    []string    `json:"facts"`            // under the names by which recipients have them
 	Sheets   int64       `json:"sheets,omitempty"` // Sheets.At after the change
+
+	// Note is the stamp of the event if it has a note for everybody.
+	Note event.Stamp `json:"note,omitzero"`
 }
 
 // Note adds the changes that have made the current version.
@@ -56,7 +59,11 @@ func (rc *RecentChanges) Note(causes []*facts.Statement, now time.Time) {
 		if i > 0 && facts.SamePublish(s.Stamp, causes[i-1].Stamp) { // a copy on another channel
 			continue
 		}
-		rc.add(&UnsettledChange{Event: s.Event, Accepted: time.UnixMicro(s.Stamp.Accepted).UTC(), Facts: rc.changedFacts(s)}, now)
+		c := &UnsettledChange{Event: s.Event, Accepted: time.UnixMicro(s.Stamp.Accepted).UTC(), Facts: rc.changedFacts(s)}
+		if rc.hasNoteForAll(s) {
+			c.Note = s.Stamp
+		}
+		rc.add(c, now)
 	}
 }
 
@@ -79,7 +86,7 @@ func (rc *RecentChanges) changedFacts(s *facts.Statement) (names []string) {
 }
 
 func (rc *RecentChanges) add(c *UnsettledChange, now time.Time) {
-	c.Version, c.Due = rc.Snapshot.Version, now.Add(settleFor).UTC()
+	c.Version, c.Due = rc.Snapshot.Version, now.Add(SettleFor).UTC()
 	if rc.Snapshot.Sheets != nil {
 		c.Sheets = rc.Snapshot.Sheets.At
 	}
@@ -116,7 +123,7 @@ func (rc *RecentChanges) settledAt() time.Time {
 	if delayed := runsheet.DelayedAt(rc.Facts); !delayed.IsZero() {
 		return delayed.Add(runsheet.DelayWait)
 	}
-	return rc.Snapshot.Changed.Add(settleFor)
+	return rc.Snapshot.Changed.Add(SettleFor)
 }
 
 // settle removes the changes that are due, and returns when the next one is.

@@ -163,7 +163,7 @@ func (rm *Reminder) GiveUp(dir reach.Directory, key string, now time.Time) {
 }
 
 // AskAgain sends a participant a reminder now, even if reminders are off, the person has answered, or no mapping has routed the
-// current values to them. id may also be that of a system's row, which gets all facts. It returns ErrNotFound if there is no such row,
+// current values to them. id may also be that of a system's or another person's row. It returns ErrNotFound if there is no such row,
 // ErrOver after the wedding, and ErrUnreachable if no address works.
 func (rm *Reminder) AskAgain(dir Directory, id string, now time.Time) error {
 	p := rm.Team.ParticipantByID(id)
@@ -171,7 +171,7 @@ func (rm *Reminder) AskAgain(dir Directory, id string, now time.Time) error {
 	case rm.Snapshot.Over(now):
 		return facts.ErrOver
 	case p == nil:
-		return rm.askSystem(dir, id, now)
+		return rm.askOther(dir, id, now)
 	}
 	row := rm.Table.personRow(dir, p)
 	usable := tracking.UsableMethods(row.Methods, nil)

@@ -25,7 +25,7 @@ func (ms *Messenger) TellRemoved(dir reach.Directory, earlier []team.Participant
 		if ms.Team.ParticipantOf(p.Owner) != nil {
 			continue
 		}
-		p.Notify = cmp.Or(notify, p.Notify)
+		p.Notify = cmp.Or(notify, p.Notify, new(true))
 		u := removalOf(&p)
 		methods := dir.Methods(&p)
 		for _, m := range methods {

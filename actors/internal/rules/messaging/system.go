@@ -84,6 +84,7 @@ func (ms *Messenger) differences(roles []*team.Participant, r *tracking.Recipien
 		switch {
 		case !ms.Snapshot.Concerns(roles, name, known):
 		case !told && (name == facts.Status || facts.IsBooking(name)): // there is nothing to call off
+		case name == facts.Status && how != everything && !ms.Snapshot.Telling && !r.Dismissed: // release 1.7 may have withheld it
 		case how == everything, lacking && ms.inScope(how, r, name):
 			if ms.Filter.Passes(roles, r.Address, name, known) {
 				names = append(names, name)
@@ -185,7 +186,7 @@ func (ms *Messenger) systemRow(dir Directory, id string) (roles []*team.Particip
 		if row.ID != id || row.Kind != tracking.KindSystem {
 			continue
 		}
-		roles = []*team.Participant{{}}
+		roles = ms.Filter.RolesAt(ms.Recipients.Peek(row.Methods[0].Address))
 		if p := ms.Team.ParticipantByID(row.Participant); p != nil {
 			roles = ms.Team.ParticipantsOf(p.PersonKey())
 		}

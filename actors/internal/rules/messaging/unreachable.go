@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
 )
 
-// unreachable reports whether nothing can be sent to a person. Systems count only if the person has no address.
-func unreachable(methods []tracking.Method) bool {
+// Unreachable reports whether nothing can be sent to a person. Systems count only if the person has no address.
+func Unreachable(methods []tracking.Method) bool {
 	hasAddress := slices.ContainsFunc(methods, func(m tracking.Method) bool { return m.Kind != tracking.KindSystem })
 	return !slices.ContainsFunc(methods, func(m tracking.Method) bool {
 		return m.Unreachable == "" && (m.Kind != tracking.KindSystem || !hasAddress)
@@ -25,7 +25,7 @@ func (ms *Messenger) noteUnreachable(
 	dir reach.Directory, roles []*team.Participant, methods []tracking.Method, now time.Time,
 ) (next time.Time) {
 	hasNews := ms.Facts.Stated(ms.Facts.StartFact()) || ms.Facts.Stated(facts.Place)
-	if !hasNews || !unreachable(methods) || !ms.Filter.Keeps(roles...) {
+	if !hasNews || !Unreachable(methods) || !ms.Filter.Keeps(roles...) {
 		return time.Time{}
 	}
 	row := ms.Table.personRow(dir, roles[0])
@@ -34,7 +34,7 @@ func (ms *Messenger) noteUnreachable(
 		return time.Time{}
 	}
 	// An event may still be routed to the person, and the address may follow the booking.
-	for _, ready := range []time.Time{ms.Recent.settledAt(), roles[0].Joined.Add(settleFor)} {
+	for _, ready := range []time.Time{ms.Recent.settledAt(), roles[0].Joined.Add(SettleFor)} {
 		if ready.After(now) {
 			return ready
 		}
@@ -58,7 +58,7 @@ func (ms *Messenger) lacksUnsent(row *Row) bool {
 
 // noteUnreachableRemoval adds a notice if a removed participant still expects to work, and cannot be told.
 func (ms *Messenger) noteUnreachableRemoval(p *team.Participant, methods []tracking.Method, now time.Time) {
-	if !ms.Filter.Keeps(p) || ms.Snapshot.Over(now) || !unreachable(methods) {
+	if !ms.Filter.Keeps(p) || ms.Snapshot.Over(now) || !Unreachable(methods) {
 		return
 	}
 	if state, _ := ms.Table.removalState(p); state == tracking.NotNotified {

@@ -19,6 +19,7 @@ type Update struct {
 	Occasion event.Occasion    `json:"occasion"`
 	Facts    []string          `json:"facts"`
 	Seq      uint64            `json:"seq,omitempty"`     // identifies its entry among the recipient's pending deliveries
+	Notes    []event.Fact      `json:"notes,omitempty"`   // see RecentChanges.missedNotes
 	Removed  *team.Participant `json:"removed,omitempty"` // for a removal
 	Job      *DuplicateJob     `json:"job,omitempty"`     // for a removal from only a duplicate
 	Bulk     bool              `json:"bulk,omitempty"`    // an import or a system's new URL has caused it
@@ -106,7 +107,7 @@ func (ms *Messenger) Lags(r *tracking.Recipient) bool {
 func (ms *Messenger) notifyUpdate(r *tracking.Recipient, key string, occasion event.Occasion, names []string, now time.Time) event.Content {
 	c := ms.Tracker.ContentOf(r, names)
 	c.Correction = UpdateKey(*ms.Queue.Last + 1)
-	u := &Update{Occasion: occasion, Facts: names, Seq: facts.NewestStamp(c).Seq}
+	u := &Update{Occasion: occasion, Facts: names, Seq: facts.NewestStamp(c).Seq, Notes: ms.Recent.missedNotes(r, names)}
 	ms.Queue.Add(Notice{Kind: NoticeUpdate, Person: key, To: r.Address, At: now, Update: u, News: ms.updateNews(r, u, now)})
 	return c
 }
@@ -131,7 +132,7 @@ func (ms *Messenger) Message(n Notice, now time.Time) Message {
 	}
 	m := Message{Roles: ms.Team.ParticipantsOf(n.Person), Content: ms.Tracker.ContentOf(r, u.Facts)}
 	if n.Person == "" {
-		m.Roles = []*team.Participant{{}} // one of the product's own systems or people
+		m.Roles = ms.Filter.RolesAt(r) // the couple, or one of the product's own systems or people
 	}
 	if all := ms.Snapshot.AnnounceCurrent(u.Facts, tracking.ValuesOf(r)); len(all) > 0 {
 		m.Announcement = all[len(all)-1]
@@ -151,6 +152,7 @@ func (ms *Messenger) Message(n Notice, now time.Time) Message {
 		content := cp.write(r, m.Content, d, now)
 		m.Summary, m.Payload, m.Deadline = content.Summary, content.Payload, cp.deadline(r, now)
 	}
+	m.Content.Facts = append(m.Content.Facts, u.Notes...)
 	if u.Occasion == event.Delayed {
 		m.Deadline = now
 	}

@@ -21,8 +21,6 @@ type Filter struct {
 // Policy says what the installation wants one wedding's participants to be told.
 type Policy interface {
 	Mappings
-	// Notifies reports whether participants are kept up to date by default.
-	Notifies() bool
 	// MinorFacts returns the facts that the settings make minor.
 	MinorFacts() []string
 }
@@ -40,10 +38,7 @@ type Mappings interface {
 // Keeps reports whether a person with the given roles is kept up to date.
 func (fl *Filter) Keeps(roles ...*team.Participant) bool {
 	return fl.Snapshot.HasPolicy && fl.Snapshot.Private == nil && slices.ContainsFunc(roles, func(p *team.Participant) bool {
-		if p.Notify != nil {
-			return *p.Notify
-		}
-		return fl.Policy.Notifies()
+		return p.Notify != nil && *p.Notify
 	})
 }
 
@@ -60,6 +55,17 @@ func (fl *Filter) KeepsUpToDate() bool {
 // HasCalendar reports whether a participant may have a method that is a Calendar.
 func (fl *Filter) HasCalendar(p *team.Participant) bool {
 	return fl.Snapshot.HasPolicy && fl.Snapshot.Private == nil && fl.Policy.HasCalendar(p.PersonKey())
+}
+
+// RolesAt returns the roles whose channels reach a recipient. If it is not a participant's, the only role has no owner.
+func (fl *Filter) RolesAt(r *tracking.Recipient) []*team.Participant {
+	if p := fl.Team.ParticipantOf(r.Owner); p != nil {
+		return fl.Team.ParticipantsOf(p.PersonKey())
+	}
+	if r.Owner.Couple() != "" { // the wedding lists their channel only after an event there
+		return []*team.Participant{{Channels: fl.Snapshot.Couple().Channels}}
+	}
+	return []*team.Participant{{}}
 }
 
 // Passes reports whether the mappings let a fact through to an address that has the given value of it.

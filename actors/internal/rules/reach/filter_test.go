@@ -13,7 +13,6 @@ import (
 // policy routes events of one type to the florist, and rewrites their venue.
 type policy struct {
 	eventType string
-	notifies  bool
 }
 
 func (p policy) Passes(to *team.Participant, _ tracking.Address, a facts.Announcement) bool {
@@ -24,7 +23,6 @@ func (policy) Rewrites(_ *team.Participant, _ tracking.Address, _ facts.Announce
 	return field == "venue"
 }
 
-func (p policy) Notifies() bool        { return p.notifies }
 func (policy) HasCalendar(string) bool { return false }
 func (policy) MinorFacts() []string    { return nil }
 
@@ -42,12 +40,12 @@ func TestKeeps(t *testing.T) {
 		roles  []*team.Participant
 		want   bool
 	}{
-		"on by default":          {policy{notifies: true}, team.Team{{}}, true},
-		"off by default":         {policy{}, team.Team{{}}, false},
-		"turned off":             {policy{notifies: true}, team.Team{{Notify: new(false)}}, false},
-		"turned on for one role": {policy{}, team.Team{{}, {Notify: new(true)}}, true},
-		"not a participant":      {policy{notifies: true}, nil, false},
-		"no policy":              {nil, team.Team{{Notify: new(true)}}, false},
+		"turned on":                      {policy{}, team.Team{{Notify: new(true)}}, true},
+		"turned off":                     {policy{}, team.Team{{Notify: new(false)}}, false},
+		"turned on for one role":         {policy{}, team.Team{{Notify: new(false)}, {Notify: new(true)}}, true},
+		"left out by an earlier release": {policy{}, team.Team{{}}, false},
+		"not a participant":              {policy{}, nil, false},
+		"no policy":                      {nil, team.Team{{Notify: new(true)}}, false},
 	} {
 		if got := newFilter(c.policy).Keeps(c.roles...); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)

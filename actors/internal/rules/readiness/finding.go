@@ -58,6 +58,8 @@ type Finding struct {
 
 	Warning   string `json:"warning,omitempty" doc:"The id of the run sheet's warning, by which it can be dismissed."`
 	OverLimit bool   `json:"overLimit,omitempty" doc:"The message failed because a daily budget or ceiling was used up."`
+
+	neglected bool // its subject is meant to be told, but no message will follow
 }
 
 func (f Finding) about(row *messaging.Row) Finding {
@@ -72,7 +74,8 @@ func (f Finding) about(row *messaging.Row) Finding {
 }
 
 // NeedsPlanner reports whether a finding will not go away by waiting: a decline, an unread remark, a person who cannot be
-// reached, a vacancy, an update that was not applied, a proposal, a dispute about the date or the schedule, or a cancelled or released booking.
+// reached or was left out, a vacancy, an update that was not applied, a proposal, a dispute about the date or the schedule, too many
+// guests, or a cancelled or released booking.
 func (f *Finding) NeedsPlanner() bool {
 	switch f.Kind {
 	case FindingDeclined, FindingReplied, FindingVacancy, FindingTwin, FindingUnreadable:
@@ -80,12 +83,12 @@ func (f *Finding) NeedsPlanner() bool {
 	case FindingRemoved:
 		return f.State != tracking.StatePending
 	case FindingUnreachable:
-		return f.RowKind != tracking.KindSystem && f.Reason != messaging.ReasonNoMapping
+		return f.neglected || f.RowKind != tracking.KindSystem && f.Reason != messaging.ReasonNoMapping
 	case FindingFailing:
 		return f.RowKind != tracking.KindSystem && f.State == tracking.Failed
 	case FindingStale:
-		return f.Reason == record.ReasonReleased
-	case FindingConflict: // one has a reason if it is a proposal, or about a booking
+		return f.neglected || f.Reason == record.ReasonReleased
+	case FindingConflict: // one has a reason if it is a proposal, or about a booking or the capacity
 		return facts.IsDecisive(f.Subject) || f.Subject == facts.Schedule || f.Reason != ""
 	}
 	return false
@@ -124,7 +127,7 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 		}
 	case tracking.Unreachable:
 		if row.Reason == messaging.ReasonNoMapping {
-			return Finding{Kind: FindingUnreachable, Detail: "Has no contact method.", Remedy: remedy("Add an address", "")}
+			return Finding{Kind: FindingUnreachable, Detail: "Has no contact method.", Remedy: remedy("Add an address", ""), neglected: !ck.isMuted(row)}
 		}
 		if row.Reason == event.ReasonRevoked {
 			return Finding{
@@ -165,7 +168,7 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 		}
 		return Finding{
 			Kind: FindingStale, Detail: "Was not sent " + lacking(row) + aside(spaced(row.Reason)),
-			Remedy: remedy("Ask again", "Ask again, pass the change on yourself, or have an admin check the mappings."),
+			Remedy: remedy("Ask again", "Ask again, pass the change on yourself, or have an admin check the mappings."), neglected: ck.wasLeftOut(row),
 		}
 	case tracking.StatePending:
 		for _, m := range row.Methods {
@@ -189,6 +192,12 @@ func (ck *Checker) finding(row *messaging.Row, stalled func(string) string) Find
 	case tracking.StateConfirmed, tracking.BookingCancelled:
 	}
 	return Finding{}
+}
+
+// isMuted reports whether a row belongs to a participant whom the product does not want notified.
+func (ck *Checker) isMuted(row *messaging.Row) bool {
+	p := ck.Team.ParticipantByID(row.Participant)
+	return p != nil && p.Notify != nil && !*p.Notify
 }
 
 // aside ends a sentence, with a remark in parentheses if there is one.

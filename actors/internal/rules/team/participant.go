@@ -23,8 +23,8 @@ type Participant struct {
 	// RoleFromContact means that the wedding gives the participant no role, so Role follows the contact's.
 	RoleFromContact bool `json:"roleFromContact,omitempty"`
 
-	// Notify says whether the participant is sent whatever they lack, even if no event is routed to them. If it is nil, the
-	// installation decides; see Policy.
+	// Notify says whether the participant is sent whatever they lack, even if no event is routed to them. It is nil only if an
+	// earlier release has added the participant, and the wedding has not changed since; see Wedding.Telling.
 	Notify *bool     `json:"notify,omitempty"`
 	Joined time.Time `json:"joined,omitzero"` // when the product added the person; zero if an event implied them
 	Loaded time.Time `json:"loaded,omitzero"` // when a first load included the person; see messaging.Messenger.Welcome

@@ -16,8 +16,6 @@ import (
 
 // This file mirrors actors/internal/planning/keeper: the Keeper's commands, the directory and the policy.
 
-func (m *model) Notifies() bool { return m.notify }
-
 func (m *model) Passes(_ *wedding.Wedding, p *team.Participant, to tracking.Address, a facts.Announcement) bool {
 	return p.Owner != nil && slices.ContainsFunc(m.supplierOf(p.PersonKey()).inboxes, func(in *inbox) bool {
 		return (to == tracking.Address{} || to == in.Address) && in.passes(a.Type)

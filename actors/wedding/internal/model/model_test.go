@@ -79,7 +79,6 @@ type model struct {
 
 	favorites []int // see step
 	planning  int   // the percentage of steps that change the run sheet
-	notify    bool
 	reminders messaging.Reminders
 	suppliers []*supplier
 	inboxes   map[tracking.Address]*inbox // including replaced ones
@@ -175,8 +174,8 @@ func newModel(seed uint64, trace *strings.Builder) *model {
 	m.w.Obey(m)
 	m.planning, m.items = pick(m, 0, 15, 30, 45), map[string]*item{}
 	m.favorites = []int{m.rand.IntN(100), m.rand.IntN(100), m.rand.IntN(100), pick(m, 0, 99)}
-	m.notify, m.reminders = m.chance(30), messaging.Reminders{Enabled: m.chance(30)}.WithDefaults()
-	m.log("notify: %v, reminders: %v", m.notify, m.reminders.Enabled)
+	m.reminders = messaging.Reminders{Enabled: m.chance(30)}.WithDefaults()
+	m.log("reminders: %v", m.reminders.Enabled)
 	for _, name := range []string{"florist", "band", "baker"}[:pick(m, 1, 1, 1, 2, 2, 3)] {
 		s := &supplier{name: name, key: "supplierId=" + name, channel: "supplier:dashboard:" + name, owner: facts.Owner{"supplierId": name}}
 		for _, kind := range pick(m, []string{"email"}, []string{"email"}, []string{"email", "sms"}, []string{"email", "sms"}, []string{"email", "system"}, []string{"email", "system"}, []string{"system"}, nil) {

@@ -292,7 +292,7 @@ func (s *supplier) declinedVersion() (version uint64) {
 
 // kept reports whether a participant is kept up to date.
 func (m *model) kept(s *supplier) bool {
-	return s.notify == nil && m.notify || s.notify != nil && *s.notify
+	return s.notify == nil || *s.notify
 }
 
 // concerns reports whether an inbox of a participant needs the current value of a fact.

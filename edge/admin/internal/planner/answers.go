@@ -72,7 +72,8 @@ func (p *person) answers() bool {
 // askable reports whether sending the facts again can help.
 func (p *person) askable() bool {
 	pointless := []wedding.State{wedding.Unreachable, wedding.Declined, wedding.BookingCancelled, wedding.StateConfirmed}
-	return p.resendable || p.kind == wedding.KindParticipant && !slices.Contains(pointless, p.state)
+	untold := p.kind == wedding.KindPerson && p.state == wedding.NotNotified && !p.removed
+	return p.resendable || untold || p.kind == wedding.KindParticipant && !slices.Contains(pointless, p.state)
 }
 
 func (h *Handler) confirmByPhone(v *site.Visit) (templ.Component, error) {

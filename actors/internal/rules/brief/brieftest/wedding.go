@@ -59,7 +59,7 @@ func NewPlanned(items Items) *Wedding {
 
 // Join adds a supplier in a role, which is also the participant's ID.
 func (w *Wedding) Join(role, supplier string) *team.Participant {
-	p := &team.Participant{ID: role, Role: role, Owner: facts.Owner{facts.SupplierVar: supplier}, Explicit: true, Joined: w.Now}
+	p := &team.Participant{ID: role, Role: role, Owner: facts.Owner{facts.SupplierVar: supplier}, Explicit: true, Notify: new(true), Joined: w.Now}
 	w.Team.Add(p)
 	return p
 }
@@ -93,7 +93,7 @@ func (w *Wedding) Merge(statements ...*facts.Statement) {
 // Snapshot returns what is true now.
 func (w *Wedding) Snapshot() *brief.Snapshot {
 	return &brief.Snapshot{
-		Identity: w, ID: w.Key(), CalendarID: w.Key(),
+		Identity: w, ID: w.Key(), CalendarID: w.Key(), Telling: true,
 		Facts: w.Facts, Team: w.Team, History: w.history, Sheets: w.sheets,
 		Version: w.Version, Changed: w.changed, HasPolicy: w.HasPolicy, Cache: &w.cache,
 	}
@@ -108,4 +108,9 @@ func (w *Wedding) CoupleID() string { return w.Key() }
 // Admits implements [brief.Identity].
 func (w *Wedding) Admits(owner facts.Owner) bool {
 	return owner == nil || w.Team.ParticipantOf(owner) != nil
+}
+
+// Couple implements [brief.Identity].
+func (w *Wedding) Couple() *team.Participant {
+	return &team.Participant{Owner: facts.Owner{"coupleId": w.CoupleID()}, Channels: []string{"couple:updates:" + w.CoupleID()}}
 }

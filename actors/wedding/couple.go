@@ -1,0 +1,51 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/base/collect"
+	"github.com/wedsync/wedsync/actors/internal/base/times"
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/messaging"
+)
+
+// Couple returns the owner that the couple is, and the channels on which they follow the wedding. It is not one of the participants.
+func (w *Wedding) Couple() *Participant {
+	id, channels := w.CoupleChannels(w.ID)
+	name := event.ParseWeddingName(id)
+	if name.Kind == event.BareID {
+		name.Kind = event.CoupleID
+	}
+	return &Participant{Owner: Owner{string(name.Kind) + "Id": name.ID}, Channels: channels}
+}
+
+// passOn prepares the messages about the statements that have made the current version. The participants are compared after every
+// change, but the couple only after one that their own channel lacks.
+func (w *Wedding) passOn(statements []*Statement, now time.Time) {
+	news := collect.Filter(statements, func(s *Statement) bool { return !s.Quiet && !s.Silent })
+	if len(news) == 0 || w.Private != nil {
+		return
+	}
+	w.beginTelling()
+	concernsCouple := func(c Change) bool { return c.Version == w.Version && !facts.IsBooking(c.Fact) }
+	if !w.CoupleDue.IsZero() || !slices.ContainsFunc(w.History, concernsCouple) {
+		return
+	}
+	couple := w.Couple()
+	routed := slices.ContainsFunc(news, func(s *Statement) bool { return slices.Contains(couple.Channels, s.Channel) })
+	if !routed && w.isReachable(couple) {
+		w.CoupleDue = now.Add(messaging.SettleFor).UTC()
+		w.Due = times.Earlier(w.Due, w.CoupleDue)
+	}
+}
+
+// updateCouple sends the couple what they lack, if that is due. It returns when it must be called again, or zero.
+func (w *Wedding) updateCouple(dir Directory, now time.Time) time.Time {
+	if !w.CoupleDue.IsZero() && !now.Before(w.CoupleDue) {
+		w.CoupleDue = time.Time{}
+		w.parts().messenger.UpdateCouple(w.directory(dir), now)
+	}
+	return w.CoupleDue
+}

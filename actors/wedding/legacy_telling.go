@@ -1,0 +1,58 @@
+package wedding
+
+import (
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/internal/rules/facts"
+	"github.com/wedsync/wedsync/actors/internal/rules/tracking"
+)
+
+// Release 1.7 sent changes only to some participants, and to the couple only on their own channel. The upgrade must not send a message,
+// so the others are listed for the planner until she asks them, or until the wedding changes.
+
+// AdoptNotifying goes on keeping the participants up to date for whom an earlier release has done that because of its settings.
+func (w *Wedding) AdoptNotifying() {
+	if w.Notifying {
+		w.Notifying = false
+		w.notifyByDefault()
+	}
+}
+
+// beginTelling ends the wait of those whom an earlier release has left out.
+func (w *Wedding) beginTelling() {
+	w.Telling = true
+	w.notifyByDefault()
+}
+
+func (w *Wedding) notifyByDefault() {
+	for _, p := range w.Participants {
+		if p.Notify == nil {
+			p.Notify = new(true)
+		}
+	}
+}
+
+// mayHaveLeftOut reports whether a participant or the couple may lack a value that will not be sent without the planner's request. It
+// ignores the mappings.
+func (w *Wedding) mayHaveLeftOut() bool {
+	if w.Telling || w.Private != nil {
+		return false
+	}
+	unknown := func(p *Participant) bool { return p.Notify == nil && len(w.recipients().Reaching(p)) == 0 }
+	return slices.ContainsFunc(w.Active(), unknown) || slices.ContainsFunc(w.Recipients, w.isBehind)
+}
+
+// isBehind reports whether a participant's or the couple's recipient has not been sent a value that it needs.
+func (w *Wedding) isBehind(r *Recipient) bool {
+	if w.ParticipantOf(r.Owner) == nil && r.Owner.Couple() == "" {
+		return false
+	}
+	tracker := w.parts().tracker
+	b := tracker.BriefAt(r)
+	return slices.ContainsFunc(w.facts().Names(), func(name string) bool {
+		known := r.Holds[name].Value
+		essential := facts.IsStart(name) || facts.DecidesNeed(name) || name == FactPlace || name == FactEnd
+		state, _ := tracker.FactState(b, []*Recipient{r}, name)
+		return state == tracking.NotNotified && (known != "" || essential) && w.snapshot().Concerns(b.Roles, name, known)
+	})
+}
