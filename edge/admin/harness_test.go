@@ -10,6 +10,7 @@ import (
 	"net/http/cookiejar"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -267,7 +268,24 @@ func (b *browser) do(method, path string, form url.Values, header ...string) res
 	}
 	text, err := io.ReadAll(body)
 	must(b.t, err)
+	if id := repeatedID(string(text)); id != "" {
+		b.t.Errorf("%s %s has two elements with the id %q; a form would lose the value of the second", method, path, id)
+	}
 	return response{resp.StatusCode, resp.Header, string(text)}
+}
+
+var elementID = regexp.MustCompile(`<[^<>]* id="([^"]+)"`)
+
+// repeatedID returns an ID that several elements of a page have, or "". The ID of a form's field is derived from its name.
+func repeatedID(page string) string {
+	seen := map[string]bool{}
+	for _, match := range elementID.FindAllStringSubmatch(page, -1) {
+		if seen[match[1]] {
+			return match[1]
+		}
+		seen[match[1]] = true
+	}
+	return ""
 }
 
 // shows fails unless a page has all of the texts.
