@@ -86,3 +86,8 @@ type Fill = retention.Fill
 
 // Fills reports how full each part of the log is. The result may be up to two seconds old.
 func (j *Journal) Fills(ctx context.Context) ([]Fill, error) { return j.retention.Fills(ctx) }
+
+// CurrentFills is like Fills, but its result reflects every write that has finished.
+func (j *Journal) CurrentFills(ctx context.Context) ([]Fill, error) {
+	return j.retention.CurrentFills(ctx)
+}

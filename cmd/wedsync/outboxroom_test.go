@@ -2,6 +2,14 @@ package main
 
 import "testing"
 
+// countResumedRows notes each row of the outbox that loses its error.
+const countResumedRows = `
+CREATE TABLE resumed (seq bigint);
+CREATE FUNCTION note_resumed() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
+	BEGIN INSERT INTO public.resumed VALUES (NEW.seq); RETURN NULL; END $$;
+CREATE TRIGGER note_resumed AFTER UPDATE ON wedsync.outbox FOR EACH ROW
+	WHEN (OLD.error IS NOT NULL AND NEW.error IS NULL) EXECUTE FUNCTION note_resumed()`
+
 func TestOutboxPassesRowsThatNeedRoom(t *testing.T) {
 	t.Parallel()
 	for name, setup := range map[string][]string{"marks": nil, "functions": {withoutMarks}} {
@@ -11,6 +19,10 @@ func TestOutboxPassesRowsThatNeedRoom(t *testing.T) {
 			p.apply(setup...)
 			p.commit(threeSuppliers + juneWedding)
 			p.wantMails(map[string]string{"rosa": "Zoë & Ben", "theo": "Zoë & Ben"})
+			p.db.exec(countResumedRows)
+			if _, err := p.node.Journal.Fills(t.Context()); err != nil { // as a health check may, which caches that there is room
+				t.Fatal(err)
+			}
 			fillConfiguration(t, p.node)
 
 			p.commit(`INSERT INTO suppliers VALUES (4, 'Noor', 'typo@example.org');
@@ -26,6 +38,10 @@ func TestOutboxPassesRowsThatNeedRoom(t *testing.T) {
 			p.wantMails(map[string]string{"rosa": "Boathouse", "theo": "Boathouse"})
 			if got := numbersOn(t, p.node, "a:1"); len(got) != 1 {
 				t.Errorf("the channel has %v, want the event", got)
+			}
+
+			if resumed := p.db.value(`SELECT count(*) FROM resumed`); resumed != "0" {
+				t.Errorf("%s rows became pending again while the log was full", resumed)
 			}
 
 			p.cfg.Log.ConfigBytes *= 2

@@ -56,7 +56,7 @@ func (n *Node) openOutbox(context.Context) (err error) {
 
 // hasRoomForWrites reports whether the log can store more contacts and weddings.
 func (n *Node) hasRoomForWrites(ctx context.Context) bool {
-	fills, err := n.Journal.Fills(ctx)
+	fills, err := n.Journal.CurrentFills(ctx) // an earlier result may predate the write that lacked room
 	return err == nil && !slices.ContainsFunc(fills, func(f journal.Fill) bool {
 		return f.Full && slices.Contains([]string{"config", "weddings", "wedding-index"}, f.Part)
 	})

@@ -36,7 +36,7 @@ type fills struct {
 	all []Fill
 }
 
-// Fills reports how full each part of the log is.
+// Fills is like CurrentFills, but may return an earlier result.
 func (en *Enforcer) Fills(ctx context.Context) ([]Fill, error) {
 	f := &en.fills
 	f.mu.Lock()
@@ -44,6 +44,15 @@ func (en *Enforcer) Fills(ctx context.Context) ([]Fill, error) {
 	if time.Since(f.at) < fillsFor {
 		return f.all, nil
 	}
+	all, err := en.CurrentFills(ctx)
+	if err == nil {
+		f.at, f.all = time.Now(), all
+	}
+	return all, err
+}
+
+// CurrentFills reports how full each part of the log is.
+func (en *Enforcer) CurrentFills(ctx context.Context) ([]Fill, error) {
 	streams, err := en.Statuses(ctx)
 	if err != nil {
 		return nil, err
@@ -64,6 +73,5 @@ func (en *Enforcer) Fills(ctx context.Context) ([]Fill, error) {
 		fill.Full = !fill.MakesRoom && isFull(s.Bytes, usable)
 		all = append(all, fill)
 	}
-	f.at, f.all = time.Now(), all
 	return all, nil
 }

@@ -27,10 +27,11 @@ func (r row) refusal() string {
 // resumeIfRoom makes the writes that lacked room pending again, unless the log is still full. A subject's function calls become
 // one change, as its marks do, so that no value takes effect after it has been replaced.
 func (s *session) resumeIfRoom(ctx context.Context) error {
-	if s.cfg.HasRoom == nil || !s.cfg.HasRoom(ctx) {
-		return nil
+	lacking, err := queryValue[bool](ctx, s.table, `SELECT EXISTS (SELECT FROM wedsync.outbox WHERE `+lacksRoomSQL+`)`)
+	if !lacking || s.cfg.HasRoom == nil || !s.cfg.HasRoom(ctx) {
+		return err
 	}
-	_, err := query(ctx, s.table, pgx.RowTo[int64], `
+	_, err = query(ctx, s.table, pgx.RowTo[int64], `
 		UPDATE wedsync.outbox o SET error = NULL, event = CASE WHEN r.change IS NULL OR to_jsonb(o.*) ->> 'mark' IS NOT NULL THEN event
 			ELSE event || jsonb_build_object('change', r.change) END
 		FROM (
