@@ -214,7 +214,7 @@ log:
   configBytes: auto
   # These parts drop their oldest entries when they are full:
   # recordBytes: records that are not yet in ClickHouse. auto: 10GiB.
-  # seenBytes: webhook IDs, stored for eight days to detect duplicates. auto: 2GiB. Allow 100MiB for each webhook
+  # seenBytes: webhook IDs, stored for eight days to detect duplicates. auto: 2GiB. Allow 200MiB for each webhook
   #   per second.
   # answerBytes: responses to requests with an Idempotency-Key, stored for a day. auto: 512MiB. Allow 40MiB for
   #   each such publish per second.

@@ -63,10 +63,15 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) 
 			return nil, err
 		}
 	}
-	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{
-		Messages: []adapter.Message{{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}},
-	}})
+	m := adapter.Message{Type: ev.Type, Payload: ev.Payload, OccurredAt: ev.at}
+	if strings.HasPrefix(id, signatureID) { // it is used once, whatever the rest of the body says
+		m.ID = id
+	}
+	return h.publish(ctx, c, in, window, decoded{id: id, body: body, channel: ev.Channel, Reception: adapter.Reception{Messages: []adapter.Message{m}}})
 }
+
+// signatureID begins the ID of an event that is signed only in its body.
+const signatureID = "signature:"
 
 func (h *Handler) channelParty(c *call) (event.Integration, adapter.Connection, error) {
 	id := cmp.Or(c.r.Header.Get(IntegrationHeader), c.r.URL.Query().Get("integration"))
@@ -129,7 +134,7 @@ func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now
 		if in.Header.Get("Webhook-Signature") == "" {
 			// The signed fields can contain the separator, so one signature may match two different splits. Using the
 			// signature as the ID ensures that it produces only one event.
-			return "signature:" + strings.ToLower(ev.Signature), tolerance, nil
+			return signatureID + strings.ToLower(ev.Signature), tolerance, nil
 		}
 	}
 	receiver, ok := conn.(adapter.Receiver)

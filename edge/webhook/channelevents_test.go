@@ -18,6 +18,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
@@ -244,6 +245,12 @@ func (*collector) Audit(event.Audit) {}
 func (*collector) Claim(context.Context, string, string) (uint64, bool, error) { return 0, false, nil }
 
 func (*collector) Put(context.Context, string, []byte) (uint64, error) { return 1, nil }
+
+func (*collector) Get(context.Context, string) (journal.Value, error) {
+	return journal.Value{}, journal.ErrNotFound
+}
+
+func (*collector) Update(context.Context, string, []byte, uint64) (uint64, error) { return 1, nil }
 
 // FuzzChannelEvent checks that any body is either rejected with an error code and not published, or published
 // unchanged on an allowed channel.

@@ -73,6 +73,9 @@ type Seen interface {
 	Claim(ctx context.Context, id, channel string) (seq uint64, known bool, err error)
 	// Put records the event's sequence number.
 	Put(ctx context.Context, id string, seq []byte) (revision uint64, err error)
+	// Get and Update read and replace the entry of a series of messages.
+	Get(ctx context.Context, key string) (journal.Value, error)
+	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 }
 
 var _ Seen = (*journal.Bucket)(nil)

@@ -212,7 +212,6 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	if m.Err != nil {
 		return ingest.Receipt{}, decodeFailed(m.Err)
 	}
-	id := eventID(in.ID, b.messageID(i))
 	channel := b.channel
 	if channel == "" {
 		var err error
@@ -221,6 +220,10 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 		}
 	}
 	if err := h.ownChannel(in, channel); err != nil {
+		return ingest.Receipt{}, err
+	}
+	id, err := h.identify(ctx, in.ID, channel, b, i)
+	if err != nil {
 		return ingest.Receipt{}, err
 	}
 	remembered := window > logDedupWindow || m.Stored != nil

@@ -20,7 +20,7 @@ func eventID(integration, message string) string {
 	return "whk_" + hex.EncodeToString(sum[:16])
 }
 
-// messageID identifies message i among all messages of the integration. It prefers the message's own ID, then
+// messageID names message i; see also [Handler.identify]. It prefers the message's own ID, then
 // the webhook ID with the index, and finally a hash of the body with the index.
 func (b *decoded) messageID(i int) string {
 	if id := b.Messages[i].ID; id != "" {

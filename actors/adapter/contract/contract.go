@@ -118,6 +118,7 @@ type Reception struct {
 // Message becomes an event on the integration's channel.
 type Message struct {
 	ID         string // the vendor's message ID, for deduplication; if empty, the webhook's ID is used
+	Body       []byte // the message as it was sent, if the vendor may use its ID again for a different message
 	Type       string // event type
 	Payload    json.RawMessage
 	OccurredAt time.Time // zero means now

@@ -54,7 +54,7 @@ func (c *genericConn) read(r *contract.Inbound) (m contract.Message, err error) 
 		m = contract.Message{Type: c.eventType, Payload: bytes.Clone(r.Body)}
 	}
 	if c.scheme != nil {
-		m.ID = c.scheme.messageID(r)
+		m.ID, m.Body = c.scheme.messageID(r), bytes.Clone(r.Body)
 	}
 	return m, err
 }

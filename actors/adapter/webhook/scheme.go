@@ -61,7 +61,7 @@ func readScheme(f *settings.Form) *scheme {
 	return s
 }
 
-// messageID returns the sender's message ID. If it returns "", duplicates are detected by the body.
+// messageID returns the sender's message ID. It returns "" if the message has none.
 func (s *scheme) messageID(r *contract.Inbound) string {
 	path, inBody := strings.CutPrefix(s.id, bodyPrefix)
 	id := ""

@@ -1,0 +1,58 @@
+package webhook
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// A series is the messages that their IDs do not tell apart: those with the same ID, or those without one on the same channel. A
+// message is a duplicate only if it equals the latest of its series, so a vendor can report 100, 110 and again 100 guests.
+
+// hashBytes is the length of the two hashes in a series' entry: that of its latest message, and that of its history.
+const hashBytes = 16
+
+func shortHash(data []byte) []byte {
+	sum := sha256.Sum256(data)
+	return sum[:hashBytes]
+}
+
+// identify returns the event ID of message i.
+func (h *Handler) identify(ctx context.Context, integration, channel string, b *decoded, i int) (string, error) {
+	m, id := &b.Messages[i], b.messageID(i)
+	series, body := "id\x00"+id, b.body
+	switch {
+	case m.ID != "" && m.Body == nil:
+		return eventID(integration, id), nil
+	case m.ID != "":
+		body = m.Body
+	case b.id == "":
+		series = "channel\x00" + channel
+	}
+	history, err := h.extend(ctx, eventID(integration, "series\x00"+series), shortHash(body))
+	return eventID(integration, id+string(history)), logFailed(err)
+}
+
+// extend makes a message the latest of a series, unless it is already. It returns a hash of the series' history, which is empty
+// for the first message.
+func (h *Handler) extend(ctx context.Context, series string, message []byte) (history []byte, _ error) {
+	for {
+		entry, err := h.cfg.Seen.Get(ctx, series)
+		switch {
+		case errors.Is(err, journal.ErrNotFound):
+			history = nil
+		case err != nil:
+			return nil, err
+		case bytes.HasPrefix(entry.Data, message):
+			return entry.Data[hashBytes:], nil
+		default:
+			history = shortHash(entry.Data)
+		}
+		if _, err = h.cfg.Seen.Update(ctx, series, append(message, history...), entry.Revision); !errors.Is(err, journal.ErrConflict) {
+			return history, err
+		}
+	}
+}
