@@ -109,6 +109,8 @@ type Intent struct {
 	Repeats map[string]Stamp `json:"repeats,omitempty"`
 	// Proposes has, by fact, the values that the sender may not set. Only an event on ProposalsChannel has any.
 	Proposes map[string]string `json:"proposes,omitempty"`
+	// Submission is set if the payload is not the one that the sender has submitted; see [Event.Submission].
+	Submission string `json:"submission,omitempty"`
 	// Approved is set if the planner has settled a conflict. The event then changes facts whoever owns them.
 	Approved bool `json:"approved,omitempty"`
 	// Combine is set if the event is one of many, as in an import. People then get one message for all of them.

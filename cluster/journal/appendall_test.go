@@ -131,6 +131,7 @@ func TestClusterAppendAll(t *testing.T) {
 	n := startTrio(t)
 	checkCommonOrder(t, 100, n.nodes[:]...)
 	checkRepeats(t, n.nodes[1])
+	checkReusedID(t, n.nodes[0], n.nodes[2])
 
 	// A node of an earlier release disables atomic batches when it starts.
 	js, err := jetstream.New(n.client(0))

@@ -25,6 +25,13 @@ func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error)
 	return j.events.Append(ctx, ev)
 }
 
+// RefuseReusedIDs returns a context in which Append and AppendAll fail with a *ReusedIDError if a duplicate differs from its
+// original; see [event.Event.Submission]. AppendAll then stores the event on none of its channels.
+func RefuseReusedIDs(ctx context.Context) context.Context { return eventlog.RefuseReusedIDs(ctx) }
+
+// ReusedIDError means that a recent event on the same channel has the same ID and other contents.
+type ReusedIDError = eventlog.ReusedIDError
+
 // Last returns the sequence of the channel's newest event, or 0 if it has none.
 func (j *Journal) Last(ctx context.Context, channel string) (uint64, error) {
 	return j.events.Last(ctx, channel)

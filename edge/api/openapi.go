@@ -108,12 +108,12 @@ func document(doc *huma.OpenAPI) {
 	doc.AddOperation(&huma.Operation{
 		OperationID: "publish", Method: http.MethodPost, Path: "/api/channels/{name}/publish", Tags: []string{"channels"}, Security: needs(access.ChannelsPublish),
 		Summary:     "Publish an event",
-		Description: "Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, another event with the same id on the same channel is reported as a duplicate.",
+		Description: "Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, a repeat on the same channel is reported as a duplicate, and a different event with that id is refused with id_reused.",
 		Parameters:  []*huma.Param{path("name", "The channel, such as supplier:dashboard:42."), waiting, idempotencyParam()},
 		RequestBody: &huma.RequestBody{Required: true, Content: jsonBody(schema(reflect.TypeFor[Publication](), "Publication"))},
 		Responses: map[string]*huma.Response{
 			"202":     {Description: "The event was stored", Content: receipt},
-			"200":     {Description: "An event with this id was already stored", Content: receipt},
+			"200":     {Description: "The event was already stored", Content: receipt},
 			"default": problemResponse(doc),
 		},
 	})

@@ -33,7 +33,7 @@ type Outcome struct {
 // not confirm an event, the later events that are linked to it by shared channels are not attempted, so that a
 // retry preserves the order.
 func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
-	ctx = journal.Patient(ctx)
+	ctx = journal.RefuseReusedIDs(journal.Patient(ctx))
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
 	copies := make([]channelCopy, 0, len(all))

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -13,9 +14,9 @@ type Draft struct {
 	Channel string
 	Type    string
 	Payload json.RawMessage
-	// ID makes publishing idempotent. For ten minutes, the log reports another event with the same id on the
-	// same channel as a duplicate. Webhook events are deduplicated across all channels. An id has 1 to 128
-	// characters from A-Za-z0-9._:- and defaults to a new UUIDv7.
+	// ID makes publishing idempotent. For ten minutes, the log reports a repeat of the event on the same channel as a
+	// duplicate, and a different event with that id is rejected. Webhook events are deduplicated across all channels.
+	// An id has 1 to 128 characters from A-Za-z0-9._:- and defaults to a new UUIDv7.
 	ID string
 	// OccurredAt is when the event happened. The default is now.
 	OccurredAt time.Time
@@ -46,6 +47,12 @@ type Draft struct {
 	Unattended bool
 }
 
+// choosesID reports whether the draft's ID is its sender's choice. wedsync derives those of webhooks and of its own events, whose
+// payloads may change between attempts.
+func (d *Draft) choosesID() bool {
+	return d.ID != "" && d.Source != event.SystemSource && !strings.HasPrefix(d.Source, event.WebhookSource)
+}
+
 // Author is the authenticated sender of a draft.
 type Author interface {
 	// Author returns the [event.Event.Author] of the sender's event on the channel. weddingIDs is the result of
@@ -57,7 +64,7 @@ type Author interface {
 type Receipt struct {
 	ID  string `json:"id"`
 	Seq uint64 `json:"seq"` // for a duplicate, the sequence number of the original
-	// Duplicate reports that the channel already had an event with this id, so nothing was appended.
+	// Duplicate reports that the channel already had this event, so nothing was appended.
 	Duplicate bool `json:"duplicate,omitempty"`
 	// Warning is the result of [Guard.Check]. A broadcast has it in its Outcome instead.
 	Warning string `json:"-"`

@@ -37,7 +37,11 @@ func (in *Ingest) guard(ctx context.Context, d *Draft, copies ...*event.Event) (
 	if in.cfg.Guard == nil {
 		return "", nil
 	}
+	submitted := *copies[0]
 	warning, err := in.cfg.Guard.Check(ctx, copies, !d.Unattended)
+	for _, ev := range copies {
+		ev.KeepSubmission(&submitted)
+	}
 	refusal, refused := errors.AsType[*event.RefusalError](err)
 	switch {
 	case !refused:

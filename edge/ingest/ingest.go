@@ -108,6 +108,9 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej != nil {
 		return Receipt{}, rej
 	}
+	if d.choosesID() {
+		ctx = journal.RefuseReusedIDs(ctx)
+	}
 	start := time.Now()
 	done, err := in.cfg.Log.Append(ctx, ev)
 	if err != nil {
@@ -301,7 +304,10 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 	}
 	var overload *event.OverloadError
 	var full *journal.FullError
+	var reused *journal.ReusedIDError
 	switch {
+	case errors.As(err, &reused):
+		return rej(problem.IDReused, 0, reused.Error()+"; give each event its own id")
 	case errors.As(err, &overload):
 		return rej(problem.LogUnavailable, overload.RetryAfter, overload.Error())
 	case errors.As(err, &full):

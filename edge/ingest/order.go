@@ -123,7 +123,7 @@ func nextAppend(group []channelCopy) (events []*event.Event, size int) {
 			needed *= len(c.outcome.Receipts)
 		}
 		full := size+needed > maxAppendBytes || c.at == 0 && i >= appendEvents
-		if i > 0 && full {
+		if i > 0 && (full || c.at == 0 && c.ev.ID == group[i-1].ev.ID) { // the log would take a repeated ID for a further copy
 			break
 		}
 		events, size = append(events, c.ev), size+len(c.ev.Payload)

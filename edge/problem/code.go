@@ -44,6 +44,7 @@ const (
 	ChannelReserved   = "channel_reserved"
 	TypeInvalid       = "type_invalid"
 	IDInvalid         = "id_invalid"
+	IDReused          = "id_reused"
 	OccurredAtInvalid = "occurred_at_invalid"
 	ContextInvalid    = "context_invalid"
 	PayloadNotObject  = "payload_not_object"
@@ -216,6 +217,7 @@ var table = map[string]Kind{
 	ChannelReserved:   {Status: 403, Title: "This channel is reserved for system events"},
 	TypeInvalid:       {Status: 422, Title: "The event type is not valid"},
 	IDInvalid:         {Status: 422, Title: "The event id is not valid"},
+	IDReused:          {Status: 409, Title: "The event id belongs to a different event"},
 	OccurredAtInvalid: {Status: 422, Title: "The event time is out of range"},
 	ContextInvalid:    {Status: 422, Title: "A correlation id, wedding id or trace context is not valid"},
 	PayloadNotObject:  {Status: 422, Title: "The payload is not a JSON object"},

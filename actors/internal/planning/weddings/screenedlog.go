@@ -29,7 +29,7 @@ func (l ScreenedLog) Append(ctx context.Context, ev *event.Event) (journal.Appen
 		return journal.Appended{}, err
 	}
 	defer done()
-	proposal := l.s.Screen(ctx, ev)
+	proposal := l.screen(ctx, ev)
 	appended, err := l.s.Journal.Append(ctx, ev)
 	if err == nil && proposal != nil {
 		l.propose(ctx, proposal)
@@ -47,7 +47,7 @@ func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]jo
 		return nil, err
 	}
 	defer done()
-	proposals := collect.Map(events, func(ev *event.Event) *event.Event { return l.s.Screen(ctx, ev) })
+	proposals := collect.Map(events, func(ev *event.Event) *event.Event { return l.screen(ctx, ev) })
 	appended, err := l.s.Journal.AppendAll(ctx, events)
 	for _, proposal := range proposals[:len(appended)] {
 		if proposal != nil {
@@ -55,6 +55,13 @@ func (l ScreenedLog) AppendAll(ctx context.Context, events []*event.Event) ([]jo
 		}
 	}
 	return appended, err
+}
+
+func (l ScreenedLog) screen(ctx context.Context, ev *event.Event) (proposal *event.Event) {
+	submitted := *ev
+	proposal = l.s.Screen(ctx, ev)
+	ev.KeepSubmission(&submitted)
+	return proposal
 }
 
 // propose appends the refused part of a published event. A failure is only logged, because the request has had an effect.

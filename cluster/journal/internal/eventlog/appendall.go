@@ -84,6 +84,9 @@ func eachPublish(ctx context.Context, all []encodedEvent, write func(context.Con
 
 // writeCopies writes the copies of one event on a single node.
 func (el *Log) writeCopies(ctx context.Context, copies []encodedEvent) ([]stream.Ack, error) {
+	if err := el.checkCopies(ctx, copies[1:]); err != nil {
+		return nil, err
+	}
 	if copies[0].Copies > 1 {
 		p := new(shardbuffer.Publication)
 		defer p.Close()
@@ -100,9 +103,12 @@ func (el *Log) writeCopies(ctx context.Context, copies []encodedEvent) ([]stream
 	copies[0].publication.Close() // the shards must not wait for retries
 	for i, a := range tried {
 		if a.Seq == 0 {
-			if a, err = el.writeEvent(ctx, others[i], i < sent); err != nil {
-				return stored, err
-			}
+			a, err = el.writeEvent(ctx, others[i], i < sent)
+		} else {
+			err = el.checkDuplicate(ctx, others[i].Event, a)
+		}
+		if err != nil {
+			return stored, err
 		}
 		stored = append(stored, a)
 	}
@@ -166,6 +172,11 @@ func (el *Log) writeAtomically(ctx context.Context, all []encodedEvent, repeated
 	case !logerr.HasCode(err, codeBatchDuplicate, codeBatchDisabled, codeBatchTooLarge) && !errors.Is(stream.KindOf(err), stream.ErrTooLarge):
 		return nil, el.Jet.Fail("appending events", err)
 	case copiesOfFirst(all) == len(all):
+		if logerr.HasCode(err, codeBatchDuplicate) {
+			if err := el.checkCopies(ctx, all[1:]); err != nil {
+				return nil, err
+			}
+		}
 		return el.writeEach(ctx, all, repeated)
 	}
 	return eachPublish(ctx, all, func(ctx context.Context, copies []encodedEvent) ([]stream.Ack, error) {

@@ -97,6 +97,15 @@ func (el *Log) prepareEvent(ev *event.Event) (encodedEvent, error) {
 
 // writeEvent is like Append, but does not sync. sent is true if the caller may have stored the event already.
 func (el *Log) writeEvent(ctx context.Context, e encodedEvent, sent bool) (stream.Ack, error) {
+	at, err := el.writeOnce(ctx, e, sent)
+	if err != nil {
+		return at, err
+	}
+	return at, el.checkDuplicate(ctx, e.Event, at)
+}
+
+// writeOnce stores an event unless its ID is taken.
+func (el *Log) writeOnce(ctx context.Context, e encodedEvent, sent bool) (stream.Ack, error) {
 	ev, data := e.Event, e.data
 	begun, key := time.Now(), ev.DedupKey()
 	if el.Jet.Alone && len(data) <= layout.MaxMessage { // a larger event is rejected below

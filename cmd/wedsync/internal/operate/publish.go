@@ -21,7 +21,7 @@ type PublishCmd struct {
 	Channel     string    `arg:"" help:"Channel, such as supplier:dashboard:42."`
 	Type        string    `arg:"" help:"Event type, such as timeline.updated."`
 	Payload     string    `arg:"" optional:"" default:"{}" help:"A JSON object; @FILE reads it from a file, - from standard input."`
-	ID          string    `help:"Event ID for deduplication. An event is ignored if the channel received the same ID in the last ten minutes." placeholder:"ID"`
+	ID          string    `help:"Event ID for deduplication. For ten minutes, the channel ignores a repeat, and refuses a different event with this ID." placeholder:"ID"`
 	Wedding     string    `help:"Wedding that the event belongs to. Default: the payload's weddingId or coupleId." placeholder:"ID"`
 	Correlation string    `help:"Correlation ID. Default: the event ID." placeholder:"ID"`
 	OccurredAt  time.Time `help:"When it happened, in RFC 3339. Default: now." placeholder:"TIME"`
