@@ -66,6 +66,7 @@ type Config struct {
 	Wedding func(id string) *wedding.Entry
 	// FindWeddings searches the index of weddings. Optional.
 	FindWeddings func(context.Context, wedding.Query) ([]*wedding.Entry, error)
+	Setup        Setup // optional; it needs FindWeddings
 	// Troubles returns why components are unhealthy, by node and component.
 	Troubles func(ctx context.Context) map[string]map[string]string
 	// Filling returns the parts of the log that are nearly full.

@@ -74,6 +74,7 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		f.Began, _ = x.cfg.Began(ctx) // on error, incidents start now
 		x.addUnapplied(ctx, f)
 		x.addLoops(ctx, f)
+		x.addMissingSettings(ctx, f)
 	}
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {

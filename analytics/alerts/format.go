@@ -3,6 +3,7 @@ package alerts
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -51,4 +52,16 @@ func counted(n uint64, one, many string) string {
 		return "1 " + one
 	}
 	return number(n) + " " + many
+}
+
+// namesShown is the number of weddings or agencies that an incident names.
+const namesShown = 5
+
+// firstNames lists the first names, and counts the others.
+func firstNames(all []string) string {
+	names := strings.Join(all[:min(len(all), namesShown)], ", ")
+	if more := len(all) - namesShown; more > 0 {
+		names += " and " + number(uint64(more)) + " more"
+	}
+	return names
 }

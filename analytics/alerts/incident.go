@@ -28,13 +28,14 @@ const (
 	Outbox    Kind = "outbox"    // rows of the outbox in the product's database are delayed or invalid
 	Jobs      Kind = "jobs"      // background jobs of a node panic repeatedly
 	Loop      Kind = "loop"      // the product writes its own changes of weddings back
+	Setup     Kind = "setup"     // a setting needs an admin's attention
 )
 
 // Incident is an active problem. The admin page, the API, the command line and alerts all report the same
 // incidents with the same text. Each vendor has at most one.
 type Incident struct {
 	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
-	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late."`
+	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,ceiling,node,full,unapplied,outbox,jobs,loop,behind,setup" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. ceiling: an account is near its daily ceiling, or has reached it. node: a node is down, is unfit, or is not processing all of its shards. full: part of the log or a node's disk is nearly full. unapplied: accepted events are missing from their weddings. outbox: rows of the outbox in your database are delayed or invalid. jobs: background jobs of a node panic repeatedly. loop: your webhook handler seems to write its own changes of weddings back. behind: wedsync's own limits make events or deliveries late. setup: a setting needs an admin's attention."`
 	Vendor       string    `json:"vendor,omitempty" doc:"The affected vendor."`
 	Text         string    `json:"text" doc:"A one-sentence description of the incident."`
 	What         string    `json:"what" doc:"The part of text before the start time."`
@@ -72,6 +73,7 @@ type Facts struct {
 	Jobs           []FailingJobs
 	Damage         []Damage
 	Unreviewed     Unreviewed
+	Missing        MissingSettings
 	Looping        []string             // the IDs of the weddings that change in a loop
 	Stuck, Dropped Events               // the events that their weddings cannot take, and those that have left the log before they were applied
 	Began          map[string]time.Time // incident start times recorded by a Watch, by id
@@ -170,6 +172,7 @@ func (f *Facts) system() (all []Incident) {
 	if len(f.Looping) > 0 {
 		all = append(all, loopIncident(f.Looping))
 	}
+	all = append(all, f.Missing.incidents()...)
 	for _, j := range f.Jobs {
 		all = append(all, j.incident())
 	}
@@ -220,7 +223,7 @@ func Incidents(f Facts) []Incident {
 			all[i].Text += ": " + all[i].Effect
 		}
 	}
-	order := []Kind{LogDown, Down, Refused, Failing, Behind, Late, Outbox, Unapplied, Loop, Jobs, Ceiling, NodeDown, Full}
+	order := []Kind{LogDown, Down, Refused, Failing, Behind, Late, Outbox, Unapplied, Loop, Jobs, Ceiling, NodeDown, Full, Setup}
 	slices.SortFunc(all, func(a, b Incident) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(b.Waiting, a.Waiting), cmp.Compare(a.ID, b.ID))
 	})

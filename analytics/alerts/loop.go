@@ -1,16 +1,8 @@
 package alerts
 
-import "strings"
-
-// loopsNamed is the number of weddings that the incident names. One faulty handler can affect all weddings.
-const loopsNamed = 5
-
 // loopIncident returns the incident about some weddings that change in a loop.
 func loopIncident(weddings []string) Incident {
-	names := strings.Join(weddings[:min(len(weddings), loopsNamed)], ", ")
-	if more := len(weddings) - loopsNamed; more > 0 {
-		names += " and " + number(uint64(more)) + " more"
-	}
+	names := firstNames(weddings)
 	subject := "The wedding " + names + " has"
 	if len(weddings) > 1 {
 		subject = "The weddings " + names + " have"

@@ -40,11 +40,11 @@ func play(t *testing.T, test func(*stack), flags ...string) {
 	}
 }
 
-// mails returns the distinct mails that have arrived.
+// mails returns the distinct mails that suppliers have received.
 func (s *stack) mails() (all []mail) {
 	for _, r := range s.mail.Received() {
-		if r.Taken && r.Repeat == 0 {
-			all = append(all, mailOf(r))
+		if m := mailOf(r); r.Taken && r.Repeat == 0 && m.to != plannerAddress {
+			all = append(all, m)
 		}
 	}
 	return all

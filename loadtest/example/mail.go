@@ -8,6 +8,9 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
+// plannerAddress is notified when a supplier declines or replies.
+const plannerAddress = "planner@agency.example"
+
 // A mail is a message that the mail server has accepted.
 type mail struct {
 	to, subject string

@@ -89,6 +89,7 @@ func (s *stack) startNode(ctx context.Context) {
 	flags := []string{
 		"--set", "outbox.dsn=" + s.db.DSN("wedsync", pgtest.ServerPort),
 		"--set", "ws.origins=" + s.productURL(),
+		"--set", "planner.email=" + plannerAddress,
 		"--set", "portal.url=http://" + s.nodeAddr,
 		"--set", "portal.accounts=" + mailAccount,
 		"--set", "delivery.allowPrivate=127.0.0.0/8",

@@ -2,6 +2,7 @@ package season_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -143,7 +144,7 @@ func (c *crowd) expect(informed, dead int) {
 }
 
 func (c *crowd) expectWorking() {
-	incidents := list[alerts.Incident](&c.stage, "/api/incidents")
+	incidents := c.faults()
 	if h := c.health(); h.Words() != "healthy" || h.Shared.Pending > 0 || len(incidents) > 0 {
 		must.Failf("the account should work: %+v, incidents: %+v", h, incidents)
 	}
@@ -151,7 +152,7 @@ func (c *crowd) expectWorking() {
 
 // expectStopped checks that the account reports the outage, and that its addresses only refer to it.
 func (c *crowd) expectStopped(kind alerts.Kind, pending uint64) {
-	incidents := list[alerts.Incident](&c.stage, "/api/incidents")
+	incidents := c.faults()
 	if len(incidents) != 1 || incidents[0].Kind != kind || incidents[0].Integrations != 1 || incidents[0].Waiting != pending || incidents[0].Weddings != 1 {
 		must.Failf("want one incident of the kind %s with %d events: %+v", kind, pending, incidents)
 	}
@@ -239,4 +240,9 @@ func (c *crowd) oneToken() {
 	c.move()
 	c.expect(crowdSize, 0)
 	c.tell("%d tokens after a revocation", grants.Load())
+}
+
+// faults returns the incidents, except the one that says that the scene has no planner.
+func (s *stage) faults() []alerts.Incident {
+	return slices.DeleteFunc(list[alerts.Incident](s, "/api/incidents"), func(i alerts.Incident) bool { return i.ID == "setup:planner" || i.ID == "setup:agencies" })
 }

@@ -93,7 +93,7 @@ func (c *crowd) unexplained(fault vendors.Fault, state string) {
 		must.Failf("%d retries in %d seconds", retries, seconds)
 	}
 	c.expectRetrying(state, crowdSize)
-	incidents := list[alerts.Incident](&c.stage, "/api/incidents")
+	incidents := c.faults()
 	if len(incidents) != 1 || incidents[0].Kind != alerts.Refused || incidents[0].Waiting != crowdSize {
 		must.Failf("want one incident about the refusals: %+v", incidents)
 	}

@@ -2,11 +2,9 @@ package node
 
 import (
 	"cmp"
-	"encoding/json"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/address"
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
@@ -49,27 +47,10 @@ func (c Config) plannerPhone() string {
 	return number
 }
 
-// checkPlanner warns if the planner would miss what she must see, or if reminders would not do their job.
+// checkPlanner warns of the planner's addresses to which no account can send.
 func (n *Node) checkPlanner() {
-	s := n.Registry.Settings()
-	if s.Reminds() && s.URL == "" {
-		n.log.Warn().Msg("reminders are on, but portal.url is not set, so their links point to this node's own address")
-	}
 	for _, to := range n.Registry.PlannerUnreachable() {
 		n.log.Warn().Str("address", to).
 			Msg("no account can send to the planner's address; connect an email, SMS or WhatsApp integration without an owner, and list it in portal.accounts")
-	}
-	if !s.Reminds() || s.PlannerEmail+s.PlannerMobile != "" || len(n.apiKeys.Planners("")) > 0 {
-		return
-	}
-	var missed []string
-	for _, eventType := range []string{event.WeddingCallNeeded, event.WeddingDeclined, event.WeddingConflict, event.WeddingReplied} {
-		chosen, conditional := n.Registry.Explain(&event.Event{Channel: event.PlannerChannel + "any", Type: eventType, Payload: json.RawMessage(`{}`)})
-		if len(chosen)+len(conditional) == 0 {
-			missed = append(missed, eventType)
-		}
-	}
-	if len(missed) > 0 {
-		n.log.Warn().Strs("types", missed).Msg("reminders are on, but these events do not reach the planner; set planner.email or planner.mobile")
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-const setupPath = "/admin/setup"
+const setupPath = site.SetupPath
 
 func (h *Handler) routeSetup(s *site.Router) {
 	s.Page(site.Page{Path: setupPath, Name: "Settings", Icon: "settings", Scope: access.SettingsWrite, Planners: true, Show: h.setup})

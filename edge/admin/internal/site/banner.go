@@ -97,6 +97,8 @@ func remedy(v *Visit, i *alerts.Incident) (to, name string) {
 		return HomePath + "#backlog", "Show the backlog"
 	case i.Kind == alerts.Unapplied && i.ID == "review" && v.SeesWeddings():
 		return WeddingsPath, "Show weddings"
+	case i.Kind == alerts.Setup:
+		return SetupPath, "Open Settings"
 	case i.Kind == alerts.Loop:
 		return URL(HomePath, map[string]string{"vendor": "webhook"}), "Show webhooks"
 	case slices.Contains([]alerts.Kind{alerts.LogDown, alerts.NodeDown, alerts.Full, alerts.Unapplied, alerts.Outbox}, i.Kind):

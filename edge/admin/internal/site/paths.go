@@ -15,6 +15,7 @@ const (
 	SuppliersPath       = "/admin/suppliers"
 	SupplierPath        = "/admin/supplier"
 	ImportSuppliersPath = SuppliersPath + "/import"
+	SetupPath           = "/admin/setup"
 	PeoplePath          = "/admin/people"
 	DeliveriesPath      = "/admin/deliveries"
 	DeadPath            = "/admin/dead-letters"

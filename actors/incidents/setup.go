@@ -1,0 +1,65 @@
+package incidents
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics/alerts"
+)
+
+// Setup says whom messages reach. [*registry.Registry] implements it.
+type Setup interface {
+	Settings() *registry.Settings
+	ReachesPerson(owner map[string]string) bool
+	ReachesPlanner(agency string) bool
+}
+
+// addMissingSettings adds the settings without which suppliers cannot answer their messages, or no planner gets the answers.
+func (x *Finder) addMissingSettings(ctx context.Context, f *alerts.Facts) {
+	if x.cfg.Setup == nil {
+		return
+	}
+	for _, agency := range x.messagingAgencies(ctx, f) {
+		f.Missing.URL = x.cfg.Setup.Settings().URL == ""
+		switch {
+		case x.cfg.Setup.ReachesPlanner(agency):
+		case agency == "":
+			f.Missing.Planner = true
+		default:
+			f.Missing.Agencies = append(f.Missing.Agencies, agency)
+		}
+	}
+}
+
+// messagingAgencies returns the agencies that have an upcoming wedding with a supplier who gets messages, sorted. The empty ID
+// stands for the installation. The next call retries after an error.
+func (x *Finder) messagingAgencies(ctx context.Context, f *alerts.Facts) (agencies []string) {
+	upcoming := map[string][][]string{} // the owners of each wedding's participants, by agency
+	_, _ = x.cfg.FindWeddings(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
+		if !e.Cancelled && e.OnOrAfter(f.Now) && event.LoadRun(e.ID) == "" {
+			upcoming[e.Agency] = append(upcoming[e.Agency], e.Owners)
+		}
+		return false // a result would be copied and sorted
+	}})
+	for agency, teams := range upcoming {
+		if slices.ContainsFunc(teams, func(owners []string) bool { return slices.ContainsFunc(owners, x.getsMessages) }) {
+			agencies = append(agencies, agency)
+		}
+	}
+	slices.Sort(agencies)
+	return agencies
+}
+
+// getsMessages reports whether an owner, in the form of [wedding.Owner.String], is a supplier with an address.
+func (x *Finder) getsMessages(owner string) bool {
+	for variable := range strings.SplitSeq(owner, ",") {
+		if id, ok := strings.CutPrefix(variable, wedding.SupplierVar+"="); ok {
+			return x.cfg.Setup.ReachesPerson(wedding.Owner{wedding.SupplierVar: id})
+		}
+	}
+	return false
+}
