@@ -176,7 +176,7 @@ func integrationBody(v *site.Visit, x *integrationView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if v.May(access.IntegrationsWrite) {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 14, "<section class=\"card\" aria-labelledby=\"delete-title\"><h2 id=\"delete-title\">Delete</h2><p class=\"dim\">Deleting is permanent. To stop deliveries temporarily, pause the integration instead.</p><div class=\"row\"><button class=\"danger\" data-dialog=\"delete\">Delete…</button></div></section>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 14, "<section class=\"card\" aria-labelledby=\"deletion-title\"><h2 id=\"deletion-title\">Delete</h2><p class=\"dim\">Deleting is permanent. To stop deliveries temporarily, pause the integration instead.</p><div class=\"row\"><button class=\"danger\" data-dialog=\"delete\">Delete…</button></div></section>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
