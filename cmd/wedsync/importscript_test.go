@@ -55,6 +55,18 @@ func TestAScriptNeedsYesToNotifyPeople(t *testing.T) {
 	o.expect("", importOf(t, "ID,Couple\nw2,Kim & Lu\n"), exitOK, "1 created")
 }
 
+func TestAnImportAsksBeforeItMovesAWeddingToThePast(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	const imports, head = "weddings import - --yes", "ID,Couple,Date\n"
+	o.expect(head+"w1,Ida & Bo,YEAR-06-19\nw2,Kim & Lu,YEAR-07-17\nw3,Mo & Jo,2019-05-04\n", imports, exitOK, "3 created")
+	const moved = head + "w1,Ida & Bo,2017-06-19\nw2,Kim & Lu,2017-07-17\n"
+	o.expect(moved, imports, exitUsage, "--answer 2.past=file", "nothing was changed")
+	o.expect(moved, imports+" --answer 2.past=wedsync --answer 3.past=file", exitOK, "1 updated")
+	o.has(o.send("", "GET", "/api/weddings/w1", ""), `"start":"YEAR-06-19"`)
+	o.has(o.send("", "GET", "/api/weddings/w2", ""), `"start":"2017-07-17"`)
+}
+
 func TestAnEmptyFileIsNamed(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)

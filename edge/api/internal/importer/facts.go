@@ -54,6 +54,9 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 		case !apply && im.export: // the planner may have typed the value again
 			apply = im.prefersFile(r, name, factOf(name, view), c, factOf(name, view)+" stays as it is")
 		}
+		if apply && name == wedding.FactStart {
+			apply = im.confirmsPast(r, w, view)
+		}
 		if w.Version == 0 { // a new wedding has no status yet
 			c.Old = ""
 		}
@@ -96,6 +99,25 @@ func valueIn(view *wedding.View, name string) string {
 func factOf(name string, view *wedding.View) string {
 	d, _ := fact.Named(name)
 	return "the " + cmp.Or(d.Words(), name) + " of " + view.Couple
+}
+
+// confirmsPast reports whether a row's start may be applied. It asks if that would move an upcoming wedding to a past day.
+func (im *importer) confirmsPast(r *ImportedRow, w *wedding.Wedding, view *wedding.View) bool {
+	if w.Version == 0 || w.Over(im.Now()) || !im.isPast(r) || !im.planner {
+		return true
+	}
+	answer := im.ask(r, ImportQuestion{
+		ID: r.questionID("past"), Text: fmt.Sprintf("Line %d: the wedding of %s would move to %s, which is in the past. Is that right?", r.Line, view.Couple, r.day()),
+		Choices: []ImportChoice{{"wedsync", "No, keep its date"}, {"file", "Yes, it has taken place"}},
+	})
+	if answer == "file" {
+		r.cells["past"] = json.RawMessage("true")
+	}
+	return answer == "file"
+}
+
+func (im *importer) isPast(r *ImportedRow) bool {
+	return r.Start != "" && r.day() < im.Now().Format(time.DateOnly)
 }
 
 // endsPostponement asks whether a date that was typed into an export is the new date of a postponed wedding.

@@ -107,7 +107,7 @@ func (im *importer) compare(ctx context.Context, r *ImportedRow) error {
 			return nil
 		}
 		r.Action = ImportCreate
-		if !im.Basic && im.Step == "" && r.Start != "" && r.day() < im.Now().Format(time.DateOnly) {
+		if !im.Basic && im.Step == "" && im.isPast(r) {
 			r.doubt("%s is in the past; check that the column has the wedding's date", r.day())
 		}
 	}
