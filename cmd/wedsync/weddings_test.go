@@ -86,7 +86,7 @@ func TestWeddingsImportListAndShow(t *testing.T) {
 	o.expect("", "weddings --from YEAR-07-01 --to YEAR-07-31", exitOK, "status w2 Ana & Li YEAR-07-17 Castle - planned")
 
 	file := filepath.Join(t.TempDir(), "changes.csv")
-	if err := os.WriteFile(file, []byte(nextYearIn("ID,Date,Venue\nw1,YEAR-06-19,Mill\n")), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(nextYearIn("ID,Date,Venue,Capacity\nw1,YEAR-06-19,Mill,80\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	o.expect("", "weddings import "+file, exitUsage, "1 to update", "nothing was changed")

@@ -67,8 +67,10 @@ func (im *importer) compareFacts(r *ImportedRow, w *wedding.Wedding, view *weddi
 			delete(r.cells, name)
 		}
 	}
-	for name, cell := range all { // a new venue would drop the room that the file still has
-		if d, _ := fact.Named(name); r.cells[d.Within] != nil && sameCell(valueIn(view, name), resource.PlainValue(cell)) {
+	for name, cell := range all { // a new venue would drop the room and the capacity that the file still has
+		d, _ := fact.Named(name)
+		goesWithPlace := d.Within == wedding.FactPlace || name == wedding.FactCapacity
+		if goesWithPlace && r.cells[wedding.FactPlace] != nil && sameCell(valueIn(view, name), resource.PlainValue(cell)) {
 			r.cells[name] = cell
 		}
 	}
