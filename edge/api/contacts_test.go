@@ -92,6 +92,7 @@ func TestOneCallMakesASupplierReachable(t *testing.T) {
 	const body = `{"name":"Jörg Huber","role":"band","email":" joerg@blasmusik.example ","mobile":"0664 / 123 45 67"}`
 	var joined sync.WaitGroup
 	for _, id := range []string{"c1", "c2", "c3"} { // an import adds one supplier to many weddings at once
+		d.patch(t, id, `{"timeZone":"UTC"}`)
 		joined.Go(func() {
 			if a := d.act("PUT", "weddings/"+id+"/participants/b7", body); a.status != http.StatusOK || !strings.Contains(a.body, `"mobile":"+436641234567"`) {
 				t.Errorf("%d %s", a.status, a.body)

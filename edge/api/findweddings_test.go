@@ -74,7 +74,7 @@ func TestPlannerListsOneSuppliersWeddings(t *testing.T) {
 func TestAWrongIndexEntryShowsNoStrangersWedding(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
-	into[struct{}](t, n.do(t, "PUT", "/api/weddings/a/participants/4", `{}`))
+	n.join(t, "a", "4", `{}`)
 	if err := n.journal.Weddings().SaveEntry(t.Context(), "a", []byte(`{"owners":["supplierId=4","supplierId=5"]}`)); err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,7 @@ func (a *API) routeParticipants(r router) {
 		details("A supplier's API key sees only that supplier's entry."))
 	handle(r, "put-participant", "PUT /api/weddings/{id}/participants/{participant}", a.putParticipant, needs(access.WeddingsWrite),
 		"Add or update a participant",
-		details("Lets the supplier see the wedding, which is created if there is none. No event is published on the supplier's channel."+plannersOnlyDoc))
+		details("Lets the supplier see the wedding, which must exist. No event is published on the supplier's channel."+plannersOnlyDoc))
 	handle(r, "delete-participant", "DELETE /api/weddings/{id}/participants/{participant}", a.deleteParticipant, needs(access.WeddingsWrite),
 		"Remove a participant",
 		details("The supplier becomes a participant again only by being added, or if the product later publishes booking.confirmed for the supplier."+plannersOnlyDoc))
@@ -110,6 +110,9 @@ func unknownParticipant(id, participant string) error {
 const decidesParticipants = "only the product decides who works on a wedding"
 
 func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (*body[Participant], error) {
+	if _, _, err := a.visibleWedding(ctx, in.ID); err != nil && callerOf(ctx).Plans() { // any other caller is refused below
+		return nil, err
+	}
 	p, err := a.storeParticipant(ctx, in)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"context"
+	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
@@ -62,8 +63,12 @@ func (n *node) patch(t *testing.T, id, body string, header ...string) api.Patche
 	return into[api.PatchedWedding](t, n.do(t, "PATCH", "/api/weddings/"+id, body, header...))
 }
 
+// join adds a participant to a wedding, which it creates if necessary.
 func (n *node) join(t *testing.T, id, participant, body string) api.Participant {
 	t.Helper()
+	if n.do(t, "GET", "/api/weddings/"+id, "").status == http.StatusNotFound {
+		n.patch(t, id, `{"timeZone":"UTC"}`)
+	}
 	return into[api.Participant](t, n.do(t, "PUT", "/api/weddings/"+id+"/participants/"+participant, body))
 }
 

@@ -51,6 +51,7 @@ func (s *clusterStage) plan() {
 }
 
 func (s *clusterStage) bookSuppliers() {
+	s.call(http.MethodPatch, clusterWeddingPath, map[string]string{"couple": "Amélie & Jonas"}, nil)
 	var ids []string
 	for _, to := range clusterSuppliers {
 		in, secrets := s.Vendors.Lookup(to.vendor).Integration(to.integration)

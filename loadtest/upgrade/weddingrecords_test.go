@@ -69,6 +69,7 @@ func TestWeddingsOutliveTheUpgrade(t *testing.T) {
 // invite adds participants who get mail to a wedding, and sets its start. It returns the path of each one's link.
 func (s *fixture) invite(ctx context.Context, id string, start time.Time, participants ...string) map[string]string {
 	s.t.Helper()
+	s.call(ctx, http.MethodPatch, "/api/weddings/"+id, `{"guestCount":40}`) // it must exist, but is too vague for an introduction
 	for _, p := range participants {
 		s.connectMailbox(ctx, p)
 		s.call(ctx, http.MethodPut, "/api/weddings/"+id+"/participants/"+p, fmt.Sprintf(`{"role":%q,"name":"The %s","phone":"+351912345678"}`, p, p))

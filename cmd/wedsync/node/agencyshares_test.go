@@ -86,7 +86,6 @@ func TestAnAgencyUsesOnlyItsShareOfTheWeddings(t *testing.T) {
 		rose.call(fmt.Sprint("PATCH /api/weddings/", i), `{"couple":"Ola & Per"}`)
 	}
 	rose.wantError(weddingShare, "PATCH /api/weddings/extra", `{"couple":"Ola & Per"}`)
-	rose.wantError(weddingShare, "PUT /api/weddings/extra/participants/1", `{}`)
 	rose.wantError(weddingShare, "PATCH /api/weddings/r1", `{"items":{"cake":{"title":"Cake","time":"17:00"}}}`)
 	product.wantError(weddingShare, "PUT /api/weddings/w1/agency", `{"agency":"rose"}`)
 	if events := product.published("agency.rose.extra"); len(events) > 0 {

@@ -14,6 +14,7 @@ import (
 // addBaker adds a supplier whose contact has a role, through another wedding.
 func (a agency) addBaker(id string) {
 	a.t.Helper()
+	a.call("PATCH /api/weddings/other", `{"guestCount":20}`)
 	a.call("PUT /api/weddings/other/participants/"+id, `{"role":"Pâtissier","email":"%s@cakes.test"}`, id)
 }
 

@@ -49,6 +49,7 @@ func TestAnErasureFindsAPersonInWeddingsThatSpellTheAddressDifferentlyOrLackIt(t
 		a.call("PUT /api/mappings/"+id, `{"pattern":"supplier:dashboard:%s","targets":[%s]}`, id, target)
 	}
 	for _, id := range []string{"contact", "owned", "ownerless", "listed", "other"} {
+		a.call("PATCH /api/weddings/of-"+id, `{"guestCount":20}`)
 		a.call(fmt.Sprintf("PUT /api/weddings/of-%s/participants/%[1]s", id), `{"name":"Okafor %s"}`, id)
 	}
 	a.flush()

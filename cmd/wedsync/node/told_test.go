@@ -112,6 +112,9 @@ func TestASystemThatFollowsChangesGetsTheCancellation(t *testing.T) {
 func TestAMissingAddressAndTooManyGuestsNeedThePlanner(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
+	a.wantStatus(http.StatusNotFound, "w11", "PUT /api/weddings/w11/participants/9", `{}`)
+	a.wantStatus(http.StatusNotFound, "w11", "GET /api/weddings/w11", "")
+
 	a.step("PUT w1/participants/9?notify=false", `{}`)
 	a.step("PATCH w1", `{"capacity":64}`)
 	a.wantTexts("Needs you", a.needsYou(), "!w1")

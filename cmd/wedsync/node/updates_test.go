@@ -166,7 +166,7 @@ func TestASystemGetsWhatFollowsFromAChange(t *testing.T) {
 		testnode.Expect(a.Node, field+" "+prefix, func() (any, bool) { return last(field), strings.HasPrefix(fmt.Sprint(last(field)), prefix) })
 		a.awaitRow("crm", inState(wedding.Delivered))
 	}
-	a.call("PUT /api/weddings/w1/participants/23", `{}`)
+	a.call("PUT /api/weddings/w1/participants/23?notify=false", `{}`)
 	a.wantState("crm", wedding.NotNotified)
 	a.call("POST /api/weddings/w1/recipients/crm/ask", "")
 	await("venue", "Boathouse")

@@ -63,6 +63,7 @@ test('manages contacts', async () => {
   assert.deepEqual([changed.name, changed.role, changed.language], ['Zoë Baker', undefined, 'fr'])
   assert.deepEqual((await wedsync.contacts({ owner: created.owner })).items, [changed])
   await assert.rejects(wedsync.changeContact(created.id, { name: 'Z' }, { revision: created.revision }), StaleVersion)
+  await wedsync.patchWedding('j40', { couple: 'Uma & Kai' })
   await assert.rejects(wedsync.setParticipant('j40', { id: 'j40', email: 'zoe@cakes.example' }), /portal\.accounts/)
 
   await assert.rejects(wedsync.removeContact('..'), RangeError)

@@ -6,6 +6,7 @@ const publish = (t, channel, payload) => t.api('POST', `/api/channels/${channel}
 
 // book creates a wedding with a florist, who gets mail, and a DJ, whom nothing reaches.
 async function book(t, id, coupleName) {
+  await t.api('PATCH', `/api/weddings/${id}`, { couple: coupleName });
   await t.api('PUT', `/api/integrations/${id}-mail`, { vendor: 'email', owner: { supplierId: `${id}-florist` }, account: 'sim-email', settings: { to: 'rosa@florist.test' } });
   await t.api('PUT', `/api/mappings/${id}-mail`, { pattern: `supplier:dashboard:${id}-florist`, targets: [{ integration: `${id}-mail` }] });
   await t.api('PUT', `/api/weddings/${id}/participants/${id}-florist`, { name: 'Rosa Klein', role: 'florist', phone: '+49 171 3920001' });
