@@ -145,10 +145,10 @@ func TestAStrangersRecordGetsOnlyHerOwnValues(t *testing.T) {
 	a.wantWorkspaceEntry("startDate:"+a.day(3)[:10], "!Noor", "!Boathouse")
 }
 
-func TestAnEarlierPortalsMappingPassesCancellations(t *testing.T) {
+func TestAnEarlierPortalsMappingPassesRemovals(t *testing.T) {
 	t.Parallel()
 	sum := sha256.Sum256([]byte("vsco\nsupplier:dashboard:pia"))
-	for id, want := range map[string]string{"map_" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])): "[Cancelled]", "admins": "![Cancelled]"} {
+	for id, want := range map[string]string{"map_" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])): "[No longer booked]", "admins": "![No longer booked]"} {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
 			a := openStudio(t)
@@ -156,7 +156,7 @@ func TestAnEarlierPortalsMappingPassesCancellations(t *testing.T) {
 			a.call("PUT /api/mappings/"+id, `{"pattern":"supplier:dashboard:pia","targets":[{"integration":"vsco"}],
 				"types":["timeline.updated","wedding.date_changed","booking.confirmed"]}`)
 			a.engage("w1", "photos", "pia")
-			a.editFacts(`{"status":"cancelled"}`)
+			a.step("DELETE w1/participants/photos", "")
 			a.wantWorkspaceEntry(want)
 		})
 	}
