@@ -141,6 +141,7 @@ func TestRefusedAddressesChangeNothing(t *testing.T) {
 	for _, id := range []string{"sms", "whatsapp"} {
 		must(t, d.registry.Delete(t.Context(), id))
 	}
+	d.patch(t, "c2", `{"couple":"Eva & Max"}`)
 	before := d.configuration()
 	const participant = "/api/weddings/c2/participants/b8"
 	for _, c := range [][4]string{

@@ -52,7 +52,8 @@ func TestPlannerListsOneSuppliersWeddings(t *testing.T) {
 	t.Parallel()
 	n := start(t, withWeddings(t, false))
 	for _, path := range []string{"a/participants/4", "a/participants/42", "b/participants/42", "c/participants/4", "d/participants/4"} {
-		into[struct{}](t, n.do(t, "PUT", "/api/weddings/"+path, `{}`))
+		id, supplier, _ := strings.Cut(path, "/participants/")
+		n.join(t, id, supplier, `{}`)
 	}
 	n.do(t, "DELETE", "/api/weddings/d/participants/4", "")
 	for owner, want := range map[string]string{"supplierId=4": "a c", "supplierId=42,team=north": "a b", "supplierId=5": "", "coupleId=b": "b"} {
