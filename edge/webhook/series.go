@@ -9,10 +9,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// A series is the messages that their IDs do not tell apart: those with the same ID, or those without one on the same channel. A
-// message is a duplicate only if it equals the latest of its series, so a vendor can report 100, 110 and again 100 guests.
+// Messages form a series if they have the same ID, or if they have no ID and the same channel. A message is a duplicate only if it
+// equals the latest message of its series, so a vendor can report 100, 110 and again 100 guests.
 
-// hashBytes is the length of the two hashes in a series' entry: that of its latest message, and that of its history.
+// A series' entry has a hash of the latest message, followed by a hash of the previous entry. Each has hashBytes bytes.
 const hashBytes = 16
 
 func shortHash(data []byte) []byte {
