@@ -39,7 +39,13 @@ func TestReleasedNamesRemain(t *testing.T) {
 }
 
 // retired matches the names for which the changelog gives an upgrade step.
-var retired = regexp.MustCompile(`^weddings\.(strict|notify)$|^\w+ /api/strict-report|^wedsync event-types strict`)
+var retired = regexp.MustCompile(strings.Join([]string{
+	`^weddings\.(strict|notify)$`,
+	`^\w+ /api/strict-report`,
+	`^wedsync event-types strict`,
+	`\.intent\.(aside|guest)\b`,
+	`^wedsync event-types import --check$`,
+}, "|"))
 
 // TestReleasedConfigurationIsValid checks a file with every key that the latest release knows, after the upgrade steps.
 func TestReleasedConfigurationIsValid(t *testing.T) {
