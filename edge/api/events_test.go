@@ -71,7 +71,7 @@ func TestPublishAListOfEvents(t *testing.T) {
 	if items[0].Channels[0].Seq >= items[4].Channels[0].Seq {
 		t.Errorf("the order of a:1 is not that of the list: %s", a.body)
 	}
-	if a := n.do(t, "POST", "/api/events", `{"events":[{"channels":["a:1"],"type":"a.b","payload":{},"id":"x"}]}`); a.status != 200 {
+	if a := n.do(t, "POST", "/api/events", `{"events":[{"channels":["a:1"],"type":"a.b","payload":{"n":2},"id":"x"}]}`); a.status != 200 {
 		t.Errorf("what was there already: %d %s", a.status, a.body)
 	}
 }

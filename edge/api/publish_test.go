@@ -46,9 +46,12 @@ func TestPublish(t *testing.T) {
 	if payload["notes"] != "Tom & Anna <3" {
 		t.Errorf("payload %s", ev.Payload)
 	}
-	again := n.do(t, "POST", publishPath, `{"type":"timeline.updated","payload":{},"id":"my:id-1"}`)
+	again := n.do(t, "POST", publishPath, `{"type":"timeline.updated","payload":{"coupleId":"c1","notes":"<b>Tom</b> & Anna <3"},"id":"my:id-1"}`)
 	if r := into[ingest.Receipt](t, again); again.status != 200 || r != (ingest.Receipt{ID: "my:id-1", Seq: 1, Duplicate: true}) {
 		t.Errorf("again: %d %s", again.status, again.body)
+	}
+	if other := n.do(t, "POST", publishPath, `{"type":"timeline.updated","payload":{},"id":"my:id-1"}`); other.status != 409 {
+		t.Errorf("another payload: %d %s", other.status, other.body)
 	}
 	if n.appended(t) != 1 {
 		t.Errorf("%d events", n.appended(t))
