@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -23,17 +24,31 @@ func shortHash(data []byte) []byte {
 // identify returns the event ID of message i.
 func (h *Handler) identify(ctx context.Context, integration, channel string, b *decoded, i int) (string, error) {
 	m, id := &b.Messages[i], b.messageID(i)
-	series, body := "id\x00"+id, b.body
+	var series string
+	var body []byte
 	switch {
 	case m.ID != "" && m.Body == nil:
 		return eventID(integration, id), nil
 	case m.ID != "":
-		body = m.Body
-	case b.id == "":
-		series = "channel\x00" + channel
+		series, body = "id\x00"+id, withoutTimestamp(m.Body)
+	case b.id != "":
+		series, body = "id\x00"+id, withoutTimestamp(b.body)
+	default:
+		series, body = "channel\x00"+channel, b.body
 	}
 	history, err := h.extend(ctx, eventID(integration, "series\x00"+series), shortHash(body))
 	return eventID(integration, id+string(history)), logFailed(err)
+}
+
+// withoutTimestamp removes the field timestamp from a JSON object, because some senders renew it for each attempt.
+func withoutTimestamp(body []byte) []byte {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(body, &fields) != nil {
+		return body
+	}
+	delete(fields, "timestamp")
+	rest, _ := json.Marshal(fields) // cannot fail: it was just decoded
+	return rest
 }
 
 // extend makes a message the latest of a series, unless it is already. It returns a hash of the series' history, which is empty

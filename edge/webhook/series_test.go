@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -54,6 +55,16 @@ func TestALateRetryWithAnIDIsADuplicate(t *testing.T) {
 	n.order(t, "", `{"id":1,"guests":100}`)
 	n.order(t, "", `{"id":2,"guests":110}`)
 	if a := n.order(t, "", `{"id":1,"guests":100}`); a.status != http.StatusOK || n.appended(t) != 2 {
+		t.Errorf("got %d %s and %d events", a.status, a.body, n.appended(t))
+	}
+}
+
+func TestARetryWithANewTimestampIsADuplicate(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	n.venue(t, nil)
+	n.send(t, "msg_1", capacity(""))
+	if a := n.send(t, "msg_1", strings.Replace(capacity(""), "10:00:00Z", "10:00:05Z", 1)); a.status != http.StatusOK || n.appended(t) != 1 {
 		t.Errorf("got %d %s and %d events", a.status, a.body, n.appended(t))
 	}
 }
