@@ -88,7 +88,7 @@ func (s *Service) factOwners(agency string) map[string]string {
 	owners = maps.Collect(maps.All(owners))
 	owners[facts.Start], owners[facts.Status] = by, by
 	if by == facts.Anyone {
-		for _, name := range append(facts.VenueFacts(), facts.Place, facts.End) {
+		for _, name := range append(facts.VenueFacts(), facts.Place, facts.Capacity, facts.End) {
 			owners[name] = cmp.Or(owners[name], by)
 		}
 	}

@@ -34,7 +34,14 @@ func (s *Service) Needed(st *facts.Statement, routed []Routed) bool {
 }
 
 func (s *Service) changesWedding(st *facts.Statement) bool {
-	return !st.IsEmpty() || links(st) && !s.Index.Linked(st)
+	if !st.IsEmpty() {
+		return true
+	}
+	if !links(st) || s.Index.Linked(st) {
+		return false
+	}
+	exists := func(n event.WeddingName) bool { return s.Index.Lookup(n.String()) != nil }
+	return facts.IsUpdate(st.Event.Type) || slices.ContainsFunc(st.Named(), exists)
 }
 
 // InvolvesStranger reports whether a statement comes from or names an owner who is not known to work on its wedding. Facts
