@@ -67,6 +67,8 @@ type Config struct {
 	// FindWeddings searches the index of weddings. Optional.
 	FindWeddings func(context.Context, wedding.Query) ([]*wedding.Entry, error)
 	Setup        Setup // optional; it needs FindWeddings
+	// Ignored returns the events that an upgrade has stopped from changing weddings. began is zero until their incident is recorded. Optional.
+	Ignored func(ctx context.Context, began time.Time) alerts.IgnoredEvents
 	// Troubles returns why components are unhealthy, by node and component.
 	Troubles func(ctx context.Context) map[string]map[string]string
 	// Filling returns the parts of the log that are nearly full.

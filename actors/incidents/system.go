@@ -75,6 +75,9 @@ func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		x.addUnapplied(ctx, f)
 		x.addLoops(ctx, f)
 		x.addMissingSettings(ctx, f)
+		if x.cfg.Ignored != nil {
+			f.Ignored = x.cfg.Ignored(ctx, f.Began[alerts.IgnoredEventsID])
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {

@@ -1,5 +1,7 @@
 package alerts
 
+import "strings"
+
 // MissingSettings has the settings that are missing although suppliers get messages.
 type MissingSettings struct {
 	URL      bool     // the public address
@@ -28,4 +30,30 @@ func (m MissingSettings) incidents() (all []Incident) {
 		})
 	}
 	return all
+}
+
+// IgnoredEventsID is the ID of the incident about [IgnoredEvents].
+const IgnoredEventsID = "setup:events"
+
+// IgnoredEvents has the event types that changed weddings before an upgrade from 1.7 or earlier, and do not since.
+type IgnoredEvents struct {
+	Undeclared []string
+	ByGuests   []string // tokens without a weddingViewer have published them
+}
+
+func (e IgnoredEvents) incidents() []Incident {
+	var remedies []string
+	if len(e.Undeclared) > 0 {
+		remedies = append(remedies, "declare "+strings.Join(e.Undeclared, ", ")+", with statesFacts if the type should change weddings")
+	}
+	if len(e.ByGuests) > 0 {
+		remedies = append(remedies, "add weddingViewer to the tokens that may publish "+strings.Join(e.ByGuests, ", "))
+	}
+	if len(remedies) == 0 {
+		return nil
+	}
+	return []Incident{{
+		ID: IgnoredEventsID, Kind: Setup, What: "Events that changed weddings before the upgrade have had no effect",
+		was: "events that changed weddings before the upgrade had no effect", Effect: strings.Join(remedies, "; "),
+	}}
 }

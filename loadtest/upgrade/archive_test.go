@@ -208,6 +208,7 @@ func (a *archive) check(ctx context.Context, file string) {
 	if m.RefreshToken != "" {
 		a.checkRenewedTokens(ctx, m.RefreshToken)
 		a.checkOutdatedSupplier(ctx)
+		a.await(ctx, "/api/incidents", "declare rsvp.received", "may publish timeline.updated")
 	}
 	if time.Since(m.Written) < eventAge-time.Hour { // the rest needs the archive's events
 		a.checkResponses(ctx, m.Histories)
