@@ -18,7 +18,7 @@ const delegatingScopes = "weddings:read weddings:write keys:write portals:write 
 // openHalls returns the product. The band plays at the weddings h1 and h2, and the hall "north" hosts h2 and h3.
 func openHalls(t *testing.T) agency {
 	t.Helper()
-	product := openAgency(t)
+	product := openAgency(t, letSuppliersDecide)
 	for _, id := range []string{"h1", "h2", "h3"} {
 		product.call("PATCH /api/weddings/"+id, `{"couple":"Couple %s","start":%q,"place":"Boathouse"}`, id, product.day(20))
 	}
@@ -158,9 +158,9 @@ func TestAnOwnersMappingCannotMakeHerSomebodyElse(t *testing.T) {
 		key := product.withKey("integrations:write mappings:write channels:publish deliveries:read", `,"channels":["`+prefix+`**"],"owner":{`+c.owner+`}`)
 		id := key.call("POST /api/integrations", `{"vendor":"webhook","category":"bookings","disabled":true,"settings":{"url":%q}}`, key.URL()).ID
 		key.call("POST /api/mappings", `{"pattern":%q,"targets":[{"integration":%q}]}`, c.pattern, id)
-		key.emit(c.channel, "timeline.updated", 0, `"venue":"Tent","ceremonyTime":%q`, key.day(20))
-		if got := product.get("weddings/h1").Place; got != c.want {
-			t.Errorf("after an event on %s, the wedding is at %s, want %s", c.channel, got, c.want)
+		status, _ := key.try("POST /api/channels/"+c.channel+"/publish", `{"type":"timeline.updated","payload":{"venue":"Tent","ceremonyTime":%q}}`, key.day(20))
+		if got := product.get("weddings/h1").Place; got != c.want || (status == http.StatusForbidden) != (got != "Tent") {
+			t.Errorf("after %d for an event on %s, the wedding is at %s, want %s", status, c.channel, got, c.want)
 		}
 	}
 }

@@ -199,6 +199,7 @@ func TestAnAgencyHasItsOwnBudgetAndRules(t *testing.T) {
 	if w, _ := product.awaitRowOf("l1", wedding.Delivered); !w.Planned {
 		t.Error("lily has no reminders")
 	}
+	product.call("PATCH /api/settings", `{"movedBy":"anyone"}`)
 	for id, want := range map[string]string{"r1": "Barn", "l1": "Tent"} {
 		supplier := product.asSupplier(map[string]string{"r1": "agency.rose.1", "l1": "agency.lily.1"}[id])
 		if got := supplier.call("PATCH /api/weddings/"+id, `{"place":"Tent"}`); got.Place != want {

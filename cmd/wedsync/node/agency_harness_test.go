@@ -13,14 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/golang-jwt/jwt/v5"
-
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/testnode"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/ws"
-	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
 // agencyKey is the admin key of an agency. It also signs the clients' tokens.
@@ -126,18 +122,6 @@ func (a agency) emit(channel, eventType string, ago time.Duration, fields string
 	r := a.call(publish, "%s", body)
 	a.flush()
 	return r
-}
-
-// emitAsClient publishes over WebSocket, with a token for one pattern.
-func (a agency) emitAsClient(pattern, channel, eventType, fields string) {
-	a.t.Helper()
-	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "kim", "publish": []string{pattern}}).SignedString([]byte(agencyKey))
-	a.must(err)
-	c, err := wsclient.Dial(a.t.Context(), "ws"+strings.TrimPrefix(a.URL(), "http")+ws.Path, token)
-	a.must(err)
-	defer c.Close()
-	a.must(c.Publish(a.t.Context(), channel, wsclient.Event{Type: eventType, Payload: []byte("{" + fields + "}")}))
-	a.Settle()
 }
 
 // book creates a wedding in 40 days, with the suppliers cake and band.

@@ -156,6 +156,6 @@ func TestWithAFullStoreOnlyParticipantsGetMailInTheAgencysName(t *testing.T) {
 	const change = `{"type":"timeline.updated","payload":{"coupleId":"r1","ceremonyTime":%q,"venue":"Quarry"}}`
 	product.call("POST /api/channels/supplier:dashboard:31/publish", change, product.day(30))
 	product.wantTexts("the participant's mail", product.awaitMail("kim@cakes.test", "Quarry"), "office@rose.test", "#aa1144")
-	product.asSupplier("32").call("POST /api/channels/supplier:dashboard:32/publish", change, product.day(30))
+	product.reportAs("32", `"coupleId":"r1","ceremonyTime":%q,"venue":"Quarry"`, product.day(30))
 	product.wantTexts("the stranger's mail", product.awaitMail("ola@cars.test", "Quarry"), "!office@rose.test", "!#aa1144")
 }

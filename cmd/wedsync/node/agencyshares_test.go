@@ -103,9 +103,8 @@ func TestAnAgencyUsesOnlyItsShareOfTheWeddings(t *testing.T) {
 func TestAnAgencysEventsCannotExceedItsShareOfTheWeddings(t *testing.T) {
 	t.Parallel()
 	product, rose, lily := openAgencies(t, withSmallShares)
-	supplier := product.asSupplier("agency.rose.4")
 	for i := range 25 { // each starts a private record
-		supplier.emit("supplier:dashboard:agency.rose.4", "timeline.updated", 0, `"coupleId":"x%d","ceremonyTime":%q`, i, rose.day(9))
+		product.reportAs("agency.rose.4", `"coupleId":"x%d","ceremonyTime":%q`, i, rose.day(9))
 	}
 	private, err := product.System.Weddings().Find(t.Context(), wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool { return e.Private != "" }})
 	if len(private) != 20 || err != nil {

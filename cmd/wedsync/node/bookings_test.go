@@ -101,7 +101,8 @@ func TestASupplierCannotCancelAColleaguesBooking(t *testing.T) {
 	t.Parallel()
 	a := openBookedStudio(t)
 	mails := a.mailCount()
-	a.wantTexts("the response", a.asSupplier("flo").stateBooking("flo", "cancelled", `,"supplierId":"pia"`), "only for their own bookings")
+	a.asSupplier("flo").wantError("only for their own bookings", "POST /api/channels/supplier:dashboard:flo/publish",
+		`{"type":"booking.cancelled","payload":{"coupleId":"w1","supplierId":"pia"}}`)
 	a.wantMailCount(mails)
 	a.wantFindings("2/2")
 }
@@ -174,7 +175,7 @@ func TestUndoingAConfirmationCancelsOnlyThatBooking(t *testing.T) {
 	t.Parallel()
 	a := openBookedStudio(t)
 	a.stateBooking("pia", "cancelled", `,"bookingId":"b1"`)
-	a.asSupplier("pia").stateBooking("pia", "confirmed", `,"bookingId":"b1"`)
+	a.must(a.emitWithClaims(ownersClaim("coupleId", "w1"), "supplier:dashboard:pia", "booking.confirmed", `"coupleId":"w1","bookingId":"b1"`))
 	a.stateBooking("flo", "confirmed", `,"bookingId":"b1"`)
 	a.answer("flo", wedding.Answer{Via: "link"})
 	a.step("POST w1/conflicts/booking:b1/undo", "")
@@ -189,14 +190,17 @@ func TestABookingNamesASupplierWhoseIDHasNoDigit(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	hasWedding := func(supplier string) bool { return len(a.get("weddings?owner=supplierId="+supplier).Items) > 0 }
-	a.wantTexts("the response", a.stateBooking("all", "confirmed", ""), "names no supplier")
+	wantRefusal := func() {
+		a.wantError("add the supplierId", "POST /api/channels/supplier:dashboard:all/publish", `{"type":"booking.confirmed","payload":{"coupleId":"w1"}}`)
+	}
+	wantRefusal()
 	a.wantTexts("the response", a.stateBooking("all", "confirmed", `,"supplierId":"7"`), "!warnings")
 	a.wantTexts("the response", a.stateBooking("rosa", "confirmed", `,"supplierId":"rosa"`), "!warnings")
 	a.wantTexts("the response", a.stateBooking("rosa", "cancelled", ""), "!warnings")
 	a.wantRowTexts("w1", "rosa", `"state":"booking_cancelled"`)
 
 	a.wantStatus(http.StatusNoContent, "", "DELETE /api/mappings/archive", "")
-	a.wantTexts("the response without a mapping", a.stateBooking("all", "confirmed", ""), "names no supplier", "supplierId in the payload")
+	wantRefusal()
 	a.call("POST /api/contacts", `{"owner":{"supplierId":"bloom"},"name":"Bloom"}`)
 	a.wantTexts("the response", a.stateBooking("bloom", "confirmed", ""), "!warnings")
 	if got := fmt.Sprint(hasWedding("all"), hasWedding("rosa"), hasWedding("bloom")); got != "false true true" {

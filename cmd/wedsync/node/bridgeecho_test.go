@@ -8,7 +8,7 @@ import (
 
 func TestABridgesEchoChangesNothing(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, letSuppliersDecide)
 	crm := a.sims.ShootQ
 	a.connectSystem(crm, "pia", nil, "")
 	a.engage("w1", "photos", "pia")
@@ -42,7 +42,7 @@ func TestABridgesEchoChangesNothing(t *testing.T) {
 
 func TestARepeatedWebhookHasNoEffect(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, letSuppliersDecide)
 	crm := a.sims.ShootQ
 	a.connectSystem(crm, "pia", nil, "")
 	a.engage("w1", "photos", "pia")

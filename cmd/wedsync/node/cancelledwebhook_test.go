@@ -10,7 +10,7 @@ import (
 
 func TestASystemThatWasNeverWrittenToLeavesAWeddingCancelled(t *testing.T) {
 	t.Parallel()
-	a := openStudio(t)
+	a := openStudio(t, letSuppliersDecide)
 	crm := a.sims.AnySystem
 	a.engage("w1", "photos", "pia")
 	a.connectSystem(crm, "pia", map[string]any{"body": `{"start": wedding.start}`}, `,"types":["client.message"]`)
@@ -25,7 +25,7 @@ func TestASystemThatWasNeverWrittenToLeavesAWeddingCancelled(t *testing.T) {
 	cancel := vendors.Webhook{Type: "wedding.cancelled", Data: map[string]any{"coupleId": "w1"}}
 	a.sendWebhooks(crm, cancel)
 	a.wantTexts("the status after its own cancellation", a.get("weddings/w1").Status, wedding.Cancelled)
-	a.wantTexts("the status after it has taken that back", move("ceremonyTime", a.day(40)).Status, wedding.Planned)
+	a.wantTexts("the status after it has taken that back", move("ceremonyTime", a.day(39)).Status, wedding.Planned)
 
 	a.editFacts(`{"status":"cancelled"}`)
 	a.sendWebhooks(crm, cancel) // repeating the planner's cancellation does not make it the system's own

@@ -100,9 +100,9 @@ func TestAWebhookSaysWhoMadeTheChange(t *testing.T) {
 	wantSenders("api")
 	a.saveOnPage(`{"guestCount":66}`)
 	wantSenders("planner")
-	a.asSupplier("cake").call("PATCH /api/weddings/w1", `{"guestCount":67}`)
+	a.asSupplier("cake").call("PATCH /api/weddings/w1", `{"schedule":["16:00 Cake"]}`)
 	wantSenders("supplier")
-	a.emitAsClient("couple:updates:w1", "couple:updates:w1", "guest_count.changed", `"guestCount":68,"changedBy":"planner"`)
+	a.must(a.emitWithClaims(ownersClaim("coupleId", "w1"), "couple:updates:w1", "guest_count.changed", `"guestCount":68,"changedBy":"planner"`))
 	wantSenders("couple")
 	for _, claim := range []string{`"changedBy":"planner"`, `"intent":{"changedBy":"planner"}`} {
 		a.wantStatus(http.StatusUnprocessableEntity, "unknown field", "POST /api/channels/couple:updates:w1/publish", `{"type":"note.added","payload":{},`+claim+`}`)

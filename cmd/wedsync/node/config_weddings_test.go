@@ -36,3 +36,18 @@ func TestEachFactThatCanBeSetCanHaveAnOwner(t *testing.T) {
 		}
 	}
 }
+
+func TestRetiredSettingsAcceptOnlyTheirRightValue(t *testing.T) {
+	t.Parallel()
+	for key, variable := range map[string]string{"weddings.strict": "WEDSYNC_WEDDINGS_STRICT", "weddings.notify": "WEDSYNC_WEDDINGS_NOTIFY"} {
+		for value, accepted := range map[string]bool{"true": true, "false": false, "maybe": false} {
+			_, byFlag := node.ReadConfig("", nil, []node.Flag{{Key: key, Value: value, Name: "--set"}})
+			_, byVariable := node.ReadConfig("", []string{variable + "=" + value}, nil)
+			for _, err := range []error{byFlag, byVariable} {
+				if (err == nil) != accepted || err != nil && !strings.Contains(err.Error(), "upgrade.md") {
+					t.Errorf("%s=%s: %v", key, value, err)
+				}
+			}
+		}
+	}
+}

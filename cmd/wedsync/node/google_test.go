@@ -173,7 +173,7 @@ func TestAGoogleCalendarFollowsItsOwnersWeddings(t *testing.T) {
 	p.wantCalendarRow("w1", wedding.Delivered)
 	for _, days := range [][2]int{{-20, -19}, {41, 41}} { // a mistake and its correction; wantEntries rounds toward zero
 		day, shown := days[0], days[1]
-		p.emit("couple:updates:w1", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, p.day(day))
+		p.call("PATCH /api/weddings/w1", `{"start":%q,"past":true}`, p.day(day))
 		p.wantEntries(fmt.Sprintf("Noor & Sam, %d, 14:00-22:00, Barn", shown))
 	}
 

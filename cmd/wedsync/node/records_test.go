@@ -139,9 +139,8 @@ func TestAStrangersRecordGetsOnlyHerOwnValues(t *testing.T) {
 	t.Parallel()
 	a := openStudio(t)
 	a.connectSystem(a.sims.VSCO, "eve", nil, "")
-	eve := a.asSupplier("eve")
-	eve.emit("supplier:dashboard:eve", "timeline.updated", 0, `"coupleId":"w1","ceremonyTime":%q`, a.day(3))
-	eve.emit("supplier:dashboard:eve", "timeline.updated", 0, `"coupleId":"w1","notes":"Hello"`)
+	a.reportAs("eve", `"coupleId":"w1","ceremonyTime":%q`, a.day(3))
+	a.reportAs("eve", `"coupleId":"w1","notes":"Hello"`)
 	a.wantWorkspaceEntry("startDate:"+a.day(3)[:10], "!Noor", "!Boathouse")
 }
 

@@ -17,10 +17,14 @@ type bookedVenue struct {
 	sim *vendors.Tripleseat
 }
 
-// openVenue books the venue between two hours in UTC. Its own clock is two hours ahead.
+// openVenue books the venue between two hours in UTC, and lets it decide. Its own clock is two hours ahead.
 func openVenue(t *testing.T, from, until int, settings map[string]any) bookedVenue {
 	t.Helper()
-	a := openStudio(t)
+	return bookVenue(openStudio(t, letSuppliersDecide), from, until, settings)
+}
+
+func bookVenue(a agency, from, until int, settings map[string]any) bookedVenue {
+	a.t.Helper()
 	v := bookedVenue{a, a.sims.Tripleseat}
 	v.editFacts(`{"timeZone":"Africa/Johannesburg"}`)
 	v.sim.SetEvent("71", vendors.TripleseatEvent{Name: "Reception", Start: v.hour(40, from), End: v.hour(40, until), Guests: 64})
@@ -119,6 +123,22 @@ func TestAVenuesOwnChangesReachTheWedding(t *testing.T) {
 		v.wantTexts("the wedding", v.get("weddings/w1").text, fmt.Sprint(`"guestCount":`, guests), `"start":"`+v.hour(40, 15).Format(time.RFC3339), "!Vaux", "!Orangerie")
 	}
 	v.wantBooking("71", "Reception, 40, 15-22, 64")
+}
+
+func TestAVenuesOwnChangesAreProposalsByDefault(t *testing.T) {
+	t.Parallel()
+	v := bookVenue(openStudio(t), 14, 22, nil)
+	v.step("PUT w1/recipients/tripleseat/record", `{"id":"71"}`)
+	before := v.get("weddings/w1").Version
+	v.sendWebhooks(v.sim, v.staff(40, 15, 22, 70)...)
+	if w := v.get("weddings/w1"); w.Version != before {
+		t.Errorf("the venue has changed the wedding: %s", w.text)
+	}
+	v.wantNeedsYou("proposes to change the start", "guest count to 70")
+	v.step("POST w1/conflicts/start/accept", "")
+	v.wantTexts("the wedding", v.get("weddings/w1").text, `"guestCount":70`, `"start":"`+v.hour(40, 15).Format(time.RFC3339), "!conflicts")
+	v.wantBooking("71", "Reception, 40, 15-22, 70")
+	v.wantRowTexts("w1", "tripleseat", `"state":"delivered"`)
 }
 
 func TestABookingKeepsItsOwnHours(t *testing.T) {

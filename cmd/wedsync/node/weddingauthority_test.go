@@ -36,7 +36,7 @@ func (a agency) eachSupplierChange(check func(id string, c supplierChange)) {
 			cake.call("POST /api/events", `{"events":[{"channels":[%q],"type":%q,"payload":{%s}}]}`, system.Channel, c.eventType, c.fields)
 		},
 		"websocket": func(_ string, c supplierChange) {
-			a.emitAsClient(system.Channel, system.Channel, c.eventType, c.fields)
+			a.must(a.emitWithClaims(ownersClaim("supplierId", "cake"), system.Channel, c.eventType, c.fields))
 		},
 		"webhook": func(_ string, c supplierChange) {
 			hook := vendors.Webhook{Type: c.eventType}
@@ -80,6 +80,7 @@ func (a agency) awaitConflict(id, kind string, c supplierChange) reply {
 func TestPlannerUndoesASuppliersChange(t *testing.T) {
 	t.Parallel()
 	a := openAgency(t)
+	a.call("PATCH /api/settings", `{"movedBy":"anyone"}`)
 	band := a.asSupplier("band")
 	a.eachSupplierChange(func(id string, c supplierChange) {
 		if w := a.awaitConflict(id, "overwritten", c); w.value(c.fact) != c.value {
@@ -97,9 +98,9 @@ func TestPlannerUndoesASuppliersChange(t *testing.T) {
 	})
 }
 
-func TestFactOwnersHoldOnEveryPath(t *testing.T) {
+func TestASuppliersChangeIsAProposalOnEveryPath(t *testing.T) {
 	t.Parallel()
-	a := openAgency(t, func(c *node.Config) { c.Weddings.FactOwners = node.FactOwnersConfig{Status: "api", Start: "api"} })
+	a := openAgency(t, func(c *node.Config) { c.Weddings.FactOwners = node.FactOwnersConfig{GuestCount: "anyone", Room: "anyone"} })
 	a.eachSupplierChange(func(id string, c supplierChange) {
 		if w := a.awaitConflict(id, "disputed", c); w.value(c.fact) != c.previous || len(a.published(id)) != 1 {
 			t.Errorf("%s: the wedding is %s, after %v", id, w.text, a.published(id))
@@ -165,21 +166,20 @@ func TestPatternsGrantTheSameWithAndWithoutDigits(t *testing.T) {
 		{"couple:updates:*", "couple:updates:ID", true},
 		{"**", "kiosk:lobby", true},
 	} {
-		for _, sender := range []string{"key", "key8", "token", "token8"} { // the wedding's ID has a digit or not
-			id := sender + "-" + string(rune('a'+i))
-			pattern, channel, fields := strings.ReplaceAll(c.pattern, "ID", id), strings.ReplaceAll(c.channel, "ID", id), `"coupleId":"`+id+`"`
+		for _, prefix := range []string{"key", "key8"} { // the wedding's ID has a digit or not
+			id := prefix + "-" + string(rune('a'+i))
+			pattern, channel := strings.ReplaceAll(c.pattern, "ID", id), strings.ReplaceAll(c.channel, "ID", id)
 			a.book(id)
-			if strings.HasPrefix(sender, "token") {
-				a.emitAsClient(pattern, channel, "wedding.cancelled", fields)
-			} else {
-				key := a.withKey("channels:publish weddings:read deliveries:read", `,"channels":["`+pattern+`"]`)
-				key.emit(channel, "wedding.cancelled", 0, "%s", fields)
-				if status, text := key.try("GET /api/weddings/"+id+"/participants", ""); (status == http.StatusOK) != c.may {
-					t.Errorf("a key for %s reads %d %s", pattern, status, text)
-				}
+			key := a.withKey("channels:publish weddings:read deliveries:read", `,"channels":["`+pattern+`"]`)
+			status, text := key.try("POST /api/channels/"+channel+"/publish", `{"type":"wedding.cancelled","payload":{"coupleId":%q}}`, id)
+			if (status == http.StatusForbidden) == c.may {
+				t.Errorf("a key for %s publishes with %d %s", pattern, status, text)
+			}
+			if status, text := key.try("GET /api/weddings/"+id+"/participants", ""); (status == http.StatusOK) != c.may {
+				t.Errorf("a key for %s reads %d %s", pattern, status, text)
 			}
 			if status := a.get("weddings/" + id).Status; (status == "cancelled") != c.may {
-				t.Errorf("after the cancellation by a %s for %s, the wedding is %s", sender, pattern, status)
+				t.Errorf("after the cancellation by a key for %s, the wedding is %s", pattern, status)
 			}
 		}
 	}
