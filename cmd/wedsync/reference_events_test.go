@@ -30,7 +30,7 @@ func TestReferenceEventTypes(t *testing.T) {
 	p.line("\n## Fields that change a wedding\n\nThe built-in updates, which [change a wedding](../build/weddings.md#which-events-change-a-wedding), are")
 	p.line("%s.", strings.Join(updates, ", "))
 	p.line("\nSome [facts](../build/weddings.md#facts) have another name in events than in the weddings API. If a")
-	p.line("built-in event uses the API's name, that field changes nothing, and the HTTP response has `warnings`.")
+	p.line("built-in event uses the API's name, it is [refused](../build/weddings.md#refused-updates).")
 	p.line("\n| in an event | in the weddings API |\n| --- | --- |")
 	for _, d := range fact.All() {
 		if d.Help != "" {

@@ -12,7 +12,7 @@ var descriptions = map[string]string{
 	"setup.changed":        "The room's layout or the time to set up has changed.",
 	"timeline.updated":     "The time of the ceremony, the venue or the schedule has changed.",
 	"wedding.cancelled":    "The wedding is cancelled.",
-	"wedding.date_changed": "The wedding has a new date. Without a date, it is postponed.",
+	"wedding.date_changed": "The wedding has a new date. If it lists ceremonyTime as cleared, it is postponed.",
 
 	"message.deleted":   "A person has deleted a chat message.",
 	"message.edited":    "A person has edited a chat message.",
