@@ -170,8 +170,10 @@ func (c DemoCmd) startNode(ctx context.Context, w cli.World, dir, clickhouse str
 func DemoClient(n *node.Node) demo.Node {
 	return demo.Node{
 		Client: nodeproc.NewClient(n.URL(), cli.ReadKey(filepath.Join(n.Config().Data, node.APIKeyFile))),
-		Token: func(user string, subscribe, publish []string) (string, error) {
-			return api.Claims{User: user, Channels: subscribe, Publish: publish}.Token(cli.ReadKey(filepath.Join(n.Config().Data, node.TokenKeyFile)))
+		Token: func(user, couple string, subscribe, publish []string) (string, error) {
+			claims := api.Claims{User: user, Channels: subscribe, Publish: publish}
+			claims.WeddingViewer = &api.WeddingViewer{Owner: map[string]string{"coupleId": couple}}
+			return claims.Token(cli.ReadKey(filepath.Join(n.Config().Data, node.TokenKeyFile)))
 		},
 	}
 }
