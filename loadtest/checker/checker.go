@@ -127,7 +127,8 @@ type Window struct {
 type History struct {
 	Ops       []Op
 	Receipts  []Receipt
-	Values    []Value // the facts in the calls for events that have a Statement, and in corrections
+	Values    []Value // the facts in the calls for events that have a Statement, and in corrections and updates
+	Updates   []Update
 	Sightings []Sighting
 	Reads     []Read
 	Logs      map[string][]Entry  // the log's final contents, by channel; nil if it was not read
@@ -228,10 +229,11 @@ type check struct {
 	statements map[subject][]claim // by wedding and fact only
 	claims     map[subject][]claim
 	values     map[subject][]*Value
-	arrivals   map[subject][]*Receipt // by integration and wedding only
-	superseded map[place]bool         // deliveries that never arrived, and need not
-	combined   map[place]time.Time    // deliveries that another message has replaced, with its arrival
-	pending    map[place]bool         // deliveries that have not arrived yet
+	arrivals   map[subject][]*Receipt  // by integration and wedding only
+	updates    map[subject][]time.Time // by integration and wedding
+	superseded map[place]bool          // deliveries that never arrived, and need not
+	combined   map[place]time.Time     // deliveries that another message has replaced, with its arrival
+	pending    map[place]bool          // deliveries that have not arrived yet
 }
 
 func (h *History) withDefaults() *History {

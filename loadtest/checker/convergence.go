@@ -26,6 +26,13 @@ type Value struct {
 	Current bool
 }
 
+// Update is a call that a vendor accepted, and that the nodes made for changes that were not routed to its integration. It has the
+// wedding as it was then, and no Receipt.
+type Update struct {
+	Integration, Wedding string
+	At                   time.Time
+}
+
 // subject is one fact of one wedding at one integration.
 type subject struct{ integration, wedding, fact string }
 

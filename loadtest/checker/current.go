@@ -22,9 +22,13 @@ func (c *check) collectStatements() {
 	}
 }
 
-// collectArrivals groups the calls whose events have a statement by integration and wedding.
+// collectArrivals groups the updates, and the calls whose events have a statement, by integration and wedding.
 func (c *check) collectArrivals() {
-	c.arrivals = map[subject][]*Receipt{}
+	c.arrivals, c.updates = map[subject][]*Receipt{}, map[subject][]time.Time{}
+	for _, u := range c.h.Updates {
+		s := subject{integration: u.Integration, wedding: u.Wedding}
+		c.updates[s] = append(c.updates[s], u.At)
+	}
 	for _, g := range c.calls {
 		if op := c.ops[at(g.Channel, g.EventID)]; op != nil && op.States != nil {
 			s := subject{integration: g.Integration, wedding: op.States.Wedding}
@@ -33,33 +37,34 @@ func (c *check) collectArrivals() {
 	}
 }
 
-// inRecord reports whether a timeline update has nothing new for a record, because the call for a newer event of another type has
-// written newer values and the schedule. Its notes must have arrived with another timeline update, which is assumed to have the same.
+// inRecord reports whether a timeline update has nothing new for a record, because an update or the call for a newer event of another type
+// has written newer values and the schedule. Its notes must have arrived with another timeline update, which is assumed to have the same.
 func (c *check) inRecord(integration string, op *Op, inTime func(time.Time) bool) bool {
 	if op.States.Type != "timeline.updated" {
 		return false
 	}
-	hasNotes, hasFacts := false, false
-	for _, g := range c.arrivals[subject{integration: integration, wedding: op.States.Wedding}] {
+	s, hasNotes := subject{integration: integration, wedding: op.States.Wedding}, false
+	hasFacts := slices.ContainsFunc(c.updates[s], func(t time.Time) bool { return inTime(t) && c.wroteNewer(integration, t, op) })
+	for _, g := range c.arrivals[s] {
 		if other := c.ops[at(g.Channel, g.EventID)]; other != op && inTime(g.At) {
 			sameType := other.States.Type == op.States.Type
 			hasNotes = hasNotes || sameType
 			if !hasFacts && !sameType {
-				hasFacts = c.compare(other, op) > 0 && c.wroteNewer(g, op)
+				hasFacts = c.compare(other, op) > 0 && c.wroteNewer(integration, g.At, op)
 			}
 		}
 	}
 	return hasNotes && hasFacts
 }
 
-// wroteNewer reports whether a call has written the wedding with a newer value of each of an event's facts.
-func (c *check) wroteNewer(g *Receipt, op *Op) bool {
+// wroteNewer reports whether the call at a time has written the wedding with a newer value of each of an event's facts.
+func (c *check) wroteNewer(integration string, when time.Time, op *Op) bool {
 	for fact, own := range op.States.Facts {
 		newer := func(v *Value) bool {
-			sameWrite := v.Current && v.At.Equal(g.At)
+			sameWrite := v.Current && v.At.Equal(when)
 			return sameWrite && v.Value != own && c.statedSince(v, op)
 		}
-		if !slices.ContainsFunc(c.values[subject{g.Integration, op.States.Wedding, fact}], newer) {
+		if !slices.ContainsFunc(c.values[subject{integration, op.States.Wedding, fact}], newer) {
 			return false
 		}
 	}

@@ -24,6 +24,9 @@ func (c *check) collectCombined() {
 			arrivals[s] = append(arrivals[s], g.At)
 		}
 	}
+	for s, times := range c.updates {
+		arrivals[s] = slices.SortedFunc(slices.Values(append(arrivals[s], times...)), time.Time.Compare)
+	}
 	for _, d := range c.owed {
 		if !c.isNetted(d.where, d.op) || !c.absent(d) {
 			continue

@@ -28,6 +28,12 @@ func TestOneMessageBringsAPersonSeveralChanges(t *testing.T) {
 	newerElsewhere := func(s *season) { s.publish("b", "17:00", 0).To = nil }
 	stale := func(s *season) { s.publish("a", "15:00", 2*time.Hour); s.deliver("a", "15:00"); s.Values = nil }
 	lessStale := func(s *season) { s.publish("a", "14:00", time.Hour) }
+	update := func(wedding string) func(*season) {
+		return func(s *season) {
+			s.publish("a", "15:00", 0)
+			s.Updates = []checker.Update{{Integration: "crm", Wedding: wedding, At: s.tick()}}
+		}
+	}
 	type counts struct{ lost, combined, superseded int }
 	for name, c := range map[string]struct {
 		play func(*season)
@@ -41,6 +47,9 @@ func TestOneMessageBringsAPersonSeveralChanges(t *testing.T) {
 		"she has had a newer value":    {func(s *season) { newerElsewhere(s); stale(s); lessStale(s) }, counts{superseded: 1}},
 		"she lacks the newer value":    {func(s *season) { stale(s); newerElsewhere(s); lessStale(s) }, counts{lost: 1}},
 		"another wedding's change":     {func(s *season) { burst(s); s.Ops[1].States.Wedding = "v" }, counts{lost: 1}},
+		"an update brings it":          {update("w"), counts{combined: 1}},
+		"another wedding's update":     {update("v"), counts{lost: 1}},
+		"a change follows an update":   {func(s *season) { update("w")(s); s.publish("a", "17:00", 0) }, counts{lost: 1, combined: 1}},
 		"an event without facts":       {func(s *season) { burst(s); s.Ops[1].States = nil }, counts{lost: 1}},
 		"a system needs each event":    {func(s *season) { burst(s); s.People = nil }, counts{lost: 1}},
 	} {

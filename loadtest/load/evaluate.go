@@ -28,7 +28,7 @@ const maxStrange = 50
 // report reads ClickHouse, runs the checker, and builds the report.
 func (r *run) report(ctx context.Context) *Report {
 	r.say("reading ClickHouse")
-	h := r.ledger.history(r.logs)
+	h, strange := r.ledger.history(r.logs)
 	h.Backlog = r.backlog
 	r.ledger.classify(h)
 	p := r.cfg.Profile
@@ -50,7 +50,8 @@ func (r *run) report(ctx context.Context) *Report {
 		rep.Faults = append(rep.Faults, Span{w.Fault, w.From.Sub(r.ledger.begun).Seconds(), w.To.Sub(r.ledger.begun).Seconds()})
 	}
 	slices.SortStableFunc(rep.Faults, func(a, b Span) int { return int(1000 * (a.From - b.From)) })
-	rep.Strange = r.ledger.strange[:min(maxStrange, len(r.ledger.strange))]
+	strange = slices.Concat(r.ledger.strange, strange)
+	rep.Strange = strange[:min(maxStrange, len(strange))]
 	r.ledger.count(rep)
 	rep.Errors, rep.Causes = r.ledger.errorCounts(), r.ledger.causes(rep)
 	if err := must.Catch(func() { rep.ClickHouse, h.Rows = r.compareClickHouse(ctx, &rep.Deliveries) }); err != nil {
@@ -70,7 +71,7 @@ func (r *run) report(ctx context.Context) *Report {
 	return rep
 }
 
-// readLogs reads the complete history of every channel in the plan.
+// readLogs reads the complete history of every channel in the plan, and the weddings' updates.
 func (r *run) readLogs(ctx context.Context) error {
 	names := map[string]bool{}
 	for _, a := range r.plan.arrivals {
@@ -88,7 +89,10 @@ func (r *run) readLogs(ctx context.Context) error {
 	for i, channel := range channels {
 		r.logs[channel] = found[i]
 	}
-	return err
+	if err != nil || r.cfg.Profile.onlyPlanners() {
+		return err
+	}
+	return r.readUpdates(ctx)
 }
 
 // compareClickHouse waits until ClickHouse has all finished deliveries, and compares its counts with the

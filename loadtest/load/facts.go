@@ -2,7 +2,6 @@ package load
 
 import (
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
@@ -72,25 +71,7 @@ func (t *ledger) noteValues(d *delivery, r vendors.Receipt) {
 	if wedding == "" {
 		wedding, facts = s.Wedding, s.Facts
 	}
-	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At, Current: r.Vendor != "webhook"}, facts)
-}
-
-// noteCorrection records an accepted call that is not in the plan, and reports whether it can be a correction. A venue
-// gets one fact on two channels. A CRM can get a late event after one of its deliveries has failed. No other recipient needs
-// corrections. The caller must hold t.mu.
-func (t *ledger) noteCorrection(r vendors.Receipt) bool {
-	wedding, facts := t.factsOf(r)
-	isVenue := slices.Contains(venueVendors(), r.Vendor)
-	failingCRM := r.Vendor != "webhook" && len(t.plan.profile.Vendors[r.Vendor].Faults) > 0
-	if len(facts) == 0 || !isVenue && !failingCRM {
-		return false
-	}
-	if !isVenue { // the call names no supplier, so its values need only have been published
-		t.addValues(checker.Value{Integration: r.Vendor, Wedding: wedding, At: r.At, Current: true}, facts)
-		return true
-	}
-	t.addValues(checker.Value{Integration: integrationID(wedding, r.Vendor), Wedding: wedding, At: r.At, Correction: true, Current: true}, facts)
-	return true
+	t.values = appendValues(t.values, checker.Value{Integration: d.integration, Wedding: wedding, At: r.At, Current: r.Vendor != "webhook"}, facts)
 }
 
 func (t *ledger) factsOf(r vendors.Receipt) (wedding string, facts map[string]string) {
@@ -100,8 +81,9 @@ func (t *ledger) factsOf(r vendors.Receipt) (wedding string, facts map[string]st
 	return t.sims.FactsOf(r)
 }
 
-func (t *ledger) addValues(v checker.Value, facts map[string]string) {
+func appendValues(all []checker.Value, v checker.Value, facts map[string]string) []checker.Value {
 	for v.Fact, v.Value = range facts {
-		t.values = append(t.values, v)
+		all = append(all, v)
 	}
+	return all
 }

@@ -52,8 +52,7 @@ func payload(name string, c *couple, seed uint64) json.RawMessage {
 	rng, fields := rand.New(rand.NewPCG(seed, 2)), map[string]any{"coupleId": c.id, "coupleName": names, "venue": "Château de Vaux"}
 	switch name {
 	case "timeline.updated":
-		// All updates of a wedding have the same notes, so that a newer one supersedes an older one. Otherwise suppliers
-		// would get corrections, which the ledger cannot match to an integration.
+		// All updates of a wedding have the same notes, so that a newer one supersedes an older one. The checker assumes that.
 		fields["notes"] = drawText(rand.New(rand.NewPCG(c.number, 2)))
 		fields["ceremonyTime"], fields["previousCeremonyTime"], fields["schedule"] = drawTime(rng), drawTime(rng), drawSchedule(rng)
 	case "client.message":
@@ -74,8 +73,9 @@ func payload(name string, c *couple, seed uint64) json.RawMessage {
 	return text
 }
 
+// drawTime returns a time in next year's June, because an update cannot move a wedding into the past.
 func drawTime(rng *rand.Rand) string {
-	return time.Date(2027, time.June, 1+rng.IntN(28), 11+rng.IntN(7), 15*rng.IntN(4), 0, 0, time.FixedZone("", 7200)).Format(time.RFC3339)
+	return time.Date(time.Now().Year()+1, time.June, 1+rng.IntN(28), 11+rng.IntN(7), 15*rng.IntN(4), 0, 0, time.FixedZone("", 7200)).Format(time.RFC3339)
 }
 
 // drawText returns free text of realistic length: usually a line, occasionally a page.

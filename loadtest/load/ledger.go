@@ -2,6 +2,7 @@ package load
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,6 +28,8 @@ type ledger struct {
 	deliveries []*delivery  // in the order of the plan
 	ops        []checker.Op // in order of completion
 	calls      []call
+	unplanned  []unplannedCall
+	updates    map[string]checker.Update // by the ID of the event and of the delivery; they have no time
 	values     []checker.Value
 	sightings  []checker.Sighting
 	strange    []string
@@ -43,7 +46,7 @@ type ledger struct {
 // counts describes a run's progress.
 type counts struct {
 	answered, calls, dead, seen int
-	corrections                 int // includes any other accepted call that is not in the plan
+	unplanned                   int // accepted calls that are not in the plan
 	owed                        int // pending deliveries of accepted events
 	unseen                      int // pending client messages of accepted events
 	unconfirmed                 int // confirmations in progress
@@ -106,6 +109,7 @@ type change struct {
 func newLedger(pl *plan) *ledger {
 	t := &ledger{
 		plan: pl, publishes: make([]publish, len(pl.arrivals)), byEvent: map[string]*publish{}, byDelivery: map[string]*delivery{}, errors: map[string]int{},
+		updates: map[string]checker.Update{},
 	}
 	vendorOf := map[string]string{}
 	for _, in := range pl.people.integrations {
@@ -184,9 +188,9 @@ func (t *ledger) received(r vendors.Receipt) {
 				d.arrived = cmp.Or(d.arrived, now)
 			}
 		case r.Taken: // otherwise it is part of an SMTP exchange, or was cut off before its ID was read
-			if t.progress.corrections++; !t.noteCorrection(r) {
-				t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
-			}
+			wedding, facts := t.factsOf(r)
+			t.unplanned = append(t.unplanned, unplannedCall{r.ID, r.Vendor, r.EventID, r.Query, r.At, wedding, facts})
+			t.progress.unplanned++
 		}
 	})
 }
@@ -233,11 +237,11 @@ func (t *ledger) counts() counts {
 	return t.progress
 }
 
-// history returns the observations and the log's contents, for the checker.
-func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
+// history returns the observations and the log's contents, for the checker. It also describes the calls that nothing explains.
+func (t *ledger) history(logs map[string][]checker.Entry) (h *checker.History, strange []string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	h := &checker.History{Ops: t.ops, Values: t.values, Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
+	h = &checker.History{Ops: t.ops, Values: slices.Clone(t.values), Sightings: t.sightings, Faults: t.windows, Logs: logs, Watchers: t.plan.people.watchers}
 	h.People = map[string]bool{}
 	for _, in := range t.plan.people.integrations {
 		h.People[in.id] = adapter.ReachOf(in.category).Personal()
@@ -252,7 +256,7 @@ func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 			h.Dead = append(h.Dead, d.receipt(time.Time{}))
 		}
 	}
-	return h
+	return h, t.addUnplanned(h)
 }
 
 // classify marks the deliveries that the checker accepts as superseded, combined or pending. The run must be over.

@@ -157,6 +157,7 @@ func (r *run) connectPopulation(ctx context.Context) {
 			in, secrets = r.sims.Email.SeparateAccount(one.id)
 		}
 		in.Owner = one.owner
+		labelURL(&in)
 		v := p.Vendors[one.vendor]
 		in.Limits = event.Limits{PerSecond: v.PerSecond, PerRecipient: event.Duration(v.PerRecipient)}
 		in.Limits.Unpaced = true // the run compresses days into minutes, and counts each message
@@ -250,7 +251,11 @@ func (r *run) complete(ctx context.Context) bool {
 		return false
 	}
 	// An unanswered publish may have been stored, and a superseded delivery never arrives, so ask the checker.
-	return r.readLogs(ctx) == nil && checker.Missing(r.ledger.history(r.logs)) == 0
+	if r.readLogs(ctx) != nil {
+		return false
+	}
+	h, _ := r.ledger.history(r.logs)
+	return checker.Missing(h) == 0
 }
 
 // readFinalState reads the log, the backlog and the dead letters. That is the order in which a delivery passes through

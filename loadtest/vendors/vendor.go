@@ -83,6 +83,7 @@ type Receipt struct {
 	Repeat    int         `json:"repeat,omitempty"`    // how many times the same ID had been accepted before
 	Body      []byte      `json:"-"`
 	Header    http.Header `json:"-"`
+	Query     string      `json:"-"` // of an HTTP request's URL
 }
 
 // Counts holds request totals. Probes are not counted.

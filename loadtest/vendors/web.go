@@ -156,7 +156,7 @@ func (s *web) handle(t endpoint) http.HandlerFunc {
 			w.WriteHeader(http.StatusRequestEntityTooLarge)
 			return
 		}
-		r := &Receipt{At: s.cfg.Now(), Vendor: s.name, Body: body, Header: req.Header}
+		r := &Receipt{At: s.cfg.Now(), Vendor: s.name, Body: body, Query: req.URL.RawQuery, Header: req.Header}
 		if t.read != nil {
 			t.read(req.Header, r)
 		}

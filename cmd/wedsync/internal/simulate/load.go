@@ -159,7 +159,8 @@ func (c loadRunCmd) target(ctx context.Context, w cli.World, profile *load.Profi
 		e := load.External{Addresses: c.Addr, Key: cmp.Or(c.Key, cli.ReadKey(filepath.Join(c.Data, node.APIKeyFile))), ClickHouse: c.DSN}
 		if secret := cli.ReadKey(filepath.Join(c.Data, node.TokenKeyFile)); secret != "" {
 			e.Token = func(context.Context) (string, error) {
-				return api.Claims{User: "wedsync-load", Channels: []string{"**"}, Publish: []string{"**"}}.Token(secret)
+				all := []string{"**"}
+				return api.Claims{User: "wedsync-load", Channels: all, Publish: all, WeddingViewer: &api.WeddingViewer{Planner: true}}.Token(secret)
 			}
 		}
 		target, err := load.Reach(e)
