@@ -1,17 +1,10 @@
 package season_test
 
 import (
-	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/golang-jwt/jwt/v5"
-
-	"github.com/wedsync/wedsync/edge/ws"
-	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/vendors"
-	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
 // commonID is a number that every supplier's system gives the wedding.
@@ -79,9 +72,15 @@ func (t *turn) speakForColleague() {
 		eventType = "booking.confirmed"
 	}
 	t.tell("%s publishes %s for %s", t.her.name, eventType, other.name)
-	payload := t.bookingPayload(other, t.anyID(other))
-	t.changesNothing(func() { t.publishAs(t.her.owner(), t.her.channel(), eventType, payload) })
+	status, words := http.StatusUnprocessableEntity, "only for their own bookings"
+	if eventType == "booking.confirmed" && t.her.wasSentAway() {
+		status, words = http.StatusForbidden, "is cancelled"
+	}
+	t.isRefused(t.asOwner(t.her.owner(), t.her.channel()), eventType, t.bookingPayload(other, t.anyID(other)), status, words)
 }
+
+// wasSentAway reports whether her booking is cancelled, and not by herself.
+func (b *booking) wasSentAway() bool { return b.cancelledBy == byProduct || b.cancelledBy == byCouple }
 
 func (t *turn) bookingPayload(b *booking, id string) object {
 	payload := object{"coupleId": t.wedding.id, "supplierId": b.id}
@@ -98,27 +97,39 @@ func (t *turn) stateBooking(b *booking, id, status string) {
 		source = byHerKey
 	}
 	t.tell("the booking %q of %s is %s by %s", id, b.name, status, source)
-	eventType, payload, couples := "booking."+status, t.bookingPayload(b, id), "couple:updates:"+t.wedding.id
-	if source != byProduct && source != byCouple {
+	eventType, payload, send := "booking."+status, t.bookingPayload(b, id), t.senderFor(b, source)
+	isHers := source != byProduct && source != byCouple
+	if isHers {
 		delete(payload, "supplierId")
 	}
-	switch source {
-	case byProduct:
-		t.publish(pick(t.dice, b.channel(), couples), object{"type": eventType, "payload": payload})
-	case byCouple:
-		t.publishAs(object{"coupleId": t.wedding.id}, couples, eventType, payload)
-	case byHerKey:
-		t.publishAs(b.owner(), b.channel(), eventType, payload)
-	case byHerApp:
-		t.publishFromApp(b.supplier, eventType, payload)
-	case byHerCRM:
-		t.publishFromCRM(b.supplier, eventType, payload)
-	}
-	if status == "confirmed" {
+	switch forbidden := isHers && status == "confirmed" && b.wasSentAway(); {
+	case forbidden && source == byHerCRM:
+		payload["notes"] = refusedNote
+		t.changesNothing(func() { send(eventType, payload).ok() })
+	case forbidden:
+		t.isRefused(send, eventType, payload, http.StatusForbidden, "the planner must")
+	case status == "confirmed":
+		send(eventType, payload).ok()
 		b.noteConfirmed(id)
-	} else {
+	default:
+		send(eventType, payload).ok()
 		b.noteCancelled(id, source)
 	}
+}
+
+// senderFor returns the sender for a source of events about a booking.
+func (t *turn) senderFor(b *booking, source string) sender {
+	switch source {
+	case byProduct:
+		return t.withKey(adminKey, pick(t.dice, b.channel(), t.wedding.channel()))
+	case byCouple:
+		return t.asOwner(t.wedding.couple(), t.wedding.channel())
+	case byHerKey:
+		return t.asOwner(b.owner(), b.channel())
+	case byHerApp:
+		return t.fromApp(b.owner(), b.channel())
+	}
+	return t.fromCRM(b.supplier)
 }
 
 func (b *booking) noteConfirmed(id string) {
@@ -140,31 +151,6 @@ func (b *booking) noteCancelled(id, source string) {
 	if len(b.standing) == 0 && b.cancelledBy == "" {
 		b.cancelledBy = source
 	}
-}
-
-// publishAs publishes with a key that is bound to an owner.
-func (t *turn) publishAs(owner object, channel, eventType string, payload object) {
-	key := object{"name": t.unique("key"), "owner": owner, "channels": []string{channel}, "scopes": []string{"channels:publish"}}
-	ev := object{"id": t.unique("event"), "type": eventType, "payload": payload}
-	t.callAs(decode[struct{ Key string }](t.call("POST /api/keys", key)).Key, "POST /api/channels/"+channel+"/publish", ev).ok()
-}
-
-func (t *turn) publishFromApp(s *supplier, eventType string, payload object) {
-	claims := jwt.MapClaims{"sub": s.id, "publish": []string{s.channel()}, "weddingViewer": object{"owner": s.owner()}}
-	token := must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(tokenKey)))
-	client := must.Get(wsclient.Dial(t.ctx, "ws"+strings.TrimPrefix(t.nextURL(), "http")+ws.Path, token))
-	defer client.Close()
-	t.wroteAt = append(t.wroteAt, t.now())
-	must.Do(client.Publish(t.ctx, s.channel(), wsclient.Event{Type: eventType, Payload: must.Get(json.Marshal(payload))}))
-}
-
-func (t *turn) publishFromCRM(s *supplier, eventType string, payload object) {
-	hook := vendors.Webhook{ID: t.unique("hook"), Type: eventType, Data: payload}
-	t.wroteAt = append(t.wroteAt, t.now())
-	t.persist(func() response {
-		sent := must.Get(t.crm.Send(t.ctx, t.nextURL()+"/api/webhooks/webhook/crm-"+s.id, hook))[0]
-		return response{request: eventType, status: sent.Status, body: string(sent.Body)}
-	}).ok()
 }
 
 // bookingEvidence is what the API says about a supplier's booking, apart from her row.
@@ -235,7 +221,7 @@ func (e *evidence) checkBooking() string {
 // concernsHerJob reports whether a call does anything but cancel a named booking while another one stands.
 func (e *evidence) concernsHerJob(c crmCall) bool {
 	partial := c.Data.BookingID != "" && len(e.standing) > 0 && !slices.Contains(e.standing, c.Data.BookingID)
-	return c.Type != "booking.cancelled" || !partial
+	return c.Type != "booking.cancelled" || !partial || c.WeddingID != e.wedding.id // her job at a duplicate ends as a whole
 }
 
 // checkCancelledJob makes sure that the last word of her CRM about the booking is its cancellation. It still gets the wedding's events.

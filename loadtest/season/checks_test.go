@@ -19,6 +19,7 @@ var checks = []struct {
 	{"message", (*evidence).checkMessages},
 	{"review", (*evidence).checkReview},
 	{"note", (*evidence).checkNotes},
+	{"refusal", (*evidence).checkRefusals},
 	{"sender", (*evidence).checkSender},
 	{"repeat", (*evidence).checkRepeats},
 	{"backlog", (*evidence).checkBacklog},

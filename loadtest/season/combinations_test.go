@@ -11,6 +11,7 @@ var combinations = []combination{
 	{"all,-slo", 8},
 	{"items,quiet,digests,pacing,outages,events,cancelling,replacing", 2}, // messages that wait
 	{"items,bookings,answers,replacing,cancelling,mirroring", 3},
+	{"app,typos,overreach,bookings,replacing,answers", 4},
 	{"records,outages,postponing,cancelling,replacing", 3},
 	{"items,ceremony,reviews,answers", 3},
 	{"items,merging,duplicates,replacing,refusals,answers", 2},

@@ -19,7 +19,7 @@ type crmCall struct {
 	Data                     struct {
 		BookingID    string
 		CeremonyTime time.Time
-		Venue        string
+		Venue, Notes string
 		GuestCount   int
 		Schedule     []any
 		Cleared      []string

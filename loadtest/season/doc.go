@@ -25,6 +25,7 @@
 //     the review's ticks, even if she does not attend.
 //   - note: Each note for her has arrived, even in an outdated event, unless her mailbox has refused it. One that follows a
 //     cancellation or her removal says so.
+//   - refusal: Nothing of an event that was refused or withheld has reached her or her CRM.
 //   - sender: Each message has the agency's name, and each mail its reply address.
 //   - repeat: No mail has arrived twice, unless a response of her mail server was lost or a node was killed. Different
 //     texts have different Message-IDs.
@@ -61,6 +62,15 @@
 //
 // Her messages and calendar may be wrong if her row warns the planner, but only if her last mail was refused or a duplicate
 // has sent her away.
+//
+// # Requests that must not change a wedding
+//
+// With the features app, typos and overreach, guests publish updates, events have fields that only look like facts, updates have
+// misspelled names or mistyped years, and suppliers try changes that are not theirs to make. Each such step checks at once that the
+// wedding keeps its version, and that the error names the remedy. A proposal must say so in its HTTP response. Like a webhook that
+// cannot be read, it must reach "Needs you". The planner then accepts or dismisses it.
+//
+// say_test.go checks the opposite: a venue's capacity reaches the couple and the caterer, and a photographer's timeline the couple.
 //
 // # Screens
 //

@@ -35,7 +35,7 @@ const (
 	sms        feature = "sms"        // some suppliers have a mobile, and some have nothing else
 	replies    feature = "replies"    // suppliers reply to mails, and with sms to texts
 	quiet      feature = "quiet"      // some suppliers have quiet hours, and the planner works at night
-	pacing     feature = "pacing"     // a supplier makes many changes in a row
+	pacing     feature = "pacing"     // the couple make many changes in a row
 	digests    feature = "digests"    // some suppliers get an hourly digest
 	minor      feature = "minor"      // changes of the guest count need not be confirmed
 	preferring feature = "preferring" // suppliers prefer mail or texts; needs sms
@@ -50,13 +50,16 @@ const (
 	slo        feature = "slo"       // ClickHouse records the deliveries, and the SLO's counts are checked
 	mirroring  feature = "mirroring" // the product keeps a copy of each participant's state
 	records    feature = "records"   // suppliers have systems that keep a record, edit it and send webhooks
-	app        feature = "app"       // the product and its guests publish events of their own, under weddings.strict
+	app        feature = "app"       // the product and its guests publish events of their own
+	typos      feature = "typos"     // updates have misspelled fields and types, and mistyped years
+	overreach  feature = "overreach" // suppliers try changes that are not theirs to make
 )
 
 var allFeatures = featureSet{
 	edits, items, rehearsals, ceremony, roles, drafts, reviews, clearing, zones, events, disorder, utc, delays, undo, postponing, cancelling,
 	merging, duplicates, replacing, addresses, answers, sms, replies, quiet, pacing, digests, reminders, agencies,
 	minor, preferring, several, outages, refusals, restarts, kills, morning, slo, mirroring, records, app, bookings,
+	typos, overreach,
 }
 
 type featureSet []feature

@@ -55,7 +55,14 @@ var operations = []operation{
 	{app, 2, nil, (*turn).publishAppEvent},
 	{app, 2, (*turn).isOn, (*turn).publishChat},
 	{app, 1, nil, (*turn).publishDeclared},
-	{app, 1, nil, (*turn).cancelAsGuest},
+	{app, 2, nil, (*turn).updateAsGuest},
+
+	{typos, 2, nil, (*turn).misspell},
+	{typos, 2, func(t *turn) bool { return t.isNeeded() && t.her.hasCRM }, (*turn).misspellInWebhook},
+	{typos, 1, (*turn).isOn, (*turn).mistypeYear},
+	{overreach, 4, (*turn).isNeeded, (*turn).overreach},
+	{overreach, 3, (*turn).hasCancelledBooking, (*turn).overreachAfterCancellation},
+	{overreach, 1, nil, (*turn).overreachAsOutsider},
 
 	{replacing, 1, nil, (*turn).addSupplier},
 	{replacing, 1, nil, (*turn).replaceSupplier},

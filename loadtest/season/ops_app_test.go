@@ -1,43 +1,27 @@
 package season_test
 
 import (
-	"encoding/json"
 	"net/http"
 	"strconv"
 	"strings"
-
-	"github.com/golang-jwt/jwt/v5"
-
-	"github.com/wedsync/wedsync/edge/ws"
-	"github.com/wedsync/wedsync/loadtest/internal/must"
-	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
 const chatPrefix = "Who sits at table "
 
 func (m message) hasChat() bool { return strings.Contains(m.text, chatPrefix) }
 
-// changesNothing fails the season if an action changes the wedding.
-func (t *turn) changesNothing(action func()) {
-	t.observe()
-	before := t.wedding.view.Version
-	action()
-	t.observe()
-	if after := t.wedding.view.Version; after != before {
-		must.Failf("the event has taken wedding %s from version %d to %d", t.wedding.id, before, after)
-	}
-}
-
-// publishAppEvent publishes an event of the product whose fields only have the names of facts.
+// publishAppEvent publishes an event of the product or a guest, whose fields only have the names of facts.
 func (t *turn) publishAppEvent() {
 	ev := pick(t.dice,
+		object{"type": "rsvp.received", "payload": object{"guestCount": 2}},
+		object{"type": "hotel.booked", "payload": object{"venue": "Hôtel Post", "room": "12", "endTime": t.now().Add(day)}},
 		object{"type": "table.assigned", "payload": object{"guestCount": 8, "layout": "Round"}},
-		object{"type": "fitting.booked", "payload": object{"venue": "Tailor's shop", "endTime": t.now()}},
 		object{"type": "device.registered", "payload": object{"timeZone": "Asia/Tokyo"}},
 		object{"type": "invoice.split", "payload": object{"schedule": []object{{"title": "First half"}, {"title": "Second half"}}}},
 	)
+	send := pick(t.dice, t.withKey(adminKey, t.wedding.channel()), t.fromApp(nil, t.wedding.channel()))
 	t.tell("the app publishes %s", ev["type"])
-	t.changesNothing(func() { t.publish("couple:updates:"+t.wedding.id, ev) })
+	t.changesNothing(func() { send(ev["type"].(string), ev["payload"].(object)).ok() })
 }
 
 // publishChat sends her a message that mentions a time and a place, which are usually not the wedding's.
@@ -68,16 +52,9 @@ func (t *turn) publishDeclared() {
 	t.expect(facts{factGuests: strconv.Itoa(guests)})
 }
 
-// cancelAsGuest lets a guest, who may read the couple's channel, publish a cancellation where guests may write.
-func (t *turn) cancelAsGuest() {
-	channel := pick(t.dice, "photos:", "wedding:photos:") + t.wedding.id
-	claims := jwt.MapClaims{"sub": "guest", "channels": []string{"couple:updates:" + t.wedding.id}, "publish": []string{channel}}
-	token := must.Get(jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(tokenKey)))
-	payload := must.Get(json.Marshal(object{"coupleId": t.wedding.id}))
-	t.tell("a guest publishes a cancellation on %s", channel)
-	t.changesNothing(func() {
-		client := must.Get(wsclient.Dial(t.ctx, "ws"+strings.TrimPrefix(t.nextURL(), "http")+ws.Path, token))
-		defer client.Close()
-		must.Do(client.Publish(t.ctx, channel, wsclient.Event{Type: "wedding.cancelled", Payload: payload}))
-	})
+// updateAsGuest lets a guest, who may read the couple's channel, publish an update where guests may write.
+func (t *turn) updateAsGuest() {
+	channel, d := pick(t.dice, "photos:", "wedding:photos:", "couple:updates:")+t.wedding.id, t.someDemand()
+	t.tell("a guest publishes %s on %s", d.eventType, channel)
+	t.isRefused(t.fromApp(nil, channel), d.eventType, d.payload, http.StatusForbidden, "weddingViewer")
 }

@@ -121,12 +121,10 @@ func (t *turn) cancel() {
 	t.expect(facts{factStatus: statusOff})
 }
 
-// changeOften makes enough changes with a supplier's key for the last ones to be paced.
+// changeOften makes enough changes with the couple's key for the last ones to be paced.
 func (t *turn) changeOften() {
 	const changes = 7
-	key := decode[struct{ Key string }](t.call("POST /api/keys", object{
-		"name": t.unique("key"), "owner": t.her.owner(), "scopes": []string{"weddings:read", "weddings:write"},
-	})).Key
+	key := t.editorKey(t.wedding.couple())
 	start := t.someTime()
 	for range changes {
 		t.advance(time.Second)
@@ -134,6 +132,6 @@ func (t *turn) changeOften() {
 		t.callAs(key, "PATCH "+t.wedding.path(), object{"start": start}).ok()
 		t.wedding.chosen[instant(start)] = true // an undo can return to it
 	}
-	t.tell("%s has moved the ceremony %d times, finally to %s", t.her.name, changes, start.Format(timeOfDay))
+	t.tell("the couple have moved the ceremony %d times, finally to %s", changes, start.Format(timeOfDay))
 	t.expect(facts{factStart: instant(start)})
 }

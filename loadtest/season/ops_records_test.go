@@ -102,18 +102,22 @@ func (t *turn) enterGuests(guests int) []lateWebhook {
 	return t.her.takeWebhooks()
 }
 
-// editBooking changes the guests twice. Only one of the webhooks arrives in time.
+// editBooking changes the guests twice. Only one of the webhooks arrives in time, and the planner accepts what it proposes.
 func (t *turn) editBooking() {
 	guests := t.between(100, 199)
 	hooks := slices.Concat(t.enterGuests(guests+100), t.enterGuests(guests))
 	t.late = append(t.late, hooks...)
 	t.wroteAt = append(t.wroteAt, t.now())
-	t.sendWebhook(pick(t.dice, hooks...))
-	t.advance(time.Minute)
-	t.expect(facts{factGuests: strconv.Itoa(guests)})
-	if t.hasOutages() { // the read may wait for the end of the outage
-		delete(t.wedding.entered, factGuests)
+	t.changesNothing(func() {
+		t.sendWebhook(pick(t.dice, hooks...))
+		t.advance(time.Minute)
+	})
+	if t.hasOutages() && !t.wedding.view.isProposed("guestCount", strconv.Itoa(guests)) { // the read may wait for the end of the outage
+		return
 	}
+	t.requireAttention("conflict", "guestCount")
+	t.accept("guestCount")
+	t.expect(facts{factGuests: strconv.Itoa(guests)})
 }
 
 // editBookingSilently changes the guests without a webhook. The planner's next change reveals that.
@@ -121,10 +125,9 @@ func (t *turn) editBookingSilently() {
 	t.enterGuests(t.between(300, 399))
 	t.her.editedSilently = true
 	t.moveCeremony()
-	delete(t.wedding.entered, factGuests) // any late webhook about the guests lets the wedding follow
 }
 
-// moveJob moves the ceremony in her studio's system, whose bridge later repeats the webhook.
+// moveJob moves the ceremony in her studio's system, and the planner accepts that. The bridge later repeats the webhook.
 func (t *turn) moveJob() {
 	start := t.someTime().Add(time.Minute) // no write has had that value
 	t.tell("%s's studio moves the ceremony to %s", t.her.name, start.Format(timeOfDay))
@@ -135,8 +138,10 @@ func (t *turn) moveJob() {
 	t.advance(2 * time.Second)
 	t.her.shootQ.Edit(hook.Data)
 	t.wroteAt = append(t.wroteAt, t.now())
-	t.sendWebhook(hook)
+	t.changesNothing(func() { t.sendWebhook(hook) })
 	t.late = append(t.late, hook)
+	t.requireAttention("conflict", "start")
+	t.accept("start")
 	t.expect(facts{factStart: instant(start)})
 }
 

@@ -178,6 +178,9 @@ func (e *evidence) checkRecords() string {
 	for _, r := range e.records {
 		wrong := filter(differences(r.facts, truth), func(name string) bool {
 			_, kept := r.facts[name]
+			if name == factGuests && v.isProposed("guestCount", r.facts[name]) {
+				return false
+			}
 			if truth[factStatus] != statusOn { // there may be no record
 				return kept && name == factStatus
 			}

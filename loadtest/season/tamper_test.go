@@ -43,6 +43,8 @@ var tamperings = []struct {
 		alsoReads("Ada & Bo, today. You are no longer needed at this wedding.")(e)
 		alsoReads("Timeline updated\nNotes: " + notePrefix + "4")(e)
 	}},
+	{"refusal", "she reads a refused note", alsoReads("Notes: " + refusedNote)},
+	{"refusal", "her CRM gets a refused note", func(e *evidence) { e.calls[0].Data.Notes = refusedNote }},
 	{"sender", "no agency name", func(e *evidence) { e.inbox[0].sender = "Weddings" }},
 	{"sender", "no reply address", func(e *evidence) { e.inbox[0].replyTo = "" }},
 	{"repeat", "a mail arrives twice", func(e *evidence) { e.inbox[0].repeat = true }},

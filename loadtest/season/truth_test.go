@@ -75,6 +75,14 @@ type view struct {
 	GuestCount int
 	Schedule   []any
 	RunSheet   struct{ Items []item }
+	Conflicts  []conflict
+}
+
+type conflict struct{ Fact, Kind, OtherValue string }
+
+// isProposed reports whether the planner has yet to decide about a value.
+func (v view) isProposed(fact, value string) bool {
+	return slices.Contains(v.Conflicts, conflict{fact, "disputed", value})
 }
 
 type item struct {

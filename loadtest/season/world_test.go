@@ -60,6 +60,7 @@ type wedding struct {
 	sides    map[string]int  // see noteSides
 	created  uint64          // its version after it was entered
 	hadTwin  bool
+	keptOn   bool     // the planner has dismissed a proposal to cancel it
 	asked    []string // the participants that the change in progress names, or nil if it has no such list
 
 	reviewedStart time.Time // the start, if it was set with the review's ticks
