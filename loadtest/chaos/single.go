@@ -113,6 +113,11 @@ func (s *stage) cutWhileFilling(registers []*register, after time.Duration) {
 func weddingRegister(c *nodeproc.Client, id string) *register {
 	path := "/api/weddings/" + id + "/participants"
 	return &register{name: "the wedding " + id, write: func(ctx context.Context, version int) error {
+		if version == 1 { // a participant needs a wedding
+			if err := c.Call(ctx, http.MethodPatch, "/api/weddings/"+id, map[string]string{"couple": id}, nil); err != nil {
+				return err
+			}
+		}
 		return c.Call(ctx, http.MethodPut, fmt.Sprintf("%s/p%d", path, version%savedParticipants), map[string]string{"name": nameOf(version)}, nil)
 	}, read: func(ctx context.Context) (version int, err error) {
 		var list struct{ Items []struct{ Name string } }

@@ -35,7 +35,7 @@ func (s *stage) mapPlanners() {
 
 // change returns a planner's nth change. No two changes of a round have the same ceremony time.
 func (l *load) change(ch, n int, now time.Time) *checker.Statement {
-	ceremony := time.Date(2027, time.June, 12, 8, n*planners+ch, 0, 0, time.UTC)
+	ceremony := time.Date(now.Year()+1, time.June, 12, 8, n*planners+ch, 0, 0, time.UTC)
 	s := &checker.Statement{
 		Wedding: fmt.Sprintf("%sw%d", l.round, now.Truncate(weddingLasts).Unix()), Type: eventType, OccurredAt: now,
 		Facts: map[string]string{"ceremonyTime": ceremony.Format(time.RFC3339)},

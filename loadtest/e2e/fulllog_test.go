@@ -40,9 +40,9 @@ func TestEventLogMakesRoom(t *testing.T) {
 	a := newSink(t, "a")
 	node.start(ctx)
 	connect(ctx, t, node.api, a)
-	const total = 320
+	const total, padding = 320, 60_000
 	for n := 1; n <= total; n++ {
-		if err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, n), 60_000)); err != nil {
+		if err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, n), padding)); err != nil {
 			t.Fatalf("event %d: %v", n, err)
 		}
 		if err := a.Wait(ctx, n); err != nil {
@@ -54,6 +54,7 @@ func TestEventLogMakesRoom(t *testing.T) {
 	node.stop(ctx)
 	node.start(ctx)
 	l := newLoad(t, node.api, 1)
+	l.extra = padding // only the same payload is a duplicate
 	l.begin(ctx, total+1, 0)
 	l.wait()
 	if err := a.Wait(ctx, total+1); err != nil {

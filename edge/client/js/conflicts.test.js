@@ -8,6 +8,7 @@ const wedsync = new Wedsync({ url, key })
 const inDays = (/** @type {number} */ days) => `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10)}T15:00:00+02:00`
 
 test("undoes a supplier's move", async () => {
+  await wedsync.request('PATCH', '/api/settings', { body: { movedBy: 'anyone' } }) // otherwise the move is only a proposal
   const start = inDays(3)
   await wedsync.patchWedding('wedding:8', { couple: 'Mei & Olu', start })
   await wedsync.setParticipant('wedding:8', { id: '42' })

@@ -59,7 +59,7 @@ test("a supplier's list equals the API's, also after time offline", async (t) =>
   const [west, east, open] = await expect('west', 'east', 'open')
   await shows(liveWeddings(client, { to: `${year}-05-31` }), { items: [west], more: false })
   await shows(liveWeddings(client, { from: `${year}-06-01` }), { items: [east], more: false })
-  await wedsync.patchWedding('east', { start: `${year - 2}-12-01` })
+  await wedsync.patchWedding('east', { start: `${year - 2}-12-01`, past: true })
   await shows(liveWeddings(client, { upcoming: true }), { items: [west, open], more: false })
 })
 
