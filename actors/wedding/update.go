@@ -24,7 +24,8 @@ func (w *Wedding) Complete(payload Payload, s *Statement) bool {
 	more := map[string]string{}
 	date := facts.ParseMoment(cmp.Or(stated[FactStart], stated[FactDate]))
 	lacksTime := date.AllDay || stated[FactDate] != ""
-	if start := w.facts().KeepTimeOfDay(date); lacksTime && start != "" {
+	repeatsDay := stated[FactStart] == "" && facts.DateOf(date.Text) == facts.DateOf(w.Start().Text)
+	if start := w.facts().KeepTimeOfDay(date); lacksTime && !repeatsDay && start != "" {
 		more[FactStart] = start
 		if values[FactStart]+values[FactDate] != "" { // it is not just proposed
 			values[FactStart] = start

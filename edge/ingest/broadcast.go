@@ -37,6 +37,7 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
 	copies := make([]channelCopy, 0, len(all))
+	var batch []*event.Event
 	for i, b := range all {
 		spans[i] = in.cfg.Tracer.Start(b.TraceParent, "publish", tracing.Producer)
 		b.TraceParent = spans[i].TraceParent()
@@ -52,12 +53,13 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 		for at, channel := range b.Channels {
 			events[at] = in.marked(&a, channel)
 		}
-		warning, rej := in.guard(ctx, &b.Draft, events...)
+		warning, rej := in.guard(ctx, &b.Draft, events, batch)
 		if rej != nil {
 			outcomes[i].Refused = rej
 			continue
 		}
 		outcomes[i] = Outcome{ID: a.event.ID, Receipts: make([]Receipt, len(b.Channels)), Warning: warning}
+		batch = append(batch, events...)
 		for at, ev := range events {
 			copies = append(copies, channelCopy{ev: ev, outcome: &outcomes[i], at: at})
 		}

@@ -14,8 +14,8 @@ type Guard interface {
 	// Mark notes in an event what it may change. viewer is the author of a client's events, and otherwise nil.
 	Mark(ev *event.Event, viewer map[string]string)
 	// Check may amend the marked copies of an event that are about to be appended. It returns a warning for the sender or, if the
-	// event is refusable, an *event.RefusalError.
-	Check(ctx context.Context, copies []*event.Event, refusable bool) (warning string, err error)
+	// event is refusable, an *event.RefusalError. batch has the events that will be appended just before it.
+	Check(ctx context.Context, copies, batch []*event.Event, refusable bool) (warning string, err error)
 }
 
 // marked returns the event for one channel, as it is appended.
@@ -33,12 +33,12 @@ func (in *Ingest) marked(a *accepted, channel string) *event.Event {
 }
 
 // guard lets the Guard check the copies of a draft.
-func (in *Ingest) guard(ctx context.Context, d *Draft, copies ...*event.Event) (warning string, _ *Reject) {
+func (in *Ingest) guard(ctx context.Context, d *Draft, copies, batch []*event.Event) (warning string, _ *Reject) {
 	if in.cfg.Guard == nil {
 		return "", nil
 	}
 	submitted := *copies[0]
-	warning, err := in.cfg.Guard.Check(ctx, copies, !d.Unattended)
+	warning, err := in.cfg.Guard.Check(ctx, copies, batch, !d.Unattended)
 	for _, ev := range copies {
 		ev.KeepSubmission(&submitted)
 	}

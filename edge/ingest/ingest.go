@@ -104,7 +104,7 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 		return Receipt{}, rej
 	}
 	ev := in.marked(&a, d.Channel)
-	warning, rej := in.guard(ctx, &d, ev)
+	warning, rej := in.guard(ctx, &d, []*event.Event{ev}, nil)
 	if rej != nil {
 		return Receipt{}, rej
 	}

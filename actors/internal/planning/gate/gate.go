@@ -40,8 +40,9 @@ func (g *Gate) Mark(ev *event.Event, viewer map[string]string) {
 }
 
 // Check decides about the copies of a marked event, and may amend them. It returns an *event.RefusalError if they must not be stored,
-// which it never does unless they are refusable. The warning says what an accepted event leaves unchanged.
-func (g *Gate) Check(ctx context.Context, copies []*event.Event, refusable bool) (warning string, err error) {
+// which it never does unless they are refusable. The warning says what an accepted event leaves unchanged. batch has the events that
+// will be stored just before it.
+func (g *Gate) Check(ctx context.Context, copies, batch []*event.Event, refusable bool) (warning string, err error) {
 	if !facts.StatesFacts(copies[0]) && g.meantUpdate(copies[0].Type) == "" {
 		return "", nil
 	}
@@ -52,7 +53,7 @@ func (g *Gate) Check(ctx context.Context, copies []*event.Event, refusable bool)
 			continue
 		}
 		if last == nil || !last.covers(st) {
-			last = g.judge(ctx, ev, st)
+			last = g.judge(ctx, ev, st, batch)
 		}
 		if err := last.apply(ev, st, g.addressProblems(ev, st), refusable); err != nil {
 			return "", err
@@ -110,6 +111,9 @@ type verdict struct {
 func (v *verdict) covers(st *facts.Statement) bool {
 	return slices.Equal(v.statement.Names, st.Names) && maps.Equal(v.statement.Author, st.Author)
 }
+
+// intervenes reports whether the verdict refuses or amends its event.
+func (v *verdict) intervenes() bool { return v.forbidden != nil || len(v.problems) > 0 || v.payload != nil }
 
 // apply carries out the verdict for one copy, which may have problems of its own.
 func (v *verdict) apply(ev *event.Event, st *facts.Statement, own map[string]string, refusable bool) error {

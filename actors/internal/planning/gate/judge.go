@@ -21,7 +21,7 @@ import (
 const readTimeout = 2 * time.Second
 
 // judge checks an event whose type states facts, or is a near miss of one that does.
-func (g *Gate) judge(ctx context.Context, ev *event.Event, st *facts.Statement) *verdict {
+func (g *Gate) judge(ctx context.Context, ev *event.Event, st *facts.Statement, batch []*event.Event) *verdict {
 	v := &verdict{statement: st, wedding: new(wedding.Wedding), problems: map[string]string{}}
 	if !facts.StatesFacts(ev) {
 		v.problems[facts.Status] = fmt.Sprintf("the type %s changes nothing; publish %s, or declare %[1]s if it is a type of your own",
@@ -30,8 +30,9 @@ func (g *Gate) judge(ctx context.Context, ev *event.Event, st *facts.Statement) 
 	}
 	var payload wedding.Payload
 	_ = event.Decode(ev.Payload, &payload) // an accepted payload is an object
+	entry := g.Weddings.Index.Lookup(st.Named()[0].String())
 	maps.Copy(v.problems, st.Problems)
-	maps.Copy(v.problems, facts.NearMisses(ev.Type, payload))
+	maps.Copy(v.problems, facts.NearMisses(ev.Type, payload, statusOf(entry)))
 	if list := publishedList(st); list != nil {
 		v.noteList(wedding.CheckList(list))
 	}
@@ -42,21 +43,40 @@ func (g *Gate) judge(ctx context.Context, ev *event.Event, st *facts.Statement) 
 		v.forbidden = forbid(ev, st)
 		return v
 	}
-	if isRoutine(g.Weddings.Index.Lookup(st.Named()[0].String()), st) {
+	if isRoutine(entry, st) {
 		return v
 	}
+	return g.consult(ctx, v, ev, batch)
+}
+
+// statusOf returns the status of an entry's wedding. The entry may be nil.
+func statusOf(entry *wedding.Entry) string {
+	switch {
+	case entry != nil && entry.Cancelled:
+		return facts.Cancelled
+	case entry != nil && entry.Postponed:
+		return facts.Postponed
+	}
+	return facts.Planned
+}
+
+// consult adds what depends on the wedding to a verdict. The stored wedding may lag behind, so it suffices only to let an event pass
+// as it is, and not for a change of the date, which could revive a wedding that has just been cancelled.
+func (g *Gate) consult(ctx context.Context, v *verdict, ev *event.Event, batch []*event.Event) *verdict {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	w, err := g.Weddings.Current(ctx, ev, st)
-	switch {
-	case err != nil:
-	case w == nil:
-		v.forbidden = forbid(ev, st)
-	default:
-		v.wedding = w
-		g.compare(ctx, v, ev, payload)
+	w, err := g.Weddings.Saved(ctx, v.statement)
+	if err != nil {
+		return v
 	}
-	return v
+	first := g.compare(ctx, *v, ev, w)
+	if !first.intervenes() && ev.Type != adapter.TypeWeddingDateChanged {
+		return first
+	}
+	if w, err = g.Weddings.Latest(ctx, ev, v.statement, batch); err != nil {
+		return first
+	}
+	return g.compare(ctx, *v, ev, w)
 }
 
 // publishedList returns the list that a statement sets or proposes, or nil.
@@ -89,9 +109,16 @@ func forbid(ev *event.Event, st *facts.Statement) error {
 	return &event.RefusalError{Forbidden: true, Reason: reason}
 }
 
-// compare adds what depends on the verdict's wedding.
-func (g *Gate) compare(ctx context.Context, v *verdict, ev *event.Event, payload wedding.Payload) {
-	w, st := v.wedding, v.statement
+// compare returns a verdict with what follows from a wedding, which is nil if the author has no say in it.
+func (g *Gate) compare(ctx context.Context, v verdict, ev *event.Event, w *wedding.Wedding) *verdict {
+	st := v.statement
+	if w == nil {
+		v.forbidden = forbid(ev, st)
+		return &v
+	}
+	var payload wedding.Payload
+	_ = event.Decode(ev.Payload, &payload) // an accepted payload is an object
+	v.wedding, v.problems = w, maps.Clone(v.problems)
 	v.forbidden = w.CheckAuthor(st)
 	if w.Complete(payload, st) {
 		completed := *ev
@@ -109,9 +136,15 @@ func (g *Gate) compare(ctx context.Context, v *verdict, ev *event.Event, payload
 	}
 	values := st.Values()
 	unnamed := values[facts.Couple]+values[facts.Start]+values[facts.Date] == ""
-	if w.V == 0 && unnamed && g.Weddings.WasDeleted(ctx, st.Named()[0]) {
+	if w.V == 0 && len(w.Facts) == 0 && unnamed && g.Weddings.WasDeleted(ctx, st.Named()[0]) {
 		v.problems[wedding.SubjectEvent] = fmt.Sprintf("wedding %q has been deleted; to create it again, give its coupleName or ceremonyTime", st.Named()[0].ID)
 	}
+	v.warning = warningFor(w, st)
+	return &v
+}
+
+// warningFor says which of a statement's values leave a wedding unchanged.
+func warningFor(w *wedding.Wedding, st *facts.Statement) string {
 	var warnings []string
 	if proposed := w.Proposes(st); len(proposed) > 0 {
 		warnings = append(warnings, "only proposed to the planner: "+inWords(proposed))
@@ -119,7 +152,7 @@ func (g *Gate) compare(ctx context.Context, v *verdict, ev *event.Event, payload
 	if outdated := w.Outdated(st); len(outdated) > 0 {
 		warnings = append(warnings, "unchanged, because the wedding has values that are newer than occurredAt: "+inWords(outdated))
 	}
-	v.warning = strings.Join(warnings, "; ")
+	return strings.Join(warnings, "; ")
 }
 
 // hasContact reports whether a supplier is known. The event that books them may be in the same batch as a list that names them.
@@ -144,7 +177,7 @@ func isRoutine(entry *wedding.Entry, st *facts.Statement) bool {
 	for name, value := range values {
 		switch moment := func() event.Moment { return facts.ParseMoment(value) }; {
 		case value == "":
-		case name == facts.Date, name == facts.Start && (moment().AllDay || facts.DateOf(value) != entry.Day()):
+		case facts.IsStart(name) && facts.DateOf(value) != entry.Day(), name == facts.Start && moment().AllDay:
 			return false
 		case name == facts.End && !moment().After(start.Time):
 			return false

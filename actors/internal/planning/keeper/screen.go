@@ -27,7 +27,7 @@ func (s *Service) Screen(ctx context.Context, ev *event.Event) *event.Event {
 	if st == nil || !st.Disputes() && !facts.BySupplier(st) {
 		return nil
 	}
-	w, err := s.Current(ctx, ev, st)
+	w, err := s.current(ctx, ev, st)
 	if err != nil {
 		w = new(wedding.Wedding)
 	}
@@ -40,15 +40,24 @@ func (s *Service) Screen(ctx context.Context, ev *event.Event) *event.Event {
 // isProducts reports whether an event is known to come from the product, without looking for its wedding.
 func isProducts(ev *event.Event) bool { return ev.Author != nil && len(ev.Author) == 0 }
 
-// Current returns a copy of the wedding that an event is about to change, which is empty if the event would create it. It returns nil
-// if the event's author may do neither.
-func (s *Service) Current(ctx context.Context, ev *event.Event, st *facts.Statement) (*wedding.Wedding, error) {
-	// The events that have just been accepted may cancel the wedding, or add the author.
+// current is like Latest, but takes the stored wedding if that admits the author of an event that leaves the date alone.
+func (s *Service) current(ctx context.Context, ev *event.Event, st *facts.Statement) (*wedding.Wedding, error) {
 	if ev.Type != adapter.TypeWeddingDateChanged {
-		if w, err := s.after(ctx, st, nil); w != nil || err != nil {
+		if w, err := s.Saved(ctx, st); w != nil || err != nil {
 			return w, err
 		}
 	}
+	return s.Latest(ctx, ev, st, nil)
+}
+
+// Saved returns a copy of the stored wedding that a statement is about to change, which is empty if the statement would create it. It
+// returns nil if the author may do neither.
+func (s *Service) Saved(ctx context.Context, st *facts.Statement) (*wedding.Wedding, error) {
+	return s.after(ctx, st, nil)
+}
+
+// Latest is like Saved, but adds the events that have just been accepted, and those that precede the event in its batch.
+func (s *Service) Latest(ctx context.Context, ev *event.Event, st *facts.Statement, batch []*event.Event) (*wedding.Wedding, error) {
 	channels := collect.AppendNew((&team.Participant{Owner: st.Author}).ChannelsOrDefault(), ev.Channel)
 	for _, name := range st.Named() {
 		if event.ValidSegment(name.ID) {
@@ -59,10 +68,13 @@ func (s *Service) Current(ctx context.Context, ev *event.Event, st *facts.Statem
 	if err != nil {
 		return nil, err
 	}
-	return s.after(ctx, st, unrouted)
+	batch = slices.DeleteFunc(slices.Clone(batch), func(other *event.Event) bool {
+		return other.WeddingID != ev.WeddingID && !slices.Contains(channels, other.Channel)
+	})
+	return s.after(ctx, st, append(unrouted, batch[max(0, len(batch)-replayPage):]...))
 }
 
-// after returns the result of Current, given the events that the stored wedding may still lack.
+// after returns the result of Saved, given the events that the stored wedding may still lack.
 func (s *Service) after(ctx context.Context, st *facts.Statement, unrouted []*event.Event) (*wedding.Wedding, error) {
 	at, err := s.place(ctx, st)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/internal/base/collect"
 	"github.com/wedsync/wedsync/actors/spelling"
@@ -46,8 +47,8 @@ func meantFact(field string) *fact.Declaration {
 }
 
 // NearMisses returns, by fact, the problems of a payload's fields that seem to state a fact, but do not. A product may use such a
-// field for its own purposes if the payload also has the right one.
-func NearMisses(eventType string, payload map[string]json.RawMessage) (problems map[string]string) {
+// field for its own purposes if the payload also has the right one. current is the wedding's status, or Postponed.
+func NearMisses(eventType string, payload map[string]json.RawMessage, current string) (problems map[string]string) {
 	cleared := clearedFields(payload)
 	has := func(name string) bool {
 		field := Declared(name).Field
@@ -68,17 +69,19 @@ func NearMisses(eventType string, payload map[string]json.RawMessage) (problems 
 			collect.Put(&problems, d.Name, fmt.Sprintf("cleared has %.60q; in an event, that field is called %s", field, d.Field))
 		}
 	}
-	if problem := statusProblem(eventType, payload); problem != "" {
+	if problem := statusProblem(eventType, payload, current); problem != "" {
 		collect.Put(&problems, Status, problem)
 	}
 	return problems
 }
 
-// statusProblem returns the problem of a payload whose status says what only an event's type or a cleared start can.
-func statusProblem(eventType string, payload map[string]json.RawMessage) string {
+// statusProblem returns the problem of a payload whose status says what only an event's type or a cleared start can. It may repeat the
+// current one, except in a change of the date, which plans the wedding again.
+func statusProblem(eventType string, payload map[string]json.RawMessage, current string) string {
 	status, _ := fact.Text.Read(payload[Status]) // any other value is the product's own
+	changesDate := eventType == adapter.TypeWeddingDateChanged
 	switch name := plain(status); {
-	case IsCancellation(eventType):
+	case IsCancellation(eventType), !changesDate && resembles(name, current):
 	case resembles(name, Cancelled):
 		return fmt.Sprintf("status %q cancels nothing in %s; publish wedding.cancelled or booking.cancelled", status, eventType)
 	case name == Postponed && !slices.Contains(clearedFields(payload), Declared(Start).Field):
