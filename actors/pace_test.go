@@ -19,9 +19,14 @@ type flooded struct {
 	account *smsAccount
 }
 
+// suppliersDecide lets suppliers change the facts that they could otherwise only propose.
+func suppliersDecide(c *actors.Config) {
+	c.FactOwners = map[string]string{wedding.FactStart: "anyone", wedding.FactPlace: "anyone", wedding.FactGuestCount: "anyone"}
+}
+
 func newFlooded(t *testing.T, now string, rules event.Target, options ...func(*actors.Config)) *flooded {
 	t.Helper()
-	f := &flooded{t: t, node: startAt(t, now, options...)}
+	f := &flooded{t: t, node: startAt(t, now, append(options, suppliersDecide)...)}
 	f.account = newSMSAccount(t, f.node)
 	f.account.put(f.hers(false))
 	rules.Integration = "hers"

@@ -151,7 +151,7 @@ func TestEveryCopyReachesAWeddingThatWasUnavailable(t *testing.T) {
 
 func TestSuppliersChangeFollowsTheEventThatAddsHer(t *testing.T) {
 	t.Parallel()
-	n := start(t)
+	n := start(t, suppliersDecide)
 	n.awaitShards()
 	gate := make(chan struct{})
 	release := sync.OnceFunc(func() { close(gate) })

@@ -20,7 +20,7 @@ func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
 	for _, participant := range []bool{false, true} {
 		t.Run(fmt.Sprint("participant=", participant), func(t *testing.T) {
 			t.Parallel()
-			n := start(t)
+			n := start(t, suppliersDecide)
 			sim := n.whatsapp(texts)
 			florist := wedding.Owner{wedding.SupplierVar: "7"}
 			if _, err := n.registry.PutMapping(t.Context(), event.Mapping{
@@ -134,7 +134,7 @@ func TestWeddingStoreFullDoesNotDelayAHandover(t *testing.T) {
 
 func TestAFormerParticipantsEventCountsIfItWasAcceptedInTime(t *testing.T) {
 	t.Parallel()
-	n, lens := start(t), map[string]string{"supplierId": "lens"}
+	n, lens := start(t, suppliersDecide), map[string]string{"supplierId": "lens"}
 	n.connect("lens", newSink(t))
 	first := n.statedAgo(0, "supplier:dashboard:lens:a", "hired", map[string]string{}, `{"coupleId":"c7","venue":"Barn"}`)
 	n.storedWedding("c7", func(w *wedding.Wedding) bool { return w != nil && w.Admits(lens) })

@@ -268,7 +268,7 @@ func TestErasingAPersonScrubsWeddings(t *testing.T) {
 	const address = "ines@flowers.example"
 	w := &wedding.Wedding{V: event.Version, ID: "c1", Changed: time.Now()}
 	st := &wedding.Statement{Source: "client:" + address}
-	st.Read(&event.Event{Seq: 1, AcceptedAt: time.Now(), Payload: []byte(`{"venue":"Barn","schedule":[{"title":"Call ` + address + `"}]}`)}, nil)
+	st.Read(&event.Event{Seq: 1, Type: "timeline.updated", AcceptedAt: time.Now(), Payload: []byte(`{"venue":"Barn","schedule":[{"title":"Call ` + address + `"}]}`)}, nil)
 	w.Merge(time.Now(), st)
 	w.SetParticipant(wedding.Participant{ID: "9", Name: "Ines <" + address + ">", Owner: wedding.Owner{"supplierId": "9"}}, time.Now())
 	for _, to := range []string{address, "paul@band.example"} {

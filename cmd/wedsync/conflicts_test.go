@@ -51,6 +51,7 @@ func (o *weddingOffice) patch(c *api.Client, id string, changes api.WeddingChang
 func TestWeddingsUndoAndDismiss(t *testing.T) {
 	t.Parallel()
 	o := newWeddingOffice(t)
+	o.has(o.send("", "PATCH", "/api/settings", `{"movedBy":"anyone"}`), `"movedBy":"anyone"`)
 	day := o.node.Now().UTC().AddDate(0, 0, 4)
 	far := day.AddDate(9, 0, 0)
 	start := day.Format(time.DateOnly) + "T14:30:00Z"

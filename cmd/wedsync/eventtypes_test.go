@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	api "github.com/wedsync/wedsync/edge/client"
 )
 
 // Event types from a manifest validate payloads, appear in exports, and generate TypeScript.
@@ -75,28 +77,18 @@ components: {schemas: {Tasting: {type: object, properties: {courses: {type: inte
 	}
 }
 
-func TestEventTypesThatStrictWouldAffect(t *testing.T) {
+func TestOnlyADeclaredTypeStatesFacts(t *testing.T) {
 	t.Parallel()
-	c := testConfig(t)
-	n := startNode(t, c)
-	want := func(text string, args ...string) {
-		t.Helper()
-		r := wedsync(t, append(args, "--data", c.Data, "--addr", n.URL())...)
-		if r.code != exitOK || !strings.Contains(r.out+r.errors, text) {
-			t.Fatalf("%v should print %q: %+v", args, text, r)
-		}
-	}
-	want("table.assigned sets the wedding's guestCount", "publish", "couple:updates:c1", "table.assigned", `{"guestCount":8}`)
-	want("table.assigned", "event-types", "strict")
-	want("cleared", "event-types", "strict", "--clear")
-	want("no event is listed", "event-types", "strict")
+	o := newWeddingOffice(t)
+	o.patch(o.Client, "c1", api.WeddingChanges{GuestCount: new(120)})
+	const publish = `publish couple:updates:c1 guest_list.closed {"guestCount":80}`
+	o.expect("", publish, exitOK)
+	o.node.Settle()
+	o.expect("", "--json weddings show c1", exitOK, `"guestCount": 120`)
 
-	want("weddings.strict", "publish", "couple:updates:c1", "guest_list.closed", `{"guestCount":80}`)
-	file := filepath.Join(t.TempDir(), "types.yaml")
-	if err := os.WriteFile(file, []byte("eventTypes: [{name: guest_list.closed, statesFacts: true}]"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	want("saved", "apply", "--yes", "-f", file)
-	want("statesFacts: true", "export")
-	want("no event is listed", "event-types", "strict")
+	o.expect("eventTypes: [{name: guest_list.closed, statesFacts: true}]", "apply --yes -f -", exitOK, "saved")
+	o.expect("", "export", exitOK, "statesFacts: true")
+	o.expect("", publish, exitOK)
+	o.node.Settle()
+	o.expect("", "--json weddings show c1", exitOK, `"guestCount": 80`)
 }

@@ -124,7 +124,7 @@ func (d *desk) gauge(name string) string {
 
 // BLANK
 // timeline is a payload that every simulated vendor accepts.
-const timeline = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill","schedule":"16:00 ceremony","notes":"none","weddingDate":"2027-06-12"}`
+const timeline = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill","schedule":[{"time":"16:00","title":"Ceremony"}],"notes":"none","weddingDate":"2027-06-12"}`
 
 func TestScenePublishedEventIsDeliveredSigned(t *testing.T) {
 	t.Parallel()

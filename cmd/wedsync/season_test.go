@@ -90,6 +90,8 @@ func TestSettingsApplyWithoutARestart(t *testing.T) {
 	o.has(o.send("", "PATCH", "/api/weddings/w1", `{"couple":"Ida & Bo","start":"YEAR-06-19T15:00:00+02:00"}`))
 	o.has(o.send("", "PUT", "/api/weddings/w1/participants/rosa", `{"email":"rosa@example.com"}`))
 	rosa := o.keyOf("rosa")
+	o.has(o.send(rosa, "PATCH", "/api/weddings/w1?dryRun=true", `{"status":"cancelled"}`), `"proposed":["status"]`)
+	o.has(o.send("", "PATCH", "/api/settings", `{"movedBy":"anyone"}`), `"movedBy":"anyone"`)
 	o.has(o.send(rosa, "PATCH", "/api/weddings/w1?dryRun=true", `{"status":"cancelled"}`), `"status":"cancelled"`)
 
 	o.has(o.send("", "PATCH", "/api/settings", `{"url":"https://sync.example.com/","reminders":true,"movedBy":"api","plannerMobile":"0171 2345678"}`), `"plannerMobile":"+491712345678"`)

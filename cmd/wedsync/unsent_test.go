@@ -15,9 +15,12 @@ func TestEncodingFailuresAreExplained(t *testing.T) {
 	d := newDesk(t, recordingTo(newDatabase(t)))
 	d.do("apply", "--yes", "-f", d.manifest(burnRules))
 	waitComponent(t, d.node.URL(), "clickhouse", "")
-	_, err := d.node.Ingest.Publish(t.Context(), ingest.Draft{
+	ev, err := d.node.Ingest.Prepare(ingest.Draft{ // Publish would refuse it, but a node of an earlier release does not
 		Channel: "burn:test:1", Type: "wedding.date_changed", ID: "no-time", Payload: []byte(`{"coupleId":"c1","ceremonyTime":"soon"}`), Source: "api",
 	})
+	if err == nil {
+		_, err = d.node.Journal.Append(t.Context(), ev)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,6 +32,9 @@ func (s *season) asRosa(eventType, fields string) {
 	must(s.t, err)
 }
 
+// suppliersDecide has the owners of facts with which a supplier moves or cancels a wedding. It is read-only.
+var suppliersDecide = map[string]string{"start": "anyone", "status": "anyone", "place": "anyone"}
+
 var hiddenField = regexp.MustCompile(`<input type="hidden" name="(\w+)" value="([^"]*)"`)
 
 // button returns the fields of the first form on Anna's page that posts an action.
@@ -57,7 +60,7 @@ func (s *season) press(action string) response {
 
 func TestUndoASuppliersCancellation(t *testing.T) {
 	t.Parallel()
-	s := startSeason(t)
+	s := startSeasonWithOwners(t, suppliersDecide)
 	s.book()
 	s.asRosa("wedding.cancelled", "")
 	s.planner.await(annas, "Rosa Müller has cancelled the wedding.", "Undo tells everyone that the wedding takes place.")
@@ -79,7 +82,7 @@ func TestUndoASuppliersCancellation(t *testing.T) {
 
 func TestHistoryNamesTheOwnerOfAKey(t *testing.T) {
 	t.Parallel()
-	s := startSeason(t)
+	s := startSeasonWithOwners(t, suppliersDecide)
 	s.book()
 	_, err := s.ingest.Publish(t.Context(), ingest.Draft{
 		Channel: "supplier:dashboard:s-17", Type: "timeline.updated", Source: "api", Author: supplierAuthor("s-17"),
@@ -91,7 +94,7 @@ func TestHistoryNamesTheOwnerOfAKey(t *testing.T) {
 
 func TestWrongYearStaysUnderTheOldDateUntilUndone(t *testing.T) {
 	t.Parallel()
-	s := startSeason(t)
+	s := startSeasonWithOwners(t, suppliersDecide)
 	s.book()
 	wrong := s.day.AddDate(0, 0, -365)
 	s.asRosa("wedding.date_changed", s.ceremony(-365, "11:30")+",")

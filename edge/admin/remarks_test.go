@@ -55,7 +55,9 @@ func TestNoRemarkIsOutOfSight(t *testing.T) {
 	t.Parallel()
 	s := startSeason(t)
 	s.day = s.day.AddDate(0, 0, 90)
-	s.book()
+	s.state("w-anna", "api", `"coupleName":"Anna & Jonas","venue":"Old Mill",`+s.ceremony(0, "15:00"))
+	s.put("/api/weddings/w-anna/participants/s-17?notify=false", `{"name":"Rosa Müller","phone":"+49 171 2345678"}`) // so she needs no address
+	s.planner.await(annas, "Old Mill", "Rosa Müller")
 	s.planner.get(weddings).hides(t, "Needs you")
 	s.rosaWrites(wedding.Remark{Kind: wedding.RemarkReply, Via: "email", Text: "Which gate?"})
 	s.planner.await(weddings, "Needs you", "Which gate?", "Reply by text")

@@ -145,7 +145,7 @@ func crossings(dead uint64, key, person string) map[string]crossing {
 		"delete-event-type":   {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
 
 		"get-wedding":        wedding("", ""),
-		"patch-wedding":      wedding("", `{"guestCount":80}`),
+		"patch-wedding":      {path: "/api/weddings/%s", body: `{"guestCount":80}`, alpha: "alpha-day", nothing: "gamma-day", own: 202}, // a proposal
 		"get-participants":   wedding("/participants", ""),
 		"get-participant":    wedding("/participants/alpha", ""),
 		"put-participant":    {path: "/api/weddings/alpha-day/participants/beta", body: `{}`, refused: problem.OwnerBound},

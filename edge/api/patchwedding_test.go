@@ -217,6 +217,9 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 	t.Parallel()
 	crm := simulators(t).Lookup("studiocloud")
 	n := start(t, withWeddings(t, true))
+	if a := n.do(t, "PATCH", "/api/settings", `{"movedBy":"anyone"}`, as(apiKey)...); a.status != http.StatusOK {
+		t.Fatal(a.body)
+	}
 	for id, suppliers := range map[string][]string{"c1": {"s1", "s2", "s3"}, "c2": {"s1"}, "c3": {"s2"}, "c4": {"s1"}} {
 		n.patch(t, id, `{"couple":"Couple `+id+`","start":"2097-05-04T14:00:00+02:00"}`)
 		for _, s := range suppliers {
@@ -243,11 +246,11 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 	other, _ := n.key(t, access.Key{Name: "s2", Scopes: scopes, Owner: map[string]string{"supplierId": "s2"}, Channels: []string{"supplier:dashboard:s2"}})
 	for _, c := range []struct{ key, method, path, body, want, hidden string }{
 		{supplier, "PATCH", "weddings/c1", move, `"wedding":"c2"`, "s2 s3 c3"},
-		{supplier, "PATCH", "weddings/c1", `{"guestCount":70}`, "supplier:dashboard:s1", "s2 s3"},
+		{supplier, "PATCH", "weddings/c1", `{"place":"Barn"}`, "supplier:dashboard:s1", "s2 s3"},
 		{supplier, "PATCH", "weddings/c9", `{"guestCount":70}`, problem.WeddingUnknown, ""},
 		{supplier, "GET", "weddings/c1/participants", "", `"id":"s1"`, "s2 s3"},
 		{supplier, "GET", "weddings?from=2097-05-04", "", `"id":"c2"`, `"c1" "c3"`},
-		{other, "GET", "weddings/c1", "", `"guestCount":70`, "s1"},
+		{other, "GET", "weddings/c1", "", `"place":"Barn"`, "s1"},
 		{couple, "PATCH", "weddings/c1", move, `"clashes":[]`, `crm- "c2"`},
 		{couple, "GET", "weddings/c1/participants", "", `"id":"s3"`, ""},
 		{couple, "GET", "weddings/c2", "", problem.WeddingUnknown, ""},

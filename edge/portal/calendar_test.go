@@ -185,7 +185,7 @@ func TestCalendarShowsStrangerOnlyWhatSheStated(t *testing.T) {
 	first := stranger.entry(feed, "Guess", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence)
 
 	// The wedding's own record is older than hers, and so is hers once she has been removed.
-	n.state(t, nil, hers, "note.added", `{"coupleId":"k8"}`)
+	n.state(t, nil, hers, "booking.confirmed", `{"coupleId":"k8"}`)
 	if got := stranger.entry(feed, "Secret", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence); got < first || got[:24] != first[:24] {
 		t.Errorf("the entry went from %s to %s", first, got)
 	}

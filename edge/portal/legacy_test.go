@@ -139,7 +139,7 @@ func TestUpgradeKeepsSuppliersEntriesPrivate(t *testing.T) {
 	if got := app.entry(feed, "Later", ics.ComponentPropertyDtStart, ics.ComponentPropertyLocation); got != "20270501T150000Z Barn" {
 		t.Errorf("as a participant she sees %s", got)
 	}
-	n.state(t, nil, "supplier:dashboard:61", "note.added", `{"coupleId":"k1"}`) // the wedding has no start
+	n.state(t, nil, "supplier:dashboard:61", "booking.confirmed", `{"coupleId":"k1"}`) // the wedding has no start
 	app.lists(feed, "Hers", "Later", "Stated")
 }
 

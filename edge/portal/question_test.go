@@ -60,7 +60,7 @@ func TestPagesAndFeedShowAPostponement(t *testing.T) {
 	}
 	planned, first := entry("Anna & Jonas")
 
-	s.state(t, nil, "supplier:dashboard:flora", "wedding.date_changed", `{"coupleId":"c1"}`)
+	s.state(t, nil, "supplier:dashboard:flora", "wedding.date_changed", `{"coupleId":"c1","cleared":["ceremonyTime"]}`)
 	for _, path := range []string{link, home} {
 		page := flora.get(path).visible()
 		page.shows(t, "was planned for "+former+", and has been postponed", "15:00 → to be announced", "Got it")

@@ -7,22 +7,21 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-func TestAClientSpeaksForTheCoupleOnlyWithItsChannel(t *testing.T) {
+func TestAClientSpeaksOnlyForItsViewer(t *testing.T) {
 	t.Parallel()
-	const couple, venue = "map[coupleId:c5]", "map[channel:venue:3]"
+	const about, nobody = `{"coupleId":"c5"}`, "map[string]string(nil)"
+	couple := map[string]any{"owner": map[string]string{"coupleId": "c5"}}
 	n := startNode(t, openJournal(t))
 	for i, tt := range []struct {
 		claims        jwt.MapClaims
 		payload, want string
 	}{
-		{jwt.MapClaims{}, `{"coupleId":"c5"}`, venue},
-		{jwt.MapClaims{}, `{"note":"c5"}`, "map[]"},
-		{jwt.MapClaims{"channels": []string{"couple:updates:c6", "couple:c6:*"}}, `{"coupleId":"c5"}`, venue},
-		{jwt.MapClaims{"presence": []string{"couple:updates:c5"}}, `{"coupleId":"c5"}`, venue},
-		{jwt.MapClaims{"channels": []string{"couple:updates:c5"}}, `{"weddingId":"w9","coupleId":"c5"}`, couple},
-		{jwt.MapClaims{"channels": []string{"couple:updates:*"}}, `{"coupleId":"c5"}`, couple},
-		{jwt.MapClaims{"publish": []string{"venue:3", "wedding:c5"}}, `{"coupleId":"c5"}`, couple},
-		{jwt.MapClaims{"subs": map[string]any{"couple:updates:c5": struct{}{}}}, `{"coupleId":"c5"}`, couple},
+		{jwt.MapClaims{}, about, nobody},
+		{jwt.MapClaims{"channels": []string{"couple:updates:c5"}}, about, nobody},
+		{jwt.MapClaims{"publish": []string{"venue:3", "wedding:c5"}}, about, nobody},
+		{jwt.MapClaims{"weddingViewer": couple}, about, `map[string]string{"coupleId":"c5"}`},
+		{jwt.MapClaims{"weddingViewer": couple}, `{"note":"c5"}`, nobody},
+		{jwt.MapClaims{"weddingViewer": map[string]any{"planner": true}}, about, "map[string]string{}"},
 	} {
 		if tt.claims["sub"] = "u"; tt.claims["publish"] == nil {
 			tt.claims["publish"] = []string{"venue:3"}
@@ -34,7 +33,7 @@ func TestAClientSpeaksForTheCoupleOnlyWithItsChannel(t *testing.T) {
 		}
 		c.ok(fmt.Sprintf(command, "", tt.payload))
 		ev := must(n.journal.EventAt(t.Context(), uint64(i+1)))
-		if got := fmt.Sprint(ev.Author); got != tt.want {
+		if got := fmt.Sprintf("%#v", ev.Author); got != tt.want {
 			t.Errorf("%v, %s: the author is %s, want %s", tt.claims, tt.payload, got, tt.want)
 		}
 	}

@@ -194,7 +194,7 @@ func TestWeddingChannelViewers(t *testing.T) {
 	n := startWeddingNode(t)
 	n.state("w7", "supplier:dashboard:5", "booking.confirmed", "api", `{"bookingId":"flowers"}`)
 	n.state("w7", "supplier:dashboard:6", "booking.confirmed", "api", `{"bookingId":"band"}`)
-	n.state("w7", "couple:updates:w7", "guest_count.changed", "client:ana", `{"guestCount":70}`)
+	n.state("w7", "couple:updates:w7", "guest_count.changed", "webhook:forms", `{"guestCount":70}`)
 	n.setGuests("w7", 80)
 	supplier := func(id string) any { return map[string]any{"owner": wedding.Owner{"supplierId": id}} }
 	follow := func(viewer any, bookings, conflicts int) *rawConn {

@@ -129,5 +129,6 @@ func (v *venue) Webhooks() []Webhook {
 			w.start: "2026-06-20T16:00:00+02:00", w.end: "2026-06-20T23:30:00+02:00", w.guests: 118,
 			w.layout: "Long tables", w.setup: "2026-06-20T09:00:00+02:00",
 		})},
+		{Type: "booking.cancelled", Data: with(map[string]any{})},
 	}
 }
