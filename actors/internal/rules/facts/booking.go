@@ -69,7 +69,7 @@ func Confirms(s *Statement, name string) bool {
 	return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == name && f.Value == Confirmed })
 }
 
-// lacksID reports whether a name is that of an owner's booking without an ID.
+// lacksID reports whether a name belongs to an owner's booking without an ID.
 func lacksID(name string, owner Owner) bool {
 	return owner.Includes(event.OwnerOfTenant(BookingID(name)))
 }
@@ -82,10 +82,10 @@ func NamesSupplier(name string, owner Owner) bool {
 	return lacksID(name, owner)
 }
 
-// DeriveCancellations cancels those of an owner's bookings that a later cancellation of another may mean, because sources disagree
+// DeriveCancellations cancels each of an owner's bookings that a later cancellation of another may mean, because sources disagree
 // about IDs. One without an ID means any booking, and one with an ID that was not confirmed before means the booking without an ID.
 //
-// It replaces the claims that it has derived before, so the result depends only on what was stated and not on its order of arrival.
+// It replaces the claims that it has derived before, so the result does not depend on the order in which statements arrive.
 func (fs Set) DeriveCancellations(owner Owner, bookings []string) {
 	bookings = collect.Filter(bookings, func(name string) bool { return fs[name] != nil })
 	for _, name := range bookings {

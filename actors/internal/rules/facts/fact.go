@@ -17,7 +17,7 @@ type Claim struct {
 	Author string `json:"author,omitempty"`
 	// Partial is set for a list that leaves the items of others alone. Release 1.7 and earlier stored lists without it.
 	Partial bool `json:"partial,omitempty"`
-	// Derived is set if nobody has stated the value of this booking; see Set.DeriveCancellations.
+	// Derived is set if no event has stated the value of this booking; see Set.DeriveCancellations.
 	Derived bool `json:"derived,omitempty"`
 }
 

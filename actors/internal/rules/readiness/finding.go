@@ -59,7 +59,7 @@ type Finding struct {
 	Warning   string `json:"warning,omitempty" doc:"The id of the run sheet's warning, by which it can be dismissed."`
 	OverLimit bool   `json:"overLimit,omitempty" doc:"The message failed because a daily budget or ceiling was used up."`
 
-	neglected bool // its subject is meant to be told, but no message will follow
+	neglected bool // its subject should be notified, but no message will follow
 }
 
 func (f Finding) about(row *messaging.Row) Finding {
